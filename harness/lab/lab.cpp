@@ -9,10 +9,10 @@
 
 #include "harness/check.h"
 #include "harness/error.h"
-#include "harness/lab/fuse_disk.h"
 #include "harness/lab/sandbox.h"
 #include "harness/net/dial.h"
 #include "harness/node/clock/clock_look.h"
+#include "harness/node/disk/fuse_disk.h"
 
 namespace clew {
 namespace {

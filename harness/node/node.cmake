@@ -19,6 +19,8 @@ add_library(clew_node STATIC
   ${CMAKE_CURRENT_LIST_DIR}/clock/stopped.cpp
   ${CMAKE_CURRENT_LIST_DIR}/clock/vdso.cpp
   ${CMAKE_CURRENT_LIST_DIR}/delay_queue.cpp
+  ${CMAKE_CURRENT_LIST_DIR}/disk/fuse_disk.cpp
+  ${CMAKE_CURRENT_LIST_DIR}/disk/undo_disk.cpp
   ${CMAKE_CURRENT_LIST_DIR}/lanes.cpp
   ${CMAKE_CURRENT_LIST_DIR}/local_machine.cpp
   ${CMAKE_CURRENT_LIST_DIR}/log_pipe.cpp
@@ -34,3 +36,15 @@ target_link_libraries(clew_node PUBLIC Threads::Threads)
 joined_code(clew_node)
 fast_code(clew_node)
 target_link_libraries(clew_harness PUBLIC clew_node)
+
+# A program of its own: one for each node, and none of its threads are ours.
+find_path(FUSE3_INCLUDE fuse3/fuse.h REQUIRED)
+find_library(FUSE3_LIBRARY fuse3 REQUIRED)
+add_executable(clew-disk
+  ${CMAKE_CURRENT_LIST_DIR}/disk/disk_main.cpp
+  ${CMAKE_CURRENT_LIST_DIR}/disk/fsync_bell.cpp
+)
+target_include_directories(clew-disk SYSTEM PRIVATE ${FUSE3_INCLUDE} ${FUSE3_INCLUDE}/fuse3)
+target_compile_definitions(clew-disk PRIVATE _FILE_OFFSET_BITS=64)
+target_link_libraries(clew-disk PRIVATE clew_node ${FUSE3_LIBRARY})
+set_target_properties(clew-disk PROPERTIES OWN_STANDARD_HEADERS ON RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})

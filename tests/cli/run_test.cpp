@@ -14,7 +14,7 @@
 #include <thread>
 
 #include "harness/atomic_file.h"
-#include "harness/lab/fuse_disk.h"
+#include "harness/node/disk/fuse_disk.h"
 #include "harness/value.h"
 #include "tests/cli/command.h"
 #include "tests/support/temporary_folder.h"

@@ -20,7 +20,6 @@ target_sources(clew_system_tools PRIVATE
   ${CMAKE_CURRENT_LIST_DIR}/described_verb.cpp
   ${CMAKE_CURRENT_LIST_DIR}/described_version.cpp
   ${CMAKE_CURRENT_LIST_DIR}/description.cpp
-  ${CMAKE_CURRENT_LIST_DIR}/existing_cluster.cpp
   ${CMAKE_CURRENT_LIST_DIR}/led_system.cpp
   ${CMAKE_CURRENT_LIST_DIR}/plain_system.cpp
   ${CMAKE_CURRENT_LIST_DIR}/redirect.cpp

@@ -11,8 +11,8 @@
 #include "harness/alarm.h"
 #include "harness/clock.h"
 #include "harness/promise.h"
-#include "harness/systems/described/existing_cluster.h"
 #include "harness/systems/described/template_text.h"
+#include "harness/systems/existing_cluster.h"
 #include "harness/value.h"
 
 namespace clew {

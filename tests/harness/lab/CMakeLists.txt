@@ -5,4 +5,3 @@ clew_test(clew_lab_tests
     switch_test.cpp
   LIBS clew_harness)
 add_dependencies(clew_lab_tests clew-disk)
-clew_test(clew_undo_disk_tests UNIT SOURCES undo_disk_test.cpp LIBS clew_harness)

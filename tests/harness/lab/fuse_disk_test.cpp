@@ -1,6 +1,6 @@
 // The same through a real mount: plain system calls, as a server makes them.
 
-#include "harness/lab/fuse_disk.h"
+#include "harness/node/disk/fuse_disk.h"
 
 #include <fcntl.h>
 #include <sys/mman.h>

@@ -18,8 +18,8 @@
 #include <sstream>
 #include <thread>
 
-#include "harness/lab/fuse_disk.h"
 #include "harness/net/http.h"
+#include "harness/node/disk/fuse_disk.h"
 #include "nemesis/schedule/plan.h"
 #include "nemesis/targets.h"
 #include "tests/nemesis/etcd_stage.h"

@@ -1,4 +1,4 @@
-#include "harness/lab/fsync_bell.h"
+#include "harness/node/disk/fsync_bell.h"
 
 #include <sys/socket.h>
 

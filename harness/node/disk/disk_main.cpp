@@ -39,8 +39,8 @@
 #include <string>
 #include <thread>
 
-#include "harness/lab/fsync_bell.h"
-#include "harness/lab/undo_disk.h"
+#include "harness/node/disk/fsync_bell.h"
+#include "harness/node/disk/undo_disk.h"
 
 namespace clew {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/systems/described/existing_cluster.h"
+#include "harness/systems/existing_cluster.h"
 
 #include <array>
 #include <cstdio>

@@ -1,4 +1,4 @@
-#include "harness/lab/undo_disk.h"
+#include "harness/node/disk/undo_disk.h"
 
 #include <fcntl.h>
 #include <sys/stat.h>

@@ -1,4 +1,4 @@
-#include "harness/lab/fuse_disk.h"
+#include "harness/node/disk/fuse_disk.h"
 
 #include <fcntl.h>
 #include <poll.h>

@@ -1,6 +1,6 @@
 // What a power failure leaves, without FUSE: the disk's memory against plain files.
 
-#include "harness/lab/undo_disk.h"
+#include "harness/node/disk/undo_disk.h"
 
 #include <fcntl.h>
 #include <gtest/gtest.h>
