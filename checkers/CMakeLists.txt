@@ -1,31 +1,34 @@
-# The models: a header in models/, and the class in it. Each is compiled with the whole checker, which takes
-# seconds; those of one row together, which takes less.
+# The models: a header in models/, and the class in it. Each is compiled with the whole checker, which takes seconds.
 set(model_sources)
 set(model_includes)
 set(model_classes)
-foreach(row
-  "cas_register:CasRegister rw_register:RwRegister"
-  "versioned_register:VersionedRegister multi_register:MultiRegister"
-  "multi_register:MultiRegisterFromZero"
-  "kv:Kv"
-  "mutex:Mutex owner_mutex:OwnerMutex"
-  "fenced_lock:FencedLock fifo_queue:FifoQueue"
-  "unordered_queue:UnorderedQueue set:Set"
-  "counter:Counter append_list:AppendList"
+foreach(model
+  cas_register:CasRegister
+  rw_register:RwRegister
+  versioned_register:VersionedRegister
+  multi_register:MultiRegister
+  multi_register:MultiRegisterFromZero
+  kv:Kv
+  mutex:Mutex
+  owner_mutex:OwnerMutex
+  fenced_lock:FencedLock
+  fifo_queue:FifoQueue
+  unordered_queue:UnorderedQueue
+  set:Set
+  counter:Counter
+  append_list:AppendList
 )
-  set(instances)
-  separate_arguments(row)
-  foreach(model ${row})
-    string(REPLACE ":" ";" model ${model})
-    list(GET model 0 header)
-    list(GET model 1 class)
-    list(APPEND model_classes ${class})
-    string(APPEND model_includes "#include \"checkers/models/${header}.h\"\n")
-    string(APPEND instances "#include \"checkers/models/${header}.h\"\n"
-      "template std::unique_ptr<clew::Checker> clew::linearizable<clew::${class}>(LinearizableOptions);\n")
-  endforeach()
+  string(REPLACE ":" ";" model ${model})
+  list(GET model 0 header)
+  list(GET model 1 class)
+  list(APPEND model_classes ${class})
+  string(APPEND model_includes "#include \"checkers/models/${header}.h\"\n")
   set(source ${CMAKE_CURRENT_BINARY_DIR}/checkers/models/${class}.cpp)
-  file(CONFIGURE OUTPUT ${source} CONTENT "#include \"checkers/key_judge.h\"\n${instances}")
+  file(CONFIGURE OUTPUT ${source} CONTENT [[
+#include "checkers/key_judge.h"
+#include "checkers/models/@header@.h"
+template std::unique_ptr<clew::Checker> clew::linearizable<clew::@class@>(LinearizableOptions);
+]])
   list(APPEND model_sources ${source})
 endforeach()
 list(JOIN model_classes ", " model_classes)
@@ -38,16 +41,14 @@ using AllModels = std::tuple<@model_classes@>;
 }
 ]])
 
-add_library(clew_checkers STATIC
+# What judges registers: the first test on a new machine waits for no more.
+set_source_files_properties(${model_sources} engines/frontier.cpp registers/lazy_register.cpp
+  PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+list(POP_FRONT model_sources cas_register)
+add_library(clew_checkers_core STATIC
+  ${cas_register}
   checker.cpp
   common_order.cpp
-  deciders/count_order.cpp
-  deciders/list_order.cpp
-  deciders/queue_order.cpp
-  deciders/text_order.cpp
-  deciders/text_pieces.cpp
-  deciders/two_state.cpp
-  deciders/version_order.cpp
   engines/frontier.cpp
   engines/frontier_step.cpp
   engines/in_order.cpp
@@ -58,22 +59,12 @@ add_library(clew_checkers STATIC
   explain/explain.cpp
   explain/session_graph.cpp
   explain/staleness.cpp
-  explain/text_fault.cpp
   explain/value_intervals.cpp
   explain/weaker.cpp
-  explain/text_parts.cpp
   formats/edn.cpp
-  formats/import.cpp
-  formats/import_edn.cpp
-  formats/import_jepsen_log.cpp
-  formats/import_jsonl.cpp
-  formats/import_keys.cpp
-  formats/processes.cpp
   judgement.cpp
-  models.cpp
   normalise.cpp
   partition.cpp
-  presence.cpp
   registers/block_order.cpp
   registers/lazy.cpp
   registers/lazy_calls.cpp
@@ -83,18 +74,14 @@ add_library(clew_checkers STATIC
   registers/placement.cpp
   registers/register_stream.cpp
   registers/zones.cpp
-  same_order.cpp
   stats.cpp
   usual_verbs.cpp
   values.cpp
   verdict.cpp
-  watch_order.cpp
 )
-target_include_directories(clew_checkers PRIVATE ${CMAKE_CURRENT_BINARY_DIR})
-target_link_libraries(clew_checkers PUBLIC clew_harness clew_models clew_findings)
-joined_code(clew_checkers)
-set_source_files_properties(engines/frontier.cpp registers/lazy_register.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
-fast_code(clew_checkers)
+target_link_libraries(clew_checkers_core PUBLIC clew_harness clew_findings)
+joined_code(clew_checkers_core)
+fast_code(clew_checkers_core)
 
 # What is said once, when all is judged, need not be fast.
 add_library(clew_findings STATIC
@@ -110,18 +97,35 @@ add_library(clew_findings STATIC
   oracles/server_health.cpp
   promised.cpp
 )
-target_link_libraries(clew_findings PUBLIC clew_checkers)
+target_link_libraries(clew_findings PUBLIC clew_checkers_core)
 joined_code(clew_findings)
 
-# The engines are fast code; what is left of a model is little.
-# But for the registers, which most histories are about.
-set(register_sources ${model_sources})
-list(FILTER register_sources INCLUDE REGEX "/(RwRegister|MultiRegister)\\.cpp$")
-list(REMOVE_ITEM model_sources ${register_sources})
-add_library(clew_models STATIC ${model_sources})
-add_library(clew_register_models STATIC ${register_sources})
-target_link_libraries(clew_models PUBLIC clew_register_models clew_checkers)
-target_link_libraries(clew_register_models PUBLIC clew_checkers)
-fast_code(clew_register_models)
+# All of them, and the formats of others.
+add_library(clew_checkers STATIC
+  ${model_sources}
+  deciders/count_order.cpp
+  deciders/list_order.cpp
+  deciders/queue_order.cpp
+  deciders/text_order.cpp
+  deciders/text_pieces.cpp
+  deciders/two_state.cpp
+  deciders/version_order.cpp
+  explain/text_fault.cpp
+  explain/text_parts.cpp
+  formats/import.cpp
+  formats/import_edn.cpp
+  formats/import_jepsen_log.cpp
+  formats/import_jsonl.cpp
+  formats/import_keys.cpp
+  formats/processes.cpp
+  models.cpp
+  presence.cpp
+  same_order.cpp
+  watch_order.cpp
+)
+target_include_directories(clew_checkers PRIVATE ${CMAKE_CURRENT_BINARY_DIR})
+target_link_libraries(clew_checkers PUBLIC clew_checkers_core)
+joined_code(clew_checkers)
+fast_code(clew_checkers)
 
 add_subdirectory(verify)

@@ -57,7 +57,7 @@ add_library(clew_reports STATIC
   serve/trend.cpp
   wording.cpp
 )
-target_link_libraries(clew_reports PUBLIC clew_harness clew_checkers
+target_link_libraries(clew_reports PUBLIC clew_harness clew_checkers_core
                       PRIVATE nlohmann_json::nlohmann_json ZLIB::ZLIB)
 joined_code(clew_reports)
 

@@ -18,7 +18,6 @@ add_library(clew_test_command STATIC
   options/tested_options.cpp
   # Without.
   cache.cpp
-  catalogue.cpp
   ci.cpp
   commands/test_command.cpp
   hook.cpp
@@ -28,7 +27,6 @@ add_library(clew_test_command STATIC
   oracles.cpp
   options/chosen_plugins.cpp
   options/chosen_system.cpp
-  options/completion.cpp
   options/manual.cpp
   options/quantities.cpp
   options/recorded_arguments.cpp
@@ -42,7 +40,7 @@ add_library(clew_test_command STATIC
 )
 target_compile_definitions(clew_test_command PUBLIC CLEW_VERSION="${PROJECT_VERSION}")
 target_link_libraries(clew_test_command PUBLIC
-  clew_run clew_reports clew_workloads_core clew_nemesis_core clew_checkers clew_ssh clew_harness)
+  clew_run clew_reports clew_workloads_core clew_nemesis_core clew_checkers_core clew_ssh clew_harness)
 joined_code(clew_test_command)
 
 # All but main(), which tests link, too.
@@ -54,6 +52,7 @@ add_library(clew_cli STATIC
   commands/all_commands.cpp
   batch_folder.cpp
   bundle.cpp
+  catalogue.cpp
   commands/check_command.cpp
   commands/collect_command.cpp
   commands/convert_command.cpp
@@ -65,23 +64,24 @@ add_library(clew_cli STATIC
   commands/test_all_command.cpp
   failure_history.cpp
   matrix.cpp
+  options/completion.cpp
   publisher.cpp
   reproduction.cpp
   scheduler.cpp
   site.cpp
   store_view.cpp
 )
-target_link_libraries(clew_cli PUBLIC clew_test_command clew_serve PRIVATE LibArchive::LibArchive)
+target_link_libraries(clew_cli PUBLIC clew_test_command clew_checkers clew_serve PRIVATE LibArchive::LibArchive)
 joined_code(clew_cli)
 
 # clew, and the part of it that `./clew test etcd` needs on a new machine, which is there sooner.
 foreach(program clew clew-etcd)
   add_executable(${program} main.cpp)
-  target_link_libraries(${program} PRIVATE clew_nemesis clew_workloads clew_reports_plugins)
+  target_link_libraries(${program} PRIVATE clew_nemesis clew_reports_plugins)
   add_dependencies(${program} clew-disk)  # It starts this.
   set_target_properties(${program} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
 endforeach()
-target_link_libraries(clew PRIVATE clew_cli clew_systems)
+target_link_libraries(clew PRIVATE clew_cli clew_systems clew_workloads)
 target_sources(clew-etcd PRIVATE commands/only_test.cpp)
-target_link_libraries(clew-etcd PRIVATE clew_test_command clew_etcd)
+target_link_libraries(clew-etcd PRIVATE clew_test_command clew_etcd clew_register_workload)
 add_dependencies(clew clew-agent)

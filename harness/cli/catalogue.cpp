@@ -130,11 +130,6 @@ std::vector<Item> versions(const std::string& system) {
   return items;
 }
 
-const std::vector<std::string>& catalogues() {
-  static const std::vector<std::string> all{"systems", "workloads", "faults", "models", "checkers"};
-  return all;
-}
-
 std::vector<Item> catalogue(const std::string& what) {
   if (what == "systems") return systems();
   if (what == "workloads") return plugins<Workload>(fitting_systems);

@@ -19,7 +19,10 @@ struct Item {
 std::vector<Item> versions(const std::string& system);
 
 // "systems", "workloads", "faults", "models" and "checkers".
-const std::vector<std::string>& catalogues();
+inline const std::vector<std::string>& catalogues() {
+  static const std::vector<std::string> all{"systems", "workloads", "faults", "models", "checkers"};
+  return all;
+}
 
 // One of those.
 std::vector<Item> catalogue(const std::string& what);

@@ -14,10 +14,10 @@ target_include_directories(clew_ssh SYSTEM PRIVATE ${SSH_INCLUDE})
 target_link_libraries(clew_ssh PUBLIC clew_harness clew_agent_protocol PRIVATE ${SSH_LIBRARY})
 joined_code(clew_ssh)
 
-add_library(clew_agent_protocol STATIC ${CMAKE_CURRENT_LIST_DIR}/agent.cpp ${CMAKE_CURRENT_LIST_DIR}/frames.cpp)
+add_library(clew_agent_protocol STATIC ${CMAKE_CURRENT_LIST_DIR}/frames.cpp)
 target_link_libraries(clew_agent_protocol PUBLIC clew_node)
 
-add_executable(clew-agent ${CMAKE_CURRENT_LIST_DIR}/agent_main.cpp)
+add_executable(clew-agent ${CMAKE_CURRENT_LIST_DIR}/agent.cpp ${CMAKE_CURRENT_LIST_DIR}/agent_main.cpp)
 target_link_libraries(clew-agent PRIVATE clew_agent_protocol)
 if(NOT CLEW_SANITIZE)
   target_link_options(clew-agent PRIVATE -static -s)

@@ -5,6 +5,7 @@ function(clew_bench name)
   cmake_parse_arguments(ARG "" "" "SOURCES;LIBS" ${ARGN})
   add_executable(${name} ${ARG_SOURCES})
   target_link_libraries(${name} PRIVATE ${ARG_LIBS} benchmark::benchmark_main)
+  fast_code(${name})
 endfunction()
 
 clew_bench(clew_runner_bench SOURCES runner_bench.cpp LIBS clew_harness)

@@ -100,6 +100,7 @@ TEST_F(Wrapper, TheFirstTestOfEtcdBuildsNoOtherSystemAndWhatNeedsThemBuildsThemO
 esac)");
   EXPECT_EQ(run({"test", "etcd", "--seed=1"}).out, "clew-etcd: test etcd --seed=1\n");
   EXPECT_EQ(run({"test", "etcd"}).err, "") << "it is built";
+  EXPECT_EQ(run({"test", "etcd", "-w", "set"}).out, "clew: test etcd -w set\n");
   EXPECT_EQ(run({"test", "consul"}).out, "clew: test consul\n");
   EXPECT_EQ(run({"test", "etcd"}).out, "clew: test etcd\n") << "there is one that can do it all";
 }

@@ -324,6 +324,7 @@ int check_input(const CheckArguments& check, const Voice& voice, const std::stri
 
 int check_command(const Arguments& arguments) {
   const CheckArguments& check = arguments.check;
+  if (!check.model.empty()) model_by_name(check.model);  // A typo is told before any file is read.
   Interrupts interrupts;
   interrupts.only_judging();
   int code = 0;

@@ -1,6 +1,7 @@
 // For clew-etcd, which ./clew builds for the first test and calls for nothing else.
 
 #include "harness/cli/commands/commands.h"
+#include "harness/cli/options/completion.h"
 #include "harness/error.h"
 
 namespace clew {
@@ -9,5 +10,7 @@ int execute(const Arguments& arguments) {
   if (arguments.command == Arguments::Command::test) return test_command(arguments);
   throw UsageError("this program can only test; ./clew builds the one that does it all");
 }
+
+int complete_command(const std::vector<std::string>& /*words*/) { return 0; }
 
 }  // namespace clew

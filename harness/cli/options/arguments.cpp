@@ -5,7 +5,6 @@
 #include <cstdio>
 #include <set>
 
-#include "checkers/models.h"
 #include "harness/cli/catalogue.h"
 #include "harness/cli/options/chosen_plugins.h"
 #include "harness/cli/options/chosen_system.h"
@@ -414,7 +413,6 @@ void CommandLine::understand(const CLI::App& command) {
     for (const std::string& gate : check.gates) (void)parse_gate(gate);
     check_proof_options(check);
     check.check.proofs = !check.certificate.empty();
-    if (!check.model.empty()) model_by_name(check.model);
     if (!check.workload.empty())
       check.workload_options = plugins.of(workload_owner(check.workload));
   }
