@@ -19,6 +19,9 @@ struct Command {
   std::vector<std::string> argv{};  // Never a shell string; argv[0] is a path.
   std::vector<std::string>
       env{};  // "NAME=value", added to an otherwise empty environment with PATH.
+  // A folder of this machine that the program needs as a whole: libraries, jars. Other machines are
+  // sent it, and wherever the words above name it they mean that copy.
+  std::filesystem::path installation{};
 };
 
 enum class Life : std::uint8_t {

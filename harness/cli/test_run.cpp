@@ -153,8 +153,8 @@ Plan plan_of(const TestArguments& test, std::uint64_t seed,
           .schedule = schedule};
 }
 
-std::unique_ptr<Cluster> log_in(const TestArguments& test, const std::filesystem::path& folder,
-                                std::uint64_t seed, Display& display) {
+std::unique_ptr<SshCluster> log_in(const TestArguments& test, const std::filesystem::path& folder,
+                                   std::uint64_t seed, Display& display) {
   display.phase("logging in to " + std::to_string(test.nodes.size()) + " nodes");
   auto cluster =
       std::make_unique<SshCluster>(test.ssh.nodes, test.ssh.access, folder, login_patience, seed);
@@ -173,15 +173,20 @@ std::unique_ptr<Cluster> make_cluster(const TestArguments& test, const RunDir& d
                                       std::uint64_t seed, const std::vector<FaultRecord>& schedule,
                                       Display& display) {
   const std::filesystem::path folder = dir.file("nodes");
-  std::unique_ptr<Cluster> behind_ssh =
+  std::unique_ptr<SshCluster> behind_ssh =
       test.ssh.is_used() ? log_in(test, folder, seed, display) : nullptr;
   if (existing_nodes(test.system) > 0)
     return existing_cluster(test.system, folder, std::move(behind_ssh));
-  if (behind_ssh) return behind_ssh;
+  const bool lossy_disks = std::any_of(schedule.begin(), schedule.end(), needs_lossy_disks);
+  if (behind_ssh) {
+    // Where they cannot be had, the run tells which fault that costs.
+    if (lossy_disks && behind_ssh->why_not(Need::lossy_disks).empty()) behind_ssh->mount_disks();
+    return behind_ssh;
+  }
   return std::make_unique<Lab>(
       static_cast<int>(test.nodes.size()), folder,
       LabOptions{.data_on_tmpfs = test.data == "tmpfs",
-                 .lossy_disks = std::any_of(schedule.begin(), schedule.end(), needs_lossy_disks),
+                 .lossy_disks = lossy_disks,
                  .pipe_logs = std::any_of(schedule.begin(), schedule.end(), needs_piped_logs),
                  .seed = seed});
 }

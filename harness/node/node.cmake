@@ -20,6 +20,7 @@ add_library(clew_node STATIC
   ${CMAKE_CURRENT_LIST_DIR}/clock/vdso.cpp
   ${CMAKE_CURRENT_LIST_DIR}/delay_queue.cpp
   ${CMAKE_CURRENT_LIST_DIR}/disk/fuse_disk.cpp
+  ${CMAKE_CURRENT_LIST_DIR}/disk/served_disk.cpp
   ${CMAKE_CURRENT_LIST_DIR}/disk/undo_disk.cpp
   ${CMAKE_CURRENT_LIST_DIR}/lanes.cpp
   ${CMAKE_CURRENT_LIST_DIR}/local_machine.cpp
@@ -37,14 +38,18 @@ joined_code(clew_node)
 fast_code(clew_node)
 target_link_libraries(clew_harness PUBLIC clew_node)
 
-# A program of its own: one for each node, and none of its threads are ours.
+# A program of its own: one for each node, and none of its threads are ours. Static, for it is sent to machines
+# behind SSH.
 find_path(FUSE3_INCLUDE fuse3/fuse.h REQUIRED)
-find_library(FUSE3_LIBRARY fuse3 REQUIRED)
+find_library(FUSE3_STATIC libfuse3.a REQUIRED)
 add_executable(clew-disk
   ${CMAKE_CURRENT_LIST_DIR}/disk/disk_main.cpp
   ${CMAKE_CURRENT_LIST_DIR}/disk/fsync_bell.cpp
 )
 target_include_directories(clew-disk SYSTEM PRIVATE ${FUSE3_INCLUDE} ${FUSE3_INCLUDE}/fuse3)
 target_compile_definitions(clew-disk PRIVATE _FILE_OFFSET_BITS=64)
-target_link_libraries(clew-disk PRIVATE clew_node ${FUSE3_LIBRARY})
+target_link_libraries(clew-disk PRIVATE clew_node ${FUSE3_STATIC})
+if(NOT CLEW_SANITIZE)
+  target_link_options(clew-disk PRIVATE -static -s)
+endif()
 set_target_properties(clew-disk PROPERTIES OWN_STANDARD_HEADERS ON RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})

@@ -2,6 +2,8 @@
 
 #include <fcntl.h>
 #include <poll.h>
+#include <sched.h>
+#include <sys/mount.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <sys/utsname.h>
@@ -37,6 +39,16 @@ FailureKind kind_of(const std::exception& e) {
   if (dynamic_cast<const EnvironmentError*>(&e) != nullptr) return FailureKind::environment;
   if (dynamic_cast<const UsageError*>(&e) != nullptr) return FailureKind::usage;
   return FailureKind::harness;
+}
+
+// Mounts of our own: the machine never sees a disk of ours, and the kernel removes it with the last
+// of our processes. "", or why there can be no disk.
+std::string prepare_for_disks() {
+  if (::unshare(CLONE_NEWNS) != 0 ||
+      ::mount(nullptr, "/", nullptr, MS_REC | MS_SLAVE, nullptr) != 0)
+    return errno_text("no mounts of its own", errno);
+  if (!Fd(::open("/dev/fuse", O_RDWR | O_CLOEXEC))) return errno_text("open(/dev/fuse)", errno);
+  return {};
 }
 
 }  // namespace
@@ -87,7 +99,10 @@ class OneThread {
 };
 
 Agent::Agent(fs::path folder, const std::string& connection)
-    : folder_(std::move(folder)), connection_(connection), spawner_(std::make_unique<OneThread>()) {
+    : folder_(std::move(folder)),
+      connection_(connection),
+      no_disk_(prepare_for_disks()),
+      spawner_(std::make_unique<OneThread>()) {
   fs::create_directories(folder_ / "data");
   machine_ = std::make_unique<LocalMachine>(LocalMachine::Setting{
       .name = "this machine", .folder = folder_, .spawn = [this](const SpawnOptions& asked) {
@@ -98,6 +113,7 @@ Agent::Agent(fs::path folder, const std::string& connection)
   answer_machine();
   answer_faults();
   answer_files();
+  answer_disk();
 }
 
 Agent::~Agent() = default;
@@ -233,6 +249,26 @@ void Agent::answer_files() {
   });
 }
 
+void Agent::answer_disk() {
+  on<calls::MountDisk>([this] {
+    if (!no_disk_.empty()) throw EnvironmentError(no_disk_);
+    fs::create_directories(folder_ / "disk");
+    auto made =
+        std::make_unique<FuseDisk>(folder_ / "disk", folder_ / "data", folder_ / "disk.log");
+    const std::lock_guard lock(mutex_);
+    disk_ = std::move(made);
+  });
+  on<calls::AskDisk>([this](const std::string& request) { return disk().ask(request); });
+  on<calls::NextFsync>([this] { return disk().next_fsync(); });
+  on<calls::ResumeFsync>([this](const std::string& number) { disk().resume_fsync(number); });
+}
+
+FuseDisk& Agent::disk() {
+  const std::lock_guard lock(mutex_);
+  if (disk_ == nullptr) throw HarnessError("no disk was mounted");
+  return *disk_;
+}
+
 AgentInfo Agent::info() const {
   utsname name{};
   ::uname(&name);
@@ -244,7 +280,8 @@ AgentInfo Agent::info() const {
                  .room = std::uint64_t{disk.f_bavail} * disk.f_frsize,
                  .no_clocks = why_clocks_cannot_be_bent(),
                  .no_cuts = why_packets_cannot_be_filtered(),
-                 .no_queue = why_packets_cannot_be_queued()};
+                 .no_queue = why_packets_cannot_be_queued(),
+                 .no_disk = no_disk_};
   std::string port;
   std::istringstream(connection_) >> info.clients >> port >> info.address >> info.port;
   return info;

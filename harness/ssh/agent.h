@@ -8,6 +8,7 @@
 #include <mutex>
 #include <string>
 
+#include "harness/node/disk/fuse_disk.h"
 #include "harness/node/local_machine.h"
 #include "harness/node/peer_links.h"
 #include "harness/ssh/calls.h"
@@ -41,19 +42,23 @@ class Agent {
   void answer_machine();
   void answer_faults();
   void answer_files();
+  void answer_disk();
   AgentInfo info() const;
   PeerLinks& links();
+  FuseDisk& disk();
   void answer_aside(Frame call, FrameWriter& writer);
 
   const std::filesystem::path folder_;
   const std::string connection_;
+  const std::string no_disk_;  // Found out while there is one thread.
   std::unique_ptr<OneThread> spawner_;
   std::unique_ptr<LocalMachine> machine_;
   std::array<std::function<std::string(WireReader&)>, 32> answers_{};  // By Call::number.
-  std::mutex mutex_;                                                   // Guards the next three.
+  std::mutex mutex_;                                                   // Guards the rest.
   std::condition_variable idle_;
   int busy_ = 0;  // Calls under way.
   std::unique_ptr<PeerLinks> links_;
+  std::unique_ptr<FuseDisk> disk_;
 };
 
 }  // namespace clew

@@ -24,7 +24,7 @@ struct Call<which, R(A...)> {
 };
 
 // Both sides must have the same; an agent is sent by the clew that uses it.
-inline constexpr int agent_protocol = 2;
+inline constexpr int agent_protocol = 3;
 
 // What an agent says first, on a line of its own: whatever a login script printed comes before.
 // Its protocol's number follows.
@@ -41,6 +41,7 @@ struct AgentInfo {
   std::string no_clocks{};  // Why its servers' clocks cannot be bent; "": they can.
   std::string no_cuts{};    // Why its network cannot be cut,
   std::string no_queue{};   // and why its packets cannot be delayed or lost.
+  std::string no_disk{};    // Why it can have no disk that loses something.
 };
 
 struct FileEntry {
@@ -58,7 +59,7 @@ struct FilePiece {
 // Bytes of structs: see WireWriter. They are tied by hand, since C++ cannot list them.
 inline auto members(AgentInfo& v) {
   return std::tie(v.folder, v.root, v.kernel, v.address, v.port, v.clients, v.room, v.no_clocks,
-                  v.no_cuts, v.no_queue);
+                  v.no_cuts, v.no_queue, v.no_disk);
 }
 inline auto members(FileEntry& v) { return std::tie(v.path, v.folder, v.size); }
 inline auto members(FilePiece& v) { return std::tie(v.bytes, v.zeros); }
@@ -120,11 +121,18 @@ struct LetGo : Call<25, std::uint64_t(int peer, bool in, std::uint64_t frames)> 
 // Of a file's end: nothing.
 struct Fetch : Call<26, FilePiece(std::string file, std::uint64_t from)> {};
 
+// Puts a FuseDisk under "data": once, before any server, with clew-disk beside the agent.
+struct MountDisk : Call<27, void()> {};
+// As ServedDisk has them.
+struct AskDisk : Call<28, std::string(std::string request)> {};
+struct NextFsync : Call<29, std::string()> {};
+struct ResumeFsync : Call<30, void(std::string number)> {};
+
 // For tests of all of them.
-using Every =
-    std::tuple<Info, Beat, Write, MakeProgram, Read, SizeOf, List, Wipe, Start, Services, Signal,
-               Status, Await, BendClocks, StraightenClocks, ClocksOf, LimitMemory, LiftMemoryLimit,
-               MemoryOf, DoDamage, Mend, Peers, SetLinks, CountFrames, LetGo, Fetch>;
+using Every = std::tuple<Info, Beat, Write, MakeProgram, Read, SizeOf, List, Wipe, Start, Services,
+                         Signal, Status, Await, BendClocks, StraightenClocks, ClocksOf, LimitMemory,
+                         LiftMemoryLimit, MemoryOf, DoDamage, Mend, Peers, SetLinks, CountFrames,
+                         LetGo, Fetch, MountDisk, AskDisk, NextFsync, ResumeFsync>;
 
 }  // namespace calls
 

@@ -11,7 +11,7 @@ add_library(clew_ssh STATIC
   ${CMAKE_CURRENT_LIST_DIR}/ssh_network.cpp
 )
 target_include_directories(clew_ssh SYSTEM PRIVATE ${SSH_INCLUDE})
-target_link_libraries(clew_ssh PUBLIC clew_harness clew_agent_protocol PRIVATE ${SSH_LIBRARY})
+target_link_libraries(clew_ssh PUBLIC clew_harness clew_agent_protocol PRIVATE ${SSH_LIBRARY} OpenSSL::Crypto)
 joined_code(clew_ssh)
 
 add_library(clew_agent_protocol STATIC ${CMAKE_CURRENT_LIST_DIR}/frames.cpp)

@@ -1,6 +1,7 @@
 #include "harness/ssh/ssh_channel.h"
 
 #include <libssh/libssh.h>
+#include <openssl/sha.h>
 #include <poll.h>
 #include <sys/socket.h>
 #include <sys/utsname.h>
@@ -30,15 +31,16 @@ constexpr std::size_t most_chatter = std::size_t{1} << 16;  // Of login scripts,
 constexpr const char* ready_words = "clew-ready ";
 
 // Both words and numbers are of the shell script below.
-enum Exit : std::uint8_t { no_folder = 81, no_room = 82, not_executed = 83 };
+enum Exit : std::uint8_t { no_folder = 81, no_room = 82, not_executed = 83, other_hash = 84 };
 
-// Run by whatever the login shell is. The agent comes as the script's input, its size before it.
-// Where it cannot be started nothing of it stays.
+// Run by whatever the login shell is. The agent comes as the script's input, size and hash before
+// it. Where it cannot be started nothing of it stays.
 constexpr const char* bootstrap_script =
     R"sh(exec sh -c 'd=$(mktemp -d "FOLDER/clew.XXXXXXXXXX") || exit 81
 trap "rm -rf $d" EXIT; trap "exit 1" HUP INT TERM
-echo "clew-ready $(uname -m)"; read -r n
+echo "clew-ready $(uname -m)"; read -r n h
 head -c $n >$d/agent && [ $(wc -c <$d/agent) = $n ] || exit 82
+! command -v sha256sum >/dev/null || sha256sum <$d/agent | grep -q ^$h || exit 84
 chmod 700 $d/agent; $d/agent 2>/dev/null; [ $? = 254 ] || exit 83
 s=; [ SUDO = no ] || [ $(id -u) = 0 ] || { sudo -n true 2>/dev/null && s="sudo -n"; }
 trap - EXIT; exec $s $d/agent $d "$SSH_CONNECTION"')sh";
@@ -63,6 +65,16 @@ std::string agent_program(const std::string& machine) {
   throw EnvironmentError("its processor is " + machine + ", and there is no " +
                          (here / name).string() +
                          " yet; harness/ssh/README.md tells how to make it");
+}
+
+// As sha256sum prints it.
+std::string hash_of(const std::string& bytes) {
+  static constexpr std::string_view digits = "0123456789abcdef";
+  std::array<unsigned char, SHA256_DIGEST_LENGTH> sum{};
+  SHA256(reinterpret_cast<const unsigned char*>(bytes.data()), bytes.size(), sum.data());
+  std::string text;
+  for (const unsigned char byte : sum) text += {digits[byte >> 4U], digits[byte & 15U]};
+  return text;
 }
 
 // libssh writes to sockets whose other end may be gone. Of the calling thread.
@@ -145,6 +157,7 @@ struct SshChannel::State {
       case Exit::not_executed:
         fail("programs in " + access.folder +
              " cannot be executed; name another by --remote-folder");
+      case Exit::other_hash: fail("the agent arrived with another hash, and was not started");
       default: fail("its shell ended before the agent had started" + tail);
     }
   }
@@ -254,7 +267,7 @@ SshChannel::SshChannel(const SshNode& node, const SshAccess& access, Deadline de
   if (ssh_channel_request_exec(state.channel, bootstrap(access).c_str()) != SSH_OK)
     state.fail("its sshd executes nothing: " + std::string(ssh_get_error(state.session)));
   const std::string agent = state.agent_for(state.await_line(ready_words, access, deadline));
-  state.send(std::to_string(agent.size()) + "\n" + agent, access);
+  state.send(std::to_string(agent.size()) + " " + hash_of(agent) + "\n" + agent, access);
   const std::string protocol = state.await_line(agent_greeting, access, deadline);
   if (protocol != std::to_string(agent_protocol))
     state.fail("its agent speaks protocol " + protocol + ", not " + std::to_string(agent_protocol));

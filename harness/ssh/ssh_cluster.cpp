@@ -119,6 +119,10 @@ void SshCluster::introduce(std::uint64_t seed) {
   network_ = std::make_unique<SshNetwork>(std::move(agents));
 }
 
+void SshCluster::mount_disks() {
+  at_once(machines_.size(), logins_at_once, [&](std::size_t i) { machines_[i]->mount_disk(); });
+}
+
 SshMachine& SshCluster::at(const Node& node) const {
   return *machines_.at(static_cast<std::size_t>(node.id - 1));
 }

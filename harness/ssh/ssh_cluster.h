@@ -37,6 +37,8 @@ class SshCluster final : public Cluster {
   Fd dial(const Node& node, std::uint16_t port, Deadline deadline, std::string& why) override;
   Network* network() override { return network_.get(); }
 
+  // Disks that can lose something, before any server is started. Throws EnvironmentError.
+  void mount_disks();
   SshMachine& at(const Node& node) const;
 
  private:

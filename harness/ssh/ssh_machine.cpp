@@ -1,10 +1,13 @@
 #include "harness/ssh/ssh_machine.h"
 
+#include <sys/utsname.h>
+
 #include <algorithm>
 #include <array>
 #include <fstream>
 
 #include "harness/error.h"
+#include "harness/node/disk/fuse_disk.h"
 
 namespace clew {
 
@@ -45,14 +48,43 @@ std::pair<std::string, std::vector<std::string>> folders_in(const std::string& v
   return {name, folders};
 }
 
+std::string with_each_replaced(std::string text, const std::string& old, const std::string& by) {
+  for (std::size_t at = 0; (at = text.find(old, at)) != std::string::npos; at += by.size())
+    text.replace(at, old.size(), by);
+  return text;
+}
+
+bool has_our_processor(const AgentInfo& info) {
+  utsname ours{};
+  ::uname(&ours);
+  return info.kernel.ends_with(ours.machine);
+}
+
+class SshDisk final : public ServedDisk {
+ public:
+  explicit SshDisk(AgentLink& agent) : agent_(agent) {}
+  ~SshDisk() override { end_watch(); }
+
+  std::string ask(const std::string& request) override {
+    return agent_.call<calls::AskDisk>(request);
+  }
+  std::string next_fsync() override { return agent_.call<calls::NextFsync>(); }
+  void resume_fsync(const std::string& number) override { agent_.call<calls::ResumeFsync>(number); }
+
+ private:
+  AgentLink& agent_;
+};
+
 }  // namespace
 
 std::string why_not(Need need, const AgentInfo& info) {
-  if (need == Need::lossy_disks) return "disks of other machines are ordinary ones";
+  if (need == Need::lossy_disks && !has_our_processor(info))
+    return "clew-disk is built for this machine's processor only";
   if (need == Need::pipe_logs) return "servers of other machines print into files";
   const bool shapes = need == Need::hold_links || need == Need::shape_links;
   const std::string why = need == Need::cut_links     ? info.no_cuts
                           : need == Need::bend_clocks ? info.no_clocks
+                          : need == Need::lossy_disks ? info.no_disk
                           : shapes                    ? info.no_queue
                                                       : "";
   return why.empty() || info.root ? why : why + "; log in as root, or allow sudo -n";
@@ -115,7 +147,18 @@ void SshMachine::fetch(const std::string& file, const fs::path& to) const {
   }
 }
 
-void SshMachine::wipe() { agent_->call<calls::Wipe>(); }
+void SshMachine::wipe() {
+  agent_->call<calls::Wipe>();
+  if (disk_) disk_->flush();  // Or a power loss brought it back.
+}
+
+void SshMachine::mount_disk() {
+  const fs::path program = FuseDisk::program();
+  if (program.empty()) throw EnvironmentError(FuseDisk::why_not());
+  send_file(program, "clew-disk");
+  agent_->call<calls::MountDisk>();
+  disk_ = std::make_unique<SshDisk>(*agent_);
+}
 
 void SshMachine::send_file(const fs::path& local, const std::string& to) {
   std::ifstream in(local, std::ios::binary);
@@ -140,7 +183,7 @@ fs::path SshMachine::bring(const fs::path& local) {
   if (fs::is_directory(local)) {
     for (const auto& entry : fs::recursive_directory_iterator(local))
       if (fs::is_regular_file(entry.path()))  // Also behind a link.
-        send_file(entry.path(), to + "/" + fs::relative(entry.path(), local).string());
+        send_file(entry.path(), to + "/" + entry.path().lexically_relative(local).string());
   } else {
     send_file(local, to);
   }
@@ -155,13 +198,18 @@ bool SshMachine::is_local(const std::string& path) const {
 
 std::vector<fs::path> SshMachine::needed_by(const Command& command) const {
   std::vector<fs::path> needed;
+  const bool is_installed = is_local(command.installation);
+  if (is_installed) needed.push_back(command.installation);
+  const auto is_missing = [&](const std::string& path) {
+    return is_local(path) && !(is_installed && path.starts_with(command.installation.string()));
+  };
   for (const std::string& word : command.argv) {
     const std::string path = word.substr(path_in(word));
-    if (is_local(path) && fs::is_regular_file(path)) needed.emplace_back(path);
+    if (is_missing(path) && fs::is_regular_file(path)) needed.emplace_back(path);
   }
   for (const std::string& variable : command.env)
     for (const std::string& folder : folders_in(variable).second)
-      if (is_local(folder)) needed.emplace_back(folder);
+      if (is_missing(folder)) needed.emplace_back(folder);
   return needed;
 }
 
@@ -171,8 +219,9 @@ void SshMachine::start(const std::string& service, const Command& command) {
   if (before_start_) before_start_(command);
   const std::vector<fs::path> needed = needed_by(command);
   const auto there = [&](const std::string& path) {
-    return std::find(needed.begin(), needed.end(), path) == needed.end() ? path
-                                                                         : bring(path).string();
+    if (std::find(needed.begin(), needed.end(), path) != needed.end()) return bring(path).string();
+    if (!is_local(command.installation)) return path;
+    return with_each_replaced(path, command.installation, bring(command.installation));
   };
   Command theirs;
   for (const std::string& word : command.argv) {

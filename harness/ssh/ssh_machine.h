@@ -37,6 +37,9 @@ class SshMachine final : public Machine {
   std::filesystem::path bring(const std::filesystem::path& local);
   // Those of a command that have to be brought.
   std::vector<std::filesystem::path> needed_by(const Command& command) const;
+  // Puts a disk that can lose something under "data", before any server is started. Throws
+  // EnvironmentError.
+  void mount_disk();
   // Copies what is new in the logs. Throws EnvironmentError.
   void copy_logs();
 
@@ -62,7 +65,7 @@ class SshMachine final : public Machine {
   std::optional<MemoryUse> memory_of(const std::string& service) const override;
   Damage damage(const std::string& which, double share, std::uint64_t seed) override;
   bool mend(const Damage& damage) override;
-  Disk* disk() override { return nullptr; }
+  Disk* disk() override { return disk_.get(); }
 
  private:
   bool is_local(const std::string& path) const;
@@ -72,6 +75,7 @@ class SshMachine final : public Machine {
   SshChannel channel_;
   std::unique_ptr<AgentLink> agent_;  // Goes before the channel.
   AgentInfo info_;
+  std::unique_ptr<Disk> disk_;
   std::function<void(const Command&)> before_start_;
   std::mutex bringing_;  // Guards the next one, held while something is sent.
   std::map<std::filesystem::path, std::filesystem::path> brought_;

@@ -246,7 +246,8 @@ class Galera final : public System, public HasManualRecovery, public RaisesAlarm
                  // Needs neither a second port nor another user.
                  "--wsrep-sst-method=mysqldump",
                  "--wsrep-sst-receive-address=" + url_host(node.address) + ":3306"},
-        .env = {libraries(root_)}};
+        .env = {libraries(root_)},
+        .installation = root_};
     command.argv.insert(command.argv.end(), node_args_.begin(), node_args_.end());
     return {.command = std::move(command), .files = {{.path = "start.sh", .text = start_script}}};
   }

@@ -147,6 +147,7 @@ class Zookeeper final : public System, public HasPrimary, public HasVersions, pu
     command.argv.insert(command.argv.end(), {"-cp", class_path(servers_.program(node)),
                                              "org.apache.zookeeper.server.quorum.QuorumPeerMain",
                                              (folder / "zoo.cfg").string()});
+    command.installation = jars_of(servers_.program(node));
     return {{.command = std::move(command),
              .files = {{.path = "zoo.cfg", .text = configuration(cluster, node)},
                        {.path = "data/zookeeper/myid", .text = std::to_string(node.id)}}}};
@@ -200,6 +201,9 @@ class Zookeeper final : public System, public HasPrimary, public HasVersions, pu
   }
 
   // Debian has one folder for all that is Java; a release has one of its own.
+  static std::filesystem::path jars_of(const std::filesystem::path& program) {
+    return program.extension() == ".jar" ? program.parent_path() : lib_of(program);
+  }
   static std::string class_path(const std::filesystem::path& program) {
     if (program.extension() != ".jar") return lib_of(program).string() + "/*";
     std::string path;

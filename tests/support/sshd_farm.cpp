@@ -89,15 +89,16 @@ SshdFarm::SshdFarm(int nodes, const fs::path& folder, const std::string& more)
                                  "\nPidFile none\nUsePAM no\nStrictModes no\nUseDNS no\n"
                                  "PermitRootLogin yes\nMaxStartups 100\nAuthorizedKeysFile " +
                                  file("key.pub").string() + "\n" + more + "\n");
-  for (const Node& node : lab_.nodes())
-    lab_.start(node, {.argv = {sshd, "-D", "-e", "-f", file("sshd_config").string()}});
-  for (const Node& node : lab_.nodes()) {
-    const Deadline deadline = Clock::now() + std::chrono::seconds(20);
-    std::string why;
-    while (!lab_.dial(node, 22, deadline, why))
-      if (left(deadline) == Nanos{0}) throw HarnessError("no sshd on " + node.name + ": " + why);
-  }
+  for (const Node& node : lab_.nodes()) boot(node);
   await_quiet();
+}
+
+void SshdFarm::boot(const Node& node) {
+  lab_.start(node, {.argv = {sshd, "-D", "-e", "-f", file("sshd_config").string()}});
+  const Deadline deadline = Clock::now() + std::chrono::seconds(20);
+  std::string why;
+  while (!lab_.dial(node, 22, deadline, why))
+    if (left(deadline) == Nanos{0}) throw HarnessError("no sshd on " + node.name + ": " + why);
 }
 
 // Our own calls of each sshd would count as a change.

@@ -30,6 +30,9 @@ class SshdFarm {
   // for, as in any network; the clients' side is fd58::fe.
   void speak_ipv6();
 
+  // Starts the sshd of one whose processes have all ended, and waits until it listens.
+  void boot(const Node& node);
+
   std::string address(const Node& node) const;
   // All that clew could change on the nodes, seen from outside, a line each: processes, files and
   // mounts; addresses, routes, rules and queues of the network.

@@ -81,8 +81,8 @@ TEST_F(Ssh, WhoeverIsKilledInTheMiddleOfAFaultTheMachinesAreAsBefore) {
     const Nanos gap = wall_clock_gap();
     // A small store, for it is sent each time.
     run_command({CLEW_BINARY, "new", "my"}, Clock::now() + 20s, site.folder.path());
-    constexpr std::array faults{"partition", "packet", "hold", "clock",
-                                "pause",     "kill",   "cpu",  "memory"};
+    constexpr std::array faults{"partition", "packet", "hold",   "clock", "pause",
+                                "kill",      "cpu",    "memory", "disk",  "power-loss"};
     for (int i = first; i < first + kills && !HasFailure(); ++i) {
       const std::string fault = faults.at(static_cast<std::size_t>(i / 3) % faults.size());
       SCOPED_TRACE(std::to_string(i) + ": " + fault);
@@ -128,6 +128,88 @@ TEST_F(Ssh, WhenAnAgentIsKilledItsServersEndAndThatIsTold) {
       (void)site.log_in();  // Clears away what both had left.
       EXPECT_EQ(left_over(), "") << both;
     }
+  });
+}
+
+// All that run on machine `id`, its sshd among them.
+std::vector<pid_t> processes_of(const SshSite& site, int id) {
+  const fs::path network = "/proc/self/fd/" + std::to_string(site.farm.lab().netns(id));
+  std::vector<pid_t> found;
+  std::error_code gone;
+  for (const auto& entry : fs::directory_iterator("/proc"))
+    if (fs::equivalent(entry.path() / "ns/net", network, gone))
+      found.push_back(std::stoi(entry.path().filename()));
+  return found;
+}
+
+// Two machines with a server each, between which nothing passes.
+void cut_in_two(const SshSite& site, SshCluster& cluster) {
+  for (const Node& node : cluster.nodes()) cluster.start(node, {.argv = {"/bin/sleep", "31415"}});
+  LinkMatrix cut(2);
+  cut.at(1, 2).hole = cut.at(2, 1).hole = true;
+  cluster.network()->overlay("a", cut);
+  EXPECT_FALSE(passes(site.farm, 2, 1));
+}
+
+void expect_first_lost(const SshCluster& cluster) {
+  try {
+    cluster.status(cluster.nodes()[0]);
+    ADD_FAILURE() << "it answers";
+  } catch (const EnvironmentError& e) {
+    EXPECT_TRUE(std::string(e.what()).starts_with("the connection to n1 was lost")) << e.what();
+  }
+}
+
+TEST_F(Ssh, ACutEndsByItselfWhereTheConnectionFallsSilentInTheMiddleOfIt) {
+  in_the_sandbox([] {
+    SshSite site(2);
+    SshCluster cluster = site.log_in();
+    cut_in_two(site, cluster);
+    const fs::path folder = cluster.machine(cluster.nodes()[0]).folder();
+    LinkMatrix cable(2);
+    cable.at(0, 1).hole = cable.at(1, 0).hole = true;
+    site.farm.lab().network()->overlay("cable", cable);
+    EXPECT_TRUE(eventually(15s, [&] { return passes(site.farm, 2, 1); }));
+    EXPECT_FALSE(passes(site.farm, 1, 2)) << "the other one still hears of us";
+    expect_first_lost(cluster);
+    EXPECT_TRUE(eventually(30s, [&] { return !fs::exists(folder); }));
+    site.farm.lab().network()->remove_all();
+  });
+}
+
+TEST_F(Ssh, AMachineThatHangsIsGivenUpAndClearsAwayWhenItWakes) {
+  in_the_sandbox([] {
+    SshSite site(2);
+    {
+      SshCluster cluster = site.log_in();
+      cut_in_two(site, cluster);
+      const std::vector<pid_t> pids = processes_of(site, 1);
+      for (const pid_t pid : pids) ::kill(pid, SIGSTOP);
+      EXPECT_TRUE(eventually(15s, [&] { return passes(site.farm, 2, 1); }));
+      expect_first_lost(cluster);
+      for (const pid_t pid : pids) ::kill(pid, SIGCONT);
+    }
+    EXPECT_TRUE(eventually(30s, [] { return left_over().empty(); })) << left_over();
+  });
+}
+
+TEST_F(Ssh, AMachineThatRebootsIsToldAndTheNextLoginRemovesWhatItKept) {
+  in_the_sandbox([] {
+    SshSite site(2);
+    {
+      SshCluster cluster = site.log_in();
+      cut_in_two(site, cluster);
+      const std::vector<pid_t> pids = processes_of(site, 1);
+      for (const int signal : {SIGSTOP, SIGKILL})  // None has the time to see another one go.
+        for (const pid_t pid : pids) ::kill(pid, signal);
+      expect_first_lost(cluster);
+    }
+    EXPECT_NE(left_over(), "");
+    const Node& node = site.farm.lab().nodes()[0];
+    ASSERT_TRUE(site.farm.lab().await(node, Life::gone, Clock::now() + 10s));
+    site.farm.boot(node);
+    (void)site.log_in();
+    EXPECT_TRUE(eventually(10s, [] { return left_over().empty(); })) << left_over();
   });
 }
 

@@ -6,10 +6,12 @@
 #include <sys/mount.h>
 #include <sys/stat.h>
 
+#include <atomic>
 #include <csignal>
 #include <fstream>
 
 #include "harness/error.h"
+#include "harness/node/disk/fuse_disk.h"
 #include "tests/harness/ssh/site.h"
 
 namespace clew {
@@ -234,6 +236,96 @@ TEST_F(Ssh, LoginScriptsMayPrintAndBeSlow) {
     std::ofstream(home / ".ssh/rc") << "echo Welcome; echo clew-agent is no word >&2; sleep 1\n";
     EXPECT_EQ(site.refusal(SshdFarm::plain_user), "none");
   });
+}
+
+// What `script` prints on the first machine; $0 is `installation`.
+std::string printed_by(SshCluster& cluster, const std::string& script,
+                       const fs::path& installation = {}) {
+  const Node& node = cluster.nodes()[0];
+  cluster.start(node,
+                {.argv = {"/bin/sh", "-c", script, installation}, .installation = installation});
+  EXPECT_TRUE(cluster.await(node, Life::gone, Clock::now() + 20s));
+  return cluster.machine(node).read("log", 0, 1000);
+}
+
+TEST_F(Ssh, ADiskThereLosesWhatWasNotFsyncedAndTheMachineSeesNoMount) {
+  if (const std::string why = FuseDisk::why_not(); !why.empty()) GTEST_SKIP() << why;
+  in_the_sandbox([] {
+    SshSite site(1);
+    EXPECT_NE(site.log_in(SshdFarm::plain_user).why_not(Need::lossy_disks), "");
+    {
+      std::atomic<int> fsyncs = 0;
+      SshCluster cluster = site.log_in(SshdFarm::sudo_user);
+      cluster.mount_disks();
+      Machine& machine = cluster.machine(cluster.nodes()[0]);
+      machine.disk()->set({.flush_every = {}});
+      machine.disk()->watch_fsyncs([&](const std::string& /*path*/) { ++fsyncs; });
+      EXPECT_EQ(printed_by(cluster, "echo kept >data/a; sync data/a; echo lost >>data/a"), "");
+      EXPECT_EQ(fsyncs, 1);
+      EXPECT_TRUE(fs::is_empty(machine.folder() / "data"));
+      EXPECT_EQ(machine.disk()->lose(0, 1).lost_pages, 1U);
+      EXPECT_EQ(machine.read("data/a", 0, 100), "kept\n");
+    }
+    EXPECT_EQ(left_over(), "");
+  });
+}
+
+TEST_F(Ssh, AnInstallationIsSentWholeWithWhatItsLinksLeadTo) {
+  in_the_sandbox([] {
+    SshSite site(1);
+    const fs::path ours = site.folder / "installation";
+    fs::create_directories(ours / "lib");
+    std::ofstream(ours / "lib/a.so.1.2") << "a library";
+    fs::create_symlink("a.so.1.2", ours / "lib/a.so.1");
+    fs::permissions(ours, fs::perms::owner_all);  // The machines share our files.
+    SshCluster cluster = site.log_in(SshdFarm::plain_user);
+    EXPECT_EQ(printed_by(cluster, "cat $0/lib/a.so.1", ours), "a library");
+  });
+}
+
+TEST_F(Ssh, AnAgentThatArrivesChangedIsNotStarted) {
+  in_the_sandbox([] {
+    SshSite site(1, "PermitUserEnvironment yes");
+    const fs::path home = site.farm.file(SshdFarm::plain_user);
+    fs::create_directory(home / ".ssh");
+    std::ofstream(home / ".ssh/environment") << "PATH=" << home.string() << ":/usr/bin:/bin\n";
+    std::ofstream(home / "head") << "#!/bin/sh\n/usr/bin/head \"$@\" | tr a b\n";
+    fs::permissions(home / "head", fs::perms::all);
+    site.expect_refusal("the agent arrived with another hash", SshdFarm::plain_user);
+  });
+}
+
+TEST_F(Ssh, AMachineBehindAJumpHostStaysInReachThoughTheTwoAreCut) {
+  in_the_sandbox([] {
+    SshSite site(2);
+    // The jump is made by the program ssh, which reads the machine's own configuration.
+    ASSERT_EQ(::mount(site.access.config.c_str(), "/etc/ssh/ssh_config", nullptr, MS_BIND, nullptr),
+              0);
+    std::ofstream(site.access.config, std::ios::app)
+        << "  StrictHostKeyChecking no\nHost 10.88.0.2\n  ProxyJump 10.88.0.1\n";
+    SshCluster cluster = site.log_in();
+    EXPECT_EQ(cluster.at(cluster.nodes()[1]).info().clients, "10.88.0.1");
+    LinkMatrix cut(2);
+    cut.at(1, 2).hole = cut.at(2, 1).hole = true;
+    cluster.network()->overlay("a", cut);
+    EXPECT_FALSE(passes(site.farm, 1, 2));
+    EXPECT_EQ(cluster.status(cluster.nodes()[1]).life, Life::absent);
+  });
+}
+
+// Namespaces have one wall clock, so here the test answers in place of an agent.
+TEST(AgentLink, MeasuresHowFarTheOtherClockIsAhead) {
+  std::array<int, 2> ends{};
+  ASSERT_EQ(::socketpair(AF_UNIX, SOCK_STREAM, 0, ends.data()), 0);
+  const Fd far(ends[0]);
+  const AgentLink link("n1", Fd(ends[1]), [] { return ""; });
+  WireWriter time;
+  ASSERT_TRUE(readable(far, 10'000));
+  time.put(Nanos(std::chrono::system_clock::now().time_since_epoch() + 1h));
+  FrameWriter(far.get()).write({.id = 1, .kind = FrameKind::result, .content = time.take()},
+                               Clock::now() + 10s);
+  ASSERT_TRUE(eventually(10s, [&] { return link.clock_gap().within != Nanos::max(); }));
+  EXPECT_LT(std::chrono::abs(link.clock_gap().ahead - 1h), link.clock_gap().within + 100ms);
 }
 
 }  // namespace

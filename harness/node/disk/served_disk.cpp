@@ -1,0 +1,63 @@
+#include "harness/node/disk/served_disk.h"
+
+#include <algorithm>
+#include <sstream>
+#include <utility>
+
+#include "harness/error.h"
+
+namespace clew {
+namespace {
+
+DiskCounts parse_counts(const std::string& answer) {
+  std::istringstream words(answer);
+  std::string ok;
+  DiskCounts c;
+  if (!(words >> ok >> c.writes >> c.fsyncs >> c.lied >> c.slowed >> c.hung >> c.errors >>
+        c.refused >> c.rotten >> c.lost_pages >> c.lost_names >> c.unsynced_pages >>
+        c.unsynced_names >> c.waiting_fsyncs))
+    throw EnvironmentError("a disk answered '" + answer + "'");
+  return c;
+}
+
+}  // namespace
+
+void ServedDisk::set(const DiskRules& rules) {
+  std::ostringstream request;
+  request << "set " << rules.lying_fsync << ' ' << rules.slow_fsync.count() << ' '
+          << rules.hanging_fsync << ' ' << rules.fsync_error << ' ' << rules.write_error << ' '
+          << rules.read_error << ' ' << rules.full << ' ' << rules.rotten_read << ' '
+          << rules.flush_every.count();
+  ask(request.str());
+}
+
+DiskCounts ServedDisk::counts() { return parse_counts(ask("counts")); }
+
+void ServedDisk::flush() { ask("flush"); }
+
+void ServedDisk::hold_fsyncs(Nanos at_most) { ask("hold " + std::to_string(at_most.count())); }
+
+void ServedDisk::watch_fsyncs(OnFsync on_fsync) {
+  watch_ = {};
+  if (on_fsync)
+    watch_ = std::jthread([this, on_fsync = std::move(on_fsync)](const std::stop_token& stop) {
+      watch(on_fsync, stop);
+    });
+  ask(watch_.joinable() ? "bell 1" : "bell 0");
+}
+
+void ServedDisk::watch(const OnFsync& on_fsync, const std::stop_token& stop) try {
+  while (!stop.stop_requested()) {
+    const std::string told = next_fsync();
+    if (told.empty()) continue;
+    const std::size_t space = std::min(told.find(' '), told.size() - 1);
+    on_fsync(told.substr(space + 1));
+    resume_fsync(told.substr(0, space));
+  }
+} catch (const EnvironmentError&) {}  // Whoever asks the disk next is told.
+
+DiskCounts ServedDisk::lose(double kept, std::uint64_t seed) {
+  return parse_counts(ask("lose " + std::to_string(kept) + " " + std::to_string(seed)));
+}
+
+}  // namespace clew
