@@ -72,6 +72,17 @@ class System {
   virtual std::unique_ptr<Client> connect(Cluster& cluster, const Node& node) = 0;
 };
 
+// Optional face: systems whose clients can use a cluster that somebody else runs (--existing).
+class Attachable {
+ public:
+  virtual ~Attachable() = default;
+  // Makes what clients work on, unless it is there: a table, a parent node. Changes no setting, and
+  // may be asked again. Without prepare(). "", or why not.
+  virtual std::string attach(Cluster& /*cluster*/, const Node& /*via*/, Deadline /*deadline*/) {
+    return {};
+  }
+};
+
 // A node's own claim about who leads, read live.
 struct Leadership {
   std::string leader{};  // Node name; empty: it knows none.

@@ -16,7 +16,7 @@
 #include "harness/lab/lab.h"
 #include "harness/run/run.h"
 #include "harness/ssh/ssh_cluster.h"
-#include "harness/systems/described/described_system.h"
+#include "harness/systems/existing_cluster.h"
 #include "nemesis/schedule/plan.h"
 #include "reports/results/assemble.h"
 #include "reports/results/gates.h"
@@ -175,8 +175,8 @@ std::unique_ptr<Cluster> make_cluster(const TestArguments& test, const RunDir& d
   const std::filesystem::path folder = dir.file("nodes");
   std::unique_ptr<SshCluster> behind_ssh =
       test.ssh.is_used() ? log_in(test, folder, seed, display) : nullptr;
-  if (existing_nodes(test.system) > 0)
-    return existing_cluster(test.system, folder, std::move(behind_ssh));
+  if (!test.existing.empty())
+    return std::make_unique<ExistingCluster>(test.existing, folder, std::move(behind_ssh));
   const bool lossy_disks = std::any_of(schedule.begin(), schedule.end(), needs_lossy_disks);
   if (behind_ssh) {
     // Where they cannot be had, the run tells which fault that costs.
@@ -213,6 +213,10 @@ int test_run(const TestArguments& test, const Voice& voice, System& system, cons
   results.faults = std::move(recorded.faults);
   results.leaders = std::move(recorded.leaders);
   results.warnings = std::move(recorded.warnings);
+  if (test.attach)
+    results.warnings.emplace_back(
+        "it ran already, so only its answers were judged: no logs, leaders or members; the keys of "
+        "this run, clew-*, are still there");
   if (!display.trouble().empty()) results.warnings.push_back(display.trouble());
 
   display.phase("judging");

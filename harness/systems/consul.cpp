@@ -29,7 +29,7 @@ constexpr ServerTable consul_table{.system = "consul",
                                    .newest = "1.8",
                                    .sources = consul_sources};
 
-class Consul final : public System, public HasPrimary, public RaisesAlarms {
+class Consul final : public System, public Attachable, public HasPrimary, public RaisesAlarms {
  public:
   static constexpr std::string_view name = "consul";
   static constexpr std::string_view summary =

@@ -56,6 +56,7 @@ std::string decimal_id(const Member& member) {
 }
 
 class Etcd final : public System,
+                   public Attachable,
                    public HasPrimary,
                    public HasMembership,
                    public HasVersions,

@@ -1,6 +1,10 @@
 #include "harness/systems/existing_cluster.h"
 
+#include <arpa/inet.h>
+
+#include <algorithm>
 #include <array>
+#include <charconv>
 #include <cstdio>
 #include <random>
 
@@ -60,6 +64,22 @@ class UntouchedMachine final : public Machine {
   const std::filesystem::path folder_;
 };
 
+// A system that runs already may keep the keys of earlier runs: each run has its own.
+class FreshKeys final : public Client {
+ public:
+  FreshKeys(std::string prefix, std::unique_ptr<Client> client)
+      : prefix_(std::move(prefix)), client_(std::move(client)) {}
+  Completion invoke(const Op& op, Deadline deadline) override {
+    Op named = op;
+    named.key = prefix_ + op.key;
+    return client_->invoke(named, deadline);
+  }
+
+ private:
+  const std::string prefix_;
+  const std::unique_ptr<Client> client_;
+};
+
 // Another one each time, also where a run is repeated with its seed.
 std::string drawn_prefix() {
   std::array<char, 16> digits{};
@@ -69,13 +89,34 @@ std::string drawn_prefix() {
 
 }  // namespace
 
+std::optional<ExistingNode> parse_existing_node(const std::string& text) {
+  const std::size_t bracket = text.starts_with('[') ? text.find(']') : text.npos;
+  const bool v6 = bracket != text.npos || std::count(text.begin(), text.end(), ':') > 1;
+  const std::size_t colon = std::min(v6 ? text.find(':', bracket) : text.find(':'), text.size());
+  ExistingNode out{.address =
+                       bracket == text.npos ? text.substr(0, colon) : text.substr(1, bracket - 1)};
+  in6_addr parsed{};
+  bool good = ::inet_pton(v6 ? AF_INET6 : AF_INET, out.address.c_str(), &parsed) == 1 &&
+              (bracket == text.npos || colon == std::min(bracket + 1, text.size()));
+  if (colon < text.size()) {
+    const char* const end = text.data() + text.size();
+    const auto [stop, error] = std::from_chars(text.data() + colon + 1, end, out.port);
+    good = good && error == std::errc{} && stop == end && out.port != 0;
+  }
+  return good ? std::optional(out) : std::nullopt;
+}
+
 ExistingCluster::ExistingCluster(std::vector<ExistingNode> nodes,
                                  const std::filesystem::path& folder,
                                  std::unique_ptr<Cluster> behind)
     : key_prefix_(drawn_prefix()), given_(std::move(nodes)), behind_(std::move(behind)) {
-  for (const ExistingNode& each : given_) {
+  for (ExistingNode& each : given_) {
     const int id = static_cast<int>(nodes_.size()) + 1;
-    nodes_.push_back({.id = id, .name = "n" + std::to_string(id), .address = each.address});
+    const Node* machine = behind_ ? &behind_->nodes()[nodes_.size()] : nullptr;
+    if (machine != nullptr && each.address.empty()) each.address = machine->address;
+    nodes_.push_back({.id = id,
+                      .name = machine != nullptr ? machine->name : "n" + std::to_string(id),
+                      .address = each.address});
     machines_.push_back(std::make_unique<UntouchedMachine>(folder / nodes_.back().name));
   }
 }
@@ -88,6 +129,10 @@ std::string ExistingCluster::why_not(Need need) const {
 
 Machine& ExistingCluster::machine(const Node& node) {
   return *machines_.at(static_cast<std::size_t>(node.id - 1));
+}
+
+std::unique_ptr<Client> ExistingCluster::with_fresh_keys(std::unique_ptr<Client> client) const {
+  return std::make_unique<FreshKeys>(key_prefix_, std::move(client));
 }
 
 Fd ExistingCluster::dial(const Node& node, std::uint16_t port, Deadline deadline,

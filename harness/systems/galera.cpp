@@ -67,12 +67,15 @@ seqno:   0
 safe_to_bootstrap: 1
 )";
 
-class Galera final : public System, public HasManualRecovery, public RaisesAlarms {
+class Galera final : public System,
+                     public Attachable,
+                     public HasManualRecovery,
+                     public RaisesAlarms {
  public:
   static constexpr std::string_view name = "galera";
   static constexpr std::string_view summary =
       "MariaDB with Galera, tried with 10.11: every node takes changes; over SQL";
-  static constexpr std::array<OptionSpec, 4> options{{
+  static constexpr std::array<OptionSpec, 5> options{{
       {"node-arg", OptionSpec::Kind::many, "",
        "passed on to every server, as --node-arg=--wsrep-slave-threads=4"},
       {"read-timeout", OptionSpec::Kind::duration, "1h",
@@ -82,6 +85,7 @@ class Galera final : public System, public HasManualRecovery, public RaisesAlarm
       {"sync-wait", OptionSpec::Kind::number, "7",
        "wsrep_sync_wait; 7: all wait for what was acknowledged before; 0: reads may return the "
        "past"},
+      sql_login_option,
   }};
 
   explicit Galera(const Options& given)
@@ -91,6 +95,7 @@ class Galera final : public System, public HasManualRecovery, public RaisesAlarm
     if (sync_wait_ < 0 || sync_wait_ > 15)
       throw UsageError("--sync-wait: must be between 0 and 15");
     if (suspect_ < 0.5) throw UsageError("--suspect-timeout: must be at least 500ms");
+    client_.login = sql_login(given);
     client_.session = {"SET SESSION wsrep_sync_wait = " + std::to_string(sync_wait_)};
     client_.definitely_refused = [](int code) { return definitely_refused(galera_errors(), code); };
     client_.read_timeout = given.duration("read-timeout");
@@ -129,6 +134,10 @@ class Galera final : public System, public HasManualRecovery, public RaisesAlarm
     await_readiness(cluster, "Galera", deadline, [&] { return find_obstacle(cluster, deadline); });
   }
 
+  std::string attach(Cluster& cluster, const Node& via, Deadline deadline) override {
+    return SqlNode(cluster, via, {.port = client_.port, .login = client_.login})
+        .make_schema(deadline);
+  }
   std::unique_ptr<Client> connect(Cluster& cluster, const Node& node) override {
     return std::make_unique<SqlClient>(cluster, node, client_);
   }

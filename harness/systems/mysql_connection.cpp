@@ -1,5 +1,7 @@
 #include "harness/systems/mysql_connection.h"
 
+#include <openssl/sha.h>
+
 #include <string_view>
 #include <utility>
 
@@ -121,27 +123,61 @@ SqlResult take_result(ByteStream& stream, Deadline deadline) {
   }
 }
 
-std::string login() {
+constexpr std::string_view native_password = "mysql_native_password";
+
+std::string sha1(const std::string& bytes) {
+  std::string sum(SHA_DIGEST_LENGTH, '\0');
+  SHA1(reinterpret_cast<const unsigned char*>(bytes.data()), bytes.size(),
+       reinterpret_cast<unsigned char*>(sum.data()));
+  return sum;
+}
+
+std::string proof_of(const std::string& password, std::string_view salt) {
+  std::string proof = sha1(password);
+  const std::string mask = sha1(std::string(salt) + sha1(proof));
+  for (std::size_t i = 0; i < proof.size(); ++i) proof[i] ^= mask[i];
+  return proof;
+}
+
+// Behind the server's version, in two parts.
+std::string salt_in(PacketReader& hello) {
+  hello.take(4);  // The connection's number.
+  const std::string first(hello.take(8));
+  hello.take(19);  // What the server can do.
+  return first + std::string(hello.take(12));
+}
+
+// Of no password all proofs are empty.
+std::string answer_to_hello(PacketReader& hello, const SqlLogin& login) {
+  const std::string proof = login.password.empty() ? "" : proof_of(login.password, salt_in(hello));
   return little_endian(spoken, 4) + little_endian(longest_packet, 4) + utf8mb4 +
-         std::string(23, '\0') + std::string("root\0", 5) + '\0' +
-         std::string("mysql_native_password\0", 22);
+         std::string(23, '\0') + login.user + '\0' + little_endian(proof.size(), 1) + proof +
+         std::string(native_password) + '\0';
+}
+
+std::string answer_to_switch(PacketReader& wish, const SqlLogin& login) {
+  if (login.password.empty()) return {};
+  wish.take(1);
+  if (const std::string method = wish.text_to_zero(); method != native_password)
+    throw Broken{"the server wants " + method + "; give the user " + std::string(native_password)};
+  return proof_of(login.password, wish.take(20));
 }
 
 }  // namespace
 
-std::string MySqlConnection::greet(Deadline deadline) {
+std::string MySqlConnection::greet(Deadline deadline, const SqlLogin& login) {
   ByteStream stream = std::exchange(stream_, {});
   try {
     PacketReader hello(take_packet(stream, deadline));
     if (hello.kind() == packet_error) return "no login: " + error_in(hello).error;
     hello.take(1);  // The version of the protocol.
     version_ = hello.text_to_zero();
-    send_packet(stream, deadline, 1, login());
+    send_packet(stream, deadline, 1, answer_to_hello(hello, login));
     PacketReader answer(take_packet(stream, deadline));
-    if (answer.kind() == packet_end) {  // It wants another proof; of no password all are empty.
-      send_packet(stream, deadline, 3, "");
+    if (answer.kind() == packet_end) {  // It wants another proof.
+      send_packet(stream, deadline, 3, answer_to_switch(answer, login));
       const PacketReader last(take_packet(stream, deadline));
-      if (last.kind() != packet_ok) return "no login: the server wants a password";
+      if (last.kind() != packet_ok) return "no login: the server wants another password";
     } else if (answer.kind() != packet_ok) {
       return "no login: " + error_in(answer).error;
     }

@@ -26,14 +26,18 @@ struct SqlResult {
   bool is_done() const { return fate == Fate::answered && code == 0; }
 };
 
+struct SqlLogin {
+  std::string user = "root", password{};
+};
+
 // One connection in the protocol of MySQL, which MariaDB and TiDB speak, too: one statement at a
 // time, never sent twice.
 class MySqlConnection {
  public:
   explicit MySqlConnection(Fd fd) : stream_(std::move(fd)) {}  // Connected and non-blocking.
 
-  // Logs in as root without a password. "", or why not: then no statement may follow.
-  std::string greet(Deadline deadline);
+  // Logs in by mysql_native_password. "", or why not: then no statement may follow.
+  std::string greet(Deadline deadline, const SqlLogin& login = {});
   const std::string& version() const { return version_; }
 
   SqlResult ask(const std::string& statement, Deadline deadline);

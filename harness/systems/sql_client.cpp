@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "harness/atomic_file.h"
 #include "harness/error.h"
 #include "harness/systems/stored_value.h"
 #include "harness/systems/txn_parts.h"
@@ -81,12 +82,28 @@ std::vector<std::string> sql_schema() {
           "NULL)"};
 }
 
+SqlLogin sql_login(const Options& given) {
+  const std::string file = given.text(sql_login_option.name);
+  if (file.empty()) return {};
+  const std::string text = read_file(file), line = text.substr(0, text.find_first_of("\r\n"));
+  const std::size_t colon = line.find(':');
+  if (colon == std::string::npos)
+    throw UsageError("--login-file " + file + ": write USER:PASSWORD into it");
+  return {.user = line.substr(0, colon), .password = line.substr(colon + 1)};
+}
+
+std::string SqlNode::make_schema(Deadline deadline) {
+  for (const std::string& statement : sql_schema())
+    if (const SqlResult made = ask(statement, deadline); !made.is_done()) return made.error;
+  return {};
+}
+
 std::string SqlNode::begin(Deadline deadline) {
   std::string why;
   Fd socket = cluster_.dial(node_, options_.port, deadline, why);
   if (!socket) return why;
   connection_.emplace(std::move(socket));
-  if (why = connection_->greet(deadline); !why.empty()) return why;
+  if (why = connection_->greet(deadline, options_.login); !why.empty()) return why;
   for (const std::string& statement : options_.session)
     if (const SqlResult done = connection_->ask(statement, deadline); !done.is_done()) {
       connection_.reset();  // It would answer in another mode.

@@ -10,13 +10,20 @@
 
 #include "harness/client.h"
 #include "harness/cluster.h"
+#include "harness/options.h"
 #include "harness/systems/mysql_connection.h"
 
 namespace clew {
 
+inline constexpr OptionSpec sql_login_option{
+    "login-file", OptionSpec::Kind::text, "",
+    "with --existing: a file with USER:PASSWORD; default root without one"};
+SqlLogin sql_login(const Options& given);  // Throws UsageError.
+
 // How a system that speaks MySQL's protocol is asked.
 struct SqlClientOptions {
   std::uint16_t port = 3306;
+  SqlLogin login{};
   std::vector<std::string> session{};  // Statements that each connection begins with.
   // Whether a change that was answered with this error had no effect, and never will have.
   std::function<bool(int code)> definitely_refused = [](int) { return false; };
@@ -34,6 +41,7 @@ class SqlNode {
   SqlResult ask(const std::string& statement, Deadline deadline);
   // Only where the last statement went: in the middle of a transaction.
   SqlResult ask_on(const std::string& statement, Deadline deadline);
+  std::string make_schema(Deadline deadline);  // See sql_schema(). "", or why not.
   // Ends the connection, and with it a transaction that was not committed.
   void hang_up() { connection_.reset(); }
 

@@ -1,5 +1,6 @@
 # What systems are made with; most of its time goes by while it waits. Static libraries may need each other.
 add_library(clew_system_tools STATIC
+  ${CMAKE_CURRENT_LIST_DIR}/attached_system.cpp
   ${CMAKE_CURRENT_LIST_DIR}/client_check.cpp
   ${CMAKE_CURRENT_LIST_DIR}/client_log.cpp
   ${CMAKE_CURRENT_LIST_DIR}/client_program.cpp

@@ -53,12 +53,12 @@ constexpr std::array<TidbTransactions, 4> tidb_transactions{{
      "a transaction that is repeated writes again what it had made of old values"},
 }};
 
-class Tidb final : public System, public HasVersions, public RaisesAlarms {
+class Tidb final : public System, public Attachable, public HasVersions, public RaisesAlarms {
  public:
   static constexpr std::string_view name = "tidb";
   static constexpr std::string_view summary =
       "TiDB's SQL, one server with the store that it carries along, tried with January 2022";
-  static constexpr std::array<OptionSpec, 5> options{{
+  static constexpr std::array<OptionSpec, 6> options{{
       {"bin", OptionSpec::Kind::text, "",
        "a tidb-server of yours; default one that is built once, in some six minutes"},
       {"node-arg", OptionSpec::Kind::many, "", "passed on to the server, as --node-arg=-L=debug"},
@@ -68,6 +68,7 @@ class Tidb final : public System, public HasVersions, public RaisesAlarms {
       {"transactions", OptionSpec::Kind::text, "locking",
        "of --workload bank: locking (SELECT ... FOR UPDATE), plain, optimistic, or retry, which "
        "lose changes"},
+      sql_login_option,
   }};
 
   explicit Tidb(const Options& given)
@@ -79,6 +80,7 @@ class Tidb final : public System, public HasVersions, public RaisesAlarms {
       throw UsageError("--read-staleness: must be between 0 and 60");
     client_ = {
         .port = tidb_port,
+        .login = sql_login(given),
         // The store that it carries along lost money with these.
         .session = {"SET SESSION tidb_enable_async_commit = 0", "SET SESSION tidb_enable_1pc = 0"},
         .definitely_refused =
@@ -120,16 +122,16 @@ class Tidb final : public System, public HasVersions, public RaisesAlarms {
   void await_ready(Cluster& cluster, Deadline deadline) override {
     await_readiness(cluster, "TiDB", deadline, [&]() -> std::string {
       const Node& node = cluster.nodes().front();
-      SqlNode server(cluster, node, client_);
-      for (const std::string& statement : sql_schema())
-        if (const SqlResult made =
-                server.ask(statement, std::min(deadline, Clock::now() + std::chrono::seconds(5)));
-            !made.is_done())
-          return node.name + " does not answer: " + made.error;
-      return {};
+      const std::string why =
+          attach(cluster, node, std::min(deadline, Clock::now() + std::chrono::seconds(5)));
+      return why.empty() ? why : node.name + " does not answer: " + why;
     });
   }
 
+  std::string attach(Cluster& cluster, const Node& via, Deadline deadline) override {
+    return SqlNode(cluster, via, {.port = client_.port, .login = client_.login})
+        .make_schema(deadline);
+  }
   std::unique_ptr<Client> connect(Cluster& cluster, const Node& node) override {
     return std::make_unique<SqlClient>(cluster, node, client_);
   }

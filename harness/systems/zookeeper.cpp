@@ -42,7 +42,11 @@ constexpr std::array<std::pair<std::string_view, ZookeeperReads>, 3> zookeeper_r
      {"sync", ZookeeperReads::sync},
      {"local", ZookeeperReads::local}}};
 
-class Zookeeper final : public System, public HasPrimary, public HasVersions, public RaisesAlarms {
+class Zookeeper final : public System,
+                        public Attachable,
+                        public HasPrimary,
+                        public HasVersions,
+                        public RaisesAlarms {
  public:
   static constexpr std::string_view name = "zookeeper";
   static constexpr std::string_view summary =
@@ -158,6 +162,9 @@ class Zookeeper final : public System, public HasPrimary, public HasVersions, pu
                     [&] { return find_obstacle(cluster, deadline); });
   }
 
+  std::string attach(Cluster& cluster, const Node& via, Deadline deadline) override {
+    return ZookeeperClient(cluster, via, client_).make_root(deadline);
+  }
   std::unique_ptr<Client> connect(Cluster& cluster, const Node& node) override {
     return std::make_unique<ZookeeperClient>(cluster, node, client_);
   }

@@ -95,5 +95,35 @@ TEST_F(Existing, AStaleReadOfAClusterThatRunsAlreadyIsFound) {
   EXPECT_NE(result.out.find("Stale read"), std::string::npos) << result.out;
 }
 
+TEST_F(Existing, AnEtcdOfSomebodyElseIsTestedTwiceAndRunsOn) {
+  if (const std::string why = testing::missing_for_clusters(); !why.empty()) GTEST_SKIP() << why;
+  const Process etcd({.argv = {fetch_debian_package("etcd-server", cache()) / "usr/bin/etcd",
+                               "--listen-peer-urls=http://127.43.0.1:12380",
+                               "--listen-client-urls=http://127.43.0.1:12379",
+                               "--advertise-client-urls=http://127.43.0.1:12379"},
+                      .log = folder_.path() / "log",
+                      .cwd = folder_.path()});
+  const CommandResult result =
+      testing::clew({"test", "etcd", "--existing", "--nodes=127.43.0.1:12379", "--time-limit=1",
+                     "--test-count=2"},
+                    folder_.path());
+  EXPECT_EQ(result.exit_code, 0) << result.out << result.err;
+  EXPECT_NE(result.out.find("only its answers were judged"), std::string::npos) << result.out;
+  EXPECT_EQ(etcd.status().life, Life::running);
+}
+
+TEST_F(Existing, WhatWouldTouchItOrCannotReachItIsRefused) {
+  for (const auto& [system, option, why] :
+       {std::tuple{"etcd", "--nemesis=kill", "breaks nothing that it did not start"},
+        {"etcd", "--node-arg=--x", "no server is started"},
+        {"etcd@3.5.16", "-q", "the version that it has"},
+        {"rethinkdb", "-q", "need a cluster that clew has set up"}}) {
+    const CommandResult result =
+        testing::clew({"test", system, "--existing", "--nodes=127.43.0.1", option}, folder_.path());
+    EXPECT_EQ(result.exit_code, 254);
+    EXPECT_NE(result.err.find(why), std::string::npos) << result.err;
+  }
+}
+
 }  // namespace
 }  // namespace clew

@@ -247,7 +247,7 @@ FinishedRun one_run(const Arguments& arguments, System& system, std::uint64_t se
       return 255;
     }
   };
-  const bool elsewhere = test.ssh.is_used() || existing_nodes(test.system) > 0;
+  const bool elsewhere = test.ssh.is_used() || !test.existing.empty();
   const int code = elsewhere ? run_outside(body) : run_in_sandbox({}, body);
   if (code <= 3) remember_run(info.system, info.system_version);
   return {.exit_code = code, .folder = dir.path()};

@@ -112,6 +112,9 @@ CLI::App* add_test(CLI::App& app, Arguments& arguments, Raw& raw) {
        "a.example,root@10.0.0.3:2222");
   text("--nodes-file", raw.nodes_file, "FILE", "a file with a node a line");
   add_ssh_options(*run, test.ssh);
+  run->add_flag("--existing", test.attach,
+                "test a cluster that runs already, at --nodes 10.0.0.7,10.0.0.8:4000: nothing is "
+                "started or wiped");
   text("--concurrency", raw.concurrency, "COUNT", "clients; 3n is three for each node");
   text("--time-limit", raw.time_limit, "DURATION", "length of the load, as 60, 90s or 10m");
   text("-r,--rate", raw.rate, "NUMBER", "operations a second in all; 0: as fast as answers come");
@@ -301,13 +304,16 @@ void add_manuals(CLI::App& app, Arguments& arguments, Raw& raw) {
 void understand_test(TestArguments& test, const Raw& raw, const PluginOptions& plugins,
                      const CLI::App& run) {
   if (!test.ssh.is_used()) need_no_ssh_options(run);
-  test.nodes = test.ssh.is_used() ? understand_ssh(test.ssh, raw.nodes, raw.nodes_file, run)
-                                  : parse_nodes(raw.nodes, raw.nodes_file);
+  if (test.ssh.is_used()) {
+    test.nodes = understand_ssh(test.ssh, raw.nodes, raw.nodes_file, run);
+  } else if (!test.attach) {
+    test.nodes = parse_nodes(raw.nodes, raw.nodes_file);
+  }
   const SystemWord word = read_system(test.system);
   test.system = word.name;
   test.versions = word.versions;
   test.system_options = plugins.of(system_owner(test.system));
-  leave_alone_what_runs(test, run);
+  leave_alone_what_runs(test, raw.nodes, run);
   need_one_node_of_one_server(test, run);
   test.concurrency = parse_concurrency(raw.concurrency, static_cast<int>(test.nodes.size()));
   test.time_limit = need_duration("--time-limit", raw.time_limit);

@@ -20,6 +20,7 @@
 #include "harness/clock.h"
 #include "harness/options.h"
 #include "harness/store.h"
+#include "harness/systems/existing_cluster.h"
 
 namespace clew {
 
@@ -50,7 +51,9 @@ struct TestArguments {
   std::string system{};
   std::optional<std::string> versions{};  // Of its servers, see SystemWord.
   std::vector<std::string> nodes{};
-  SshOptions ssh{};  // Where they are.
+  SshOptions ssh{};                      // Where they are.
+  bool attach = false;                   // --existing, of a system that clew could start.
+  std::vector<ExistingNode> existing{};  // Not empty: they run already.
   int concurrency = 0;
   Nanos time_limit{};
   double rate = 0;  // 0: as fast as the answers come.

@@ -4,6 +4,7 @@
 
 #include "harness/cli/options/arguments.h"
 #include "harness/error.h"
+#include "harness/systems/attached_system.h"
 #include "harness/systems/described/described_system.h"
 #include "harness/systems/servers.h"
 
@@ -21,16 +22,18 @@ SystemWord read_system(const std::string& word) {
 
 void need_one_node_of_one_server(TestArguments& test, const CLI::App& command) {
   const auto& entry = SystemRegistry::instance().find("system", test.system);
-  if (!entry.make(test.system_options)->alone()) return;
+  if (test.attach || !entry.make(test.system_options)->alone()) return;
   const bool typed = command.count("--nodes") > 0 || command.count("--nodes-file") > 0;
   if (typed && test.nodes.size() > 1)
     throw UsageError("--nodes: " + test.system +
-                     " is one server here, without copies; leave it out");
+                     " is one server here, without copies; leave it out, or test a cluster of "
+                     "yours by --existing");
   test.nodes.resize(1);
 }
 
 std::unique_ptr<System> make_system(const TestArguments& test) {
   auto system = SystemRegistry::instance().find("system", test.system).make(test.system_options);
+  if (test.attach) return attached(test.system, std::move(system));
   if (!test.versions) return system;
   auto* versions = dynamic_cast<HasVersions*>(system.get());
   if (versions == nullptr)

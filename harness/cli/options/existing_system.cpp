@@ -1,6 +1,7 @@
 #include "harness/cli/options/existing_system.h"
 
 #include <CLI/CLI.hpp>
+#include <sstream>
 
 #include "harness/error.h"
 #include "harness/systems/described/described_system.h"
@@ -9,15 +10,49 @@
 namespace clew {
 namespace {
 
-// Behind SSH there are machines whose links can be cut; their servers are not touched. The nodes
-// are those of the file, in its order.
-void cut_only_links(TestArguments& test, const CLI::App& command, std::size_t nodes,
-                    const std::string& why) {
+// --existing --nodes 10.0.0.7,10.0.0.8:4000; behind SSH each machine tells its address.
+std::vector<ExistingNode> typed_nodes(const TestArguments& test, const std::string& typed,
+                                      const CLI::App& command) {
+  if (test.versions)
+    throw UsageError("--existing: it has the version that it has; write " + test.system);
+  for (const char* name : {"--bin", "--node-arg", "--data"})
+    if (const CLI::Option* option = command.get_option_no_throw(name);
+        option && option->count() > 0)
+      throw UsageError(std::string(name) + ": with --existing no server is started; leave it out");
+  if (test.ssh.is_used()) return std::vector<ExistingNode>(test.nodes.size());
+  const std::string mend = "name its nodes in numbers, as --nodes 10.0.0.7,10.0.0.8:4000";
+  if (command.count("--nodes") == 0 || typed.empty()) throw UsageError("--existing: " + mend);
+  std::vector<ExistingNode> nodes;
+  std::istringstream words(typed);
+  for (std::string word; std::getline(words, word, ',');) {
+    const auto node = parse_existing_node(word);
+    if (!node) throw UsageError("--nodes: '" + word + "' is no address; " + mend);
+    if (node->port != 0 && is_described(test.system))
+      throw UsageError("--nodes: the port is that of [client] in " + test.system +
+                       "; leave it out");
+    nodes.push_back(*node);
+  }
+  return nodes;
+}
+
+// The nodes are those of the file, in its order.
+void need_described_nodes(TestArguments& test, const CLI::App& command, const std::string& why) {
+  if (!test.ssh.is_used()) {
+    for (const char* option : {"--nodes", "--nodes-file"})
+      if (command.count(option) > 0)
+        throw UsageError(std::string(option) + ": " + why + ": its nodes are written there");
+    return;
+  }
+  const std::size_t nodes = test.existing.size();
   if (test.ssh.nodes.size() != nodes)
     throw UsageError("--nodes: " + why + " on " + std::to_string(nodes) + " nodes, and here are " +
                      std::to_string(test.ssh.nodes.size()));
   for (std::size_t i = 0; i < nodes; ++i)
     test.nodes[i] = test.ssh.nodes[i].name = "n" + std::to_string(i + 1);
+}
+
+// Behind SSH there are machines whose links can be cut; their servers are not touched.
+void cut_only_links(TestArguments& test, const CLI::App& command, const std::string& why) {
   if (command.count("--schedule") > 0) return;  // What it has is refused when the cluster is there.
   if (command.count("--nemesis") == 0) test.nemesis = "none";
   for (const FaultSpec& spec : parse_nemesis(test.nemesis, test.nodes))
@@ -28,20 +63,25 @@ void cut_only_links(TestArguments& test, const CLI::App& command, std::size_t no
 
 }  // namespace
 
-void leave_alone_what_runs(TestArguments& test, const CLI::App& command) {
-  const std::size_t nodes = existing_nodes(test.system);
-  if (nodes == 0) return;
-  const std::string why = test.system + " describes a system that runs already";
-  if (test.ssh.is_used()) return cut_only_links(test, command, nodes, why);
-  for (const char* option : {"--nodes", "--nodes-file"})
-    if (command.count(option) > 0)
-      throw UsageError(std::string(option) + ": " + why + ": its nodes are written there");
+void leave_alone_what_runs(TestArguments& test, const std::string& nodes, const CLI::App& command) {
+  test.existing = existing_nodes(test.system);
+  if (test.existing.empty() && !test.attach) return;
+  test.attach = test.existing.empty();
+  const std::string why =
+      test.system + (test.attach ? "" : " describes a system that") + " runs already";
+  if (test.attach) {
+    test.existing = typed_nodes(test, nodes, command);
+  } else {
+    need_described_nodes(test, command, why);
+  }
+  if (test.ssh.is_used()) return cut_only_links(test, command, why);
   if (command.count("--schedule") > 0 || (command.count("--nemesis") > 0 && test.nemesis != "none"))
     throw UsageError("--" + std::string(command.count("--schedule") > 0 ? "schedule" : "nemesis") +
                      ": " + why + ", and clew breaks nothing that it did not start; leave it out");
   test.nemesis = "none";
   test.nodes.clear();
-  for (std::size_t i = 1; i <= nodes; ++i) test.nodes.push_back("n" + std::to_string(i));
+  for (std::size_t i = 1; i <= test.existing.size(); ++i)
+    test.nodes.push_back("n" + std::to_string(i));
 }
 
 }  // namespace clew

@@ -8,9 +8,9 @@ class App;
 
 namespace clew {
 
-// Where test.system runs already, its own nodes are the run's, and there are no faults: clew breaks
-// nothing that it did not start. Throws UsageError if `command` asks for some, but for partitions
-// where its machines are behind SSH. Else does nothing.
-void leave_alone_what_runs(TestArguments& test, const CLI::App& command);
+// Where test.system runs already, as its file says or --existing with `nodes`, those are the run's,
+// and there are no faults: clew breaks nothing that it did not start. Throws UsageError if
+// `command` asks for some, but for partitions where its machines are behind SSH. Else does nothing.
+void leave_alone_what_runs(TestArguments& test, const std::string& nodes, const CLI::App& command);
 
 }  // namespace clew

@@ -78,17 +78,10 @@ std::map<std::string, std::string> add_described_systems() {
   return mistakes;
 }
 
-std::size_t existing_nodes(const std::string& system) {
+std::vector<ExistingNode> existing_nodes(const std::string& system) {
   const auto kept = kept_descriptions().find(system);
   const bool known = kept != kept_descriptions().end() && kept->second;
-  return known ? kept->second->description.existing.size() : 0;
-}
-
-std::unique_ptr<Cluster> existing_cluster(const std::string& system, const fs::path& folder,
-                                          std::unique_ptr<Cluster> behind) {
-  if (existing_nodes(system) == 0) return nullptr;
-  return std::make_unique<ExistingCluster>(kept_descriptions().at(system)->description.existing,
-                                           folder, std::move(behind));
+  return known ? kept->second->description.existing : std::vector<ExistingNode>{};
 }
 
 std::string description_to_keep(const std::string& system) {

@@ -1,12 +1,11 @@
 #pragma once
 
-#include <cstddef>
 #include <filesystem>
 #include <map>
-#include <memory>
 #include <string>
+#include <vector>
 
-#include "harness/cluster.h"
+#include "harness/systems/existing_cluster.h"
 
 namespace clew {
 
@@ -23,13 +22,8 @@ void add_described_system(const std::string& system, const std::filesystem::path
 // The same of each file in this folder that describes one. Returns those with a mistake, and which.
 std::map<std::string, std::string> add_described_systems();
 
-// How many nodes it has where it runs already, and clew only connects to them; else 0.
-std::size_t existing_nodes(const std::string& system);
-// Connects to them; nullptr where there are none. `folder` is for what clients write of each.
-// `behind`: see ExistingCluster.
-std::unique_ptr<Cluster> existing_cluster(const std::string& system,
-                                          const std::filesystem::path& folder,
-                                          std::unique_ptr<Cluster> behind = {});
+// Its nodes, where its file says that it runs already; else none.
+std::vector<ExistingNode> existing_nodes(const std::string& system);
 
 // The description as a run keeps it, to be read from another folder; "" of a system that has none.
 std::string description_to_keep(const std::string& system);

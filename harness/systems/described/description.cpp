@@ -2,8 +2,6 @@
 
 #include "harness/systems/described/description.h"
 
-#include <arpa/inet.h>
-
 #include <algorithm>
 #include <charconv>
 
@@ -144,23 +142,11 @@ class DescriptionReader {
   // "10.0.0.7:8081", "[fd00::7]:8081"; without a port it is that of [client].
   ExistingNode existing_node(const toml::node& node) const {
     const std::string text = root_.text(node, "each of nodes");
-    const std::size_t bracket = text.starts_with('[') ? text.find(']') : text.npos;
-    const bool v6 = bracket != text.npos || std::count(text.begin(), text.end(), ':') > 1;
-    const std::size_t colon = std::min(v6 ? text.find(':', bracket) : text.find(':'), text.size());
-    ExistingNode out{.address = bracket == text.npos ? text.substr(0, colon)
-                                                     : text.substr(1, bracket - 1)};
-    in6_addr parsed{};
-    bool good = ::inet_pton(v6 ? AF_INET6 : AF_INET, out.address.c_str(), &parsed) == 1 &&
-                (bracket == text.npos || colon == std::min(bracket + 1, text.size()));
-    if (colon < text.size()) {
-      const char* const end = text.data() + text.size();
-      const auto [stop, error] = std::from_chars(text.data() + colon + 1, end, out.port);
-      good = good && error == std::errc{} && stop == end && out.port != 0;
-    }
-    if (!good)
+    const auto out = parse_existing_node(text);
+    if (!out)
       root_.fail(node, "'" + text + "' is no address of a node; write it in numbers, as " +
                            "\"10.0.0.7\", \"10.0.0.7:8080\" or \"[fd00::7]:8080\"");
-    return out;
+    return *out;
   }
 
   void existing() {

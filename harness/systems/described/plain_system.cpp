@@ -40,22 +40,6 @@ bool can_run(const fs::path& program) {
   return ::access(program.c_str(), X_OK) == 0 && !fs::is_directory(program, error);
 }
 
-// A system that runs already may keep the keys of earlier runs: each run has its own.
-class FreshKeys final : public Client {
- public:
-  FreshKeys(std::string prefix, std::unique_ptr<Client> client)
-      : prefix_(std::move(prefix)), client_(std::move(client)) {}
-  Completion invoke(const Op& op, Deadline deadline) override {
-    Op named = op;
-    named.key = prefix_ + op.key;
-    return client_->invoke(named, deadline);
-  }
-
- private:
-  const std::string prefix_;
-  const std::unique_ptr<Client> client_;
-};
-
 // One that is nothing but a variable without a value is no word: "{stale}" of an option.
 void add_word(std::vector<std::string>& words, const Template& word, const Variables& values) {
   std::string text = word.fill(values);
@@ -179,9 +163,8 @@ void PlainSystem::await_ready(Cluster& cluster, Deadline deadline) {
 
 std::unique_ptr<Client> PlainSystem::connect(Cluster& cluster, const Node& node) {
   std::unique_ptr<Client> client = plain_client(cluster, node);
-  const auto* existing = dynamic_cast<const ExistingCluster*>(&cluster);
-  if (existing == nullptr) return client;
-  return std::make_unique<FreshKeys>(existing->key_prefix(), std::move(client));
+  if (what_.existing.empty()) return client;
+  return dynamic_cast<const ExistingCluster&>(cluster).with_fresh_keys(std::move(client));
 }
 
 std::unique_ptr<Client> PlainSystem::plain_client(Cluster& cluster, const Node& node) {

@@ -15,7 +15,7 @@
 namespace clew {
 
 // A system that does what a description says, as far as it has no leader.
-class PlainSystem : public System, public RaisesAlarms {
+class PlainSystem : public System, public Attachable, public RaisesAlarms {
  public:
   PlainSystem(const Description& what, const Options& given);  // `what` outlives it.
 
