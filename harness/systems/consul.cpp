@@ -20,16 +20,25 @@
 namespace clew {
 namespace {
 
-// Only bullseye has it, whatever this machine's own suite is.
-constexpr std::array<ServerSource, 1> consul_sources{
-    {{.package = "consul", .program = "usr/bin/consul", .suite = "bullseye"}}};
+// Of Debian only bullseye has it, whatever this machine's own suite is.
+constexpr std::array<ServerSource, 2> consul_sources{
+    {{.versions = "1.8.7", .package = "consul", .program = "usr/bin/consul", .suite = "bullseye"},
+     {.kind = ServerSource::Kind::conda,
+      .versions = "1.7.3",
+      .package = "consul",
+      .program = "bin/consul"}}};
 constexpr ServerTable consul_table{.system = "consul",
                                    .label = "Consul v",
-                                   .oldest = "1.8",
+                                   .oldest = "1.7",
                                    .newest = "1.8",
-                                   .sources = consul_sources};
+                                   .sources = consul_sources,
+                                   .usual = "1.8.7"};
 
-class Consul final : public System, public Attachable, public HasPrimary, public RaisesAlarms {
+class Consul final : public System,
+                     public Attachable,
+                     public HasPrimary,
+                     public HasVersions,
+                     public RaisesAlarms {
  public:
   static constexpr std::string_view name = "consul";
   static constexpr std::string_view summary =
@@ -111,10 +120,7 @@ class Consul final : public System, public Attachable, public HasPrimary, public
 
   std::optional<Leadership> leadership(Cluster& cluster, const Node& node,
                                        Deadline deadline) override {
-    const HttpResult result =
-        ask_once(cluster, node, consul_http_port, {.path = "/v1/agent/self"}, deadline);
-    if (result.fate != HttpResult::Fate::answered || result.status != 200) return std::nullopt;
-    const nlohmann::json self = nlohmann::json::parse(result.body, nullptr, false);
+    const nlohmann::json self = ask_agent(cluster, node, deadline);
     const std::string term = text_at(self, "/Stats/raft/term");
     if (term.empty()) return std::nullopt;
     Leadership claim{.term = std::strtoll(term.c_str(), nullptr, 10)};
@@ -124,9 +130,26 @@ class Consul final : public System, public Attachable, public HasPrimary, public
     return claim;
   }
 
+  Servers& servers() override { return servers_; }
+  std::string why_no_step(const std::string& from, const std::string& to) const override {
+    return older(to, from) ? "Consul promises no way back, from " + from + " to " + to : "";
+  }
+  std::optional<std::string> running_version(Cluster& cluster, const Node& node,
+                                             Deadline deadline) override {
+    const std::string version = text_at(ask_agent(cluster, node, deadline), "/Config/Version");
+    return version.empty() ? std::nullopt : std::optional(version);
+  }
+
   std::vector<Alarm> alarms() const override { return consul_alarms(); }
 
  private:
+  // What it says of itself; no object where it does not answer.
+  static nlohmann::json ask_agent(Cluster& cluster, const Node& node, Deadline deadline) {
+    const HttpResult result =
+        ask_once(cluster, node, consul_http_port, {.path = "/v1/agent/self"}, deadline);
+    return nlohmann::json::parse(result.body, nullptr, false);
+  }
+
   static std::string text_at(const nlohmann::json& object, const char* path) {
     const nlohmann::json::json_pointer pointer(path);
     if (!object.is_object() || !object.contains(pointer)) return {};

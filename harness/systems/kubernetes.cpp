@@ -125,10 +125,6 @@ class Kubernetes final : public System,
   std::string why_no_step(const std::string& from, const std::string& to) const override {
     return why_no_kubernetes_step(from, to);
   }
-  std::string announce_step(Cluster& /*cluster*/, const Node& /*via*/, const std::string& /*to*/,
-                            Deadline /*deadline*/) override {
-    return {};
-  }
   std::optional<std::string> running_version(Cluster& cluster, const Node& node,
                                              Deadline deadline) override {
     const HttpResult result = ask_api(cluster, node, "/version", deadline);

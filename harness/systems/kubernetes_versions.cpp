@@ -72,11 +72,16 @@ GoModule kubernetes_module(const std::string& version) {
                   "Minor=" + behind_dot.substr(0, behind_dot.find('.'))};
 }
 
-constexpr std::array<ServerSource, 1> kubernetes_sources{{{.kind = ServerSource::Kind::go_module,
-                                                           .versions = "1.37.0-2",
-                                                           .package = "k8s.io/kubernetes",
-                                                           .program = "kube-apiserver",
-                                                           .module = kubernetes_module}}};
+constexpr std::array<ServerSource, 2> kubernetes_sources{
+    {{.kind = ServerSource::Kind::conda,
+      .versions = "1.31.4 1.32.3 1.33.4 1.34.3",
+      .package = "kubernetes-server",
+      .program = "bin/kube-apiserver"},
+     {.kind = ServerSource::Kind::go_module,
+      .versions = "1.37.0-2",
+      .package = "k8s.io/kubernetes",
+      .program = "kube-apiserver",
+      .module = kubernetes_module}}};
 constexpr ServerTable kubernetes_table{.system = "kubernetes",
                                        .label = "Kubernetes v",
                                        .oldest = "1.30",

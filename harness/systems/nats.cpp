@@ -162,10 +162,6 @@ class Nats final : public System, public HasPrimary, public HasVersions, public 
   std::string why_no_step(const std::string& from, const std::string& to) const override {
     return older(to, from) ? "NATS promises no way back, from " + from + " to " + to : "";
   }
-  std::string announce_step(Cluster& /*cluster*/, const Node& /*via*/, const std::string& /*to*/,
-                            Deadline /*deadline*/) override {
-    return {};
-  }
   std::optional<std::string> running_version(Cluster& cluster, const Node& node,
                                              Deadline deadline) override {
     const HttpResult result = ask_once(cluster, node, nats_pages_port, {.path = "/varz"}, deadline);

@@ -2,8 +2,6 @@
 // a new master when the old one is silent. The copies follow later than the client is told: what a
 // master acknowledged is lost when another one takes over. Its manual says so.
 
-#include <unistd.h>
-
 #include <algorithm>
 #include <array>
 #include <set>
@@ -11,19 +9,35 @@
 #include "harness/error.h"
 #include "harness/node/process.h"
 #include "harness/system.h"
-#include "harness/systems/debian_package.h"
 #include "harness/systems/readiness.h"
 #include "harness/systems/redis_client.h"
 #include "harness/systems/redis_errors.h"
+#include "harness/systems/servers.h"
 
 namespace clew {
 namespace {
 
-class Redis final : public System, public HasPrimary, public RaisesAlarms {
+// Debian's server is a link to a program of redis-tools.
+constexpr std::array<ServerSource, 2> redis_sources{
+    {{.versions = "7.0.15",
+      .package = "redis-server redis-tools libjemalloc2 liblzf1 libatomic1",
+      .program = "usr/bin/redis-server",
+      .suite = "bookworm"},
+     {.kind = ServerSource::Kind::conda,
+      .versions = "7.2.11 7.4.7 8.8.0",
+      .package = "redis-server",
+      .program = "bin/redis-server"}}};
+constexpr ServerTable redis_table{.system = "redis",
+                                  .oldest = "6.2",
+                                  .newest = "8.8",
+                                  .sources = redis_sources,
+                                  .usual = "7.0.15"};
+
+class Redis final : public System, public HasPrimary, public HasVersions, public RaisesAlarms {
  public:
   static constexpr std::string_view name = "redis";
   static constexpr std::string_view summary =
-      "Redis with Sentinel, tried with 7.0.15: writes may be lost when a new master takes over";
+      "Redis with Sentinel, 7.0 to 8.8: writes may be lost when a new master takes over";
   static constexpr std::array<OptionSpec, 4> options{{
       {"bin", OptionSpec::Kind::text, "",
        "the redis-server to test; default Debian's, fetched into the cache"},
@@ -36,37 +50,18 @@ class Redis final : public System, public HasPrimary, public RaisesAlarms {
   }};
 
   explicit Redis(const Options& given)
-      : bin_(given.text("bin")),
+      : servers_(redis_table, given.text("bin")),
         down_after_(
             std::chrono::duration_cast<std::chrono::milliseconds>(given.duration("down-after"))),
         client_{.replicas = given.number("replicas")},
         node_args_(given.many("node-arg")) {
     if (down_after_.count() < 1) throw UsageError("--down-after: must be at least 1ms");
     if (client_.replicas < 0) throw UsageError("--replicas: must be 0 or more");
+    servers_.ask_versions_by(version_of);
   }
 
-  void prepare(const std::filesystem::path& cache) override {
-    if (bin_.empty()) {
-      fetch(cache);
-    } else {
-      program_ = std::filesystem::absolute(bin_);
-      if (::access(program_.c_str(), X_OK) != 0 || std::filesystem::is_directory(program_))
-        throw UsageError("--bin: " + bin_ + " is no program that can be run");
-    }
-    // No shell between us and the program: env sets what it needs.
-    std::vector<std::string> argv{"/usr/bin/env"};
-    argv.insert(argv.end(), libraries_.begin(), libraries_.end());
-    argv.insert(argv.end(), {program_.string(), "--version"});
-    const CommandResult result = run_command(argv, Clock::now() + std::chrono::seconds(10));
-    static constexpr std::string_view label = "Redis server v=";
-    if (result.exit_code != 0 || !result.out.starts_with(label))
-      throw EnvironmentError(program_.string() +
-                             " --version does not answer as redis-server does; name another by "
-                             "--bin PATH");
-    version_ = result.out.substr(label.size(), result.out.find(' ', label.size()) - label.size());
-  }
-
-  std::string version() const override { return version_; }
+  void prepare(const std::filesystem::path& cache) override { servers_.prepare(cache); }
+  std::string version() const override { return servers_.text(); }
   std::vector<std::string> speaks() const override { return RedisClient::verbs(); }
   std::size_t largest_value() const override { return 1'000'000; }
   // With --replicas, too: the next master need not be one of those that had the write.
@@ -78,8 +73,9 @@ class Redis final : public System, public HasPrimary, public RaisesAlarms {
 
   std::vector<Service> services(Cluster& cluster, const Node& node) override {
     const std::filesystem::path folder = cluster.machine(node).folder();
-    Command server{.argv = {program_.string(), (folder / "redis.conf").string()},
-                   .env = libraries_};
+    const std::filesystem::path program = servers_.program(node);
+    Command server{.argv = {program.string(), (folder / "redis.conf").string()},
+                   .env = libraries_of(program)};
     server.argv.insert(server.argv.end(), node_args_.begin(), node_args_.end());
     // Both write into their files who is the master by now.
     return {
@@ -87,8 +83,8 @@ class Redis final : public System, public HasPrimary, public RaisesAlarms {
          .command = std::move(server),
          .files = {{.path = "redis.conf", .text = server_file(cluster, node), .once = true}}},
         {.name = "sentinel",
-         .command = {.argv = {program_.string(), (folder / "sentinel.conf").string(), "--sentinel"},
-                     .env = libraries_},
+         .command = {.argv = {program.string(), (folder / "sentinel.conf").string(), "--sentinel"},
+                     .env = libraries_of(program)},
          .files = {{.path = "sentinel.conf", .text = sentinel_file(cluster, node), .once = true}}}};
   }
 
@@ -111,23 +107,38 @@ class Redis final : public System, public HasPrimary, public RaisesAlarms {
     return claim;
   }
 
+  Servers& servers() override { return servers_; }
+  std::string why_no_step(const std::string& /*from*/, const std::string& /*to*/) const override {
+    return "Redis wants its master to be upgraded last, and clew does not see to that";
+  }
+  std::optional<std::string> running_version(Cluster& /*cluster*/, const Node& /*node*/,
+                                             Deadline /*deadline*/) override {
+    return std::nullopt;
+  }
+
   std::vector<Alarm> alarms() const override { return redis_alarms(); }
 
  private:
-  // Debian's programs are links to one that another package has, and need two libraries.
-  void fetch(const std::filesystem::path& cache) {
-    const std::filesystem::path tools = fetch_debian_package("redis-tools", cache) / "usr/bin";
-    program_ = tools / "redis-server";
-    std::error_code error;
-    std::filesystem::create_symlink("redis-check-rdb", program_, error);
-    if (!std::filesystem::exists(program_))
-      throw EnvironmentError("cannot make " + program_.string() + ": " + error.message());
-    std::string folders;
-    for (const char* package : {"libjemalloc2", "liblzf1", "libatomic1"})
-      for (const auto& entry :
-           std::filesystem::directory_iterator(fetch_debian_package(package, cache) / "usr/lib"))
-        folders += (folders.empty() ? "" : ":") + entry.path().string();
-    libraries_ = {"LD_LIBRARY_PATH=" + folders};
+  // Those that were fetched with it, as Command::env.
+  static std::vector<std::string> libraries_of(const std::filesystem::path& program) {
+    for (const char* name : {"lib/x86_64-linux-gnu", "lib/aarch64-linux-gnu", "lib"})
+      if (const auto folder = program.parent_path().parent_path() / name;
+          std::filesystem::exists(folder / "libatomic.so.1"))
+        return {"LD_LIBRARY_PATH=" + folder.string()};
+    return {};
+  }
+
+  static std::string version_of(const std::filesystem::path& program) {
+    std::vector<std::string> argv = libraries_of(program);
+    argv.insert(argv.begin(), "/usr/bin/env");
+    argv.insert(argv.end(), {program.string(), "--version"});
+    const CommandResult result = run_command(argv, Clock::now() + std::chrono::seconds(10));
+    static constexpr std::string_view label = "Redis server v=";
+    if (result.exit_code != 0 || !result.out.starts_with(label))
+      throw EnvironmentError(
+          program.string() +
+          " --version does not answer as redis-server does; name another by --bin PATH");
+    return result.out.substr(label.size(), result.out.find(' ', label.size()) - label.size());
   }
 
   std::string server_file(Cluster& cluster, const Node& node) const {
@@ -194,13 +205,10 @@ class Redis final : public System, public HasPrimary, public RaisesAlarms {
     return {};
   }
 
-  const std::string bin_;
+  Servers servers_;
   const std::chrono::milliseconds down_after_;
   const RedisClientOptions client_;
   const std::vector<std::string> node_args_;
-  std::filesystem::path program_;
-  std::vector<std::string> libraries_;  // Where it finds them, as Command::env.
-  std::string version_;
 };
 
 const Register<System, Redis> redis_registered;

@@ -11,6 +11,7 @@
 #include "harness/error.h"
 #include "harness/nearest.h"
 #include "harness/node/process.h"
+#include "harness/systems/conda_package.h"
 #include "harness/systems/debian_package.h"
 #include "harness/systems/wheel.h"
 
@@ -152,6 +153,9 @@ fs::path fill(const ServerSource& source, const std::string& version, const fs::
                     .sha256 = std::string(source.sha256)},
                    aside, root, deadline);
       break;
+    case SourceKind::conda:
+      unpack_conda_package(std::string(source.package), version, aside, root, deadline);
+      break;
     case SourceKind::go_module:
       build_go_module(source.module != nullptr ? source.module(version)
                                                : GoModule{.module = std::string(source.package),
@@ -213,6 +217,7 @@ std::string ServerSource::text() const {
     case SourceKind::debian:
       return suite.empty() ? "this machine's own Debian package" : "Debian " + std::string(suite);
     case SourceKind::wheel: return "a wheel of PyPI";
+    case SourceKind::conda: return "a package of conda-forge";
     case SourceKind::go_module: return "built from its Go module";
     case SourceKind::path: return std::string(program);
     case SourceKind::command: return "fetched by its own command";

@@ -22,7 +22,7 @@ namespace clew {
 struct ServerSource {
   // path: `program` lies on this machine. command: `main` is a line for sh that leaves `program` in
   // an empty folder.
-  enum class Kind : std::uint8_t { debian, wheel, go_module, path, command };
+  enum class Kind : std::uint8_t { debian, wheel, conda, go_module, path, command };
   Kind kind = Kind::debian;
   // "3.4.23"; of a Go module ranges, too: "3.5.0-36 3.6.0-17". Empty: the one that is tested where
   // none is asked for, whatever its version.
@@ -143,8 +143,10 @@ class HasVersions {
   virtual std::string why_no_step(const std::string& from, const std::string& to) const = 0;
   // Before a node takes that step: what the cluster must be told, if it was not yet. "", or why it
   // refused.
-  virtual std::string announce_step(Cluster& cluster, const Node& via, const std::string& to,
-                                    Deadline deadline) = 0;
+  virtual std::string announce_step(Cluster& /*cluster*/, const Node& /*via*/,
+                                    const std::string& /*to*/, Deadline /*deadline*/) {
+    return {};
+  }
   // Of the server that runs there now; nothing: it did not answer by the deadline.
   virtual std::optional<std::string> running_version(Cluster& cluster, const Node& node,
                                                      Deadline deadline) = 0;

@@ -4,6 +4,7 @@ add_library(clew_system_tools STATIC
   ${CMAKE_CURRENT_LIST_DIR}/client_check.cpp
   ${CMAKE_CURRENT_LIST_DIR}/client_log.cpp
   ${CMAKE_CURRENT_LIST_DIR}/client_program.cpp
+  ${CMAKE_CURRENT_LIST_DIR}/conda_package.cpp
   ${CMAKE_CURRENT_LIST_DIR}/debian_package.cpp
   ${CMAKE_CURRENT_LIST_DIR}/existing_cluster.cpp
   ${CMAKE_CURRENT_LIST_DIR}/external_client.cpp

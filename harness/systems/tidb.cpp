@@ -140,10 +140,6 @@ class Tidb final : public System, public Attachable, public HasVersions, public 
   std::string why_no_step(const std::string& /*from*/, const std::string& /*to*/) const override {
     return "clew has one version of TiDB only";
   }
-  std::string announce_step(Cluster& /*cluster*/, const Node& /*via*/, const std::string& /*to*/,
-                            Deadline /*deadline*/) override {
-    return {};
-  }
   std::optional<std::string> running_version(Cluster& /*cluster*/, const Node& /*node*/,
                                              Deadline /*deadline*/) override {
     return std::nullopt;

@@ -187,10 +187,6 @@ class Zookeeper final : public System,
   std::string why_no_step(const std::string& from, const std::string& to) const override {
     return older(to, from) ? "ZooKeeper promises no way back, from " + from + " to " + to : "";
   }
-  std::string announce_step(Cluster& /*cluster*/, const Node& /*via*/, const std::string& /*to*/,
-                            Deadline /*deadline*/) override {
-    return {};
-  }
   std::optional<std::string> running_version(Cluster& cluster, const Node& node,
                                              Deadline deadline) override {
     const auto told = ask_server(cluster, node, deadline);

@@ -249,7 +249,8 @@ FinishedRun one_run(const Arguments& arguments, System& system, std::uint64_t se
   };
   const bool elsewhere = test.ssh.is_used() || !test.existing.empty();
   const int code = elsewhere ? run_outside(body) : run_in_sandbox({}, body);
-  if (code <= 3) remember_run(info.system, info.system_version);
+  if (code <= 3)  // Of "1.34.3 on etcd 3.5.16" its own.
+    remember_run(info.system, info.system_version.substr(0, info.system_version.find(" on ")));
   return {.exit_code = code, .folder = dir.path()};
 }
 

@@ -38,10 +38,6 @@ class VersionedSystem final : public Base, public HasVersions {
   std::string why_no_step(const std::string& /*from*/, const std::string& /*to*/) const override {
     return {};
   }
-  std::string announce_step(Cluster& /*cluster*/, const Node& /*via*/, const std::string& /*to*/,
-                            Deadline /*deadline*/) override {
-    return {};
-  }
   // What it was started from: a node takes a step only while its servers are down.
   std::optional<std::string> running_version(Cluster& cluster, const Node& node,
                                              Deadline deadline) override {
