@@ -112,6 +112,7 @@ add_library(clew_checkers STATIC
   deciders/version_order.cpp
   explain/text_fault.cpp
   explain/text_parts.cpp
+  fencing.cpp
   formats/import.cpp
   formats/import_edn.cpp
   formats/import_jepsen_log.cpp

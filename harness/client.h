@@ -11,6 +11,9 @@ namespace clew {
 // The error of a watch that asked for changes which the system has forgotten by now.
 inline constexpr std::string_view history_forgotten = "history-forgotten";
 
+// The verb that acquires a lock and answers with its fencing token, a number.
+inline constexpr const char* acquire_fenced = "acquire-fenced";
+
 // What a client learned about one operation. See Kind for the three answers.
 struct Completion {
   Kind kind = Kind::info;

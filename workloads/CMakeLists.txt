@@ -17,6 +17,7 @@ add_library(clew_workloads OBJECT
   queue.cpp
   set.cpp
   watch.cpp
+  write_skew.cpp
 )
 target_link_libraries(clew_workloads PUBLIC clew_workloads_core clew_checkers
   INTERFACE clew_register_workload $<TARGET_OBJECTS:clew_register_workload>)

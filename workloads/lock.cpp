@@ -4,15 +4,17 @@
 // at once are a violation, whatever the reason. A lock that expires with a lease
 // is none for a client that stands still for longer than the lease (fault
 // `client-pause`): that is known, and this workload shows it (etcd issue 11456).
-// Who needs more takes the fencing token.
+// Who needs more takes the fencing token: with --fenced that alone is judged.
 
 #include <array>
 #include <memory>
 #include <string>
 
+#include "checkers/fencing.h"
 #include "checkers/linearizable.h"
 #include "checkers/models/owner_mutex.h"
 #include "checkers/stats.h"
+#include "harness/client.h"
 #include "harness/error.h"
 #include "workloads/workload.h"
 
@@ -22,11 +24,12 @@ namespace {
 // One client: which lock it holds, if any.
 class Turns final : public Generator {
  public:
-  Turns(std::int64_t locks, Nanos hold) : locks_(locks), hold_(hold) {}
+  Turns(const char* acquire, std::int64_t locks, Nanos hold)
+      : acquire_(acquire), locks_(locks), hold_(hold) {}
 
   Next next(const Context& context) override {
     if (held_.empty())
-      return Op{.f = "acquire", .key = "lock" + std::to_string(context.rng.between(1, locks_))};
+      return Op{.f = acquire_, .key = "lock" + std::to_string(context.rng.between(1, locks_))};
     return Op{.time = since_ + Nanos(context.rng.between(0, hold_.count())),
               .f = "release",
               .key = held_};
@@ -34,12 +37,13 @@ class Turns final : public Generator {
 
   // Whatever became of a release, the client does not hold the lock any more.
   void update(const Op& /*invocation*/, const Op& completion) override {
-    const bool got_it = completion.f == "acquire" && completion.kind == Kind::ok;
+    const bool got_it = completion.f == acquire_ && completion.kind == Kind::ok;
     held_ = got_it ? completion.key : "";
     since_ = completion.time;
   }
 
  private:
+  const char* acquire_;
   std::int64_t locks_;
   Nanos hold_;
   std::string held_;
@@ -51,33 +55,40 @@ class LockWorkload final : public Workload {
   static constexpr std::string_view name = "lock";
   static constexpr std::string_view summary =
       "acquire and release locks; two holders at once are a violation";
-  static constexpr std::array<OptionSpec, 2> options{{
+  static constexpr std::array<OptionSpec, 3> options{{
+      {"fenced", OptionSpec::Kind::flag, "",
+       "each holder gets a token: two at once are allowed, a token that does not grow is not"},
       {"locks", OptionSpec::Kind::number, "5", "that clients compete for"},
       {"hold", OptionSpec::Kind::duration, "100ms", "a lock is held for up to this long"},
   }};
 
   explicit LockWorkload(const Options& given)
-      : locks_(given.number("locks")), hold_(given.duration("hold")) {
+      : fenced_(given.flag("fenced")),
+        locks_(given.number("locks")),
+        hold_(given.duration("hold")) {
     if (locks_ < 1 || locks_ > 10000) throw UsageError("--locks: must be between 1 and 10000");
     if (hold_ > std::chrono::seconds(1)) throw UsageError("--hold: must be at most 1s");
   }
 
   std::vector<Verb> verbs() const override {
-    return {{.name = "acquire", .shows = true, .changes = true},
+    return {{.name = acquire(), .shows = true, .changes = true},
             {.name = "release", .changes = true}};
   }
   Gen load() override {
-    return each_worker([this](int) { return std::make_unique<Turns>(locks_, hold_); });
+    return each_worker([this](int) { return std::make_unique<Turns>(acquire(), locks_, hold_); });
   }
 
   std::vector<std::unique_ptr<Checker>> checkers() const override {
     std::vector<std::unique_ptr<Checker>> checkers;
-    checkers.push_back(linearizable<OwnerMutex>());
+    checkers.push_back(fenced_ ? fencing(acquire()) : linearizable<OwnerMutex>());
     checkers.push_back(stats());
     return checkers;
   }
 
  private:
+  const char* acquire() const { return fenced_ ? acquire_fenced : "acquire"; }
+
+  bool fenced_;
   std::int64_t locks_;
   Nanos hold_;
 };

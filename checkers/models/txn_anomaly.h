@@ -16,8 +16,8 @@ class TxnAnomaly {
       : calls_(calls), values_(values), first_(first) {}
 
   std::optional<Anomaly> find() const {
-    for (const auto& look :
-         {&TxnAnomaly::nowhere, &TxnAnomaly::taken_twice, &TxnAnomaly::half, &TxnAnomaly::stale})
+    for (const auto& look : {&TxnAnomaly::nowhere, &TxnAnomaly::taken_twice, &TxnAnomaly::half,
+                             &TxnAnomaly::stale, &TxnAnomaly::skew})
       for (std::size_t call = 0; call < calls_.size(); ++call)
         for (std::size_t part = 0; part < calls_[call].input.size(); ++part)
           if (reads(call, part))
@@ -121,6 +121,32 @@ class TxnAnomaly {
             "stale-read", call, "Stale read", did(call, part),
             ", though " + register_is(key(call, part), *newer) + " had been acknowledged before"};
     }
+    return std::nullopt;
+  }
+
+  // This part read a value that was there before `other` wrote another one, in a register that
+  // `call` itself leaves alone.
+  bool misses(std::size_t call, std::size_t part, std::size_t other) const {
+    const Atom here = key(call, part);
+    if (!reads(call, part) || left(call, here) ||
+        left(other, here).value_or(seen(call, part)) == seen(call, part))
+      return false;
+    if (seen(call, part) != nil_atom && writer(call, part) == nobody) return false;
+    for (std::size_t i = 0; i < calls_[other].input.size(); ++i)
+      if (reads(other, i) && key(other, i) == here && seen(other, i) == seen(call, part))
+        return true;
+    return false;
+  }
+
+  // Each of two transactions read what the other one replaced.
+  std::optional<Anomaly> skew(std::size_t call, std::size_t part) const {
+    for (std::size_t other = 0; other < call; ++other)
+      for (std::size_t i = 0; i < calls_[other].input.size(); ++i)
+        if (misses(call, part, other) && misses(other, i, call))
+          return Anomaly{
+              "write-skew", call, "Write skew",
+              did(call, part) + " and replaced " + register_is(key(other, i), seen(other, i)),
+              ", while another transaction read the second and replaced the first"};
     return std::nullopt;
   }
 

@@ -144,6 +144,7 @@ std::vector<Item> catalogue(const std::string& what) {
     return {{"linearizable",
              "is there one order of the calls, within their times, that the model explains?"},
             {"same-order", "did all see the changes of a key in one order, perhaps late?"},
+            {"fencing", "did each holder of a lock get a higher token than all before?"},
             {"presence", "was who announced himself found in time, and nobody else?"},
             {"watch-order", "did watches tell each change once, in order, without a gap?"},
             {"stats", "how many calls of each function succeeded; none at all is no pass"}};

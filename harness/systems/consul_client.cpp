@@ -51,17 +51,21 @@ std::optional<std::pair<std::string, ConsulEntry>> entry_in(const json& found) {
                                        : std::nullopt;
   if (!name.is_string() || !bytes || !index.is_number_unsigned() || index == 0) return std::nullopt;
   return std::pair(name.get<std::string>(), ConsulEntry{.value = observed_value(*bytes),
-                                                        .index = index.get<std::uint64_t>()});
+                                                        .index = index.get<std::uint64_t>(),
+                                                        .session = found.value("Session", "")});
 }
 
 }  // namespace
 
 const std::map<std::string_view, ConsulClient::How>& ConsulClient::spoken() {
   static const std::map<std::string_view, How> all = [] {
-    std::map<std::string_view, How> verbs{
-        {"read", &ConsulClient::read},       {"write", &ConsulClient::write},
-        {"cas", &ConsulClient::cas},         {"acquire", &ConsulClient::acquire},
-        {"release", &ConsulClient::release}, {"txn", &ConsulClient::txn}};
+    std::map<std::string_view, How> verbs{{"read", &ConsulClient::read},
+                                          {"write", &ConsulClient::write},
+                                          {"cas", &ConsulClient::cas},
+                                          {"acquire", &ConsulClient::acquire},
+                                          {acquire_fenced, &ConsulClient::acquire},
+                                          {"release", &ConsulClient::release},
+                                          {"txn", &ConsulClient::txn}};
     for (const std::string& verb : modifying_verbs())
       verbs.emplace(verb, &ConsulClient::modify_held);
     return verbs;
@@ -242,7 +246,11 @@ Completion ConsulClient::acquire(const Op& op, Deadline deadline) {
   if (result.body != "true") return Completion::info(not_understood(result));
   if (Clock::now() - session_asked_ > session_lease / 2.0)
     return Completion::info("granted when half of its session was over");
-  return Completion::ok(op.value);
+  if (op.f != acquire_fenced) return Completion::ok(op.value);
+  const Found found = look_up(consul_key(op), "consistent", deadline);
+  if (!found.entry || found.entry->session != session_)
+    return Completion::info("granted, but its token is not known");
+  return Completion::ok(static_cast<std::int64_t>(found.entry->index));
 }
 
 // Its failure is no news: without this client the session ends the lock anyhow.

@@ -23,6 +23,7 @@ struct ConsulClientOptions {
 struct ConsulEntry {
   Value value{};
   std::uint64_t index = 0;  // Of its last change; 0: there is no such key.
+  std::string session{};    // That has locked it.
 };
 
 // A client of one Consul server over its HTTP API. One connection, dialled at the first call; each
@@ -35,6 +36,7 @@ struct ConsulEntry {
 //          is about still have their indexes; see txn_parts.h
 //   add, append, increment, enqueue, dequeue   likewise: see read_modify_write.h
 //   acquire  locks the key for this client's session, if nobody has it: does not wait
+//   acquire-fenced  its token is the key's index, read while it is held
 //   release  unlocks what this client acquired last
 // Values are any JSON, texts as they are; nil is a key that is not there.
 class ConsulClient final : public Client {

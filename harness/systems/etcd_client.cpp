@@ -219,12 +219,17 @@ class WatchReader {
 
 const std::map<std::string_view, EtcdClient::How>& EtcdClient::spoken() {
   static const std::map<std::string_view, How> all = [] {
-    std::map<std::string_view, How> verbs{
-        {"read", &EtcdClient::read},         {"write", &EtcdClient::write},
-        {"cas", &EtcdClient::cas},           {"acquire", &EtcdClient::acquire},
-        {"release", &EtcdClient::release},   {"watch", &EtcdClient::watch},
-        {"txn", &EtcdClient::txn},           {"announce", &EtcdClient::announce},
-        {"withdraw", &EtcdClient::withdraw}, {"discover", &EtcdClient::discover}};
+    std::map<std::string_view, How> verbs{{"read", &EtcdClient::read},
+                                          {"write", &EtcdClient::write},
+                                          {"cas", &EtcdClient::cas},
+                                          {"acquire", &EtcdClient::acquire},
+                                          {acquire_fenced, &EtcdClient::acquire},
+                                          {"release", &EtcdClient::release},
+                                          {"watch", &EtcdClient::watch},
+                                          {"txn", &EtcdClient::txn},
+                                          {"announce", &EtcdClient::announce},
+                                          {"withdraw", &EtcdClient::withdraw},
+                                          {"discover", &EtcdClient::discover}};
     for (const std::string& verb : modifying_verbs()) verbs.emplace(verb, &EtcdClient::modify_held);
     return verbs;
   }();
@@ -416,7 +421,8 @@ Completion EtcdClient::acquire(const Op& op, Deadline deadline) {
   if (Clock::now() - asked > lock_lease / 2.0)
     return Completion::info("granted when half of its lease was over");
   held_ = body.at("key").get<std::string>();
-  return Completion::ok(op.value);
+  return Completion::ok(op.f == acquire_fenced ? whole_number(body.at("header"), "revision")
+                                               : op.value);
 }
 
 // Ends with the deadline as a rule; what came until then is the answer.

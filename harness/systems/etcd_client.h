@@ -28,6 +28,7 @@ struct EtcdClientOptions {
 //   cas    a transaction: if value == old then put new; refused: compare-failed
 //   acquire  a lease (asked for before, in a request of its own), then the lock of that
 //            name; blocks until it is granted
+//   acquire-fenced  its token is the revision at which it was seen to be held
 //   release  unlocks what this client acquired last
 //   watch    all changes from a revision on (the value; nil: from now), as long as the
 //            deadline lets it: ok with [revision, key, value] in the order they came

@@ -160,8 +160,8 @@ const std::map<std::string_view, KubernetesClient::How>& KubernetesClient::spoke
     std::map<std::string_view, How> verbs{
         {"read", &KubernetesClient::read},       {"write", &KubernetesClient::write},
         {"cas", &KubernetesClient::cas},         {"txn", &KubernetesClient::txn},
-        {"acquire", &KubernetesClient::acquire}, {"release", &KubernetesClient::release},
-        {"watch", &KubernetesClient::watch}};
+        {"acquire", &KubernetesClient::acquire}, {acquire_fenced, &KubernetesClient::acquire},
+        {"release", &KubernetesClient::release}, {"watch", &KubernetesClient::watch}};
     for (const std::string& verb : modifying_verbs())
       verbs.emplace(verb, &KubernetesClient::modify_held);
     return verbs;
@@ -331,7 +331,7 @@ Completion KubernetesClient::acquire(const Op& op, Deadline deadline) {
   if (Clock::now() - asked > lease_time / 2.0)
     return Completion::info("granted when half of its lease was over");
   held_ = {.fields = {{lease_holder, ""}}, .version = done.value.as_text()};
-  return Completion::ok(op.value);
+  return Completion::ok(op.f == acquire_fenced ? done.revision : op.value);
 }
 
 // Its failure is no news: a lease that nobody renews ends the lock anyhow.

@@ -66,7 +66,8 @@ class Tidb final : public System, public Attachable, public HasVersions, public 
        "tidb_read_staleness: reads show how things were so many seconds ago"},
       {"read-timeout", OptionSpec::Kind::duration, "1s", "a read gives up after this long"},
       {"transactions", OptionSpec::Kind::text, "locking",
-       "of --workload bank: locking (SELECT ... FOR UPDATE), plain, optimistic, or retry, which "
+       "of bank and write-skew: locking (SELECT ... FOR UPDATE), plain, optimistic, or retry, "
+       "which "
        "lose changes"},
       sql_login_option,
   }};

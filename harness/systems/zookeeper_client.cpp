@@ -30,6 +30,7 @@ const std::map<std::string_view, ZookeeperClient::How>& ZookeeperClient::spoken(
                                                    {"write", &ZookeeperClient::write},
                                                    {"cas", &ZookeeperClient::cas},
                                                    {"acquire", &ZookeeperClient::acquire},
+                                                   {acquire_fenced, &ZookeeperClient::acquire},
                                                    {"release", &ZookeeperClient::release}};
   return all;
 }
@@ -154,6 +155,7 @@ Completion ZookeeperClient::acquire(const Op& op, Deadline deadline) {
   Completion done = change(op, Request::create(znode_path(op), "", true), true, deadline);
   if (done.kind == Kind::ok && Clock::now() - asked > options_.lease / 2)
     return Completion::info("granted when half of its session was over");
+  if (done.kind == Kind::ok && op.f == acquire_fenced) done.value = done.revision;
   return done;
 }
 

@@ -34,6 +34,7 @@ struct ZookeeperClientOptions {
 //   write    a set; where there is no such node, then a create
 //   cas      a read, and a set that holds only where the node still has the version that was read
 //   acquire  creates an ephemeral node, which ends with the session
+//   acquire-fenced  its token is the zxid of that node
 //   release  deletes it, in the same session
 class ZookeeperClient final : public Client {
  public:

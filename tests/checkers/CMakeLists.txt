@@ -49,7 +49,7 @@ clew_test(clew_checkers_tests UNIT
   LIBS clew_checker_fuzzing)
 
 # Checkers that are no linearizability.
-clew_test(clew_presence_tests UNIT SOURCES presence_test.cpp same_order_test.cpp LIBS clew_checkers)
+clew_test(clew_presence_tests UNIT SOURCES fencing_test.cpp presence_test.cpp same_order_test.cpp LIBS clew_checkers)
 
 add_library(clew_format_fuzzing STATIC
   formats/format_fuzz.cpp

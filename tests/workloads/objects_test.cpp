@@ -7,6 +7,7 @@
 
 #include "harness/systems/read_modify_write.h"
 #include "harness/systems/txn_parts.h"
+#include "tests/support/calls.h"
 #include "tests/support/played.h"
 #include "tests/support/plugin.h"
 
@@ -85,8 +86,11 @@ TEST_P(Workloads, AStoreThatKeepsItsPromisesIsValid) {
   EXPECT_EQ(verdict.outcome, Outcome::valid) << verdict.cause << verdict.reason;
 }
 INSTANTIATE_TEST_SUITE_P(Objects, Workloads,
-                         ::testing::Values("set", "append", "counter", "queue", "bank"),
-                         [](const auto& each) { return each.param; });
+                         ::testing::Values("set", "append", "counter", "queue", "bank",
+                                           "write-skew"),
+                         [](const auto& each) {
+                           return each.param.substr(each.param.find('-') + 1);
+                         });
 
 TEST(ObjectWorkloads, AMistakeIsFoundAndHasAName) {
   for (const auto& [workload, mistake, anomaly] :
@@ -103,6 +107,18 @@ TEST(ObjectWorkloads, AMistakeIsFoundAndHasAName) {
     EXPECT_EQ(verdict.counterexamples[0].anomaly, anomaly)
         << workload << ": " << verdict.counterexamples[0].sentence;
   }
+}
+
+TEST(ObjectWorkloads, TwoTransactionsThatMissedEachOtherAreWriteSkew) {
+  const Value x = parse_json(R"([["read","x",null],["read","y",null],["write","x",1]])");
+  const Value y = parse_json(R"([["read","x",null],["read","y",null],["write","y",2]])");
+  const Verdict verdict =
+      make_plugin<Workload>("write-skew")
+          ->checkers()
+          .front()
+          ->check(testing::history_of_calls({{0, 1, 3, "txn", x, x}, {1, 2, 4, "txn", y, y}}), {},
+                  {});
+  EXPECT_EQ(verdict.counterexamples.at(0).anomaly, "write-skew");
 }
 
 }  // namespace
