@@ -53,4 +53,15 @@ std::vector<std::string> Options::many(std::string_view name) const {
   return it->second;
 }
 
+std::string Options::choice(std::string_view name,
+                            const std::vector<std::string_view>& known) const {
+  const std::string given = text(name);
+  std::string words;
+  for (const std::string_view word : known) {
+    if (word == given) return given;
+    words += (words.empty() ? "" : word == known.back() ? " or " : ", ") + std::string(word);
+  }
+  throw UsageError("--" + std::string(name) + ": must be " + words + ", not '" + given + "'");
+}
+
 }  // namespace clew

@@ -32,6 +32,8 @@ class Options {
   bool has(std::string_view name) const;  // Given, or has a fallback.
   bool flag(std::string_view name) const;
   std::string text(std::string_view name) const;  // "" if not given
+  // A text that is one of `known`; throws UsageError, which names them.
+  std::string choice(std::string_view name, const std::vector<std::string_view>& known) const;
   std::int64_t number(std::string_view name) const;
   Nanos duration(std::string_view name) const;
   std::optional<double> real(std::string_view name) const;  // nothing: it is no number

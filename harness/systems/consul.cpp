@@ -60,15 +60,11 @@ class Consul final : public System,
 
   explicit Consul(const Options& given)
       : servers_(consul_table, given.text("bin")),
-        client_{.consistency = given.text("consistency"),
+        client_{.consistency = given.choice("consistency", {"consistent", "default", "stale"}),
                 .read_timeout = given.duration("read-timeout"),
                 .lock_delay = given.duration("lock-delay")},
         node_args_(given.many("node-arg")),
         multiplier_(given.number("raft-multiplier")) {
-    static constexpr std::array<std::string_view, 3> modes{"consistent", "default", "stale"};
-    if (std::find(modes.begin(), modes.end(), client_.consistency) == modes.end())
-      throw UsageError("--consistency: must be consistent, default or stale, not '" +
-                       client_.consistency + "'");
     if (multiplier_ < 1 || multiplier_ > 10)
       throw UsageError("--raft-multiplier: Consul wants 1 to 10, not " +
                        std::to_string(multiplier_));

@@ -65,7 +65,10 @@ const std::map<std::string_view, ConsulClient::How>& ConsulClient::spoken() {
                                           {"acquire", &ConsulClient::acquire},
                                           {acquire_fenced, &ConsulClient::acquire},
                                           {"release", &ConsulClient::release},
-                                          {"txn", &ConsulClient::txn}};
+                                          {"txn", &ConsulClient::txn},
+                                          {"announce", &ConsulClient::announce},
+                                          {"withdraw", &ConsulClient::withdraw},
+                                          {"discover", &ConsulClient::discover}};
     for (const std::string& verb : modifying_verbs())
       verbs.emplace(verb, &ConsulClient::modify_held);
     return verbs;
@@ -261,6 +264,58 @@ Completion ConsulClient::release(const Op& op, Deadline deadline) {
       result.fate == HttpResult::Fate::answered && result.status == 200 && result.body == "true";
   return released ? Completion::ok(op.value)
                   : Completion::info("the session will end it: " + complaint_of(result));
+}
+
+Completion ConsulClient::passing(const std::string& service, const std::string& consistency,
+                                 Deadline deadline) {
+  const std::string mode = consistency == "default" ? "" : "?" + consistency;
+  const HttpResult result = http_.send({.path = "/v1/health/checks/" + service + mode},
+                                       std::min(deadline, Clock::now() + options_.read_timeout));
+  const json checks = json::parse(result.body, nullptr, false);
+  if (result.status != 200 || !checks.is_array()) return Completion::fail(complaint_of(result));
+  Value::List names;
+  for (const json& check : checks) {
+    const std::string id = check.is_object() ? check.value("ServiceID", "") : "";
+    if (!id.starts_with(service + "-")) return Completion::fail(not_understood(result));
+    if (check.value("Status", "") == "passing") names.emplace_back(id.substr(service.size() + 1));
+  }
+  return Completion::ok(std::move(names));
+}
+
+Completion ConsulClient::tell_agent(const Op& op, const std::string& path, const Value& name,
+                                    Deadline deadline) {
+  const HttpResult result =
+      http_.send({.method = "PUT", .path = path + op.key + "-" + name.as_text()}, deadline);
+  if (result.fate == HttpResult::Fate::not_sent) return Completion::fail(result.error);
+  if (result.status != 200) return Completion::info(complaint_of(result));
+  const Completion seen = passing(op.key, "consistent", deadline);
+  if (seen.kind != Kind::ok) return Completion::info("not seen in the catalog: " + seen.error);
+  const Value::List& names = seen.value.as_list();
+  const bool there = std::find(names.begin(), names.end(), name) != names.end();
+  return there == (op.f == "announce") ? Completion::ok(op.value)
+                                       : Completion::info("not in the catalog yet");
+}
+
+Completion ConsulClient::announce(const Op& op, Deadline deadline) {
+  const Value::List& wanted = op.value.as_list();
+  if (const std::string id = op.key + "-" + wanted.at(0).as_text(); id != instance_) {
+    const json check{{"TTL", to_text(wanted.at(1)) + "s"},
+                     {"DeregisterCriticalServiceAfter", "1m"}};
+    const json service{{"Name", op.key}, {"ID", id}, {"Check", check}};
+    const HttpResult result = http_.send(
+        {.method = "PUT", .path = "/v1/agent/service/register", .body = service.dump()}, deadline);
+    if (result.status != 200) return Completion::fail("not registered: " + complaint_of(result));
+    instance_ = id;
+  }
+  return tell_agent(op, "/v1/agent/check/pass/service:", wanted.at(0), deadline);
+}
+
+Completion ConsulClient::withdraw(const Op& op, Deadline deadline) {
+  return tell_agent(op, "/v1/agent/service/deregister/", op.value, deadline);
+}
+
+Completion ConsulClient::discover(const Op& op, Deadline deadline) {
+  return passing(op.key, options_.consistency, deadline);
 }
 
 }  // namespace clew

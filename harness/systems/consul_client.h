@@ -38,6 +38,11 @@ struct ConsulEntry {
 //   acquire  locks the key for this client's session, if nobody has it: does not wait
 //   acquire-fenced  its token is the key's index, read while it is held
 //   release  unlocks what this client acquired last
+//   announce [name, seconds]  passes the TTL check of that instance of a service at this agent,
+//   where
+//          it is registered as critical first; withdraw deregisters it. Agents tell the catalog
+//          when they can, so both are ok only once a consistent read has seen them there
+//   discover  the instances whose checks pass, in the chosen mode
 // Values are any JSON, texts as they are; nil is a key that is not there.
 class ConsulClient final : public Client {
  public:
@@ -70,10 +75,17 @@ class ConsulClient final : public Client {
   Completion txn(const Op& op, Deadline deadline);
   Completion acquire(const Op& op, Deadline deadline);
   Completion release(const Op& op, Deadline deadline);
+  Completion announce(const Op& op, Deadline deadline);
+  Completion withdraw(const Op& op, Deadline deadline);
+  Completion discover(const Op& op, Deadline deadline);
+  Completion passing(const std::string& service, const std::string& consistency, Deadline deadline);
+  Completion tell_agent(const Op& op, const std::string& path, const Value& name,
+                        Deadline deadline);
   std::string begin_session(Deadline deadline);  // Why not; empty: it has begun.
 
   const ConsulClientOptions options_;
   NodeHttp http_;
+  std::string instance_{};    // That it registered last.
   std::string session_{};     // Under which it locks; empty: none yet.
   Deadline session_asked_{};  // When it was asked for.
 };

@@ -48,7 +48,7 @@ class Kubernetes final : public System,
  public:
   static constexpr std::string_view name = "kubernetes";
   static constexpr std::string_view summary =
-      "API servers of Kubernetes, tried with 1.37, each beside a member of their etcd";
+      "API servers of Kubernetes, 1.31 to 1.37, each beside a member of their etcd";
   static constexpr std::array<OptionSpec, 6> options{{
       {"bin", OptionSpec::Kind::text, "",
        "a kube-apiserver of yours; default one that is built once, which takes a while"},
@@ -57,7 +57,8 @@ class Kubernetes final : public System,
       {"etcd", OptionSpec::Kind::text, "3.5.16",
        "behind them: a version, or the path of a program"},
       {"etcd-servers", OptionSpec::Kind::text, "own",
-       "whom an API server asks: own, the member beside it, as kubeadm does; or all"},
+       "whom an API server asks: own, the member beside it, as kubeadm does; next, that of the "
+       "next node, from which it can be cut off; or all"},
       {"node-arg", OptionSpec::Kind::many, "",
        "passed on to every API server, as --node-arg=--watch-cache=false"},
       {"read-timeout", OptionSpec::Kind::duration, "500ms", "a read gives up after this long"},
@@ -66,9 +67,9 @@ class Kubernetes final : public System,
   explicit Kubernetes(const Options& given)
       : servers_(kubernetes_servers(), given.text("bin")),
         etcd_(etcd_servers(), ""),
-        client_{.any_version = choice(given, "consistency", "most-recent", "any"),
+        client_{.any_version = given.choice("consistency", {"most-recent", "any"}) == "any",
                 .read_timeout = given.duration("read-timeout")},
-        ask_all_(choice(given, "etcd-servers", "own", "all")),
+        asks_(given.choice("etcd-servers", {"own", "next", "all"})),
         node_args_(given.many("node-arg")) {
     etcd_.ask(given.text("etcd"), {});
   }
@@ -138,16 +139,6 @@ class Kubernetes final : public System,
   std::string elected_words() const override { return " became leader at term "; }
 
  private:
-  // Whether `option` is the second of two words.
-  static bool choice(const Options& given, const std::string& option, const std::string& usual,
-                     const std::string& other) {
-    const std::string typed = given.text(option);
-    if (typed != usual && typed != other)
-      throw UsageError("--" + option + ": must be " + usual + " or " + other + ", not '" + typed +
-                       "'");
-    return typed == other;
-  }
-
   static HttpResult ask_api(Cluster& cluster, const Node& node, const std::string& path,
                             Deadline deadline) {
     return NodeHttp(cluster, node, kubernetes_port, Tls::yes)
@@ -177,9 +168,10 @@ class Kubernetes final : public System,
 
   Command api_command(Cluster& cluster, const Node& node) const {
     const std::filesystem::path folder = cluster.machine(node).folder();
+    const int next = node.id % static_cast<int>(cluster.nodes().size()) + 1;
     std::string stores;
     for (const Node& each : cluster.nodes())
-      if (ask_all_ || each.id == node.id)
+      if (asks_ == "all" || each.id == (asks_ == "next" ? next : node.id))
         stores += (stores.empty() ? "" : ",") + url(each, etcd_client_port);
     Command command{
         .argv = {servers_.program(node).string(), "--etcd-servers=" + stores,
@@ -224,7 +216,7 @@ class Kubernetes final : public System,
   Servers servers_;
   Servers etcd_;
   const KubernetesClientOptions client_;
-  const bool ask_all_;
+  const std::string asks_;  // --etcd-servers
   const std::vector<std::string> node_args_;
   std::string signing_key_{};
   std::mutex mutex_{};

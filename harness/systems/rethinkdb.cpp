@@ -20,16 +20,6 @@ namespace {
 constexpr ServerTable rethinkdb_table{
     .system = "rethinkdb", .label = "rethinkdb ", .oldest = "2.4", .newest = "2.4"};
 
-// Throws UsageError unless `given` is one of `known`.
-std::string one_of(std::string_view option, std::string given,
-                   std::initializer_list<std::string_view> known) {
-  if (std::find(known.begin(), known.end(), given) != known.end()) return given;
-  std::string words;
-  for (const std::string_view word : known)
-    words += (words.empty() ? "" : " or ") + std::string(word);
-  throw UsageError("--" + std::string(option) + ": must be " + words + ", not '" + given + "'");
-}
-
 class RethinkDb final : public System, public HasPrimary, public RaisesAlarms {
  public:
   static constexpr std::string_view name = "rethinkdb";
@@ -53,11 +43,10 @@ class RethinkDb final : public System, public HasPrimary, public RaisesAlarms {
 
   explicit RethinkDb(const Options& given)
       : servers_(rethinkdb_table, given.text("bin")),
-        client_{.read_mode = one_of("read-mode", given.text("read-mode"),
-                                    {"majority", "single", "outdated"}),
+        client_{.read_mode = given.choice("read-mode", {"majority", "single", "outdated"}),
                 .read_timeout = given.duration("read-timeout")},
-        write_acks_(one_of("write-acks", given.text("write-acks"), {"majority", "single"})),
-        durability_(one_of("durability", given.text("durability"), {"hard", "soft"})),
+        write_acks_(given.choice("write-acks", {"majority", "single"})),
+        durability_(given.choice("durability", {"hard", "soft"})),
         heartbeat_(std::chrono::duration<double>(given.duration("heartbeat")).count()),
         node_args_(given.many("node-arg")) {
     if (heartbeat_ < 2) throw UsageError("--heartbeat: RethinkDB wants 2s or more");

@@ -37,8 +37,9 @@ constexpr ServerTable zookeeper_table{.system = "zookeeper",
                                       .sources = zookeeper_sources,
                                       .usual = "3.8.0"};
 
-constexpr std::array<std::pair<std::string_view, ZookeeperReads>, 3> zookeeper_reads{
+constexpr std::array<std::pair<std::string_view, ZookeeperReads>, 4> zookeeper_reads{
     {{"quorum", ZookeeperReads::quorum},
+     {"watch", ZookeeperReads::watch},
      {"sync", ZookeeperReads::sync},
      {"local", ZookeeperReads::local}}};
 
@@ -55,8 +56,8 @@ class Zookeeper final : public System,
       {"bin", OptionSpec::Kind::text, "",
        "zkServer.sh of a release of yours; default Debian's 3.8.0, fetched into the cache"},
       {"consistency", OptionSpec::Kind::text, "quorum",
-       "of reads: quorum, behind a write of their own; or sync or local, which may return the "
-       "past"},
+       "of reads: quorum, behind a write of their own; watch, likewise, from a copy until its "
+       "watch fires; or sync or local, which may return the past"},
       {"lease", OptionSpec::Kind::duration, "5s",
        "a session and its locks outlive their client by it"},
       {"node-arg", OptionSpec::Kind::many, "",
@@ -77,7 +78,7 @@ class Zookeeper final : public System,
     const auto mode = std::find_if(zookeeper_reads.begin(), zookeeper_reads.end(),
                                    [&](const auto& each) { return each.first == reads; });
     if (mode == zookeeper_reads.end())
-      throw UsageError("--consistency: must be quorum, sync or local, not '" + reads + "'");
+      throw UsageError("--consistency: must be quorum, watch, sync or local, not '" + reads + "'");
     client_.reads = mode->second;
     if (tick_.count() < 1) throw UsageError("--tick: must be at least 1ms");
     // It grants no other lease, and would not say so.

@@ -13,6 +13,8 @@ namespace {
 using Fate = ZookeeperResult::Fate;
 using Request = ZookeeperRequest;
 
+constexpr std::size_t most_copies = 64;
+
 std::string znode_path(const Op& op) { return std::string(zookeeper_root) + "/" + op.key; }
 
 std::optional<std::string> data_of(const Value& value) {
@@ -56,6 +58,7 @@ std::string ZookeeperClient::make_root(Deadline deadline) {
 
 std::string ZookeeperClient::begin_session(Deadline deadline) {
   session_.reset();
+  copies_.clear();
   std::string why;
   Fd socket = cluster_.dial(node_, zookeeper_port, deadline, why);
   if (!socket) return why;
@@ -68,7 +71,7 @@ std::string ZookeeperClient::begin_session(Deadline deadline) {
 // A session that turns out to be closed before a byte was sent is replaced once.
 ZookeeperResult ZookeeperClient::ask(const std::vector<Request>& requests, Deadline deadline) {
   ZookeeperResult result;
-  if (session_ && session_->open()) result = session_->ask(requests, deadline);
+  if (session_ && session_->open(deadline)) result = session_->ask(requests, deadline);
   if (result.fate == Fate::not_sent) {
     result.error = begin_session(deadline);
     if (!result.error.empty()) return result;
@@ -78,14 +81,31 @@ ZookeeperResult ZookeeperClient::ask(const std::vector<Request>& requests, Deadl
   return result;
 }
 
+// A session is told of a change before it sees a later one. So a copy whose watch has not fired
+// when a write of our own is answered is the latest value; a lost or late event makes a stale read.
+std::optional<ZookeeperClient::Found> ZookeeperClient::copy_of(const Op& op, Deadline deadline) {
+  const auto is_watched = [&] {
+    if (session_)
+      for (const std::string& path : session_->take_changed()) copies_.erase(path);
+    return copies_.contains(znode_path(op));
+  };
+  if (!is_watched()) return std::nullopt;
+  const Completion barrier = change(op, Request::set(zookeeper_root, "", -1), false, deadline);
+  if (barrier.kind != Kind::ok) return Found{.error = barrier.error};
+  if (!is_watched()) return std::nullopt;
+  return Found{.node = copies_.at(znode_path(op))};
+}
+
 ZookeeperClient::Found ZookeeperClient::look_up(const Op& op, Deadline deadline) {
+  deadline = std::min(deadline, Clock::now() + options_.read_timeout);
+  const bool watches = options_.reads == ZookeeperReads::watch;
+  if (auto copy = copy_of(op, deadline)) return std::move(*copy);
   std::vector<Request> requests;
-  if (options_.reads == ZookeeperReads::quorum)
+  if (options_.reads == ZookeeperReads::quorum || watches)
     requests.push_back(Request::set(zookeeper_root, "", -1));
   if (options_.reads == ZookeeperReads::sync) requests.push_back(Request::sync(zookeeper_root));
-  requests.push_back(Request::get(znode_path(op)));
-  const ZookeeperResult result =
-      ask(requests, std::min(deadline, Clock::now() + options_.read_timeout));
+  requests.push_back(Request::get(znode_path(op), watches));
+  const ZookeeperResult result = ask(requests, deadline);
   if (result.fate != Fate::answered) return {.error = result.error};
   if (requests.size() > 1 && result.replies[0].error != 0)
     return {.error = zookeeper_error_name(result.replies[0].error)};
@@ -94,6 +114,8 @@ ZookeeperClient::Found ZookeeperClient::look_up(const Op& op, Deadline deadline)
   if (reply.error != 0) return {.error = zookeeper_error_name(reply.error)};
   auto node = znode_got(reply);
   if (!node) return {.error = "malformed answer"};
+  if (copies_.size() == most_copies) copies_.clear();
+  if (watches) copies_[znode_path(op)] = *node;
   return {.node = std::move(node), .zxid = reply.zxid};
 }
 
@@ -162,7 +184,7 @@ Completion ZookeeperClient::acquire(const Op& op, Deadline deadline) {
 // Its failure is no news: without this client the session ends the lock anyhow. Another session
 // must not ask for it: the lock may be somebody else's by then.
 Completion ZookeeperClient::release(const Op& op, Deadline deadline) {
-  if (!session_ || !session_->open()) return Completion::info("the session will end it");
+  if (!session_ || !session_->open(deadline)) return Completion::info("the session will end it");
   const ZookeeperResult result = session_->ask({Request::remove(znode_path(op))}, deadline);
   if (result.fate == Fate::answered && result.replies[0].error == 0)
     return Completion::ok(op.value);

@@ -19,6 +19,7 @@ inline constexpr const char* zookeeper_root = "/clew";  // Above all nodes of th
 // How reads are asked, from the strongest.
 enum class ZookeeperReads : std::uint8_t {
   quorum,  // Behind a write of their own, which a majority must take.
+  watch,   // As quorum, but from a copy of the client, for as long as its watch has not fired.
   sync,    // Behind a sync: the server catches up with whoever leads it.
   local,   // The server tells what it has.
 };
@@ -60,6 +61,7 @@ class ZookeeperClient final : public Client {
   std::string begin_session(Deadline deadline);  // Why not; empty: session_ is there.
   ZookeeperResult ask(const std::vector<ZookeeperRequest>& requests, Deadline deadline);
   Found look_up(const Op& op, Deadline deadline);
+  std::optional<Found> copy_of(const Op& op, Deadline deadline);
   Completion change(const Op& op, const ZookeeperRequest& request, bool creates, Deadline deadline);
 
   Completion read(const Op& op, Deadline deadline);
@@ -72,7 +74,8 @@ class ZookeeperClient final : public Client {
   const Node node_;
   const ZookeeperClientOptions options_;
   std::optional<ZookeeperSession> session_;
-  std::int64_t seen_ = 0;  // The last change that this client knows of.
+  std::map<std::string, Znode> copies_;  // By path: nodes that the session watches.
+  std::int64_t seen_ = 0;                // The last change that this client knows of.
 };
 
 }  // namespace clew

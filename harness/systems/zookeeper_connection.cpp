@@ -91,8 +91,8 @@ std::string take_frame(ByteStream& stream, Deadline deadline) {
 
 }  // namespace
 
-ZookeeperRequest ZookeeperRequest::get(std::string_view path) {
-  return {4, JuteWriter().text(path).flag(false).take()};
+ZookeeperRequest ZookeeperRequest::get(std::string_view path, bool watch) {
+  return {4, JuteWriter().text(path).flag(watch).take()};
 }
 
 ZookeeperRequest ZookeeperRequest::set(std::string_view path,
@@ -145,12 +145,30 @@ ZookeeperSession::ZookeeperSession(Fd fd, std::int64_t seen, Nanos lease, Deadli
   if (reader.number() <= 0 || !reader.sound()) throw ByteStream::Broken{"it opens no session"};
 }
 
+// The record WatcherEvent, as the answer to request -1.
+bool ZookeeperSession::take_event(const std::string& frame) {
+  JuteReader reader(frame);
+  if (reader.number() != -1) return false;
+  reader.big();
+  for (int i = 0; i < 3; ++i) reader.number();  // Error, kind of change, state of the session.
+  changed_.push_back(reader.buffer().value_or(""));
+  return reader.sound();
+}
+
+bool ZookeeperSession::open(Deadline deadline) {
+  try {
+    while (stream_ && !stream_.quiet())
+      if (!take_event(take_frame(stream_, deadline))) stream_ = {};
+  } catch (const ByteStream::Broken&) { stream_ = {}; }
+  return static_cast<bool>(stream_);
+}
+
 ZookeeperResult ZookeeperSession::ask(const std::vector<ZookeeperRequest>& requests,
                                       Deadline deadline) {
   using Fate = ZookeeperResult::Fate;
+  if (!open(deadline)) return {.error = "the server closed the connection"};
   // Moved out: unless all answers are whole, the connection closes when this returns.
   ByteStream stream = std::exchange(stream_, {});
-  if (!stream.quiet()) return {.error = "the server closed the connection"};
   const std::size_t before = stream.sent();
   std::string bytes;
   const std::int32_t first = last_ + 1;
@@ -160,7 +178,8 @@ ZookeeperResult ZookeeperSession::ask(const std::vector<ZookeeperRequest>& reque
     stream.send(bytes, deadline);
     ZookeeperResult result{.fate = Fate::answered};
     for (std::int32_t number = first; number <= last_; ++number) {
-      const std::string frame = take_frame(stream, deadline);
+      std::string frame = take_frame(stream, deadline);
+      while (take_event(frame)) frame = take_frame(stream, deadline);
       JuteReader reader(frame);
       const bool expected = reader.number() == number;
       ZookeeperReply reply{.zxid = reader.big()};

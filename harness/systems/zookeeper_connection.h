@@ -4,6 +4,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "harness/clock.h"
@@ -19,7 +20,7 @@ struct ZookeeperRequest {
   std::string record{};
 
   // `data`: nothing is a node without data. `version` -1: whatever it is.
-  static ZookeeperRequest get(std::string_view path);
+  static ZookeeperRequest get(std::string_view path, bool watch = false);
   static ZookeeperRequest set(std::string_view path, const std::optional<std::string>& data,
                               std::int32_t version);
   static ZookeeperRequest create(std::string_view path, const std::optional<std::string>& data,
@@ -64,10 +65,15 @@ class ZookeeperSession {
   // before.
   ZookeeperResult ask(const std::vector<ZookeeperRequest>& requests, Deadline deadline);
   // False once an answer is missing, or the server closed it.
-  bool open() const { return stream_.quiet(); }
+  bool open(Deadline deadline);
+  // The nodes whose watches have fired since this was asked last.
+  std::vector<std::string> take_changed() { return std::exchange(changed_, {}); }
 
  private:
+  bool take_event(const std::string& frame);  // False: it is none.
+
   ByteStream stream_;
+  std::vector<std::string> changed_;
   std::int32_t last_ = 0;  // Number of the last request.
 };
 
