@@ -118,6 +118,18 @@ void warn_of_faults(Results& results) {
     warn(results, "faults hit the leader, but no other node was seen to take over");
 }
 
+// A cluster that is down gives no wrong answers.
+void warn_of_standstill(Results& results) {
+  const Nanos from = results.performance.outage_from;
+  const Nanos still = std::min(results.performance.longest_outage, results.time_limit - from);
+  if (results.outcome != Outcome::valid || 2 * still <= results.time_limit ||
+      still < std::chrono::seconds(10))
+    return;
+  warn(results, "this run shows little: for " + format_duration(still) + " of its " +
+                    format_duration(results.time_limit) +
+                    " no change succeeded; a longer --nemesis-interval lets the cluster recover");
+}
+
 bool internal_error(const std::string& cause) { return cause.starts_with("internal error"); }
 
 // The cause of an unknown: an error of our own first, it needs mending first.
@@ -337,6 +349,7 @@ void conclude(Results& results, bool faults_were_asked_for) {
   results.outcome = results.verdicts.empty() ? Outcome::unknown : Outcome::valid;
   for (const Verdict& verdict : results.verdicts)
     results.outcome = std::max(results.outcome, counted_outcome(results, verdict));
+  warn_of_standstill(results);
   warn_of_faults(results);
   results.cause = results.outcome == Outcome::unknown ? cause_of_unknown(results) : "";
   if (results.outcome == Outcome::valid && !results.vacuous.empty()) {

@@ -345,5 +345,20 @@ TEST(Conclusion, IsTheSameWhenDrawnTwice) {
   EXPECT_EQ(results_to_json(results), once);
 }
 
+TEST(Standstill, AValidRunWhoseClusterWasDownForMostOfItSaysThatItShowsLittle) {
+  const auto warnings = [](Nanos outage) {
+    Results results;
+    results.system = "galera";
+    results.time_limit = seconds(60);
+    results.verdicts = {verdict_of(Outcome::valid)};
+    results.performance.outage_from = seconds(6);
+    results.performance.longest_outage = outage;
+    conclude(results, false);
+    return results.warnings;
+  };
+  EXPECT_TRUE(warnings(seconds(20)).empty());
+  EXPECT_TRUE(warnings(seconds(76)).at(0).starts_with("this run shows little: for 54.0 s"));
+}
+
 }  // namespace
 }  // namespace clew
