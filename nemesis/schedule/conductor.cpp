@@ -355,7 +355,7 @@ Evidence Conductor::await_healed(std::size_t index) {
     for (const FaultRecord& other : records_)  // The next one of this class must not be late.
       if (mine.on.event.empty() && other.on.event.empty() && other.fault == mine.fault &&
           other.planned > mine.planned)
-        give_up = std::min(give_up, other.planned);
+        give_up = std::min(give_up, other.planned + late_.load());
   }
   const std::stop_source nobody;
   while (true) {
