@@ -114,7 +114,9 @@ class Tidb final : public System, public Attachable, public HasVersions, public 
         .argv = {servers_.program(node).string(), "-store=unistore",
                  "-path=" + (cluster.data_dir(node) / "tidb").string(), "-host=" + node.address,
                  "-P=" + std::to_string(tidb_port), "-status-host=" + node.address,
-                 "-socket=", "-config=" + (cluster.machine(node).folder() / "tidb.toml").string()}};
+                 "-socket=", "-config=" + (cluster.machine(node).folder() / "tidb.toml").string()},
+        // It locks a folder there that is named by its address, which every lab has.
+        .env = {"TMPDIR=" + cluster.data_dir(node).string()}};
     command.argv.insert(command.argv.end(), node_args_.begin(), node_args_.end());
     return {{.command = std::move(command),
              .files = {{.path = "tidb.toml", .text = "enable-telemetry = false\n"}}}};
