@@ -23,6 +23,7 @@ class Fencing final : public Checker {
 
   Verdict check(const History& history, const Limits& limits,
                 std::stop_token /*stop*/) const override {
+    const auto begun = Clock::now();
     Verdict verdict{.checker = "fencing", .outcome = Outcome::valid};
     std::size_t successors = 0;
     for (auto& [key, grants] : grants_in(history)) {
@@ -35,6 +36,7 @@ class Fencing final : public Checker {
       if (verdict.counterexamples.size() < limits.counterexamples)
         verdict.counterexamples.push_back(std::move(*wrong));
     }
+    verdict.check_time = Clock::now() - begun;
     if (verdict.outcome == Outcome::invalid) return verdict;
     verdict.reason =
         std::to_string(successors) + " times a lock was granted again, each with a higher token";

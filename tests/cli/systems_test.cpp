@@ -61,25 +61,52 @@ TEST(OtherSystems, GaleraIsLinearizableWhereReadsWait) {
   expect_run({"galera", "--nemesis", "partition", "--time-limit", "6"}, 0, "LINEARIZABLE");
 }
 
-// These take 6 and 17 minutes to build: only where that was done before.
+std::string schedule(const std::string& name) {
+  return "--schedule=" CLEW_SOURCE_DIR "/nemesis/schedules/" + name + ".toml";
+}
+
+TEST(OtherSystems, ALeaderOfConsulWhoseClockIsSlowAnswersDefaultReadsWithThePast) {
+  expect_run({"consul", "--consistency=default", schedule("slow-leader"), "--fail-fast"}, 1,
+             "a default read asks the leader");
+}
+
+TEST(OtherSystems, ServicesOfConsulAreFoundAndGoneInTime) {
+  expect_run({"consul", "--workload=discovery", "--nemesis=none", "--time-limit=4"}, 0, "VALID");
+}
+
+TEST(OtherSystems, WatchesOfZookeeperFireBeforeAnythingLaterIsSeen) {
+  expect_run({"zookeeper", "--consistency=watch", "--nemesis=partition", "--time-limit=6"}, 0,
+             "LINEARIZABLE");
+}
+
+TEST(OtherSystems, TokensGrowWhereLocksExpireUnderTheirHolders) {
+  expect_run({"etcd", "--workload=lock", "--fenced", schedule("lock-expires"), "--time-limit=14"},
+             0, "VALID");
+}
+
+TEST(OtherSystems, KubernetesIsLinearizableWhereTheMostRecentVersionIsAskedFor) {
+  expect_run({"kubernetes@1.34.3", "--nemesis", "partition,kill", "--time-limit", "10"}, 0,
+             "LINEARIZABLE");
+}
+
+TEST(OtherSystems, AnApiServerOfKubernetesAnswersFromItsCacheWhereAnyVersionWillDo) {
+  expect_run({"kubernetes@1.34.3", "--consistency=any", "--etcd-servers=next",
+              schedule("apiserver-cut-off"), "--time-limit=14", "--expect=promised"},
+             0, "AS PROMISED");
+}
+
+// It takes six minutes to build: only where that was done before, as CI does.
 void need_built(const std::string& system, const std::string& version) {
   if (!std::filesystem::exists(cache() / (system + "-" + version)))
     GTEST_SKIP() << "no " << system << " in the cache; ./clew test " << system << " builds it";
 }
 
-TEST(OtherSystems, KubernetesIsLinearizableWhereTheMostRecentVersionIsAskedFor) {
-  need_built("kubernetes", "1.37.2");
+TEST(OtherSystems, OptimisticTransactionsOfTidbAllowWriteSkew) {
+  need_built("tidb", "2022.1.24");
   if (!IsSkipped())
-    expect_run({"kubernetes", "--nemesis", "partition,kill", "--time-limit", "10"}, 0,
-               "LINEARIZABLE");
-}
-
-TEST(OtherSystems, AnApiServerOfKubernetesAnswersFromItsCacheWhereAnyVersionWillDo) {
-  need_built("kubernetes", "1.37.2");
-  if (!IsSkipped())
-    expect_run({"kubernetes", "--consistency", "any", "--nemesis", "partition", "--time-limit",
-                "12", "--expect", "promised"},
-               0, "AS PROMISED");
+    expect_run({"tidb", "--workload=write-skew", "--transactions=optimistic", "--nemesis=none",
+                "--time-limit=4"},
+               1, "looks only for changes of what it writes");
 }
 
 TEST(OtherSystems, TidbKeepsWhatItAcknowledgedWhenItIsKilled) {

@@ -183,5 +183,15 @@ TEST(ConsulClient, AValueIsReplacedOnlyIfItStillHasTheIndexThatWasRead) {
   EXPECT_EQ(exchange(append, {entry("[1,2]"), ""}).done.kind, Kind::info);
 }
 
+TEST(ConsulClient, AnInstanceIsAnnouncedOnlyOnceTheCatalogHasIt) {
+  const Op announce{.f = "announce", .key = "web", .value = Value::List{"i1", 3}};
+  const auto with = [&](const std::string& status) {
+    const std::string checks = R"([{"ServiceID":"web-i1","Status":")" + status + R"("}])";
+    return exchange(announce, {answer(""), answer(""), answer(checks)}).done.kind;
+  };
+  EXPECT_EQ(with("passing"), Kind::ok);
+  EXPECT_EQ(with("critical"), Kind::info) << "the agent may tell it later";
+}
+
 }  // namespace
 }  // namespace clew

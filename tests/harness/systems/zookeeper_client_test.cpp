@@ -85,5 +85,16 @@ TEST(ZookeeperClient, TellsARefusedSwapOnlyWhereItReadThePresent) {
   EXPECT_NE(local.error, compare_failed);
 }
 
+TEST(ZookeeperClient, BelievesItsCopyUntilTheWatchFiresSoThatALostEventIsAStaleRead) {
+  const auto written = [](int number) { return answer(number, 0, stat(9, 1)); };
+  const std::string event = answer(-1, 0, digits(3, 4) + digits(3, 4) + frame("/clew/k"));
+  Scripted cluster({{session, written(1) + answer(2, 0, frame("7") + stat(8, 3)), written(3),
+                     event + written(4), written(5) + answer(6, 0, frame("8") + stat(9, 4))}});
+  ZookeeperClient client(cluster, cluster.nodes()[0],
+                         {.reads = ZookeeperReads::watch, .read_timeout = 30s});
+  for (const int expected : {7, 7, 8})
+    EXPECT_EQ(client.invoke(read, Clock::now() + 30s).value, Value(expected));
+}
+
 }  // namespace
 }  // namespace clew
