@@ -14,6 +14,7 @@
 
 #include "harness/error.h"
 #include "harness/lab/sandbox.h"
+#include "harness/net/byte_stream.h"
 #include "harness/node/packet_filter.h"
 #include "harness/node/process.h"
 
@@ -44,8 +45,9 @@ void write(const fs::path& file, const std::string& text) {
 }
 
 std::string text_of(const fs::path& file) {
-  std::ifstream in(file);
-  return {std::istreambuf_iterator<char>(in), {}};
+  std::ostringstream text;
+  text << std::ifstream(file).rdbuf();  // Does not throw where a process ends meanwhile.
+  return text.str();
 }
 
 std::vector<std::string> processes() {
@@ -97,8 +99,11 @@ void SshdFarm::boot(const Node& node) {
   lab_.start(node, {.argv = {sshd, "-D", "-e", "-f", file("sshd_config").string()}});
   const Deadline deadline = Clock::now() + std::chrono::seconds(20);
   std::string why;
-  while (!lab_.dial(node, 22, deadline, why))
+  Fd socket;
+  while (!(socket = lab_.dial(node, 22, deadline, why)))
     if (left(deadline) == Nanos{0}) throw HarnessError("no sshd on " + node.name + ": " + why);
+  // Before its greeting it may not have seen the call yet, and only look quiet.
+  ByteStream(std::move(socket)).take_line(deadline);
 }
 
 // Our own calls of each sshd would count as a change.
