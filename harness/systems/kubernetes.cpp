@@ -48,7 +48,7 @@ class Kubernetes final : public System,
  public:
   static constexpr std::string_view name = "kubernetes";
   static constexpr std::string_view summary =
-      "API servers of Kubernetes, 1.31 to 1.37, each beside a member of their etcd";
+      "API servers of Kubernetes, tried with 1.34 and 1.37, each beside a member of their etcd";
   static constexpr std::array<OptionSpec, 6> options{{
       {"bin", OptionSpec::Kind::text, "",
        "a kube-apiserver of yours; default one that is built once, which takes a while"},

@@ -24,7 +24,7 @@ class RethinkDb final : public System, public HasPrimary, public RaisesAlarms {
  public:
   static constexpr std::string_view name = "rethinkdb";
   static constexpr std::string_view summary =
-      "a replicated store of documents, checked against answers of 2.4.4; you bring the server";
+      "a replicated store of documents, tried with 2.4.4; you bring the server";
   static constexpr std::array<OptionSpec, 7> options{{
       {"bin", OptionSpec::Kind::text, "rethinkdb", "the server to test, a path or one of PATH"},
       {"durability", OptionSpec::Kind::text, "hard",
