@@ -76,7 +76,7 @@ void SshNetwork::put_in_force() {
   }
   for (std::size_t i = 0; i < agents_.size(); ++i)
     if (told[i]) attempt([&] { agents_[i]->finish<calls::SetLinks>(std::move(*told[i])); });
-  counted_.assign(agents_.size(), {});
+  counted_at_ = {};
   in_force_ = wanted;
   if (trouble) std::rethrow_exception(trouble);
 }
@@ -88,12 +88,20 @@ SshNetwork::End SshNetwork::end_of(int from, int to) const {
   return end;
 }
 
+// One round trip, however many machines there are. Fresh from its end on: else each link would cost
+// another one where they are far away.
+void SshNetwork::count_all() const {
+  std::vector<AgentLink::Pending> asked;
+  for (AgentLink* agent : agents_) asked.push_back(agent->begin<calls::CountFrames>());
+  for (std::size_t i = 0; i < agents_.size(); ++i)
+    counted_[i] = agents_[i]->finish<calls::CountFrames>(std::move(asked[i]));
+  counted_at_ = Clock::now();
+}
+
 PeerCount SshNetwork::look(const End& end) const {
   const std::lock_guard lock(mutex_);
-  const auto i = static_cast<std::size_t>(end.at - 1);
-  if (Clock::now() > counted_[i].at + counts_are_fresh)
-    counted_[i] = {Clock::now(), agents_[i]->call<calls::CountFrames>()};
-  for (const PeerCount& each : counted_[i].counts)
+  if (Clock::now() > counted_at_ + counts_are_fresh) count_all();
+  for (const PeerCount& each : counted_[static_cast<std::size_t>(end.at - 1)])
     if (each.id == end.peer) return each;
   return {};
 }

@@ -33,6 +33,7 @@ class SshNetwork final : public Network {
   };
   End end_of(int from, int to) const;
   PeerCount look(const End& end) const;
+  void count_all() const;
   LinkMatrix combined() const;
   void put_in_force();
 
@@ -41,11 +42,8 @@ class SshNetwork final : public Network {
   std::map<std::string, LinkMatrix> overlays_;
   LinkMatrix in_force_;
   // What each machine counted, and when: many links are asked for at once.
-  struct Counted {
-    Deadline at{};
-    std::vector<PeerCount> counts{};
-  };
-  mutable std::vector<Counted> counted_;
+  mutable std::vector<std::vector<PeerCount>> counted_;
+  mutable Deadline counted_at_{};
 };
 
 }  // namespace clew

@@ -9,6 +9,7 @@ namespace {
 constexpr auto ask_every = std::chrono::milliseconds(100);
 constexpr auto ask_patience = std::chrono::milliseconds(300);
 constexpr auto silence = std::chrono::seconds(1);
+constexpr std::size_t many_nodes = 8;
 constexpr std::size_t most_spans = 10'000;
 
 std::optional<Leadership> ask(HasPrimary& primary, Cluster& cluster, const Node& node) {
@@ -55,7 +56,9 @@ void LeaderWatch::watch(HasPrimary& primary, const Node& node, const std::stop_t
     } else if (claim) {
       current.reset();  // It said itself that it does not lead.
     }
-    sleep_for(ask_every, stop);
+    // Of many nodes the followers are asked more rarely, or that would be most of their load.
+    const auto crowd = static_cast<std::int64_t>(cluster_.nodes().size() / many_nodes);
+    sleep_for(current ? ask_every : ask_every * (1 + crowd), stop);
   }
 }
 

@@ -328,5 +328,19 @@ TEST(AgentLink, MeasuresHowFarTheOtherClockIsAhead) {
   EXPECT_LT(std::chrono::abs(link.clock_gap().ahead - 1h), link.clock_gap().within + 100ms);
 }
 
+TEST_F(Ssh, CountsOfMachinesThatAreFarAwayAreNotAskedForLinkByLink) {
+  in_the_sandbox([] {
+    SshSite site(2);
+    SshCluster cluster = site.log_in();
+    Network& between = *site.farm.lab().network();
+    LinkMatrix far(2);
+    far.at(0, 1).delay = 80ms;
+    between.overlay("far", far);
+    const std::uint64_t before = between.count(0, 1).frames;
+    for (int i = 0; i < 100; ++i) cluster.network()->count(2, 1);
+    EXPECT_LT(between.count(0, 1).frames - before, 50U);
+  });
+}
+
 }  // namespace
 }  // namespace clew
