@@ -170,6 +170,12 @@ ByPromise judge_by_promise(const Checker& checker, const Verdict& strict, const 
     if (promise.level == Guaranteed::lost_writes)
       return {Outcome::unknown,
               "nobody can tell whether lost writes explain this: " + strict.reason};
+    const auto is_of_no_past = [](const Counterexample& each) {
+      return each.anomaly == "never-announced";
+    };
+    if (strict.checker == "presence" &&
+        std::none_of(strict.counterexamples.begin(), strict.counterexamples.end(), is_of_no_past))
+      return {Outcome::unknown, "who was found may have been read from the past"};
     return {strict.outcome, strict.reason};
   }
   Limits quick = limits;

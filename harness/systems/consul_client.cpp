@@ -27,6 +27,11 @@ std::string complaint_of(const HttpResult& result) {
   return result.body.empty() ? status : result.body.substr(0, 300);
 }
 
+// An agent with -dev ends its answers with a new line.
+bool says(const HttpResult& result, const std::string& word) {
+  return result.body == word || result.body == word + "\n";
+}
+
 std::string not_understood(const HttpResult& result) {
   return "not understood: " + result.body.substr(0, 200);
 }
@@ -115,8 +120,8 @@ Completion ConsulClient::leave(const Op& op, const Value& value, const std::stri
                  deadline);
   if (result.fate != HttpResult::Fate::answered || result.status != 200)
     return unsuccessful(result);
-  if (result.body == "true") return Completion::ok(op.value);
-  if (result.body == "false" && !condition.empty()) return Completion::fail(changed_meanwhile);
+  if (says(result, "true")) return Completion::ok(op.value);
+  if (says(result, "false") && !condition.empty()) return Completion::fail(changed_meanwhile);
   return Completion::info(not_understood(result));
 }
 
@@ -245,8 +250,8 @@ Completion ConsulClient::acquire(const Op& op, Deadline deadline) {
       {.method = "PUT", .path = "/v1/kv/" + consul_key(op) + "?acquire=" + session_}, deadline);
   if (result.fate != HttpResult::Fate::answered || result.status != 200)
     return unsuccessful(result);
-  if (result.body == "false") return Completion::fail("not free");
-  if (result.body != "true") return Completion::info(not_understood(result));
+  if (says(result, "false")) return Completion::fail("not free");
+  if (!says(result, "true")) return Completion::info(not_understood(result));
   if (Clock::now() - session_asked_ > session_lease / 2.0)
     return Completion::info("granted when half of its session was over");
   if (op.f != acquire_fenced) return Completion::ok(op.value);
@@ -261,7 +266,7 @@ Completion ConsulClient::release(const Op& op, Deadline deadline) {
   const HttpResult result = http_.send(
       {.method = "PUT", .path = "/v1/kv/" + consul_key(op) + "?release=" + session_}, deadline);
   const bool released =
-      result.fate == HttpResult::Fate::answered && result.status == 200 && result.body == "true";
+      result.fate == HttpResult::Fate::answered && result.status == 200 && says(result, "true");
   return released ? Completion::ok(op.value)
                   : Completion::info("the session will end it: " + complaint_of(result));
 }

@@ -129,5 +129,17 @@ TEST(Promised, WhatWatchesSeeIsNoMatterOfReads) {
   EXPECT_EQ(by(Guaranteed::lost_writes), Outcome::unknown) << "they may be behind it";
 }
 
+TEST(Promised, AnInstanceThatAStaleReadMissesBreaksNoPromise) {
+  const auto of = [](const char* anomaly) {
+    Verdict wrong{.checker = "presence", .outcome = Outcome::invalid};
+    wrong.counterexamples.push_back({.anomaly = anomaly});
+    return judge_by_promise(*linearizable<CasRegister>(), wrong, {},
+                            {.level = Guaranteed::stale_reads}, {}, {}, {})
+        .outcome;
+  };
+  EXPECT_EQ(of("not-found"), Outcome::unknown);
+  EXPECT_EQ(of("never-announced"), Outcome::invalid);
+}
+
 }  // namespace
 }  // namespace clew
