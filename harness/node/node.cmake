@@ -26,10 +26,6 @@ add_library(clew_node STATIC
   ${CMAKE_CURRENT_LIST_DIR}/local_machine.cpp
   ${CMAKE_CURRENT_LIST_DIR}/log_pipe.cpp
   ${CMAKE_CURRENT_LIST_DIR}/memory_limit.cpp
-  ${CMAKE_CURRENT_LIST_DIR}/netfilter.cpp
-  ${CMAKE_CURRENT_LIST_DIR}/packet_filter.cpp
-  ${CMAKE_CURRENT_LIST_DIR}/packet_queue.cpp
-  ${CMAKE_CURRENT_LIST_DIR}/peer_links.cpp
   ${CMAKE_CURRENT_LIST_DIR}/process.cpp
   ${CMAKE_CURRENT_LIST_DIR}/wrong_bits.cpp
 )
@@ -37,6 +33,17 @@ target_link_libraries(clew_node PUBLIC Threads::Threads)
 joined_code(clew_node)
 fast_code(clew_node)
 target_link_libraries(clew_harness PUBLIC clew_node)
+
+# Links of a real machine; the lab has its switch.
+add_library(clew_peer_links STATIC
+  ${CMAKE_CURRENT_LIST_DIR}/netfilter.cpp
+  ${CMAKE_CURRENT_LIST_DIR}/packet_filter.cpp
+  ${CMAKE_CURRENT_LIST_DIR}/packet_queue.cpp
+  ${CMAKE_CURRENT_LIST_DIR}/peer_links.cpp
+)
+target_link_libraries(clew_peer_links PUBLIC clew_node)
+joined_code(clew_peer_links)
+fast_code(clew_peer_links)
 
 # A program of its own: one for each node, and none of its threads are ours. Static, for it is sent to machines
 # behind SSH.

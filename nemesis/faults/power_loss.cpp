@@ -20,7 +20,7 @@
 namespace clew {
 namespace {
 
-constexpr auto death_patience = std::chrono::seconds(5);
+constexpr auto going_dark_patience = std::chrono::seconds(5);
 constexpr auto pending_patience = std::chrono::milliseconds(500);
 constexpr auto fsync_patience = std::chrono::milliseconds(20);  // Of what was written.
 constexpr auto look_every = std::chrono::milliseconds(1);
@@ -55,7 +55,7 @@ class PowerLoss final : public Fault {
     go_dark(arena, nodes);
     for (const Node& node : nodes) arena.cluster.signal(node, SIGKILL);
     for (Victim& victim : victims_) {
-      if (!arena.cluster.await(victim.node, Life::gone, Clock::now() + death_patience))
+      if (!arena.cluster.await(victim.node, Life::gone, Clock::now() + going_dark_patience))
         throw HarnessError(victim.node.name + " did not die");
       Disk& disk = *arena.cluster.disk(victim.node);
       const DiskCounts before = disk.counts();
@@ -113,7 +113,7 @@ class PowerLoss final : public Fault {
   // Where nobody writes the power goes all the same.
   void await_unsynced(Arena& arena, Deadline deadline) {
     for (const Victim& victim : victims_)
-      arena.cluster.disk(victim.node)->hold_fsyncs(left(deadline) + death_patience);
+      arena.cluster.disk(victim.node)->hold_fsyncs(left(deadline) + going_dark_patience);
     const Deadline no_fsync_comes = Clock::now() + fsync_patience;
     const std::stop_source nobody;
     bool all = false;

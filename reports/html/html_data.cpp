@@ -16,7 +16,7 @@ namespace {
 using nlohmann::ordered_json;
 
 constexpr std::size_t most_records = 2000;
-constexpr std::size_t most_shown = 10;
+constexpr std::size_t most_in_data = 10;
 
 // Whole microseconds; null: never.
 ordered_json micros(Nanos time) {
@@ -77,7 +77,7 @@ std::unordered_map<std::int64_t, std::size_t> places_of(
 
 ordered_json failures_of(const Results& results, const Operations& ops) {
   std::vector<const Counterexample*> all = counterexamples(results);
-  all.resize(std::min(all.size(), most_shown));
+  all.resize(std::min(all.size(), most_in_data));
   const auto places = places_of(all, ops);
   ordered_json out = ordered_json::array();
   for (const Counterexample* shown : all) {

@@ -15,7 +15,7 @@ namespace {
 constexpr std::size_t most_characters = 80;
 constexpr std::size_t most_errors = 1000;
 
-std::uint64_t micros(Nanos time) {
+std::uint64_t whole_micros(Nanos time) {
   return static_cast<std::uint64_t>(
       std::max<std::int64_t>(0, std::chrono::floor<std::chrono::microseconds>(time).count()));
 }
@@ -119,14 +119,14 @@ class Lister {
   Row row_of(std::size_t i) {
     const Op& op = history_.ops()[i];
     const std::size_t end = history_.completion(i);
-    Row row{.start = micros(op.time), .process = op.process, .index = op.index, .invoked = i};
+    Row row{.start = whole_micros(op.time), .process = op.process, .index = op.index, .invoked = i};
     row.key = keys_.number(op.key);
     std::uint32_t outcome = 3;
     std::string node = op.node;
     if (end != History::none) {
       const Op& done = history_.ops()[end];
       row.returned = true;
-      row.end = micros(done.time);
+      row.end = whole_micros(done.time);
       if (!done.node.empty()) node = done.node;
       if (done.kind == Kind::ok) outcome = 0;
       if (done.kind == Kind::fail) outcome = done.error == compare_failed ? 1 : 2;

@@ -7,7 +7,7 @@
 namespace clew {
 namespace {
 
-using Json = nlohmann::json;
+using Json = nlohmann::ordered_json;
 
 Json tally_json(const Tally& ops) { return Json::array({ops.ok, ops.fail, ops.info}); }
 

@@ -16,7 +16,8 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr auto look_every = std::chrono::milliseconds(2);  // Whether a waiting caller is killed.
+constexpr auto look_for_kill_every =
+    std::chrono::milliseconds(2);  // Whether a waiting caller is killed.
 
 int result(int code) { return code < 0 ? -errno : code; }
 
@@ -246,9 +247,9 @@ int UndoDisk::refuse_fsync(const GivenUp& given_up) {
   int code = 0;
   while (code == 0) {
     const Nanos wait =
-        rules_.hanging_fsync ? Nanos(look_every) : left(std::max(slow_until, held_until_));
+        rules_.hanging_fsync ? Nanos(look_for_kill_every) : left(std::max(slow_until, held_until_));
     if (wait <= Nanos{0}) break;
-    released_.wait_for(lock, std::min<Nanos>(wait, look_every));
+    released_.wait_for(lock, std::min<Nanos>(wait, look_for_kill_every));
     if (given_up && given_up()) code = -EINTR;
   }
   --counts_.waiting_fsyncs;
