@@ -92,7 +92,7 @@ TEST_F(Existing, AStaleReadOfAClusterThatRunsAlreadyIsFound) {
   quick_reads_ = true;
   const CommandResult result = judged();
   EXPECT_EQ(result.exit_code, 1) << result.out << result.err;
-  EXPECT_NE(result.out.find("Stale read"), std::string::npos) << result.out;
+  EXPECT_NE(result.out.find(" stale, by"), std::string::npos) << result.out;
 }
 
 TEST_F(Existing, AnEtcdOfSomebodyElseIsTestedTwiceAndRunsOn) {
