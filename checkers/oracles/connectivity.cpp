@@ -18,14 +18,14 @@ struct Stay {
   const FaultRecord* fault = nullptr;
   std::int64_t number = 0, of = 0;
   Names majority{};                 // The largest whole one; empty: there is none.
-  bool alone = true;                // No other fault was in force.
+  Nanos alone_until = never;        // Then another fault began.
   std::size_t asked = 0, done = 0;  // Changes.
 
   Nanos from() const { return fault->applied; }
   Nanos to() const { return fault->healing; }
+  Nanos alone() const { return std::min(to(), alone_until) - from(); }
   bool is_stuck() const {
-    return !majority.empty() && alone && done == 0 && asked >= enough_asked &&
-           to() - from() >= connectivity_limit;
+    return !majority.empty() && done == 0 && asked >= enough_asked && alone() >= connectivity_limit;
   }
 };
 
@@ -80,9 +80,8 @@ std::vector<Stay> stays_of(const std::vector<FaultRecord>& faults, const Names& 
               .majority = whole_majority(views_of(fault.hit, nodes.size()), nodes)};
     for (const FaultRecord& other : faults)
       if (&other != &fault && !was_left_out(other) && other.fault != "ask" &&
-          other.fault != "client-pause" && std::min(other.due, other.applied) < stay.to() &&
-          other.healed > stay.from())
-        stay.alone = false;
+          other.fault != "client-pause" && other.healed > stay.from())
+        stay.alone_until = std::min({stay.alone_until, other.due, other.applied});
     stays.push_back(std::move(stay));
   }
   return stays;
@@ -148,8 +147,8 @@ std::optional<Verdict> judge_connectivity(const History& history,
     verdict.reason = coverage(stays);
     return verdict;
   }
-  verdict.reason = "No change succeeded for " + format_duration(stuck->to() - stuck->from()) +
-                   " from " + format_duration(stuck->from()) + " on, in partial network " +
+  verdict.reason = "No change succeeded for " + format_duration(stuck->alone()) + " from " +
+                   format_duration(stuck->from()) + " on, in partial network " +
                    std::to_string(stuck->number) + " (" + stuck->fault->id + "), though " +
                    names_listed(stuck->majority) +
                    ", a majority, ran and reached each other all the time";

@@ -121,5 +121,16 @@ TEST(Connectivity, TellsWhichNetworksWereSeen) {
   EXPECT_FALSE(judged(silent_between(1, 1, 3), {}));
 }
 
+TEST(Connectivity, AFaultThatFallsDueInItsLastMomentExcusesNothing) {
+  const FaultRecord next{.id = "kill#1",
+                         .fault = "kill",
+                         .due = milliseconds(20'990),
+                         .applied = seconds(22),
+                         .healing = seconds(23),
+                         .healed = seconds(23)};
+  EXPECT_EQ(judged(silent_between(5, 21, 30), {network(17, 5, 21, whole), next})->outcome,
+            Outcome::invalid);
+}
+
 }  // namespace
 }  // namespace clew
