@@ -128,5 +128,8 @@ target_include_directories(clew_checkers PRIVATE ${CMAKE_CURRENT_BINARY_DIR})
 target_link_libraries(clew_checkers PUBLIC clew_checkers_core)
 joined_code(clew_checkers)
 fast_code(clew_checkers)
+foreach(target clew_checkers_core clew_checkers)  # Up to a tenth fewer instructions than with -O2.
+  target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:-O3>)
+endforeach()
 
 add_subdirectory(verify)
