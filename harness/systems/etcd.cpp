@@ -455,14 +455,16 @@ class Etcd final : public System,
   // term, and a linearizable read through each succeeds.
   std::optional<Obstacle> find_obstacle(Cluster& cluster, Deadline deadline) {
     std::set<std::pair<std::string, std::int64_t>> leaders;
+    std::optional<Obstacle> discord;  // Told last: it may come of one that does not answer.
     for (const Node& node : cluster.nodes()) {
-      const auto claim = leadership(cluster, node, soon(deadline));
+      const auto claim = leadership(cluster, node, Clock::now() + ask_patience);
       if (!claim) return Obstacle{node, "does not answer"};
-      if (claim->leader.empty()) return Obstacle{node, "knows no leader"};
       leaders.emplace(claim->leader, claim->term);
-      if (leaders.size() > 1)
-        return Obstacle{node, "names another leader than " + cluster.nodes().front().name};
+      if (!discord && claim->leader.empty()) discord = {node, "knows no leader"};
+      if (!discord && leaders.size() > 1)
+        discord = {node, "names another leader than " + cluster.nodes().front().name};
     }
+    if (discord) return discord;
     for (const Node& node : cluster.nodes())
       if (!ask(cluster, node, "/v3/kv/range", soon(deadline), R"({"key":"Y2xldw=="})"))
         return Obstacle{node, "does not serve a linearizable read"};
