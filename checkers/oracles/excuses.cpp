@@ -25,6 +25,14 @@ bool bends_timers(const FaultRecord& fault) {
          });
 }
 
+// A member that is no longer one has nothing to go on with: etcd's may panic over it. A shrink asks
+// for the removal of all but one, and as a rule gets none.
+bool may_expel(const FaultRecord& fault) {
+  if (fault.fault != "membership" || fault.kind == "transfer") return false;
+  return fault.kind != "shrink" || !fault.verified_healed ||
+         fault.heal_evidence.ends_with("some had been removed");
+}
+
 }  // namespace
 
 std::string names_listed(const std::vector<std::string>& nodes) {
@@ -54,9 +62,7 @@ std::string excuse_for_data(const std::vector<FaultRecord>& faults) {
 bool may_end_server(const FaultRecord& fault, const std::string& node) {
   const bool starves =
       (fault.fault == "disk" && fault.kind != "slow-fsync") || fault.fault == "memory";
-  // A member that is no longer one has nothing to go on with: etcd's may panic over it.
-  const bool expelled = fault.fault == "membership" && fault.kind != "transfer";
-  return ((starves || expelled) && hits(fault, node)) || ruins_data(fault, node) ||
+  return ((starves || may_expel(fault)) && hits(fault, node)) || ruins_data(fault, node) ||
          bends_timers(fault);
 }
 

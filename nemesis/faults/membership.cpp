@@ -118,8 +118,13 @@ class Membership final : public Fault {
     if (kind_ == "transfer") return {.holds = true, .text = "nothing to heal"};
     if (kind_ == "shrink") {
       const std::vector<Member> members = members_of(arena, Clock::now() + look_patience);
+      const bool all_stayed = std::all_of(leaving_.begin(), leaving_.end(), [&](const auto& each) {
+        return member_with(members, each.old().id) != nullptr;
+      });
+      // checkers/oracles/excuses.cpp reads the last words.
       return {.holds = members.size() == leaving_.size() + 1,
-              .text = std::to_string(members.size()) + " members"};
+              .text = std::to_string(members.size()) + " members; " +
+                      (all_stayed ? "nobody was removed" : "some had been removed")};
     }
     return newcomer_.is_member_again(arena);
   }
@@ -139,11 +144,15 @@ class Membership final : public Fault {
     if (to == nullptr) throw HarnessError(node_.name + " is no member");
     old_leader_ = leader.id;
     std::string why;
+    const bool insists = every_ > Nanos{0};
     do {
+      const Nanos patience = insists ? order_patience : look_patience;
       why = membership_of(arena).move_leader(arena.cluster, leader, *to,
-                                             std::min(deadline, Clock::now() + look_patience));
-      if (every_ > Nanos{0}) std::this_thread::sleep_for(std::min(left(deadline), every_));
-    } while (every_ > Nanos{0} && left(deadline) > Nanos{0} && still_leads(arena, leader));
+                                             std::min(deadline, Clock::now() + patience));
+      std::this_thread::sleep_for(std::min(left(deadline), every_));
+      // Whatever it answered last: an earlier request may have done it.
+      if (insists && !still_leads(arena, leader)) return hit_nodes({node_});
+    } while (insists && left(deadline) > Nanos{0});
     if (!why.empty()) throw HarnessError(why);
     return hit_nodes({node_});
   }

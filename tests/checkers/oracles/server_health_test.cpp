@@ -77,5 +77,20 @@ TEST(ServerHealth, DataThatWasRuinedOnPurposeProvesNothingAndIsNoPass) {
       << "a full disk changes nothing that is on it";
 }
 
+TEST(ServerHealth, ARemovalThatWasOnlyAskedForExcusesNoPanic) {
+  ServerHealth health = listening();
+  health.hear("n1", "panic: tocommit(9) is out of range");
+  FaultRecord shrink{.id = "membership#1",
+                     .fault = "membership",
+                     .kind = "shrink",
+                     .applied = Nanos{1},
+                     .hit = Value::object({{"nodes", Value::List{"n1", "n2"}}}),
+                     .verified_healed = true,
+                     .heal_evidence = "3 members; nobody was removed"};
+  EXPECT_EQ(health.verdict({shrink}).outcome, Outcome::invalid);
+  shrink.heal_evidence = "3 members; some had been removed";
+  EXPECT_EQ(health.verdict({shrink}).outcome, Outcome::valid);
+}
+
 }  // namespace
 }  // namespace clew
