@@ -24,20 +24,23 @@ class RegisterWorkload final : public Workload {
   static constexpr std::string_view name = "register";
   static constexpr std::string_view summary =
       "read, write and compare-and-swap independent registers";
-  static constexpr std::array<OptionSpec, 4> options{{
+  static constexpr std::array<OptionSpec, 5> options{{
       {"keys", OptionSpec::Kind::number, "5", "keys in use at a time"},
       {"ops-per-key", OptionSpec::Kind::number, "200",
        "operations before a key gives way to a fresh one"},
+      {"cold-keys", OptionSpec::Kind::number, "150",
+       "further keys that are written rarely, so that a lost write stays to be seen"},
       {"largest-value", OptionSpec::Kind::number, "1000000",
        "bytes of the largest values that are written now and then, where the system takes them"},
       {"mix", OptionSpec::Kind::text, "2:2:1", "weights of read:write:cas"},
   }};
 
   explicit RegisterWorkload(const Options& given)
-      : load_({.keys = static_cast<std::size_t>(positive(given, "keys")),
-               .ops_per_key = positive(given, "ops-per-key"),
-               .mix = parse_mix(given.text("mix"))}),
-        largest_value_(positive(given, "largest-value")) {}
+      : load_({.keys = static_cast<std::size_t>(at_least(1, given, "keys")),
+               .ops_per_key = at_least(1, given, "ops-per-key"),
+               .mix = parse_mix(given.text("mix")),
+               .cold_keys = at_least(0, given, "cold-keys")}),
+        largest_value_(at_least(1, given, "largest-value")) {}
 
   std::vector<Verb> verbs() const override {
     return {{.name = "read", .shows = true},
@@ -59,11 +62,11 @@ class RegisterWorkload final : public Workload {
   }
 
  private:
-  static std::int64_t positive(const Options& given, std::string_view option) {
+  static std::int64_t at_least(int least, const Options& given, std::string_view option) {
     const std::int64_t number = given.number(option);
-    if (number < 1 || number > 1'000'000)
-      throw UsageError("--" + std::string(option) + ": must be between 1 and 1000000, not " +
-                       std::to_string(number));
+    if (number < least || number > 1'000'000)
+      throw UsageError("--" + std::string(option) + ": must be between " + std::to_string(least) +
+                       " and 1000000, not " + std::to_string(number));
     return number;
   }
 

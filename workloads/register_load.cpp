@@ -12,6 +12,8 @@ namespace {
 constexpr std::size_t most_unread = 64;  // Of one node, which may be down for long.
 constexpr double unread_share = 0.5;     // Of the reads at a node that has not seen all.
 constexpr double old_share = 0.05;       // Of the other reads.
+constexpr double last_share = 0.75;      // Of the reads while no change is answered.
+constexpr double cold_share = 0.2;       // Of all operations.
 
 // Both are longer where the system is slow.
 constexpr Nanos silence = std::chrono::milliseconds(100);
@@ -22,12 +24,14 @@ constexpr int timeouts_to_double = 4;  // In a row.
 constexpr int most_timeouts = 32;
 
 // Two large values are so far apart on average, and a hundredth of the time that has gone by: some
-// 100 in the first minute, 500 in the first hour.
-constexpr Nanos large_gap = std::chrono::milliseconds(250);
+// 25 in the first minute, 300 in the first hour. More of them starve all else on two cores.
+constexpr Nanos large_gap = std::chrono::seconds(2);
 constexpr int large_gap_share = 100;
 constexpr int halvings = 6;  // As many small ones among them as of the largest size.
 
 constexpr std::int64_t most_everywhere = 200;  // Keys: final reads take a second, not ten.
+
+std::string cold_name(std::int64_t number) { return "c" + std::to_string(number); }
 
 bool answered(const Op& completion) {
   return completion.kind == Kind::ok || completion.error == compare_failed ||
@@ -49,7 +53,8 @@ Next RegisterLoad::next(const Context& context) {
   }
   const bool changes = may_change(place);
   Key& key = keys_[context.rng.below(keys_.size())];
-  Op op = operation_on(key, changes, context);
+  const std::optional<Op> cold = cold_operation(changes, context.rng);
+  Op op = cold ? *cold : operation_on(key, changes, context);
   if (is_change(op)) {
     place.changing[context.worker] = true;
     if (!waiting_since_) waiting_since_ = context.now;
@@ -57,7 +62,7 @@ Next RegisterLoad::next(const Context& context) {
     op.key = std::move(*old);
     return op;
   }
-  if (++key.given == settings_.ops_per_key) give_up(key);
+  if (!cold && ++key.given == settings_.ops_per_key) give_up(key);
   return op;
 }
 
@@ -81,6 +86,8 @@ bool RegisterLoad::may_change(const Place& place) const {
 
 // For a read that would otherwise ask for a key in use.
 std::optional<std::string> RegisterLoad::old_key(Place& place, Rng& rng) const {
+  if (waiting_since_ == Nanos::max() && !changed_last_.empty() && rng.chance(last_share))
+    return changed_last_;
   if (!place.unread.empty() && rng.chance(unread_share)) {
     std::string key = std::move(place.unread.front());
     place.unread.pop_front();
@@ -88,6 +95,24 @@ std::optional<std::string> RegisterLoad::old_key(Place& place, Rng& rng) const {
   }
   if (!rng.chance(old_share)) return std::nullopt;
   return key_name(rng.between(0, next_key_ - 1));
+}
+
+// Not before a key was given up: a run that short has few operations for those in use.
+std::optional<Op> RegisterLoad::cold_operation(bool may_change, Rng& rng) {
+  const Mix& mix = settings_.mix;
+  if (settings_.cold_keys == 0 || mix.write == 0 || std::cmp_equal(next_key_, keys_.size()) ||
+      !rng.chance(cold_share))
+    return std::nullopt;
+  if (may_change && rng.below(mix.read + mix.write + mix.cas) >= mix.read)
+    return Op{.f = "write",
+              .key = cold_name(cold_writes_++ % settings_.cold_keys),
+              .value = ++last_value_};
+  if (cold_writes_ == 0) return std::nullopt;
+  return look_at(cold_name(rng.between(0, cold_keys_used() - 1)));
+}
+
+std::int64_t RegisterLoad::cold_keys_used() const {
+  return std::min(cold_writes_, settings_.cold_keys);
 }
 
 Op RegisterLoad::operation_on(Key& key, bool may_change, const Context& context) {
@@ -133,11 +158,14 @@ void RegisterLoad::update(const Op& invocation, const Op& completion) {
   const bool in_use = key != keys_.end();
   if (is_change(invocation)) {
     if (answered(completion)) waiting_since_.reset();
+    if (completion.kind == Kind::ok) changed_last_ = invocation.key;
     if (place != places_.end())
       learn_time(place->second, completion.time - invocation.time, answered(completion));
   } else if (completion.kind != Kind::ok && !in_use && place != places_.end() &&
              place->second.unread.size() < most_unread) {
-    place->second.unread.push_back(invocation.key);
+    std::deque<std::string>& unread = place->second.unread;
+    if (std::find(unread.begin(), unread.end(), invocation.key) == unread.end())
+      unread.push_back(invocation.key);
   }
   if (!in_use || completion.kind != Kind::ok) return;
   if (invocation.f == "cas") {
@@ -181,7 +209,9 @@ Op RegisterLoad::look_at(std::string key) const {
 
 Gen RegisterLoad::final_reads() const {
   std::vector<Gen> parts;
-  parts.push_back(once_each(looks(0, next_key_)));
+  std::vector<Op> all = looks(0, next_key_);
+  for (std::int64_t key = 0; key < cold_keys_used(); ++key) all.push_back(look_at(cold_name(key)));
+  parts.push_back(once_each(std::move(all)));
   parts.push_back(
       roles({{.make = [this, used = next_key_](
                           int) { return once_each(looks(used - most_everywhere, used)); }},

@@ -20,9 +20,11 @@ namespace clew {
 //     written last stays to be seen. Each is read once more through every node, and now and then
 //     for the rest of the run.
 //   - When no change is acknowledged for a moment, as while a leader is gone, half of the keys in
-//   use
-//     are given up at once: the next write would cover one that was lost. The others stay in use:
-//     one that is done twice shows only where another one came between.
+//     use are given up at once: the next write would cover one that was lost. The others stay in
+//     use: one that is done twice shows only where another one came between. Most reads then ask
+//     for what was acknowledged last: a new leader that misses anything misses that.
+//   - Some writes go to cold keys, each in its turn. A member that skips a few entries of its log
+//     is right again a moment later about the keys in use; about these it stays wrong for seconds.
 //   - Of a node's clients one is always free to read. A leader that was cut off acknowledges no
 //     write any more, and whoever waits for one does not see that it still answers, with the past.
 //   - Now and then a value is large, so that snapshots, batches and slow links matter: up to what
@@ -39,6 +41,7 @@ class RegisterLoad final : public Generator {
     std::int64_t ops_per_key = 1;  // Then it is given up.
     Mix mix{};
     std::size_t largest_value = 0;  // In bytes; 0: all are numbers.
+    std::int64_t cold_keys = 0;
     // What other workloads do to a key: `seen` is the latest answer about it, nil at first, and no
     // two calls get one number. Empty: writes and swaps.
     std::function<Op(const Value& seen, std::int64_t number, Rng& rng)> change{};
@@ -80,6 +83,8 @@ class RegisterLoad final : public Generator {
   Place& sit_down(const Context& context);
   bool may_change(const Place& place) const;
   std::optional<std::string> old_key(Place& place, Rng& rng) const;
+  std::optional<Op> cold_operation(bool may_change, Rng& rng);
+  std::int64_t cold_keys_used() const;
   Op operation_on(Key& key, bool may_change, const Context& context);
   Value fresh_value(const Context& context);
   void give_up(Key& key);
@@ -91,7 +96,9 @@ class RegisterLoad final : public Generator {
   std::map<std::string, Place, std::less<>> places_{};  // By node.
   std::map<int, Place*> seats_{};                       // By worker.
   std::int64_t next_key_ = 0;
-  std::int64_t last_value_ = 0;           // Of all keys: a value tells its write in the whole run.
+  std::int64_t last_value_ = 0;  // Of all keys: a value tells its write in the whole run.
+  std::int64_t cold_writes_ = 0;
+  std::string changed_last_{};            // The key of the change that was acknowledged last.
   Nanos next_large_{};                    // When a value may be large again.
   std::optional<Nanos> waiting_since_{};  // For any change to be answered.
   Nanos usual_{};                         // What a change takes, about.

@@ -123,6 +123,14 @@ void Netlink::set_mac(const std::string& name, const Mac& mac) {
   send(message, "set the MAC of " + name);
 }
 
+void Netlink::set_mtu(const std::string& name, std::uint32_t bytes) {
+  ifinfomsg link{};
+  link.ifi_index = index_of(name);
+  Message message(RTM_NEWLINK, 0);
+  message.body(link).attribute(IFLA_MTU, bytes);
+  send(message, "set the MTU of " + name);
+}
+
 void Netlink::set_up(const std::string& name) {
   ifinfomsg link{};
   link.ifi_index = index_of(name);

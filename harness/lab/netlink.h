@@ -20,6 +20,7 @@ class Netlink {
   // A pair of interfaces: `name` here, `peer` in the namespace of `peer_netns`.
   void add_veth(const std::string& name, const std::string& peer, int peer_netns);
   void set_mac(const std::string& name, const Mac& mac);
+  void set_mtu(const std::string& name, std::uint32_t bytes);
   void set_up(const std::string& name);
   // `address` in host byte order.
   void add_address(const std::string& name, std::uint32_t address, std::uint8_t prefix);

@@ -126,9 +126,13 @@ void tune_namespace(const PortOptions& options) {
   if (options.tcp_fast_recovery) set_sysctl("ipv4/tcp_rto_max_ms", "1000");
 }
 
+// The switch pays by the frame, and a member that catches up is sent megabytes.
+constexpr std::uint32_t jumbo_mtu = 9000;
+
 void configure_eth0(int id, const PortOptions& options) {
   Netlink link;
   link.set_mac("eth0", mac_of(id));
+  link.set_mtu("eth0", jumbo_mtu);
   link.add_address("eth0", address_of(id), 24);
   link.set_up("eth0");
   link.set_up("lo");
@@ -158,6 +162,7 @@ Port make_veth_port(int id, const PortOptions& options, const Fd& switch_netns) 
     enter(switch_netns);
     Netlink link;
     link.add_veth(plug, "eth0", port.netns.get());
+    link.set_mtu(plug, jumbo_mtu);
     link.set_up(plug);
     port.frames = open_packet_socket(plug);
   });

@@ -69,6 +69,11 @@ std::string ByteStream::take(std::size_t size, Deadline deadline) {
   return received_.substr(taken_ - size, size);
 }
 
+std::string ByteStream::take_some(Deadline deadline) {
+  if (taken_ == received_.size()) receive(deadline);
+  return take(received_.size() - taken_, deadline);
+}
+
 std::string ByteStream::take_until(std::string_view end, Deadline deadline) {
   std::size_t at = 0;
   while ((at = received_.find(end, taken_)) == std::string::npos) {

@@ -30,6 +30,7 @@ class ByteStream {
   std::size_t sent() const { return sent_; }
 
   std::string take(std::size_t size, Deadline deadline);
+  std::string take_some(Deadline deadline);  // What has come: a byte at least.
   // Up to `end`, which is taken too, but not returned; at most 64 KiB.
   std::string take_until(std::string_view end, Deadline deadline);
   std::string take_line(Deadline deadline) { return take_until("\r\n", deadline); }

@@ -12,8 +12,8 @@
 #include "harness/net/base64.h"
 #include "harness/net/dial.h"
 #include "harness/system.h"
-#include "harness/systems/etcd_client.h"
 #include "harness/systems/etcd_errors.h"
+#include "harness/systems/etcd_grpc_client.h"
 #include "harness/systems/etcd_log.h"
 #include "harness/systems/etcd_upkeep.h"
 #include "harness/systems/etcd_versions.h"
@@ -67,9 +67,8 @@ class Etcd final : public System,
                    public HasSettings {
  public:
   static constexpr std::string_view name = "etcd";
-  static constexpr std::string_view summary =
-      "the key-value store under Kubernetes, 3.4 to 3.7, over its JSON gateway";
-  static constexpr std::array<OptionSpec, 7> options{{
+  static constexpr std::string_view summary = "the key-value store under Kubernetes, 3.4 to 3.7";
+  static constexpr std::array<OptionSpec, 8> options{{
       {"bin", OptionSpec::Kind::text, "",
        "a server of yours to test; default Debian's, fetched into the cache; see clew list "
        "versions"},
@@ -77,6 +76,7 @@ class Etcd final : public System,
        "reads ask one node only: stale ones are to be expected"},
       {"guarded-writes", OptionSpec::Kind::flag, "",
        "writes are transactions that also read a compacted revision: etcd must refuse them whole"},
+      {"gateway", OptionSpec::Kind::flag, "", "clients ask the JSON gateway only, not gRPC"},
       {"node-arg", OptionSpec::Kind::many, "",
        "passed on to every server, as --node-arg=--unsafe-no-fsync"},
       // Half of etcd's own and less, in the proportion that it wants: nothing is acknowledged until
@@ -92,6 +92,7 @@ class Etcd final : public System,
       : servers_(etcd_servers(), given.text("bin")),
         client_{.serializable = given.flag("serializable"),
                 .guarded_writes = given.flag("guarded-writes")},
+        gateway_(given.flag("gateway")),
         node_args_(given.many("node-arg")),
         heartbeat_(
             std::chrono::duration_cast<std::chrono::milliseconds>(given.duration("heartbeat"))),
@@ -153,9 +154,10 @@ class Etcd final : public System,
   // What all of 3.4 to 3.7 have. By itself etcd takes a snapshot every 10,000 to 100,000 entries,
   // which a minute does not see; a larger batch loses more of what is applied when it dies.
   std::vector<ServerSetting> settings() const override {
-    ServerSetting heartbeat{"--heartbeat-interval", {"", "20"}, "heartbeat"};
-    if (election_.count() >= 400) heartbeat.values.emplace_back("80");  // It wants a fifth.
-    return {heartbeat,
+    ServerSetting election{"--election-timeout", {""}, "election"};
+    if (heartbeat_.count() <= 50) election.values = {"250", "300"};  // It wants five of them.
+    return {{"--heartbeat-interval", {"20", election_.count() < 150 ? "" : "30"}, "heartbeat"},
+            election,
             {"--snapshot-count", {"", "100", "1000"}},
             {"--pre-vote", {"", "true", "false"}},
             {"--backend-batch-interval", {"", "10ms", "1s"}},
@@ -189,18 +191,19 @@ class Etcd final : public System,
   }
 
   std::unique_ptr<Client> connect(Cluster& cluster, const Node& node) override {
-    return std::make_unique<EtcdClient>(cluster, node, client_);
+    if (gateway_) return std::make_unique<EtcdClient>(cluster, node, client_);
+    return std::make_unique<EtcdGrpcClient>(cluster, node, client_);
   }
 
   // etcd's raftTerm is the term of the last entry it applied, its leader what raft
   // knows now: right after an election a new leader may come with the old term.
   std::optional<Leadership> leadership(Cluster& cluster, const Node& node,
                                        Deadline deadline) override {
-    const auto status = ask(cluster, node, "/v3/maintenance/status", deadline);
-    if (!status || !status->contains("header")) return std::nullopt;
-    Leadership claim{.term = static_cast<std::int64_t>(number(*status, "raftTerm"))};
-    const std::uint64_t leader = number(*status, "leader");
-    if (leader == 0) return claim;  // Left out where the node knows none.
+    const auto status = EtcdGrpcClient(cluster, node, client_).status(deadline);
+    if (!status) return std::nullopt;
+    Leadership claim{.term = status->term};
+    const std::uint64_t leader = status->leader;
+    if (leader == 0) return claim;
     auto name_of_leader = name_of(leader);
     if (!name_of_leader) {
       const auto list = ask(cluster, node, "/v3/cluster/member/list", deadline);
@@ -477,6 +480,7 @@ class Etcd final : public System,
 
   Servers servers_;
   EtcdClientOptions client_;
+  const bool gateway_;
   const std::vector<std::string> node_args_;
   std::vector<std::string> settings_{};
   const std::chrono::milliseconds heartbeat_;

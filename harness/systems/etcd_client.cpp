@@ -19,8 +19,7 @@ using nlohmann::json;
 
 constexpr std::chrono::seconds lock_lease{5};
 
-std::string plain_key(const Op& op) { return "clew/" + op.key; }
-std::string etcd_key(const Op& op) { return base64_encode(plain_key(op)); }
+std::string etcd_key(const Op& op) { return base64_encode(etcd_key_of(op)); }
 
 // What an answer that is no success says of itself.
 struct Refusal {
@@ -162,7 +161,7 @@ std::optional<Value> seen_in(const json& body, const Op& op) {
       continue;
     }
     if (!response.is_object() || !response.contains("response_range")) return std::nullopt;
-    const auto held = held_in(response["response_range"], plain_key(op) + "/" + parts[i].key);
+    const auto held = held_in(response["response_range"], etcd_key_of(op) + "/" + parts[i].key);
     if (!held) return std::nullopt;
     seen.push_back(held->value);
   }
@@ -265,7 +264,7 @@ Completion EtcdClient::read(const Op& op, Deadline deadline) {
   const HttpResult result = look_up(etcd_key(op), deadline);
   if (!success(result)) return failed_read(result);
   const json body = parse_answer(result);
-  const auto held = body.is_null() ? std::nullopt : held_in(body, plain_key(op));
+  const auto held = body.is_null() ? std::nullopt : held_in(body, etcd_key_of(op));
   if (!held) return Completion::fail("not understood: " + result.body.substr(0, 200));
   return options_.serializable ? Completion::ok(held->value) : latest(held->value, body);
 }
@@ -277,7 +276,7 @@ Completion EtcdClient::modify_held(const Op& op, Deadline deadline) {
   const HttpResult found = look_up(key, deadline);
   if (!success(found)) return failed_read(found);
   const json before = parse_answer(found);
-  const auto held = before.is_null() ? std::nullopt : held_in(before, plain_key(op));
+  const auto held = before.is_null() ? std::nullopt : held_in(before, etcd_key_of(op));
   if (!held) return Completion::fail("not understood: " + found.body.substr(0, 200));
   Modified wanted = modify(op, held->value);
   if (!wanted.error.empty()) return Completion::fail(wanted.error);
@@ -320,7 +319,7 @@ Completion EtcdClient::txn(const Op& op, Deadline deadline) {
   json compare = json::array(), steps = json::array();
   bool changes = false;
   for (const TxnPart& part : parts_of(op)) {
-    const std::string key = base64_encode(plain_key(op) + "/" + part.key);
+    const std::string key = base64_encode(etcd_key_of(op) + "/" + part.key);
     if (part.write) {
       steps.push_back(request_to_hold(key, part.value));
     } else {
@@ -355,7 +354,7 @@ std::string EtcdClient::grant_lease(std::int64_t seconds, std::string& why, Dead
 // Whoever announced himself here before keeps his lease alive.
 Completion EtcdClient::announce(const Op& op, Deadline deadline) {
   const Value::List& wanted = op.value.as_list();
-  const std::string key = base64_encode(plain_key(op) + "/" + wanted.at(0).as_text());
+  const std::string key = base64_encode(etcd_key_of(op) + "/" + wanted.at(0).as_text());
   if (const auto lease = leases_.find(key); lease != leases_.end()) {
     const HttpResult result =
         ask("/v3/lease/keepalive", json{{"ID", lease->second}}.dump(), deadline);
@@ -378,7 +377,7 @@ Completion EtcdClient::announce(const Op& op, Deadline deadline) {
 }
 
 Completion EtcdClient::withdraw(const Op& op, Deadline deadline) {
-  const std::string key = base64_encode(plain_key(op) + "/" + op.value.as_text());
+  const std::string key = base64_encode(etcd_key_of(op) + "/" + op.value.as_text());
   leases_.erase(key);
   const HttpResult result = ask("/v3/kv/deleterange", json{{"key", key}}.dump(), deadline);
   if (!success(result)) return failed_mutation(result);
@@ -388,8 +387,8 @@ Completion EtcdClient::withdraw(const Op& op, Deadline deadline) {
 }
 
 Completion EtcdClient::discover(const Op& op, Deadline deadline) {
-  json range = request_to_read(base64_encode(plain_key(op) + "/"), options_.serializable);
-  range["range_end"] = base64_encode(plain_key(op) + "0");
+  json range = request_to_read(base64_encode(etcd_key_of(op) + "/"), options_.serializable);
+  range["range_end"] = base64_encode(etcd_key_of(op) + "0");
   const Deadline patience = std::min(deadline, Clock::now() + options_.read_timeout);
   const HttpResult result = ask("/v3/kv/range", range.dump(), patience);
   if (!success(result)) return failed_read(result);

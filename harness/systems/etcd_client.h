@@ -14,6 +14,8 @@ namespace clew {
 
 inline constexpr std::uint16_t etcd_client_port = 2379;
 
+inline std::string etcd_key_of(const Op& op) { return "clew/" + op.key; }
+
 struct EtcdClientOptions {
   bool serializable = false;
   bool guarded_writes = false;

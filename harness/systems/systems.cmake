@@ -20,8 +20,9 @@ add_library(clew_system_tools STATIC
   ${CMAKE_CURRENT_LIST_DIR}/stored_value.cpp
   ${CMAKE_CURRENT_LIST_DIR}/txn_parts.cpp
   ${CMAKE_CURRENT_LIST_DIR}/wheel.cpp
+  ${CMAKE_CURRENT_LIST_DIR}/../net/grpc.cpp
 )
-target_link_libraries(clew_system_tools PUBLIC clew_harness PRIVATE nlohmann_json::nlohmann_json)
+target_link_libraries(clew_system_tools PUBLIC clew_harness PRIVATE nlohmann_json::nlohmann_json nghttp2)
 target_link_libraries(clew_harness INTERFACE clew_system_tools)
 joined_code(clew_system_tools)
 
@@ -34,6 +35,7 @@ add_library(clew_etcd OBJECT
   ${CMAKE_CURRENT_LIST_DIR}/etcd.cpp
   ${CMAKE_CURRENT_LIST_DIR}/etcd_client.cpp
   ${CMAKE_CURRENT_LIST_DIR}/etcd_errors.cpp
+  ${CMAKE_CURRENT_LIST_DIR}/etcd_grpc_client.cpp
   ${CMAKE_CURRENT_LIST_DIR}/etcd_log.cpp
   ${CMAKE_CURRENT_LIST_DIR}/etcd_upkeep.cpp
   ${CMAKE_CURRENT_LIST_DIR}/etcd_versions.cpp

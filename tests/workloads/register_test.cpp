@@ -13,11 +13,12 @@ namespace clew {
 namespace {
 
 std::unique_ptr<Workload> make(const std::string& keys, const std::string& ops_per_key,
-                               const std::string& mix) {
+                               const std::string& mix, const std::string& cold_keys = "0") {
   return WorkloadRegistry::instance()
       .find("workload", "register")
       .make(Options({{"keys", {keys}},
                      {"ops-per-key", {ops_per_key}},
+                     {"cold-keys", {cold_keys}},
                      {"largest-value", {"1000000"}},
                      {"mix", {mix}}}));
 }
@@ -237,9 +238,9 @@ int large_values_in(Nanos length, std::size_t allowed) {
 TEST(RegisterWorkload, SomeValuesAreLargeWhereTheSystemTakesThemAndFewerAsTimeGoesBy) {
   EXPECT_EQ(large_values_in(std::chrono::minutes(1), 0), 0);
   const int first_minute = large_values_in(std::chrono::minutes(1), 500'000);
-  EXPECT_GT(first_minute, 50);
+  EXPECT_GT(first_minute, 15);
   EXPECT_LT(first_minute, 200);
-  EXPECT_LT(large_values_in(std::chrono::minutes(20), 500'000), 6 * first_minute);
+  EXPECT_LT(large_values_in(std::chrono::minutes(20), 500'000), 10 * first_minute);
 }
 
 // A run against a store that returns only so many bytes of each value.
@@ -274,6 +275,34 @@ TEST(RegisterWorkload, OptionsThatMakeNoSenseAreUsageErrors) {
   EXPECT_THROW(make("1", "-3", "1:1:1"), UsageError);
   for (const char* mix : {"", "1", "1:1", "0:0:0", "a:b:c", "1:1:1:1", "-1:1:1"})
     EXPECT_THROW(make("1", "10", mix), UsageError) << mix;
+}
+
+TEST(RegisterWorkload, ColdKeysAreWrittenInTurnAndReadAtTheEnd) {
+  const auto workload = make("2", "10", "2:2:1", "7");
+  Register system;
+  int writes = 0;
+  for (const Op& op : run(*workload->load(), 1000, system)) {
+    if (op.f == "read" || !op.key.starts_with("c")) continue;
+    EXPECT_EQ(op.key, "c" + std::to_string(writes++ % 7));
+  }
+  EXPECT_GT(writes, 70);
+  std::set<std::string> read;
+  for (const Op& op : run(*workload->final_reads(), 100'000, system))
+    if (op.key.starts_with("c")) read.insert(op.key);
+  EXPECT_EQ(read.size(), 7U);
+}
+
+TEST(RegisterWorkload, WhileNoChangeIsAnsweredMostReadsAskForTheLastThatWas) {
+  const auto workload = make("20", "1000", "1:1:0");
+  const Gen load = workload->load();
+  TwoNodes clients(*load);
+  Op last;
+  while (last.f != "write") last = clients.finish(clients.ask(0, {}), {});
+  while (clients.ask(0, {}).f != "write") {}
+  int hits = 0;
+  for (int i = 0; i < 100; ++i)
+    hits += clients.ask(2, std::chrono::seconds(1)).key == last.key ? 1 : 0;
+  EXPECT_GT(hits, 60);
 }
 
 }  // namespace

@@ -13,7 +13,7 @@ clew_test(clew_loopback_tests
   SOURCES loopback_cluster_test.cpp ${PROJECT_SOURCE_DIR}/tests/support/loopback_cluster.cpp
   LIBS clew_harness)
 clew_test(clew_etcd_client_tests UNIT
-  SOURCES etcd_client_test.cpp etcd_errors_test.cpp etcd_log_test.cpp
+  SOURCES etcd_client_test.cpp etcd_errors_test.cpp etcd_grpc_client_test.cpp etcd_log_test.cpp
     ${PROJECT_SOURCE_DIR}/tests/support/http_server.cpp
   LIBS clew_systems clew_harness)
 clew_test(clew_external_client_tests UNIT

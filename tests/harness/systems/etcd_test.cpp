@@ -10,6 +10,7 @@
 
 #include "harness/error.h"
 #include "harness/system.h"
+#include "harness/systems/large_value.h"
 #include "tests/support/etcd_cache.h"
 #include "tests/support/in_memory.h"
 #include "tests/support/loopback_cluster.h"
@@ -123,6 +124,27 @@ TEST_F(EtcdCluster, ACasTakesEffectOnlyWhereTheOldValueIsHeld) {
   EXPECT_EQ(refused.kind, Kind::fail);
   EXPECT_EQ(refused.error, compare_failed);
   EXPECT_EQ(ask(*any, "read").value, Value(2));
+}
+
+TEST_F(EtcdCluster, GrpcAndTheGatewayAgreeOnValuesOfAnySizeAndOnNone) {
+  const auto grpc = make_etcd({{"read-timeout", {"30s"}}})->connect(*cluster_, node(1));
+  const auto gateway =
+      make_etcd({{"read-timeout", {"30s"}}, {"gateway", {"true"}}})->connect(*cluster_, node(2));
+  Value before;
+  for (const Value& value :
+       {Value(1), Value(""), large_value(1, 700'000), large_value(2, 700'000), Value()}) {
+    const Completion swapped = ask(*grpc, "cas", Value::List{before, value});
+    ASSERT_EQ(swapped.kind, Kind::ok) << swapped.error;
+    EXPECT_EQ(ask(*grpc, "cas", Value::List{before, value}).error, compare_failed);
+    const Completion seen = ask(*gateway, "read");
+    EXPECT_EQ(seen.value, value);
+    for (int i = 0; i < 8; ++i) {  // More than a window of HTTP/2 takes.
+      const Completion read = ask(*grpc, "read");
+      EXPECT_EQ(read.value, value) << read.error;
+      EXPECT_EQ(read.revision, seen.revision);
+    }
+    before = value;
+  }
 }
 
 TEST_F(EtcdCluster, EveryNodeNamesTheSameLeaderAndASurvivorTakesOverWithAHigherTerm) {

@@ -1,0 +1,190 @@
+#include "harness/net/grpc.h"
+
+#include <nghttp2/nghttp2.h>
+
+#include <array>
+#include <charconv>
+#include <optional>
+#include <utility>
+
+#include "harness/check.h"
+#include "harness/net/byte_stream.h"
+
+namespace clew {
+namespace {
+
+constexpr std::int32_t largest_answer = 4 << 20;
+// It is renewed when half of it is used, so no answer has to wait for that.
+constexpr std::int32_t flow_window = 2 * largest_answer;
+constexpr std::size_t prefix_size = 5;  // Of a message: whether it is compressed, and its length.
+
+std::string message_prefix(std::size_t length) {
+  const std::string bytes = little_endian(length, prefix_size);
+  return {bytes.rbegin(), bytes.rend()};
+}
+
+std::string_view as_chars(const std::uint8_t* bytes, std::size_t size) {
+  return {reinterpret_cast<const char*>(bytes), size};
+}
+
+// nghttp2 copies both, and changes neither.
+nghttp2_nv header_field(std::string_view name, std::string_view value) {
+  const auto bytes = [](std::string_view text) {
+    return reinterpret_cast<std::uint8_t*>(const_cast<char*>(text.data()));
+  };
+  return {bytes(name), bytes(value), name.size(), value.size(), NGHTTP2_NV_FLAG_NONE};
+}
+
+void need_success(ssize_t code) {
+  if (code < 0)
+    throw ByteStream::Broken{std::string("HTTP/2: ") + nghttp2_strerror(static_cast<int>(code))};
+}
+
+}  // namespace
+
+class GrpcConnection::Session {
+ public:
+  Session(Fd socket, std::string authority)
+      : stream_(std::move(socket)), authority_(std::move(authority)) {
+    nghttp2_session_callbacks* callbacks = nullptr;
+    const int made = nghttp2_session_callbacks_new(&callbacks);
+    CLEW_CHECK(made == 0);
+    nghttp2_session_callbacks_set_on_header_callback(callbacks, on_header);
+    nghttp2_session_callbacks_set_on_data_chunk_recv_callback(callbacks, on_data);
+    nghttp2_session_callbacks_set_on_stream_close_callback(callbacks, on_close);
+    nghttp2_session_client_new(&http2_, callbacks, &call_);
+    nghttp2_session_callbacks_del(callbacks);
+    CLEW_CHECK(http2_ != nullptr);
+    const std::array<nghttp2_settings_entry, 2> settings{
+        {{NGHTTP2_SETTINGS_ENABLE_PUSH, 0}, {NGHTTP2_SETTINGS_INITIAL_WINDOW_SIZE, flow_window}}};
+    nghttp2_submit_settings(http2_, NGHTTP2_FLAG_NONE, settings.data(), settings.size());
+    nghttp2_session_set_local_window_size(http2_, NGHTTP2_FLAG_NONE, 0, flow_window);
+  }
+  ~Session() { nghttp2_session_del(http2_); }
+  Session(const Session&) = delete;
+  Session& operator=(const Session&) = delete;
+
+  GrpcResult call(std::string_view method, std::string_view request, Deadline deadline) {
+    const std::size_t sent_before = stream_.sent();
+    try {
+      while (!stream_.quiet()) receive(deadline);  // A ping, or the server's goodbye.
+      submit(method, request);
+      while (!call_.closed) {
+        // Answers to pings go with the next request: a frame less for each call.
+        if (call_.sent < call_.request.size()) send(deadline);
+        receive(deadline);
+      }
+      return answer();
+    } catch (const ByteStream::Broken& broken) {
+      const bool sent = stream_.sent() != sent_before;
+      return {.fate = sent ? HttpResult::Fate::lost : HttpResult::Fate::not_sent,
+              .error = broken.why};
+    }
+  }
+
+ private:
+  struct Call {
+    std::string request{};
+    std::size_t sent = 0;
+    std::string answer{}, error{};
+    std::optional<int> status{};
+    bool closed = false;
+  };
+
+  void submit(std::string_view method, std::string_view request) {
+    if (nghttp2_session_check_request_allowed(http2_) == 0)
+      throw ByteStream::Broken{"the server takes no more requests"};
+    call_ = {.request = message_prefix(request.size()).append(request)};
+    const std::array fields{header_field(":method", "POST"),
+                            header_field(":scheme", "http"),
+                            header_field(":path", method),
+                            header_field(":authority", authority_),
+                            header_field("content-type", "application/grpc"),
+                            header_field("te", "trailers")};
+    const nghttp2_data_provider body{.source = {}, .read_callback = on_room};
+    need_success(
+        nghttp2_submit_request(http2_, nullptr, fields.data(), fields.size(), &body, nullptr));
+  }
+
+  void send(Deadline deadline) {
+    std::string frames;
+    const std::uint8_t* bytes = nullptr;
+    while (const ssize_t size = nghttp2_session_mem_send(http2_, &bytes)) {
+      need_success(size);
+      frames += as_chars(bytes, static_cast<std::size_t>(size));
+    }
+    stream_.send(frames, deadline);
+  }
+
+  void receive(Deadline deadline) {
+    if (left(deadline) == Nanos{0}) throw ByteStream::Broken{"timed out"};
+    const std::string bytes = stream_.take_some(deadline);
+    need_success(nghttp2_session_mem_recv(
+        http2_, reinterpret_cast<const std::uint8_t*>(bytes.data()), bytes.size()));
+  }
+
+  GrpcResult answer() const {
+    if (!call_.status) throw ByteStream::Broken{"the call ended without a status"};
+    if (*call_.status != 0)
+      return {.fate = HttpResult::Fate::answered, .code = *call_.status, .error = call_.error};
+    const std::string& bytes = call_.answer;
+    if (bytes.size() < prefix_size ||
+        !bytes.starts_with(message_prefix(bytes.size() - prefix_size)))
+      throw ByteStream::Broken{"malformed answer"};
+    return {.fate = HttpResult::Fate::answered, .message = bytes.substr(prefix_size)};
+  }
+
+  static ssize_t on_room(nghttp2_session*, std::int32_t, std::uint8_t* room, std::size_t size,
+                         std::uint32_t* flags, nghttp2_data_source*, void* user) {
+    Call& call = *static_cast<Call*>(user);
+    const std::size_t copied = call.request.copy(reinterpret_cast<char*>(room), size, call.sent);
+    call.sent += copied;
+    if (call.sent == call.request.size()) *flags |= NGHTTP2_DATA_FLAG_EOF;
+    return static_cast<ssize_t>(copied);
+  }
+
+  static int on_header(nghttp2_session*, const nghttp2_frame*, const std::uint8_t* name,
+                       std::size_t name_size, const std::uint8_t* value, std::size_t value_size,
+                       std::uint8_t, void* user) {
+    Call& call = *static_cast<Call*>(user);
+    const std::string_view text = as_chars(value, value_size);
+    if (as_chars(name, name_size) == "grpc-message") call.error = text;
+    if (as_chars(name, name_size) != "grpc-status") return 0;
+    int status = 0;
+    std::from_chars(text.data(), text.data() + text.size(), status);
+    if (std::to_string(status) == text) call.status = status;
+    return 0;
+  }
+
+  static int on_data(nghttp2_session*, std::uint8_t, std::int32_t, const std::uint8_t* bytes,
+                     std::size_t size, void* user) {
+    std::string& answer = static_cast<Call*>(user)->answer;
+    answer += as_chars(bytes, size);
+    return answer.size() > largest_answer ? NGHTTP2_ERR_CALLBACK_FAILURE : 0;
+  }
+
+  static int on_close(nghttp2_session*, std::int32_t, std::uint32_t, void* user) {
+    static_cast<Call*>(user)->closed = true;
+    return 0;
+  }
+
+  ByteStream stream_;
+  const std::string authority_;
+  nghttp2_session* http2_ = nullptr;
+  Call call_;
+};
+
+GrpcConnection::GrpcConnection(Fd socket, std::string authority)
+    : session_(std::make_unique<Session>(std::move(socket), std::move(authority))) {}
+
+GrpcConnection::~GrpcConnection() = default;
+
+GrpcResult GrpcConnection::call(std::string_view method, std::string_view request,
+                                Deadline deadline) {
+  if (!session_) return {.fate = HttpResult::Fate::not_sent, .error = "connection closed"};
+  GrpcResult result = session_->call(method, request, deadline);
+  if (result.fate != HttpResult::Fate::answered) session_.reset();
+  return result;
+}
+
+}  // namespace clew

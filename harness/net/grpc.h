@@ -1,0 +1,38 @@
+#pragma once
+
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include "harness/clock.h"
+#include "harness/fd.h"
+#include "harness/net/http.h"
+
+namespace clew {
+
+struct GrpcResult {
+  HttpResult::Fate fate = HttpResult::Fate::lost;
+  int code = 0;           // The status of an answer; 0 is OK.
+  std::string message{};  // What was answered with OK, serialized.
+  std::string error{};    // The server's words for another status, or why there is no answer.
+
+  bool ok() const { return fate == HttpResult::Fate::answered && code == 0; }
+};
+
+// Unary gRPC calls without TLS, one at a time. A call goes out at most once: unlike gRPC's own
+// library this neither retries nor dials, and it has no threads.
+class GrpcConnection {
+ public:
+  GrpcConnection(Fd socket, std::string authority);  // Connected and non-blocking.
+  ~GrpcConnection();
+
+  // `method`: "/etcdserverpb.KV/Put". After a call without an answer, or once the server has
+  // closed the connection, all calls are `not_sent`.
+  GrpcResult call(std::string_view method, std::string_view request, Deadline deadline);
+
+ private:
+  class Session;
+  std::unique_ptr<Session> session_;
+};
+
+}  // namespace clew

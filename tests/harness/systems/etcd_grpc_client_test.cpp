@@ -1,0 +1,74 @@
+// etcd's gRPC client against frames of HTTP/2 that no healthy etcd would send.
+
+#include "harness/systems/etcd_grpc_client.h"
+
+#include <gtest/gtest.h>
+
+#include "tests/support/scripted.h"
+
+namespace clew {
+namespace {
+
+using namespace std::literals;
+
+std::string with_length(const std::string& text) { return static_cast<char>(text.size()) + text; }
+
+std::string frame(char type, char flags, char stream, const std::string& payload) {
+  return std::string{0, 0, static_cast<char>(payload.size()), type, flags, 0, 0, 0, stream} +
+         payload;
+}
+
+// The server's settings, and ":status: 200".
+const std::string greeting = frame(4, 0, 0, "") + frame(1, 4, 1, "\x88");
+const std::string revision_7 = "\x0a\x02\x18\x07";
+
+std::string message(const std::string& bytes) {
+  return frame(0, 0, 1, "\0\0\0\0"s + with_length(bytes));
+}
+
+std::string trailers(const std::string& status, const std::string& words = "-") {
+  return frame(1, 5, 1,
+               '\0' + with_length("grpc-status") + with_length(status) + '\0' +
+                   with_length("grpc-message") + with_length(words));
+}
+
+Completion answered_with(const Op& op, const std::string& frames, Nanos patience = 30s) {
+  testing::Scripted cluster(std::vector<testing::Script>(2, {frames}));
+  const Completion done =
+      EtcdGrpcClient(cluster, cluster.nodes()[0], {}).invoke(op, Clock::now() + patience);
+  EXPECT_LE(cluster.ports.size(), 1U) << "nothing is sent twice";
+  return done;
+}
+
+const Op a_write{.f = "write", .key = "k", .value = 1};
+const Op a_swap{.f = "cas", .key = "k", .value = Value::List{1, 2}};
+
+TEST(EtcdGrpcClient, AWriteIsDoneOnlyWhenAllOfItsAnswerCame) {
+  const std::string whole = greeting + message(revision_7) + trailers("0");
+  EXPECT_EQ(answered_with(a_write, whole).revision, 7);
+  for (std::size_t size = 0; size < whole.size(); ++size)
+    EXPECT_EQ(answered_with(a_write, whole.substr(0, size), 5ms).kind, Kind::info) << size;
+}
+
+TEST(EtcdGrpcClient, OnlyAKnownRefusalIsAFailure) {
+  EXPECT_EQ(answered_with(a_write, greeting + trailers("8", "etcdserver: too many requests")).kind,
+            Kind::fail);
+  EXPECT_EQ(answered_with(a_write, greeting + trailers("14", "etcdserver: request timed out")).kind,
+            Kind::info);
+}
+
+TEST(EtcdGrpcClient, WhatIsNoAnswerOfEtcdIsNeitherAFailedCompareNorAMissingKey) {
+  EXPECT_EQ(answered_with(a_swap, greeting + message(revision_7) + trailers("0")).error,
+            compare_failed);
+  const std::string reset = frame(3, 0, 1, "\0\0\0\2"s);
+  for (const std::string& rest :
+       {trailers("0"), message("") + trailers("0"), message("\x0a\x7f") + trailers("0"),
+        message(revision_7) + trailers("none"), message(revision_7) + reset,
+        message(revision_7) + message(revision_7) + trailers("0")}) {
+    EXPECT_EQ(answered_with(a_swap, greeting + rest).kind, Kind::info);
+    EXPECT_EQ(answered_with({.f = "read", .key = "k"}, greeting + rest).kind, Kind::fail);
+  }
+}
+
+}  // namespace
+}  // namespace clew
