@@ -15,7 +15,7 @@ inline constexpr Nanos never = Nanos::max();  // It has not happened.
 // What a fault waits for before it begins or is healed: the `count`-th of these
 // events, and `delay` after it. With no event: nothing but the clock.
 //
-//   ack      a client's operation was acknowledged; `match`: its function, "any"
+//   ack      a client's operation was acknowledged; `match`: its function, "change", "any"
 //   log      a line of a node's log; `match`: a regular expression, ECMAScript
 //   fsync    a node begins an fsync; `match`: a regular expression found in the file's path
 //   leader   a node was seen to lead in a new term

@@ -34,6 +34,8 @@ class Asker {
 
   // When a change was acknowledged last; another answer means that there was one since.
   virtual Nanos last_change() const = 0;
+  // Whether each node that ever answered a client has done so since then.
+  virtual bool all_answered_since(Nanos /*time*/) const { return true; }
 };
 
 // What a fault may touch.

@@ -23,6 +23,17 @@ add_library(clew_nemesis_core STATIC
 target_link_libraries(clew_nemesis_core PUBLIC clew_harness)
 joined_code(clew_nemesis_core)
 
+# The scenarios are part of the program.
+file(GLOB scenarios CONFIGURE_DEPENDS scenarios/*.toml)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${scenarios})
+foreach(scenario ${scenarios})
+  get_filename_component(name ${scenario} NAME_WE)
+  file(READ ${scenario} text)
+  string(APPEND scenario_files "{\"${name}\", R\"toml(${text})toml\"},\n")
+endforeach()
+file(CONFIGURE OUTPUT scenario_files.inc CONTENT "@scenario_files@" @ONLY)
+target_include_directories(clew_nemesis_core PRIVATE ${CMAKE_CURRENT_BINARY_DIR})
+
 add_library(clew_nemesis OBJECT
   faults/ask.cpp
   faults/client_pause.cpp

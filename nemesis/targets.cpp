@@ -41,14 +41,19 @@ struct Candidate {
   bool by_majority = false;
 };
 
-// Of the nodes that claim to lead, the one with the highest term.
-Candidate best_candidate(std::span<const Node> nodes, const Claims& claims) {
+// Of the nodes that claim to lead, the one with the highest term. One that was just started may
+// lead for seconds before it answers any client: for it a majority speaks.
+Candidate best_candidate(const Arena& arena, const Claims& claims) {
+  const std::span<const Node> nodes = arena.cluster.nodes();
   std::map<std::pair<std::string, std::int64_t>, std::size_t> named;
   for (const auto& claim : claims)
     if (claim && !claim->leader.empty()) ++named[{claim->leader, claim->term}];
   Candidate best;
   for (std::size_t i = 0; i < nodes.size(); ++i) {
-    const auto& claim = claims[i];
+    std::optional<Leadership> claim = claims[i];
+    if (!claim && arena.cluster.status(nodes[i]).life == Life::running)
+      for (const auto& [reign, count] : named)
+        if (count > nodes.size() / 2) claim = {.leader = reign.first, .term = reign.second};
     if (!claim || claim->leader != nodes[i].name || claim->term <= best.term) continue;
     best = {&nodes[i], claim->term, named[{claim->leader, claim->term}] > nodes.size() / 2};
   }
@@ -89,11 +94,42 @@ bool has_words(const std::string& target) {
          });
 }
 
+// By one word. Where there is a choice, others than were picked already.
+std::vector<Node> pick_others(const Arena& arena, const std::string& target, Rng& rng,
+                              Deadline deadline, const std::function<bool(Life)>& fit,
+                              const std::map<int, Node>& picked) {
+  std::vector<Node> nodes(arena.cluster.nodes().begin(), arena.cluster.nodes().end());
+  const std::size_t all = nodes.size();
+  rng.shuffle(nodes);  // First of all: the draw does not depend on who is down.
+  if (target == "leader") return named_nodes(arena, find_leader(arena, deadline).name, fit);
+  std::size_t count = 1;  // one, follower
+  if (target == "minority") {
+    count = std::max<std::size_t>((all - 1) / 2, 1);
+  } else if (target == "majority") {
+    count = all / 2 + 1;
+  } else if (target == "all") {
+    count = all;
+  } else if (target == "follower") {
+    const Node leader = find_leader(arena, deadline);
+    std::erase_if(nodes, [&](const Node& node) { return node.id == leader.id; });
+  } else if (target != "one" && !target.empty()) {
+    return named_nodes(arena, target, fit);
+  }
+  std::erase_if(nodes, [&](const Node& node) { return !fit(arena.cluster.status(node).life); });
+  if (nodes.empty()) throw HarnessError("every node it could hit was down or stopped already");
+  std::stable_partition(nodes.begin(), nodes.end(),
+                        [&](const Node& node) { return !picked.contains(node.id); });
+  nodes.resize(std::min(count, nodes.size()));
+  std::sort(nodes.begin(), nodes.end(), [](const Node& a, const Node& b) { return a.id < b.id; });
+  return nodes;
+}
+
 std::vector<Node> each_of(const Arena& arena, const std::string& target, Rng& rng,
                           Deadline deadline, const std::function<bool(Life)>& fit) {
   std::map<int, Node> picked;
   for (const std::string& word : split_names(target))
-    for (const Node& node : pick_nodes(arena, word, rng, deadline, fit)) picked[node.id] = node;
+    for (const Node& node : pick_others(arena, word, rng, deadline, fit, picked))
+      picked[node.id] = node;
   std::vector<Node> nodes;
   for (const auto& [id, node] : picked) nodes.push_back(node);
   return nodes;
@@ -147,8 +183,7 @@ Node find_leader(const Arena& arena, Deadline deadline) {
   Candidate best;
   do {
     // The last question may come too late for an answer: what was heard before still holds.
-    const Candidate heard =
-        best_candidate(arena.cluster.nodes(), ask_all(arena, *primary, deadline));
+    const Candidate heard = best_candidate(arena, ask_all(arena, *primary, deadline));
     if (heard.by_majority) return *heard.node;
     if (heard.node != nullptr) best = heard;
     std::this_thread::sleep_for(std::min<Nanos>(left(deadline), ask_again_after));
@@ -163,29 +198,8 @@ std::vector<std::string> node_targets() {
 
 std::vector<Node> pick_nodes(const Arena& arena, const std::string& target, Rng& rng,
                              Deadline deadline, const std::function<bool(Life)>& fit) {
-  std::vector<Node> nodes(arena.cluster.nodes().begin(), arena.cluster.nodes().end());
-  const std::size_t all = nodes.size();
-  rng.shuffle(nodes);  // First of all: the draw does not depend on who is down.
-  if (has_words(target)) return each_of(arena, target, rng, deadline, fit);
-  if (target == "leader") return named_nodes(arena, find_leader(arena, deadline).name, fit);
-  std::size_t count = 1;  // one, follower
-  if (target == "minority") {
-    count = std::max<std::size_t>((all - 1) / 2, 1);
-  } else if (target == "majority") {
-    count = all / 2 + 1;
-  } else if (target == "all") {
-    count = all;
-  } else if (target == "follower") {
-    const Node leader = find_leader(arena, deadline);
-    std::erase_if(nodes, [&](const Node& node) { return node.id == leader.id; });
-  } else if (target != "one" && !target.empty()) {
-    return named_nodes(arena, target, fit);
-  }
-  std::erase_if(nodes, [&](const Node& node) { return !fit(arena.cluster.status(node).life); });
-  if (nodes.empty()) throw HarnessError("every node it could hit was down or stopped already");
-  nodes.resize(std::min(count, nodes.size()));
-  std::sort(nodes.begin(), nodes.end(), [](const Node& a, const Node& b) { return a.id < b.id; });
-  return nodes;
+  return has_words(target) ? each_of(arena, target, rng, deadline, fit)
+                           : pick_others(arena, target, rng, deadline, fit, {});
 }
 
 Network& need_network(const Arena& arena, const std::string& shaped) {

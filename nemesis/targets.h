@@ -12,10 +12,10 @@
 namespace clew {
 
 // The node that leads now, asked of the nodes themselves, all at once. It must
-// say so itself, and a majority must name it in the same term. Asks again until
-// the deadline; where there is no majority by then (too many are cut off), the
-// node that claims the highest term for itself. Throws HarnessError if there is
-// none either, or the system has no leaders.
+// say so itself, or run and not answer, and a majority must name it in the same term. Asks again
+// until the deadline; where there is no majority by then (too many are cut off), the node that
+// claims the highest term for itself. Throws HarnessError if there is none either, or the system
+// has no leaders.
 Node find_leader(const Arena& arena, Deadline deadline);
 
 // What may follow the colon where a fault hits nodes.

@@ -4,9 +4,11 @@
 #include <atomic>
 #include <csignal>
 #include <memory>
+#include <mutex>
 #include <optional>
 #include <utility>
 
+#include "checkers/oracles/equal_members.h"
 #include "checkers/oracles/one_leader.h"
 #include "checkers/oracles/progress.h"
 #include "harness/error.h"
@@ -55,6 +57,7 @@ class SeatAsker final : public Asker {
     return runner_.stands_still(static_cast<std::size_t>(client));
   }
   Nanos last_change() const override { return last_change_; }
+  bool all_answered_since(Nanos time) const override { return runner_.all_answered_since(time); }
 
  private:
   Runner& runner_;
@@ -125,8 +128,9 @@ class Run {
     out_.zero = std::chrono::system_clock::now().time_since_epoch();
     Recorder recorder(folder_ / "history.jsonl", Clock::now(), [&](const Op& op) {
       judge.see(op);
-      if (op.process >= 0 && succeeded_change(op)) last_change_ = op.time;
-      nemesis->events().told(op);
+      const bool changed = op.process >= 0 && succeeded_change(op);
+      if (changed) last_change_ = op.time;
+      nemesis->events().told(op, changed);
       observer_.operation(op);
     });
     Runner runner(
@@ -153,6 +157,7 @@ class Run {
           observer_.fault(fault);
         });
     nemesis = &conductor;
+    conductor.events().on_recovery([&] { runner.end_backoff(); });
     LeaderWatch leaders(
         cluster_, system_, [&] { return recorder.now(); },
         [&](const LeaderSpan& span) {
@@ -160,18 +165,11 @@ class Run {
           observer_.leader(span);
         });
     StateWatch states(
-        cluster_, system_, [&] { return recorder.now(); }, folder_ / "members.jsonl");
-    std::optional<LogWatch> logs;
-    const auto* electing = dynamic_cast<const LogsElections*>(&system_);
-    const std::string elected = electing == nullptr ? "" : electing->elected_words();
-    const bool hears_leaders = conductor.events().wants_leaders() && !elected.empty();
-    if (conductor.events().wants_logs() || hears_leaders)
-      logs.emplace(cluster_, [&](const std::string& node, const std::string& line) {
-        if (conductor.events().wants_logs()) conductor.events().log_line(node, line);
-        // Sooner than by asking: a fault may strike a leader in its first moments.
-        if (const auto term = hears_leaders ? term_won(line, elected) : std::nullopt)
-          conductor.events().leader({.node = node, .term = *term, .from = recorder.now()});
-      });
+        cluster_, system_, [&] { return recorder.now(); }, folder_ / "members.jsonl",
+        [&](const std::vector<SeenState>& seen) {
+          heed(conductor, judge_members(seen, conductor.records()));
+        });
+    const std::unique_ptr<LogWatch> logs = watch_logs(conductor, recorder);
     std::optional<FsyncWatch> fsyncs;
     if (conductor.events().wants_fsyncs())
       fsyncs.emplace(cluster_, [&](const std::string& node, const std::string& path) {
@@ -188,7 +186,27 @@ class Run {
     judge.finish();
     if (!judge.trouble().empty())
       out_.warnings.push_back("judging while the run went on ended early: " + judge.trouble());
-    out_.violation = judge.violation().has_value();
+    out_.violation = judge.violation().has_value() || frozen_;
+  }
+
+  // Null where no fault waits for what a log may tell.
+  std::unique_ptr<LogWatch> watch_logs(Conductor& conductor, const Recorder& recorder) {
+    Events& events = conductor.events();
+    const auto* electing = dynamic_cast<const LogsElections*>(&system_);
+    const std::string elected =
+        electing != nullptr && events.wants_leaders() ? electing->elected_words() : "";
+    if (!events.wants_logs() && elected.empty()) return nullptr;
+    return std::make_unique<LogWatch>(
+        cluster_, [&, elected, leaders = OneLeader(elected)](const std::string& node,
+                                                             const std::string& line) mutable {
+          if (events.wants_logs()) events.log_line(node, line);
+          const auto term = term_won(line, elected);
+          if (!term) return;
+          // Sooner than by asking: a fault may strike a leader in its first moments.
+          events.leader({.node = node, .term = *term, .from = recorder.now()});
+          leaders.hear(node, line);
+          if (plan_.fail_fast) heed(conductor, leaders.verdict(conductor.records()));
+        });
   }
 
   // Set-up, load with faults, healing, final reads.
@@ -200,6 +218,10 @@ class Run {
     observer_.phase("load");
     conductor.start();
     run_load(runner);
+    {
+      const std::lock_guard lock(freezing_);
+      load_over_ = true;
+    }
     if (ended_early() && !machine_lost_) keep_data();
     observer_.phase("healing");
     for (const std::string& problem : conductor.stop_and_heal()) out_.warnings.push_back(problem);
@@ -238,7 +260,18 @@ class Run {
   // On the judge's thread.
   void alarm(Conductor& conductor, const Stream::Violation& violation) {
     observer_.violation(violation);
-    if (!plan_.fail_fast) return;
+    fail_fast(conductor);
+  }
+
+  // What an oracle says of a part of the run. It is asked again of all of it.
+  void heed(Conductor& conductor, const std::optional<Verdict>& verdict) {
+    if (verdict && verdict->outcome == Outcome::invalid) fail_fast(conductor);
+  }
+
+  // From any thread. Not after the load: nobody would wake the servers again.
+  void fail_fast(Conductor& conductor) {
+    const std::lock_guard lock(freezing_);
+    if (!plan_.fail_fast || load_over_ || std::exchange(frozen_, true)) return;
     conductor.freeze();
     for (const Node& node : cluster_.nodes()) {
       try {
@@ -354,6 +387,8 @@ class Run {
   Observer& observer_;
   const std::stop_token stop_;
   std::stop_source end_load_;
+  std::mutex freezing_;  // Guards the next two.
+  bool load_over_ = false, frozen_ = false;
   std::atomic<bool> machine_lost_{false};
   std::atomic<Nanos> last_change_ = Nanos{-1};  // When one was acknowledged; -1: never.
   Gen load_{};                                  // Goes on where the run needs more of it.

@@ -1,6 +1,7 @@
 #include "harness/run/runner.h"
 
 #include <algorithm>
+#include <map>
 #include <string>
 #include <thread>
 
@@ -13,8 +14,11 @@ namespace {
 
 // Failures of one worker are so far apart, each twice as far as the one before it: a dead node must
 // not turn into a storm of refused connections that says nothing and takes others' turns.
-constexpr Nanos shortest_failure = std::chrono::milliseconds(20);
-constexpr int most_doublings = 3;
+constexpr Nanos first_backoff = std::chrono::milliseconds(20);
+constexpr Nanos longest_backoff = std::chrono::milliseconds(160);
+// After a heal or an election. What a node gets wrong while it catches up, it does for a round
+// trip.
+constexpr Nanos shortest_backoff = std::chrono::milliseconds(4);
 
 }  // namespace
 
@@ -30,7 +34,8 @@ Runner::Runner(std::vector<Seat> seats, Recorder& recorder, const Settings& sett
       recorder_(recorder),
       settings_(settings),
       paused_(seats_.size()),
-      still_(seats_.size()) {
+      still_(seats_.size()),
+      last_ok_(seats_.size()) {
   for (std::size_t w = 0; w < seats_.size(); ++w) process_.push_back(static_cast<std::int64_t>(w));
 }
 
@@ -47,7 +52,7 @@ void Runner::run(Generator& generator, std::stop_token stop) {
 void Runner::work(std::size_t worker, Shared& shared) {
   std::unique_ptr<Client> client;
   const auto start = Clock::now() - recorder_.now();
-  int failures = 0;  // In a row.
+  Nanos backoff = first_backoff;
   while (!shared.stop.stop_requested() && !recorder_.failed()) {
     Next next = Done{};
     Nanos patience = settings_.op_timeout;
@@ -71,12 +76,36 @@ void Runner::work(std::size_t worker, Shared& shared) {
     if (op.time > recorder_.now() && !sleep_until(start + op.time, shared.stop)) return;
     if (!await_wake(worker, shared.stop)) return;
     if (perform(worker, op, patience, client, shared)) {
-      failures = 0;
+      backoff = first_backoff;
     } else {
-      sleep_until(start + op.time + shortest_failure * (1 << failures), shared.stop);
-      failures = std::min(failures + 1, most_doublings);
+      back_off(start + op.time, backoff, shared.stop);
+      backoff = std::min(2 * backoff, longest_backoff);
     }
   }
+}
+
+// No longer than a quarter of the time since end_backoff().
+void Runner::back_off(Deadline invoked, Nanos backoff, const std::stop_token& stop) {
+  std::unique_lock lock(pause_mutex_);
+  const Nanos pause = std::clamp<Nanos>((invoked - backoff_ended_) / 4, shortest_backoff, backoff);
+  woken_.wait_until(lock, stop, invoked + pause, [&] { return backoff_ended_ > invoked; });
+}
+
+void Runner::end_backoff() {
+  const std::lock_guard lock(pause_mutex_);
+  backoff_ended_ = Clock::now();
+  woken_.notify_all();
+}
+
+bool Runner::all_answered_since(Nanos time) const {
+  std::map<std::string, Nanos> by_node;
+  for (std::size_t w = 0; w < seats_.size(); ++w) {
+    Nanos& last = by_node[seats_[w].node];
+    last = std::max(last, last_ok_[w].load());
+  }
+  return std::all_of(by_node.begin(), by_node.end(), [&](const auto& node) {
+    return node.second == Nanos{0} || node.second >= time;
+  });
 }
 
 void Runner::pause(std::size_t worker, bool paused) {
@@ -107,6 +136,7 @@ bool Runner::perform(std::size_t worker, Op& op, Nanos patience, std::unique_ptr
                      Shared& shared) {
   op.process = process_[worker];
   const Op done = record(op, seats_[worker], client, patience);
+  if (done.kind == Kind::ok) last_ok_[worker].store(done.time, std::memory_order_relaxed);
   if (done.kind == Kind::info) {
     client.reset();  // A late answer must not be taken for the next one's.
     process_[worker] += stride();

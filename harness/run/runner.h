@@ -58,12 +58,20 @@ class Runner {
   bool stands_still(std::size_t worker) const;
   std::size_t workers() const { return seats_.size(); }
 
+  // Something has changed for the better: workers that back off after failures ask again at once,
+  // and soon again. From any thread.
+  void end_backoff();
+
+  // Whether each node at which an operation ever succeeded has had one since. From any thread.
+  bool all_answered_since(Nanos time) const;
+
   const RunCounts& counts() const { return counts_; }
 
  private:
   struct Shared;
   void work(std::size_t worker, Shared& shared);
   std::int64_t stride() const;
+  void back_off(Deadline invoked, Nanos backoff, const std::stop_token& stop);
   bool await_wake(std::size_t worker, const std::stop_token& stop);
   Op record(Op& op, const Seat& seat, std::unique_ptr<Client>& client, Nanos patience);
   // False if the operation failed, rather than being answered.
@@ -74,10 +82,12 @@ class Runner {
   Recorder& recorder_;
   Settings settings_;
   std::vector<std::int64_t> process_;
-  mutable std::mutex pause_mutex_;  // Guards the next two, by worker.
-  std::vector<bool> paused_, still_;
+  mutable std::mutex pause_mutex_;    // Guards the next three.
+  std::vector<bool> paused_, still_;  // By worker.
+  Deadline backoff_ended_{};
   std::condition_variable_any woken_;
   std::atomic<std::int64_t> asked_{0};
+  std::vector<std::atomic<Nanos>> last_ok_;  // By worker; 0: never.
   RunCounts counts_;
   int runs_ = 0;
 };

@@ -6,7 +6,8 @@
 namespace clew {
 namespace {
 
-constexpr Nanos look_every = std::chrono::seconds(3);
+// The next snapshot that a member is sent wipes out what it had got wrong.
+constexpr Nanos look_every = std::chrono::milliseconds(500);
 constexpr int share = 100;  // An answer took a hundredth of the time until the next one, at most.
 constexpr auto answer_patience = std::chrono::seconds(1);
 constexpr auto lag = std::chrono::milliseconds(100);  // A member may be that much behind.
@@ -25,8 +26,11 @@ bool same(const MemberState& a, const MemberState& b) {
 }  // namespace
 
 StateWatch::StateWatch(Cluster& cluster, System& system, std::function<Nanos()> now,
-                       const std::filesystem::path& file)
-    : cluster_(cluster), system_(dynamic_cast<TellsState*>(&system)), now_(std::move(now)) {
+                       const std::filesystem::path& file, OnDoubt on_doubt)
+    : cluster_(cluster),
+      system_(dynamic_cast<TellsState*>(&system)),
+      now_(std::move(now)),
+      on_doubt_(std::move(on_doubt)) {
   if (system_ == nullptr || cluster_.nodes().size() < 2) return;
   journal_.emplace(file);
   thread_ = std::jthread([this](const std::stop_token& stop) { watch(stop); });
@@ -39,33 +43,34 @@ void StateWatch::stop() {
 
 void StateWatch::watch(const std::stop_token& stop) {
   Nanos pause = look_every;
-  for (std::size_t round = 0; sleep_for(pause, stop) && writable_; ++round)
-    pause = std::max(look_every, share * look(round % cluster_.nodes().size(), stop));
+  for (std::size_t round = 0; sleep_for(pause, stop) && writable_; ++round) {
+    // By the quickest answer: a member that was paused must not close this eye for a minute.
+    quickest_.reset();
+    look(round % cluster_.nodes().size(), stop);
+    pause = std::max(look_every, share * quickest_.value_or(Nanos{0}));
+  }
 }
 
-// Compares all with the first that answers, at the revision that it has reached. How long an answer
-// took.
-Nanos StateWatch::look(std::size_t first, const std::stop_token& stop) {
+// Compares all with the first that answers, at the revision that it has reached.
+void StateWatch::look(std::size_t first, const std::stop_token& stop) {
   const auto nodes = cluster_.nodes();
+  answers_.clear();
   Round round;
-  Nanos took{};
   for (std::size_t i = 0; i < nodes.size() && round.empty(); ++i) {
-    if (stop.stop_requested()) return took;
+    if (stop.stop_requested()) return;
     const Node& node = nodes[(first + i) % nodes.size()];
-    const Deadline begun = Clock::now();
     MemberState state = ask(node, 0);
-    took = Clock::now() - begun;
     if (state.error.empty()) round.push_back({node, std::move(state)});
   }
-  if (round.empty()) return Nanos{};
+  if (round.empty()) return;
   const Asked reference = round.front();
   for (const Node& node : nodes) {
-    if (stop.stop_requested()) return took;
+    if (stop.stop_requested()) return;
     if (node.id == reference.node.id) continue;
     const Deadline until = Clock::now() + lag;
     MemberState state = ask(node, reference.state.revision);
     while (!state.error.empty() && Clock::now() < until) {
-      if (!sleep_for(next_try, stop)) return took;
+      if (!sleep_for(next_try, stop)) return;
       state = ask(node, reference.state.revision);
     }
     if (state.error.empty()) round.push_back({node, std::move(state)});
@@ -74,12 +79,12 @@ Nanos StateWatch::look(std::size_t first, const std::stop_token& stop) {
     return same(asked.state, reference.state);
   });
   for (const Asked& asked : round) write(asked, false);
-  if (agree || !sleep_for(doubt, stop)) return took;
+  if (agree || !sleep_for(doubt, stop)) return;
   for (Asked& asked : round) {
     asked.state = ask(asked.node, reference.state.revision);
     if (asked.state.error.empty()) write(asked, false);
   }
-  return took;
+  if (on_doubt_ && writable_) on_doubt_(answers_);
 }
 
 std::vector<std::string> StateWatch::compare_settled(const std::function<bool()>& caught_up,
@@ -131,7 +136,11 @@ std::vector<std::string> StateWatch::compare_settled(const std::function<bool()>
 
 MemberState StateWatch::ask(const Node& node, std::int64_t revision) {
   try {
-    return system_->state(cluster_, node, revision, Clock::now() + answer_patience);
+    const Deadline begun = Clock::now();
+    MemberState state = system_->state(cluster_, node, revision, begun + answer_patience);
+    if (state.error.empty())
+      quickest_ = std::min<Nanos>(quickest_.value_or(Nanos::max()), Clock::now() - begun);
+    return state;
   } catch (const std::exception& e) { return {.error = e.what()}; }
 }
 
@@ -142,9 +151,9 @@ StateWatch::Round StateWatch::ask_all() {
 }
 
 void StateWatch::write(const Asked& asked, bool settled) {
-  if (writable_)
-    writable_ = journal_->write(
-        {.time = now_(), .node = asked.node.name, .settled = settled, .state = asked.state});
+  answers_.push_back(
+      {.time = now_(), .node = asked.node.name, .settled = settled, .state = asked.state});
+  if (writable_) writable_ = journal_->write(answers_.back());
 }
 
 }  // namespace clew

@@ -14,14 +14,17 @@
 namespace clew {
 
 // Asks the members of a cluster what each of them holds, all at one revision, and writes what they
-// tell to members.jsonl, for the checker of equal members. Every few seconds while a run goes on,
+// tell to members.jsonl, for the checker of equal members. Twice a second while a run goes on,
 // on a thread of its own and one member at a time, so that the load does not feel it; the longer
 // an answer takes, the more seldom. Does nothing for a system whose members do not tell.
 class StateWatch {
  public:
-  // `now`: the time of the run. Throws EnvironmentError if the file cannot be made.
+  using OnDoubt = std::function<void(const std::vector<SeenState>&)>;
+
+  // `on_doubt` gets, on the watch's thread, the answers of each comparison in which members did not
+  // agree. `now`: the time of the run. Throws EnvironmentError if the file cannot be made.
   StateWatch(Cluster& cluster, System& system, std::function<Nanos()> now,
-             const std::filesystem::path& file);
+             const std::filesystem::path& file, OnDoubt on_doubt = {});
 
   // Ends the questions of the run. Idempotent.
   void stop();
@@ -40,7 +43,7 @@ class StateWatch {
   using Round = std::vector<Asked>;
 
   void watch(const std::stop_token& stop);
-  Nanos look(std::size_t first, const std::stop_token& stop);
+  void look(std::size_t first, const std::stop_token& stop);
   MemberState ask(const Node& node, std::int64_t revision);
   Round ask_all();
   void write(const Asked& asked, bool settled);
@@ -48,6 +51,9 @@ class StateWatch {
   Cluster& cluster_;
   TellsState* const system_;
   const std::function<Nanos()> now_;
+  const OnDoubt on_doubt_;
+  std::vector<SeenState> answers_;  // Of the comparison that goes on.
+  std::optional<Nanos> quickest_;   // Of these.
   std::optional<MemberJournal> journal_;
   bool writable_ = true;
   std::jthread thread_;

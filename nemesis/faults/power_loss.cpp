@@ -84,8 +84,9 @@ class PowerLoss final : public Fault {
   void heal(Arena& arena, Deadline /*deadline*/) override {
     for (const Victim& victim : victims_) arena.cluster.disk(victim.node)->hold_fsyncs(Nanos{0});
     arena.downs->let_go(id_);
-    for (const Node& node : arena.cluster.nodes()) start_unless_held(arena, node, id_);
+    // Links first: a server that dials into a dead one waits a second for TCP to try again.
     if (Network* network = arena.cluster.network()) network->remove(id_);
+    for (const Node& node : arena.cluster.nodes()) start_unless_held(arena, node, id_);
   }
 
   Evidence verify_healed(Arena& arena) override {

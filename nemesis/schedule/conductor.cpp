@@ -17,6 +17,7 @@ constexpr auto inject_patience = std::chrono::seconds(5);
 constexpr Nanos leader_patience = std::chrono::seconds(3);    // For one to be elected.
 constexpr Nanos recovery_patience = std::chrono::seconds(5);  // Between two rounds.
 constexpr Nanos shortest_quiet = std::chrono::milliseconds(200);
+constexpr Nanos straggler_patience = std::chrono::seconds(1);  // For the last node to be back.
 constexpr auto heal_patience = std::chrono::seconds(10);
 constexpr Nanos heal_evidence_patience = std::chrono::seconds(5);
 constexpr Nanos look_every = std::chrono::milliseconds(10);
@@ -92,6 +93,8 @@ Conductor::Conductor(Arena arena, std::vector<FaultRecord> schedule, Journal& jo
       records_(std::move(schedule)) {
   for (const FaultRecord& fault : records_) {
     entries_.push_back({.fault = make_fault(fault)});
+    in_rounds_ = in_rounds_ || !round_of(fault).empty();
+    if (fault.latest != never) end_ = std::max(end_, fault.latest);
     if (fault.planned_heal != never) end_ = std::max(end_, fault.planned_heal);
   }
   deal_into_lanes();
@@ -136,12 +139,18 @@ void Conductor::play(const Lane& lane, const std::stop_token& stop) {
 // Until the clock and the event that it waits for have come.
 bool Conductor::await_turn(std::size_t index, const std::stop_token& stop) {
   const FaultRecord plan = record(index);
+  if (plan.on.event.empty() &&
+      plan.fault == "upgrade") {  // None may be put off until it is too late.
+    update(index, "", [](FaultRecord& changed) { changed.due = changed.planned; });
+    return sleep_until(plan.planned, stop);
+  }
   if (plan.on.event.empty()) {
     // Others may have waited for the cluster meanwhile.
-    while (now_() < plan.planned + late_.load()) {
+    do {
       if (!sleep_until(plan.planned + late_.load(), stop)) return false;
-      if (!round_of(plan).empty()) await_recovery(round_of(plan), stop);
-    }
+      if (in_rounds_) await_recovery(plan, stop);
+    } while (now_() < plan.planned + late_.load());
+    if (!round_of(plan).empty()) latest_round_ = plan.planned;
     update(index, "", [&, late = late_.load()](FaultRecord& changed) {
       changed.due = plan.planned + late;
       if (plan.planned_heal != never) changed.planned_heal = plan.planned_heal + late;
@@ -155,11 +164,14 @@ bool Conductor::await_turn(std::size_t index, const std::stop_token& stop) {
     const Nanos latest = plan.latest == never ? never : plan.latest + late;
     event = events_.await(index, Events::Edge::on, latest, stop);
   } while (!event && !stop.stop_requested() && late != late_.load());
-  if (!event) {
-    update(index, "failed", [&](FaultRecord& failed) {
-      failed.error =
-          "could not be applied: what it waited for did not come: " + sentence_of(plan.on);
-    });
+  const bool round_is_over = !round_of(plan).empty() && plan.planned < latest_round_.load();
+  if (!event || round_is_over) {
+    // No news where the run ends before its round.
+    update(index, stop.stop_requested() && !round_of(plan).empty() ? "" : "failed",
+           [&](FaultRecord& failed) {
+             failed.error =
+                 "could not be applied: what it waited for did not come: " + sentence_of(plan.on);
+           });
     return false;
   }
   const Nanos due = std::max(event->time + plan.on.delay, plan.planned);
@@ -176,13 +188,15 @@ bool Conductor::await_turn(std::size_t index, const std::stop_token& stop) {
 // A round in a cluster that is still busy with the one before shows nothing, and may keep it so for
 // the whole run: it waits until that is over and changes succeed again. All that comes later comes
 // as much later.
-void Conductor::await_recovery(const std::string& round, const std::stop_token& stop) {
+void Conductor::await_recovery(const FaultRecord& plan, const std::stop_token& stop) {
   const std::lock_guard lock(recovering_);
   const Nanos since = now_();
-  const Nanos late = late_;
+  if (since < plan.planned + late_.load() || plan.planned <= waited_for_) return;
+  waited_for_ = plan.planned;
   const auto patient = [&] { return overtime_ > 0 || now_() < since + recovery_patience; };
-  while (!has_recovered(round) && patient()) {
-    late_ = late + now_() - since + look_every;  // At once: who waits for an event gives up later.
+  while (true) {
+    late_ = now_() - plan.planned;  // At once: who waits for an event gives up later.
+    if (has_recovered(round_of(plan)) || !patient()) return;
     if (!sleep_until(now_() + look_every, stop)) return;
   }
 }
@@ -191,9 +205,13 @@ bool Conductor::has_recovered(const std::string& round) const {
   const Nanos last = arena_.asker == nullptr ? Nanos{0} : arena_.asker->last_change();
   const Nanos healed = last_heal_;
   if (last != Nanos{0} && healed != Nanos{0} && last < healed + shortest_quiet) return false;
+  if (last != Nanos{0} && now_() < healed + straggler_patience &&
+      !arena_.asker->all_answered_since(healed))
+    return false;
   const std::lock_guard lock(mutex_);
   return std::none_of(records_.begin(), records_.end(), [&](const FaultRecord& other) {
-    return other.applied != never && other.healing == never && round_of(other) != round;
+    const bool under_way = other.due <= now_() && other.healing == never && other.error.empty();
+    return under_way && round_of(other) != round;
   });
 }
 
@@ -201,13 +219,13 @@ void Conductor::play_one(std::size_t index, const std::stop_token& stop) {
   if (frozen_) return;
   const FaultRecord plan = record(index);
   const bool late = now_() >= latest_start(plan, *entries_[index].fault);
-  const bool too_late =
-      late_.load() > Nanos{0} && plan.planned_heal != never && plan.planned_heal > end_;
+  // A round that has begun is played to its end.
+  const bool too_late = late_.load() > Nanos{0} && plan.on.event.empty() && plan.due > end_;
   // What one is given more time for, others would hide.
   if (late || too_late || overtime_ > 0) {
     update(index, "failed", [&](FaultRecord& out) {
       out.error = late       ? "left out: the one before it had taken too long"
-                  : too_late ? "left out: the cluster had taken long to recover before"
+                  : too_late ? "left out: the rounds before it had taken all the time"
                              : "left out: another one was not done yet";
     });
     return;

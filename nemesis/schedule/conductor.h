@@ -79,7 +79,7 @@ class Conductor {
   void play(const Lane& lane, const std::stop_token& stop);
   void play_one(std::size_t index, const std::stop_token& stop);
   bool await_turn(std::size_t index, const std::stop_token& stop);
-  void await_recovery(const std::string& round, const std::stop_token& stop);
+  void await_recovery(const FaultRecord& plan, const std::stop_token& stop);
   bool has_recovered(const std::string& round) const;
   bool inject(std::size_t index);
   Order order_of(std::size_t index, const FaultRecord& plan) const;
@@ -110,7 +110,10 @@ class Conductor {
   std::atomic<bool> frozen_{false};
   std::atomic<int> overtime_{0};  // Faults that go on because they are not done.
   Nanos end_{};                   // When all that comes on the clock is healed, as planned.
-  std::mutex recovering_;
+  bool in_rounds_ = false;
+  std::atomic<Nanos> latest_round_{Nanos{0}};  // For when the scenario was planned that began last.
+  std::mutex recovering_;                      // Guards the next.
+  Nanos waited_for_{-1};  // What is planned up to then waits for recovery no more.
   std::atomic<Nanos> last_heal_{Nanos{0}};
   std::atomic<Nanos> late_{Nanos{0}};  // So much later than planned comes what is still to come.
 };

@@ -41,7 +41,7 @@ void Events::expect(const FaultRecord& fault, const Trigger& trigger, Edge edge)
 }
 
 // Under the recorder's lock, for every event of the history: the common case is a glance.
-void Events::told(const Op& completion) {
+void Events::told(const Op& completion, bool changes) {
   if (acks_awaited_.load(std::memory_order_relaxed) == 0) return;
   if (completion.kind != Kind::ok || completion.process == nemesis_process) return;
   tell({.kind = "ack",
@@ -50,7 +50,8 @@ void Events::told(const Op& completion) {
         .key = completion.key,
         .text = completion.f + (completion.key.empty() ? "" : " of " + completion.key) +
                 " acknowledged by " + completion.node,
-        .time = completion.time});
+        .time = completion.time,
+        .changes = changes});
 }
 
 void Events::log_line(const std::string& node, const std::string& line) {
@@ -72,6 +73,7 @@ void Events::leader(const LeaderSpan& span) {
         .node = span.node,
         .text = span.node + " leads in term " + std::to_string(span.term),
         .time = span.from});
+  on_recovery_();
 }
 
 void Events::applied(const FaultRecord& fault) {
@@ -87,6 +89,7 @@ void Events::applied(const FaultRecord& fault) {
 
 void Events::healed(const FaultRecord& fault) {
   tell({.kind = "healed", .subject = fault.id, .text = fault.id + " healed", .time = fault.healed});
+  on_recovery_();
 }
 
 void Events::fsync(const std::string& node, const std::string& path) {
@@ -134,6 +137,7 @@ bool Events::matches(const Expectation& expectation, const Event& event) const {
   if (!trigger.node.empty() && !is_at(trigger.node, event.node)) return false;
   if (trigger.event == "log" || trigger.event == "fsync")
     return std::regex_search(event.subject, expectation.line);
+  if (trigger.match == "change" && event.changes) return true;
   return trigger.match == "any" || trigger.match == event.subject;
 }
 

@@ -25,6 +25,7 @@ struct Event {
   std::string key{};      // Of an acknowledged operation.
   std::string text{};     // For people: "write of k3 acknowledged by n2".
   Nanos time{};
+  bool changes = false;  // An acknowledged operation that does.
 };
 
 // Where everything that happens in a run is told, and faults wait for their turn.
@@ -36,7 +37,8 @@ class Events {
   // Throws UsageError where the trigger's regular expression is none.
   Events(const std::vector<FaultRecord>& schedule, std::function<Nanos()> now);
 
-  void told(const Op& completion);  // Of a client; others than ok are passed over.
+  // Of a client; others than ok are passed over. `changes`: its verb does.
+  void told(const Op& completion, bool changes = false);
   void log_line(const std::string& node, const std::string& line);
   void leader(const LeaderSpan& span);  // May be told twice, and counts once.
   void applied(const FaultRecord& fault);
@@ -51,6 +53,9 @@ class Events {
   // `latest`, or until a stop. The event; nothing if it did not come.
   std::optional<Event> await(std::size_t index, Edge edge, Nanos latest,
                              const std::stop_token& stop);
+
+  // `listener` hears of each heal and each new leader at once. Before anything is told.
+  void on_recovery(std::function<void()> listener) { on_recovery_ = std::move(listener); }
 
   // Which nodes that fault hit; empty before it was applied.
   std::vector<std::string> hit_by(const std::string& id) const;
@@ -77,6 +82,7 @@ class Events {
   bool is_at(const std::string& where, const std::string& node) const;
 
   std::function<Nanos()> now_;
+  std::function<void()> on_recovery_ = [] {};
   bool wants_leaders_ = false, wants_logs_ = false, wants_fsyncs_ = false;
   std::atomic<int> acks_awaited_{0};
 

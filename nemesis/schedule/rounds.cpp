@@ -17,14 +17,15 @@ using Names = std::vector<std::string>;
 // Between rounds, in percent of --nemesis-interval.
 constexpr int shortest_quiet = 6;
 constexpr int longest_quiet = 12;
-// Most that end with an event are over long before their time is: after this share of it, in
-// percent, the next one may come. If not, it waits (see conductor.h).
-constexpr int usual_length = 65;
+// A quick scenario is over after this long, and the next round may come. If not, that one waits
+// (see conductor.h).
+constexpr milliseconds usual_length{1400};
 
 // How many rounds are played on slow links: what takes long to arrive is overtaken by more.
 constexpr double slow_share = 0.5;
 // Reads at followers cross them four times, and must be answered before their clients give up.
 constexpr std::array slow_links{"5ms", "10ms", "20ms"};
+constexpr milliseconds catching_up{100};  // They stay slow after the last heal.
 
 // Of one fault that is in no scenario.
 constexpr milliseconds latest_begin{800};
@@ -55,10 +56,7 @@ bool may_take_longer(const std::string& kind) {
 }
 
 Nanos usual_end_of(const std::vector<FaultRecord>& round, Nanos start) {
-  const Nanos end = end_of(round);
-  const bool ends_with_event = std::any_of(
-      round.begin(), round.end(), [](const auto& fault) { return !fault.until.event.empty(); });
-  return ends_with_event ? start + (end - start) * usual_length / 100 : end;
+  return round_of(round.front()).empty() ? end_of(round) : start + usual_length;
 }
 
 class Rounds {
@@ -81,6 +79,7 @@ class Rounds {
     if (dealt_ % kinds_.size() == 0) {
       rng_.shuffle(kinds_);
       std::stable_partition(kinds_.begin(), kinds_.end(), may_take_longer);
+      if (dealt_ == 0) put_off_other_faults();
     }
     const std::string& kind = kinds_[dealt_++ % kinds_.size()];
     if (kind.empty()) return some_at_once(start);
@@ -94,6 +93,13 @@ class Rounds {
   }
 
  private:
+  // All but their first round: a run of a minute has time for each scenario, and for little more.
+  void put_off_other_faults() {
+    const auto first = std::find(kinds_.begin(), kinds_.end(), "");
+    if (first == kinds_.end()) return;
+    std::stable_partition(first + 1, kinds_.end(), [](const auto& kind) { return !kind.empty(); });
+  }
+
   std::vector<FaultRecord> some_at_once(Nanos start) {
     rng_.shuffle(classes_);
     const std::size_t many = 1 + rng_.below(std::min(most_at_once, classes_.size()));
@@ -119,13 +125,16 @@ class Rounds {
         }))
       return;
     const std::string delay = slow_links[rng_.below(slow_links.size())];
-    faults.insert(faults.begin(), FaultRecord{.id = round + "/slow",
-                                              .fault = "packet",
-                                              .kind = "delay",
-                                              .target = "all",
-                                              .parameters = {{"delay", delay}},
-                                              .planned = start,
-                                              .planned_heal = usual_end_of(faults, start)});
+    faults.insert(
+        faults.begin(),
+        FaultRecord{.id = round + "/slow",
+                    .fault = "packet",
+                    .kind = "delay",
+                    .target = "all",
+                    .parameters = {{"delay", delay}},
+                    .planned = start,
+                    .planned_heal = start + longest_fault,
+                    .until = {.event = "healed", .match = faults.back().id, .delay = catching_up}});
   }
 
   Rng rng_;

@@ -1,27 +1,19 @@
 #pragma once
 
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "harness/fault_record.h"
 
 namespace clew {
 
-// Several faults, one set off by the other, that a kind of mistake needs to show.
-struct Scenario {
-  std::string_view name{};
-  std::string_view summary{};
-  Nanos lasts{};              // At most, everything healed.
-  std::string_view faults{};  // As a schedule file has them; times since its beginning.
-};
-
-const std::vector<Scenario>& scenarios();
+// A scenario is several faults, one set off by the other, that a kind of mistake needs to show: a
+// file of nemesis/scenarios.
 std::vector<std::string> scenario_names();
 
 // Its faults as part of a schedule, from `start` on, their ids behind that of the round:
-// "lone#2/cut". Whatever waits for an event is given up in time for all to be healed at the end of
-// it. Throws UsageError with the nearest name for an unknown one.
+// "lone#2/cut". Whatever waits for an event is given up after some seconds.
+// Throws UsageError with the nearest name for an unknown one.
 std::vector<FaultRecord> scenario_at(const std::string& name, const std::string& round,
                                      Nanos start);
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 #include <string_view>
 #include <utility>
 
@@ -97,13 +98,36 @@ void forgive_vacuous(Results& results) {
   results.vacuous.clear();
 }
 
+// By name, from ids as "lone-leader#2/cut": whether a fault of it took effect.
+std::map<std::string, bool> scenarios_played(const Results& results) {
+  std::map<std::string, bool> played;
+  for (const FaultRecord& fault : results.faults)
+    if (fault.id.find('/') != std::string::npos)
+      played[fault.id.substr(0, fault.id.find('#'))] |= fault.verified;
+  return played;
+}
+
+void warn_of_scenarios(Results& results, const std::map<std::string, bool>& played) {
+  std::string names;
+  std::size_t missed = 0;
+  for (const auto& [name, began] : played)
+    if (!began) names += (missed++ == 0 ? "" : ", ") + name;
+  if (missed > 0)
+    warn(results, std::to_string(missed) + " of " + counted(played.size(), "scenario") +
+                      " never began: " + plain(names, 400) +
+                      "; a longer --time-limit has room for more");
+}
+
 void warn_of_faults(Results& results) {
+  // More rounds are planned than there is time for: there it is scenarios that count, not faults.
+  const std::map<std::string, bool> played = scenarios_played(results);
+  if (results.outcome == Outcome::valid) warn_of_scenarios(results, played);
   for (const FaultCount& count : fault_counts(results)) {
     const std::string planned = " (planned " + counted(count.planned, "time") + ")";
     if (count.verified == 0) {
       warn(results,
            plain(count.fault, 60) + " never took effect" + planned + ": it was not tested");
-    } else if (count.verified < count.planned) {
+    } else if (count.verified < count.planned && played.empty()) {
       warn(results, plain(count.fault, 60) + " took effect only " +
                         counted(count.verified, "time") + planned);
     }

@@ -27,7 +27,7 @@ import time
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 README = ROOT / "nemesis/README.md"
 BEGIN, END = "<!-- detect.py begins -->\n", "<!-- detect.py ends -->\n"
-MODES = {"default": "", "all": "all", "swarm": "swarm"}
+MODES = {"default": "", "all": "all", "swarm": "swarm", "connectivity": "connectivity"}
 
 
 def mistakes():
@@ -57,8 +57,8 @@ def run_once(binary, mistake, mode, faults, seed, seconds):
                    "by": [each["name"] for each in told["checkers"] if each["verdict"] == "invalid"]}
     except (OSError, ValueError):
         result["sentence"] = ended.stderr[-500:]
-    if ended.returncode == 1 and mistake == "none":
-        print(f"false alarm, kept: {store}", file=sys.stderr)
+    if ended.returncode != 0 and mistake == "none":
+        print(f"not silent, kept: {store}", file=sys.stderr)
     else:
         shutil.rmtree(store, ignore_errors=True)
     return result
@@ -94,7 +94,7 @@ def arguments():
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("mistake", nargs="*", help="as M4, or none; default: all")
     parser.add_argument("--mode", action="append", metavar="NAME[=FAULTS]",
-                        help="default, all, swarm, or one of yours; may repeat; default: default")
+                        help="default, all, swarm, connectivity, or one of yours; may repeat")
     parser.add_argument("--seeds", default="1", help="as 7 or 1-10")
     parser.add_argument("--seconds", type=int, default=60, help="of each run; default 60")
     parser.add_argument("--side-by-side", type=int, default=2, help="runs at a time; default 2")

@@ -30,11 +30,13 @@
 #include "harness/system.h"
 #include "harness/systems/described/described_system.h"
 #include "harness/systems/servers.h"
+#include "harness/verbs.h"
 #include "nemesis/schedule/plan.h"
 #include "nemesis/schedule/rounds.h"
 #include "nemesis/schedule/schedule.h"
 #include "nemesis/schedule/schedule_file.h"
 #include "reports/serve/sha256.h"
+#include "workloads/workload.h"
 
 namespace clew {
 namespace {
@@ -162,12 +164,23 @@ bool needs_the_lab(const FaultRecord& entry) {
          });
 }
 
-// Scenarios that this machine or the system cannot have. One that was named stays: it is refused.
+// A client that stands still loses what it holds by a lease, through no fault of the system.
+bool clients_hold_leases(const TestArguments& test) {
+  const std::vector<Verb> verbs = WorkloadRegistry::instance()
+                                      .find("workload", test.workload)
+                                      .make(test.workload_options)
+                                      ->verbs();
+  return changes(verbs, "release");
+}
+
+// Scenarios that this machine, the system or the workload cannot have. One that was named stays: it
+// is refused.
 void leave_out_impossible_scenarios(std::vector<FaultSpec>& specs, const System& system,
                                     const TestArguments& test, bool disks_spared) {
   leave_out_scenarios(specs, disks_spared, [&](const FaultRecord& entry) {
     const auto fault = make_fault(entry);
     return (disks_spared && (test.ssh.is_used() ? needs_the_lab : needs_lossy_disks)(entry)) ||
+           (entry.fault == "client-pause" && clients_hold_leases(test)) ||
            !fault->why_not(system, entry.kind).empty() ||
            !fault->why_not_on(test.nodes.size()).empty();
   });

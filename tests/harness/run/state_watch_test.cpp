@@ -20,6 +20,7 @@ class Holders final : public Sleepers, public TellsState {
  public:
   MemberState state(Cluster& /*cluster*/, const Node& node, std::int64_t revision,
                     Deadline /*deadline*/) override {
+    if (is_paused.exchange(false)) std::this_thread::sleep_for(seconds(1));
     const std::lock_guard lock(mutex_);
     ++asked;
     const auto it = held_.find(node.name);
@@ -34,6 +35,7 @@ class Holders final : public Sleepers, public TellsState {
     held_[node] = {.revision = revision, .digest = digest};
   }
   std::atomic<int> asked = 0;
+  std::atomic<bool> is_paused = false;  // Whoever is asked next.
 
  private:
   std::mutex mutex_;
@@ -53,6 +55,7 @@ class Members : public ::testing::Test {
 };
 
 TEST_F(Members, ThatHoldTheSameAreComparedAtTheEnd) {
+  watch_.stop();
   for (const Node& node : cluster_.nodes()) system_.hold(node.name, 7, "a");
   EXPECT_TRUE(watch_.compare_settled([] { return true; }, {}).empty());
   ASSERT_TRUE(verdict());
@@ -121,6 +124,15 @@ TEST_F(Members, AreComparedWhileTheFirstOfThemIsDown) {
   EXPECT_EQ(verdict()->reason,
             "2 members held the same at 1 moment; they were not compared once everything was "
             "healed");
+}
+
+TEST_F(Members, AreSoonComparedAgainAfterOneAnsweredLate) {
+  for (const Node& node : cluster_.nodes()) system_.hold(node.name, 7, "a");
+  system_.is_paused = true;
+  const Deadline deadline = Clock::now() + seconds(30);
+  while (system_.asked < 6 && Clock::now() < deadline)
+    std::this_thread::sleep_for(std::chrono::milliseconds(10));
+  EXPECT_GE(system_.asked, 6);
 }
 
 }  // namespace

@@ -65,5 +65,17 @@ TEST_F(ConductorPlays, WhatANewLeaderSetsOffHitsThatOneBeforeOthersKnowOfIt) {
   EXPECT_EQ(behaviours()["quick"].aimed_at, "n3");
 }
 
+TEST_F(ConductorPlays, AnEventSetsOffNoFaultOfARoundThatIsOver) {
+  FaultRecord waits = planned("slow", 1, 0, 0), next = planned("quick", 1, 10, 60'000);
+  waits.id = "a#1/it", next.id = "b#1/it";
+  waits.planned_heal = never;
+  waits.on = {.event = "leader", .match = "any"};
+  const auto playing = start({waits, next});
+  ASSERT_TRUE(await([&] { return record(1).applied != never; }));
+  conductor_->events().leader({.node = "n3", .term = 9, .from = now()});
+  ASSERT_TRUE(await([&] { return !record(0).error.empty(); }));
+  EXPECT_EQ(record(0).applied, never);
+}
+
 }  // namespace
 }  // namespace clew

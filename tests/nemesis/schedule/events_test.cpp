@@ -171,5 +171,24 @@ TEST(Events, WaitingEndsWithTheEventOrAStop) {
   EXPECT_FALSE(second);
 }
 
+TEST(Events, AChangeIsWhateverTheWorkloadCallsOne) {
+  Told told({waits_for("a", {.event = "ack", .match = "change"})});
+  told.events.told(ack("read", "n1", 1), false);
+  EXPECT_FALSE(told.came(0));
+  told.events.told(ack("enqueue", "n1", 2), true);
+  EXPECT_TRUE(told.came(0));
+}
+
+TEST(Events, EachHealAndEachNewLeaderIsARecovery) {
+  Told told({});
+  int recoveries = 0;
+  told.events.on_recovery([&] { ++recoveries; });
+  told.applied("a", {"n1"});
+  told.events.leader({.node = "n2", .term = 2});
+  told.events.leader({.node = "n2", .term = 2});
+  told.events.healed({.id = "a"});
+  EXPECT_EQ(recoveries, 2);
+}
+
 }  // namespace
 }  // namespace clew

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "harness/error.h"
 #include "nemesis/schedule/plan.h"
@@ -81,9 +82,7 @@ TEST(Rounds, FollowEachOtherWithQuietBetweenThemAndAtTheEnd) {
     std::sort(spans.begin(), spans.end());
     ASSERT_GE(spans.size(), 14U);
     for (std::size_t i = 1; i < spans.size(); ++i)
-      EXPECT_GE(spans[i].first, spans[i - 1].first +
-                                    (spans[i - 1].second - spans[i - 1].first) * 6 / 10 +
-                                    milliseconds(300));
+      EXPECT_GE(spans[i].first, spans[i - 1].first + milliseconds(1700));
     EXPECT_LE(spans.back().second, seconds(57));
   }
 }
@@ -168,6 +167,16 @@ TEST(Rounds, ASystemWithoutALeaderIsHitAnywhere) {
     const bool own = parse_hit_target(entry.target).has_value();
     EXPECT_TRUE(own || entry.target.find("leader") == std::string::npos) << entry.target;
     EXPECT_NO_THROW(check_entry(entry, schedule, {}));
+  }
+}
+
+TEST(Rounds, ADefaultRunPlansEveryScenarioInItsFirstTwoThirds) {
+  for (std::uint64_t seed = 0; seed < 50; ++seed) {
+    std::set<std::string> rounds;
+    for (const FaultRecord& entry : draw("scenario,partition,kill,pause", seed))
+      if (entry.planned < seconds(41)) rounds.insert(round_of(entry));
+    for (const std::string& name : scenario_names())
+      EXPECT_TRUE(rounds.contains(name + "#1")) << name << ", seed " << seed;
   }
 }
 

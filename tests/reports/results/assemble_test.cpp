@@ -360,5 +360,17 @@ TEST(Standstill, AValidRunWhoseClusterWasDownForMostOfItSaysThatItShowsLittle) {
   EXPECT_TRUE(warnings(seconds(76)).at(0).starts_with("this run shows little: for 54.0 s"));
 }
 
+TEST(Conclusion, ScenariosThatWereNeverPlayedAreNamedAndSpareRoundsAreNot) {
+  std::vector<FaultRecord> faults{fault(true), fault(false), fault(false)};
+  faults[0].id = "a#1/it", faults[1].id = "a#2/it", faults[2].id = "b#1/it";
+  faults[1].applied = faults[2].applied = never;
+  const Results results = concluded({verdict_of(Outcome::valid)}, read_and_write(), true, faults);
+  ASSERT_FALSE(results.warnings.empty());
+  EXPECT_EQ(results.warnings[0],
+            "1 of 2 scenarios never began: b; a longer --time-limit has room for more");
+  for (const std::string& warning : results.warnings)
+    EXPECT_EQ(warning.find("took effect"), std::string::npos);
+}
+
 }  // namespace
 }  // namespace clew

@@ -35,6 +35,15 @@ TEST(RaftCluster, ALeaderThatReadsAloneIsFoundOut) {
   EXPECT_NE(result.out.find("Stale read"), std::string::npos) << result.out;
 }
 
+TEST(RaftCluster, MembersThatDifferEndARunThatFailsFastThoughNobodyReads) {
+  CLEW_NEEDS_SANDBOX();
+  const CommandResult result = test_raft(
+      {"--bug=M20", "--mix=0:1:0", "--nemesis=scenario:unanswered", "--seed=1", "--fail-fast"});
+  EXPECT_EQ(result.exit_code, 1) << result.out << result.err;
+  EXPECT_NE(result.out.find("Members differ"), std::string::npos) << result.out;
+  EXPECT_NE(result.out.find("ended at the first violation"), std::string::npos) << result.out;
+}
+
 // Mistakes that nothing but a certain order of faults shows.
 struct Scene {
   const char* bug;
@@ -54,7 +63,8 @@ TEST_P(RaftScenario, FindsTheMistakeThatItIsFor) {
 
 INSTANTIATE_TEST_SUITE_P(Raft, RaftScenario,
                          testing::Values(Scene{"M23", "lone-leader-shrinks"},
-                                         Scene{"M24", "handed-over"},
+                                         Scene{"M24", "handed-over"}, Scene{"M1", "old-entries"},
+                                         Scene{"M5", "bare-majority"}, Scene{"M19", "unanswered"},
                                          Scene{"M17", "successor-cut"}),
                          [](const auto& each) { return std::string(each.param.bug); });
 
