@@ -64,7 +64,9 @@ TEST_F(Described, TheSystemOfClewNewIsLinearizableUnderFaultsAndItsPlantedBugIsF
   EXPECT_EQ(
       test({"--time-limit=8", "--nemesis=partition", "--nemesis-interval=2s", "--quick-reads"}), 1)
       << out_;
-  EXPECT_TRUE(has("Stale read")) << out_;
+  // One node alone may be behind, or hold what never gets a majority: either may be told first.
+  EXPECT_TRUE(has("NOT LINEARIZABLE")) << out_;
+  EXPECT_TRUE(has("Stale read") || has("reads were stale")) << out_;
   // The run has kept the description: it is judged and repeated without the file.
   std::filesystem::rename(folder_.path() / "my.toml", folder_.path() / "other");
   EXPECT_EQ(run({"check", "latest", "-q"}), 1) << out_;
