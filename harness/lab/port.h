@@ -26,7 +26,7 @@ struct PortOptions {
 };
 
 // One plug of the switch. Each frame read from or written to `frames` is one
-// real Ethernet frame of at most 1514 bytes with finished checksums: segmentation
+// real Ethernet frame of at most 9014 bytes with finished checksums: segmentation
 // and checksum offload are off, so loss and corruption hit what a wire carries.
 struct Port {
   Fd frames{};  // Non-blocking.

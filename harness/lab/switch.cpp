@@ -161,6 +161,9 @@ void Switch::apply() {
   const std::lock_guard lock(mutex_);
   for (int from = 0; from <= nodes_; ++from)
     for (int to = 0; to <= nodes_; ++to) lanes_.set(link_index(from, to), in_force_.at(from, to));
+  for (auto& [link, lost] : retransmissions_)
+    if (!lanes_.at(link).hole)
+      for (const auto& frame : lost.take()) lanes_.enter(link, frame);
   for (const Release& asked : releases_) *asked.done = lanes_.let_go(asked.link, asked.frames);
   releases_.clear();
   done_ = seen_ = wanted_.load();
@@ -188,6 +191,10 @@ void Switch::forward(int from, std::span<const char> frame) {
   }
   const int to = static_cast<unsigned char>(frame[5]);
   if (frame[0] == 2 && to <= nodes_ && to != from) lanes_.enter(link_index(from, to), frame);
+}
+
+void Switch::lose(std::size_t link, std::span<const char> frame) {
+  if (lanes_.at(link).hole) retransmissions_[link].lost(frame);
 }
 
 bool Switch::deliver(std::size_t link, std::span<const char> frame) {

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "harness/fd.h"
+#include "harness/lab/retransmissions.h"
 #include "harness/network.h"
 #include "harness/node/lanes.h"
 #include "harness/rng.h"
@@ -19,7 +20,8 @@ namespace clew {
 
 // An Ethernet switch in user space, on a thread of its own. Every frame between two ports passes
 // through it and is treated as the link from the one to the other says, in force at the moment the
-// frame is read: see LinkLanes. Thread-safe.
+// frame is read: see LinkLanes. When a cut ends, TCP goes on at once: see Retransmissions.
+// Thread-safe.
 class Switch final : public Network, private LinkLanes::Exit {
  public:
   // Borrows the ports' descriptors, by id; they must outlive the switch.
@@ -52,6 +54,7 @@ class Switch final : public Network, private LinkLanes::Exit {
   void serve(int from);
   void forward(int from, std::span<const char> frame);
   bool deliver(std::size_t link, std::span<const char> frame) override;
+  void lose(std::size_t link, std::span<const char> frame) override;
   std::size_t link_index(int from, int to) const;
 
   const std::vector<int> ports_;
@@ -69,7 +72,8 @@ class Switch final : public Network, private LinkLanes::Exit {
 
   // The thread's own.
   LinkLanes lanes_;
-  std::uint64_t seen_ = 0;  // == done_, without the lock.
+  std::map<std::size_t, Retransmissions> retransmissions_;  // By link.
+  std::uint64_t seen_ = 0;                                  // == done_, without the lock.
   Deadline armed_ = Deadline::max();
   std::vector<char> buffer_;
 
