@@ -20,7 +20,7 @@ add_library(clew_nemesis_core STATIC
   targets.cpp
   traffic.cpp
 )
-target_link_libraries(clew_nemesis_core PUBLIC clew_harness)
+target_link_libraries(clew_nemesis_core PUBLIC clew_harness PRIVATE tomlplusplus)
 joined_code(clew_nemesis_core)
 
 # The scenarios are part of the program.

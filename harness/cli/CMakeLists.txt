@@ -40,7 +40,7 @@ add_library(clew_test_command STATIC
 )
 target_compile_definitions(clew_test_command PUBLIC CLEW_VERSION="${PROJECT_VERSION}")
 target_link_libraries(clew_test_command PUBLIC
-  clew_run clew_reports clew_workloads_core clew_nemesis_core clew_checkers_core clew_ssh clew_harness)
+  clew_run clew_reports clew_workloads_core clew_nemesis_core clew_checkers_core clew_ssh clew_harness tomlplusplus)
 joined_code(clew_test_command)
 
 # All but main(), which tests link, too.
@@ -71,7 +71,8 @@ add_library(clew_cli STATIC
   site.cpp
   store_view.cpp
 )
-target_link_libraries(clew_cli PUBLIC clew_test_command clew_checkers clew_serve PRIVATE LibArchive::LibArchive)
+target_link_libraries(clew_cli PUBLIC clew_test_command clew_described clew_checkers clew_serve
+  PRIVATE LibArchive::LibArchive)
 joined_code(clew_cli)
 
 # clew, and the part of it that `./clew test etcd` needs on a new machine, which is there sooner.

@@ -4,11 +4,11 @@
 #include <cerrno>
 #include <csignal>
 #include <fstream>
-#include <regex>
 #include <thread>
 
 #include "harness/error.h"
 #include "harness/node/clock/clock_look.h"
+#include "harness/regex.h"
 #include "harness/rng.h"
 
 namespace clew {
@@ -220,7 +220,7 @@ std::optional<LogJam> LocalMachine::log_jam_of(const std::string& service) const
 
 Machine::Damage LocalMachine::damage(const std::string& which, double share, std::uint64_t seed) {
   Rng rng(seed);
-  WrongBits bits(at("data"), std::regex(which, std::regex::ECMAScript), share, rng);
+  WrongBits bits(at("data"), Regex(which, "file"), share, rng);
   const std::lock_guard lock(mutex_);
   damages_.push_back(std::move(bits));
   return {.number = damages_.size() - 1, .text = damages_.back().text()};

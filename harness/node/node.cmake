@@ -10,7 +10,7 @@ add_library(clew_node STATIC
   check.cpp
   clock.cpp
   error.cpp
-  rng.cpp
+  regex.cpp
   ${CMAKE_CURRENT_LIST_DIR}/clock/${arch}
   ${CMAKE_CURRENT_LIST_DIR}/clock/clock_bender.cpp
   ${CMAKE_CURRENT_LIST_DIR}/clock/clock_look.cpp
@@ -18,11 +18,8 @@ add_library(clew_node STATIC
   ${CMAKE_CURRENT_LIST_DIR}/clock/layout.cpp
   ${CMAKE_CURRENT_LIST_DIR}/clock/stopped.cpp
   ${CMAKE_CURRENT_LIST_DIR}/clock/vdso.cpp
-  ${CMAKE_CURRENT_LIST_DIR}/delay_queue.cpp
   ${CMAKE_CURRENT_LIST_DIR}/disk/fuse_disk.cpp
   ${CMAKE_CURRENT_LIST_DIR}/disk/served_disk.cpp
-  ${CMAKE_CURRENT_LIST_DIR}/disk/undo_disk.cpp
-  ${CMAKE_CURRENT_LIST_DIR}/lanes.cpp
   ${CMAKE_CURRENT_LIST_DIR}/local_machine.cpp
   ${CMAKE_CURRENT_LIST_DIR}/log_pipe.cpp
   ${CMAKE_CURRENT_LIST_DIR}/memory_limit.cpp
@@ -31,8 +28,19 @@ add_library(clew_node STATIC
 )
 target_link_libraries(clew_node PUBLIC Threads::Threads)
 joined_code(clew_node)
-fast_code(clew_node)
 target_link_libraries(clew_harness PUBLIC clew_node)
+
+# What of it each frame and each write goes through.
+add_library(clew_node_paths STATIC
+  rng.cpp
+  ${CMAKE_CURRENT_LIST_DIR}/delay_queue.cpp
+  ${CMAKE_CURRENT_LIST_DIR}/disk/undo_disk.cpp
+  ${CMAKE_CURRENT_LIST_DIR}/lanes.cpp
+)
+target_link_libraries(clew_node_paths PUBLIC clew_node)
+target_link_libraries(clew_node PUBLIC clew_node_paths)
+joined_code(clew_node_paths)
+fast_code(clew_node_paths)
 
 # Links of a real machine; the lab has its switch.
 add_library(clew_peer_links STATIC

@@ -38,11 +38,10 @@ std::vector<off_t> written_pages(const Fd& file) {
 }
 
 // In the order of their names: the same draw hits the same file.
-std::vector<fs::path> files_in(const fs::path& folder, const std::regex& which) {
+std::vector<fs::path> files_in(const fs::path& folder, const Regex& which) {
   std::vector<fs::path> files;
   for (const auto& entry : fs::recursive_directory_iterator(folder))
-    if (entry.is_regular_file() &&
-        std::regex_search(entry.path().lexically_relative(folder).string(), which))
+    if (entry.is_regular_file() && which.search(entry.path().lexically_relative(folder).string()))
       files.push_back(entry.path());
   std::sort(files.begin(), files.end());
   return files;
@@ -56,7 +55,7 @@ void put_byte(const Fd& file, off_t at, std::uint8_t byte) {
 
 }  // namespace
 
-WrongBits::WrongBits(const fs::path& folder, const std::regex& which, double share, Rng& rng) {
+WrongBits::WrongBits(const fs::path& folder, const Regex& which, double share, Rng& rng) {
   std::vector<fs::path> files = files_in(folder, which);
   std::vector<off_t> pages;
   while (pages.empty()) {

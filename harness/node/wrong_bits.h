@@ -4,10 +4,10 @@
 
 #include <cstdint>
 #include <filesystem>
-#include <regex>
 #include <string>
 #include <vector>
 
+#include "harness/regex.h"
 #include "harness/rng.h"
 
 namespace clew {
@@ -19,7 +19,7 @@ class WrongBits {
   // files in `folder` whose path in it has a match for `which`. Pages of zeros only are
   // passed over: nobody has written there. Nobody may have the file open. Throws
   // HarnessError where there is no such file with anything in it.
-  WrongBits(const std::filesystem::path& folder, const std::regex& which, double share, Rng& rng);
+  WrongBits(const std::filesystem::path& folder, const Regex& which, double share, Rng& rng);
 
   // Puts it right. False, and nothing is done, when the file was changed meanwhile: what
   // was there then is not what belongs there now.

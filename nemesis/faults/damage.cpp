@@ -10,10 +10,10 @@
 
 #include <array>
 #include <optional>
-#include <regex>
 
 #include "harness/error.h"
 #include "harness/nemesis.h"
+#include "harness/regex.h"
 #include "nemesis/parameters.h"
 #include "nemesis/servers.h"
 #include "nemesis/targets.h"
@@ -32,11 +32,8 @@ class DamageFault final : public Fault {
       {"share", OptionSpec::Kind::text, "0.01", "of the file's pages, at least one"},
   }};
 
-  explicit DamageFault(const Options& given) try
-      : share_(share_of(given)), which_(given.text("file")) {
-    (void)std::regex(which_, std::regex::ECMAScript);  // Told before anything is started.
-  } catch (const std::regex_error& e) {
-    throw UsageError("file: '" + given.text("file") + "' is no regular expression: " + e.what());
+  explicit DamageFault(const Options& given) : share_(share_of(given)), which_(given.text("file")) {
+    (void)Regex(which_, "file");  // Told before anything is started.
   }
 
   std::vector<std::string> targets() const override { return node_targets(); }

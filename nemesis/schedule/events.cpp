@@ -28,12 +28,7 @@ void Events::expect(const FaultRecord& fault, const Trigger& trigger, Edge edge)
   Expectation expectation{.trigger = trigger, .owner = fault.id, .edge = edge};
   if (trigger.event == "log" || trigger.event == "fsync") {
     (trigger.event == "log" ? wants_logs_ : wants_fsyncs_) = true;
-    try {
-      expectation.line = std::regex(trigger.match, std::regex::ECMAScript | std::regex::optimize);
-    } catch (const std::regex_error& e) {
-      throw UsageError("fault " + fault.id + ": '" + trigger.match +
-                       "' is no regular expression: " + e.what());
-    }
+    expectation.line.emplace(trigger.match, "fault " + fault.id);
   }
   if (trigger.event == "ack") ++acks_awaited_;
   wants_leaders_ = wants_leaders_ || trigger.event == "leader";
@@ -136,7 +131,7 @@ bool Events::matches(const Expectation& expectation, const Event& event) const {
   if (trigger.event != event.kind || !is_armed(expectation)) return false;
   if (!trigger.node.empty() && !is_at(trigger.node, event.node)) return false;
   if (trigger.event == "log" || trigger.event == "fsync")
-    return std::regex_search(event.subject, expectation.line);
+    return expectation.line->search(event.subject).has_value();
   if (trigger.match == "change" && event.changes) return true;
   return trigger.match == "any" || trigger.match == event.subject;
 }

@@ -6,7 +6,6 @@
 #include <map>
 #include <mutex>
 #include <optional>
-#include <regex>
 #include <set>
 #include <stop_token>
 #include <string>
@@ -14,6 +13,7 @@
 
 #include "harness/fault_record.h"
 #include "harness/op.h"
+#include "harness/regex.h"
 
 namespace clew {
 
@@ -69,7 +69,7 @@ class Events {
     Trigger trigger{};
     std::string owner{};  // The fault that waits.
     Edge edge = Edge::on;
-    std::regex line{};  // Or path.
+    std::optional<Regex> line{};  // Or path.
     int seen = 0;
     std::optional<Event> fired{};
     bool settled = false;

@@ -1,6 +1,7 @@
 #pragma once
 
 #define TOML_EXCEPTIONS 1
+#define TOML_HEADER_ONLY 0
 #include <toml++/toml.h>
 
 #include <array>

@@ -1,6 +1,6 @@
 # What `clew new` writes, embedded.
 set(example ${CMAKE_CURRENT_LIST_DIR}/example)
-set(example_files ${CMAKE_CURRENT_BINARY_DIR}/example_files.cpp)
+set(example_files ${CMAKE_CURRENT_BINARY_DIR}/described_example.cpp)
 set(example_parts example_description=system.toml,example_store=store.py)
 add_custom_command(OUTPUT ${example_files}
   COMMAND ${CMAKE_COMMAND} -DHEADER=harness/systems/described/example.h -DOUT=${example_files}
@@ -10,7 +10,7 @@ add_custom_command(OUTPUT ${example_files}
   DEPENDS ${example}/system.toml ${example}/store.py ${example}/../../examples/client.py
           ${PROJECT_SOURCE_DIR}/harness/embed.cmake)
 
-target_sources(clew_system_tools PRIVATE
+add_library(clew_described STATIC
   ${example_files}
   ${CMAKE_CURRENT_LIST_DIR}/answer.cpp
   ${CMAKE_CURRENT_LIST_DIR}/complaint.cpp
@@ -26,3 +26,5 @@ target_sources(clew_system_tools PRIVATE
   ${CMAKE_CURRENT_LIST_DIR}/rehearsal.cpp
   ${CMAKE_CURRENT_LIST_DIR}/template_text.cpp
 )
+target_link_libraries(clew_described PUBLIC clew_harness tomlplusplus)
+joined_code(clew_described)

@@ -35,12 +35,6 @@ std::unique_ptr<System> made(const Description& what, const Options& given) {
 
 }  // namespace
 
-bool is_described(const std::string& system) { return system.ends_with(".toml"); }
-
-std::string title_of(const std::string& system) {
-  return is_described(system) ? fs::path(system).stem().string() : system;
-}
-
 void add_described_system(const std::string& system, const fs::path& file) {
   std::unique_ptr<Kept>& kept = kept_descriptions()[system];
   if (kept) return;

@@ -10,10 +10,12 @@
 namespace clew {
 
 // Whether a system's name is that of a file which describes it: "my.toml".
-bool is_described(const std::string& system);
+inline bool is_described(const std::string& system) { return system.ends_with(".toml"); }
 // The system's name for people and folders: "my" of "stores/my.toml"; others are called as they
 // are.
-std::string title_of(const std::string& system);
+inline std::string title_of(const std::string& system) {
+  return is_described(system) ? std::filesystem::path(system).stem().string() : system;
+}
 
 // From now on `system` is one as those that are compiled in, as `file` describes it. Does nothing
 // where it is one already. Throws UsageError with file, line, and how to mend it.

@@ -4,13 +4,13 @@
 
 #include <algorithm>
 #include <array>
-#include <regex>
 #include <thread>
 
 #include "harness/error.h"
 #include "harness/nearest.h"
 #include "harness/net/dial.h"
 #include "harness/node/process.h"
+#include "harness/regex.h"
 #include "harness/systems/described/complaint.h"
 #include "harness/systems/described/described_client.h"
 
@@ -30,9 +30,8 @@ constexpr std::array program_folders{"/usr/local/sbin", "/usr/local/bin", "/usr/
 
 // "1.4.2" of "my-server v1.4.2 (linux)"; all of a line that has no such number.
 std::string version_in(const std::string& line) {
-  static const std::regex number(R"([0-9]+(\.[0-9A-Za-z+-]+)+)");
-  std::smatch found;
-  return std::regex_search(line, found, number) ? found.str() : line;
+  static const Regex number(R"([0-9]+(\.[0-9A-Za-z+-]+)+)", "version");
+  return std::string(number.search(line).value_or(line));
 }
 
 bool can_run(const fs::path& program) {

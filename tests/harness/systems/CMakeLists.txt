@@ -8,7 +8,7 @@ clew_test(clew_servers_tests UNIT
   LIBS clew_harness)
 clew_test(clew_described_tests UNIT
   SOURCES described_test.cpp described_version_test.cpp redirect_test.cpp
-  LIBS clew_harness)
+  LIBS clew_described)
 clew_test(clew_loopback_tests
   SOURCES loopback_cluster_test.cpp ${PROJECT_SOURCE_DIR}/tests/support/loopback_cluster.cpp
   LIBS clew_harness)
