@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <deque>
 
 #include "harness/rng.h"
 #include "nemesis/schedule/fault_deck.h"
@@ -76,12 +77,9 @@ class Rounds {
   }
 
   std::vector<FaultRecord> next(Nanos start) {
-    if (dealt_ % kinds_.size() == 0) {
-      rng_.shuffle(kinds_);
-      std::stable_partition(kinds_.begin(), kinds_.end(), may_take_longer);
-      if (dealt_ == 0) put_off_other_faults();
-    }
-    const std::string& kind = kinds_[dealt_++ % kinds_.size()];
+    if (coming_.empty()) shuffle();
+    const std::string kind = std::move(coming_.front());
+    coming_.pop_front();
     if (kind.empty()) return some_at_once(start);
     const std::string round = kind + "#" + std::to_string(++count_[kind]);
     std::vector<FaultRecord> faults = scenario_at(kind, round, start);
@@ -93,11 +91,16 @@ class Rounds {
   }
 
  private:
-  // All but their first round: a run of a minute has time for each scenario, and for little more.
-  void put_off_other_faults() {
-    const auto first = std::find(kinds_.begin(), kinds_.end(), "");
-    if (first == kinds_.end()) return;
-    std::stable_partition(first + 1, kinds_.end(), [](const auto& kind) { return !kind.empty(); });
+  // The first time with one round of other faults: a minute has room for each scenario, and for
+  // little more.
+  void shuffle() {
+    rng_.shuffle(kinds_);
+    coming_.assign(kinds_.begin(), kinds_.end());
+    if (!count_.empty()) return;
+    std::stable_partition(coming_.begin(), coming_.end(), may_take_longer);
+    const auto first = std::find(coming_.begin(), coming_.end(), "");
+    if (first != coming_.end())
+      coming_.erase(std::remove(first + 1, coming_.end(), ""), coming_.end());
   }
 
   std::vector<FaultRecord> some_at_once(Nanos start) {
@@ -142,7 +145,7 @@ class Rounds {
   Names classes_{};  // Of other faults.
   std::map<std::string, FaultDeck> decks_{};
   std::map<std::string, int> count_{};
-  std::size_t dealt_ = 0;
+  std::deque<std::string> coming_{};  // Of kinds_, until they are shuffled again.
 };
 
 }  // namespace

@@ -12,9 +12,8 @@ namespace clew {
 
 // A schedule in rounds, with a quiet moment between them in which the cluster recovers and the load
 // sees what is left: each is a scenario, or one to three faults of `others` that overlap. Every
-// scenario comes once before any comes twice, and of six rounds about one has no scenario; at
-// first, all but one of those wait until each scenario has had its turn. `asked`: the parts of
-// --nemesis that name scenarios. All is healed at `end`.
+// scenario comes once before any comes twice. Until then one round has no scenario, later one of
+// six. `asked`: the parts of --nemesis that name scenarios. All is healed at `end`.
 std::vector<FaultRecord> draw_rounds(const std::vector<FaultSpec>& asked,
                                      const std::map<std::string, std::vector<FaultSpec>>& others,
                                      std::uint64_t seed, Nanos start, Nanos end, Nanos interval);
