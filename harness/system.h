@@ -60,6 +60,9 @@ class System {
   // The largest value that a key may be written and swapped with, in bytes; 0: only small ones.
   virtual std::size_t largest_value() const { return 0; }
 
+  // Whether more clients get more answers from the same processors, as it serves them in batches.
+  virtual bool batches_requests() const { return false; }
+
   // What `node` runs, in the order in which it is started: who needs another comes later.
   virtual std::vector<Service> services(Cluster& cluster, const Node& node) = 0;
   // Starts what is not alive of `node` (or of the one service that it names), for the first time or
@@ -192,6 +195,9 @@ struct ServerSetting {
   std::string name{};
   std::vector<std::string> values{};  // One is drawn; "" leaves it as it is.
   std::string option{};  // Of the system, that sets the same: who types it decides. "heartbeat"
+  // Of a timer, in place of `values` where the lab plays scenarios: they have some forty elections
+  // a minute. Timers must fit each other: not where the user has set any of them.
+  std::vector<std::string> in_scenarios{};
 };
 
 // Optional face: systems whose servers behave differently with other settings. Mistakes hide where

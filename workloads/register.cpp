@@ -24,7 +24,7 @@ class RegisterWorkload final : public Workload {
   static constexpr std::string_view name = "register";
   static constexpr std::string_view summary =
       "read, write and compare-and-swap independent registers";
-  static constexpr std::array<OptionSpec, 5> options{{
+  static constexpr std::array<OptionSpec, 6> options{{
       {"keys", OptionSpec::Kind::number, "5", "keys in use at a time"},
       {"ops-per-key", OptionSpec::Kind::number, "200",
        "operations before a key gives way to a fresh one"},
@@ -33,13 +33,16 @@ class RegisterWorkload final : public Workload {
       {"largest-value", OptionSpec::Kind::number, "1000000",
        "bytes of the largest values that are written now and then, where the system takes them"},
       {"mix", OptionSpec::Kind::text, "2:2:1", "weights of read:write:cas"},
+      {"writers", OptionSpec::Kind::number, "4",
+       "clients of each node that follow --mix; further ones only read"},
   }};
 
   explicit RegisterWorkload(const Options& given)
       : load_({.keys = static_cast<std::size_t>(at_least(1, given, "keys")),
                .ops_per_key = at_least(1, given, "ops-per-key"),
                .mix = parse_mix(given.text("mix")),
-               .cold_keys = at_least(0, given, "cold-keys")}),
+               .cold_keys = at_least(0, given, "cold-keys"),
+               .writers = at_least(1, given, "writers")}),
         largest_value_(at_least(1, given, "largest-value")) {}
 
   std::vector<Verb> verbs() const override {

@@ -51,7 +51,7 @@ Next RegisterLoad::next(const Context& context) {
     for (std::size_t i = keys_.size() / 2; i < keys_.size(); ++i) give_up(keys_[i]);
     waiting_since_ = Nanos::max();  // Once, until one is answered.
   }
-  const bool changes = may_change(place);
+  const bool changes = may_change(place, context.worker);
   Key& key = keys_[context.rng.below(keys_.size())];
   const std::optional<Op> cold = cold_operation(changes, context.rng);
   Op op = cold ? *cold : operation_on(key, changes, context);
@@ -75,13 +75,15 @@ RegisterLoad::Place& RegisterLoad::sit_down(const Context& context) {
   return place->second;
 }
 
-// Whether one of the node's clients is still free to read if another one asks for a change.
-bool RegisterLoad::may_change(const Place& place) const {
+// Whether it is a writer, and one of the node's clients is still free to read meanwhile.
+bool RegisterLoad::may_change(const Place& place, int worker) const {
+  if (settings_.mix.read == 0) return true;
+  const auto rank = std::distance(place.changing.begin(), place.changing.find(worker));
+  if (settings_.writers && rank >= *settings_.writers) return false;
   const auto changing = std::count_if(place.changing.begin(), place.changing.end(),
                                       [](const auto& client) { return client.second; });
   const std::size_t clients = place.changing.size();
-  return clients == 1 || static_cast<std::size_t>(changing) + 1 < clients ||
-         settings_.mix.read == 0;
+  return clients == 1 || static_cast<std::size_t>(changing) + 1 < clients;
 }
 
 // For a read that would otherwise ask for a key in use.

@@ -42,6 +42,7 @@ class RegisterLoad final : public Generator {
     Mix mix{};
     std::size_t largest_value = 0;  // In bytes; 0: all are numbers.
     std::int64_t cold_keys = 0;
+    std::optional<std::int64_t> writers{};  // Of each node; its other clients only read.
     // What other workloads do to a key: `seen` is the latest answer about it, nil at first, and no
     // two calls get one number. Empty: writes and swaps.
     std::function<Op(const Value& seen, std::int64_t number, Rng& rng)> change{};
@@ -81,7 +82,7 @@ class RegisterLoad final : public Generator {
   Op look_at(std::string key) const;
   std::vector<Op> looks(std::int64_t first, std::int64_t end) const;
   Place& sit_down(const Context& context);
-  bool may_change(const Place& place) const;
+  bool may_change(const Place& place, int worker) const;
   std::optional<std::string> old_key(Place& place, Rng& rng) const;
   std::optional<Op> cold_operation(bool may_change, Rng& rng);
   std::int64_t cold_keys_used() const;

@@ -38,9 +38,17 @@ std::vector<std::string> choose_server_settings(System& system, const TestArgume
   if (test.recorded_settings) {
     chosen = *test.recorded_settings;
   } else if (test.server_settings == "drawn" && test.schedule.empty()) {
-    for (const ServerSetting& setting : face->settings()) {
+    const std::vector<ServerSetting> settings = face->settings();
+    const bool short_timers =
+        test.plays_scenarios_in_lab() &&
+        std::none_of(settings.begin(), settings.end(), [&](const ServerSetting& setting) {
+          return !setting.in_scenarios.empty() && is_given(setting, test);
+        });
+    for (const ServerSetting& setting : settings) {
+      const auto& values =
+          short_timers && !setting.in_scenarios.empty() ? setting.in_scenarios : setting.values;
       // A stream for each: one more setting changes no other.
-      const std::string value = Rng::stream(seed, "setting " + setting.name).pick(setting.values);
+      const std::string value = Rng::stream(seed, "setting " + setting.name).pick(values);
       if (!value.empty() && !is_given(setting, test)) chosen.push_back(setting.name + "=" + value);
     }
   }

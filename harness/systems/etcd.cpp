@@ -35,6 +35,8 @@ std::string url(const Node& node, std::uint16_t port) {
   return "http://" + url_host(node.address) + ":" + std::to_string(port);
 }
 
+Deadline soon(Deadline deadline) { return std::min(deadline, Clock::now() + ask_patience); }
+
 // 64-bit numbers come as strings through the gateway.
 std::uint64_t number(const json& object, const char* name) {
   const auto member = object.find(name);
@@ -112,6 +114,7 @@ class Etcd final : public System,
   std::vector<std::string> speaks() const override { return EtcdClient::verbs(); }
   // A swap carries two of them, and a request may have 1.5 MiB.
   std::size_t largest_value() const override { return 750'000; }
+  bool batches_requests() const override { return true; }
   Promise promise(bool power_fails) const override {
     for (const std::string& argument : node_args_)
       if (power_fails && argument.starts_with("--unsafe-no-fsync") && !argument.ends_with("=false"))
@@ -154,14 +157,15 @@ class Etcd final : public System,
   // What all of 3.4 to 3.7 have. By itself etcd takes a snapshot every 10,000 to 100,000 entries,
   // which a minute does not see; a larger batch loses more of what is applied when it dies.
   std::vector<ServerSetting> settings() const override {
-    ServerSetting election{"--election-timeout", {""}, "election"};
+    ServerSetting election{"--election-timeout", {""}, "election", {"140", "170"}};
     if (heartbeat_.count() <= 50) election.values = {"250", "300"};  // It wants five of them.
-    return {{"--heartbeat-interval", {"20", election_.count() < 150 ? "" : "30"}, "heartbeat"},
-            election,
-            {"--snapshot-count", {"", "100", "1000"}},
-            {"--pre-vote", {"", "true", "false"}},
-            {"--backend-batch-interval", {"", "10ms", "1s"}},
-            {"--backend-batch-limit", {"", "1", "1000"}}};
+    return {
+        {"--heartbeat-interval", {"20", election_.count() < 150 ? "" : "30"}, "heartbeat", {"10"}},
+        election,
+        {"--snapshot-count", {"", "100", "1000"}},
+        {"--pre-vote", {"", "true", "false"}},
+        {"--backend-batch-interval", {"", "10ms", "1s"}},
+        {"--backend-batch-limit", {"", "1", "1000"}}};
   }
   void set(const std::vector<std::string>& arguments) override { settings_ = arguments; }
 
@@ -472,10 +476,6 @@ class Etcd final : public System,
       if (!ask(cluster, node, "/v3/kv/range", soon(deadline), R"({"key":"Y2xldw=="})"))
         return Obstacle{node, "does not serve a linearizable read"};
     return std::nullopt;
-  }
-
-  static Deadline soon(Deadline deadline) {
-    return std::min(deadline, Clock::now() + ask_patience);
   }
 
   Servers servers_;

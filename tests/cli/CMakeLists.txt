@@ -29,7 +29,7 @@ clew_test(clew_cli_tests
     versions_test.cpp
     wrapper_test.cpp
     your_own_test.cpp
-  LIBS clew_cli clew_report_samples clew_checker_fuzzing)
+  LIBS clew_cli clew_systems clew_workloads clew_nemesis clew_report_samples clew_checker_fuzzing)
 target_compile_definitions(clew_cli_tests PRIVATE
   CLEW_BINARY="$<TARGET_FILE:clew>" CLEW_VERIFY_BINARY="$<TARGET_FILE:clew-verify>")
 add_dependencies(clew_cli_tests clew clew-verify)

@@ -21,11 +21,11 @@ class Tunable final : public System, public HasSettings {
   std::unique_ptr<Client> connect(Cluster& /*cluster*/, const Node& /*node*/) override {
     return nullptr;
   }
-  std::vector<ServerSetting> settings() const override {
-    return {{"--snapshots", {"1", "2", "3"}}, {"--beat", {"", "5"}, "heartbeat"}};
-  }
+  std::vector<ServerSetting> settings() const override { return offered; }
   void set(const Words& arguments) override { told = arguments; }
 
+  std::vector<ServerSetting> offered{{"--snapshots", {"1", "2", "3"}},
+                                     {"--beat", {"", "5"}, "heartbeat"}};
   Words told{};
 };
 
@@ -64,6 +64,32 @@ TEST(ServerSettings, AReplayHasThoseOfItsRun) {
   TestArguments replayed;
   replayed.recorded_settings = Words{"--older=1"};
   EXPECT_EQ(choose(replayed, 1), Words{"--older=1"});
+}
+
+TEST(ServerSettings, TimersAreShorterInScenariosUnlessOneOfThemWasTyped) {
+  Tunable system;
+  system.offered = {{"--beat", {"50"}, "heartbeat", {"10"}}, {"--elect", {"250"}, "", {"140"}}};
+  EXPECT_EQ(choose_server_settings(system, {}, 1), (Words{"--beat=10", "--elect=140"}));
+  EXPECT_EQ(choose_server_settings(system, {.nemesis = "kill"}, 1),
+            (Words{"--beat=50", "--elect=250"}));
+  EXPECT_EQ(choose_server_settings(system, {.given = {"--heartbeat=40ms"}}, 1),
+            Words{"--elect=250"});
+}
+
+TEST(DefaultLoad, IsHigherForEtcdsRegistersUnderScenariosAndWhatIsTypedHolds) {
+  const auto load = [](std::vector<const char*> words) {
+    words.insert(words.begin(), {"clew", "test", "--config=none"});
+    const TestArguments test =
+        parse_arguments(static_cast<int>(words.size()), words.data()).value().test;
+    return std::pair{test.concurrency, static_cast<int>(test.rate)};
+  };
+  EXPECT_EQ(load({"etcd"}), std::pair(50, 3000));
+  EXPECT_EQ(load({"etcd", "--nodes=3"}), std::pair(30, 3000));
+  EXPECT_EQ(load({"etcd", "--nodes=60"}), std::pair(180, 3000));
+  EXPECT_EQ(load({"etcd", "--concurrency=3n", "--rate=1000"}), std::pair(15, 1000));
+  EXPECT_EQ(load({"etcd", "--nemesis=kill"}), std::pair(15, 1000));
+  EXPECT_EQ(load({"etcd", "--workload=lock"}), std::pair(15, 1000));
+  EXPECT_EQ(load({"consul"}), std::pair(15, 1000));
 }
 
 }  // namespace

@@ -19,6 +19,7 @@ std::unique_ptr<Workload> make(const std::string& keys, const std::string& ops_p
       .make(Options({{"keys", {keys}},
                      {"ops-per-key", {ops_per_key}},
                      {"cold-keys", {cold_keys}},
+                     {"writers", {"4"}},
                      {"largest-value", {"1000000"}},
                      {"mix", {mix}}}));
 }
@@ -303,6 +304,16 @@ TEST(RegisterWorkload, WhileNoChangeIsAnsweredMostReadsAskForTheLastThatWas) {
   for (int i = 0; i < 100; ++i)
     hits += clients.ask(2, std::chrono::seconds(1)).key == last.key ? 1 : 0;
   EXPECT_GT(hits, 60);
+}
+
+TEST(RegisterWorkload, ClientsOfANodeBeyondItsWritersOnlyRead) {
+  const auto workload = make("2", "1000", "1:1:0");
+  const Gen load = workload->load();
+  TwoNodes clients(*load);
+  std::set<int> wrote;
+  for (int i = 0; i < 2000; ++i)
+    if (clients.finish(clients.ask(i % 20, {}), {}).f == "write") wrote.insert(i % 20);
+  EXPECT_EQ(wrote, (std::set{0, 1, 2, 3, 4, 5, 6, 7}));
 }
 
 }  // namespace

@@ -115,9 +115,12 @@ CLI::App* add_test(CLI::App& app, Arguments& arguments, Raw& raw) {
   run->add_flag("--existing", test.attach,
                 "test a cluster that runs already, at --nodes 10.0.0.7,10.0.0.8:4000: nothing is "
                 "started or wiped");
-  text("--concurrency", raw.concurrency, "COUNT", "clients; 3n is three for each node");
+  text("--concurrency", raw.concurrency, "COUNT",
+       "clients; 3n is three for each node; etcd's registers under scenarios get up to 10n");
   text("--time-limit", raw.time_limit, "DURATION", "length of the load, as 60, 90s or 10m");
-  text("-r,--rate", raw.rate, "NUMBER", "operations a second in all; 0: as fast as answers come");
+  text("-r,--rate", raw.rate, "NUMBER",
+       "operations a second in all; 0: as fast as answers come; etcd's registers under scenarios "
+       "get 3000");
   text("-w,--workload", test.workload, "WORKLOAD", "see clew list workloads");
   CLI::Option* nemesis =
       text("--nemesis", test.nemesis, "FAULTS",
@@ -329,6 +332,7 @@ void understand_test(TestArguments& test, const Raw& raw, const PluginOptions& p
   test.given = words_of(run);
   test.tested = tested_options(run);
   const auto system = make_system(test);
+  raise_default_load(test, *system, run);
   if (test.fail_fast && test.expect == "promised" && system->promise(true).weaker())
     throw UsageError("--fail-fast ends a run at the first violation of linearizability, and " +
                      test.system +

@@ -82,6 +82,9 @@ struct TestArguments {
   NamedOptions tested{};  // What a run with the same ones can be compared by.
 
   std::string asked_system() const { return system + (versions ? "@" + *versions : ""); }
+  bool plays_scenarios_in_lab() const {
+    return !ssh.is_used() && schedule.empty() && nemesis.find("scenario") != std::string::npos;
+  }
 };
 
 struct CheckArguments {

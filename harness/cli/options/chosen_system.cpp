@@ -31,6 +31,19 @@ void need_one_node_of_one_server(TestArguments& test, const CLI::App& command) {
   test.nodes.resize(1);
 }
 
+// Scenarios slow the links down, and what they bring about lasts for a round trip: few clients
+// would all be waiting then. Only registers are judged as quickly with many as with few.
+void raise_default_load(TestArguments& test, const System& system, const CLI::App& command) {
+  constexpr int clients = 50, most_per_node = 10;
+  constexpr double rate = 3000;
+  if (!system.batches_requests() || !test.plays_scenarios_in_lab() || test.workload != "register")
+    return;
+  const int nodes = static_cast<int>(test.nodes.size());
+  if (command.count("--concurrency") == 0)
+    test.concurrency = std::max(test.concurrency, nodes * std::min(most_per_node, clients / nodes));
+  if (command.count("--rate") == 0) test.rate = rate;
+}
+
 std::unique_ptr<System> make_system(const TestArguments& test) {
   auto system = SystemRegistry::instance().find("system", test.system).make(test.system_options);
   if (test.attach) return attached(test.system, std::move(system));

@@ -26,6 +26,10 @@ SystemWord read_system(const std::string& word);
 // somebody wants more.
 void need_one_node_of_one_server(TestArguments& test, const CLI::App& command);
 
+// More clients and a higher rate, unless they were typed, where a system that batches its requests
+// is put through scenarios.
+void raise_default_load(TestArguments& test, const System& system, const CLI::App& command);
+
 // The system that is to be tested, in the versions that were asked for. Throws UsageError where
 // there is none, or they do not follow each other in an upgrade.
 std::unique_ptr<System> make_system(const TestArguments& test);
