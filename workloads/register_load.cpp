@@ -169,11 +169,18 @@ void RegisterLoad::update(const Op& invocation, const Op& completion) {
     if (std::find(unread.begin(), unread.end(), invocation.key) == unread.end())
       unread.push_back(invocation.key);
   }
-  if (!in_use || completion.kind != Kind::ok) return;
+  if (in_use) learn_of(*key, invocation, completion);
+}
+
+void RegisterLoad::learn_of(Key& key, const Op& invocation, const Op& completion) {
+  if (completion.kind == Kind::info && invocation.f == "write" && key.changed > invocation.time)
+    give_up(key);
+  if (completion.kind != Kind::ok) return;
+  if (is_change(invocation)) key.changed = invocation.time;
   if (invocation.f == "cas") {
-    key->seen = invocation.value.as_list().at(1);
+    key.seen = invocation.value.as_list().at(1);
   } else if (completion.value.is_int() || is_large_value(completion.value) || settings_.change) {
-    key->seen = completion.value;
+    key.seen = completion.value;
   }
 }
 

@@ -23,6 +23,8 @@ namespace clew {
 //     use are given up at once: the next write would cover one that was lost. The others stay in
 //     use: one that is done twice shows only where another one came between. Most reads then ask
 //     for what was acknowledged last: a new leader that misses anything misses that.
+//   - A key is given up, too, when a write of it stays unknown while a later one was acknowledged:
+//     if it is applied a second time, nothing covers that.
 //   - Some writes go to cold keys, each in its turn. A member that skips a few entries of its log
 //     is right again a moment later about the keys in use; about these it stays wrong for seconds.
 //   - Of a node's clients one is always free to read. A leader that was cut off acknowledges no
@@ -69,6 +71,7 @@ class RegisterLoad final : public Generator {
     std::string name{};
     std::int64_t given = 0;  // Operations so far.
     Value seen{};            // The last value anybody was seen to read or write.
+    Nanos changed{};         // When the change that was acknowledged last had been invoked.
   };
   struct Place {                       // A node.
     std::map<int, bool> changing{};    // By worker: whether it asked for a change last.
@@ -90,6 +93,7 @@ class RegisterLoad final : public Generator {
   Value fresh_value(const Context& context);
   void give_up(Key& key);
   Nanos patience_at(const Place& place) const;
+  void learn_of(Key& key, const Op& invocation, const Op& completion);
   void learn_time(Place& place, Nanos took, bool answered);
 
   Settings settings_;

@@ -316,5 +316,16 @@ TEST(RegisterWorkload, ClientsOfANodeBeyondItsWritersOnlyRead) {
   EXPECT_EQ(wrote, (std::set{0, 1, 2, 3, 4, 5, 6, 7}));
 }
 
+TEST(RegisterWorkload, AKeyIsGivenUpWhenAnUnknownWriteOfItWasOvertaken) {
+  const auto workload = make("1", "1000", "0:1:0");
+  const Gen load = workload->load();
+  TwoNodes clients(*load);
+  clients.finish(clients.ask(0, milliseconds(1)), milliseconds(2), Kind::info);
+  const Op overtaken = clients.ask(0, milliseconds(3));
+  EXPECT_EQ(clients.finish(clients.ask(1, milliseconds(4)), milliseconds(5)).key, "k0");
+  clients.finish(overtaken, milliseconds(6), Kind::info);
+  EXPECT_EQ(clients.ask(1, milliseconds(7)).key, "k1");
+}
+
 }  // namespace
 }  // namespace clew
