@@ -16,6 +16,7 @@ namespace {
 constexpr auto inject_patience = std::chrono::seconds(5);
 constexpr Nanos leader_patience = std::chrono::seconds(3);    // For one to be elected.
 constexpr Nanos recovery_patience = std::chrono::seconds(5);  // Between two rounds.
+constexpr Nanos step_patience = std::chrono::milliseconds(500);
 constexpr Nanos shortest_quiet = std::chrono::milliseconds(200);
 constexpr Nanos straggler_patience = std::chrono::seconds(1);  // For the last node to be back.
 constexpr auto heal_patience = std::chrono::seconds(10);
@@ -45,12 +46,14 @@ bool aims_at_leader(const FaultRecord& plan) {
                                             plan.target.find("follower") != std::string::npos);
 }
 
-// Until when inject() may take. What needs a leader waits for one, rather than being lost.
+// Until when inject() may take. What needs a leader waits for one, rather than being lost; nor is a
+// short step of a scenario lost, and all that waits for it, because the machine is busy.
 Nanos latest_start(const FaultRecord& plan, const Fault& fault) {
   if (plan.planned_heal == never) return never;
   const double time = static_cast<double>((plan.planned_heal - plan.due).count());
   return plan.due + Nanos(static_cast<std::int64_t>(time * fault.inject_share())) +
-         (aims_at_leader(plan) ? leader_patience : Nanos{0});
+         (aims_at_leader(plan) ? leader_patience : Nanos{0}) +
+         (round_of(plan).empty() ? Nanos{0} : step_patience);
 }
 
 }  // namespace

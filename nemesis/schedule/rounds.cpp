@@ -56,6 +56,11 @@ bool may_take_longer(const std::string& kind) {
   });
 }
 
+// These are the first to come again: they must win a race, and lose one in three.
+bool needs_luck(const std::string& kind) {
+  return kind == "votes-forgotten" || kind == "late-answers" || kind == "slow-follower";
+}
+
 Nanos usual_end_of(const std::vector<FaultRecord>& round, Nanos start) {
   return round_of(round.front()).empty() ? end_of(round) : start + usual_length;
 }
@@ -96,7 +101,8 @@ class Rounds {
   void shuffle() {
     rng_.shuffle(kinds_);
     coming_.assign(kinds_.begin(), kinds_.end());
-    if (!count_.empty()) return;
+    if (!count_.empty())
+      return void(std::stable_partition(coming_.begin(), coming_.end(), needs_luck));
     std::stable_partition(coming_.begin(), coming_.end(), may_take_longer);
     const auto first = std::find(coming_.begin(), coming_.end(), "");
     if (first != coming_.end())
