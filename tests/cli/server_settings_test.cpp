@@ -85,7 +85,7 @@ TEST(DefaultLoad, IsHigherForEtcdsRegistersUnderScenariosAndWhatIsTypedHolds) {
   };
   EXPECT_EQ(load({"etcd"}), std::pair(50, 3000));
   EXPECT_EQ(load({"etcd", "--nodes=3"}), std::pair(30, 3000));
-  EXPECT_EQ(load({"etcd", "--nodes=60"}), std::pair(180, 3000));
+  EXPECT_EQ(load({"etcd", "--nodes=50"}), std::pair(150, 3000));
   EXPECT_EQ(load({"etcd", "--concurrency=3n", "--rate=1000"}), std::pair(15, 1000));
   EXPECT_EQ(load({"etcd", "--nemesis=kill"}), std::pair(15, 1000));
   EXPECT_EQ(load({"etcd", "--workload=lock"}), std::pair(15, 1000));

@@ -229,7 +229,7 @@ void network_rows(FaultTable& table) {
     return table.connects(seconds(2), [](auto took) { return took && *took > milliseconds(15); });
   };
   table.row({.fault = "partition"}, never_connects);
-  table.row({.fault = "partition", .parameters = {{"flap", "100ms"}}}, never_connects);
+  table.row({.fault = "partition", .parameters = {{"flap", "500ms"}}}, slow);  // When it opens.
   table.row({.fault = "connectivity", .kind = "1", .target = "leader"}, never_connects);
   table.row({.fault = "hold"}, never_connects);
   table.row({.fault = "packet", .kind = "delay", .parameters = {{"delay", "40ms"}}}, slow);

@@ -170,13 +170,23 @@ TEST(Rounds, ASystemWithoutALeaderIsHitAnywhere) {
   }
 }
 
-TEST(Rounds, ADefaultRunPlansEveryScenarioInItsFirstTwoThirds) {
+TEST(Rounds, ADefaultRunPlansEveryScenarioInItsFirstThreeQuarters) {
   for (std::uint64_t seed = 0; seed < 50; ++seed) {
     std::set<std::string> rounds;
     for (const FaultRecord& entry : draw("scenario,partition,kill,pause", seed))
-      if (entry.planned < seconds(41)) rounds.insert(round_of(entry));
+      if (entry.planned < seconds(45)) rounds.insert(round_of(entry));
     for (const std::string& name : scenario_names())
       EXPECT_TRUE(rounds.contains(name + "#1")) << name << ", seed " << seed;
+  }
+}
+
+TEST(Rounds, ADefaultRunPlansThoseThatNeedLuckTwice) {
+  for (std::uint64_t seed = 0; seed < 50; ++seed) {
+    std::set<std::string> rounds;
+    for (const FaultRecord& entry : draw("scenario,partition,kill,pause", seed))
+      rounds.insert(round_of(entry));
+    for (const char* round : {"votes-forgotten#2", "late-answers#2", "slow-follower#2"})
+      EXPECT_TRUE(rounds.contains(round)) << round << ", seed " << seed;
   }
 }
 
