@@ -75,6 +75,7 @@ struct Counter {
       if (add != 0) step = add;
     }
     std::vector<CountCall> out;
+    out.reserve(calls.size());
     for (const auto& call : calls) {
       const bool sees = call.known() && call.input.answers;
       out.push_back({{call.inv, call.ret}, call.input.add != 0, sees, 0});
@@ -120,8 +121,9 @@ struct Counter {
   // How many steps make `sum`; -1: no number of them does.
   static std::int64_t steps_in(Wide sum, std::int64_t step) {
     if (sum == 0) return 0;
-    if (step == 0 || sum % step != 0) return -1;
-    const Wide steps = sum / step;
+    if (step == 0) return -1;
+    const Wide steps = step == 1 ? sum : sum / step;  // Dividing 128 bits is slow.
+    if (steps * step != sum) return -1;
     return 0 <= steps && steps < (Wide{1} << 32) ? static_cast<std::int64_t>(steps) : -1;
   }
   // What no counter can reach is as good as any other such number.
