@@ -42,7 +42,7 @@ using AllModels = std::tuple<@model_classes@>;
 ]])
 
 # What judges registers: the first test on a new machine waits for no more.
-set_source_files_properties(${model_sources} engines/frontier.cpp registers/lazy_register.cpp
+set_source_files_properties(${model_sources} engines/frontier.cpp registers/lazy_calls.cpp registers/lazy_register.cpp
   PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 list(POP_FRONT model_sources cas_register)
 add_library(clew_checkers_core STATIC

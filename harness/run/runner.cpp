@@ -121,6 +121,7 @@ bool Runner::stands_still(std::size_t worker) const {
 
 // False when a stop came first.
 bool Runner::await_wake(std::size_t worker, const std::stop_token& stop) {
+  if (!paused_[worker]) return !stop.stop_requested();
   std::unique_lock lock(pause_mutex_);
   still_[worker] = paused_[worker];
   woken_.wait(lock, stop, [&] { return !paused_[worker]; });

@@ -82,8 +82,9 @@ class Runner {
   Recorder& recorder_;
   Settings settings_;
   std::vector<std::int64_t> process_;
-  mutable std::mutex pause_mutex_;    // Guards the next three.
-  std::vector<bool> paused_, still_;  // By worker.
+  mutable std::mutex pause_mutex_;         // Guards changes of the next three.
+  std::vector<std::atomic<bool>> paused_;  // By worker.
+  std::vector<bool> still_;                // By worker.
   Deadline backoff_ended_{};
   std::condition_variable_any woken_;
   std::atomic<std::int64_t> asked_{0};
