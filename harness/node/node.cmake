@@ -31,16 +31,16 @@ joined_code(clew_node)
 target_link_libraries(clew_harness PUBLIC clew_node)
 
 # What of it each frame and each write goes through.
-add_library(clew_node_paths STATIC
+add_library(clew_node_hot_paths STATIC
   rng.cpp
   ${CMAKE_CURRENT_LIST_DIR}/delay_queue.cpp
   ${CMAKE_CURRENT_LIST_DIR}/disk/undo_disk.cpp
   ${CMAKE_CURRENT_LIST_DIR}/lanes.cpp
 )
-target_link_libraries(clew_node_paths PUBLIC clew_node)
-target_link_libraries(clew_node PUBLIC clew_node_paths)
-joined_code(clew_node_paths)
-fast_code(clew_node_paths)
+target_link_libraries(clew_node_hot_paths PUBLIC clew_node)
+target_link_libraries(clew_node PUBLIC clew_node_hot_paths)
+joined_code(clew_node_hot_paths)
+fast_code(clew_node_hot_paths)
 
 # Links of a real machine; the lab has its switch.
 add_library(clew_peer_links STATIC

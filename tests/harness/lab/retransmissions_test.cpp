@@ -9,14 +9,8 @@ TEST(Retransmissions, TcpGoesOnAtTheHealNotAtItsNextTimeoutAndDatagramsStayLost)
   CLEW_NEEDS_SANDBOX();
   in_the_sandbox([] {
     Net net(best_port_kind());
-    const Fd listener = socket_in(net.netns(2), SOCK_STREAM);
-    ASSERT_TRUE(bind_to(listener, 2, 7001));
-    ASSERT_EQ(::listen(listener.get(), 1), 0);
-    const Fd client = socket_in(net.netns(1), SOCK_STREAM);
-    const sockaddr_in to = endpoint(2, 7001);
-    ::connect(client.get(), reinterpret_cast<const sockaddr*>(&to), sizeof to);
-    ASSERT_TRUE(readable(listener, 10'000));
-    const Fd server(::accept(listener.get(), nullptr, nullptr));
+    Fd client, server;
+    ASSERT_NO_FATAL_FAILURE(net.connect_tcp(client, server));
     net.fabric->overlay("cut", one_way(1, 2, hole()));
     ASSERT_TRUE(net.send(1, 2, 7));
     ASSERT_EQ(::send(client.get(), "x", 1, MSG_NOSIGNAL), 1);

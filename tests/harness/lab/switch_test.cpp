@@ -116,14 +116,8 @@ TEST_P(SwitchTest, AHoleSwallowsEveryFrameOfItsLinkOnly) {
 
 TEST_P(SwitchTest, ACutIsSilentAndAConnectionResumesAfterTheHeal) {
   with_net([](Net& net) {
-    const Fd listener = socket_in(net.netns(2), SOCK_STREAM);
-    ASSERT_TRUE(bind_to(listener, 2, 7001));
-    ASSERT_EQ(::listen(listener.get(), 1), 0);
-    const Fd client = socket_in(net.netns(1), SOCK_STREAM);
-    const sockaddr_in to = endpoint(2, 7001);
-    ::connect(client.get(), reinterpret_cast<const sockaddr*>(&to), sizeof to);
-    ASSERT_TRUE(readable(listener, 10'000));
-    const Fd server(::accept(listener.get(), nullptr, nullptr));
+    Fd client, server;
+    ASSERT_NO_FATAL_FAILURE(net.connect_tcp(client, server));
     LinkMatrix cut(nodes);
     cut.at(1, 2).hole = cut.at(2, 1).hole = true;
     net.fabric->overlay("cut", cut);
@@ -444,14 +438,8 @@ TEST_P(SwitchTest, ManyThreadsMaySwapAtOnce) {
 
 TEST_P(SwitchTest, CarriesABulkTcpStreamUnharmed) {
   with_net([](Net& net) {
-    const Fd listener = socket_in(net.netns(2), SOCK_STREAM);
-    ASSERT_TRUE(bind_to(listener, 2, 7001));
-    ASSERT_EQ(::listen(listener.get(), 1), 0);
-    const Fd client = socket_in(net.netns(1), SOCK_STREAM);
-    const sockaddr_in to = endpoint(2, 7001);
-    ::connect(client.get(), reinterpret_cast<const sockaddr*>(&to), sizeof to);
-    ASSERT_TRUE(readable(listener, 10'000));
-    const Fd server(::accept(listener.get(), nullptr, nullptr));
+    Fd client, server;
+    ASSERT_NO_FATAL_FAILURE(net.connect_tcp(client, server));
     constexpr std::size_t total = 20 << 20;
     const auto start = Clock::now();
     std::thread sender([&] {
