@@ -2,11 +2,12 @@
 """Which mistakes do real runs find?
 
     tests/subjects/detect.py [MISTAKE...] [--mode NAME=FAULTS...] [--seeds 1-10] [--write]
+    tests/subjects/detect.py --system etcd [none] [SERVER...]
 
 Each mistake of tests/subjects/raft/bugs.h, and `none`, is run with each seed in each mode: `clew-subjects
 test raft --bug M4 --fail-fast` on real servers, several runs side by side. Results are kept in a file, a
 line a run, and what stands there is not run again: a matrix may take several nights. --write
-puts the table into nemesis/README.md.
+puts the table into nemesis/README.md. With --system a mistake is the path of a server that makes one.
 
 Exit code: 1 if `none`, which makes no mistake, was found guilty; 3 if a mode found a smaller share of
 its runs than --at-least asks for; 0 otherwise.
@@ -42,23 +43,28 @@ def seeds_of(text):
     return range(int(first), int(last or first) + 1)
 
 
-def run_once(binary, mistake, mode, faults, seed, seconds):
+def run_once(given, mistake, mode, faults, seed):
     store = pathlib.Path(tempfile.mkdtemp(prefix="clew-detect-"))
-    words = [binary, "test", "raft", f"--seed={seed}", f"--time-limit={seconds}", "--fail-fast",
-             "--quiet", f"--store={store}"]
+    words = [given.binary, "test", given.system, f"--seed={seed}", f"--time-limit={given.seconds}",
+             "--fail-fast", "--quiet", f"--store={store}"]
     words += [f"--nemesis={faults}"] if faults else []
-    words += [f"--bug={mistake}"] if mistake != "none" else []
-    ended = subprocess.run(words, capture_output=True, text=True, timeout=seconds + 240)
-    result = {"mistake": mistake, "mode": mode, "seed": seed, "seconds": seconds,
-              "exit": ended.returncode}
+    if mistake != "none":
+        words += [f"--bug={mistake}" if given.system == "raft" else f"--bin={mistake}"]
+    try:
+        ended = subprocess.run(words, capture_output=True, text=True, timeout=given.seconds + 300)
+    except subprocess.TimeoutExpired:
+        ended = subprocess.CompletedProcess(words, 255, stderr="it did not end")
+    result = {"system": given.system, "mistake": mistake, "mode": mode, "seed": seed,
+              "seconds": given.seconds, "exit": ended.returncode}
     try:
         told = json.loads((store / "latest/results.json").read_text())
         result |= {"after": round(told["duration_ns"] / 1e9, 1), "sentence": told["sentence"],
+                   "ok": told["ops"]["ok"],
                    "by": [each["name"] for each in told["checkers"] if each["verdict"] == "invalid"]}
     except (OSError, ValueError):
         result["sentence"] = ended.stderr[-500:]
-    if ended.returncode != 0 and mistake == "none":
-        print(f"not silent, kept: {store}", file=sys.stderr)
+    if given.keep or (ended.returncode != 0 and mistake == "none"):
+        result["kept"] = str(store)
     else:
         shutil.rmtree(store, ignore_errors=True)
     return result
@@ -78,7 +84,9 @@ def table(results, known):
             runs = cells[mistake, mode]
             hits = sorted(r.get("after", 0) for r in runs if r["exit"] == 1)
             cell = f"{len(hits)} of {len(runs)}" if runs else ""
-            row.append(cell + (f", {hits[len(hits) // 2]:.0f} s" if hits else ""))
+            cell += f", {hits[len(hits) // 2]:.0f} s" if hits else ""
+            undecided = sum(r["exit"] not in (0, 1) for r in runs)
+            row.append(cell + (f" ({undecided} without a verdict)" if undecided else ""))
         if any(row):
             rows.append(f"| {mistake} {what} | " + " | ".join(row) + " |")
     return "\n".join(rows) + "\n"
@@ -93,6 +101,7 @@ def arguments():
     parser = argparse.ArgumentParser(description=__doc__,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("mistake", nargs="*", help="as M4, or none; default: all")
+    parser.add_argument("--system", default="raft", help="as clew test takes it; default raft")
     parser.add_argument("--mode", action="append", metavar="NAME[=FAULTS]",
                         help="default, all, swarm, connectivity, or one of yours; may repeat")
     parser.add_argument("--seeds", default="1", help="as 7 or 1-10")
@@ -103,13 +112,14 @@ def arguments():
     parser.add_argument("--results", type=pathlib.Path, default=ROOT / "store/detect.jsonl")
     parser.add_argument("--binary", default=str(ROOT / "build/release/clew-subjects"))
     parser.add_argument("--at-least", type=float, default=0, metavar="SHARE")
+    parser.add_argument("--keep", action="store_true", help="keep the folder of every run")
     parser.add_argument("--write", action="store_true", help="put the table into nemesis/README.md")
     return parser.parse_args()
 
 
 def main():
     given = arguments()
-    known = mistakes()
+    known = mistakes() if given.system == "raft" else dict.fromkeys(given.mistake or ["none"], "")
     if unknown := [each for each in given.mistake if each not in known]:
         sys.exit(f"there is no {unknown[0]} in tests/subjects/raft/bugs.h")
     modes = {}
@@ -120,6 +130,7 @@ def main():
         modes[name] = faults if equals else MODES[name]
     results = [json.loads(line) for line in given.results.read_text().splitlines()
                ] if given.results.exists() else []
+    results = [r for r in results if r.get("system", "raft") == given.system]
     done = {(r["mistake"], r["mode"], r["seed"], r["seconds"]) for r in results}
     jobs = [(mistake, mode, faults, seed) for seed in seeds_of(given.seeds)
             for mode, faults in modes.items() for mistake in given.mistake or known
@@ -131,12 +142,13 @@ def main():
         if time.monotonic() - begun > given.stop_after:
             return
         mistake, mode, faults, seed = job
-        result = run_once(given.binary, mistake, mode, faults, seed, given.seconds)
+        result = run_once(given, mistake, mode, faults, seed)
         with lock, given.results.open("a") as file:
             file.write(json.dumps(result) + "\n")
             results.append(result)
             print(f"{mistake} {mode} seed {seed}: exit {result['exit']} after "
-                  f"{result.get('after', 0)} s, {result['sentence'][:150]}", flush=True)
+                  f"{result.get('after', 0)} s, {result['sentence'][:150]} {result.get('kept', '')}",
+                  flush=True)
 
     with concurrent.futures.ThreadPoolExecutor(given.side_by_side) as pool:
         list(pool.map(play, jobs))

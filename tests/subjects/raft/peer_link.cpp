@@ -12,6 +12,7 @@ namespace raft {
 namespace {
 
 constexpr Time connect_again_after = std::chrono::milliseconds(200);
+constexpr Time look_every = std::chrono::milliseconds(10);  // Whether an idle one is still there.
 constexpr std::size_t most_waiting = std::size_t{16} << 20;
 constexpr std::size_t most_in_message = std::size_t{64} << 20;
 constexpr std::size_t size_bytes = 4;
@@ -50,7 +51,8 @@ void PeerLink::tick(Time now) {
     socket_ = begin_to_connect(address_);
     waiting_ = greeting_;
   }
-  if (!socket_) return;
+  if (!socket_ || (connected_ && waiting_.empty() && now < looked_ + look_every)) return;
+  looked_ = now;
   pollfd state{.fd = socket_.get(), .events = POLLIN | POLLOUT, .revents = 0};
   ::poll(&state, 1, 0);
   if ((state.revents & (POLLIN | POLLERR | POLLHUP)) != 0) return drop();  // It never says a word.

@@ -45,7 +45,8 @@ class PeerLink {
   std::string greeting_;
   clew::Fd socket_{};
   bool connected_ = false;
-  Time since_{};  // When it began to connect.
+  Time since_{};   // When it began to connect.
+  Time looked_{};  // At its socket, last.
   std::string waiting_{};
 };
 

@@ -88,6 +88,7 @@ void Server::wait() {
     }
     if (!connection.socket) connections_.erase(ids[next]);
   }
+  if (sockets.front().revents == 0) return;
   while (clew::Fd socket = accept_one(listener_))
     if (connections_.size() < most_connections)
       connections_[++last_connection_].socket = std::move(socket);
