@@ -21,6 +21,7 @@ add_library(clew_harness STATIC
   network.cpp
   op.cpp
   options.cpp
+  priority.cpp
   promise.cpp
   read_limits.cpp
   regular_file.cpp

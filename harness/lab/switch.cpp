@@ -2,7 +2,6 @@
 
 #include <sys/epoll.h>
 #include <sys/eventfd.h>
-#include <sys/resource.h>
 #include <sys/timerfd.h>
 #include <unistd.h>
 
@@ -14,6 +13,7 @@
 
 #include "harness/check.h"
 #include "harness/error.h"
+#include "harness/priority.h"
 
 namespace clew {
 namespace {
@@ -129,9 +129,7 @@ std::size_t Switch::link_index(int from, int to) const {
 // ---- The switch's own thread ----
 
 void Switch::run() {
-  // Nodes that burn all processors must not look like a slow network. Refused
-  // to plain users, who do without.
-  ::setpriority(PRIO_PROCESS, 0, -10);
+  raise_thread_priority();  // Nodes that burn all processors must not look like a slow network.
   std::array<epoll_event, 64> events{};
   while (!stop_) {
     const int ready = ::epoll_wait(epoll_.get(), events.data(), events.size(), -1);

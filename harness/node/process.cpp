@@ -4,6 +4,7 @@
 #include <linux/close_range.h>
 #include <poll.h>
 #include <sched.h>
+#include <sys/ioctl.h>
 #include <sys/prctl.h>
 #include <sys/ptrace.h>
 #include <sys/syscall.h>
@@ -89,7 +90,7 @@ struct ChildSetup : bp::extend::handler {
   }
   template <class Executor>
   void on_exec_setup(Executor&) const {
-    ::setsid();
+    leave_terminal();
     for (int s = 1; s < NSIG; ++s) ::signal(s, SIG_DFL);
     sigset_t none;
     sigemptyset(&none);
@@ -108,6 +109,13 @@ struct ChildSetup : bp::extend::handler {
       give_up(SetupError::Step::fds);
     if (stop_at_exec && ::ptrace(PTRACE_TRACEME, 0, nullptr, nullptr) != 0)
       give_up(SetupError::Step::trace);
+  }
+  // As setsid(), but in our session: the kernel shares processors out by sessions first
+  // (autogroup), and priorities count only within one.
+  static void leave_terminal() {
+    ::setpgid(0, 0);
+    const Fd terminal(::open("/dev/tty", O_RDONLY | O_NONBLOCK | O_CLOEXEC));
+    if (terminal) ::ioctl(terminal.get(), TIOCNOTTY);
   }
   void give_up(SetupError::Step step) const {
     const SetupError error{step, errno};

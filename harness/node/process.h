@@ -13,8 +13,8 @@
 
 namespace clew {
 
-// The only place that forks for another program. Every child gets a session and
-// process group of its own, stdin from /dev/null, no descriptor of ours but
+// The only place that forks for another program. Every child gets a process
+// group of its own, no terminal, stdin from /dev/null, no descriptor of ours but
 // stdout and stderr, and default signal handling.
 
 // What is done to a process that stands still before its first instruction.

@@ -6,6 +6,7 @@
 #include <map>
 
 #include "harness/error.h"
+#include "harness/priority.h"
 #include "nemesis/schedule/plan.h"
 #include "nemesis/schedule/scenarios.h"
 #include "nemesis/targets.h"
@@ -133,6 +134,7 @@ void Conductor::start() {
 }
 
 void Conductor::play(const Lane& lane, const std::stop_token& stop) {
+  raise_thread_priority();  // A fault that waits for an event races with what follows it.
   for (const std::size_t index : lane.records) {
     if (!await_turn(index, stop)) return;
     play_one(index, stop);

@@ -33,6 +33,7 @@ void Events::expect(const FaultRecord& fault, const Trigger& trigger, Edge edge)
   if (trigger.event == "ack") ++acks_awaited_;
   wants_leaders_ = wants_leaders_ || trigger.event == "leader";
   expectations_.push_back(std::move(expectation));
+  fired_.emplace_back();
 }
 
 // Under the recorder's lock, for every event of the history: the common case is a glance.
@@ -95,7 +96,7 @@ void Events::fsync(const std::string& node, const std::string& path) {
              .time = now_()}))
     return;
   std::unique_lock lock(mutex_);
-  changed_.wait_for(lock, settle_patience, [&] {
+  settled_.wait_for(lock, settle_patience, [&] {
     return std::all_of(expectations_.begin(), expectations_.end(), [](const Expectation& each) {
       return each.trigger.event != "fsync" || !each.fired || each.settled;
     });
@@ -107,13 +108,14 @@ void Events::settled(std::size_t index, Edge edge) {
   const auto it = place_.find({index, edge});
   if (it == place_.end()) return;
   expectations_[it->second].settled = true;
-  changed_.notify_all();
+  settled_.notify_all();
 }
 
 bool Events::tell(Event event) {
   const std::lock_guard lock(mutex_);
   bool fired = false;
-  for (Expectation& expectation : expectations_) {
+  for (std::size_t i = 0; i < expectations_.size(); ++i) {
+    Expectation& expectation = expectations_[i];
     if (expectation.fired || !matches(expectation, event)) continue;
     if (++expectation.seen < expectation.trigger.count) continue;
     expectation.fired = event;
@@ -121,8 +123,8 @@ bool Events::tell(Event event) {
     // What comes later anyway nobody waits for.
     expectation.settled = expectation.trigger.delay > Nanos{0};
     if (event.kind == "ack") --acks_awaited_;
+    fired_[i].notify_all();
   }
-  if (fired) changed_.notify_all();
   return fired;
 }
 
@@ -154,12 +156,13 @@ bool Events::is_at(const std::string& where, const std::string& node) const {
 std::optional<Event> Events::await(std::size_t index, Edge edge, Nanos latest,
                                    const std::stop_token& stop) {
   std::unique_lock lock(mutex_);
-  const Expectation& expectation = expectations_.at(place_.at({index, edge}));
+  const std::size_t place = place_.at({index, edge});
+  const Expectation& expectation = expectations_[place];
   const auto has_fired = [&] { return expectation.fired.has_value(); };
   if (latest == never) {
-    changed_.wait(lock, stop, has_fired);
+    fired_[place].wait(lock, stop, has_fired);
   } else {
-    changed_.wait_for(lock, stop, std::max(latest - now_(), Nanos{0}), has_fired);
+    fired_[place].wait_for(lock, stop, std::max(latest - now_(), Nanos{0}), has_fired);
   }
   return expectation.fired;
 }

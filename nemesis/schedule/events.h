@@ -2,6 +2,7 @@
 
 #include <atomic>
 #include <condition_variable>
+#include <deque>
 #include <functional>
 #include <map>
 #include <mutex>
@@ -87,8 +88,10 @@ class Events {
   std::atomic<int> acks_awaited_{0};
 
   mutable std::mutex mutex_;  // Guards all below.
-  std::condition_variable_any changed_;
+  std::condition_variable settled_;
   std::vector<Expectation> expectations_;
+  // One for each of them: a minute has a hundred faults that wait, and only one is to wake.
+  std::deque<std::condition_variable_any> fired_;
   std::map<std::pair<std::size_t, Edge>, std::size_t> place_;  // Of a fault's, in expectations_.
   std::map<std::string, std::vector<std::string>> hit_;        // By id, once applied.
   std::string leader_;

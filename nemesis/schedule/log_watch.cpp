@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "harness/clock.h"
+#include "harness/priority.h"
 
 namespace clew {
 namespace {
@@ -60,6 +61,7 @@ LogWatch::LogWatch(const Cluster& cluster, OnLine on_line) {
   for (const Node& node : cluster.nodes()) tails.emplace_back(cluster, node);
   thread_ = std::jthread([tails = std::move(tails),
                           on_line = std::move(on_line)](const std::stop_token& stop) mutable {
+    raise_thread_priority();
     do {
       for (Tail& tail : tails) tail.read_on(on_line);
     } while (sleep_for(look_every, stop));

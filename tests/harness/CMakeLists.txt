@@ -5,6 +5,7 @@ clew_test(clew_harness_tests UNIT
     history_test.cpp
     input_test.cpp
     options_test.cpp
+    priority_test.cpp
     regular_file_test.cpp
     run/recorder_test.cpp
     run/runner_test.cpp
