@@ -30,6 +30,7 @@ add_library(clew_harness STATIC
   run/setup.cpp
   store.cpp
   system.cpp
+  systems/large_value.cpp
   value.cpp
   value_json.cpp
   verbs.cpp

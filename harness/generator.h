@@ -19,6 +19,7 @@ struct Context {
   std::int64_t process = 0;  // The worker's present process number.
   std::string_view node{};   // Where this worker is connected.
   Rng& rng;
+  bool large_value = false;  // A fault wants it to write one, as large as the system takes.
 };
 
 struct Wait {

@@ -28,9 +28,14 @@ class Asker {
   virtual Op ask(const Node& node, Op op) = 0;
 
   virtual int clients() const = 0;
+  virtual std::string node_of(int client) const = 0;
   // A paused client invokes nothing; what is in flight goes on. Does not wait.
   virtual void pause(int client, bool paused) = 0;
   virtual bool stands_still(int client) const = 0;
+  // The next value that it writes is to be large, where the workload has such. It owes it until
+  // it was sent.
+  virtual void want_large_value(int client, bool wanted) = 0;
+  virtual bool owes_large_value(int client) const = 0;
 
   // When a change was acknowledged last; another answer means that there was one since.
   virtual Nanos last_change() const = 0;

@@ -195,8 +195,9 @@ struct ServerSetting {
   std::string name{};
   std::vector<std::string> values{};  // One is drawn; "" leaves it as it is.
   std::string option{};  // Of the system, that sets the same: who types it decides. "heartbeat"
-  // Of a timer, in place of `values` where the lab plays scenarios: they have some forty elections
-  // a minute. Timers must fit each other: not where the user has set any of them.
+  // In place of `values` where the lab plays scenarios: they have some forty elections a minute,
+  // and nobody is away for long. Timers must fit each other: not where the user has set any of
+  // those with an `option`.
   std::vector<std::string> in_scenarios{};
 };
 

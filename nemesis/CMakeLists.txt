@@ -46,6 +46,7 @@ add_library(clew_nemesis OBJECT
   faults/disk.cpp
   faults/hold.cpp
   faults/kill.cpp
+  faults/large_values.cpp
   faults/log_pipe.cpp
   faults/membership.cpp
   faults/memory.cpp

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "harness/error.h"
+#include "harness/nearest.h"
 
 namespace clew {
 namespace {
@@ -200,6 +201,29 @@ std::vector<Node> pick_nodes(const Arena& arena, const std::string& target, Rng&
                              Deadline deadline, const std::function<bool(Life)>& fit) {
   return has_words(target) ? each_of(arena, target, rng, deadline, fit)
                            : pick_others(arena, target, rng, deadline, fit, {});
+}
+
+std::vector<std::string> client_targets() { return {"half", "one", "all"}; }
+
+std::vector<int> pick_clients(const Arena& arena, const std::string& target, Rng& rng) {
+  if (arena.asker == nullptr) throw HarnessError("there are no clients");
+  std::vector<int> clients;
+  for (int i = 0; i < arena.asker->clients(); ++i) clients.push_back(i);
+  rng.shuffle(clients);
+  if (target == "one") {
+    clients.resize(1);
+  } else if (target == "half") {
+    clients.resize((clients.size() + 1) / 2);
+  } else if (target != "all" && !target.empty()) {
+    const std::vector<std::string> nodes = split_names(target);
+    std::erase_if(clients, [&](int each) { return !contains(nodes, arena.asker->node_of(each)); });
+    if (clients.empty()) throw HarnessError("no client is at " + target);
+  }
+  return clients;
+}
+
+Value hit_clients(const std::vector<int>& clients) {
+  return Value::object({{"clients", Value::List(clients.begin(), clients.end())}});
 }
 
 Network& need_network(const Arena& arena, const std::string& shaped) {

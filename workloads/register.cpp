@@ -50,8 +50,9 @@ class RegisterWorkload final : public Workload {
             {.name = "write", .changes = true},
             {.name = "cas", .shows = true, .changes = true}};
   }
-  void allow_large(std::size_t bytes) override {
+  bool allow_large(std::size_t bytes) override {
     load_.allow_large(std::min(bytes, static_cast<std::size_t>(largest_value_)));
+    return load_.has_large_values();
   }
   Gen load() override { return borrow(load_); }
 

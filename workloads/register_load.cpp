@@ -55,6 +55,9 @@ Next RegisterLoad::next(const Context& context) {
   Key& key = keys_[context.rng.below(keys_.size())];
   const std::optional<Op> cold = cold_operation(changes, context.rng);
   Op op = cold ? *cold : operation_on(key, changes, context);
+  if (context.large_value && changes && has_large_values())
+    op = {
+        .f = "write", .key = op.key, .value = large_value(++last_value_, settings_.largest_value)};
   if (is_change(op)) {
     place.changing[context.worker] = true;
     if (!waiting_since_) waiting_since_ = context.now;
@@ -133,9 +136,12 @@ Op RegisterLoad::operation_on(Key& key, bool may_change, const Context& context)
   return {.f = "cas", .key = key.name, .value = Value::List{key.seen, value}};
 }
 
+bool RegisterLoad::has_large_values() const {
+  return settings_.largest_value >= least_large << halvings;
+}
+
 Value RegisterLoad::fresh_value(const Context& context) {
-  if (settings_.largest_value < least_large << halvings || context.now < next_large_)
-    return last_value_;
+  if (!has_large_values() || context.now < next_large_) return last_value_;
   const Nanos gap = large_gap + context.now / large_gap_share;
   next_large_ = context.now + Nanos(context.rng.between(0, 2 * gap.count()));
   const auto most =

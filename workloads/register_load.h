@@ -54,6 +54,7 @@ class RegisterLoad final : public Generator {
 
   explicit RegisterLoad(const Settings& settings);
   void allow_large(std::size_t bytes) { settings_.largest_value = bytes; }
+  bool has_large_values() const;
 
   Next next(const Context& context) override;
   void update(const Op& invocation, const Op& completion) override;

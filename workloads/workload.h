@@ -20,7 +20,8 @@ class Workload {
   // All that its clients may ask, the set-up and the final reads included.
   virtual std::vector<Verb> verbs() const = 0;
   // Some of what it writes may have as many bytes; 0: all must be small. Before the generators.
-  virtual void allow_large(std::size_t /*bytes*/) {}
+  // Whether it makes use of that.
+  virtual bool allow_large(std::size_t /*bytes*/) { return false; }
   // Before the load and the faults: parent nodes, balances. All of it must succeed, and what
   // definitely failed is asked again, so it should be short.
   virtual Gen setup() { return nullptr; }

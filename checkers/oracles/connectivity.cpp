@@ -79,8 +79,8 @@ std::vector<Stay> stays_of(const std::vector<FaultRecord>& faults, const Names& 
               .of = number_in(fault.hit, "of"),
               .majority = whole_majority(views_of(fault.hit, nodes.size()), nodes)};
     for (const FaultRecord& other : faults)
-      if (&other != &fault && !was_left_out(other) && other.fault != "ask" &&
-          other.fault != "client-pause" && other.healed > stay.from())
+      if (&other != &fault && !was_left_out(other) && !concerns_clients_only(other) &&
+          other.healed > stay.from())
         stay.alone_until = std::min({stay.alone_until, other.due, other.applied});
     stays.push_back(std::move(stay));
   }

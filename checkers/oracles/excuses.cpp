@@ -46,6 +46,10 @@ bool was_left_out(const FaultRecord& fault) {
   return fault.applied == never && fault.healing == never;
 }
 
+bool concerns_clients_only(const FaultRecord& fault) {
+  return fault.fault == "ask" || fault.fault == "client-pause" || fault.fault == "large-values";
+}
+
 bool ruins_data(const FaultRecord& fault, const std::string& node) {
   return ruinous(fault) && hits(fault, node);
 }

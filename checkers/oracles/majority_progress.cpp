@@ -39,7 +39,7 @@ class Remains {
 
  private:
   void take(const FaultRecord& fault) {
-    if (fault.fault == "ask" || fault.fault == "client-pause") return;
+    if (concerns_clients_only(fault)) return;
     const bool stops = fault.fault == "kill" || fault.fault == "pause" ||
                        fault.fault == "power-loss" || fault.fault == "wipe";
     const std::vector<std::string> hit = nodes_hit(fault.hit);

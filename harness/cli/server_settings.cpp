@@ -42,7 +42,8 @@ std::vector<std::string> choose_server_settings(System& system, const TestArgume
     const bool short_timers =
         test.plays_scenarios_in_lab() &&
         std::none_of(settings.begin(), settings.end(), [&](const ServerSetting& setting) {
-          return !setting.in_scenarios.empty() && is_given(setting, test);
+          return !setting.in_scenarios.empty() && !setting.option.empty() &&
+                 is_given(setting, test);
         });
     for (const ServerSetting& setting : settings) {
       const auto& values =

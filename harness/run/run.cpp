@@ -50,11 +50,20 @@ class SeatAsker final : public Asker {
     return runner_.ask(seat, std::move(op));
   }
   int clients() const override { return static_cast<int>(runner_.workers()); }
+  std::string node_of(int client) const override {
+    return runner_.node_of(static_cast<std::size_t>(client));
+  }
   void pause(int client, bool paused) override {
     runner_.pause(static_cast<std::size_t>(client), paused);
   }
   bool stands_still(int client) const override {
     return runner_.stands_still(static_cast<std::size_t>(client));
+  }
+  void want_large_value(int client, bool wanted) override {
+    runner_.want_large_value(static_cast<std::size_t>(client), wanted);
+  }
+  bool owes_large_value(int client) const override {
+    return runner_.owes_large_value(static_cast<std::size_t>(client));
   }
   Nanos last_change() const override { return last_change_; }
   bool all_answered_since(Nanos time) const override { return runner_.all_answered_since(time); }

@@ -7,6 +7,7 @@
 
 #include "harness/check.h"
 #include "harness/error.h"
+#include "harness/systems/large_value.h"
 #include "harness/systems/read_modify_write.h"
 
 namespace clew {
@@ -35,7 +36,8 @@ Runner::Runner(std::vector<Seat> seats, Recorder& recorder, const Settings& sett
       settings_(settings),
       paused_(seats_.size()),
       still_(seats_.size()),
-      last_ok_(seats_.size()) {
+      last_ok_(seats_.size()),
+      large_(seats_.size()) {
   for (std::size_t w = 0; w < seats_.size(); ++w) process_.push_back(static_cast<std::int64_t>(w));
 }
 
@@ -63,7 +65,8 @@ void Runner::work(std::size_t worker, Shared& shared) {
                                     .workers = static_cast<int>(seats_.size()),
                                     .process = process_[worker],
                                     .node = seats_[worker].node,
-                                    .rng = shared.rng});
+                                    .rng = shared.rng,
+                                    .large_value = large_[worker]});
       if (std::holds_alternative<Op>(next))
         patience = std::min(patience, shared.generator.patience(static_cast<int>(worker)));
     }
@@ -136,6 +139,7 @@ std::int64_t Runner::stride() const {
 bool Runner::perform(std::size_t worker, Op& op, Nanos patience, std::unique_ptr<Client>& client,
                      Shared& shared) {
   op.process = process_[worker];
+  if (large_[worker] && is_large_value(op.value)) large_[worker] = false;
   const Op done = record(op, seats_[worker], client, patience);
   if (done.kind == Kind::ok) last_ok_[worker].store(done.time, std::memory_order_relaxed);
   if (done.kind == Kind::info) {

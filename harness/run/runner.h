@@ -57,6 +57,11 @@ class Runner {
   void pause(std::size_t worker, bool paused);
   bool stands_still(std::size_t worker) const;
   std::size_t workers() const { return seats_.size(); }
+  const std::string& node_of(std::size_t worker) const { return seats_[worker].node; }
+
+  // Context::large_value of a worker, until it has sent one. From any thread.
+  void want_large_value(std::size_t worker, bool wanted) { large_[worker] = wanted; }
+  bool owes_large_value(std::size_t worker) const { return large_[worker]; }
 
   // Something has changed for the better: workers that back off after failures ask again at once,
   // and soon again. From any thread.
@@ -89,6 +94,7 @@ class Runner {
   std::condition_variable_any woken_;
   std::atomic<std::int64_t> asked_{0};
   std::vector<std::atomic<Nanos>> last_ok_;  // By worker; 0: never.
+  std::vector<std::atomic<bool>> large_;     // By worker.
   RunCounts counts_;
   int runs_ = 0;
 };

@@ -12,7 +12,6 @@ add_library(clew_system_tools STATIC
   ${CMAKE_CURRENT_LIST_DIR}/go_alarms.cpp
   ${CMAKE_CURRENT_LIST_DIR}/go_module.cpp
   ${CMAKE_CURRENT_LIST_DIR}/node_http.cpp
-  ${CMAKE_CURRENT_LIST_DIR}/large_value.cpp
   ${CMAKE_CURRENT_LIST_DIR}/redis_connection.cpp
   ${CMAKE_CURRENT_LIST_DIR}/read_modify_write.cpp
   ${CMAKE_CURRENT_LIST_DIR}/readiness.cpp

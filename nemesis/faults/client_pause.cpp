@@ -6,8 +6,8 @@
 #include <algorithm>
 #include <array>
 
-#include "harness/error.h"
 #include "harness/nemesis.h"
+#include "nemesis/targets.h"
 
 namespace clew {
 namespace {
@@ -20,21 +20,13 @@ class ClientPause final : public Fault {
 
   explicit ClientPause(const Options& /*given*/) {}
 
-  std::vector<std::string> targets() const override { return {"half", "one", "all"}; }
+  std::vector<std::string> targets() const override { return client_targets(); }
   bool in_all() const override { return false; }  // The system under test does not suffer.
 
   Value inject(Arena& arena, const Order& order, Rng& rng, Deadline /*deadline*/) override {
-    if (arena.asker == nullptr) throw HarnessError("there are no clients to stop");
-    std::vector<int> clients;
-    for (int i = 0; i < arena.asker->clients(); ++i) clients.push_back(i);
-    rng.shuffle(clients);
-    if (order.target == "one") clients.resize(1);
-    if (order.target == "half") clients.resize((clients.size() + 1) / 2);
-    clients_ = clients;
+    clients_ = pick_clients(arena, order.target, rng);
     for (const int client : clients_) arena.asker->pause(client, true);
-    Value::List names;
-    for (const int client : clients_) names.emplace_back(client);
-    return Value::object({{"clients", std::move(names)}});
+    return hit_clients(clients_);
   }
 
   // A client that waits for an answer stops when it has it.

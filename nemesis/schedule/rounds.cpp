@@ -176,6 +176,12 @@ void spare_disks(std::vector<FaultRecord>& schedule) {
     if (!round_of(entry).empty() && entry.fault == "power-loss") entry.fault = "kill";
 }
 
+void spare_large_values(std::vector<FaultRecord>& schedule) {
+  std::erase_if(schedule, [](const FaultRecord& entry) {
+    return !round_of(entry).empty() && entry.fault == "large-values";
+  });
+}
+
 void leave_out_scenarios(std::vector<FaultSpec>& specs, bool disks_spared,
                          const std::function<bool(const FaultRecord&)>& impossible) {
   std::vector<FaultSpec> left;
@@ -187,6 +193,7 @@ void leave_out_scenarios(std::vector<FaultSpec>& specs, bool disks_spared,
     for (const std::string& name : scenario_names()) {
       std::vector<FaultRecord> faults = scenario_at(name, name, {});
       if (disks_spared) spare_disks(faults);
+      spare_large_values(faults);
       if (std::any_of(faults.begin(), faults.end(), impossible)) continue;
       left.push_back(spec);
       left.back().kind = name;

@@ -21,8 +21,12 @@ std::vector<FaultRecord> draw_rounds(const std::vector<FaultSpec>& asked,
 // Scenarios for disks that lose nothing: where the power was to fail, servers are killed.
 void spare_disks(std::vector<FaultRecord>& schedule);
 
+// Scenarios for a run whose values are all small: they do without the step that asks for large
+// ones.
+void spare_large_values(std::vector<FaultRecord>& schedule);
+
 // Of the scenarios that were not asked for by name, leaves out those with an entry for which that
-// holds. `disks_spared`: as spare_disks() will have them.
+// holds. No scenario needs large values. `disks_spared`: as spare_disks() will have them.
 void leave_out_scenarios(std::vector<FaultSpec>& specs, bool disks_spared,
                          const std::function<bool(const FaultRecord&)>& impossible);
 

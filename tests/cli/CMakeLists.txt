@@ -5,6 +5,7 @@ clew_test(clew_cli_tests
     certificate_test.cpp
     check_test.cpp
     client_check_test.cpp
+    client_faults_test.cpp
     config_test.cpp
     convert_test.cpp
     described_test.cpp

@@ -164,13 +164,13 @@ bool needs_the_lab(const FaultRecord& entry) {
          });
 }
 
+std::unique_ptr<Workload> workload_of(const TestArguments& test) {
+  return WorkloadRegistry::instance().find("workload", test.workload).make(test.workload_options);
+}
+
 // A client that stands still loses what it holds by a lease, through no fault of the system.
 bool clients_hold_leases(const TestArguments& test) {
-  const std::vector<Verb> verbs = WorkloadRegistry::instance()
-                                      .find("workload", test.workload)
-                                      .make(test.workload_options)
-                                      ->verbs();
-  return changes(verbs, "release");
+  return changes(workload_of(test)->verbs(), "release");
 }
 
 // Scenarios that this machine, the system or the workload cannot have. One that was named stays: it
@@ -210,6 +210,7 @@ std::vector<FaultRecord> schedule_of(const TestArguments& test, const System& sy
   draw_known_kinds(schedule, specs, system);
   if (!has_leaders(system)) aim_at_no_leader(schedule, specs);
   if (disks_spared) spare_disks(schedule);
+  if (!workload_of(test)->allow_large(system.largest_value())) spare_large_values(schedule);
   return schedule;
 }
 

@@ -133,6 +133,20 @@ TEST(Rounds, WhereDisksLoseNothingServersAreKilledInstead) {
   }
 }
 
+TEST(Rounds, WhereAllValuesAreSmallNoScenarioAsksForLargeOnesAndNoneIsLeftOutForIt) {
+  const auto asks = [](const FaultRecord& entry) { return entry.fault == "large-values"; };
+  auto specs = parse_nemesis("scenario");
+  leave_out_scenarios(specs, false, asks);
+  EXPECT_EQ(specs.size(), scenario_names().size());
+  auto schedule = draw_schedule(specs, 1, seconds(60), seconds(5));
+  ASSERT_TRUE(std::any_of(schedule.begin(), schedule.end(), asks));
+  spare_large_values(schedule);
+  for (const FaultRecord& entry : schedule) {
+    EXPECT_FALSE(asks(entry)) << entry.id;
+    EXPECT_NO_THROW(check_entry(entry, schedule, {}));
+  }
+}
+
 TEST(Rounds, AShortRunHasTheOtherFaultsAlone) {
   EXPECT_EQ(schedule_to_toml(draw("scenario,kill,pause", 3, seconds(20))),
             schedule_to_toml(draw("kill,pause", 3, seconds(20))));
