@@ -81,6 +81,8 @@ class Fault {
   // Picks its target freshly (who leads now?), breaks it, and says what was hit
   // as an object, e.g. {"nodes":["n2"]} or {"cut":[["n1"],["n2","n3"]]}.
   virtual Value inject(Arena& arena, const Order& order, Rng& rng, Deadline deadline) = 0;
+  // After inject() threw: what it may have hit all the same. Nil: nothing.
+  virtual Value partly_hit() const { return {}; }
   // Whether it took effect. Asked again until it holds or the fault is healed.
   virtual Evidence verify(Arena& arena) = 0;
   // Undoes what inject() did. Idempotent, works from any state.

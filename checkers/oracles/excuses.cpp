@@ -6,10 +6,11 @@
 namespace clew {
 namespace {
 
+// One that failed half way names whom it got to.
 bool hits(const FaultRecord& fault, const std::string& node) {
   const std::vector<std::string> hit = nodes_hit(fault.hit);
-  return fault.applied != never &&
-         (hit.empty() || std::find(hit.begin(), hit.end(), node) != hit.end());
+  if (hit.empty()) return fault.applied != never;
+  return std::find(hit.begin(), hit.end(), node) != hit.end();
 }
 
 bool ruinous(const FaultRecord& fault) {
@@ -26,8 +27,10 @@ bool bends_timers(const FaultRecord& fault) {
 }
 
 // A member that is no longer one has nothing to go on with: etcd's may panic over it. A shrink asks
-// for the removal of all but one, and as a rule gets none.
+// for the removal of all but one, and as a rule gets none. A wiped one runs again as it was where
+// its removal was not seen to succeed.
 bool may_expel(const FaultRecord& fault) {
+  if (fault.fault == "wipe") return !fault.error.empty();
   if (fault.fault != "membership" || fault.kind == "transfer") return false;
   return fault.kind != "shrink" || !fault.verified_healed ||
          fault.heal_evidence.ends_with("some had been removed");

@@ -68,6 +68,11 @@ class Membership final : public Fault {
     return hit_nodes({node_});
   }
 
+  // Its removal was asked for, and may be done whatever the answer was.
+  Value partly_hit() const override {
+    return newcomer_.old().id.empty() ? Value() : hit_nodes({node_});
+  }
+
   Evidence verify(Arena& arena) override {
     if (kind_ == "shrink")
       return {.holds = true,

@@ -275,8 +275,10 @@ bool Conductor::inject(std::size_t index) {
   });
   const Nanos applied = now_();
   if (!error.empty()) {
-    update(index, "failed",
-           [&](FaultRecord& failed) { failed.error = "could not be applied: " + error; });
+    update(index, "failed", [&](FaultRecord& failed) {
+      failed.error = "could not be applied: " + error;
+      failed.hit = entries_[index].fault->partly_hit();
+    });
     return false;
   }
   update(index, "applied", [&](FaultRecord& changed) {

@@ -69,6 +69,20 @@ TEST(ServerHealth, AMemberThatWasRemovedMayEndItself) {
   EXPECT_EQ(health.verdict({membership("transfer", "n1")}).outcome, Outcome::invalid);
 }
 
+TEST(ServerHealth, AMemberThatWasRemovedByAFaultThatThenFailedMayEndItselfAndNoOther) {
+  ServerHealth health = listening();
+  health.hear("n5", "panic: failed to find local ID in cluster members");
+  FaultRecord failed{.id = "membership#1",
+                     .fault = "membership",
+                     .kind = "learner",
+                     .error = "could not be applied: n5 was not added again: no leader was known"};
+  EXPECT_EQ(health.verdict({failed}).outcome, Outcome::invalid) << "it got to nobody";
+  failed.hit = Value::object({{"nodes", Value::List{"n5"}}});
+  EXPECT_EQ(health.verdict({failed}).outcome, Outcome::valid);
+  health.hear("n1", "panic: tocommit(9) is out of range");
+  EXPECT_EQ(health.verdict({failed}).outcome, Outcome::invalid);
+}
+
 TEST(ServerHealth, DataThatWasRuinedOnPurposeProvesNothingAndIsNoPass) {
   ServerHealth health = listening();
   health.hear("n1", "corrupt cluster");

@@ -53,6 +53,7 @@ class Puppet final : public Fault {
     mine().inject(arena, deadline);
     return drawn_by(rng);
   }
+  Value partly_hit() const override { return "half of it"; }
   Evidence verify(Arena& /*arena*/) override { return mine().verify(); }
   bool is_done(Arena& /*arena*/) override { return mine().is_done(); }
   Nanos overtime() const override { return mine().overtime; }

@@ -97,6 +97,7 @@ TEST_F(ConductorPlays, AFaultThatCannotBeInjectedIsRecordedAndTheRunGoesOn) {
   ASSERT_TRUE(await_healed(1));
   EXPECT_EQ(record(0).error, "could not be applied: no leader was known");
   EXPECT_EQ(record(0).applied, never);
+  EXPECT_EQ(record(0).hit, Value("half of it"));
   EXPECT_NE(record(0).healed, never) << "when what had got half way was undone";
   EXPECT_FALSE(record(0).verified);
   EXPECT_TRUE(record(1).verified);
