@@ -92,9 +92,11 @@ add_library(clew_findings STATIC
   oracles/excuses.cpp
   oracles/majority_progress.cpp
   oracles/one_leader.cpp
+  oracles/overload.cpp
   oracles/progress.cpp
   oracles/revisions.cpp
   oracles/server_health.cpp
+  oracles/silences.cpp
   promised.cpp
 )
 target_link_libraries(clew_findings PUBLIC clew_checkers_core)

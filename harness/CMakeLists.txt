@@ -1,6 +1,7 @@
 add_library(clew_harness STATIC
   atomic_file.cpp
   cluster.cpp
+  cpu_wait.cpp
   event_reader.cpp
   fault_record.cpp
   generator.cpp

@@ -6,6 +6,7 @@
 
 #include "checkers/oracles/excuses.h"
 #include "checkers/oracles/progress.h"
+#include "checkers/oracles/silences.h"
 
 namespace clew {
 namespace {
@@ -99,29 +100,6 @@ std::vector<std::string> names_in(NodeSet set, const std::vector<std::string>& n
   return names;
 }
 
-struct Silence {
-  Nanos from{}, to{};  // From one acknowledged change to the next, or to the last try.
-};
-
-std::vector<Silence> silences(const History& history,
-                              const std::function<bool(const std::string&)>& changes) {
-  std::vector<Silence> found;
-  Nanos last = never;  // Before the first one, the cluster need not be the reason.
-  Nanos tried{};
-  const auto end = [&](Nanos to) {
-    if (last != never && to - last >= progress_limit) found.push_back({last, to});
-  };
-  for (const Op& op : history.ops()) {
-    if (op.process < 0 || !changes(op.f)) continue;
-    tried = op.time;
-    if (op.kind != Kind::ok) continue;
-    end(op.time);
-    last = op.time;
-  }
-  end(tried);
-  return found;
-}
-
 std::size_t tries(const History& history, const std::function<bool(const std::string&)>& changes,
                   const std::vector<std::string>& nodes, Nanos from, Nanos to) {
   return static_cast<std::size_t>(
@@ -137,7 +115,8 @@ std::optional<Verdict> judge_majority_progress(
     const History& history, const std::vector<FaultRecord>& faults,
     const std::vector<std::string>& nodes, const std::function<bool(const std::string&)>& changes) {
   if (nodes.empty() || nodes.size() > most_nodes) return std::nullopt;
-  for (const Silence& silence : silences(history, changes)) {
+  for (const Silence& silence : silences(history, changes, progress_limit)) {
+    if (silence.first) continue;
     std::vector<Nanos> begins{silence.from};  // With each heal there may be a majority again.
     for (const FaultRecord& fault : faults)
       if (fault.healed > silence.from && fault.healed < silence.to) begins.push_back(fault.healed);

@@ -9,6 +9,7 @@
 #include "checkers/oracles/equal_members.h"
 #include "checkers/oracles/majority_progress.h"
 #include "checkers/oracles/one_leader.h"
+#include "checkers/oracles/overload.h"
 #include "checkers/oracles/progress.h"
 #include "checkers/oracles/revisions.h"
 #include "checkers/oracles/server_health.h"
@@ -59,8 +60,10 @@ std::vector<Verdict> ask_oracles(const Results& results, const History& history,
   auto progress = judge_majority_progress(history, results.faults, results.nodes, changing);
   if (auto after = judge_progress(history, results.faults, results.nodes.size(), changing))
     if (!progress || after->outcome == Outcome::invalid) progress = std::move(after);
-  add(std::move(progress));
-  add(judge_connectivity(history, results.faults, results.nodes, changing));
+  const std::vector<CpuWait> waits = read_cpu_waits(run_dir / "cpu-wait.jsonl");
+  add(excuse_by_overload(std::move(progress), history, waits, changing));
+  add(excuse_by_overload(judge_connectivity(history, results.faults, results.nodes, changing),
+                         history, waits, changing));
   add(judge_revisions(history, results.faults, changing));
   add(judge_members(read_member_journal(run_dir / "members.jsonl"), results.faults));
 

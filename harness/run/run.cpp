@@ -11,6 +11,7 @@
 #include "checkers/oracles/equal_members.h"
 #include "checkers/oracles/one_leader.h"
 #include "checkers/oracles/progress.h"
+#include "harness/cpu_wait.h"
 #include "harness/error.h"
 #include "harness/nemesis.h"
 #include "harness/run/live_judge.h"
@@ -178,6 +179,7 @@ class Run {
         [&](const std::vector<SeenState>& seen) {
           heed(conductor, judge_members(seen, conductor.records()));
         });
+    const CpuWaitWatch waits(folder_ / "cpu-wait.jsonl", [&] { return recorder.now(); });
     const std::unique_ptr<LogWatch> logs = watch_logs(conductor, recorder);
     std::optional<FsyncWatch> fsyncs;
     if (conductor.events().wants_fsyncs())

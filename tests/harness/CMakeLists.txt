@@ -1,5 +1,6 @@
 clew_test(clew_harness_tests UNIT
   SOURCES
+    cpu_wait_test.cpp
     event_reader_test.cpp
     generator_test.cpp
     history_test.cpp

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "checkers/oracles/overload.h"
+
 namespace clew {
 namespace {
 
@@ -35,6 +37,18 @@ FaultRecord fault(const std::string& id, int from, int to, Value::List nodes = {
           .healed = seconds(to),
           .hit = Value::object({{"nodes", std::move(nodes)}}),
           .verified = true};
+}
+
+TEST(Progress, NobodyIsAccusedOfASilenceMostOfWhichTheMachineWasOverloaded) {
+  const History history = writes(20, 95);
+  const auto outcome = [&](int from, int to, Nanos wait) {
+    return excuse_by_overload(judge_progress(history, {fault("kill#1", 20, 30)}, 5, is_write),
+                              history, {{seconds(from), seconds(to), wait}}, is_write)
+        ->outcome;
+  };
+  EXPECT_EQ(outcome(50, 95, overload_wait), Outcome::unknown);
+  EXPECT_EQ(outcome(0, 50, overload_wait), Outcome::invalid) << "it had time enough after that";
+  EXPECT_EQ(outcome(0, 95, overload_wait / 2), Outcome::invalid);
 }
 
 TEST(Progress, AClusterThatTakesNoWriteAfterEverythingWasHealedIsDeadThoughItAnswersReads) {

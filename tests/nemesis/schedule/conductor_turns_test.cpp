@@ -31,6 +31,9 @@ TEST_F(ConductorPlays, NoOtherFaultBeginsWhileOneHasMoreTime) {
 struct Changes final : Asker {
   Op ask(const Node& /*node*/, Op op) override { return op; }
   int clients() const override { return 0; }
+  std::string node_of(int /*client*/) const override { return {}; }
+  void want_large_value(int /*client*/, bool /*wanted*/) override {}
+  bool owes_large_value(int /*client*/) const override { return false; }
   void pause(int /*client*/, bool /*paused*/) override {}
   bool stands_still(int /*client*/) const override { return false; }
   Nanos last_change() const override { return last; }

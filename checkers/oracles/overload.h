@@ -1,0 +1,25 @@
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "checkers/verdict.h"
+#include "harness/cpu_wait.h"
+#include "harness/history.h"
+
+namespace clew {
+
+// A machine is overloaded while each thread that wakes waits this long for a processor: a change
+// takes dozens of such steps, and an election more than its timeout then.
+inline constexpr Nanos overload_wait = std::chrono::milliseconds(10);
+
+// Nobody can tell a system that makes no progress from one that gets no processor. So an invalid
+// `verdict` of the oracles of progress becomes unknown where the machine was overloaded for most of
+// each long time without an acknowledged change. Any other is returned as it is.
+std::optional<Verdict> excuse_by_overload(std::optional<Verdict> verdict, const History& history,
+                                          const std::vector<CpuWait>& waits,
+                                          const std::function<bool(const std::string&)>& changes);
+
+}  // namespace clew
