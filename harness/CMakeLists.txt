@@ -26,6 +26,7 @@ add_library(clew_harness STATIC
   promise.cpp
   read_limits.cpp
   regular_file.cpp
+  run/cpu_wait_watch.cpp
   run/recorder.cpp
   run/runner.cpp
   run/setup.cpp

@@ -1,8 +1,7 @@
 #pragma once
 
 #include <filesystem>
-#include <functional>
-#include <thread>
+#include <string>
 #include <vector>
 
 #include "harness/clock.h"
@@ -16,16 +15,8 @@ struct CpuWait {
   Nanos mean{};
 };
 
-// Measures that while it lives, and appends a line a second to `file`, cpu-wait.jsonl:
-//   {"from":1000000000,"to":2004000000,"mean":92000}
-// `now` is the clock of the run. What cannot be written is not known later, and excuses nothing.
-class CpuWaitWatch {
- public:
-  CpuWaitWatch(const std::filesystem::path& file, std::function<Nanos()> now);
-
- private:
-  std::jthread thread_;
-};
+// A line of cpu-wait.jsonl, with its end: {"from":1000000000,"to":2004000000,"mean":92000}
+std::string cpu_wait_line(const CpuWait& wait);
 
 // A last line that was cut is left out; no file: nothing was measured. Throws UsageError naming the
 // line.

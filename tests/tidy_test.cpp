@@ -39,7 +39,7 @@ const std::set<std::string> pure{"value",       "op",           "history",      
                                  "nearest",     "clock",        "rng",          "fault_record",
                                  "huge_pages",  "base64",       "verb",         "verbs",
                                  "alarm",       "regular_file", "event_reader", "history_error",
-                                 "read_limits", "member_state", "promise"};
+                                 "read_limits", "cpu_wait",     "member_state", "promise"};
 
 std::string room_of(const fs::path& file) {
   const std::string name = fs::relative(file, root).generic_string();

@@ -5,6 +5,7 @@
 #include <fstream>
 
 #include "harness/error.h"
+#include "harness/run/cpu_wait_watch.h"
 #include "tests/support/temporary_folder.h"
 
 namespace clew {

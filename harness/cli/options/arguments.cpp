@@ -333,6 +333,7 @@ void understand_test(TestArguments& test, const Raw& raw, const PluginOptions& p
   test.tested = tested_options(run);
   const auto system = make_system(test);
   raise_default_load(test, *system, run);
+  keep_values_small(test, run);
   if (test.fail_fast && test.expect == "promised" && system->promise(true).weaker())
     throw UsageError("--fail-fast ends a run at the first violation of linearizability, and " +
                      test.system +

@@ -44,6 +44,15 @@ void raise_default_load(TestArguments& test, const System& system, const CLI::Ap
   if (command.count("--rate") == 0) test.rate = rate;
 }
 
+// A leader may send a whole batch with each probe for where a follower's log fits. With large
+// values that takes longer than a partial network is given, and tells of bandwidth, not of the
+// network.
+void keep_values_small(TestArguments& test, const CLI::App& command) {
+  if (test.workload == "register" && test.nemesis.find("connectivity") != std::string::npos &&
+      command.count("--largest-value") == 0)
+    test.workload_options.set("largest-value", {"1"});
+}
+
 std::unique_ptr<System> make_system(const TestArguments& test) {
   auto system = SystemRegistry::instance().find("system", test.system).make(test.system_options);
   if (test.attach) return attached(test.system, std::move(system));

@@ -30,6 +30,9 @@ void need_one_node_of_one_server(TestArguments& test, const CLI::App& command);
 // is put through scenarios.
 void raise_default_load(TestArguments& test, const System& system, const CLI::App& command);
 
+// No large values under --nemesis connectivity, unless --largest-value was typed.
+void keep_values_small(TestArguments& test, const CLI::App& command);
+
 // The system that is to be tested, in the versions that were asked for. Throws UsageError where
 // there is none, or they do not follow each other in an upgrade.
 std::unique_ptr<System> make_system(const TestArguments& test);
