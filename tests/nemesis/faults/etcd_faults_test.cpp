@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <fstream>
 #include <map>
+#include <regex>
 #include <set>
 #include <thread>
 
@@ -230,6 +231,17 @@ TEST(Etcd, ALogLineOfANodeSetsAFaultOff) {
   });
 }
 
+// Servers that are dead or stopped send no frame that would prove a heal, and it is looked for only
+// until the next cut.
+bool is_open_but_unused(const FaultRecord& cut, const std::vector<FaultRecord>& played) {
+  if (!std::regex_search(cut.heal_evidence, std::regex(R"(^0 frames .* (\d+) of \1 are open$)")))
+    return false;
+  return std::any_of(played.begin(), played.end(), [&](const FaultRecord& other) {
+    return other.fault != "partition" && other.applied < cut.healed + seconds(1) &&
+           other.healed + seconds(1) > cut.healed;
+  });
+}
+
 TEST(Etcd, AWholeScheduleIsPlayedWithProofAndLeadersChange) {
   CLEW_NEEDS_SANDBOX();
   with_etcd([](EtcdStage& stage) {
@@ -249,11 +261,12 @@ TEST(Etcd, AWholeScheduleIsPlayedWithProofAndLeadersChange) {
     for (const LeaderSpan& span : leaders.stop()) terms.insert(span.term);
     EXPECT_GE(terms.size(), 2U) << "nobody else ever led";
     std::map<std::string, int> verified;
-    for (const FaultRecord& fault : conductor.records()) {
+    const std::vector<FaultRecord> played = conductor.records();
+    for (const FaultRecord& fault : played) {
       const std::string story = fault.id + ":" + fault.target + " " + to_json(fault.hit) + " | " +
                                 fault.evidence + " | " + fault.heal_evidence + " | " + fault.error;
       std::fprintf(stderr, "%s\n", story.c_str());
-      verified[fault.fault] += fault.verified ? 1 : 0;
+      verified[fault.fault] += fault.verified && fault.verified_healed ? 1 : 0;
       // A leader may be missing when it is to be hit, and a slow machine late for the next fault;
       // nothing else may go wrong.
       if (fault.error == "could not be applied: no leader was known" ||
@@ -261,7 +274,7 @@ TEST(Etcd, AWholeScheduleIsPlayedWithProofAndLeadersChange) {
         continue;
       EXPECT_EQ(fault.error, "") << story;
       EXPECT_TRUE(fault.verified) << story;
-      EXPECT_TRUE(fault.verified_healed) << story;
+      EXPECT_TRUE(fault.verified_healed || is_open_but_unused(fault, played)) << story;
     }
     for (const char* name : {"partition", "kill", "pause"}) EXPECT_GE(verified[name], 2) << name;
   });
