@@ -9,6 +9,7 @@ add_library(clew_harness STATIC
   history_file.cpp
   huge_pages.cpp
   input.cpp
+  json_lines.cpp
   member_state.cpp
   nearest.cpp
   net/base64.cpp

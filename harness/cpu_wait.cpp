@@ -1,9 +1,9 @@
 #include "harness/cpu_wait.h"
 
 #include <cstdint>
-#include <fstream>
 
 #include "harness/error.h"
+#include "harness/json_lines.h"
 #include "harness/value.h"
 
 namespace clew {
@@ -30,15 +30,7 @@ std::string cpu_wait_line(const CpuWait& wait) {
 
 std::vector<CpuWait> read_cpu_waits(const std::filesystem::path& file) {
   std::vector<CpuWait> all;
-  std::ifstream in(file, std::ios::binary);
-  std::string line;
-  for (std::size_t number = 1; std::getline(in, line) && !in.eof(); ++number) {
-    try {
-      all.push_back(cpu_wait_of(parse_json(line)));
-    } catch (const UsageError& e) {
-      throw UsageError(file.string() + ": line " + std::to_string(number) + ": " + e.what());
-    }
-  }
+  read_json_lines(file, [&](const Value& line) { all.push_back(cpu_wait_of(line)); });
   return all;
 }
 

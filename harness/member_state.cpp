@@ -3,6 +3,7 @@
 #include <cerrno>
 
 #include "harness/error.h"
+#include "harness/json_lines.h"
 #include "harness/value.h"
 
 namespace clew {
@@ -57,15 +58,7 @@ bool MemberJournal::write(const SeenState& seen) {
 
 std::vector<SeenState> read_member_journal(const std::filesystem::path& path) {
   std::vector<SeenState> all;
-  std::ifstream in(path, std::ios::binary);
-  std::string line;
-  for (std::size_t number = 1; std::getline(in, line) && !in.eof(); ++number) {
-    try {
-      all.push_back(seen_of(parse_json(line)));
-    } catch (const UsageError& e) {
-      throw UsageError(path.string() + ": line " + std::to_string(number) + ": " + e.what());
-    }
-  }
+  read_json_lines(path, [&](const Value& line) { all.push_back(seen_of(line)); });
   return all;
 }
 

@@ -8,6 +8,7 @@
 #include <map>
 
 #include "harness/error.h"
+#include "harness/json_lines.h"
 
 namespace clew {
 namespace {
@@ -190,22 +191,16 @@ void Journal::write(const FaultRecord& fault, std::string_view event, Nanos time
 }
 
 std::vector<FaultRecord> read_journal(const std::filesystem::path& path) {
-  std::ifstream in(path, std::ios::binary);
-  if (!in) throw UsageError(path.string() + ": there is no such file, or you may not read it");
+  if (!std::ifstream(path))
+    throw UsageError(path.string() + ": there is no such file, or you may not read it");
   std::vector<FaultRecord> faults;
   std::map<std::string, std::size_t> place;
-  std::string line;
-  for (std::size_t number = 1; std::getline(in, line) && !in.eof(); ++number) {
-    if (line.empty()) continue;
-    try {
-      FaultRecord fault = record_of(parse_json(line));
-      const auto [it, fresh] = place.emplace(fault.id, faults.size());
-      if (fresh) faults.emplace_back();
-      faults[it->second] = std::move(fault);
-    } catch (const UsageError& e) {
-      throw UsageError(path.string() + ": line " + std::to_string(number) + ": " + e.what());
-    }
-  }
+  read_json_lines(path, [&](const Value& line) {
+    FaultRecord fault = record_of(line);
+    const auto [it, fresh] = place.emplace(fault.id, faults.size());
+    if (fresh) faults.emplace_back();
+    faults[it->second] = std::move(fault);
+  });
   return faults;
 }
 
