@@ -205,7 +205,8 @@ std::vector<Node> pick_nodes(const Arena& arena, const std::string& target, Rng&
 
 std::vector<std::string> client_targets() { return {"half", "one", "all"}; }
 
-std::vector<int> pick_clients(const Arena& arena, const std::string& target, Rng& rng) {
+std::vector<int> pick_clients(const Arena& arena, const std::string& target, Rng& rng,
+                              Deadline deadline) {
   if (arena.asker == nullptr) throw HarnessError("there are no clients");
   std::vector<int> clients;
   for (int i = 0; i < arena.asker->clients(); ++i) clients.push_back(i);
@@ -215,7 +216,8 @@ std::vector<int> pick_clients(const Arena& arena, const std::string& target, Rng
   } else if (target == "half") {
     clients.resize((clients.size() + 1) / 2);
   } else if (target != "all" && !target.empty()) {
-    const std::vector<std::string> nodes = split_names(target);
+    std::vector<std::string> nodes;
+    for (const Node& node : pick_nodes(arena, target, rng, deadline)) nodes.push_back(node.name);
     std::erase_if(clients, [&](int each) { return !contains(nodes, arena.asker->node_of(each)); });
     if (clients.empty()) throw HarnessError("no client is at " + target);
   }

@@ -44,7 +44,8 @@ bool is_target(const std::vector<std::string>& targets, const std::string& word,
 // What faults of clients take: these words, or nodes, for the clients there.
 std::vector<std::string> client_targets();
 // Throws HarnessError where there are none.
-std::vector<int> pick_clients(const Arena& arena, const std::string& target, Rng& rng);
+std::vector<int> pick_clients(const Arena& arena, const std::string& target, Rng& rng,
+                              Deadline deadline);
 Value hit_clients(const std::vector<int>& clients);  // {"clients":[0,5]}
 
 // Throws EnvironmentError where this cluster's links cannot be `shaped` ("cut", "held").

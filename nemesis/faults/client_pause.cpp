@@ -23,8 +23,8 @@ class ClientPause final : public Fault {
   std::vector<std::string> targets() const override { return client_targets(); }
   bool in_all() const override { return false; }  // The system under test does not suffer.
 
-  Value inject(Arena& arena, const Order& order, Rng& rng, Deadline /*deadline*/) override {
-    clients_ = pick_clients(arena, order.target, rng);
+  Value inject(Arena& arena, const Order& order, Rng& rng, Deadline deadline) override {
+    clients_ = pick_clients(arena, order.target, rng, deadline);
     for (const int client : clients_) arena.asker->pause(client, true);
     return hit_clients(clients_);
   }

@@ -26,8 +26,8 @@ class LargeValues final : public Fault {
     return system.largest_value() > 0 ? "" : "it takes no large values";
   }
 
-  Value inject(Arena& arena, const Order& order, Rng& rng, Deadline /*deadline*/) override {
-    clients_ = pick_clients(arena, order.target, rng);
+  Value inject(Arena& arena, const Order& order, Rng& rng, Deadline deadline) override {
+    clients_ = pick_clients(arena, order.target, rng, deadline);
     for (const int client : clients_) arena.asker->want_large_value(client, true);
     return hit_clients(clients_);
   }

@@ -118,7 +118,7 @@ class Packet final : public Fault {
     if (kind_ == "duplicate") return {since.doubled, "doubled"};
     if (kind_ == "reorder") return {since.overtook, "out of order"};
     if (kind_ == "corrupt") return {since.corrupted, "damaged"};
-    return {since.late + (kind_ == "rate" ? since.dropped : 0), "late"};
+    return {since.late, "late"};
   }
 
   Nanos delay_, jitter_;

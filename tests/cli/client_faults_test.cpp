@@ -6,6 +6,7 @@
 #include <map>
 
 #include "harness/history_file.h"
+#include "harness/regular_file.h"
 #include "harness/systems/large_value.h"
 #include "tests/cli/command.h"
 #include "tests/support/temporary_folder.h"
@@ -16,9 +17,10 @@ namespace {
 class ClientFaults : public ::testing::Test {
  protected:
   // Three nodes with three clients each, the fault at those of n2 for two seconds.
-  CommandResult run(const std::string& fault) {
+  CommandResult run(const std::string& fault, const std::string& target = "n2") {
     std::ofstream(folder_.path() / "faults.toml")
-        << "[[fault]]\nfault = '" << fault << "'\ntarget = 'n2'\nat = '1s'\nlasts = '2s'\n";
+        << "[[fault]]\nfault = '" << fault << "'\ntarget = '" << target
+        << "'\nat = '1s'\nlasts = '2s'\n";
     return testing::clew(
         {"test", "etcd", "-q", "--nodes=3", "--time-limit=4", "--schedule=faults.toml"},
         folder_.path());
@@ -44,6 +46,14 @@ TEST_F(ClientFaults, OnlyTheClientsOfTheNamedNodeStandStill) {
   EXPECT_GT(asked["n1"], 30);
   EXPECT_GT(asked["n3"], 30);
   EXPECT_LT(asked["n2"], asked["n1"] / 4) << "they wake a moment before the history tells so";
+}
+
+TEST_F(ClientFaults, NodesMayBeNamedByTheirRoles) {
+  const CommandResult result = run("client-pause", "leader+follower");
+  if (result.exit_code == 4) GTEST_SKIP() << result.err;
+  ASSERT_EQ(result.exit_code, 0) << result.out << result.err;
+  const std::string journal = read_regular_file(folder_.path() / "store/latest/schedule.jsonl");
+  EXPECT_NE(journal.find(" of 6 clients stand still"), std::string::npos) << journal;
 }
 
 TEST_F(ClientFaults, TheClientsOfTheNamedNodeWriteOneValueEachOfTheLargestSize) {
