@@ -17,9 +17,12 @@ namespace {
 constexpr auto inject_patience = std::chrono::seconds(5);
 constexpr Nanos leader_patience = std::chrono::seconds(3);    // For one to be elected.
 constexpr Nanos recovery_patience = std::chrono::seconds(5);  // Between two rounds.
+// A little longer than a checker waits before it has a finding: checkers/oracles/progress.h.
+constexpr Nanos silence_patience = std::chrono::seconds(65);
 constexpr Nanos step_patience = std::chrono::milliseconds(500);
 constexpr Nanos shortest_quiet = std::chrono::milliseconds(200);
 constexpr Nanos straggler_patience = std::chrono::seconds(1);  // For the last node to be back.
+constexpr Nanos tolerated_delay = std::chrono::seconds(3);     // A minute has so much to spare.
 constexpr auto heal_patience = std::chrono::seconds(10);
 constexpr Nanos heal_evidence_patience = std::chrono::seconds(5);
 constexpr Nanos look_every = std::chrono::milliseconds(10);
@@ -46,6 +49,8 @@ bool aims_at_leader(const FaultRecord& plan) {
   return !parse_hit_target(plan.target) && (plan.target.find("leader") != std::string::npos ||
                                             plan.target.find("follower") != std::string::npos);
 }
+
+bool is_first_round(const FaultRecord& plan) { return round_of(plan).ends_with("#1"); }
 
 // Until when inject() may take. What needs a leader waits for one, rather than being lost; nor is a
 // short step of a scenario lost, and all that waits for it, because the machine is busy.
@@ -152,7 +157,7 @@ bool Conductor::await_turn(std::size_t index, const std::stop_token& stop) {
   if (plan.on.event.empty()) {
     // Others may have waited for the cluster meanwhile.
     do {
-      if (!sleep_until(plan.planned + late_.load(), stop)) return false;
+      if (!await_time(plan, stop)) return false;
       if (in_rounds_) await_recovery(plan, stop);
     } while (now_() < plan.planned + late_.load());
     if (!round_of(plan).empty()) latest_round_ = plan.planned;
@@ -190,6 +195,32 @@ bool Conductor::await_turn(std::size_t index, const std::stop_token& stop) {
   return sleep_until(due, stop);
 }
 
+// Until it is due, which may become sooner meanwhile.
+bool Conductor::await_time(const FaultRecord& plan, const std::stop_token& stop) {
+  if (!sleep_until(plan.planned + std::min(late_.load(), tolerated_delay), stop)) return false;
+  while (now_() < plan.planned + late_.load()) {
+    if (is_first_round(plan)) catch_up(plan);
+    if (!sleep_until(std::min(now_() + look_every, plan.planned + late_.load()), stop))
+      return false;
+  }
+  return true;
+}
+
+// Or the last scenarios would never be played. Not for those that come again: the quiet between
+// rounds is what shows their damage.
+void Conductor::catch_up(const FaultRecord& plan) {
+  const std::lock_guard lock(recovering_);
+  if (!is_all_over_before(plan.planned) || !has_recovered(round_of(plan))) return;
+  late_ = std::min(late_.load(), std::max(now_() - plan.planned, tolerated_delay));
+}
+
+bool Conductor::is_all_over_before(Nanos planned) const {
+  const std::lock_guard lock(mutex_);
+  return std::all_of(records_.begin(), records_.end(), [&](const FaultRecord& other) {
+    return other.planned >= planned || other.healed != never || !other.error.empty();
+  });
+}
+
 // A round in a cluster that is still busy with the one before shows nothing, and may keep it so for
 // the whole run: it waits until that is over and changes succeed again. All that comes later comes
 // as much later.
@@ -198,12 +229,23 @@ void Conductor::await_recovery(const FaultRecord& plan, const std::stop_token& s
   const Nanos since = now_();
   if (since < plan.planned + late_.load() || plan.planned <= waited_for_) return;
   waited_for_ = plan.planned;
-  const auto patient = [&] { return overtime_ > 0 || now_() < since + recovery_patience; };
+  Nanos give_up = since + recovery_patience;
   while (true) {
+    if (stands_still() && now_() < since + silence_patience) give_up = now_() + recovery_patience;
     late_ = now_() - plan.planned;  // At once: who waits for an event gives up later.
-    if (has_recovered(round_of(plan)) || !patient()) return;
+    if (has_recovered(round_of(plan)) || (overtime_ == 0 && now_() >= give_up)) return;
     if (!sleep_until(now_() + look_every, stop)) return;
   }
+}
+
+// All is healed, and no change has succeeded since. The next fault might cure it, unseen.
+bool Conductor::stands_still() const {
+  const Nanos last = arena_.asker == nullptr ? Nanos{0} : arena_.asker->last_change();
+  if (last <= Nanos{0} || last >= last_heal_.load()) return false;
+  const std::lock_guard lock(mutex_);
+  return std::none_of(records_.begin(), records_.end(), [](const FaultRecord& other) {
+    return other.applied != never && other.healed == never;
+  });
 }
 
 bool Conductor::has_recovered(const std::string& round) const {

@@ -32,7 +32,9 @@ std::vector<std::string> heal_everything(Arena& arena);
 // An event that never came leaves its fault "could not be applied".
 //
 // A round of a scenario begins when the one before is over and changes succeed again, for which it
-// waits some seconds. What is still to come is put off by that, and at the end left out.
+// waits some seconds; a minute where none succeeds at all. What is still to come is put off by
+// that, and at the end left out. A run that is seconds behind cuts the quiet short, until each
+// scenario has been played once.
 class Conductor {
  public:
   // `now` is the clock of the run. `observer` sees each record after it changed,
@@ -79,7 +81,11 @@ class Conductor {
   void play(const Lane& lane, const std::stop_token& stop);
   void play_one(std::size_t index, const std::stop_token& stop);
   bool await_turn(std::size_t index, const std::stop_token& stop);
+  bool await_time(const FaultRecord& plan, const std::stop_token& stop);
+  void catch_up(const FaultRecord& plan);
+  bool is_all_over_before(Nanos planned) const;
   void await_recovery(const FaultRecord& plan, const std::stop_token& stop);
+  bool stands_still() const;
   bool has_recovered(const std::string& round) const;
   bool inject(std::size_t index);
   Order order_of(std::size_t index, const FaultRecord& plan) const;
