@@ -20,7 +20,7 @@ constexpr int shortest_quiet = 6;
 constexpr int longest_quiet = 12;
 // A quick scenario is over after this long, and the next round may come. If not, that one waits
 // (see conductor.h).
-constexpr milliseconds usual_length{1400};
+constexpr milliseconds usual_length{1320};
 
 // How many rounds are played on slow links: what takes long to arrive is overtaken by more.
 constexpr double slow_share = 0.5;

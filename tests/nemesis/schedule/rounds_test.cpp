@@ -82,7 +82,7 @@ TEST(Rounds, FollowEachOtherWithQuietBetweenThemAndAtTheEnd) {
     std::sort(spans.begin(), spans.end());
     ASSERT_GE(spans.size(), 14U);
     for (std::size_t i = 1; i < spans.size(); ++i)
-      EXPECT_GE(spans[i].first, spans[i - 1].first + milliseconds(1700));
+      EXPECT_GE(spans[i].first, spans[i - 1].first + milliseconds(1600));
     EXPECT_LE(spans.back().second, seconds(57));
   }
 }
