@@ -73,21 +73,27 @@ class GrpcConnection::Session {
         // Answers to pings go with the next request: a frame less for each call.
         if (call_.sent < call_.request.size()) send(deadline);
         receive(deadline);
+        call_.heard = true;
       }
       return answer();
     } catch (const ByteStream::Broken& broken) {
       const bool sent = stream_.sent() != sent_before;
+      usable_ = sent && left(deadline) == Nanos{0} && cancel();
       return {.fate = sent ? HttpResult::Fate::lost : HttpResult::Fate::not_sent,
               .error = broken.why};
     }
   }
 
+  bool is_usable() const { return usable_; }
+
  private:
   struct Call {
     std::string request{};
+    std::int32_t stream = 0;
     std::size_t sent = 0;
     std::string answer{}, error{};
     std::optional<int> status{};
+    bool heard = false;  // The server has sent something since: gRPC pings whoever asks it.
     bool closed = false;
   };
 
@@ -102,9 +108,20 @@ class GrpcConnection::Session {
                             header_field("content-type", "application/grpc"),
                             header_field("te", "trailers")};
     const nghttp2_data_provider body{.source = {}, .read_callback = on_room};
-    need_success(
-        nghttp2_submit_request(http2_, nullptr, fields.data(), fields.size(), &body, nullptr));
+    call_.stream =
+        nghttp2_submit_request(http2_, nullptr, fields.data(), fields.size(), &body, nullptr);
+    need_success(call_.stream);
   }
+
+  // Whether the connection can be kept. If all who wait for a leader dialled again and again, that
+  // would take the processors from its election. nghttp2 drops what still comes on a closed stream.
+  bool cancel() try {
+    if (!usable_ || !call_.heard || call_.closed || call_.sent < call_.request.size()) return false;
+    need_success(
+        nghttp2_submit_rst_stream(http2_, NGHTTP2_FLAG_NONE, call_.stream, NGHTTP2_CANCEL));
+    send(Clock::now());
+    return call_.closed;
+  } catch (const ByteStream::Broken&) { return false; }
 
   void send(Deadline deadline) {
     std::string frames;
@@ -113,7 +130,9 @@ class GrpcConnection::Session {
       need_success(size);
       frames += as_chars(bytes, static_cast<std::size_t>(size));
     }
+    usable_ = false;  // Half a frame may have left.
     stream_.send(frames, deadline);
+    usable_ = true;
   }
 
   void receive(Deadline deadline) {
@@ -172,6 +191,7 @@ class GrpcConnection::Session {
   const std::string authority_;
   nghttp2_session* http2_ = nullptr;
   Call call_;
+  bool usable_ = true;
 };
 
 GrpcConnection::GrpcConnection(Fd socket, std::string authority)
@@ -183,7 +203,7 @@ GrpcResult GrpcConnection::call(std::string_view method, std::string_view reques
                                 Deadline deadline) {
   if (!session_) return {.fate = HttpResult::Fate::not_sent, .error = "connection closed"};
   GrpcResult result = session_->call(method, request, deadline);
-  if (result.fate != HttpResult::Fate::answered) session_.reset();
+  if (!session_->is_usable()) session_.reset();
   return result;
 }
 

@@ -26,8 +26,9 @@ class GrpcConnection {
   GrpcConnection(Fd socket, std::string authority);  // Connected and non-blocking.
   ~GrpcConnection();
 
-  // `method`: "/etcdserverpb.KV/Put". After a call without an answer, or once the server has
-  // closed the connection, all calls are `not_sent`.
+  // `method`: "/etcdserverpb.KV/Put". A call that times out at a server which shows life is
+  // cancelled, and the connection kept. After any other call without an answer, or once the server
+  // has closed the connection, all calls are `not_sent`.
   GrpcResult call(std::string_view method, std::string_view request, Deadline deadline);
 
  private:

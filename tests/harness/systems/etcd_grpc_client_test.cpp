@@ -22,12 +22,12 @@ std::string frame(char type, char flags, char stream, const std::string& payload
 const std::string greeting = frame(4, 0, 0, "") + frame(1, 4, 1, "\x88");
 const std::string revision_7 = "\x0a\x02\x18\x07";
 
-std::string message(const std::string& bytes) {
-  return frame(0, 0, 1, "\0\0\0\0"s + with_length(bytes));
+std::string message(const std::string& bytes, char stream = 1) {
+  return frame(0, 0, stream, "\0\0\0\0"s + with_length(bytes));
 }
 
-std::string trailers(const std::string& status, const std::string& words = "-") {
-  return frame(1, 5, 1,
+std::string trailers(const std::string& status, const std::string& words = "-", char stream = 1) {
+  return frame(1, 5, stream,
                '\0' + with_length("grpc-status") + with_length(status) + '\0' +
                    with_length("grpc-message") + with_length(words));
 }
@@ -68,6 +68,32 @@ TEST(EtcdGrpcClient, WhatIsNoAnswerOfEtcdIsNeitherAFailedCompareNorAMissingKey) 
     EXPECT_EQ(answered_with(a_swap, greeting + rest).kind, Kind::info);
     EXPECT_EQ(answered_with({.f = "read", .key = "k"}, greeting + rest).kind, Kind::fail);
   }
+}
+
+// The first read gets no more than `meanwhile`; its answer comes right before that of the second.
+std::pair<Completion, std::size_t> second_read_and_dials(const std::string& meanwhile) {
+  const std::string both = frame(1, 4, 1, "\x88") + message(revision_7) + trailers("0") +
+                           frame(1, 4, 3, "\x88") + message("\x0a\x02\x18\x09", 3) +
+                           trailers("0", "-", 3);
+  testing::Scripted cluster({testing::Script(3, "-")},
+                            [&](const std::string& /*answer*/, const std::string& asked) {
+                              if (asked.find("second") != std::string::npos) return both;
+                              return asked.find("first") != std::string::npos ? meanwhile : "";
+                            });
+  EtcdGrpcClient client(cluster, cluster.nodes()[0], {.read_timeout = 30s});
+  EXPECT_EQ(client.invoke({.f = "read", .key = "first"}, Clock::now() + 1s).error, "timed out");
+  const Completion second = client.invoke({.f = "read", .key = "second"}, Clock::now() + 30s);
+  return {second, cluster.ports.size()};
+}
+
+TEST(EtcdGrpcClient, KeepsItsConnectionAfterATimeoutAndTakesNoLateAnswerForTheNext) {
+  const auto [second, dials] = second_read_and_dials(frame(4, 0, 0, ""));
+  EXPECT_EQ(dials, 1U);
+  EXPECT_EQ(second.revision, 9) << second.error;
+}
+
+TEST(EtcdGrpcClient, DialsAgainAfterATimeoutAtAServerThatShowedNoLife) {
+  EXPECT_EQ(second_read_and_dials("").second, 2U);
 }
 
 }  // namespace
