@@ -164,10 +164,12 @@ int do_readlink(const char* path, char* buffer, std::size_t size) {
   return 0;
 }
 
-// Nothing is cached by name or attribute: after a loss the old ones would be lies.
+// No name is cached: after a loss the old ones would be lies. Each look at one renews the size of
+// its file, too. Of an open file that is kept for a moment, or each read would ask for it.
 void* do_init(fuse_conn_info* /*connection*/, fuse_config* config) {
   config->use_ino = 1;
-  config->entry_timeout = config->attr_timeout = config->negative_timeout = 0;
+  config->entry_timeout = config->negative_timeout = 0;
+  config->attr_timeout = 0.1;
   config->hard_remove = 1;  // Open files live on in the folder behind.
   config->nullpath_ok = 1;  // And may have lost their name.
   return nullptr;
