@@ -10,6 +10,10 @@
 
 namespace clew {
 
+// Once everything is healed, a system must take changes again within this time. A run goes on
+// asking until one succeeds, or for as long.
+inline constexpr Nanos progress_limit = std::chrono::seconds(60);
+
 inline constexpr Nanos never = Nanos::max();  // It has not happened.
 
 // What a fault waits for before it begins or is healed: the `count`-th of these

@@ -11,10 +11,6 @@
 
 namespace clew {
 
-// Once everything is healed, a system must take changes again within this time. A run goes on
-// asking until one succeeds, or for as long.
-inline constexpr Nanos progress_limit = std::chrono::seconds(60);
-
 // A cluster that is dead for good breaks no order, so no model sees it: this does. Invalid, anomaly
 // "no-recovery", where changes used to succeed, were then asked for all through `progress_limit`
 // with nothing in force, and none was acknowledged; unknown where the faults excuse it.

@@ -15,10 +15,9 @@ namespace clew {
 namespace {
 
 constexpr auto inject_patience = std::chrono::seconds(5);
-constexpr Nanos leader_patience = std::chrono::seconds(3);    // For one to be elected.
-constexpr Nanos recovery_patience = std::chrono::seconds(5);  // Between two rounds.
-// A little longer than a checker waits before it has a finding: checkers/oracles/progress.h.
-constexpr Nanos silence_patience = std::chrono::seconds(65);
+constexpr Nanos leader_patience = std::chrono::seconds(3);              // For one to be elected.
+constexpr Nanos recovery_patience = std::chrono::seconds(5);            // Between two rounds.
+constexpr Nanos silence_patience = progress_limit + recovery_patience;  // Then it is a finding.
 constexpr Nanos step_patience = std::chrono::milliseconds(500);
 constexpr Nanos shortest_quiet = std::chrono::milliseconds(200);
 constexpr Nanos straggler_patience = std::chrono::seconds(1);  // For the last node to be back.
@@ -231,17 +230,27 @@ void Conductor::await_recovery(const FaultRecord& plan, const std::stop_token& s
   waited_for_ = plan.planned;
   Nanos give_up = since + recovery_patience;
   while (true) {
-    if (stands_still() && now_() < since + silence_patience) give_up = now_() + recovery_patience;
+    if (is_stalled() && now_() < since + silence_patience) give_up = now_() + recovery_patience;
     late_ = now_() - plan.planned;  // At once: who waits for an event gives up later.
     if (has_recovered(round_of(plan)) || (overtime_ == 0 && now_() >= give_up)) return;
     if (!sleep_until(now_() + look_every, stop)) return;
   }
 }
 
-// All is healed, and no change has succeeded since. The next fault might cure it, unseen.
-bool Conductor::stands_still() const {
-  const Nanos last = arena_.asker == nullptr ? Nanos{0} : arena_.asker->last_change();
-  if (last <= Nanos{0} || last >= last_heal_.load()) return false;
+// Negative where none has succeeded yet, zero where nobody can tell.
+Nanos Conductor::last_change() const {
+  return arena_.asker == nullptr ? Nanos{0} : arena_.asker->last_change();
+}
+
+// Changes used to succeed, and none has since the last heal but what may have been under way.
+bool Conductor::awaits_change() const {
+  const Nanos last = last_change(), healed = last_heal_;
+  return last != Nanos{0} && healed != Nanos{0} && last < healed + shortest_quiet;
+}
+
+// Although all is healed. The next fault might cure it, unseen.
+bool Conductor::is_stalled() const {
+  if (last_change() < Nanos{0} || !awaits_change()) return false;
   const std::lock_guard lock(mutex_);
   return std::none_of(records_.begin(), records_.end(), [](const FaultRecord& other) {
     return other.applied != never && other.healed == never;
@@ -249,10 +258,9 @@ bool Conductor::stands_still() const {
 }
 
 bool Conductor::has_recovered(const std::string& round) const {
-  const Nanos last = arena_.asker == nullptr ? Nanos{0} : arena_.asker->last_change();
+  if (awaits_change()) return false;
   const Nanos healed = last_heal_;
-  if (last != Nanos{0} && healed != Nanos{0} && last < healed + shortest_quiet) return false;
-  if (last != Nanos{0} && now_() < healed + straggler_patience &&
+  if (last_change() != Nanos{0} && now_() < healed + straggler_patience &&
       !arena_.asker->all_answered_since(healed))
     return false;
   const std::lock_guard lock(mutex_);

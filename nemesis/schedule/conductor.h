@@ -85,7 +85,9 @@ class Conductor {
   void catch_up(const FaultRecord& plan);
   bool is_all_over_before(Nanos planned) const;
   void await_recovery(const FaultRecord& plan, const std::stop_token& stop);
-  bool stands_still() const;
+  Nanos last_change() const;
+  bool awaits_change() const;
+  bool is_stalled() const;
   bool has_recovered(const std::string& round) const;
   bool inject(std::size_t index);
   Order order_of(std::size_t index, const FaultRecord& plan) const;

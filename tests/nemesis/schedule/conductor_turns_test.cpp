@@ -66,6 +66,8 @@ TEST_F(ConductorPlays, NoRoundCuresAClusterThatStandsStillWithAllHealed) {
   FaultRecord first = planned("quick", 1, 10, 300), second = planned("quick", 2, 400, 1000);
   first.id = "a#1/it", second.id = "b#1/it";
   const auto playing = start({first, second, planned("slow", 1, 60'000, 61'000)});
+  ASSERT_TRUE(await_healed(0));
+  changes.last = record(0).healed + milliseconds(1);  // It was under way.
   ASSERT_TRUE(await([&] { return now() > seconds(6); }));
   EXPECT_EQ(record(1).applied, never);
   changes.last = now();
