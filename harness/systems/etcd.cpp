@@ -156,17 +156,19 @@ class Etcd final : public System,
 
   // What all of 3.4 to 3.7 have. By itself etcd takes a snapshot every 10,000 to 100,000 entries,
   // which a minute does not see, and sends one only to who is further behind than its log reaches
-  // back after a restart; a larger batch loses more of what is applied when it dies.
+  // back after a restart; a larger batch loses more of what is applied when it dies. Batches of
+  // one halve what a run gets done: too little is left for scenarios. These have a pre-vote in two
+  // runs of three also with 3.4, as with the later ones, whose default it is.
   std::vector<ServerSetting> settings() const override {
-    ServerSetting election{"--election-timeout", {""}, "election", {"140", "170"}};
+    ServerSetting election{"--election-timeout", {""}, "election", {"100", "120"}};
     if (heartbeat_.count() <= 50) election.values = {"250", "300"};  // It wants five of them.
     return {
         {"--heartbeat-interval", {"20", election_.count() < 150 ? "" : "30"}, "heartbeat", {"10"}},
         election,
         {"--snapshot-count", {"", "100", "1000"}, "", {"50", "100", "300"}},
-        {"--pre-vote", {"", "true", "false"}},
+        {"--pre-vote", {"", "true", "false"}, "", {"true", "true", "false"}},
         {"--backend-batch-interval", {"", "10ms", "1s"}},
-        {"--backend-batch-limit", {"", "1", "1000"}}};
+        {"--backend-batch-limit", {"", "1", "1000"}, "", {"", "10", "1000"}}};
   }
   void set(const std::vector<std::string>& arguments) override { settings_ = arguments; }
 

@@ -25,7 +25,7 @@ constexpr milliseconds usual_length{1320};
 // How many rounds are played on slow links: what takes long to arrive is overtaken by more.
 constexpr double slow_share = 0.5;
 // Reads at followers cross them four times, and must be answered before their clients give up.
-constexpr std::array slow_links{"5ms", "10ms", "20ms"};
+constexpr std::array slow_links{"5ms", "10ms", "15ms"};
 constexpr milliseconds catching_up{100};  // They stay slow after the last heal.
 
 // Of one fault that is in no scenario.

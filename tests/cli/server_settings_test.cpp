@@ -83,8 +83,8 @@ TEST(DefaultLoad, IsHigherForEtcdsRegistersUnderScenariosAndWhatIsTypedHolds) {
         parse_arguments(static_cast<int>(words.size()), words.data()).value().test;
     return std::pair{test.concurrency, static_cast<int>(test.rate)};
   };
-  EXPECT_EQ(load({"etcd"}), std::pair(50, 3000));
-  EXPECT_EQ(load({"etcd", "--nodes=3"}), std::pair(30, 3000));
+  EXPECT_EQ(load({"etcd"}), std::pair(75, 3000));
+  EXPECT_EQ(load({"etcd", "--nodes=3"}), std::pair(45, 3000));
   EXPECT_EQ(load({"etcd", "--nodes=50"}), std::pair(150, 3000));
   EXPECT_EQ(load({"etcd", "--concurrency=3n", "--rate=1000"}), std::pair(15, 1000));
   EXPECT_EQ(load({"etcd", "--nemesis=kill"}), std::pair(15, 1000));

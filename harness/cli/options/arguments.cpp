@@ -116,7 +116,7 @@ CLI::App* add_test(CLI::App& app, Arguments& arguments, Raw& raw) {
                 "test a cluster that runs already, at --nodes 10.0.0.7,10.0.0.8:4000: nothing is "
                 "started or wiped");
   text("--concurrency", raw.concurrency, "COUNT",
-       "clients; 3n is three for each node; etcd's registers under scenarios get up to 10n");
+       "clients; 3n is three for each node; etcd's registers under scenarios get up to 15n");
   text("--time-limit", raw.time_limit, "DURATION", "length of the load, as 60, 90s or 10m");
   text("-r,--rate", raw.rate, "NUMBER",
        "operations a second in all; 0: as fast as answers come; etcd's registers under scenarios "

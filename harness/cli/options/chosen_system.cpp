@@ -34,7 +34,7 @@ void need_one_node_of_one_server(TestArguments& test, const CLI::App& command) {
 // Scenarios slow the links down, and what they bring about lasts for a round trip: few clients
 // would all be waiting then. Only registers are judged as quickly with many as with few.
 void raise_default_load(TestArguments& test, const System& system, const CLI::App& command) {
-  constexpr int clients = 50, most_per_node = 10;
+  constexpr int clients = 75, most_per_node = 15;
   constexpr double rate = 3000;
   if (!system.batches_requests() || !test.plays_scenarios_in_lab() || test.workload != "register")
     return;
