@@ -78,7 +78,7 @@ Newcomer::Newcomer(const Arena& arena, Node node, std::string id, Deadline deadl
 // Its server ends by itself once it learns of it.
 void Newcomer::remove(Arena& arena, Deadline deadline) const {
   arena.downs->take(node_.name, id_);
-  try_until(deadline, node_.name + " was not removed", [&](std::string& why) {
+  try_until(deadline, node_.name + " was not seen to be removed", [&](std::string& why) {
     const Node via = another_node(arena);
     why = membership_of(arena).remove_member(arena.cluster, via, old_, soon(deadline));
     return member_with(members_of(arena, deadline), old_.id) == nullptr;

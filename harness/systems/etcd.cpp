@@ -154,11 +154,9 @@ class Etcd final : public System,
     return {{.command = std::move(command)}};
   }
 
-  // What all of 3.4 to 3.7 have. By itself etcd takes a snapshot every 10,000 to 100,000 entries,
-  // which a minute does not see, and sends one only to who is further behind than its log reaches
-  // back after a restart; a larger batch loses more of what is applied when it dies. Batches of
-  // one halve what a run gets done: too little is left for scenarios. These have a pre-vote in two
-  // runs of three also with 3.4, as with the later ones, whose default it is.
+  // What all of 3.4 to 3.7 have. By itself etcd takes no snapshot in a minute. A larger batch loses
+  // more of what is applied when it dies; batches of one leave scenarios too few operations.
+  // Without a pre-vote, the default of 3.4 alone, they spend a quarter of the run on elections.
   std::vector<ServerSetting> settings() const override {
     ServerSetting election{"--election-timeout", {""}, "election", {"100", "120"}};
     if (heartbeat_.count() <= 50) election.values = {"250", "300"};  // It wants five of them.

@@ -105,7 +105,9 @@ TEST_F(Described, TheMembersOfEtcdChangeByWhatAFileSays) {
   const auto etcd = fetch_debian_package("etcd-server", cache()) / "usr/bin/etcd";
   const std::string file =
       std::string(CLEW_SOURCE_DIR) + "/harness/systems/described/example/etcd.toml";
-  EXPECT_EQ(run({"test", file, "-q", "--bin", etcd.string(), "--time-limit=12",
+  // This seed replaces a follower. etcd removes nobody in its first five seconds, and a leader's
+  // removal is seen only after an election: too late for a short fault.
+  EXPECT_EQ(run({"test", file, "-q", "--bin", etcd.string(), "--time-limit=12", "--seed=3",
                  "--nemesis=membership:replace,membership:transfer", "--nemesis-interval=4s"}),
             0)
       << out_;
