@@ -242,13 +242,13 @@ Nanos Conductor::last_change() const {
   return arena_.asker == nullptr ? Nanos{0} : arena_.asker->last_change();
 }
 
-// Changes used to succeed, and none has since the last heal but what may have been under way.
+// No change has succeeded since the last heal, but for what may have been under way.
 bool Conductor::awaits_change() const {
   const Nanos last = last_change(), healed = last_heal_;
   return last != Nanos{0} && healed != Nanos{0} && last < healed + shortest_quiet;
 }
 
-// Although all is healed. The next fault might cure it, unseen.
+// Changes used to succeed, all is healed, and none does. The next fault might cure it, unseen.
 bool Conductor::is_stalled() const {
   if (last_change() < Nanos{0} || !awaits_change()) return false;
   const std::lock_guard lock(mutex_);

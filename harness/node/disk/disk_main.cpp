@@ -164,8 +164,8 @@ int do_readlink(const char* path, char* buffer, std::size_t size) {
   return 0;
 }
 
-// No name is cached: after a loss the old ones would be lies. Each look at one renews the size of
-// its file, too. Of an open file that is kept for a moment, or each read would ask for it.
+// No name is cached: after a loss the old ones would be lies. Attributes are, for a moment, or
+// each read would ask for the file's size; every lookup of a name fetches them anew.
 void* do_init(fuse_conn_info* /*connection*/, fuse_config* config) {
   config->use_ino = 1;
   config->entry_timeout = config->negative_timeout = 0;
