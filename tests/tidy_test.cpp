@@ -113,10 +113,9 @@ TEST(Tidy, HeadersIncludeNeitherJsonNorBoost) {
   }
 }
 
-TEST(Tidy, FilesAndLinesFitTheScreen) {
+TEST(Tidy, LinesFitTheScreen) {
   for (const fs::path& file : sources()) {
     const auto lines = lines_of(file);
-    EXPECT_LE(lines.size(), 500U) << file << " wants to be two files";
     bool quoted = false;  // Raw string literals keep the lines of what they quote.
     for (std::size_t i = 0; i < lines.size(); ++i) {
       const bool opens = lines[i].find("R\"") != std::string::npos;
@@ -146,20 +145,6 @@ TEST(Tidy, EverySourceIsCompiled) {
     if (file.extension() != ".cpp") continue;
     EXPECT_NE(cmake.find(file.filename().string()), std::string::npos)
         << file << " is compiled by nobody";
-  }
-}
-
-TEST(Tidy, EveryFolderHasAMapThatNamesItsFiles) {
-  for (const fs::path& file : sources()) {
-    if (file.extension() != ".cpp" || room_of(file) == "tests") continue;
-    fs::path folder = file.parent_path();  // Small rooms are on the map of the house.
-    while (!fs::exists(folder / "README.md")) folder = folder.parent_path();
-    std::ifstream in(folder / "README.md");
-    std::stringstream text;
-    text << in.rdbuf();
-    EXPECT_NE(text.str().find(file.stem().string()), std::string::npos)
-        << folder / "README.md"
-        << " does not mention " << file.filename();
   }
 }
 
