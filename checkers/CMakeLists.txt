@@ -90,6 +90,7 @@ add_library(clew_findings STATIC
   oracles/connectivity.cpp
   oracles/equal_members.cpp
   oracles/excuses.cpp
+  oracles/final_reads.cpp
   oracles/majority_progress.cpp
   oracles/one_leader.cpp
   oracles/overload.cpp

@@ -8,8 +8,10 @@ clew_test(clew_cli_tests
     client_faults_test.cpp
     config_test.cpp
     convert_test.cpp
+    described_rules_test.cpp
     described_test.cpp
     described_versions_test.cpp
+    earned_pass_test.cpp
     examples_test.cpp
     existing_test.cpp
     export_test.cpp
@@ -18,11 +20,15 @@ clew_test(clew_cli_tests
     manual_test.cpp
     model_test.cpp
     notify_test.cpp
+    ordinary_files_test.cpp
+    output_paths_test.cpp
     plugin_options_test.cpp
+    released_test.cpp
     replay_test.cpp
     report_test.cpp
     reproduction_test.cpp
     run_test.cpp
+    secrets_test.cpp
     serve_test.cpp
     server_settings_test.cpp
     systems_test.cpp
