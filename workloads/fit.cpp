@@ -1,9 +1,12 @@
 #include "workloads/fit.h"
 
 #include <algorithm>
+#include <map>
+#include <set>
 
 #include "harness/defaults.h"
 #include "harness/error.h"
+#include "harness/nearest.h"
 
 namespace clew {
 namespace {
@@ -22,7 +25,47 @@ std::vector<std::string> those_that(const Fits& fits) {
   return names;
 }
 
+// Each workload with its defaults, and with each of its flags: a flag may change its operations.
+template <class Visit>
+void each_workload_variant(const Visit& visit) {
+  for (const auto& [name, entry] : Registry<Workload>::instance().entries()) {
+    visit(name, *entry.make(defaults_of(entry.options)));
+    for (const OptionSpec& spec : entry.options) {
+      if (spec.kind != OptionSpec::Kind::flag) continue;
+      Options options = defaults_of(entry.options);
+      options.set(std::string(spec.name), {"true"});
+      visit(name, *entry.make(options));
+    }
+  }
+}
+
 }  // namespace
+
+std::vector<UnusedOperation> unused_operations(const System& system) {
+  std::set<std::string> used;
+  std::map<std::string, std::string> obstacles;  // By operation: why a workload with it cannot run.
+  each_workload_variant([&](std::string_view name, const Workload& workload) {
+    const std::vector<std::string> missing = missing_verbs(system, workload);
+    for (const Verb& verb : workload.verbs()) {
+      if (missing.empty()) used.insert(verb.name);
+      obstacles.try_emplace(verb.name,
+                            "the workload " + std::string(name) + " also needs " + joined(missing));
+    }
+  });
+  std::vector<std::string> known;
+  for (const auto& [name, obstacle] : obstacles) known.push_back(name);
+  std::vector<UnusedOperation> unused;
+  for (const std::string& name : system.speaks()) {
+    if (used.contains(name)) continue;
+    std::string advice = "known: " + joined(known);
+    if (const auto it = obstacles.find(name); it != obstacles.end())
+      advice = it->second;
+    else if (const std::string guess = nearest(name, known); !guess.empty())
+      advice = "did you mean '" + guess + "'? " + advice;
+    unused.push_back({.name = name, .known = obstacles.contains(name), .advice = advice});
+  }
+  return unused;
+}
 
 std::vector<std::string> missing_verbs(const System& system, const Workload& workload) {
   const std::vector<std::string> spoken = system.speaks();
@@ -47,8 +90,12 @@ void need_fit(const std::string& system_name, const System& system,
               const std::string& workload_name, const Workload& workload) {
   const std::vector<std::string> missing = missing_verbs(system, workload);
   if (missing.empty()) return;
+  std::string typos;
+  for (const UnusedOperation& unused : unused_operations(system))
+    if (const std::string guess = nearest(unused.name, missing); !guess.empty() && !unused.known)
+      typos += " (it has '" + unused.name + "'; did you mean '" + guess + "'?)";
   throw UsageError("--workload " + workload_name + " does not fit " + system_name +
-                   ", which does not speak " + joined(missing) + "; workloads that fit " +
+                   ", which does not speak " + joined(missing) + typos + "; workloads that fit " +
                    system_name + ": " + joined(fitting_workloads(system)) + "; systems that fit " +
                    workload_name + ": " + joined(fitting_systems(workload)));
 }

@@ -16,6 +16,14 @@ std::vector<std::string> fitting_workloads(const System& system);
 // The names of the systems that fit `workload`, likewise.
 std::vector<std::string> fitting_systems(const Workload& workload);
 
+// An operation of a system that no workload will use.
+struct UnusedOperation {
+  std::string name{};
+  bool known = false;    // Some workload has it, but needs others that the system lacks.
+  std::string advice{};  // "did you mean 'write'? known: ..."
+};
+std::vector<UnusedOperation> unused_operations(const System& system);
+
 // Throws UsageError that says what is missing and what would fit, if they do not fit.
 void need_fit(const std::string& system_name, const System& system,
               const std::string& workload_name, const Workload& workload);

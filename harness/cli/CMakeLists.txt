@@ -31,6 +31,7 @@ add_library(clew_test_command STATIC
   options/quantities.cpp
   options/recorded_arguments.cpp
   output.cpp
+  preflight.cpp
   progress.cpp
   proofs.cpp
   server_settings.cpp

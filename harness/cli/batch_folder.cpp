@@ -157,15 +157,22 @@ BatchFolder BatchFolder::of_shard(const fs::path& store, const Batch& batch) {
     throw EnvironmentError("another clew is at work on this shard, in " + path.string() +
                            "; give each job a --shard of its own");
   if (fs::exists(path / about_shard, error)) {
-    const ShardPlan plan = plan_in(path);
-    if (plan.seed != batch.seed || plan.planned != batch.planned)
-      throw UsageError("--batch " + batch.name +
-                       ": it had another matrix or seed before; choose another name");
+    need_same_plan(store, batch);
     folder.done_ = runs_in(path, store);
     for (const BatchRun& run : folder.done_) folder.lines_ += batch_run_json(run);
   }
   write_file_atomically(path / about_shard, plan_to_json(batch));
   return folder;
+}
+
+void BatchFolder::need_same_plan(const fs::path& store, const Batch& batch) {
+  const fs::path path = store / "test-all" / batch.name / shard_folder(batch.shard);
+  std::error_code error;
+  if (!fs::exists(path / about_shard, error)) return;
+  const ShardPlan plan = plan_in(path);
+  if (plan.seed != batch.seed || plan.planned != batch.planned)
+    throw UsageError("--batch " + batch.name +
+                     ": it had another matrix or seed before; choose another name");
 }
 
 void BatchFolder::add(const BatchRun& run) {

@@ -17,6 +17,8 @@ class BatchFolder {
   // Throw EnvironmentError: it cannot be made, or another process is at work on that shard.
   static BatchFolder of_time(const std::filesystem::path& store, const std::string& stamp);
   static BatchFolder of_shard(const std::filesystem::path& store, const Batch& batch);
+  // Throws UsageError if this shard was started before with another matrix or seed.
+  static void need_same_plan(const std::filesystem::path& store, const Batch& batch);
 
   const std::filesystem::path& path() const { return path_; }
   // What this shard had done before it was started again. Interrupted runs are none.

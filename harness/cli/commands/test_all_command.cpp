@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <set>
 
 #include "harness/atomic_file.h"
 #include "harness/cli/batch_folder.h"
@@ -13,6 +14,7 @@
 #include "harness/cli/hook.h"
 #include "harness/cli/judge.h"
 #include "harness/cli/matrix.h"
+#include "harness/cli/preflight.h"
 #include "harness/cli/publisher.h"
 #include "harness/cli/scheduler.h"
 #include "harness/cli/shell.h"
@@ -131,13 +133,16 @@ class TestAll {
     if (arguments_.store) same.push_back("--store=" + *arguments_.store);
     Nanos length{};
     for (const PlannedRun& run : matrix_.runs) length += run.length();
-    if (voice_.json) return list_json(shell_command(same), length);
+    if (!batch_.name.empty()) BatchFolder::need_same_plan(matrix_.store, batch_);
+    need_writable_store(fs::path(matrix_.store) / "test-all");
+    const int code = check_runs();
+    if (voice_.json) return worse_exit_code(list_json(shell_command(same), length), code);
     for (const PlannedRun& run : matrix_.runs)
       std::printf("[%zu/%zu] %s\n", run.number, whole_, shell_command(run.words).c_str());
     std::printf("# %s, about %s in all; these very runs: %s\n",
                 counted(matrix_.runs.size(), "run").c_str(), format_duration(length).c_str(),
                 shell_command(same).c_str());
-    return 0;
+    return code;
   }
 
   int all() {
@@ -172,6 +177,26 @@ class TestAll {
   }
 
  private:
+  // Reports each plan that would be refused, once. Returns the exit code that all() would have.
+  int check_runs() const {
+    int code = 0;
+    std::set<std::string> reported;
+    for (const PlannedRun& run : matrix_.runs) {
+      const auto refuse = [&](const std::exception& e, int exit_code) {
+        code = worse_exit_code(code, exit_code);
+        if (reported.insert(run.title + e.what()).second)
+          std::fprintf(stderr, "clew: [%zu/%zu] %s: %s\n", run.number, whole_, run.title.c_str(),
+                       e.what());
+      };
+      try {
+        check_tests(run.arguments.test, run.seed);
+      } catch (const UsageError& e) { refuse(e, 254); } catch (const EnvironmentError& e) {
+        refuse(e, 4);
+      }
+    }
+    return code;
+  }
+
   int list_json(const std::string& same, Nanos length) const {
     Value::List runs;
     for (const PlannedRun& run : matrix_.runs)

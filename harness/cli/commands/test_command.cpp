@@ -19,6 +19,7 @@
 #include "harness/cli/hook.h"
 #include "harness/cli/judge.h"
 #include "harness/cli/options/chosen_system.h"
+#include "harness/cli/preflight.h"
 #include "harness/cli/server_settings.h"
 #include "harness/cli/shell.h"
 #include "harness/cli/test_run.h"
@@ -100,11 +101,15 @@ std::string nemesis_of(const TestArguments& test, const System& system) {
              : test.nemesis;
 }
 
+std::string job_folder(const TestArguments& test) {
+  return test.name.empty() ? title_of(test.system) + "-" + test.workload : test.name;
+}
+
 RunInfo describe(const TestArguments& test, const System& system, std::uint64_t seed,
                  const std::vector<FaultRecord>& schedule, const std::vector<std::string>& argv) {
   RunInfo info{};
   info.system = title_of(test.system);
-  info.name = test.name.empty() ? info.system + "-" + test.workload : test.name;
+  info.name = job_folder(test);
   info.system_version = system.version();
   info.workload = test.workload;
   info.nemesis = test.schedule.empty() ? nemesis_of(test, system)
@@ -280,15 +285,31 @@ void prepare(System& system, const Arguments& arguments) {
     std::fprintf(stderr, "clew: %s\n", warning.c_str());
 }
 
+// The checks that a run and a dry run share. They fetch nothing and start nothing.
+std::unique_ptr<System> checked_system(const TestArguments& test) {
+  (void)test.notify.limit();
+  auto system = make_system(test);
+  warn_of_unused_operations(test, *system);
+  (void)schedule_of(test, *system, 0);
+  need_local_programs(test, *system);
+  return system;
+}
+
 }  // namespace
+
+void check_tests(const TestArguments& test, std::uint64_t seed) {
+  const auto system = checked_system(test);
+  need_writable_store(fs::path(test.store) / job_folder(test));
+  for (int run = 0; run < test.test_count; ++run)
+    need_possible_faults(test, *system, schedule_of(test, *system, seed_of_run(seed, run)));
+}
 
 std::vector<FinishedRun> run_tests(const Arguments& arguments,
                                    const std::vector<std::string>& argv) {
   const TestArguments& test = arguments.test;
   Ci ci(test.notify.ci);
   const Nanos finish_limit = test.notify.limit();
-  const auto system = make_system(test);
-  (void)schedule_of(test, *system, 0);  // A typo is told before anything starts.
+  const auto system = checked_system(test);
   prepare(*system, arguments);
   const std::uint64_t seed = test.seed.value_or(random_seed());
   std::vector<FinishedRun> runs;
@@ -319,8 +340,9 @@ int worst_exit_code(const std::vector<FinishedRun>& runs) {
 int test_command(const Arguments& arguments) {
   const TestArguments& test = arguments.test;
   if (!test.dry_run) return worst_exit_code(run_tests(arguments, arguments.words));
-  const auto system = make_system(test);
   const std::uint64_t seed = test.seed.value_or(random_seed());
+  check_tests(test, seed);
+  const auto system = make_system(test);
   std::printf("# %s\n", repeat_command(test, seed, arguments.words).c_str());
   for (int run = 1; run < test.test_count; ++run)
     std::printf("# then, with faults of its own: %s\n",

@@ -18,6 +18,10 @@ struct FinishedRun {
 std::vector<FinishedRun> run_tests(const Arguments& arguments,
                                    const std::vector<std::string>& argv);
 
+// Throws what would refuse these runs, as far as that is known without fetching or starting
+// anything.
+void check_tests(const TestArguments& test, std::uint64_t seed);
+
 // Of several runs the worst one counts.
 int worst_exit_code(const std::vector<FinishedRun>& runs);
 

@@ -12,10 +12,9 @@ namespace clew {
 
 SystemWord read_system(const std::string& word) {
   // A folder may have an @ in its name, and a version be a path.
-  static constexpr std::string_view ending = ".toml";
-  const std::size_t toml = word.find(".toml@");
-  if (is_described(word) && toml == std::string::npos) return {.name = word};
-  const std::size_t at = toml == std::string::npos ? word.find('@') : toml + ending.size();
+  std::size_t at = word.find('@');
+  while (at != std::string::npos && !is_described(word.substr(0, at))) at = word.find('@', at + 1);
+  if (at == std::string::npos && !is_described(word)) at = word.find('@');
   if (at == std::string::npos) return {.name = word};
   return {.name = word.substr(0, at), .versions = word.substr(at + 1)};
 }

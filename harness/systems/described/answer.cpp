@@ -55,6 +55,15 @@ Value value_of_reply(const RedisReply& reply) {
   }
 }
 
+bool status_matches(const AnswerRule& rule, int status) {
+  if (rule.status != 0) return rule.status == status;
+  const bool redis = status == 0;
+  if (redis || status / 100 == 2 || rule.reach == AnswerRule::Reach::any) return true;
+  const bool about_caller =
+      status == 401 || status == 403 || status == 407 || status == 408 || status == 429;
+  return rule.reach == AnswerRule::Reach::client_errors && status / 100 == 4 && !about_caller;
+}
+
 }  // namespace
 
 StoreAnswer::StoreAnswer(const RedisReply& reply)
@@ -96,7 +105,7 @@ std::optional<std::int64_t> StoreAnswer::number(std::string_view pointer) const 
 bool StoreAnswer::fits(const AnswerRule& rule) const {
   if (is_error_) return !rule.words.empty() && body_.starts_with(rule.words);
   if (!rule.words.empty()) return json() == Value(rule.words);
-  if (rule.status != 0 && rule.status != status_) return false;
+  if (!status_matches(rule, status_)) return false;
   if (body_.find(rule.text) == std::string::npos) return false;
   if (rule.at.empty() && !rule.is && !rule.something) return true;
   // Of an answer that is no JSON nobody knows what it lacks.
@@ -110,6 +119,15 @@ bool StoreAnswer::fits(const AnswerRule& rule) const {
 bool StoreAnswer::fits(const std::vector<AnswerRule>& rules) const {
   return std::any_of(rules.begin(), rules.end(),
                      [this](const AnswerRule& rule) { return fits(rule); });
+}
+
+bool StoreAnswer::lacks_only_status(const std::vector<AnswerRule>& rules) const {
+  return std::any_of(rules.begin(), rules.end(), [this](AnswerRule rule) {
+    // Any error body lacks the fields of a result: that is no reason to suggest a status.
+    const bool plausible = rule.names_error() || status_ == 404 || status_ == 409 || status_ == 412;
+    rule.reach = AnswerRule::Reach::any;
+    return rule.status == 0 && plausible && fits(rule);
+  });
 }
 
 std::optional<Value> StoreAnswer::value(const DescribedVerb& verb) const {

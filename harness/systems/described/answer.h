@@ -22,6 +22,8 @@ class StoreAnswer {
   explicit StoreAnswer(const RedisReply& reply);
 
   bool fits(const std::vector<AnswerRule>& rules) const;
+  // Of rules that do not match: whether one was probably meant to, and needs a status for that.
+  bool lacks_only_status(const std::vector<AnswerRule>& rules) const;
   // What stands at that place of the body, nothing where there is none; "" is the whole body.
   std::optional<Value> at(std::string_view pointer) const;
   // The same of a whole number, which may be written as a text.

@@ -22,6 +22,7 @@ add_library(clew_described STATIC
   ${CMAKE_CURRENT_LIST_DIR}/description.cpp
   ${CMAKE_CURRENT_LIST_DIR}/led_system.cpp
   ${CMAKE_CURRENT_LIST_DIR}/plain_system.cpp
+  ${CMAKE_CURRENT_LIST_DIR}/programs.cpp
   ${CMAKE_CURRENT_LIST_DIR}/redirect.cpp
   ${CMAKE_CURRENT_LIST_DIR}/rehearsal.cpp
   ${CMAKE_CURRENT_LIST_DIR}/template_text.cpp

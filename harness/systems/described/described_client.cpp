@@ -95,6 +95,12 @@ Completion DescribedClient::judge(const Op& op, const DescribedVerb& verb,
                    answer.text());
   }
   understood_ = false;
+  for (const auto& [name, rules] :
+       {std::pair{"absent", &verb.absent}, std::pair{"refused", &verb.refused},
+        std::pair{"fail", &verb.fail}, std::pair{"ok", &verb.ok}})
+    if (answer.lacks_only_status(*rules))
+      return unknown(answer.text() + " (the rule for " + name +
+                     " has no status, so it does not match this one)");
   return unknown(answer.text());
 }
 

@@ -8,6 +8,7 @@
 #include "harness/error.h"
 #include "harness/regular_file.h"
 #include "harness/systems/described/description.h"
+#include "harness/systems/described/guarded_system.h"
 #include "harness/systems/described/led_system.h"
 #include "harness/systems/described/versioned_system.h"
 
@@ -29,8 +30,8 @@ std::map<std::string, std::unique_ptr<Kept>>& kept_descriptions() {
 
 template <class Kind>
 std::unique_ptr<System> made(const Description& what, const Options& given) {
-  if (what.versions.empty()) return std::make_unique<Kind>(what, given);
-  return std::make_unique<VersionedSystem<Kind>>(what, given);
+  if (what.versions.empty()) return std::make_unique<GuardedSystem<Kind>>(what, given);
+  return std::make_unique<GuardedSystem<VersionedSystem<Kind>>>(what, given);
 }
 
 }  // namespace

@@ -1,8 +1,11 @@
 #pragma once
 
+#include <algorithm>
+#include <cctype>
 #include <filesystem>
 #include <map>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "harness/systems/existing_cluster.h"
@@ -10,7 +13,13 @@
 namespace clew {
 
 // Whether a system's name is that of a file which describes it: "my.toml".
-inline bool is_described(const std::string& system) { return system.ends_with(".toml"); }
+// The extension may be in any case.
+inline bool is_described(const std::string& system) {
+  static constexpr std::string_view extension = ".toml";
+  return system.size() >= extension.size() &&
+         std::equal(extension.rbegin(), extension.rend(), system.rbegin(),
+                    [](char wanted, unsigned char c) { return wanted == std::tolower(c); });
+}
 // The system's name for people and folders: "my" of "stores/my.toml"; others are called as they
 // are.
 inline std::string title_of(const std::string& system) {

@@ -175,6 +175,16 @@ void add_usual_answers(DescribedVerb& verb, bool reads) {
   });
 }
 
+// A rule without a status matches 2xx only: an error body lacks the same fields as an empty result.
+// One that names an error reaches further. A 5xx never proves what a key holds.
+void widen_named_errors(DescribedVerb& verb) {
+  for (AnswerRule& rule : verb.fail)
+    if (rule.names_error()) rule.reach = AnswerRule::Reach::any;
+  for (auto* rules : {&verb.absent, &verb.refused})
+    for (AnswerRule& rule : *rules)
+      if (rule.names_error()) rule.reach = AnswerRule::Reach::client_errors;
+}
+
 void value_place_in(const TomlSection& section, DescribedVerb& verb) {
   const toml::node* value = section.find("value");
   if (value == nullptr) return;
@@ -208,6 +218,7 @@ DescribedVerb verb_in(const TomlSection& section, const std::string& verb,
   out.absent = rules_in(section, "absent", redis);
   out.ok = rules_in(section, "ok", redis);
   add_usual_answers(out, verb == "read");
+  widen_named_errors(out);
   need_clear(section, out);
   value_place_in(section, out);
   if (const toml::node* timeout = section.find("timeout")) {

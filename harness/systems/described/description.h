@@ -19,13 +19,24 @@ namespace clew {
 
 // An answer that has all of what this says.
 struct AnswerRule {
-  int status = 0;             // 0: any.
+  // The HTTP statuses that a rule without a status matches.
+  enum class Reach : std::uint8_t {
+    success,        // 2xx.
+    client_errors,  // 4xx too, except those that reject the caller: 401, 403, 407, 408, 429.
+    any,
+  };
+
+  int status = 0;             // 0: those of `reach`.
   std::string text{};         // Somewhere in the body.
   std::string words{};        // Of Redis: how an error begins, or all of an answer that is none.
   std::string at{};           // A place in the body, as a JSON pointer; empty: all of it.
   bool missing = false;       // There is nothing at that place.
   bool something = false;     // It is not nil.
   std::optional<Value> is{};  // What is there; nothing: whatever it is.
+  Reach reach = Reach::success;
+
+  // Whether it identifies a response by a message or a code, not just by its shape.
+  bool names_error() const { return !text.empty() || (is && !is->is_bool()); }
 };
 
 // What is sent: a request of HTTP, or the words of a Redis command.

@@ -12,7 +12,7 @@ namespace clew {
 
 // A described system whose servers are to be had in several versions. `Base`: what else it can do.
 template <class Base>
-class VersionedSystem final : public Base, public HasVersions {
+class VersionedSystem : public Base, public HasVersions {
  public:
   VersionedSystem(const Description& what, const Options& given)  // `what` outlives it.
       : Base(what, given),

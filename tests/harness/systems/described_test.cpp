@@ -131,6 +131,42 @@ TEST_F(Descriptions, WhatAnOptionPromisesIsSaidInTheFile) {
     EXPECT_THROW(read(text + wrong + "\n"), UsageError) << wrong;
 }
 
+TEST_F(Descriptions, ARuleWithoutAStatusMatchesErrorsOnlyIfItNamesOne) {
+  const auto statuses = [&](const std::string& key, const std::string& rule) {
+    const Description system = read(
+        "[service]\ncommand = [\"x\"]\n[client]\nport = 80\nread = { request = \"GET /\" "
+        "}\n[client." +
+        std::string(key == "absent" ? "dequeue" : "cas") + "]\nrequest = \"GET /\"\n" + key +
+        " = " + rule);
+    const DescribedVerb& verb = system.verbs.at(key == "absent" ? "dequeue" : "cas");
+    const std::map<std::string, std::vector<AnswerRule>> rules{
+        {"ok", verb.ok}, {"fail", verb.fail}, {"absent", verb.absent}, {"refused", verb.refused}};
+    std::vector<int> matching;
+    for (const int status : {200, 307, 403, 404, 429, 503})
+      if (StoreAnswer(status, R"({"done":false,"code":100,"error":"no"})").fits(rules.at(key)))
+        matching.push_back(status);
+    return matching;
+  };
+  for (const char* key : {"ok", "fail", "absent", "refused"}) {
+    for (const char* rule :
+         {R"({ missing = "/kvs" })", R"({ at = "/done", is = false })", R"({ at = "/error" })"})
+      EXPECT_EQ(statuses(key, rule), std::vector{200}) << key << rule;
+    EXPECT_EQ(statuses(key, R"({ status = 503, missing = "/kvs" })"), std::vector{503}) << key;
+  }
+  for (const char* rule : {R"({ text = "no" })", R"({ at = "/code", is = 100 })"}) {
+    EXPECT_EQ(statuses("ok", rule), std::vector{200});
+    EXPECT_EQ(statuses("absent", rule), (std::vector{200, 404}));
+    EXPECT_EQ(statuses("refused", rule), (std::vector{200, 404}));
+    EXPECT_EQ(statuses("fail", rule), (std::vector{200, 307, 403, 404, 429, 503}));
+  }
+}
+
+TEST(Answers, AMissingStatusIsSuggestedOnlyWhereItIsPlausible) {
+  const std::vector<AnswerRule> rules{{.at = "/kvs", .missing = true}};
+  EXPECT_TRUE(StoreAnswer(404, "{}").lacks_only_status(rules));
+  EXPECT_FALSE(StoreAnswer(503, "{}").lacks_only_status(rules));
+}
+
 TEST(Templates, OnlyNamesInBracesAreVariables) {
   const Variables values{{"key", "k1"}, {"value", "7"}};
   EXPECT_EQ(Template(R"({"a": {}, "{key}": {value}})").fill(values), R"({"a": {}, "k1": 7})");

@@ -1,0 +1,142 @@
+#include "harness/cli/preflight.h"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstdio>
+#include <set>
+#include <sstream>
+
+#include "harness/error.h"
+#include "harness/node/clock/clock_look.h"
+#include "harness/node/disk/fuse_disk.h"
+#include "harness/ssh/ssh_machine.h"
+#include "harness/systems/described/has_description.h"
+#include "harness/systems/servers.h"
+#include "nemesis/schedule/plan.h"
+#include "workloads/fit.h"
+
+namespace clew {
+namespace {
+
+// The capabilities of the cluster that a run would get. It has no machines.
+class PlannedCluster final : public Cluster {
+ public:
+  explicit PlannedCluster(const TestArguments& test) : test_(test) {
+    for (const std::string& name : test.nodes)
+      nodes_.push_back({.id = static_cast<int>(nodes_.size()) + 1, .name = name});
+  }
+
+  std::span<const Node> nodes() const override { return nodes_; }
+
+  std::string why_not(Need need) const override {
+    if (!test_.existing.empty() && !(test_.ssh.is_used() && need == Need::cut_links))
+      return ExistingCluster({}, {}).why_not(need);
+    if (test_.ssh.is_used()) {
+      // No machine behind SSH can do this, whatever its agent finds.
+      if (need != Need::pipe_logs) return {};
+      return nodes_.front().name + ": " + clew::why_not(need, AgentInfo{});
+    }
+    const std::string why = need == Need::bend_clocks ? why_clocks_cannot_be_bent() : "";
+    return why.empty() ? why : why + "; ./clew doctor tells what is missing";
+  }
+
+  Machine& machine(const Node& node) override {
+    throw HarnessError("a dry run has no machine " + node.name);
+  }
+  Fd dial(const Node& node, std::uint16_t /*port*/, Deadline /*deadline*/,
+          std::string& /*why*/) override {
+    throw HarnessError("a dry run cannot connect to " + node.name);
+  }
+  Network* network() override { return nullptr; }
+
+ private:
+  const TestArguments& test_;
+  std::vector<Node> nodes_{};
+};
+
+// Servers::prepare() for a program on this machine, which is not run to learn its version.
+void look_for_server(const ServerTable& table, const std::string& bin, const std::string& version,
+                     const TestArguments& test) {
+  Servers servers(table, bin);
+  servers.ask_versions_by([](const std::filesystem::path&) { return std::string(); });
+  if (bin.empty()) servers.ask(version, test.nodes);
+  servers.prepare({});
+}
+
+// The steps of an upgrade, and the versions of single nodes: "n1=1.1,n2=1.2".
+std::set<std::string> wanted_versions(const Servers& servers, const TestArguments& test) {
+  const std::vector<std::string> steps = servers.steps();
+  std::set<std::string> versions(steps.begin(), steps.end());
+  std::istringstream parts(test.versions.value_or(""));
+  for (std::string part; std::getline(parts, part, ',');)
+    if (const std::size_t equals = part.find('='); equals != std::string::npos)
+      versions.insert(part.substr(equals + 1));
+  return versions;
+}
+
+bool is_local_version(const ServerTable& table, const std::string& version) {
+  if (version.find('/') != std::string::npos) return true;
+  for (const ServerVersion& known : known_versions(table))
+    if (known.version == version) return known.source->kind == ServerSource::Kind::path;
+  return false;
+}
+
+void need_local_servers(const TestArguments& test, const Servers& servers) {
+  const ServerTable& table = servers.table();
+  if (!table.described && test.system_options.has("bin"))
+    if (const std::string bin = test.system_options.text("bin"); !bin.empty())
+      return look_for_server(table, bin, "", test);
+  for (const std::string& version : wanted_versions(servers, test))
+    if (is_local_version(table, version)) look_for_server(table, "", version, test);
+}
+
+}  // namespace
+
+void warn_of_unused_operations(const TestArguments& test, const System& system) {
+  static std::set<std::string> warned;  // A matrix has many runs of one system.
+  const auto* described = dynamic_cast<const HasDescription*>(&system);
+  if (described == nullptr || !warned.insert(test.system).second) return;
+  for (const UnusedOperation& unused : unused_operations(system))
+    std::fprintf(stderr, "clew: warning: %s: no workload will use the operation '%s'; %s\n",
+                 described->place_of(unused.name).c_str(), unused.name.c_str(),
+                 unused.advice.c_str());
+}
+
+void need_local_programs(const TestArguments& test, const System& system) {
+  if (const auto* versions = dynamic_cast<const HasVersions*>(&system))
+    need_local_servers(test, versions->servers());
+  if (const auto* described = dynamic_cast<const HasDescription*>(&system))
+    described->need_programs();
+}
+
+void need_possible_faults(const TestArguments& test, const System& system,
+                          std::vector<FaultRecord> schedule) {
+  const bool in_lab = !test.ssh.is_used() && test.existing.empty();
+  if (in_lab && std::any_of(schedule.begin(), schedule.end(), needs_lossy_disks))
+    if (const std::string why = FuseDisk::why_not(); !why.empty())
+      throw EnvironmentError("no disk can lose anything here: " + why +
+                             "; ./clew doctor tells what is missing");
+  const PlannedCluster cluster(test);
+  if (test.schedule.empty()) give_up_impossible_parameters(schedule, cluster, system);
+  for (const FaultRecord& entry : schedule)
+    if (const std::string why = why_impossible(entry, cluster, system); !why.empty())
+      throw EnvironmentError(why);
+}
+
+void need_writable_store(const std::filesystem::path& folder) {
+  std::error_code error;
+  std::filesystem::path existing = std::filesystem::absolute(folder);
+  while (!std::filesystem::exists(existing, error) && existing.has_relative_path())
+    existing = existing.parent_path();
+  int why = ENOTDIR;
+  if (std::filesystem::is_directory(existing, error))
+    why = ::access(existing.c_str(), W_OK | X_OK) == 0 ? 0 : errno;
+  if (why != 0)
+    throw EnvironmentError("cannot make the folder " + folder.string() + ": " +
+                           std::generic_category().message(why) +
+                           "; choose another one with --store DIR");
+}
+
+}  // namespace clew

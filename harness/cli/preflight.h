@@ -1,0 +1,29 @@
+#pragma once
+
+#include <filesystem>
+#include <vector>
+
+#include "harness/cli/options/arguments.h"
+#include "harness/fault_record.h"
+#include "harness/system.h"
+
+namespace clew {
+
+// What can be known about a run without fetching or starting anything. Each check throws the error
+// that the run itself would end with.
+
+// Prints one warning for each operation of a TOML-defined system that no workload will use.
+void warn_of_unused_operations(const TestArguments& test, const System& system);
+
+// --bin, versions that are paths, and the programs that a TOML file names.
+void need_local_programs(const TestArguments& test, const System& system);
+
+// Whether the system, the number of nodes and the kind of cluster allow each fault. What machines
+// behind SSH can do is known only after logging in.
+void need_possible_faults(const TestArguments& test, const System& system,
+                          std::vector<FaultRecord> schedule);
+
+// Whether `folder`, in the store, exists or can be created.
+void need_writable_store(const std::filesystem::path& folder);
+
+}  // namespace clew

@@ -1,0 +1,57 @@
+#include "harness/systems/described/programs.h"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <sstream>
+
+#include "harness/error.h"
+#include "harness/nearest.h"
+#include "harness/systems/described/plain_system.h"
+
+namespace clew {
+namespace {
+
+bool depends_on_version(const DescribedService& service) {
+  const std::vector<std::string> names = service.command.front().names();
+  return contains(names, "program") || contains(names, "version");
+}
+
+// PlainSystem::prepare() finds the programs of services. Given nothing else, it runs none.
+void need_service_programs(Description what, const Variables& options) {
+  if (!what.version_command.empty())
+    what.services.push_back({.command = what.version_command, .line = 1});
+  std::erase_if(what.services, depends_on_version);
+  what.version_command.clear();
+  what.client_command.clear();
+  Options given;
+  for (DescribedOption& option : what.options) {
+    option.flag = false;
+    given.set(option.name, {options.at(option.name)});
+  }
+  PlainSystem(what, given).prepare({});
+}
+
+void need_client_program(const Description& what, Variables values) {
+  values["here"] = what.folder.string();
+  const std::string name = what.client_command.front().fill(values);
+  if (name.empty()) return;  // An option that was not given: the next word is the program.
+  if (::access((what.folder / name).c_str(), X_OK) == 0) return;
+  const char* path = std::getenv("PATH");
+  std::istringstream folders(std::string(path != nullptr ? path : "") + ":/usr/bin:/bin");
+  if (name.find('/') == std::string::npos)
+    for (std::string folder; std::getline(folders, folder, ':');)
+      if (::access((what.folder / folder / name).c_str(), X_OK) == 0) return;
+  throw EnvironmentError(what.place(what.speaks.begin()->second) + ": the client program '" + name +
+                         "' cannot be executed; install it, or write its path");
+}
+
+}  // namespace
+
+void need_described_programs(const Description& what, const Variables& options) {
+  need_service_programs(what, options);
+  if (!what.client_command.empty()) need_client_program(what, options);
+}
+
+}  // namespace clew
