@@ -138,8 +138,20 @@ class GrpcConnection::Session {
   void receive(Deadline deadline) {
     if (left(deadline) == Nanos{0}) throw ByteStream::Broken{"timed out"};
     const std::string bytes = stream_.take_some(deadline);
+    need_http2(bytes);
     need_success(nghttp2_session_mem_recv(
         http2_, reinterpret_cast<const std::uint8_t*>(bytes.data()), bytes.size()));
+  }
+
+  // A server begins with a SETTINGS frame. nghttp2 would silently ignore one of another protocol.
+  void need_http2(std::string_view bytes) {
+    constexpr std::size_t type_at = 3;  // After the length.
+    if (received_ <= type_at && received_ + bytes.size() > type_at) {
+      const char type = bytes[type_at - received_];
+      if (type != NGHTTP2_SETTINGS && type != NGHTTP2_GOAWAY)
+        throw ByteStream::Broken{"malformed answer: the server does not speak gRPC without TLS"};
+    }
+    received_ += bytes.size();
   }
 
   GrpcResult answer() const {
@@ -191,6 +203,7 @@ class GrpcConnection::Session {
   const std::string authority_;
   nghttp2_session* http2_ = nullptr;
   Call call_;
+  std::size_t received_ = 0;  // Bytes, on this connection.
   bool usable_ = true;
 };
 

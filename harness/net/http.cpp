@@ -1,9 +1,14 @@
 #include "harness/net/http.h"
 
 #include <algorithm>
+#include <array>
+#include <boost/asio/buffer.hpp>
+#include <boost/beast/http/parser.hpp>
+#include <boost/beast/http/string_body.hpp>
 #include <cctype>
 #include <cerrno>
-#include <charconv>
+#include <limits>
+#include <nlohmann/json.hpp>
 #include <optional>
 #include <utility>
 
@@ -37,20 +42,6 @@ std::string lower(std::string_view text) {
   return out;
 }
 
-std::string_view trim(std::string_view text) {
-  const auto first = text.find_first_not_of(" \t");
-  if (first == std::string_view::npos) return {};
-  return text.substr(first, text.find_last_not_of(" \t") - first + 1);
-}
-
-// A number of digits only: no sign, no space, nothing behind it.
-std::optional<std::size_t> parse_size(std::string_view text, int base) {
-  std::size_t size = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), size, base);
-  if (text.empty() || error != std::errc{} || end != text.data() + text.size()) return std::nullopt;
-  return size;
-}
-
 // Bytes of a server in the words of an error line: short, and nothing a terminal could obey.
 std::string in_quotes(std::string_view text) {
   std::string out = "'";
@@ -58,60 +49,72 @@ std::string in_quotes(std::string_view text) {
   return out + (text.size() > 60 ? "...'" : "'");
 }
 
-// Reads one answer from the socket, byte-exact.
-class AnswerReader {
+constexpr std::string_view malformed_prefix = "malformed answer";
+constexpr std::string_view length_advice = "the server must send Content-Length";
+
+Broken malformed(const std::string& what) { return {std::string(malformed_prefix) + ": " + what}; }
+
+// No proper prefix of such a body is another JSON value. A number needs whitespace after it: "7"
+// may be what is left of "71".
+bool is_complete_json(const std::string& body) {
+  return !body.empty() && std::isdigit(static_cast<unsigned char>(body.back())) == 0 &&
+         nlohmann::json::accept(body);
+}
+
+// Feeds the bytes of one response to Beast's parser, within the limits and the deadline.
+class ResponseReader {
  public:
-  AnswerReader(Wire& wire, const HttpLimits& limits, Deadline deadline,
-               const std::function<void(std::string_view)>& on_piece, bool tell_headers)
+  ResponseReader(Wire& wire, const HttpLimits& limits, Deadline deadline,
+                 const std::function<void(std::string_view)>& on_piece, bool tell_headers)
       : wire_(wire),
         deadline_(deadline),
-        header_left_(limits.header_bytes),
         limits_(limits),
         on_piece_(on_piece),
         tell_headers_(tell_headers) {}
 
-  // Throws Broken unless a whole answer came.
+  // Throws Broken unless the response ended in an orderly way.
   HttpResult read() {
-    HttpResult result;
-    read_status_line(result);
-    read_headers();
-    // These have no body, whatever their headers say (RFC 9112, 6.3).
-    const bool bodiless = result.status == 204 || result.status == 304;
-    if (bodiless) {
-      if (chunked_ || length_.value_or(0) != 0) throw Broken{"malformed answer: unexpected body"};
-    } else if (chunked_) {
-      read_chunks(result.body);
-    } else if (length_) {
-      if (*length_ > limits_.body_bytes) throw Broken{"malformed answer: body too long"};
-      read_bytes(*length_, result.body);
-    } else {
-      throw Broken{"malformed answer: neither Content-Length nor chunked"};
-    }
-    result.headers = std::move(headers_);
-    result.fate = HttpResult::Fate::answered;
-    return result;
+    HttpResult result{.fate = HttpResult::Fate::answered};
+    do { result.status = read_header(); } while (result.status < 200);
+    if (tell_headers_)
+      for (const auto& field : parser_->get())
+        result.headers[lower(std::string(field.name_string()))] = std::string(field.value());
+    const bool until_close = parser_->need_eof();
+    const bool streams = on_piece_ && (parser_->chunked() || (until_close && result.status == 200));
+    read_body(streams);
+    result.body = std::move(parser_->get().body());
+    if (!until_close || streams || is_complete_json(result.body)) return result;
+    // A server that is starting may report that in any form; its next response may be usable.
+    const bool temporary = result.status >= 500;
+    return {.fate = HttpResult::Fate::lost,
+            .error = "HTTP " + std::to_string(result.status) + " " + in_quotes(result.body) +
+                     " has no length and may have been cut short" +
+                     (temporary ? "" : "; " + std::string(length_advice) + " or complete JSON"),
+            .unverified = UnverifiedResponse{.status = result.status,
+                                             .body = std::move(result.body),
+                                             .headers = std::move(result.headers)}};
   }
 
   // May the connection carry another request?
-  bool keeps_alive() const { return keep_alive_ && position_ == buffer_.size(); }
+  bool keeps_alive() const {
+    return parser_->keep_alive() && parser_->get().version() == 11 && pending().empty();
+  }
 
  private:
-  void fill() {
-    if (position_ == buffer_.size()) {
-      buffer_.clear();
-      position_ = 0;
-    }
-    char chunk[16 * 1024];
+  std::string_view pending() const { return std::string_view(buffer_).substr(position_); }
+
+  // False at the end of the stream. A reset is an error, never an end.
+  bool receive() {
+    buffer_.erase(0, std::exchange(position_, 0));
+    std::array<char, std::size_t{16} << 10> bytes;
     for (;;) {
-      const ssize_t n = wire_.recv(chunk, sizeof chunk);
+      const ssize_t n = wire_.recv(bytes.data(), bytes.size());
       if (n > 0) {
         anything_ = true;
-        buffer_.append(chunk, static_cast<std::size_t>(n));
-        return;
+        buffer_.append(bytes.data(), static_cast<std::size_t>(n));
+        return true;
       }
-      if (n == 0)
-        throw Broken{anything_ ? "connection closed in the middle of the answer"
-                               : "connection closed before the answer"};
+      if (n == 0) return false;
       if (errno == EAGAIN || errno == EWOULDBLOCK) {
         if (!wire_.await(deadline_)) throw Broken{"timed out waiting for the answer"};
       } else if (errno != EINTR) {
@@ -120,105 +123,106 @@ class AnswerReader {
     }
   }
 
-  // The next line without its CRLF. All lines of an answer share one budget.
-  std::string read_line() {
-    std::string line;
-    for (;;) {
-      if (position_ == buffer_.size()) fill();
-      const char c = buffer_[position_++];
-      if (header_left_-- == 0) throw Broken{"malformed answer: header too long"};
-      line += c;
-      if (c != '\n') continue;
-      if (line.size() < 2 || line[line.size() - 2] != '\r')
-        throw Broken{"malformed answer: a line without CR in " + in_quotes(line)};
-      line.resize(line.size() - 2);
-      return line;
+  void need_more() {
+    if (!receive())
+      throw Broken{anything_ ? "connection closed in the middle of the answer"
+                             : "connection closed before the answer"};
+  }
+
+  // One step of the parser: part of the header, a chunk size, or body bytes. False if it needs
+  // more input. Everything but the body counts against one limit.
+  bool parse() {
+    const std::size_t body_before = parser_->get().body().size();
+    boost::beast::error_code error;
+    const std::size_t used =
+        parser_->put(boost::asio::buffer(pending().data(), pending().size()), error);
+    position_ += used;
+    overhead_ += used - (parser_->get().body().size() - body_before);
+    const bool incomplete = error == boost::beast::http::error::need_more;
+    if (error == boost::beast::http::error::header_limit ||
+        overhead_ + (incomplete ? pending().size() : 0) > limits_.header_bytes)
+      throw malformed("header too long");
+    if (error == boost::beast::http::error::body_limit ||
+        parser_->get().body().size() > limits_.body_bytes)
+      throw malformed("body too long");
+    if (error && !incomplete) throw malformed(error.message() + " in " + in_quotes(pending()));
+    return !incomplete;
+  }
+
+  // The parser would wait for more bytes from a server of another protocol. It also insists on a
+  // space after the status code, which simple servers omit along with the reason phrase.
+  void await_status_code() {
+    static constexpr std::string_view version = "HTTP/1.";
+    constexpr std::size_t code_end = std::string_view("HTTP/1.1 200").size();
+    for (;; need_more()) {
+      if (!version.starts_with(pending().substr(0, version.size())))
+        throw malformed(in_quotes(pending()) + " is not an HTTP/1.x status line");
+      if (pending().size() > code_end) break;
     }
+    if (pending()[code_end] == '\r') buffer_.insert(position_ + code_end, " ");
   }
 
-  void read_bytes(std::size_t count, std::string& out) {
-    while (count > 0) {
-      if (position_ == buffer_.size()) fill();
-      const std::size_t n = std::min(count, buffer_.size() - position_);
-      out.append(buffer_, position_, n);
-      position_ += n;
-      count -= n;
-    }
+  // Returns the status code.
+  int read_header() {
+    parser_.emplace();
+    parser_->header_limit(static_cast<std::uint32_t>(limits_.header_bytes));
+    // The parser's own limit would add up all chunks of a stream.
+    parser_->body_limit(std::numeric_limits<std::uint64_t>::max());
+    parser_->on_chunk_header(on_chunk_header_);
+    await_status_code();
+    while (!parser_->is_header_done())
+      if (pending().empty() || !parse()) need_more();
+    const auto& header = parser_->get();
+    const auto status = static_cast<int>(header.result_int());
+    // After 101 the connection carries another protocol, and no request here asks for one.
+    if (status < 100 || status == 101 || status > 599)
+      throw malformed("unexpected status " + std::to_string(status));
+    const auto coding = boost::beast::http::field::transfer_encoding;
+    if (header.count(coding) > 1 ||
+        (header.count(coding) == 1 && lower(std::string(header[coding])) != "chunked"))
+      throw malformed("Transfer-Encoding " + in_quotes(std::string(header[coding])));
+    const std::uint64_t length = parser_->content_length().value_or(0);
+    if (parser_->is_done() && (length != 0 || parser_->chunked()))
+      throw malformed("unexpected body");
+    if (length > limits_.body_bytes) throw malformed("body too long");
+    return status;
   }
 
-  void read_status_line(HttpResult& result) {
-    const std::string line = read_line();
-    const bool shaped = line.size() >= 12 && line.starts_with("HTTP/1.") &&
-                        (line[7] == '0' || line[7] == '1') && line[8] == ' ' &&
-                        (line.size() == 12 || line[12] == ' ');
-    const auto status = parse_size(shaped ? std::string_view(line).substr(9, 3) : "", 10);
-    // We never ask for "100 Continue" or an upgrade, so 1xx is as odd as 999.
-    if (!status || *status < 200 || *status > 599)
-      throw Broken{"malformed answer: " + in_quotes(line) + " is no HTTP status line"};
-    result.status = static_cast<int>(*status);
-    keep_alive_ = line[7] == '1';
-  }
-
-  void read_headers() {
-    for (;;) {
-      const std::string line = read_line();
-      if (line.empty()) break;
-      const auto colon = line.find(':');
-      if (colon == std::string::npos || colon == 0 || line.find_first_of(" \t") < colon)
-        throw Broken{"malformed answer: " + in_quotes(line) + " is no header"};
-      const std::string name = lower(std::string_view(line).substr(0, colon));
-      const std::string_view value = trim(std::string_view(line).substr(colon + 1));
-      take_header(name, value);
-      if (tell_headers_) headers_[name] = value;
-    }
-    if (chunked_ && length_) throw Broken{"malformed answer: both Content-Length and chunked"};
-  }
-
-  void take_header(const std::string& name, std::string_view value) {
-    if (name == "content-length") {
-      const auto length = parse_size(value, 10);
-      if (!length || (length_ && *length_ != *length))
-        throw Broken{"malformed answer: Content-Length " + in_quotes(value)};
-      length_ = length;
-    } else if (name == "transfer-encoding") {
-      if (chunked_ || lower(value) != "chunked")
-        throw Broken{"malformed answer: Transfer-Encoding " + in_quotes(value)};
-      chunked_ = true;
-    } else if (name == "connection") {
-      if (lower(value).find("close") != std::string::npos) keep_alive_ = false;
-    }
-  }
-
-  void read_chunks(std::string& body) {
-    for (;;) {
-      const std::string line = read_line();
-      const auto size = parse_size(trim(std::string_view(line).substr(0, line.find(';'))), 16);
-      if (!size) throw Broken{"malformed answer: " + in_quotes(line) + " is no chunk size"};
-      if (*size == 0) break;
-      if (*size > limits_.body_bytes - body.size()) throw Broken{"malformed answer: body too long"};
-      read_bytes(*size, body);
-      if (!read_line().empty()) throw Broken{"malformed answer: a chunk longer than its size"};
-      if (!on_piece_) continue;
+  void read_body(bool streams) {
+    // Older versions of Beast assert that they are given at least the shortest chunked body.
+    constexpr std::string_view no_chunks = "0\r\n\r\n";
+    while (parser_->chunked() && pending().size() < no_chunks.size() &&
+           (pending().empty() || pending().front() == '0'))
+      need_more();
+    while (!parser_->is_done()) {
+      if (pending().empty() && parser_->need_eof() && !receive()) return;
+      if (pending().empty() || !parse()) need_more();
+      std::string& body = parser_->get().body();
+      if (!streams || body.empty() || body.size() < chunk_size_) continue;
       on_piece_(std::exchange(body, {}));
-      header_left_ = limits_.header_bytes;
-    }
-    while (!read_line().empty()) {  // Trailers tell us nothing.
+      overhead_ = 0;
+      if (left(deadline_) == Nanos{0}) throw Broken{"timed out waiting for the answer"};
     }
   }
 
   Wire& wire_;
   Deadline deadline_;
-  std::size_t header_left_;
   HttpLimits limits_;
   const std::function<void(std::string_view)>& on_piece_;
   const bool tell_headers_;
-  std::map<std::string, std::string> headers_{};
   std::string buffer_{};
-  std::size_t position_ = 0;
+  std::size_t position_ = 0;  // In buffer_: what the parser has consumed.
+  std::size_t overhead_ = 0;  // Bytes of headers, chunk sizes and trailers.
+  std::uint64_t chunk_size_ = 0;
   bool anything_ = false;
-  bool keep_alive_ = true;
-  bool chunked_ = false;
-  std::optional<std::size_t> length_{};
+  std::function<void(std::uint64_t, boost::beast::string_view, boost::beast::error_code&)>
+      on_chunk_header_ = [this](std::uint64_t size, boost::beast::string_view /*extensions*/,
+                                boost::beast::error_code& error) {
+        chunk_size_ = size;
+        if (size > limits_.body_bytes) error = boost::beast::http::error::body_limit;
+      };
+  // A new one after each interim response.
+  std::optional<boost::beast::http::response_parser<boost::beast::http::string_body>> parser_{};
 };
 
 std::string text_of(const HttpRequest& request, const std::string& host) {
@@ -250,6 +254,11 @@ std::string post_request(const std::string& host, std::string_view path, std::st
 }
 
 }  // namespace
+
+bool is_protocol_error(std::string_view error) {
+  return error.find(malformed_prefix) != std::string_view::npos ||
+         error.find(length_advice) != std::string_view::npos;
+}
 
 HttpConnection::HttpConnection(Wire wire, std::string host, HttpLimits limits)
     : wire_(std::move(wire)), host_(std::move(host)), limits_(limits) {}
@@ -284,7 +293,7 @@ HttpResult HttpConnection::exchange(std::string_view request, Deadline deadline,
     if (!wire.quiet()) throw Broken{"the server had closed the connection"};
     if (left(deadline) == Nanos{0}) throw Broken{"no time left to send"};
     write_all(wire, request, deadline, written);
-    AnswerReader reader(wire, limits_, deadline, on_piece, tell_headers);
+    ResponseReader reader(wire, limits_, deadline, on_piece, tell_headers);
     result = reader.read();
     if (reader.keeps_alive()) wire_ = std::move(wire);
   } catch (const Broken& broken) {

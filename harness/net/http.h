@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -24,6 +25,14 @@ struct HttpRequest {
   bool tell_headers = false;                                   // Fill HttpResult::headers.
 };
 
+// A response that ended when the connection closed, with a body that does not show its own end. A
+// server that is killed closes its connections too, so only the status and headers are certain.
+struct UnverifiedResponse {
+  int status = 0;
+  std::string body{};
+  std::map<std::string, std::string> headers{};
+};
+
 // What became of one request.
 struct HttpResult {
   enum class Fate : std::uint8_t {
@@ -36,7 +45,12 @@ struct HttpResult {
   std::string body{};
   std::map<std::string, std::string> headers{};  // Where they were asked for; names in lower case.
   std::string error{};                           // Why, unless answered.
+  std::optional<UnverifiedResponse> unverified{};  // Only if `lost`.
 };
+
+// Whether an error text reports a response that the client can never use, so that waiting for the
+// server does not help. The clients of other protocols use the same words.
+bool is_protocol_error(std::string_view error);
 
 // What an answer may take. One that takes more is malformed.
 struct HttpLimits {
@@ -56,8 +70,9 @@ struct HttpLimits {
 // before the first byte is written, and answers `not_sent`. If the server closes
 // later than that, the request is `lost`, as it has to be.
 //
-// An answer without a length (its end marked by closing) is refused: nobody could
-// tell it from one that was cut short.
+// Interim (1xx) responses are skipped. A response without a length, which ends when the
+// connection closes, is `answered` only if its body is complete JSON. Any other body could have
+// been cut short by a crash: see UnverifiedResponse.
 class HttpConnection {
  public:
   // `host`: for the Host header, "10.88.0.1:2379".

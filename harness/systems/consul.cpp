@@ -166,7 +166,13 @@ class Consul final : public System,
     std::set<std::pair<std::string, std::int64_t>> leaders;
     for (const Node& node : cluster.nodes()) {
       const auto claim = leadership(cluster, node, soon());
-      if (!claim) return node.name + " does not answer; its log: " + log_of(cluster, node);
+      if (!claim) {
+        const Completion read =
+            ConsulClient(cluster, node, {}).invoke({.f = "read", .key = "ready"}, soon());
+        return node.name + " does not answer" +
+               (is_protocol_error(read.error) ? ": " + read.error : "") +
+               "; its log: " + log_of(cluster, node);
+      }
       if (claim->leader.empty()) return node.name + " knows no leader";
       leaders.emplace(claim->leader, claim->term);
       if (leaders.size() > 1)

@@ -3,6 +3,7 @@
 #include <thread>
 
 #include "harness/error.h"
+#include "harness/net/http.h"
 
 namespace clew {
 
@@ -18,6 +19,7 @@ void await_readiness(const Cluster& cluster, const std::string& system, Deadline
           throw EnvironmentError(
               system + " is not ready: " + server.text() + " " + status.ending +
               "; its log: " + cluster.machine(node).kept_log(server.service).string());
+    if (is_protocol_error(found)) break;
     std::this_thread::sleep_for(std::chrono::milliseconds(20));
   }
   throw EnvironmentError(system + " is not ready: " + found);

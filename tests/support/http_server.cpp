@@ -50,6 +50,13 @@ bool Peer::read_request() {
   }
 }
 
+std::string Peer::read_some() {
+  std::string bytes(4096, '\0');
+  const ssize_t n = ::recv(fd_.get(), bytes.data(), bytes.size(), 0);
+  bytes.resize(n > 0 ? static_cast<std::size_t>(n) : 0);
+  return bytes;
+}
+
 void Peer::send(std::string_view bytes) {
   while (!bytes.empty()) {
     const ssize_t n = ::send(fd_.get(), bytes.data(), bytes.size(), MSG_NOSIGNAL);

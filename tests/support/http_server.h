@@ -25,6 +25,8 @@ class Peer {
   // Reads one whole request (header and Content-Length); false when the client went away. Every
   // request is noted with the server, also one that came only in part.
   bool read_request();
+  // For other protocols: the next bytes that arrive; empty when the client went away.
+  std::string read_some();
   void send(std::string_view bytes);  // A client that went away is no error.
   void close() { fd_.reset(); }
   // Closes with RST instead of FIN.

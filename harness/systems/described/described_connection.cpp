@@ -54,6 +54,33 @@ std::vector<std::string> filled_words(const std::vector<Template>& words,
   return out;
 }
 
+// Whether a response with this status means the same to `verb` whatever its body is.
+bool ignores_body(const std::string& name, const DescribedVerb& verb, int status) {
+  const StoreAnswer bodiless(status, "");
+  for (const auto* rules : {&verb.fail, &verb.refused, &verb.absent, &verb.ok}) {
+    const bool inspects_body = std::any_of(rules->begin(), rules->end(), [&](const auto& rule) {
+      return (rule.status == 0 || rule.status == status) &&
+             (!rule.text.empty() || !rule.at.empty() || rule.is || rule.something);
+    });
+    if (inspects_body) return false;
+    if (!bodiless.fits(*rules)) continue;
+    const bool returns_value =
+        verb.has_value || name == "read" || name == "dequeue" || name == "txn";
+    return rules != &verb.ok || !returns_value;
+  }
+  return true;
+}
+
+// The same for any request of the description. Of a membership change only the status counts.
+bool ignores_body(const Description& system, const RequestTemplate& request, int status) {
+  for (const auto& [name, verb] : system.verbs)
+    if (&verb.request == &request) return ignores_body(name, verb, status);
+  if (system.members)
+    for (const auto& [name, change] : system.members->changes)
+      if (&change == &request) return true;
+  return false;
+}
+
 }  // namespace
 
 DescribedReply DescribedConnection::ask(const RequestTemplate& request, const Variables& own,
@@ -62,14 +89,15 @@ DescribedReply DescribedConnection::ask(const RequestTemplate& request, const Va
   if (!request.is_redis()) {
     HttpRequest http = http_request(request, own, others);
     if (!sent_by.path.empty()) http.path = sent_by.path;
-    return ask_http(http, deadline);
+    return ask_http(http, request, deadline);
   }
   Variables all = own;
   all.insert(others.begin(), others.end());
   return ask_redis(filled_words(request.words, all), others, deadline, sent_by.asking);
 }
 
-DescribedReply DescribedConnection::ask_http(const HttpRequest& request, Deadline deadline) {
+DescribedReply DescribedConnection::ask_http(const HttpRequest& request,
+                                             const RequestTemplate& source, Deadline deadline) {
   using Fate = HttpResult::Fate;
   HttpResult result{.fate = Fate::not_sent};
   if (http_ && http_->open()) result = http_->send(request, deadline);
@@ -78,6 +106,13 @@ DescribedReply DescribedConnection::ask_http(const HttpRequest& request, Deadlin
     if (!socket) return {.error = result.error};
     http_.emplace(std::move(socket), address());
     result = http_->send(request, deadline);
+  }
+  if (result.unverified && ignores_body(system_, source, result.unverified->status)) {
+    UnverifiedResponse response = *std::move(result.unverified);
+    result = {.fate = Fate::answered,
+              .status = response.status,
+              .body = std::move(response.body),
+              .headers = std::move(response.headers)};
   }
   if (result.fate == Fate::answered) {
     auto redirect = redirect_in(result, address());

@@ -34,7 +34,8 @@ class DescribedConnection {
                      Deadline deadline, const Redirect& sent_by = {});
 
  private:
-  DescribedReply ask_http(const HttpRequest& request, Deadline deadline);
+  DescribedReply ask_http(const HttpRequest& request, const RequestTemplate& source,
+                          Deadline deadline);
   DescribedReply ask_redis(const std::vector<std::string>& words, const Variables& others,
                            Deadline deadline, bool asking);
   std::string dial_redis(const Variables& others, Deadline deadline);

@@ -154,6 +154,8 @@ void PlainSystem::await_ready(Cluster& cluster, Deadline deadline) {
   while (left(deadline) > Nanos{0}) {
     std::string found = find_obstacle(cluster, deadline);
     if (found.empty()) return;
+    if (!rehearsed_ && is_protocol_error(found))
+      throw EnvironmentError(what_.title + " is not ready: " + found);
     if (left(deadline) > Nanos{0}) obstacle = std::move(found);  // Else it had no time to answer.
     std::this_thread::sleep_for(look_again_after);
   }

@@ -137,9 +137,8 @@ TEST(Http, AnAnswerThatIsNotHttpIsLost) {
       "HTTP/2.0 200 OK\r\n\r\n",
       "HTTP/1.1 20 OK\r\nContent-Length: 0\r\n\r\n",
       "HTTP/1.1 2000 OK\r\nContent-Length: 0\r\n\r\n",
-      "HTTP/1.1 100 Continue\r\n\r\n" + std::string(plain),
+      "HTTP/1.1 101 Switching Protocols\r\n\r\n" + std::string(plain),
       "HTTP/1.1 200 OK\nContent-Length: 0\n\n",
-      "HTTP/1.1 200 OK\r\n\r\nno length",
       "HTTP/1.1 200 OK\r\nContent-Length: -1\r\n\r\n",
       "HTTP/1.1 200 OK\r\nContent-Length: 1x\r\n\r\na",
       "HTTP/1.1 200 OK\r\nContent-Length: 99999999999999999999999\r\n\r\na",
@@ -160,6 +159,102 @@ TEST(Http, AnAnswerThatIsNotHttpIsLost) {
     EXPECT_NE(result.error.find("malformed answer"), std::string::npos)
         << bytes << " gave " << result.error;
   }
+}
+
+TEST(Http, InterimResponsesAreSkipped) {
+  const HttpServer server([](Peer& peer) {
+    while (peer.read_request())
+      peer.send("HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 103 Early Hints\r\nLink: </a>\r\n\r\n" +
+                std::string(plain));
+  });
+  auto connection = connect(server);
+  for (int i = 0; i < 2; ++i) {
+    const auto result = connection.send({.path = "/", .tell_headers = true}, soon());
+    ASSERT_EQ(result.fate, Fate::answered) << result.error;
+    EXPECT_EQ(result.status, 200);
+    EXPECT_EQ(result.body, "{\"a\":1}");
+    EXPECT_FALSE(result.headers.contains("link"));
+  }
+  EXPECT_EQ(server.requests().size(), 2U);
+  EXPECT_EQ(after("HTTP/1.1 102 Processing\r\n\r\n").fate, Fate::lost);
+  std::string endless;
+  for (int i = 0; i < 1000; ++i) endless += "HTTP/1.1 102 Processing\r\n\r\n";
+  EXPECT_EQ(after(endless + std::string(plain)).error, "malformed answer: header too long");
+}
+
+TEST(Http, TheReasonPhraseMayBeMissing) {
+  EXPECT_EQ(after("HTTP/1.1 200\r\nContent-Length: 2\r\n\r\nok").body, "ok");
+}
+
+TEST(Http, ACloseDelimitedBodyCountsOnlyIfItIsCompleteJson) {
+  const std::string header = "HTTP/1.0 200 OK\r\n\r\n";
+  for (const std::string body : {R"({"a":[1,{"b":"}"}]})", "[1,2]", "\"text\"", "true", "71\n"}) {
+    const auto complete = after(header + body);
+    EXPECT_EQ(complete.fate, Fate::answered) << complete.error;
+    EXPECT_EQ(complete.body, body);
+    for (std::size_t cut = 0; cut < body.size(); ++cut) {
+      const auto result = after(header + body.substr(0, cut));
+      EXPECT_EQ(result.fate, Fate::lost) << body.substr(0, cut);
+      EXPECT_EQ(result.status, 0);
+      EXPECT_TRUE(is_protocol_error(result.error)) << result.error;
+      ASSERT_TRUE(result.unverified);
+      EXPECT_EQ(result.unverified->status, 200);
+    }
+  }
+  EXPECT_FALSE(is_protocol_error(after("HTTP/1.0 503 Busy\r\n\r\nstarting").error));
+  EXPECT_EQ(after(header + "[1,2,3,4,5]", {.body_bytes = 10}).error,
+            "malformed answer: body too long");
+}
+
+TEST(Http, AResetDoesNotEndACloseDelimitedBody) {
+  const HttpServer server([](Peer& peer) {
+    peer.read_request();
+    peer.send("HTTP/1.0 200 OK\r\n\r\n{}");
+    peer.reset();
+  });
+  const auto result = connect(server).post("/", "{}", soon());
+  EXPECT_EQ(result.fate, Fate::lost);
+  EXPECT_FALSE(result.unverified);
+}
+
+TEST(Http, AnotherProtocolIsRecognizedWhileTheConnectionStaysOpen) {
+  const HttpServer server([](Peer& peer) {
+    peer.read_request();
+    peer.send("+OK\r\n");
+    peer.await_close();
+  });
+  const auto result = connect(server).get("/", soon());
+  EXPECT_TRUE(is_protocol_error(result.error)) << result.error;
+}
+
+TEST(Http, AStreamDeliversEachChunkAtOnceAndMayExceedTheLimits) {
+  constexpr int chunks = 200;
+  std::promise<void> first_seen;
+  const HttpServer server([&first_seen](Peer& peer) {
+    peer.read_request();
+    peer.send("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n5\r\nevent\r\n");
+    EXPECT_EQ(first_seen.get_future().wait_for(20s), std::future_status::ready);
+    for (int i = 1; i < chunks; ++i) peer.send("5\r\nevent\r\n");
+    peer.send("5\r\nev");
+  });
+  std::vector<std::string> pieces;
+  const auto result = connect(server, {.header_bytes = 100, .body_bytes = 10})
+                          .stream({.path = "/"}, soon(), [&](std::string_view piece) {
+                            if (pieces.empty()) first_seen.set_value();
+                            pieces.emplace_back(piece);
+                          });
+  EXPECT_EQ(result.fate, Fate::lost);
+  EXPECT_EQ(pieces, std::vector<std::string>(chunks, "event"));
+}
+
+TEST(Http, AStreamMayBeCloseDelimited) {
+  const HttpServer server([](Peer& peer) {
+    peer.read_request();
+    peer.send("HTTP/1.0 200 OK\r\n\r\n{}\n{}\n");
+  });
+  std::string received;
+  connect(server).stream({.path = "/"}, soon(), [&](std::string_view piece) { received += piece; });
+  EXPECT_EQ(received, "{}\n{}\n");
 }
 
 TEST(Http, GarbageInAnErrorTextIsPrintable) {
