@@ -62,6 +62,7 @@ std::unique_ptr<System> attached(const std::string& name, std::unique_ptr<System
     throw UsageError(
         "--existing: clients of " + name +
         " need a cluster that clew has set up; leave it out, or describe yours: clew new my");
+  if (auto* tunes = dynamic_cast<TunesOwnCluster*>(system.get())) tunes->keep_cluster_settings();
   return std::make_unique<AttachedSystem>(name, std::move(system));
 }
 

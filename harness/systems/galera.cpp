@@ -13,8 +13,10 @@
 #include "harness/net/dial.h"
 #include "harness/node/process.h"
 #include "harness/system.h"
+#include "harness/systems/attached_system.h"
 #include "harness/systems/debian_package.h"
 #include "harness/systems/fetched.h"
+#include "harness/systems/galera_client.h"
 #include "harness/systems/readiness.h"
 #include "harness/systems/sql_client.h"
 #include "harness/systems/sql_errors.h"
@@ -69,6 +71,7 @@ safe_to_bootstrap: 1
 
 class Galera final : public System,
                      public Attachable,
+                     public TunesOwnCluster,
                      public HasManualRecovery,
                      public RaisesAlarms {
  public:
@@ -82,14 +85,15 @@ class Galera final : public System,
        "a read gives up after this long, or after --op-timeout"},
       {"suspect-timeout", OptionSpec::Kind::duration, "2s",
        "after this silence nodes ask whether another one is dead; Galera's own is 5s"},
-      {"sync-wait", OptionSpec::Kind::number, "7",
+      {"sync-wait", OptionSpec::Kind::number, "",
        "wsrep_sync_wait; 7: all wait for what was acknowledged before; 0: reads may return the "
-       "past"},
+       "past; default 7, but with --existing the cluster's own setting"},
       sql_login_option,
   }};
 
   explicit Galera(const Options& given)
-      : sync_wait_(given.number("sync-wait")),
+      : sync_wait_given_(given.has("sync-wait")),
+        sync_wait_(sync_wait_given_ ? given.number("sync-wait") : 7),
         node_args_(given.many("node-arg")),
         suspect_(std::chrono::duration<double>(given.duration("suspect-timeout")).count()) {
     if (sync_wait_ < 0 || sync_wait_ > 15)
@@ -139,7 +143,10 @@ class Galera final : public System,
         .make_schema(deadline);
   }
   std::unique_ptr<Client> connect(Cluster& cluster, const Node& node) override {
-    return std::make_unique<SqlClient>(cluster, node, client_);
+    return std::make_unique<GaleraClient>(cluster, node, client_);
+  }
+  void keep_cluster_settings() override {
+    if (!sync_wait_given_) client_.session.clear();
   }
 
   // Where a kill and a cut together take the majority away, all may wait for one for ever, and a
@@ -317,6 +324,7 @@ class Galera final : public System,
     return {};
   }
 
+  const bool sync_wait_given_;
   const std::int64_t sync_wait_;
   const std::vector<std::string> node_args_;
   const double suspect_;  // In seconds.

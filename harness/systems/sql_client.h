@@ -72,6 +72,10 @@ class SqlClient final : public Client {
   static std::vector<std::string> verbs(bool with_txn = false);
 
   Completion invoke(const Op& op, Deadline deadline) override;
+  // Runs a statement that changes nothing, on the connection of the operations.
+  SqlResult query(const std::string& statement, Deadline deadline) {
+    return server_.ask(statement, deadline);
+  }
 
  private:
   using How = Completion (SqlClient::*)(const Op& op, Deadline deadline);

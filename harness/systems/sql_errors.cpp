@@ -7,16 +7,18 @@ namespace {
 
 // Read in MariaDB 10.11 (sql/) and its wsrep-lib; the comment on each row names the place.
 constexpr std::array galera_rows{
-    // sql_parse.cc dispatch_command: the node belongs to no majority, or is not up to date yet.
-    SqlError{1047, "ER_UNKNOWN_COM_ERROR", true},
-    // wsrep_thd.h wsrep_override_error, for e_deadlock_error: another node's change came first, in
-    // the one order that all have (wsrep-lib transaction.cpp certify_commit).
-    SqlError{1213, "ER_LOCK_DEADLOCK", true},
     // sql_insert.cc write_record: the key is there.
     SqlError{1062, "ER_DUP_ENTRY", true},
 
-    // Likewise for e_error_during_commit: the group was lost with the change on its way. Three of
-    // three such inserts were there afterwards.
+    // wsrep_thd.h wsrep_override_error, for e_deadlock_error: usually a failed certification, but
+    // also a local abort while the group was lost with the write set in transit (wsrep-lib
+    // transaction.cpp certify_commit). GaleraClient tells the two apart.
+    SqlError{1213, "ER_LOCK_DEADLOCK", false},
+    // sql_parse.cc mysql_execute_command: the node is not ready. That is checked before execution,
+    // but also when wsrep_mysql_parse retries a statement after such an abort. See GaleraClient.
+    SqlError{1047, "ER_UNKNOWN_COM_ERROR", false},
+    // wsrep_override_error, for e_error_during_commit: the group was lost with the change on its
+    // way. Three of three such inserts were there afterwards.
     SqlError{1180, "ER_ERROR_DURING_COMMIT", false},
     // For e_timeout_error; also of locks.
     SqlError{1205, "ER_LOCK_WAIT_TIMEOUT", false},
@@ -28,15 +30,17 @@ constexpr std::array galera_rows{
 
 // Read in TiDB of January 2022; numbers: errno/errcode.go. A statement that is a transaction of its
 // own is answered after its commit, so these are errors of commits, too. Where the outcome is not
-// known TiDB hangs up without an answer (server/conn.go, ErrResultUndetermined).
+// known TiDB hangs up without an answer (server/conn.go, ErrResultUndetermined). With async commit
+// or 1PC that includes any error after an unanswered prewrite (client-go, 2pc.go execute).
 constexpr std::array tidb_rows{
     // store/driver/txn/error.go, of a prewrite: somebody has committed since this one began.
     SqlError{9007, "ErrWriteConflict", true},
-    // store/driver/error/error.go: the same, seen before the store was asked.
+    // client-go txn.go Commit: the same, found by the local latches before any prewrite.
     SqlError{8005, "ErrWriteConflictInTiDB", true},
-    // domain/schema_validator.go: looked at before the commit.
+    // domain/schema_checker.go: checked before the commit, or with async commit and 1PC before the
+    // prewrite (client-go, 2pc.go calculateMaxCommitTS).
     SqlError{8028, "ErrInfoSchemaChanged", true},
-    // store/driver/txn/txn_driver.go: locks are taken before anything is committed.
+    // executor/adapter.go handlePessimisticLockError: locks are taken before anything is committed.
     SqlError{1213, "ErrLockDeadlock", true},
     // store/driver/txn/error.go: the key is there.
     SqlError{1062, "ErrDupEntry", true},

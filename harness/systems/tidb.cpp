@@ -7,6 +7,7 @@
 
 #include "harness/error.h"
 #include "harness/system.h"
+#include "harness/systems/attached_system.h"
 #include "harness/systems/go_alarms.h"
 #include "harness/systems/readiness.h"
 #include "harness/systems/servers.h"
@@ -53,7 +54,11 @@ constexpr std::array<TidbTransactions, 4> tidb_transactions{{
      "a transaction that is repeated writes again what it had made of old values"},
 }};
 
-class Tidb final : public System, public Attachable, public HasVersions, public RaisesAlarms {
+class Tidb final : public System,
+                   public Attachable,
+                   public TunesOwnCluster,
+                   public HasVersions,
+                   public RaisesAlarms {
  public:
   static constexpr std::string_view name = "tidb";
   static constexpr std::string_view summary =
@@ -67,8 +72,7 @@ class Tidb final : public System, public Attachable, public HasVersions, public 
       {"read-timeout", OptionSpec::Kind::duration, "1s", "a read gives up after this long"},
       {"transactions", OptionSpec::Kind::text, "locking",
        "of bank and write-skew: locking (SELECT ... FOR UPDATE), plain, optimistic, or retry, "
-       "which "
-       "lose changes"},
+       "which lose changes; TiDB 8 and later never retry, so there retry equals optimistic"},
       sql_login_option,
   }};
 
@@ -79,16 +83,13 @@ class Tidb final : public System, public Attachable, public HasVersions, public 
         mode_(mode_of(given.text("transactions"))) {
     if (staleness_ < 0 || staleness_ > 60)
       throw UsageError("--read-staleness: must be between 0 and 60");
-    client_ = {
-        .port = tidb_port,
-        .login = sql_login(given),
-        // The store that it carries along lost money with these.
-        .session = {"SET SESSION tidb_enable_async_commit = 0", "SET SESSION tidb_enable_1pc = 0"},
-        .definitely_refused =
-            [](int code) { return clew::definitely_refused(tidb_errors(), code); },
-        .read_timeout = given.duration("read-timeout"),
-        .begin = std::string(mode_.begin),
-        .locking = std::string(mode_.locking)};
+    client_ = {.port = tidb_port,
+               .login = sql_login(given),
+               .definitely_refused =
+                   [](int code) { return clew::definitely_refused(tidb_errors(), code); },
+               .read_timeout = given.duration("read-timeout"),
+               .begin = std::string(mode_.begin),
+               .locking = std::string(mode_.locking)};
     if (staleness_ > 0)
       client_.session.push_back("SET SESSION tidb_read_staleness = -" + std::to_string(staleness_));
     if (!mode_.session.empty()) client_.session.emplace_back(mode_.session);
@@ -136,8 +137,14 @@ class Tidb final : public System, public Attachable, public HasVersions, public 
         .make_schema(deadline);
   }
   std::unique_ptr<Client> connect(Cluster& cluster, const Node& node) override {
-    return std::make_unique<SqlClient>(cluster, node, client_);
+    SqlClientOptions client = client_;
+    // The embedded store lost money with these. A cluster on TiKV commits that way by default.
+    if (embedded_store_)
+      client.session.insert(client.session.begin(), {"SET SESSION tidb_enable_async_commit = 0",
+                                                     "SET SESSION tidb_enable_1pc = 0"});
+    return std::make_unique<SqlClient>(cluster, node, client);
   }
+  void keep_cluster_settings() override { embedded_store_ = false; }
 
   Servers& servers() override { return servers_; }
   std::string why_no_step(const std::string& /*from*/, const std::string& /*to*/) const override {
@@ -163,6 +170,7 @@ class Tidb final : public System, public Attachable, public HasVersions, public 
   const std::int64_t staleness_;
   const TidbTransactions& mode_;
   SqlClientOptions client_{};
+  bool embedded_store_ = true;
 };
 
 const Register<System, Tidb> tidb_registered;
