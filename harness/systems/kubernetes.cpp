@@ -19,6 +19,7 @@
 #include "harness/systems/etcd_errors.h"
 #include "harness/systems/etcd_versions.h"
 #include "harness/systems/kubernetes_client.h"
+#include "harness/systems/kubernetes_deadline.h"
 #include "harness/systems/kubernetes_versions.h"
 #include "harness/systems/readiness.h"
 #include "harness/systems/servers.h"
@@ -103,7 +104,7 @@ class Kubernetes final : public System,
   }
 
   std::unique_ptr<Client> connect(Cluster& cluster, const Node& node) override {
-    return std::make_unique<KubernetesClient>(cluster, node, client_);
+    return with_kubernetes_write_limit(std::make_unique<KubernetesClient>(cluster, node, client_));
   }
 
   // Of etcd: API servers are all alike.

@@ -8,7 +8,8 @@ namespace {
 // Reasons and their numbers: apimachinery/pkg/api/errors/errors.go. The comment on each row names
 // the place in apiserver/pkg that returns it. The rule is etcd's: what is returned before etcd was
 // asked for the change is definite, and so is what etcd itself did not do, as its transactions
-// tell. An API server does not repeat a transaction whose outcome it does not know.
+// tell. The API server's etcd client may repeat a transaction whose outcome is unknown, which then
+// conflicts with itself; kubernetes_deadline.h keeps such a response from ever being read.
 constexpr std::array kubernetes_rows{
     // storage/etcd3/store.go Create: the transaction found the key there.
     KubernetesError{409, "AlreadyExists", true},

@@ -8,14 +8,14 @@ namespace {
 
 // Read in nats-server 2.14 and 2.15. The leader of a stream checks a message before it proposes it
 // (jetstream_cluster.go processClusteredInboundMsg); what was proposed may be stored whatever is
-// answered, so "stream store failed" (10077) has no row.
+// answered, so "stream store failed" (10077) has no row. Nor has "insufficient resources" (10023):
+// 2.11 also returns it when one server applies a committed entry (stream.go processJetStreamMsg).
 constexpr std::array nats_refusals{
     10071,  // jetstream_batching.go checkMsgHeadersPreClusteredProposal: wrong last sequence; also
             // stream.go processJetStreamMsg, which then stores nothing anywhere.
     10164,  // As above, where another change of that key is under way.
     10163,  // As above: what it must compare with is not applied yet.
     10109,  // processClusteredInboundMsg: the stream is sealed.
-    10023,  // As above: the server has no room for more.
     10054,  // As above: larger than the stream takes.
 };
 

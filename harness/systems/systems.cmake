@@ -51,8 +51,10 @@ add_library(clew_systems OBJECT
   ${CMAKE_CURRENT_LIST_DIR}/nats_connection.cpp
   ${CMAKE_CURRENT_LIST_DIR}/nats_errors.cpp
   ${CMAKE_CURRENT_LIST_DIR}/galera.cpp
+  ${CMAKE_CURRENT_LIST_DIR}/galera_client.cpp
   ${CMAKE_CURRENT_LIST_DIR}/kubernetes.cpp
   ${CMAKE_CURRENT_LIST_DIR}/kubernetes_client.cpp
+  ${CMAKE_CURRENT_LIST_DIR}/kubernetes_deadline.cpp
   ${CMAKE_CURRENT_LIST_DIR}/kubernetes_errors.cpp
   ${CMAKE_CURRENT_LIST_DIR}/kubernetes_versions.cpp
   ${CMAKE_CURRENT_LIST_DIR}/mysql_connection.cpp

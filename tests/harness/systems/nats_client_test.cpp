@@ -58,6 +58,7 @@ TEST(NatsClient, NeverCallsAWriteFailedThatMayHaveTakenEffect) {
   EXPECT_EQ(after(write, {acknowledged}).kind, Kind::ok);
   EXPECT_EQ(after(write, {""}).kind, Kind::info) << "the connection ended";
   EXPECT_EQ(after(write, {R"({"error":{"code":503,"err_code":10077}})"}).kind, Kind::info);
+  EXPECT_EQ(after(write, {R"({"error":{"code":503,"err_code":10023}})"}).kind, Kind::info);
   EXPECT_EQ(after(write, {"what?"}).kind, Kind::info);
   EXPECT_EQ(after(write, {"NATS/1.0 503\r\n\r\n"}).kind, Kind::fail) << "nobody got it";
 }
