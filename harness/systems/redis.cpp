@@ -24,7 +24,7 @@ constexpr std::array<ServerSource, 2> redis_sources{
       .program = "usr/bin/redis-server",
       .suite = "bookworm"},
      {.kind = ServerSource::Kind::conda,
-      .versions = "7.2.11 7.4.7 8.8.0",
+      .versions = "6.2.6 7.2.11 7.4.7 8.8.0",
       .package = "redis-server",
       .program = "bin/redis-server"}}};
 constexpr ServerTable redis_table{.system = "redis",
@@ -37,7 +37,7 @@ class Redis final : public System, public HasPrimary, public HasVersions, public
  public:
   static constexpr std::string_view name = "redis";
   static constexpr std::string_view summary =
-      "Redis with Sentinel, 7.0 to 8.8: writes may be lost when a new master takes over";
+      "Redis with Sentinel, 6.2 to 8.8: writes may be lost when a new master takes over";
   static constexpr std::array<OptionSpec, 4> options{{
       {"bin", OptionSpec::Kind::text, "",
        "the redis-server to test; default Debian's, fetched into the cache"},

@@ -139,7 +139,8 @@ Completion RedisClient::read(const Op& op, Deadline deadline) {
   RedisResult result;
   if (!reads_whole_) result = ask({"GET", redis_key(op)}, deadline);
   reads_whole_ = reads_whole_ || result.reply.text.starts_with("WRONGTYPE");
-  if (reads_whole_) result = ask({"EVAL_RO", read_whole, "1", redis_key(op)}, deadline);
+  // Not EVAL_RO, which Redis 6.2 lacks.
+  if (reads_whole_) result = ask({"EVAL", read_whole, "1", redis_key(op)}, deadline);
   if (result.fate != Fate::answered) return Completion::fail(result.error);
   if (auto value = value_of(result.reply)) return Completion::ok(std::move(*value));
   return Completion::fail(words_of(result));

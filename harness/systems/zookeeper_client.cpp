@@ -175,7 +175,7 @@ Completion ZookeeperClient::cas(const Op& op, Deadline deadline) {
 Completion ZookeeperClient::acquire(const Op& op, Deadline deadline) {
   const auto asked = Clock::now();
   Completion done = change(op, Request::create(znode_path(op), "", true), true, deadline);
-  if (done.kind == Kind::ok && Clock::now() - asked > options_.lease / 2)
+  if (done.kind == Kind::ok && Clock::now() - asked > session_->timeout() / 2)
     return Completion::info("granted when half of its session was over");
   if (done.kind == Kind::ok && op.f == acquire_fenced) done.value = done.revision;
   return done;

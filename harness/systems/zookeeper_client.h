@@ -27,7 +27,7 @@ enum class ZookeeperReads : std::uint8_t {
 struct ZookeeperClientOptions {
   ZookeeperReads reads = ZookeeperReads::quorum;
   Nanos read_timeout = std::chrono::milliseconds(500);
-  Nanos lease = std::chrono::seconds(5);  // Of its sessions.
+  Nanos lease = std::chrono::seconds(5);  // The session timeout to request.
 };
 
 // A client of one server. A value is the data of a znode; nil is one without data, or none.

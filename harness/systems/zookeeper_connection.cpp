@@ -142,7 +142,8 @@ ZookeeperSession::ZookeeperSession(Fd fd, std::int64_t seen, Nanos lease, Deadli
   const std::string answer = take_frame(stream_, deadline);
   JuteReader reader(answer);
   reader.number();
-  if (reader.number() <= 0 || !reader.sound()) throw ByteStream::Broken{"it opens no session"};
+  timeout_ = std::chrono::milliseconds(reader.number());
+  if (timeout_ <= Nanos{0} || !reader.sound()) throw ByteStream::Broken{"it opens no session"};
 }
 
 // The record WatcherEvent, as the answer to request -1.

@@ -54,12 +54,15 @@ struct ZookeeperResult {
 };
 
 // A session on one connection to one server, which ends with it: it is never taken up again, but
-// the server keeps it, and its ephemeral nodes, for `lease` since it heard of it last.
+// the server keeps it, and its ephemeral nodes, for timeout() since it heard of it last.
 class ZookeeperSession {
  public:
   // Sends nothing that changes a node. `seen`: a server that has not come so far refuses. Throws
   // ByteStream::Broken.
   ZookeeperSession(Fd fd, std::int64_t seen, Nanos lease, Deadline deadline);
+
+  // The session timeout that the server granted: `lease`, clamped to its own limits.
+  Nanos timeout() const { return timeout_; }
 
   // All at once; the server answers in the same order, and whoever reads sees what was written
   // before.
@@ -73,6 +76,7 @@ class ZookeeperSession {
   bool take_event(const std::string& frame);  // False: it is none.
 
   ByteStream stream_;
+  Nanos timeout_{};
   std::vector<std::string> changed_;
   std::int32_t last_ = 0;  // Number of the last request.
 };

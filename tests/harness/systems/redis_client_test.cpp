@@ -99,5 +99,18 @@ TEST(RedisClient, AReadOfASetOrAListGivesAllOfIt) {
   EXPECT_EQ(to_json(client.invoke(read, Clock::now() + 30s).value), "[]");
 }
 
+TEST(RedisClient, ReadsASetWithTheCommandsOfRedis62) {
+  Scripted cluster({{names_master},
+                    {is_master, "-WRONGTYPE Operation against a key\r\n"},
+                    {names_master},
+                    {is_master, "*1\r\n$1\r\n1\r\n"}},
+                   [](const std::string& response, const std::string& request) {
+                     const bool known = request.find("EVAL_RO") == std::string::npos;
+                     return known ? response : "-ERR unknown command `EVAL_RO`\r\n";
+                   });
+  RedisClient client(cluster, cluster.nodes()[0], {});
+  EXPECT_EQ(to_json(client.invoke(read, Clock::now() + 30s).value), "[1]");
+}
+
 }  // namespace
 }  // namespace clew

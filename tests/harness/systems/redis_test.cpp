@@ -6,6 +6,7 @@
 
 #include "harness/error.h"
 #include "harness/system.h"
+#include "harness/systems/servers.h"
 #include "tests/support/etcd_cache.h"
 #include "tests/support/loopback_cluster.h"
 #include "tests/support/plugin.h"
@@ -50,6 +51,24 @@ TEST(Redis, ServesWhatItsClientAsksAndElectsANewMaster) {
   EXPECT_GT(claim().term, 0);
   EXPECT_NE(claim().leader, "n1");
   EXPECT_EQ(ask(*redis->connect(cluster, cluster.nodes()[2]), "read").value, Value(2));
+}
+
+TEST(Redis, ListsCanBeReadOnTheOldestSupportedVersion) {
+  const auto redis = testing::make_plugin<System>("redis");
+  dynamic_cast<HasVersions&>(*redis).servers().ask("6.2.6", std::vector<std::string>{"n1"});
+  try {
+    redis->prepare(cache());
+  } catch (const EnvironmentError& e) { GTEST_SKIP() << e.what(); }
+  const TemporaryFolder folder;
+  LoopbackCluster cluster(1, folder.path());
+  redis->start(cluster, cluster.nodes()[0]);
+  redis->await_ready(cluster, Clock::now() + seconds(60));
+
+  const auto client = redis->connect(cluster, cluster.nodes()[0]);
+  EXPECT_EQ(ask(*client, "append", 1).kind, Kind::ok);
+  EXPECT_EQ(ask(*client, "append", 2).kind, Kind::ok);
+  const Completion read = ask(*client, "read");
+  EXPECT_EQ(to_json(read.value), "[1,2]") << read.error;
 }
 
 }  // namespace

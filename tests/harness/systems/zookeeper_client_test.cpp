@@ -4,7 +4,9 @@
 
 #include <gtest/gtest.h>
 
+#include "harness/system.h"
 #include "harness/systems/zookeeper_errors.h"
+#include "tests/support/plugin.h"
 #include "tests/support/scripted.h"
 
 namespace clew {
@@ -94,6 +96,28 @@ TEST(ZookeeperClient, BelievesItsCopyUntilTheWatchFiresSoThatALostEventIsAStaleR
                          {.reads = ZookeeperReads::watch, .read_timeout = 30s});
   for (const int expected : {7, 7, 8})
     EXPECT_EQ(client.invoke(read, Clock::now() + 30s).value, Value(expected));
+}
+
+TEST(ZookeeperClient, ALockIsHeldOnlyWithinTheSessionTimeoutThatWasGranted) {
+  const auto acquire = [](std::uint64_t granted_ms) {
+    const std::string granted = frame(digits(0, 4) + digits(granted_ms, 4) + digits(1, 8) +
+                                      frame(std::string(16, 'p')) + digits(0, 1));
+    Scripted cluster({{granted, answer(1, 0, frame("/clew/k") + stat(10, 0))}},
+                     [](const std::string& response, const std::string& /*request*/) {
+                       std::this_thread::sleep_for(10ms);
+                       return response;
+                     });
+    return ZookeeperClient(cluster, cluster.nodes()[0], {.lease = 1h})
+        .invoke({.f = "acquire", .key = "k"}, Clock::now() + 30s);
+  };
+  EXPECT_EQ(acquire(600'000).kind, Kind::ok);
+  EXPECT_EQ(acquire(10).error, "granted when half of its session was over");
+}
+
+// An existing cluster is never prepared, and has a tick of its own.
+TEST(Zookeeper, TheLeaseMustFitTheTickOnlyOfServersThatClewStarts) {
+  const auto system = testing::make_plugin<System>("zookeeper", {{"lease", {"30s"}}});
+  EXPECT_THROW(system->prepare({}), UsageError);
 }
 
 }  // namespace
