@@ -49,19 +49,28 @@ std::string why_no_change(const System& system, MemberChange change) {
 }
 
 std::vector<Member> members_of(const Arena& arena, Deadline deadline) {
-  const Node leader = find_leader(arena, deadline);
-  const auto members = membership_of(arena).members(arena.cluster, leader, soon(deadline));
-  if (!members) throw HarnessError(leader.name + " does not list the members");
-  return *members;
+  // A leader that was just removed, or just started, is named by the others but does not respond.
+  for (;;) {
+    const Node leader = find_leader(arena, deadline);
+    // Finding it may have taken all the time.
+    const Deadline listed_by = std::max(soon(deadline), Clock::now() + answer_patience / 4);
+    if (auto members = membership_of(arena).members(arena.cluster, leader, listed_by))
+      return *std::move(members);
+    std::this_thread::sleep_for(std::min<Nanos>(left(deadline), change_again_after));
+    if (left(deadline) == Nanos{0}) throw HarnessError(leader.name + " does not list the members");
+  }
 }
 
 void try_until(Deadline deadline, const std::string& what,
                const std::function<bool(std::string& why)>& done) {
   std::string why;
   do {
+    std::string latest;
     try {
-      if (done(why)) return;
-    } catch (const HarnessError& e) { why = e.what(); }
+      if (done(latest)) return;
+    } catch (const HarnessError& e) { latest = e.what(); }
+    // An attempt that ran out of time would hide why the earlier ones were refused.
+    if (!latest.empty() && (why.empty() || left(deadline) > Nanos{0})) why = std::move(latest);
     std::this_thread::sleep_for(std::min<Nanos>(left(deadline), change_again_after));
   } while (left(deadline) > Nanos{0});
   throw HarnessError(what + (why.empty() ? "" : ": " + why));
@@ -75,13 +84,18 @@ Newcomer::Newcomer(const Arena& arena, Node node, std::string id, Deadline deadl
   old_ = *member;
 }
 
+bool Newcomer::has_left(const std::vector<Member>& members) const {
+  return add_sent_ || member_with(members, old_.id) == nullptr;
+}
+
 // Its server ends by itself once it learns of it.
-void Newcomer::remove(Arena& arena, Deadline deadline) const {
+void Newcomer::remove(Arena& arena, Deadline deadline, Nanos grace) const {
   arena.downs->take(node_.name, id_);
+  if (add_sent_) return;  // The old id may be the new member's.
   try_until(deadline, node_.name + " was not seen to be removed", [&](std::string& why) {
     const Node via = another_node(arena);
     why = membership_of(arena).remove_member(arena.cluster, via, old_, soon(deadline));
-    return member_with(members_of(arena, deadline), old_.id) == nullptr;
+    return has_left(members_of(arena, std::max(deadline, Clock::now() + grace)));
   });
 }
 
@@ -94,31 +108,53 @@ Node Newcomer::another_node(const Arena& arena) const {
   throw HarnessError("no other node answers");
 }
 
-void Newcomer::join(Arena& arena, bool learner, Deadline deadline) const {
+void Newcomer::join(Arena& arena, bool learner, Deadline deadline) {
   arena.downs->take(node_.name, id_);
   try_until(deadline, node_.name + " was not added again", [&](std::string& why) {
+    // Another fault must not add and start the node between the list and the wipe.
+    static std::mutex one_by_one;
+    const std::unique_lock lock(one_by_one, std::try_to_lock);
+    if (!lock) return false;
     std::vector<Member> members = members_of(arena, deadline);
-    if (member_with(members, old_.id) != nullptr) throw HarnessError("it is still a member");
+    if (!has_left(members)) throw HarnessError("it is still a member");
     if (member_on(members, node_.name) == nullptr) {
-      stop(arena, deadline);
-      why = membership_of(arena).add_member(arena.cluster, another_node(arena), node_, learner,
-                                            soon(deadline));
+      why = add(arena, learner, deadline);
       members = members_of(arena, deadline);
     }
     const Member* now = member_on(members, node_.name);
     if (now == nullptr) return false;
-    if (!now->started) make_empty_for(arena, *now, members, deadline);
+    if (has_never_run(arena, *now)) make_empty_for(arena, *now, members, deadline);
     let_run(arena);
     return true;
   });
+}
+
+// "" if the request was accepted, else why not.
+std::string Newcomer::add(Arena& arena, bool learner, Deadline deadline) {
+  stop(arena, deadline);
+  const Node via = another_node(arena);
+  arena.cluster.machine(node_).put(emptied_for, "");  // An earlier member may have had the same id.
+  stopped_pid_ = arena.cluster.status(node_).pid;
+  add_sent_ = true;
+  std::string why =
+      membership_of(arena).add_member(arena.cluster, via, node_, learner, soon(deadline));
+  add_accepted_ = add_accepted_ || why.empty();
+  return why;
+}
+
+// Not every system lists whether a member has started. The old id without an accepted request may
+// be the old member, whose removal was never committed.
+bool Newcomer::has_never_run(const Arena& arena, const Member& member) const {
+  if (!member.started) return true;
+  const ProcessStatus status = arena.cluster.status(node_);
+  return add_sent_ && (add_accepted_ || member.id != old_.id) && status.life == Life::gone &&
+         status.pid == stopped_pid_;
 }
 
 // Once for each new member, whichever fault does it: what it has written since then is its own, and
 // forgetting that would be a fault of ours.
 void Newcomer::make_empty_for(Arena& arena, const Member& member,
                               const std::vector<Member>& members, Deadline deadline) const {
-  static std::mutex one_by_one;
-  const std::lock_guard lock(one_by_one);
   Machine& machine = arena.cluster.machine(node_);
   if (machine.read(emptied_for, 0, member.id.size() + 1) == member.id) return;
   stop(arena, deadline);  // Somebody may have started the old one again.

@@ -1,5 +1,7 @@
 #pragma once
 
+#include <sys/types.h>
+
 #include <functional>
 #include <string>
 #include <utility>
@@ -9,8 +11,8 @@
 
 namespace clew {
 
-// The members as the leader lists them. Throws HarnessError where nobody leads, or it does not
-// answer.
+// The members as the leader lists them. Throws HarnessError if no leader has listed them by the
+// deadline.
 std::vector<Member> members_of(const Arena& arena, Deadline deadline);
 const Member* member_on(const std::vector<Member>& members, const std::string& node);
 const Member* member_with(const std::vector<Member>& members, const std::string& id);
@@ -30,6 +32,9 @@ void try_until(Deadline deadline, const std::string& what,
 // Its data is wiped only once the leader's list says that the old member is gone for good, and that
 // the node was added as a new one: a member that forgets what it has voted for would be a fault of
 // ours, not of the system. Whatever goes wrong before, the node has all that it had.
+//
+// Some systems give a rejoining member a new id, and others keep the old one. So the id identifies
+// the old member only until it was seen to be gone.
 class Newcomer {
  public:
   Newcomer() = default;
@@ -43,10 +48,13 @@ class Newcomer {
   const Node& node() const { return node_; }
   const Member& old() const { return old_; }  // id "": made by default.
 
+  // Whether the old member has left, although its id may be in `members` again.
+  bool has_left(const std::vector<Member>& members) const;
+
   // Each throws HarnessError where it was not done in time; what was begun may be done yet. May be
-  // called again.
-  void remove(Arena& arena, Deadline deadline) const;
-  void join(Arena& arena, bool learner, Deadline deadline) const;
+  // called again. `grace`: how long a sent request may take to show, even past the deadline.
+  void remove(Arena& arena, Deadline deadline, Nanos grace = {}) const;
+  void join(Arena& arena, bool learner, Deadline deadline);
   // Starts its server, unless another fault keeps it down.
   void let_run(Arena& arena) const;
   bool is_kept_down(const Arena& arena) const;  // By this.
@@ -54,6 +62,8 @@ class Newcomer {
 
  private:
   Node another_node(const Arena& arena) const;
+  std::string add(Arena& arena, bool learner, Deadline deadline);
+  bool has_never_run(const Arena& arena, const Member& member) const;
   void make_empty_for(Arena& arena, const Member& member, const std::vector<Member>& members,
                       Deadline deadline) const;
   void stop(const Arena& arena, Deadline deadline) const;
@@ -61,6 +71,9 @@ class Newcomer {
   Node node_{};
   std::string id_{};
   Member old_{};
+  bool add_sent_ = false;  // Only ever after the old member was seen to be gone.
+  bool add_accepted_ = false;
+  pid_t stopped_pid_ = 0;  // The node's last process when the add request was sent.
 };
 
 }  // namespace clew

@@ -24,6 +24,12 @@ namespace {
 
 constexpr Nanos look_patience = std::chrono::seconds(2);
 constexpr Nanos order_patience = std::chrono::milliseconds(300);  // For what may never be done.
+// A change gets this long however short its fault is: etcd refuses all changes for five seconds
+// after a member has started, and shows the removal of a leader only after an election.
+constexpr Nanos change_timeout = std::chrono::seconds(7);
+constexpr Nanos election_timeout = std::chrono::seconds(5);
+constexpr Nanos start_timeout = std::chrono::seconds(5);  // For a new member to show as started.
+constexpr Nanos poll_interval = std::chrono::milliseconds(20);
 constexpr Nanos shortest_every = std::chrono::milliseconds(5);
 
 class Membership final : public Fault {
@@ -61,10 +67,14 @@ class Membership final : public Fault {
     kind_ = order.kind;
     if (kind_ == "transfer") return transfer(arena, order, rng, deadline);
     if (kind_ == "shrink") return shrink(arena, order, rng, deadline);
+    deadline = at_least(change_timeout, deadline);
     node_ = pick_nodes(arena, order.target, rng, deadline, is_running).front();
     newcomer_ = Newcomer(arena, node_, order.id, deadline);
-    newcomer_.remove(arena, deadline);
-    if (kind_ != "remove") newcomer_.join(arena, kind_ == "learner", deadline);
+    newcomer_.remove(arena, deadline, election_timeout);
+    if (kind_ != "remove") {
+      newcomer_.join(arena, kind_ == "learner", at_least(change_timeout, deadline));
+      await_start(arena, Deadline::max());
+    }
     return hit_nodes({node_});
   }
 
@@ -87,11 +97,11 @@ class Membership final : public Fault {
     const std::vector<Member> members = members_of(arena, deadline);
     const std::string& old = newcomer_.old().id;
     const Member* now = member_on(members, node_.name);
-    const bool gone = member_with(members, old) == nullptr;
+    const bool gone = newcomer_.has_left(members);
     const std::string removed =
         node_.name + (gone ? ": member " + old + " is removed" : ": is still member " + old);
     if (kind_ == "remove") return {.holds = gone && now == nullptr, .text = removed};
-    const bool joined = now != nullptr && now->id != old && now->started;
+    const bool joined = gone && now != nullptr && now->started;
     return {.holds = joined && now->learner == (kind_ == "learner"),
             .text = removed +
                     (joined ? ", joined as " + std::string(now->learner ? "learner " : "") + now->id
@@ -103,8 +113,7 @@ class Membership final : public Fault {
     const std::string& old = newcomer_.old().id;
     if (kind_ == "transfer" || old.empty()) return;
     const std::vector<Member> members = members_of(arena, deadline);
-    if (member_with(members, old) != nullptr)
-      return newcomer_.let_run(arena);  // Nothing came of it.
+    if (!newcomer_.has_left(members)) return newcomer_.let_run(arena);  // Nothing came of it.
     if (member_on(members, node_.name) == nullptr || newcomer_.is_kept_down(arena))
       newcomer_.join(arena, false, deadline);
     try_until(deadline, node_.name + " was not promoted", [&](std::string& why) {
@@ -117,6 +126,7 @@ class Membership final : public Fault {
                                                   std::min(deadline, Clock::now() + look_patience));
       return false;
     });
+    await_start(arena, deadline);
   }
 
   Evidence verify_healed(Arena& arena) override {
@@ -124,7 +134,7 @@ class Membership final : public Fault {
     if (kind_ == "shrink") {
       const std::vector<Member> members = members_of(arena, Clock::now() + look_patience);
       const bool all_stayed = std::all_of(leaving_.begin(), leaving_.end(), [&](const auto& each) {
-        return member_with(members, each.old().id) != nullptr;
+        return !each.has_left(members);
       });
       // checkers/oracles/excuses.cpp reads the last words.
       return {.holds = members.size() == leaving_.size() + 1,
@@ -137,7 +147,27 @@ class Membership final : public Fault {
  private:
   static bool is_running(Life life) { return life == Life::running; }
 
+  static Deadline at_least(Nanos time, Deadline deadline) {
+    return std::max(deadline, Clock::now() + time);
+  }
+
+  // The evidence may be looked at only once, right after inject() or heal(). Another fault may
+  // keep the node from starting, so a timeout is no error here.
+  void await_start(Arena& arena, Deadline deadline) const {
+    deadline = std::min(deadline, Clock::now() + start_timeout);
+    try {
+      while (left(deadline) > Nanos{0} && is_running(arena.cluster.status(node_).life)) {
+        const std::vector<Member> members = members_of(arena, deadline);
+        const Member* member = member_on(members, node_.name);
+        if (member == nullptr || member->started) return;
+        std::this_thread::sleep_for(poll_interval);
+      }
+    } catch (const HarnessError&) { return; }  // No leader: the evidence will say so.
+  }
+
   Value transfer(Arena& arena, const Order& order, Rng& rng, Deadline deadline) {
+    const bool insists = every_ > Nanos{0};
+    if (!insists) deadline = at_least(look_patience, deadline);  // It may have begun late.
     const Node leader = find_leader(arena, deadline);
     const std::string target = order.target == "leader" ? "follower" : order.target;
     std::vector<Node> nodes = pick_nodes(arena, target, rng, deadline, is_running);
@@ -149,7 +179,6 @@ class Membership final : public Fault {
     if (to == nullptr) throw HarnessError(node_.name + " is no member");
     old_leader_ = leader.id;
     std::string why;
-    const bool insists = every_ > Nanos{0};
     do {
       const Nanos patience = insists ? order_patience : look_patience;
       why = membership_of(arena).move_leader(arena.cluster, leader, *to,
@@ -198,16 +227,15 @@ class Membership final : public Fault {
   }
 
   // Whoever is gone for good: that is certain once a later change has succeeded.
-  void bring_back(Arena& arena, Deadline deadline) const {
+  void bring_back(Arena& arena, Deadline deadline) {
     if (leaving_.empty()) return;
     const Nanos before = arena.asker == nullptr ? Nanos{0} : arena.asker->last_change();
     const Deadline settled = std::min(deadline, Clock::now() + look_patience);
     while (arena.asker != nullptr && arena.asker->last_change() == before &&
            left(settled) > Nanos{0})
       std::this_thread::sleep_for(shortest_every);
-    for (const Newcomer& each : leaving_)
-      if (member_with(members_of(arena, deadline), each.old().id) == nullptr)
-        each.join(arena, false, deadline);
+    for (Newcomer& each : leaving_)
+      if (each.has_left(members_of(arena, deadline))) each.join(arena, false, deadline);
   }
 
   Nanos every_;

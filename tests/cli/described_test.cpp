@@ -105,13 +105,19 @@ TEST_F(Described, TheMembersOfEtcdChangeByWhatAFileSays) {
   const auto etcd = fetch_debian_package("etcd-server", cache()) / "usr/bin/etcd";
   const std::string file =
       std::string(CLEW_SOURCE_DIR) + "/harness/systems/described/example/etcd.toml";
-  // This seed replaces a follower. etcd removes nobody in its first five seconds, and a leader's
-  // removal is seen only after an election: too late for a short fault.
-  EXPECT_EQ(run({"test", file, "-q", "--bin", etcd.string(), "--time-limit=12", "--seed=3",
-                 "--nemesis=membership:replace,membership:transfer", "--nemesis-interval=4s"}),
+  // The hard case: a short fault, due while etcd still refuses changes, and the leader's removal
+  // shows only after an election.
+  std::ofstream(folder_.path() / "faults.toml")
+      << "[[fault]]\nfault = \"membership\"\nkind = \"transfer\"\ntarget = \"follower\"\n"
+         "at = \"500ms\"\nlasts = \"1s\"\n"
+         "[[fault]]\nfault = \"membership\"\nkind = \"replace\"\ntarget = \"leader\"\n"
+         "at = \"2s\"\nlasts = \"500ms\"\n";
+  EXPECT_EQ(run({"test", file, "-q", "--bin", etcd.string(), "--nodes=3", "--time-limit=12",
+                 "--schedule=faults.toml"}),
             0)
       << out_;
-  EXPECT_FALSE(has("membership 0 of")) << out_;
+  EXPECT_TRUE(has("membership 2 of 2")) << out_;
+  EXPECT_FALSE(has("not seen to heal")) << out_;
 }
 
 TEST_F(Described, AChangeOfMembersThatTheFileDoesNotTellIsNotDrawn) {

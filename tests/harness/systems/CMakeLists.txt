@@ -8,6 +8,7 @@ clew_test(clew_servers_tests UNIT
   LIBS clew_harness)
 clew_test(clew_described_tests UNIT
   SOURCES described_test.cpp described_version_test.cpp redirect_test.cpp
+    close_delimited_test.cpp ${PROJECT_SOURCE_DIR}/tests/support/http_server.cpp
   LIBS clew_described)
 clew_test(clew_loopback_tests
   SOURCES loopback_cluster_test.cpp ${PROJECT_SOURCE_DIR}/tests/support/loopback_cluster.cpp
@@ -24,7 +25,8 @@ clew_test(clew_consul_client_tests UNIT
     ${PROJECT_SOURCE_DIR}/tests/support/http_server.cpp
   LIBS clew_systems clew_harness)
 clew_test(clew_kubernetes_client_tests UNIT
-  SOURCES kubernetes_client_test.cpp ${PROJECT_SOURCE_DIR}/tests/support/http_server.cpp
+  SOURCES kubernetes_client_test.cpp kubernetes_deadline_test.cpp
+    ${PROJECT_SOURCE_DIR}/tests/support/http_server.cpp
   LIBS clew_systems clew_harness)
 clew_test(clew_scripted_client_tests UNIT
   SOURCES nats_client_test.cpp redis_client_test.cpp stored_value_test.cpp zookeeper_client_test.cpp
@@ -35,6 +37,13 @@ clew_test(clew_rethinkdb_client_tests UNIT
 clew_test(clew_sql_client_tests UNIT
   SOURCES galera_test.cpp sql_client_test.cpp ${PROJECT_SOURCE_DIR}/tests/support/loopback_cluster.cpp
   LIBS clew_systems clew_harness)
+clew_test(clew_existing_tests UNIT
+  SOURCES protocol_error_test.cpp sql_systems_test.cpp
+    ${PROJECT_SOURCE_DIR}/tests/support/http_server.cpp
+  LIBS clew_systems clew_described clew_harness)
+clew_test(clew_rejoining_member_tests UNIT
+  SOURCES rejoining_member_test.cpp ${PROJECT_SOURCE_DIR}/tests/support/loopback_cluster.cpp
+  LIBS clew_nemesis clew_nemesis_core clew_harness)
 
 # Real servers.
 clew_test(clew_etcd_tests

@@ -1,0 +1,125 @@
+// Membership faults on a system whose members keep their id when they rejoin.
+
+#include <gtest/gtest.h>
+
+#include <fstream>
+
+#include "harness/nemesis.h"
+#include "nemesis/schedule/plan.h"
+#include "tests/support/loopback_cluster.h"
+#include "tests/support/sleepers.h"
+#include "tests/support/temporary_folder.h"
+
+namespace clew {
+namespace {
+
+// Like hashicorp/raft: the id is the node's name, and the list does not say who has started.
+class NamedMembers final : public Sleepers, public HasMembership {
+ public:
+  bool can(MemberChange /*change*/) const override { return true; }
+  std::optional<std::vector<Member>> members(Cluster& /*cluster*/, const Node& /*via*/,
+                                             Deadline /*deadline*/) override {
+    const std::lock_guard lock(mutex_);
+    if (Clock::now() < silent_until_) return std::nullopt;
+    return list_;
+  }
+  std::string remove_member(Cluster& /*cluster*/, const Node& /*via*/, const Member& member,
+                            Deadline /*deadline*/) override {
+    const std::lock_guard lock(mutex_);
+    std::erase_if(list_, [&](const Member& each) { return each.id == member.id; });
+    silent_until_ = Clock::now() + election;
+    return {};
+  }
+  std::string add_member(Cluster& /*cluster*/, const Node& /*via*/, const Node& node, bool learner,
+                         Deadline /*deadline*/) override {
+    list_.push_back({.id = node.name, .node = node.name, .learner = learner, .started = true});
+    return add_error;
+  }
+  std::string promote_member(Cluster& /*cluster*/, const Node& /*via*/, const Member& member,
+                             Deadline /*deadline*/) override {
+    for (Member& each : list_)
+      if (each.id == member.id) each.learner = false;
+    return {};
+  }
+  std::string move_leader(Cluster& /*cluster*/, const Node& /*leader*/, const Member& /*to*/,
+                          Deadline /*deadline*/) override {
+    return "not supported";
+  }
+  void will_join(const Node& /*node*/, const std::vector<Member>& /*members*/) override { ++joins; }
+
+  Nanos election{};       // Nobody lists the members for this long after a removal.
+  std::string add_error;  // The response to an add request, which takes effect regardless.
+  int joins = 0;
+
+ private:
+  std::mutex mutex_;  // A shrink removes from several threads.
+  Deadline silent_until_;
+  std::vector<Member> list_{{.id = "n1", .node = "n1", .started = true},
+                            {.id = "n2", .node = "n2", .started = true},
+                            {.id = "n3", .node = "n3", .started = true}};
+};
+
+class RejoiningMember : public ::testing::Test {
+ protected:
+  void SetUp() override {
+    system_.start_all(cluster_);
+    for (const Node& node : cluster_.nodes()) system_.claim(node.name, "n1", 1);
+  }
+
+  static Deadline soon() { return Clock::now() + std::chrono::seconds(20); }
+  std::filesystem::path old_data() { return cluster_.data_dir(cluster_.node("n2")) / "old"; }
+
+  // Injects and heals one fault, which must show its evidence at the first look. Returns the
+  // evidence of the heal.
+  std::string run(const std::string& name, const std::string& kind, const std::string& target,
+                  Deadline inject_by = soon()) {
+    std::ofstream(old_data()) << "data";
+    const auto fault = make_fault({.fault = name});
+    Rng rng(1);
+    fault->inject(arena_, {.id = "it#1", .kind = kind, .target = target}, rng, inject_by);
+    const Evidence applied = fault->verify(arena_);
+    EXPECT_TRUE(applied.holds) << applied.text;
+    for (int i = 0; i < 2; ++i) fault->heal(arena_, soon());  // It must be idempotent.
+    const Evidence healed = fault->verify_healed(arena_);
+    EXPECT_TRUE(healed.holds) << healed.text;
+    for (const Node& node : cluster_.nodes()) EXPECT_EQ(cluster_.status(node).life, Life::running);
+    return healed.text;
+  }
+
+  TemporaryFolder folder_;
+  LoopbackCluster cluster_{3, folder_.path()};
+  NamedMembers system_;
+  Arena arena_{cluster_, system_};
+};
+
+TEST_F(RejoiningMember, EachChangeIsSeenAndWipesTheNodeOnce) {
+  int joins = 0;
+  for (const auto& [name, kind] : {std::pair{"membership", "learner"},
+                                   {"membership", "replace"},
+                                   {"membership", "remove"},
+                                   {"wipe", ""}}) {
+    SCOPED_TRACE(std::string(name) + ":" + kind);
+    EXPECT_EQ(run(name, kind, "n2"), "n2 is member n2");
+    EXPECT_FALSE(std::filesystem::exists(old_data()));
+    EXPECT_EQ(system_.joins, ++joins);
+  }
+}
+
+TEST_F(RejoiningMember, AShrinkReportsRemovalsAfterTheMembersAreBack) {
+  EXPECT_EQ(run("membership", "shrink", "n1"), "3 members; some had been removed");
+}
+
+// The listed member could be the old one, which must not forget its votes.
+TEST_F(RejoiningMember, TheDataIsKeptIfTheAddRequestWasNotAcknowledged) {
+  system_.add_error = "timed out";
+  EXPECT_EQ(run("membership", "replace", "n2"), "n2 is member n2");
+  EXPECT_TRUE(std::filesystem::exists(old_data()));
+}
+
+TEST_F(RejoiningMember, ARemovalThatShowsOnlyAfterTheFaultsTimeIsSeen) {
+  system_.election = std::chrono::milliseconds(300);
+  EXPECT_EQ(run("membership", "replace", "n2", Clock::now()), "n2 is member n2");
+}
+
+}  // namespace
+}  // namespace clew
