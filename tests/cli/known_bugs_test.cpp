@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include "harness/node/disk/fuse_disk.h"
 #include "tests/cli/command.h"
 #include "tests/support/temporary_folder.h"
 
@@ -11,6 +12,15 @@ namespace {
 
 class KnownBugs : public ::testing::Test {
  protected:
+  // Every reason to skip is decided before the run, so that a run that crashes is a failure.
+  void SetUp() override {
+    if (const std::string why = testing::missing_for_clusters(); !why.empty()) GTEST_SKIP() << why;
+    const auto etcd = fetch_debian_package("etcd-server", cache()) / "usr/bin/etcd";
+    version_ =
+        run_command({etcd.string(), "--version"}, Clock::now() + std::chrono::seconds(60)).out;
+    ASSERT_TRUE(version_.starts_with("etcd Version: ")) << version_;
+  }
+
   // The exit code, what stdout said in `out_`.
   int run(std::vector<std::string> words) {
     words.insert(words.begin(), {"test", "etcd", "-q"});
@@ -22,13 +32,13 @@ class KnownBugs : public ::testing::Test {
 
   TemporaryFolder folder_;
   std::string out_;
+  std::string version_;  // What `etcd --version` prints.
 };
 
 TEST_F(KnownBugs, ATransactionThatFailedForTheClientIsSeenThroughOtherMembers) {
+  if (!version_.starts_with("etcd Version: 3.4.")) GTEST_SKIP() << "fixed in " << version_;
   const int code =
       run({"--guarded-writes", "--nodes", "3", "--nemesis", "none", "--time-limit", "4"});
-  if (code == 4) GTEST_SKIP() << out_;
-  if (!has("etcd 3.4.")) GTEST_SKIP() << "mended in this etcd";
   EXPECT_EQ(code, 1) << out_;
   EXPECT_TRUE(has("but the only write of it failed")) << out_;
   EXPECT_TRUE(has("Members differ: ")) << out_;
@@ -39,35 +49,32 @@ TEST_F(KnownBugs, ALockIsNoneForAClientThatStandsStillForLongerThanItsLease) {
   const std::string schedule =
       std::string(CLEW_SOURCE_DIR) + "/nemesis/schedules/lock-expires.toml";
   const int code = run({"--workload", "lock", "--schedule", schedule, "--time-limit", "14"});
-  if (code == 4) GTEST_SKIP() << out_;
   EXPECT_EQ(code, 1) << out_;
   EXPECT_TRUE(has("Two holders on key lock")) << out_;
 }
 
 TEST_F(KnownBugs, AWatchOnAMemberThatCatchesUpByASnapshotGoesBackInTime) {
+  if (!version_.starts_with("etcd Version: 3.4.")) GTEST_SKIP() << "fixed in " << version_;
   const std::string schedule =
       std::string(CLEW_SOURCE_DIR) + "/nemesis/schedules/watch-back-in-time.toml";
   const int code = run({"--workload", "watch", "--nodes", "3", "--concurrency", "12n", "--rate",
                         "0", "--op-timeout", "35s", "--time-limit", "28",
                         "--node-arg=--snapshot-count=100", "--schedule", schedule});
-  if (code == 4) GTEST_SKIP() << out_;
-  if (!has("etcd 3.4.")) GTEST_SKIP() << "mended in this etcd";
   EXPECT_EQ(code, 1) << out_;
   EXPECT_TRUE(has("Watch goes back in time")) << out_;
 }
 
 // Not a bug: what --unsafe-no-fsync says. And with fsync nothing may be lost.
 TEST_F(KnownBugs, WithFsyncAPowerLossOfAMajorityLosesNothing) {
+  if (const std::string why = FuseDisk::why_not(); !why.empty()) GTEST_SKIP() << why;
   const int code =
       run({"--nemesis", "power-loss:majority", "--time-limit", "12", "--nemesis-interval", "4s"});
-  if (code == 4) GTEST_SKIP() << out_;
   EXPECT_EQ(code, 0) << out_;
   EXPECT_TRUE(has("power-loss 3 of 3") || has("power-loss 2 of 2")) << out_;
 }
 
 TEST_F(KnownBugs, LocksAreHeldByOneAtATimeWhileClientsGoOn) {
   const int code = run({"--workload", "lock", "--time-limit", "8", "--nemesis", "kill,partition"});
-  if (code == 4) GTEST_SKIP() << out_;
   EXPECT_EQ(code, 0) << out_;
 }
 

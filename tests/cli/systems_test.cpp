@@ -3,6 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include "harness/node/clock/clock_look.h"
+#include "harness/node/disk/fuse_disk.h"
 #include "tests/cli/command.h"
 #include "tests/support/etcd_cache.h"
 #include "tests/support/temporary_folder.h"
@@ -11,12 +13,24 @@ namespace clew {
 namespace {
 
 void expect_run(const std::vector<std::string>& words, int exit_code, const std::string& says) {
+  try {
+    run_in_sandbox({}, [] { return 0; });
+  } catch (const EnvironmentError& e) { GTEST_SKIP() << e.what(); }
+  for (const std::string& word : words) {
+    const std::string missing = word.starts_with("power-loss")       ? FuseDisk::why_not()
+                                : word.ends_with("slow-leader.toml") ? why_clocks_cannot_be_bent()
+                                                                     : "";
+    if (!missing.empty()) GTEST_SKIP() << missing;
+  }
   const TemporaryFolder folder;
   std::vector<std::string> all{"test", "-q", "--seed", "1"};
   if (words.front() != "tidb") all.insert(all.end(), {"--nodes", "3"});
   all.insert(all.end(), words.begin(), words.end());
   const CommandResult result = testing::clew(all, folder.path());
-  if (result.exit_code == 4) GTEST_SKIP() << result.err;
+  // A cluster that does not start also exits with 4, and that is a failure.
+  for (const char* unavailable : {"cannot fetch ", "ZooKeeper needs Java"})
+    if (result.exit_code == 4 && result.err.find(unavailable) != std::string::npos)
+      GTEST_SKIP() << result.err;
   EXPECT_EQ(result.exit_code, exit_code) << result.out << result.err;
   EXPECT_NE(result.out.find(says), std::string::npos) << result.out;
   EXPECT_EQ(result.out.find("breaks even that"), std::string::npos) << result.out;
