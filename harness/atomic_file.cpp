@@ -28,18 +28,39 @@ void write_all(int file, std::string_view text, const std::string& name) {
 constexpr std::size_t room_behind = 256;
 
 void sync_folder(const std::filesystem::path& folder) {
-  const Fd fd(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  const Fd fd(::open(folder.empty() ? "." : folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   if (fd) ::fsync(fd.get());  // Best effort: some file systems refuse it on folders.
+}
+
+// Always a new file: in a run folder from somebody else's archive, the name may be a symlink.
+Fd create_beside(const std::filesystem::path& path, mode_t mode, std::string& name) {
+  const std::string stem = path.string() + ".tmp" + std::to_string(::getpid());
+  for (int attempt = 0;; ++attempt) {
+    name = attempt == 0 ? stem : stem + "-" + std::to_string(attempt);
+    Fd file(::open(name.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode));
+    if (file) return file;
+    if (errno != EEXIST || attempt == 100)
+      throw EnvironmentError(errno_text("open(" + name + ")", errno));
+  }
+}
+
+// Best effort: only root may change the owner, and some file systems have neither owners nor modes.
+void copy_permissions(const struct stat& from, int file) {
+  [[maybe_unused]] const bool kept = ::fchown(file, from.st_uid, from.st_gid) == 0 ||
+                                     ::fchown(file, ::geteuid(), from.st_gid) == 0;
+  ::fchmod(file, from.st_mode & 0777U);
 }
 
 }  // namespace
 
 void write_file_atomically(const std::filesystem::path& path,
                            const std::function<void(int file)>& write) {
-  const std::filesystem::path aside = path.string() + ".tmp" + std::to_string(::getpid());
+  struct stat old {};
+  const bool replaces = ::lstat(path.c_str(), &old) == 0 && S_ISREG(old.st_mode);
+  std::string aside;
+  const Fd file = create_beside(path, replaces ? 0600 : 0644, aside);
   try {
-    const Fd file(::open(aside.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644));
-    if (!file) throw EnvironmentError(errno_text("open(" + aside.string() + ")", errno));
+    if (replaces) copy_permissions(old, file.get());
     write(file.get());
     if (::fsync(file.get()) != 0)
       throw EnvironmentError(errno_text("fsync(" + path.string() + ")", errno));

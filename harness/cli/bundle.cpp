@@ -8,11 +8,12 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <exception>
 #include <memory>
 #include <string>
 #include <vector>
 
-#include "harness/atomic_file.h"
+#include "harness/cli/output.h"
 #include "harness/error.h"
 #include "harness/fd.h"
 
@@ -45,7 +46,7 @@ std::vector<fs::path> files_of(const fs::path& folder) {
 
 // Of a file that grows meanwhile as much as it had at first; one that shrinks is filled up.
 void add_file(archive* out, const fs::path& folder, const fs::path& file) {
-  const Fd in(::open((folder / file).c_str(), O_RDONLY | O_CLOEXEC));
+  const Fd in(::open((folder / file).c_str(), O_RDONLY | O_NOFOLLOW | O_CLOEXEC));
   if (!in) throw EnvironmentError(errno_text("open(" + (folder / file).string() + ")", errno));
   auto left = static_cast<std::int64_t>(fs::file_size(folder / file));
   const Entry entry(archive_entry_new());
@@ -67,22 +68,65 @@ void add_file(archive* out, const fs::path& folder, const fs::path& file) {
   }
 }
 
-void write_to(int fd, const fs::path& folder) {
+struct ArchiveOutput {
+  const OutputSink& sink;
+  std::exception_ptr failure{};  // An exception must not pass through libarchive.
+
+  static la_ssize_t write(archive* /*out*/, void* self, const void* bytes, std::size_t size) {
+    auto& output = *static_cast<ArchiveOutput*>(self);
+    if (output.failure) return -1;
+    try {
+      output.sink({static_cast<const char*>(bytes), size});
+      return static_cast<la_ssize_t>(size);
+    } catch (...) {
+      output.failure = std::current_exception();
+      return -1;
+    }
+  }
+};
+
+void write_to(ArchiveOutput& output, const fs::path& folder, const std::vector<fs::path>& files) {
   const Archive out(archive_write_new());
   need(out.get(), archive_write_add_filter_gzip(out.get()), folder);
   // No name and no time in the header of gzip.
   need(out.get(), archive_write_set_options(out.get(), "gzip:!timestamp"), folder);
   need(out.get(), archive_write_set_format_pax_restricted(out.get()), folder);
-  need(out.get(), archive_write_open_fd(out.get(), fd), folder);
-  for (const fs::path& file : files_of(folder)) add_file(out.get(), folder, file);
+  need(out.get(), archive_write_set_bytes_in_last_block(out.get(), 1), folder);  // No padding.
+  need(out.get(), archive_write_open(out.get(), &output, nullptr, ArchiveOutput::write, nullptr),
+       folder);
+  for (const fs::path& file : files) add_file(out.get(), folder, file);
   need(out.get(), archive_write_close(out.get()), folder);
+}
+
+// The user did not name the default output, and an unpacked archive may have left a symlink there.
+void check_default_output(const fs::path& folder, const fs::path& output) {
+  const fs::file_status there = fs::symlink_status(output);
+  if (output == default_bundle_name(folder) && fs::exists(there) && !fs::is_regular_file(there))
+    throw EnvironmentError(output.string() + " exists and is not a regular file; remove it, or " +
+                           "write into it with -o ./" + output.string());
 }
 
 }  // namespace
 
+fs::path default_bundle_name(const fs::path& folder) {
+  const fs::path real = fs::canonical(folder);
+  return real.parent_path().filename().string() + "-" + real.filename().string() + ".tar.gz";
+}
+
 void write_bundle(const fs::path& folder, const fs::path& output) {
   try {
-    write_file_atomically(output, [&](int file) { write_to(file, fs::canonical(folder)); });
+    check_default_output(folder, output);
+    const fs::path real = fs::canonical(folder);
+    const std::vector<fs::path> files = files_of(real);  // Before the output may appear among them.
+    write_named_file(output, [&](const OutputSink& sink) {
+      ArchiveOutput archive_output{sink};
+      try {
+        write_to(archive_output, real, files);
+      } catch (const EnvironmentError&) {
+        if (!archive_output.failure) throw;
+      }
+      if (archive_output.failure) std::rethrow_exception(archive_output.failure);
+    });
   } catch (const fs::filesystem_error& e) {
     throw EnvironmentError(std::string("cannot pack ") + folder.string() + ": " + e.what());
   }

@@ -4,8 +4,8 @@
 #include <cstdio>
 #include <vector>
 
-#include "harness/atomic_file.h"
 #include "harness/cli/judge.h"
+#include "harness/cli/output.h"
 #include "harness/cli/shell.h"
 #include "harness/error.h"
 #include "reports/html/html.h"
@@ -23,10 +23,10 @@ void save_certificate(const CheckArguments& check, const Voice& voice, const Res
     return;
   }
   const bool absent = check.fail_means == "absent";
-  write_file_atomically(
+  write_named_file(
       check.certificate,
       certificate_json(*verdict, reference, absent ? FailMeans::absent : FailMeans::observed));
-  if (voice.json) return;
+  if (voice.json || is_standard_output(check.certificate)) return;
   // It lies beside this program.
   std::error_code error;
   const std::filesystem::path self = std::filesystem::read_symlink("/proc/self/exe", error);
@@ -42,7 +42,7 @@ void save_drawing(const CheckArguments& check, const Results& results) {
   }
   Markup page;
   svg_counterexample(page, results, *shown.front(), "counterexample");
-  write_file_atomically(check.svg, page.take());
+  write_named_file(check.svg, page.take());
 }
 
 }  // namespace
