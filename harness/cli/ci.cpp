@@ -3,13 +3,13 @@
 #include <chrono>
 #include <cstdio>
 #include <cstdlib>
-#include <fstream>
 #include <string_view>
 
-#include "harness/atomic_file.h"
 #include "harness/cli/hook.h"
+#include "harness/cli/output.h"
 #include "harness/error.h"
 #include "harness/nearest.h"
+#include "harness/regular_file.h"
 #include "reports/files/annotations.h"
 #include "reports/wording.h"
 
@@ -33,14 +33,16 @@ void warn(const std::string& text) { std::fprintf(stderr, "clew: warning: %s\n",
 void append_step_summary(const fs::path& markdown) {
   const char* to = std::getenv("GITHUB_STEP_SUMMARY");
   if (to == nullptr || *to == '\0') return;
-  const std::string text = read_file(markdown);
+  const std::string text = read_regular_file(markdown);
   std::error_code error;
-  const std::uintmax_t there = fs::exists(to, error) ? fs::file_size(to, error) : 0;
+  const std::uintmax_t there = fs::is_regular_file(to, error) ? fs::file_size(to, error) : 0;
   if (there + text.size() > most_summary)
     return warn("the step's summary is full; this run is not in it");
-  std::ofstream out(to, std::ios::binary | std::ios::app);
-  out << text << "\n";
-  if (!out.flush()) warn(std::string("cannot append to GITHUB_STEP_SUMMARY, ") + to);
+  try {
+    append_to_named_file(to, text + "\n");
+  } catch (const EnvironmentError& e) {
+    warn(std::string("cannot append to GITHUB_STEP_SUMMARY: ") + e.what());
+  }
 }
 
 bool in_path(const std::string& program) {
@@ -57,9 +59,11 @@ bool in_path(const std::string& program) {
 
 void annotate_buildkite(const fs::path& markdown, bool failed) {
   if (!in_path("buildkite-agent")) return;
-  const std::string problem = run_hook({"buildkite-agent", "annotate", "--append", "--context",
-                                        "clew", "--style", failed ? "error" : "success"},
-                                       {}, markdown, agent_limit);
+  // A context has one style, that of its last update: a pass must not share it with a failure.
+  const std::string problem =
+      run_hook({"buildkite-agent", "annotate", "--append", "--context",
+                failed ? "clew" : "clew-passed", "--style", failed ? "error" : "success"},
+               {}, markdown, agent_limit);
   if (!problem.empty()) warn("buildkite-agent annotate " + problem);
 }
 
@@ -100,7 +104,7 @@ void Ci::tell_run(const fs::path& run) {
   std::error_code error;
   if (host_ == CiHost::none || !fs::exists(run / "results.json", error)) return;
   try {
-    const Results results = results_from_json(read_file(run / "results.json"));
+    const Results results = results_from_json(read_regular_file(run / "results.json"));
     annotate(results);
     summary(run / "summary.md", results.exit_code != 0);
   } catch (const UsageError& e) { warn(e.what()); }

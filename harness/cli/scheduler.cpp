@@ -64,6 +64,32 @@ long long whole(const char* name, long long fallback) {
   throw UsageError("--shard auto: " + std::string(name) + " is '" + text + "', which is no number");
 }
 
+// Slurm reports the tasks of this submission only, as first, last, step and count; a list has step
+// 1. So a task's position is known only in a complete range, not in one that repeats some tasks.
+void check_slurm_array(const std::string& typed_count) {
+  const long long task = whole("SLURM_ARRAY_TASK_ID", 0);
+  const long long count = whole("SLURM_ARRAY_TASK_COUNT", 0);
+  if (count == 0) return;
+  const long long first = whole("SLURM_ARRAY_TASK_MIN", 0);
+  const long long range_end =
+      first + (count - 1) * std::max(1LL, whole("SLURM_ARRAY_TASK_STEP", 1));
+  const long long last = whole("SLURM_ARRAY_TASK_MAX", range_end);
+  std::string problem;
+  if (last != range_end) {
+    problem = "is a list with gaps (" + std::to_string(count) + " tasks from " +
+              std::to_string(first) + " to " + std::to_string(last) + ")";
+  } else if (count == 1 && (typed_count.empty() ? task > 1 : number_of(typed_count) != 1)) {
+    problem = "has only task " + std::to_string(task);
+  } else if (!typed_count.empty() && number_of(typed_count) != count) {
+    problem = "has " + std::to_string(count) + " tasks, not " + typed_count;
+  }
+  if (problem.empty()) return;
+  throw UsageError("--shard auto: the Slurm array " + problem +
+                   ", so this task's shard is unknown; submit a complete range, or repeat tasks of "
+                   "an array that began at 1 with --shard $SLURM_ARRAY_TASK_ID/" +
+                   (typed_count.empty() ? "N" : typed_count) + " --batch slurm-ORIGINAL_JOB_ID");
+}
+
 }  // namespace
 
 std::string shard_here(const std::string& typed) {
@@ -78,6 +104,7 @@ std::string shard_here(const std::string& typed) {
   const long long first = whole(scheduler->first, scheduler->begin);
   const long long index = (whole(scheduler->index, 0) - first) / step + 1;
   const std::string given = typed.size() > 5 ? typed.substr(5) : "";
+  if (std::string_view(scheduler->name) == "slurm") check_slurm_array(given);
   const std::string count = given.empty() ? std::to_string(whole(scheduler->count, 0)) : given;
   if (count == "0")
     throw UsageError("--shard auto: " + std::string(scheduler->name) +

@@ -33,10 +33,10 @@ jobs:
       - name: Doctor
         run: ./clew doctor
       - name: Restore the results of earlier nights # They tell new failures from known ones.
-        uses: actions/cache@v4
+        uses: actions/cache/restore@v4
         with:
           path: store/*/20*/results.json
-          key: clew-store-${{ matrix.shard }}-${{ github.run_id }}
+          key: clew-store-${{ matrix.shard }}-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: clew-store-${{ matrix.shard }}-
       - name: Run the matrix
         env:
@@ -46,6 +46,12 @@ jobs:
           --shard "${{ matrix.shard }}/4"
           --rerun-on-fail 5
           ${SEED:+--seed "$SEED"}
+      - name: Save the results for later nights
+        if: always() # actions/cache alone saves only when the job passes.
+        uses: actions/cache/save@v4
+        with:
+          path: store/*/20*/results.json
+          key: clew-store-${{ matrix.shard }}-${{ github.run_id }}-${{ github.run_attempt }}
       - name: Keep the reports
         if: always()
         uses: actions/upload-artifact@v4

@@ -13,6 +13,7 @@ clew:
   timeout: 2 hours
   variables:
     CLEW_CACHE: $CI_PROJECT_DIR/.clew-cache
+    RUNNER_SCRIPT_TIMEOUT: 105m # A job that reaches its own timeout saves no cache and no artifacts.
   cache:
     # The results of earlier nights tell new failures from known ones.
     key: clew-store-$CI_NODE_INDEX

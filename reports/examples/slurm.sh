@@ -13,5 +13,7 @@
 store=${CLEW_STORE:-$PWD/store}
 ./clew test-all "${1:-reports/examples/matrix.toml}" --shard auto --rerun-on-fail 5 --store "$store"
 
+# To repeat job 5 of the array JOB, name its shard; --shard auto needs the complete array:
+#   sbatch --wrap="./clew test-all reports/examples/matrix.toml --shard 5/12 --batch slurm-JOB --rerun-on-fail 5"
 # One summary of all jobs, when the last has ended:
 #   sbatch --dependency=afterany:JOB --wrap="./clew collect store --batch slurm-JOB"

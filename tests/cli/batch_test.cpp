@@ -33,7 +33,8 @@ class ShardAuto
 TEST_P(ShardAuto, IsWhatTheSchedulerSays) {
   for (const auto& [name, value] : GetParam()) ::setenv(name.c_str(), value.c_str(), 1);
   EXPECT_EQ(shard_here("auto"), "3/4");
-  EXPECT_EQ(shard_here("auto/9"), "3/9");
+  EXPECT_EQ(shard_here("auto/4"), "3/4");
+  if (!GetParam().front().first.starts_with("SLURM")) { EXPECT_EQ(shard_here("auto/9"), "3/9"); }
   EXPECT_EQ(shard_here("2/5"), "2/5") << "who says it himself is right";
   EXPECT_TRUE(batch_here().ends_with("-77")) << batch_here();
 }
@@ -54,6 +55,42 @@ INSTANTIATE_TEST_SUITE_P(
         std::vector<std::pair<std::string, std::string>>{
             {"CIRCLE_NODE_INDEX", "2"}, {"CIRCLE_NODE_TOTAL", "4"}, {"CIRCLE_WORKFLOW_ID", "77"}}),
     [](const auto& about) { return about.param.front().first; });
+
+// The shard, or the error, for a task of an array with the variables that Slurm sets for it.
+std::string slurm_shard(const std::string& typed, int task, const std::vector<int>& array,
+                        int step = 1) {
+  const std::vector<std::pair<const char*, int>> variables{
+      {"SLURM_ARRAY_TASK_ID", task},
+      {"SLURM_ARRAY_TASK_MIN", array.front()},
+      {"SLURM_ARRAY_TASK_MAX", array.back()},
+      {"SLURM_ARRAY_TASK_STEP", step},
+      {"SLURM_ARRAY_TASK_COUNT", static_cast<int>(array.size())}};
+  for (const auto& [name, value] : variables) ::setenv(name, std::to_string(value).c_str(), 1);
+  std::string result;
+  try {
+    result = shard_here(typed);
+  } catch (const UsageError& e) { result = e.what(); }
+  for (const auto& [name, value] : variables) ::unsetenv(name);
+  return result;
+}
+
+TEST(SlurmArray, ACompleteRangeNumbersTheShards) {
+  EXPECT_EQ(slurm_shard("auto", 0, {0, 1, 2}), "1/3");
+  EXPECT_EQ(slurm_shard("auto/3", 103, {101, 102, 103}), "3/3");
+  EXPECT_EQ(slurm_shard("auto", 7, {1, 3, 5, 7}, 2), "4/4");
+  EXPECT_EQ(slurm_shard("auto", 1, {1}), "1/1");
+  EXPECT_EQ(slurm_shard("5/12", 5, {5}), "5/12");
+}
+
+TEST(SlurmArray, APartOfAnArrayOrAListIsRefused) {
+  EXPECT_PRED2(tells, slurm_shard("auto/12", 5, {5}), "has only task 5");
+  EXPECT_PRED2(tells, slurm_shard("auto/12", 5, {5}), "--shard $SLURM_ARRAY_TASK_ID/12");
+  EXPECT_PRED2(tells, slurm_shard("auto", 5, {5}), "has only task 5");
+  EXPECT_PRED2(tells, slurm_shard("auto/12", 6, {5, 6}), "has 2 tasks, not 12");
+  for (const int task : {1, 3, 5, 7})
+    EXPECT_PRED2(tells, slurm_shard("auto", task, {1, 3, 5, 7}), "a list with gaps");
+  EXPECT_PRED2(tells, slurm_shard("auto", 4, {1, 3, 4}, 2), "a list with gaps");
+}
 
 class SharedMatrix : public ::testing::Test {
  protected:

@@ -102,6 +102,24 @@ TEST_F(Examples, OfGithubRunsAllOfTheMatrix) {
   EXPECT_EQ(line, dry(with(run, "${{ matrix.shard }}", "1"), {"SEED=5"})) << "the seed is passed";
 }
 
+TEST_F(Examples, KeepTheResultsOfANightThatFails) {
+  const auto step = [](const std::string& path) {
+    return yaml_at("github.yml", "jobs/faults/steps/" + path);
+  };
+  EXPECT_TRUE(step("2/uses").starts_with("actions/cache/restore@"));
+  EXPECT_TRUE(step("4/uses").starts_with("actions/cache/save@"));
+  EXPECT_EQ(step("4/with/path"), step("2/with/path"));
+  EXPECT_TRUE(step("4/with/key").starts_with(with(step("2/with/restore-keys"), "\n", "")));
+  EXPECT_NE(step("4/with/key").find("run_attempt"), std::string::npos) << "a key is saved once";
+  for (const char* after_the_run : {"4/if", "5/if"}) EXPECT_EQ(step(after_the_run), "always()\n");
+  for (const char* kept : {"clew/cache/when", "clew/artifacts/when"})
+    EXPECT_EQ(yaml_at("gitlab-ci.yml", kept), "always\n");
+  EXPECT_LT(std::stoi(yaml_at("gitlab-ci.yml", "clew/variables/RUNNER_SCRIPT_TIMEOUT")),
+            60 * std::stoi(yaml_at("gitlab-ci.yml", "clew/timeout")));
+  const std::string jenkins = read_file(examples / "Jenkinsfile");
+  EXPECT_LT(jenkins.find("} finally {"), jenkins.find("junit testResults"));
+}
+
 TEST_F(Examples, OfGitlabRunsAllOfTheMatrix) {
   const std::string script = yaml_at("gitlab-ci.yml", "clew/script/0");
   EXPECT_EQ(yaml_at("gitlab-ci.yml", "clew/parallel"), "4\n");

@@ -9,6 +9,7 @@
 #include <thread>
 
 #include "harness/atomic_file.h"
+#include "harness/cli/ci.h"
 #include "harness/store.h"
 #include "harness/value.h"
 #include "tests/cli/command.h"
@@ -171,6 +172,22 @@ TEST_F(TellingTest, BuildkitesAgentIsGivenTheSummary) {
   ASSERT_EQ(run(a_gate_that_fails).exit_code, 3);
   EXPECT_EQ(text("words"), "annotate --append --context clew --style error\n");
   EXPECT_EQ(text("body"), read_file(folder_.path() / "store/latest/summary.md"));
+}
+
+TEST(Buildkite, ALaterPassDoesNotRestyleAFailure) {
+  const TemporaryFolder folder;
+  // Like the real agent, it keeps one style for each context: the last.
+  const fs::path agent = folder.path() / "buildkite-agent";
+  std::ofstream(agent) << "#!/bin/sh\necho $6 >\"${0%/*}/style-$4\"\n";
+  fs::permissions(agent, fs::perms::owner_all);
+  std::ofstream(folder.path() / "summary.md") << "a run";
+  const std::string path = std::getenv("PATH");
+  ::setenv("PATH", (folder.path().string() + ":" + path).c_str(), 1);
+  for (const bool failed : {true, false})
+    Ci("buildkite").summary(folder.path() / "summary.md", failed);
+  ::setenv("PATH", path.c_str(), 1);
+  EXPECT_EQ(read_file(folder.path() / "style-clew"), "error\n");
+  EXPECT_EQ(read_file(folder.path() / "style-clew-passed"), "success\n");
 }
 
 }  // namespace
