@@ -4,11 +4,17 @@ find_path(SSH_INCLUDE libssh/libssh.h REQUIRED)
 find_library(SSH_LIBRARY ssh REQUIRED)
 add_library(clew_ssh STATIC
   ${CMAKE_CURRENT_LIST_DIR}/agent_link.cpp
+  ${CMAKE_CURRENT_LIST_DIR}/host_key_check.cpp
+  ${CMAKE_CURRENT_LIST_DIR}/known_hosts.cpp
   ${CMAKE_CURRENT_LIST_DIR}/ssh_channel.cpp
   ${CMAKE_CURRENT_LIST_DIR}/ssh_cluster.cpp
+  ${CMAKE_CURRENT_LIST_DIR}/ssh_config.cpp
+  ${CMAKE_CURRENT_LIST_DIR}/ssh_identities.cpp
   ${CMAKE_CURRENT_LIST_DIR}/ssh_login.cpp
   ${CMAKE_CURRENT_LIST_DIR}/ssh_machine.cpp
   ${CMAKE_CURRENT_LIST_DIR}/ssh_network.cpp
+  ${CMAKE_CURRENT_LIST_DIR}/ssh_patterns.cpp
+  ${CMAKE_CURRENT_LIST_DIR}/ssh_proxy.cpp
 )
 target_include_directories(clew_ssh SYSTEM PRIVATE ${SSH_INCLUDE})
 target_link_libraries(clew_ssh PUBLIC clew_harness clew_agent_protocol PRIVATE ${SSH_LIBRARY} OpenSSL::Crypto)

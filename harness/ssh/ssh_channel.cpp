@@ -85,6 +85,17 @@ void no_pipe_signals() {
   ::pthread_sigmask(SIG_BLOCK, &pipe, nullptr);
 }
 
+// Waits for it; -1 if there is none. libssh 0.11 deprecates the older call.
+int exit_status_of(ssh_channel channel) {
+#if LIBSSH_VERSION_INT >= SSH_VERSION_INT(0, 11, 0)
+  std::uint32_t code = 0;
+  if (ssh_channel_get_exit_state(channel, &code, nullptr, nullptr) != SSH_OK) return -1;
+  return static_cast<int>(code);
+#else
+  return ssh_channel_get_exit_status(channel);
+#endif
+}
+
 std::string last_line(std::string text) {
   while (!text.empty() && (text.back() == '\n' || text.back() == '\r')) text.pop_back();
   return text.substr(text.rfind('\n') + 1);
@@ -94,7 +105,8 @@ std::string last_line(std::string text) {
 
 struct SshChannel::State {
   std::string node;
-  ssh_session session = nullptr;
+  SshSession login;
+  ssh_session session = nullptr;  // Of `login`.
   ssh_channel channel = nullptr;
   Fd ours, theirs;      // A pair: `theirs` is for the AgentLink.
   std::string chatter;  // What came and was not looked at yet.
@@ -105,10 +117,6 @@ struct SshChannel::State {
 
   ~State() {
     if (channel != nullptr) ssh_channel_free(channel);
-    if (session != nullptr) {
-      ssh_disconnect(session);
-      ssh_free(session);
-    }
   }
 
   [[noreturn]] void fail(const std::string& why) const {
@@ -151,7 +159,7 @@ struct SshChannel::State {
     read_to_end(Clock::now() + last_words_patience);
     const std::string said = last_line(errors.empty() ? chatter : errors);
     const std::string tail = said.empty() ? "" : ": " + said;
-    switch (ssh_channel_get_exit_status(channel)) {
+    switch (exit_status_of(channel)) {
       case Exit::no_folder: fail("no folder can be made in " + access.folder + tail);
       case Exit::no_room: fail("the agent could not be written to " + access.folder + tail);
       case Exit::not_executed:
@@ -250,7 +258,7 @@ struct SshChannel::State {
   // but no longer than for any answer.
   void await_end() {
     read_to_end(Clock::now() + ending_patience);
-    if (ssh_is_connected(session) != 0) ssh_channel_get_exit_status(channel);
+    if (ssh_is_connected(session) != 0) exit_status_of(channel);
   }
 };
 
@@ -259,7 +267,8 @@ SshChannel::SshChannel(const SshNode& node, const SshAccess& access, Deadline de
   no_pipe_signals();
   State& state = *state_;
   state.node = node.name;
-  state.session = log_in(node, access, deadline);
+  state.login = log_in(node, access, deadline);
+  state.session = state.login.session.get();
   state.channel = ssh_channel_new(state.session);
   if (state.channel == nullptr || ssh_channel_open_session(state.channel) != SSH_OK)
     state.fail("its sshd opens no session (MaxSessions?): " +

@@ -1,13 +1,25 @@
 #pragma once
 
+#include <memory>
+
 #include "harness/ssh/ssh_channel.h"
+#include "harness/ssh/ssh_proxy.h"
 
 struct ssh_session_struct;
 
 namespace clew {
 
-// Connects, knows the host by its key, and logs in. The session is the caller's, to disconnect and
-// free. Throws EnvironmentError: what was refused, by whom, and what to do.
-ssh_session_struct* log_in(const SshNode& node, const SshAccess& access, Deadline deadline);
+struct EndSshSession {
+  void operator()(ssh_session_struct* session) const;
+};
+
+struct SshSession {
+  std::unique_ptr<SshProxy> proxy{};  // Null for a direct connection. It outlives the session.
+  std::unique_ptr<ssh_session_struct, EndSshSession> session{};
+};
+
+// Connects, checks the host key, and logs in. Warnings go to stderr. Throws EnvironmentError: what
+// was refused, by whom, and what to do.
+SshSession log_in(const SshNode& node, const SshAccess& access, Deadline deadline);
 
 }  // namespace clew

@@ -91,6 +91,11 @@ SshdFarm::SshdFarm(int nodes, const fs::path& folder, const std::string& more)
                                  "\nPidFile none\nUsePAM no\nStrictModes no\nUseDNS no\n"
                                  "PermitRootLogin yes\nMaxStartups 100\nAuthorizedKeysFile " +
                                  file("key.pub").string() + "\n" + more + "\n");
+  // From OpenSSH 9.8 on, the logins that tests expect to fail would get the client blocked.
+  if (run_command({sshd, "-t", "-f", file("sshd_config").string(), "-oPerSourcePenalties=no"},
+                  Clock::now() + std::chrono::seconds(20))
+          .exit_code == 0)
+    write(file("sshd_config"), "PerSourcePenalties no\n" + text_of(file("sshd_config")));
   for (const Node& node : lab_.nodes()) boot(node);
   await_quiet();
 }

@@ -101,8 +101,10 @@ void add_ssh_options(CLI::App& command, SshOptions& ssh) {
        "with --cluster ssh: a file with the password, where no key fits");
   text("--ssh-config", ssh.config, "FILE", "with --cluster ssh: instead of ~/.ssh/config");
   text("--strict-host-key-checking", ssh.access.host_keys, "WHICH",
-       "with --cluster ssh: yes takes known hosts only, accept-new also new ones, no any")
-      ->check(one_of({"accept-new", "yes", "no"}));
+       "with --cluster ssh: yes and ask accept known host keys only, accept-new also new ones, no "
+       "any; "
+       "if not given, StrictHostKeyChecking of the ssh config comes before the default")
+      ->check(one_of({"accept-new", "yes", "ask", "no"}));
   text("--remote-folder", ssh.access.folder, "FOLDER",
        "with --cluster ssh: where each node gets a folder for the run");
   command.add_flag("--no-sudo", ssh.no_sudo,
@@ -117,6 +119,8 @@ std::vector<std::string> understand_ssh(SshOptions& ssh, const std::string& node
     throw UsageError("--data: nodes behind SSH keep theirs in --remote-folder; leave it out");
   if (command.count("--ssh-config") > 0) (void)read_file(ssh.config);
   if (command.count("--private-key") > 0) (void)read_file(ssh.private_key);
+  // The option keeps its default because run.json records it, and runs are compared by that.
+  if (command.count("--strict-host-key-checking") == 0) ssh.access.host_keys.clear();
   ssh.access.config = ssh.config;
   ssh.access.private_key = ssh.private_key;
   ssh.access.sudo = !ssh.no_sudo;

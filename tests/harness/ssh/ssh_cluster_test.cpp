@@ -298,9 +298,6 @@ TEST_F(Ssh, AnAgentThatArrivesChangedIsNotStarted) {
 TEST_F(Ssh, AMachineBehindAJumpHostStaysInReachThoughTheTwoAreCut) {
   in_the_sandbox([] {
     SshSite site(2);
-    // The jump is made by the program ssh, which reads the machine's own configuration.
-    ASSERT_EQ(::mount(site.access.config.c_str(), "/etc/ssh/ssh_config", nullptr, MS_BIND, nullptr),
-              0);
     std::ofstream(site.access.config, std::ios::app)
         << "  StrictHostKeyChecking no\nHost 10.88.0.2\n  ProxyJump 10.88.0.1\n";
     SshCluster cluster = site.log_in();
