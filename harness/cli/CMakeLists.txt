@@ -28,12 +28,14 @@ add_library(clew_test_command STATIC
   options/chosen_plugins.cpp
   options/chosen_system.cpp
   options/manual.cpp
+  options/masked_options.cpp
   options/quantities.cpp
   options/recorded_arguments.cpp
   output.cpp
   preflight.cpp
   progress.cpp
   proofs.cpp
+  redacted_run.cpp
   server_settings.cpp
   shell.cpp
   test_run.cpp
@@ -41,7 +43,8 @@ add_library(clew_test_command STATIC
 )
 target_compile_definitions(clew_test_command PUBLIC CLEW_VERSION="${PROJECT_VERSION}")
 target_link_libraries(clew_test_command PUBLIC
-  clew_run clew_reports clew_workloads_core clew_nemesis_core clew_checkers_core clew_ssh clew_harness tomlplusplus)
+  clew_run clew_reports clew_workloads_core clew_nemesis_core clew_checkers_core clew_ssh clew_secrets clew_harness
+  tomlplusplus)
 joined_code(clew_test_command)
 
 # All but main(), which tests link, too.

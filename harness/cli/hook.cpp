@@ -69,8 +69,7 @@ void run_on_finish(const std::string& command, const Finish& finish, Nanos limit
        "CLEW_EXIT=" + std::to_string(finish.exit_code), "CLEW_REPORT=" + finish.report.string()},
       finish.results, limit);
   if (!problem.empty())
-    std::fprintf(stderr, "clew: warning: --on-finish '%s' %s; the verdict stands\n",
-                 command.c_str(), problem.c_str());
+    std::fprintf(stderr, "clew: warning: --on-finish %s; the verdict stands\n", problem.c_str());
 }
 
 }  // namespace clew

@@ -30,7 +30,8 @@ struct Finish {
 // Of a run's folder, which may lack everything.
 Finish finish_of(const std::filesystem::path& run, int exit_code);
 
-// Runs `command` through /bin/sh. Its failing is a warning on stderr.
+// Runs `command` through /bin/sh. Its failing is a warning on stderr, which does not quote it:
+// it may contain the URL of a webhook.
 void run_on_finish(const std::string& command, const Finish& finish, Nanos limit);
 
 }  // namespace clew

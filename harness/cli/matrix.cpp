@@ -7,12 +7,15 @@
 #include <numeric>
 #include <random>
 #include <set>
+#include <sstream>
 
 #include "harness/atomic_file.h"
+#include "harness/cli/options/masked_options.h"
 #include "harness/cli/options/toml_text.h"
 #include "harness/error.h"
 #include "harness/nearest.h"
 #include "harness/rng.h"
+#include "harness/secrets/toml_values.h"
 #include "nemesis/schedule/schedule.h"
 #include "reports/results/fingerprint.h"
 
@@ -50,8 +53,13 @@ const std::map<std::string, std::string>& reserved() {
 
 class MatrixReader {
  public:
-  MatrixReader(std::string where, const toml::table& root, std::string batch)
-      : where_(std::move(where)), root_(root), batch_(std::move(batch)) {}
+  MatrixReader(std::string where, const std::string& source, const toml::table& root,
+               std::string batch)
+      : where_(std::move(where)),
+        source_(source),
+        root_(root),
+        batch_(std::move(batch)),
+        masker_(source) {}
 
   Matrix read(std::optional<std::uint64_t> seed, const std::optional<std::string>& store) {
     check_keys(root_, "key", {"store", "seed", "options", "matrix", "known_issue"});
@@ -66,6 +74,8 @@ class MatrixReader {
     if (root_.get("known_issue") != nullptr)
       for (const toml::table* entry : tables("known_issue"))
         matrix_.issues.push_back(issue(*entry));
+    for (KnownIssue& known : matrix_.issues) known.options = masked_words(known.options);
+    matrix_.text = masked_source();
     return std::move(matrix_);
   }
 
@@ -176,32 +186,33 @@ class MatrixReader {
     TypedOptions own;
     if (const toml::node* node = entry.get("options")) own = options(*node);
     for (const auto& [name, typed] : own) all[name] = typed;
-    std::string extras;
-    for (const auto& [name, typed] : own)
-      for (const std::string& word : typed.words) extras += " " + word;
     for (const std::string& system : names(entry, "system", true))
       for (const std::string& workload : names(entry, "workload", true))
         for (const std::string& nemesis : names(entry, "nemesis", false)) {
           std::string title = system + " " + workload;
           if (!nemesis.empty()) title += " × " + nemesis;
-          plan(entry, {"clew", "test", system, "--workload=" + workload}, nemesis, all,
-               title + extras);
+          plan(entry, {"clew", "test", system, "--workload=" + workload}, nemesis, all, own, title);
         }
   }
 
   // The runs of one plan, one a seed.
   void plan(const toml::table& entry, std::vector<std::string> words, const std::string& nemesis,
-            const TypedOptions& all, const std::string& title) {
+            const TypedOptions& all, const TypedOptions& own, std::string title) {
     if (!nemesis.empty()) words.push_back("--nemesis=" + nemesis);
     std::string typed_words;
     for (const auto& [name, typed] : all) {
       words.insert(words.end(), typed.words.begin(), typed.words.end());
       for (const std::string& word : typed.words) typed_words += " " + word;
     }
+    Arguments understood = understand(entry, words, all, nemesis);
+    masker_.mask_recorded(understood.test);
+    words = masker_.words(words, understood.test);
+    title += masked_text(own, understood.test);
     if (!planned_.insert(title + "\n" + typed_words).second)
       fail(entry, "the plan '" + title + "' is there already; give it more seeds instead");
-    const std::vector<std::uint64_t> drawn = seeds(entry, title + typed_words);
-    Arguments understood = understand(entry, words, all, nemesis);
+    // Seeds are public, so they are not drawn from a credential.
+    const std::vector<std::uint64_t> drawn =
+        seeds(entry, title + masked_text(all, understood.test));
     for (std::size_t i = 0; i < drawn.size(); ++i) {
       PlannedRun run{.number = matrix_.runs.size() + 1,
                      .repetition = static_cast<int>(i) + 1,
@@ -216,6 +227,48 @@ class MatrixReader {
       run.arguments.test.store = matrix_.store;
       matrix_.runs.push_back(std::move(run));
     }
+  }
+
+  // " --serializable --token={env:CLEW_OPTION_TOKEN}"
+  std::string masked_text(const TypedOptions& typed_options, const TestArguments& test) {
+    std::string out;
+    for (const auto& [name, typed] : typed_options)
+      for (const std::string& word : masker_.words(typed.words, test)) out += " " + word;
+    return out;
+  }
+
+  // The options of a known issue, as the runs record them.
+  std::string masked_words(const std::string& typed) {
+    std::istringstream words(typed);
+    std::string out;
+    for (std::string word; std::getline(words, word, ' ');) {
+      const std::size_t equals = word.find('=');
+      if (word.starts_with("--") && equals != std::string::npos)
+        word = word.substr(0, equals + 1) +
+               masked_value(word.substr(2, equals - 2), word.substr(equals + 1), "");
+      out += (out.empty() ? "" : " ") + word;
+    }
+    return out;
+  }
+
+  std::string masked_value(const std::string& name, const std::string& value,
+                           const std::string& previous) {
+    if (name == "on-finish") return {};
+    return name == "private-key" ? value
+                                 : masker_.value(name, value, previous);  // SSH's is a path.
+  }
+
+  std::string masked_source() {
+    std::vector<TomlValue> values = toml_values(source_);
+    for (TomlValue& value : values) {
+      const std::vector<std::string>& keys = value.keys;
+      if (keys.front() == "known_issue" && keys.back() == "options")
+        value.text = masked_words(value.text);
+      else if (keys.size() > 1 && keys[keys.size() - 2] == "options")
+        value.text = masked_value(keys.back(), value.text,
+                                  value.earlier.empty() ? "" : value.earlier.back());
+    }
+    return masked_toml(source_, values);
   }
 
   Arguments understand(const toml::table& entry, const std::vector<std::string>& words,
@@ -265,8 +318,10 @@ class MatrixReader {
   }
 
   std::string where_;
+  const std::string& source_;
   const toml::table& root_;
   std::string batch_;
+  OptionMasker masker_;
   Matrix matrix_;
   std::set<std::string> planned_;
 };
@@ -293,8 +348,9 @@ Shard parse_shard(const std::string& text) {
 Matrix read_matrix(const std::filesystem::path& file, std::optional<std::uint64_t> seed,
                    const std::optional<std::string>& store, const std::string& batch) {
   try {
-    const toml::table root = toml::parse(read_file(file), file.string());
-    return MatrixReader(file.string(), root, batch).read(seed, store);
+    const std::string source = read_file(file);
+    const toml::table root = toml::parse(source, file.string());
+    return MatrixReader(file.string(), source, root, batch).read(seed, store);
   } catch (const toml::parse_error& e) { throw UsageError(describe(file.string(), e)); }
 }
 

@@ -18,7 +18,7 @@ struct PlannedRun {
   std::size_t of_plan = 1;  // How many runs its plan has.
   std::string title{};      // "etcd register × partition --serializable"
   std::uint64_t seed = 0;
-  std::vector<std::string> words{};  // "clew test etcd ...": the same run alone.
+  std::vector<std::string> words{};  // "clew test etcd ...": the same run alone, masked.
   Arguments arguments{};
 
   // About how long it takes, with its start, the healing and the judging.
@@ -38,6 +38,7 @@ struct Matrix {
   std::uint64_t seed = 0;  // What seeds are drawn from.
   std::vector<PlannedRun> runs{};
   std::vector<KnownIssue> issues{};
+  std::string text{};  // The file without credentials, as a batch keeps it.
 };
 
 // A matrix as people write it, TOML:

@@ -8,6 +8,7 @@
 #include <set>
 #include <sstream>
 
+#include "harness/cli/options/chosen_system.h"
 #include "harness/error.h"
 #include "harness/node/clock/clock_look.h"
 #include "harness/node/disk/fuse_disk.h"
@@ -86,22 +87,38 @@ bool is_local_version(const ServerTable& table, const std::string& version) {
 void need_local_servers(const TestArguments& test, const Servers& servers) {
   const ServerTable& table = servers.table();
   if (!table.described && test.system_options.has("bin"))
-    if (const std::string bin = test.system_options.text("bin"); !bin.empty())
+    if (const std::string bin = expanded_options(test).text("bin"); !bin.empty())
       return look_for_server(table, bin, "", test);
   for (const std::string& version : wanted_versions(servers, test))
     if (is_local_version(table, version)) look_for_server(table, "", version, test);
 }
 
+// With --existing, make_system() returns a wrapper that has none of the optional interfaces.
+std::unique_ptr<System> unwrapped_system(const TestArguments& test) {
+  return SystemRegistry::instance().find("system", test.system).make(expanded_options(test));
+}
+
 }  // namespace
 
-void warn_of_unused_operations(const TestArguments& test, const System& system) {
+void warn_of_unused_operations(const TestArguments& test) {
   static std::set<std::string> warned;  // A matrix has many runs of one system.
-  const auto* described = dynamic_cast<const HasDescription*>(&system);
+  const auto system = unwrapped_system(test);
+  const auto* described = dynamic_cast<const HasDescription*>(system.get());
   if (described == nullptr || !warned.insert(test.system).second) return;
-  for (const UnusedOperation& unused : unused_operations(system))
+  for (const UnusedOperation& unused : unused_operations(*system))
     std::fprintf(stderr, "clew: warning: %s: no workload will use the operation '%s'; %s\n",
                  described->place_of(unused.name).c_str(), unused.name.c_str(),
                  unused.advice.c_str());
+}
+
+void need_secrets(const TestArguments& test) {
+  const auto system = unwrapped_system(test);
+  if (const auto* described = dynamic_cast<const HasDescription*>(system.get()))
+    return need_references(described->references());
+  std::vector<ReferenceUse> uses;
+  for (const auto& [name, values] : test.system_options.all())
+    for (const std::string& value : values) uses.push_back({.where = "--" + name, .text = value});
+  need_references(uses);
 }
 
 void need_local_programs(const TestArguments& test, const System& system) {

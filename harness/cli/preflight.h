@@ -13,7 +13,10 @@ namespace clew {
 // that the run itself would end with.
 
 // Prints one warning for each operation of a TOML-defined system that no workload will use.
-void warn_of_unused_operations(const TestArguments& test, const System& system);
+void warn_of_unused_operations(const TestArguments& test);
+
+// Whether each {env:NAME} and {file:PATH} of the system and its options has a value.
+void need_secrets(const TestArguments& test);
 
 // --bin, versions that are paths, and the programs that a TOML file names.
 void need_local_programs(const TestArguments& test, const System& system);

@@ -86,8 +86,7 @@ TEST_F(TellingTest, OnFinishIsToldTheRunTheVerdictTheCodeAndTheReport) {
 TEST_F(TellingTest, AnOnFinishThatFailsIsAWarningAndChangesNoExitCode) {
   const CommandResult result = run({"--on-finish", "exit 7"});
   EXPECT_EQ(result.exit_code, 0) << result.err;
-  EXPECT_NE(result.err.find("warning: --on-finish 'exit 7' exited with 7"), std::string::npos)
-      << result.err;
+  EXPECT_NE(result.err.find("warning: --on-finish exited with 7"), std::string::npos) << result.err;
 }
 
 TEST_F(TellingTest, AnOnFinishThatHangsIsKilledWithAllItStarted) {

@@ -217,7 +217,7 @@ class TestAll {
     const bool shared = !batch_.name.empty();
     BatchFolder folder = shared ? BatchFolder::of_shard(matrix_.store, batch_)
                                 : BatchFolder::of_time(matrix_.store, started_);
-    write_file_atomically(folder.path() / "matrix.toml", read_file(arguments_.file));
+    write_file_atomically(folder.path() / "matrix.toml", matrix_.text);
     if (shared) return folder;
     try {
       relink_atomically(folder.path().parent_path() / "latest", folder.path().filename());

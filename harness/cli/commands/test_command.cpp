@@ -19,7 +19,9 @@
 #include "harness/cli/hook.h"
 #include "harness/cli/judge.h"
 #include "harness/cli/options/chosen_system.h"
+#include "harness/cli/options/masked_options.h"
 #include "harness/cli/preflight.h"
+#include "harness/cli/redacted_run.h"
 #include "harness/cli/server_settings.h"
 #include "harness/cli/shell.h"
 #include "harness/cli/test_run.h"
@@ -27,6 +29,7 @@
 #include "harness/lab/sandbox.h"
 #include "harness/net/base64.h"
 #include "harness/node/disk/fuse_disk.h"
+#include "harness/secrets/redact.h"
 #include "harness/store.h"
 #include "harness/system.h"
 #include "harness/systems/described/described_system.h"
@@ -256,18 +259,19 @@ FinishedRun one_run(const Arguments& arguments, System& system, std::uint64_t se
     try {
       return test_run(test, arguments.voice, system, dir, info, schedule);
     } catch (const UsageError& e) {
-      std::fprintf(stderr, "clew: %s\n", e.what());
+      std::fprintf(stderr, "clew: %s\n", redacted(e.what()).c_str());
       return 254;
     } catch (const EnvironmentError& e) {
-      std::fprintf(stderr, "clew: %s\n", e.what());
+      std::fprintf(stderr, "clew: %s\n", redacted(e.what()).c_str());
       return 4;
     } catch (const std::exception& e) {
-      std::fprintf(stderr, "clew: internal error: %s\n", e.what());
+      std::fprintf(stderr, "clew: internal error: %s\n", redacted(e.what()).c_str());
       return 255;
     }
   };
   const bool elsewhere = test.ssh.is_used() || !test.existing.empty();
   const int code = elsewhere ? run_outside(body) : run_in_sandbox({}, body);
+  redact_run(dir, arguments.voice.report_max_mb * 1'000'000);
   if (code <= 3)  // Of "1.34.3 on etcd 3.5.16" its own.
     remember_run(info.system, info.system_version.substr(0, info.system_version.find(" on ")));
   return {.exit_code = code, .folder = dir.path()};
@@ -285,13 +289,22 @@ void prepare(System& system, const Arguments& arguments) {
     std::fprintf(stderr, "clew: %s\n", warning.c_str());
 }
 
+// The same arguments, with `words` and all else that a run records or prints masked.
+Arguments masked_arguments(Arguments arguments, const std::vector<std::string>& argv) {
+  OptionMasker masker(shell_command(argv));
+  masker.mask_recorded(arguments.test);
+  arguments.words = masker.words(argv, arguments.test);
+  return arguments;
+}
+
 // The checks that a run and a dry run share. They fetch nothing and start nothing.
 std::unique_ptr<System> checked_system(const TestArguments& test) {
   (void)test.notify.limit();
   auto system = make_system(test);
-  warn_of_unused_operations(test, *system);
+  warn_of_unused_operations(test);
+  need_secrets(test);
   (void)schedule_of(test, *system, 0);
-  need_local_programs(test, *system);
+  redacting_errors([&] { need_local_programs(test, *system); });
   return system;
 }
 
@@ -304,13 +317,13 @@ void check_tests(const TestArguments& test, std::uint64_t seed) {
     need_possible_faults(test, *system, schedule_of(test, *system, seed_of_run(seed, run)));
 }
 
-std::vector<FinishedRun> run_tests(const Arguments& arguments,
-                                   const std::vector<std::string>& argv) {
+std::vector<FinishedRun> run_tests(const Arguments& typed, const std::vector<std::string>& argv) {
+  const Arguments arguments = masked_arguments(typed, argv);
   const TestArguments& test = arguments.test;
   Ci ci(test.notify.ci);
   const Nanos finish_limit = test.notify.limit();
   const auto system = checked_system(test);
-  prepare(*system, arguments);
+  redacting_errors([&] { prepare(*system, arguments); });
   const std::uint64_t seed = test.seed.value_or(random_seed());
   std::vector<FinishedRun> runs;
   for (int run = 0; run < test.test_count; ++run) {
@@ -319,8 +332,8 @@ std::vector<FinishedRun> run_tests(const Arguments& arguments,
       if (test.test_count > 1)
         section.emplace(
             ci.host(), "run " + std::to_string(run + 1) + " of " + std::to_string(test.test_count));
-      runs.push_back(
-          one_run(arguments, *system, test.same_seed ? seed : seed_of_run(seed, run), argv));
+      runs.push_back(one_run(arguments, *system, test.same_seed ? seed : seed_of_run(seed, run),
+                             arguments.words));
     }
     const int code = runs.back().exit_code;
     ci.tell_run(runs.back().folder);
@@ -337,9 +350,10 @@ int worst_exit_code(const std::vector<FinishedRun>& runs) {
   return code;
 }
 
-int test_command(const Arguments& arguments) {
+int test_command(const Arguments& typed) {
+  if (!typed.test.dry_run) return worst_exit_code(run_tests(typed, typed.words));
+  const Arguments arguments = masked_arguments(typed, typed.words);
   const TestArguments& test = arguments.test;
-  if (!test.dry_run) return worst_exit_code(run_tests(arguments, arguments.words));
   const std::uint64_t seed = test.seed.value_or(random_seed());
   check_tests(test, seed);
   const auto system = make_system(test);

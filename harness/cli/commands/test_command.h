@@ -13,10 +13,9 @@ struct FinishedRun {
   std::filesystem::path folder{};
 };
 
-// The runs that `arguments.test` asks for, one after the other, until one is
+// The runs that `typed.test` asks for, one after the other, until one is
 // interrupted. Throws UsageError and EnvironmentError before the first one starts.
-std::vector<FinishedRun> run_tests(const Arguments& arguments,
-                                   const std::vector<std::string>& argv);
+std::vector<FinishedRun> run_tests(const Arguments& typed, const std::vector<std::string>& argv);
 
 // Throws what would refuse these runs, as far as that is known without fetching or starting
 // anything.

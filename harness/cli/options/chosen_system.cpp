@@ -4,6 +4,7 @@
 
 #include "harness/cli/options/arguments.h"
 #include "harness/error.h"
+#include "harness/secrets/references.h"
 #include "harness/systems/attached_system.h"
 #include "harness/systems/described/described_system.h"
 #include "harness/systems/servers.h"
@@ -19,9 +20,19 @@ SystemWord read_system(const std::string& word) {
   return {.name = word.substr(0, at), .versions = word.substr(at + 1)};
 }
 
+Options expanded_options(const TestArguments& test) {
+  Options options = test.system_options;
+  if (is_described(test.system)) return options;
+  for (auto [name, values] : test.system_options.all()) {
+    for (std::string& value : values) value = expand_references(value);
+    options.set(name, std::move(values));
+  }
+  return options;
+}
+
 void need_one_node_of_one_server(TestArguments& test, const CLI::App& command) {
   const auto& entry = SystemRegistry::instance().find("system", test.system);
-  if (test.attach || !entry.make(test.system_options)->alone()) return;
+  if (test.attach || !entry.make(expanded_options(test))->alone()) return;
   const bool typed = command.count("--nodes") > 0 || command.count("--nodes-file") > 0;
   if (typed && test.nodes.size() > 1)
     throw UsageError("--nodes: " + test.system +
@@ -53,7 +64,7 @@ void keep_values_small(TestArguments& test, const CLI::App& command) {
 }
 
 std::unique_ptr<System> make_system(const TestArguments& test) {
-  auto system = SystemRegistry::instance().find("system", test.system).make(test.system_options);
+  auto system = SystemRegistry::instance().find("system", test.system).make(expanded_options(test));
   if (test.attach) return attached(test.system, std::move(system));
   if (!test.versions) return system;
   auto* versions = dynamic_cast<HasVersions*>(system.get());

@@ -22,6 +22,10 @@ struct SystemWord {
 };
 SystemWord read_system(const std::string& word);
 
+// The options of a built-in system, with the values of {env:NAME} and {file:PATH} that are
+// available. A TOML-defined system expands its own.
+Options expanded_options(const TestArguments& test);
+
 // A system that is one server gets one node where nobody says how many. Throws UsageError where
 // somebody wants more.
 void need_one_node_of_one_server(TestArguments& test, const CLI::App& command);

@@ -5,9 +5,11 @@
 #include <filesystem>
 #include <sstream>
 #include <string_view>
+#include <utility>
 
 #include "harness/atomic_file.h"
 #include "harness/cli/options/chosen_plugins.h"
+#include "harness/cli/options/masked_options.h"
 #include "harness/cli/options/toml_text.h"
 #include "harness/error.h"
 #include "harness/nearest.h"
@@ -262,6 +264,10 @@ std::vector<std::string> Config::words(int argc, const char* const* argv,
 std::string Config::effective(const CLI::App& command) const {
   std::string out = "[" + command.get_name() + "]\n";
   const Origins placed = origins(command);
+  std::string all_values;
+  for (const CLI::Option* option : command.get_options())
+    for (const std::string& value : option->results()) all_values += value;
+  OptionMasker masker(all_values);
   for (const CLI::Option* option : command.get_options()) {
     if (is_of_the_call(*option) || option->get_group().empty()) continue;
     const std::string name =
@@ -270,10 +276,14 @@ std::string Config::effective(const CLI::App& command) const {
     if (const auto it = placed.find(option->get_single_name()); it != placed.end())
       origin = it->second;
     std::vector<std::string> values = option->results();
+    if (option->get_group().starts_with("Options of the system"))
+      for (std::string previous; std::string & value : values)
+        previous = std::exchange(value, masker.value(name, value, previous));
     const bool by_default = values.empty() && origin == "default";
     if (by_default && !option->get_default_str().empty()) values = {option->get_default_str()};
     std::string text = name + " = " + value_text(*option, values);
     if (by_default) text = "# " + (values.empty() && !is_flag(*option) ? name : text);
+    if (name == "on-finish" && !by_default) text = "# on-finish is set, but not shown";
     if (text.size() < 34) text.resize(34, ' ');
     out += text + "  # " +
            (by_default && values.empty() && !is_flag(*option) ? "not given" : origin) + "\n";

@@ -6,6 +6,7 @@
 
 #include "harness/cli/options/chosen_plugins.h"
 #include "harness/nearest.h"
+#include "harness/secrets/credentials.h"
 
 namespace clew {
 
@@ -34,6 +35,9 @@ UsageError explain(const CLI::App& app, const CLI::ParseError& error) {
     return UsageError("'" + word + "' was not expected" + help);
   }
   const std::string given = word.substr(0, word.find('='));
+  if (command->get_name() == "replay" && is_credential_name(given))
+    return UsageError("replay takes credentials from the environment; leave out " + given +
+                      ", and it names the variable to set");
   const bool plugged = command->get_name() == "test" || command->get_name() == "check";
   if (plugged && given.starts_with("--"))
     if (const std::string who = belongs_elsewhere(given.substr(2)); !who.empty())

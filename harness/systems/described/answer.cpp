@@ -5,11 +5,13 @@
 
 #include "harness/error.h"
 #include "harness/net/base64.h"
+#include "harness/secrets/redact.h"
 
 namespace clew {
 namespace {
 
 constexpr std::size_t longest_told = 200;
+constexpr std::size_t longest_redacted = 16384;
 
 std::optional<Value> json_of(const std::string& text) try {
   return parse_json(text);
@@ -140,9 +142,13 @@ std::optional<Value> StoreAnswer::value(const DescribedVerb& verb) const {
 }
 
 std::string StoreAnswer::text() const {
-  if (status_ == 0) return is_error_ ? body_.substr(0, longest_told) : to_text(*json());
+  // Redacted before it is cut, or the start of a secret would stay.
+  const auto excerpt = [this] {
+    return redacted(std::string_view(body_).substr(0, longest_redacted)).substr(0, longest_told);
+  };
+  if (status_ == 0) return is_error_ ? excerpt() : to_text(redacted_value(*json()));
   std::string text = "HTTP " + std::to_string(status_);
-  if (!body_.empty()) text += ": " + body_.substr(0, longest_told);
+  if (!body_.empty()) text += ": " + excerpt();
   while (!text.empty() && (text.back() == '\n' || text.back() == '\r')) text.pop_back();
   return text;
 }

@@ -5,6 +5,8 @@
 #include <sstream>
 #include <string_view>
 
+#include "harness/secrets/redact.h"
+
 namespace clew {
 namespace {
 
@@ -28,7 +30,7 @@ std::string complaint(const Machine& machine, const std::string& service) {
   std::string last, worst;
   for (std::string line; std::getline(tail, line);) {
     if (line.find_first_not_of(" \t\r") == line.npos) continue;
-    last = line.substr(0, longest_complaint);
+    last = redacted(line).substr(0, longest_complaint);
     if (sounds_bad(line)) worst = last;
   }
   const std::string& told = worst.empty() ? last : worst;

@@ -1,3 +1,5 @@
+include(${CMAKE_CURRENT_LIST_DIR}/../../secrets/secrets.cmake)
+
 # What `clew new` writes, embedded.
 set(example ${CMAKE_CURRENT_LIST_DIR}/example)
 set(example_files ${CMAKE_CURRENT_BINARY_DIR}/described_example.cpp)
@@ -21,11 +23,12 @@ add_library(clew_described STATIC
   ${CMAKE_CURRENT_LIST_DIR}/described_version.cpp
   ${CMAKE_CURRENT_LIST_DIR}/description.cpp
   ${CMAKE_CURRENT_LIST_DIR}/led_system.cpp
+  ${CMAKE_CURRENT_LIST_DIR}/masked_description.cpp
   ${CMAKE_CURRENT_LIST_DIR}/plain_system.cpp
   ${CMAKE_CURRENT_LIST_DIR}/programs.cpp
   ${CMAKE_CURRENT_LIST_DIR}/redirect.cpp
   ${CMAKE_CURRENT_LIST_DIR}/rehearsal.cpp
   ${CMAKE_CURRENT_LIST_DIR}/template_text.cpp
 )
-target_link_libraries(clew_described PUBLIC clew_harness tomlplusplus)
+target_link_libraries(clew_described PUBLIC clew_secrets clew_harness tomlplusplus)
 joined_code(clew_described)

@@ -7,9 +7,11 @@
 
 #include "harness/error.h"
 #include "harness/regular_file.h"
+#include "harness/secrets/credentials.h"
 #include "harness/systems/described/description.h"
 #include "harness/systems/described/guarded_system.h"
 #include "harness/systems/described/led_system.h"
+#include "harness/systems/described/masked_description.h"
 #include "harness/systems/described/versioned_system.h"
 
 namespace clew {
@@ -20,7 +22,9 @@ namespace fs = std::filesystem;
 // A description with what the registry borrows of it. They are kept as long as the registry.
 struct Kept {
   Description description{};
-  std::vector<OptionSpec> options{};
+  MaskedDescription masked{};
+  std::vector<OptionSpec> options{};             // With masked defaults: --help prints them.
+  std::map<std::string, std::string> written{};  // By option: its default or flag as in the file.
 };
 
 std::map<std::string, std::unique_ptr<Kept>>& kept_descriptions() {
@@ -28,10 +32,28 @@ std::map<std::string, std::unique_ptr<Kept>>& kept_descriptions() {
   return all;
 }
 
+// The options with the values of their references, which are added to `references`.
+Options resolved_options(const Kept& kept, Options given, std::vector<ReferenceUse>& references) {
+  for (const DescribedOption& option : kept.description.options) {
+    if (option.flag && !given.flag(option.name)) continue;
+    ReferenceUse use{.where = "--" + option.name, .text = given.text(option.name)};
+    if (option.flag || use.text == kept.masked.values.at(option.name)) {
+      use.text = kept.written.at(option.name);
+      use.folder = kept.description.folder;
+    }
+    if (!option.flag) given.set(option.name, {expand_references(use.text, use.folder)});
+    references.push_back(std::move(use));
+  }
+  return given;
+}
+
 template <class Kind>
-std::unique_ptr<System> made(const Description& what, const Options& given) {
-  if (what.versions.empty()) return std::make_unique<GuardedSystem<Kind>>(what, given);
-  return std::make_unique<GuardedSystem<VersionedSystem<Kind>>>(what, given);
+std::unique_ptr<System> made(const Kept& kept, const Options& typed) {
+  const Description& what = kept.description;
+  std::vector<ReferenceUse> references = kept.masked.references;
+  const Options given = resolved_options(kept, typed, references);
+  if (what.versions.empty()) return std::make_unique<GuardedSystem<Kind>>(what, given, references);
+  return std::make_unique<GuardedSystem<VersionedSystem<Kind>>>(what, given, references);
 }
 
 }  // namespace
@@ -40,22 +62,29 @@ void add_described_system(const std::string& system, const fs::path& file) {
   std::unique_ptr<Kept>& kept = kept_descriptions()[system];
   if (kept) return;
   auto fresh = std::make_unique<Kept>(Kept{.description = read_description(file)});
-  for (const DescribedOption& option : fresh->description.options)
+  fresh->masked = mask_description(fresh->description);
+  if (!fresh->masked.summary.empty()) fresh->description.summary = fresh->masked.summary;
+  for (const std::string& name : fresh->masked.credential_options) mark_credential_option(name);
+  for (DescribedOption& option : fresh->description.options) {
+    fresh->written[option.name] = option.value;
+    if (option.flag) option.value = expand_references(option.value, fresh->description.folder);
     fresh->options.push_back(
         {.name = option.name,
          .kind = option.flag ? OptionSpec::Kind::flag : OptionSpec::Kind::text,
-         .fallback = option.flag ? std::string_view() : std::string_view(option.value),
+         .fallback = option.flag ? std::string_view()
+                                 : std::string_view(fresh->masked.values.at(option.name)),
          .help = option.help});
+  }
   fresh->description.name = system;
   fresh->description.title = title_of(system);
   kept = std::move(fresh);
   const Description& what = kept->description;
-  SystemRegistry::instance().add(what.name,
-                                 {what.summary, kept->options, [&what](const Options& given) {
-                                    if (what.members) return made<MemberedSystem>(what, given);
-                                    if (what.leader) return made<LedSystem>(what, given);
-                                    return made<PlainSystem>(what, given);
-                                  }});
+  SystemRegistry::instance().add(
+      what.name, {what.summary, kept->options, [&what, &all = *kept](const Options& given) {
+                    if (what.members) return made<MemberedSystem>(all, given);
+                    if (what.leader) return made<LedSystem>(all, given);
+                    return made<PlainSystem>(all, given);
+                  }});
 }
 
 std::map<std::string, std::string> add_described_systems() {
@@ -83,10 +112,11 @@ std::string description_to_keep(const std::string& system) {
   const auto kept = kept_descriptions().find(system);
   if (kept == kept_descriptions().end() || !kept->second) return {};
   const Description& what = kept->second->description;
-  if (what.says_folder) return what.text;
+  const std::string& text = kept->second->masked.text;
+  if (what.says_folder) return text;
   std::string folder = "folder = ";  // A key of the top must come before the first table.
   append_json_string(folder, what.folder.string());
-  return folder + "  # Where this file was when the run began.\n" + what.text;
+  return folder + "  # Where this file was when the run began.\n" + text;
 }
 
 }  // namespace clew

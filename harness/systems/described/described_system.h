@@ -36,7 +36,8 @@ std::map<std::string, std::string> add_described_systems();
 // Its nodes, where its file says that it runs already; else none.
 std::vector<ExistingNode> existing_nodes(const std::string& system);
 
-// The description as a run keeps it, to be read from another folder; "" of a system that has none.
+// The description as a run keeps it: without credentials, and to be read from another folder; "" of
+// a system that has none.
 std::string description_to_keep(const std::string& system);
 
 }  // namespace clew

@@ -93,7 +93,8 @@ RequestTemplate http_request_in(const TomlSection& section,
     section.fail(
         "has no request: method and path, as request = \"GET /kv/{key}\"; or, for Redis' protocol, "
         "redis = [\"GET\", \"{key}\"]");
-  const std::string line = section.filled(*node, "request", variables).text();
+  const Template written = section.filled(*node, "request", variables);
+  const std::string& line = written.text();
   const std::size_t space = std::min(line.find(' '), line.size());
   const std::string path = line.substr(std::min(space + 1, line.size()));
   if (!methods.contains(line.substr(0, space)) || !path.starts_with('/') ||
@@ -101,7 +102,8 @@ RequestTemplate http_request_in(const TomlSection& section,
     section.fail(*node,
                  "request must be a method and a path, as \"GET /kv/{key}\"; methods: "
                  "DELETE, GET, PATCH, POST, PUT");
-  RequestTemplate request{.method = line.substr(0, space), .path = Template(path)};
+  RequestTemplate request{.method = line.substr(0, space),
+                          .path = Template(path, written.folder())};
   request.headers = headers_in(section, variables);
   if (const toml::node* body = section.find("body"))
     request.body = section.filled(*body, "body", variables);

@@ -27,8 +27,12 @@ std::vector<DescribedVersion> versions_in(const TomlSection& root,
   for (const auto& [name, node] : root.members("versions")) {
     need_plain(root, *node, name);
     const auto filled = [&, &name = name](const toml::node& text, const std::string& key) {
-      return root.filled(text, key, {"here", "version"})
-          .fill({{"here", folder.string()}, {"version", name}});
+      const Template written = root.filled(text, key, {"here", "version"});
+      try {
+        return written.fill({{"here", folder.string()}, {"version", name}});
+      } catch (const UsageError&) {
+        return written.text();  // A reference without a value: only a run needs it, and says so.
+      }
     };
     DescribedVersion version{.name = name};
     if (const toml::table* table = node->as_table()) {

@@ -1,6 +1,9 @@
 #pragma once
 
 #include <string>
+#include <vector>
+
+#include "harness/secrets/references.h"
 
 namespace clew {
 
@@ -8,6 +11,8 @@ namespace clew {
 class HasDescription {
  public:
   virtual ~HasDescription() = default;
+  // Every text of the file and of its options in which {env:NAME} or {file:PATH} may occur.
+  virtual std::vector<ReferenceUse> references() const = 0;
   // Throws if a program that the file names is missing. Starts nothing.
   virtual void need_programs() const = 0;
   // Where the file defines one of its operations: "my.toml:12".

@@ -3,6 +3,7 @@
 #include "harness/error.h"
 #include "harness/net/base64.h"
 #include "harness/net/dial.h"
+#include "harness/secrets/references.h"
 
 namespace clew {
 namespace {
@@ -13,6 +14,7 @@ constexpr std::string_view in_names =
 
 // The length of "{name}" at the beginning of `text`; 0 where there is none.
 std::size_t variable_length(std::string_view text) {
+  if (const std::size_t length = reference_length(text); length > 0) return length;
   if (text.size() < 3 || text[0] != '{' || letters.find(text[1]) == letters.npos) return 0;
   const std::size_t end = text.find_first_not_of(in_names, 1);
   return end != text.npos && text[end] == '}' ? end + 1 : 0;
@@ -32,6 +34,9 @@ void Template::each_part(const std::function<void(std::string_view)>& plain,
     if (doubled > 0 && rest.substr(doubled + 1).starts_with('}')) {
       plain(rest.substr(1, doubled));
       rest.remove_prefix(doubled + 2);
+    } else if (const std::size_t whole = reference_length(rest); whole > 0) {
+      variable({.name = std::string(rest.substr(0, whole)), .reference = true});
+      rest.remove_prefix(whole);
     } else if (const std::size_t length = variable_length(rest); length > 0) {
       std::string_view name = rest.substr(1, length - 2);
       const bool base64 = name.ends_with(":base64");
@@ -49,6 +54,10 @@ std::string Template::fill(const Variables& variables) const {
   std::string out;
   each_part([&](std::string_view plain) { out += plain; },
             [&](const Variable& variable) {
+              if (variable.reference) {
+                out += reference_value(variable.name, folder_);
+                return;
+              }
               const auto it = variables.find(variable.name);
               if (it == variables.end()) throw HarnessError("no variable {" + variable.name + "}");
               const bool host =
@@ -62,7 +71,9 @@ std::string Template::fill(const Variables& variables) const {
 std::vector<std::string> Template::names() const {
   std::vector<std::string> names;
   each_part([](std::string_view) {},
-            [&](const Variable& variable) { names.push_back(variable.name); });
+            [&](const Variable& variable) {
+              if (!variable.reference) names.push_back(variable.name);
+            });
   return names;
 }
 

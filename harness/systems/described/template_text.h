@@ -1,5 +1,6 @@
 #pragma once
 
+#include <filesystem>
 #include <functional>
 #include <map>
 #include <string>
@@ -13,28 +14,35 @@ using Variables = std::map<std::string, std::string, std::less<>>;
 // A text of a described system with variables in it:
 //   --listen={address}   their value; an IPv6 address has brackets after "//" and before ":"
 //   {key:base64}         the same, encoded
+//   {env:NAME}           an environment variable, and {file:PATH} a file; see secrets/references.h
 //   {{address}}          "{address}" itself
 // Any other brace stands for itself, so that JSON can be written as it is.
 class Template {
  public:
   Template() = default;
-  explicit Template(std::string text) : text_(std::move(text)) {}
+  // `folder`: where the paths of {file:PATH} start.
+  explicit Template(std::string text, std::filesystem::path folder = {})
+      : text_(std::move(text)), folder_(std::move(folder)) {}
 
-  // HarnessError where a variable is not there: names() are to be looked at before.
+  // HarnessError where a variable is not there: names() are to be looked at before. UsageError
+  // where a reference has no value.
   std::string fill(const Variables& variables) const;
   std::vector<std::string> names() const;
   const std::string& text() const { return text_; }
+  const std::filesystem::path& folder() const { return folder_; }
 
  private:
   struct Variable {
     std::string name{};
     bool base64 = false;
     bool before_port = false;  // A colon follows.
+    bool reference = false;    // `name` is all of it, with its braces.
   };
   void each_part(const std::function<void(std::string_view)>& plain,
                  const std::function<void(const Variable&)>& variable) const;
 
   std::string text_{};
+  std::filesystem::path folder_{};
 };
 
 }  // namespace clew

@@ -1,0 +1,173 @@
+#include "harness/secrets/redact.h"
+
+#include <fcntl.h>
+#include <sys/mman.h>
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <cctype>
+#include <cerrno>
+#include <memory>
+#include <mutex>
+#include <set>
+#include <shared_mutex>
+#include <vector>
+
+#include "harness/atomic_file.h"
+#include "harness/error.h"
+#include "harness/fd.h"
+#include "harness/net/base64.h"
+
+namespace clew {
+namespace {
+
+constexpr std::size_t shortest_secret = 4;
+constexpr std::size_t distinctive_length = 8;  // Unlikely to occur by chance.
+
+struct KnownSecrets {
+  std::shared_mutex mutex{};
+  std::set<std::string> forms{};
+};
+
+KnownSecrets& known_secrets() {
+  static KnownSecrets known;
+  return known;
+}
+
+bool is_word_character(char c) { return std::isalnum(static_cast<unsigned char>(c)) != 0; }
+
+std::string url_encoded(std::string_view text) {
+  static constexpr std::string_view hex = "0123456789ABCDEF", unreserved = "-._~";
+  std::string out;
+  for (const char c : text) {
+    const auto byte = static_cast<unsigned char>(c);
+    if (is_word_character(c) || unreserved.find(c) != unreserved.npos)
+      out += c;
+    else
+      out += {'%', hex[byte >> 4], hex[byte & 15]};
+  }
+  return out;
+}
+
+void add_forms(std::set<std::string>& forms, std::string_view secret) {
+  if (secret.size() < shortest_secret) return;
+  std::string json;
+  append_json_string(json, secret);
+  forms.insert({std::string(secret), base64_encode(secret), url_encoded(secret),
+                json.substr(1, json.size() - 2)});
+}
+
+using SecretRange = std::pair<std::size_t, std::size_t>;  // Begin and end.
+
+void find_secret(std::string_view text, std::string_view secret, std::vector<SecretRange>& found) {
+  const std::string_view head = secret.substr(0, distinctive_length);
+  for (std::size_t at = text.find(head); at != text.npos; at = text.find(head, at + 1)) {
+    std::size_t length = head.size();
+    while (length < secret.size() && at + length < text.size() &&
+           text[at + length] == secret[length])
+      ++length;
+    const std::string_view rest = text.substr(at + length);
+    const bool cut_short = rest.empty() || rest.starts_with("...") || rest.starts_with('\n');
+    const bool whole_word = (at == 0 || !is_word_character(text[at - 1])) &&
+                            (rest.empty() || !is_word_character(rest.front()));
+    if (secret.size() < distinctive_length ? whole_word : length == secret.size() || cut_short)
+      found.emplace_back(at, at + length);
+  }
+}
+
+// Sorted by their beginning. They may overlap.
+std::vector<SecretRange> find_secrets(std::string_view text, std::size_t shortest) {
+  std::vector<SecretRange> found;
+  KnownSecrets& known = known_secrets();
+  const std::shared_lock lock(known.mutex);
+  for (const std::string& secret : known.forms)
+    if (secret.size() >= shortest) find_secret(text, secret, found);
+  std::sort(found.begin(), found.end());
+  return found;
+}
+
+std::string without_secrets(std::string_view text, std::size_t shortest) {
+  std::string out;
+  std::size_t done = 0;
+  for (const auto& [begin, end] : find_secrets(text, shortest)) {
+    if (begin >= done) out.append(text.substr(done, begin - done)).append("***");
+    done = std::max(done, end);
+  }
+  return out.append(text.substr(done));
+}
+
+// The file is replaced, not changed in place: it may be a hard link to one of the user's.
+bool redact_file(const std::filesystem::path& path) {
+  const Fd file(::open(path.c_str(), O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC));
+  struct stat status {};
+  if (!file || ::fstat(file.get(), &status) != 0)
+    throw EnvironmentError(errno_text("open(" + path.string() + ")", errno));
+  const auto size = static_cast<std::size_t>(status.st_size);
+  if (size == 0) return false;
+  void* mapped =
+      ::mmap(nullptr, size, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_NORESERVE, file.get(), 0);
+  if (mapped == MAP_FAILED)
+    throw EnvironmentError(errno_text("mmap(" + path.string() + ")", errno));
+  const auto unmap = [size](char* bytes) { ::munmap(bytes, size); };
+  const std::unique_ptr<char, decltype(unmap)> bytes(static_cast<char*>(mapped), unmap);
+  const std::vector<SecretRange> found = find_secrets({bytes.get(), size}, shortest_secret);
+  if (found.empty()) return false;
+  for (const auto& [begin, end] : found) std::fill(bytes.get() + begin, bytes.get() + end, '*');
+  write_file_atomically(path, std::string_view(bytes.get(), size));
+  ::chmod(path.c_str(), status.st_mode & 0777);
+  return true;
+}
+
+bool any_secret_known() {
+  const std::shared_lock lock(known_secrets().mutex);
+  return !known_secrets().forms.empty();
+}
+
+}  // namespace
+
+void remember_secret(std::string_view secret) {
+  KnownSecrets& known = known_secrets();
+  const std::lock_guard lock(known.mutex);
+  add_forms(known.forms, secret);
+  // A server may echo only a part: the token of "Bearer TOKEN", the password of "user:password".
+  while (!secret.empty()) {
+    const std::size_t end = std::min(secret.find_first_of(" \t\r\n;:=@"), secret.size());
+    if (end >= distinctive_length) add_forms(known.forms, secret.substr(0, end));
+    secret.remove_prefix(std::min(end + 1, secret.size()));
+  }
+}
+
+std::string redacted(std::string_view text) { return without_secrets(text, shortest_secret); }
+
+Value redacted_value(const Value& value) {
+  if (value.is_text()) return without_secrets(value.as_text(), distinctive_length);
+  if (value.is_list()) {
+    Value::List items;
+    for (const Value& item : value.as_list()) items.push_back(redacted_value(item));
+    return items;
+  }
+  if (!value.is_object()) return value;
+  Value::Object members;
+  for (const auto& [name, member] : value.as_object())
+    members.emplace_back(without_secrets(name, distinctive_length), redacted_value(member));
+  return Value::object(std::move(members));
+}
+
+bool redact_files(const std::filesystem::path& folder) {
+  std::error_code error;
+  if (!any_secret_known() || !std::filesystem::exists(folder, error)) return false;
+  std::vector<std::filesystem::path> files;
+  for (std::filesystem::recursive_directory_iterator it(folder, error), end; !error && it != end;
+       it.increment(error))
+    if (std::error_code gone; std::filesystem::is_regular_file(it->symlink_status(gone)))
+      files.push_back(it->path());
+  std::string problem = error ? "cannot list " + folder.string() + ": " + error.message() : "";
+  bool found = false;
+  for (const std::filesystem::path& file : files) try {
+      found = redact_file(file) || found;
+    } catch (const EnvironmentError& e) { problem = e.what(); }
+  if (!problem.empty()) throw EnvironmentError(problem);
+  return found;
+}
+
+}  // namespace clew

@@ -1,0 +1,39 @@
+#pragma once
+
+#include <filesystem>
+#include <string>
+#include <string_view>
+
+#include "harness/error.h"
+#include "harness/value.h"
+
+namespace clew {
+
+// Removes secrets from what other programs echo: error texts and logs. Thread-safe.
+
+// From now on `secret` is redacted, also in base64, percent and JSON encoding. One with fewer than
+// 8 characters is redacted only as a whole word, and one with fewer than 4 not at all.
+void remember_secret(std::string_view secret);
+
+// `text` with "***" for each secret, or for the start of one where the text was cut short.
+std::string redacted(std::string_view text);
+
+// Calls `body`, and redacts the message of a UsageError or an EnvironmentError that it throws.
+template <class Body>
+auto redacting_errors(const Body& body) {
+  try {
+    return body();
+  } catch (const UsageError& e) {
+    throw UsageError(redacted(e.what()));
+  } catch (const EnvironmentError& e) { throw EnvironmentError(redacted(e.what())); }
+}
+
+// Redacts the strings in a value. Secrets with fewer than 8 characters stay: they could be
+// data that a checker needs.
+Value redacted_value(const Value& value);
+
+// Overwrites the secrets in all regular files below `folder` with '*', keeping sizes and offsets.
+// Returns whether there were any. Throws EnvironmentError, after doing all the files that it can.
+bool redact_files(const std::filesystem::path& folder);
+
+}  // namespace clew
