@@ -59,8 +59,10 @@ add_library(clew_checkers_core STATIC
   explain/explain.cpp
   explain/session_graph.cpp
   explain/staleness.cpp
+  explain/type_note.cpp
   explain/value_intervals.cpp
   explain/weaker.cpp
+  formats/comments.cpp
   formats/edn.cpp
   judgement.cpp
   normalise.cpp
@@ -115,13 +117,22 @@ add_library(clew_checkers STATIC
   deciders/version_order.cpp
   explain/text_fault.cpp
   explain/text_parts.cpp
+  drain.cpp
   fencing.cpp
+  formats/detect.cpp
   formats/import.cpp
   formats/import_edn.cpp
   formats/import_jepsen_log.cpp
   formats/import_jsonl.cpp
   formats/import_keys.cpp
+  formats/import_txn.cpp
+  formats/json_split.cpp
+  formats/last_value.cpp
+  formats/lines.cpp
   formats/processes.cpp
+  formats/refusals.cpp
+  formats/utf16.cpp
+  initial_value.cpp
   models.cpp
   presence.cpp
   same_order.cpp

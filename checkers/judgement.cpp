@@ -125,7 +125,12 @@ Verdict judge_keys(std::string_view model, const History& history, const Limits&
   thread_pool.share(order.size(), [&](std::size_t place) {
     const auto started = Clock::now();
     KeyJudgement& key = keys[order[place]];
-    key = judge(parts[order[place]], budget);
+    try {
+      key = judge(parts[order[place]], budget);
+    } catch (const std::bad_alloc&) {  // A violation on another key must not get lost.
+      key.verdict = {
+          .key = parts[order[place]].key, .outcome = Outcome::unknown, .cause = "memory limit"};
+    }
     key.verdict.check_time = Clock::now() - started;
     if (key.violation && limits.proven) limits.proven(key.verdict.key);
   });
@@ -141,7 +146,11 @@ Verdict judge_keys(std::string_view model, const History& history, const Limits&
     return std::pair(a.verdict.key.size(), std::string_view(a.verdict.key)) <
            std::pair(b.verdict.key.size(), std::string_view(b.verdict.key));
   });
-  verdict.counterexamples = explain(keys, limits, budget);
+  try {
+    verdict.counterexamples = explain(keys, limits, budget);
+  } catch (const std::bad_alloc&) {
+    verdict.counterexamples.clear();  // The violations are proven all the same.
+  }
   for (KeyJudgement& key : keys) {
     verdict.outcome = std::max(verdict.outcome, key.verdict.outcome);
     if (verdict.outcome == Outcome::unknown && verdict.cause.empty())

@@ -36,7 +36,7 @@ class KeyJudge final : public ProvenViolation {
 
   // Once. If the outcome is invalid, and not options.brief, this is the violation then.
   KeyJudgement judge() {
-    key_ = normalise<M>(history_, events_, options_.fail_means);
+    key_ = normalise<M>(history_, events_, options_.fail_means, options_.initial);
     KeyVerdict& verdict = out_.verdict;
     verdict.key = events_.key;
     verdict.calls = key_.calls.size();
@@ -340,7 +340,7 @@ KeyJudgement judge_key(const History& history, const KeyEvents& key,
 template <Model M>
 class Linearizable final : public Checker {
  public:
-  explicit Linearizable(LinearizableOptions options) : options_(options) {}
+  explicit Linearizable(LinearizableOptions options) : options_(std::move(options)) {}
 
   Verdict check(const History& history, const Limits& limits, std::stop_token stop) const override {
     Limits half = limits;  // Of the time to explain, where there is more to say than what is wrong.
@@ -354,6 +354,7 @@ class Linearizable final : public Checker {
   }
 
   std::unique_ptr<Stream> stream() const override {
+    if (!options_.initial.is_nil()) return nullptr;
     return std::make_unique<StreamJudge<M>>(options_.fail_means);
   }
 
@@ -361,7 +362,7 @@ class Linearizable final : public Checker {
   void diagnose(Verdict& verdict, const History& history, const Limits& limits,
                 std::stop_token stop) const requires KnowsRegister<M> {
     const auto read = [&](const KeyEvents& key) {
-      return diagnosed_key<M>(history, key, options_.fail_means);
+      return diagnosed_key<M>(history, key, options_.fail_means, options_.initial);
     };
     LinearizableOptions brief = options_;
     brief.brief = true;
@@ -378,7 +379,7 @@ class Linearizable final : public Checker {
 
 template <Model M>
 std::unique_ptr<Checker> linearizable(LinearizableOptions options) {
-  return std::make_unique<Linearizable<M>>(options);
+  return std::make_unique<Linearizable<M>>(std::move(options));
 }
 
 }  // namespace clew

@@ -19,6 +19,7 @@ struct LinearizableOptions {
   FailMeans fail_means = FailMeans::observed;
   Engine engine = Engine::best;
   bool brief = false;  // A violation needs neither a second proof nor words: nobody acts on it.
+  Value initial{};  // What takes nil's place at first; linearizable_from() knows for which models.
 };
 
 // The checker: is each key's history linearizable with respect to the model M? Those of models/ are

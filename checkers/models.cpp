@@ -15,15 +15,18 @@ namespace clew {
 namespace {
 
 template <Model M>
+std::unique_ptr<Checker> make_from(FailMeans fail_means, const Value& initial) {
+  return linearizable<M>({.fail_means = fail_means, .initial = initial});
+}
+
+template <Model M>
 std::unique_ptr<Checker> make(FailMeans fail_means) {
-  LinearizableOptions options;
-  options.fail_means = fail_means;
-  return linearizable<M>(options);
+  return make_from<M>(fail_means, {});
 }
 
 template <class... M>
 constexpr std::array<ModelEntry, sizeof...(M)> entries(std::type_identity<std::tuple<M...>>) {
-  return {ModelEntry{M::name, M::summary, &make<M>, M::functions}...};
+  return {ModelEntry{M::name, M::summary, &make<M>, M::functions, &make_from<M>}...};
 }
 
 constexpr auto all = entries(std::type_identity<AllModels>());

@@ -16,6 +16,8 @@ struct ModelEntry {
   std::string_view summary;
   std::unique_ptr<Checker> (*make)(FailMeans fail_means);
   std::span<const std::string_view> functions;
+  // See linearizable_from(), which knows the models that can start with a value.
+  std::unique_ptr<Checker> (*make_from)(FailMeans fail_means, const Value& initial);
 };
 
 // All models by name, for the command line.

@@ -1,5 +1,7 @@
 #include "checkers/normalise.h"
 
+#include "harness/excerpt.h"
+
 namespace clew {
 
 void refuse_function(const Op& op, std::string_view model,
@@ -7,7 +9,7 @@ void refuse_function(const Op& op, std::string_view model,
   std::string known;
   for (const std::string_view f : functions) known += (known.empty() ? "" : ", ") + std::string(f);
   throw UsageError("event " + std::to_string(op.index) + ": the model " + std::string(model) +
-                   " has no function '" + op.f + "' (it has " + known +
+                   " has no function '" + excerpt(op.f) + "' (it has " + known +
                    "); choose another model with --model");
 }
 

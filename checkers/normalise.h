@@ -46,12 +46,13 @@ inline void fetch(const History& history, std::size_t at) {
 // that certainly failed, and calls of unknown outcome that change nothing.
 // Throws UsageError on a function that the model does not know.
 template <Model M>
-KeyCalls<M> normalise(const History& history, const KeyEvents& events, FailMeans fail_means) {
+KeyCalls<M> normalise(const History& history, const KeyEvents& events, FailMeans fail_means,
+                      const Value& initial = {}) {
   const KeyEvents untied = events.tied ? invocations_first(history, events) : KeyEvents{};
   const KeyEvents& key = events.tied ? untied : events;
   constexpr CallId none = static_cast<CallId>(-1);
   const auto ops = history.ops();
-  KeyCalls<M> out;
+  KeyCalls<M> out{.values = Values(initial)};
   reserve_on_huge_pages(out.calls, key.call_count);
   std::vector<CallId> kept(key.call_count, none);  // By number in the key.
   std::size_t open = 0;

@@ -14,8 +14,10 @@ std::size_t spread(std::int64_t value) {
 
 Values::Values() : ints_(16), values_(1) {}
 
+Values::Values(const Value& initial) : ints_(16), values_(1, initial) {}
+
 Atom Values::intern(const Value& value) {
-  if (value.is_nil()) return nil_atom;
+  if (values_[nil_atom].is_nil() ? value.is_nil() : value == values_[nil_atom]) return nil_atom;
   if (value.is_int()) return intern_int(value.as_int());
   const auto [it, fresh] = others_.emplace(canonical_json(value), nil_atom);
   if (fresh) it->second = number(value);
@@ -59,7 +61,7 @@ void Values::grow() {
 
 std::vector<Atom> Values::compact(const std::vector<std::uint8_t>& marked) {
   std::vector<Atom> names(values_.size(), nil_atom);
-  Values fresh;
+  Values fresh(values_[nil_atom]);
   for (Atom atom = 1; atom < values_.size(); ++atom)
     if (marked[atom]) names[atom] = fresh.intern(values_[atom]);
   fresh.values_.shrink_to_fit();

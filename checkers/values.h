@@ -18,6 +18,9 @@ inline constexpr Atom nil_atom = 0;
 class Values {
  public:
   Values();
+  // Atom 0, which every model starts with, stands for `initial`; nil is then numbered like any
+  // other.
+  explicit Values(const Value& initial);
   Atom intern(const Value& value);
   // How many there are; every atom is smaller.
   std::size_t size() const { return values_.size(); }

@@ -1,5 +1,6 @@
 #include "checkers/verdict.h"
 
+#include "checkers/setup_process.h"
 #include "harness/check.h"
 
 namespace clew {
@@ -14,6 +15,7 @@ std::string_view to_string(Outcome outcome) {
 }
 
 std::string client_name(const ShownCall& call) {
+  if (call.process == setup_process) return "--initial";
   return "client " + std::to_string(call.client < 0 ? call.process : call.client);
 }
 

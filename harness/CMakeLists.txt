@@ -37,6 +37,10 @@ add_library(clew_harness STATIC
   value.cpp
   value_json.cpp
   verbs.cpp
+  cgroup_memory.cpp
+  excerpt.cpp
+  history_folder.cpp
+  memory_guard.cpp
 )
 target_link_libraries(clew_harness PUBLIC Threads::Threads PRIVATE nlohmann_json::nlohmann_json
   simdjson::simdjson ZLIB::ZLIB OpenSSL::SSL OpenSSL::Crypto)

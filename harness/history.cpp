@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "harness/check.h"
+#include "harness/excerpt.h"
 #include "harness/history_error.h"
 #include "harness/huge_pages.h"
 
@@ -16,7 +17,7 @@ namespace {
 
 std::string name_of(const Op& op) {
   return "event " + std::to_string(op.index) + " (process " + std::to_string(op.process) + ", " +
-         std::string(to_string(op.kind)) + " " + op.f + ")";
+         std::string(to_string(op.kind)) + " " + excerpt(op.f, 40) + ")";
 }
 
 // What is known of a process while its events go by.

@@ -6,6 +6,7 @@
 
 #include "harness/error.h"
 #include "harness/event_reader.h"
+#include "harness/excerpt.h"
 #include "harness/huge_pages.h"
 
 namespace clew {
@@ -35,7 +36,7 @@ Kind take_kind(const Value& event, std::size_t line_number) {
   const std::string text = take_text(event, "type", line_number);
   for (const Kind kind : {Kind::invoke, Kind::ok, Kind::fail, Kind::info})
     if (text == to_string(kind)) return kind;
-  reject(line_number, "\"type\" must be invoke, ok, fail or info, not \"" + text + "\"");
+  reject(line_number, "\"type\" must be invoke, ok, fail or info, not \"" + excerpt(text) + "\"");
 }
 
 // Takes whole lines from a text that may come in parts.

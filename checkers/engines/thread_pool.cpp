@@ -1,6 +1,7 @@
 #include "checkers/engines/thread_pool.h"
 
 #include <algorithm>
+#include <system_error>
 
 namespace clew {
 
@@ -22,7 +23,12 @@ void ThreadPool::share(std::size_t count, const std::function<void(std::size_t)>
   }
   Job job{work, count};
   std::unique_lock lock(mutex_);
-  while (helpers_.size() + 1 < threads_) helpers_.emplace_back([this] { help(); });
+  // Without memory for another stack, the threads that there are do all the work.
+  for (bool started = true; started && helpers_.size() + 1 < threads_;) {
+    try {
+      helpers_.emplace_back([this] { help(); });
+    } catch (const std::system_error&) { started = false; }
+  }
   jobs_.push_back(&job);
   news_.notify_all();
   ++job.busy;

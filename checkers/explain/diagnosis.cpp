@@ -120,10 +120,14 @@ void add_diagnosis(Verdict& verdict, const History& history, const Limits& limit
                    std::stop_token stop, const std::function<DiagnosedKey(const KeyEvents&)>& read,
                    const Rejudge& rejudge) {
   if (verdict.outcome != Outcome::invalid || limits.explaining == Nanos(0)) return;
-  const std::vector<KeyEvents> parts = partition(history);
-  Remarks remarks(verdict, history, limits, std::move(stop));
-  remarks.read(parts, read);
-  remarks.judge_again(rejudge);
+  try {
+    const std::vector<KeyEvents> parts = partition(history);
+    Remarks remarks(verdict, history, limits, std::move(stop));
+    remarks.read(parts, read);
+    remarks.judge_again(rejudge);
+  } catch (const std::bad_alloc&) {
+    verdict.guarantees.clear();  // They may not cover all keys. The violation stands.
+  }
 }
 
 }  // namespace clew

@@ -29,10 +29,10 @@ void add_diagnosis(Verdict& verdict, const History& history, const Limits& limit
 
 template <Model M>
 requires KnowsRegister<M> DiagnosedKey diagnosed_key(const History& history,
-                                                     const KeyEvents& events,
-                                                     FailMeans fail_means) {
+                                                     const KeyEvents& events, FailMeans fail_means,
+                                                     const Value& initial = {}) {
   const auto ops = history.ops();
-  const KeyCalls<M> key = normalise<M>(history, events, fail_means);
+  const KeyCalls<M> key = normalise<M>(history, events, fail_means, initial);
   DiagnosedKey out;
   out.events = &events;
   const std::vector<RegisterCall> calls = register_calls<M>(key.calls);

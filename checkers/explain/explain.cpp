@@ -4,6 +4,7 @@
 #include <optional>
 #include <utility>
 
+#include "checkers/explain/type_note.h"
 #include "checkers/explain/value_intervals.h"
 
 namespace clew {
@@ -415,6 +416,9 @@ void describe(Counterexample& out, const CoreEvidence& evidence) {
                                          : "No order of these " + std::to_string(out.calls.size()) +
                                                " calls" + on + " explains what the clients saw.";
   }
+  if (evidence.values != nullptr)
+    if (const std::string note = type_note(out, *evidence.values); !note.empty())
+      out.sentence += " " + note;
   std::vector<std::string> however = std::exchange(out.let_then, {});
   for (std::size_t i = 0; i < out.calls.size(); ++i) {
     const ShownCall& call = out.calls[i];

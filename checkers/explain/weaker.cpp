@@ -52,8 +52,8 @@ class Teller {
 
   std::string edge(const Precedence& edge) const {
     if (edge.rule == Rule::initial)
-      return "nil was there before client " + std::to_string(calls_[edge.first].client) + " " +
-             did(edge.first);
+      return value(nil_atom) + " was there before client " +
+             std::to_string(calls_[edge.first].client) + " " + did(edge.first);
     if (edge.first == edge.second) return call(edge.first);
     return call(edge.first) + " and then " + did(edge.second) + " (op " +
            std::to_string(calls_[edge.second].index) + ")";

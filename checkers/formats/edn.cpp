@@ -9,6 +9,7 @@
 #include <optional>
 
 #include "harness/error.h"
+#include "harness/excerpt.h"
 
 namespace clew {
 namespace {
@@ -171,6 +172,11 @@ bool EdnReader::enter() {
   return true;
 }
 
+std::size_t EdnReader::next_start() {
+  while (at_ < text_.size() && is_space(text_[at_])) ++at_;
+  return at_;
+}
+
 std::string EdnReader::place(std::size_t at) const {
   const std::string_view before = text_.substr(0, at);
   const auto line = std::count(before.begin(), before.end(), '\n') + 1;
@@ -257,16 +263,48 @@ void EdnReader::dispatch(Edn& out) {
     } else if (name == "NaN") {
       out.real = std::numeric_limits<double>::quiet_NaN();
     } else {
-      reject(start, "'##" + std::string(name) + "' is none of ##Inf, ##-Inf, ##NaN");
+      reject(start, "'##" + excerpt(name) + "' is none of ##Inf, ##-Inf, ##NaN");
     }
     return;
   }
+  if (c == '<') return unreadable(out);
+  if (c == '"') return regex(out);
   if (is_space(c) || ends_token(c)) reject(start, "a tag must follow '#'");
   ++at_;
-  take_token();
+  const std::string_view tag = take_token();
+  if (c == '\'') {
+    out.kind = Edn::Kind::symbol;
+    out.text = tag.substr(1);
+    return;
+  }
   open_.push_back(start);
   form(out);
   open_.pop_back();
+  // Equal objects have different addresses.
+  if (tag == "object" && out.items.size() == 3 && out.items[1].kind == Edn::Kind::integer)
+    out.items.erase(out.items.begin() + 1);
+}
+
+// #<Socket a->b>, as Clojure printed objects before 1.7.
+void EdnReader::unreadable(Edn& out) {
+  const std::size_t start = at_;
+  std::size_t depth = 0;
+  for (++at_;; ++at_) {
+    const char c = peek();
+    if (c == '\n') reject(start, "this #< is not closed on its line");
+    if (c == '<') ++depth;
+    if (c == '>' && text_[at_ - 1] != '-' && text_[at_ - 1] != '=' && --depth == 0) break;
+  }
+  out.kind = Edn::Kind::text;
+  out.text = text_.substr(start, ++at_ - start);
+}
+
+// Its backslashes are not those of a string.
+void EdnReader::regex(Edn& out) {
+  const std::size_t start = at_ += 2;
+  while (peek() != '"') at_ += peek() == '\\' ? 2U : 1U;
+  out.kind = Edn::Kind::text;
+  out.text = text_.substr(start, at_++ - start);
 }
 
 void EdnReader::items(Edn& out, char closing) {
@@ -347,7 +385,7 @@ void EdnReader::character(Edn& out) {
   }
   const auto lead = static_cast<unsigned char>(name[0]);
   const std::size_t length = lead < 0x80 ? 1 : lead < 0xe0 ? 2 : lead < 0xf0 ? 3 : 4;
-  if (name.size() != length) reject(start, "'\\" + std::string(name) + "' is no character");
+  if (name.size() != length) reject(start, "'\\" + excerpt(name) + "' is no character");
   out.text = name;
 }
 
@@ -372,7 +410,7 @@ void EdnReader::token(Edn& out) {
     if (out.text.empty() || out.text[0] == ':') reject(start, "a name must follow ':'");
   } else if (is_digit(word[0]) ||
              ((word[0] == '-' || word[0] == '+') && word.size() > 1 && is_digit(word[1]))) {
-    if (!number(word, out)) reject(start, "'" + std::string(word) + "' is no number");
+    if (!number(word, out)) reject(start, "'" + excerpt(word) + "' is no number");
   } else if (word[0] == '^' || word[0] == '\'' || word[0] == '`' || word[0] == '@' ||
              word[0] == '~') {
     reject(start, std::string("'") + word[0] + "' is Clojure, but no EDN");
@@ -386,6 +424,11 @@ bool EdnReader::number(std::string_view word, Edn& out) const {
   const std::string_view digits = word[0] == '+' ? word.substr(1) : word;
   const char* const begin = digits.data();
   const char* const end = begin + digits.size();
+  if (digits.starts_with("0x")) {  // As Clojure prints the address in #object[...].
+    const auto parsed = std::from_chars(begin + 2, end, out.integer, 16);
+    out.kind = Edn::Kind::integer;
+    return parsed.ec == std::errc{} && parsed.ptr == end && out.integer >= 0;
+  }
   const bool exact = digits.back() == 'N' || digits.back() == 'M';
   const char* const stop = exact ? end - 1 : end;
   const auto all_digits = [](std::string_view text) {
@@ -413,6 +456,17 @@ bool EdnReader::number(std::string_view word, Edn& out) const {
   out.kind = digits.back() == 'M' ? Edn::Kind::number : Edn::Kind::real;
   if (digits.back() == 'M') out.text = digits;
   return true;
+}
+
+std::optional<Edn> form_in(std::string_view text, std::string_view& rest) {
+  const std::string whole = std::string(text) + ' ';
+  EdnReader reader(whole);
+  Edn form;
+  try {
+    if (reader.next(form) != EdnReader::Found::form) return std::nullopt;
+  } catch (const UsageError&) { return std::nullopt; }
+  rest = text.substr(std::min(reader.at(), text.size()));
+  return form;
 }
 
 void append_edn_string(std::string& out, std::string_view text) {

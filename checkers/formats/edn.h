@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -42,7 +43,8 @@ struct Edn {
 Value to_value(const Edn& form);
 
 // Takes form after form from a text. Comments and #_ are skipped, tags (#inst,
-// #jepsen.history.Op) too: the form behind a tag stands for itself.
+// #jepsen.history.Op) too: the form behind a tag stands for itself. What Clojure prints
+// beyond EDN is read too: #object[...] without its address; #<...>, #"..." and #'var as text.
 class EdnReader {
  public:
   explicit EdnReader(std::string_view text) : text_(text) {}
@@ -56,6 +58,9 @@ class EdnReader {
   // Steps into the list or vector that comes next, if one does; then next() gives
   // its items, and `end` is its bracket.
   bool enter();
+  // Where the next form, or whatever else follows the white space, begins.
+  std::size_t next_start();
+  void skip_bytes(std::size_t count) { at_ += count; }
   std::size_t unclosed() const { return unclosed_; }
   std::size_t at() const { return at_; }  // How far it has read.
 
@@ -68,6 +73,8 @@ class EdnReader {
   void skip();
   void form(Edn& out);
   void dispatch(Edn& out);
+  void unreadable(Edn& out);
+  void regex(Edn& out);
   void items(Edn& out, char closing);
   void string(Edn& out);
   void character(Edn& out);
@@ -83,6 +90,9 @@ class EdnReader {
   char closing_ = 0;
   bool closed_ = false;
 };
+
+// The form that a text begins with, and what follows it. Nothing where it begins with no EDN.
+std::optional<Edn> form_in(std::string_view text, std::string_view& rest);
 
 // Appends `value` as EDN: text as a string, an object as a map with strings for keys.
 void append_edn(std::string& out, const Value& value);

@@ -5,6 +5,7 @@
 
 #include "checkers/formats/edn.h"
 #include "harness/error.h"
+#include "harness/excerpt.h"
 #include "harness/history_file.h"
 
 namespace clew {
@@ -28,6 +29,13 @@ void append_name(std::string& out, std::string_view text) {
   }
 }
 
+// Without any key member, its first item might be read back as the key.
+bool may_pass_for_tuple(const Op& op) {
+  if (!op.key.empty() || !op.value.is_list() || op.kind != Kind::invoke) return false;
+  return op.f == "read" || op.f == "dequeue" || op.f == "drain" ||
+         (op.f.starts_with("cas") && op.value.as_list().size() == 3);
+}
+
 void append_event(std::string& out, const Op& op) {
   out += "{:index " + std::to_string(op.index) + ", :time " + std::to_string(op.time.count());
   out += ", :process ";
@@ -42,14 +50,13 @@ void append_event(std::string& out, const Op& op) {
     append_edn_string(out, value);
   };
   text(", :key ", op.key);
-  // Without any :key, a read that has a pair might be taken for one with its key in there.
-  if (op.key.empty() && op.f == "read" && op.value.is_list()) out += ", :key nil";
+  if (may_pass_for_tuple(op)) out += ", :key nil";
   out += ", :value ";
   append_edn(out, op.value);
   text(", :node ", op.node);
   text(", :error ", op.error);
   // Without any :error, a failed cas might be read as a refusal.
-  if (op.error.empty() && op.kind == Kind::fail && op.f == "cas") out += ", :error nil";
+  if (op.error.empty() && op.kind == Kind::fail && op.f.starts_with("cas")) out += ", :error nil";
   if (op.revision != 0) out += ", :revision " + std::to_string(op.revision);
   out += "}\n";
 }
@@ -62,7 +69,10 @@ Exported to_edn(const std::vector<Op>& ops) {
 
 Exported to_jsonl(const std::vector<Op>& ops) {
   Exported exported;
-  for (const Op& op : ops) append_history_line(exported.text, op);
+  for (const Op& op : ops) {
+    append_history_line(exported.text, op);
+    if (may_pass_for_tuple(op)) exported.text.insert(exported.text.size() - 2, ",\"key\":null");
+  }
   return exported;
 }
 
@@ -103,9 +113,11 @@ class Porcupine {
   void need(const Op& op) const {
     const std::string event = "event " + std::to_string(op.index) + ": porcupine holds ";
     if (op.f != "get" && op.f != "put" && op.f != "append")
-      throw UsageError(event + "get, put and append alone, not '" + op.f + "'; write edn instead");
+      throw UsageError(event + "get, put and append alone, not '" + excerpt(op.f) +
+                       "'; write edn instead");
     if (!op.value.is_nil() && !op.value.is_text())
-      throw UsageError(event + "strings alone, not " + to_text(op.value) + "; write edn instead");
+      throw UsageError(event + "strings alone, not " + excerpt(to_text(op.value)) +
+                       "; write edn instead");
   }
 
   void note(const char* what) { lost_.insert(what); }

@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "checkers/formats/comments.h"
 #include "checkers/formats/import_formats.h"
 #include "checkers/formats/processes.h"
 #include "checkers/formats/words.h"
@@ -14,6 +15,19 @@ bool is_word(const Edn& form) {
          form.kind == Edn::Kind::symbol;
 }
 
+// Whether a later line of an unclosed form begins as its first does. Then the file was not cut at
+// its end: an event in the middle was, and leaving out all behind it could hide a violation.
+bool swallows_events(std::string_view form) {
+  for (std::size_t at = 0; (at = form.find_first_of("\r\n", at)) != std::string_view::npos;) {
+    at = form.find_first_not_of(" \t\r\n", at);
+    if (at == std::string_view::npos) break;
+    const bool indented = form[at - 1] == ' ' || form[at - 1] == '\t';
+    if (indented ? form.substr(at, 6) == form.substr(0, 6) : form[at] == '{' || form[at] == '#')
+      return true;
+  }
+  return false;
+}
+
 // One map after another becomes an event.
 class EdnHistory {
  public:
@@ -21,27 +35,31 @@ class EdnHistory {
       : text_(text), reader_(text), fail_means_(options.fail_means), limits_(options.limits) {}
 
   Imported read() {
+    skip_comments();
     const bool list = reader_.enter();
     Edn event;
     EdnReader::Found found{};
-    while ((found = reader_.next(event)) == EdnReader::Found::form) {
+    std::size_t start = skip_comments();
+    for (; (found = reader_.next(event)) == EdnReader::Found::form; start = skip_comments()) {
       limits_.check_at(event.at, next_look_);
+      make_room(imported_.ops, event.at, text_.size());
       take(event);
-      line_ += static_cast<std::uint32_t>(
-          std::count(text_.begin() + static_cast<std::ptrdiff_t>(counted_),
-                     text_.begin() + static_cast<std::ptrdiff_t>(event.at), '\n'));
-      counted_ = event.at;
-      imported_.lines.push_back(line_);
+      imported_.lines.push_back(line_of(event.at));
     }
     if (found == EdnReader::Found::cut && list)
       throw UsageError(reader_.place(reader_.unclosed()) +
                        ": what begins here is never closed; the file ends too early");
     imported_.cut = found == EdnReader::Found::cut;
+    if (imported_.cut && swallows_events(text_.substr(start)))
+      reader_.reject(start, "this event is never closed, and more follow; complete or delete it");
+    comments_.report(imported_.lost);
     const std::size_t twin = processes_.settle(imported_.ops);
     if (twin != Processes::none) reader_.reject(twin, std::string(process_in_two_ways));
     imported_.names = processes_.told();
     imported_.heirs = processes_.heirs();
-    imported_.tuples = !keyed_ && has_tuples(imported_.ops);
+    imported_.tuples = find_tuples(imported_.ops);
+    if (keyed_) imported_.tuples = std::min(imported_.tuples, Tuples::possible);
+    imported_.indexed = all_indexed_;
     place_in_time();
     tell_unknown(unknown_, imported_.lost);
     if (reordered_)
@@ -55,6 +73,24 @@ class EdnHistory {
     reader_.reject(form.at, why);
   }
 
+  // `at` must not go back.
+  std::uint32_t line_of(std::size_t at) {
+    const std::string_view passed = text_.substr(counted_, at - counted_);
+    counted_ = at;
+    return line_ += static_cast<std::uint32_t>(std::count(passed.begin(), passed.end(), '\n'));
+  }
+
+  // Those between events. Returns where the next form begins.
+  std::size_t skip_comments() {
+    for (;;) {
+      const std::size_t at = reader_.next_start();
+      const std::size_t length = comment_length(text_.substr(at));
+      if (length == 0) return at;
+      if (text_[at] != ';') comments_.add(line_of(at));
+      reader_.skip_bytes(length);
+    }
+  }
+
   // The members of an event, whose names may be strings and have capitals.
   void find_members(const Edn& event) {
     if (event.kind != Edn::Kind::map) reject(event, "an event must be a map, as {:process 0 ...}");
@@ -66,11 +102,15 @@ class EdnHistory {
         ++unknown_[(name.kind == Edn::Kind::keyword ? ":" : "") + text_of(&name)];
         continue;
       }
-      if (*place != nullptr) reject(name, "'" + name.text + "' is there twice; keep one");
+      if (*place != nullptr) reject(name, "'" + excerpt(name.text) + "' is there twice; keep one");
       *place = &event.items[i + 1];
     }
-    for (const auto& [name, member] :
-         {std::pair{"type", found_.type}, {"process", found_.process}, {"f", found_.f}})
+    if (found_.type == nullptr) {
+      std::vector<std::string> names;
+      for (std::size_t i = 0; i < event.items.size(); i += 2) names.push_back(event.items[i].text);
+      if (const std::string what = other_form_with(names); !what.empty()) reject(event, what);
+    }
+    for (const auto& [name, member] : {std::pair{"type", found_.type}, {"process", found_.process}})
       if (member == nullptr) reject(event, "this event has no :" + std::string(name));
   }
 
@@ -105,7 +145,6 @@ class EdnHistory {
     op.kind = *kind;
     op.process = client(*found_.process);
     op.f = text_of(found_.f);
-    if (op.f.empty()) reject(event, ":f must not be empty");
     if (op.process != nemesis_process) write_small(op.f);
     if (found_.key != nullptr) op.key = key_of(*found_.key), keyed_ = true;
     op.node = text_of(found_.node);
@@ -113,9 +152,11 @@ class EdnHistory {
     if (found_.value != nullptr) {
       if (op.process != nemesis_process) keep_apart(*found_.value);
       op.value = to_value(*found_.value);
-    } else if (needs_value(op)) {
-      reject(event, lacks_value(op, ":value", "nil"));
     }
+    if (op.f.empty() && is_unnamed_transaction(op)) op.f = "txn";
+    if (op.f.empty())
+      reject(event, found_.f == nullptr ? "this event has no :f" : ":f must not be empty");
+    if (found_.value == nullptr && needs_value(op)) reject(event, lacks_value(op, ":value", "nil"));
     if (found_.revision != nullptr && found_.revision->kind == Edn::Kind::integer)
       op.revision = found_.revision->integer;
     take_refusal(op);
@@ -132,14 +173,15 @@ class EdnHistory {
     keep_apart(form);
     std::string key = text_of(&form);
     if (keys_.emplace(key, form.kind).first->second != form.kind)
-      reject(form, "the key '" + key + "' is written in two ways in this file; write it in one");
+      reject(form,
+             "the key '" + excerpt(key) + "' is written in two ways in this file; write it in one");
     return key;
   }
 
   // A cas that failed for a reason of its own (a timeout, no connection) saw nothing.
   // `:error nil` says that the reason is not known, "compare-failed" that it was a refusal.
   void take_refusal(Op& op) const {
-    if (op.kind != Kind::fail || op.f != "cas") return;
+    if (op.kind != Kind::fail || !is_cas(op)) return;
     if (found_.error == nullptr)
       op.error = fail_means_ == FailMeans::observed ? std::string(compare_failed) : "failed";
     else if (op.error == compare_failed && fail_means_ == FailMeans::absent)
@@ -163,6 +205,10 @@ class EdnHistory {
   // and times are kept only if they say the same.
   void place_in_time() {
     std::vector<Op>& ops = imported_.ops;
+    if (all_timed_ && !times_.empty() &&
+        std::all_of(times_.begin(), times_.end(),
+                    [](std::int64_t time) { return time == jepsen_no_time; }))
+      all_timed_ = any_timed_ = false;
     const bool ascending =
         std::adjacent_find(times_.begin(), times_.end(), std::greater_equal<>()) == times_.end();
     const bool timed = all_timed_ && (all_indexed_ || ascending);
@@ -188,6 +234,7 @@ class EdnHistory {
   Members<Edn> found_{};             // In the event that is read.
   Processes processes_{};
   Spellings spellings_{};
+  SkippedComments comments_{};
   std::unordered_map<std::string, Edn::Kind> keys_{};
   Imported imported_{.format = Format::edn};
   bool keyed_ = false;  // Some event has a :key, if it is nil.

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <string>
@@ -8,6 +9,8 @@
 
 #include "checkers/formats/edn.h"
 #include "checkers/formats/import.h"
+#include "harness/excerpt.h"
+#include "harness/huge_pages.h"
 
 // One reader for each notation, for import.cpp alone.
 
@@ -18,13 +21,59 @@ bool is_jepsen_log(std::string_view text);
 Imported import_jepsen_log(std::string_view text, FailMeans fail_means, const ReadLimits& limits);
 Imported import_edn(std::string_view text, const ImportOptions& options);
 
-// Whether the values look like the tuples [key value] of jepsen.independent: Imported::tuples.
-// And takes the keys out of such values. Throws UsageError where one is none.
-bool has_tuples(const std::vector<Op>& ops);
-void take_keys(std::vector<Op>& ops);
+Tuples find_tuples(const std::vector<Op>& ops);
+// Takes the keys out of such tuples. Throws UsageError where a value is none.
+void take_keys(Imported& imported, bool asked_for);
+// A cas of [key old new] that has this key as a member too becomes [old new].
+void drop_repeated_keys(Imported& imported);
+
+// [key old new] or [[f key value] ...]. Most histories have neither.
+inline bool has_triples(const Op& op) {
+  if (!op.value.is_list() || op.value.as_list().empty()) return false;
+  return op.value.as_list().size() == 3 || op.value.as_list()[0].is_list();
+}
+
+// Whether it is a list of [f key value].
+bool is_transaction(const Value& value);
+// Calls transactions "txn", and removes the placeholders from their invoked reads.
+void normalise_transactions(Imported& imported);
+
+// --fail-means observed: a cas that failed without an error of its own was refused.
+void observe_refusals(Imported& imported);
+inline bool is_cas(const Op& op) { return op.f == "cas" || op.f == "cas-version"; }
+
+// By its byte order mark.
+bool is_utf16(std::string_view text);
+std::string utf16_to_utf8(std::string text);
+
+// What a record is that has these members and no type, and what to do; empty if nothing is known.
+std::string other_form_with(const std::vector<std::string>& members);
+inline constexpr std::string_view write_json_lines =
+    R"(write JSON lines, one for each invocation and one for each completion, such as {"process":0,"type":"invoke","f":"write","value":1} and the same with "type":"ok")";
+
+// Elle's histories often have no f, since every operation is a transaction. Only a failure may
+// lack the transaction too.
+inline bool is_unnamed_transaction(const Op& op) {
+  if (op.process == nemesis_process) return false;
+  return is_transaction(op.value) ||
+         (op.value.is_nil() && (op.kind == Kind::fail || op.kind == Kind::info));
+}
 
 // Where a file tells no times, only an order: a millisecond an event, so that it can be drawn.
 inline Nanos untimed(std::size_t place) { return std::chrono::milliseconds(place); }
+
+// What jepsen.history gives events that have no time. Taken for a time, it would make all
+// operations concurrent.
+inline constexpr std::int64_t jepsen_no_time = -1;
+
+// Room for one more event, when `at` bytes of `total` are read. Growing by what the rest promises
+// moves the events once or twice, where doubling moves them often and needs more memory.
+inline void make_room(std::vector<Op>& ops, std::size_t at, std::size_t total) {
+  constexpr std::size_t sample = 4096;
+  if (ops.size() < ops.capacity() || ops.size() < sample) return;
+  const std::size_t expected = ops.size() + (total - at) / (at / ops.size());
+  reserve_on_huge_pages(ops, std::max(expected + expected / 16, ops.size() + ops.size() / 4));
+}
 
 // "3 events", "1 line".
 inline std::string counted(std::size_t count, std::string_view what) {
@@ -53,7 +102,7 @@ class Spellings {
   std::unordered_map<std::string, Edn::Kind> seen_{};
 };
 inline std::string written_in_two_ways(const Edn& twin) {
-  return "'" + twin.text +
+  return "'" + excerpt(twin.text) +
          "' is written in two ways in this file (as :a, \"a\" or a), which clew cannot tell "
          "apart; write it in one";
 }

@@ -1,8 +1,11 @@
+#include <algorithm>
 #include <cctype>
 #include <charconv>
 
+#include "checkers/formats/comments.h"
 #include "checkers/formats/edn.h"
 #include "checkers/formats/import_formats.h"
+#include "checkers/formats/last_value.h"
 #include "checkers/formats/processes.h"
 #include "checkers/formats/words.h"
 #include "harness/error.h"
@@ -87,6 +90,11 @@ std::optional<Event> event_in(std::string_view line) {
     if (client && is_keyword(type) && is_keyword(f) && (known || (first && named)))
       return Event{line.substr(0, static_cast<std::size_t>(process.data() - line.data())), process,
                    type, f, behind};
+    // A transaction without f, for which Jepsen prints nil.
+    if (const std::string_view value = f == "nil" ? behind : rest;
+        client && known && trim(value).starts_with("[["))
+      return Event{line.substr(0, static_cast<std::size_t>(process.data() - line.data())), process,
+                   type, ":txn", value};
     process = take_word(text);
   }
   return std::nullopt;
@@ -116,24 +124,24 @@ std::optional<Nanos> time_of_day(std::string_view before) {
   return std::nullopt;
 }
 
-// The form that a text begins with, and what follows it. Nothing where it begins with no EDN.
-std::optional<Edn> form_in(std::string_view text, std::string_view& rest) {
-  const std::string whole = std::string(text) + ' ';
-  EdnReader reader(whole);
-  Edn form;
-  try {
-    if (reader.next(form) != EdnReader::Found::form) return std::nullopt;
-  } catch (const UsageError&) { return std::nullopt; }
-  rest = text.substr(std::min(reader.at(), text.size()));
-  return form;
-}
-
 class JepsenLog {
  public:
-  explicit JepsenLog(FailMeans fail_means) : fail_means_(fail_means) {}
+  // `comments`: lines that begin like a comment are one, whatever follows.
+  JepsenLog(FailMeans fail_means, bool comments) : fail_means_(fail_means), comments_(comments) {}
+
+  // The text behind the last newline. It counts if it is a whole event: a value that was cut short
+  // would be another value.
+  void last_line(std::string_view text, std::size_t number) {
+    const auto event = is_comment(text) ? std::nullopt : event_in(text);
+    if (!event && (trim(text).empty() || is_comment(text))) return line(text, number);
+    const LastValue value = event ? last_value(*event) : LastValue::cut;
+    cut_ = value == LastValue::cut;
+    ambiguous_end_ = value == LastValue::ambiguous;
+    if (!cut_) line(text, number);
+  }
 
   void line(std::string_view line, std::size_t number) {
-    const auto event = event_in(line);
+    const auto event = is_comment(line) ? std::nullopt : event_in(line);
     if (!event) {
       if (trim(line).empty()) return;
       if (prose_++ == 0) first_prose_ = number;
@@ -144,8 +152,7 @@ class JepsenLog {
     Op op{.index = static_cast<std::int64_t>(ops_.size()), .time = time_of(event->before)};
     const auto kind = kind_named(event->type.substr(1));
     if (!kind)
-      reject(event->type,
-             ":invoke, :ok, :fail or :info was expected, not " + std::string(event->type));
+      reject(event->type, ":invoke, :ok, :fail or :info was expected, not " + excerpt(event->type));
     op.kind = *kind;
     op.f = event->f.substr(1);
     op.process = client(event->process);
@@ -154,6 +161,8 @@ class JepsenLog {
     ops_.push_back(std::move(op));
     lines_.push_back(static_cast<std::uint32_t>(number));
   }
+
+  void expect_more(std::size_t at, std::size_t total) { make_room(ops_, at, total); }
 
   Imported finish() {
     Imported imported{.format = Format::jepsen_log, .timed = begin_.has_value()};
@@ -164,7 +173,13 @@ class JepsenLog {
       imported.lost.push_back(counted(prose_, "line") +
                               " without an operation, the first is line " +
                               std::to_string(first_prose_));
-    imported.tuples = has_tuples(ops_);
+    imported.cut = cut_;
+    imported.ambiguous_end = ambiguous_end_;
+    if (ambiguous_end_)
+      imported.notes.push_back(
+          "line " + std::to_string(lines_.back()) +
+          " has no newline, so its value may be cut short; it is taken as whole");
+    imported.tuples = find_tuples(ops_);
     imported.names = processes_.told();
     imported.heirs = processes_.heirs();
     imported.ops = std::move(ops_);
@@ -177,6 +192,34 @@ class JepsenLog {
   [[noreturn]] void reject(std::string_view part, const std::string& why) const {
     throw UsageError("line " + std::to_string(number_) + ", column " +
                      std::to_string(part.data() - line_.data() + 1) + ": " + why);
+  }
+
+  bool is_comment(std::string_view line) const {
+    return comments_ && comment_length(trim(line)) > 0;
+  }
+
+  LastValue last_value(const Event& event) {
+    const std::string_view text = trim(event.rest);
+    if (text.empty()) {  // Whole only if its function is, and has no value in this log.
+      const std::string_view f = event.f.substr(1);
+      const auto kind = kind_named(event.type.substr(1));
+      const bool whole = std::any_of(ops_.begin(), ops_.end(), [&](const Op& op) {
+        return op.f == f && kind == Kind::ok && !needs_value({.kind = Kind::ok, .f = op.f}) &&
+               op.value.is_nil();
+      });
+      return whole ? LastValue::whole : LastValue::cut;
+    }
+    std::string_view behind;
+    const std::optional<Edn> form = form_in(text, behind);
+    if (!form) return LastValue::cut;
+    const bool closed = std::string_view("])}\"").find(text.back()) != std::string_view::npos;
+    if (closed || !behind.empty() || !event.rest.ends_with(text)) return LastValue::whole;
+    const LastValue value = classify_last_value(text, ops_);
+    // Only what an ok returned can change the verdict: nothing completes after the last line.
+    const bool result = needs_value({.kind = kind_named(event.type.substr(1)).value_or(Kind::info),
+                                     .f = std::string(event.f.substr(1))}) &&
+                        same_word(event.type, ":ok");
+    return value == LastValue::ambiguous && !result ? LastValue::whole : value;
   }
 
   std::int64_t client(std::string_view word) {
@@ -210,10 +253,10 @@ class JepsenLog {
     if (failed) return take_failure(op, text, form, behind);
     if (text.empty() && needs_value(op)) reject(rest, lacks_value(op, "value", "nil"));
     if (!text.empty()) {
-      if (!form) reject(text, "'" + std::string(text) + "' is no value in EDN");
+      if (!form) reject(text, "'" + excerpt(text) + "' is no value in EDN");
       // A tab ends the value. Behind a space there may be more of one that has no quotes.
       if (!trim(behind).empty() && behind[0] != '\t')
-        reject(text, "'" + std::string(text) +
+        reject(text, "'" + excerpt(text) +
                          "' is more than one value; is it a text without "
                          "quotes?");
       op.value = value_of(*form, text);
@@ -236,8 +279,7 @@ class JepsenLog {
     op.error = error;
     if (!op.error.empty()) return;
     // A cas that failed without an error was refused.
-    const bool refused =
-        op.kind == Kind::fail && op.f == "cas" && fail_means_ == FailMeans::observed;
+    const bool refused = op.kind == Kind::fail && is_cas(op) && fail_means_ == FailMeans::observed;
     op.error = refused ? std::string(compare_failed) : "failed";
   }
 
@@ -247,6 +289,9 @@ class JepsenLog {
   }
 
   FailMeans fail_means_;
+  bool comments_;
+  bool cut_ = false;
+  bool ambiguous_end_ = false;
   std::vector<Op> ops_{};
   std::vector<std::uint32_t> lines_{};
   Processes processes_{};
@@ -259,32 +304,37 @@ class JepsenLog {
   std::size_t first_prose_ = 0;
 };
 
-}  // namespace
-
-bool is_jepsen_log(std::string_view text) {
+bool has_event(std::string_view text, bool in_comments) {
   while (!text.empty()) {
     const std::string_view line = text.substr(0, text.find_first_of("\r\n"));
-    if (event_in(line)) return true;
+    if ((in_comments || comment_length(trim(line)) == 0) && event_in(line)) return true;
     text.remove_prefix(std::min(line.size() + 1, text.size()));
   }
   return false;
 }
 
+}  // namespace
+
+bool is_jepsen_log(std::string_view text) { return has_event(text, true); }
+
 Imported import_jepsen_log(std::string_view text, FailMeans fail_means, const ReadLimits& limits) {
-  JepsenLog log(fail_means);
+  // Where every event is behind a "# ", that is the prefix of some tool.
+  JepsenLog log(fail_means, has_event(text, false));
   std::size_t at = 0, next_look = 1 << 16;  // A small file is read whole.
   for (std::size_t number = 1; at < text.size(); ++number) {
     const std::size_t end = text.find('\n', at);
-    if (end == std::string_view::npos) break;  // A value cut short would be another value.
+    if (end == std::string_view::npos && text.back() != '\r') {
+      log.last_line(text.substr(at), number);
+      break;
+    }
     limits.check_at(at, next_look);
     std::string_view line = text.substr(at, end - at);
     if (!line.empty() && line.back() == '\r') line.remove_suffix(1);
+    log.expect_more(at, text.size());
     log.line(line, number);
-    at = end + 1;
+    at = std::min(end, text.size()) + 1;
   }
-  Imported imported = log.finish();
-  imported.cut = !trim(text.substr(std::min(at, text.size()))).empty();
-  return imported;
+  return log.finish();
 }
 
 }  // namespace clew

@@ -1,7 +1,9 @@
 #include <algorithm>
 #include <cmath>
 
+#include "checkers/formats/comments.h"
 #include "checkers/formats/import_formats.h"
+#include "checkers/formats/json_split.h"
 #include "checkers/formats/processes.h"
 #include "checkers/formats/words.h"
 #include "harness/error.h"
@@ -28,7 +30,9 @@ bool whole_number(const Value& value, std::int64_t& number) {
 // names, keys that are numbers, and neither index nor time.
 class PlainEvent {
  public:
-  PlainEvent(std::string_view line, std::size_t number) : line_(line), number_(number) {
+  // It begins on the line `number`, behind `indent` bytes, and may span more lines.
+  PlainEvent(std::string_view line, std::size_t number, std::size_t indent)
+      : line_(line), number_(number), indent_(indent) {
     try {
       event_ = parse_json(line);
     } catch (const UsageError& e) { reject(e.what()); }
@@ -37,48 +41,70 @@ class PlainEvent {
 
   Op read(Processes& processes, std::map<std::string, std::size_t>& unknown) {
     find_members(unknown);
+    if (!has(found_.type) || !has(found_.process)) name_other_form();
     Op op{};
     op.index = has(found_.index) ? whole("index", *found_.index) : EventReader::no_index;
     op.time = has(found_.time) ? Nanos(whole("time", *found_.time)) : EventReader::no_time;
-    op.f = text("f", found_.f);
-    if (op.f.empty()) reject("\"f\" is missing: what was done, as \"read\"");
+    op.f = without_colon(text("f", found_.f));
     op.process = client(processes);
     if (op.process != nemesis_process) write_small(op.f);
-    const std::string type = text("type", found_.type);
+    const std::string type = without_colon(text("type", found_.type));
+    if (type.empty()) reject("\"type\" is missing: invoke, ok, fail or info");
     const auto kind = kind_named(type);
-    if (!kind) reject("type", "\"type\" must be invoke, ok, fail or info, not \"" + type + "\"");
+    if (!kind)
+      reject("type", "\"type\" must be invoke, ok, fail or info, not \"" + excerpt(type) + "\"");
     op.kind = *kind;
-    op.key = odd_key() ? to_json(*found_.key) : text("key", found_.key);
-    op.node = text("node", found_.node);
-    op.error = text("error", found_.error);
-    if (found_.value == nullptr && needs_value(op)) reject(lacks_value(op, "\"value\"", "null"));
+    op.key = any_text(found_.key);
+    op.node = any_text(found_.node);
+    op.error = any_text(found_.error);
     if (found_.value != nullptr) op.value = *found_.value;
+    if (op.f.empty() && is_unnamed_transaction(op)) op.f = "txn";
+    if (op.f.empty()) reject("\"f\" is missing: what was done, as \"read\"");
+    if (found_.value == nullptr && needs_value(op)) reject(lacks_value(op, "\"value\"", "null"));
     // To others the word may mean something else.
     if (has(found_.revision) && !whole_number(*found_.revision, op.revision)) ++unknown["revision"];
     return op;
   }
 
-  // Whether the key is a number, as in {"key":7}.
-  bool odd_key() const {
-    return has(found_.key) && (found_.key->is_int() || found_.key->is_large());
-  }
+  // Whether the key is no string, as in {"key":7}.
+  bool odd_key() const { return has(found_.key) && !found_.key->is_text(); }
 
  private:
   [[noreturn]] void reject(const std::string& why) const {
     throw UsageError("line " + std::to_string(number_) + ": " + why);
   }
   [[noreturn]] void reject(std::string_view member, const std::string& why) const {
-    std::string where = "line " + std::to_string(number_);
     std::size_t at = line_.find('"' + std::string(member) + '"');
     for (std::size_t i = 0; i < line_.size() && at == line_.npos; ++i)  // It may have capitals.
       if (line_[i] == '"' && same_word(line_.substr(i + 1, member.size()), member)) at = i;
-    if (at != line_.npos) where += ", column " + std::to_string(at + 1);
-    throw UsageError(where + ": " + why);
+    if (at == line_.npos) reject(why);
+    const std::string_view before = line_.substr(0, at);
+    const auto below = static_cast<std::size_t>(std::count(before.begin(), before.end(), '\n'));
+    const std::size_t column = below == 0 ? indent_ + at + 1 : at - before.rfind('\n');
+    throw UsageError("line " + std::to_string(number_ + below) + ", column " +
+                     std::to_string(column) + ": " + why);
+  }
+
+  // Some converters from EDN keep the colon of a keyword.
+  static std::string without_colon(const std::string& word) {
+    return word.starts_with(':') ? word.substr(1) : word;
+  }
+
+  // Jepsen's errors are often lists or maps, and nodes may be numbers.
+  static std::string any_text(const Value* member) {
+    if (!has(member)) return {};
+    return member->is_text() ? member->as_text() : to_json(*member);
+  }
+
+  void name_other_form() const {
+    std::vector<std::string> names;
+    for (const auto& member : event_.as_object()) names.push_back(member.first);
+    if (const std::string what = other_form_with(names); !what.empty()) reject(what);
   }
 
   void find_members(std::map<std::string, std::size_t>& unknown) {
     for (const auto& [name, item] : event_.as_object()) {
-      const Value** const place = found_.place(name);
+      const Value** const place = found_.place(without_colon(name));
       if (place == nullptr) {
         ++unknown[name];
         continue;
@@ -114,17 +140,18 @@ class PlainEvent {
     if (whole_number(who, number) && number >= 0) return number;
     if (who.is_text() && !who.as_text().empty()) return processes.named(who.as_text(), 1, number_);
     if (!who.is_int() && !who.is_large() && !who.is_real())
-      reject("process", "\"process\" must be a number or a name, not " + to_json(who));
+      reject("process", "\"process\" must be a number or a name, not " + excerpt(to_json(who)));
     return processes.named(to_json(who), 0, number_);
   }
 
   std::string_view line_;
   std::size_t number_;
+  std::size_t indent_;
   Value event_{};
   Members<Value> found_{};
 };
 
-// One line after another becomes an event.
+// One object after another becomes an event: a line each, indented, or the items of an array.
 class JsonlHistory {
  public:
   explicit JsonlHistory(const ReadLimits& limits) : limits_(limits) {}
@@ -132,13 +159,15 @@ class JsonlHistory {
   Imported read(std::string& text) {
     const std::size_t size = text.size();
     text.append(EventReader::padding(), ' ');
-    std::string_view all = std::string_view(text).substr(0, size);
-    expect(all);
-    for (std::size_t end = 0; (end = all.find('\n')) != all.npos; all.remove_prefix(end + 1)) {
-      limits_.check_at(size - all.size(), next_look_);
-      line(all.substr(0, end));
+    text_ = std::string_view(text).substr(0, size);
+    skip_between();
+    if (text_.substr(at_).starts_with('[')) {
+      array();
+    } else {
+      expect(text_);
+      for (; at_ < text_.size(); skip_between())
+        if (!whole_line() && !object()) unclosed();
     }
-    last(all);
     return finish();
   }
 
@@ -150,34 +179,110 @@ class JsonlHistory {
     if (lines > 0) reserve_on_huge_pages(imported_.ops, lines * (text.size() / sample.size() + 1));
   }
 
-  // What no newline follows: other programs leave out the last one, and then the event counts.
-  // Else whoever wrote it died.
-  void last(std::string_view rest) {
-    if (rest.find_first_not_of(" \t\r") == rest.npos) return;
-    try {
-      parse_json(rest);
-    } catch (const UsageError&) {
-      imported_.cut = true;
-      return;
-    }
-    line(rest);
+  // Moves on by `length` bytes, which may span lines.
+  void advance(std::size_t length) {
+    for (const std::size_t end = at_ + length; at_ < end; ++at_)
+      if (text_[at_] == '\n') ++number_, line_start_ = at_ + 1;
   }
 
-  void line(std::string_view line) {
-    ++number_;
-    if (!line.empty() && line.back() == '\r') line.remove_suffix(1);
-    if (line.find_first_not_of(" \t\r") == line.npos) return;
+  // White space, commas and comments.
+  void skip_between() {
+    while (at_ < text_.size() && text_[at_] != '{') {
+      const char c = text_[at_];
+      if (c == ',') imported_.verbatim = false;
+      if (c == '\n' || c == ' ' || c == '\r' || c == '\t' || c == ',') {
+        advance(1);
+        continue;
+      }
+      const std::size_t comment = comment_length(text_.substr(at_));
+      if (comment == 0) return;
+      comments_.add(number_);
+      advance(comment);
+    }
+  }
+
+  std::string_view rest_of_line() const {
+    std::string_view line = text_.substr(at_, text_.find('\n', at_) - at_);
+    if (line.ends_with('\r')) line.remove_suffix(1);
+    return line;
+  }
+
+  // The usual case, at full speed: a line is an event that the quick reader takes.
+  bool whole_line() {
+    if (at_ != line_start_ || !by_lines_) return false;
+    const std::string_view line = rest_of_line();
+    if (!line.ends_with('}') || !event(line, false)) return false;
+    at_ += line.size();
+    return true;
+  }
+
+  bool object() {
+    const std::size_t length = json_object_length(text_.substr(at_));
+    if (length == 0) return false;
+    const std::size_t line = number_;
+    const bool shares_line = !imported_.lines.empty() && imported_.lines.back() == line;
+    event(text_.substr(at_, length), true);
+    advance(length);
+    if (shares_line || number_ != line) imported_.verbatim = by_lines_ = false;
+    return true;
+  }
+
+  // What is no whole object. At the end of the file its writer died; anywhere else it is an error.
+  void unclosed() {
+    const std::string_view rest = text_.substr(at_);
+    const bool indented = rest.starts_with("{\n") || rest.starts_with("{\r\n");
+    const bool last = rest.find(indented ? "\n{" : "\n") == std::string_view::npos;
+    if (!last || (rest[0] != '{' && rest[0] != '\0')) no_event();
+    imported_.cut = true;
+    at_ = text_.size();
+  }
+
+  [[noreturn]] void no_event() {
+    const PlainEvent refuses(rest_of_line(), number_, at_ - line_start_);
+    reject(number_, "this event is never closed");
+  }
+
+  void array() {
+    const std::size_t opened = number_;
+    imported_.verbatim = false;
+    advance(1);
+    for (skip_between(); at_ < text_.size() && text_[at_] != ']'; skip_between()) {
+      if (text_[at_] != '{') reject(number_, "an event must be a JSON object");
+      if (!object()) reject(number_, "this event is never closed; does the file end too early?");
+    }
+    if (at_ == text_.size())
+      reject(opened, "the array that begins here is never closed; the file ends too early");
+    advance(1);
+    skip_between();
+    if (at_ < text_.size()) reject(number_, "nothing may follow the array of events");
+  }
+
+  // False if the quick reader does not take it and the plain one is not `allowed` to.
+  bool event(std::string_view text, bool allowed) {
+    limits_.check_at(at_, next_look_);
+    make_room(imported_.ops, at_, text_.size());
     Op& op = imported_.ops.emplace_back();
-    imported_.lines.push_back(static_cast<std::uint32_t>(number_));
-    if (!quick_.read(line, op)) {
-      PlainEvent event(line, number_);
+    if (!quick_.read(text, op)) {
+      if (!allowed) return imported_.ops.pop_back(), false;
+      PlainEvent event(text, number_, at_ - line_start_);
       op = event.read(processes_, unknown_);
       if (event.odd_key()) ++odd_keys_[op.key];
-      imported_.verbatim = imported_.verbatim && is_clews(line, op);
+      imported_.verbatim = imported_.verbatim && is_clews(text, op);
     } else if (op.process != nemesis_process && has_capitals(op.f)) {
       write_small(op.f);
       imported_.verbatim = false;
     }
+    imported_.lines.push_back(static_cast<std::uint32_t>(number_));
+    // "key":null says that a list is no [key value] tuple.
+    if (op.value.is_list() && op.key.empty() && !keyed_ && text.find("\"key\"") != text.npos)
+      keyed_ = parse_json(text).find("key") != nullptr;
+    imported_.may_have_triples |= has_triples(op);
+    imported_.indexes_are_places &= op.index == std::ssize(imported_.ops) - 1;
+    note_order(op);
+    return true;
+  }
+
+  void note_order(const Op& op) {
     std::size_t& first = op.time == EventReader::no_time ? first_untimed_ : first_timed_;
     if (first == 0) first = number_;
     if (op.index == EventReader::no_index) return void(++unnumbered_);
@@ -204,17 +309,23 @@ class JsonlHistory {
     for (const auto& [name, count] : quick_.unknown()) unknown_[name] += count;
     tell_unknown(unknown_, imported_.lost);
     place_in_time();
-    for (const auto& [key, count] : odd_keys_)
-      if (std::count_if(imported_.ops.begin(), imported_.ops.end(),
-                        [&](const Op& op) { return op.key == key; }) != count)
-        throw UsageError("the key " + key + " is written in two ways in this file, as " + key +
-                         " and as \"" + key + "\"; write it in one");
+    comments_.report(imported_.lost);
+    for (std::size_t i = 0; i < imported_.ops.size() && !odd_keys_.empty(); ++i) {
+      const auto odd = odd_keys_.find(imported_.ops[i].key);
+      if (odd == odd_keys_.end() || odd->second-- > 0) continue;
+      const std::string key = excerpt(odd->first, 40);
+      throw UsageError("the key " + key + " is written in two ways in this file, as " + key +
+                       " and as \"" + key + "\"; write it in one");
+    }
     const std::size_t twin = processes_.settle(imported_.ops);
     if (twin != Processes::none) reject(twin, std::string(process_in_two_ways));
     imported_.names = processes_.told();
     imported_.heirs = processes_.heirs();
-    imported_.verbatim = imported_.verbatim && processes_.heirs().empty() && imported_.timed &&
-                         (unnumbered_ == 0 || imported_.ops.empty());
+    imported_.indexed = unnumbered_ == 0;
+    imported_.tuples = find_tuples(imported_.ops);
+    if (keyed_) imported_.tuples = std::min(imported_.tuples, Tuples::possible);
+    imported_.verbatim = imported_.verbatim && comments_.empty() && processes_.heirs().empty() &&
+                         imported_.timed && (unnumbered_ == 0 || imported_.ops.empty());
     return std::move(imported_);
   }
 
@@ -227,7 +338,9 @@ class JsonlHistory {
              std::string("this event has ") + (first_timed_ > first_untimed_ ? "a" : "no") +
                  " \"time\", unlike those before; give all events one, or none: then the order of "
                  "lines counts");
-    imported_.timed = first_untimed_ == 0;
+    const auto has_time = [](const Op& op) { return op.time.count() != jepsen_no_time; };
+    imported_.timed =
+        first_untimed_ == 0 && (ops.empty() || std::any_of(ops.begin(), ops.end(), has_time));
     if (!imported_.timed && first_back_ != 0)
       reject(first_back_,
              "its \"index\" is not above that of the event before, and without \"time\" the order "
@@ -243,12 +356,21 @@ class JsonlHistory {
 
   const ReadLimits& limits_;
   std::size_t next_look_ = 1 << 16;  // A small file is read whole, whatever the limits.
-  Imported imported_{.format = Format::jsonl, .verbatim = true};
+  Imported imported_{.format = Format::jsonl,
+                     .may_have_triples = false,
+                     .indexes_are_places = true,
+                     .verbatim = true};
   EventReader quick_{};
   Processes processes_{};
   std::map<std::string, std::size_t> unknown_{};
   std::map<std::string, std::ptrdiff_t> odd_keys_{};
-  std::size_t number_ = 0;
+  SkippedComments comments_{};
+  std::string_view text_{};
+  std::size_t at_ = 0;
+  std::size_t number_ = 1;  // Of the line that `at_` is on.
+  std::size_t line_start_ = 0;
+  bool by_lines_ = true;  // So far each event had a line of its own.
+  bool keyed_ = false;
   std::size_t first_timed_ = 0;  // Lines; 0: none.
   std::size_t first_untimed_ = 0;
   std::size_t first_back_ = 0;  // Whose index is no larger than the one before.

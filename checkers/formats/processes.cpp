@@ -5,6 +5,7 @@
 #include <unordered_set>
 
 #include "checkers/formats/words.h"
+#include "harness/excerpt.h"
 
 namespace clew {
 namespace {
@@ -97,7 +98,7 @@ std::string Processes::told() const {
   for (const Name& name : names_) {
     const std::string number = std::to_string(name.number);
     if (name.text == number || ++told > most) continue;
-    out += (out.empty() ? "" : ", ") + name.text + " is " + number;
+    out += (out.empty() ? "" : ", ") + excerpt(name.text, 20) + " is " + number;
   }
   if (told > most) out += " and " + std::to_string(told - most) + " more";
   return out;

@@ -76,7 +76,8 @@ inline bool needs_value(const Op& op) {
   if (op.kind == Kind::invoke)
     return any({"write", "cas", "cas-version", "put", "append", "enqueue", "add", "remove",
                 "contains", "add-and-get", "txn"});
-  return op.kind == Kind::ok && any({"read", "get", "dequeue", "contains", "add-and-get", "txn"});
+  return op.kind == Kind::ok &&
+         any({"read", "get", "dequeue", "drain", "contains", "add-and-get", "txn"});
 }
 inline std::string lacks_value(const Op& op, std::string_view name, std::string_view nil) {
   return "this " + op.f + " has no " + std::string(name) + ": " +

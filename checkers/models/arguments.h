@@ -4,6 +4,7 @@
 
 #include "checkers/values.h"
 #include "harness/error.h"
+#include "harness/excerpt.h"
 #include "harness/op.h"
 
 namespace clew {
@@ -13,7 +14,7 @@ namespace clew {
 // Throws UsageError: `op` does not carry what it needs.
 [[noreturn]] inline void bad_value(const Op& op, const std::string& needs) {
   throw UsageError("event " + std::to_string(op.index) + ": a " + op.f + " needs " + needs +
-                   ", not " + to_json(op.value));
+                   ", not " + excerpt(to_json(op.value)));
 }
 
 // The `size` items of a list value.

@@ -4,6 +4,7 @@
 
 #include "checkers/model.h"
 #include "harness/error.h"
+#include "harness/excerpt.h"
 
 namespace clew {
 
@@ -54,7 +55,8 @@ struct CasRegister {
     if (op.f != "cas") return std::nullopt;
     if (!op.value.is_list() || op.value.as_list().size() != 2)
       throw UsageError("event " + std::to_string(op.index) +
-                       ": a cas needs the value [old, new], " + "not " + to_json(op.value));
+                       ": a cas needs the value [old, new], " + "not " +
+                       excerpt(to_json(op.value)));
     const Value::List& pair = op.value.as_list();
     const Atom old = values.intern(pair[0]);
     return Input{Verb::cas, old, values.intern(pair[1])};

@@ -9,7 +9,7 @@
 namespace clew {
 
 // A whole number that clients add to. It starts as 0 and has no end: a counter that wraps around
-// at 64 bits lost what it held.
+// at 64 bits lost what it held. With --initial, states and answers are relative to that value.
 //   add n         -> always done; n may be negative
 //   increment     -> add 1; also increment n
 //   add-and-get n -> what it holds afterwards
@@ -57,10 +57,11 @@ struct Counter {
     if (!answers && op.f != "add" && op.f != "increment") return std::nullopt;
     return Input{answers, integer_of(op, op.value, "a whole number")};
   }
-  static Output parse_output(const Input& input, const Op& op, Values& /*values*/) {
-    if (!input.answers || (input.add == 0 && op.value.is_nil())) return {};
-    if (op.value.is_large()) return {wide(op.value.as_digits())};
-    return {integer_of(op, op.value, "a whole number as its answer")};
+  static Output parse_output(const Input& input, const Op& op, Values& values) {
+    if (!input.answers) return {};
+    if (input.add == 0 && op.value.is_nil()) return {-start(values)};
+    if (op.value.is_large()) return {wide(op.value.as_digits()) - start(values)};
+    return {integer_of(op, op.value, "a whole number as its answer") - start(values)};
   }
 
   static bool pure(const Input& input, const Output* /*output*/) { return input.add == 0; }
@@ -86,7 +87,7 @@ struct Counter {
 
   template <class Calls>
   static std::optional<Anomaly> anomaly(const Calls& calls, const Calls& /*all*/,
-                                        const Values& /*values*/) {
+                                        const Values& values) {
     for (std::size_t i = 0; i < calls.size(); ++i) {
       if (!calls[i].known() || !calls[i].input.answers) continue;
       double least = 0, most = 0;  // Of what it can hold.
@@ -99,25 +100,32 @@ struct Counter {
       }
       if (most - least > 1e15 || most > 1e15 || least < -1e15) return std::nullopt;
       const auto holds = static_cast<double>(calls[i].output.holds);
-      const std::string did = "was answered " + digits(calls[i].output.holds);
+      const std::string did = "was answered " + digits(calls[i].output.holds + start(values));
       if (holds < least)
-        return Anomaly{"lost-increment", i, "Lost increment", did,
-                       ", though what had been added by then makes at least " + whole(least)};
+        return Anomaly{
+            "lost-increment", i, "Lost increment", did,
+            ", though what had been added by then makes at least " + whole(least, values)};
       if (holds > most)
-        return Anomaly{"counted-too-much", i, "Counted too much", did,
-                       ", though what can have been added by then makes at most " + whole(most)};
+        return Anomaly{
+            "counted-too-much", i, "Counted too much", did,
+            ", though what can have been added by then makes at most " + whole(most, values)};
     }
     return std::nullopt;
   }
 
-  static std::string show(const State& state, const Values& /*values*/) { return digits(state); }
-  static std::string show(const Input& input, const Output* output, const Values& /*values*/) {
-    const std::string answer = output ? digits(output->holds) : "?";
+  static std::string show(const State& state, const Values& values) {
+    return digits(state + start(values));
+  }
+  static std::string show(const Input& input, const Output* output, const Values& values) {
+    const std::string answer = output ? digits(output->holds + start(values)) : "?";
     if (input.answers && input.add == 0) return "read -> " + answer;
     return "add " + std::to_string(input.add) + (input.answers ? " -> " + answer : "");
   }
 
  private:
+  static Wide start(const Values& values) {
+    return values.value(nil_atom).is_int() ? values.value(nil_atom).as_int() : 0;
+  }
   // How many steps make `sum`; -1: no number of them does.
   static std::int64_t steps_in(Wide sum, std::int64_t step) {
     if (sum == 0) return 0;
@@ -141,8 +149,8 @@ struct Counter {
     const std::string last = std::to_string(rest < 0 ? -rest : rest);
     return digits(number / part) + std::string(18 - last.size(), '0') + last;
   }
-  static std::string whole(double number) {
-    return std::to_string(static_cast<std::int64_t>(number));
+  static std::string whole(double number, const Values& values) {
+    return digits(static_cast<std::int64_t>(number) + start(values));
   }
 };
 static_assert(Model<Counter> && KnowsPurity<Counter>);

@@ -134,7 +134,7 @@ struct MultiRegisterFrom {
   template <class Calls>
   static std::optional<Anomaly> anomaly(const Calls& calls, const Calls& /*all*/,
                                         const Values& values) {
-    return TxnAnomaly(calls, values, from_zero ? "0" : "nil").find();
+    return TxnAnomaly(calls, values, text(nil_atom, values)).find();
   }
 
   static std::string show(const State& state, const Values& values) {

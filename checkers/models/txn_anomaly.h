@@ -1,6 +1,7 @@
 #pragma once
 
 #include <string>
+#include <utility>
 
 #include "checkers/model.h"
 
@@ -12,10 +13,13 @@ template <class Calls>
 class TxnAnomaly {
  public:
   // `first`: what registers hold at first, whose number is nil's.
-  TxnAnomaly(const Calls& calls, const Values& values, const char* first)
-      : calls_(calls), values_(values), first_(first) {}
+  TxnAnomaly(const Calls& calls, const Values& values, std::string first)
+      : calls_(calls), values_(values), first_(std::move(first)) {}
 
   std::optional<Anomaly> find() const {
+    for (std::size_t call = 0; call < calls_.size(); ++call)
+      for (std::size_t part = 0; part < calls_[call].input.size(); ++part)
+        if (auto found = own_write_missed(call, part)) return found;
     for (const auto& look : {&TxnAnomaly::nowhere, &TxnAnomaly::taken_twice, &TxnAnomaly::half,
                              &TxnAnomaly::stale, &TxnAnomaly::skew})
       for (std::size_t call = 0; call < calls_.size(); ++call)
@@ -29,8 +33,19 @@ class TxnAnomaly {
   static constexpr std::size_t nobody = static_cast<std::size_t>(-1);
 
   // It is certain what this part read: no transaction of unknown outcome, nor one that was refused.
-  bool reads(std::size_t call, std::size_t part) const {
+  bool has_result(std::size_t call, std::size_t part) const {
     return !calls_[call].input[part].write && calls_[call].known() && !calls_[call].output.empty();
+  }
+  // What the transaction itself wrote to the register of this part, last before it.
+  std::optional<Atom> own_write(std::size_t call, std::size_t part) const {
+    for (std::size_t i = part; i-- > 0;)
+      if (calls_[call].input[i].write && key(call, i) == key(call, part))
+        return calls_[call].input[i].value;
+    return std::nullopt;
+  }
+  // An external read: only such a one says anything about other transactions.
+  bool reads(std::size_t call, std::size_t part) const {
+    return has_result(call, part) && !own_write(call, part);
   }
   bool may_write(std::size_t call) const {
     return !calls_[call].known() || !calls_[call].output.empty();
@@ -73,11 +88,34 @@ class TxnAnomaly {
     return "read " + register_is(key(call, part), seen(call, part));
   }
 
+  std::optional<Anomaly> own_write_missed(std::size_t call, std::size_t part) const {
+    const auto written = has_result(call, part) ? own_write(call, part) : std::nullopt;
+    if (!written || *written == seen(call, part)) return std::nullopt;
+    return Anomaly{
+        "internal-read", call, "Own write missed", did(call, part),
+        ", though the same transaction had written " + register_is(key(call, part), *written)};
+  }
+
+  // Whether another transaction wrote the value, if only to overwrite it itself.
+  bool written_by_other(std::size_t call, std::size_t part) const {
+    for (std::size_t other = 0; other < calls_.size(); ++other) {
+      if (other == call || !may_write(other) || calls_[call].before(calls_[other])) continue;
+      for (const auto& each : calls_[other].input)
+        if (each.write && each.key == key(call, part) && each.value == seen(call, part))
+          return true;
+    }
+    return false;
+  }
+
   std::optional<Anomaly> nowhere(std::size_t call, std::size_t part) const {
     if (seen(call, part) == nil_atom) return std::nullopt;
     for (std::size_t other = 0; other < calls_.size(); ++other)
-      if (left(other, key(call, part)) == seen(call, part) && !calls_[call].before(calls_[other]))
+      if (other != call && left(other, key(call, part)) == seen(call, part) &&
+          !calls_[call].before(calls_[other]))
         return std::nullopt;
+    if (written_by_other(call, part))
+      return Anomaly{"intermediate-read", call, "Intermediate read", did(call, part),
+                     ", which its writer overwrote within the same transaction"};
     return Anomaly{"never-written", call, "Value out of nowhere", did(call, part),
                    ", which nobody had written"};
   }
@@ -90,7 +128,7 @@ class TxnAnomaly {
       for (std::size_t i = 0; i < calls_[other].input.size(); ++i)
         if (reads(other, i) && key(other, i) == here && seen(other, i) == value &&
             left(other, here) && left(other, here) != value &&
-            (value == nil_atom || writer(call, part) != nobody))
+            (value == nil_atom ? !written_by_other(call, part) : writer(call, part) != nobody))
           return Anomaly{"lost-update", call, "Lost update", "replaced " + register_is(here, value),
                          ", which another transaction had replaced, too"};
     return std::nullopt;

@@ -5,13 +5,22 @@
 #include <cstring>
 #include <exception>
 #include <new>
+#include <system_error>
 
 #include "harness/cli/commands/commands.h"
 #include "harness/cli/options/arguments.h"
 #include "harness/cli/options/completion.h"
 #include "harness/error.h"
+#include "harness/memory_guard.h"
 
 namespace {
+
+// These start no other program, which would inherit the guard's limits.
+bool only_reads_histories(clew::Arguments::Command command) {
+  using Command = clew::Arguments::Command;
+  return command == Command::check || command == Command::convert ||
+         command == Command::exporting || command == Command::report;
+}
 
 int dispatch(int argc, const char* const* argv) {
   if (argc > 1 && std::strcmp(argv[1], "__complete") == 0)
@@ -23,10 +32,14 @@ int dispatch(int argc, const char* const* argv) {
   }
   const auto arguments = clew::parse_arguments(argc, argv);
   if (!arguments) return 0;
+  if (only_reads_histories(arguments->command)) clew::guard_memory();
   try {
     return clew::execute(*arguments);
   } catch (const clew::UsageError& e) {
     throw clew::UsageError(clew::located(arguments->origins, e.what()));
+  } catch (const std::system_error& e) {  // EAGAIN: no memory for the stack of a thread.
+    if (e.code() != std::errc::resource_unavailable_try_again || !clew::memory_is_limited()) throw;
+    throw std::bad_alloc();
   }
 }
 
@@ -46,7 +59,7 @@ int main(int argc, char** argv) {
   } catch (const clew::EnvironmentError& e) {
     return complain(e.what(), 4);
   } catch (const std::bad_alloc&) {
-    return complain("out of memory", 255);
+    return complain(clew::out_of_memory_message(), 2);
   } catch (const std::exception& e) {
     return complain((std::string("internal error: ") + e.what()).c_str(), 255);
   }

@@ -62,13 +62,16 @@ target_link_libraries(clew_format_fuzzing PUBLIC clew_checkers)
 
 clew_test(clew_formats_tests UNIT
   SOURCES
+    drain_test.cpp
     formats/edn_test.cpp
     formats/format_fuzz_test.cpp
     formats/formats_test.cpp
     formats/import_test.cpp
     formats/jepsen_log_test.cpp
     formats/jsonl_test.cpp
+    formats/ordinary_forms_test.cpp
     formats/processes_test.cpp
+    initial_value_test.cpp
     recorded_test.cpp
   LIBS clew_format_fuzzing)
 

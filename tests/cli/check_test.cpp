@@ -189,7 +189,7 @@ TEST_F(CheckTest, AFunctionThatTheModelLacksIsNamedWithItsFile) {
     text.replace(at, 6, "\"pop\"");
   const CommandResult result = check(text);
   EXPECT_EQ(result.exit_code, 254);
-  EXPECT_NE(result.err.find("history.jsonl: event 2: "), std::string::npos) << result.err;
+  EXPECT_NE(result.err.find("history.jsonl: line 3: event 2: "), std::string::npos) << result.err;
 }
 
 TEST_F(CheckTest, AHistoryOfAnotherObjectNamesTheModelsThatFit) {

@@ -2,7 +2,11 @@
 #include <cstdio>
 #include <set>
 
+#include "checkers/drain.h"
+#include "checkers/explain/type_note.h"
 #include "checkers/formats/import.h"
+#include "checkers/formats/lines.h"
+#include "checkers/initial_value.h"
 #include "checkers/models.h"
 #include "checkers/stats.h"
 #include "harness/atomic_file.h"
@@ -14,8 +18,11 @@
 #include "harness/cli/shell.h"
 #include "harness/defaults.h"
 #include "harness/error.h"
+#include "harness/excerpt.h"
 #include "harness/history_file.h"
+#include "harness/history_folder.h"
 #include "harness/input.h"
+#include "harness/memory_guard.h"
 #include "harness/nearest.h"
 #include "harness/read_limits.h"
 #include "harness/regular_file.h"
@@ -31,6 +38,8 @@ namespace fs = std::filesystem;
 constexpr std::string_view cut_warning = "the history ends inside an event, which was left out";
 constexpr std::string_view untimed_warning =
     "the history has no times, only an order; a millisecond stands for each event";
+constexpr std::string_view drain_warning =
+    "other operations overlap a drain, so the order of its elements is checked only in part";
 
 History only_key(const History& history, const std::string& key) {
   std::vector<Op> kept;
@@ -43,13 +52,16 @@ History only_key(const History& history, const std::string& key) {
 // In place of a workload, where only the model is known.
 class ModelAlone final : public Workload {
  public:
-  ModelAlone(const std::string& model, FailMeans fail_means)
-      : model_(model_by_name(model)), fail_means_(fail_means) {}
+  ModelAlone(const std::string& model, FailMeans fail_means, Value initial)
+      : model_(model_by_name(model)), fail_means_(fail_means), initial_(std::move(initial)) {}
   std::vector<Verb> verbs() const override { return verbs_of(model_); }
   Gen load() override { return nullptr; }
   std::vector<std::unique_ptr<Checker>> checkers() const override {
     std::vector<std::unique_ptr<Checker>> checkers;
-    checkers.push_back(model_.make(fail_means_));
+    auto checker = linearizable_from(model_, fail_means_, initial_);
+    if (model_.name.ends_with("-queue"))
+      checker = with_drains(std::move(checker), model_.name == "fifo-queue");
+    checkers.push_back(std::move(checker));
     checkers.push_back(stats({"cas", "cas-version"}));
     return checkers;
   }
@@ -57,13 +69,15 @@ class ModelAlone final : public Workload {
  private:
   const ModelEntry& model_;
   FailMeans fail_means_;
+  Value initial_;
 };
 
 // Throws UsageError, with the models that fit, where the history is none of a register.
 void need_register(const History& history) {
   std::set<std::string_view> asked;
   for (const Op& op : history.ops())
-    if (op.process >= 0) asked.insert(op.f);
+    if (op.kind == Kind::invoke && op.process >= 0) asked.insert(op.f);
+  if (asked.erase("drain") > 0) asked.insert("dequeue");
   std::string fitting;
   for (const ModelEntry& model : models()) {
     const auto knows = [&](std::string_view f) {
@@ -85,9 +99,21 @@ std::unique_ptr<Workload> make_workload(const std::string& name, const Options& 
   return WorkloadRegistry::instance().find("workload", name).make(options);
 }
 
-// By --model or --workload; null: neither was given.
+std::unique_ptr<Workload> model_alone(const CheckArguments& check, const std::string& model) {
+  return std::make_unique<ModelAlone>(model, fail_means_of(check),
+                                      check.initial ? parse_initial(*check.initial) : Value());
+}
+
+// By --model, --workload or --initial; null: none was given.
 std::unique_ptr<Workload> asked_for(const CheckArguments& check) {
-  if (!check.model.empty()) return std::make_unique<ModelAlone>(check.model, fail_means_of(check));
+  if (!check.model.empty()) return model_alone(check, check.model);
+  if (check.initial) {
+    if (check.workload.empty() || check.workload == "register")
+      return model_alone(check, "cas-register");
+    if (check.workload == "counter") return model_alone(check, "counter");
+    throw UsageError("--initial: does not apply to the workload " + check.workload +
+                     "; name a model with --model instead");
+  }
   if (check.workload.empty()) return nullptr;
   return make_workload(check.workload, check.workload_options);
 }
@@ -111,6 +137,21 @@ std::unique_ptr<Workload> workload_of(const RunInfo& info, const fs::path& folde
   return with_defaults(info.workload);
 }
 
+// Those that differ from the workload's defaults.
+void add_workload_options(std::vector<std::string>& words, const CheckArguments& check) {
+  const auto& specs = WorkloadRegistry::instance().find("workload", check.workload).options;
+  const Options defaults = defaults_of(specs);
+  for (const OptionSpec& spec : specs) {
+    const std::string option = "--" + std::string(spec.name);
+    if (spec.kind == OptionSpec::Kind::flag) {
+      if (check.workload_options.flag(spec.name)) words.push_back(option);
+    } else if (check.workload_options.many(spec.name) != defaults.many(spec.name)) {
+      for (const std::string& value : check.workload_options.many(spec.name))
+        words.insert(words.end(), {option, value});
+    }
+  }
+}
+
 // The words that judge `what` like this again.
 std::string again(const CheckArguments& check, const std::string& what) {
   std::vector<std::string> words{"./clew", "check", what};
@@ -118,7 +159,9 @@ std::string again(const CheckArguments& check, const std::string& what) {
     if (!value.empty()) words.insert(words.end(), {option, value});
   };
   add("--workload", check.workload);
+  if (!check.workload.empty()) add_workload_options(words, check);
   add("--model", check.model);
+  if (check.initial) words.insert(words.end(), {"--initial", *check.initial});
   add("--fail-means", check.fail_means);
   if (check.independent) words.emplace_back("--independent");
   if (check.key) add("--key", *check.key);
@@ -152,6 +195,16 @@ void judge_aloud(Results& results, const History& history, const Workload& workl
     judge(results, history, workload, options, stop, news, std::move(others));
   }
   std::fputs(clear.c_str(), stderr);
+  if (results.cause == "memory limit" && allocation_failed())  // --check-memory would not help.
+    std::fprintf(stderr, "clew: %s\n", out_of_memory_message());
+}
+
+// deliver() takes a report that ran out of memory for an internal error.
+int deliver_within_memory(const Results& results, const RunDir& dir, const Voice& voice) {
+  const int code = deliver(results, dir, voice);
+  if (code != 255 || results.exit_code == 255 || !allocation_failed()) return code;
+  std::fprintf(stderr, "clew: %s\n", out_of_memory_message());
+  return 2;
 }
 
 // The gates that a run was started with, where its results cannot tell: one that is forgotten
@@ -209,6 +262,7 @@ int check_run(const CheckArguments& check, const Voice& voice, const RunDir& dir
         dir.path().string() +
         ": nothing was recorded, for its cluster did not start; nodes/n1/log tells why");
   HistoryFile file = read_history_file(dir.file("history.jsonl"), limits_of(check.check, stop));
+  if (check.fail_means == "absent") forget_refusals(file.ops);
   Results results = results_of(info);
   if (!check.expect.empty()) results.expects_promised = check.expect == "promised";
   auto workload = asked_for(check);
@@ -233,7 +287,7 @@ int check_run(const CheckArguments& check, const Voice& voice, const RunDir& dir
   if (check.key) {
     print_results(results, dir.path(), voice);  // A part must not replace the whole.
   } else {
-    code = deliver(results, dir, voice);
+    code = deliver_within_memory(results, dir, voice);
   }
   return worse_exit_code(code, save_proofs(check, voice, results, recorded, reference));
 }
@@ -254,32 +308,106 @@ int tell_limit(const std::string& input, const LimitReached& limit) {
   const std::string option = cause == "time limit"     ? "; --check-timeout raises it"
                              : cause == "memory limit" ? "; --check-memory raises it"
                                                        : "";
-  std::fprintf(stderr, "clew: %s: not judged: %s while it was read%s\n", input.c_str(),
-               cause.c_str(), option.c_str());
+  const bool capped = cause == "memory limit" && usable_part_of_memory() < 1;
+  std::fprintf(stderr, "clew: %s: not judged: %s while it was read%s%s\n", input.c_str(),
+               cause.c_str(), option.c_str(), capped ? ", up to the limit of the cgroup" : "");
   return 2;
+}
+
+// Throws UsageError where an option that was typed would do nothing with this history.
+void refuse_idle_options(const CheckArguments& check, const std::string& path,
+                         const Imported& imported) {
+  if (!check.certificate.empty() && !imported.verbatim) {
+    std::vector<std::string> words{"clew", "convert", path};
+    if (!check.fail_means.empty()) words.insert(words.end(), {"--fail-means", check.fail_means});
+    if (check.independent) words.emplace_back("--independent");
+    throw UsageError("--certificate: " + path +
+                     " is not in clew's own format; convert it first: " + shell_command(words));
+  }
+  for (const std::string& gate : check.gates)
+    if (!imported.timed && parse_gate(gate).limit > Nanos(0))
+      throw UsageError("--gate: " + path + " has no times, so " + gate + " cannot be measured");
+}
+
+// Where the history is invalid only by a value that may have lost its last digits, nobody knows.
+void refuse_violation_by_last_line(const Results& results, std::int64_t invocation,
+                                   std::uint32_t line) {
+  for (const Verdict& verdict : results.verdicts) {
+    const auto has_it = [&](const Counterexample& shown) {
+      return std::any_of(shown.calls.begin(), shown.calls.end(),
+                         [&](const ShownCall& call) { return call.index == invocation; });
+    };
+    if (!verdict.counterexamples.empty() &&
+        std::all_of(verdict.counterexamples.begin(), verdict.counterexamples.end(), has_it))
+      throw UsageError(
+          "line " + std::to_string(line) +
+          ": the violation rests on this last line, which has no newline and may be "
+          "cut inside its value; add the newline if it is whole, else delete the line");
+  }
+}
+
+// The index of the invocation that the history's last event completes.
+std::int64_t last_completed(const History& history) {
+  for (std::size_t i = 0; i < history.ops().size(); ++i)
+    if (history.completion(i) == history.ops().size() - 1) return history.ops()[i].index;
+  return -1;
+}
+
+// Adds what else may explain a violation: a value's type, or an option that was not given.
+void add_hints(Results& results, const History& history, const CheckArguments& check, Tuples tuples,
+               const std::stop_token& stop) {
+  if (results.outcome != Outcome::invalid) return;
+  if (const Verdict& first = results.verdicts.front();
+      first.model == "kv" && !first.counterexamples.empty())
+    if (const std::string note = type_note(first.counterexamples.front(), history); !note.empty())
+      results.sentence += " " + note;
+  if (tuples == Tuples::possible)
+    results.sentence += " If the values are [key value] tuples, add --independent.";
+  if (check.initial ||
+      (!check.workload.empty() && check.workload != "register" && check.workload != "counter"))
+    return;
+  const Limits limits{.memory_bytes = check.check.memory_bytes,
+                      .threads = check.check.threads,
+                      .explaining = check.check.explaining};
+  const auto guess =
+      guess_initial(history, results.verdicts.front(), fail_means_of(check), limits, stop);
+  const std::string value = guess ? to_json(guess->value) : "";
+  if (value.empty() || excerpt(value) != value) return;
+  results.sentence += " With " + value + " as the initial value " +
+                      (guess->explains_all ? "the history" : "this key") +
+                      " is linearizable; if that is how the test starts, add --initial " +
+                      shell_word(value) + ".";
 }
 
 int check_file(const CheckArguments& check, const Voice& voice, const std::string& path,
                const std::stop_token& stop) {
   auto workload = asked_for(check);
   if (!workload) workload = with_defaults("register");
-  ImportOptions options{.independent = check.independent};
-  if (!check.fail_means.empty()) options.fail_means = fail_means_of(check);
+  ImportOptions options = import_options(check.fail_means, check.independent);
   options.limits = limits_of(check.check, stop);
   std::string text = read_input(path, options.limits);
   std::string as_it_was = check.certificate.empty() ? std::string() : text;
   Imported imported = of_file(path, [&] { return import_history(text, options); });
-  text = {};
-  if (!check.certificate.empty() && !imported.verbatim)
-    throw UsageError("--certificate: " + path +
-                     " is not in clew's own format; convert it first: clew convert " + path);
+  std::string().swap(text);
+  refuse_idle_options(check, path, imported);
+  const EventLines lines(imported);
   History history = of_file(path, [&] { return history_of(imported); });
+  const std::int64_t doubtful = imported.ambiguous_end ? last_completed(history) : -1;
   HistoryReference reference;
   if (!check.certificate.empty()) reference = refer_to(path, as_it_was, history);
-  as_it_was = {};  // Judging may need the memory.
+  std::string().swap(as_it_was);  // Judging may need the memory.
   if (check.key) history = only_key(history, *check.key);
   if (check.model.empty() && check.workload.empty()) of_file(path, [&] { need_register(history); });
   Results results{};
+  const bool drains =
+      (check.model.ends_with("-queue") || check.workload == "queue") && has_drains(history);
+  if (drains) {
+    if (!check.certificate.empty())
+      throw UsageError(
+          "--certificate: clew-verify knows no drain; record its dequeues one by one, or leave "
+          "--certificate out");
+    if (check.model.empty()) workload = model_alone(check, "fifo-queue");
+  }
   results.workload = !check.model.empty() ? check.model : check.workload;
   if (results.workload.empty()) results.workload = "register";
   results.clew_version = CLEW_VERSION;
@@ -288,11 +416,27 @@ int check_file(const CheckArguments& check, const Voice& voice, const std::strin
   if (imported.cut) results.warnings.emplace_back(cut_warning);
   if (!imported.timed) results.warnings.emplace_back(untimed_warning);
   for (const std::string& lost : imported.lost) results.warnings.push_back("passed over: " + lost);
+  results.warnings.insert(results.warnings.end(), imported.notes.begin(), imported.notes.end());
   if (!imported.names.empty())
     results.warnings.push_back("clients are told by number here: " + imported.names);
-  of_file(path, [&] { judge_aloud(results, history, *workload, check.check, voice, stop); });
-  print_results(results, {}, voice);
-  return save_proofs(check, voice, results, path, reference);
+  try {
+    of_file(path, [&] {
+      try {
+        judge_aloud(results, history, *workload, check.check, voice, stop);
+      } catch (const UsageError& e) { throw UsageError(lines.locate(excerpt(e.what(), 400))); }
+      if (doubtful >= 0) refuse_violation_by_last_line(results, doubtful, imported.lines.back());
+    });
+    if (drains && !results.verdicts.front().exact) results.warnings.emplace_back(drain_warning);
+    add_hints(results, history, check, imported.tuples, stop);
+    print_results(results, {}, voice);
+    return save_proofs(check, voice, results, path, reference);
+  } catch (const std::bad_alloc&) {
+    const auto invalid = [](const Verdict& verdict) { return verdict.outcome == Outcome::invalid; };
+    if (std::none_of(results.verdicts.begin(), results.verdicts.end(), invalid)) throw;
+    std::fprintf(stderr, "clew: %s. The violation is proven all the same\n",
+                 out_of_memory_message());
+    return 1;
+  }
 }
 
 // What is neither a file nor a run was most likely meant to be a file.
@@ -308,32 +452,61 @@ int check_file(const CheckArguments& check, const Voice& voice, const std::strin
                                   : "; did you mean '" + (folder / guess).string() + "'?"));
 }
 
-int check_input(const CheckArguments& check, const Voice& voice, const std::string& input,
+// Options from a configuration file are defaults for all inputs: where they do not apply they are
+// dropped. Typed ones are refused.
+int check_input(const Arguments& arguments, CheckArguments check, const std::string& input,
                 const std::stop_token& stop) {
+  const auto typed = [&](const char* option) { return !arguments.origins.contains(option); };
+  if (const auto file = history_file_named(input, check.store)) {
+    guard_input(input == "-" ? std::string(standard_input) : file->string());
+    if (check.expect == "promised" && typed("expect"))
+      throw UsageError("--expect promised: " + input +
+                       " is a history, and only a run knows what its system promises");
+    if (arguments.voice.report_max_mb != Voice().report_max_mb && typed("report-max-mb") &&
+        check.inputs.size() == 1)
+      throw UsageError("--report-max-mb: " + input + " is a history, and only a run gets a report");
+    if (check.expect == "promised") check.expect.clear();
+    return check_file(check, arguments.voice, *file, stop);
+  }
   std::error_code error;
-  if (input == "-") return check_file(check, voice, input, stop);
-  if (fs::exists(input, error) && !fs::is_directory(input, error))
-    return check_file(check, voice, input, stop);
   if (!fs::exists(input, error) && !fs::exists(fs::path(check.store) / input, error) &&
       input != "latest")
     miss(check, input);
-  return check_run(check, voice, RunDir::open(check.store, input), stop);
+  const RunDir dir = RunDir::open(check.store, input);
+  guard_input(dir.path().string());
+  if (check.independent && typed("independent"))
+    throw UsageError("--independent: applies to history files; a run has its keys already");
+  if (check.initial && typed("initial"))
+    throw UsageError("--initial: the keys of a run start empty; to check it otherwise, give " +
+                     dir.file("history.jsonl").string());
+  check.independent = false;
+  check.initial.reset();
+  return check_run(check, arguments.voice, dir, stop);
 }
 
 }  // namespace
 
 int check_command(const Arguments& arguments) {
-  const CheckArguments& check = arguments.check;
+  CheckArguments check = arguments.check;
   if (!check.model.empty()) model_by_name(check.model);  // A typo is told before any file is read.
+  if (check.initial) asked_for(check)->checkers();
+  if (check.initial && !check.certificate.empty() && !parse_initial(*check.initial).is_nil())
+    throw UsageError(
+        "--certificate: clew-verify knows no --initial; begin the history with a write of that "
+        "value to each key instead");
+  check.check.threads = affordable_threads(check.check.threads);
+  guard_input(check.inputs.front());
   Interrupts interrupts;
   interrupts.only_judging();
   int code = 0;
   for (const std::string& input : check.inputs) {
     try {
-      code =
-          worse_exit_code(code, check_input(check, arguments.voice, input, interrupts.judging()));
+      code = worse_exit_code(code, check_input(arguments, check, input, interrupts.judging()));
     } catch (const LimitReached& limit) {
       code = worse_exit_code(code, tell_limit(input, limit));
+    } catch (const std::bad_alloc&) {
+      std::fprintf(stderr, "clew: %s\n", out_of_memory_message());
+      code = worse_exit_code(code, 2);
     } catch (const UsageError& e) {
       if (check.inputs.size() == 1) throw;
       std::fprintf(stderr, "clew: %s\n", e.what());  // It must not hide what the others show.
@@ -346,6 +519,7 @@ int check_command(const Arguments& arguments) {
 
 int report_command(const Arguments& arguments) {
   const RunDir dir = RunDir::open(arguments.report_store, arguments.report_run);
+  guard_input(dir.path().string());
   Results results{};
   try {
     results = results_from_json(read_regular_file(dir.file("results.json")));
@@ -353,7 +527,7 @@ int report_command(const Arguments& arguments) {
     throw UsageError(std::string(e.what()) + "; clew check " + dir.path().string() +
                      " makes it anew");
   }
-  return deliver(results, dir, arguments.voice);
+  return deliver_within_memory(results, dir, arguments.voice);
 }
 
 }  // namespace clew

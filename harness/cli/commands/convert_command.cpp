@@ -1,9 +1,13 @@
+#include <cstdio>
+
 #include "checkers/formats/export.h"
 #include "checkers/formats/import.h"
 #include "harness/cli/commands/commands.h"
 #include "harness/cli/output.h"
 #include "harness/error.h"
+#include "harness/history_folder.h"
 #include "harness/input.h"
+#include "harness/memory_guard.h"
 #include "harness/nearest.h"
 
 namespace clew {
@@ -20,14 +24,19 @@ Format format_named(const char* option, const std::string& name,
 }
 
 ImportOptions options_of(const ConvertArguments& convert) {
-  ImportOptions options{.independent = convert.independent};
-  if (!convert.fail_means.empty())
-    options.fail_means = convert.fail_means == "absent" ? FailMeans::absent : FailMeans::observed;
+  ImportOptions options = import_options(convert.fail_means, convert.independent);
   if (!convert.from.empty())
     options.format =
         format_named("--from", convert.from,
                      {Format::jsonl, Format::edn, Format::porcupine, Format::jepsen_log});
   return options;
+}
+
+std::string file_to_convert(const std::filesystem::path& input) {
+  std::error_code error;
+  if (input == "-" || !std::filesystem::is_directory(input, error)) return input;
+  if (std::filesystem::exists(input / "history.jsonl", error)) return input / "history.jsonl";
+  return foreign_history_in(input).value_or(input);
 }
 
 }  // namespace
@@ -37,13 +46,20 @@ int convert_command(const Arguments& arguments) {
   const Format to =
       format_named("--to", convert.to, {Format::jsonl, Format::edn, Format::porcupine});
   const ImportOptions options = options_of(convert);
-  const std::string name = convert.input == "-" ? std::string(standard_input) : convert.input;
-  std::string text = read_input(convert.input);
+  if (arguments.voice.json && !arguments.origins.contains("json") && to != Format::jsonl &&
+      convert.output == "-")
+    throw UsageError("--json: --to " + convert.to + " writes no JSON; leave out one of the two");
+  const std::string input = file_to_convert(convert.input);
+  const std::string name = input == "-" ? std::string(standard_input) : input;
+  guard_input(name);
+  std::string text = read_input(input);
   std::vector<std::string> lost;
+  std::vector<std::string> notes;
   Exported exported;
   try {
     Imported imported = import_history(text, options);
     lost = std::move(imported.lost);
+    notes = std::move(imported.notes);
     if (!imported.names.empty()) lost.push_back("the names of clients: " + imported.names);
     if (imported.cut) lost.emplace_back(lost_by_cut);
     if (to == Format::jsonl) {  // Who went on after an unknown outcome is one client there.
@@ -56,6 +72,8 @@ int convert_command(const Arguments& arguments) {
   lost.insert(lost.end(), exported.lost.begin(), exported.lost.end());
   write_output(convert.output, exported.text);
   tell_lost(name, lost, arguments.voice);
+  for (const std::string& note : notes)
+    if (!arguments.voice.quiet) std::fprintf(stderr, "clew: %s: %s\n", name.c_str(), note.c_str());
   return 0;
 }
 

@@ -8,7 +8,9 @@
 #include "harness/cli/output.h"
 #include "harness/error.h"
 #include "harness/history_file.h"
+#include "harness/history_folder.h"
 #include "harness/input.h"
+#include "harness/memory_guard.h"
 #include "harness/regular_file.h"
 #include "harness/store.h"
 #include "nemesis/schedule/journal.h"
@@ -25,9 +27,11 @@ namespace fs = std::filesystem;
 struct Source {
   std::optional<RunDir> run{};
   std::vector<Op> ops{};
+  History history{};  // In place of `ops`, for the forms that pair invocations with completions.
   std::vector<FaultRecord> faults{};
   std::vector<LeaderSpan> leaders{};
   std::vector<std::string> lost{};
+  std::vector<std::string> notes{};
   int concurrency = 0;
 };
 
@@ -46,24 +50,29 @@ Source read_run(const RunDir& dir) {
   return source;
 }
 
-Source read_history(const std::string& path) {
+bool needs_pairs(const std::string& to) { return to == "chrome" || to == "csv"; }
+
+Source read_history(const ExportArguments& given, const std::string& path,
+                    const std::string& name) {
   Source source;
   std::string text = read_input(path);
   try {
-    Imported imported = import_history(text, {});
+    Imported imported = import_history(text, import_options(given.fail_means, given.independent));
+    if (needs_pairs(given.to)) source.history = history_of(imported);
     source.ops = std::move(imported.ops);
     source.lost = std::move(imported.lost);
+    source.notes = std::move(imported.notes);
     if (!imported.names.empty()) source.lost.push_back("the names of clients: " + imported.names);
     if (imported.cut) source.lost.emplace_back(lost_by_cut);
-  } catch (const UsageError& e) { throw UsageError(path + ": " + e.what()); }
+  } catch (const UsageError& e) { throw UsageError(name + ": " + e.what()); }
   return source;
 }
 
 std::string written_as(const std::string& to, Source& source, std::vector<std::string>& lost) {
-  if (to == "chrome")
-    return chrome_trace(History(std::move(source.ops), source.concurrency), source.faults,
-                        source.leaders);
-  if (to == "csv") return operations_csv(History(std::move(source.ops)));
+  if (needs_pairs(to) && source.run)
+    source.history = History(std::move(source.ops), source.concurrency);
+  if (to == "chrome") return chrome_trace(source.history, source.faults, source.leaders);
+  if (to == "csv") return operations_csv(source.history);
   const Format format = to == "edn"     ? Format::edn
                         : to == "jsonl" ? Format::jsonl
                                         : Format::porcupine;
@@ -72,7 +81,7 @@ std::string written_as(const std::string& to, Source& source, std::vector<std::s
   return std::move(exported.text);
 }
 
-int export_bundle(const ExportArguments& arguments, const RunDir& run) {
+int export_bundle(const ExportArguments& arguments, const RunDir& run, const Voice& voice) {
   fs::path output = arguments.output;
   if (output == "-") throw UsageError("--output: a bundle goes into a file, not into '-'");
   if (output.empty()) {
@@ -81,27 +90,52 @@ int export_bundle(const ExportArguments& arguments, const RunDir& run) {
         folder.parent_path().filename().string() + "-" + folder.filename().string() + ".tar.gz";
   }
   write_bundle(run.path(), output);
-  std::printf("%s\n", output.c_str());
+  const std::string told =
+      voice.json ? to_json(Value::object({{"bundle", output.string()}})) : output.string();
+  std::printf("%s\n", told.c_str());
   return 0;
+}
+
+// Options from a configuration file are defaults for all inputs, and are not refused.
+void refuse_idle_options(const Arguments& arguments, bool file) {
+  const ExportArguments& given = arguments.exported;
+  const auto typed = [&](const char* option) { return !arguments.origins.contains(option); };
+  const bool to_stdout = given.output.empty() || given.output == "-";
+  if (arguments.voice.json && typed("json") && to_stdout &&
+      (given.to == "edn" || given.to == "porcupine" || given.to == "csv"))
+    throw UsageError("--json: --to " + given.to + " writes no JSON; leave out one of the two");
+  if (given.independent && typed("independent") && !file)
+    throw UsageError("--independent: applies to history files; a run has its keys already");
+  if (!given.fail_means.empty() && typed("fail-means") && given.to == "bundle")
+    throw UsageError("--fail-means: a bundle holds the run's files unchanged; leave it out");
 }
 
 }  // namespace
 
 int export_command(const Arguments& arguments) {
   const ExportArguments& given = arguments.exported;
-  std::error_code error;
-  const bool history = given.input == "-" ||
-                       (fs::exists(given.input, error) && !fs::is_directory(given.input, error));
+  const auto file = history_file_named(given.input, given.store);
+  const std::string name =
+      given.input == "-" ? std::string(standard_input) : file.value_or(given.input).string();
+  refuse_idle_options(arguments, file.has_value());
+  guard_input(name);
   if (given.to == "bundle") {
-    if (history)
+    if (file)
       throw UsageError("--to bundle: packs a run's folder, and " + given.input + " is none");
-    return export_bundle(given, RunDir::open(given.store, given.input));
+    return export_bundle(given, RunDir::open(given.store, given.input), arguments.voice);
   }
   Source source =
-      history ? read_history(given.input) : read_run(RunDir::open(given.store, given.input));
+      file ? read_history(given, *file, name) : read_run(RunDir::open(given.store, given.input));
+  if (source.run && given.fail_means == "absent") forget_refusals(source.ops);
   std::vector<std::string> lost = std::move(source.lost);
-  write_output(given.output.empty() ? "-" : given.output, written_as(given.to, source, lost));
-  tell_lost(given.input, lost, arguments.voice);
+  std::string text;
+  try {
+    text = written_as(given.to, source, lost);
+  } catch (const UsageError& e) { throw UsageError(name + ": " + e.what()); }
+  write_output(given.output.empty() ? "-" : given.output, text);
+  tell_lost(name, lost, arguments.voice);
+  for (const std::string& note : source.notes)
+    if (!arguments.voice.quiet) std::fprintf(stderr, "clew: %s: %s\n", name.c_str(), note.c_str());
   return 0;
 }
 

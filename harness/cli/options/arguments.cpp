@@ -18,6 +18,7 @@
 #include "harness/cli/progress.h"
 #include "harness/cli/proofs.h"
 #include "harness/error.h"
+#include "harness/memory_guard.h"
 #include "harness/system.h"
 #include "reports/results/gates.h"
 #include "workloads/fit.h"
@@ -32,7 +33,7 @@ struct Raw {
   std::string nemesis_interval = "5s", op_timeout = "2s", check_timeout = "600s",
               explain_timeout = "3s", check_memory = "50%";
   std::string doctor_nodes, doctor_nodes_file;
-  std::string seed, key, colour = "auto", progress = "auto", progress_interval = "10s";
+  std::string seed, key, initial, colour = "auto", progress = "auto", progress_interval = "10s";
 };
 
 void understand_check(CheckOptions& check, const Raw& raw) {
@@ -40,6 +41,9 @@ void understand_check(CheckOptions& check, const Raw& raw) {
   if (raw.explain_timeout != "0")
     check.explaining = need_duration("--explain-timeout", raw.explain_timeout);
   check.memory_bytes = parse_size("--check-memory", raw.check_memory);
+  if (raw.check_memory.ends_with('%'))
+    check.memory_bytes =
+        static_cast<std::size_t>(static_cast<double>(check.memory_bytes) * usable_part_of_memory());
 }
 
 void add_check_options(CLI::App& command, Raw& raw, unsigned& threads) {
@@ -53,8 +57,9 @@ void add_check_options(CLI::App& command, Raw& raw, unsigned& threads) {
       ->capture_default_str()
       ->type_name("DURATION");
   command
-      .add_option("--check-memory", raw.check_memory,
-                  "memory for judging, as 2GiB or 50%; reached: unknown")
+      .add_option(
+          "--check-memory", raw.check_memory,
+          "memory for judging, as 2GiB or 50% of the machine's or the cgroup's; reached: unknown")
       ->capture_default_str()
       ->type_name("SIZE");
   command.add_option("--check-threads", threads, "threads for judging; 0: one a core")
@@ -166,28 +171,16 @@ CLI::App* add_test(CLI::App& app, Arguments& arguments, Raw& raw) {
   return run;
 }
 
-// How to read what other programs recorded.
-void add_import_options(CLI::App& command, std::string& fail_means, bool& independent) {
-  command
-      .add_option("--fail-means", fail_means,
-                  "a failed cas is absent (never happened), or observed a refusal; default "
-                  "absent in EDN, else observed")
-      ->type_name("MEANING")
-      ->check(one_of({"absent", "observed"}));
-  command.add_flag("--independent", independent,
-                   "values are [key value] tuples of jepsen.independent; known from reads, if any");
-}
-
 CLI::App* add_check(CLI::App& app, Arguments& arguments, Raw& raw) {
   CheckArguments& check = arguments.check;
   CLI::App* judge =
       app.add_subcommand("check", "judge recorded histories again, no cluster needed");
   judge->alias("analyze");
   judge
-      ->add_option(
-          "input", check.inputs,
-          "a run's folder, latest, or a history: JSONL, EDN or a Jepsen log, gzip or not; - "
-          "is standard input")
+      ->add_option("input", check.inputs,
+                   "a run's folder, latest, a folder of Jepsen's store, or a history: JSON, EDN or "
+                   "a Jepsen log, gzip or not; - "
+                   "is standard input")
       ->required()
       ->type_name("RUN_OR_FILE");
   add_store(*judge, check.store);
@@ -202,6 +195,11 @@ CLI::App* add_check(CLI::App& app, Arguments& arguments, Raw& raw) {
       ->type_name("MODEL")
       ->excludes(workload);
   add_import_options(*judge, check.fail_means, check.independent);
+  judge
+      ->add_option("--initial", raw.initial,
+                   "the value that each register, kv key or counter starts with, in JSON or EDN, "
+                   "such as 0; default nil")
+      ->type_name("VALUE");
   judge->add_option("--key", raw.key, "judge this key alone")->type_name("KEY");
   judge
       ->add_option("--certificate", check.certificate,
@@ -220,7 +218,9 @@ CLI::App* add_check(CLI::App& app, Arguments& arguments, Raw& raw) {
 void add_convert(CLI::App& app, Arguments& arguments, Raw& raw) {
   ConvertArguments& convert = arguments.convert;
   CLI::App* command = app.add_subcommand("convert", "write a history in another format");
-  command->add_option("input", convert.input, "a history, gzip or not; - is standard input")
+  command
+      ->add_option("input", convert.input,
+                   "a history, gzip or not, or the folder that it is in; - is standard input")
       ->required()
       ->type_name("FILE");
   command->add_option("-o,--output", convert.output, "a file; - is standard output")
@@ -420,6 +420,7 @@ void CommandLine::understand(const CLI::App& command) {
   if (arguments.command == Command::check) {
     CheckArguments& check = arguments.check;
     if (judge->count("--key") > 0) check.key = raw.key;
+    if (judge->count("--initial") > 0) check.initial = raw.initial;
     understand_check(check.check, raw);
     for (const std::string& gate : check.gates) (void)parse_gate(gate);
     check_proof_options(check);

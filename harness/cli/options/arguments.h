@@ -94,6 +94,7 @@ struct CheckArguments {
   std::string model{};       // Judge by it alone, instead of as the workload does.
   std::string fail_means{};  // observed or absent; empty: what is usual for the format.
   bool independent = false;
+  std::optional<std::string> initial{};  // As it was typed.
   std::optional<std::string> key{};
   std::vector<std::string> gates{};
   std::string expect{};              // Empty: as the run did.

@@ -41,4 +41,15 @@ void add_gates(CLI::App& command, std::vector<std::string>& gates, const char* h
       ->type_name("GATE");
 }
 
+void add_import_options(CLI::App& command, std::string& fail_means, bool& independent) {
+  command
+      .add_option("--fail-means", fail_means,
+                  "a failed cas is absent (never happened), or observed a refusal; default "
+                  "observed in console logs, else absent unless its error is compare-failed")
+      ->type_name("MEANING")
+      ->check(one_of({"absent", "observed"}));
+  command.add_flag("--independent", independent,
+                   "values are [key value] tuples of jepsen.independent; known from reads, if any");
+}
+
 }  // namespace clew

@@ -2,6 +2,7 @@
 
 #include <CLI/CLI.hpp>
 
+#include "harness/cli/options/common_options.h"
 #include "harness/cli/options/option_table.h"
 
 namespace clew {
@@ -31,6 +32,7 @@ CLI::App* add_export(CLI::App& app, ExportArguments& arguments) {
                    "a file; default standard output, for a bundle NAME-TIME.tar.gz")
       ->type_name("FILE");
   add_store(*command, arguments.store);
+  add_import_options(*command, arguments.fail_means, arguments.independent);
   return command;
 }
 

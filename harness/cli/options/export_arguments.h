@@ -13,6 +13,8 @@ struct ExportArguments {
   std::string to = "jsonl";
   std::string output{};  // Empty: standard output; of a bundle, a file in the current folder.
   std::string store = "store";
+  std::string fail_means{};
+  bool independent = false;
 };
 
 // Declares `clew export` and what it is told.

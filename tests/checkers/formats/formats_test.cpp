@@ -118,14 +118,15 @@ TEST(Formats, TuplesOfJepsenIndependentAreKeysWhereAReadAsksForOneOrOnDemand) {
   }
   // A pair that was read as it is stays one.
   const std::string pair =
-      R"({"index":0,"time":1,"process":0,"type":"invoke","f":"read","value":["x",null]})"
+      R"({"index":0,"time":1,"process":0,"type":"invoke","f":"read","key":null,"value":["x",null]})"
       "\n";
   EXPECT_EQ(import(edn(import(pair).ops)).ops[0].key, "");
+  EXPECT_EQ(import(jsonl(import(pair).ops)).ops[0].key, "");
   EXPECT_EQ(complaint("{:process 0, :type :ok, :f :write, :value 1}", {.independent = true}),
-            "event 0: --independent: this value is no [key value] tuple");
+            "line 1: --independent: this value is no [key value] tuple");
   EXPECT_EQ(complaint(write + "{:process 0, :type :invoke, :f :write, :value [nil 1]}\n",
                       {.independent = true}),
-            "event 2: --independent: the key must not be nil or empty");
+            "line 3: --independent: the key must not be nil or empty");
 }
 
 TEST(Formats, LogsOfTodaysJepsenHaveKeysErrorsAndTimes) {
@@ -209,11 +210,10 @@ TEST(Formats, AFileThatIsNoHistoryIsToldWhatItIs) {
   EXPECT_EQ(complaint("hello\n"),
             "line 1: this is no history: neither clew's history.jsonl nor EDN nor a Jepsen console "
             "log");
-  EXPECT_EQ(complaint("[ {\"index\": 0}]"),
-            "line 1: this is one JSON array; write an event a line, as jq -c '.[]' does");
   EXPECT_EQ(
-      complaint(std::string("\xff\xfe{\0\"\0", 6)),
-      "line 1: this is no text; histories are read in UTF-8, as they are or packed with gzip");
+      complaint(std::string("\x01{\0\"\0", 5)),
+      "line 1: this is no text; histories are read in UTF-8, as they are or packed with gzip. "
+      "Of a Jepsen run, give history.edn");
 }
 
 TEST(Formats, LineEndsAndByteOrderMarksOfWindowsChangeNothing) {
@@ -286,9 +286,11 @@ TEST(Formats, CutAtAnyByteAFileGivesAClearErrorOrTheWholeEventsBefore) {
       "{:process 0, :type :fail, :f :cas, :value [1 22]}\n"
       "{:process 1, :type :info, :f :write, :value 41.5}\n";
   const std::string log =
-      "INFO  jepsen.util - 0\t:invoke\t:write\t123\n"
+      "INFO  jepsen.util - 0\t:invoke\t:cas\t[nil 123]\n"
       "something else\n"
-      "INFO  jepsen.util - 0\t:ok\t:write\t123\n";
+      "INFO  jepsen.util - 0\t:ok\t:cas\t[nil 123]\n"
+      "INFO  jepsen.util - 0\t:invoke\t:read\tnil\n"
+      "INFO  jepsen.util - 0\t:ok\t:read\t123\n";
   const std::string keyed =
       "{:process 0, :type :invoke, :f :append, :key \"7\", :value \"x 0 1 y\"}\n"
       "{:process 0, :type :ok, :f :append, :key \"7\", :value \"x 0 1 y\"}\n"

@@ -69,7 +69,7 @@ TEST(MultiRegister, SeesInATransactionWhatItWroteItself) {
     return Value(List{List{"w", "x", 1}, List{"r", "x", x}});
   };
   accepts("multi-register", {{0, 1, 2, "txn", self({}), self(1)}});
-  rejects("multi-register", {{0, 1, 2, "txn", self({}), self(2)}}, "never-written");
+  rejects("multi-register", {{0, 1, 2, "txn", self({}), self(2)}}, "internal-read");
 }
 
 TEST(MultiRegister, IsRefusedWhereAConditionDoesNotHold) {
