@@ -96,6 +96,7 @@ add_library(clew_findings STATIC
   oracles/majority_progress.cpp
   oracles/one_leader.cpp
   oracles/overload.cpp
+  oracles/power_losses.cpp
   oracles/progress.cpp
   oracles/revisions.cpp
   oracles/server_health.cpp
@@ -137,6 +138,7 @@ add_library(clew_checkers STATIC
   presence.cpp
   same_order.cpp
   watch_order.cpp
+  watch_writes.cpp
 )
 target_include_directories(clew_checkers PRIVATE ${CMAKE_CURRENT_BINARY_DIR})
 target_link_libraries(clew_checkers PUBLIC clew_checkers_core)

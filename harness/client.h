@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <string>
 #include <utility>
 
@@ -35,6 +36,19 @@ class Client {
   // a mutation. Must return by `deadline`, connecting included. Throwing means
   // info. Never called again after it answered info.
   virtual Completion invoke(const Op& op, Deadline deadline) = 0;
+
+  // From now on a read waits until its deadline, whatever the system's --read-timeout. A client
+  // that wraps another passes this on.
+  virtual void lift_read_timeout() { read_timeout_lifted_ = true; }
+
+ protected:
+  // When to give up a read.
+  Deadline read_deadline(Deadline deadline, Nanos read_timeout) const {
+    return read_timeout_lifted_ ? deadline : std::min(deadline, Clock::now() + read_timeout);
+  }
+
+ private:
+  bool read_timeout_lifted_ = false;
 };
 
 }  // namespace clew

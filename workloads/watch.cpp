@@ -1,11 +1,13 @@
-// watch: some clients write, the others watch, and compare what they were told.
+// watch: some clients write, the others watch, and each must get every write, once and in order.
 //
 // Each watch is one stream; its answer is everything that came until its time was
 // over, and the next one asks from where it ended. Longer streams (--op-timeout)
 // see more: a stream that is open while its member is cut off and catches up by a
 // snapshot is where etcd has gone wrong.
 
+#include <algorithm>
 #include <array>
+#include <map>
 #include <memory>
 #include <string>
 
@@ -18,22 +20,33 @@
 namespace clew {
 namespace {
 
+// What the load and the final reads share.
+struct WatchProgress {
+  std::int64_t last_value = 0;    // No value is written twice.
+  std::int64_t acknowledged = 0;  // The highest revision of a write.
+  std::map<int, Value> from{};    // By watching worker: its next revision; nil: from now.
+};
+
 class Writer final : public Generator {
  public:
-  Writer(std::int64_t keys, std::int64_t& last_value) : keys_(keys), last_value_(last_value) {}
+  Writer(std::int64_t keys, WatchProgress& progress) : keys_(keys), progress_(progress) {}
   Next next(const Context& context) override {
     return Op{.f = "write",
               .key = "w" + std::to_string(context.rng.between(1, keys_)),
-              .value = ++last_value_};
+              .value = ++progress_.last_value};
+  }
+  void update(const Op& /*invocation*/, const Op& completion) override {
+    progress_.acknowledged = std::max(progress_.acknowledged, completion.revision);
   }
 
  private:
   std::int64_t keys_;
-  std::int64_t& last_value_;  // Shared: no value is written twice.
+  WatchProgress& progress_;
 };
 
 class Watcher final : public Generator {
  public:
+  explicit Watcher(Value& from) : from_(from) {}
   Next next(const Context& /*context*/) override { return Op{.f = "watch", .value = from_}; }
 
   void update(const Op& /*invocation*/, const Op& completion) override {
@@ -46,7 +59,29 @@ class Watcher final : public Generator {
   }
 
  private:
-  Value from_{};  // nil: from now.
+  Value& from_;
+};
+
+// Watches on until it has the last acknowledged write, or several streams in a row bring nothing.
+class CatchUp final : public Generator {
+ public:
+  CatchUp(Value& from, std::int64_t acknowledged)
+      : from_(from), acknowledged_(acknowledged), watcher_(from) {}
+
+  Next next(const Context& context) override {
+    const bool behind = from_.is_int() && from_.as_int() <= acknowledged_;
+    return behind && empty_streams_ < watch_catch_up_streams ? watcher_.next(context) : Done{};
+  }
+  void update(const Op& invocation, const Op& completion) override {
+    watcher_.update(invocation, completion);
+    empty_streams_ = from_ == invocation.value ? empty_streams_ + 1 : 0;
+  }
+
+ private:
+  const Value& from_;
+  const std::int64_t acknowledged_;
+  Watcher watcher_;
+  int empty_streams_ = 0;
 };
 
 class WatchWorkload final : public Workload {
@@ -68,8 +103,14 @@ class WatchWorkload final : public Workload {
   }
   // The first client of each node watches, the others write.
   Gen load() override {
-    return roles({{.make = [](int) { return std::make_unique<Watcher>(); }},
-                  {.make = [this](int) { return std::make_unique<Writer>(keys_, last_value_); }}});
+    return roles(
+        {{.make = [this](int worker) { return std::make_unique<Watcher>(progress_.from[worker]); }},
+         {.make = [this](int) { return std::make_unique<Writer>(keys_, progress_); }}});
+  }
+  Gen final_reads() override {
+    return each_worker([this](int worker) {
+      return std::make_unique<CatchUp>(progress_.from[worker], progress_.acknowledged);
+    });
   }
 
   std::vector<std::unique_ptr<Checker>> checkers() const override {
@@ -81,7 +122,7 @@ class WatchWorkload final : public Workload {
 
  private:
   std::int64_t keys_;
-  std::int64_t last_value_ = 0;
+  WatchProgress progress_{};
 };
 
 const Register<Workload, WatchWorkload> watch_workload_registered;

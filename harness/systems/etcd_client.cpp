@@ -256,7 +256,7 @@ HttpResult EtcdClient::ask(const std::string& path, const std::string& body, Dea
 }
 
 HttpResult EtcdClient::look_up(const std::string& key, Deadline deadline) {
-  const Deadline patience = std::min(deadline, Clock::now() + options_.read_timeout);
+  const Deadline patience = read_deadline(deadline, options_.read_timeout);
   return ask("/v3/kv/range", request_to_read(key, options_.serializable).dump(), patience);
 }
 
@@ -329,8 +329,7 @@ Completion EtcdClient::txn(const Op& op, Deadline deadline) {
     changes = changes || part.write;
   }
   const json request{{"compare", compare}, {"success", steps}};
-  const Deadline patience =
-      changes ? deadline : std::min(deadline, Clock::now() + options_.read_timeout);
+  const Deadline patience = changes ? deadline : read_deadline(deadline, options_.read_timeout);
   const HttpResult result = ask("/v3/kv/txn", request.dump(), patience);
   if (!changes && !success(result)) return failed_read(result);
   return committed(result, compare_failed, [&](const json& body) {
@@ -389,7 +388,7 @@ Completion EtcdClient::withdraw(const Op& op, Deadline deadline) {
 Completion EtcdClient::discover(const Op& op, Deadline deadline) {
   json range = request_to_read(base64_encode(etcd_key_of(op) + "/"), options_.serializable);
   range["range_end"] = base64_encode(etcd_key_of(op) + "0");
-  const Deadline patience = std::min(deadline, Clock::now() + options_.read_timeout);
+  const Deadline patience = read_deadline(deadline, options_.read_timeout);
   const HttpResult result = ask("/v3/kv/range", range.dump(), patience);
   if (!success(result)) return failed_read(result);
   const json body = parse_answer(result);
@@ -430,7 +429,11 @@ Completion EtcdClient::watch(const Op& op, Deadline deadline) {
   Fd socket = cluster_.dial(node_, etcd_client_port, deadline, why);
   if (!socket) return Completion::fail(why);
   HttpConnection connection(std::move(socket), url_host(node_.address));
-  json create{{"key", base64_encode("clew/")}, {"range_end", base64_encode("clew0")}};
+  // With --existing the key is this run's prefix: the writes of other runs are not its own.
+  const std::string prefix = etcd_key_of(op);
+  std::string range_end = prefix;
+  ++range_end.back();
+  json create{{"key", base64_encode(prefix)}, {"range_end", base64_encode(range_end)}};
   if (op.value.is_int()) create["start_revision"] = std::to_string(op.value.as_int());
   WatchReader reader;
   const HttpResult result =

@@ -66,6 +66,11 @@ bool is_refused(const HttpResult& result, std::string_view reason) {
          kubernetes_definitely_refused(result.status, reason);
 }
 
+// A server that does not know ConfigMaps yet says NotFound, too, but of nothing by that name.
+bool is_absent(const HttpResult& result, const std::string& path) {
+  return is_refused(result, "NotFound") && path.ends_with("/" + status_of(result).about);
+}
+
 // What became of a change that was not done, as far as anybody can know.
 Completion not_done(const HttpResult& result) {
   const KubernetesStatus status = status_of(result);
@@ -185,14 +190,11 @@ Completion KubernetesClient::invoke(const Op& op, Deadline deadline) {
 std::optional<KubernetesObject> KubernetesClient::look_up(const std::string& path, bool any_version,
                                                           std::string& why, Deadline deadline) {
   const HttpResult result = ask("GET", path + (any_version ? "?resourceVersion=0" : ""), "",
-                                std::min(deadline, Clock::now() + options_.read_timeout));
-  // A server that does not know ConfigMaps yet says NotFound, too, but of nothing by that name.
-  const KubernetesStatus status = status_of(result);
-  if (is_refused(result, "NotFound") && path.ends_with("/" + status.about))
-    return KubernetesObject{};
+                                read_deadline(deadline, options_.read_timeout));
+  if (is_absent(result, path)) return KubernetesObject{};
   if (is_done(result))
     if (auto object = object_in(json::parse(result.body, nullptr, false))) return object;
-  why = is_done(result) ? not_clear(result) : status.text;
+  why = is_done(result) ? not_clear(result) : status_of(result).text;
   return std::nullopt;
 }
 
@@ -236,8 +238,7 @@ Completion KubernetesClient::write(const Op& op, Deadline deadline) {
   const std::string path = map_path(op);
   if (op.value.is_nil()) {
     const HttpResult result = ask("DELETE", path, "", deadline);
-    return is_done(result) || is_refused(result, "NotFound") ? Completion::ok(op.value)
-                                                             : not_done(result);
+    return is_done(result) || is_absent(result, path) ? Completion::ok(op.value) : not_done(result);
   }
   const std::string body =
       text_of_object(path, {.fields = {{register_entry, stored_bytes(op.value)}}});
@@ -247,9 +248,11 @@ Completion KubernetesClient::write(const Op& op, Deadline deadline) {
     result = ask(method, put ? path : std::string(config_maps), body, deadline);
     if (is_refused(result, put ? "NotFound" : "AlreadyExists")) continue;
     if (!is_done(result)) return not_done(result);
-    return object_in(json::parse(result.body, nullptr, false))
-               ? Completion::ok(op.value)
-               : Completion::info(not_clear(result));
+    const auto object = object_in(json::parse(result.body, nullptr, false));
+    if (!object) return Completion::info(not_clear(result));
+    Completion done = Completion::ok(op.value);
+    done.revision = std::strtoll(object->version.c_str(), nullptr, 10);
+    return done;
   }
   return not_done(result);
 }

@@ -46,6 +46,7 @@ clew_test(clew_checkers_tests UNIT
     stats_test.cpp
     verifier_models_test.cpp
     watch_order_test.cpp
+    watch_writes_test.cpp
     ${PROJECT_SOURCE_DIR}/tests/support/timeline.cpp
   LIBS clew_checker_fuzzing)
 

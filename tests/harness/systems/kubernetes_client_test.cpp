@@ -164,6 +164,18 @@ TEST(KubernetesClient, AReleaseNeverFails) {
   EXPECT_EQ(exchange({.f = "release", .key = "k"}, {conflict}).done.kind, Kind::info);
 }
 
+TEST(KubernetesClient, AWriteReportsItsRevision) {
+  EXPECT_EQ(exchange(write, {map_of("1", 77)}).done.revision, 77);
+}
+
+TEST(KubernetesClient, ADeleteIsNotDoneWhereTheServerKnowsNoConfigMapsYet) {
+  const Op erase{.f = "write", .key = "k"};
+  EXPECT_EQ(exchange(erase, {missing}).done.kind, Kind::ok);
+  const std::string no_such_path =
+      answer(R"({"kind":"Status","reason":"NotFound","details":{},"code":404})", "404 Not Found");
+  EXPECT_EQ(exchange(erase, {no_such_path}).done.kind, Kind::fail);
+}
+
 TEST(KubernetesClient, AWatchTellsChangesAsTheyCame) {
   const auto chunk = [](const std::string& type, const std::string& text) {
     const std::string line = R"({"type":")" + type + R"(","object":)" + text + "}\n";
