@@ -94,7 +94,7 @@ class Packet final : public Fault {
     for (const auto& [from, to] : picked_.links)
       clear += in_force.at(from, to).is_clear() ? 1U : 0U;
     const Traffic::Sum since = traffic_.since(network);
-    return {.holds = since.passed > 0,
+    return {.holds = clear == picked_.links.size() || since.passed > 0,
             .text = frames(since.passed) + " passed since; " + std::to_string(clear) + " of " +
                     std::to_string(picked_.links.size()) + " links are clear"};
   }

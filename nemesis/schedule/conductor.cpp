@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <map>
+#include <utility>
 
 #include "harness/error.h"
 #include "harness/priority.h"
@@ -423,7 +424,8 @@ void Conductor::heal(std::size_t index) {
 
 // Not cut short by a stop: the last faults of a run are healed only then.
 Evidence Conductor::await_healed(std::size_t index) {
-  Nanos give_up = now_() + heal_evidence_patience;
+  const Nanos full_wait = now_() + heal_evidence_patience;
+  Nanos give_up = full_wait;
   {
     const std::lock_guard lock(mutex_);
     const FaultRecord& mine = records_[index];
@@ -436,8 +438,26 @@ Evidence Conductor::await_healed(std::size_t index) {
   while (true) {
     const Evidence evidence =
         look_safely([&] { return entries_[index].fault->verify_healed(arena_); });
+    entries_[index].hurried = !evidence.holds && give_up < full_wait;
     if (evidence.holds || now_() >= give_up) return evidence;
     sleep_until(now_() + look_every, nobody.get_token());
+  }
+}
+
+// A second look, before heal_everything() could hide a heal that failed.
+void Conductor::verify_hurried_heals() {
+  for (std::size_t i = 0; i < entries_.size(); ++i) {
+    if (!std::exchange(entries_[i].hurried, false)) continue;
+    const Evidence evidence = look_safely([&] { return entries_[i].fault->verify_healed(arena_); });
+    if (!evidence.holds) continue;
+    update(i, "", [&](FaultRecord& changed) {
+      changed.verified_healed = true;
+      changed.heal_evidence = "at the end of the load: " + evidence.text;
+    });
+    // The observer has heard of this heal already.
+    const std::string error = failure_of([&] { journal_.write(record(i), "healed", now_()); });
+    const std::lock_guard lock(mutex_);
+    if (!error.empty()) problems_.push_back(records_[i].id + " healed: " + error);
   }
 }
 
@@ -482,6 +502,7 @@ void Conductor::freeze() {
 std::vector<std::string> Conductor::stop_and_heal() {
   for (std::jthread& thread : threads_) thread.request_stop();
   threads_.clear();  // Each heals what it has in force before it ends.
+  verify_hurried_heals();
   std::vector<std::string> problems = heal_everything(arena_);
   // What could not be healed while others were in force may be now.
   for (std::size_t i = 0; i < entries_.size(); ++i)

@@ -75,6 +75,7 @@ class Conductor {
     std::string key{};      // Of the operation that set it off.
     std::string elected{};  // The leader that set it off.
     bool unhealed = false;  // heal() failed.
+    bool hurried = false;   // The next fault was due before the heal could show.
   };
 
   void deal_into_lanes();
@@ -96,6 +97,7 @@ class Conductor {
   bool await_heal(std::size_t index, Nanos latest, const std::stop_token& stop);
   void heal(std::size_t index);
   Evidence await_healed(std::size_t index);
+  void verify_hurried_heals();
   bool sleep_until(Nanos when, const std::stop_token& stop) const;
   FaultRecord record(std::size_t index) const;
   void update(std::size_t index, std::string_view event,

@@ -225,6 +225,18 @@ TEST_F(ConductorPlays, AFaultWithoutEvidenceIsNotVerified) {
   EXPECT_EQ(record(0).heal_evidence, "silence");
 }
 
+TEST_F(ConductorPlays, AHealThatTheNextFaultLeftNoTimeToShowIsLookedAtAgainAtTheEnd) {
+  std::atomic<bool> frames_pass = false;
+  behaviours()["quick"].verify_healed = [&] { return Evidence{.holds = frames_pass, .text = "1"}; };
+  const auto playing = start({planned("quick", 1, 10, 300), planned("quick", 2, 300, 600)});
+  ASSERT_TRUE(await_healed(0));
+  EXPECT_FALSE(record(0).verified_healed);
+  frames_pass = true;
+  conductor_->stop_and_heal();
+  EXPECT_TRUE(record(0).verified_healed);
+  EXPECT_TRUE(read_journal(folder_.path() / "schedule.jsonl").at(0).verified_healed);
+}
+
 TEST_F(ConductorPlays, WhatWasSeenStaysSeenWhenAnotherFaultTakesOver) {
   std::atomic<bool> holds = true;
   behaviours()["quick"].verify = [&] {
