@@ -3,6 +3,7 @@
 #include "harness/cli/commands/commands.h"
 #include "harness/lab/capabilities.h"
 #include "harness/node/clock/clock_look.h"
+#include "harness/node/disk/fuse_disk.h"
 #include "harness/value.h"
 
 namespace clew {
@@ -19,12 +20,23 @@ Capability clocks() {
           .mend = "x86-64, ptrace (above), and a kernel that lets /proc/PID/mem write code"};
 }
 
+Capability disk_program() {
+  const std::string why = FuseDisk::why_no_program();
+  return {
+      .name = "clew-disk",
+      .available = why.empty(),
+      .found = why.empty() ? FuseDisk::program().string() : why,
+      .cost = "no disk or power-loss faults; scenarios kill nodes instead of cutting their power",
+      .mend = "copy clew-disk from the build folder next to clew, or name it in CLEW_DISK"};
+}
+
 }  // namespace
 
 int doctor_command(const Arguments& arguments) {
   if (arguments.doctor_ssh.is_used()) return ssh_doctor(arguments);
   auto capabilities = probe_capabilities();
   capabilities.push_back(clocks());
+  capabilities.push_back(disk_program());
   bool able = true;
   for (const Capability& each : capabilities) able = able && (each.available || !each.required);
   if (arguments.voice.json) {
@@ -45,7 +57,12 @@ int doctor_command(const Arguments& arguments) {
     if (each.available) continue;
     std::printf("     without it: %s\n     to get it:  %s\n", each.cost.c_str(), each.mend.c_str());
   }
+  std::string lacking;
+  for (const Capability& each : capabilities)
+    if (!each.available) lacking += (lacking.empty() ? "" : ", ") + each.name;
   std::printf("%s\n", able ? "clew can run its tests here." : "clew cannot run its tests here.");
+  if (able && !lacking.empty())
+    std::printf("It lacks %s: see above for what that costs.\n", lacking.c_str());
   return able ? 0 : 4;
 }
 

@@ -42,8 +42,15 @@ fs::path FuseDisk::program() {
   return {};
 }
 
+std::string FuseDisk::why_no_program() {
+  const fs::path path = program();
+  if (path.empty()) return "the program clew-disk is not beside clew";
+  if (::access(path.c_str(), X_OK) != 0) return errno_text("CLEW_DISK=" + path.string(), errno);
+  return "";
+}
+
 std::string FuseDisk::why_not() {
-  if (program().empty()) return "the program clew-disk is not beside clew";
+  if (std::string why = why_no_program(); !why.empty()) return why;
   if (!Fd(::open("/dev/fuse", O_RDWR | O_CLOEXEC))) return errno_text("open(/dev/fuse)", errno);
   return "";
 }

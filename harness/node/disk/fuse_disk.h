@@ -30,6 +30,7 @@ class FuseDisk final : public ServedDisk {
   // Why there can be none here; "" if they can. Tries nothing but what is needed.
   static std::string why_not();
   static std::filesystem::path program();  // clew-disk; empty where there is none.
+  static std::string why_no_program();     // "" if it can be run.
 
  private:
   std::string receive();
