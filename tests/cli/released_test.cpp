@@ -1,0 +1,183 @@
+// What releases stored and offered (tests/data/released) keeps working.
+
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <ostream>
+#include <thread>
+
+#include "harness/net/dial.h"
+#include "harness/net/http.h"
+#include "harness/value.h"
+#include "tests/cli/command.h"
+#include "tests/cli/released_stores.h"
+#include "tests/support/temporary_folder.h"
+
+namespace clew {
+namespace {
+
+namespace fs = std::filesystem;
+
+struct ReleasedJob {
+  std::string commit, job;
+  int exit_code = 0;
+  std::int64_t operations = 0;
+};
+std::ostream& operator<<(std::ostream& out, const ReleasedJob& run) {
+  return out << run.commit << "_" << run.job;
+}
+
+std::int64_t occurrences(const std::string& text, const std::string& part) {
+  std::int64_t count = 0;
+  for (auto at = text.find(part); at != std::string::npos; at = text.find(part, at + 1)) ++count;
+  return count;
+}
+
+// Each member of `before` is in `now` with the same type, at any depth.
+void expect_fields_kept(const Value& before, const Value& now, const std::string& path) {
+  if (before.is_nil() || now.is_nil()) return;
+  ASSERT_EQ(before.is_text(), now.is_text()) << path;
+  ASSERT_EQ(before.is_list(), now.is_list()) << path;
+  ASSERT_EQ(before.is_object(), now.is_object()) << path;
+  if (before.is_list() && !before.as_list().empty() && !now.as_list().empty())
+    expect_fields_kept(before.as_list().front(), now.as_list().front(), path + "[0]");
+  if (!before.is_object()) return;
+  for (const auto& [name, value] : before.as_object()) {
+    const Value* kept = now.find(name);
+    ASSERT_NE(kept, nullptr) << path << "." << name;
+    expect_fields_kept(value, *kept, path + "." + name);
+  }
+}
+
+class ReleasedRun : public ::testing::TestWithParam<ReleasedJob> {
+ protected:
+  CommandResult clew(const std::vector<std::string>& words) const {
+    return testing::clew(words, home_);
+  }
+  Value json(const char* file) const { return parse_json(testing::whole(run_ / file)); }
+
+  TemporaryFolder folder_;
+  const fs::path home_ = testing::unpack_release(GetParam().commit, folder_.path());
+  const fs::path run_ = fs::canonical(home_ / "store" / GetParam().job / "latest");
+};
+
+TEST_P(ReleasedRun, IsCheckedWithTheSameVerdictAndEveryOperation) {
+  const Value recorded = json("results.json");
+  const CommandResult result = clew({"check", run_});
+  EXPECT_EQ(result.exit_code, GetParam().exit_code) << result.out << result.err;
+  const Value now = json("results.json");
+  std::int64_t operations = 0;
+  for (const char* kind : {"ok", "fail", "info"})
+    operations += now.find("ops")->find(kind)->as_int();
+  EXPECT_EQ(operations, GetParam().operations);
+  if (const Value* fingerprints = recorded.find("fingerprints")) {
+    EXPECT_EQ(to_json(*now.find("fingerprints")), to_json(*fingerprints));
+  }
+  expect_fields_kept(recorded, now, "results");
+}
+
+TEST_P(ReleasedRun, IsReported) {
+  fs::remove(run_ / "junit.xml");
+  const CommandResult result = clew({"report", run_});
+  EXPECT_EQ(result.exit_code, GetParam().exit_code) << result.out << result.err;
+  EXPECT_EQ(occurrences(testing::whole(run_ / "report.html"), "</html>"), 1);
+  EXPECT_EQ(occurrences(testing::whole(run_ / "junit.xml"), "<failure"), GetParam().exit_code);
+}
+
+TEST_P(ReleasedRun, IsExportedWithEveryOperation) {
+  const auto exported = [this](const std::string& form) {
+    const CommandResult result = clew({"export", run_, "--to", form, "-o", "exported"});
+    EXPECT_EQ(result.exit_code, 0) << form << ": " << result.err;
+    return testing::whole(home_ / "exported");
+  };
+  EXPECT_EQ(occurrences(exported("csv"), "\n"), GetParam().operations + 1);
+  EXPECT_EQ(occurrences(exported("edn"), ":type :invoke"), GetParam().operations);
+  EXPECT_GE(parse_json(exported("chrome")).find("traceEvents")->as_list().size(),
+            static_cast<std::size_t>(GetParam().operations));
+  exported("bundle");
+  const CommandResult history =
+      run_command({"tar", "-xzOf", "exported", "--wildcards", "*/history.jsonl"},
+                  Clock::now() + std::chrono::seconds(60), home_);
+  EXPECT_EQ(history.out, testing::whole(run_ / "history.jsonl"));
+}
+
+TEST_P(ReleasedRun, IsServed) {
+  const fs::path said = folder_.path() / "said";
+  const Process server(
+      {.argv = {CLEW_BINARY, "serve", "--port", "0", "--store", home_ / "store"}, .log = said});
+  const Deadline deadline = Clock::now() + std::chrono::seconds(60);
+  while (!testing::whole(said).ends_with("/\n") && Clock::now() < deadline)
+    std::this_thread::sleep_for(std::chrono::milliseconds(10));
+  const std::string url = testing::whole(said);
+  const auto port = static_cast<std::uint16_t>(std::stoi(url.substr(url.rfind(':') + 1)));
+  const auto get = [&](const std::string& path) {
+    int error = 0;
+    return HttpConnection(dial_tcp("127.0.0.1", port, deadline, error),
+                          "127.0.0.1:" + std::to_string(port))
+        .send({.path = path}, deadline);
+  };
+  const std::string page = "/run/" + GetParam().job + "/" + run_.filename().string() + "/";
+  EXPECT_GE(occurrences(get("/").body, page), 1);
+  EXPECT_EQ(get(page + "results.json").body, testing::whole(run_ / "results.json"));
+}
+
+TEST_P(ReleasedRun, IsReplayed) {
+  if (const std::string why = testing::missing_for_clusters(); !why.empty()) GTEST_SKIP() << why;
+  // A description names the folder of its programs, which was the user's.
+  if (std::string toml = testing::whole(run_ / "system.toml"); !toml.empty()) {
+    const std::string recorded_folder = "/home/qa";
+    toml.replace(toml.find(recorded_folder), recorded_folder.size(), home_.string());
+    std::ofstream(run_ / "system.toml") << toml;
+  }
+  const CommandResult result = clew({"replay", run_, "--store", "again", "-q"});
+  // Whether a read is stale depends on timing.
+  EXPECT_TRUE(result.exit_code == 0 || (GetParam().job == "stale" && result.exit_code == 1))
+      << result.exit_code << result.out << result.err;
+  const Value again = parse_json(testing::whole(home_ / "again/latest/run.json"));
+  for (const char* name : {"system", "workload", "seed", "nodes", "concurrency", "time_limit_ns"})
+    EXPECT_EQ(to_json(*again.find(name)), to_json(*json("run.json").find(name))) << name;
+}
+
+INSTANTIATE_TEST_SUITE_P(Stores, ReleasedRun,
+                         ::testing::Values(ReleasedJob{"9b1660c", "valid", 0, 388},
+                                           ReleasedJob{"9b1660c", "stale", 0, 447},
+                                           ReleasedJob{"9b1660c", "lock", 0, 198},
+                                           ReleasedJob{"9b1660c", "watch", 0, 211},
+                                           ReleasedJob{"54d633f", "valid", 0, 433},
+                                           ReleasedJob{"54d633f", "stale", 1, 472},
+                                           ReleasedJob{"54d633f", "bank", 0, 210},
+                                           ReleasedJob{"54d633f", "described", 0, 317}));
+
+using Names = std::vector<std::string>;
+
+// Each way to type something that `clew manual --json` lists: "test", "test --data=disk".
+Names offers_of(const Value& manual) {
+  Names offers;
+  for (const Value& command : manual.find("commands")->as_list()) {
+    const std::string name = command.find("name")->as_text();
+    offers.push_back(name);
+    for (const Value& option : command.find("options")->as_list()) {
+      const bool takes_value = !option.find("value")->as_text().empty();
+      for (const Value& flag : option.find("flags")->as_list()) {
+        offers.push_back(name + " " + flag.as_text() + (takes_value ? " VALUE" : ""));
+        for (const Value& choice : option.find("choices")->as_list())
+          offers.push_back(name + " " + flag.as_text() + "=" + choice.as_text());
+      }
+    }
+  }
+  std::sort(offers.begin(), offers.end());
+  return offers;
+}
+
+TEST(ReleasedOptions, NoCommandFlagOrChoiceDisappears) {
+  const Names released =
+      offers_of(parse_json(testing::whole(testing::released_data() / "54d633f-options.json")));
+  const Names now = offers_of(parse_json(testing::clew({"manual", "--json"}).out));
+  ASSERT_GT(released.size(), 200U);
+  for (const std::string& offer : released)
+    EXPECT_TRUE(std::binary_search(now.begin(), now.end(), offer))
+        << "clew " << offer << " is gone";
+}
+
+}  // namespace
+}  // namespace clew
