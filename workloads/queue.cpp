@@ -38,7 +38,10 @@ class Drain final : public Generator {
   void update(const Op& invocation, const Op& completion) override {
     const auto asked = asked_.find(invocation.process);
     if (asked == asked_.end()) return;
-    if (completion.kind == Kind::ok && completion.value.is_nil()) mine_[asked->second].clear();
+    std::string& mine = mine_[asked->second];
+    // Its node may be down: another client gets the queue.
+    if (completion.kind != Kind::ok) full_.push_back(mine);
+    if (completion.kind != Kind::ok || completion.value.is_nil()) mine.clear();
     asked_.erase(asked);
   }
 

@@ -1,0 +1,60 @@
+#include "checkers/oracles/final_reads.h"
+
+#include <algorithm>
+#include <set>
+
+#include "harness/verbs.h"
+
+namespace clew {
+namespace {
+
+constexpr std::size_t most_keys_named = 5;
+
+// A queue has been read to its end only when a dequeue finds it empty.
+bool reads_whole_key(const Op& response) {
+  return response.f != "dequeue" || response.value.is_nil();
+}
+
+}  // namespace
+
+FinalReadCoverage final_read_coverage(const History& history, const std::vector<Verb>& verbs,
+                                      Nanos from) {
+  std::set<std::string_view> written, requested, read;
+  const auto ops = history.ops();
+  for (std::size_t i = 0; i < ops.size(); ++i) {
+    const Op& op = ops[i];
+    if (op.process < 0 || op.kind != Kind::invoke) continue;
+    const std::size_t end = history.completion(i);
+    const Kind outcome = end == History::none ? Kind::info : ops[end].kind;
+    if (op.time < from && outcome != Kind::fail && changes(verbs, op.f)) written.insert(op.key);
+    if (!shows(verbs, op.f)) continue;
+    requested.insert(op.key);
+    if (op.time >= from && outcome == Kind::ok && reads_whole_key(ops[end])) read.insert(op.key);
+  }
+  // Reads without a key, such as watches, cover all keys at once: their checker knows how well.
+  if (requested.contains("") && !written.contains("")) return {};
+  FinalReadCoverage coverage{.keys = written.size()};
+  for (const std::string_view key : written)
+    if (!read.contains(key)) coverage.unread.emplace_back(key);
+  return coverage;
+}
+
+std::optional<Verdict> check_final_reads(const FinalReadCoverage& coverage) {
+  if (coverage.keys == 0) return std::nullopt;
+  const std::size_t unread = coverage.unread.size();
+  const std::string of_keys =
+      " of " + std::to_string(coverage.keys) + (coverage.keys == 1 ? " key" : " keys");
+  Verdict verdict{.checker = std::string(final_reads_checker),
+                  .reason = std::to_string(coverage.keys - unread) + of_keys + " read at the end"};
+  for (std::size_t i = 0; i < std::min(unread, most_keys_named); ++i)
+    verdict.reason += (i == 0 ? "; unread: " : ", ") + coverage.unread[i];
+  if (unread > most_keys_named) verdict.reason += ", ...";
+  if (2 * unread > coverage.keys) {
+    verdict.outcome = Outcome::unknown;
+    verdict.cause = "no final reads: " + std::to_string(unread) + of_keys +
+                    " could not be read at the end, so lost writes would not show";
+  }
+  return verdict;
+}
+
+}  // namespace clew

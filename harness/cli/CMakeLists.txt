@@ -33,9 +33,11 @@ add_library(clew_test_command STATIC
   options/recorded_arguments.cpp
   output.cpp
   preflight.cpp
+  power_promise.cpp
   progress.cpp
   proofs.cpp
   redacted_run.cpp
+  run_end.cpp
   server_settings.cpp
   shell.cpp
   test_run.cpp

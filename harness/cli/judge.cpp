@@ -10,9 +10,12 @@
 #include <iterator>
 #include <string_view>
 
+#include "checkers/oracles/revisions.h"
 #include "checkers/promised.h"
 #include "harness/atomic_file.h"
+#include "harness/cli/power_promise.h"
 #include "harness/error.h"
+#include "harness/verbs.h"
 #include "reports/reporter.h"
 #include "reports/results/assemble.h"
 #include "reports/results/recording.h"
@@ -85,16 +88,36 @@ void judge(Results& results, const History& history, const Workload& workload,
   results.verbs = workload.verbs();
   for (const auto& checker : workload.checkers()) {
     Verdict verdict = check_safely(*checker, history, limits, stop);
-    if (verdict.outcome == Outcome::invalid && results.promise.weaker())
-      verdict.by_promise = judge_by_promise(*checker, verdict, history, results.promise,
-                                            results.verbs, limits, stop);
+    if (verdict.outcome == Outcome::invalid && results.promise.weaker()) {
+      const ByPromise allowed = judge_by_promise(*checker, verdict, history, results.promise,
+                                                 results.verbs, limits, stop);
+      verdict.by_promise =
+          limit_to_majority_power_loss(allowed, results, history, [&](const History& part) {
+            Limits quiet = limits;
+            quiet.proven = {};
+            quiet.proofs = false;
+            const Verdict strict =
+                &part == &history ? verdict : check_safely(*checker, part, quiet, stop);
+            if (strict.outcome != Outcome::invalid || !results.promise_with_power->weaker())
+              return strict.outcome;
+            return judge_by_promise(*checker, strict, part, *results.promise_with_power,
+                                    results.verbs, quiet, stop)
+                .outcome;
+          });
+    }
     results.verdicts.push_back(std::move(verdict));
   }
   // Where acknowledged changes are lost their numbers come again.
   for (Verdict& verdict : others)
     if (verdict.outcome == Outcome::invalid && verdict.checker == "revisions" &&
         results.promise.level == Guaranteed::lost_writes)
-      verdict.by_promise = ByPromise{};
+      verdict.by_promise =
+          limit_to_majority_power_loss({}, results, history, [&](const History& part) {
+            const auto strict = judge_revisions(part, results.faults, [&](const std::string& f) {
+              return changes(results.verbs, f);
+            });
+            return strict ? strict->outcome : Outcome::valid;
+          });
   std::move(others.begin(), others.end(), std::back_inserter(results.verdicts));
   std::vector<FaultRecord> faults = std::move(results.faults);
   std::vector<LeaderSpan> leaders = std::move(results.leaders);

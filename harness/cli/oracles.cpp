@@ -80,7 +80,7 @@ std::vector<Verdict> ask_oracles(const Results& results, const History& history,
         leaders.hear(node, line);
       });
   add(leaders.verdict(results.faults));
-  if (alarming != nullptr) {
+  if (alarming != nullptr && !alarming->alarms().empty()) {
     health.hear(history);
     verdicts.push_back(health.verdict(results.faults));
   }

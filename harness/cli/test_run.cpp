@@ -7,9 +7,12 @@
 
 #include "harness/cli/interrupts.h"
 #include "harness/cli/judge.h"
+#include "harness/cli/leader_labels.h"
 #include "harness/cli/live_file.h"
 #include "harness/cli/oracles.h"
+#include "harness/cli/power_promise.h"
 #include "harness/cli/progress.h"
+#include "harness/cli/run_end.h"
 #include "harness/cli/shell.h"
 #include "harness/error.h"
 #include "harness/history_file.h"
@@ -51,10 +54,10 @@ class Display final : public Observer {
     live_.see(op);
   }
   void leader(const LeaderSpan& span) override {
-    const std::string text = span.node + " (term " + std::to_string(span.term) + ")";
+    std::string text;
     {
       const std::lock_guard lock(mutex_);
-      leader_ = text;
+      text = leader_ = leader_labels_.of(span);
     }
     progress_.event("leader " + text);
   }
@@ -134,6 +137,7 @@ class Display final : public Observer {
   std::string trouble_;
   mutable std::mutex mutex_;  // Guards all up to the display.
   std::string phase_, leader_;
+  LeaderLabels leader_labels_;
   std::map<std::string, std::string> in_force_;  // Faults, by id.
   bool violation_ = false;
   std::function<RunState()> state_;
@@ -212,7 +216,7 @@ int test_run(const TestArguments& test, const Voice& voice, System& system, cons
   results.zero = recorded.zero;
   results.faults = std::move(recorded.faults);
   results.leaders = std::move(recorded.leaders);
-  results.warnings = std::move(recorded.warnings);
+  note_promise_with_power(results, system);
   if (test.attach)
     results.warnings.emplace_back(
         "it ran already, so only its answers were judged: no logs, leaders or members; the keys of "
@@ -225,9 +229,15 @@ int test_run(const TestArguments& test, const Voice& voice, System& system, cons
   interrupts.only_judging();
   ViolationNews news(test.check.explaining, [&](const std::string& line) { display.event(line); });
   const History history(std::move(file.ops), test.concurrency);
-  judge(results, history, *workload, test.check, interrupts.judging(), news,
-        ask_oracles(results, history, dir.path()));
-  if (recorded.violation && results.outcome == Outcome::valid && !judged_by_weaker(results))
+  std::vector<Verdict> others = ask_oracles(results, history, dir.path());
+  for (Verdict& verdict : check_run_end(results, history, dir.path()))
+    others.push_back(std::move(verdict));
+  judge(results, history, *workload, test.check, interrupts.judging(), news, std::move(others));
+  const bool nothing_found =
+      std::all_of(results.verdicts.begin(), results.verdicts.end(), [](const Verdict& verdict) {
+        return verdict.outcome == Outcome::valid || verdict.checker == completion_checker;
+      });
+  if (recorded.violation && nothing_found && !judged_by_weaker(results))
     throw HarnessError(
         "judged while it went on, the run had a violation; judged as a whole it has none; please "
         "report this with " +

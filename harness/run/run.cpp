@@ -16,6 +16,8 @@
 #include "harness/run/cpu_wait_watch.h"
 #include "harness/run/live_judge.h"
 #include "harness/run/manual_recovery.h"
+#include "harness/run/phases.h"
+#include "harness/run/read_retries.h"
 #include "harness/run/recorder.h"
 #include "harness/run/runner.h"
 #include "harness/run/setup.h"
@@ -34,7 +36,8 @@ namespace {
 constexpr auto start_patience = std::chrono::seconds(60);  // Five Javas on a busy machine.
 constexpr auto setup_patience = std::chrono::seconds(20);
 constexpr auto recovery_patience = std::chrono::seconds(30);
-constexpr auto final_reads_limit = std::chrono::seconds(10);
+// Plus a quarter of the load's time: a longer run has more keys.
+constexpr auto final_reads_limit = std::chrono::seconds(60);
 // Whether a cluster is dead is asked often enough, and not so often that clients drown in errors.
 constexpr double changes_a_second = 50;
 constexpr Nanos silence = std::chrono::seconds(5);  // So long without a change: it may be dead.
@@ -132,6 +135,8 @@ class Run {
   }
 
   void record() {
+    // Before the history, which would pass for that of an older version without it.
+    phases_.emplace(folder_ / phases_file);
     Conductor* nemesis = nullptr;
     LiveJudge judge(streams(),
                     [&](const Stream::Violation& violation) { alarm(*nemesis, violation); });
@@ -198,6 +203,8 @@ class Run {
     if (!judge.trouble().empty())
       out_.warnings.push_back("judging while the run went on ended early: " + judge.trouble());
     out_.violation = judge.violation().has_value() || frozen_;
+    phases_->end({.ending = ending_, .events = recorder.events(), .warnings = out_.warnings},
+                 recorder.now());
   }
 
   // Null where no fault waits for what a log may tell.
@@ -227,6 +234,7 @@ class Run {
       set_up(runner, recorder, std::move(setup), setup_patience, stop_);
     }
     observer_.phase("load");
+    phases_->begin(RunPhase::load, recorder.now());
     conductor.start();
     run_load(runner);
     {
@@ -235,14 +243,18 @@ class Run {
     }
     if (ended_early() && !machine_lost_) keep_data();
     observer_.phase("healing");
+    // Not after a failed write: the last phase says where the history ends.
+    if (!recorder.failed()) phases_->begin(RunPhase::healing, recorder.now());
     for (const std::string& problem : conductor.stop_and_heal()) out_.warnings.push_back(problem);
+    if (ended_early()) ending_ = RunEnding::fail_fast;
     if (recorder.failed() || ended_early()) return;
     ManualRecovery person(cluster_, system_);
-    const bool goes_on = takes_changes(conductor, runner, recorder) && recovers();
+    const bool alive = takes_changes(conductor, runner, recorder);
+    const bool recovered = alive && recovers();
     for (std::string& help : person.stop()) out_.warnings.push_back(std::move(help));
-    if (!goes_on) return;
-    final_reads(runner, recorder);
-    compare_members(states);
+    final_reads(runner, recorder, alive);
+    if (recovered) compare_members(states, recorder);
+    if (stop_.stop_requested()) ending_ = RunEnding::interrupted;
   }
 
   // A server whose machine or disk went away failed by our doing, not by that of a fault.
@@ -372,18 +384,26 @@ class Run {
     }
   }
 
-  // What survived, asked of a healthy cluster.
-  void final_reads(Runner& runner, const Recorder& recorder) {
+  // What survived. Where one node has not recovered the others can still serve the reads; of a dead
+  // cluster only the phase is recorded, so that its keys count as unread.
+  void final_reads(Runner& runner, const Recorder& recorder, bool alive) {
     if (stop_.stop_requested()) return;
     Gen reads = workload_.final_reads();
     if (!reads) return;
+    phases_->begin(RunPhase::final_reads, recorder.now());
+    if (!alive) return;
     observer_.phase("final reads");
-    reads = time_limit(recorder.now() + final_reads_limit, std::move(reads));
+    reads =
+        with_retries({.first_timeout = std::max<Nanos>(plan_.op_timeout, std::chrono::seconds(1))},
+                     std::move(reads));
+    reads = time_limit(recorder.now() + final_reads_limit + plan_.time_limit / 4, std::move(reads));
+    runner.lift_timeouts();
     runner.run(*reads, stop_);
   }
 
-  void compare_members(StateWatch& states) {
-    if (stop_.stop_requested()) return;
+  void compare_members(StateWatch& states, const Recorder& recorder) {
+    if (stop_.stop_requested() || !states.compares()) return;
+    phases_->begin(RunPhase::comparison, recorder.now());
     observer_.phase("comparing the members");
     for (std::string& problem : states.compare_settled([this] { return recovers(); }, stop_))
       out_.warnings.push_back(std::move(problem));
@@ -403,6 +423,8 @@ class Run {
   std::atomic<bool> machine_lost_{false};
   std::atomic<Nanos> last_change_ = Nanos{-1};  // When one was acknowledged; -1: never.
   Gen load_{};                                  // Goes on where the run needs more of it.
+  std::optional<PhaseJournal> phases_{};
+  RunEnding ending_ = RunEnding::complete;
   Recorded out_;
 };
 

@@ -61,8 +61,8 @@ struct Recorded {
 std::string why_impossible(const Plan& plan, const Cluster& cluster, const System& system);
 
 // One run: starts the system, plays workload and faults, heals everything, and asks what survived.
-// Writes history.jsonl and schedule.jsonl into `folder`. A stop ends the load early; everything is
-// healed all the same.
+// Writes history.jsonl, schedule.jsonl and phases.jsonl into `folder`. A stop ends the load early;
+// everything is healed all the same.
 //
 // Throws EnvironmentError where the plan is impossible (before anything is started), the cluster
 // does not start, the set-up fails, or the disk does.

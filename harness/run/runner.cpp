@@ -57,7 +57,7 @@ void Runner::work(std::size_t worker, Shared& shared) {
   Nanos backoff = first_backoff;
   while (!shared.stop.stop_requested() && !recorder_.failed()) {
     Next next = Done{};
-    Nanos patience = settings_.op_timeout;
+    Nanos patience = timeouts_lifted_ ? Nanos::max() : settings_.op_timeout;
     {
       const std::lock_guard lock(shared.mutex);
       next = shared.generator.next({.now = recorder_.now(),
@@ -166,6 +166,7 @@ Op Runner::record(Op& op, const Seat& seat, std::unique_ptr<Client>& client, Nan
   std::string no_client;
   try {
     if (!client) client = seat.connect();
+    if (client && timeouts_lifted_) client->lift_read_timeout();
   } catch (const std::exception& e) { no_client = e.what(); }
   recorder_.invoke(op);
   try {

@@ -49,6 +49,9 @@ class Runner {
   // with another generator: process numbers go on.
   void run(Generator& generator, std::stop_token stop);
 
+  // For the runs that follow: the generator alone sets each timeout, for reads too.
+  void lift_timeouts() { timeouts_lifted_ = true; }
+
   // Performs one operation beside the load, as a process of its own, on a fresh
   // connection; returns its completion. From any thread.
   Op ask(const Seat& seat, Op op);
@@ -97,6 +100,7 @@ class Runner {
   std::vector<std::atomic<bool>> large_;     // By worker.
   RunCounts counts_;
   int runs_ = 0;
+  std::atomic<bool> timeouts_lifted_{false};
 };
 
 }  // namespace clew

@@ -26,6 +26,9 @@ class StateWatch {
   StateWatch(Cluster& cluster, System& system, std::function<Nanos()> now,
              const std::filesystem::path& file, OnDoubt on_doubt = {});
 
+  // False for a system that cannot report its replicas' state, and for a single node.
+  bool compares() const { return journal_.has_value(); }
+
   // Ends the questions of the run. Idempotent.
   void stop();
 

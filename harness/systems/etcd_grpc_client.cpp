@@ -91,7 +91,7 @@ Completion failed_change(const GrpcResult& result) {
 }  // namespace
 
 Completion EtcdGrpcClient::invoke(const Op& op, Deadline deadline) try {
-  if (op.f == "read") return read(op, std::min(deadline, Clock::now() + options_.read_timeout));
+  if (op.f == "read") return read(op, read_deadline(deadline, options_.read_timeout));
   if (op.f == "write" && !options_.guarded_writes) return write(op, deadline);
   if (op.f == "cas") return cas(op, deadline);
   return gateway_.invoke(op, deadline);

@@ -19,6 +19,10 @@ class EtcdGrpcClient final : public Client {
       : cluster_(cluster), node_(node), options_(options), gateway_(cluster, node, options) {}
 
   Completion invoke(const Op& op, Deadline deadline) override;
+  void lift_read_timeout() override {
+    Client::lift_read_timeout();
+    gateway_.lift_read_timeout();
+  }
 
   struct Status {
     std::uint64_t leader = 0;  // Its member id; 0: the node knows none.

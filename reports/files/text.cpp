@@ -16,6 +16,11 @@
 namespace clew {
 namespace {
 
+// Of a long one only its class: the sentence below the headline has the rest.
+std::string short_cause(const std::string& cause) {
+  return cause.size() > 60 ? cause.substr(0, cause.find(':')) : cause;
+}
+
 constexpr double widest_drawing = 90;  // Columns, without the names of the clients.
 constexpr std::size_t most_calls = 24;
 constexpr std::size_t most_steps = 10;
@@ -58,7 +63,7 @@ std::string verdict_line(const Results& results, const Pen& pen) {
       {"pass", "1;32"}, {"violation", "1;31"}, {"unknown", "1;33"}, {"error", "1;35"}};
   std::string line = pen.in(colours.at(above.style()), words);
   if (above.stands == Standing::unknown || above.stands == Standing::error)
-    line += " (" + pen.shown(plain(results.cause, 120)) + ")";
+    line += " (" + pen.shown(plain(short_cause(results.cause), 120)) + ")";
   line += "  " + pen.shown(job_title(results));
   if (has_seed(results)) line += "  seed " + std::to_string(results.seed);
   line += "  " + counted(results.ops.total(), "op");

@@ -118,7 +118,15 @@ void warn_of_scenarios(Results& results, const std::map<std::string, bool>& play
                       "; a longer --time-limit has room for more");
 }
 
+// What a run left untested is no news where it ended early; a fault that is still in force is.
+void warn_of_failed_heals(Results& results) {
+  for (const FaultRecord& fault : results.faults)
+    if (fault.applied != never && fault.healed == never && !fault.error.empty())
+      warn(results, plain(fault.id, 60) + " " + plain(fault.error, 200));
+}
+
 void warn_of_faults(Results& results) {
+  if (is_incomplete(results)) return warn_of_failed_heals(results);
   // More rounds are planned than there is time for: there it is scenarios that count, not faults.
   const std::map<std::string, bool> played = scenarios_played(results);
   if (results.outcome == Outcome::valid) warn_of_scenarios(results, played);
@@ -162,7 +170,7 @@ std::string cause_of_unknown(const Results& results) {
   for (const Verdict& verdict : results.verdicts) {
     if (counted_outcome(results, verdict) != Outcome::unknown) continue;
     if (internal_error(verdict.cause)) return verdict.cause;
-    if (!cause.empty()) continue;
+    if (!cause.empty() && verdict.checker != completion_checker) continue;
     if (verdict.outcome != Outcome::unknown) {
       cause = verdict.by_promise->reason;
     } else {
@@ -175,6 +183,10 @@ std::string cause_of_unknown(const Results& results) {
 
 std::string advice(const std::string& cause) {
   const auto has = [&](std::string_view word) { return cause.find(word) != std::string::npos; };
+  if (cause.starts_with("incomplete run"))
+    return "no violation was found in what it recorded; run it again to the end";
+  if (cause.starts_with("no final reads"))
+    return "see the errors of the last operations; if this machine was busy, run it again";
   if (has("vacuous: no fault"))
     return "see the faults' evidence, and run longer or with a shorter --nemesis-interval";
   if (has("there is no operation") || has("no operation was invoked"))
@@ -211,6 +223,9 @@ std::string covered(const Results& results) {
       results.faults.empty() ? ", no faults" : ", " + counted(verified, "fault") + " took effect";
   if (!results.leaders.empty())
     out += ", " + counted(static_cast<std::uint64_t>(results.leader_changes), "leader change");
+  if (results.final_reads.unread > 0)
+    out += ", no final read of " + grouped(results.final_reads.unread) + " of " +
+           counted(results.final_reads.keys, "written key");
   return out + ", " + check_summary(results);
 }
 
@@ -322,6 +337,11 @@ std::string undecided(const Results& results) {
 
 }  // namespace
 
+bool is_incomplete(const Results& results) {
+  return std::any_of(results.verdicts.begin(), results.verdicts.end(),
+                     [](const Verdict& verdict) { return verdict.checker == completion_checker; });
+}
+
 int count_leader_changes(const std::vector<LeaderSpan>& leaders) {
   std::vector<LeaderSpan> spans = leaders;
   std::stable_sort(spans.begin(), spans.end(), [](const LeaderSpan& a, const LeaderSpan& b) {
@@ -404,6 +424,12 @@ void interrupt(Results& results, int exit_code) {
   warn(results, "the run was interrupted");
   if (results.outcome == Outcome::invalid) return;
   results.exit_code = exit_code;
+  if (is_incomplete(results)) {
+    results.sentence = "Interrupted after " + format_duration(results.duration) +
+                       ", so it neither passed nor failed. No violation was found until then: " +
+                       covered(results) + ".";
+    return;
+  }
   results.sentence = "Interrupted after " + format_duration(results.duration) +
                      ", so it neither passed nor failed. " +
                      (results.outcome == Outcome::valid ? "Until then no violation: " : "") +

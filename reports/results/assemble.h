@@ -1,5 +1,6 @@
 #pragma once
 
+#include <string_view>
 #include <vector>
 
 #include "harness/fault_record.h"
@@ -16,6 +17,10 @@ namespace clew {
 // counts as info. Keeps what `results` says about the run and its verdicts.
 void summarise(Results& results, const History& history, std::vector<FaultRecord> faults,
                std::vector<LeaderSpan> leaders);
+
+// The verdict that only a run which did not go to its end has; it is unknown.
+inline constexpr std::string_view completion_checker = "completion";
+bool is_incomplete(const Results& results);
 
 // How often another node took over. A claim to an older term than one already
 // seen is a deposed leader that has not noticed, not a change.

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <set>
 
+#include "checkers/oracles/final_reads.h"
+#include "reports/results/assemble.h"
 #include "reports/results/gates.h"
 #include "reports/results/story.h"
 
@@ -102,7 +104,10 @@ std::vector<std::string> fingerprints(const Results& results) {
     const Outcome outcome = counted_outcome(results, verdict);
     if (outcome == Outcome::valid && verdict.outcome == Outcome::invalid) continue;
     if (outcome == Outcome::invalid) collector.add_violations(verdict);
-    collector.add_undecided(verdict);
+    // A violation often cuts the run short: that is no second failure.
+    const bool of_the_end =
+        verdict.checker == completion_checker || verdict.checker == final_reads_checker;
+    if (!of_the_end || results.outcome != Outcome::invalid) collector.add_undecided(verdict);
   }
   if (!results.vacuous.empty()) collector.add_unknown("vacuous");
   for (const Gate& gate : results.gates)

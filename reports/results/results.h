@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -64,6 +65,11 @@ struct Gate {
   std::string measured{};
 };
 
+// Of the keys that may have been written; 0 where the workload has no final reads.
+struct FinalReads {
+  std::uint64_t keys = 0, unread = 0;
+};
+
 // Everything that a report says. results.json is this, and every other report
 // is rendered from it and from nothing else.
 struct Results {
@@ -84,7 +90,9 @@ struct Results {
       environment{};  // "kernel" -> "6.18", for people.
   // Those that change what is tested, on one line: only runs that agree in it are compared.
   std::string options{};
-  Promise promise{};              // Of the system, in the mode that it ran in.
+  Promise promise{};  // Of the system, in the mode that it ran in.
+  // What it promises while no majority loses power, where that is more.
+  std::optional<Promise> promise_with_power{};
   bool expects_promised = false;  // Judged by it, not by linearizability: --expect promised.
   std::string repeat_command{};   // Runs the same plan again.
   std::string check_command{};    // Judges the recorded history again, no cluster needed.
@@ -107,6 +115,7 @@ struct Results {
   std::vector<FaultRecord> faults{};
   std::vector<LeaderSpan> leaders{};
   int leader_changes = 0;
+  FinalReads final_reads{};
   Performance performance{};
   Recovery recovery{};
   std::vector<Gate> gates{};

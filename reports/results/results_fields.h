@@ -272,6 +272,7 @@ void what_was_run(A& a, T& t) {
   a("environment", t.environment);
   a("options", t.options);
   a("promise", t.promise);
+  a.optional("promise_with_power", t.promise_with_power);
   a("expects_promised", t.expects_promised);
   a("repeat", t.repeat_command);
   a("check", t.check_command);
@@ -302,6 +303,8 @@ void fields(A& a, T& t) {
   a.group("coverage", [&](auto& coverage) {
     coverage("leader_changes", t.leader_changes);
     coverage("vacuous", t.vacuous);
+    coverage("final_read_keys", t.final_reads.keys);
+    coverage("unread_keys", t.final_reads.unread);
   });
   a("warnings", t.warnings);
   a("perf", t.performance);

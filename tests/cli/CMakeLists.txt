@@ -23,6 +23,7 @@ clew_test(clew_cli_tests
     ordinary_files_test.cpp
     output_paths_test.cpp
     plugin_options_test.cpp
+    power_promise_test.cpp
     released_test.cpp
     replay_test.cpp
     report_test.cpp

@@ -163,6 +163,7 @@ TEST_F(RunTest, StaleReadsAreCaughtAndFailFastEndsThereAndKeepsTheData) {
       << result.out;
   for (const char* node : {"n1", "n2", "n3", "n4", "n5"})
     EXPECT_FALSE(fs::is_empty(latest() / "nodes" / node / "data-at-violation")) << node;
+  EXPECT_EQ(result.out.find("took effect only"), std::string::npos) << result.out;
   EXPECT_TRUE(nothing_left());
 }
 
@@ -184,6 +185,10 @@ TEST_F(RunTest, CtrlCJudgesWhatWasRecorded) {
   EXPECT_TRUE(fs::exists(latest() / "results.json"));
   EXPECT_TRUE(fs::exists(latest() / "report.html"));
   EXPECT_TRUE(nothing_left());
+  const Value results = parse_json(whole(latest() / "results.json"));
+  EXPECT_EQ(results.find("verdict")->as_text(), "unknown");
+  EXPECT_EQ(to_json(*results.find("warnings")), R"(["the run was interrupted"])");
+  EXPECT_EQ(testing::clew({"check", "latest"}, folder_.path()).exit_code, 2);
 }
 
 TEST_F(RunTest, ADiskThatGoesAwayIsNoFaultOfTheClusterAndGivesNoVerdict) {
@@ -198,6 +203,7 @@ TEST_F(RunTest, ADiskThatGoesAwayIsNoFaultOfTheClusterAndGivesNoVerdict) {
   const std::string output = whole(folder_.path() / "output");
   EXPECT_NE(output.find("is gone: its server killed by SIGKILL"), std::string::npos) << output;
   EXPECT_GT(fs::file_size(latest() / "history.jsonl"), 50'000U);
+  EXPECT_EQ(testing::clew({"check", "latest"}, folder_.path()).exit_code, 2);
   EXPECT_TRUE(nothing_left());
 }
 
@@ -244,8 +250,8 @@ TEST_F(RunTest, KilledAtAnyMomentItLeavesNothingBehindAndAHistoryThatCanBeJudged
     EXPECT_EQ(interfaces(), before);
     if (!fs::exists(latest() / "history.jsonl", error)) continue;
     const CommandResult judged = testing::clew({"check", "latest"}, folder_.path());
-    // Unknown where nothing had succeeded yet, or no fault had come.
-    EXPECT_TRUE(judged.exit_code == 0 || judged.exit_code == 2) << judged.out << judged.err;
+    EXPECT_EQ(judged.exit_code, 2) << judged.out << judged.err;
+    EXPECT_NE(judged.out.find("incomplete run"), std::string::npos) << judged.out;
   }
 }
 

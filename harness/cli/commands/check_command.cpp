@@ -13,8 +13,11 @@
 #include "harness/cli/commands/commands.h"
 #include "harness/cli/interrupts.h"
 #include "harness/cli/judge.h"
+#include "harness/cli/options/chosen_system.h"
 #include "harness/cli/oracles.h"
+#include "harness/cli/power_promise.h"
 #include "harness/cli/proofs.h"
+#include "harness/cli/run_end.h"
 #include "harness/cli/shell.h"
 #include "harness/defaults.h"
 #include "harness/error.h"
@@ -152,6 +155,18 @@ void add_workload_options(std::vector<std::string>& words, const CheckArguments&
   }
 }
 
+// run.json has only the promise under the planned faults; the system knows the other one.
+void recall_promise_with_power(Results& results, const RunInfo& info, const fs::path& folder) {
+  if (!results.promise.weaker() || results.promise_with_power) return;
+  try {
+    note_promise_with_power(results, *make_system(arguments_of(info, folder).test));
+  } catch (const UsageError& e) {
+    results.warnings.push_back(
+        "any power loss excuses lost writes, since the run's own options are not understood: " +
+        std::string(e.what()));
+  }
+}
+
 // The words that judge `what` like this again.
 std::string again(const CheckArguments& check, const std::string& what) {
   std::vector<std::string> words{"./clew", "check", what};
@@ -225,7 +240,6 @@ std::vector<Gate> gates_typed(const RunInfo& info) {
 void take_over(Results& results, const RunInfo& info, const fs::path& file) {
   std::error_code error;
   if (!fs::exists(file, error)) {
-    results.warnings.emplace_back("the run did not end by itself: this is what was recorded of it");
     results.gates = gates_typed(info);
     return;
   }
@@ -233,6 +247,7 @@ void take_over(Results& results, const RunInfo& info, const fs::path& file) {
     const Results before = results_from_json(read_regular_file(file));
     results.leaders = before.leaders;
     results.zero = before.zero;
+    results.promise_with_power = before.promise_with_power;
     for (const Gate& gate : before.gates) results.gates.push_back(parse_gate(gate.text));
   } catch (const UsageError& e) {
     results.warnings.push_back("results.json is damaged: who led is not known (" +
@@ -272,9 +287,11 @@ int check_run(const CheckArguments& check, const Voice& voice, const RunDir& dir
   if (fs::exists(dir.file("schedule.jsonl"), error))
     results.faults = read_journal(dir.file("schedule.jsonl"));
   take_over(results, info, dir.file("results.json"));
+  recall_promise_with_power(results, info, dir.path());
   use_gates(results, check);
   results.check_command = again(check, dir.path().string());
   History history(std::move(file.ops), info.concurrency);
+  std::vector<Verdict> of_the_end = check_run_end(results, history, dir.path());
   if (check.key) history = only_key(history, *check.key);
   const fs::path recorded = dir.file("history.jsonl");
   HistoryReference reference;
@@ -282,6 +299,7 @@ int check_run(const CheckArguments& check, const Voice& voice, const RunDir& dir
   // Of a part nobody can say whether the whole recovered.
   std::vector<Verdict> others;
   if (!check.key) others = ask_oracles(results, history, dir.path());
+  others.insert(others.end(), of_the_end.begin(), of_the_end.end());
   judge_aloud(results, history, *workload, check.check, voice, stop, std::move(others));
   int code = results.exit_code;
   if (check.key) {

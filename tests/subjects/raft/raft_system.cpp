@@ -48,8 +48,8 @@ class RaftClient final : public Client {
   Completion invoke(const Op& op, Deadline deadline) override {
     const std::string path = "/kv/" + quoted(op.key);
     if (op.f == "read") {
-      const HttpResult result = ask({.path = path + (stale_ ? "?stale=1" : "")},
-                                    std::min(deadline, Clock::now() + read_timeout_));
+      const HttpResult result =
+          ask({.path = path + (stale_ ? "?stale=1" : "")}, read_deadline(deadline, read_timeout_));
       if (result.fate != HttpResult::Fate::answered) return Completion::fail(result.error);
       if (result.status == 404) return Completion::ok({});
       if (result.status != 200) return Completion::fail("HTTP " + std::to_string(result.status));

@@ -1,0 +1,31 @@
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "checkers/verdict.h"
+#include "harness/history.h"
+#include "harness/verb.h"
+
+namespace clew {
+
+inline constexpr std::string_view final_reads_checker = "final-reads";
+
+// A lost write shows only if its key is read afterwards.
+struct FinalReadCoverage {
+  std::size_t keys = 0;               // That may have been written.
+  std::vector<std::string> unread{};  // Of these.
+};
+
+// Counts the keys with a successful read invoked at `from` or later. No keys at all where the
+// workload does not read by key.
+FinalReadCoverage final_read_coverage(const History& history, const std::vector<Verb>& verbs,
+                                      Nanos from);
+
+// Unknown if most keys are unread; none if there is no key.
+std::optional<Verdict> check_final_reads(const FinalReadCoverage& coverage);
+
+}  // namespace clew

@@ -1,0 +1,99 @@
+#include "harness/cli/run_end.h"
+
+#include <algorithm>
+#include <optional>
+#include <string>
+
+#include "checkers/oracles/final_reads.h"
+#include "harness/error.h"
+#include "harness/regular_file.h"
+#include "harness/run/phases.h"
+#include "reports/results/assemble.h"
+
+namespace clew {
+namespace {
+
+Nanos last_event_time(const History& history) {
+  return history.empty() ? Nanos{} : history.ops().back().time;
+}
+
+// Why the run is incomplete; empty: it is not.
+std::string why_incomplete(const RunPhases& phases, const History& history) {
+  const std::string during = " during " + phase_words(phases.last);
+  if (!phases.end) return "its record ends" + during + " (killed, out of disk space, or running)";
+  switch (phases.end->ending) {
+    case RunEnding::interrupted: return "it was interrupted";
+    case RunEnding::fail_fast: return "--fail-fast ended it";
+    case RunEnding::complete: break;
+  }
+  if (history.ops().size() >= phases.end->events) return {};
+  return "history.jsonl has " + std::to_string(history.ops().size()) + " of its " +
+         std::to_string(phases.end->events) + " events";
+}
+
+// Even a slow load has an event closer to the time limit than this.
+bool ends_well_before(const History& history, Nanos time_limit) {
+  Nanos longest_gap{}, last{};
+  for (const Op& op : history.ops()) {
+    longest_gap = std::max(longest_gap, op.time - last);
+    last = op.time;
+  }
+  return time_limit - last > std::chrono::seconds(2) + 4 * longest_gap;
+}
+
+// Every written key was read after the load.
+bool ends_with_final_reads(const History& history, const Results& plan) {
+  return !history.empty() && last_event_time(history) >= plan.time_limit &&
+         final_read_coverage(history, plan.verbs, plan.time_limit).unread.empty();
+}
+
+// Runs of older versions have no phases.jsonl, and wrote results.json last. But `clew check` writes
+// that file too, so its presence alone proves nothing.
+std::string why_older_run_incomplete(const History& history, const Results& plan,
+                                     const std::filesystem::path& results_file) {
+  static constexpr const char* no_end = "it did not finish (killed, or out of disk space)";
+  // What the released `clew check` left in the results of such a run.
+  static constexpr const char* old_warning =
+      "the run did not end by itself: this is what was recorded of it";
+  std::error_code error;
+  if (!std::filesystem::exists(results_file, error))
+    return ends_with_final_reads(history, plan) ? "" : no_end;
+  try {
+    const Results before = results_from_json(read_regular_file(results_file));
+    if (before.exit_code == 130 || before.exit_code == 143) return "it was interrupted";
+    if (is_incomplete(before) || std::find(before.warnings.begin(), before.warnings.end(),
+                                           old_warning) != before.warnings.end())
+      return no_end;
+  } catch (const UsageError&) {}  // The caller warns of a damaged file.
+  return ends_well_before(history, plan.time_limit) ? "its history ends early" : "";
+}
+
+}  // namespace
+
+std::vector<Verdict> check_run_end(Results& results, const History& history,
+                                   const std::filesystem::path& run_dir) {
+  const std::optional<RunPhases> phases = read_phases(run_dir / phases_file);
+  if (phases && phases->end)
+    results.warnings.insert(results.warnings.begin(), phases->end->warnings.begin(),
+                            phases->end->warnings.end());
+  const std::string why =
+      phases ? why_incomplete(*phases, history)
+             : why_older_run_incomplete(history, results, run_dir / "results.json");
+  if (!why.empty()) {
+    const std::string reason = why + "; the last event is at " +
+                               format_duration(last_event_time(history)) + " of " +
+                               format_duration(results.time_limit);
+    return {{.checker = std::string(completion_checker),
+             .outcome = Outcome::unknown,
+             .cause = "incomplete run: " + reason,
+             .reason = reason}};
+  }
+  if (!phases || !phases->final_reads) return {};
+  const FinalReadCoverage coverage =
+      final_read_coverage(history, results.verbs, *phases->final_reads);
+  results.final_reads = {.keys = coverage.keys, .unread = coverage.unread.size()};
+  if (auto verdict = check_final_reads(coverage)) return {std::move(*verdict)};
+  return {};
+}
+
+}  // namespace clew

@@ -1,0 +1,84 @@
+#include "harness/run/read_retries.h"
+
+#include <algorithm>
+#include <deque>
+#include <map>
+#include <optional>
+#include <string>
+#include <unordered_map>
+#include <unordered_set>
+#include <utility>
+
+namespace clew {
+namespace {
+
+constexpr Nanos retry_poll = std::chrono::milliseconds(10);
+
+class RetriedReads final : public Generator {
+ public:
+  RetriedReads(const ReadRetries& settings, Gen reads)
+      : settings_(settings), reads_(std::move(reads)) {}
+
+  Next next(const Context& context) override {
+    if (!last_response_) last_response_ = context.now;
+    if (context.now - *last_response_ > settings_.silence) return Done{};
+    std::optional<Op> retry = take_retry();
+    Next next = retry ? Next(*retry) : reads_->next(context);
+    if (const Op* op = std::get_if<Op>(&next)) {
+      is_retry_[context.process] = retry.has_value();
+      const auto timeout = timeouts_.find(op->key);
+      timeout_of_[context.worker] =
+          timeout == timeouts_.end() ? settings_.first_timeout : timeout->second;
+    }
+    // A read in flight may fail, and its own worker may be on a dead node.
+    if (std::holds_alternative<Done>(next) && !is_retry_.empty())
+      return Wait{context.now + retry_poll};
+    return next;
+  }
+
+  void update(const Op& invocation, const Op& completion) override {
+    const auto flight = is_retry_.extract(invocation.process);
+    if (flight && !flight.mapped()) reads_->update(invocation, completion);
+    if (completion.kind == Kind::ok) {
+      last_response_ = completion.time;
+      read_.insert(invocation.key);
+      return;
+    }
+    if (read_.contains(invocation.key)) return;
+    Nanos& timeout = timeouts_.try_emplace(invocation.key, settings_.first_timeout).first->second;
+    timeout = std::max(timeout, std::min(2 * timeout, settings_.last_timeout));
+    if (queued_.insert(invocation.key).second)
+      failed_.push_back({.f = invocation.f, .key = invocation.key, .value = invocation.value});
+  }
+
+  Nanos patience(int worker) const override { return timeout_of_.at(worker); }
+
+ private:
+  std::optional<Op> take_retry() {
+    while (!failed_.empty()) {
+      Op op = std::move(failed_.front());
+      failed_.pop_front();
+      queued_.erase(op.key);
+      if (!read_.contains(op.key)) return op;
+    }
+    return std::nullopt;
+  }
+
+  const ReadRetries settings_;
+  const Gen reads_;
+  std::optional<Nanos> last_response_{};
+  std::deque<Op> failed_{};                   // At most one a key.
+  std::unordered_set<std::string> queued_{};  // Their keys.
+  std::unordered_set<std::string> read_{};
+  std::unordered_map<std::string, Nanos> timeouts_{};  // By key.
+  std::map<int, Nanos> timeout_of_{};                  // By worker.
+  std::map<std::int64_t, bool> is_retry_{};            // By process, while in flight.
+};
+
+}  // namespace
+
+Gen with_retries(const ReadRetries& settings, Gen reads) {
+  return std::make_unique<RetriedReads>(settings, std::move(reads));
+}
+
+}  // namespace clew
