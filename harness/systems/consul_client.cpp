@@ -98,7 +98,7 @@ ConsulClient::Found ConsulClient::look_up(const std::string& key, const std::str
                                           Deadline deadline) {
   const std::string mode = consistency == "default" ? "" : "?" + consistency;
   const HttpResult result = http_.send({.path = "/v1/kv/" + key + mode, .tell_headers = true},
-                                       std::min(deadline, Clock::now() + options_.read_timeout));
+                                       read_deadline(deadline, options_.read_timeout));
   const bool consuls = result.headers.contains("x-consul-index");
   if (consuls && result.status == 404 && result.body.empty()) return {.entry = ConsulEntry{}};
   if (!consuls || result.status != 200) return {.error = complaint_of(result)};
@@ -166,7 +166,7 @@ std::optional<std::map<std::string, ConsulEntry>> ConsulClient::look_below(const
   const std::string mode = options_.consistency == "default" ? "" : "&" + options_.consistency;
   const HttpResult result =
       http_.send({.path = "/v1/kv/" + consul_key(op) + "/?recurse" + mode, .tell_headers = true},
-                 std::min(deadline, Clock::now() + options_.read_timeout));
+                 read_deadline(deadline, options_.read_timeout));
   const bool consuls = result.headers.contains("x-consul-index");
   if (consuls && result.status == 404 && result.body.empty())
     return std::map<std::string, ConsulEntry>{};
@@ -275,7 +275,7 @@ Completion ConsulClient::passing(const std::string& service, const std::string& 
                                  Deadline deadline) {
   const std::string mode = consistency == "default" ? "" : "?" + consistency;
   const HttpResult result = http_.send({.path = "/v1/health/checks/" + service + mode},
-                                       std::min(deadline, Clock::now() + options_.read_timeout));
+                                       read_deadline(deadline, options_.read_timeout));
   const json checks = json::parse(result.body, nullptr, false);
   if (result.status != 200 || !checks.is_array()) return Completion::fail(complaint_of(result));
   Value::List names;

@@ -74,6 +74,7 @@ class FreshKeys final : public Client {
     named.key = prefix_ + op.key;
     return client_->invoke(named, deadline);
   }
+  void lift_read_timeout() override { client_->lift_read_timeout(); }
 
  private:
   const std::string prefix_;

@@ -123,6 +123,10 @@ class Galera final : public System,
   std::size_t largest_value() const override { return 1'000'000; }
 
   Promise promise(bool /*power_fails*/) const override {
+    if (client_.session.empty())
+      return {Guaranteed::stale_reads,
+              "the cluster's own wsrep_sync_wait applies, whose default allows stale reads "
+              "(--sync-wait 7 requests current ones)"};
     constexpr std::int64_t reads_and_changes = 7;
     if ((sync_wait_ & reads_and_changes) == reads_and_changes) return {};
     return {Guaranteed::stale_reads,

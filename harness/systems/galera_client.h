@@ -20,6 +20,7 @@ class GaleraClient final : public Client {
       : sql_(cluster, node, options) {}
 
   Completion invoke(const Op& op, Deadline deadline) override;
+  void lift_read_timeout() override { sql_.lift_read_timeout(); }
 
  private:
   bool was_ready() const;

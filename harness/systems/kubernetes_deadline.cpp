@@ -15,6 +15,7 @@ class WriteLimitedClient final : public Client {
       deadline = std::min<Deadline>(deadline, Clock::now() + kubernetes_write_limit);
     return client_->invoke(op, deadline);
   }
+  void lift_read_timeout() override { client_->lift_read_timeout(); }
 
  private:
   const std::unique_ptr<Client> client_;

@@ -139,7 +139,7 @@ Completion NatsClient::put(const std::string& subject, const Value& value,
 // A leader that was replaced answers, but gets no majority to write a mark behind what it told.
 // Where somebody changes the key meanwhile, the read begins anew.
 Completion NatsClient::read(const Op& op, Deadline deadline) {
-  const Deadline patience = std::min(deadline, Clock::now() + options_.read_timeout);
+  const Deadline patience = read_deadline(deadline, options_.read_timeout);
   std::string why;
   for (int tries = 0; tries < most_tries && left(patience) > Nanos{0}; ++tries) {
     const Found found = look_up(op, options_.reads, patience);

@@ -76,7 +76,7 @@ Completion RethinkDbClient::invoke(const Op& op, Deadline deadline) {
 
 Completion RethinkDbClient::read(const Op& op, Deadline deadline) {
   const ReqlResult result = server_.ask(reql::read(op.key, options_.read_mode),
-                                        std::min(deadline, Clock::now() + options_.read_timeout));
+                                        read_deadline(deadline, options_.read_timeout));
   return rethinkdb_read(result, op.key);
 }
 

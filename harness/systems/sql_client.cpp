@@ -156,7 +156,7 @@ Completion SqlClient::unacknowledged(const SqlResult& result) const {
 
 Completion SqlClient::read(const Op& op, Deadline deadline) {
   const SqlResult result = server_.ask("SELECT v FROM clew.registers" + where_key(op),
-                                       std::min(deadline, Clock::now() + options_.read_timeout));
+                                       read_deadline(deadline, options_.read_timeout));
   if (!result.is_done()) return Completion::fail(result.error);
   if (result.found.empty()) return Completion::ok(Value());
   if (result.found.size() != 1 || result.found[0].size() != 1 || !result.found[0][0])
@@ -214,7 +214,7 @@ Completion SqlClient::txn(const Op& op, Deadline deadline) {
   const TxnStatements statements(op);
   if (!statements.changes()) {
     const SqlResult found =
-        server_.ask(statements.look(), std::min(deadline, Clock::now() + options_.read_timeout));
+        server_.ask(statements.look(), read_deadline(deadline, options_.read_timeout));
     return found.is_done() ? statements.see(found) : Completion::fail(found.error);
   }
   const auto give_up = [&](std::string why) {

@@ -81,16 +81,13 @@ class Zookeeper final : public System,
       throw UsageError("--consistency: must be quorum, watch, sync or local, not '" + reads + "'");
     client_.reads = mode->second;
     if (tick_.count() < 1) throw UsageError("--tick: must be at least 1ms");
-    if (client_.lease < std::chrono::milliseconds(1))
-      throw UsageError("--lease: must be at least 1ms");
-  }
-
-  void prepare(const std::filesystem::path& cache) override {
-    // The server would clamp any other. An existing cluster has a tick of its own, so this is not
-    // checked there; clients go by the timeout that they are granted.
+    // The server would clamp any other. Clients go by the timeout that they are granted.
     if (client_.lease < 2 * tick_ || client_.lease > 20 * tick_)
       throw UsageError("--lease: ZooKeeper wants between 2 and 20 ticks, of " +
                        std::to_string(tick_.count()) + " ms");
+  }
+
+  void prepare(const std::filesystem::path& cache) override {
     const CommandResult java =
         run_command({"/usr/bin/env", "java", "-version"}, Clock::now() + std::chrono::seconds(20));
     if (java.exit_code != 0)

@@ -97,7 +97,7 @@ std::optional<ZookeeperClient::Found> ZookeeperClient::copy_of(const Op& op, Dea
 }
 
 ZookeeperClient::Found ZookeeperClient::look_up(const Op& op, Deadline deadline) {
-  deadline = std::min(deadline, Clock::now() + options_.read_timeout);
+  deadline = read_deadline(deadline, options_.read_timeout);
   const bool watches = options_.reads == ZookeeperReads::watch;
   if (auto copy = copy_of(op, deadline)) return std::move(*copy);
   std::vector<Request> requests;

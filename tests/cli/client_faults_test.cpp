@@ -34,8 +34,8 @@ class ClientFaults : public ::testing::Test {
 };
 
 TEST_F(ClientFaults, OnlyTheClientsOfTheNamedNodeStandStill) {
+  if (const std::string why = testing::missing_for_clusters(); !why.empty()) GTEST_SKIP() << why;
   const CommandResult result = run("client-pause");
-  if (result.exit_code == 4) GTEST_SKIP() << result.err;
   ASSERT_EQ(result.exit_code, 0) << result.out << result.err;
   std::map<std::string, int> asked;
   bool in_force = false;
@@ -49,16 +49,16 @@ TEST_F(ClientFaults, OnlyTheClientsOfTheNamedNodeStandStill) {
 }
 
 TEST_F(ClientFaults, NodesMayBeNamedByTheirRoles) {
+  if (const std::string why = testing::missing_for_clusters(); !why.empty()) GTEST_SKIP() << why;
   const CommandResult result = run("client-pause", "leader+follower");
-  if (result.exit_code == 4) GTEST_SKIP() << result.err;
   ASSERT_EQ(result.exit_code, 0) << result.out << result.err;
   const std::string journal = read_regular_file(folder_.path() / "store/latest/schedule.jsonl");
   EXPECT_NE(journal.find(" of 6 clients stand still"), std::string::npos) << journal;
 }
 
 TEST_F(ClientFaults, TheClientsOfTheNamedNodeWriteOneValueEachOfTheLargestSize) {
+  if (const std::string why = testing::missing_for_clusters(); !why.empty()) GTEST_SKIP() << why;
   const CommandResult result = run("large-values");
-  if (result.exit_code == 4) GTEST_SKIP() << result.err;
   ASSERT_EQ(result.exit_code, 0) << result.out << result.err;
   std::map<std::string, int> largest;
   for (const Op& op : history())

@@ -135,9 +135,9 @@ TEST_F(ConfigFile, AFileThatIsNotThereIsNamed) {
 
 // A run must not mean something else when it is repeated where the file has changed.
 TEST_F(ConfigFile, ARunKeepsWhatTheFileSaid) {
+  if (const std::string why = testing::missing_for_clusters(); !why.empty()) GTEST_SKIP() << why;
   write("[test]\nrate = 50\ntime-limit = \"1s\"\nnemesis = \"none\"\nnodes = 1\n");
   const CommandResult first = clew({"test", "etcd", "--gate", "p99<9s"});
-  if (first.exit_code == 4) GTEST_SKIP() << first.err;
   ASSERT_EQ(first.exit_code, 0) << first.err;
   EXPECT_NE(first.err.find("clew: from clew.toml: nemesis, nodes, rate, time-limit\n"),
             std::string::npos)

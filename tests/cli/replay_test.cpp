@@ -79,6 +79,7 @@ TEST_F(Replay, ADryRunNamesTheCallsThatRunExactlyThis) {
 }
 
 TEST_F(Replay, ARunIsPlayedAgainWithTheSameFaultsAtTheSameEvents) {
+  if (const std::string why = testing::missing_for_clusters(); !why.empty()) GTEST_SKIP() << why;
   std::ofstream(folder_.path() / "s.toml") << R"(
 [[fault]]
 id = "cut"
@@ -96,7 +97,6 @@ lasts = "300ms"
 )";
   const CommandResult first =
       clew({"test", "etcd", "--schedule", "s.toml", "--time-limit", "5", "--seed", "4"});
-  if (first.exit_code == 4) GTEST_SKIP() << first.err;
   ASSERT_EQ(first.exit_code, 0) << first.out << first.err;
   const fs::path run = fs::canonical(folder_.path() / "store/latest");
   EXPECT_TRUE(fs::exists(run / "schedule.toml"));
@@ -113,11 +113,11 @@ lasts = "300ms"
 }
 
 TEST_F(Replay, AsJsonItTellsEachRunAndThenHowTheyAgree) {
+  if (const std::string why = testing::missing_for_clusters(); !why.empty()) GTEST_SKIP() << why;
   std::ofstream(folder_.path() / "s.toml") << "[[fault]]\nid = \"stop\"\nfault = \"pause\"\ntarget "
                                               "= \"n1\"\nat = \"500ms\"\nlasts = \"500ms\"\n";
   const CommandResult first = clew({"test", "etcd", "--nodes", "3", "--schedule", "s.toml",
                                     "--time-limit", "2", "--progress", "json"});
-  if (first.exit_code == 4) GTEST_SKIP() << first.err;
   ASSERT_EQ(first.exit_code, 0) << first.out << first.err;
   std::istringstream said(first.err);
   std::set<std::string> phases;

@@ -323,6 +323,7 @@ TEST_F(ServeTest, EndsCleanlyWhenInterruptedWhileSomebodyIsConnected) {
 }
 
 TEST_F(ServeTest, ARunOfARealClusterIsWatchedAndLeadsToItsReport) {
+  if (const std::string why = testing::missing_for_clusters(); !why.empty()) GTEST_SKIP() << why;
   serve();
   const auto run = spawn({"test", "etcd", "--nodes", "3", "--time-limit", "4s", "--nemesis", "kill",
                           "--store", store().string()},
@@ -337,7 +338,7 @@ TEST_F(ServeTest, ARunOfARealClusterIsWatchedAndLeadsToItsReport) {
     if (!link.empty()) page = ask(link);
     return gone() || has(page, "ok operations a second");
   });
-  if (link.empty()) GTEST_SKIP() << whole(folder_.path() / "run");
+  ASSERT_FALSE(link.empty()) << whole(folder_.path() / "run");
   EXPECT_TRUE(has(page, "▸ RUNNING"));
   EXPECT_TRUE(has(page, "ok operations a second"));
   EXPECT_TRUE(has(page, "judged, no violation"));

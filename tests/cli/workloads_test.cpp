@@ -12,12 +12,12 @@ namespace {
 class WorkloadRuns : public ::testing::TestWithParam<const char*> {};
 
 TEST_P(WorkloadRuns, IsValidOnARealEtcd) {
+  if (const std::string why = testing::missing_for_clusters(); !why.empty()) GTEST_SKIP() << why;
   const TemporaryFolder folder;
   const CommandResult result =
       testing::clew({"test", "etcd", "-q", "--workload", GetParam(), "--nodes", "3", "--nemesis",
                      "kill", "--time-limit", "4", "--seed", "3"},
                     folder.path());
-  if (result.exit_code == 4) GTEST_SKIP() << result.err;
   EXPECT_EQ(result.exit_code, 0) << result.out << result.err;
 }
 INSTANTIATE_TEST_SUITE_P(Etcd, WorkloadRuns,
