@@ -58,7 +58,7 @@ add_library(clew_reports STATIC
   wording.cpp
 )
 target_link_libraries(clew_reports PUBLIC clew_harness clew_checkers_core
-                      PRIVATE nlohmann_json::nlohmann_json ZLIB::ZLIB)
+                      PRIVATE nlohmann_json::nlohmann_json ZLIB::ZLIB OpenSSL::Crypto)
 joined_code(clew_reports)
 
 # What `clew serve` shows of a whole store.

@@ -1,45 +1,33 @@
 #include "harness/net/base64.h"
 
-#include <array>
-#include <cstdint>
+#include <openssl/evp.h>
+
+#include <climits>
+
+#include "harness/check.h"
 
 namespace clew {
-namespace {
-
-constexpr std::string_view alphabet =
-    "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-
-}  // namespace
 
 std::string base64_encode(std::string_view bytes) {
-  std::string text;
-  for (std::size_t i = 0; i < bytes.size(); i += 3) {
-    std::uint32_t group = 0;
-    for (std::size_t k = 0; k < 3; ++k)
-      group = group << 8 | (i + k < bytes.size() ? static_cast<unsigned char>(bytes[i + k]) : 0U);
-    for (std::size_t k = 0; k < 4; ++k)
-      text += i + k > bytes.size() ? '=' : alphabet[group >> (18 - 6 * k) & 63];
-  }
+  CLEW_CHECK(bytes.size() < INT_MAX / 4 * 3);
+  std::string text((bytes.size() + 2) / 3 * 4, '\0');  // OpenSSL also writes the terminator.
+  ::EVP_EncodeBlock(reinterpret_cast<unsigned char*>(text.data()),
+                    reinterpret_cast<const unsigned char*>(bytes.data()),
+                    static_cast<int>(bytes.size()));
   return text;
 }
 
+// OpenSSL skips white space at both ends, takes '=' anywhere, and decodes the padding as zeros.
 std::optional<std::string> base64_decode(std::string_view text) {
-  if (text.size() % 4 != 0) return std::nullopt;
-  std::string bytes;
-  for (std::size_t i = 0; i < text.size(); i += 4) {
-    std::uint32_t group = 0;
-    std::size_t padding = 0;
-    for (std::size_t k = 0; k < 4; ++k) {
-      const char c = text[i + k];
-      const std::size_t value = alphabet.find(c);
-      const bool pad = c == '=' && i + 4 == text.size() && k >= 2;
-      if ((value == std::string_view::npos && !pad) || (padding > 0 && !pad)) return std::nullopt;
-      padding += pad ? 1 : 0;
-      group = group << 6 | (pad ? 0U : static_cast<std::uint32_t>(value));
-    }
-    for (std::size_t k = 0; k + padding < 3; ++k)
-      bytes += static_cast<char>(group >> (16 - 8 * k) & 255);
-  }
+  const std::size_t padding = text.ends_with("==") ? 2 : text.ends_with('=') ? 1 : 0;
+  if (text.size() % 4 != 0 || text.size() > INT_MAX || text.find('=') < text.size() - padding)
+    return std::nullopt;
+  std::string bytes(text.size() / 4 * 3, '\0');
+  const int size = ::EVP_DecodeBlock(reinterpret_cast<unsigned char*>(bytes.data()),
+                                     reinterpret_cast<const unsigned char*>(text.data()),
+                                     static_cast<int>(text.size()));
+  if (size != static_cast<int>(bytes.size())) return std::nullopt;
+  bytes.resize(bytes.size() - padding);
   return bytes;
 }
 
