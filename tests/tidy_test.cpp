@@ -24,13 +24,16 @@ const fs::path root = CLEW_SOURCE_DIR;
 // harness/cli is where everything is put together.
 const std::map<std::string, std::set<std::string>> may_include{
     {"harness", {"harness"}},
-    {"harness/run", {"harness", "checkers", "nemesis", "workloads"}},
+    {"harness/run", {"harness", "harness/run", "checkers", "nemesis", "workloads"}},
     {"checkers", {"checkers", "harness"}},
     {"nemesis", {"nemesis", "harness"}},
     {"workloads", {"workloads", "checkers", "harness"}},
     {"reports", {"reports", "checkers", "harness"}},
-    {"harness/cli", {"harness", "checkers", "nemesis", "workloads", "reports"}},
-    {"tests", {"tests", "harness", "checkers", "nemesis", "workloads", "reports"}},
+    {"harness/cli",
+     {"harness", "harness/run", "harness/cli", "checkers", "nemesis", "workloads", "reports"}},
+    {"tests",
+     {"tests", "harness", "harness/run", "harness/cli", "checkers", "nemesis", "workloads",
+      "reports"}},
 };
 
 // Judging must not depend on running: no thread, clock or socket behind a verdict.
@@ -87,7 +90,7 @@ TEST(Tidy, NoTwoHeadersDefineTypesOfOneName) {
 }
 
 TEST(Tidy, IncludesPointOneWay) {
-  static const std::regex include(R"re(^#include "([a-z]+)/(?:.*/)?([a-z_0-9]+)\.h")re");
+  static const std::regex include(R"re(^#include "(([a-z]+)/(?:.*/)?([a-z_0-9]+)\.h)")re");
   for (const fs::path& file : sources()) {
     const std::string room = room_of(file);
     const auto lines = lines_of(file);
@@ -95,9 +98,9 @@ TEST(Tidy, IncludesPointOneWay) {
       std::smatch match;
       if (!std::regex_search(lines[i], match, include)) continue;
       const std::string where = file.string() + ":" + std::to_string(i + 1) + ": " + lines[i];
-      EXPECT_TRUE(may_include.at(room).contains(match.str(1))) << where;
-      if ((room == "checkers" || room == "reports") && match.str(1) == "harness") {
-        EXPECT_TRUE(pure.contains(match.str(2))) << where;
+      EXPECT_TRUE(may_include.at(room).contains(room_of(root / match.str(1)))) << where;
+      if ((room == "checkers" || room == "reports") && match.str(2) == "harness") {
+        EXPECT_TRUE(pure.contains(match.str(3))) << where;
       }
     }
   }
