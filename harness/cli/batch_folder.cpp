@@ -151,7 +151,8 @@ BatchFolder BatchFolder::of_shard(const fs::path& store, const Batch& batch) {
   fs::create_directories(path, error);
   if (error) throw cannot_make(path, error);
   BatchFolder folder(fs::absolute(path));
-  folder.lock_ = Fd(::open((path / "lock").c_str(), O_CREAT | O_RDWR | O_CLOEXEC, 0644));
+  folder.lock_ =
+      Fd(::open((path / "lock").c_str(), O_CREAT | O_RDWR | O_NOFOLLOW | O_CLOEXEC, 0644));
   if (!folder.lock_) throw EnvironmentError(errno_text("open(" + path.string() + "/lock)", errno));
   if (::flock(folder.lock_.get(), LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK)
     throw EnvironmentError("another clew is at work on this shard, in " + path.string() +

@@ -15,6 +15,7 @@
 #include "harness/atomic_file.h"
 #include "harness/cli/power_promise.h"
 #include "harness/error.h"
+#include "harness/memory_guard.h"
 #include "harness/verbs.h"
 #include "reports/reporter.h"
 #include "reports/results/assemble.h"
@@ -171,6 +172,9 @@ int deliver(const Results& results, const RunDir& dir, const Voice& voice) {
   } catch (const EnvironmentError& e) {
     problem = e.what();
     code = worse_exit_code(code, 4);
+  } catch (const std::bad_alloc&) {
+    problem = out_of_memory_message();
+    code = worse_exit_code(code, 2);
   } catch (const std::exception& e) {
     problem = std::string("internal error in a report: ") + e.what();
     code = worse_exit_code(code, 255);

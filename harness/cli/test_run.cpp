@@ -17,10 +17,14 @@
 #include "harness/error.h"
 #include "harness/history_file.h"
 #include "harness/lab/lab.h"
+#include "harness/node/disk/fuse_disk.h"
 #include "harness/run/run.h"
+#include "harness/secrets/redact.h"
 #include "harness/ssh/ssh_cluster.h"
 #include "harness/systems/existing_cluster.h"
 #include "nemesis/schedule/plan.h"
+#include "nemesis/schedule/scenarios.h"
+#include "nemesis/schedule/schedule.h"
 #include "reports/results/assemble.h"
 #include "reports/results/gates.h"
 #include "reports/results/story.h"
@@ -146,6 +150,25 @@ class Display final : public Observer {
   LiveFile live_;
 };
 
+// Where disks cannot lose writes, scenarios kill nodes in place of a power loss, or are left out.
+std::vector<std::string> warn_of_spared_disks(const TestArguments& test,
+                                              const std::vector<FaultRecord>& schedule) {
+  const std::string why =
+      test.ssh.is_used() ? "scenarios use no faulty disks over SSH" : FuseDisk::why_not();
+  const auto in_scenario = [](const FaultRecord& entry) { return !round_of(entry).empty(); };
+  if (why.empty() || !test.schedule.empty() ||
+      std::none_of(schedule.begin(), schedule.end(), in_scenario))
+    return {};
+  for (const FaultSpec& spec : parse_nemesis(test.nemesis, test.nodes)) {
+    if (spec.fault != scenario_class) continue;
+    const auto steps = spec.kind.empty() ? schedule : scenario_at(spec.kind, spec.kind, {});
+    if (spec.kind.empty() || std::any_of(steps.begin(), steps.end(), needs_lossy_disks))
+      return {"power loss was not tested, nodes were killed instead: " + why +
+              (test.ssh.is_used() ? "; add --nemesis power-loss" : "; see clew doctor")};
+  }
+  return {};
+}
+
 Plan plan_of(const TestArguments& test, std::uint64_t seed,
              const std::vector<FaultRecord>& schedule) {
   return {.seed = seed,
@@ -154,7 +177,8 @@ Plan plan_of(const TestArguments& test, std::uint64_t seed,
           .time_limit = test.time_limit,
           .op_timeout = test.op_timeout,
           .fail_fast = test.fail_fast,
-          .schedule = schedule};
+          .schedule = schedule,
+          .warnings = warn_of_spared_disks(test, schedule)};
 }
 
 std::unique_ptr<SshCluster> log_in(const TestArguments& test, const std::filesystem::path& folder,
@@ -222,6 +246,10 @@ int test_run(const TestArguments& test, const Voice& voice, System& system, cons
         "it ran already, so only its answers were judged: no logs, leaders or members; the keys of "
         "this run, clew-*, are still there");
   if (!display.trouble().empty()) results.warnings.push_back(display.trouble());
+
+  try {
+    redact_files(dir.file("nodes"));    // A verdict may quote a log.
+  } catch (const EnvironmentError&) {}  // redact_run() tries again, and warns.
 
   display.phase("judging");
   HistoryFile file = read_history_file(dir.file("history.jsonl"));

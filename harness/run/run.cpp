@@ -22,6 +22,7 @@
 #include "harness/run/runner.h"
 #include "harness/run/setup.h"
 #include "harness/run/state_watch.h"
+#include "harness/secrets/redact.h"
 #include "harness/verbs.h"
 #include "nemesis/schedule/conductor.h"
 #include "nemesis/schedule/fsync_watch.h"
@@ -118,6 +119,7 @@ class Run {
     if (const std::string why = why_impossible(plan_, cluster_, system_); !why.empty())
       throw EnvironmentError(why);
     workload_.allow_large(system_.largest_value());
+    out_.warnings = plan_.warnings;
     start_cluster();
     record();
     return std::move(out_);
@@ -203,6 +205,7 @@ class Run {
     if (!judge.trouble().empty())
       out_.warnings.push_back("judging while the run went on ended early: " + judge.trouble());
     out_.violation = judge.violation().has_value() || frozen_;
+    for (std::string& warning : out_.warnings) warning = redacted(warning);  // Some quote logs.
     phases_->end({.ending = ending_, .events = recorder.events(), .warnings = out_.warnings},
                  recorder.now());
   }

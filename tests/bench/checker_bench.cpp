@@ -26,8 +26,7 @@ namespace fs = std::filesystem;
 
 std::vector<History> recorded_logs() {
   const char* given = std::getenv("CLEW_HISTORIES");
-  const fs::path folder =
-      fs::path(given != nullptr ? given : "../shared/histories") / "porcupine-etcd";
+  const fs::path folder = fs::path(given != nullptr ? given : "$CLEW_HISTORIES") / "porcupine-etcd";
   std::vector<History> histories;
   if (!fs::exists(folder)) return histories;
   for (const auto& entry : fs::directory_iterator(folder)) {

@@ -18,7 +18,7 @@ namespace fs = std::filesystem;
 
 fs::path histories() {
   const char* given = std::getenv("CLEW_HISTORIES");
-  return given != nullptr ? fs::path(given) : fs::path(CLEW_SOURCE_DIR) / "../shared/histories";
+  return given != nullptr ? fs::path(given) : fs::path("$CLEW_HISTORIES");
 }
 
 class Recorded : public ::testing::Test {

@@ -125,15 +125,16 @@ TEST_F(Described, AChangeOfMembersThatTheFileDoesNotTellIsNotDrawn) {
       read_file(std::string(CLEW_SOURCE_DIR) + "/harness/systems/described/example/etcd.toml");
   text.resize(text.find("[members.transfer]"));
   std::ofstream(folder_.path() / "members.toml") << text;
-  const std::vector<std::string> words{"test", "members.toml", "--dry-run", "--seed=1"};
-  const auto drawn = [&](const std::string& faults) {
+  const std::vector<std::string> words{"test", "members.toml", "--dry-run", "--seed=1",
+                                       "--bin=/bin/true"};
+  const auto dry_run = [&](const std::string& faults) {
     std::vector<std::string> all = words;
     all.push_back("--nemesis=" + faults);
-    EXPECT_EQ(run(all), 0) << out_;
-    return has("kind = \"transfer\"");
+    return run(all);
   };
-  EXPECT_FALSE(drawn("membership"));
-  EXPECT_TRUE(drawn("membership:transfer"));  // What is asked for is refused at the start.
+  EXPECT_EQ(dry_run("membership"), 0) << out_;
+  EXPECT_FALSE(has("kind = \"transfer\""));
+  EXPECT_EQ(dry_run("membership:transfer"), 4) << out_;
 }
 
 TEST_F(Described, RedisIsTestedByAFileInItsOwnProtocol) {

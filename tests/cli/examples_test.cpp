@@ -163,8 +163,8 @@ TEST_F(Examples, KeepFilesThatThereAre) {
   std::ofstream(folder.path() / "m.toml")
       << "[options]\nnodes = 1\ntime-limit = \"500ms\"\n[[matrix]]\nsystem = \"etcd\"\n"
          "workload = \"register\"\nnemesis = \"pause\"\n";
+  if (const std::string why = testing::missing_for_clusters(); !why.empty()) GTEST_SKIP() << why;
   const CommandResult result = testing::clew({"test-all", "m.toml", "-q"}, folder.path());
-  if (result.exit_code == 4) GTEST_SKIP() << result.out << result.err;
   std::size_t patterns = 0;
   for (const char* file : {"github.yml", "gitlab-ci.yml", "Jenkinsfile"}) {
     const std::string text = read_file(examples / file);

@@ -214,14 +214,6 @@ void judge_aloud(Results& results, const History& history, const Workload& workl
     std::fprintf(stderr, "clew: %s\n", out_of_memory_message());
 }
 
-// deliver() takes a report that ran out of memory for an internal error.
-int deliver_within_memory(const Results& results, const RunDir& dir, const Voice& voice) {
-  const int code = deliver(results, dir, voice);
-  if (code != 255 || results.exit_code == 255 || !allocation_failed()) return code;
-  std::fprintf(stderr, "clew: %s\n", out_of_memory_message());
-  return 2;
-}
-
 // The gates that a run was started with, where its results cannot tell: one that is forgotten
 // would be a pass.
 std::vector<Gate> gates_typed(const RunInfo& info) {
@@ -305,7 +297,7 @@ int check_run(const CheckArguments& check, const Voice& voice, const RunDir& dir
   if (check.key) {
     print_results(results, dir.path(), voice);  // A part must not replace the whole.
   } else {
-    code = deliver_within_memory(results, dir, voice);
+    code = deliver(results, dir, voice);
   }
   return worse_exit_code(code, save_proofs(check, voice, results, recorded, reference));
 }
@@ -545,7 +537,7 @@ int report_command(const Arguments& arguments) {
     throw UsageError(std::string(e.what()) + "; clew check " + dir.path().string() +
                      " makes it anew");
   }
-  return deliver_within_memory(results, dir, arguments.voice);
+  return deliver(results, dir, arguments.voice);
 }
 
 }  // namespace clew

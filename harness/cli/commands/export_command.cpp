@@ -84,12 +84,9 @@ std::string written_as(const std::string& to, Source& source, std::vector<std::s
 int export_bundle(const ExportArguments& arguments, const RunDir& run, const Voice& voice) {
   fs::path output = arguments.output;
   if (output == "-") throw UsageError("--output: a bundle goes into a file, not into '-'");
-  if (output.empty()) {
-    const fs::path folder = fs::canonical(run.path());
-    output =
-        folder.parent_path().filename().string() + "-" + folder.filename().string() + ".tar.gz";
-  }
+  if (output.empty()) output = default_bundle_name(run.path());
   write_bundle(run.path(), output);
+  if (is_standard_output(output)) return 0;
   const std::string told =
       voice.json ? to_json(Value::object({{"bundle", output.string()}})) : output.string();
   std::printf("%s\n", told.c_str());

@@ -4,6 +4,7 @@
 #include "harness/atomic_file.h"
 #include "harness/cli/options/new_arguments.h"
 #include "harness/error.h"
+#include "harness/systems/described/described_system.h"
 #include "harness/systems/described/example.h"
 #include "harness/value.h"
 
@@ -23,7 +24,7 @@ std::string renamed(std::string text, const std::string& name) {
 
 int new_command(const NewArguments& arguments, bool json) {
   std::string name = arguments.name;
-  if (name.ends_with(".toml")) name.resize(name.size() - std::string_view(".toml").size());
+  if (is_described(name)) name.resize(name.size() - std::string_view(".toml").size());
   if (name.empty() || name.front() == '-' || name.front() == '.' ||
       name.find_first_of("/ \t\n\"'\\{}") != name.npos)
     throw UsageError("'" + arguments.name + "' is no plain name for a file; write clew new my");

@@ -149,6 +149,7 @@ int replay_command(const Arguments& arguments) {
   const RunInfo info = run_info_from_json(read_regular_file(run.file("run.json")));
   Arguments again = arguments_of(info, run.path());
   again.test.seed = info.seed;
+  again.test.concurrency = info.concurrency;  // The default may have changed since.
   again.test.same_seed = true;
   again.test.recorded_settings = info.server_settings;
   again.test.test_count = replay.count;

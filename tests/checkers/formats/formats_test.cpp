@@ -22,7 +22,7 @@ namespace fs = std::filesystem;
 
 fs::path histories() {
   const char* given = std::getenv("CLEW_HISTORIES");
-  return given != nullptr ? fs::path(given) : fs::path(CLEW_SOURCE_DIR) / "../shared/histories";
+  return given != nullptr ? fs::path(given) : fs::path("$CLEW_HISTORIES");
 }
 
 Imported import(std::string text, const ImportOptions& options = {}) {

@@ -221,7 +221,7 @@ TEST(Kv, TakesMissingNilAndTheEmptyTextAsOne) {
 // Of Porcupine and Knossos; the name of a file tells its verdict.
 TEST(Kv, AndMultiRegistersOfOthersGetTheirKnownVerdicts) {
   const char* given = std::getenv("CLEW_HISTORIES");
-  const std::filesystem::path folder = given ? given : CLEW_SOURCE_DIR "/../shared/histories";
+  const std::filesystem::path folder = given ? given : "$CLEW_HISTORIES";
   if (!std::filesystem::exists(folder / "porcupine-kv"))
     GTEST_SKIP() << "no recorded histories at " << folder;
   const auto outcome = [](const std::string& model, const std::filesystem::path& file) {
