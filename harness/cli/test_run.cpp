@@ -234,6 +234,11 @@ int test_run(const TestArguments& test, const Voice& voice, System& system, cons
   {
     const std::unique_ptr<Cluster> cluster = make_cluster(test, dir, info.seed, schedule, display);
     Plan plan = plan_of(test, info.seed, schedule);
+    if (test.attach)
+      plan.warnings.emplace_back(
+          "it ran already, so only its answers were judged: no logs, leaders or members; the keys "
+          "of "
+          "this run, clew-*, are still there");
     if (test.schedule.empty()) give_up_impossible_parameters(plan.schedule, *cluster, system);
     recorded = run(plan, *cluster, system, *workload, dir.path(), display, interrupts.load());
   }
@@ -241,10 +246,6 @@ int test_run(const TestArguments& test, const Voice& voice, System& system, cons
   results.faults = std::move(recorded.faults);
   results.leaders = std::move(recorded.leaders);
   note_promise_with_power(results, system);
-  if (test.attach)
-    results.warnings.emplace_back(
-        "it ran already, so only its answers were judged: no logs, leaders or members; the keys of "
-        "this run, clew-*, are still there");
   if (!display.trouble().empty()) results.warnings.push_back(display.trouble());
 
   try {

@@ -25,7 +25,7 @@ struct Plan {
   Nanos op_timeout = std::chrono::seconds(2);
   bool fail_fast = false;  // Freeze the cluster and end at the first violation.
   std::vector<FaultRecord> schedule{};
-  std::vector<std::string> warnings{};  // What it had to leave out; recorded with the run's own.
+  std::vector<std::string> warnings{};  // What it leaves untested; recorded with the run's own.
 };
 
 // How far a run is.

@@ -116,7 +116,7 @@ std::string HostKeyCheck::algorithms() const {
     names.insert(change == '+' ? names.end() : names.begin(), listed.begin(), listed.end());
   // A host has several keys. Any but the one on record would look like a changed key.
   const auto prefer = [&](const std::vector<KnownHost>& entries) {
-    std::ranges::stable_partition(names, [&](const std::string& name) {
+    std::stable_partition(names.begin(), names.end(), [&](const std::string& name) {
       const std::string type = name.starts_with("rsa-") ? "ssh-rsa" : name;
       return std::ranges::any_of(entries, [&](const KnownHost& entry) {
         return entry.marker == Marker::none && entry.key.type == type;

@@ -114,10 +114,9 @@ TEST(ZookeeperClient, ALockIsHeldOnlyWithinTheSessionTimeoutThatWasGranted) {
   EXPECT_EQ(acquire(10).error, "granted when half of its session was over");
 }
 
-// An existing cluster is never prepared, and has a tick of its own.
-TEST(Zookeeper, TheLeaseMustFitTheTickOnlyOfServersThatClewStarts) {
-  const auto system = testing::make_plugin<System>("zookeeper", {{"lease", {"30s"}}});
-  EXPECT_THROW(system->prepare({}), UsageError);
+// Before prepare(), so that a dry run refuses it too.
+TEST(Zookeeper, TheLeaseMustFitTheTick) {
+  EXPECT_THROW(testing::make_plugin<System>("zookeeper", {{"lease", {"30s"}}}), UsageError);
 }
 
 }  // namespace
