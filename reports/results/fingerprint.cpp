@@ -100,20 +100,27 @@ class Collector {
 
 std::vector<std::string> fingerprints(const Results& results) {
   Collector collector(results);
+  // A violation or a signal often cuts the run short: that is no failure of its own.
+  const bool cut_short =
+      results.outcome == Outcome::invalid || results.exit_code == 130 || results.exit_code == 143;
+  bool passed_over = false;
   for (const Verdict& verdict : results.verdicts) {
     const Outcome outcome = counted_outcome(results, verdict);
     if (outcome == Outcome::valid && verdict.outcome == Outcome::invalid) continue;
     if (outcome == Outcome::invalid) collector.add_violations(verdict);
-    // A violation often cuts the run short: that is no second failure.
     const bool of_the_end =
         verdict.checker == completion_checker || verdict.checker == final_reads_checker;
-    if (!of_the_end || results.outcome != Outcome::invalid) collector.add_undecided(verdict);
+    if (of_the_end && cut_short) {
+      passed_over = true;
+    } else {
+      collector.add_undecided(verdict);
+    }
   }
   if (!results.vacuous.empty()) collector.add_unknown("vacuous");
   for (const Gate& gate : results.gates)
     if (failed(gate)) collector.add("", "gate-" + gate.name, "");
   std::vector<std::string> found = collector.take();
-  if (found.empty() && results.outcome != Outcome::valid)
+  if (found.empty() && results.outcome != Outcome::valid && !passed_over)
     found.push_back(part(results.system) + ":" + part(results.workload) +
                     ":-:" + part(class_of_unknown(results.cause)) + ":-");
   return found;

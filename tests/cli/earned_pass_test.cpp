@@ -144,7 +144,8 @@ TEST_F(EarnedPass, ChecksThatDoNotRunAreNotAnnounced) {
 TEST_F(EarnedPass, WithoutTheDiskServerPowerLossIsReportedAsUntested) {
   const CommandResult doctor = without_disk({"doctor"});
   EXPECT_TRUE(mentions(doctor.out, "no   clew-disk")) << doctor.out;
-  const CommandResult run = without_disk({"test", "etcd", "--nodes=3", "--time-limit=20", "-q"});
+  const CommandResult run =
+      without_disk({"test", "etcd", "--nodes=3", "--nemesis=scenario", "--time-limit=10", "-q"});
   EXPECT_TRUE(mentions(run.out, "power loss was not tested")) << run.out << run.err;
   const CommandResult again = testing::clew({"check", "latest"}, folder_.path());
   EXPECT_TRUE(mentions(again.out, "power loss was not tested")) << again.out;
