@@ -203,6 +203,22 @@ std::vector<Node> pick_nodes(const Arena& arena, const std::string& target, Rng&
                            : pick_others(arena, target, rng, deadline, fit, {});
 }
 
+std::vector<Node> pick_serving_nodes(const Arena& arena, const std::string& target, Rng& rng,
+                                     Deadline deadline) {
+  std::vector<Node> picked =
+      pick_nodes(arena, target, rng, deadline, [](Life life) { return life == Life::running; });
+  auto* primary = dynamic_cast<HasPrimary*>(&arena.system);
+  if (target != "one" || primary == nullptr) return picked;
+  const Claims claims = ask_all(arena, *primary, deadline);
+  std::vector<Node> serving;
+  for (std::size_t i = 0; i < claims.size(); ++i) {
+    if (!claims[i] || claims[i]->leader.empty()) continue;
+    serving.push_back(arena.cluster.nodes()[i]);
+    if (serving.back().id == picked.front().id) return picked;
+  }
+  return serving.empty() ? picked : std::vector{serving[rng.below(serving.size())]};
+}
+
 std::vector<std::string> client_targets() { return {"half", "one", "all"}; }
 
 std::vector<int> pick_clients(const Arena& arena, const std::string& target, Rng& rng,

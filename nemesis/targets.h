@@ -30,6 +30,11 @@ std::vector<Node> pick_nodes(
     const Arena& arena, const std::string& target, Rng& rng, Deadline deadline,
     const std::function<bool(Life)>& fit = [](Life) { return true; });
 
+// Running nodes, to send them requests. "one" prefers a node that responds and knows a leader: a
+// server that was just restarted may serve nobody for seconds.
+std::vector<Node> pick_serving_nodes(const Arena& arena, const std::string& target, Rng& rng,
+                                     Deadline deadline);
+
 // "hit:ID" and "not-hit:ID": the nodes that fault ID hit, or the others.
 struct HitTarget {
   std::string id{};

@@ -42,8 +42,7 @@ class Compact final : public Fault {
   }
 
   Value inject(Arena& arena, const Order& order, Rng& rng, Deadline deadline) override {
-    const std::vector<Node> via = pick_nodes(arena, order.target, rng, deadline,
-                                             [](Life life) { return life == Life::running; });
+    const std::vector<Node> via = pick_serving_nodes(arena, order.target, rng, deadline);
     rounds_.begin(via, every_, [this, arena](const Node& node) {
       const Upkeep done = dynamic_cast<HasUpkeep&>(arena.system)
                               .compact(arena.cluster, node, keep_, Clock::now() + compact_patience);

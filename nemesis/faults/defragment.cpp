@@ -39,8 +39,7 @@ class Defragment final : public Fault {
   }
 
   Value inject(Arena& arena, const Order& order, Rng& rng, Deadline deadline) override {
-    const std::vector<Node> nodes = pick_nodes(arena, order.target, rng, deadline,
-                                               [](Life life) { return life == Life::running; });
+    const std::vector<Node> nodes = pick_serving_nodes(arena, order.target, rng, deadline);
     rounds_.begin(nodes, every_, [arena](const Node& node) {
       const Upkeep done = dynamic_cast<HasUpkeep&>(arena.system)
                               .defragment(arena.cluster, node, Clock::now() + defragment_patience);

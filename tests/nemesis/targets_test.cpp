@@ -53,6 +53,15 @@ class Targets : public ::testing::Test {
 
 using Names = std::set<std::string>;
 
+TEST_F(Targets, ARequestGoesToANodeThatServesWhereThereIsOne) {
+  Rng rng(1);
+  const auto serving = [&] { return pick_serving_nodes(arena_, "one", rng, in(seconds(30))); };
+  EXPECT_EQ(serving().size(), 1U);
+  system_.claim("n2", "", 1);
+  system_.claim("n4", "n1", 1);
+  for (int time = 0; time < 20; ++time) EXPECT_EQ(serving().at(0).name, "n4");
+}
+
 TEST_F(Targets, ByNumberAreAsManyAsTheirNameSays) {
   for (std::uint64_t seed = 0; seed < 20; ++seed) {
     EXPECT_EQ(pick("one", seed).size(), 1U);
