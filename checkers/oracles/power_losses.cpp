@@ -15,8 +15,7 @@ MajorityPowerLoss majority_power_loss(const std::vector<FaultRecord>& faults, st
     std::set<std::string> so_far, down;
     for (const FaultRecord* other : losses) {
       if (other->applied > loss->applied) continue;
-      for (const std::string& service : nodes_hit(other->hit)) {
-        const std::string node = service.substr(0, service.find('/'));
+      for (const std::string& node : nodes_hit(other->hit)) {
         so_far.insert(node);
         if (other->healed >= loss->applied) down.insert(node);
       }

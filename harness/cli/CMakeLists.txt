@@ -59,6 +59,7 @@ add_library(clew_cli STATIC
   batch_folder.cpp
   bundle.cpp
   catalogue.cpp
+  check_hints.cpp
   commands/check_command.cpp
   commands/collect_command.cpp
   commands/convert_command.cpp
@@ -72,6 +73,7 @@ add_library(clew_cli STATIC
   matrix.cpp
   options/completion.cpp
   publisher.cpp
+  recalled_run.cpp
   reproduction.cpp
   scheduler.cpp
   site.cpp

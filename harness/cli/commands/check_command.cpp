@@ -3,20 +3,19 @@
 #include <set>
 
 #include "checkers/drain.h"
-#include "checkers/explain/type_note.h"
 #include "checkers/formats/import.h"
 #include "checkers/formats/lines.h"
 #include "checkers/initial_value.h"
 #include "checkers/models.h"
 #include "checkers/stats.h"
 #include "harness/atomic_file.h"
+#include "harness/cli/check_hints.h"
 #include "harness/cli/commands/commands.h"
 #include "harness/cli/interrupts.h"
 #include "harness/cli/judge.h"
-#include "harness/cli/options/chosen_system.h"
 #include "harness/cli/oracles.h"
-#include "harness/cli/power_promise.h"
 #include "harness/cli/proofs.h"
+#include "harness/cli/recalled_run.h"
 #include "harness/cli/run_end.h"
 #include "harness/cli/shell.h"
 #include "harness/defaults.h"
@@ -155,18 +154,6 @@ void add_workload_options(std::vector<std::string>& words, const CheckArguments&
   }
 }
 
-// run.json has only the promise under the planned faults; the system knows the other one.
-void recall_promise_with_power(Results& results, const RunInfo& info, const fs::path& folder) {
-  if (!results.promise.weaker() || results.promise_with_power) return;
-  try {
-    note_promise_with_power(results, *make_system(arguments_of(info, folder).test));
-  } catch (const UsageError& e) {
-    results.warnings.push_back(
-        "any power loss excuses lost writes, since the run's own options are not understood: " +
-        std::string(e.what()));
-  }
-}
-
 // The words that judge `what` like this again.
 std::string again(const CheckArguments& check, const std::string& what) {
   std::vector<std::string> words{"./clew", "check", what};
@@ -214,40 +201,6 @@ void judge_aloud(Results& results, const History& history, const Workload& workl
     std::fprintf(stderr, "clew: %s\n", out_of_memory_message());
 }
 
-// The gates that a run was started with, where its results cannot tell: one that is forgotten
-// would be a pass.
-std::vector<Gate> gates_typed(const RunInfo& info) {
-  const std::string option = "--gate";
-  std::vector<Gate> gates;
-  for (std::size_t i = 0; i < info.argv.size(); ++i) {
-    if (info.argv[i].starts_with(option + "="))
-      gates.push_back(parse_gate(info.argv[i].substr(option.size() + 1)));
-    if (info.argv[i] == option && i + 1 < info.argv.size())
-      gates.push_back(parse_gate(info.argv[i + 1]));
-  }
-  return gates;
-}
-
-// What only the results of the run know: who led, and its gates if they were changed since.
-void take_over(Results& results, const RunInfo& info, const fs::path& file) {
-  std::error_code error;
-  if (!fs::exists(file, error)) {
-    results.gates = gates_typed(info);
-    return;
-  }
-  try {
-    const Results before = results_from_json(read_regular_file(file));
-    results.leaders = before.leaders;
-    results.zero = before.zero;
-    results.promise_with_power = before.promise_with_power;
-    for (const Gate& gate : before.gates) results.gates.push_back(parse_gate(gate.text));
-  } catch (const UsageError& e) {
-    results.warnings.push_back("results.json is damaged: who led is not known (" +
-                               std::string(e.what()) + ")");
-    results.gates = gates_typed(info);
-  }
-}
-
 // Judging has these limits, too.
 ReadLimits limits_of(const CheckOptions& options, const std::stop_token& stop) {
   ReadLimits limits{.memory_bytes = options.memory_bytes, .stop = stop};
@@ -278,8 +231,7 @@ int check_run(const CheckArguments& check, const Voice& voice, const RunDir& dir
   if (file.cut) results.warnings.emplace_back(std::string(cut_warning) + ": the run was killed");
   if (fs::exists(dir.file("schedule.jsonl"), error))
     results.faults = read_journal(dir.file("schedule.jsonl"));
-  take_over(results, info, dir.file("results.json"));
-  recall_promise_with_power(results, info, dir.path());
+  recall_run(results, info, dir.path());
   use_gates(results, check);
   results.check_command = again(check, dir.path().string());
   History history(std::move(file.ops), info.concurrency);
@@ -339,56 +291,6 @@ void refuse_idle_options(const CheckArguments& check, const std::string& path,
       throw UsageError("--gate: " + path + " has no times, so " + gate + " cannot be measured");
 }
 
-// Where the history is invalid only by a value that may have lost its last digits, nobody knows.
-void refuse_violation_by_last_line(const Results& results, std::int64_t invocation,
-                                   std::uint32_t line) {
-  for (const Verdict& verdict : results.verdicts) {
-    const auto has_it = [&](const Counterexample& shown) {
-      return std::any_of(shown.calls.begin(), shown.calls.end(),
-                         [&](const ShownCall& call) { return call.index == invocation; });
-    };
-    if (!verdict.counterexamples.empty() &&
-        std::all_of(verdict.counterexamples.begin(), verdict.counterexamples.end(), has_it))
-      throw UsageError(
-          "line " + std::to_string(line) +
-          ": the violation rests on this last line, which has no newline and may be "
-          "cut inside its value; add the newline if it is whole, else delete the line");
-  }
-}
-
-// The index of the invocation that the history's last event completes.
-std::int64_t last_completed(const History& history) {
-  for (std::size_t i = 0; i < history.ops().size(); ++i)
-    if (history.completion(i) == history.ops().size() - 1) return history.ops()[i].index;
-  return -1;
-}
-
-// Adds what else may explain a violation: a value's type, or an option that was not given.
-void add_hints(Results& results, const History& history, const CheckArguments& check, Tuples tuples,
-               const std::stop_token& stop) {
-  if (results.outcome != Outcome::invalid) return;
-  if (const Verdict& first = results.verdicts.front();
-      first.model == "kv" && !first.counterexamples.empty())
-    if (const std::string note = type_note(first.counterexamples.front(), history); !note.empty())
-      results.sentence += " " + note;
-  if (tuples == Tuples::possible)
-    results.sentence += " If the values are [key value] tuples, add --independent.";
-  if (check.initial ||
-      (!check.workload.empty() && check.workload != "register" && check.workload != "counter"))
-    return;
-  const Limits limits{.memory_bytes = check.check.memory_bytes,
-                      .threads = check.check.threads,
-                      .explaining = check.check.explaining};
-  const auto guess =
-      guess_initial(history, results.verdicts.front(), fail_means_of(check), limits, stop);
-  const std::string value = guess ? to_json(guess->value) : "";
-  if (value.empty() || excerpt(value) != value) return;
-  results.sentence += " With " + value + " as the initial value " +
-                      (guess->explains_all ? "the history" : "this key") +
-                      " is linearizable; if that is how the test starts, add --initial " +
-                      shell_word(value) + ".";
-}
-
 int check_file(const CheckArguments& check, const Voice& voice, const std::string& path,
                const std::stop_token& stop) {
   auto workload = asked_for(check);
@@ -437,7 +339,7 @@ int check_file(const CheckArguments& check, const Voice& voice, const std::strin
       if (doubtful >= 0) refuse_violation_by_last_line(results, doubtful, imported.lines.back());
     });
     if (drains && !results.verdicts.front().exact) results.warnings.emplace_back(drain_warning);
-    add_hints(results, history, check, imported.tuples, stop);
+    add_hints(results, history, check, fail_means_of(check), imported.tuples, stop);
     print_results(results, {}, voice);
     return save_proofs(check, voice, results, path, reference);
   } catch (const std::bad_alloc&) {
