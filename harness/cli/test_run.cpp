@@ -237,8 +237,7 @@ int test_run(const TestArguments& test, const Voice& voice, System& system, cons
     if (test.attach)
       plan.warnings.emplace_back(
           "it ran already, so only its answers were judged: no logs, leaders or members; the keys "
-          "of "
-          "this run, clew-*, are still there");
+          "of this run, clew-*, are still there");
     if (test.schedule.empty()) give_up_impossible_parameters(plan.schedule, *cluster, system);
     recorded = run(plan, *cluster, system, *workload, dir.path(), display, interrupts.load());
   }
