@@ -36,6 +36,8 @@ clew_library(clew_cli
     test_run.cpp
     test_runs.cpp
     status/violation_news.cpp
+    options/access_options.cpp
+    options/keep_options.cpp
   LATER
     bundle.cpp
     catalogue.cpp

@@ -15,6 +15,7 @@
 
 #include "harness/cli/output.h"
 #include "harness/error.h"
+#include "harness/store/compressed_run.h"
 #include "harness/util/fd.h"
 
 namespace clew {
@@ -40,6 +41,8 @@ std::vector<fs::path> files_of(const fs::path& folder) {
   for (const auto& entry : fs::recursive_directory_iterator(folder))
     if (entry.is_regular_file() && !entry.is_symlink())
       files.push_back(fs::relative(entry.path(), folder));
+  // A compressed run has been unpacked.
+  std::erase_if(files, [](const fs::path& file) { return is_archive_name(file.string()); });
   std::sort(files.begin(), files.end());
   return files;
 }

@@ -29,7 +29,9 @@
 #include "harness/net/sha256.h"
 #include "harness/secrets/redact.h"
 #include "harness/store/atomic_file.h"
+#include "harness/store/compressed_run.h"
 #include "harness/store/coverage_file.h"
+#include "harness/store/sparse_file.h"
 #include "harness/store/store.h"
 #include "harness/system.h"
 #include "harness/systems/described/described_system.h"
@@ -133,6 +135,7 @@ FinishedRun one_run(const TestArguments& test, const Voice& voice, System& syste
   const RunInfo info = describe(test, system, spec, argv);
   const std::string settings = shell_command(spec.server_settings);
   const RunDir dir = RunDir::create(test.store, info.name, info.started);
+  const Fd in_progress = lock_run_shared(dir.path());
   write_file_atomically(dir.file("run.json"), run_info_to_json(info));
   if (const std::string kept = description_to_keep(test.system); !kept.empty())
     write_file_atomically(dir.file("system.toml"), kept);
@@ -158,9 +161,25 @@ FinishedRun one_run(const TestArguments& test, const Voice& voice, System& syste
   const bool elsewhere = test.ssh.is_used() || !test.existing.empty();
   const int code = elsewhere ? run_outside(body) : run_in_sandbox({}, body);
   redact_run(dir, voice.report_max_mb * 1'000'000);
+  make_sparse(dir.file("nodes"));
   if (code <= 3)  // Of "1.34.3 on etcd 3.5.16" its own.
     remember_run(info.system, info.system_version.substr(0, info.system_version.find(" on ")));
   return {.exit_code = code, .folder = dir.path()};
+}
+
+// A problem with the store does not change the verdict.
+void prune_job(const TestArguments& test, const Voice& voice) try {
+  const Retention retention = test.keep.retention();
+  const PruneTotals totals = prune_store(
+      {.store = test.store, .job = job_folder(test)}, retention, [](const PruneStep& step) {
+        if (step.action == PruneStep::Action::failed)
+          std::fprintf(stderr, "clew: warning: cannot prune %s: %s\n", step.folder.c_str(),
+                       step.reason.c_str());
+      });
+  if (!voice.quiet && totals.compressed + totals.deleted > 0)
+    std::fprintf(stderr, "clew: %s\n", prune_summary(totals, retention, false).c_str());
+} catch (const std::runtime_error& e) {
+  std::fprintf(stderr, "clew: warning: cannot prune the store: %s\n", e.what());
 }
 
 void prepare(System& system, const TestArguments& test, const Voice& voice) {
@@ -197,6 +216,7 @@ std::unique_ptr<System> checked_system(const TestArguments& test) {
 
 void check_tests(const TestArguments& test, std::uint64_t seed) {
   const auto system = checked_system(test);
+  (void)nodes_with_access(test);
   need_writable_store(fs::path(test.store) / job_folder(test));
   for (int run = 0; run < test.test_count; ++run)
     need_possible_faults(test, *system,
@@ -209,6 +229,7 @@ std::vector<FinishedRun> run_tests(TestArguments test, const Voice& voice,
   Ci ci(test.notify.ci);
   const Nanos finish_limit = test.notify.limit();
   const auto system = checked_system(test);
+  test.existing = nodes_with_access(test);
   redacting_errors([&] { prepare(*system, test, voice); });
   const std::uint64_t seed = test.seed.value_or(random_seed());
   std::vector<FinishedRun> runs;
@@ -226,6 +247,7 @@ std::vector<FinishedRun> run_tests(TestArguments test, const Voice& voice,
     if (!test.notify.on_finish.empty())
       run_on_finish(test.notify.on_finish, finish_of(runs.back().folder, code), finish_limit);
     if (code == 130 || code == 143) break;
+    if (test.keep.is_given()) prune_job(test, voice);
   }
   return runs;
 }
@@ -245,6 +267,7 @@ void repeat_run(TestArguments& test, const RunInfo& run, const fs::path& folder)
   test.same_seed = true;
   test.recorded_settings = run.server_settings;
   test.recorded_calibration = read_coverage_file(folder).calibration;
+  test.keep = {};                            // It could delete the run that is replayed.
   test.notify.on_finish.clear();             // Nobody waits for the news of a replay.
   if (fs::exists(folder / "schedule.toml"))  // A run without faults has none.
     test.schedule = fs::absolute(folder / "schedule.toml").string();

@@ -11,6 +11,8 @@ clew_library(clew_net HOT
     scram.cpp
     sha256.cpp
     wire.cpp
+    resolve.cpp
+    tls_context.cpp
   USES clew_harness
   PRIVATE OpenSSL::SSL OpenSSL::Crypto nghttp2)
 set_source_files_properties(redis_connection.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)  # Its `Broken` is not that of http.cpp.

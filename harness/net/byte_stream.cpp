@@ -1,37 +1,34 @@
 #include "harness/net/byte_stream.h"
 
-#include <poll.h>
-#include <sys/socket.h>
-
 #include <array>
 #include <cerrno>
 #include <ctime>
 
 #include "harness/error.h"
-#include "harness/net/dial.h"
 
 namespace clew {
 
-bool ByteStream::quiet() const {
-  if (!fd_ || taken_ < received_.size()) return false;
-  pollfd entry{.fd = fd_.get(), .events = POLLIN | POLLRDHUP, .revents = 0};
-  return ::poll(&entry, 1, 0) == 0;
+bool ByteStream::quiet() const { return taken_ == received_.size() && wire_.quiet(); }
+
+Fd ByteStream::take_socket() {
+  if (taken_ < received_.size()) throw Broken{malformed_response};
+  return wire_.take_socket();
 }
 
-void ByteStream::await(short events, Deadline deadline) const {
-  if (!await_socket(fd_, events, deadline)) throw Broken{"timed out"};
+void ByteStream::await(Deadline deadline) const {
+  if (!wire_.await(deadline)) throw Broken{"timed out"};
 }
 
 void ByteStream::send(std::string_view bytes, Deadline deadline) {
   while (!bytes.empty()) {
-    const ssize_t n = ::send(fd_.get(), bytes.data(), bytes.size(), MSG_NOSIGNAL);
+    const ssize_t n = wire_.send(bytes);
     if (n >= 0) {
       sent_ += static_cast<std::size_t>(n);
       bytes.remove_prefix(static_cast<std::size_t>(n));
     } else if (errno == EAGAIN) {
-      await(POLLOUT, deadline);
+      await(deadline);
     } else if (errno != EINTR) {
-      throw Broken{errno_text("send", errno)};
+      throw Broken{wire_.error_or(errno_text("send", errno))};
     }
   }
 }
@@ -41,16 +38,16 @@ void ByteStream::receive(Deadline deadline) {
   taken_ = 0;
   std::array<char, 4096> bytes;
   for (;;) {
-    const ssize_t n = ::recv(fd_.get(), bytes.data(), bytes.size(), 0);
+    const ssize_t n = wire_.recv(bytes.data(), bytes.size());
     if (n > 0) {
       received_.append(bytes.data(), static_cast<std::size_t>(n));
       return;
     }
-    if (n == 0) throw Broken{"connection closed before the response"};
+    if (n == 0) throw Broken{wire_.error_or("connection closed before the response")};
     if (errno == EAGAIN) {
-      await(POLLIN, deadline);
+      await(deadline);
     } else if (errno != EINTR) {
-      throw Broken{errno_text("recv", errno)};
+      throw Broken{wire_.error_or(errno_text("recv", errno))};
     }
   }
 }

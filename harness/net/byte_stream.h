@@ -7,7 +7,7 @@
 
 #include "harness/clock.h"
 #include "harness/net/protocol_error.h"
-#include "harness/util/fd.h"
+#include "harness/net/wire.h"
 
 namespace clew {
 
@@ -19,12 +19,15 @@ class ByteStream {
     std::string why{};  // "timed out", "connection closed before the answer"
   };
 
-  ByteStream() = default;                             // Closed.
-  explicit ByteStream(Fd fd) : fd_(std::move(fd)) {}  // Connected and non-blocking.
+  ByteStream() = default;                                     // Closed.
+  explicit ByteStream(Wire wire) : wire_(std::move(wire)) {}  // Connected and non-blocking.
 
   // Open, and nothing came that nobody asked for: between two requests a sound connection is so.
   bool quiet() const;
-  explicit operator bool() const { return static_cast<bool>(fd_); }
+  explicit operator bool() const { return static_cast<bool>(wire_); }
+  const Wire& wire() const { return wire_; }
+  // For a protocol that starts TLS after a greeting. Throws Broken if bytes have not been taken.
+  Fd take_socket();
 
   void send(std::string_view bytes, Deadline deadline);
   // How many bytes have left, of all that was to be sent.
@@ -37,10 +40,10 @@ class ByteStream {
   std::string take_line(Deadline deadline) { return take_until("\r\n", deadline); }
 
  private:
-  void await(short events, Deadline deadline) const;
+  void await(Deadline deadline) const;
   void receive(Deadline deadline);
 
-  Fd fd_{};
+  mutable Wire wire_{};  // Under TLS, quiet() reads ahead.
   std::size_t sent_ = 0;
   std::string received_{};  // And not taken yet.
   std::size_t taken_ = 0;   // Of received_.

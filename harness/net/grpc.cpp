@@ -44,8 +44,8 @@ void need_success(ssize_t code) {
 
 class GrpcConnection::Session {
  public:
-  Session(Fd socket, std::string authority)
-      : stream_(std::move(socket)), authority_(std::move(authority)) {
+  Session(Wire wire, std::string authority)
+      : stream_(std::move(wire)), authority_(std::move(authority)) {
     nghttp2_session_callbacks* callbacks = nullptr;
     const int made = nghttp2_session_callbacks_new(&callbacks);
     CLEW_CHECK(made == 0);
@@ -64,11 +64,12 @@ class GrpcConnection::Session {
   Session(const Session&) = delete;
   Session& operator=(const Session&) = delete;
 
-  GrpcResult call(std::string_view method, std::string_view request, Deadline deadline) {
+  GrpcResult call(std::string_view method, std::string_view request, Deadline deadline,
+                  std::string_view authorization) {
     const std::size_t sent_before = stream_.sent();
     try {
       while (!stream_.quiet()) receive(deadline);  // A ping, or the server's goodbye.
-      submit(method, request);
+      submit(method, request, authorization);
       while (!call_.closed) {
         // Answers to pings go with the next request: a frame less for each call.
         if (call_.sent < call_.request.size()) send(deadline);
@@ -97,19 +98,20 @@ class GrpcConnection::Session {
     bool closed = false;
   };
 
-  void submit(std::string_view method, std::string_view request) {
+  void submit(std::string_view method, std::string_view request, std::string_view authorization) {
     if (nghttp2_session_check_request_allowed(http2_) == 0)
       throw ByteStream::Broken{"the server takes no more requests"};
     call_ = {.request = message_prefix(request.size()).append(request)};
     const std::array fields{header_field(":method", "POST"),
-                            header_field(":scheme", "http"),
+                            header_field(":scheme", stream_.wire().uses_tls() ? "https" : "http"),
                             header_field(":path", method),
                             header_field(":authority", authority_),
                             header_field("content-type", "application/grpc"),
-                            header_field("te", "trailers")};
+                            header_field("te", "trailers"),
+                            header_field("authorization", authorization)};
+    const std::size_t count = fields.size() - (authorization.empty() ? 1 : 0);
     const nghttp2_data_provider body{.source = {}, .read_callback = on_room};
-    call_.stream =
-        nghttp2_submit_request(http2_, nullptr, fields.data(), fields.size(), &body, nullptr);
+    call_.stream = nghttp2_submit_request(http2_, nullptr, fields.data(), count, &body, nullptr);
     need_success(call_.stream);
   }
 
@@ -150,7 +152,8 @@ class GrpcConnection::Session {
       const char type = bytes[type_at - received_];
       if (type != NGHTTP2_SETTINGS && type != NGHTTP2_GOAWAY)
         throw ByteStream::Broken{std::string(malformed_response) +
-                                 ": the server does not support gRPC without TLS"};
+                                 ": the server does not support gRPC" +
+                                 (stream_.wire().uses_tls() ? "" : " without TLS")};
     }
     received_ += bytes.size();
   }
@@ -208,15 +211,15 @@ class GrpcConnection::Session {
   bool usable_ = true;
 };
 
-GrpcConnection::GrpcConnection(Fd socket, std::string authority)
-    : session_(std::make_unique<Session>(std::move(socket), std::move(authority))) {}
+GrpcConnection::GrpcConnection(Wire wire, std::string authority)
+    : session_(std::make_unique<Session>(std::move(wire), std::move(authority))) {}
 
 GrpcConnection::~GrpcConnection() = default;
 
 GrpcResult GrpcConnection::call(std::string_view method, std::string_view request,
-                                Deadline deadline) {
+                                Deadline deadline, std::string_view authorization) {
   if (!session_) return {.fate = HttpResult::Fate::not_sent, .error = "connection closed"};
-  GrpcResult result = session_->call(method, request, deadline);
+  GrpcResult result = session_->call(method, request, deadline, authorization);
   if (!session_->is_usable()) session_.reset();
   return result;
 }

@@ -19,17 +19,18 @@ struct GrpcResult {
   bool ok() const { return fate == HttpResult::Fate::answered && code == 0; }
 };
 
-// Unary gRPC calls without TLS, one at a time. A call goes out at most once: unlike gRPC's own
+// Unary gRPC calls, one at a time. A call goes out at most once: unlike gRPC's own
 // library this neither retries nor dials, and it has no threads.
 class GrpcConnection {
  public:
-  GrpcConnection(Fd socket, std::string authority);  // Connected and non-blocking.
+  GrpcConnection(Wire wire, std::string authority);
   ~GrpcConnection();
 
   // `method`: "/etcdserverpb.KV/Put". A call that times out at a server which shows life is
   // cancelled, and the connection kept. After any other call without an answer, or once the server
-  // has closed the connection, all calls are `not_sent`.
-  GrpcResult call(std::string_view method, std::string_view request, Deadline deadline);
+  // has closed the connection, all calls are `not_sent`. `authorization` is that header's value.
+  GrpcResult call(std::string_view method, std::string_view request, Deadline deadline,
+                  std::string_view authorization = {});
 
  private:
   class Session;

@@ -32,7 +32,7 @@ void write_all(Wire& wire, std::string_view bytes, Deadline deadline, std::size_
     } else if (errno == EAGAIN || errno == EWOULDBLOCK) {
       if (!wire.await(deadline)) throw Broken{"timed out while sending"};
     } else if (errno != EINTR) {
-      throw Broken{errno_text("send", errno)};
+      throw Broken{wire.error_or(errno_text("send", errno))};
     }
   }
 }
@@ -113,7 +113,7 @@ class ResponseReader {
       if (errno == EAGAIN || errno == EWOULDBLOCK) {
         if (!wire_.await(deadline_)) throw Broken{"timed out waiting for the response"};
       } else if (errno != EINTR) {
-        throw Broken{errno_text("recv", errno)};
+        throw Broken{wire_.error_or(errno_text("recv", errno))};
       }
     }
   }
@@ -280,7 +280,7 @@ HttpResult HttpConnection::exchange(std::string_view request, Deadline deadline,
   std::size_t written = 0;
   HttpResult result;
   try {
-    if (!wire.quiet()) throw Broken{"the server had closed the connection"};
+    if (!wire.quiet()) throw Broken{wire.error_or("the server had closed the connection")};
     if (left(deadline) == Nanos{0}) throw Broken{"no time left to send"};
     write_all(wire, request, deadline, written);
     ResponseReader reader(wire, limits_, deadline, on_piece, tell_headers);

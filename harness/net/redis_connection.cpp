@@ -73,7 +73,7 @@ RedisResult RedisConnection::ask(const std::vector<std::string>& words, Deadline
   // Moved out: unless the answer is whole, the connection closes when this returns, so that a late
   // answer cannot be taken for the next command's.
   ByteStream stream = std::exchange(stream_, {});
-  if (!stream.quiet()) return {.error = "the server closed the connection"};
+  if (!stream.quiet()) return {.error = stream.wire().error_or("the server closed the connection")};
   const std::size_t before = stream.sent();
   try {
     stream.send(command_of(words), deadline);

@@ -34,7 +34,7 @@ struct RedisResult {
 // One connection: one command at a time, never sent twice.
 class RedisConnection {
  public:
-  explicit RedisConnection(Fd fd) : stream_(std::move(fd)) {}  // Connected and non-blocking.
+  explicit RedisConnection(Wire wire) : stream_(std::move(wire)) {}
 
   RedisResult ask(const std::vector<std::string>& words, Deadline deadline);
   // False once an answer is missing, or the server closed it.

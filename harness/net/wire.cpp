@@ -11,6 +11,7 @@
 
 #include "harness/error.h"
 #include "harness/net/dial.h"
+#include "harness/net/tls_context.h"
 
 namespace clew {
 namespace {
@@ -29,10 +30,12 @@ int read_below(BIO* bio, char* to, int size) {
   BIO_clear_retry_flags(bio);
   const ssize_t n = ::recv(fd_below(bio), to, static_cast<std::size_t>(size), 0);
   if (n < 0 && (errno == EAGAIN || errno == EINTR)) BIO_set_retry_read(bio);
+  if (n == 0) BIO_set_flags(bio, BIO_FLAGS_IN_EOF);
   return static_cast<int>(n);
 }
 
-long control_below(BIO* /*bio*/, int command, long /*number*/, void* /*pointer*/) {
+long control_below(BIO* bio, int command, long /*number*/, void* /*pointer*/) {
+  if (command == BIO_CTRL_EOF) return BIO_test_flags(bio, BIO_FLAGS_IN_EOF) != 0 ? 1 : 0;
   return command == BIO_CTRL_FLUSH ? 1 : 0;
 }
 
@@ -48,26 +51,12 @@ const BIO_METHOD* socket_without_sigpipe() {
   return method;
 }
 
-SSL_CTX* client_context() {
-  static SSL_CTX* const context = [] {
-    SSL_CTX* made = SSL_CTX_new(TLS_client_method());
-    if (made == nullptr) throw HarnessError("no TLS from OpenSSL");
-    SSL_CTX_set_verify(made, SSL_VERIFY_NONE, nullptr);
-    SSL_CTX_set_mode(made, SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
-    // HTTP itself tells whether an answer is whole.
-    SSL_CTX_set_options(made, SSL_OP_IGNORE_UNEXPECTED_EOF);
-    return made;
-  }();
-  return context;
-}
-
 }  // namespace
 
 struct Wire::Tls {
-  explicit Tls(int socket) : fd(socket), ssl(SSL_new(client_context())) {
+  Tls(int socket, SSL* session) : fd(socket), ssl(session) {
     BIO* below = BIO_new(socket_without_sigpipe());
-    if (ssl == nullptr || below == nullptr) {
-      BIO_free(below);
+    if (below == nullptr) {
       SSL_free(ssl);
       throw HarnessError("no TLS session from OpenSSL");
     }
@@ -80,8 +69,9 @@ struct Wire::Tls {
   Tls& operator=(const Tls&) = delete;
 
   // What poll() is to wait for after a call that returned `result`; 0: it has failed for good.
-  short wanted(int result) const {
+  short wanted(int result) {
     const int error = SSL_get_error(ssl, result);
+    if (error == SSL_ERROR_SSL && failure.empty()) failure = tls_error_of(ssl);
     return error == SSL_ERROR_WANT_READ    ? short{POLLIN}
            : error == SSL_ERROR_WANT_WRITE ? short{POLLOUT}
                                            : short{0};
@@ -89,6 +79,7 @@ struct Wire::Tls {
 
   int fd;
   SSL* ssl;
+  std::string failure{};  // The first one of TLS itself.
 };
 
 Wire::Wire() = default;
@@ -98,15 +89,27 @@ Wire& Wire::operator=(Wire&& other) noexcept = default;
 Wire::~Wire() = default;
 
 Wire Wire::under_tls(Fd fd, Deadline deadline, std::string& why) {
+  Wire wire = under_tls(std::move(fd), TlsContext::unverified(), "", "", deadline, why);
+  if (!wire && why.starts_with(tls_failed)) why = "no TLS with the server";
+  return wire;
+}
+
+Wire Wire::under_tls(Fd fd, const TlsContext& context, const std::string& host,
+                     const std::string& protocol, Deadline deadline, std::string& why) {
   Wire wire(std::move(fd));
-  wire.tls_ = std::make_unique<Tls>(wire.fd_.get());
+  wire.tls_ = std::make_unique<Tls>(wire.fd_.get(), context.new_session(host, protocol));
   for (;;) {
     ERR_clear_error();
     const int result = SSL_connect(wire.tls_->ssl);
     if (result == 1) return wire;
     wire.awaited_ = wire.tls_->wanted(result);
-    why = wire.awaited_ == 0 ? "no TLS with the server" : "timed out before TLS was agreed on";
-    if (wire.awaited_ == 0 || !wire.await(deadline)) return {};
+    if (wire.awaited_ != 0 && wire.await(deadline)) continue;
+    why = wire.awaited_ != 0
+              ? "timed out before TLS was agreed on"
+              : wire.error_or(std::string(tls_failed) +
+                              ": the server closed the connection during the handshake; does it "
+                              "use TLS on this port?");
+    return {};
   }
 }
 
@@ -120,6 +123,8 @@ ssize_t Wire::send(std::string_view bytes) {
   const int result = SSL_write_ex(tls_->ssl, bytes.data(), bytes.size(), &written);
   if (result == 1) return static_cast<ssize_t>(written);
   awaited_ = tls_->wanted(result);
+  // In TLS 1.3 a server rejects a client certificate after the handshake. Its alert says why.
+  if (awaited_ == 0) quiet();
   errno = awaited_ != 0 ? EAGAIN : EPIPE;
   return -1;
 }
@@ -138,6 +143,12 @@ ssize_t Wire::recv(char* to, std::size_t size) {
   errno = awaited_ != 0 ? EAGAIN : ECONNRESET;
   return -1;
 }
+
+std::string Wire::error_or(const std::string& otherwise) const {
+  return tls_ && !tls_->failure.empty() ? tls_->failure : otherwise;
+}
+
+Fd Wire::take_socket() { return tls_ ? Fd() : std::move(fd_); }
 
 bool Wire::await(Deadline deadline) const { return await_socket(fd_, awaited_, deadline); }
 

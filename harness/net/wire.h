@@ -12,6 +12,8 @@
 
 namespace clew {
 
+class TlsContext;
+
 // A connected, non-blocking socket, as it is or under TLS.
 class Wire {
  public:
@@ -25,8 +27,16 @@ class Wire {
   // has gone out then. Nobody's certificate is checked: clew asks servers that it has started
   // itself, in a network of its own.
   static Wire under_tls(Fd fd, Deadline deadline, std::string& why);
+  // The same with the verification and the client certificate of `context`; see its new_session().
+  static Wire under_tls(Fd fd, const TlsContext& context, const std::string& host,
+                        const std::string& protocol, Deadline deadline, std::string& why);
 
   explicit operator bool() const { return static_cast<bool>(fd_); }
+  bool uses_tls() const { return tls_ != nullptr; }
+  // The error of TLS itself, if a call has failed by one.
+  std::string error_or(const std::string& otherwise) const;
+  // For a protocol that starts TLS later. The wire is closed afterwards.
+  Fd take_socket();
 
   // Like ::send() and ::recv(): how many bytes, or -1 and errno; after EAGAIN await(), then call
   // again with the same bytes. What the server did not get whole it cannot read, under TLS either.

@@ -15,6 +15,12 @@ clew_library(clew_store HOT
     regular_file.cpp
     replica_journal.cpp
     store.cpp
+
+    compressed_run.cpp
+    retention.cpp
+    sparse_file.cpp
+    stored_runs.cpp
+    tar_file.cpp
   USES clew_harness
-  PRIVATE simdjson::simdjson ZLIB::ZLIB)
+  PRIVATE LibArchive::LibArchive simdjson::simdjson ZLIB::ZLIB)
 set_source_files_properties(event_reader.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)  # Its private names are common words.

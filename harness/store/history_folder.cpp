@@ -3,6 +3,7 @@
 #include <string>
 
 #include "harness/error.h"
+#include "harness/store/compressed_run.h"
 
 namespace clew {
 
@@ -28,6 +29,9 @@ std::optional<std::filesystem::path> history_file_named(const std::filesystem::p
   if (input == "-") return input;
   if (std::filesystem::is_directory(input, error)) return foreign_history_in(input);
   if (std::filesystem::exists(input, error)) return input;
+  if (input.filename() == "history.jsonl" &&
+      std::filesystem::exists(input.parent_path() / recording_archive, error))
+    return open_run_folder(std::filesystem::absolute(input).parent_path()) / input.filename();
   return foreign_history_in(store / input);
 }
 

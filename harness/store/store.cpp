@@ -2,6 +2,7 @@
 
 #include "harness/error.h"
 #include "harness/store/atomic_file.h"
+#include "harness/store/compressed_run.h"
 #include "harness/store/regular_file.h"
 #include "harness/value.h"
 
@@ -172,7 +173,7 @@ RunDir RunDir::open(const fs::path& store, const std::string& given) {
     if (!fs::is_directory(path, error)) continue;
     const fs::path real = fs::canonical(path, error);
     if (fs::exists(real / "run.json", error) || fs::exists(real / "history.jsonl", error))
-      return RunDir(real);
+      return RunDir(open_run_folder(real));
     if (found.empty()) found = path.string();
   }
   if (!found.empty())

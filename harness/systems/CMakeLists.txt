@@ -12,7 +12,9 @@ clew_library(clew_system_tools
     stored_value.cpp
     txn_parts.cpp
     txn_steps.cpp
-  USES clew_fetch clew_net clew_node
+    access.cpp
+    client_connection.cpp
+  USES clew_fetch clew_net clew_node clew_secrets
   PRIVATE nlohmann_json::nlohmann_json)
 # Their `Kind` is an operation's, that of servers.cpp a server's.
 set_source_files_properties(servers.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

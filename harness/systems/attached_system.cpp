@@ -3,7 +3,10 @@
 #include <algorithm>
 
 #include "harness/error.h"
-#include "harness/systems/existing_cluster.h"
+#include "harness/systems/access.h"
+#include "harness/systems/client_connection.h"
+#include "harness/systems/described/has_description.h"
+#include "harness/systems/described/redacting_client.h"
 #include "harness/systems/readiness.h"
 
 namespace clew {
@@ -23,16 +26,34 @@ class AttachedSystem final : public System {
   void await_ready(Cluster& cluster, Deadline deadline) override {
     // Nothing starts up: a wrong address need not cost a minute.
     if (!attached_) deadline = std::min(deadline, Clock::now() + 2 * patience);
-    await_readiness(cluster, name_, deadline, [&] { return find_obstacle(cluster); });
+    await_readiness(cluster, name_, deadline, [&] { return redacted(find_obstacle(cluster)); });
   }
 
   std::unique_ptr<Client> connect(Cluster& cluster, const Node& node) override {
     return dynamic_cast<const ExistingCluster&>(cluster).with_fresh_keys(
-        system_->connect(cluster, node));
+        std::make_unique<RedactingClient>(system_->connect(cluster, node)));
   }
 
  private:
   static constexpr std::chrono::seconds patience{5};
+
+  // A handshake and a login may take longer than the read timeout.
+  std::string probe(Cluster& cluster, const Node& node, const Op& op, Deadline deadline) {
+    const std::unique_ptr<Client> client = connect(cluster, node);
+    client->lift_read_timeout();
+    return client->invoke(op, deadline).error;
+  }
+
+  // Credentials may allow only reads. Deleting a key that does not exist changes nothing.
+  void need_write_access(Cluster& cluster, const Node& node, Deadline deadline) {
+    const NodeAccess* access = access_to(cluster, node);
+    const std::vector<std::string> verbs = speaks();
+    if (access != nullptr && (access->tls || access->credentials.any()) &&
+        dynamic_cast<const HasDescription*>(system_.get()) == nullptr &&
+        std::find(verbs.begin(), verbs.end(), "write") != verbs.end())
+      throw_if_access_denied(cluster, node,
+                             probe(cluster, node, {.f = "write", .key = "ready"}, deadline));
+  }
 
   // Empty when all is well: each node serves a read.
   std::string find_obstacle(Cluster& cluster) {
@@ -42,8 +63,9 @@ class AttachedSystem final : public System {
       const Deadline soon = Clock::now() + patience;
       std::string why =
           attached_ ? "" : dynamic_cast<Attachable&>(*system_).attach(cluster, node, soon);
-      if (why.empty() && reads)
-        why = connect(cluster, node)->invoke({.f = "read", .key = "ready"}, soon).error;
+      if (why.empty() && reads) why = probe(cluster, node, {.f = "read", .key = "ready"}, soon);
+      if (!attached_) throw_if_access_denied(cluster, node, why);
+      if (!attached_ && why.empty()) need_write_access(cluster, node, soon);
       if (!why.empty()) return node.name + " serves no client: " + why;
     }
     attached_ = true;

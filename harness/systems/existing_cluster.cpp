@@ -10,6 +10,7 @@
 
 #include "harness/error.h"
 #include "harness/net/dial.h"
+#include "harness/net/resolve.h"
 
 namespace clew {
 namespace {
@@ -88,16 +89,15 @@ std::string drawn_prefix() {
   return digits.data();
 }
 
-}  // namespace
-
-std::optional<ExistingNode> parse_existing_node(const std::string& text) {
+std::optional<ExistingNode> parse_host_and_port(const std::string& text) {
   const std::size_t bracket = text.starts_with('[') ? text.find(']') : text.npos;
   const bool v6 = bracket != text.npos || std::count(text.begin(), text.end(), ':') > 1;
   const std::size_t colon = std::min(v6 ? text.find(':', bracket) : text.find(':'), text.size());
   ExistingNode out{.address =
                        bracket == text.npos ? text.substr(0, colon) : text.substr(1, bracket - 1)};
   in6_addr parsed{};
-  bool good = ::inet_pton(v6 ? AF_INET6 : AF_INET, out.address.c_str(), &parsed) == 1 &&
+  bool good = (::inet_pton(v6 ? AF_INET6 : AF_INET, out.address.c_str(), &parsed) == 1 ||
+               (!v6 && is_host_name(out.address))) &&
               (bracket == text.npos || colon == std::min(bracket + 1, text.size()));
   if (colon < text.size()) {
     const char* const end = text.data() + text.size();
@@ -105,6 +105,20 @@ std::optional<ExistingNode> parse_existing_node(const std::string& text) {
     good = good && error == std::errc{} && stop == end && out.port != 0;
   }
   return good ? std::optional(out) : std::nullopt;
+}
+
+}  // namespace
+
+std::optional<ExistingNode> parse_existing_node(const std::string& text) {
+  const bool https = text.starts_with("https://");
+  if (!https && !text.starts_with("http://")) return parse_host_and_port(text);
+  std::string rest = text.substr(text.find("//") + 2);
+  if (rest.ends_with('/')) rest.pop_back();
+  std::optional<ExistingNode> node = parse_host_and_port(rest);
+  if (!node) return node;
+  node->scheme = https ? UrlScheme::https : UrlScheme::http;
+  if (node->port == 0) node->port = https ? 443 : 80;
+  return node;
 }
 
 ExistingCluster::ExistingCluster(std::vector<ExistingNode> nodes,
@@ -118,6 +132,7 @@ ExistingCluster::ExistingCluster(std::vector<ExistingNode> nodes,
     nodes_.push_back({.id = id,
                       .name = machine != nullptr ? machine->name : "n" + std::to_string(id),
                       .address = each.address});
+    routes_.emplace_back().addresses = resolve_host(each.address);
     machines_.push_back(std::make_unique<UntouchedMachine>(folder / nodes_.back().name));
   }
 }
@@ -136,15 +151,33 @@ std::unique_ptr<Client> ExistingCluster::with_fresh_keys(std::unique_ptr<Client>
   return std::make_unique<FreshKeys>(key_prefix_, std::move(client));
 }
 
+std::string ExistingCluster::authority(const Node& node, std::uint16_t port) const {
+  const ExistingNode& given = given_.at(index_of(node));
+  if (given.port != 0) port = given.port;
+  if (port == 0) port = last_port(node);
+  return url_host(given.address) + (port == 0 ? "" : ":" + std::to_string(port));
+}
+
+// A host name may have addresses on which nobody listens, such as ::1 for localhost.
 Fd ExistingCluster::dial(const Node& node, std::uint16_t port, Deadline deadline,
                          std::string& why) {
-  const ExistingNode& given = given_.at(static_cast<std::size_t>(node.id - 1));
+  const ExistingNode& given = given_.at(index_of(node));
   if (given.port != 0) port = given.port;
+  Route& route = routes_.at(index_of(node));
+  route.last_port = port;
+  const std::size_t count = route.addresses.size();
+  const std::size_t first = route.preferred;
   int error = 0;
-  Fd socket = dial_tcp(given.address, port, deadline, error);
-  if (!socket)
-    why = errno_text("connect(" + given.address + ":" + std::to_string(port) + ")", error);
-  return socket;
+  for (std::size_t i = 0; i < count; ++i) {
+    const std::size_t next = (first + i) % count;
+    const Deadline share = Clock::now() + left(deadline) / static_cast<int>(count - i);
+    if (Fd socket = dial_tcp(route.addresses[next], port, share, error)) {
+      route.preferred = next;
+      return socket;
+    }
+  }
+  why = errno_text("connect(" + given.address + ":" + std::to_string(port) + ")", error);
+  return {};
 }
 
 }  // namespace clew

@@ -9,14 +9,20 @@ namespace clew {
 std::optional<HttpConnection> NodeHttp::dial(Deadline deadline, std::string& why) {
   Fd socket = cluster_.dial(node_, port_, deadline, why);
   if (!socket) return std::nullopt;
-  Wire wire = tls_ == Tls::yes ? Wire::under_tls(std::move(socket), deadline, why)
-                               : Wire(std::move(socket));
+  Wire wire = tls_ == Tls::yes && access_ == nullptr
+                  ? Wire::under_tls(std::move(socket), deadline, why)
+                  : secure_client(cluster_, node_, std::move(socket), "http/1.1", deadline, why);
   if (!wire) return std::nullopt;
-  return HttpConnection(std::move(wire), url_host(node_.address) + ":" + std::to_string(port_));
+  return HttpConnection(std::move(wire), authority_of(cluster_, node_, port_));
+}
+
+HttpResult NodeHttp::send(const HttpRequest& request, Deadline deadline) {
+  return access_ == nullptr ? send_as_is(request, deadline)
+                            : send_as_is(with_access(request, *access_), deadline);
 }
 
 // A connection that turns out to be closed before a byte was sent is replaced once.
-HttpResult NodeHttp::send(const HttpRequest& request, Deadline deadline) {
+HttpResult NodeHttp::send_as_is(const HttpRequest& request, Deadline deadline) {
   HttpResult result{.fate = HttpResult::Fate::not_sent};
   if (connection_ && connection_->open()) {
     result = connection_->send(request, deadline);
@@ -30,7 +36,9 @@ HttpResult NodeHttp::stream(const HttpRequest& request, Deadline deadline,
                             const std::function<void(std::string_view)>& on_piece) {
   HttpResult result{.fate = HttpResult::Fate::not_sent};
   auto connection = dial(deadline, result.error);
-  return connection ? connection->stream(request, deadline, on_piece) : result;
+  if (!connection) return result;
+  return connection->stream(access_ == nullptr ? request : with_access(request, *access_), deadline,
+                            on_piece);
 }
 
 HttpResult NodeHttp::stream_lines(const HttpRequest& request, Deadline deadline,

@@ -9,6 +9,7 @@
 
 #include "harness/cluster.h"
 #include "harness/net/http.h"
+#include "harness/systems/client_connection.h"
 
 namespace clew {
 
@@ -19,7 +20,11 @@ enum class Tls : std::uint8_t { no, yes };
 class NodeHttp {
  public:
   NodeHttp(Cluster& cluster, Node node, std::uint16_t port, Tls tls = Tls::no)
-      : cluster_(cluster), node_(std::move(node)), port_(port), tls_(tls) {}
+      : cluster_(cluster),
+        node_(std::move(node)),
+        port_(port),
+        tls_(tls),
+        access_(access_to(cluster, node_)) {}
 
   // The request goes out at most once, whatever happens: see HttpResult::Fate.
   HttpResult send(const HttpRequest& request, Deadline deadline);
@@ -31,12 +36,14 @@ class NodeHttp {
                           const std::function<void(const std::string&)>& on_line);
 
  private:
+  HttpResult send_as_is(const HttpRequest& request, Deadline deadline);
   std::optional<HttpConnection> dial(Deadline deadline, std::string& why);
 
   Cluster& cluster_;
   const Node node_;
   const std::uint16_t port_;
-  const Tls tls_;
+  const Tls tls_;  // Unverified, for servers that clew started. `access_` overrides it.
+  const NodeAccess* access_;
   std::optional<HttpConnection> connection_;
 };
 

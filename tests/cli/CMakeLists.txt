@@ -54,3 +54,17 @@ clew_test(clew_minimize_search_tests UNIT SOURCES minimize_search_test.cpp LIBS 
 clew_test(clew_published_bug_tests SOURCES published_bug_test.cpp LIBS clew_base clew_bugs)
 target_compile_definitions(clew_published_bug_tests PRIVATE CLEW_BINARY="$<TARGET_FILE:clew>")
 add_dependencies(clew_published_bug_tests clew)
+
+# Suites in Python, which cost no compilation.
+find_package(Python3 REQUIRED COMPONENTS Interpreter)
+function(clew_script_test group script suite)
+  add_test(NAME ${group}.${suite} COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/${script} ${suite})
+  set_tests_properties(${group}.${suite} PROPERTIES
+    TIMEOUT 600 SKIP_RETURN_CODE 77 ENVIRONMENT CLEW_BINARY=${PROJECT_BINARY_DIR}/clew ${ARGN})
+endfunction()
+clew_script_test(Prune prune_test.py Compression)
+clew_script_test(Prune prune_test.py Retention)
+clew_script_test(Prune prune_test.py Runs LABELS whole RESOURCE_LOCK cluster)
+foreach(suite Mock Etcd Consul)
+  clew_script_test(Access access_test.py ${suite} LABELS whole RESOURCE_LOCK cluster)
+endforeach()

@@ -17,9 +17,9 @@ namespace {
 namespace fs = std::filesystem;
 
 const std::vector<std::string> commands = {
-    "test",         "check", "test-all", "replay",   "convert",  "export",
-    "report",       "list",  "doctor",   "serve",    "manual",   "completion",
-    "client-check", "new",   "collect",  "minimize", "reproduce"};
+    "test",    "check",    "test-all",  "replay", "convert",    "export",       "report",
+    "list",    "doctor",   "serve",     "manual", "completion", "client-check", "new",
+    "collect", "minimize", "reproduce", "prune",  "certify"};
 
 CommandResult run(const std::vector<std::string>& words, const fs::path& folder) {
   return run_command(words, Clock::now() + std::chrono::seconds(60), folder);

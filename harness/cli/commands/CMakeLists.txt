@@ -12,6 +12,7 @@ clew_library(clew_commands PLUGINS
     manual_command.cpp
     minimize_command.cpp
     new_command.cpp
+    prune_command.cpp
     replay_command.cpp
     report_command.cpp
     reproduce_command.cpp

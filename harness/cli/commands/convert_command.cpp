@@ -5,6 +5,7 @@
 #include "harness/cli/output.h"
 #include "harness/cli/subcommand.h"
 #include "harness/error.h"
+#include "harness/store/compressed_run.h"
 #include "harness/store/history_folder.h"
 #include "harness/store/input.h"
 #include "harness/util/memory_guard.h"
@@ -20,7 +21,11 @@ Format format_named(const std::string& name) {
 
 std::string file_to_convert(const std::filesystem::path& input) {
   std::error_code error;
-  if (input == "-" || !std::filesystem::is_directory(input, error)) return input;
+  if (input == "-") return input;
+  if (!std::filesystem::is_directory(input, error))
+    return history_file_named(input, {}).value_or(input);
+  if (std::filesystem::exists(input / recording_archive, error))
+    return open_run_folder(input) / "history.jsonl";
   if (std::filesystem::exists(input / "history.jsonl", error)) return input / "history.jsonl";
   return foreign_history_in(input).value_or(input);
 }

@@ -38,7 +38,7 @@ class TestCommand final : public Subcommand, public TestArguments {
     options.group();
     options.flag(
         "--existing", attach,
-        "test a running cluster at --nodes 10.0.0.7,10.0.0.8:4000; nothing is started or wiped");
+        "test a running cluster at --nodes a.example,10.0.0.8:4000; nothing is started or wiped");
     options.add("--concurrency", &concurrency_, "COUNT",
                 "the number of clients; 3n is three per node. The default load has "
                 "more, for etcd up to 21n: see --print-config");
@@ -97,6 +97,10 @@ class TestCommand final : public Subcommand, public TestArguments {
         "--capture", capture,
         "on a violation, write the last 10 s of the lab's traffic to nodes/capture.pcapng");
     limits_.declare(options);
+    add_access_options(options, access);
+    keep.declare(options,
+                 "after each run, compress the job's older runs and delete those beyond a count, "
+                 "an age or a size, as clew prune does: 20, 30d, 5GB, or all to delete none");
     add_notify(options, notify);
     options.add_report_size();
     options.add_progress();
@@ -120,6 +124,7 @@ class TestCommand final : public Subcommand, public TestArguments {
     versions = word.versions;
     system_options = options.plugins.of(system_owner(system));
     leave_alone_what_runs(*this, nodes_, options);
+    check_access_options(*this);
     need_one_node_of_one_server(*this, options);
     if (options.given("--concurrency"))
       concurrency = parse_concurrency(concurrency_, static_cast<int>(nodes.size()));
@@ -129,6 +134,7 @@ class TestCommand final : public Subcommand, public TestArguments {
     op_timeout = need_duration("--op-timeout", op_timeout_);
     if (!seed_.empty()) seed = need_seed("--seed", seed_);
     (void)parse_gates(gates);
+    (void)keep.retention();
     check = limits_.limits();
     if (const std::string& job = TestArguments::name;
         job.find('/') != job.npos || job == "." || job == "..")

@@ -2,13 +2,23 @@
 
 #include <sstream>
 
+#include "harness/cli/options/chosen_system.h"
 #include "harness/error.h"
 #include "harness/fault_effects.h"
+#include "harness/system.h"
+#include "harness/systems/access.h"
 #include "harness/systems/described/described_system.h"
 #include "nemesis/schedule/schedule.h"
 
 namespace clew {
 namespace {
+
+bool configures_server(const TestArguments& test) {
+  const auto system =
+      SystemRegistry::instance().find("system", test.system).make(expanded_options(test));
+  const auto* support = dynamic_cast<const SupportsAccess*>(system.get());
+  return support != nullptr && support->configures_server();
+}
 
 // --existing --nodes 10.0.0.7,10.0.0.8:4000; behind SSH each machine tells its address.
 std::vector<ExistingNode> typed_nodes(const TestArguments& test, const std::string& typed,
@@ -19,7 +29,9 @@ std::vector<ExistingNode> typed_nodes(const TestArguments& test, const std::stri
     if (command.given(name))
       throw UsageError(std::string(name) + ": with --existing no server is started; leave it out");
   if (test.ssh.is_used()) return std::vector<ExistingNode>(test.nodes.size());
-  const std::string mend = "give its nodes as IP addresses, such as --nodes 10.0.0.7,10.0.0.8:4000";
+  if (!command.given("--nodes") && configures_server(test)) return std::vector<ExistingNode>(1);
+  const std::string mend =
+      "give its nodes as host names or IP addresses, such as --nodes a.example,10.0.0.8:4000";
   if (!command.given("--nodes") || typed.empty()) throw UsageError("--existing: " + mend);
   std::vector<ExistingNode> nodes;
   std::istringstream words(typed);

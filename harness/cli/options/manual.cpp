@@ -60,11 +60,13 @@ constexpr std::array examples{
     Fact{"clew check latest --key 17", "check one key of the newest run again"},
     Fact{"clew replay latest --test-count 5", "repeat the newest run five times"},
     Fact{"clew test-all nightly.toml --shard 2/5", "run the second of five shards of a matrix"},
+    Fact{"clew prune --keep 20,30d,5GB", "compress older runs and delete those beyond the limits"},
 };
 
 // These follow all other groups of options.
-constexpr std::array<std::string_view, 5> rare_groups{"Checker limits", "Machines over SSH",
-                                                      "Notifications", "Output", "Configuration"};
+constexpr std::array<std::string_view, 7> rare_groups{
+    "Checker limits", "Machines over SSH", access_group, retention_group, "Notifications",
+    "Output",         "Configuration"};
 
 std::vector<std::string> lines_of(const std::string& text) {
   std::vector<std::string> lines;

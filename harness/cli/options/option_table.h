@@ -9,6 +9,11 @@ class App;
 
 namespace clew {
 
+// Groups of options that change nothing about what a run tests. They are younger than the first
+// release, so a plug-in may have an option of the same name, which then hides clew's own.
+inline constexpr const char* retention_group = "Retention";
+inline constexpr const char* access_group = "Access to an existing cluster";
+
 // An option or a positional argument, as told to people and to shells.
 struct OptionRow {
   std::string name{};                // "rate", without dashes; of a positional "system".

@@ -7,6 +7,8 @@
 #include <vector>
 
 #include "checkers/checker.h"
+#include "harness/cli/options/access_options.h"
+#include "harness/cli/options/keep_options.h"
 #include "harness/cli/options/notify.h"
 #include "harness/cli/options/option_table.h"
 #include "harness/cli/options/ssh_options.h"
@@ -20,6 +22,7 @@ namespace clew {
 struct TestArguments : RunOptions {
   SshOptions ssh{};
   std::vector<ExistingNode> existing{};  // Not empty: the nodes run already.
+  AccessOptions access{};                // How clients connect to those.
   std::string data = "tmpfs";            // or disk
   bool capture = false;
   std::optional<std::uint64_t> seed{};
@@ -32,6 +35,7 @@ struct TestArguments : RunOptions {
   std::string isolation{};              // Of transactions; empty: not given.
   Limits check{};
   Notify notify{};
+  KeepOptions keep{};
   std::vector<OptionRow> rows{};  // Every option, with its default and what was given.
 };
 

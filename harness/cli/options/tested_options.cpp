@@ -34,6 +34,7 @@ void record_options(RunInfo& run, const std::vector<OptionRow>& rows) {
   std::vector<std::string> unusual;
   for (const OptionRow& row : rows) {
     if (row.flags.empty() || !is_tested(row.name)) continue;
+    if (row.group == retention_group || row.group == access_group) continue;
     const std::string text = row.values.empty() ? row.fallback : join(row.values, " ");
     run.options.emplace_back(row.name, text);
     if (text != row.fallback)
@@ -67,6 +68,7 @@ std::vector<std::string> words_of(const std::vector<OptionRow>& rows) {
   std::vector<std::string> words;
   for (const OptionRow& row : rows) {
     if (row.values.empty() || row.flags.empty() || left_out.contains(row.name)) continue;
+    if (row.group == retention_group) continue;
     if (row.placeholder.empty()) {
       words.push_back("--" + row.name);
     } else {

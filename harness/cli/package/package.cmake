@@ -4,7 +4,7 @@
 include(CheckCXXSourceCompiles)
 include(GNUInstallDirs)
 
-# Debian's shared libarchive needs libxml2 and ICU, 35 MB that clew does not use: it only writes .tar.gz.
+# Debian's shared libarchive needs libxml2 and ICU, 35 MB that clew does not use: it only has .tar.gz.
 find_library(ARCHIVE_STATIC libarchive.a)
 if(ARCHIVE_STATIC)
   block()
@@ -15,7 +15,8 @@ if(ARCHIVE_STATIC)
       #include <archive.h>
       int main() {
         archive* out = archive_write_new();
-        return archive_write_add_filter_gzip(out) + archive_write_set_format_pax_restricted(out);
+        return archive_write_add_filter_gzip(out) + archive_write_set_format_pax_restricted(out) +
+               archive_write_set_format_gnutar(out) + archive_read_support_format_tar(archive_read_new());
       }]] ARCHIVE_STATIC_LINKS)
   endblock()
 endif()

@@ -6,6 +6,7 @@
 
 #include "harness/error.h"
 #include "harness/store/store.h"
+#include "harness/util/text.h"
 #include "reports/html/frame.h"
 
 namespace clew {
@@ -56,6 +57,15 @@ std::vector<std::string> parts_of(std::string_view path) {
     if (!part.empty() || !path.empty()) parts.push_back(percent_decoded(part));
   }
   return parts;
+}
+
+std::vector<Listed> merged_listing(std::vector<Listed> files, const std::vector<Listed>& more) {
+  std::map<std::string, std::uint64_t> sizes;
+  files.insert(files.end(), more.begin(), more.end());
+  for (const Listed& file : files) sizes.emplace(file.name, file.size);
+  files.clear();
+  for (const auto& [name, size] : sizes) files.push_back({.name = name, .size = size});
+  return files;
 }
 
 }  // namespace
@@ -117,16 +127,23 @@ HttpAnswer Site::folder_or_file(const std::vector<std::string>& parts, bool slas
   if (!run) return not_found();
   bool is_folder = false;
   Fd opened = store_.open(parts, is_folder);
-  if (!opened || (slash && !is_folder)) return not_found();
+  const std::string below = join({parts.begin() + 2, parts.end()}, "/");
+  std::vector<Listed> listing = is_folder ? store_.list(opened) : std::vector<Listed>{};
+  if (!opened || is_folder) try {
+      ArchivedPath archived = store_.archived(parts);
+      if (!opened) opened = std::move(archived.file), is_folder = archived.is_folder;
+      listing = merged_listing(std::move(listing), archived.listing);
+    } catch (const std::runtime_error& e) {
+      if (!opened) return page(problem_page("Cannot unpack the run", e.what()), 500);
+    }
+  if (!is_folder && (!opened || slash)) return not_found();
   if (is_folder) {
-    std::string below;
-    for (std::size_t i = 2; i < parts.size(); ++i) below += (i == 2 ? "" : "/") + parts[i];
     if (!slash) {
       std::string where = "/run";
       for (const std::string& part : parts) where += "/" + percent_encoded(part);
       return see(where + "/");
     }
-    return page(folder_page(*run, below, store_.list(opened)));
+    return page(folder_page(*run, below, listing));
   }
   struct stat status {};
   if (::fstat(opened.get(), &status) != 0) return not_found();

@@ -9,6 +9,7 @@
 #include <memory>
 
 #include "harness/error.h"
+#include "harness/store/compressed_run.h"
 #include "harness/store/regular_file.h"
 #include "harness/store/store.h"
 
@@ -67,6 +68,15 @@ std::vector<Listed> StoreView::list(const Fd& folder) const {
   std::sort(files.begin(), files.end(),
             [](const Listed& a, const Listed& b) { return a.name < b.name; });
   return files;
+}
+
+ArchivedPath StoreView::archived(const std::vector<std::string>& parts) const {
+  bool is_folder = false;
+  const Fd archive = open({parts.at(0), parts.at(1), recording_archive}, is_folder);
+  if (!archive || is_folder || std::any_of(parts.begin(), parts.end(), strays)) return {};
+  std::filesystem::path path;
+  for (std::size_t i = 2; i < parts.size(); ++i) path /= parts[i];
+  return find_in_archive(archive, path);
 }
 
 std::string StoreView::text(const std::vector<std::string>& parts) const {

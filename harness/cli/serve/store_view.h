@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/cli/serve/archived_files.h"
 #include "harness/util/fd.h"
 #include "reports/serve/pages.h"
 
@@ -27,6 +28,8 @@ class StoreView {
   // is neither. `is_folder` says which.
   Fd open(const std::vector<std::string>& parts, bool& is_folder) const;
   std::vector<Listed> list(const Fd& folder) const;
+  // The same path in the archive of its run; nothing there unless the run is compressed.
+  ArchivedPath archived(const std::vector<std::string>& parts) const;
   // Of such a file. Throws UsageError: missing, no plain file, or too large.
   std::string text(const std::vector<std::string>& parts) const;
 

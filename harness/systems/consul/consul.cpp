@@ -12,6 +12,7 @@
 #include "harness/net/dial.h"
 #include "harness/node/process.h"
 #include "harness/system.h"
+#include "harness/systems/access.h"
 #include "harness/systems/consul/consul_client.h"
 #include "harness/systems/consul/consul_errors.h"
 #include "harness/systems/readiness.h"
@@ -36,6 +37,7 @@ constexpr ServerTable consul_table{.system = "consul",
 
 class Consul final : public System,
                      public Attachable,
+                     public SupportsAccess,
                      public HasPrimary,
                      public HasVersions,
                      public RaisesAlarms,

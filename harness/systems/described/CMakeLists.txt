@@ -23,4 +23,5 @@ clew_library(clew_described
     redirect.cpp
     rehearsal.cpp
     template_text.cpp
+    described_tls.cpp
   USES clew_external_client clew_secrets clew_system_tools)

@@ -51,6 +51,19 @@ Variables variables_of(const Op& op) {
   return {{"key", op.key}, {"value", to_json(op.value)}};
 }
 
+// A node that is given by name may be redirected to by its IP address.
+bool serves_at(const Description& system, const Cluster& cluster, Node node,
+               const std::string& address) {
+  if (system.client_address(node) == address) return true;
+  const auto* existing = dynamic_cast<const ExistingCluster*>(&cluster);
+  if (existing == nullptr) return false;
+  for (const std::string& ip : existing->ip_addresses(node)) {
+    node.address = ip;
+    if (system.client_address(node) == address) return true;
+  }
+  return false;
+}
+
 }  // namespace
 
 DescribedClient::DescribedClient(const Description& system, Variables options, Cluster& cluster,
@@ -64,7 +77,7 @@ DescribedConnection* DescribedClient::connection_to(const std::string& address) 
   const auto known = connections_.find(address);
   if (known != connections_.end()) return &known->second;
   for (const Node& node : cluster_.nodes())
-    if (system_.client_address(node) == address)
+    if (serves_at(system_, cluster_, node, address))
       return &connections_.try_emplace(address, system_, cluster_, node).first->second;
   return nullptr;
 }

@@ -5,6 +5,8 @@
 #include <utility>
 
 #include "harness/net/dial.h"
+#include "harness/systems/access.h"
+#include "harness/systems/client_connection.h"
 #include "harness/util/text.h"
 
 namespace clew {
@@ -72,6 +74,11 @@ DescribedReply DescribedConnection::ask(const RequestTemplate& request, const Va
   if (!request.is_redis()) {
     HttpRequest http = http_request(request, own, others);
     if (!sent_by.path.empty()) http.path = sent_by.path;
+    if (const NodeAccess* access = access_to(cluster_, node_);
+        access != nullptr && !access->credentials.token.empty()) {
+      remove_authorization(http);  // --token-file overrides the file.
+      http = with_access(std::move(http), *access);
+    }
     return ask_http(http, request, deadline);
   }
   Variables all = own;
@@ -85,7 +92,7 @@ DescribedReply DescribedConnection::ask_http(const HttpRequest& request,
   HttpResult result{.fate = Fate::not_sent};
   if (http_ && http_->open()) result = http_->send(request, deadline);
   if (result.fate == Fate::not_sent) {
-    Fd socket = dial(deadline, result.error);
+    Wire socket = dial_client(cluster_, node_, port_, "http/1.1", deadline, result.error);
     if (!socket) return {.error = result.error};
     http_.emplace(std::move(socket), address());
     result = http_->send(request, deadline);
@@ -109,7 +116,7 @@ DescribedReply DescribedConnection::ask_http(const HttpRequest& request,
 // Connects and logs in; why not, or "".
 std::string DescribedConnection::dial_redis(const Variables& others, Deadline deadline) {
   std::string why;
-  Fd socket = dial(deadline, why);
+  Wire socket = dial_client(cluster_, node_, port_, "", deadline, why);
   if (!socket) return why;
   redis_.emplace(std::move(socket));
   if (system_.login.empty()) return {};

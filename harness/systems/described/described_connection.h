@@ -44,9 +44,6 @@ class DescribedConnection {
                            Deadline deadline, bool asking);
   std::string dial_redis(const Variables& others, Deadline deadline);
   std::string address() const { return system_.client_address(node_); }
-  Fd dial(Deadline deadline, std::string& why) {
-    return cluster_.dial(node_, port_, deadline, why);
-  }
 
   const Description& system_;
   Cluster& cluster_;

@@ -27,11 +27,11 @@ class DescriptionReader {
       : out_(out), root_(out, "a TOML-defined system", root) {}
 
   void read() {
-    root_.need_known({"summary",       "version",     "versions",  "folder",       "broken",
-                      "options",       "lists",       "service",   "existing",     "nodes",
-                      "client",        "leader",      "members",   "promises",     "state",
-                      "log",           "settings",    "compact",   "snapshot",     "defragment",
-                      "largest-value", "raised-load", "isolation", "single-server"});
+    root_.need_known({"summary",       "version",     "versions",  "folder",        "broken",
+                      "options",       "lists",       "service",   "existing",      "nodes",
+                      "client",        "leader",      "members",   "promises",      "state",
+                      "log",           "settings",    "compact",   "snapshot",      "defragment",
+                      "largest-value", "raised-load", "isolation", "single-server", "tls"});
     out_.summary = root_.text("summary", "defined by " + out_.file.string());
     if (const toml::node* folder = root_.find("folder")) {
       out_.folder = root_.text(*folder, "folder");
@@ -53,6 +53,7 @@ class DescriptionReader {
                        ": there is no [service]: write what starts a node, such as [service] and "
                        "command = [\"{here}/my-store\", \"--listen={address}:8080\"]");
     client();
+    out_.tls = tls_in(out_, root_);
     for (const TomlSection& section : root_.sections("leader")) leader(section);
     for (const TomlSection& section : root_.sections("members")) members(section);
     for (const TomlSection& section : root_.sections("promises")) promises(section);
@@ -160,8 +161,8 @@ class DescriptionReader {
     const std::string text = root_.text(node, "each of nodes");
     const auto out = parse_existing_node(text);
     if (!out)
-      root_.fail(node, "'" + text + "' is not a node address; write it in numbers, such as " +
-                           "\"10.0.0.7\", \"10.0.0.7:8080\" or \"[fd00::7]:8080\"");
+      root_.fail(node, "'" + text + "' is not a node address; write one such as " +
+                           "\"a.example\", \"10.0.0.7:8080\" or \"[fd00::7]:8080\"");
     return *out;
   }
 

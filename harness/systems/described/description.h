@@ -12,6 +12,7 @@
 #include "harness/clock.h"
 #include "harness/promise.h"
 #include "harness/system.h"
+#include "harness/systems/described/described_tls.h"
 #include "harness/systems/described/template_text.h"
 #include "harness/systems/existing_cluster.h"
 #include "harness/value.h"
@@ -174,6 +175,7 @@ struct Description {
   std::vector<DescribedOption> options{};
   std::vector<DescribedList> lists{};
   std::vector<ExistingNode> existing{};  // It runs already; else there are services.
+  std::optional<DescribedTls> tls{};
   std::vector<DescribedService> services{};
   std::vector<Alarm> alarms{};
   std::vector<DescribedPromise> promises{};  // The weakest that applies counts.

@@ -188,6 +188,11 @@ std::unique_ptr<Client> PlainSystem::connect(Cluster& cluster, const Node& node)
   return dynamic_cast<const ExistingCluster&>(cluster).with_fresh_keys(std::move(client));
 }
 
+bool PlainSystem::speaks_http() const {
+  return std::any_of(what_.verbs.begin(), what_.verbs.end(),
+                     [](const auto& verb) { return !verb.second.request.is_redis(); });
+}
+
 std::unique_ptr<Client> PlainSystem::connect_locally(Cluster& cluster, const Node& node) {
   return with_local_reads(connect(cluster, node));
 }
@@ -313,6 +318,8 @@ std::string PlainSystem::find_obstacle(Cluster& cluster, Deadline deadline) {
         client->invoke(readiness_probe(what_), std::min(deadline, Clock::now() + answer_patience));
     if (const std::string trouble = programs_.trouble(); !trouble.empty() && !rehearsed_)
       throw EnvironmentError(trouble);  // The same would come of each operation.
+    if (read.kind != Kind::ok && !rehearsed_ && supports_tls() && !refuses(cluster, node, *client))
+      throw_if_access_denied(cluster, node, read.error);
     if (read.kind == Kind::ok)
       serving = &node;
     else if (!refuses(cluster, node, *client))

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "harness/system.h"
+#include "harness/systems/access.h"
 #include "harness/systems/described/description.h"
 #include "harness/systems/described/rehearsal.h"
 #include "harness/systems/described/setting_values.h"
@@ -18,6 +19,7 @@ namespace clew {
 // A system that does what a description says, as far as it has no leader.
 class PlainSystem : public System,
                     public Attachable,
+                    public SupportsAccess,
                     public RaisesAlarms,
                     public TellsState,
                     public ReadsLocally,
@@ -47,6 +49,10 @@ class PlainSystem : public System,
   // refuse all. Then one that serves must do all that it is said to do.
   void await_ready(Cluster& cluster, Deadline deadline) override;
   std::unique_ptr<Client> connect(Cluster& cluster, const Node& node) override;
+
+  bool supports_tls() const override { return what_.client_command.empty(); }
+  bool speaks_http() const override;
+  ClientConfig client_config() const override { return client_config_of(what_); }
 
   bool reads_locally() const override { return what_.speaks.contains(local_read); }
   std::unique_ptr<Client> connect_locally(Cluster& cluster, const Node& node) override;

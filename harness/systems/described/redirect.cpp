@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <sstream>
-#include <string_view>
 
 namespace clew {
 
@@ -17,16 +16,16 @@ std::optional<Redirect> redirect_in(const RedisReply& reply, const std::string& 
 }
 
 std::optional<Redirect> redirect_in(const HttpResult& result, const std::string& here) {
-  static constexpr std::string_view scheme = "http://";
   if (result.status != 301 && result.status != 307 && result.status != 308) return std::nullopt;
   const auto location = result.headers.find("location");
   if (location == result.headers.end() || location->second.empty()) return std::nullopt;
   std::string to = location->second;
   if (to.starts_with('/')) return Redirect{.address = here, .path = to};
-  if (to.starts_with(scheme)) to.erase(0, scheme.size());
+  const bool https = to.starts_with("https://");
+  if (https || to.starts_with("http://")) to.erase(0, to.find("//") + 2);
   const std::size_t path = std::min(to.find('/'), to.size());
   Redirect redirect{.address = to.substr(0, path), .path = to.substr(path)};
-  if (redirect.address.find(':') == std::string::npos) redirect.address += ":80";
+  if (redirect.address.find(':') == std::string::npos) redirect.address += https ? ":443" : ":80";
   return redirect;
 }
 

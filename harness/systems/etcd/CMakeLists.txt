@@ -11,5 +11,6 @@ clew_library(clew_etcd PLUGINS
     etcd_settings.cpp
     etcd_upkeep.cpp
     etcd_versions.cpp
+    etcd_auth.cpp
   USES clew_system_tools
   PRIVATE nlohmann_json::nlohmann_json)

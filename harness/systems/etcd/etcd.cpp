@@ -11,6 +11,7 @@
 #include "harness/error.h"
 #include "harness/net/base64.h"
 #include "harness/system.h"
+#include "harness/systems/access.h"
 #include "harness/systems/etcd/etcd_directory_client.h"
 #include "harness/systems/etcd/etcd_errors.h"
 #include "harness/systems/etcd/etcd_grpc_client.h"
@@ -58,6 +59,7 @@ std::string decimal_id(const Member& member) {
 
 class Etcd final : public System,
                    public Attachable,
+                   public SupportsAccess,
                    public HasPrimary,
                    public HasMembership,
                    public HasVersions,
@@ -70,7 +72,7 @@ class Etcd final : public System,
  public:
   static constexpr std::string_view name = "etcd";
   static constexpr std::string_view summary = "the key-value store under Kubernetes, 3.4 to 3.7";
-  static constexpr std::array<OptionSpec, 9> options{{
+  static constexpr std::array<OptionSpec, 10> options{{
       {"bin", OptionSpec::Kind::text, "",
        "a server of yours to test; default Debian's, fetched into the cache; see clew list "
        "versions"},
@@ -93,6 +95,7 @@ class Etcd final : public System,
        "250ms or 300ms. The default applies only with --schedule or --server-settings default"},
       {"read-timeout", OptionSpec::Kind::duration, "0",
        "timeout of reads; 0: a quarter of --election if that is given, else 100ms"},
+      {"login-file", OptionSpec::Kind::text, "", "with --existing: a file with USER:PASSWORD"},
   }};
 
   explicit Etcd(const Options& given)
@@ -100,6 +103,7 @@ class Etcd final : public System,
         client_{.serializable = given.flag("serializable"),
                 .guarded_writes = given.flag("guarded-writes")},
         gateway_(given.flag("gateway")),
+        login_file_(given.text("login-file")),
         known_bugs_(given.flag("known-bugs")),
         node_args_(given.many("node-arg")),
         heartbeat_(
@@ -210,6 +214,14 @@ class Etcd final : public System,
       std::this_thread::sleep_for(ask_again_after);
     }
     give_up(cluster, obstacle);
+  }
+
+  std::string given_access_option() const override {
+    return login_file_.empty() ? "" : "--login-file";
+  }
+  ClientConfig client_config() const override {
+    if (login_file_.empty()) return {};
+    return {.credentials = read_login("--login-file", login_file_)};
   }
 
   std::unique_ptr<Client> connect(Cluster& cluster, const Node& node) override {
@@ -494,6 +506,7 @@ class Etcd final : public System,
   Servers servers_;
   EtcdClientOptions client_;
   const bool gateway_;
+  const std::string login_file_;
   const bool known_bugs_;
   const std::vector<std::string> node_args_;
   std::vector<std::string> settings_{};

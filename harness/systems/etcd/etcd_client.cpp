@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "harness/net/base64.h"
+#include "harness/systems/access.h"
 #include "harness/systems/etcd/etcd_errors.h"
 #include "harness/systems/read_modify_write.h"
 #include "harness/systems/stored_value.h"
@@ -233,8 +234,29 @@ const VerbTable<EtcdClient>& EtcdClient::spoken() {
   return table;
 }
 
+HttpResult EtcdClient::authorized(HttpRequest request, Deadline deadline,
+                                  const std::function<HttpResult(const HttpRequest&)>& send) {
+  const auto login = [&](const Credentials& user, std::string& why) {
+    const Value question = Value::object({{"name", user.user}, {"password", user.password}});
+    const HttpResult result =
+        http_.send(json_post("/v3/auth/authenticate", to_json(question)), deadline);
+    why = failed_read(result).error;
+    const json body = parse_answer(result);
+    return body.contains("token") && body["token"].is_string() ? body["token"].get<std::string>()
+                                                               : "";
+  };
+  HttpResult result{.fate = HttpResult::Fate::not_sent};
+  const auto token = auth_.token(login, deadline, result.error);
+  if (!token) return result;
+  if (!token->empty()) request.headers.emplace_back("Authorization", *token);
+  result = send(request);
+  if (!success(result)) auth_.note_error(*token, result.body);
+  return result;
+}
+
 HttpResult EtcdClient::ask(const std::string& path, const std::string& body, Deadline deadline) {
-  return http_.send(json_post(path, body), deadline);
+  return authorized(json_post(path, body), deadline,
+                    [&](const HttpRequest& request) { return http_.send(request, deadline); });
 }
 
 HttpResult EtcdClient::look_up(const std::string& key, Deadline deadline) {
@@ -448,9 +470,12 @@ Completion EtcdClient::watch(const Op& op, Deadline deadline) {
   if (op.value.is_int()) create["start_revision"] = std::to_string(op.value.as_int());
   WatchReader reader;
   const HttpResult result =
-      http_.stream_lines(json_post("/v3/watch", json{{"create_request", create}}.dump()),
-                         std::min(deadline, Clock::now() + left(deadline) * 9 / 10),
-                         [&](const std::string& line) { reader.take_line(line); });
+      authorized(json_post("/v3/watch", json{{"create_request", create}}.dump()), deadline,
+                 [&](const HttpRequest& request) {
+                   return http_.stream_lines(
+                       request, std::min(deadline, Clock::now() + left(deadline) * 9 / 10),
+                       [&](const std::string& line) { reader.take_line(line); });
+                 });
   if (!reader.begun())
     return Completion::fail(reader.trouble().empty() ? result.error : reader.trouble());
   Value::List events = reader.take_events();

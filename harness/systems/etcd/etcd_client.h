@@ -8,6 +8,7 @@
 
 #include "harness/client.h"
 #include "harness/cluster.h"
+#include "harness/systems/etcd/etcd_auth.h"
 #include "harness/systems/etcd/etcd_known_bugs.h"
 #include "harness/systems/node_http.h"
 #include "harness/systems/verb_table.h"
@@ -49,7 +50,9 @@ struct EtcdClientOptions {
 class EtcdClient final : public Client {
  public:
   EtcdClient(Cluster& cluster, Node node, const EtcdClientOptions& options)
-      : options_(options), http_(cluster, std::move(node), etcd_client_port) {}
+      : options_(options),
+        auth_(cluster, node),
+        http_(cluster, std::move(node), etcd_client_port) {}
 
   static std::vector<std::string> verbs() { return spoken().names(); }  // By name, as above.
 
@@ -60,6 +63,9 @@ class EtcdClient final : public Client {
  private:
   static const VerbTable<EtcdClient>& spoken();
 
+  // Sends it by `send`, with the token.
+  HttpResult authorized(HttpRequest request, Deadline deadline,
+                        const std::function<HttpResult(const HttpRequest&)>& send);
   HttpResult ask(const std::string& path, const std::string& json, Deadline deadline);
   HttpResult look_up(const std::string& key, Deadline deadline);  // In base64.
   Completion read(const Op& op, Deadline deadline);
@@ -78,6 +84,7 @@ class EtcdClient final : public Client {
   Completion optimistic_txn(const Op& op, Deadline deadline);
 
   const EtcdClientOptions options_;
+  const EtcdAuth auth_;
   NodeHttp http_;
   std::string held_{};  // The key of the lock that it acquired, base64; empty: none.
   std::map<std::string, std::string> leases_{};  // By what it announced, in base64.

@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "harness/net/dial.h"
+#include "harness/systems/access.h"
 #include "harness/systems/etcd/etcd_directory_client.h"
 #include "harness/systems/etcd/etcd_protobuf.h"
 #include "harness/systems/stored_value.h"
@@ -24,6 +24,7 @@ constexpr std::uint32_t txn_compare = 1, txn_success = 2, op_put = 2, op_delete 
 constexpr std::uint32_t compare_target = 2, compare_key = 3, compare_created = 5, compare_value = 7;
 constexpr std::uint32_t range_kvs = 2, kv_value = 5, txn_succeeded = 2;
 constexpr std::uint32_t status_leader = 4, status_term = 6;
+constexpr std::uint32_t auth_name = 1, auth_password = 2, auth_token = 2;
 }  // namespace field
 constexpr std::int32_t target_create = 1, target_value = 3;
 
@@ -115,16 +116,35 @@ Completion EtcdGrpcClient::cas(const Op& op, Deadline deadline) {
   return ok_at(op.value, next.is_nil() ? 0 : revision);
 }
 
-// A connection that turns out to be closed before a byte was sent is replaced once.
 GrpcResult EtcdGrpcClient::call(std::string_view method, const std::string& request,
                                 Deadline deadline) {
+  const auto login = [&](const Credentials& user, std::string& why) {
+    std::string question;
+    protozero::pbf_writer out(question);
+    out.add_string(field::auth_name, user.user);
+    out.add_string(field::auth_password, user.password);
+    const GrpcResult result = call_with("", "/etcdserverpb.Auth/Authenticate", question, deadline);
+    why = result.error;
+    return result.ok() ? std::string(field_in(result.message, field::auth_token)) : "";
+  };
   GrpcResult result{.fate = HttpResult::Fate::not_sent};
-  if (connection_) result = connection_->call(method, request, deadline);
+  const auto token = auth_.token(login, deadline, result.error);
+  if (!token) return result;
+  result = call_with(*token, method, request, deadline);
+  auth_.note_error(*token, result.error);
+  return result;
+}
+
+// A connection that turns out to be closed before a byte was sent is replaced once.
+GrpcResult EtcdGrpcClient::call_with(const std::string& token, std::string_view method,
+                                     const std::string& request, Deadline deadline) {
+  GrpcResult result{.fate = HttpResult::Fate::not_sent};
+  if (connection_) result = connection_->call(method, request, deadline, token);
   if (result.fate != HttpResult::Fate::not_sent) return result;
-  Fd socket = cluster_.dial(node_, etcd_client_port, deadline, result.error);
-  if (!socket) return result;
-  connection_.emplace(std::move(socket), url_host(node_.address));
-  return connection_->call(method, request, deadline);
+  Wire wire = dial_client(cluster_, node_, etcd_client_port, "h2", deadline, result.error);
+  if (!wire) return result;
+  connection_.emplace(std::move(wire), authority_of(cluster_, node_, etcd_client_port));
+  return connection_->call(method, request, deadline, token);
 }
 
 }  // namespace clew

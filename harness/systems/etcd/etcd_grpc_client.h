@@ -17,7 +17,11 @@ namespace clew {
 class EtcdGrpcClient final : public Client {
  public:
   EtcdGrpcClient(Cluster& cluster, const Node& node, const EtcdClientOptions& options)
-      : cluster_(cluster), node_(node), options_(options), gateway_(cluster, node, options) {}
+      : cluster_(cluster),
+        node_(node),
+        options_(options),
+        auth_(cluster, node),
+        gateway_(cluster, node, options) {}
 
   Completion invoke(const Op& op, Deadline deadline) override;
   void lift_read_timeout() override {
@@ -36,10 +40,13 @@ class EtcdGrpcClient final : public Client {
   Completion write(const Op& op, Deadline deadline);
   Completion cas(const Op& op, Deadline deadline);
   GrpcResult call(std::string_view method, const std::string& request, Deadline deadline);
+  GrpcResult call_with(const std::string& token, std::string_view method,
+                       const std::string& request, Deadline deadline);
 
   Cluster& cluster_;
   const Node node_;
   const EtcdClientOptions options_;
+  const EtcdAuth auth_;
   EtcdClient gateway_;
   std::optional<GrpcConnection> connection_;
 };

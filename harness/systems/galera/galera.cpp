@@ -11,6 +11,7 @@
 #include "harness/net/dial.h"
 #include "harness/node/process.h"
 #include "harness/system.h"
+#include "harness/systems/access.h"
 #include "harness/systems/attached_system.h"
 #include "harness/systems/galera/galera_client.h"
 #include "harness/systems/galera/galera_installation.h"
@@ -53,6 +54,7 @@ exec "$@" ${at:+"--wsrep-start-position=$at"}
 
 class Galera final : public System,
                      public Attachable,
+                     public SupportsAccess,
                      public TunesOwnCluster,
                      public HasManualRecovery,
                      public HasVersions,
@@ -153,6 +155,7 @@ class Galera final : public System,
     await_readiness(cluster, "Galera", deadline, [&] { return find_obstacle(cluster, deadline); });
   }
 
+  bool speaks_http() const override { return false; }
   std::string attach(Cluster& cluster, const Node& via, Deadline deadline) override {
     return SqlNode(cluster, via, {.port = client_.port, .login = client_.login})
         .make_schema(deadline);

@@ -1,9 +1,10 @@
 clew_library(clew_kubernetes PLUGINS
   SOURCES
+    kubeconfig.cpp
     kubernetes.cpp
     kubernetes_client.cpp
     kubernetes_deadline.cpp
     kubernetes_errors.cpp
     kubernetes_versions.cpp
   USES clew_etcd
-  PRIVATE nlohmann_json::nlohmann_json)
+  PRIVATE nlohmann_json::nlohmann_json yaml)

@@ -17,6 +17,7 @@
 #include "harness/systems/etcd/etcd_client.h"
 #include "harness/systems/etcd/etcd_errors.h"
 #include "harness/systems/etcd/etcd_versions.h"
+#include "harness/systems/kubernetes/kubeconfig.h"
 #include "harness/systems/kubernetes/kubernetes_client.h"
 #include "harness/systems/kubernetes/kubernetes_deadline.h"
 #include "harness/systems/kubernetes/kubernetes_versions.h"
@@ -41,6 +42,8 @@ std::string new_signing_key() {
 }
 
 class Kubernetes final : public System,
+                         public Attachable,
+                         public SupportsAccess,
                          public HasPrimary,
                          public HasVersions,
                          public RaisesAlarms,
@@ -50,7 +53,7 @@ class Kubernetes final : public System,
   static constexpr std::string_view name = "kubernetes";
   static constexpr std::string_view summary =
       "API servers of Kubernetes, tried with 1.34 and 1.37, each beside a member of their etcd";
-  static constexpr std::array<OptionSpec, 6> options{{
+  static constexpr std::array<OptionSpec, 9> options{{
       {"bin", OptionSpec::Kind::text, "",
        "a kube-apiserver of yours; default one that is built once, which takes a while"},
       {"consistency", OptionSpec::Kind::text, "most-recent",
@@ -63,6 +66,12 @@ class Kubernetes final : public System,
       {"node-arg", OptionSpec::Kind::many, "",
        "passed to every API server, such as --node-arg=--watch-cache=false"},
       {"read-timeout", OptionSpec::Kind::duration, "500ms", "a read gives up after this long"},
+      {"kubeconfig", OptionSpec::Kind::text, "",
+       "with --existing: a kubeconfig file with the server, its CA and the credentials"},
+      {"context", OptionSpec::Kind::text, "", "the context in that file; default: its current one"},
+      {"namespace", OptionSpec::Kind::text, "",
+       "with --existing: where to create ConfigMaps and Leases; default: that of the context, or "
+       "default"},
   }};
 
   explicit Kubernetes(const Options& given)
@@ -71,7 +80,11 @@ class Kubernetes final : public System,
         client_{.any_version = given.choice("consistency", {"most-recent", "any"}) == "any",
                 .read_timeout = given.duration("read-timeout")},
         asks_(given.choice("etcd-servers", {"own", "next", "all"})),
-        node_args_(given.many("node-arg")) {
+        node_args_(given.many("node-arg")),
+        kubeconfig_(given.text("kubeconfig")),
+        context_(given.text("context")),
+        namespace_(given.text("namespace")) {
+    if (!context_.empty() && kubeconfig_.empty()) throw UsageError("--context: needs --kubeconfig");
     etcd_.ask(given.text("etcd"), {});
   }
 
@@ -101,6 +114,21 @@ class Kubernetes final : public System,
   void await_ready(Cluster& cluster, Deadline deadline) override {
     await_readiness(cluster, "Kubernetes", deadline,
                     [&] { return find_obstacle(cluster, deadline); });
+  }
+
+  std::string given_access_option() const override {
+    return !kubeconfig_.empty() ? "--kubeconfig" : !namespace_.empty() ? "--namespace" : "";
+  }
+  bool configures_server() const override { return !kubeconfig_.empty(); }
+  ClientConfig client_config() const override {
+    (void)chosen_namespace();
+    return kubeconfig_.empty() ? ClientConfig{.use_tls = true}
+                               : read_kubeconfig(kubeconfig_, context_).client;
+  }
+  // No client exists before all nodes are attached.
+  std::string attach(Cluster& cluster, const Node& via, Deadline deadline) override {
+    client_.name_space = chosen_namespace();
+    return KubernetesClient(cluster, via, client_).try_create(deadline);
   }
 
   std::unique_ptr<Client> connect(Cluster& cluster, const Node& node) override {
@@ -158,6 +186,15 @@ class Kubernetes final : public System,
 
  private:
   static constexpr std::uint16_t peer_port = 2380;
+
+  std::string chosen_namespace() const {
+    std::string chosen = namespace_;
+    if (chosen.empty() && !kubeconfig_.empty())
+      chosen = read_kubeconfig(kubeconfig_, context_).name_space;
+    if (chosen.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-") != std::string::npos)
+      throw UsageError("'" + chosen + "' is not a namespace: use small letters, digits and dashes");
+    return chosen.empty() ? "default" : chosen;
+  }
 
   static HttpResult ask_api(Cluster& cluster, const Node& node, const std::string& path,
                             Deadline deadline) {
@@ -230,9 +267,10 @@ class Kubernetes final : public System,
 
   Servers servers_;
   Servers etcd_;
-  const KubernetesClientOptions client_;
+  KubernetesClientOptions client_;
   const std::string asks_;  // --etcd-servers
   const std::vector<std::string> node_args_;
+  const std::string kubeconfig_, context_, namespace_;
   std::string signing_key_{};
   std::mutex mutex_{};
   std::map<std::string, std::string> members_{};  // Names of nodes, by the number that etcd gave.

@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "harness/error.h"
 #include "harness/systems/kubernetes/kubernetes_errors.h"
 #include "harness/systems/read_modify_write.h"
 #include "harness/systems/stored_value.h"
@@ -14,20 +15,10 @@ namespace {
 
 using nlohmann::json;
 
-constexpr std::string_view config_maps = "/api/v1/namespaces/default/configmaps";
-constexpr std::string_view leases = "/apis/coordination.k8s.io/v1/namespaces/default/leases";
 constexpr std::string_view name_prefix = "clew-";
 constexpr const char* register_entry = "value";  // In the data of a ConfigMap.
 constexpr const char* lease_holder = "holderIdentity";
 constexpr std::chrono::seconds lease_time{5};
-
-// Keys are made by workloads, of small letters, digits and dashes: names of objects, too.
-std::string map_path(const Op& op) {
-  return std::string(config_maps) + "/" + std::string(name_prefix) + op.key;
-}
-std::string lease_path(const Op& op) {
-  return std::string(leases) + "/" + std::string(name_prefix) + op.key;
-}
 
 std::string member_text(const json& object, const char* name) {
   const auto member = object.is_object() ? object.find(name) : object.end();
@@ -88,7 +79,7 @@ std::optional<KubernetesObject> object_in(const json& body) {
 }
 
 std::string text_of_object(const std::string& path, const KubernetesObject& object) {
-  const bool lease = path.starts_with(leases);
+  const bool lease = path.starts_with("/apis/coordination.k8s.io/");
   json metadata{{"name", path.substr(path.rfind('/') + 1)}};
   if (!object.version.empty()) metadata["resourceVersion"] = object.version;
   json body{{"apiVersion", lease ? "coordination.k8s.io/v1" : "v1"},
@@ -109,6 +100,9 @@ std::optional<Value> register_in(const KubernetesObject& object) {
 // Takes what a watch says, line by line.
 class KubernetesEvents {
  public:
+  // With --existing `prefix` is that of this run's keys: other runs may share the namespace.
+  explicit KubernetesEvents(std::string prefix) : prefix_(std::move(prefix)) {}
+
   void take_line(const std::string& line) {
     const json event = json::parse(line, nullptr, false);
     const json subject = member_of(event, "object");
@@ -120,6 +114,7 @@ class KubernetesEvents {
       forgotten_ = forgotten_ || member_of(subject, "code") == 410;
       return;
     }
+    if (!std::string_view(name).substr(name_prefix.size()).starts_with(prefix_)) return;
     events_.emplace_back(
         Value::List{std::int64_t{std::strtoll(object->version.c_str(), nullptr, 10)},
                     name.substr(name_prefix.size()),
@@ -130,6 +125,7 @@ class KubernetesEvents {
   bool forgotten() const { return forgotten_; }
 
  private:
+  std::string prefix_;
   std::string trouble_{};
   Value::List events_{};
   bool forgotten_ = false;  // What was asked for is no longer there.
@@ -144,6 +140,30 @@ HttpRequest kubernetes_request(const std::string& method, const std::string& pat
           .body = body,
           .headers = {{"Authorization", "Bearer " + std::string(kubernetes_token)},
                       {"Content-Type", "application/json"}}};
+}
+
+HttpRequest KubernetesClient::request(const std::string& method, const std::string& path,
+                                      const std::string& body) const {
+  HttpRequest made = kubernetes_request(method, path, body);
+  if (!in_lab_) remove_authorization(made);
+  return made;
+}
+
+// Keys are made by workloads, of small letters, digits and dashes: names of objects, too.
+std::string KubernetesClient::map_path(const Op& op) const {
+  return maps_ + "/" + std::string(name_prefix) + op.key;
+}
+std::string KubernetesClient::lease_path(const Op& op) const {
+  return leases_path_ + "/" + std::string(name_prefix) + op.key;
+}
+
+std::string KubernetesClient::try_create(Deadline deadline) {
+  const HttpResult result =
+      ask("POST", maps_ + "?dryRun=All", text_of_object(map_path({.key = "ready"}), {}), deadline);
+  if (is_absent(result, "/" + options_.name_space))
+    throw EnvironmentError("the cluster has no namespace '" + options_.name_space +
+                           "'; create it, or choose another with --namespace");
+  return is_done(result) || is_refused(result, "AlreadyExists") ? "" : status_of(result).text;
 }
 
 const VerbTable<KubernetesClient>& KubernetesClient::spoken() {
@@ -218,7 +238,7 @@ Completion KubernetesClient::write(const Op& op, Deadline deadline) {
   HttpResult result;
   for (const char* method : {"PUT", "POST", "PUT"}) {
     const bool put = *method == 'P' && method[1] == 'U';
-    result = ask(method, put ? path : std::string(config_maps), body, deadline);
+    result = ask(method, put ? path : maps_, body, deadline);
     if (is_refused(result, put ? "NotFound" : "AlreadyExists")) continue;
     if (!is_done(result)) return not_done(result);
     const auto object = object_in(json::parse(result.body, nullptr, false));
@@ -321,16 +341,16 @@ Completion KubernetesClient::release(const Op& op, Deadline deadline) {
 Completion KubernetesClient::watch(const Op& op, Deadline deadline) {
   std::string from = op.value.is_int() ? std::to_string(op.value.as_int() - 1) : "";
   if (from.empty()) {
-    const HttpResult list = ask("GET", std::string(config_maps) + "?limit=1", "", deadline);
+    const HttpResult list = ask("GET", maps_ + "?limit=1", "", deadline);
     from = member_text(member_of(json::parse(list.body, nullptr, false), "metadata"),
                        "resourceVersion");
     if (!is_done(list) || from.empty()) return Completion::fail(status_of(list).text);
   }
-  KubernetesEvents told;
-  const HttpResult result = http_.stream_lines(
-      kubernetes_request("GET", std::string(config_maps) + "?watch=true&resourceVersion=" + from),
-      std::min(deadline, Clock::now() + left(deadline) * 9 / 10),
-      [&](const std::string& line) { told.take_line(line); });
+  KubernetesEvents told(in_lab_ ? "" : op.key);
+  const HttpResult result =
+      http_.stream_lines(request("GET", maps_ + "?watch=true&resourceVersion=" + from),
+                         std::min(deadline, Clock::now() + left(deadline) * 9 / 10),
+                         [&](const std::string& line) { told.take_line(line); });
   Value::List events = told.take_events();
   if (!events.empty()) return Completion::ok(std::move(events));
   const bool forgotten = told.forgotten() || result.status == 410;

@@ -25,6 +25,7 @@ struct KubernetesClientOptions {
   bool any_version = false;  // Reads take whatever the API server has in its cache.
   Nanos read_timeout = std::chrono::hours(1);  // Of a read; the deadline counts, too.
   Tls tls = Tls::yes;  // API servers speak nothing else; what a test puts in their place may.
+  std::string name_space = "default";
 };
 
 // One object as an API server has it.
@@ -48,20 +49,30 @@ struct KubernetesObject {
 class KubernetesClient final : public Client {
  public:
   KubernetesClient(Cluster& cluster, const Node& node, const KubernetesClientOptions& options)
-      : options_(options), http_(cluster, node, kubernetes_port, options.tls) {}
+      : options_(options),
+        maps_("/api/v1/namespaces/" + options.name_space + "/configmaps"),
+        leases_path_("/apis/coordination.k8s.io/v1/namespaces/" + options.name_space + "/leases"),
+        in_lab_(access_to(cluster, node) == nullptr),
+        http_(cluster, node, kubernetes_port, options.tls) {}
 
   static std::vector<std::string> verbs() { return spoken().names(); }  // By name, as above.
 
   Completion invoke(const Op& op, Deadline deadline) override {
     return spoken().invoke(*this, op, deadline);
   }
+  // Creates a ConfigMap as a dry run, which needs the namespace and the right. "", or why not.
+  std::string try_create(Deadline deadline);
 
  private:
   static const VerbTable<KubernetesClient>& spoken();
 
+  HttpRequest request(const std::string& method, const std::string& path,
+                      const std::string& body = {}) const;
+  std::string map_path(const Op& op) const;
+  std::string lease_path(const Op& op) const;
   HttpResult ask(const std::string& method, const std::string& path, const std::string& body,
                  Deadline deadline) {
-    return http_.send(kubernetes_request(method, path, body), deadline);
+    return http_.send(request(method, path, body), deadline);
   }
   // Nothing, and `why`, where the API server does not tell.
   std::optional<KubernetesObject> look_up(const std::string& path, bool any_version,
@@ -85,6 +96,8 @@ class KubernetesClient final : public Client {
   };
 
   const KubernetesClientOptions options_;
+  const std::string maps_, leases_path_;
+  const bool in_lab_;
   NodeHttp http_;
   std::map<std::string, Seen> leases_{};  // Of others, by key: how long they have not changed.
   KubernetesObject held_{};               // The Lease that it has.

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "harness/net/sha256.h"
+#include "harness/net/tls_context.h"
 #include "harness/util/text.h"
 
 namespace clew {
@@ -16,6 +17,7 @@ enum Capability : std::uint32_t {
   long_password = 1U << 0U,
   found_rows = 1U << 1U,  // A change counts the rows that it found, not those that it altered.
   protocol_41 = 1U << 9U,
+  ssl = 1U << 11U,
   transactions = 1U << 13U,
   secure_connection = 1U << 15U,
   plugin_auth = 1U << 19U,
@@ -141,11 +143,32 @@ std::string salt_in(PacketReader& hello) {
   return first + std::string(hello.take(12));
 }
 
+bool offers_tls(const PacketReader& hello) {
+  PacketReader copy{std::string(hello.rest())};
+  copy.take(13);  // The connection's number, and the first part of the salt.
+  return (copy.whole(2) & ssl) != 0;
+}
+
+// On its own, with `ssl`, it is the request for TLS.
+std::string start_of_login(bool tls) {
+  return little_endian(tls ? spoken | ssl : spoken, 4) + little_endian(longest_packet, 4) +
+         utf8mb4 + std::string(23, '\0');
+}
+
+ByteStream with_tls(ByteStream plain, const PacketReader& hello,
+                    const MySqlConnection::StartTls& start_tls, Deadline deadline) {
+  if (!offers_tls(hello)) throw Broken{std::string(tls_failed) + ": the server does not offer TLS"};
+  send_packet(plain, deadline, 1, start_of_login(true));
+  std::string why;
+  Wire wire = start_tls(plain.take_socket(), why);
+  if (!wire) throw Broken{why};
+  return ByteStream(std::move(wire));
+}
+
 // Of no password all proofs are empty.
-std::string answer_to_hello(PacketReader& hello, const SqlLogin& login) {
+std::string answer_to_hello(PacketReader& hello, const SqlLogin& login, bool tls) {
   const std::string proof = login.password.empty() ? "" : proof_of(login.password, salt_in(hello));
-  return little_endian(spoken, 4) + little_endian(longest_packet, 4) + utf8mb4 +
-         std::string(23, '\0') + login.user + '\0' + little_endian(proof.size(), 1) + proof +
+  return start_of_login(tls) + login.user + '\0' + little_endian(proof.size(), 1) + proof +
          std::string(native_password) + '\0';
 }
 
@@ -159,18 +182,22 @@ std::string answer_to_switch(PacketReader& wish, const SqlLogin& login) {
 
 }  // namespace
 
-std::string MySqlConnection::greet(Deadline deadline, const SqlLogin& login) {
+std::string MySqlConnection::greet(Deadline deadline, const SqlLogin& login,
+                                   const StartTls& start_tls) {
   ByteStream stream = std::exchange(stream_, {});
   try {
     PacketReader hello(take_packet(stream, deadline));
     if (hello.kind() == packet_error) return "no login: " + error_in(hello).error;
     hello.take(1);  // The version of the protocol.
     version_ = hello.text_to_zero();
-    send_packet(stream, deadline, 1, answer_to_hello(hello, login));
+    const bool tls = static_cast<bool>(start_tls);
+    if (tls) stream = with_tls(std::move(stream), hello, start_tls, deadline);
+    send_packet(stream, deadline, tls ? 2 : 1, answer_to_hello(hello, login, tls));
     PacketReader answer(take_packet(stream, deadline));
     if (answer.kind() == packet_end) {  // It wants another proof.
-      send_packet(stream, deadline, 3, answer_to_switch(answer, login));
-      const PacketReader last(take_packet(stream, deadline));
+      send_packet(stream, deadline, tls ? 4 : 3, answer_to_switch(answer, login));
+      PacketReader last(take_packet(stream, deadline));
+      if (last.kind() == packet_error) return "no login: " + error_in(last).error;
       if (last.kind() != packet_ok) return "no login: the server wants another password";
     } else if (answer.kind() != packet_ok) {
       return "no login: " + error_in(answer).error;

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -36,8 +37,11 @@ class MySqlConnection {
  public:
   explicit MySqlConnection(Fd fd) : stream_(std::move(fd)) {}  // Connected and non-blocking.
 
-  // Logs in by mysql_native_password. "", or why not: then no statement may follow.
-  std::string greet(Deadline deadline, const SqlLogin& login = {});
+  // Returns a closed Wire and sets `why` if the handshake fails.
+  using StartTls = std::function<Wire(Fd socket, std::string& why)>;
+  // Logs in by mysql_native_password; with `start_tls`, only under TLS. "", or why not: then no
+  // statement may follow.
+  std::string greet(Deadline deadline, const SqlLogin& login = {}, const StartTls& start_tls = {});
   const std::string& version() const { return version_; }
 
   SqlResult ask(const std::string& statement, Deadline deadline);

@@ -4,7 +4,8 @@
 #include <utility>
 
 #include "harness/error.h"
-#include "harness/store/atomic_file.h"
+#include "harness/systems/access.h"
+#include "harness/systems/client_connection.h"
 #include "harness/systems/stored_value.h"
 #include "harness/systems/txn_parts.h"
 #include "harness/systems/txn_steps.h"
@@ -111,11 +112,8 @@ std::vector<std::string> sql_schema() {
 SqlLogin sql_login(const Options& given) {
   const std::string file = given.text(sql_login_option.name);
   if (file.empty()) return {};
-  const std::string text = read_file(file), line = text.substr(0, text.find_first_of("\r\n"));
-  const std::size_t colon = line.find(':');
-  if (colon == std::string::npos)
-    throw UsageError("--login-file " + file + ": write USER:PASSWORD into it");
-  return {.user = line.substr(0, colon), .password = line.substr(colon + 1)};
+  const Credentials login = read_login("--login-file", file);
+  return {.user = login.user, .password = login.password};
 }
 
 std::string SqlNode::make_schema(Deadline deadline) {
@@ -129,7 +127,12 @@ std::string SqlNode::begin(Deadline deadline) {
   Fd socket = cluster_.dial(node_, options_.port, deadline, why);
   if (!socket) return why;
   connection_.emplace(std::move(socket));
-  if (why = connection_->greet(deadline, options_.login); !why.empty()) return why;
+  MySqlConnection::StartTls start_tls;
+  if (const NodeAccess* access = access_to(cluster_, node_); access != nullptr && access->tls)
+    start_tls = [&](Fd plain, std::string& error) {
+      return secure_client(cluster_, node_, std::move(plain), "", deadline, error);
+    };
+  if (why = connection_->greet(deadline, options_.login, start_tls); !why.empty()) return why;
   for (const std::string& statement : options_.session)
     if (const SqlResult done = connection_->ask(statement, deadline); !done.is_done()) {
       connection_.reset();  // It would answer in another mode.

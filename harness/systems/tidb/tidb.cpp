@@ -6,6 +6,7 @@
 #include <array>
 
 #include "harness/system.h"
+#include "harness/systems/access.h"
 #include "harness/systems/attached_system.h"
 #include "harness/systems/go_alarms.h"
 #include "harness/systems/readiness.h"
@@ -38,6 +39,7 @@ constexpr ServerTable tidb_table{.system = "tidb", .sources = tidb_sources, .usu
 
 class Tidb final : public System,
                    public Attachable,
+                   public SupportsAccess,
                    public TunesOwnCluster,
                    public HasVersions,
                    public RaisesAlarms {
@@ -90,6 +92,7 @@ class Tidb final : public System,
     });
   }
 
+  bool speaks_http() const override { return false; }
   std::string attach(Cluster& cluster, const Node& via, Deadline deadline) override {
     return SqlNode(cluster, via, {.port = tidb_port, .login = login_}).make_schema(deadline);
   }

@@ -77,7 +77,7 @@ TEST_F(Descriptions, ASystemThatRunsAlreadyHasAddressesAndNoService) {
   EXPECT_EQ(v6.existing[2].address, "fd00::9");
   EXPECT_THROW(read("existing = true\nnodes = [\"[fd00::7]8081\"]\n" + client), UsageError);
   EXPECT_THROW(read("existing = true\n" + client), UsageError);
-  EXPECT_THROW(read("existing = true\nnodes = [\"n1:80\"]\n" + client), UsageError);
+  EXPECT_THROW(read("existing = true\nnodes = [\"10.0.0:80\"]\n" + client), UsageError);
   EXPECT_THROW(read("existing = true\nnodes = [\"10.0.0.7:0\"]\n" + client), UsageError);
   EXPECT_THROW(
       read("existing = true\nnodes = [\"10.0.0.7\"]\n[service]\ncommand = [\"x\"]\n" + client),
