@@ -63,3 +63,4 @@ clew_library(clew_reports PLUGINS
   USES clew_formats clew_net clew_oracles
   PRIVATE nlohmann_json::nlohmann_json ZLIB::ZLIB)
 add_subdirectory(serve)
+add_subdirectory(certification)

@@ -16,6 +16,7 @@ clew_library(clew_workloads PLUGINS
     election.cpp
     lock.cpp
     queue.cpp
+    replayed_reads.cpp
     set.cpp
     txn_load.cpp
     txn_workloads.cpp

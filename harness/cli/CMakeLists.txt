@@ -52,7 +52,7 @@ clew_library(clew_cli
   USES clew_analysis clew_run clew_ssh tomlplusplus)
 target_link_libraries(clew_cli_all PUBLIC clew_models clew_transactions PRIVATE LibArchive::LibArchive)
 
-foreach(folder batch bugs minimize serve commands)
+foreach(folder batch bugs certify minimize serve commands)
   add_subdirectory(${folder})
 endforeach()
 

@@ -16,3 +16,9 @@ add_test(NAME Subjects.MinimizeKeepsItsResultAtCtrlC
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/minimize-test $<TARGET_FILE:clew-subjects>)
 set_tests_properties(Subjects.MinimizeKeepsItsResultAtCtrlC PROPERTIES
   TIMEOUT 400 LABELS whole RESOURCE_LOCK cluster SKIP_RETURN_CODE 77)
+
+add_dependencies(clew-subjects clew-verify)
+add_test(NAME Subjects.CertifyResumesCollectsAndVerifies
+  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/certify_test.py $<TARGET_FILE:clew-subjects>)
+set_tests_properties(Subjects.CertifyResumesCollectsAndVerifies PROPERTIES
+  TIMEOUT 600 LABELS whole RESOURCE_LOCK cluster SKIP_RETURN_CODE 77)

@@ -17,6 +17,7 @@
 #include "harness/store/atomic_file.h"
 #include "harness/store/regular_file.h"
 #include "harness/util/program_name.h"
+#include "harness/util/text.h"
 #include "harness/value.h"
 #include "reports/wording.h"
 
@@ -59,14 +60,18 @@ struct ShardPlan {
   std::uint64_t seed = 0;
   std::size_t planned = 0;
   std::string started{};
+  BeyondBudget beyond{};  // Added when it ends there.
 };
 
-std::string plan_to_json(const Batch& batch) {
-  return to_json(Value::object({{"schema", "clew.shard/1"},
-                                {"file", batch.file},
-                                {"seed", std::to_string(batch.seed)},
-                                {"planned", static_cast<std::int64_t>(batch.planned)},
-                                {"started", batch.started}})) +
+std::string plan_to_json(const Batch& batch, const BeyondBudget& beyond = {}) {
+  return to_json(Value::object(
+             {{"schema", "clew.shard/1"},
+              {"file", batch.file},
+              {"seed", std::to_string(batch.seed)},
+              {"planned", static_cast<std::int64_t>(batch.planned)},
+              {"started", batch.started},
+              {"beyond_budget", static_cast<std::int64_t>(beyond.runs)},
+              {"not_run", Value::List(beyond.titles.begin(), beyond.titles.end())}})) +
          "\n";
 }
 
@@ -79,10 +84,16 @@ ShardPlan plan_in(const fs::path& folder) {
     return *value;
   };
   try {
+    BeyondBudget beyond;
+    if (plan.find("beyond_budget") != nullptr) {
+      beyond.runs = static_cast<std::size_t>(member("beyond_budget").as_int());
+      for (const Value& title : member("not_run").as_list()) beyond.titles.insert(title.as_text());
+    }
     return {.file = member("file").as_text(),
             .seed = std::stoull(member("seed").as_text()),
             .planned = static_cast<std::size_t>(member("planned").as_int()),
-            .started = member("started").as_text()};
+            .started = member("started").as_text(),
+            .beyond = std::move(beyond)};
   } catch (const std::exception&) { throw UsageError(file.string() + ": is damaged"); }
 }
 
@@ -112,22 +123,6 @@ std::map<std::string, ShardFolder> shards_of(const std::vector<fs::path>& stores
   return shards;
 }
 
-std::string only_batch(const std::vector<fs::path>& stores) {
-  std::set<std::string> names;
-  for (const fs::path& store : stores) {
-    std::error_code error;
-    for (const fs::directory_entry& entry : fs::directory_iterator(store / "test-all", error))
-      if (!entry.is_symlink(error) && !shards_of({store}, entry.path().filename()).empty())
-        names.insert(entry.path().filename());
-  }
-  if (names.size() == 1) return *names.begin();
-  std::string known;
-  for (const std::string& name : names) known += (known.empty() ? "" : ", ") + name;
-  throw UsageError(names.empty() ? stores.front().string() +
-                                       " has no batch: test-all makes one with --batch NAME"
-                                 : "there are several batches; choose one with --batch: " + known);
-}
-
 std::string start_again(const ShardPlan& plan, const std::string& name, const std::string& shard) {
   return "start it again: " +
          shell_command({std::string(program_name()), "test-all", plan.file, "--batch=" + name,
@@ -135,6 +130,18 @@ std::string start_again(const ShardPlan& plan, const std::string& name, const st
 }
 
 }  // namespace
+
+Fd lock_shard(const fs::path& folder) {
+  std::error_code error;
+  fs::create_directories(folder, error);
+  if (error) throw cannot_make(folder, error);
+  Fd lock(::open((folder / "lock").c_str(), O_CREAT | O_RDWR | O_NOFOLLOW | O_CLOEXEC, 0644));
+  if (!lock) throw EnvironmentError(errno_text("open(" + folder.string() + "/lock)", errno));
+  if (::flock(lock.get(), LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK)
+    throw EnvironmentError("another clew is running this shard, in " + folder.string() +
+                           "; give each job a --shard of its own");
+  return lock;
+}
 
 BatchFolder BatchFolder::of_time(const fs::path& store, const std::string& stamp) {
   const fs::path all = store / "test-all";
@@ -150,15 +157,8 @@ BatchFolder BatchFolder::of_time(const fs::path& store, const std::string& stamp
 BatchFolder BatchFolder::of_shard(const fs::path& store, const Batch& batch) {
   const fs::path path = store / "test-all" / batch.name / shard_folder(batch.shard);
   std::error_code error;
-  fs::create_directories(path, error);
-  if (error) throw cannot_make(path, error);
   BatchFolder folder(fs::absolute(path));
-  folder.lock_ =
-      Fd(::open((path / "lock").c_str(), O_CREAT | O_RDWR | O_NOFOLLOW | O_CLOEXEC, 0644));
-  if (!folder.lock_) throw EnvironmentError(errno_text("open(" + path.string() + "/lock)", errno));
-  if (::flock(folder.lock_.get(), LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK)
-    throw EnvironmentError("another clew is running this shard, in " + path.string() +
-                           "; give each job a --shard of its own");
+  folder.lock_ = lock_shard(path);
   if (fs::exists(path / about_shard, error)) {
     need_same_plan(store, batch);
     folder.done_ = runs_in(path, store);
@@ -183,6 +183,21 @@ void BatchFolder::add(const BatchRun& run) {
   write_file_atomically(path_ / "batch.jsonl", lines_);
 }
 
+void BatchFolder::end_at_budget(const Batch& batch, const BeyondBudget& beyond) const {
+  if (lock_) write_file_atomically(path_ / about_shard, plan_to_json(batch, beyond));
+}
+
+void note_budget(Batch& batch, BeyondBudget beyond) {
+  if (beyond.runs == 0) return;
+  batch.warnings.push_back("--budget left no time for " + std::to_string(beyond.runs) + " of " +
+                           counted(batch.planned, "run"));
+  for (const BatchRun& run : batch.runs) beyond.titles.erase(run.title);
+  if (beyond.titles.empty()) return;
+  batch.warnings.push_back("not run with any seed: " +
+                           join({beyond.titles.begin(), beyond.titles.end()}, "; "));
+  batch.exit_code = worse_exit_code(batch.exit_code, 2);
+}
+
 void write_batch_files(const fs::path& folder, const Batch& batch) {
   std::string lines;
   for (const BatchRun& run : batch.runs) lines += batch_run_json(run);
@@ -204,14 +219,30 @@ void tell_batch(const Batch& batch, const fs::path& folder, bool as_json) {
   std::fflush(stdout);
 }
 
+std::string only_batch(const std::vector<fs::path>& stores, std::set<std::string> names) {
+  for (const fs::path& store : stores) {
+    std::error_code error;
+    for (const fs::directory_entry& entry : fs::directory_iterator(store / "test-all", error))
+      if (!entry.is_symlink(error) && !shards_of({store}, entry.path().filename()).empty())
+        names.insert(entry.path().filename());
+  }
+  if (names.size() == 1) return *names.begin();
+  std::string known;
+  for (const std::string& name : names) known += (known.empty() ? "" : ", ") + name;
+  throw UsageError(names.empty() ? stores.front().string() +
+                                       " has no batch: test-all makes one with --batch NAME"
+                                 : "there are several batches; choose one with --batch: " + known);
+}
+
 Batch collected_batch(const std::vector<fs::path>& stores, const std::string& name) {
-  Batch all{.name = name.empty() ? only_batch(stores) : name};
+  Batch all{.name = name.empty() ? only_batch(stores, {}) : name};
   const std::map<std::string, ShardFolder> shards = shards_of(stores, all.name);
   if (shards.empty())
     throw UsageError("no store has a batch '" + all.name + "'; those of test-all are made with " +
                      "--batch NAME");
   ShardPlan last;
   std::size_t count = 0;
+  BeyondBudget beyond;
   for (const auto& [shard, folder] : shards) {
     last = plan_in(folder.path);
     std::vector<BatchRun> runs = runs_in(folder.path, folder.store);
@@ -220,7 +251,9 @@ Batch collected_batch(const std::vector<fs::path>& stores, const std::string& na
     if (all.started.empty() || last.started < all.started) all.started = last.started;
     all.planned += last.planned;
     count = std::max<std::size_t>(count, std::stoull("0" + shard.substr(shard.find('/') + 1)));
-    if (runs.size() < last.planned)
+    beyond.runs += last.beyond.runs;
+    beyond.titles.merge(last.beyond.titles);
+    if (runs.size() + last.beyond.runs < last.planned)
       all.warnings.push_back("shard " + shard + " ended after " + std::to_string(runs.size()) +
                              " of " + counted(last.planned, "run") + "; " +
                              start_again(last, all.name, shard));
@@ -237,6 +270,7 @@ Batch collected_batch(const std::vector<fs::path>& stores, const std::string& na
   for (const BatchRun& run : all.runs)
     all.exit_code = worse_exit_code(all.exit_code, run.counted_exit_code());
   if (!all.warnings.empty()) all.exit_code = worse_exit_code(all.exit_code, 4);
+  note_budget(all, std::move(beyond));
   return all;
 }
 

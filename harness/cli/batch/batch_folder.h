@@ -1,6 +1,7 @@
 #pragma once
 
 #include <filesystem>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -8,6 +9,18 @@
 #include "reports/results/batch.h"
 
 namespace clew {
+
+// Makes a shard's folder, and keeps other processes out of it while the result is open. Throws
+// EnvironmentError.
+Fd lock_shard(const std::filesystem::path& folder);
+
+// The runs that --budget left no time for.
+struct BeyondBudget {
+  std::size_t runs = 0;
+  std::set<std::string> titles{};
+};
+// Adds a warning. A combination that did not run at all makes the exit code 2 at least.
+void note_budget(Batch& batch, BeyondBudget beyond);
 
 // What is said of the runs of a matrix, beside the runs themselves, which lie where each clew test
 // puts them: store/test-all/<UTC time>/. Of a batch that several machines share, each shard has
@@ -26,6 +39,8 @@ class BatchFolder {
 
   // Kept at once: whoever is killed has told what it knew.
   void add(const BatchRun& run);
+  // So that `clew collect` does not take this shard for one that died.
+  void end_at_budget(const Batch& batch, const BeyondBudget& beyond) const;
 
  private:
   explicit BatchFolder(std::filesystem::path path) : path_(std::move(path)) {}
@@ -41,6 +56,11 @@ void write_batch_files(const std::filesystem::path& folder, const Batch& batch);
 
 // Prints the totals, the warnings and where the summary is; or the totals as JSON.
 void tell_batch(const Batch& batch, const std::filesystem::path& folder, bool as_json);
+
+// The name of the one batch in these stores, counting `names` too. Throws UsageError if there is
+// none, or several.
+std::string only_batch(const std::vector<std::filesystem::path>& stores,
+                       std::set<std::string> names);
 
 // What all shards of a batch did, from the stores that they wrote to. A shard that is not there, or
 // that did not come to its end, is a warning that says how to start it again, and makes the exit

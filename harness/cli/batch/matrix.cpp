@@ -320,12 +320,10 @@ class MatrixReader {
   std::set<std::string> planned_;
 };
 
-struct Shard {
-  std::size_t index = 0, count = 0;
-};
+}  // namespace
 
-Shard parse_shard(const std::string& text) {
-  Shard shard;
+ShardNumber parse_shard(const std::string& text) {
+  ShardNumber shard;
   const std::size_t slash = std::min(text.find('/'), text.size());
   const auto number = [&](std::size_t from, std::size_t to, std::size_t& out) {
     const auto [end, error] = std::from_chars(text.data() + from, text.data() + to, out);
@@ -336,8 +334,6 @@ Shard parse_shard(const std::string& text) {
     throw UsageError("--shard: '" + text + "' is not a shard; write 2/5 for the second of five");
   return shard;
 }
-
-}  // namespace
 
 Matrix read_matrix(const std::filesystem::path& file, std::optional<std::uint64_t> seed,
                    const std::optional<std::string>& store, const std::string& batch) {
@@ -350,7 +346,7 @@ Matrix read_matrix(const std::filesystem::path& file, std::optional<std::uint64_
 
 std::vector<PlannedRun> shard_of(std::vector<PlannedRun> runs, const std::string& text) {
   if (text.empty()) return runs;
-  const Shard shard = parse_shard(text);
+  const ShardNumber shard = parse_shard(text);
   if (shard.count > runs.size())
     throw UsageError("--shard: there are " + std::to_string(runs.size()) + " runs, too few for " +
                      std::to_string(shard.count) + " shards");

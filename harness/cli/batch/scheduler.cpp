@@ -119,4 +119,13 @@ std::string batch_here() {
   return batch == nullptr ? "" : std::string(scheduler->name) + "-" + batch;
 }
 
+std::string batch_name(const std::string& typed, const std::string& shard) {
+  static constexpr const char* letters =
+      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.";
+  std::string batch = typed.empty() && shard.starts_with("auto") ? batch_here() : typed;
+  if (batch.find_first_not_of(letters) != std::string::npos || batch.starts_with('.'))
+    throw UsageError("--batch: '" + batch + "' must be made of letters, digits, '-', '_' and '.'");
+  return batch;
+}
+
 }  // namespace clew

@@ -1,6 +1,7 @@
 clew_library(clew_commands PLUGINS
   SOURCES parses_command.cpp test_command.cpp
   LATER
+    certify_command.cpp
     check_command.cpp
     client_check_command.cpp
     collect_command.cpp
@@ -19,4 +20,4 @@ clew_library(clew_commands PLUGINS
     serve_command.cpp
     test_all_command.cpp
   USES clew_cli)
-target_link_libraries(clew_commands_all_objects PUBLIC clew_batch clew_bugs clew_minimize clew_site)
+target_link_libraries(clew_commands_all_objects PUBLIC clew_batch clew_bugs clew_certify clew_minimize clew_site)

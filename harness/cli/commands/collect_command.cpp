@@ -1,4 +1,5 @@
 #include "harness/cli/batch/batch_folder.h"
+#include "harness/cli/certify/campaign_folder.h"
 #include "harness/cli/status/ci.h"
 #include "harness/cli/subcommand.h"
 #include "harness/error.h"
@@ -9,7 +10,8 @@ namespace {
 class CollectCommand final : public Subcommand {
  public:
   static constexpr std::string_view name = "collect";
-  static constexpr std::string_view summary = "merge the shards of a matrix into one summary";
+  static constexpr std::string_view summary =
+      "merge the shards of a matrix or a campaign into one result";
   static constexpr int rank = 4;
 
   void declare(OptionSet& options) override {
@@ -19,12 +21,17 @@ class CollectCommand final : public Subcommand {
     options.footer(
         "Writes summary.md, junit.xml and batch.jsonl to test-all/NAME in the first store. It "
         "names each missing or unfinished shard, with the command that resumes it. The exit code "
-        "is that of the worst run, and at least 4 if a shard is missing.");
+        "is that of the worst run, and at least 4 if a shard is missing. For clew certify it "
+        "copies the shards there and writes the dossier, with the exit codes of that command.");
   }
 
   int run(const Invocation& call) override {
     const std::vector<std::filesystem::path> stores(stores_.begin(), stores_.end());
-    const Batch batch = collected_batch(stores, batch_);
+    const std::set<std::string> campaigns = campaigns_in(stores);
+    const std::string chosen = batch_.empty() ? only_batch(stores, campaigns) : batch_;
+    if (campaigns.contains(chosen))
+      return publish_dossier(gather_campaign(stores, chosen), call.voice.json);
+    const Batch batch = collected_batch(stores, chosen);
     const std::filesystem::path folder = stores.front() / "test-all" / batch.name;
     std::error_code error;
     std::filesystem::create_directories(folder, error);

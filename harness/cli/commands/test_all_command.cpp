@@ -13,6 +13,7 @@
 #include "harness/cli/batch/scheduler.h"
 #include "harness/cli/deliver.h"
 #include "harness/cli/error_exit.h"
+#include "harness/cli/options/quantities.h"
 #include "harness/cli/preflight.h"
 #include "harness/cli/shell.h"
 #include "harness/cli/status/ci.h"
@@ -33,15 +34,13 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr const char* name_letters =
-    "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.";
-
 struct TestAllArguments {
   std::string file{}, shard{}, batch{}, publish{};
   bool keep_going = true, dry_run = false;
   int rerun_on_fail = 0;
   std::optional<std::string> store{};
   std::optional<std::uint64_t> seed{};
+  std::optional<Nanos> budget{};
   Notify notify{};
 };
 
@@ -130,6 +129,8 @@ class TestAll {
     batch_.file = arguments.file;
     batch_.shard = shard_here(arguments.shard);
     matrix_.runs = shard_of(std::move(matrix_.runs), batch_.shard);
+    if (arguments.budget)  // Every combination gets a run before any gets a second.
+      std::ranges::stable_sort(matrix_.runs, {}, &PlannedRun::repetition);
     batch_.started = started_;
     batch_.seed = matrix_.seed;
     batch_.planned = matrix_.runs.size();
@@ -140,6 +141,9 @@ class TestAll {
     std::vector<std::string> same{std::string(program_name()), "test-all", arguments_.file,
                                   "--seed=" + std::to_string(matrix_.seed)};
     if (!batch_.shard.empty()) same.push_back("--shard=" + batch_.shard);
+    if (arguments_.budget)
+      same.push_back(
+          "--budget=" + std::to_string(*arguments_.budget / std::chrono::milliseconds(1)) + "ms");
     if (arguments_.store) same.push_back("--store=" + *arguments_.store);
     Nanos length{};
     for (const PlannedRun& run : matrix_.runs) length += run.length();
@@ -167,8 +171,14 @@ class TestAll {
                      grouped(folder.done().size()).c_str());
     }
     for (const BatchRun& run : folder.done()) count_in(run);
+    BeyondBudget beyond;
     for (const PlannedRun& planned : matrix_.runs) {
       if (is_done(planned)) continue;
+      if (!has_time_for(planned.length())) {
+        ++beyond.runs;
+        beyond.titles.insert(planned.title);
+        continue;
+      }
       BatchRun run = play(planned);
       tell(run);
       folder.add(run);
@@ -177,6 +187,8 @@ class TestAll {
       if (stop_ || interrupted(run.exit_code)) break;
       if (run.counted_exit_code() != 0 && !arguments_.keep_going) break;
     }
+    if (beyond.runs > 0) folder.end_at_budget(batch_, beyond);
+    note_budget(batch_, std::move(beyond));
     finish();
     publisher_.publish(folder_);
     for (const std::string& left : publisher_.left())
@@ -233,6 +245,10 @@ class TestAll {
     return folder;
   }
 
+  bool has_time_for(Nanos length) const {
+    return !arguments_.budget || Clock::now() - began_ + length <= *arguments_.budget;
+  }
+
   bool is_done(const PlannedRun& planned) const {
     return std::any_of(batch_.runs.begin(), batch_.runs.end(),
                        [&](const BatchRun& run) { return run.number == planned.number; });
@@ -262,8 +278,9 @@ class TestAll {
     if (!run.results) return run;
     run.job = job_name(*run.results);
     classify(run, planned.of_plan);
-    if (run.exit_code == 1 && !run.excused() && arguments_.rerun_on_fail > 0)
-      run.reproduction = reproduce(run, test, planned.words);
+    if (run.exit_code == 1 && !run.excused() && arguments_.rerun_on_fail > 0 &&
+        has_time_for(planned.length()))
+      run.reproduction = reproduce(run, test, planned);
     return run;
   }
 
@@ -285,8 +302,7 @@ class TestAll {
   }
 
   // Same seed, same faults at the same events: a rate, and never a pardon.
-  Reproduction reproduce(const BatchRun& run, TestArguments test,
-                         const std::vector<std::string>& words) {
+  Reproduction reproduce(const BatchRun& run, TestArguments test, const PlannedRun& planned) {
     repeat_run(test, read_run_info(run.folder), run.folder);
     if (!test.schedule.empty()) {
       // Its own command to repeat it, which also keeps it out of the history of the plan.
@@ -295,10 +311,10 @@ class TestAll {
       test.given.push_back("--schedule=" + (fs::path(run.folder) / "schedule.toml").string());
     }
     Reproduction again;
-    for (int i = 0; i < arguments_.rerun_on_fail; ++i) {
+    for (int i = 0; i < arguments_.rerun_on_fail && has_time_for(planned.length()); ++i) {
       if (!voice_.quiet)
         std::fprintf(stderr, "clew: again, %d of %d\n", i + 1, arguments_.rerun_on_fail);
-      const Ended ended = run_one(test, voice_, words);
+      const Ended ended = run_one(test, voice_, planned.words);
       if (interrupted(ended.exit_code)) {
         batch_.exit_code = worse_exit_code(batch_.exit_code, ended.exit_code);
         stop_ = true;
@@ -365,6 +381,7 @@ class TestAll {
   Publisher publisher_;
   fs::path folder_{};
   std::vector<const KnownIssue*> used_{};
+  Deadline began_ = Clock::now();
   bool stop_ = false;
   Batch batch_{};
 };
@@ -393,6 +410,9 @@ class TestAllCommand final : public Subcommand {
         .add("--rerun-on-fail", &all_.rerun_on_fail, "COUNT",
              "replay each violation this many times and report how often it recurs")
         .between(0, 10'000);
+    options.add("--budget", &budget_, "DURATION",
+                "start no run that would end later than this; every combination runs once before "
+                "any runs twice, and one that never ran makes the exit code 2");
     options.flag("--dry-run", all_.dry_run, "print the runs and start none");
     options.add("--store", &all_.store, "FOLDER", "the folder for the runs; overrides the matrix");
     options.add("--seed", &all_.seed, "NUMBER",
@@ -407,18 +427,19 @@ class TestAllCommand final : public Subcommand {
         "since such bugs are rare events.");
   }
 
+  void understand(const OptionSet& /*options*/) override {
+    if (budget_) all_.budget = need_duration("--budget", *budget_);
+  }
+
   int run(const Invocation& call) override {
-    const std::string batch =
-        all_.batch.empty() && all_.shard.starts_with("auto") ? batch_here() : all_.batch;
-    if (batch.find_first_not_of(name_letters) != std::string::npos || batch.starts_with('.'))
-      throw UsageError("--batch: '" + batch +
-                       "' must be made of letters, digits, '-', '_' and '.'");
+    const std::string batch = batch_name(all_.batch, all_.shard);
     TestAll test(all_, call.voice, read_matrix(all_.file, all_.seed, all_.store, batch), batch);
     return all_.dry_run ? test.list() : test.all();
   }
 
  private:
   TestAllArguments all_{};
+  std::optional<std::string> budget_{};
 };
 
 const Register<Subcommand, TestAllCommand> test_all_registered;

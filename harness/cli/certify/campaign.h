@@ -1,0 +1,26 @@
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "harness/cli/voice.h"
+
+namespace clew {
+
+struct CampaignArguments {
+  std::string system{};
+  std::vector<std::string> options{};  // Of clew test, for every run.
+  Nanos budget{};
+  std::string store = "store", batch{}, shard{};
+  std::optional<std::uint64_t> seed{};
+};
+
+// Runs or resumes one shard. If it is the only one, writes the dossier. Returns the exit code.
+int run_campaign(const CampaignArguments& arguments, const Voice& voice);
+
+// Prints the recipes that a campaign would choose from. Fetches and starts nothing.
+void print_campaign_plan(const CampaignArguments& arguments, bool as_json);
+
+}  // namespace clew

@@ -1,0 +1,76 @@
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "reports/certification/dossier.h"
+
+namespace clew {
+
+// The system that a campaign tests, and which claims apply to it.
+struct CampaignSubject {
+  std::string system{}, version{};
+  std::string options{};  // Of clew test, without credentials.
+  std::vector<HashedFile> files{};
+  std::string clew_version{};
+  bool has_leader = false, has_membership = false, has_alarms = false;
+  int upgrades = 0;                  // For each node, from the first version to the last.
+  std::string not_durable{};         // Why it may lose acknowledged writes; empty: it may not.
+  std::vector<Untested> left_out{};  // Recipes that cannot run.
+};
+
+// What differs between two subjects whose runs must not be mixed; empty: nothing.
+std::string subject_difference(const CampaignSubject& a, const CampaignSubject& b);
+
+// What clew-verify said of a run's certificate.
+struct VerifierAnswer {
+  int exit_code = -1;  // -1: there is no certificate.
+  std::string text{};
+};
+
+// One run. It is in the journal before it starts, so that it cannot vanish.
+struct JournalRun {
+  static constexpr int lost = -1;  // As exit code: it was killed.
+
+  int number = 0;
+  std::string recipe{};
+  int nodes = 0;
+  std::uint64_t seed = 0;
+  Nanos load{};
+
+  bool ended = false;
+  int exit_code = lost;
+  std::string trouble{};
+  Nanos took{};
+  std::string digest{};  // Of its history, results and certificate when it ended.
+  VerifierAnswer verifier{};
+  std::string minimized{};  // What minimizing gave; empty: it was not tried.
+
+  std::string folder() const;              // In the shard's folder: "runs/007-clocks".
+  std::string minimized_schedule() const;  // Likewise.
+};
+
+// All that one shard did: campaign.json in its folder.
+struct CampaignJournal {
+  CampaignSubject subject{};
+  std::string batch{};
+  std::uint64_t seed = 0;
+  int shard = 1, shards = 1;
+  std::string started{}, machine{};
+  Nanos budget{}, spent{};
+  bool finished = false;  // It used up its budget.
+  std::vector<JournalRun> runs{};
+
+  std::string folder() const;            // "2-of-5"
+  std::string run_id(int number) const;  // "7", or "2.7" in one of several shards.
+};
+
+inline constexpr const char* campaign_journal_file = "campaign.json";
+inline constexpr int most_campaign_shards = 10'000;
+
+std::string campaign_journal_json(const CampaignJournal& journal);
+// Throws UsageError that names `file`.
+CampaignJournal parse_campaign_journal(const std::string& text, const std::string& file);
+
+}  // namespace clew

@@ -1,0 +1,22 @@
+#pragma once
+
+#include <cstddef>
+#include <filesystem>
+#include <string>
+#include <vector>
+
+namespace clew {
+
+struct DossierCheck {
+  std::vector<std::string> problems{};  // None: the folder is intact.
+  std::string digest{};                 // Of certification.json as it is.
+  std::string result{};                 // What the runs show, in one sentence.
+  std::size_t files = 0, runs = 0, certificates = 0;
+};
+
+// Compares every file with its hash, has clew-verify check every certificate, and derives the
+// dossier from the runs again. Changes nothing. `digest`: the one that was signed; may be empty.
+// Throws UsageError if `campaign` has no dossier.
+DossierCheck verify_dossier(const std::filesystem::path& campaign, const std::string& digest);
+
+}  // namespace clew

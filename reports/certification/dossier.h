@@ -1,0 +1,110 @@
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "harness/clock.h"
+#include "harness/coverage.h"
+
+namespace clew {
+
+struct HashedFile {
+  std::string path{}, sha256{};
+};
+
+enum class ClaimStatus : std::uint8_t { held, violated, not_tested, not_applicable };
+std::string_view to_string(ClaimStatus status);  // "held", "violated", "not-tested" ...
+
+struct ClaimCount {
+  std::string name{}, what{};
+  std::uint64_t count = 0, needed = 0;
+};
+
+struct DossierClaim {
+  std::string name{}, statement{};
+  ClaimStatus status = ClaimStatus::not_tested;
+  std::vector<std::string> reasons{};  // Why it is not held.
+  std::vector<ClaimCount> counts{};    // From valid runs only.
+  std::vector<std::string> controls{};
+  std::vector<std::string> evidence{}, violations{};  // Ids of runs.
+};
+
+struct DossierControl {
+  std::string name{}, what{}, shard{};
+  bool red = false;  // For the intended reason.
+  std::string outcome{};
+  std::string run{};  // Empty: it never started.
+};
+
+// Runs that failed in the same way.
+struct DossierFailure {
+  std::vector<std::string> anomalies{}, claims{}, runs{};
+  std::string sentence{};   // Of the first run.
+  std::string minimized{};  // What minimizing gave; empty: there was no time for it.
+  std::string schedule{};   // The minimized schedule's path in the folder, if there is one.
+};
+
+// What a run counts as.
+enum class RunStatus : std::uint8_t {
+  valid,        // Complete and valid. Only these are evidence.
+  violation,    //
+  unknown,      // A check could not decide, so it may hide a violation.
+  no_verdict,   // It broke, was lost or was interrupted; a repetition may replace it.
+  no_evidence,  // Nothing is wrong with it, but it shows nothing.
+  control_red,
+  control_failed,  // Green, or red for another reason than the intended one.
+};
+std::string_view to_string(RunStatus status);  // "valid", "no-verdict" ...
+
+struct DossierRun {
+  std::string id{}, recipe{};
+  RunStatus status = RunStatus::no_verdict;
+  std::string detail{};
+  std::string folder{};  // Relative to the dossier; empty: it has none.
+  bool has_report = false;
+  int nodes = 0;
+  std::uint64_t seed = 0, operations = 0, faults = 0;
+  Nanos load{};
+  std::string settings{}, repeat{};
+  bool certified = false;     // clew-verify confirmed its certificate.
+  std::string certificate{};  // What clew-verify said; empty: there is no certificate.
+};
+
+struct DossierShard {
+  std::string name{}, state{}, started{}, machine{};
+  Nanos budget{}, spent{};
+};
+
+// Everything that certification.json and certification.html say.
+struct Dossier {
+  std::string batch{}, system{}, version{}, options{}, clew_version{};
+  std::uint64_t seed = 0;
+  std::vector<HashedFile> files{};  // The servers and the description.
+  std::vector<DossierShard> shards{};
+  std::vector<DossierClaim> claims{};
+  std::vector<DossierControl> controls{};
+  std::vector<DossierFailure> failures{};
+  std::vector<DossierRun> runs{};
+  std::vector<Reached> situations{}, faults{};
+  std::vector<Untested> untested{};
+  std::string checksums{};  // The SHA-256 of SHA256SUMS.
+
+  // 1 if a claim is violated, else 2 if one that applies is not tested, else 0.
+  int exit_code() const;
+  std::string result() const;  // In one sentence.
+};
+
+// What a dossier cannot show, in sentences.
+const std::vector<std::string>& dossier_limits();
+
+std::string dossier_json(const Dossier& dossier);  // "schema":"clew.certification/1"
+// `digest`: the SHA-256 of that JSON.
+std::string dossier_page(const Dossier& dossier, const std::string& digest);
+std::string dossier_text(const Dossier& dossier);
+
+// The name of a status as people read it: "not tested".
+std::string status_words(std::string_view name);
+
+}  // namespace clew

@@ -1,0 +1,434 @@
+// The claims, the planner and the dossier of `clew certify`, on runs that are made up here.
+
+#include <gtest/gtest.h>
+
+#include <algorithm>
+
+#include "harness/cli/batch/batch_folder.h"
+#include "harness/cli/certify/claims.h"
+#include "harness/cli/certify/planner.h"
+#include "harness/error.h"
+#include "nemesis/networks.h"
+
+namespace clew {
+namespace {
+
+using namespace std::chrono_literals;
+using Names = std::set<std::string>;
+
+const Names applicable{"convergence", "durability", "linearizability", "membership",
+                       "one-leader",  "progress",   "server-health"};
+
+FaultRecord fault_on(const std::string& id, const std::string& fault, Value::List nodes, Nanos at) {
+  return {.id = id,
+          .fault = fault,
+          .kind = fault == "membership" ? "remove" : "",
+          .due = at,
+          .applied = at,
+          .healing = at + 1s,
+          .healed = at + 1s,
+          .hit = Value::object({{"nodes", std::move(nodes)}}),
+          .verified = true,
+          .verified_healed = true};
+}
+
+// A valid run of five nodes with three times each of these faults.
+Results valid_run(const std::string& fault, const Value::List& nodes) {
+  Results results{.verbs = {{.name = "write", .changes = true}},
+                  .nodes = {"n1", "n2", "n3", "n4", "n5"},
+                  .time_limit = 60s,
+                  .outcome = Outcome::valid,
+                  .exit_code = 0,
+                  .ops = {.ok = 2000},
+                  .by_function = {{"write", {.ok = 1000}}},
+                  .leader_changes = 3,
+                  .final_reads = {.keys = 50},
+                  .coverage = {.situations = {{"replica-examined", "", 20}}}};
+  for (const char* checker : {"linearizable", "progress", "members", "leaders", "server-health"})
+    results.verdicts.push_back({.checker = checker});
+  for (int i = 1; i <= 3; ++i)
+    results.faults.push_back(fault_on(fault + "#" + std::to_string(i), fault, nodes, i * 10s));
+  return results;
+}
+
+Results minority_run() {
+  Results results = valid_run("kill", {"n1", "n2"});
+  results.recovery.minority_down = 3;
+  return results;
+}
+
+Results networks_run() {
+  Results results = valid_run("connectivity", {});
+  auto number = static_cast<std::int64_t>(partial_networks(5).size());  // The best connected.
+  for (FaultRecord& fault : results.faults) {
+    fault.hit = Value::object({{"network", number--}});
+    results.recovery.faults.push_back({.id = fault.id, .progress_after = 1ms});
+  }
+  return results;
+}
+
+Results violated(Results results, const RunFinding& finding) {
+  results.outcome = Outcome::invalid;
+  results.exit_code = 1;
+  std::erase_if(results.verdicts, [&](const Verdict& it) { return it.checker == finding.checker; });
+  results.verdicts.insert(
+      results.verdicts.begin(),
+      {.checker = finding.checker,
+       .outcome = Outcome::invalid,
+       .counterexamples = {{.anomaly = finding.anomaly, .calls = {{.index = 7}}}}});
+  results.findings = {finding};
+  return results;
+}
+
+Results stale_read() {
+  return violated(valid_run("partition", {}),
+                  {.checker = "linearizable", .anomaly = "stale-read", .at = 35s});
+}
+
+Results lost_to_lying_disks() {
+  Results results = violated(valid_run("power-loss", {}), {.checker = "linearizable", .at = 35s});
+  results.lost_writes = LostWrites{.lost = 5};
+  return results;
+}
+
+void add_run(CampaignShard& shard, JournalRun run, const RunFiles& files) {
+  run.number = static_cast<int>(shard.runs.size()) + 1;
+  run.ended = true;
+  if (run.nodes == 0) run.nodes = 5;
+  shard.journal.runs.push_back(run);
+  shard.runs.push_back(summarize_run(shard.journal, run, files));
+}
+
+void add_run(CampaignShard& shard, const std::string& recipe, const Results& results) {
+  add_run(shard, {.recipe = recipe, .exit_code = results.exit_code},
+          {.results = &results, .replayed = {7}});
+}
+
+CampaignShard new_shard() {
+  return {.journal = {.subject = {.system = "store",
+                                  .has_leader = true,
+                                  .has_membership = true,
+                                  .has_alarms = true},
+                      .batch = "night",
+                      .started = "20260101T000000.000Z",
+                      .budget = 20min,
+                      .finished = true}};
+}
+
+// With the evidence for every claim.
+CampaignShard full_shard(const Results& replayed = stale_read(),
+                         const Results& lying = lost_to_lying_disks()) {
+  CampaignShard shard = new_shard();
+  add_run(shard, control_name::replayed_read, replayed);
+  add_run(shard, control_name::lying_fsync, lying);
+  add_run(shard, "largest-minority", minority_run());
+  add_run(shard, "partial-networks", networks_run());
+  add_run(shard, "power-loss", valid_run("power-loss", {"n1", "n2", "n3"}));
+  add_run(shard, "membership", valid_run("membership", {"n1"}));
+  return shard;
+}
+
+Dossier dossier_of(const CampaignShard& shard) { return make_dossier({&shard, 1}); }
+
+Names with_status(const Dossier& dossier, ClaimStatus status) {
+  Names names;
+  for (const DossierClaim& claim : dossier.claims)
+    if (claim.status == status) names.insert(claim.name);
+  return names;
+}
+Names not_tested(const CampaignShard& shard) {
+  return with_status(dossier_of(shard), ClaimStatus::not_tested);
+}
+
+TEST(Claims, AreHeldWithEvidenceAndRedControlsWhichAreNoViolations) {
+  const Dossier dossier = dossier_of(full_shard());
+  EXPECT_EQ(with_status(dossier, ClaimStatus::held), applicable);
+  EXPECT_EQ(with_status(dossier, ClaimStatus::not_applicable), Names{"upgrades"});
+  EXPECT_EQ(dossier.exit_code(), 0);
+  EXPECT_TRUE(dossier.failures.empty());
+  EXPECT_EQ(dossier.claims[1].evidence, (std::vector<std::string>{"3", "5"}));
+}
+
+TEST(Claims, AreNotTestedWithoutEvidence) {
+  EXPECT_EQ(not_tested(new_shard()), applicable);
+  EXPECT_EQ(dossier_of(new_shard()).exit_code(), 2);
+
+  CampaignShard shard = full_shard();
+  shard.runs.pop_back();
+  Results without_effect = valid_run("membership", {"n1"});
+  for (FaultRecord& fault : without_effect.faults) fault.verified = false;
+  add_run(shard, "membership", without_effect);
+  EXPECT_EQ(not_tested(shard), Names{"membership"});
+}
+
+TEST(Claims, OnlyFaultsOfTheClaimedSizeCount) {
+  CampaignShard shard = new_shard();
+  Results one_down = valid_run("power-loss", {"n1"});
+  one_down.recovery.minority_down = 3;
+  add_run(shard, "power-loss", one_down);
+  EXPECT_EQ(shard.runs[0].evidence[evidence_name::crashes], 3U);
+  EXPECT_EQ(shard.runs[0].evidence[evidence_name::blackouts], 0U);
+  EXPECT_EQ(shard.runs[0].evidence[evidence_name::largest_minority], 0U);
+}
+
+TEST(Claims, AnUpgradeCountsOnceEveryNodeHasTakenIt) {
+  CampaignShard shard = full_shard();
+  shard.journal.subject.upgrades = 1;
+  Results results = valid_run("upgrade", {"n1"});
+  add_run(shard, "upgrade", results);
+  EXPECT_EQ(not_tested(shard), Names{"upgrades"});
+  results.nodes.resize(3);
+  add_run(shard, "upgrade", results);
+  EXPECT_EQ(not_tested(shard), Names{});
+}
+
+TEST(Controls, OneThatIsGreenOrRedForAnotherReasonLeavesItsClaimsNotTested) {
+  const Results green = valid_run("power-loss", {});
+  Results other_read = stale_read(), too_early = lost_to_lying_disks();
+  Results nothing_lost = lost_to_lying_disks();
+  other_read.verdicts[0].counterexamples[0].calls[0].index = 8;
+  too_early.findings[0].at = 1s;
+  nothing_lost.lost_writes.reset();
+  for (const Results& results : {green, other_read}) {
+    CampaignShard shard = full_shard(results);
+    add_run(shard, control_name::replayed_read, stale_read());  // A second try does not count.
+    EXPECT_EQ(not_tested(shard), (Names{"linearizability", "membership"}));
+    EXPECT_EQ(dossier_of(shard).exit_code(), 2);
+  }
+  for (const Results& results : {green, too_early, nothing_lost})
+    EXPECT_EQ(not_tested(full_shard(stale_read(), results)), Names{"durability"});
+}
+
+TEST(Controls, OneThatCouldNotRunMayBeRepeated) {
+  Results without_effect = valid_run("power-loss", {});
+  without_effect.faults[1].verified = false;
+  CampaignShard shard = full_shard(stale_read(), without_effect);
+  EXPECT_EQ(not_tested(shard), Names{"durability"});
+  add_run(shard, control_name::lying_fsync, lost_to_lying_disks());
+  EXPECT_EQ(not_tested(shard), Names{});
+}
+
+TEST(Claims, ARunWithoutAVerdictIsNoEvidenceAndMustBeRepeated) {
+  const Results results = minority_run();  // Left behind by a run that did not end well.
+  for (const int code : {JournalRun::lost, 2, 4, 130, 255})
+    for (const Results* left : {&results, static_cast<const Results*>(nullptr)}) {
+      CampaignShard shard = full_shard();
+      add_run(shard, {.recipe = "clocks", .exit_code = code}, {.results = left});
+      EXPECT_TRUE(shard.runs.back().evidence.empty());
+      add_run(shard, "swarm", results);
+      EXPECT_EQ(not_tested(shard), applicable) << code;
+      add_run(shard, "clocks", results);
+      EXPECT_EQ(not_tested(shard), Names{}) << code;
+      EXPECT_EQ(dossier_of(shard).runs[6].status, RunStatus::no_verdict);
+    }
+}
+
+TEST(Claims, AnUndecidedCheckOrAStallIsNotUndoneByLaterRuns) {
+  Results undecided = valid_run("partition", {}), stalled = minority_run();
+  undecided.outcome = undecided.verdicts[0].outcome = Outcome::unknown;
+  undecided.verdicts[0].cause = Cause::from_code(cause_code::time_limit);
+  undecided.exit_code = 2;
+  stalled.recovery.broken_claims = {"no progress"};
+  CampaignShard shard = full_shard();
+  for (const Results& results : {undecided, stalled, minority_run()})
+    add_run(shard, "clocks", results);
+  EXPECT_EQ(not_tested(shard), (Names{"linearizability", "progress"}));
+}
+
+TEST(Claims, AMissingOrUnfinishedShardLeavesNothingHeldAndHidesNoViolation) {
+  std::vector<CampaignShard> shards{full_shard(), full_shard()};
+  shards[0].journal.shards = shards[1].journal.shards = shards[1].journal.shard = 2;
+  EXPECT_EQ(make_dossier(shards).exit_code(), 0);
+  EXPECT_EQ(not_tested(shards[1]), applicable);
+  shards[1].journal.finished = false;
+  EXPECT_EQ(with_status(make_dossier(shards), ClaimStatus::not_tested), applicable);
+  add_run(shards[1], "clocks", stale_read());
+  EXPECT_EQ(make_dossier(shards).exit_code(), 1);
+}
+
+TEST(Claims, AViolationNamesItsClaims) {
+  struct Case {
+    const char *fault, *checker, *diagnosis;
+    bool in_window;
+    Names violated, doubted;
+  };
+  for (const Case& it : std::vector<Case>{
+           {"partition", "linearizable", "lost-write", true, {"linearizability"}, {}},
+           {"kill", "linearizable", "stale-read", true, {"linearizability"}, {}},
+           {"kill", "linearizable", "lost-write", true, {"linearizability", "durability"}, {}},
+           {"kill", "linearizable", "lost-write", false, {"linearizability"}, {"durability"}},
+           {"kill", "linearizable", "", true, {"linearizability"}, {"durability"}},
+           {"pause",
+            "linearizable",
+            "replica-divergence",
+            true,
+            {"linearizability", "convergence"},
+            {}},
+           {"pause", "members", "", true, {"convergence"}, {}},
+           {"kill", "leaders", "split-brain", true, {"one-leader"}, {}},
+           {"kill", "rejoin", "", true, {"progress"}, {}},
+           {"kill", "server-health", "", true, {"server-health"}, {}},
+           {"membership", "leaders", "", true, {"one-leader", "membership"}, {}},
+           {"membership", "leaders", "", false, {"one-leader"}, {"membership"}},
+           {"upgrade", "progress", "", false, {"progress", "upgrades"}, {}},
+           {"pause", "of-a-plug-in", "", true, {"linearizability"}, {}}}) {
+    SCOPED_TRACE(std::string(it.fault) + " " + it.checker + " " + it.diagnosis);
+    RunFinding finding{.checker = it.checker, .diagnosis = it.diagnosis, .at = 35s};
+    if (it.in_window) finding.window.faults = {std::string(it.fault) + "#3"};
+    CampaignShard shard = full_shard();
+    add_run(shard, "default", violated(valid_run(it.fault, {"n1"}), finding));
+    EXPECT_EQ(with_status(dossier_of(shard), ClaimStatus::violated), it.violated);
+    EXPECT_EQ(not_tested(shard), it.doubted);
+    EXPECT_EQ(dossier_of(shard).exit_code(), 1);
+  }
+}
+
+TEST(Claims, DamagedRunsAndContradictingCertificatesLeaveNothingHeld) {
+  const Results results = minority_run();
+  for (const VerifierAnswer& answer : {VerifierAnswer{1, "wrong"}, {0, "invalid: verified"}}) {
+    CampaignShard shard = full_shard();
+    add_run(shard, {.recipe = "clocks", .exit_code = 0, .verifier = answer}, {.results = &results});
+    EXPECT_EQ(not_tested(shard), applicable) << answer.text;
+  }
+  CampaignShard shard = full_shard();
+  add_run(shard, {.recipe = "clocks", .exit_code = 0}, {.results = &results, .damage = "changed"});
+  EXPECT_EQ(not_tested(shard), applicable);
+  add_run(shard, {.recipe = "clocks", .exit_code = 1}, {.damage = "its folder is missing"});
+  EXPECT_EQ(dossier_of(shard).exit_code(), 1);
+}
+
+// ---- The planner ----
+
+// Plays a campaign whose runs take 4 s longer than their load. Returns the time that is left.
+Nanos play_campaign(CampaignShard& shard,
+                    const std::function<Results(const std::string&)>& outcome) {
+  const std::vector<Recipe> recipes = campaign_recipes(shard.journal.subject, {"register", "set"});
+  Nanos left = shard.journal.budget;
+  for (CampaignStep step; step = plan_step(recipes, shard, left), step.time > 0s;
+       left -= step.time) {
+    if (step.minimize > 0) {
+      shard.journal.runs.at(static_cast<std::size_t>(step.minimize - 1)).minimized = "done";
+      continue;
+    }
+    const Results results = outcome(step.recipe->name);
+    left -= 4s;
+    add_run(shard,
+            {.recipe = step.recipe->name,
+             .nodes = step.nodes,
+             .load = step.time,
+             .exit_code = results.exit_code,
+             .took = step.time + 4s},
+            {.results = &results, .replayed = {7}});
+  }
+  return left;
+}
+
+Results of_correct_system(const std::string& recipe) {
+  if (recipe == control_name::replayed_read) return stale_read();
+  if (recipe == control_name::lying_fsync) return lost_to_lying_disks();
+  if (recipe == "largest-minority") return minority_run();
+  if (recipe == "partial-networks") return networks_run();
+  if (recipe == "power-loss") return valid_run(recipe, {"n1", "n2", "n3"});
+  return valid_run(recipe == "membership" ? recipe : "partition", {"n1"});
+}
+
+std::ptrdiff_t runs_of(const CampaignShard& shard, const std::string& recipe) {
+  return std::ranges::count(shard.journal.runs, recipe, &JournalRun::recipe);
+}
+
+TEST(Planner, UsesItsBudgetAndExercisesEveryClaim) {
+  for (const Nanos budget : {3min, 20min, 120min}) {
+    CampaignShard shard = new_shard();
+    shard.journal.budget = budget;
+    const Nanos left = play_campaign(shard, of_correct_system);
+    EXPECT_GE(left, 0s);
+    EXPECT_LT(left, 15s);
+    EXPECT_EQ(dossier_of(shard).exit_code(), 0);
+    EXPECT_EQ(runs_of(shard, control_name::lying_fsync), 1);
+    if (budget < 20min) continue;
+    for (const char* recipe : {"default", "clocks", "swarm", "two-removals"})
+      EXPECT_GT(runs_of(shard, recipe), 0) << recipe;
+  }
+}
+
+TEST(Planner, AimsOnlyAtSituationsThatAreMissing) {
+  CampaignShard shard = new_shard();
+  shard.journal.budget = 60min;
+  const std::vector<Recipe> recipes = campaign_recipes(shard.journal.subject, {});
+  const auto reached = std::ranges::find(recipes, "scenario-even-split", &Recipe::name);
+  ASSERT_NE(reached, recipes.end());
+  play_campaign(shard, [&](const std::string& recipe) {
+    Results results = of_correct_system(recipe);
+    for (const std::string& aim : reached->aims)
+      results.coverage.situations.push_back({aim, "", 1});
+    return results;
+  });
+  EXPECT_EQ(runs_of(shard, "scenario-even-split"), 0);
+  EXPECT_EQ(runs_of(shard, "scenario-snapshot-crash"), 2);
+}
+
+TEST(Planner, RepeatsARunWithoutAVerdictAndGivesUpOnIt) {
+  CampaignShard shard = new_shard();
+  play_campaign(shard, [](const std::string& recipe) {
+    return recipe == "membership" ? Results{.exit_code = 4} : of_correct_system(recipe);
+  });
+  EXPECT_EQ(runs_of(shard, "membership"), 4);
+  EXPECT_EQ(dossier_of(shard).exit_code(), 2);
+}
+
+TEST(Planner, GroupsEqualFailuresAndMinimizesEachOnce) {
+  CampaignShard shard = new_shard();
+  shard.journal.budget = 60min;
+  play_campaign(shard, [](const std::string& recipe) {
+    if (recipe == "swarm")
+      return violated(minority_run(), {.checker = "leaders", .anomaly = "two"});
+    return recipe == "default" ? stale_read() : of_correct_system(recipe);
+  });
+  const Dossier dossier = dossier_of(shard);
+  ASSERT_EQ(dossier.failures.size(), 2U);
+  EXPECT_GT(dossier.failures[0].runs.size(), 1U);
+  EXPECT_EQ(std::ranges::count(shard.journal.runs, "done", &JournalRun::minimized), 2);
+}
+
+// ---- Files ----
+
+TEST(Dossier, TextOfUsersAndServersStaysText) {
+  const std::string markup = "<script>\"&";
+  CampaignShard shard = full_shard();
+  shard.journal.subject.version = shard.journal.subject.options = shard.journal.machine = markup;
+  shard.journal.subject.files = {{markup, markup}};
+  shard.journal.subject.left_out = {{markup, markup}};
+  Results results = stale_read();
+  results.sentence = markup;
+  add_run(shard, "clocks", results);
+  shard.runs.back().row.folder = "javascript:" + markup;
+  shard.runs.back().row.has_report = true;
+  const std::string page = dossier_page(dossier_of(shard), "abc");
+  EXPECT_EQ(page.find("<script"), std::string::npos);
+  EXPECT_EQ(page.find("javascript:"), std::string::npos);
+  EXPECT_NE(page.find("&lt;script&gt;"), std::string::npos);
+  EXPECT_NE(page.find("Testing is no proof"), std::string::npos);
+  EXPECT_EQ(*parse_json(dossier_json(dossier_of(shard))).find("system_version"), Value(markup));
+}
+
+TEST(CampaignJournal, IsReadBackAndRefusedWithoutOneOfItsRuns) {
+  CampaignJournal journal = full_shard().journal;
+  journal.seed = UINT64_MAX;
+  const std::string text = campaign_journal_json(journal);
+  EXPECT_EQ(campaign_journal_json(parse_campaign_journal(text, "file")), text);
+  EXPECT_THROW(parse_campaign_journal(text.substr(0, 100), "file"), UsageError);
+  journal.runs.erase(journal.runs.begin() + 2);
+  EXPECT_THROW(parse_campaign_journal(campaign_journal_json(journal), "file"), UsageError);
+}
+
+TEST(MatrixBudget, OnlyACombinationThatNeverRanChangesTheExitCode) {
+  Batch batch{.planned = 4, .runs = {{.title = "a"}}};
+  note_budget(batch, {.runs = 3, .titles = {"a"}});
+  EXPECT_EQ(batch.exit_code, 0);
+  EXPECT_EQ(batch.warnings.size(), 1U);
+  note_budget(batch, {.runs = 3, .titles = {"a", "b"}});
+  EXPECT_EQ(batch.exit_code, 2);
+}
+
+}  // namespace
+}  // namespace clew

@@ -1,0 +1,9 @@
+#pragma once
+
+namespace clew {
+
+inline constexpr const char* replayed_reads_workload = "replayed-reads";
+// In the history, the `error` of an ok read whose response came from clew and not from the system.
+inline constexpr const char* replayed_mark = "replayed by clew";
+
+}  // namespace clew
