@@ -17,6 +17,7 @@ clew_library(clew_checkers HOT
     certificate.cpp
     checker.cpp
     promised.cpp
+    scan.cpp
     stats.cpp
     transactions/level.cpp
     usual_verbs.cpp
@@ -31,12 +32,14 @@ clew_library(clew_checkers HOT
     explain/diagnosis.cpp
     explain/explain.cpp
     explain/session_graph.cpp
+    explain/session_search.cpp
     explain/staleness.cpp
     explain/type_note.cpp
     explain/value_intervals.cpp
     explain/weaker.cpp
     linearizability/common_order.cpp
     linearizability/judgement.cpp
+    linearizability/merged_verdict.cpp
     linearizability/normalise.cpp
     linearizability/partition.cpp
     registers/block_order.cpp

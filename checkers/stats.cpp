@@ -3,30 +3,29 @@
 #include <map>
 #include <utility>
 
+#include "checkers/scan.h"
+
 namespace clew {
 namespace {
 
-class Stats final : public Checker {
+class StatsScan final : public VerdictScan {
  public:
-  explicit Stats(std::set<std::string> conditional) : conditional_(std::move(conditional)) {}
+  explicit StatsScan(std::set<std::string> conditional) : conditional_(std::move(conditional)) {}
 
-  Verdict check(const History& history, const Limits& /*limits*/,
-                std::stop_token /*stop*/) const override {
-    std::map<std::string, std::pair<std::size_t, std::size_t>> by_function;  // Called, succeeded.
-    for (const Op& op : history.ops()) {
-      if (op.process < 0) continue;
-      auto& [called, succeeded] = by_function[op.f];
-      called += op.kind == Kind::invoke ? 1U : 0U;
-      succeeded += op.kind == Kind::ok ? 1U : 0U;
-    }
+  void see(const ClientEvent& event) override {
+    if (event.op.kind == Kind::invoke) ++by_function_[event.op.f].first;
+    if (event.op.kind == Kind::ok) ++by_function_[event.op.f].second;
+  }
+
+  std::optional<Verdict> verdict(const History& /*outline*/) override {
     Verdict verdict{.checker = "stats", .outcome = Outcome::valid};
-    if (by_function.empty()) return vacuous(verdict, "there is no operation");
-    for (const auto& [f, counts] : by_function) {
+    if (by_function_.empty()) return vacuous(verdict, "there is no operation");
+    for (const auto& [f, counts] : by_function_) {
       const auto& [called, succeeded] = counts;
       verdict.reason += (verdict.reason.empty() ? "" : ", ") + f + " " + std::to_string(succeeded) +
                         " of " + std::to_string(called) + " ok";
     }
-    for (const auto& [f, counts] : by_function)
+    for (const auto& [f, counts] : by_function_)
       if (counts.second == 0 && !conditional_.contains(f))
         return vacuous(verdict, "no " + f + " succeeded");
     return verdict;
@@ -40,6 +39,25 @@ class Stats final : public Checker {
     return verdict;
   }
 
+  std::set<std::string> conditional_;
+  std::map<std::string, std::pair<std::size_t, std::size_t>> by_function_;  // Called, succeeded.
+};
+
+class Stats final : public Checker, public ChecksByScan {
+ public:
+  explicit Stats(std::set<std::string> conditional) : conditional_(std::move(conditional)) {}
+
+  std::unique_ptr<VerdictScan> scan() const override {
+    return std::make_unique<StatsScan>(conditional_);
+  }
+  Verdict check(const History& history, const Limits& /*limits*/,
+                std::stop_token /*stop*/) const override {
+    StatsScan counts(conditional_);
+    Scans({}, {&counts}).see_all(history);
+    return *counts.verdict(history);
+  }
+
+ private:
   std::set<std::string> conditional_;
 };
 

@@ -50,8 +50,10 @@ clew_library(clew_reports PLUGINS
     results/fixtures.cpp
     results/gates.cpp
     results/headline.cpp
+    results/latency_histogram.cpp
     results/live.cpp
     results/log_dates.cpp
+    results/long_recording.cpp
     results/node_logs.cpp
     results/performance.cpp
     results/recording.cpp

@@ -40,15 +40,25 @@ const std::map<std::string, std::set<std::string>> may_include{
 };
 
 // Judging must not depend on running: no thread, clock or socket behind a verdict.
-const std::set<std::string> pure{
-    "value",        "op",           "history",       "history_file",    "error",
-    "check",        "options",      "registry",      "nearest",         "clock",
-    "rng",          "fault_record", "huge_pages",    "base64",          "verb",
-    "verbs",        "alarm",        "regular_file",  "event_reader",    "history_error",
-    "read_limits",  "cpu_wait",     "member_state",  "promise",         "excerpt",
-    "cause",        "sha256",       "fault_effects", "program_name",    "text",
-    "coverage",     "alarm_times",  "key_kinds",     "replica_journal", "calibration",
-    "timestamp_log"};
+const std::set<std::string> pure{"value",         "op",
+                                 "history",       "history_file",
+                                 "error",         "check",
+                                 "options",       "registry",
+                                 "nearest",       "clock",
+                                 "rng",           "fault_record",
+                                 "huge_pages",    "base64",
+                                 "verb",          "verbs",
+                                 "alarm",         "regular_file",
+                                 "event_reader",  "history_error",
+                                 "read_limits",   "cpu_wait",
+                                 "member_state",  "promise",
+                                 "excerpt",       "cause",
+                                 "sha256",        "fault_effects",
+                                 "program_name",  "text",
+                                 "coverage",      "alarm_times",
+                                 "key_kinds",     "replica_journal",
+                                 "calibration",   "timestamp_log",
+                                 "ordered_events"};
 
 std::string room_of(const fs::path& file) {
   const std::string name = fs::relative(file, root).generic_string();

@@ -2,9 +2,10 @@
 
 #include <algorithm>
 #include <queue>
-#include <unordered_set>
+#include <unordered_map>
 
 #include "checkers/explain/session_graph.h"
+#include "checkers/explain/session_search.h"
 #include "harness/error.h"
 
 namespace clew {
@@ -63,115 +64,6 @@ class Teller {
   const Values& values_;
 };
 
-// The exact search: how far each session came, and what the register holds.
-class GuaranteeSearch {
- public:
-  GuaranteeSearch(const SessionGraph& graph, const Budget& budget, std::uint64_t max_steps)
-      : calls_(graph.calls()), sessions_(graph.sessions()), budget_(budget), max_steps_(max_steps) {
-    for (const SessionCall& call : calls_) known_ += call.known();
-  }
-
-  enum class End : std::uint8_t { found, exhausted, over };
-
-  End run() {
-    std::vector<Frame> path(1);
-    path[0].done.assign(sessions_.size(), 0);
-    if (enter(path[0])) return End::found;
-    while (!path.empty()) {
-      if (++steps_ > max_steps_)
-        cause_ = cause_code::step_limit;
-      else if (steps_ % 256 == 0)
-        if (const char* over = budget_.over(bytes_)) cause_ = over;
-      if (!cause_.empty()) return End::over;
-      Frame& top = path.back();
-      const std::size_t session = next(top);
-      if (session == sessions_.size()) {
-        path.pop_back();
-        continue;
-      }
-      Frame frame{top.done, top.value, 0, top.length, top.known, {}};
-      order_.resize(top.length);
-      take(frame, session);
-      if (enter(frame)) return End::found;
-      if (fresh(frame)) path.push_back(std::move(frame));
-    }
-    return End::exhausted;
-  }
-
-  const std::vector<CallId>& order() const { return order_; }
-  const std::string& cause() const { return cause_; }
-
- private:
-  struct Frame {
-    std::vector<std::uint32_t> done{};  // Calls taken of each session.
-    Atom value = nil_atom;
-    std::size_t tried = 0;   // Into `choices`.
-    std::size_t length = 0;  // Of the order so far.
-    std::size_t known = 0;   // Of these.
-    std::vector<std::size_t> choices{};
-  };
-
-  const SessionCall* head(const Frame& frame, std::size_t session) const {
-    const auto& own = sessions_[session];
-    return frame.done[session] < own.size() ? &calls_[own[frame.done[session]]] : nullptr;
-  }
-
-  bool fits(const SessionCall& call, Atom value) const {
-    if (call.act == Act::write) return true;
-    return (call.act == Act::refused) != (call.from == value);
-  }
-
-  void take(Frame& frame, std::size_t session) {
-    const CallId id = sessions_[session][frame.done[session]++];
-    if (calls_[id].mutates()) frame.value = calls_[id].to;
-    order_.push_back(id);
-    frame.length = order_.size();
-    frame.known += calls_[id].known();
-  }
-
-  // Takes what changes nothing as soon as it fits: that stands in nobody's way.
-  // Lists what could come next. True: all is explained.
-  bool enter(Frame& frame) {
-    for (std::size_t s = 0; s < sessions_.size(); ++s) {
-      const SessionCall* call = head(frame, s);
-      while (call && !call->mutates() && fits(*call, frame.value)) {
-        take(frame, s);
-        call = head(frame, s);
-      }
-      if (call && call->mutates() && fits(*call, frame.value)) frame.choices.push_back(s);
-    }
-    // Near to the order in which they were made there is often one that works.
-    std::sort(frame.choices.begin(), frame.choices.end(), [&](std::size_t a, std::size_t b) {
-      const SessionCall &left = *head(frame, a), &right = *head(frame, b);
-      return std::pair(!left.known(), left.inv) < std::pair(!right.known(), right.inv);
-    });
-    return frame.known == known_;
-  }
-
-  std::size_t next(Frame& frame) const {
-    return frame.tried < frame.choices.size() ? frame.choices[frame.tried++] : sessions_.size();
-  }
-
-  bool fresh(const Frame& frame) {
-    std::string key(reinterpret_cast<const char*>(frame.done.data()),
-                    frame.done.size() * sizeof(std::uint32_t));
-    key.append(reinterpret_cast<const char*>(&frame.value), sizeof frame.value);
-    const std::size_t size = 2 * key.size() + 200;  // With its frame.
-    if (!seen_.insert(std::move(key)).second) return false;
-    bytes_ += size;
-    return true;
-  }
-
-  const std::vector<SessionCall>& calls_;
-  const std::vector<std::vector<CallId>>& sessions_;
-  const Budget& budget_;
-  std::uint64_t max_steps_, steps_ = 0;
-  std::size_t known_ = 0, bytes_ = 0;
-  std::vector<CallId> order_;
-  std::unordered_set<std::string> seen_;
-  std::string cause_;
-};
-
 // One order of all calls. With a known writer for every answer each write and
 // the chain of swaps that starts at it is one block, that nothing can come
 // between; what the rules say of writes they say of blocks.
@@ -189,17 +81,14 @@ class Sequential {
       const auto order = place();
       if (explains_sequentially(graph_.calls(), order)) return;
     }
-    GuaranteeSearch search(graph_, budget_, max_steps_);
-    switch (search.run()) {
-      case GuaranteeSearch::End::found:
-        if (!explains_sequentially(graph_.calls(), search.order()))
-          throw HarnessError("the search for a sequential order gave one that explains nothing");
-        return;
-      case GuaranteeSearch::End::exhausted:
-        return broken(
-            out, "no order explains every response, even if only each client's own order counts");
-      case GuaranteeSearch::End::over: return unknown(out, search.cause());
-    }
+    const SessionOrder found =
+        search_session_order(graph_.calls(), graph_.sessions(), budget_, max_steps_);
+    if (found.outcome == Outcome::unknown) return unknown(out, found.cause);
+    if (found.outcome == Outcome::invalid)
+      return broken(
+          out, "no order explains every response, even if only each client's own order counts");
+    if (!explains_sequentially(graph_.calls(), found.order))
+      throw HarnessError("the search for a sequential order gave one that explains nothing");
   }
 
  private:

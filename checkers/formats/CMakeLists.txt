@@ -11,8 +11,10 @@ clew_library(clew_formats HOT
     import_txn.cpp
     json_split.cpp
     last_value.cpp
+    line_import.cpp
     lines.cpp
     processes.cpp
+    quick_edn.cpp
     refusals.cpp
     utf16.cpp
   USES clew_store)

@@ -59,9 +59,7 @@ Imported import_history(std::string& text, const ImportOptions& options) {
   }
   if (options.independent || imported.tuples == Tuples::certain) {
     take_keys(imported, options.independent);
-    if (!options.independent)
-      imported.notes.emplace_back(
-          "values are taken as [key value] tuples, since the operations name their keys that way");
+    if (!options.independent) imported.notes.emplace_back(tuples_note);
     imported.tuples = Tuples::certain;
     imported.verbatim = false;
   }

@@ -4,8 +4,10 @@
 #include "checkers/formats/comments.h"
 #include "checkers/formats/import_formats.h"
 #include "checkers/formats/processes.h"
+#include "checkers/formats/quick_edn.h"
 #include "checkers/formats/words.h"
 #include "harness/error.h"
+#include "harness/store/event_reader.h"
 
 namespace clew {
 namespace {
@@ -39,8 +41,8 @@ class EdnHistory {
     const bool list = reader_.enter();
     Edn event;
     EdnReader::Found found{};
-    std::size_t start = skip_comments();
-    for (; (found = reader_.next(event)) == EdnReader::Found::form; start = skip_comments()) {
+    std::size_t start = take_usual_events();
+    for (; (found = reader_.next(event)) == EdnReader::Found::form; start = take_usual_events()) {
       limits_.check_at(event.at, next_look_);
       make_room(imported_.ops, event.at, text_.size());
       take(event);
@@ -89,6 +91,46 @@ class EdnHistory {
       if (text_[at] != ';') comments_.add(line_of(at));
       reader_.skip_bytes(length);
     }
+  }
+
+  // Returns where the first other form begins.
+  std::size_t take_usual_events() {
+    for (;;) {
+      const std::size_t at = skip_comments();
+      limits_.check_at(at, next_look_);
+      make_room(imported_.ops, at, text_.size());
+      Op& op = imported_.ops.emplace_back();
+      const std::size_t length = quick_.read(text_.substr(at), op);
+      if (length == 0 || !is_usual(op)) {
+        imported_.ops.pop_back();
+        return at;
+      }
+      keyed_ |= quick_.has_key();
+      take_refusal(op, quick_.has_error());
+      all_indexed_ &= op.index != EventReader::no_index;
+      all_timed_ &= op.time != EventReader::no_time;
+      any_timed_ |= op.time != EventReader::no_time;
+      if (all_indexed_) indices_.push_back(op.index);
+      if (all_timed_) times_.push_back(op.time.count());
+      op.index = std::ssize(imported_.ops) - 1;
+      imported_.lines.push_back(line_of(at));
+      reader_.skip_bytes(length);
+      counted_ = at + length;  // It has no line break.
+    }
+  }
+
+  // Whether take() would have nothing to note or to reject.
+  bool is_usual(const Op& op) {
+    if (all_indexed_ && !first_back_ && !indices_.empty() && op.index <= indices_.back())
+      return false;
+    if (quick_.has_key()) {
+      const auto known = keys_.find(op.key);
+      if (known == keys_.end() || known->second != quick_.key_kind()) return false;
+    }
+    const auto has_twin = [this](const QuickEdn::Word& word) {
+      return spellings_.twin({.kind = word.kind, .text = std::string(word.text)}) != nullptr;
+    };
+    return op.process == nemesis_process || std::ranges::none_of(quick_.words(), has_twin);
   }
 
   // The members of an event, whose names may be strings and have capitals.
@@ -160,7 +202,7 @@ class EdnHistory {
     if (found_.value == nullptr && needs_value(op)) reject(event, lacks_value(op, ":value", "nil"));
     if (found_.revision != nullptr && found_.revision->kind == Edn::Kind::integer)
       op.revision = found_.revision->integer;
-    take_refusal(op);
+    take_refusal(op, found_.error != nullptr);
     take_time();
     imported_.ops.push_back(std::move(op));
   }
@@ -181,9 +223,9 @@ class EdnHistory {
 
   // A cas that failed for a reason of its own (a timeout, no connection) saw nothing.
   // `:error nil` says that the reason is not known, "compare-failed" that it was a refusal.
-  void take_refusal(Op& op) const {
+  void take_refusal(Op& op, bool has_error) const {
     if (op.kind != Kind::fail || !is_cas(op)) return;
-    if (found_.error == nullptr)
+    if (!has_error)
       op.error = fail_means_ == FailMeans::observed ? std::string(compare_failed) : "failed";
     else if (op.error == compare_failed && fail_means_ == FailMeans::absent)
       op.error = "failed";
@@ -229,6 +271,7 @@ class EdnHistory {
   std::size_t counted_ = 0;  // Up to there lines were counted.
   std::uint32_t line_ = 1;
   EdnReader reader_;
+  QuickEdn quick_{};
   std::optional<FailMeans> fail_means_;
   ReadLimits limits_;
   std::size_t next_look_ = 1 << 16;  // A small file is read whole, whatever the limits.

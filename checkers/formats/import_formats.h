@@ -21,6 +21,8 @@ bool is_jepsen_log(std::string_view text);
 Imported import_jepsen_log(std::string_view text, FailMeans fail_means, const ReadLimits& limits);
 Imported import_edn(std::string_view text, const ImportOptions& options);
 
+inline constexpr const char* tuples_note =
+    "values are taken as [key value] tuples, since the operations name their keys that way";
 Tuples find_tuples(const std::vector<Op>& ops);
 // Takes the keys out of such tuples. Throws UsageError where a value is none.
 void take_keys(Imported& imported, bool asked_for);

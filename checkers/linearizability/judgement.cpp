@@ -5,6 +5,7 @@
 
 #include "checkers/engines/thread_pool.h"
 #include "checkers/linearizability/common_order.h"
+#include "checkers/linearizability/merged_verdict.h"
 
 namespace clew {
 namespace {
@@ -12,43 +13,6 @@ namespace {
 // Beyond a year there is no deadline, so that nothing overflows.
 Deadline deadline_after(Nanos time) {
   return time < std::chrono::hours(24 * 365) ? Clock::now() + time : Deadline::max();
-}
-
-std::string number(std::size_t count, const std::string& noun) {
-  return std::to_string(count) + " " + noun + (count == 1 ? "" : "s");
-}
-
-std::string shown_key(const std::string& key) { return key.empty() ? "" : " on key " + key; }
-
-// One sentence for the whole verdict.
-std::string reason(const Verdict& verdict, const std::vector<KeyJudgement>& keys) {
-  std::size_t calls = 0, bad = 0;
-  for (const KeyJudgement& key : keys) {
-    calls += key.verdict.calls;
-    bad += key.verdict.outcome == verdict.outcome;
-  }
-  std::string dropped;
-  if (verdict.dropped_calls > 0)
-    dropped = " " + number(verdict.dropped_calls, "operation") +
-              " that failed or read nothing took no part.";
-  switch (verdict.outcome) {
-    case Outcome::valid:
-      if (calls == 0) return "There was nothing to check." + dropped;
-      return "Each of " + number(keys.size(), "key") + " has an order of its operations, " +
-             number(calls, "operation") + " in all, that explains every response." + dropped;
-    case Outcome::invalid: {
-      std::string out = "No order explains the responses of " + std::to_string(bad) + " of " +
-                        number(keys.size(), "key") + ".";
-      if (!verdict.counterexamples.empty())
-        out += " First: " + verdict.counterexamples.front().sentence;
-      return out + dropped;
-    }
-    case Outcome::unknown: break;
-  }
-  const KeyVerdict& worst = *hardest(verdict.keys);
-  return "The check stopped (" + worst.cause + ")" + shown_key(worst.key) + " after " +
-         std::to_string(worst.explained) + " of " + number(worst.events, "event") + "; " +
-         std::to_string(bad) + " of " + number(keys.size(), "key") + " undecided." + dropped;
 }
 
 // Keys may be judged one by one as long as all agree on the order of events. One that is valid
@@ -163,7 +127,7 @@ Verdict judge_keys(std::string_view model, const History& history, const Limits&
     verdict.keys.push_back(key.verdict);
     if (limits.proofs) verdict.proofs.push_back(proof_of(key, history));
   }
-  verdict.reason = reason(verdict, keys);
+  verdict.reason = reason_by_keys(verdict);
   verdict.check_time = Clock::now() - begin;
   return verdict;
 }

@@ -9,7 +9,7 @@
 #include <set>
 
 #include "checkers/oracles/excuses.h"
-#include "checkers/oracles/oracle.h"
+#include "checkers/oracles/scanning_oracle.h"
 #include "harness/error.h"
 
 namespace clew {
@@ -150,7 +150,7 @@ std::string failed_assertions(const SdkAssertions& assertions) {
   return text;
 }
 
-struct AssertionsOracle final : Oracle {
+struct AssertionsOracle final : EvidenceOracle {
   static constexpr std::string_view name = "assertions";
   static constexpr std::string_view summary = "no Antithesis SDK assertion in a server fails";
   static constexpr int rank = 6;

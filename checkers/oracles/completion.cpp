@@ -1,9 +1,9 @@
-#include "checkers/oracles/oracle.h"
+#include "checkers/oracles/scanning_oracle.h"
 
 namespace clew {
 namespace {
 
-struct CompletionOracle final : Oracle {
+struct CompletionOracle final : EvidenceOracle {
   static constexpr std::string_view name = completion_checker;
   static constexpr std::string_view summary = "the run went to its end; if not, it is unknown";
   static constexpr int rank = 7;

@@ -4,8 +4,8 @@
 #include <set>
 
 #include "checkers/oracles/excuses.h"
-#include "checkers/oracles/oracle.h"
 #include "checkers/oracles/overload.h"
+#include "checkers/oracles/scanning_oracle.h"
 #include "harness/fault_effects.h"
 #include "harness/util/nearest.h"
 
@@ -90,23 +90,6 @@ std::vector<Stay> stays_of(const std::vector<FaultRecord>& faults, const Names& 
   return stays;
 }
 
-// A change counts where it was asked for and acknowledged while the network was in force.
-void count_changes(std::vector<Stay>& stays, const History& history,
-                   const std::function<bool(const std::string&)>& changes) {
-  const auto ops = history.ops();
-  for (std::size_t i = 0; i < ops.size(); ++i) {
-    const Op& op = ops[i];
-    if (op.kind != Kind::invoke || op.process < 0 || !changes(op.f)) continue;
-    const std::size_t end = history.completion(i);
-    for (Stay& stay : stays) {
-      if (op.time < stay.from() || op.time > stay.to()) continue;
-      if (contains(stay.majority, op.node)) ++stay.asked;
-      if (end != History::none && ops[end].kind == Kind::ok && ops[end].time <= stay.to())
-        ++stay.done;
-    }
-  }
-}
-
 std::string some_of(std::size_t some, std::size_t whole) {
   return std::to_string(some) + " of " + std::to_string(whole);
 }
@@ -134,15 +117,9 @@ std::string coverage(const std::vector<Stay>& stays) {
   return text;
 }
 
-}  // namespace
-
-std::optional<Verdict> judge_connectivity(const History& history,
-                                          const std::vector<FaultRecord>& faults,
-                                          const std::vector<std::string>& nodes,
-                                          const std::function<bool(const std::string&)>& changes) {
-  std::vector<Stay> stays = stays_of(faults, nodes);
+std::optional<Verdict> check_stays(const std::vector<Stay>& stays,
+                                   const std::vector<FaultRecord>& faults, const Names& nodes) {
   if (stays.empty()) return std::nullopt;
-  count_changes(stays, history, changes);
   Verdict verdict{.checker = "connectivity"};
   const auto stuck =
       std::find_if(stays.begin(), stays.end(), [](const Stay& stay) { return stay.is_stuck(); });
@@ -163,17 +140,43 @@ std::optional<Verdict> judge_connectivity(const History& history,
   return verdict;
 }
 
-namespace {
+class ConnectivityScan final : public VerdictScan {
+ public:
+  explicit ConnectivityScan(const RunEvidence& run)
+      : run_(run), stays_(stays_of(run.faults, run.nodes)) {
+    for (const Stay& stay : stays_) sweep_.add(stay.from(), stay.to());
+  }
 
-struct ConnectivityOracle final : Oracle {
+  // A change counts where it was asked for and acknowledged while the network was in force.
+  void see(const ClientEvent& event) override {
+    if (!event.changes || stays_.empty()) return;
+    silences_.see(event);
+    for (const std::size_t i : sweep_.at(event.op.time)) {
+      Stay& stay = stays_[i];
+      if (event.op.kind == Kind::invoke && contains(stay.majority, event.op.node)) ++stay.asked;
+      if (event.op.kind == Kind::ok && event.invocation.time >= stay.from()) ++stay.done;
+    }
+  }
+  std::optional<Verdict> verdict(const History& /*outline*/) override {
+    return excuse_by_overload(check_stays(stays_, run_.faults, run_.nodes), silences_.found(),
+                              run_.cpu_waits);
+  }
+
+ private:
+  const RunEvidence& run_;
+  std::vector<Stay> stays_;
+  IntervalSweep sweep_;
+  Silences silences_{connectivity_limit};
+};
+
+struct ConnectivityOracle final : ScanningOracle {
   static constexpr std::string_view name = "connectivity";
   static constexpr std::string_view summary =
       "liveness: writes succeed in each partial network with a connected majority";
   static constexpr int rank = 2;
 
-  std::optional<Verdict> check(const History& history, const RunEvidence& run) const override {
-    return excuse_by_overload(judge_connectivity(history, run.faults, run.nodes, run.is_write()),
-                              history, run.cpu_waits, run.is_write());
+  std::unique_ptr<VerdictScan> scan(const RunEvidence& run) const override {
+    return std::make_unique<ConnectivityScan>(run);
   }
   std::string_view headline(const Verdict& /*invalid*/) const override {
     return "MAKES NO PROGRESS";
@@ -183,4 +186,15 @@ struct ConnectivityOracle final : Oracle {
 const Register<Oracle, ConnectivityOracle> connectivity_oracle_registered;
 
 }  // namespace
+
+std::optional<Verdict> judge_connectivity(const History& history,
+                                          const std::vector<FaultRecord>& faults,
+                                          const std::vector<std::string>& nodes,
+                                          const std::function<bool(const std::string&)>& changes) {
+  const RunEvidence run{.nodes = nodes, .faults = faults};
+  ConnectivityScan scan(run);
+  Scans(changes, scan).see_all(history);
+  return scan.verdict(history);
+}
+
 }  // namespace clew

@@ -5,7 +5,7 @@
 #include <set>
 
 #include "checkers/oracles/excuses.h"
-#include "checkers/oracles/oracle.h"
+#include "checkers/oracles/scanning_oracle.h"
 
 namespace clew {
 namespace {
@@ -167,7 +167,7 @@ std::map<std::string, std::uint64_t> count_comparisons(const std::vector<SeenSta
 
 namespace {
 
-struct MembersOracle final : Oracle {
+struct MembersOracle final : EvidenceOracle {
   static constexpr std::string_view name = "members";
   static constexpr std::string_view summary =
       "no replica divergence: members at one revision hold the same data";

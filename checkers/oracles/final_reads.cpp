@@ -1,10 +1,9 @@
 #include "checkers/oracles/final_reads.h"
 
 #include <algorithm>
-#include <set>
 
-#include "checkers/oracles/oracle.h"
-#include "harness/verbs.h"
+#include "checkers/oracles/final_read_scan.h"
+#include "checkers/oracles/scanning_oracle.h"
 
 namespace clew {
 namespace {
@@ -17,40 +16,50 @@ bool reads_whole_key(const Op& response) {
 }
 
 // The key of `op`. Of a transaction without one, the keys that its steps write, or read.
-std::vector<std::string> keys_used_by(const Op& op, bool writes) {
-  if (op.f != "txn" || !op.key.empty() || !op.value.is_list()) return {op.key};
-  std::vector<std::string> keys;
+template <class Use>
+void each_key_used_by(const Op& op, bool writes, const Use& use) {
+  if (!op.key.empty() || op.f != "txn" || !op.value.is_list()) return use(op.key);
   for (const Value& step : op.value.as_list())
     if (step.is_list() && step.as_list().size() == 3 && (step.as_list()[0] != Value("r")) == writes)
-      keys.push_back(to_json(step.as_list()[1]));
-  return keys;
+      use(to_json(step.as_list()[1]));
 }
 
 }  // namespace
 
+void FinalReadScan::see(const ClientEvent& event) {
+  if (event.op.kind != Kind::invoke) take(event);
+}
+
+void FinalReadScan::take(const ClientEvent& event) {
+  const Op& request = event.invocation;
+  if (request.time < from_ && event.op.kind != Kind::fail && event.changes)
+    each_key_used_by(request, true, [&](const std::string& key) { keys_[key].written = true; });
+  if (!event.shows) return;
+  const bool read = request.time >= from_ && event.op.kind == Kind::ok && reads_whole_key(event.op);
+  each_key_used_by(request, false, [&](const std::string& key) {
+    reads_without_key_ |= key.empty();
+    if (read) keys_[key].read = true;
+  });
+}
+
+FinalReadCoverage FinalReadScan::coverage() const {
+  // Reads without a key, such as watches, cover all keys at once: their checker knows how well.
+  if (reads_without_key_ && !(keys_.contains("") && keys_.at("").written)) return {};
+  FinalReadCoverage coverage;
+  for (const auto& [key, use] : keys_) {
+    if (!use.written) continue;
+    ++coverage.keys;
+    if (!use.read) coverage.unread.push_back(key);
+  }
+  std::ranges::sort(coverage.unread);
+  return coverage;
+}
+
 FinalReadCoverage final_read_coverage(const History& history, const std::vector<Verb>& verbs,
                                       Nanos from) {
-  std::set<std::string> written, requested, read;
-  const auto ops = history.ops();
-  for (std::size_t i = 0; i < ops.size(); ++i) {
-    const Op& op = ops[i];
-    if (op.process < 0 || op.kind != Kind::invoke) continue;
-    const std::size_t end = history.completion(i);
-    const Kind outcome = end == History::none ? Kind::info : ops[end].kind;
-    if (op.time < from && outcome != Kind::fail && changes(verbs, op.f))
-      for (const std::string& key : keys_used_by(op, true)) written.insert(key);
-    if (!shows(verbs, op.f)) continue;
-    for (const std::string& key : keys_used_by(op, false)) {
-      requested.insert(key);
-      if (op.time >= from && outcome == Kind::ok && reads_whole_key(ops[end])) read.insert(key);
-    }
-  }
-  // Reads without a key, such as watches, cover all keys at once: their checker knows how well.
-  if (requested.contains("") && !written.contains("")) return {};
-  FinalReadCoverage coverage{.keys = written.size()};
-  for (const std::string& key : written)
-    if (!read.contains(key)) coverage.unread.emplace_back(key);
-  return coverage;
+  FinalReadScan scan(from);
+  Scans(verbs, {&scan}).see_all(history);
+  return scan.coverage();
 }
 
 std::optional<Verdict> check_final_reads(const FinalReadCoverage& coverage) {
@@ -74,7 +83,7 @@ std::optional<Verdict> check_final_reads(const FinalReadCoverage& coverage) {
 
 namespace {
 
-struct FinalReadsOracle final : Oracle {
+struct FinalReadsOracle final : EvidenceOracle {
   static constexpr std::string_view name = final_reads_checker;
   static constexpr std::string_view summary =
       "most written keys were read at the end, so that lost writes would show";

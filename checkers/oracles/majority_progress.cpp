@@ -6,7 +6,6 @@
 
 #include "checkers/oracles/excuses.h"
 #include "checkers/oracles/progress.h"
-#include "checkers/oracles/silences.h"
 #include "harness/fault_effects.h"
 
 namespace clew {
@@ -87,43 +86,74 @@ std::vector<std::string> names_in(NodeSet set, const std::vector<std::string>& n
   return names;
 }
 
-std::size_t tries(const History& history, const std::function<bool(const std::string&)>& changes,
-                  const std::vector<std::string>& nodes, Nanos from, Nanos to) {
-  return static_cast<std::size_t>(
-      std::count_if(history.ops().begin(), history.ops().end(), [&](const Op& op) {
-        return op.kind == Kind::invoke && op.process >= 0 && op.time >= from && op.time <= to &&
-               changes(op.f) && std::find(nodes.begin(), nodes.end(), op.node) != nodes.end();
-      }));
+}  // namespace
+
+MajorityProgress::MajorityProgress(const std::vector<FaultRecord>& faults,
+                                   const std::vector<std::string>& nodes)
+    : faults_(faults), nodes_(nodes), kept_(nodes.size()) {
+  for (const FaultRecord& fault : faults) heals_.push_back(fault.healed);
+  std::ranges::sort(heals_, std::greater());
 }
 
-}  // namespace
+void MajorityProgress::see(const ClientEvent& event) {
+  if (!event.changes || found_) return;
+  const Nanos now = silence_.to = event.op.time;
+  if (event.op.kind == Kind::invoke) note_try(event.op);
+  if (event.op.kind != Kind::ok) return;
+  found_ = check_silence();
+  silence_ = {.from = now, .to = now};
+  std::erase_if(tries_, [now](const Try& each) { return each.time < now; });
+  std::ranges::fill(kept_, 0);
+}
+
+void MajorityProgress::note_try(const Op& invocation) {
+  for (; !heals_.empty() && heals_.back() <= invocation.time; heals_.pop_back())
+    std::ranges::fill(kept_, 0);
+  const auto node =
+      static_cast<std::size_t>(std::ranges::find(nodes_, invocation.node) - nodes_.begin());
+  if (node < nodes_.size() && kept_[node]++ < enough_tries)
+    tries_.push_back({invocation.time, node});
+}
+
+std::optional<Verdict> MajorityProgress::check_silence() const {
+  if (silence_.first || silence_.to - silence_.from < progress_limit || nodes_.empty() ||
+      nodes_.size() > most_nodes)
+    return std::nullopt;
+  std::vector<Nanos> begins{silence_.from};  // With each heal there may be a majority again.
+  for (const FaultRecord& fault : faults_)
+    if (fault.healed > silence_.from && fault.healed < silence_.to) begins.push_back(fault.healed);
+  for (const Nanos from : begins) {
+    const Nanos to = from + progress_limit;
+    if (to > silence_.to) continue;
+    const NodeSet majority = Remains(nodes_, faults_, from, to).majority();
+    const auto tries = std::ranges::count_if(tries_, [&](const Try& each) {
+      return each.time >= from && each.time <= to && (majority >> each.node & 1) != 0;
+    });
+    if (static_cast<std::size_t>(tries) < enough_tries) continue;
+    Verdict verdict{.checker = "progress"};
+    verdict.reason = "No write succeeded for " + format_duration(progress_limit) + " from " +
+                     format_duration(from) + " on, though " +
+                     names_listed(names_in(majority, nodes_)) +
+                     ", a majority, ran and reached each other all the time";
+    verdict.onset = Onset{.last_good = silence_.from, .first_symptom = from};
+    verdict.cause = excuse_for_silence(faults_, nodes_.size());
+    verdict.outcome = verdict.cause.empty() ? Outcome::invalid : Outcome::unknown;
+    if (verdict.cause.empty()) verdict.anomaly = "no-progress";
+    return verdict;
+  }
+  return std::nullopt;
+}
+
+std::optional<Verdict> MajorityProgress::verdict(const History& /*outline*/) {
+  return found_ ? found_ : check_silence();
+}
 
 std::optional<Verdict> judge_majority_progress(
     const History& history, const std::vector<FaultRecord>& faults,
     const std::vector<std::string>& nodes, const std::function<bool(const std::string&)>& changes) {
-  if (nodes.empty() || nodes.size() > most_nodes) return std::nullopt;
-  for (const Silence& silence : silences(history, changes, progress_limit)) {
-    if (silence.first) continue;
-    std::vector<Nanos> begins{silence.from};  // With each heal there may be a majority again.
-    for (const FaultRecord& fault : faults)
-      if (fault.healed > silence.from && fault.healed < silence.to) begins.push_back(fault.healed);
-    for (const Nanos from : begins) {
-      const Nanos to = from + progress_limit;
-      if (to > silence.to) continue;
-      const auto majority = names_in(Remains(nodes, faults, from, to).majority(), nodes);
-      if (majority.empty() || tries(history, changes, majority, from, to) < enough_tries) continue;
-      Verdict verdict{.checker = "progress"};
-      verdict.reason = "No write succeeded for " + format_duration(progress_limit) + " from " +
-                       format_duration(from) + " on, though " + names_listed(majority) +
-                       ", a majority, ran and reached each other all the time";
-      verdict.onset = Onset{.last_good = silence.from, .first_symptom = from};
-      verdict.cause = excuse_for_silence(faults, nodes.size());
-      verdict.outcome = verdict.cause.empty() ? Outcome::invalid : Outcome::unknown;
-      if (verdict.cause.empty()) verdict.anomaly = "no-progress";
-      return verdict;
-    }
-  }
-  return std::nullopt;
+  MajorityProgress progress(faults, nodes);
+  Scans(changes, progress).see_all(history);
+  return progress.verdict(history);
 }
 
 }  // namespace clew

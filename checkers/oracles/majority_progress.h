@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "checkers/oracles/silences.h"
 #include "checkers/verdict.h"
 #include "harness/fault_record.h"
 #include "harness/history.h"
@@ -21,5 +22,32 @@ namespace clew {
 std::optional<Verdict> judge_majority_progress(
     const History& history, const std::vector<FaultRecord>& faults,
     const std::vector<std::string>& nodes, const std::function<bool(const std::string&)>& changes);
+
+// The same as a scan. `faults` and `nodes` must outlive it.
+class MajorityProgress final : public VerdictScan {
+ public:
+  MajorityProgress(const std::vector<FaultRecord>& faults, const std::vector<std::string>& nodes);
+
+  void see(const ClientEvent& event) override;
+  std::optional<Verdict> verdict(const History& outline) override;
+
+ private:
+  struct Try {
+    Nanos time{};
+    std::size_t node = 0;
+  };
+
+  void note_try(const Op& invocation);
+  std::optional<Verdict> check_silence() const;
+
+  const std::vector<FaultRecord>& faults_;
+  const std::vector<std::string>& nodes_;
+  std::vector<Nanos> heals_;  // Still to come, the latest first.
+  Silence silence_{.first = true};
+  // Of this silence, each node's first few since its beginning and since each heal.
+  std::vector<Try> tries_;
+  std::vector<std::size_t> kept_;  // By node, since the last of those times.
+  std::optional<Verdict> found_;
+};
 
 }  // namespace clew

@@ -4,7 +4,7 @@
 #include <charconv>
 
 #include "checkers/oracles/excuses.h"
-#include "checkers/oracles/oracle.h"
+#include "checkers/oracles/scanning_oracle.h"
 
 namespace clew {
 
@@ -98,7 +98,7 @@ std::optional<Onset> OneLeader::onset(
 
 namespace {
 
-struct LeadersOracle final : Oracle {
+struct LeadersOracle final : EvidenceOracle {
   static constexpr std::string_view name = "leaders";
   static constexpr std::string_view summary = "no split brain: at most one leader in each term";
   static constexpr int rank = 5;

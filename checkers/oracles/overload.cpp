@@ -2,9 +2,6 @@
 
 #include <algorithm>
 
-#include "checkers/oracles/connectivity.h"
-#include "checkers/oracles/silences.h"
-
 namespace clew {
 
 bool was_overloaded(Nanos from, Nanos to, const std::vector<CpuWait>& waits) {
@@ -15,11 +12,10 @@ bool was_overloaded(Nanos from, Nanos to, const std::vector<CpuWait>& waits) {
   return 2 * overloaded > to - from;
 }
 
-std::optional<Verdict> excuse_by_overload(std::optional<Verdict> verdict, const History& history,
-                                          const std::vector<CpuWait>& waits,
-                                          const std::function<bool(const std::string&)>& changes) {
+std::optional<Verdict> excuse_by_overload(std::optional<Verdict> verdict,
+                                          const std::vector<Silence>& long_ones,
+                                          const std::vector<CpuWait>& waits) {
   if (!verdict || verdict->outcome != Outcome::invalid) return verdict;
-  const std::vector<Silence> long_ones = silences(history, changes, connectivity_limit);
   if (long_ones.empty() ||
       !std::all_of(long_ones.begin(), long_ones.end(),
                    [&](const Silence& each) { return was_overloaded(each.from, each.to, waits); }))

@@ -1,12 +1,10 @@
 #pragma once
 
-#include <functional>
 #include <optional>
-#include <string>
 #include <vector>
 
+#include "checkers/oracles/silences.h"
 #include "checkers/verdict.h"
-#include "harness/history.h"
 #include "harness/store/cpu_wait.h"
 
 namespace clew {
@@ -21,8 +19,9 @@ bool was_overloaded(Nanos from, Nanos to, const std::vector<CpuWait>& waits);
 // Nobody can tell a system that makes no progress from one that gets no processor. So an invalid
 // `verdict` of the oracles of progress becomes unknown where the machine was overloaded for most of
 // each long time without an acknowledged change. Any other is returned as it is.
-std::optional<Verdict> excuse_by_overload(std::optional<Verdict> verdict, const History& history,
-                                          const std::vector<CpuWait>& waits,
-                                          const std::function<bool(const std::string&)>& changes);
+// `long_ones` are the silences of connectivity_limit and more.
+std::optional<Verdict> excuse_by_overload(std::optional<Verdict> verdict,
+                                          const std::vector<Silence>& long_ones,
+                                          const std::vector<CpuWait>& waits);
 
 }  // namespace clew

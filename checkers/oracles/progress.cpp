@@ -2,10 +2,11 @@
 
 #include <algorithm>
 
+#include "checkers/oracles/connectivity.h"
 #include "checkers/oracles/excuses.h"
 #include "checkers/oracles/majority_progress.h"
-#include "checkers/oracles/oracle.h"
 #include "checkers/oracles/overload.h"
+#include "checkers/oracles/scanning_oracle.h"
 #include "harness/fault_effects.h"
 
 namespace clew {
@@ -13,24 +14,20 @@ namespace {
 
 constexpr std::size_t most_named = 6;
 
-struct Changes {
+struct Changes final : EventScan {
   Nanos acknowledged = never;  // The last one.
   Nanos last_try{};
   std::size_t since = 0;  // Asked for after that.
-};
 
-Changes changes_of(const History& history, const std::function<bool(const std::string&)>& changes) {
-  Changes found;
-  for (const Op& op : history.ops()) {  // In order of time.
-    if (op.process < 0 || !changes(op.f)) continue;
-    found.last_try = op.time;
-    if (op.kind == Kind::invoke) ++found.since;
-    if (op.kind != Kind::ok) continue;
-    found.acknowledged = op.time;
-    found.since = 0;
+  void see(const ClientEvent& event) override {
+    if (!event.changes) return;
+    last_try = event.op.time;
+    if (event.op.kind == Kind::invoke) ++since;
+    if (event.op.kind != Kind::ok) return;
+    acknowledged = event.op.time;
+    since = 0;
   }
-  return found;
-}
+};
 
 // "kill#1, partition#2 and 3 others"
 std::string names_of(const std::vector<FaultRecord>& faults) {
@@ -43,12 +40,8 @@ std::string names_of(const std::vector<FaultRecord>& faults) {
   return names;
 }
 
-}  // namespace
-
-std::optional<Verdict> judge_progress(const History& history,
-                                      const std::vector<FaultRecord>& faults, std::size_t nodes,
-                                      const std::function<bool(const std::string&)>& changes) {
-  const Changes found = changes_of(history, changes);
+std::optional<Verdict> check_recovery(const Changes& found, const std::vector<FaultRecord>& faults,
+                                      std::size_t nodes) {
   if (found.acknowledged == never) return std::nullopt;
   Nanos healed{};
   for (const FaultRecord& fault : faults) {
@@ -81,19 +74,38 @@ std::optional<Verdict> judge_progress(const History& history,
   return verdict;
 }
 
-namespace {
+class ProgressScan final : public VerdictScan {
+ public:
+  explicit ProgressScan(const RunEvidence& run) : run_(run), majority_(run.faults, run.nodes) {}
 
-struct ProgressOracle final : Oracle {
+  void see(const ClientEvent& event) override {
+    if (!event.changes) return;
+    majority_.see(event);
+    changes_.see(event);
+    silences_.see(event);
+  }
+  std::optional<Verdict> verdict(const History& outline) override {
+    auto verdict = majority_.verdict(outline);
+    if (auto after = check_recovery(changes_, run_.faults, run_.nodes.size()))
+      if (!verdict || after->outcome == Outcome::invalid) verdict = std::move(after);
+    return excuse_by_overload(std::move(verdict), silences_.found(), run_.cpu_waits);
+  }
+
+ private:
+  const RunEvidence& run_;
+  MajorityProgress majority_;
+  Changes changes_;
+  Silences silences_{connectivity_limit};
+};
+
+struct ProgressOracle final : ScanningOracle {
   static constexpr std::string_view name = "progress";
   static constexpr std::string_view summary =
       "liveness: writes succeed with any connected majority, and after the last heal";
   static constexpr int rank = 1;
 
-  std::optional<Verdict> check(const History& history, const RunEvidence& run) const override {
-    auto verdict = judge_majority_progress(history, run.faults, run.nodes, run.is_write());
-    if (auto after = judge_progress(history, run.faults, run.nodes.size(), run.is_write()))
-      if (!verdict || after->outcome == Outcome::invalid) verdict = std::move(after);
-    return excuse_by_overload(std::move(verdict), history, run.cpu_waits, run.is_write());
+  std::unique_ptr<VerdictScan> scan(const RunEvidence& run) const override {
+    return std::make_unique<ProgressScan>(run);
   }
   std::string_view headline(const Verdict& invalid) const override {
     return invalid.anomaly == "no-progress" ? "MAKES NO PROGRESS" : "DOES NOT RECOVER";
@@ -103,4 +115,13 @@ struct ProgressOracle final : Oracle {
 const Register<Oracle, ProgressOracle> progress_oracle_registered;
 
 }  // namespace
+
+std::optional<Verdict> judge_progress(const History& history,
+                                      const std::vector<FaultRecord>& faults, std::size_t nodes,
+                                      const std::function<bool(const std::string&)>& changes) {
+  Changes found;
+  Scans(changes, found).see_all(history);
+  return check_recovery(found, faults, nodes);
+}
+
 }  // namespace clew

@@ -4,8 +4,8 @@
 #include <map>
 
 #include "checkers/oracles/excuses.h"
-#include "checkers/oracles/oracle.h"
 #include "checkers/oracles/overload.h"
+#include "checkers/oracles/scanning_oracle.h"
 #include "harness/fault_effects.h"
 
 namespace clew {
@@ -19,22 +19,6 @@ struct NodeService {
   std::string last_error{};
 };
 
-std::map<std::string, NodeService> service_by_node(const History& history) {
-  std::map<std::string, NodeService> nodes;
-  for (const Op& op : history.ops()) {
-    if (op.process < 0 || op.kind == Kind::invoke) continue;
-    NodeService& node = nodes[op.node];
-    if (op.kind == Kind::ok) {
-      node.first_success = std::min(node.first_success, op.time);
-      node.last_success = op.time;
-    } else {
-      node.last_failure = op.time;
-      node.last_error = op.error;
-    }
-  }
-  return nodes;
-}
-
 bool may_stay_away(const std::string& node, const std::vector<FaultRecord>& faults) {
   return std::ranges::any_of(faults, [&](const FaultRecord& fault) {
     const FaultEffects effects = effects_of(fault);
@@ -44,47 +28,76 @@ bool may_stay_away(const std::string& node, const std::vector<FaultRecord>& faul
   });
 }
 
-struct RejoinOracle final : Oracle {
+// No verdict unless it is violated: most runs do not wait long enough to fail it.
+std::optional<Verdict> check_rejoin(const std::map<std::string, NodeService>& nodes,
+                                    const RunEvidence& run) {
+  Nanos first_fault = never, last_heal{};
+  for (const FaultRecord& fault : run.faults) {
+    if (fault.applied == never) continue;
+    first_fault = std::min(first_fault, fault.applied);
+    last_heal = std::max(last_heal, fault.healed);
+  }
+  if (first_fault == never || !excuse_for_silence(run.faults, run.nodes.size()).empty())
+    return std::nullopt;
+  // In some systems only the leader serves.
+  const auto served_at_first = [&](const auto& it) {
+    return it.second.first_success < first_fault;
+  };
+  if (!std::ranges::all_of(nodes, served_at_first)) return std::nullopt;
+  for (const auto& [node, service] : nodes) {
+    const Nanos since = std::max(last_heal, service.last_success);
+    const auto still_serves = [&](const auto& it) {
+      return it.second.last_success > since + rejoin_limit;
+    };
+    if (service.last_failure < since + rejoin_limit || std::ranges::none_of(nodes, still_serves) ||
+        may_stay_away(node, run.faults) ||
+        was_overloaded(since, service.last_failure, run.cpu_waits))
+      continue;
+    return Verdict{
+        .outcome = Outcome::invalid,
+        .reason = node + " did not rejoin: it served its last request after " +
+                  format_duration(service.last_success) + ", and " +
+                  format_duration(service.last_failure - last_heal) +
+                  " after the last heal it still failed ('" + service.last_error +
+                  "') while other nodes served",
+        .anomaly = "no-rejoin",
+        .onset = Onset{.last_good = service.last_success, .first_symptom = since, .node = node}};
+  }
+  return std::nullopt;
+}
+
+class RejoinScan final : public VerdictScan {
+ public:
+  explicit RejoinScan(const RunEvidence& run) : run_(run) {}
+
+  void see(const ClientEvent& event) override {
+    const Op& op = event.op;
+    if (op.kind == Kind::invoke) return;
+    NodeService& node = nodes_[op.node];
+    if (op.kind == Kind::ok) {
+      node.first_success = std::min(node.first_success, op.time);
+      node.last_success = op.time;
+    } else {
+      node.last_failure = op.time;
+      node.last_error = op.error;
+    }
+  }
+  std::optional<Verdict> verdict(const History& /*outline*/) override {
+    return check_rejoin(nodes_, run_);
+  }
+
+ private:
+  const RunEvidence& run_;
+  std::map<std::string, NodeService> nodes_;
+};
+
+struct RejoinOracle final : ScanningOracle {
   static constexpr std::string_view name = "rejoin";
   static constexpr std::string_view summary = "liveness: every node serves after the last heal";
   static constexpr int rank = 6;
 
-  // No verdict unless it is violated: most runs do not wait long enough to fail it.
-  std::optional<Verdict> check(const History& history, const RunEvidence& run) const override {
-    Nanos first_fault = never, last_heal{};
-    for (const FaultRecord& fault : run.faults) {
-      if (fault.applied == never) continue;
-      first_fault = std::min(first_fault, fault.applied);
-      last_heal = std::max(last_heal, fault.healed);
-    }
-    if (first_fault == never || !excuse_for_silence(run.faults, run.nodes.size()).empty())
-      return std::nullopt;
-    const auto nodes = service_by_node(history);
-    // In some systems only the leader serves.
-    const auto served_at_first = [&](const auto& it) {
-      return it.second.first_success < first_fault;
-    };
-    if (!std::ranges::all_of(nodes, served_at_first)) return std::nullopt;
-    for (const auto& [node, service] : nodes) {
-      const Nanos since = std::max(last_heal, service.last_success);
-      const auto still_serves = [&](const auto& it) {
-        return it.second.last_success > since + rejoin_limit;
-      };
-      if (service.last_failure < since + rejoin_limit ||
-          std::ranges::none_of(nodes, still_serves) || may_stay_away(node, run.faults) ||
-          was_overloaded(since, service.last_failure, run.cpu_waits))
-        continue;
-      return Verdict{
-          .outcome = Outcome::invalid,
-          .reason = node + " did not rejoin: it served its last request after " +
-                    format_duration(service.last_success) + ", and " +
-                    format_duration(service.last_failure - last_heal) +
-                    " after the last heal it still failed ('" + service.last_error +
-                    "') while other nodes served",
-          .anomaly = "no-rejoin",
-          .onset = Onset{.last_good = service.last_success, .first_symptom = since, .node = node}};
-    }
-    return std::nullopt;
+  std::unique_ptr<VerdictScan> scan(const RunEvidence& run) const override {
+    return std::make_unique<RejoinScan>(run);
   }
   std::string_view headline(const Verdict& /*invalid*/) const override {
     return "A NODE DOES NOT REJOIN";

@@ -9,7 +9,7 @@
 
 #include "checkers/oracles/equal_members.h"
 #include "checkers/oracles/excuses.h"
-#include "checkers/oracles/oracle.h"
+#include "checkers/oracles/scanning_oracle.h"
 
 namespace clew {
 namespace {
@@ -31,7 +31,7 @@ std::vector<Examination> examinations_of(const RunEvidence& run) {
   return read_examinations(std::filesystem::path(run.folder) / replica_journal_file);
 }
 
-struct ReplicasOracle final : Oracle {
+struct ReplicasOracle final : EvidenceOracle {
   static constexpr std::string_view name = "replicas";
   static constexpr std::string_view summary =
       "no replica divergence: each replica holds the values that were written";

@@ -4,7 +4,7 @@
 #include <unordered_map>
 
 #include "checkers/oracles/excuses.h"
-#include "checkers/oracles/oracle.h"
+#include "checkers/oracles/scanning_oracle.h"
 #include "harness/key_kinds.h"
 
 namespace clew {
@@ -38,108 +38,127 @@ bool made_a_revision(const Op& request, const Op& response) {
 }
 
 // Takes the events in the order of time, and ends at the first that does not fit.
-class RevisionOrder {
+class RevisionOrder final : public VerdictScan {
  public:
-  RevisionOrder(const History& history, const std::function<bool(const std::string&)>& changes)
-      : history_(history), changes_(changes) {}
+  explicit RevisionOrder(const std::vector<FaultRecord>& faults) : faults_(faults) {}
 
-  void judge() {
-    for (const Op& op : history_.ops()) {
-      if (op.process < 0) continue;
-      if (op.kind == Kind::invoke) {
+  void see(const ClientEvent& event) override {
+    if (earlier_) return;
+    const Op& op = event.op;
+    if (op.kind == Kind::invoke) {
+      if (highest_) {
         known_[op.process] = highest_;
-        requests_[op.process] = &op;
-      } else if (op.kind == Kind::ok && op.revision != 0 && !take(op)) {
-        return;
+      } else {
+        ++uninformed_;
       }
+      return;
     }
+    const auto known = known_.find(op.process);
+    const Response before = known == known_.end() ? nullptr : std::move(known->second);
+    if (!before) --uninformed_;
+    if (op.kind == Kind::info) known_.erase(op.process);
+    if (op.kind == Kind::ok && op.revision != 0) take(event, before);
   }
-  std::size_t told() const { return told_; }
-  const std::string& anomaly() const { return anomaly_; }
-  const std::string& finding() const { return finding_; }
-  const Onset& onset() const { return onset_; }
+  std::optional<Verdict> verdict(const History& outline) override;
 
  private:
-  bool take(const Op& op) {
+  using Response = std::shared_ptr<const Op>;
+
+  static Response response_of(const Op& op) {
+    return std::make_shared<Op>(Op{.time = op.time,
+                                   .process = op.process,
+                                   .f = op.f,
+                                   .key = op.key,
+                                   .node = op.node,
+                                   .revision = op.revision});
+  }
+
+  void take(const ClientEvent& event, const Response& before) {
+    const Op& op = event.op;
     ++told_;
-    const bool change = changes_(op.f) && made_a_revision(*requests_.at(op.process), op);
-    const Op* before = known_[op.process];
-    if (before != nullptr &&
-        (op.revision < before->revision || (change && op.revision == before->revision))) {
-      anomaly_ = "revision-going-back";
-      finding_ = "Revisions go back: " + numbered(history_, op) + ", though it was invoked after " +
-                 numbered(history_, *before);
-      note_onset(*before, op);
-      return false;
-    }
+    const bool change = event.changes && made_a_revision(event.invocation, op);
+    if (before && (op.revision < before->revision || (change && op.revision == before->revision)))
+      return refute("revision-going-back", before, event);
+    const bool highest = !highest_ || op.revision > highest_->revision;
+    if (!change && !highest) return;
+    const Response response = response_of(op);
     if (change) {
-      const auto [other, fresh] = changed_.emplace(op.revision, &op);
-      if (!fresh) {
-        anomaly_ = "revision-twice";
-        finding_ = "Two writes have one revision: " + numbered(history_, *other->second) +
-                   ", and " + numbered(history_, op) + ", too";
-        note_onset(*other->second, op);
-        return false;
-      }
+      const auto [other, fresh] = changed_.emplace(op.revision, response);
+      if (!fresh) return refute("revision-twice", other->second, event);
     }
-    if (highest_ == nullptr || op.revision > highest_->revision) highest_ = &op;
-    return true;
+    if (highest) highest_ = response;
+    if (changed_.size() >= crowded_) forget_old_changes();
   }
 
-  void note_onset(const Op& earlier, const Op& offending) {
-    onset_ = {.last_good = earlier.time,
-              .first_symptom = offending.time,
-              .node = offending.node,
-              .op = requests_.at(offending.process)->index};
+  // No write can repeat a revision that was known at its invocation without going back.
+  void forget_old_changes() {
+    if (uninformed_ == 0) {
+      std::int64_t known = highest_->revision;
+      for (const auto& [process, response] : known_)
+        if (response) known = std::min(known, response->revision);
+      std::erase_if(changed_, [known](const auto& change) { return change.first <= known; });
+    }
+    crowded_ = 2 * changed_.size() + known_.size() + few_changes;
   }
 
-  const History& history_;
-  const std::function<bool(const std::string&)>& changes_;
-  const Op* highest_ = nullptr;                             // Of all answers so far.
-  std::unordered_map<std::int64_t, const Op*> known_{};     // By process: that when it asked.
-  std::unordered_map<std::int64_t, const Op*> changed_{};   // By revision.
-  std::unordered_map<std::int64_t, const Op*> requests_{};  // By process: its latest.
-  std::size_t told_ = 0;
-  std::string anomaly_{}, finding_{};
+  void refute(const char* anomaly, const Response& earlier, const ClientEvent& offending) {
+    anomaly_ = anomaly;
+    earlier_ = earlier;
+    offending_ = response_of(offending.op);
+    onset_ = {.last_good = earlier->time,
+              .first_symptom = offending.op.time,
+              .node = offending.op.node,
+              .op = offending.invocation.index};
+  }
+
+  std::string finding(const History& outline) const {
+    const std::string earlier = numbered(outline, *earlier_),
+                      later = numbered(outline, *offending_);
+    return anomaly_ == "revision-twice"
+               ? "Two writes have one revision: " + earlier + ", and " + later + ", too"
+               : "Revisions go back: " + later + ", though it was invoked after " + earlier;
+  }
+
+  static constexpr std::size_t few_changes = 64;
+
+  const std::vector<FaultRecord>& faults_;
+  Response highest_;                                  // Of all answers so far.
+  std::unordered_map<std::int64_t, Response> known_;  // By process: that at its open invocation.
+  std::size_t uninformed_ = 0;  // Open operations that were invoked before there was any.
+  std::unordered_map<std::int64_t, Response> changed_;  // By revision.
+  std::size_t told_ = 0, crowded_ = few_changes;
+  std::string anomaly_;
+  Response earlier_, offending_;
   Onset onset_{};
 };
 
-}  // namespace
-
-std::optional<Verdict> judge_revisions(const History& history,
-                                       const std::vector<FaultRecord>& faults,
-                                       const std::function<bool(const std::string&)>& changes) {
-  RevisionOrder order(history, changes);
-  order.judge();
-  if (order.told() == 0) return std::nullopt;
+std::optional<Verdict> RevisionOrder::verdict(const History& outline) {
+  if (told_ == 0) return std::nullopt;
   Verdict verdict{.checker = "revisions"};
-  if (order.anomaly().empty()) {
-    verdict.reason =
-        "the revisions in " + std::to_string(order.told()) + " responses fit one order";
+  if (anomaly_.empty()) {
+    verdict.reason = "the revisions in " + std::to_string(told_) + " responses fit one order";
     return verdict;
   }
-  verdict.reason = order.finding();
-  verdict.onset = order.onset();
-  const Cause excuse = excuse_for_data(faults);
+  verdict.reason = finding(outline);
+  verdict.onset = onset_;
+  const Cause excuse = excuse_for_data(faults_);
   verdict.outcome = excuse.empty() ? Outcome::invalid : Outcome::unknown;
   if (excuse.empty())
-    verdict.anomaly = order.anomaly();
+    verdict.anomaly = anomaly_;
   else
     verdict.cause = {"revisions-fit-no-order,-but-" + excuse.code(),
                      "revisions fit no order, but " + excuse};
   return verdict;
 }
 
-namespace {
-
-struct RevisionsOracle final : Oracle {
+struct RevisionsOracle final : ScanningOracle {
   static constexpr std::string_view name = "revisions";
   static constexpr std::string_view summary =
       "the revisions in responses fit one order, which agrees with real time";
   static constexpr int rank = 3;
 
-  std::optional<Verdict> check(const History& history, const RunEvidence& run) const override {
-    return judge_revisions(history, run.faults, run.is_write());
+  std::unique_ptr<VerdictScan> scan(const RunEvidence& run) const override {
+    return std::make_unique<RevisionOrder>(run.faults);
   }
   std::string_view headline(const Verdict& /*invalid*/) const override {
     return "REVISIONS FIT NO ORDER";
@@ -150,4 +169,13 @@ struct RevisionsOracle final : Oracle {
 const Register<Oracle, RevisionsOracle> revisions_oracle_registered;
 
 }  // namespace
+
+std::optional<Verdict> judge_revisions(const History& history,
+                                       const std::vector<FaultRecord>& faults,
+                                       const std::function<bool(const std::string&)>& changes) {
+  RevisionOrder order(faults);
+  Scans(changes, order).see_all(history);
+  return order.verdict(history);
+}
+
 }  // namespace clew

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "checkers/oracles/excuses.h"
-#include "checkers/oracles/oracle.h"
+#include "checkers/oracles/scanning_oracle.h"
 #include "harness/fault_effects.h"
 
 namespace clew {
@@ -59,11 +59,12 @@ void ServerHealth::hear(const std::string& node, std::string_view text, Nanos ti
   }
 }
 
-void ServerHealth::hear(const History& history) {
-  for (const Op& op : history.ops())
-    if (op.process >= 0 && op.kind != Kind::invoke && op.kind != Kind::ok)
-      hear(op.node, op.error, op.time);
+void ServerHealth::see(const ClientEvent& event) {
+  const Op& op = event.op;
+  if (op.kind != Kind::invoke && op.kind != Kind::ok) hear(op.node, op.error, op.time);
 }
+
+void ServerHealth::hear(const History& history) { Scans({}, {this}).see_all(history); }
 
 Verdict ServerHealth::verdict(
     const std::vector<FaultRecord>& faults, const AlarmTimes& times,
@@ -112,20 +113,34 @@ Verdict ServerHealth::verdict(
 
 namespace {
 
-struct ServerHealthOracle final : Oracle {
+class HealthScan final : public VerdictScan {
+ public:
+  explicit HealthScan(const RunEvidence& run) : run_(run), health_(run.alarms) {
+    if (!run.alarms.empty())
+      run.read_logs([&](const auto& node, const auto& line) { health_.hear(node, line); });
+  }
+
+  void see(const ClientEvent& event) override { health_.see(event); }
+  std::optional<Verdict> verdict(const History& /*outline*/) override {
+    if (run_.alarms.empty()) return std::nullopt;
+    return health_.verdict(run_.faults,
+                           run_.folder.empty() ? AlarmTimes{} : read_alarm_times(run_.folder),
+                           run_.logged_at);
+  }
+
+ private:
+  const RunEvidence& run_;
+  ServerHealth health_;
+};
+
+struct ServerHealthOracle final : ScanningOracle {
   static constexpr std::string_view name = "server-health";
   static constexpr std::string_view summary =
       "no server reports corruption or a panic that the faults do not explain";
   static constexpr int rank = 6;
 
-  std::optional<Verdict> check(const History& history, const RunEvidence& run) const override {
-    if (run.alarms.empty()) return std::nullopt;
-    ServerHealth health(run.alarms);
-    run.read_logs([&](const auto& node, const auto& line) { health.hear(node, line); });
-    health.hear(history);
-    return health.verdict(run.faults,
-                          run.folder.empty() ? AlarmTimes{} : read_alarm_times(run.folder),
-                          run.logged_at);
+  std::unique_ptr<VerdictScan> scan(const RunEvidence& run) const override {
+    return std::make_unique<HealthScan>(run);
   }
   std::string_view headline(const Verdict& /*invalid*/) const override {
     return "SERVERS CALL THEMSELVES BROKEN";

@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "checkers/scan.h"
 #include "checkers/verdict.h"
 #include "harness/alarm.h"
 #include "harness/fault_record.h"
@@ -18,7 +19,7 @@ namespace clew {
 // itself broken is a finding though each answer fits: invalid, with the anomaly of its first
 // alarm. What the faults of the run explain is no finding (see excuses.h): a server may end itself
 // when its disk fails. Data that clew ruined leaves the verdict unknown.
-class ServerHealth {
+class ServerHealth final : public EventScan {
  public:
   // The system tells what its alarms are.
   explicit ServerHealth(std::vector<Alarm> alarms) : alarms_(std::move(alarms)) {}
@@ -26,6 +27,7 @@ class ServerHealth {
   // An error that a client of `node` got, or a line of that node's log.
   void hear(const std::string& node, std::string_view text, Nanos time = never);
   void hear(const History& history);  // The errors of all its operations.
+  void see(const ClientEvent& event) override;
 
   // A membership change excuses no panic that `times` places outside it.
   // `logged_at` gives the time of a log line, as RunEvidence does.

@@ -2,20 +2,18 @@
 
 namespace clew {
 
-std::vector<Silence> silences(const History& history,
-                              const std::function<bool(const std::string&)>& changes,
-                              Nanos shortest) {
-  std::vector<Silence> found;
-  Silence open{.first = true};
-  for (const Op& op : history.ops()) {
-    if (op.process < 0 || !changes(op.f)) continue;
-    open.to = op.time;
-    if (op.kind != Kind::ok) continue;
-    if (open.to - open.from >= shortest) found.push_back(open);
-    open = {.from = op.time, .to = op.time};
-  }
-  if (open.to - open.from >= shortest) found.push_back(open);
-  return found;
+void Silences::see(const ClientEvent& event) {
+  if (!event.changes) return;
+  open_.to = event.op.time;
+  if (event.op.kind != Kind::ok) return;
+  if (open_.to - open_.from >= shortest_) ended_.push_back(open_);
+  open_ = {.from = open_.to, .to = open_.to};
+}
+
+std::vector<Silence> Silences::found() const {
+  std::vector<Silence> all = ended_;
+  if (open_.to - open_.from >= shortest_) all.push_back(open_);
+  return all;
 }
 
 }  // namespace clew

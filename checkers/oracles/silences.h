@@ -1,10 +1,8 @@
 #pragma once
 
-#include <functional>
-#include <string>
 #include <vector>
 
-#include "harness/history.h"
+#include "checkers/scan.h"
 
 namespace clew {
 
@@ -14,9 +12,18 @@ struct Silence {
   bool first = false;  // None was before it: the cluster need not be the reason.
 };
 
-// Those of `shortest` and more, in order. `changes` tells the functions that change something.
-std::vector<Silence> silences(const History& history,
-                              const std::function<bool(const std::string&)>& changes,
-                              Nanos shortest);
+// Finds those of `shortest` and more.
+class Silences final : public EventScan {
+ public:
+  explicit Silences(Nanos shortest) : shortest_(shortest) {}
+
+  void see(const ClientEvent& event) override;
+  std::vector<Silence> found() const;  // In order.
+
+ private:
+  Nanos shortest_;
+  std::vector<Silence> ended_;
+  Silence open_{.first = true};
+};
 
 }  // namespace clew

@@ -8,7 +8,7 @@
 #include <sstream>
 
 #include "checkers/oracles/excuses.h"
-#include "checkers/oracles/oracle.h"
+#include "checkers/oracles/scanning_oracle.h"
 #include "harness/timestamp_log.h"
 
 namespace clew {
@@ -76,7 +76,7 @@ Verdict find_timestamp_anomaly(const std::vector<IssuedTimestamp>& issued) {
   return {};
 }
 
-struct TimestampsOracle final : Oracle {
+struct TimestampsOracle final : EvidenceOracle {
   static constexpr std::string_view name = "timestamps";
   static constexpr std::string_view summary =
       "the timestamps of a timestamp oracle are unique and increase, also across failovers";

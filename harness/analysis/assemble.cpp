@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "checkers/oracles/oracle.h"
+#include "harness/analysis/tally_scan.h"
 #include "harness/util/text.h"
 #include "harness/verbs.h"
 #include "reports/results/gates.h"
@@ -17,47 +18,6 @@
 
 namespace clew {
 namespace {
-
-constexpr std::size_t most_errors = 50;
-
-void count(Tally& tally, Kind kind) {
-  if (kind == Kind::ok) ++tally.ok;
-  if (kind == Kind::fail) ++tally.fail;
-  if (kind == Kind::info) ++tally.info;
-}
-
-// The most frequent ones; the rest in one line, so that the sum stays true.
-std::map<std::string, std::uint64_t> most_frequent(std::map<std::string, std::uint64_t> errors) {
-  if (errors.size() <= most_errors) return errors;
-  std::vector<std::pair<std::string, std::uint64_t>> order(errors.begin(), errors.end());
-  std::stable_sort(order.begin(), order.end(),
-                   [](const auto& a, const auto& b) { return a.second > b.second; });
-  std::map<std::string, std::uint64_t> kept(order.begin(), order.begin() + (most_errors - 1));
-  std::uint64_t rest = 0;
-  for (std::size_t i = most_errors - 1; i < order.size(); ++i) rest += order[i].second;
-  kept["(" + counted(order.size() - (most_errors - 1), "other text") + ")"] += rest;
-  return kept;
-}
-
-// The tallies of names as they are shown. Names are few and come again and again:
-// the latest are found without being made fit to be shown each time.
-class Tallies {
- public:
-  explicit Tallies(std::map<std::string, Tally>& tallies) : tallies_(tallies) {}
-
-  Tally& of(const std::string& name) {
-    for (const auto& [known, tally] : recent_)
-      if (known == name) return *tally;
-    Tally& tally = tallies_[plain(name, 60)];
-    if (recent_.size() < most_recent) recent_.emplace_back(name, &tally);
-    return tally;
-  }
-
- private:
-  static constexpr std::size_t most_recent = 8;
-  std::map<std::string, Tally>& tallies_;
-  std::vector<std::pair<std::string, Tally*>> recent_{};
-};
 
 // Returns whether faults are all that is missing.
 bool find_vacuous(Results& results, bool faults_were_asked_for) {
@@ -376,29 +336,12 @@ void summarise(Results& results, const History& history, std::vector<FaultRecord
   results.faults = std::move(faults);
   results.leaders = std::move(leaders);
   results.leader_changes = count_leader_changes(results.leaders);
-  results.ops = {};
-  results.by_function.clear();
-  results.by_node.clear();
-  std::map<std::string, std::uint64_t> errors;
-  Tallies by_function(results.by_function), by_node(results.by_node);
-  const auto ops = history.ops();
-  for (std::size_t i = 0; i < ops.size(); ++i) {
-    if (ops[i].process < 0 || ops[i].kind != Kind::invoke) continue;
-    const std::size_t end = history.completion(i);
-    const Kind kind = end == History::none ? Kind::info : ops[end].kind;
-    count(results.ops, kind);
-    count(by_function.of(ops[i].f), kind);
-    if (!ops[i].node.empty()) count(by_node.of(ops[i].node), kind);
-    if (kind == Kind::ok) continue;
-    std::string why = end == History::none ? "never came back" : plain(ops[end].error);
-    if (why.empty()) why = "(no text)";
-    ++errors[why];
-  }
-  results.errors = most_frequent(std::move(errors));
-  const Stretch run = stretch(history);
-  results.duration = run.to - run.from;
+  TallyScan tallies;
+  RecoveryScan recovery(results.faults, results.nodes.size());
+  Scans(results.verbs, {&tallies, &recovery}).see_all(history);
+  tallies.fill(results);
   results.performance = measure(history, results.faults, results.verbs);
-  results.recovery = measure_recovery(history, results.faults, results.nodes.size(), results.verbs);
+  results.recovery = recovery.result();
 }
 
 void conclude(Results& results, bool faults_were_asked_for) {

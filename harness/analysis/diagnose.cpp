@@ -79,20 +79,10 @@ void diagnose_counterexample(RunFinding& finding, Counterexample& shown, const L
   if (!found->name.empty() || call->f != "cas") retitle(shown.sentence, found->title);
 }
 
-// The last success on the node of a symptom; anywhere, if it has none.
-Nanos last_success(const History& history, const RunFinding& finding) {
-  Nanos last{};
-  for (const Op& op : history.ops())
-    if (op.process >= 0 && op.kind == Kind::ok && op.time < finding.at &&
-        (finding.node.empty() || op.node == finding.node))
-      last = op.time;
-  return last;
-}
-
-void diagnose_oracle(RunFinding& finding, const Verdict& verdict, const History& history,
+void diagnose_oracle(RunFinding& finding, const Verdict& verdict, const LastSuccess& last_success,
                      const Results& results) {
   if (verdict.onset && verdict.onset->last_good == never && finding.at != never)
-    finding.window.from = last_success(history, finding);
+    finding.window.from = last_success(finding);
   if (verdict.reason.starts_with("Two leaders")) finding.diagnosis = "split-brain";
   // A write that every replica has lost fails the comparison with the history too.
   const bool lost = results.lost_writes && results.lost_writes->lost > 0;
@@ -102,8 +92,20 @@ void diagnose_oracle(RunFinding& finding, const Verdict& verdict, const History&
 
 }  // namespace
 
+bool succeeds_before(const Op& op, const RunFinding& finding) {
+  return op.process >= 0 && op.kind == Kind::ok && op.time < finding.at &&
+         (finding.node.empty() || op.node == finding.node);
+}
+
 void diagnose(Results& results, const History& history, const std::vector<ClusterEvent>& elections,
-              bool by_later_reads) {
+              bool by_later_reads, LastSuccess last_success) {
+  if (!last_success)
+    last_success = [&history](const RunFinding& finding) {
+      Nanos last{};
+      for (const Op& op : history.ops())
+        if (succeeds_before(op, finding)) last = op.time;
+      return last;
+    };
   results.findings.clear();
   for (Verdict& verdict : results.verdicts) {
     if (counted_outcome(results, verdict) != Outcome::invalid) continue;
@@ -121,7 +123,7 @@ void diagnose(Results& results, const History& history, const std::vector<Cluste
       continue;
     }
     results.findings.push_back(finding_of(results, verdict));
-    diagnose_oracle(results.findings.back(), verdict, history, results);
+    diagnose_oracle(results.findings.back(), verdict, last_success, results);
   }
   for (RunFinding& finding : results.findings) add_surroundings(finding, results, elections);
   std::ranges::stable_sort(results.findings, {}, &RunFinding::at);

@@ -36,11 +36,15 @@ void note_promise_with_power(Results& results, const System& system) {
 ByPromise limit_to_majority_power_loss(const ByPromise& allowed, const Results& results,
                                        const History& history,
                                        const std::function<Outcome(const History&)>& check) {
+  return limit_to_majority_power_loss(allowed, results, [&](Nanos end) {
+    return end == never ? check(history) : check(events_before(end, history));
+  });
+}
+
+ByPromise limit_to_majority_power_loss(const ByPromise& allowed, const Results& results,
+                                       const std::function<Outcome(Nanos end)>& check_until) {
   if (!results.promise_with_power || allowed.outcome == Outcome::invalid) return allowed;
   const MajorityPowerLoss loss = majority_power_loss(results.faults, results.nodes.size());
-  const auto check_until = [&](Nanos end) {
-    return end == never ? check(history) : check(events_before(end, history));
-  };
   const Outcome before = check_until(loss.in_turn);
   if (before == Outcome::invalid) return {before, why_no_excuse(loss, results.nodes.size())};
   if (before == Outcome::unknown)

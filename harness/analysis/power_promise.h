@@ -17,5 +17,8 @@ void note_promise_with_power(Results& results, const System& system);
 ByPromise limit_to_majority_power_loss(const ByPromise& allowed, const Results& results,
                                        const History& history,
                                        const std::function<Outcome(const History&)>& check);
+// The same for a `check_until` that checks the events before a time; all of them for `never`.
+ByPromise limit_to_majority_power_loss(const ByPromise& allowed, const Results& results,
+                                       const std::function<Outcome(Nanos end)>& check_until);
 
 }  // namespace clew

@@ -18,7 +18,7 @@ Nanos last_event_time(const History& history) {
 }
 
 // Why the run is incomplete; empty: it is not.
-std::string why_incomplete(const RunPhases& phases, const History& history) {
+std::string why_incomplete(const RunPhases& phases, std::uint64_t events) {
   const std::string during = " during " + phase_words(phases.last);
   if (!phases.end) return "its record ends" + during + " (killed, out of disk space, or running)";
   switch (phases.end->ending) {
@@ -26,8 +26,8 @@ std::string why_incomplete(const RunPhases& phases, const History& history) {
     case RunEnding::fail_fast: return "--fail-fast ended it";
     case RunEnding::complete: break;
   }
-  if (history.ops().size() >= phases.end->events) return {};
-  return "history.jsonl has " + std::to_string(history.ops().size()) + " of its " +
+  if (events >= phases.end->events) return {};
+  return "history.jsonl has " + std::to_string(events) + " of its " +
          std::to_string(phases.end->events) + " events";
 }
 
@@ -68,25 +68,38 @@ std::string why_older_run_incomplete(const History& history, const Results& plan
   return ends_well_before(history, plan.time_limit) ? "its history ends early" : "";
 }
 
+void note_incomplete(RunEvidence& evidence, const std::string& why, const History& history,
+                     const Results& plan) {
+  if (why.empty()) return;
+  evidence.why_incomplete = why + "; the last event is at " +
+                            format_duration(last_event_time(history)) + " of " +
+                            format_duration(plan.time_limit);
+}
+
 }  // namespace
 
 void add_run_end(RunEvidence& evidence, Results& results, const History& history,
                  const std::filesystem::path& run_dir) {
   const std::optional<RunPhases> phases = read_phases(run_dir / phases_file);
-  if (phases && phases->end)
-    results.warnings.insert(results.warnings.begin(), phases->end->warnings.begin(),
-                            phases->end->warnings.end());
-  const std::string why =
-      phases ? why_incomplete(*phases, history)
-             : why_older_run_incomplete(history, results, run_dir / "results.json");
-  if (!why.empty()) {
-    evidence.why_incomplete = why + "; the last event is at " +
-                              format_duration(last_event_time(history)) + " of " +
-                              format_duration(results.time_limit);
-  } else if (phases && phases->final_reads) {
-    evidence.final_reads = final_read_coverage(history, results.verbs, *phases->final_reads);
-    results.final_reads = {evidence.final_reads.keys, evidence.final_reads.unread.size()};
-  }
+  if (!phases)
+    return note_incomplete(evidence,
+                           why_older_run_incomplete(history, results, run_dir / "results.json"),
+                           history, results);
+  add_run_end(evidence, results, *phases, history, history.ops().size(), [&] {
+    return final_read_coverage(history, results.verbs, phases->final_reads.value_or(never));
+  });
+}
+
+void add_run_end(RunEvidence& evidence, Results& results, const RunPhases& phases,
+                 const History& outline, std::uint64_t events,
+                 const std::function<FinalReadCoverage()>& final_reads) {
+  if (phases.end)
+    results.warnings.insert(results.warnings.begin(), phases.end->warnings.begin(),
+                            phases.end->warnings.end());
+  note_incomplete(evidence, why_incomplete(phases, events), outline, results);
+  if (!evidence.why_incomplete.empty() || !phases.final_reads) return;
+  evidence.final_reads = final_reads();
+  results.final_reads = {evidence.final_reads.keys, evidence.final_reads.unread.size()};
 }
 
 }  // namespace clew

@@ -1,5 +1,7 @@
 #include "harness/analysis/stored_run.h"
 
+#include <limits>
+
 #include "harness/error.h"
 #include "harness/store/coverage_file.h"
 #include "harness/store/history_file.h"
@@ -63,18 +65,29 @@ void recall_results(StoredRun& run) {
 
 }  // namespace
 
+void load_history(StoredRun& run) {
+  if (!run.long_history) return;
+  HistoryFile file = read_history_file(run.long_history->path, run.long_history->limits);
+  run.ops = std::move(file.ops);
+  run.long_history.reset();
+  if (file.cut) run.results.warnings.emplace_back(cut_run_warning);
+}
+
 StoredRun read_stored_run(const fs::path& folder, const ReadLimits& limits) {
+  return open_stored_run(folder, limits, std::numeric_limits<std::uintmax_t>::max());
+}
+
+StoredRun open_stored_run(const fs::path& folder, const ReadLimits& limits,
+                          std::uintmax_t long_from) {
   StoredRun run{.folder = folder, .info = read_run_info(folder)};
   run.results = results_of(run.info);
   std::error_code error;
   if (!fs::exists(folder / "history.jsonl", error))
     throw UsageError(folder.string() +
                      ": nothing was recorded because its cluster did not start; see nodes/n1/log");
-  HistoryFile file = read_history_file(folder / "history.jsonl", limits);
-  run.ops = std::move(file.ops);
-  if (file.cut)
-    run.results.warnings.emplace_back(
-        "the history ends inside an event, which was left out: the run was killed");
+  run.long_history = EventFile{
+      .path = folder / "history.jsonl", .concurrency = run.info.concurrency, .limits = limits};
+  if (history_text_bytes(run.long_history->path) < long_from) load_history(run);
   if (fs::exists(folder / "schedule.jsonl", error))
     run.results.faults = read_journal(folder / "schedule.jsonl");
   recall_results(run);

@@ -1,9 +1,11 @@
 #pragma once
 
 #include <filesystem>
+#include <optional>
 #include <vector>
 
 #include "harness/op.h"
+#include "harness/store/ordered_events.h"
 #include "harness/store/read_limits.h"
 #include "harness/store/store.h"
 #include "reports/results/results.h"
@@ -17,9 +19,19 @@ struct StoredRun {
   std::vector<Op> ops{};
   // So far its plan, faults, leaders and gates, and warnings about its files.
   Results results{};
+  // Of a long run, in place of `ops`: analyze_run() reads it as a stream if it can.
+  std::optional<EventFile> long_history{};
 };
 
 // Throws UsageError for a missing or damaged file, and LimitReached.
 StoredRun read_stored_run(const std::filesystem::path& folder, const ReadLimits& limits = {});
+// The same, but a history of `long_from` bytes or more stays on disk.
+StoredRun open_stored_run(const std::filesystem::path& folder, const ReadLimits& limits = {},
+                          std::uintmax_t long_from = long_history_bytes);
+// Reads StoredRun::long_history into StoredRun::ops.
+void load_history(StoredRun& run);
+
+inline constexpr const char* cut_run_warning =
+    "the history ends inside an event, which was left out: the run was killed";
 
 }  // namespace clew

@@ -41,7 +41,11 @@ clew_library(clew_cli
   LATER
     bundle.cpp
     catalogue.cpp
+    check_file.cpp
     check_hints.cpp
+    check_long_file.cpp
+    check_steps.cpp
+    check_workload.cpp
     large_transactions.cpp
     options/completion.cpp
     options/recorded_arguments.cpp

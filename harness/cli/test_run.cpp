@@ -227,7 +227,7 @@ int test_run(const TestArguments& test, const Voice& voice, System& system, cons
   } catch (const EnvironmentError&) {}  // redact_run() tries again, and warns.
 
   display.phase("judging");
-  StoredRun stored = read_stored_run(dir.path());
+  StoredRun stored = open_stored_run(dir.path());
   Results& results = stored.results;
   results.zero = recorded.zero;
   results.faults = std::move(recorded.faults);

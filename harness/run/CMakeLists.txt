@@ -1,6 +1,7 @@
 # One run as a library call: the command line and the tests make the same.
 clew_library(clew_run HOT
   SOURCES
+    bounded_stream.cpp
     calibrator.cpp
     cpu_wait_watch.cpp
     key_ledger.cpp

@@ -11,6 +11,7 @@
 #include "checkers/oracles/progress.h"
 #include "harness/error.h"
 #include "harness/nemesis.h"
+#include "harness/run/bounded_stream.h"
 #include "harness/run/cpu_wait_watch.h"
 #include "harness/run/gaps.h"
 #include "harness/run/live_judge.h"
@@ -291,8 +292,12 @@ class Run {
 
   std::vector<std::unique_ptr<Stream>> streams() const {
     std::vector<std::unique_ptr<Stream>> out;
-    for (const auto& checker : workload_.checkers())
-      if (auto stream = checker->stream()) out.push_back(std::move(stream));
+    // The stream of transactions is bounded by itself: they have no Op::key.
+    for (auto& checker : workload_.checkers())
+      if (checker->stream())
+        out.push_back(with_bounded_keys([checker = std::shared_ptr<Checker>(std::move(checker))] {
+          return checker->stream();
+        }));
     return out;
   }
 

@@ -4,12 +4,15 @@ clew_library(clew_store HOT
     atomic_file.cpp
     coverage_file.cpp
     cpu_wait.cpp
+    event_batches.cpp
     event_reader.cpp
     history_file.cpp
     history_folder.cpp
+    history_parts.cpp
     input.cpp
     json_lines.cpp
     member_journal.cpp
+    ordered_events.cpp
     phases.cpp
     read_limits.cpp
     regular_file.cpp

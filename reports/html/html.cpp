@@ -212,9 +212,18 @@ void left_out(Markup& page, const Recording& recording) {
   if (ops.values_left_out > 0)
     parts.push_back("the values of " + counted(ops.values_left_out, "operation"));
   if (recording.detail >= Detail::no_logs) parts.push_back("the logs");
-  if (ops.left_out > 0)
+  const bool excerpt = recording.excerpt && recording.detail < Detail::failing_operations;
+  if (recording.excerpt && ops.count > 0)
+    page.element("p",
+                 "This run is long, so the timeline is an excerpt: it has " + grouped(ops.count) +
+                     " of its " + counted(ops.count + ops.left_out, "operation") + ", from " +
+                     span(recording.excerpt->from, recording.excerpt->to) +
+                     " and from the counterexamples. The verdict, the totals and the charts cover "
+                     "all of them.",
+                 {{"class", "note"}});
+  if (ops.left_out > 0 && !excerpt)
     parts.push_back(counted(ops.left_out, "operation") +
-                    (ops.count > 0 ? " on keys that did not fail" : ""));
+                    (ops.count > 0 && !recording.excerpt ? " on keys that did not fail" : ""));
   if (parts.empty()) return;
   std::string list = parts.front();
   for (std::size_t i = 1; i < parts.size(); ++i)

@@ -258,7 +258,9 @@ void html_performance(Markup& page, const Results& results, const Recording& rec
                         "; without a successful read: " + latency(perf.longest_read_outage) +
                         ", from " + at_second(perf.read_outage_from) +
                         ". Shaded: faults that were seen to be in force.");
-  page.open("div", {{"class", recording.operations.count > 0 ? "charts static" : "charts"}});
+  // The script draws `.charts` again from the listed operations, so an excerpt must keep these.
+  const char* const charts = recording.operations.count > 0 ? "charts static" : "charts";
+  page.open("div", {{"class", recording.excerpt ? "" : charts}});
   latency_chart(page, results);
   rate_chart(page, results);
   page.close();

@@ -32,11 +32,13 @@ const char* node_state(const FaultEffects& effects) {
   return effects.clock_skew ? "skewed" : "";
 }
 
-ordered_json faults_of(const Results& results) {
+ordered_json faults_of(const Results& results, Nanos since) {
   ordered_json out = ordered_json::array();
   const std::vector<std::string> kinds = fault_kinds(results.faults);
   for (const FaultRecord& fault : results.faults) {
-    if (!fault.verified || fault.applied == never || out.size() == most_records) continue;
+    if (!fault.verified || fault.applied == never || fault.healed < since ||
+        out.size() == most_records)
+      continue;
     std::string does = fault.fault + (fault.kind.empty() ? "" : ":" + fault.kind);
     for (const auto& [name, value] : fault.parameters) does += " " + name + "=" + value;
     ordered_json nodes = ordered_json::array();
@@ -147,7 +149,7 @@ ordered_json meta(const Results& results, const Recording& recording) {
           {"cluster", shown_texts(results.nodes)},
           {"kinds", shown_texts(fault_kinds(results.faults))},
           {"colours", std::move(colours)},
-          {"faults", faults_of(results)},
+          {"faults", faults_of(results, recording.excerpt.value_or(Stretch{}).from)},
           {"leaders", leaders_of(results)},
           {"overlaps", overlaps_of(results)},
           {"failures", failures_of(results, ops)},

@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <span>
 
 #include "reports/html/html.h"
 #include "reports/results/recording.h"
@@ -94,7 +95,8 @@ void html_disturbances(Markup& page, const Results& results, const Recording& re
                     "#first ok after", "#90 % of the usual rate after"});
   page.open("tbody");
   std::size_t rows = 0;
-  for (const Disturbance& one : all.faults)
+  for (const Disturbance& one :
+       std::span(all.faults).first(std::min(all.faults.size(), most_entries)))
     for (const FaultRecord& fault : results.faults)
       if (fault.id == one.id && fault.verified && rows < most_entries) {
         impact_row(page, fault, one);

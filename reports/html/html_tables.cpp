@@ -2,6 +2,7 @@
 #include <set>
 #include <utility>
 
+#include "checkers/linearizability/merged_verdict.h"
 #include "harness/util/text.h"
 #include "reports/html/html.h"
 #include "reports/html/svg.h"
@@ -145,11 +146,13 @@ struct FaultGroup {
 // In the order of their start; all that never began are one group, the last.
 std::vector<FaultGroup> fault_groups(const Results& results) {
   std::vector<FaultGroup> groups;
+  std::map<std::string, std::size_t> places;
   for (const FaultRecord& fault : results.faults) {
     const std::size_t slash = fault.id.find('/');
     const std::string name = slash == std::string::npos ? fault.fault : fault.id.substr(0, slash);
-    auto group = std::ranges::find(groups, name, &FaultGroup::name);
-    if (group == groups.end()) group = groups.insert(group, {name});
+    const auto [place, is_new] = places.emplace(name, groups.size());
+    if (is_new) groups.push_back({name});
+    FaultGroup* group = &groups[place->second];
     group->faults.push_back(&fault);
     if (fault.applied == never) continue;
     group->from = std::min(group->from, fault.applied);
@@ -268,7 +271,9 @@ void html_checkers(Markup& page, const Results& results) {
                    (verdict.cause.empty() ? "" : " (" + plain(verdict.cause, 200) + ")"));
     cell(page, plain(verdict.model, 60));
     cell(page, verdict.exact ? "exact" : "not exact");
-    cell(page, verdict.keys.empty() ? "–" : grouped(verdict.keys.size()), "num");
+    std::size_t keys = 0;
+    for (const KeyVerdict& key : verdict.keys) keys += keys_in(key);
+    cell(page, keys == 0 ? "–" : grouped(keys), "num");
     cell(page, format_duration(verdict.check_time), "num");
     std::string reason = plain(verdict.reason, 400);
     if (verdict.dropped_calls > 0)
@@ -301,7 +306,8 @@ void html_keys(Markup& page, const Results& results) {
   if (count.total > most_keys)
     page.element("p",
                  grouped(count.total - most_keys) +
-                     " keys left out, the invalid and unknown ones last; results.json has all.",
+                     " keys left out, the invalid and unknown ones last; results.json has " +
+                     (rows == count.total ? "all." : "more."),
                  {{"class", "note"}});
   page.close();
 }

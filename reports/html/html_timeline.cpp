@@ -163,7 +163,7 @@ void html_timeline(Markup& page, const Results& results, const Recording& record
     page.close();
     return;
   }
-  page.open("figure", {{"class", all ? "static" : ""}});
+  page.open("figure", {{"class", all && !recording.excerpt ? "static" : ""}});
   open_scroll(page, "Faults and leaders over time");
   open_svg(page, gutter + plot_width + margin, line.bottom + axis_height,
            "Faults and leaders over time: " + counted(results.faults.size(), "fault") + ", " +

@@ -1,9 +1,11 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <vector>
 
+#include "checkers/scan.h"
 #include "harness/history.h"
 #include "reports/results/results.h"
 
@@ -33,5 +35,13 @@ struct Disturbances {
 };
 
 Disturbances measure_disturbances(const History& history, const Results& results);
+
+class DisturbanceScan : public EventScan {
+ public:
+  virtual Disturbances result() const = 0;
+};
+// `end`, about the time of the last completion, sets the resolution. `results` must outlive the
+// scan.
+std::unique_ptr<DisturbanceScan> scan_disturbances(const Results& results, Nanos end);
 
 }  // namespace clew

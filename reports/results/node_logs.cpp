@@ -19,7 +19,9 @@ using std::chrono::seconds;
 
 constexpr Nanos margin = seconds(5);
 constexpr std::size_t most_characters = 400;
-constexpr std::size_t most_bytes = 64U << 20U;  // Of one log.
+// Dating a line takes microseconds, so in a longer log only the lines of interest are dated.
+constexpr std::uintmax_t long_log_bytes = 4U << 20U;
+constexpr std::uintmax_t log_block_bytes = 256U << 10U;
 
 struct Written {
   std::optional<Nanos> date{};
@@ -121,41 +123,90 @@ Nanos zone_of(Nanos first_line) {
                                                                                         : Nanos{0};
 }
 
-using DatedVisitor = std::function<void(const std::string& line, LogLine dated)>;
+using DatedVisitor = std::function<void(LogLine dated)>;
 
-void read_log(const std::filesystem::path& path, const std::string& node, const Results& results,
-              const DatedVisitor& visit) {
-  std::ifstream in(path, std::ios::binary);
-  const std::vector<Bend> bends = bends_of(node, results);
-  std::optional<Nanos> zone;
-  Nanos last = Nanos::min() / 4;
-  Nanos offset{};
-  std::size_t bytes = 0;
-  for (std::string line; bytes < most_bytes && std::getline(in, line); bytes += line.size()) {
-    Written one = written(line, results.zero);
+// Puts the lines of one log on the run's clock.
+class LogClock {
+ public:
+  LogClock(const std::string& node, const Results& results)
+      : node_(node), zero_(results.zero), bends_(bends_of(node, results)) {}
+
+  // A line without a date has that of the line before.
+  LogLine date(const std::string& line) {
+    Written one = written(line, zero_);
     if (one.date) {
-      if (!zone) zone = zone_of(*one.date - results.zero);
-      const Nanos raw = *one.date - results.zero - *zone;
-      last = corrected(raw, last, bends);
-      offset = raw - last;
+      if (!zone_) zone_ = zone_of(*one.date - zero_);
+      const Nanos raw = *one.date - zero_ - *zone_;
+      last_ = corrected(raw, last_, bends_);
+      offset_ = raw - last_;
+      ++dated_;
     }
-    visit(line, {node, zone ? last : never, offset, std::move(one.level), std::move(one.text)});
+    return {node_, zone_ ? last_ : never, offset_, std::move(one.level), std::move(one.text)};
   }
+  std::size_t dated() const { return dated_; }
+
+ private:
+  std::string node_;
+  Nanos zero_;
+  std::vector<Bend> bends_;
+  std::optional<Nanos> zone_;
+  Nanos last_ = Nanos::min() / 4, offset_{};
+  std::size_t dated_ = 0;
+};
+
+bool is_long_log(const std::filesystem::path& path) {
+  std::error_code error;
+  return std::filesystem::file_size(path, error) > long_log_bytes && !error;
 }
 
-// A node with several services has a log for each. Returns whether there is any.
-bool read_logs_of(const std::filesystem::path& run_dir, const std::string& node,
-                  const Results& results, const DatedVisitor& visit) {
-  if (node.find('/') != std::string::npos || node == "..") return false;
+// A node with several services has a log for each.
+std::vector<std::filesystem::path> logs_of(const std::filesystem::path& run_dir,
+                                           const std::string& node) {
   std::vector<std::filesystem::path> files;
+  if (node.find('/') != std::string::npos || node == "..") return files;
   std::error_code error;
   for (const auto& entry : std::filesystem::directory_iterator(run_dir / "nodes" / node, error))
     if (entry.is_regular_file(error) &&
         (entry.path().filename() == "log" || entry.path().extension() == ".log"))
       files.push_back(entry.path());
   std::sort(files.begin(), files.end());
-  for (const auto& file : files) read_log(file, node, results, visit);
-  return !files.empty();
+  return files;
+}
+
+// Visits the lines in order. Of a long log it skips the blocks whose time, from their first dated
+// line to that of the next block, is not `wanted`.
+void read_log(const std::filesystem::path& path, LogClock clock,
+              const std::function<bool(Nanos from, Nanos to)>& wanted, const DatedVisitor& visit) {
+  std::ifstream in(path, std::ios::binary);
+  const bool skims = is_long_log(path);
+  std::vector<std::string> block;
+  Nanos block_begin = never;
+  std::size_t bytes = 0;
+  const auto end_block = [&](Nanos end) {
+    if (block_begin == never || wanted(std::min(block_begin, end), std::max(block_begin, end)))
+      for (const std::string& line : block) visit(clock.date(line));
+    block.clear();
+    bytes = 0;
+  };
+  LogClock probe = clock;
+  for (std::string line; std::getline(in, line);) {
+    if (!skims) {
+      visit(clock.date(line));
+      continue;
+    }
+    if (block_begin == never || bytes >= log_block_bytes) {
+      const std::size_t dated = probe.dated();
+      const Nanos at = probe.date(line).at;
+      if (probe.dated() > dated || bytes >= 2 * log_block_bytes) {
+        end_block(at);
+        if (block_begin == never) clock = probe;  // The first date tells the time zone.
+        block_begin = at;
+      }
+    }
+    bytes += line.size() + sizeof line;
+    block.push_back(line);
+  }
+  end_block(never);
 }
 
 struct LogStretch {
@@ -193,7 +244,7 @@ void keep_nearest(NodeLogs& logs, const std::vector<LogStretch>& stretches, std:
     std::stable_sort(logs.lines.begin(), logs.lines.end(), [&](const LogLine& a, const LogLine& b) {
       return remoteness(a.at, stretches) < remoteness(b.at, stretches);
     });
-    logs.left_out = logs.lines.size() - most;
+    logs.left_out += logs.lines.size() - most;
     logs.lines.resize(most);
   }
   std::stable_sort(logs.lines.begin(), logs.lines.end(),
@@ -203,11 +254,22 @@ void keep_nearest(NodeLogs& logs, const std::vector<LogStretch>& stretches, std:
 }  // namespace
 
 void each_log_line(const std::filesystem::path& run_dir, const Results& results,
-                   const std::string& node,
+                   const std::string& node, const std::string& words,
                    const std::function<void(const std::string& line, Nanos at)>& visit) {
   if (results.zero == Nanos{0}) return;
-  read_logs_of(run_dir, node, results,
-               [&](const std::string& line, const LogLine& dated) { visit(line, dated.at); });
+  for (const auto& path : logs_of(run_dir, node)) {
+    std::ifstream in(path, std::ios::binary);
+    const bool skims = is_long_log(path);
+    LogClock clock(node, results);
+    for (std::string line, before; std::getline(in, line); before.swap(line)) {
+      const bool found = line.find(words) != std::string::npos;
+      const bool skipping = skims && clock.dated() > 0;
+      if (skipping && !found) continue;
+      if (skipping) clock.date(before);
+      const Nanos at = clock.date(line).at;
+      if (found) visit(line, at);
+    }
+  }
 }
 
 NodeLogs read_node_logs(const std::filesystem::path& run_dir, const Results& results,
@@ -223,16 +285,27 @@ NodeLogs read_node_logs(const std::filesystem::path& run_dir, const Results& res
     logs.missing = "the wall-clock time of the run's start was not recorded";
     return logs;
   }
+  const auto is_near = [&](Nanos from, Nanos to) {
+    return std::ranges::any_of(stretches, [&](const LogStretch& each) {
+      return from - margin <= each.to && to >= each.from - margin;
+    });
+  };
+  constexpr std::size_t most_waiting = 50'000;
   bool any = false;
   for (const std::string& node : results.nodes) {
     bool dated = false, written = false;
-    any |= read_logs_of(run_dir, node, results, [&](const std::string& /*line*/, LogLine line) {
+    const auto take = [&](LogLine line) {
       written = true;
       if (line.at == never) return;
       dated = true;
       if (line.at >= logs.from && remoteness(line.at, stretches).first <= margin)
         logs.lines.push_back(std::move(line));
-    });
+      if (logs.lines.size() > most + most_waiting) keep_nearest(logs, stretches, most);
+    };
+    for (const auto& path : logs_of(run_dir, node)) {
+      any = true;
+      read_log(path, LogClock(node, results), is_near, take);
+    }
     if (written && !dated) logs.undated.push_back(node);
   }
   keep_nearest(logs, stretches, most);

@@ -27,10 +27,11 @@ struct NodeLogs {
   std::string missing{};               // Why there is none; empty if there are.
 };
 
-// Calls `visit` with each line of the logs in run_dir/nodes/NODE, as written, and its time on the
-// run's clock. A line without a date belongs to the line before it; `never` if there is none.
+// Calls `visit` with each line of the logs in run_dir/nodes/NODE that has `words`, as written, and
+// its time on the run's clock. A line without a date belongs to the line before it; `never` if
+// there is none.
 void each_log_line(const std::filesystem::path& run_dir, const Results& results,
-                   const std::string& node,
+                   const std::string& node, const std::string& words,
                    const std::function<void(const std::string& line, Nanos at)>& visit);
 
 // The lines in the windows of the findings, or else around the first fault, with 5 s before and

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
-#include "harness/verbs.h"
+#include "reports/results/latency_histogram.h"
 
 namespace clew {
 namespace {
@@ -67,33 +67,131 @@ void count(Tally& tally, Kind kind) {
   if (kind == Kind::info) ++tally.info;
 }
 
-struct Silence {
-  Nanos from{}, length{};
+// The longest time without an ok answer to the changes, and to the reads: from the first that was
+// asked for to the last that ended, both ends included.
+class OutageScan final : public EventScan {
+ public:
+  void see(const ClientEvent& event) override {
+    now_ = event.op.time;
+    Gaps* gaps = gaps_of(event);
+    if (gaps == nullptr) return;
+    if (gaps->last == never) gaps->last = now_;
+    gaps->end = now_;
+    if (event.op.kind == Kind::ok) gaps->close();
+  }
+  void see_unanswered(const ClientEvent& event) override {
+    if (Gaps* gaps = gaps_of(event)) gaps->end = now_;
+  }
+  void fill(Performance& performance) const {
+    Gaps writes = writes_, reads = reads_;
+    for (Gaps* gaps : {&writes, &reads})
+      if (gaps->last != never) gaps->close();
+    performance.longest_outage = writes.longest;
+    performance.outage_from = writes.longest_from;
+    performance.longest_read_outage = reads.longest;
+    performance.read_outage_from = reads.longest_from;
+  }
+
+ private:
+  struct Gaps {
+    Nanos last = never, end{}, longest{}, longest_from{};
+    void close() {
+      if (end - last > longest) {
+        longest = end - last;
+        longest_from = last;
+      }
+      last = end;
+    }
+  };
+
+  Gaps* gaps_of(const ClientEvent& event) {
+    return event.changes ? &writes_ : event.shows ? &reads_ : nullptr;
+  }
+
+  Gaps writes_, reads_;
+  Nanos now_{};
 };
 
-// The longest time without an ok answer to the changes, or to the reads: from the first that was
-// asked for to the last that ended, both ends included. The history is in order of time.
-Silence longest_outage(const History& history, const std::vector<Verb>& verbs, bool of_changes) {
-  const auto ops = history.ops();
-  Silence longest;
-  Nanos last = never, end{};
-  const auto consider = [&](Nanos next) {
-    if (next - last > longest.length) longest = {last, next - last};
-    last = next;
-  };
-  const auto counts = [&](const std::string& f) {
-    return of_changes ? changes(verbs, f) : shows(verbs, f) && !changes(verbs, f);
-  };
-  for (std::size_t i = 0; i < ops.size(); ++i) {
-    if (ops[i].process < 0 || !counts(ops[i].f)) continue;
-    if (last == never) last = ops[i].time;
-    const bool open = ops[i].kind == Kind::invoke && history.completion(i) == History::none;
-    end = std::max(end, open ? stretch(history).to : ops[i].time);
-    if (ops[i].kind == Kind::ok) consider(ops[i].time);
-  }
-  if (last != never) consider(end);
-  return longest;
+double per_second(std::uint64_t count, const Stretch& run) {
+  const double length = std::chrono::duration<double>(run.to - run.from).count();
+  return length > 0 ? static_cast<double>(count) / length : 0;
 }
+
+class RoundedPerformance final : public PerformanceScan {
+ public:
+  explicit RoundedPerformance(const std::vector<FaultRecord>& faults)
+      : faulty_(fault_periods(faults)) {}
+
+  void see(const ClientEvent& event) override {
+    const Op& op = event.op;
+    outages_.see(event);
+    run_.to = op.time;
+    if (bins_.empty()) run_.from = bins_end_ = op.time;
+    while (op.time >= bins_end_ && bins_end_ != never) add_bin();
+    Bin& bin = bins_.back();
+    count(bin.ops, op.kind);
+    if (op.kind != Kind::ok) return;
+    const Nanos latency = op.time - event.invocation.time;
+    bin.latencies.add(latency);
+    (touches(faulty_, event.invocation.time, op.time) ? fault_ : quiet_).add(latency);
+  }
+  void see_unanswered(const ClientEvent& event) override { outages_.see_unanswered(event); }
+
+  Performance result() const override {
+    Performance performance;
+    for (const Bin& bin : bins_) {
+      const Nanos from = run_.from + width_ * std::ssize(performance.bins);
+      fill(performance.bins.emplace_back(TimeBin{from, from + width_, bin.ops}), bin.latencies);
+    }
+    LatencyHistogram all = quiet_;
+    all.add(fault_);
+    fill(performance, all);
+    performance.p99_quiet = quiet_.percentile(0.99);
+    performance.p99_fault = fault_.percentile(0.99);
+    outages_.fill(performance);
+    performance.ok_per_second = per_second(all.count(), run_);
+    return performance;
+  }
+
+ private:
+  struct Bin {
+    Tally ops{};
+    LatencyHistogram latencies{};
+  };
+
+  template <class Target>
+  static void fill(Target& target, const LatencyHistogram& latencies) {
+    target.p50 = latencies.percentile(0.50);
+    target.p95 = latencies.percentile(0.95);
+    target.p99 = latencies.percentile(0.99);
+    target.max = latencies.percentile(1);
+  }
+
+  // The length of the run is not known in advance, so bins are joined in pairs as it grows.
+  void add_bin() {
+    if (std::ssize(bins_) == max_bins) {
+      for (std::size_t i = 0; 2 * i < bins_.size(); ++i) {
+        Bin both = std::move(bins_[2 * i]);
+        const Bin& second = bins_[2 * i + 1];
+        both.ops = {both.ops.ok + second.ops.ok, both.ops.fail + second.ops.fail,
+                    both.ops.info + second.ops.info};
+        both.latencies.add(second.latencies);
+        bins_[i] = std::move(both);
+      }
+      bins_.resize(bins_.size() / 2);
+      width_ *= 2;
+    }
+    bins_.emplace_back();
+    bins_end_ = std::min(bins_end_, never - width_) + width_;
+  }
+
+  const std::vector<Period> faulty_;
+  OutageScan outages_;
+  Stretch run_;
+  std::vector<Bin> bins_;
+  Nanos width_ = narrowest_bin, bins_end_{};
+  LatencyHistogram quiet_, fault_;
+};
 
 }  // namespace
 
@@ -148,15 +246,15 @@ Performance measure(const History& history, const std::vector<FaultRecord>& faul
   set_percentiles(performance, all);
   performance.p99_quiet = faulty.empty() ? performance.p99 : percentile(quiet, 0.99);
   performance.p99_fault = percentile(fault, 0.99);
-  const Silence changing = longest_outage(history, verbs, true),
-                reading = longest_outage(history, verbs, false);
-  performance.longest_outage = changing.length;
-  performance.outage_from = changing.from;
-  performance.longest_read_outage = reading.length;
-  performance.read_outage_from = reading.from;
-  const double seconds = std::chrono::duration<double>(run.to - run.from).count();
-  if (seconds > 0) performance.ok_per_second = static_cast<double>(all.size()) / seconds;
+  OutageScan outages;
+  Scans(verbs, {&outages}).see_all(history);
+  outages.fill(performance);
+  performance.ok_per_second = per_second(all.size(), run);
   return performance;
+}
+
+std::unique_ptr<PerformanceScan> scan_performance(const std::vector<FaultRecord>& faults) {
+  return std::make_unique<RoundedPerformance>(faults);
 }
 
 }  // namespace clew

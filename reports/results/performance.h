@@ -1,7 +1,9 @@
 #pragma once
 
+#include <memory>
 #include <vector>
 
+#include "checkers/scan.h"
 #include "harness/history.h"
 #include "reports/results/results.h"
 
@@ -15,6 +17,14 @@ namespace clew {
 // answered read: who reads stale values all the while must not hide that nothing can be written.
 Performance measure(const History& history, const std::vector<FaultRecord>& faults,
                     const std::vector<Verb>& verbs);
+
+// measure() as a scan, for a history that is too long to keep its latencies: percentiles are
+// rounded up, by less than 1 %, and the last bin may reach beyond the end.
+class PerformanceScan : public EventScan {
+ public:
+  virtual Performance result() const = 0;
+};
+std::unique_ptr<PerformanceScan> scan_performance(const std::vector<FaultRecord>& faults);
 
 // Nearest rank: the smallest latency that at least `share` of all do not exceed; 0 of none.
 // Those before `settled` are the smallest already; afterwards those up to the answer are.

@@ -4,6 +4,7 @@
 #include "reports/html/trend.h"
 #include "reports/results/earlier_runs.h"
 #include "reports/results/fixtures.h"
+#include "reports/results/long_recording.h"
 
 namespace clew {
 namespace {
@@ -30,6 +31,15 @@ std::vector<Digest> runs_until(const std::filesystem::path& run_dir, const Resul
   return runs;
 }
 
+Recording recording_of(const std::filesystem::path& file, const Results& results, Detail detail) {
+  try {
+    if (history_text_bytes(file) >= long_history_bytes)
+      return make_long_recording({.path = file, .concurrency = results.concurrency}, results,
+                                 detail);
+  } catch (const NotStreamable&) {}  // The verdict has a warning that says why.
+  return make_recording(History(read_history_file(file).ops, results.concurrency), results, detail);
+}
+
 }  // namespace
 
 Recording make_recording(const History& history, const Results& results, Detail detail) {
@@ -54,8 +64,7 @@ Recording read_recording(const std::filesystem::path& run_dir, const Results& re
   const std::filesystem::path file = run_dir / "history.jsonl";
   std::error_code error;
   if (!std::filesystem::exists(file, error)) return {};
-  Recording recording =
-      make_recording(History(read_history_file(file).ops, results.concurrency), results, detail);
+  Recording recording = recording_of(file, results, detail);
   if (detail < Detail::no_logs) recording.logs = read_node_logs(run_dir, results);
   recording.job = runs_until(run_dir, results);
   return recording;

@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <filesystem>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -9,6 +10,7 @@
 #include "reports/results/digest.h"
 #include "reports/results/disturbances.h"
 #include "reports/results/node_logs.h"
+#include "reports/results/performance.h"
 #include "reports/results/results.h"
 
 namespace clew {
@@ -28,6 +30,9 @@ struct Recording {
   // nobody knows whose it is.
   std::vector<Digest> job{};
   Detail detail = Detail::all;
+  // Of a long run: only the operations invoked in this time and those of counterexamples are
+  // listed.
+  std::optional<Stretch> excerpt{};
 };
 
 Recording make_recording(const History& history, const Results& results,

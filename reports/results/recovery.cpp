@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <optional>
 #include <set>
+#include <unordered_map>
 
 #include "harness/fault_effects.h"
-#include "harness/verbs.h"
 #include "reports/wording.h"
 
 namespace clew {
@@ -15,44 +15,8 @@ namespace {
 // election, and the clients' way to a node that lives.
 constexpr Nanos progress_patience = std::chrono::seconds(10);
 
-struct Progress {
-  Nanos invoked{}, done{};
-};
-
-// The operations that show progress, by the time they were acknowledged; and when
-// the last such operation was invoked at all.
-struct ProgressLog {
-  std::vector<Progress> acknowledged{};
-  Nanos last_try{};
-
-  // The first one that was acknowledged at or after `when`.
-  std::optional<Nanos> first_after(Nanos when) const {
-    const auto it = std::lower_bound(acknowledged.begin(), acknowledged.end(), when,
-                                     [](const Progress& p, Nanos t) { return p.done < t; });
-    if (it == acknowledged.end()) return std::nullopt;
-    return it->done;
-  }
-};
-
-ProgressLog progress_of(const History& history, const std::vector<Verb>& verbs) {
-  ProgressLog changing, all;
-  const auto ops = history.ops();
-  for (std::size_t i = 0; i < ops.size(); ++i) {
-    if (ops[i].process < 0 || ops[i].kind != Kind::invoke) continue;
-    const bool changes_something = changes(verbs, ops[i].f);
-    for (ProgressLog* log : {&changing, &all}) {
-      if (log == &changing && !changes_something) continue;
-      log->last_try = std::max(log->last_try, ops[i].time);
-      const std::size_t end = history.completion(i);
-      if (end != History::none && ops[end].kind == Kind::ok)
-        log->acknowledged.push_back({ops[i].time, ops[end].time});
-    }
-  }
-  ProgressLog& log = changing.last_try > Nanos{0} ? changing : all;
-  std::sort(log.acknowledged.begin(), log.acknowledged.end(),
-            [](const Progress& a, const Progress& b) { return a.done < b.done; });
-  return log;
-}
+using Progress = RecoveryScan::Progress;
+using ProgressLog = RecoveryScan::ProgressLog;
 
 bool breaks_something(const FaultRecord& fault) {
   return fault.verified && fault.applied != never && !effects_of(fault).observes_only;
@@ -64,30 +28,54 @@ Nanos begin_of(const FaultRecord& fault) {
                                                           : std::min(fault.due, fault.applied);
 }
 
-// Whether it may have done something then, proven or not.
-bool may_be_in_force(const FaultRecord& fault, Nanos when) {
-  return begin_of(fault) <= when && fault.healed > when && !effects_of(fault).observes_only;
-}
+// The faults that may have done something, proven or not, by time. A long run has tens of
+// thousands.
+class FaultIndex {
+ public:
+  explicit FaultIndex(const std::vector<FaultRecord>& faults) {
+    for (const FaultRecord& fault : faults)
+      if (begin_of(fault) != never && !effects_of(fault).observes_only)
+        entries_.push_back({begin_of(fault), fault.healed, &fault});
+    std::ranges::stable_sort(entries_, {}, &Entry::begin);
+    for (std::size_t i = 1; i < entries_.size(); ++i)
+      entries_[i].all_healed = std::max(entries_[i].all_healed, entries_[i - 1].all_healed);
+  }
 
-// When `fault` had been healed.
-bool others_in_force(const std::vector<FaultRecord>& faults, const FaultRecord& fault) {
-  return std::any_of(faults.begin(), faults.end(), [&](const FaultRecord& other) {
-    return other.id != fault.id && may_be_in_force(other, fault.healed);
-  });
-}
+  // Those that had begun by `until` and were not yet healed at `since`.
+  std::vector<const FaultRecord*> in_force(Nanos since, Nanos until) const {
+    std::vector<const FaultRecord*> found;
+    for (auto it = after(until); it != entries_.begin() && (--it)->all_healed > since;)
+      if (it->fault->healed > since) found.push_back(it->fault);
+    return found;
+  }
 
-// When the next one began after `fault` had been healed; `never`: none did.
-Nanos next_begin(const std::vector<FaultRecord>& faults, const FaultRecord& fault) {
-  Nanos next = never;
-  for (const FaultRecord& other : faults)
-    if (begin_of(other) > fault.healed && begin_of(other) < next &&
-        !effects_of(other).observes_only)
-      next = begin_of(other);
-  return next;
-}
+  // When `fault` had been healed.
+  bool others_in_force(const FaultRecord& fault) const {
+    return std::ranges::any_of(in_force(fault.healed, fault.healed),
+                               [&](const FaultRecord* other) { return other->id != fault.id; });
+  }
 
-FaultImpact impact_of(const FaultRecord& fault, const std::vector<FaultRecord>& faults,
-                      const ProgressLog& log) {
+  // When the next one began after `fault` had been healed; `never`: none did.
+  Nanos next_begin(const FaultRecord& fault) const {
+    const auto next = after(fault.healed);
+    return next == entries_.end() ? never : next->begin;
+  }
+
+ private:
+  struct Entry {
+    Nanos begin{};
+    Nanos all_healed{};  // This one and those before it.
+    const FaultRecord* fault = nullptr;
+  };
+
+  std::vector<Entry>::const_iterator after(Nanos time) const {
+    return std::ranges::upper_bound(entries_, time, {}, &Entry::begin);
+  }
+
+  std::vector<Entry> entries_;
+};
+
+FaultImpact impact_of(const FaultRecord& fault, const FaultIndex& faults, const ProgressLog& log) {
   FaultImpact impact{.id = fault.id};
   if (const auto first = log.first_after(fault.applied); first && *first < fault.healed)
     impact.progress_after = *first - fault.applied;
@@ -97,7 +85,7 @@ FaultImpact impact_of(const FaultRecord& fault, const std::vector<FaultRecord>& 
   impact.tried_after_heal = first || log.last_try >= fault.healed + progress_patience;
   if (first) impact.recovered_after = *first - fault.healed;
   impact.alone =
-      !others_in_force(faults, fault) && first.value_or(log.last_try) <= next_begin(faults, fault);
+      !faults.others_in_force(fault) && first.value_or(log.last_try) <= faults.next_begin(fault);
   return impact;
 }
 
@@ -123,14 +111,14 @@ bool keeps_nodes_down(const FaultRecord& fault) {
 // Whether the node may run although `pause` stopped its server: another fault may have
 // ended that server meanwhile, and started a new one. What killed or powered off a node
 // keeps it down whatever the others do, see Downs.
-bool may_be_replaced(const FaultRecord& pause, const std::string& node,
-                     const std::vector<FaultRecord>& faults, Nanos when) {
-  return std::any_of(faults.begin(), faults.end(), [&](const FaultRecord& other) {
-    if (begin_of(other) > when || other.healed < pause.applied) return false;
-    if (!effects_of(other).restarts_servers) return false;
-    const std::vector<std::string> hit = nodes_hit(other.hit);
-    return hit.empty() || std::find(hit.begin(), hit.end(), node) != hit.end();
-  });
+bool may_be_replaced(const FaultRecord& pause, const std::string& node, const FaultIndex& faults,
+                     Nanos when) {
+  return std::ranges::any_of(
+      faults.in_force(pause.applied - Nanos{1}, when), [&](const FaultRecord* other) {
+        if (!effects_of(*other).restarts_servers) return false;
+        const std::vector<std::string> hit = nodes_hit(other->hit);
+        return hit.empty() || std::find(hit.begin(), hit.end(), node) != hit.end();
+      });
 }
 
 // A stretch in which the same nodes were down.
@@ -141,10 +129,10 @@ struct Stillness {
 };
 
 // What is known of the nodes right after `still.from`.
-void fill(Stillness& still, const std::vector<FaultRecord>& faults) {
+void fill(Stillness& still, const FaultIndex& faults) {
   std::set<std::string> down;
-  for (const FaultRecord& fault : faults) {
-    if (!may_be_in_force(fault, still.from)) continue;
+  for (const FaultRecord* in_force : faults.in_force(still.from, still.from)) {
+    const FaultRecord& fault = *in_force;
     // While it heals, or before it is known to have been applied, nobody knows.
     const bool known =
         keeps_nodes_down(fault) && fault.applied <= still.from && fault.healing > still.from;
@@ -161,11 +149,10 @@ void fill(Stillness& still, const std::vector<FaultRecord>& faults) {
   still.down = down.size();
 }
 
-std::vector<Stillness> stretches(const std::vector<FaultRecord>& faults, Nanos end) {
+std::vector<Stillness> stretches(const std::vector<Nanos>& steps, const FaultIndex& faults,
+                                 Nanos end) {
   std::set<Nanos> edges{Nanos{0}, end};
-  for (const FaultRecord& fault : faults)
-    for (const Nanos edge : {fault.due, fault.applied, fault.healing, fault.healed})
-      if (edge < end) edges.insert(edge);
+  edges.insert(steps.begin(), std::ranges::lower_bound(steps, end));
   std::vector<Stillness> out;
   for (auto it = edges.begin(); std::next(it) != edges.end(); ++it) {
     Stillness still{.from = *it, .to = *std::next(it)};
@@ -175,21 +162,20 @@ std::vector<Stillness> stretches(const std::vector<FaultRecord>& faults, Nanos e
   return out;
 }
 
-void check_claim(Recovery& recovery, const std::vector<FaultRecord>& faults, const ProgressLog& log,
+void check_claim(Recovery& recovery, const std::vector<Stillness>& stills, const ProgressLog& log,
                  std::size_t nodes) {
-  for (const Stillness& still : stretches(faults, log.last_try)) {
-    const auto within = [&](const Progress& p) {
-      return p.invoked > still.from && p.done < still.to;
-    };
+  for (const Stillness& still : stills) {
+    const auto end = log.acknowledged.end();
+    auto it = std::ranges::lower_bound(log.acknowledged, still.from, {}, &Progress::done);
+    while (it != end && it->invoked <= still.from) ++it;
+    const bool progress = it != end && it->done < still.to;
     if (still.down > nodes / 2) {
       ++recovery.majority_down;
-      const auto it = std::find_if(log.acknowledged.begin(), log.acknowledged.end(), within);
-      if (it != log.acknowledged.end())
+      if (progress)
         recovery.broken_claims.push_back("acknowledged at " + at_second(it->done) + " while " +
                                          std::to_string(still.down) + " of " +
                                          std::to_string(nodes) + " nodes were down");
     } else if (still.down > 0 && still.undisturbed) {
-      const bool progress = std::any_of(log.acknowledged.begin(), log.acknowledged.end(), within);
       const bool due = still.to - still.from >= progress_patience;
       if (progress || due) ++recovery.minority_down;
       if (!progress && due)
@@ -203,25 +189,65 @@ void check_claim(Recovery& recovery, const std::vector<FaultRecord>& faults, con
 
 }  // namespace
 
+std::optional<Nanos> RecoveryScan::ProgressLog::first_after(Nanos step) const {
+  const auto it = std::ranges::lower_bound(acknowledged, step, {}, &Progress::done);
+  if (it == acknowledged.end()) return std::nullopt;
+  return it->done;
+}
+
+RecoveryScan::RecoveryScan(const std::vector<FaultRecord>& faults, std::size_t nodes)
+    : faults_(faults), nodes_(nodes) {
+  for (const FaultRecord& fault : faults)
+    steps_.insert(steps_.end(), {fault.due, fault.applied, fault.healing, fault.healed});
+  std::ranges::sort(steps_);
+}
+
+void RecoveryScan::see(const ClientEvent& event) {
+  if (faults_.empty()) return;
+  if (event.changes) add(changing_, event);
+  if (changing_.last_try == Nanos{0}) add(all_, event);
+}
+
+void RecoveryScan::add(ProgressLog& log, const ClientEvent& event) const {
+  if (event.op.kind == Kind::invoke) log.last_try = std::max(log.last_try, event.op.time);
+  if (event.op.kind != Kind::ok) return;
+  const Progress progress{event.invocation.time, event.op.time};
+  const std::size_t before = log.done_after + log.invoked_after;
+  while (log.done_after < steps_.size() && steps_[log.done_after] <= progress.done)
+    ++log.done_after;
+  while (log.invoked_after < steps_.size() && steps_[log.invoked_after] < progress.invoked)
+    ++log.invoked_after;
+  if (log.done_after + log.invoked_after > before) log.acknowledged.push_back(progress);
+}
+
+Recovery RecoveryScan::result() const {
+  Recovery recovery;
+  if (faults_.empty()) return recovery;
+  const ProgressLog& log = changing_.last_try > Nanos{0} ? changing_ : all_;
+  const FaultIndex index(faults_);
+  for (const FaultRecord& fault : faults_)
+    if (breaks_something(fault)) recovery.faults.push_back(impact_of(fault, index, log));
+  if (nodes_ > 0) check_claim(recovery, stretches(steps_, index, log.last_try), log, nodes_);
+  return recovery;
+}
+
 Recovery measure_recovery(const History& history, const std::vector<FaultRecord>& faults,
                           std::size_t nodes, const std::vector<Verb>& verbs) {
-  Recovery recovery;
-  if (faults.empty()) return recovery;
-  const ProgressLog log = progress_of(history, verbs);
-  for (const FaultRecord& fault : faults)
-    if (breaks_something(fault)) recovery.faults.push_back(impact_of(fault, faults, log));
-  if (nodes > 0) check_claim(recovery, faults, log, nodes);
-  return recovery;
+  RecoveryScan scan(faults, nodes);
+  Scans(verbs, {&scan}).see_all(history);
+  return scan.result();
 }
 
 std::vector<RecoveryTime> recovery_times(const Results& results) {
   std::vector<RecoveryTime> times;
+  const FaultIndex index(results.faults);
+  std::unordered_map<std::string_view, const FaultRecord*> by_id;
+  for (const FaultRecord& fault : results.faults) by_id.emplace(fault.id, &fault);
   for (const FaultImpact& impact : results.recovery.faults) {
     if (!impact.tried_after_heal) continue;
-    const auto fault = std::find_if(results.faults.begin(), results.faults.end(),
-                                    [&](const FaultRecord& each) { return each.id == impact.id; });
-    if (fault == results.faults.end() || others_in_force(results.faults, *fault)) continue;
-    const Nanos next = next_begin(results.faults, *fault);
+    const FaultRecord* fault = by_id[impact.id];
+    if (fault == nullptr || index.others_in_force(*fault)) continue;
+    const Nanos next = index.next_begin(*fault);
     const Nanos quiet = next == never ? never : next - fault->healed;
     const bool reached = impact.recovered_after != never && impact.recovered_after <= quiet;
     times.push_back({impact.id, reached ? impact.recovered_after : quiet, reached});

@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "checkers/scan.h"
 #include "harness/fault_record.h"
 #include "harness/history.h"
 #include "harness/verb.h"
@@ -21,6 +22,36 @@ namespace clew {
 // faults may have been in force prove nothing about progress.
 Recovery measure_recovery(const History& history, const std::vector<FaultRecord>& faults,
                           std::size_t nodes, const std::vector<Verb>& verbs);
+
+// The same as a scan. `faults` must outlive it.
+class RecoveryScan final : public EventScan {
+ public:
+  struct Progress {
+    Nanos invoked{}, done{};
+  };
+  // Of the operations that show progress, the first to be acknowledged after each step of a fault
+  // and the first of those invoked after it; and when the last one was invoked at all.
+  struct ProgressLog {
+    std::vector<Progress> acknowledged{};  // By `done`.
+    Nanos last_try{};
+    std::size_t done_after = 0, invoked_after = 0;  // So many steps have theirs.
+
+    // The first one that was acknowledged at or after `step`.
+    std::optional<Nanos> first_after(Nanos step) const;
+  };
+
+  RecoveryScan(const std::vector<FaultRecord>& faults, std::size_t nodes);
+  void see(const ClientEvent& event) override;
+  Recovery result() const;
+
+ private:
+  void add(ProgressLog& log, const ClientEvent& event) const;
+
+  const std::vector<FaultRecord>& faults_;
+  std::size_t nodes_;
+  std::vector<Nanos> steps_{Nanos{0}};  // Ascending.
+  ProgressLog changing_{}, all_{};
+};
 
 // Recovery, as every report and the gate mean it: the time from the moment from which
 // nothing was broken any more to the next change that was acknowledged. Faults that

@@ -4,7 +4,9 @@
 #include <cstdint>
 #include <limits>
 #include <nlohmann/json.hpp>
+#include <set>
 #include <type_traits>
+#include <utility>
 
 #include "checkers/usual_verbs.h"
 #include "harness/error.h"
@@ -17,86 +19,139 @@ namespace {
 using Json = nlohmann::ordered_json;
 constexpr std::string_view schema = "clew.results/1";
 
-Json encode(const Value& value);
-template <class T>
-Json encode(const std::vector<T>& list);
-template <class T>
-Json encode(const std::map<std::string, T>& map);
-template <class T>
-Json encode(const T& value);
-
+// Writes what Json::dump(1) would, without a tree: that of a long run takes hundreds of megabytes.
 class Writer {
  public:
   template <class T>
-  void operator()(const char* name, const T& value) {
-    json_[name] = encode(value);
+  void operator()(std::string_view name, const T& value) {
+    next_item();
+    write_text(name);
+    out_ += ": ";
+    write(value);
   }
   void nullable(const char* name, const std::string& text) {
-    json_[name] = text.empty() ? Json() : Json(text);
+    if (text.empty()) return (*this)(name, Json());
+    (*this)(name, text);
   }
   void nullable(const char* name, const Cause& cause) {
     nullable(name, static_cast<const std::string&>(cause));
-    if (!cause.empty()) json_["cause_code"] = cause.code();
+    if (!cause.empty()) (*this)("cause_code", cause.code());
   }
   template <class T>
   void optional(const char* name, const std::optional<T>& value) {
-    json_[name] = value ? encode(*value) : Json();
+    if (!value) return (*this)(name, Json());
+    (*this)(name, *value);
   }
   // For readers of the file only; told anew from the rest when it is read.
   template <class F>
   void derived(const char* name, F value) {
-    json_[name] = value();
+    (*this)(name, value());
   }
   template <class F>
   void group(const char* name, F body) {
-    Writer inner;
-    body(inner);
-    json_[name] = std::move(inner.json_);
+    next_item();
+    write_text(name);
+    out_ += ": ";
+    enclose("{}", [&] { body(*this); });
   }
-  Json take() { return std::move(json_); }
+
+  std::string document(const Results& results) {
+    enclose("{}", [&] {
+      (*this)("schema", std::string(schema));
+      fields(*this, results);
+    });
+    out_ += '\n';
+    return std::move(out_);
+  }
 
  private:
-  Json json_ = Json::object();
+  void new_line() {
+    out_ += '\n';
+    out_.append(depth_, ' ');
+  }
+  void next_item() {
+    if (!std::exchange(empty_, false)) out_ += ',';
+    new_line();
+  }
+  template <class F>
+  void enclose(const char* brackets, const F& items) {
+    out_ += brackets[0];
+    ++depth_;
+    empty_ = true;
+    items();
+    --depth_;
+    if (!std::exchange(empty_, false)) new_line();
+    out_ += brackets[1];
+  }
+
+  void write_text(std::string_view text) {
+    for (const char c : text)
+      if (c < ' ' || c > '~' || c == '"' || c == '\\') return write(Json(text));
+    out_ += '"';
+    out_ += text;
+    out_ += '"';
+  }
+  void write(const Json& json) {
+    for (const char c :
+         json.is_null() ? "null" : json.dump(1, ' ', false, Json::error_handler_t::replace)) {
+      if (c == '\n') {
+        new_line();
+      } else {
+        out_ += c;
+      }
+    }
+  }
+  void write(const Value& value) { write(Json::parse(to_json(value))); }
+
+  template <class T>
+  void write(const std::vector<T>& list) {
+    enclose("[]", [&] {
+      for (const T& item : list) {
+        next_item();
+        write(item);
+      }
+    });
+  }
+
+  template <class T>
+  void write(const std::map<std::string, T>& map) {
+    // Names that differ only in bytes that are no UTF-8 would become one name.
+    std::set<std::string> names;
+    enclose("{}", [&] {
+      for (const auto& [name, value] : map) {
+        std::string clean = plain(name, name.size());
+        while (!names.insert(clean).second) clean += '\'';
+        (*this)(clean, value);
+      }
+    });
+  }
+
+  template <class T>
+  void write(const T& value) {
+    if constexpr (std::same_as<T, Nanos>) {
+      out_ += value == Nanos::max() ? "null" : std::to_string(value.count());
+    } else if constexpr (std::same_as<T, Outcome> || std::same_as<T, Kind> ||
+                         std::same_as<T, Guaranteed>) {
+      write_text(to_string(value));
+    } else if constexpr (std::same_as<T, std::pair<std::string, std::string>>) {
+      write(std::vector{value.first, value.second});
+    } else if constexpr (std::same_as<T, std::string>) {
+      write_text(value);
+    } else if constexpr (std::same_as<T, bool>) {
+      out_ += value ? "true" : "false";
+    } else if constexpr (std::is_integral_v<T>) {
+      out_ += std::to_string(value);
+    } else if constexpr (std::is_floating_point_v<T>) {
+      write(Json(value));
+    } else {
+      enclose("{}", [&] { fields(*this, value); });
+    }
+  }
+
+  std::string out_;
+  std::size_t depth_ = 0;
+  bool empty_ = true;  // The innermost list or object so far.
 };
-
-Json encode(const Value& value) { return Json::parse(to_json(value)); }
-
-template <class T>
-Json encode(const std::vector<T>& list) {
-  Json json = Json::array();
-  for (const T& item : list) json.push_back(encode(item));
-  return json;
-}
-
-template <class T>
-Json encode(const std::map<std::string, T>& map) {
-  // Names that differ only in bytes that are no UTF-8 would become one name.
-  Json json = Json::object();
-  for (const auto& [name, value] : map) {
-    std::string clean = plain(name, name.size());
-    while (json.contains(clean)) clean += '\'';
-    json[clean] = encode(value);
-  }
-  return json;
-}
-
-template <class T>
-Json encode(const T& value) {
-  if constexpr (std::same_as<T, Nanos>) {
-    return value == Nanos::max() ? Json() : Json(value.count());
-  } else if constexpr (std::same_as<T, Outcome> || std::same_as<T, Kind> ||
-                       std::same_as<T, Guaranteed>) {
-    return to_string(value);
-  } else if constexpr (std::same_as<T, std::pair<std::string, std::string>>) {
-    return Json::array({value.first, value.second});
-  } else if constexpr (std::is_arithmetic_v<T> || std::same_as<T, std::string>) {
-    return value;
-  } else {
-    Writer writer;
-    fields(writer, value);
-    return writer.take();
-  }
-}
 
 // Who writes a document takes some stack for each of its levels.
 constexpr int most_nested = 100;
@@ -279,12 +334,7 @@ Outcome counted_outcome(const Results& results, const Verdict& verdict) {
                                                         : verdict.outcome;
 }
 
-std::string results_to_json(const Results& results) {
-  Json document = Json::object();
-  document["schema"] = schema;
-  document.update(encode(results));
-  return document.dump(1, ' ', false, Json::error_handler_t::replace) + "\n";
-}
+std::string results_to_json(const Results& results) { return Writer().document(results); }
 
 Results results_from_json(const std::string& text) {
   Json document;

@@ -3,6 +3,7 @@
 #include <concepts>
 #include <string>
 
+#include "checkers/linearizability/merged_verdict.h"
 #include "reports/results/fingerprint.h"
 #include "reports/results/results.h"
 
@@ -321,7 +322,7 @@ void fields(A& a, T& t) {
 inline std::size_t keys_with(const Results& r, Outcome outcome) {
   std::size_t count = 0;
   for (const Verdict& verdict : r.verdicts)
-    for (const KeyVerdict& key : verdict.keys) count += key.outcome == outcome ? 1 : 0;
+    for (const KeyVerdict& key : verdict.keys) count += key.outcome == outcome ? keys_in(key) : 0;
   return count;
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "checkers/linearizability/merged_verdict.h"
 #include "reports/results/findings.h"
 #include "reports/wording.h"
 
@@ -175,10 +176,10 @@ std::vector<const Counterexample*> counterexamples(const Results& results) {
 KeyCount key_count(const Results& results) {
   KeyCount count;
   for (const Verdict& verdict : results.verdicts) {
-    count.total += verdict.keys.size();
     for (const KeyVerdict& key : verdict.keys) {
-      count.invalid += key.outcome == Outcome::invalid ? 1 : 0;
-      count.unknown += key.outcome == Outcome::unknown ? 1 : 0;
+      count.total += keys_in(key);
+      count.invalid += key.outcome == Outcome::invalid ? keys_in(key) : 0;
+      count.unknown += key.outcome == Outcome::unknown ? keys_in(key) : 0;
     }
   }
   return count;

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "checkers/oracles/connectivity.h"
 #include "checkers/oracles/overload.h"
 
 namespace clew {
@@ -41,9 +42,11 @@ FaultRecord fault(const std::string& id, int from, int to, Value::List nodes = {
 
 TEST(Progress, NobodyIsAccusedOfASilenceMostOfWhichTheMachineWasOverloaded) {
   const History history = writes(20, 95);
+  Silences silences(connectivity_limit);
+  Scans(is_write, silences).see_all(history);
   const auto outcome = [&](int from, int to, Nanos wait) {
     return excuse_by_overload(judge_progress(history, {fault("kill#1", 20, 30)}, 5, is_write),
-                              history, {{seconds(from), seconds(to), wait}}, is_write)
+                              silences.found(), {{seconds(from), seconds(to), wait}})
         ->outcome;
   };
   EXPECT_EQ(outcome(50, 95, overload_wait), Outcome::unknown);

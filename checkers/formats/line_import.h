@@ -1,0 +1,46 @@
+#pragma once
+
+#include <cstddef>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "checkers/formats/quick_edn.h"
+#include "harness/store/event_reader.h"
+
+namespace clew {
+
+// Imports a history of several keys line by line, from JSON or EDN. It gives the events that
+// import_history() gives without options, and throws NotStreamable at anything that only the whole
+// file can explain.
+class LineImport {
+ public:
+  // A LineParser.
+  bool read(std::string_view line, bool unterminated, Op& op);
+
+  // After the last line.
+  bool is_timed() const { return timed_; }
+  std::vector<std::string> lost() const;   // As in Imported.
+  std::vector<std::string> notes() const;  // Likewise; throws NotStreamable too.
+
+ private:
+  bool read_json(std::string_view line, Op& op);
+  bool read_edn(std::string_view line, Op& op);
+  void place(Op& op);
+  void take_key(Op& op);
+
+  std::unique_ptr<EventReader> json_ = std::make_unique<EventReader>();
+  QuickEdn edn_;
+  std::size_t events_ = 0;
+  // What the first event that shows it has, all must have.
+  bool is_json_ = false, timed_ = false, indexed_ = false;
+  std::optional<bool> tuples_, text_in_tuples_;
+  std::optional<Edn::Kind> key_kind_, word_kind_;
+  bool has_key_ = false, reads_ = false;
+  std::int64_t last_index_ = -1;
+  Nanos last_time_ = Nanos::min();
+};
+
+}  // namespace clew

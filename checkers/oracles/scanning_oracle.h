@@ -1,0 +1,28 @@
+#pragma once
+
+#include <memory>
+
+#include "checkers/oracles/oracle.h"
+#include "checkers/scan.h"
+
+namespace clew {
+
+// A long run is checked without its history in memory only if every oracle is one of these two.
+
+// Reads the history once, in order.
+class ScanningOracle : public Oracle {
+ public:
+  // `run` outlives the scan. Its `why_incomplete` and `final_reads` are set only by verdict().
+  virtual std::unique_ptr<VerdictScan> scan(const RunEvidence& run) const = 0;
+
+  std::optional<Verdict> check(const History& history, const RunEvidence& run) const final {
+    const std::unique_ptr<VerdictScan> scanning = scan(run);
+    Scans(run.verbs, {scanning.get()}).see_all(history);
+    return scanning->verdict(history);
+  }
+};
+
+// Needs nothing of the history but the time of its last event.
+class EvidenceOracle : public Oracle {};
+
+}  // namespace clew

@@ -1,0 +1,209 @@
+#include "harness/analysis/long_check.h"
+
+#include <algorithm>
+#include <iterator>
+#include <map>
+
+#include "checkers/linearizability/merged_verdict.h"
+#include "harness/analysis/assemble.h"
+#include "harness/analysis/diagnose.h"
+#include "harness/analysis/part_checks.h"
+#include "harness/error.h"
+#include "harness/verbs.h"
+#include "reports/wording.h"
+
+namespace clew {
+namespace {
+
+constexpr std::size_t most_parts = 4096;
+
+std::vector<std::unique_ptr<VerdictScan>> scans_of(
+    const std::vector<std::unique_ptr<Checker>>& checkers) {
+  std::vector<std::unique_ptr<VerdictScan>> scans;
+  for (const auto& checker : checkers) {
+    const auto* scanning = dynamic_cast<const ChecksByScan*>(checker.get());
+    if (scanning == nullptr && !checks_keys_apart(*checker))
+      throw NotStreamable("its checker compares operations across keys");
+    scans.push_back(scanning == nullptr ? nullptr : scanning->scan());
+  }
+  return scans;
+}
+
+class Splitter final : public EventScan {
+ public:
+  Splitter(HistoryParts& parts, std::string& last_written)
+      : parts_(parts), last_written_(last_written) {}
+
+  void see(const ClientEvent& event) override {
+    parts_.add(event.op);
+    if (!event.changes || event.op.kind == Kind::fail || event.op.kind == Kind::invoke) return;
+    see_unanswered(event);
+  }
+  void see_unanswered(const ClientEvent& event) override {
+    if (!event.changes || event.invocation.time < last_write_) return;
+    last_write_ = event.invocation.time;
+    last_written_ = event.op.key;
+  }
+
+ private:
+  HistoryParts& parts_;
+  std::string& last_written_;
+  Nanos last_write_ = Nanos::min();
+};
+
+// Those with the shortest proofs, then the first ones, up to `operations`.
+HistoryParts::Keys keys_to_explain(const Verdict& verdict, std::size_t operations) {
+  std::map<std::string_view, std::size_t> sizes;
+  std::vector<std::string_view> candidates;
+  for (const Counterexample& shown : verdict.counterexamples) {
+    candidates.emplace_back(shown.key);
+    sizes[shown.key] = shown.calls_in_key;
+  }
+  for (const KeyVerdict& key : verdict.keys)
+    if (key.outcome == Outcome::invalid && !is_summary(key) &&
+        sizes.emplace(key.key, key.calls).second)
+      candidates.emplace_back(key.key);
+  HistoryParts::Keys keys;
+  for (const std::string_view key : candidates) {
+    if (!keys.empty() && sizes[key] > operations) continue;
+    keys.emplace(key);
+    operations -= std::min(operations, sizes[key]);
+  }
+  return keys;
+}
+
+std::size_t count_keys(const Verdict& verdict, Outcome outcome) {
+  std::size_t count = 0;
+  for (const KeyVerdict& key : verdict.keys) count += key.outcome == outcome ? keys_in(key) : 0;
+  return count;
+}
+
+// `some` is the verdict on some keys of `whole`. What holds for them may not hold for the others.
+void take_explanation(Verdict& whole, Verdict some, bool has_all_failing_keys) {
+  if (!some.counterexamples.empty()) whole.counterexamples = std::move(some.counterexamples);
+  whole.reason = reason_by_keys(whole);
+  whole.staleness = std::move(some.staleness);
+  whole.guarantees = std::move(some.guarantees);
+  whole.audit = std::move(some.audit);
+  std::map<std::string_view, std::string_view> still_holds;
+  for (const KeyVerdict& key : some.keys) still_holds.emplace(key.key, key.still_holds);
+  for (KeyVerdict& key : whole.keys)
+    if (const auto found = still_holds.find(key.key); found != still_holds.end())
+      key.still_holds = found->second;
+  if (has_all_failing_keys) return;
+  whole.audit.reset();
+  for (Guarantee& guarantee : whole.guarantees)
+    if (guarantee.outcome == Outcome::valid)
+      guarantee = {guarantee.name, Outcome::unknown, "too many keys", "", "too-many-keys"};
+}
+
+}  // namespace
+
+LongCheck::LongCheck(const EventFile& file, Results& results, const Workload& workload,
+                     const LongCheckSizes& sizes, const std::filesystem::path& temporary_folder)
+    : file_(file),
+      results_(results),
+      sizes_(sizes),
+      checkers_(workload.checkers()),
+      scans_(scans_of(checkers_)),
+      parts_(
+          std::clamp<std::size_t>(history_text_bytes(file.path) / sizes.part_bytes, 1, most_parts),
+          temporary_folder),
+      recovery_(results.faults, results.nodes.size()),
+      performance_(scan_performance(results.faults)) {
+  results.verbs = workload.verbs();
+}
+
+const HistoryOutline& LongCheck::read(const std::vector<EventScan*>& others,
+                                      const std::optional<std::string>& key) {
+  Splitter splitter(parts_, last_written_);
+  Scans own(results_.verbs, {&splitter, &tallies_, &recovery_, performance_.get()});
+  for (const auto& scan : scans_)
+    if (scan) own.add(*scan);
+  Scans of_all_keys(results_.verbs);
+  for (EventScan* scan : others) (key ? of_all_keys : own).add(*scan);
+  outline_ = read_in_time_order(file_, [&](const Op& op, const Op& invocation) {
+    if (key) of_all_keys.see(op, invocation);
+    if (!key || op.key == *key) own.see(op, invocation);
+  });
+  for (const Op& invocation : outline_.unanswered) {
+    of_all_keys.see_unanswered(invocation);
+    if (!key || invocation.key == *key) own.see_unanswered(invocation);
+  }
+  tallies_.fill(results_);
+  if (key && results_.ops.total() == 0)
+    throw UsageError("--key: no operation has the key '" + *key + "'");
+  return outline_;
+}
+
+// Returns the history of the keys that it looked at.
+History LongCheck::explain(const Checker& checker, Verdict& verdict, Limits limits,
+                           const std::stop_token& stop) {
+  HistoryParts::Keys keys = keys_to_explain(verdict, sizes_.explained_operations);
+  const std::size_t failing = count_keys(verdict, Outcome::invalid), explained = keys.size();
+  explained_all_ = explained == failing && count_keys(verdict, Outcome::unknown) == 0;
+  limits.proven = {};
+  Verdict some =
+      check_safely(checker, History(parts_.events_of(keys), outline_.history), limits, stop);
+  verdict.check_time += some.check_time;
+  if (count_keys(some, Outcome::invalid) == explained)
+    take_explanation(verdict, std::move(some), explained_all_);
+  results_.warnings.push_back(
+      "long history: counterexamples, diagnoses and counts of stale reads and lost writes come "
+      "from " +
+      grouped(explained) + " of " + counted(failing, "failing key") + ", and from no valid key");
+  keys.insert(last_written_);  // A diagnosis must know which reads came after the last write.
+  return {parts_.events_of(keys), outline_.history};
+}
+
+void LongCheck::diagnose_by(const History& failing, const Limits& limits,
+                            const std::vector<ClusterEvent>& elections) {
+  diagnose(results_, failing, elections, limits.explaining > Nanos{0},
+           [&](const RunFinding& finding) {
+             EventFile again = file_;
+             again.limits = {};  // The violation must not get lost.
+             Nanos last{};
+             read_in_time_order(again, [&](const Op& op, const Op& /*invocation*/) {
+               if (succeeds_before(op, finding)) last = op.time;
+             });
+             return last;
+           });
+  std::optional<LostWrites>& lost = results_.lost_writes;
+  if (lost && lost->lost == 0 && !explained_all_) lost.reset();
+  if (!lost) return;
+  lost->acknowledged = 0;
+  for (const auto& [f, tally] : results_.by_function)
+    if (changes(results_.verbs, f)) lost->acknowledged += tally.ok;
+}
+
+void LongCheck::finish(const Limits& limits, const std::stop_token& stop,
+                       std::vector<Verdict> of_oracles,
+                       const std::function<std::vector<ClusterEvent>()>& elections) {
+  results_.warnings.emplace_back(
+      "long history: every operation was checked, but latency percentiles are rounded up by less "
+      "than 1 %");
+  results_.verdicts.clear();
+  History failing;
+  for (std::size_t i = 0; i < checkers_.size(); ++i) {
+    Verdict verdict =
+        scans_[i]
+            ? scans_[i]->verdict(outline_.history).value_or(Verdict{.outcome = Outcome::unknown})
+            : check_parts(*checkers_[i], parts_, outline_.history, results_, limits, stop,
+                          sizes_.listed_keys);
+    if (verdict.checker == "linearizable" && verdict.outcome == Outcome::invalid &&
+        limits.explaining > Nanos{0})
+      failing = explain(*checkers_[i], verdict, limits, stop);
+    results_.verdicts.push_back(std::move(verdict));
+  }
+  std::ranges::move(of_oracles, std::back_inserter(results_.verdicts));
+  results_.leader_changes = count_leader_changes(results_.leaders);
+  results_.performance = performance_->result();
+  results_.recovery = recovery_.result();
+  if (std::ranges::any_of(results_.verdicts, [&](const Verdict& verdict) {
+        return counted_outcome(results_, verdict) == Outcome::invalid;
+      }))
+    diagnose_by(failing, limits, elections());
+  conclude(results_, !results_.faults.empty());
+}
+
+}  // namespace clew

@@ -1,0 +1,89 @@
+#include "harness/analysis/run_evidence.h"
+
+#include <algorithm>
+#include <fstream>
+
+#include "checkers/oracles/one_leader.h"
+#include "harness/defaults.h"
+#include "harness/store/member_journal.h"
+#include "harness/system.h"
+#include "harness/systems/described/described_system.h"
+#include "reports/results/node_logs.h"
+
+namespace clew {
+namespace {
+
+namespace fs = std::filesystem;
+
+// Null if this clew does not know the system: the run may be older, or from another build.
+std::unique_ptr<System> system_of(const StoredRun& run) {
+  std::string name = run.info.system;
+  if (const fs::path kept = run.folder / "system.toml"; fs::exists(kept)) {
+    name = kept.string();
+    try {
+      add_described_system(name, kept);
+    } catch (const UsageError&) { return nullptr; }  // It was edited since.
+  }
+  const auto& systems = SystemRegistry::instance().entries();
+  const auto entry = systems.find(name);
+  return entry == systems.end() ? nullptr : entry->second.make(defaults_of(entry->second.options));
+}
+
+void read_logs(const StoredRun& run, const RunEvidence::LogReader& read) {
+  std::error_code error;
+  for (const std::string& node : run.info.nodes)
+    for (const auto& entry : fs::directory_iterator(run.folder / "nodes" / node, error)) {
+      const fs::path file = entry.path().filename();
+      if (!entry.is_regular_file(error) || (file != "log" && file.extension() != ".log")) continue;
+      std::ifstream log(entry.path(), std::ios::binary);
+      for (std::string line; std::getline(log, line);) read(node, line);
+    }
+}
+
+void add_system_evidence(RunEvidence& evidence, const StoredRun& run) {
+  evidence.folder = run.folder.string();
+  evidence.cpu_waits = read_cpu_waits(run.folder / "cpu-wait.jsonl");
+  evidence.members = read_member_journal(run.folder / "members.jsonl");
+  evidence.read_logs = [&run](const RunEvidence::LogReader& read) { read_logs(run, read); };
+  evidence.logged_at = [&run](const std::string& node, const std::string& words) {
+    Nanos first = never;
+    each_log_line(run.folder, run.results, node, words,
+                  [&](const std::string& /*line*/, Nanos at) { first = std::min(first, at); });
+    return first;
+  };
+  const std::unique_ptr<System> system = system_of(run);
+  if (const auto* alarming = dynamic_cast<const RaisesAlarms*>(system.get()))
+    evidence.alarms = alarming->alarms();
+  if (const auto* electing = dynamic_cast<const LogsElections*>(system.get()))
+    evidence.elected_words = electing->elected_words();
+}
+
+}  // namespace
+
+RunEvidence gather_evidence(StoredRun& run, bool of_the_system) {
+  Results& results = run.results;
+  RunEvidence evidence{.nodes = results.nodes,
+                       .verbs = results.verbs,
+                       .faults = results.faults,
+                       .leaders = results.leaders};
+  if (!of_the_system) return evidence;
+  add_system_evidence(evidence, run);
+  if (!results.coverage.situations.empty())  // Older runs recorded none.
+    for (const std::string_view name : OracleRegistry::instance().ranked())
+      oracle_named(name)->cover(evidence, results.coverage);
+  return evidence;
+}
+
+std::vector<ClusterEvent> logged_elections(const StoredRun& run, const std::string& elected_words) {
+  std::vector<ClusterEvent> elections;
+  if (elected_words.empty()) return elections;
+  for (const std::string& node : run.info.nodes)
+    each_log_line(
+        run.folder, run.results, node, elected_words, [&](const std::string& line, Nanos at) {
+          if (const auto term = term_won(line, elected_words); term && at != never)
+            elections.push_back({.at = at, .kind = "election", .node = node, .term = *term});
+        });
+  return elections;
+}
+
+}  // namespace clew

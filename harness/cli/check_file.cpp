@@ -1,0 +1,132 @@
+#include "harness/cli/check_file.h"
+
+#include <algorithm>
+#include <cstdio>
+
+#include "checkers/drain.h"
+#include "checkers/formats/import.h"
+#include "checkers/formats/lines.h"
+#include "harness/analysis/analysis.h"
+#include "harness/cli/check_hints.h"
+#include "harness/cli/check_long_file.h"
+#include "harness/cli/check_steps.h"
+#include "harness/cli/check_workload.h"
+#include "harness/cli/deliver.h"
+#include "harness/cli/large_transactions.h"
+#include "harness/cli/proofs.h"
+#include "harness/cli/shell.h"
+#include "harness/error.h"
+#include "harness/store/input.h"
+#include "harness/util/excerpt.h"
+#include "harness/util/memory_guard.h"
+#include "reports/results/gates.h"
+
+namespace clew {
+namespace {
+
+constexpr std::string_view drain_warning =
+    "other operations overlap a drain, so the order of its elements is checked only in part";
+
+// Takes a step with what is in a file: its mistakes are those of the file.
+template <class Step>
+auto of_file(const std::string& path, const Step& step) {
+  try {
+    return step();
+  } catch (const UsageError& e) {
+    throw UsageError((path == "-" ? std::string(standard_input) : path) + ": " + e.what());
+  }
+}
+
+// Throws UsageError where an option that was typed would do nothing with this history.
+void refuse_idle_options(const CheckArguments& check, const std::string& path,
+                         const Imported& imported) {
+  if (!check.certificate.empty() && !imported.verbatim) {
+    std::vector<std::string> words{"clew", "convert", path};
+    if (!check.fail_means.empty()) words.insert(words.end(), {"--fail-means", check.fail_means});
+    if (check.independent) words.emplace_back("--independent");
+    throw UsageError("--certificate: " + path +
+                     " is not in clew's own format; convert it first: " + shell_command(words));
+  }
+  for (const std::string& gate : check.gates)
+    if (!imported.timed && parse_gate(gate).limit > Nanos(0))
+      throw UsageError("--gate: " + path + " has no times, so " + gate + " cannot be measured");
+}
+
+}  // namespace
+
+int check_file(CheckArguments check, const Voice& voice, const std::string& path,
+               const std::stop_token& stop) {
+  (void)asked_for(check);  // Bad options are refused before the file is read.
+  ImportOptions options = import_options(check.fail_means, check.independent);
+  options.limits = read_limits_of(check.check, stop);
+  const std::string command = check_command_for(check, path);
+  std::string text;
+  std::optional<Results> large = check_large_file(check, path, options.limits, voice.json);
+  if (!large) large = check_long_file(check, voice, path, options.limits);
+  if (!large) {
+    text = read_input(path, options.limits);
+    large = check_large_text(check, text, options.limits, voice.json);
+  }
+  if (large) {
+    large->clew_version = CLEW_VERSION;
+    large->check_command = command;
+    print_results(*large, {}, voice);
+    return save_proofs(check, voice, *large, path, {});
+  }
+  std::string as_it_was = check.certificate.empty() ? std::string() : text;
+  Imported imported = of_file(path, [&] { return import_history(text, options); });
+  std::string().swap(text);
+  refuse_idle_options(check, path, imported);
+  const EventLines lines(imported);
+  History history = of_file(path, [&] { return history_of(imported); });
+  const std::int64_t doubtful = imported.ambiguous_end ? last_completed(history) : -1;
+  HistoryReference reference;
+  if (!check.certificate.empty()) reference = refer_to(path, as_it_was, history.ops());
+  std::string().swap(as_it_was);  // Judging may need the memory.
+  FileWorkload chosen = file_workload(check, history);
+  check.model = chosen.model;
+  if (check.key) history = only_key(history, *check.key);
+  of_file(path, [&] { need_fitting_model(check, chosen, history); });
+  Results results{};
+  const bool drains =
+      (check.model.ends_with("-queue") || check.workload == "queue") && has_drains(history);
+  if (drains) {
+    if (!check.certificate.empty())
+      throw UsageError(
+          "--certificate: clew-verify knows no drain; record its dequeues one by one, or leave "
+          "--certificate out");
+    if (check.model.empty()) chosen.workload = model_alone(check, "fifo-queue");
+  }
+  results.workload = chosen.name;
+  results.clew_version = CLEW_VERSION;
+  use_gates(results, check);
+  results.check_command = command;
+  if (imported.cut) results.warnings.emplace_back(cut_file_warning);
+  if (!imported.timed) results.warnings.emplace_back(untimed_warning);
+  for (const std::string& lost : imported.lost) results.warnings.push_back("passed over: " + lost);
+  results.warnings.insert(results.warnings.end(), imported.notes.begin(), imported.notes.end());
+  if (!imported.names.empty())
+    results.warnings.push_back("clients are numbered here: " + imported.names);
+  try {
+    of_file(path, [&] {
+      try {
+        judge_aloud(results, check.check, voice, [&](const Limits& limits) {
+          analyze_history(results, history, *chosen.workload, limits, stop);
+        });
+      } catch (const UsageError& e) { throw UsageError(lines.locate(excerpt(e.what(), 400))); }
+      if (doubtful >= 0) refuse_violation_by_last_line(results, doubtful, imported.lines.back());
+    });
+    if (drains && !results.verdicts.front().exact) results.warnings.emplace_back(drain_warning);
+    add_hints(results, history, check, fail_means_of(check), imported.tuples, stop);
+    print_results(results, {}, voice);
+    return save_proofs(check, voice, results, path, reference);
+  } catch (const std::bad_alloc&) {
+    const auto invalid = [](const Verdict& verdict) { return verdict.outcome == Outcome::invalid; };
+    if (std::none_of(results.verdicts.begin(), results.verdicts.end(), invalid)) throw;
+    std::fprintf(stderr, "clew: %s. The violation is proven all the same\n",
+                 out_of_memory_message());
+    return 1;
+  }
+}
+
+}  // namespace clew

@@ -1,0 +1,48 @@
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <filesystem>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "harness/op.h"
+#include "harness/util/fd.h"
+
+namespace clew {
+
+// Events in an unlinked temporary file, split by key. A part has all events of its keys, however
+// far apart they are, in the order in which they were added. Disk errors throw NotStreamable.
+class HistoryParts {
+ public:
+  using Keys = std::set<std::string, std::less<>>;
+
+  // The file is made in `folder` if that is possible, or else in the temporary directory.
+  HistoryParts(std::size_t parts, const std::filesystem::path& folder);
+
+  void add(const Op& op);
+
+  std::size_t size() const { return parts_.size(); }
+  // Any number of threads may read at once.
+  std::vector<Op> events(std::size_t part) const;
+  // Ordered by time, invocations first.
+  std::vector<Op> events_of(const Keys& keys) const;
+
+ private:
+  struct Part {
+    std::vector<std::pair<std::uint64_t, std::size_t>> chunks{};  // Offset and size in the file.
+    std::string unwritten{};
+    std::size_t events = 0;
+  };
+
+  std::size_t part_of(std::string_view key) const;
+  void read(const Part& part, const Keys* only, std::vector<Op>& ops) const;
+
+  std::vector<Part> parts_;
+  std::size_t chunk_bytes_;
+  Fd file_;
+  std::uint64_t written_ = 0;
+};
+
+}  // namespace clew
