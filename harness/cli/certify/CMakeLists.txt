@@ -7,6 +7,7 @@ clew_library(clew_certify
     claims.cpp
     journal.cpp
     planner.cpp
+    recipe_schedules.cpp
     recipes.cpp
     run_summary.cpp
     # Files and processes.

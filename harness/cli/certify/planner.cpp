@@ -134,7 +134,8 @@ class CampaignPlanner {
         continue;
       auto step = step_of(recipe, aim.empty() ? "search" : "no run has reached " + aim);
       if (!step) continue;
-      Nanos spent = recipe.longest;
+      // A recipe that has not run yet waits for a few default runs, not for its full share.
+      Nanos spent = tries(recipe) == 0 ? recipe.longest / 4 : recipe.longest;
       for (const JournalRun& run : shard_.journal.runs)
         if (run.recipe == recipe.name) spent += std::max(run.load, run.took);
       // So that shards do not all begin with the same recipes.

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "harness/cli/certify/example_schedules.h"
+#include "harness/cli/certify/recipe_schedules.h"
 #include "harness/cli/certify/run_summary.h"
 #include "nemesis/schedule/scenarios.h"
 #include "workloads/replayed_reads.h"
@@ -11,45 +12,6 @@ namespace clew {
 namespace {
 
 using namespace std::chrono_literals;
-
-std::string lying_fsync_schedule(int /*nodes*/) {
-  return R"(# A control: no system can keep what it acknowledged on these disks.
-[[fault]]
-id = "lie"
-fault = "disk"
-kind = "lying-fsync"
-target = "all"
-at = "1s"
-until = { applied = "power" }
-
-[[fault]]
-id = "power"
-fault = "power-loss"
-target = "all"
-at = "2500ms"
-on = { ack = "write", after = "lie", count = 30 }
-lasts = "300ms"
-)";
-}
-
-// Each fault stays until writes succeed, or for longer than a system may take for that.
-std::string minority_rounds(const std::string& target) {
-  std::string text;
-  for (int round = 1; round <= 4; ++round) {
-    const std::string start = round == 1 ? "at = \"1s\""
-                                         : "on = { healed = \"down-" + std::to_string(round - 1) +
-                                               R"(", delay = "1500ms" })";
-    text += "[[fault]]\nid = \"down-" + std::to_string(round) + "\"\nfault = \"" +
-            (round % 2 == 1 ? "kill" : "pause") + "\"\ntarget = \"" + target + "\"\n" + start +
-            "\nlasts = \"11s\"\nuntil = { ack = \"write\", count = 100 }\n\n";
-  }
-  return text;
-}
-
-std::string minority_schedule(int /*nodes*/) { return minority_rounds("minority"); }
-std::string leading_minority_schedule(int nodes) {
-  return minority_rounds(nodes <= 4 ? "leader" : nodes <= 6 ? "leader+follower" : "minority");
-}
 
 void add_controls(std::vector<Recipe>& all, const CampaignSubject& subject) {
   all.push_back(
@@ -139,14 +101,28 @@ void add_search_recipes(std::vector<Recipe>& all, const CampaignSubject& subject
     if (workload == "register" || workload == replayed_reads_workload) continue;
     add("workload-" + workload, "--workload=" + workload, {3, 5});
   }
+  if (subject.not_durable.empty())
+    all.push_back({.name = "torn-writes",
+                   .schedule = torn_writes_schedule,
+                   .sizes = {3, 5},
+                   .shortest = 20s,
+                   .longest = 20s,
+                   .weight = 2});
   if (!subject.has_leader) return;
-  if (subject.has_membership)
+  if (subject.has_membership) {
+    all.push_back({.name = "new-member-needed",
+                   .schedule = new_member_schedule,
+                   .sizes = {3, 5},
+                   .shortest = 75s,
+                   .longest = 75s,
+                   .weight = 4});
     all.push_back({.name = "two-removals",
                    .schedule = [](int /*nodes*/) { return std::string(two_removals_schedule()); },
                    .sizes = {4},
                    .shortest = 8s,
                    .longest = 8s,
-                   .weight = 2});
+                   .weight = 3});
+  }
   for (const std::string& name : scenario_names()) {
     const ScenarioTraits traits = scenario_traits(name);
     // The default run reaches the rare interleavings of these too seldom.

@@ -52,9 +52,10 @@ class CertifyCommand final : public Subcommand {
 
   void declare(OptionSet& options) override {
     options.add("system", &campaign_.system, "SYSTEM",
-                "the system, as for clew test; etcd@3.4.23..3.5.16 also tests the upgrade");
+                "the system and its options, as for clew test; etcd@3.4.23..3.5.16 also tests the "
+                "upgrade");
     options.add("options", &campaign_.options, "OPTION",
-                "after --: options of clew test for every run, such as --bin");
+                "after --: further options of clew test for every run, such as --nodes-file");
     options.add("--budget", &budget_, "DURATION",
                 "how long each shard takes, including its earlier attempts");
     options.add("--nodes", &nodes_, "NODES", "as for clew test; default: 3, 4 and 5 in turn");

@@ -78,13 +78,15 @@ ChosenPlugins typed_plugins(const CommandRow& command, const std::vector<std::st
 ChosenPlugins chosen_plugins(const CommandTable& table, const std::vector<std::string>& words,
                              const Config& config) {
   const CommandRow* command = words.size() > 1 ? table.find(words[1]) : nullptr;
-  const bool test = command != nullptr && command->name == "test";
-  if (!test && (command == nullptr || command->name != "check")) return {};
+  if (command == nullptr) return {};
+  const bool test = command->name == "test", certify = command->name == "certify";
+  if (!test && !certify && command->name != "check") return {};
   ChosenPlugins chosen = typed_plugins(*command, words);
   chosen.command = command->name;
-  if (!test) chosen.system.clear();  // It was a file.
+  if (!test && !certify) chosen.system.clear();  // It was a file.
   if (is_described(chosen.system)) add_described_system(chosen.system, chosen.system);
   if (!chosen.system.empty()) SystemRegistry::instance().find("system", chosen.system);
+  if (certify) return {.system = chosen.system, .command = chosen.command};
   if (!chosen.workload.empty()) WorkloadRegistry::instance().find("workload", chosen.workload);
   // A name of the file that there is none of is told later, with its line.
   if (test && chosen.system.empty()) {
