@@ -131,7 +131,7 @@ class Minimizer {
     });
   }
 
-  // A step may have been accepted by luck: goes back, ever further, until half of the runs fail.
+  // A step may have been accepted by luck: goes back, ever further, until three runs of four fail.
   Minimized measured() {
     std::optional<Minimized> most_reliable;
     for (std::size_t back = 1; back <= accepted_.size(); back *= 2) {
@@ -141,7 +141,7 @@ class Minimizer {
       if (fresh.rate.tries < measuring_runs / 2) break;
       if (!most_reliable || estimate(fresh.rate) > estimate(most_reliable->rate) + 0.15)
         most_reliable = fresh;
-      if (2 * most_reliable->rate.hits > most_reliable->rate.tries) break;
+      if (4 * most_reliable->rate.hits >= 3 * most_reliable->rate.tries) break;
     }
     return most_reliable.value_or(accepted_.back());
   }
