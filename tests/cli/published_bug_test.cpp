@@ -105,6 +105,12 @@ TEST(PublishedBug, AMisspeltNameGetsTheNearest) {
   EXPECT_NE(result.err.find("did you mean 'etcd-13766'?"), std::string::npos) << result.err;
 }
 
+TEST(PublishedBug, AMissingFileIsNamed) {
+  const CommandResult result = testing::clew({"reproduce", "MY-1.TOML"});
+  EXPECT_EQ(result.exit_code, 254);
+  EXPECT_NE(result.err.find("MY-1.TOML: no such file; give"), std::string::npos) << result.err;
+}
+
 class ReproduceOwnBug : public ::testing::Test {
  protected:
   void SetUp() override {

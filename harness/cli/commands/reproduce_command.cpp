@@ -18,12 +18,14 @@ namespace {
 struct Attempts {
   std::int64_t runs = 0, reproduced = 0, passed = 0;
   std::int64_t other_failures = 0;
+  bool interrupted = false;
 };
 
 Attempts count_attempts(const PublishedBug& bug, const std::vector<FinishedRun>& runs) {
   Attempts attempts{.runs = std::ssize(runs)};
   for (const FinishedRun& run : runs) {
     if (run.exit_code == 0) ++attempts.passed;
+    if (run.exit_code == 130 || run.exit_code == 143) attempts.interrupted = true;
     if (run.exit_code != 1) continue;
     const Results results = results_from_json(read_regular_file(run.folder / "results.json"));
     ++(bug.shows_in(results) ? attempts.reproduced : attempts.other_failures);
@@ -51,9 +53,7 @@ class ReproduceCommand final : public Subcommand {
 
   int run(const Invocation& call) override {
     constexpr std::size_t largest_file = 1 << 20;
-    const std::filesystem::path file = bug_.ends_with(".toml")
-                                           ? std::filesystem::path(bug_)
-                                           : unpack_bug(bug_, cache_dir() / "bugs");
+    const std::filesystem::path file = bug_file();
     const PublishedBug bug =
         parse_bug(read_regular_file(std::filesystem::weakly_canonical(file), largest_file), file);
     std::vector<std::string> words = test_words(bug, fixed_, file);
@@ -75,6 +75,14 @@ class ReproduceCommand final : public Subcommand {
   }
 
  private:
+  std::filesystem::path bug_file() const {
+    if (!ascii_lower(bug_).ends_with(".toml")) return unpack_bug(bug_, cache_dir() / "bugs");
+    if (std::error_code error; !std::filesystem::exists(bug_, error))
+      throw UsageError(bug_ +
+                       ": no such file; give a bug's TOML file, or a name from clew list bugs");
+    return bug_;
+  }
+
   static TestArguments parse_options(const std::vector<std::string>& words,
                                      const std::filesystem::path& file) {
     try {
@@ -94,6 +102,7 @@ class ReproduceCommand final : public Subcommand {
     if (attempts.other_failures > 0)
       text +=
           "; a failure other than " + join(bug.findings, " or ") + of_runs(attempts.other_failures);
+    if (attempts.interrupted) return text + "; interrupted";
     if (!fixed_ && attempts.reproduced == 0) text += "; try --test-count 5";
     return text;
   }
