@@ -18,6 +18,7 @@
 #include "harness/cli/status/violation_news.h"
 #include "harness/error.h"
 #include "harness/lab/lab.h"
+#include "harness/run/log_trimmer.h"
 #include "harness/run/run.h"
 #include "harness/secrets/redact.h"
 #include "harness/ssh/ssh_cluster.h"
@@ -38,9 +39,10 @@ constexpr Nanos notable_gap = std::chrono::milliseconds(100);
 class Display final : public Observer {
  public:
   Display(const TestArguments& test, const Voice& voice, const RunDir& dir,
-          const std::string& title, bool judges, Capture& capture)
+          const std::string& title, bool judges, Capture& capture, LogTrimmer& logs)
       : dir_(dir),
         capture_(capture),
+        logs_(logs),
         limit_(test.time_limit),
         judges_(judges),
         progress_(voice.progress, voice.progress_interval, title, [this] { return look(); }),
@@ -84,6 +86,7 @@ class Display final : public Observer {
   void violation(const Stream::Violation& violation) override {
     if (!judges_) return;
     capture_.freeze();
+    logs_.keep_recent();
     {
       const std::lock_guard lock(mutex_);
       violation_ = true;
@@ -137,6 +140,7 @@ class Display final : public Observer {
 
   const RunDir& dir_;
   Capture& capture_;
+  LogTrimmer& logs_;
   const Nanos limit_;
   const bool judges_;               // Otherwise a weaker promise does, when all is over.
   std::atomic<bool> begun_{false};  // There is an operation.
@@ -199,6 +203,15 @@ std::string save_capture(const Capture& capture, const RunDir& dir, Nanos zero) 
          format_duration(std::max(from - zero, Nanos{0})) + " to " + format_duration(to - zero);
 } catch (const EnvironmentError& e) { return e.what(); }
 
+LogTrimming trimming_for(const TestArguments& test, const System& system) {
+  LogTrimming trimming{.limit = static_cast<std::uint64_t>(test.max_log_mb) * 1'000'000};
+  if (const auto* electing = dynamic_cast<const LogsElections*>(&system))
+    trimming.elected = electing->elected_words();
+  if (const auto* alarming = dynamic_cast<const RaisesAlarms*>(&system))
+    for (const Alarm& alarm : alarming->alarms()) trimming.alarms.push_back(alarm.text);
+  return trimming;
+}
+
 }  // namespace
 
 void store_schedule(const RunDir& dir, const RunSpec& spec) {
@@ -211,8 +224,9 @@ int test_run(const TestArguments& test, const Voice& voice, System& system, cons
   Interrupts interrupts;  // Before any other thread.
   const auto workload = make_workload(test.workload, spec.workload_options);
   Capture capture;
+  LogTrimmer logs(dir.file("nodes"), trimming_for(test, system));
   Display display(test, voice, dir, info.system + " x " + info.nemesis,
-                  !(info.expects_promised && info.promise.weaker()), capture);
+                  !(info.expects_promised && info.promise.weaker()), capture, logs);
   Recorded recorded;
   {
     const auto cluster = make_cluster(test, dir, spec.seed, spec.schedule, display, capture);
@@ -222,6 +236,7 @@ int test_run(const TestArguments& test, const Voice& voice, System& system, cons
     }
     recorded = run(spec, *cluster, system, *workload, dir.path(), display, interrupts.load());
   }
+  const std::string trimmed = logs.finish();
   try {
     redact_files(dir.file("nodes"));    // A verdict may quote a log.
   } catch (const EnvironmentError&) {}  // redact_run() tries again, and warns.
@@ -234,6 +249,7 @@ int test_run(const TestArguments& test, const Voice& voice, System& system, cons
   results.leaders = std::move(recorded.leaders);
   results.gates = parse_gates(test.gates);
   note_promise_with_power(results, system);
+  if (!trimmed.empty()) results.warnings.push_back(trimmed);
   if (!display.trouble().empty()) results.warnings.push_back(display.trouble());
   results.check_command = shell_command({program_word(info.argv), "check", dir.path().string()});
   interrupts.only_judging();

@@ -8,6 +8,7 @@ clew_library(clew_run HOT
     gaps.cpp
     live_judge.cpp
     load_relief.cpp
+    log_trimmer.cpp
     manual_recovery.cpp
     operations.cpp
     read_retries.cpp

@@ -96,6 +96,11 @@ class TestCommand final : public Subcommand, public TestArguments {
     options.flag(
         "--capture", capture,
         "on a violation, write the last 10 s of the lab's traffic to nodes/capture.pcapng");
+    options
+        .add("--max-log-mb", &max_log_mb, "NUMBER",
+             "size of a server's log in megabytes above which its middle is removed, except the "
+             "lines that checks need; 0: no limit")
+        .between(0, 1'000'000);
     limits_.declare(options);
     add_access_options(options, access);
     keep.declare(options,

@@ -25,6 +25,7 @@ struct TestArguments : RunOptions {
   AccessOptions access{};                // How clients connect to those.
   std::string data = "tmpfs";            // or disk
   bool capture = false;
+  int max_log_mb = 32;
   std::optional<std::uint64_t> seed{};
   int test_count = 1;
   bool same_seed = false;  // All runs have the seed that was given.

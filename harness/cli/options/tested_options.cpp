@@ -14,7 +14,8 @@ namespace {
 constexpr std::string_view other_options =
     " bin capture check-memory check-threads check-timeout ci color config dry-run expect "
     "explain-timeout "
-    "fail-fast gate help isolation json name nemesis on-finish on-finish-limit print-config "
+    "fail-fast gate help isolation json max-log-mb name nemesis on-finish on-finish-limit "
+    "print-config "
     "progress progress-interval quiet report-max-mb seed store test-count time-limit workload ";
 
 bool is_tested(const std::string& name) {

@@ -1,0 +1,56 @@
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <map>
+#include <mutex>
+#include <string>
+#include <thread>
+#include <vector>
+
+namespace clew {
+
+// What a trimmed log keeps.
+struct LogTrimming {
+  std::uint64_t limit = 0;  // In bytes; 0: nothing is trimmed.
+  // The oracles read the lines with these words.
+  std::string elected{};
+  std::vector<std::string> alarms{};
+};
+
+// Keeps the servers' logs in `nodes` near a limit while the servers append to them. It keeps the
+// start, the end, and all that an oracle needs. Until finish(), what it removed is a hole in the
+// file, so that writers and readers keep their offsets. Thread-safe.
+class LogTrimmer {
+ public:
+  LogTrimmer(std::filesystem::path nodes, LogTrimming trimming);
+
+  // Also keeps what is logged around this moment. Only the first call counts.
+  void keep_recent();
+  // Called once a second anyway.
+  void trim();
+  // When the servers have ended. Returns a warning if a log was trimmed.
+  std::string finish();
+
+ private:
+  struct Log {
+    std::uint64_t kept_end = 0, hole_end = 0;
+    std::uint64_t recent_from = 0, recent_to = 0;
+    std::uint64_t removed = 0;  // Lines, since the last one that was kept.
+    int lines_to_keep = 0;
+    std::map<std::size_t, int> alarms{};  // How often each was kept.
+  };
+
+  void trim(const std::filesystem::path& file, Log& log) const;
+  bool keeps(Log& log, std::string_view line) const;
+  std::vector<std::filesystem::path> files() const;
+
+  const std::filesystem::path nodes_;
+  const LogTrimming trimming_;
+  std::mutex mutex_;
+  std::map<std::filesystem::path, Log> logs_;
+  bool has_recent_ = false;
+  std::jthread thread_;
+};
+
+}  // namespace clew

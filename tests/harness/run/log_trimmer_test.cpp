@@ -1,0 +1,115 @@
+#include "harness/run/log_trimmer.h"
+
+#include <gtest/gtest.h>
+#include <sys/stat.h>
+
+#include <fstream>
+
+#include "harness/store/atomic_file.h"
+#include "harness/util/text.h"
+#include "tests/support/temporary_folder.h"
+
+namespace clew {
+namespace {
+
+constexpr std::uint64_t small_limit = 200'000;
+
+class TrimmedLog : public ::testing::Test {
+ protected:
+  TrimmedLog() {
+    std::filesystem::create_directory(file_.parent_path());
+    out_.open(file_, std::ios::app);
+  }
+
+  void log(const std::string& line) {
+    out_ << line << '\n' << std::flush;
+    ++lines_;
+  }
+  void log_noise(int lines) {
+    for (int i = 0; i < lines; ++i) log("line " + std::to_string(lines_) + std::string(80, '.'));
+    trimmer_.trim();
+  }
+  std::size_t count(const std::string& words) const {
+    return split_by(read_file(file_), words).size() - 1;
+  }
+  // Those that are there, and those that a note counts.
+  std::size_t lines_accounted_for() const {
+    constexpr std::string_view note = "[clew removed ";
+    std::size_t lines = 0;
+    std::ifstream in(file_);
+    for (std::string line; std::getline(in, line);)
+      lines += line.starts_with(note) ? std::stoul(line.substr(note.size())) : 1;
+    return lines;
+  }
+
+  TemporaryFolder folder_;
+  const std::filesystem::path file_ = folder_.path() / "n1" / "log";
+  std::ofstream out_;
+  std::size_t lines_ = 0;
+  LogTrimmer trimmer_{folder_.path(),
+                      {.limit = small_limit, .elected = "became leader", .alarms = {"panic:"}}};
+};
+
+TEST_F(TrimmedLog, OneBelowTheLimitIsUntouched) {
+  log_noise(2000);
+  const std::string before = read_file(file_);
+  EXPECT_EQ(trimmer_.finish(), "");
+  EXPECT_EQ(read_file(file_), before);
+}
+
+TEST_F(TrimmedLog, KeepsBothEndsAndWhatOraclesReadAndCountsTheRest) {
+  for (int term = 0; term < 30; ++term) {
+    log_noise(1000);
+    log("became leader at term " + std::to_string(term));
+    if (term != 7) continue;
+    log_noise(100);
+    log("panic: broken");
+    log("  in apply()");
+  }
+  // A run that is killed here must not pass for lack of these lines.
+  EXPECT_EQ(count("became leader"), 30U);
+  EXPECT_EQ(count("panic: broken\n  in apply()\n"), 1U);
+  struct stat status {};
+  ASSERT_EQ(::stat(file_.c_str(), &status), 0);
+  EXPECT_LT(status.st_blocks * 512, 2 * small_limit);
+
+  EXPECT_NE(trimmer_.finish(), "");
+  EXPECT_LE(std::filesystem::file_size(file_), small_limit + 100);
+  EXPECT_EQ(count("became leader"), 30U);
+  EXPECT_EQ(count("panic: broken\n  in apply()\n"), 1U);
+  EXPECT_EQ(count("line 0."), 1U);
+  EXPECT_EQ(count("line " + std::to_string(lines_ - 2) + "."), 1U);
+  EXPECT_EQ(count(std::string(1, '\0')), 0U);
+  EXPECT_EQ(lines_accounted_for(), lines_);
+}
+
+TEST_F(TrimmedLog, KeepsTheLinesAroundAViolation) {
+  log_noise(10'000);
+  trimmer_.keep_recent();
+  log_noise(10'000);
+  trimmer_.finish();
+  EXPECT_EQ(count("line 9900."), 1U);
+  EXPECT_EQ(count("line 10100."), 1U);
+  EXPECT_EQ(count("line 15000."), 0U);
+  EXPECT_EQ(lines_accounted_for(), lines_);
+}
+
+TEST_F(TrimmedLog, AFloodOfAlarmsStaysBounded) {
+  for (int i = 0; i < 20'000; ++i) log("panic: " + std::string(80, '.'));
+  trimmer_.finish();
+  EXPECT_LE(std::filesystem::file_size(file_), small_limit);
+  EXPECT_EQ(lines_accounted_for(), lines_);
+}
+
+TEST_F(TrimmedLog, AHugeLineStaysWhole) {
+  log_noise(1000);
+  const std::string huge = std::string(2'500'000, 'x') + " panic: at its end";
+  log(huge);
+  log_noise(20'000);
+  trimmer_.finish();
+  EXPECT_EQ(count("\n" + huge + "\n"), 1U);
+  EXPECT_EQ(lines_accounted_for(), lines_);
+}
+
+}  // namespace
+}  // namespace clew
