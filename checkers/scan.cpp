@@ -3,12 +3,14 @@
 #include <algorithm>
 #include <unordered_map>
 
+#include "harness/util/short_text.h"
+
 namespace clew {
 
 ClientEvent Scans::event_of(const Op& op, const Op& invocation) const {
   ClientEvent event{op, invocation, changes_ && changes_(op.f)};
   for (const Verb& verb : verbs_) {
-    if (verb.name != op.f) continue;
+    if (!same_short_text(verb.name, op.f)) continue;
     event.changes |= verb.changes;
     event.shows |= verb.shows;
   }

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "checkers/scan.h"
+#include "harness/util/short_text.h"
 
 namespace clew {
 namespace {
@@ -13,8 +14,8 @@ class StatsScan final : public VerdictScan {
   explicit StatsScan(std::set<std::string> conditional) : conditional_(std::move(conditional)) {}
 
   void see(const ClientEvent& event) override {
-    if (event.op.kind == Kind::invoke) ++by_function_[event.op.f].first;
-    if (event.op.kind == Kind::ok) ++by_function_[event.op.f].second;
+    if (event.op.kind == Kind::invoke) ++counts_of(event.op.f).first;
+    if (event.op.kind == Kind::ok) ++counts_of(event.op.f).second;
   }
 
   std::optional<Verdict> verdict(const History& /*outline*/) override {
@@ -32,6 +33,17 @@ class StatsScan final : public VerdictScan {
   }
 
  private:
+  using Counts = std::pair<std::size_t, std::size_t>;  // Called, succeeded.
+
+  Counts& counts_of(const std::string& f) {
+    constexpr std::size_t most_recent = 16;
+    for (auto* entry : recent_)
+      if (same_short_text(entry->first, f)) return entry->second;
+    auto& entry = *by_function_.try_emplace(f).first;
+    if (recent_.size() < most_recent) recent_.push_back(&entry);
+    return entry.second;
+  }
+
   static Verdict vacuous(Verdict& verdict, const std::string& what) {
     verdict.outcome = Outcome::unknown;
     verdict.cause = {cause_code::vacuous, "vacuous: " + what};
@@ -40,7 +52,8 @@ class StatsScan final : public VerdictScan {
   }
 
   std::set<std::string> conditional_;
-  std::map<std::string, std::pair<std::size_t, std::size_t>> by_function_;  // Called, succeeded.
+  std::map<std::string, Counts> by_function_;
+  std::vector<std::pair<const std::string, Counts>*> recent_;  // Its first entries: no search.
 };
 
 class Stats final : public Checker, public ChecksByScan {

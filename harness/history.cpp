@@ -11,6 +11,7 @@
 #include "harness/util/check.h"
 #include "harness/util/excerpt.h"
 #include "harness/util/huge_pages.h"
+#include "harness/util/short_text.h"
 
 namespace clew {
 namespace {
@@ -58,7 +59,7 @@ bool earlier(const Op& a, const Op& b) {
 
 void complete(const std::vector<Op>& ops, std::size_t at, const Op& invocation) {
   const Op& op = ops[at];
-  if (invocation.f != op.f || invocation.key != op.key)
+  if (!same_short_text(invocation.f, op.f) || !same_short_text(invocation.key, op.key))
     reject(ops, at, "it completes " + name_of(invocation) + " but differs in f or key");
   if (op.time < invocation.time) reject(ops, at, "it ends before it began");
 }

@@ -14,6 +14,7 @@ inline constexpr const char* directory_prefix = "dir";
 
 inline KeyKind kind_of_key(std::string_view key) {
   constexpr std::size_t most_digits = 15;
+  if (key.empty() || key[0] == 'k') return KeyKind::plain;  // Most are; every event asks.
   const auto is = [key](std::string_view prefix) {
     return key.starts_with(prefix) && key.size() > prefix.size() &&
            key.size() <= prefix.size() + most_digits &&

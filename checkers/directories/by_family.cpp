@@ -90,14 +90,19 @@ class CheckerByKeyName final : public Checker {
  public:
   Verdict check(const History& history, const Limits& limits, std::stop_token stop) const override {
     const auto begin = Clock::now();
-    Verdict whole = parts_[0]->check(part_of(history, 0), limits, stop);
+    std::array<std::vector<const Op*>, key_kinds> events;
+    for (const Op& op : history.ops())
+      if (const auto kind = checker_for(op)) events.at(*kind).push_back(&op);
+    Verdict whole = events[0].size() == history.ops().size()
+                        ? parts_[0]->check(history, limits, stop)
+                        : parts_[0]->check(part_of(history, events[0]), limits, stop);
     Limits rest = limits;
     rest.proofs = false;
     for (std::size_t kind = 1; kind < key_kinds; ++kind) {
-      const History part = part_of(history, kind);
+      if (events.at(kind).empty()) continue;
+      const History part = part_of(history, events.at(kind));
       rest.time = std::max<Nanos>(limits.time - (Clock::now() - begin), Nanos(1));
-      if (!part.empty())
-        merge_verdict(whole, parts_[kind]->check(part, rest, stop), limits.counterexamples);
+      merge_verdict(whole, parts_[kind]->check(part, rest, stop), limits.counterexamples);
     }
     std::ranges::stable_sort(whole.keys, std::greater(), &KeyVerdict::outcome);
     if (whole.outcome == Outcome::valid) explain_valid(whole);
@@ -113,10 +118,10 @@ class CheckerByKeyName final : public Checker {
   }
 
  private:
-  static History part_of(const History& history, std::size_t kind) {
+  static History part_of(const History& history, const std::vector<const Op*>& events) {
     std::vector<Op> ops;
-    for (const Op& op : history.ops())
-      if (checker_for(op) == kind) ops.push_back(op);
+    ops.reserve(events.size());
+    for (const Op* op : events) ops.push_back(*op);
     return {std::move(ops), history};
   }
 

@@ -1,10 +1,10 @@
 #pragma once
 
-#include <unordered_map>
 #include <utility>
 #include <vector>
 
 #include "checkers/engines/engine.h"
+#include "checkers/engines/hash_index.h"
 
 namespace clew {
 
@@ -115,17 +115,20 @@ class Wgl {
   bool remember(const std::vector<std::uint64_t>& taken, const typename M::State& state) {
     std::size_t hash = M::hash(state);
     for (std::size_t i = 0; i < taken.size(); ++i) hash = hash_all({hash, taken[i] & known_[i]});
-    const auto [first, last] = seen_.equal_range(hash);
-    for (auto it = first; it != last; ++it)
-      if (it->second.second == state && covers(it->second.first, taken)) return false;
-    seen_.emplace(hash, std::pair(taken, state));
-    bytes_ += taken.size() * 8 + sizeof(state) + heap_bytes(state) + 64;
+    const std::uint32_t first = first_seen_.find(hash, [](std::uint32_t) { return true; });
+    for (std::uint32_t n = first; n != 0; n = seen_[n - 1].next)
+      if (covers(&seen_taken_[(n - 1) * taken.size()], taken) && seen_[n - 1].state == state)
+        return false;
+    const auto number = static_cast<std::uint32_t>(seen_.size() + 1);
+    if (first == 0) first_seen_.add(hash, number);
+    seen_.push_back({state, first == 0 ? 0 : std::exchange(seen_[first - 1].next, number)});
+    seen_taken_.insert(seen_taken_.end(), taken.begin(), taken.end());
+    bytes_ += 2 * (taken.size() * 8 + sizeof(state)) + heap_bytes(state) + 64;  // Vectors double.
     return true;
   }
 
   // The same known calls taken, and no unknown one that is not in `taken`.
-  bool covers(const std::vector<std::uint64_t>& before,
-              const std::vector<std::uint64_t>& taken) const {
+  bool covers(const std::uint64_t* before, const std::vector<std::uint64_t>& taken) const {
     std::uint64_t differ = 0;
     for (std::size_t i = 0; i < taken.size(); ++i)
       differ |= (before[i] & ~taken[i]) | ((before[i] ^ taken[i]) & known_[i]);
@@ -156,8 +159,13 @@ class Wgl {
   std::vector<std::uint64_t> known_;  // A bit for each call of known outcome.
   std::vector<std::size_t> next_, previous_;
   std::vector<std::pair<CallId, typename M::State>> path_;
-  std::unordered_multimap<std::size_t, std::pair<std::vector<std::uint64_t>, typename M::State>>
-      seen_;
+  struct Seen {
+    typename M::State state;
+    std::uint32_t next = 0;  // Another with the same hash, counted from 1.
+  };
+  std::vector<Seen> seen_;
+  std::vector<std::uint64_t> seen_taken_;  // The `taken` of each, one after the other.
+  HashIndex first_seen_;
   std::size_t bytes_ = 0;
 };
 

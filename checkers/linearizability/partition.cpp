@@ -5,6 +5,7 @@
 #include <unordered_map>
 
 #include "harness/util/check.h"
+#include "harness/util/short_text.h"
 
 namespace clew {
 
@@ -17,8 +18,8 @@ std::vector<KeyEvents> partition(const History& history) {
   std::size_t last = 0;                            // Most histories have one key, or runs of one.
   for (std::size_t i = 0; i < ops.size(); ++i) {
     if (ops[i].process < 0) continue;
-    if (keys.empty() || keys[last].key != ops[i].key) {
-      const auto [it, fresh] = places.emplace(ops[i].key, keys.size());
+    if (keys.empty() || !same_short_text(keys[last].key, ops[i].key)) {
+      const auto [it, fresh] = places.try_emplace(ops[i].key, keys.size());
       if (fresh) keys.push_back({ops[i].key, {}, {}, 0});
       last = it->second;
     }

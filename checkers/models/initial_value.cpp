@@ -113,6 +113,17 @@ std::vector<Value> initial_candidates(const History& history, std::string_view m
   return candidates;
 }
 
+// Whether a write had replaced a register's initial value before the counterexample began.
+bool follows_a_write(const Counterexample& shown, const History& history) {
+  Nanos begin = Nanos::max();
+  for (const ShownCall& call : shown.calls)
+    if (call.returned != Nanos::max()) begin = std::min(begin, call.invoked);
+  return std::ranges::any_of(history.ops(), [&](const Op& op) {
+    return op.kind == Kind::ok && op.time < begin && op.f == "write" && op.key == shown.key &&
+           op.process >= 0;
+  });
+}
+
 }  // namespace
 
 Value parse_initial(const std::string& text) {
@@ -146,6 +157,9 @@ std::optional<InitialGuess> guess_initial(const History& history, const Verdict&
                                           FailMeans fail_means, Limits limits,
                                           const std::stop_token& stop) {
   if (verdict.counterexamples.empty() || !takes_initial(verdict.model)) return std::nullopt;
+  if ((verdict.model == "cas-register" || verdict.model == "register") &&
+      follows_a_write(verdict.counterexamples.front(), history))
+    return std::nullopt;
   const Deadline end = Clock::now() + std::min<Nanos>(limits.explaining, std::chrono::hours(24));
   if (Clock::now() >= end) return std::nullopt;
   limits.explaining = {};

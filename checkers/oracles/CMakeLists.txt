@@ -1,4 +1,4 @@
-clew_library(clew_oracles PLUGINS
+clew_library(clew_oracles HOT PLUGINS
   SOURCES
     assertions.cpp
     completion.cpp

@@ -183,13 +183,17 @@ void LongCheck::finish(const Limits& limits, const std::stop_token& stop,
       "long history: every operation was checked, but latency percentiles are rounded up by less "
       "than 1 %");
   results_.verdicts.clear();
+  std::vector<const Checker*> by_key;
+  for (std::size_t i = 0; i < checkers_.size(); ++i)
+    if (!scans_[i]) by_key.push_back(checkers_[i].get());
+  std::vector<Verdict> of_parts =
+      check_parts(by_key, parts_, outline_.history, results_, limits, stop, sizes_.listed_keys);
   History failing;
-  for (std::size_t i = 0; i < checkers_.size(); ++i) {
+  for (std::size_t i = 0, taken = 0; i < checkers_.size(); ++i) {
     Verdict verdict =
         scans_[i]
             ? scans_[i]->verdict(outline_.history).value_or(Verdict{.outcome = Outcome::unknown})
-            : check_parts(*checkers_[i], parts_, outline_.history, results_, limits, stop,
-                          sizes_.listed_keys);
+            : std::move(of_parts.at(taken++));
     if (verdict.checker == "linearizable" && verdict.outcome == Outcome::invalid &&
         limits.explaining > Nanos{0})
       failing = explain(*checkers_[i], verdict, limits, stop);

@@ -20,7 +20,7 @@ namespace clew {
 
 // What bounds the memory of a LongCheck.
 struct LongCheckSizes {
-  std::size_t part_bytes = std::size_t{2} << 20;  // Of the file, on average.
+  std::size_t part_bytes = std::size_t{512} << 10;  // Of the file, on average.
   std::size_t listed_keys = 10'000;
   std::size_t explained_operations = 100'000;
 };

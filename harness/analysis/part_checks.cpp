@@ -30,13 +30,24 @@ bool checks_keys_apart(const Checker& checker) {
   return name == "linearizable" || name == "key-history";
 }
 
-Verdict check_parts(const Checker& checker, const HistoryParts& parts, const History& outline,
-                    const Results& results, const Limits& limits, const std::stop_token& stop,
-                    std::size_t listed_keys) {
+std::vector<Verdict> check_parts(const std::vector<const Checker*>& checkers,
+                                 const HistoryParts& parts, const History& outline,
+                                 const Results& results, const Limits& limits,
+                                 const std::stop_token& stop, std::size_t listed_keys) {
+  if (checkers.empty()) return {};
   const auto begin = Clock::now();
   const Deadline deadline = begin + std::min<Nanos>(limits.time, std::chrono::hours(24 * 365));
   const auto check = [&](std::size_t part, const Limits& its_limits) {
-    return run_checker(checker, History(parts.events(part), outline), results, its_limits, stop);
+    const History history(parts.events(part), outline);
+    std::vector<Verdict> verdicts;
+    verdicts.reserve(checkers.size());
+    for (const Checker* checker : checkers)
+      verdicts.push_back(run_checker(*checker, history, results, its_limits, stop));
+    return verdicts;
+  };
+  std::vector<MergedVerdict> merged(checkers.size(), {listed_keys, limits.counterexamples});
+  const auto merge = [&](std::vector<Verdict> verdicts) {
+    for (std::size_t i = 0; i < verdicts.size(); ++i) merged[i].add(std::move(verdicts[i]));
   };
   Limits alone = limits;
   alone.threads = ThreadPool(limits.threads).threads();
@@ -47,28 +58,31 @@ Verdict check_parts(const Checker& checker, const HistoryParts& parts, const His
   shared.memory_bytes /= pool.threads();
 
   // A hard part must not use up the time of the others: it gets what is left after them.
-  MergedVerdict merged(listed_keys, limits.counterexamples);
   std::vector<std::size_t> hard;
-  const std::size_t step = std::size_t{4} * pool.threads();
+  const std::size_t step = std::size_t{16} * pool.threads();
   for (std::size_t first = 0; first < parts.size(); first += step) {
-    shared.time = share_of(deadline, parts.size() - first + step);
-    std::vector<Verdict> verdicts(std::min(step, parts.size() - first));
-    pool.share(verdicts.size(), [&](std::size_t i) { verdicts[i] = check(first + i, shared); });
-    for (std::size_t i = 0; i < verdicts.size(); ++i) {
-      if (ran_out_of_resources(verdicts[i])) {
+    std::vector<std::vector<Verdict>> by_part(std::min(step, parts.size() - first));
+    shared.time = share_of(deadline, parts.size() - first + by_part.size());
+    pool.share(by_part.size(), [&](std::size_t i) { by_part[i] = check(first + i, shared); });
+    for (std::size_t i = 0; i < by_part.size(); ++i) {
+      if (std::ranges::any_of(by_part[i], ran_out_of_resources)) {
         hard.push_back(first + i);
       } else {
-        merged.add(std::move(verdicts[i]));
+        merge(std::move(by_part[i]));
       }
     }
   }
   for (; !hard.empty(); hard.pop_back()) {
     alone.time = share_of(deadline, hard.size());
-    merged.add(check(hard.back(), alone));
+    merge(check(hard.back(), alone));
   }
-  Verdict verdict = merged.take();
-  verdict.check_time = Clock::now() - begin;
-  return verdict;
+  std::vector<Verdict> verdicts;
+  verdicts.reserve(merged.size());
+  for (MergedVerdict& each : merged) verdicts.push_back(each.take());
+  // The sum over parts counts each thread, and the first checker does most of the work.
+  for (Verdict& verdict : verdicts) verdict.check_time = {};
+  verdicts.front().check_time = Clock::now() - begin;
+  return verdicts;
 }
 
 }  // namespace clew

@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <stop_token>
+#include <vector>
 
 #include "checkers/checker.h"
 #include "harness/store/history_parts.h"
@@ -12,10 +13,12 @@ namespace clew {
 // Whether the checker's verdict on a history follows from those on its keys.
 bool checks_keys_apart(const Checker& checker);
 
-// run_checker() on each part, a few at a time, within one time limit. Violations are proven, but
-// not shrunk or explained. `outline` names the clients; see MergedVerdict for `listed_keys`.
-Verdict check_parts(const Checker& checker, const HistoryParts& parts, const History& outline,
-                    const Results& results, const Limits& limits, const std::stop_token& stop,
-                    std::size_t listed_keys);
+// run_checker() with each checker on each part, a few parts at a time, within one time limit.
+// Violations are proven, but not shrunk or explained. `outline` names the clients; see
+// MergedVerdict for `listed_keys`.
+std::vector<Verdict> check_parts(const std::vector<const Checker*>& checkers,
+                                 const HistoryParts& parts, const History& outline,
+                                 const Results& results, const Limits& limits,
+                                 const std::stop_token& stop, std::size_t listed_keys);
 
 }  // namespace clew

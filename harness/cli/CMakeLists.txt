@@ -50,6 +50,7 @@ clew_library(clew_cli
     options/completion.cpp
     options/recorded_arguments.cpp
     proofs.cpp
+    quick_checks.cpp
     reproduction.cpp
     ssh_doctor.cpp
     transaction_models.cpp

@@ -54,8 +54,16 @@ void refuse_idle_options(const CheckArguments& check, const std::string& path,
 
 }  // namespace
 
-int check_file(CheckArguments check, const Voice& voice, const std::string& path,
+int check_file(const CheckArguments& check, const Voice& voice, const std::string& path,
                const std::stop_token& stop) {
+  return check_file(check, voice, path, stop, [&](Results& results, const HistoryReference& to) {
+    print_results(results, {}, voice);
+    return save_proofs(check, voice, results, path, to);
+  });
+}
+
+int check_file(CheckArguments check, const Voice& voice, const std::string& path,
+               const std::stop_token& stop, const UseResults& use) {
   (void)asked_for(check);  // Bad options are refused before the file is read.
   ImportOptions options = import_options(check.fail_means, check.independent);
   options.limits = read_limits_of(check.check, stop);
@@ -70,8 +78,7 @@ int check_file(CheckArguments check, const Voice& voice, const std::string& path
   if (large) {
     large->clew_version = CLEW_VERSION;
     large->check_command = command;
-    print_results(*large, {}, voice);
-    return save_proofs(check, voice, *large, path, {});
+    return use(*large, {});
   }
   std::string as_it_was = check.certificate.empty() ? std::string() : text;
   Imported imported = of_file(path, [&] { return import_history(text, options); });
@@ -118,8 +125,7 @@ int check_file(CheckArguments check, const Voice& voice, const std::string& path
     });
     if (drains && !results.verdicts.front().exact) results.warnings.emplace_back(drain_warning);
     add_hints(results, history, check, fail_means_of(check), imported.tuples, stop);
-    print_results(results, {}, voice);
-    return save_proofs(check, voice, results, path, reference);
+    return use(results, reference);
   } catch (const std::bad_alloc&) {
     const auto invalid = [](const Verdict& verdict) { return verdict.outcome == Outcome::invalid; };
     if (std::none_of(results.verdicts.begin(), results.verdicts.end(), invalid)) throw;

@@ -10,6 +10,7 @@
 #include "harness/analysis/assemble.h"
 #include "harness/error.h"
 #include "harness/store/atomic_file.h"
+#include "harness/store/ordered_events.h"
 #include "harness/util/memory_guard.h"
 #include "reports/reporter.h"
 #include "reports/results/recording.h"
@@ -86,6 +87,10 @@ void print_results(const Results& results, const std::filesystem::path& run_dir,
 int deliver(const Results& results, const RunDir& dir, const Voice& voice) {
   std::string problem;
   int code = results.exit_code;
+  // Its reports need another pass over the history, for which the verdict need not wait.
+  const bool is_long = history_text_bytes(dir.file("history.jsonl")) >= long_history_bytes;
+  if (is_long) print_results(results, dir.path(), voice);
+  if (is_long && !voice.quiet) std::fputs("clew: writing the reports\n", stderr);
   try {
     write_reports(dir, results, voice.report_max_mb * 1'000'000);
   } catch (const EnvironmentError& e) {
@@ -98,7 +103,7 @@ int deliver(const Results& results, const RunDir& dir, const Voice& voice) {
     problem = std::string("internal error in a report: ") + e.what();
     code = worse_exit_code(code, 255);
   }
-  print_results(results, dir.path(), voice);
+  if (!is_long) print_results(results, dir.path(), voice);
   if (!problem.empty())
     std::fprintf(stderr, "clew: %s; the verdict stands, clew report writes the reports again\n",
                  problem.c_str());

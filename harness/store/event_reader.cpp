@@ -164,8 +164,9 @@ class Recorded {
     at_ += negative;
     const char* first = at_;
     std::int64_t sum = 0;
-    for (; *at_ >= '0' && *at_ <= '9' && at_ - first < most_digits; ++at_)
-      sum = 10 * sum + (*at_ - '0');
+    const char* at = first;
+    for (; *at >= '0' && *at <= '9' && at - first < most_digits; ++at) sum = 10 * sum + (*at - '0');
+    at_ = at;
     const auto digits = at_ - first;
     if (digits == 0 || (digits > 1 && *first == '0')) return false;
     number = negative ? -sum : sum;
@@ -175,9 +176,11 @@ class Recorded {
   bool text(std::string& out) {
     if (!word("\"")) return false;
     const char* first = at_;
-    while (at_ < end_ && static_cast<signed char>(*at_) >= ' ' && *at_ != '"' && *at_ != '\\')
-      ++at_;
-    out.assign(first, at_);
+    const char* at = first;  // A local stays in a register.
+    while (at < end_ && static_cast<signed char>(*at) >= ' ' && *at != '"' && *at != '\\') ++at;
+    at_ = at;
+    out.clear();
+    out.append(first, static_cast<std::size_t>(at - first));
     return word("\"");
   }
 

@@ -4,12 +4,12 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <array>
 #include <cerrno>
 #include <cstdlib>
 #include <tuple>
 
 #include "harness/error.h"
+#include "harness/key_kinds.h"
 #include "harness/store/ordered_events.h"
 
 namespace clew {
@@ -19,49 +19,65 @@ constexpr std::size_t all_buffers_bytes = std::size_t{16} << 20;
 
 enum class Packed : std::uint8_t { nil, integer, list, json };
 
-// Numbers are LEB128. An event is short as a rule, and is then appended in one piece.
+constexpr std::size_t longest_number = 10;
+
+// LEB128. These return the end of what they wrote.
+char* put_number(char* at, std::uint64_t number) {
+  for (; number >= 0x80; number >>= 7U) *at++ = static_cast<char>(number | 0x80U);
+  *at++ = static_cast<char>(number);
+  return at;
+}
+char* put_integer(char* at, std::int64_t number) {
+  return put_number(at, static_cast<std::uint64_t>(number));
+}
+char* put_text(char* at, std::string_view text) {
+  at = put_number(at, text.size());
+  for (const char byte : text) *at++ = byte;
+  return at;
+}
+
+// Appends to a buffer whose first `size` bytes are in use.
 class Packer {
  public:
-  explicit Packer(std::string& out) : out_(out) {}
+  Packer(std::string& bytes, std::size_t& size) : bytes_(bytes), size_(size) {}
 
-  void number(std::uint64_t number) {
-    constexpr std::size_t longest = 10;
-    if (size_ + longest > bytes_.size()) flush();
-    for (; number >= 0x80; number >>= 7U) bytes_[size_++] = static_cast<char>(number | 0x80U);
-    bytes_[size_++] = static_cast<char>(number);
+  void event(const Op& op) {
+    constexpr std::size_t numbers = 9;
+    char* at = room_for(numbers * longest_number + op.f.size() + op.key.size() + op.node.size() +
+                        op.error.size());
+    at = put_integer(at, op.index);
+    at = put_integer(at, op.time.count());
+    at = put_integer(at, op.process);
+    at = put_number(at, static_cast<std::uint64_t>(op.kind));
+    at = put_integer(at, op.revision);
+    used_until(put_text(put_text(put_text(put_text(at, op.f), op.key), op.node), op.error));
+    value(op.value);
   }
-  void integer(std::int64_t value) { number(static_cast<std::uint64_t>(value)); }
-  void text(std::string_view text) {
-    number(text.size());
-    if (size_ + text.size() <= bytes_.size()) {
-      for (const char byte : text) bytes_[size_++] = byte;
-      return;
-    }
-    flush();
-    out_ += text;
-  }
-  void value(const Value& value) {
-    if (value.is_nil()) return tag(Packed::nil);
-    if (value.is_int()) {
-      tag(Packed::integer);
-      return integer(value.as_int());
-    }
-    if (!value.is_list()) {
-      tag(Packed::json);
-      return text(to_json(value));
-    }
-    tag(Packed::list);
-    number(value.as_list().size());
-    for (const Value& item : value.as_list()) this->value(item);
-  }
-  void flush() { out_.append(bytes_.data(), std::exchange(size_, 0)); }
 
  private:
-  void tag(Packed kind) { number(static_cast<std::uint64_t>(kind)); }
+  void value(const Value& value) {
+    if (value.is_nil()) return used_until(tagged(Packed::nil, 0));
+    if (value.is_int()) return used_until(put_integer(tagged(Packed::integer, 0), value.as_int()));
+    if (!value.is_list()) {
+      const std::string json = to_json(value);
+      return used_until(put_text(tagged(Packed::json, json.size()), json));
+    }
+    used_until(put_number(tagged(Packed::list, 0), value.as_list().size()));
+    for (const Value& item : value.as_list()) this->value(item);
+  }
 
-  std::string& out_;
-  std::array<char, 128> bytes_{};
-  std::size_t size_ = 0;
+  // Leaves room for a number and `more` bytes.
+  char* tagged(Packed kind, std::size_t more) {
+    return put_number(room_for(1 + longest_number + more), static_cast<std::uint64_t>(kind));
+  }
+  char* room_for(std::size_t more) {
+    if (size_ + more > bytes_.size()) bytes_.resize(size_ + size_ / 4 + more);
+    return bytes_.data() + size_;
+  }
+  void used_until(const char* end) { size_ = static_cast<std::size_t>(end - bytes_.data()); }
+
+  std::string& bytes_;
+  std::size_t& size_;
 };
 
 class Unpacker {
@@ -78,7 +94,7 @@ class Unpacker {
     }
   }
   std::int64_t integer() { return static_cast<std::int64_t>(number()); }
-  std::string text() {
+  std::string_view text() {
     const std::size_t size = number();
     return {std::exchange(at_, at_ + size), size};
   }
@@ -93,38 +109,22 @@ class Unpacker {
     for (Value& item : items) item = value();
     return items;
   }
-  Op event() {
-    return {.index = integer(),
-            .time = Nanos(integer()),
-            .process = integer(),
-            .kind = static_cast<Kind>(number()),
-            .f = text(),
-            .key = text(),
-            .value = value(),
-            .node = text(),
-            .error = text(),
-            .revision = integer()};
+  // `op` is a fresh one.
+  void event(Op& op) {
+    op.index = integer();
+    op.time = Nanos(integer());
+    op.process = integer();
+    op.kind = static_cast<Kind>(number());
+    op.revision = integer();
+    for (std::string* field : {&op.f, &op.key, &op.node, &op.error})
+      if (const std::string_view bytes = text(); !bytes.empty()) field->append(bytes);
+    if (Value found = value(); !found.is_nil()) op.value = std::move(found);
   }
 
  private:
   const char* at_;
   const char* end_;
 };
-
-void pack_event(const Op& op, std::string& out) {
-  Packer packer(out);
-  packer.integer(op.index);
-  packer.integer(op.time.count());
-  packer.integer(op.process);
-  packer.number(static_cast<std::uint64_t>(op.kind));
-  packer.text(op.f);
-  packer.text(op.key);
-  packer.value(op.value);
-  packer.text(op.node);
-  packer.text(op.error);
-  packer.integer(op.revision);
-  packer.flush();
-}
 
 Fd unlinked_file(const std::filesystem::path& folder) {
   std::error_code error;
@@ -153,32 +153,36 @@ void transfer_all(Transfer transfer, int file, Byte* bytes, std::size_t size, st
 }  // namespace
 
 HistoryParts::HistoryParts(std::size_t parts, const std::filesystem::path& folder)
-    : parts_(parts),
-      chunk_bytes_(std::clamp<std::size_t>(all_buffers_bytes / parts, 4096, 65536)),
+    : plain_parts_(parts),
+      parts_(parts + parts / 4 + 1),
+      chunk_bytes_(std::clamp<std::size_t>(all_buffers_bytes / parts_.size(), 4096, 65536)),
       file_(unlinked_file(folder)) {}
 
+// A part with registers alone is checked without being split again.
 std::size_t HistoryParts::part_of(std::string_view key) const {
-  return std::hash<std::string_view>()(key) % parts_.size();
+  const auto hash = static_cast<std::uint32_t>(std::hash<std::string_view>()(key));
+  const auto one_of = [hash](std::size_t count) { return hash * count >> 32U; };
+  return kind_of_key(key) == KeyKind::plain ? one_of(plain_parts_)
+                                            : plain_parts_ + one_of(parts_.size() - plain_parts_);
 }
 
 void HistoryParts::add(const Op& op) {
   Part& part = parts_[part_of(op.key)];
   ++part.events;
-  std::string& bytes = part.unwritten;
-  pack_event(op, bytes);
-  if (bytes.size() < chunk_bytes_) return;
-  transfer_all(::pwrite, file_.get(), bytes.data(), bytes.size(), written_);
-  part.chunks.emplace_back(written_, bytes.size());
-  written_ += bytes.size();
-  bytes.clear();
-  if (bytes.capacity() > 4 * chunk_bytes_) bytes.shrink_to_fit();  // After a large value.
+  Packer(part.buffer, part.unwritten).event(op);
+  if (part.unwritten < chunk_bytes_) return;
+  transfer_all(::pwrite, file_.get(), part.buffer.data(), part.unwritten, written_);
+  part.chunks.emplace_back(written_, part.unwritten);
+  written_ += std::exchange(part.unwritten, 0);
+  if (part.buffer.size() > 2 * chunk_bytes_) std::string().swap(part.buffer);  // A large value.
 }
 
 void HistoryParts::read(const Part& part, const Keys* only, std::vector<Op>& ops) const {
   const auto unpack = [&](std::string_view bytes) {
-    for (Unpacker unpacker(bytes); unpacker.more();)
-      if (Op op = unpacker.event(); only == nullptr || only->contains(op.key))
-        ops.push_back(std::move(op));
+    for (Unpacker unpacker(bytes); unpacker.more();) {
+      unpacker.event(ops.emplace_back());
+      if (only != nullptr && !only->contains(ops.back().key)) ops.pop_back();
+    }
   };
   std::string bytes;
   for (const auto& [offset, size] : part.chunks) {
@@ -186,7 +190,7 @@ void HistoryParts::read(const Part& part, const Keys* only, std::vector<Op>& ops
     transfer_all(::pread, file_.get(), bytes.data(), size, offset);
     unpack(bytes);
   }
-  unpack(part.unwritten);
+  unpack({part.buffer.data(), part.unwritten});
 }
 
 std::vector<Op> HistoryParts::events(std::size_t part) const {

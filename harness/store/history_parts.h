@@ -32,13 +32,15 @@ class HistoryParts {
  private:
   struct Part {
     std::vector<std::pair<std::uint64_t, std::size_t>> chunks{};  // Offset and size in the file.
-    std::string unwritten{};
+    std::string buffer{};
+    std::size_t unwritten = 0;  // Bytes at the start of the buffer.
     std::size_t events = 0;
   };
 
   std::size_t part_of(std::string_view key) const;
   void read(const Part& part, const Keys* only, std::vector<Op>& ops) const;
 
+  std::size_t plain_parts_;  // The others have counters, lists and directories.
   std::vector<Part> parts_;
   std::size_t chunk_bytes_;
   Fd file_;

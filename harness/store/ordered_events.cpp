@@ -13,6 +13,7 @@
 #include "harness/store/event_reader.h"
 #include "harness/store/history_file.h"
 #include "harness/store/input.h"
+#include "harness/util/short_text.h"
 
 namespace clew {
 namespace {
@@ -50,8 +51,9 @@ class TimeOrder {
     EventBatches batches(file_);
     for (std::vector<Op> ops = batches.next(); !ops.empty(); ops = batches.next()) {
       Batch& batch = held_.emplace_back(Batch{.ops = std::move(ops)});
-      for (Op& op : batch.ops) {
-        take(op, batch);
+      for (std::size_t i = 0; i < batch.ops.size(); ++i) {
+        if (i + look_ahead < batch.ops.size()) prefetch(batch.ops[i + look_ahead]);
+        take(batch.ops[i], batch);
         while (waiting_.size() > file_.delay &&
                (waiting_.size() > file_.max_delay || !may_be_overtaken(waiting_.front())))
           release();
@@ -80,6 +82,15 @@ class TimeOrder {
     Batch* batch = nullptr;
   };
 
+  // The events are in the cache of the core that parsed them.
+  static constexpr std::size_t look_ahead = 8;
+  static void prefetch(const Op& op) {
+    __builtin_prefetch(&op.time, 1);
+    __builtin_prefetch(&op.key, 1);
+    __builtin_prefetch(&op.node, 1);
+    __builtin_prefetch(&op.error, 1);
+  }
+
   // The completion of an open operation may have any time since its invocation.
   static bool may_be_overtaken(const Waiting& event) { return event.process->open == event.op; }
 
@@ -96,14 +107,22 @@ class TimeOrder {
         event);
   }
 
+  Process& process_numbered(std::int64_t number) {
+    auto& [recent, process] = recent_.at(static_cast<std::size_t>(number) % recent_.size());
+    if (process != nullptr && recent == number) return *process;
+    const auto [found, is_new] = processes_.try_emplace(number);
+    if (is_new && file_.concurrency > 0 && number >= file_.concurrency &&
+        !retired_.contains(number - file_.concurrency))
+      clients_ = file_.concurrency + 1;
+    recent = number;
+    process = &found->second;
+    return *process;
+  }
+
   Process& follow(const Op& op) {
     if (retired_.contains(op.process))
       throw NotStreamable("a process continues after an unknown outcome");
-    const auto [found, is_new] = processes_.try_emplace(op.process);
-    if (is_new && file_.concurrency > 0 && op.process >= file_.concurrency &&
-        !retired_.contains(op.process - file_.concurrency))
-      clients_ = file_.concurrency + 1;
-    Process& process = found->second;
+    Process& process = process_numbered(op.process);
     const bool invokes = op.kind == Kind::invoke;
     if (invokes == (process.open != nullptr) || op.time < process.last)
       throw NotStreamable("the events of a process do not alternate");
@@ -127,7 +146,7 @@ class TimeOrder {
       invocation = std::move(op);
       return visit_(invocation, invocation);
     }
-    if (invocation.f != op.f || invocation.key != op.key)
+    if (!same_short_text(invocation.f, op.f) || !same_short_text(invocation.key, op.key))
       throw NotStreamable("a completion differs from its invocation");
     visit_(op, invocation);
     if (op.kind == Kind::info) processes_.erase(op.process);
@@ -150,6 +169,8 @@ class TimeOrder {
   std::deque<Waiting> waiting_;
   std::pair<Nanos, bool> released_{Nanos::min(), false};
   std::unordered_map<std::int64_t, Process> processes_;
+  // Saves most searches. An erased process may stay here: it is retired, so nobody asks.
+  std::array<std::pair<std::int64_t, Process*>, 256> recent_{};
   RetiredProcesses retired_;
   int clients_;
   std::uint64_t events_ = 0;

@@ -15,6 +15,7 @@
 #include "harness/cli/options/limit_options.h"
 #include "harness/cli/options/tested_options.h"
 #include "harness/cli/proofs.h"
+#include "harness/cli/quick_checks.h"
 #include "harness/cli/subcommand.h"
 #include "harness/error.h"
 #include "harness/store/atomic_file.h"
@@ -84,7 +85,7 @@ int tell_limit(const std::string& input, const LimitReached& limit) {
 
 // Options that do not apply to an input are dropped if they come from a file, else refused.
 int check_input(const Invocation& call, CheckArguments check, const std::string& input,
-                const std::stop_token& stop) {
+                const std::optional<Results>& known, const std::stop_token& stop) {
   const auto typed = [&](const char* option) { return !call.from_file(option); };
   if (const auto file = history_file_named(input, check.store)) {
     guard_input(input == "-" ? std::string(standard_input) : file->string());
@@ -95,7 +96,9 @@ int check_input(const Invocation& call, CheckArguments check, const std::string&
         check.inputs.size() == 1)
       throw UsageError("--report-max-mb: " + input + " is a history, and only a run gets a report");
     if (check.expect == "promised") check.expect.clear();
-    return check_file(check, call.voice, *file, stop);
+    if (!known || *file != input) return check_file(check, call.voice, *file, stop);
+    print_results(*known, {}, call.voice);
+    return known->exit_code;
   }
   std::error_code error;
   if (!fs::exists(input, error) && !fs::exists(fs::path(check.store) / input, error) &&
@@ -183,9 +186,12 @@ class CheckCommand final : public Subcommand {
     Interrupts interrupts;
     interrupts.only_judging();
     int code = 0;
-    for (const std::string& input : check.inputs) {
+    QuickChecks quick(check, call.voice, interrupts.judging());
+    for (std::size_t i = 0; i < check.inputs.size(); ++i) {
+      const std::string& input = check.inputs[i];
       try {
-        code = worse_exit_code(code, check_input(call, check, input, interrupts.judging()));
+        code = worse_exit_code(
+            code, check_input(call, check, input, quick.take(i), interrupts.judging()));
       } catch (const LimitReached& limit) {
         code = worse_exit_code(code, tell_limit(input, limit));
       } catch (const std::bad_alloc&) {
