@@ -41,19 +41,19 @@ clew_library(clew_cli
   LATER
     bundle.cpp
     catalogue.cpp
-    check_file.cpp
-    check_hints.cpp
-    check_long_file.cpp
-    check_steps.cpp
-    check_workload.cpp
-    large_transactions.cpp
+    check/check_file.cpp
+    check/check_hints.cpp
+    check/check_long_file.cpp
+    check/check_steps.cpp
+    check/check_workload.cpp
+    check/large_transactions.cpp
     options/completion.cpp
     options/recorded_arguments.cpp
-    proofs.cpp
-    quick_checks.cpp
+    check/proofs.cpp
+    check/quick_checks.cpp
     reproduction.cpp
     ssh_doctor.cpp
-    transaction_models.cpp
+    check/transaction_models.cpp
   USES clew_analysis clew_run clew_ssh tomlplusplus)
 target_link_libraries(clew_cli_all PUBLIC clew_models clew_transactions PRIVATE LibArchive::LibArchive)
 

@@ -5,7 +5,7 @@
 #include "checkers/models/models.h"
 #include "checkers/oracles/oracle.h"
 #include "harness/cli/cache.h"
-#include "harness/cli/transaction_models.h"
+#include "harness/cli/check/transaction_models.h"
 #include "harness/defaults.h"
 #include "harness/error.h"
 #include "harness/nemesis.h"

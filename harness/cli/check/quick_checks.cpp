@@ -1,10 +1,10 @@
-#include "harness/cli/quick_checks.h"
+#include "harness/cli/check/quick_checks.h"
 
 #include <algorithm>
 #include <filesystem>
 #include <utility>
 
-#include "harness/cli/check_file.h"
+#include "harness/cli/check/check_file.h"
 
 namespace clew {
 namespace {

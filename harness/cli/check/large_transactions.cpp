@@ -1,4 +1,4 @@
-#include "harness/cli/large_transactions.h"
+#include "harness/cli/check/large_transactions.h"
 
 #include <algorithm>
 #include <cstring>
@@ -11,7 +11,7 @@
 #include "checkers/transactions/quick_reader.h"
 #include "checkers/transactions/txn_verdict.h"
 #include "harness/analysis/assemble.h"
-#include "harness/cli/check_hints.h"
+#include "harness/cli/check/check_hints.h"
 #include "harness/cli/options/isolation_option.h"
 #include "harness/error.h"
 #include "reports/results/performance.h"

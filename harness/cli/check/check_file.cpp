@@ -1,4 +1,4 @@
-#include "harness/cli/check_file.h"
+#include "harness/cli/check/check_file.h"
 
 #include <algorithm>
 #include <cstdio>
@@ -7,13 +7,13 @@
 #include "checkers/formats/import.h"
 #include "checkers/formats/lines.h"
 #include "harness/analysis/analysis.h"
-#include "harness/cli/check_hints.h"
-#include "harness/cli/check_long_file.h"
-#include "harness/cli/check_steps.h"
-#include "harness/cli/check_workload.h"
+#include "harness/cli/check/check_hints.h"
+#include "harness/cli/check/check_long_file.h"
+#include "harness/cli/check/check_steps.h"
+#include "harness/cli/check/check_workload.h"
+#include "harness/cli/check/large_transactions.h"
+#include "harness/cli/check/proofs.h"
 #include "harness/cli/deliver.h"
-#include "harness/cli/large_transactions.h"
-#include "harness/cli/proofs.h"
 #include "harness/cli/shell.h"
 #include "harness/error.h"
 #include "harness/store/input.h"

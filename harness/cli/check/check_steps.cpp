@@ -1,4 +1,4 @@
-#include "harness/cli/check_steps.h"
+#include "harness/cli/check/check_steps.h"
 
 #include <cstdio>
 

@@ -1,12 +1,12 @@
-#include "harness/cli/check_hints.h"
+#include "harness/cli/check/check_hints.h"
 
 #include <algorithm>
 #include <string>
 
 #include "checkers/explain/type_note.h"
 #include "checkers/models/initial_value.h"
+#include "harness/cli/check/transaction_models.h"
 #include "harness/cli/shell.h"
-#include "harness/cli/transaction_models.h"
 #include "harness/error.h"
 #include "harness/util/excerpt.h"
 

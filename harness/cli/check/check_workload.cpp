@@ -1,4 +1,4 @@
-#include "harness/cli/check_workload.h"
+#include "harness/cli/check/check_workload.h"
 
 #include <algorithm>
 #include <set>
@@ -9,12 +9,12 @@
 #include "checkers/models/models.h"
 #include "checkers/stats.h"
 #include "harness/analysis/power_promise.h"
+#include "harness/cli/check/transaction_models.h"
 #include "harness/cli/options/chosen_plugins.h"
 #include "harness/cli/options/chosen_system.h"
 #include "harness/cli/options/isolation_option.h"
 #include "harness/cli/options/test_arguments.h"
 #include "harness/cli/options/tested_options.h"
-#include "harness/cli/transaction_models.h"
 #include "harness/defaults.h"
 #include "harness/error.h"
 #include "harness/util/nearest.h"

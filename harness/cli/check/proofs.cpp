@@ -1,4 +1,4 @@
-#include "harness/cli/proofs.h"
+#include "harness/cli/check/proofs.h"
 
 #include <algorithm>
 #include <cstdio>

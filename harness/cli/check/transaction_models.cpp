@@ -1,4 +1,4 @@
-#include "harness/cli/transaction_models.h"
+#include "harness/cli/check/transaction_models.h"
 
 #include <algorithm>
 
