@@ -3,6 +3,7 @@
 #include <csignal>
 #include <cstdlib>
 #include <fstream>
+#include <regex>
 
 #include "harness/store/history_file.h"
 #include "harness/value.h"
@@ -46,6 +47,40 @@ TEST_F(CheckTest, AViolationExitsWithOneAndSaysWhatItIs) {
   EXPECT_EQ(result.exit_code, 1) << result.err;
   EXPECT_NE(result.out.find("NOT LINEARIZABLE"), std::string::npos);
   EXPECT_NE(result.out.find("which was never written"), std::string::npos) << result.out;
+}
+
+TEST_F(CheckTest, ManyFilesGetWhatEachGetsAloneInTheirOrder) {
+  std::string stale = valid;
+  stale.replace(stale.rfind("\"value\":1"), 9, "\"value\":null");
+  const std::vector<std::string> texts{valid, stale, "no history\n"};
+  std::vector<std::string> arguments{"check", "--check-threads", "2"};
+  for (std::size_t i = 0; i < 70; ++i) {  // More than are checked at once.
+    arguments.push_back(folder_.path() / (std::to_string(i) + ".jsonl"));
+    std::ofstream(arguments.back()) << texts[i % texts.size()];
+  }
+  const auto without_durations = [](const std::string& text) {
+    return std::regex_replace(text, std::regex("checked exactly in [^\n]*"), "");
+  };
+  const CommandResult together = testing::clew(arguments);
+  arguments[2] = "1";
+  const CommandResult in_turn = testing::clew(arguments);
+  EXPECT_EQ(together.exit_code, in_turn.exit_code);
+  EXPECT_EQ(without_durations(together.out), without_durations(in_turn.out));
+  EXPECT_NE(together.out.find("Stale read"), std::string::npos) << together.out;
+  EXPECT_NE(together.err.find("/68.jsonl: "), std::string::npos) << together.err;
+}
+
+TEST_F(CheckTest, AnInitialValueIsSuggestedWhileTheFirstWriteIsOpen) {
+  const auto read_of_zero = [&](const std::string& before, const std::string& after) {
+    return check("{:process 0, :type :invoke, :f :write, :value 1}\n" + before +
+                 "{:process 1, :type :invoke, :f :read, :value nil}\n" + after +
+                 "{:process 1, :type :ok, :f :read, :value 0}\n");
+  };
+  const std::string written = "{:process 0, :type :ok, :f :write, :value 1}\n";
+  EXPECT_NE(read_of_zero("", written).out.find("add --initial 0"), std::string::npos);
+  const CommandResult too_late = read_of_zero(written, "");
+  EXPECT_EQ(too_late.exit_code, 1);
+  EXPECT_EQ(too_late.out.find("--initial"), std::string::npos) << too_late.out;
 }
 
 TEST_F(CheckTest, CtrlCKeepsAViolationThatIsProven) {
