@@ -1,97 +1,88 @@
 #!/usr/bin/env python3
-"""Make a long stored run out of a short one, to measure `clew check` without a cluster.
+"""Run `clew test`, and print its peak memory, the size of its data and the time to its verdict.
 
-Usage: long_run.py RUN COPIES FOLDER
+Usage: long_run.py CLEW SYSTEM [OPTION]...
 
-The history, the faults and the servers' logs are repeated with later times and fresh keys.
-Operations on directories are left out, since their values contain revisions.
+Memory is that of clew's largest process; servers do not count. Node data is measured on the nodes' tmpfs.
 """
 
 import json
-import re
-import shutil
+import os
+import subprocess
 import sys
-from datetime import datetime, timedelta
+import threading
+import time
+from collections.abc import Iterator
+from contextlib import suppress
+from dataclasses import dataclass
 from pathlib import Path
 
-FAULT_TIMES = ("time", "planned", "planned_heal", "due", "applied", "healing", "healed")
-LOG_DATE = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d")
-SECOND = 10**9
+
+@dataclass
+class Peaks:
+    memory: int = 0
+    node_data: int = 0
 
 
-def read(path: Path) -> list[dict]:
-    return [json.loads(line) for line in path.read_text().splitlines()]
+def family(pid: int) -> Iterator[int]:
+    yield pid
+    for task in Path(f"/proc/{pid}/task").glob("*"):
+        with suppress(OSError):
+            for child in (task / "children").read_text().split():
+                yield from family(int(child))
 
 
-def line_of(record: dict) -> str:
-    return json.dumps(record, separators=(",", ":")) + "\n"
+def sample(pid: int, peaks: Peaks) -> None:
+    process = Path(f"/proc/{pid}")
+    status = dict(line.split(":", 1) for line in (process / "status").read_text().splitlines())
+    if status["Name"].strip() != "clew" or "VmHWM" not in status:
+        return
+    peaks.memory = max(peaks.memory, 1024 * int(status["VmHWM"].split()[0]))
+    for mount in (process / "mounts").read_text().splitlines():
+        _, place, kind = mount.split()[:3]
+        if kind == "tmpfs" and "/nodes/" in place:
+            disk = os.statvfs(f"{process}/root{place}")
+            peaks.node_data = max(peaks.node_data, (disk.f_blocks - disk.f_bfree) * disk.f_frsize)
 
 
-def repeat_history(run: Path, copies: int, period: int, out: Path) -> int:
-    """Return the number of events."""
-    events = [
-        event
-        for event in read(run / "history.jsonl")
-        if event["process"] != "nemesis" and not event["key"].startswith("dir")
-    ]
-    processes = max(event["process"] for event in events) + 1
-    revisions = max(event.get("revision", 0) for event in events)
-    forms = []
-    for event in events:
-        name, number = re.fullmatch(r"(\D+)(\d+)", event["key"]).groups()
-        fields = {"index": "@0", "time": "@1", "process": "@2", "key": name + "@3"}
-        text = line_of(event | fields | ({"revision": "@4"} if "revision" in event else {}))
-        form = re.sub(r'"@(\d)"|@(3)', r"{\1\2}", text.replace("{", "{{").replace("}", "}}"))
-        forms.append((form, event["time"], event["process"], int(number), event.get("revision", 0)))
-    with (out / "history.jsonl").open("w") as history:
-        for copy in range(copies):
-            first, later = copy * len(forms), copy * period
-            history.writelines(
-                form.format(
-                    first + i,
-                    time + later,
-                    process + copy * processes,
-                    key + copy * 10_000,
-                    revision + copy * revisions,
-                )
-                for i, (form, time, process, key, revision) in enumerate(forms)
-            )
-    return copies * len(forms)
+def watch(child: subprocess.Popen[str], peaks: Peaks) -> None:
+    for tick in range(sys.maxsize):
+        if child.returncode is not None:
+            return
+        for pid in family(child.pid):
+            with suppress(OSError):
+                sample(pid, peaks)
+        if tick % 60 == 0:
+            print(f"so far: memory {peaks.memory / 1e6:.0f} MB, node data {peaks.node_data / 1e6:.0f} MB", flush=True)
+        time.sleep(1)
 
 
-def repeat_faults(run: Path, copies: int, period: int, out: Path) -> None:
-    records = read(run / "schedule.jsonl")
-    with (out / "schedule.jsonl").open("w") as schedule:
-        for copy in range(copies):
-            for record in records:
-                times = {n: record[n] + copy * period for n in FAULT_TIMES if record[n] is not None}
-                name = record["id"].replace("#", f"#{copy + 1}0", 1)
-                schedule.write(line_of(record | times | {"id": name}))
-
-
-def repeat_log(log: Path, copies: int, period: int, out: Path) -> None:
-    text = log.read_text(errors="replace")
-    pieces, dates = LOG_DATE.split(text), LOG_DATE.findall(text)
-    with out.open("w") as file:
-        for copy in range(copies):
-            later = timedelta(seconds=copy * period // SECOND)
-            moved = {date: (datetime.fromisoformat(date) + later).isoformat() for date in set(dates)}
-            file.writelines(piece + moved[date] for piece, date in zip(pieces, dates, strict=False))
-            file.write(pieces[-1])
+def megabytes(files: Iterator[Path]) -> str:
+    return f"{sum(file.stat().st_size for file in files if file.is_file()) / 1e6:.0f} MB"
 
 
 def main() -> None:
-    run, copies, out = Path(sys.argv[1]), int(sys.argv[2]), Path(sys.argv[3])
-    shutil.copytree(run, out)
-    phases = read(run / "phases.jsonl")
-    period = (phases[-1]["time"] // SECOND + 1) * SECOND
-    phases[-1]["events"] = repeat_history(run, copies, period, out)
-    for phase in phases[1:]:
-        phase["time"] += (copies - 1) * period
-    (out / "phases.jsonl").write_text("".join(map(line_of, phases)))
-    repeat_faults(run, copies, period, out)
-    for log in run.glob("nodes/*/log"):
-        repeat_log(log, copies, period, out / log.relative_to(run))
+    child = subprocess.Popen([sys.argv[1], "test", *sys.argv[2:]], stdout=subprocess.PIPE, text=True)
+    peaks = Peaks()
+    threading.Thread(target=watch, args=(child, peaks), daemon=True).start()
+    assert child.stdout is not None
+    summary = child.stdout.readline()
+    verdict_at = time.time()
+    summary += child.stdout.read()
+    child.wait()
+    exit_at = time.time()
+    print(summary, end="")
+    run = Path(next(line for line in summary.splitlines() if line.startswith("report ")).split(None, 1)[1]).parent
+    journal = run / "phases.jsonl"
+    phases = {each.get("phase", "end"): each["time"] / 1e9 for each in map(json.loads, journal.open())}
+    end_at = journal.stat().st_mtime
+    print(f"exit code             {child.returncode}")
+    print(f"peak memory           {peaks.memory / 1e6:.0f} MB")
+    print(f"most data on a node   {peaks.node_data / 1e6:.0f} MB")
+    print(f"run folder            {megabytes(run.rglob('*'))}, logs {megabytes(run.glob('nodes/*/log'))}")
+    print(f"healing, final reads  {phases['end'] - phases['healing']:.1f} s")
+    print(f"then to the verdict   {verdict_at - end_at:.1f} s")
+    print(f"then to the reports   {exit_at - verdict_at:.1f} s")
 
 
 if __name__ == "__main__":
