@@ -19,6 +19,12 @@ constexpr auto change_again_after = std::chrono::milliseconds(50);
 constexpr auto leaving_patience = std::chrono::seconds(1);
 
 constexpr const char* emptied_for = "joined-as";  // In the machine's folder: the member's id.
+constexpr const char* added_by = "added-by";      // There too: the last fault that asked to add it.
+
+std::string last_adder(const Arena& arena, const Node& node) {
+  constexpr std::size_t longest_id = 1024;
+  return arena.cluster.machine(node).read(added_by, 0, longest_id);
+}
 
 Deadline soon(Deadline deadline) { return std::min(deadline, Clock::now() + answer_patience); }
 
@@ -77,12 +83,18 @@ void try_until(Deadline deadline, const std::string& what,
 }
 
 Newcomer::Newcomer(const Arena& arena, Node node, std::string id, Deadline deadline)
-    : node_(std::move(node)), id_(std::move(id)) {
+    : Newcomer(arena, std::move(node), std::move(id), Member{}) {
   const std::vector<Member> members = members_of(arena, deadline);
   const Member* member = member_on(members, node_.name);
   if (member == nullptr) throw HarnessError(node_.name + " is not a member");
   old_ = *member;
 }
+
+Newcomer::Newcomer(const Arena& arena, Node node, std::string id, Member old)
+    : node_(std::move(node)),
+      id_(std::move(id)),
+      old_(std::move(old)),
+      old_adder_(last_adder(arena, node_)) {}
 
 bool Newcomer::has_left(const std::vector<Member>& members) const {
   return add_sent_ || member_with(members, old_.id) == nullptr;
@@ -116,7 +128,9 @@ void Newcomer::join(Arena& arena, bool learner, Deadline deadline) {
     const std::unique_lock lock(one_by_one, std::try_to_lock);
     if (!lock) return false;
     std::vector<Member> members = members_of(arena, deadline);
-    if (!has_left(members)) throw HarnessError("it is still a member");
+    // Another fault may have added it again, under the old id.
+    if (!has_left(members) && last_adder(arena, node_) == old_adder_)
+      throw HarnessError("it is still a member");
     if (member_on(members, node_.name) == nullptr) {
       why = add(arena, learner, deadline);
       members = members_of(arena, deadline);
@@ -134,6 +148,7 @@ std::string Newcomer::add(Arena& arena, bool learner, Deadline deadline) {
   stop(arena, deadline);
   const Node via = another_node(arena);
   arena.cluster.machine(node_).put(emptied_for, "");  // An earlier member may have had the same id.
+  arena.cluster.machine(node_).put(added_by, id_);
   stopped_pid_ = arena.cluster.status(node_).pid;
   add_sent_ = true;
   std::string why =

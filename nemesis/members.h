@@ -42,8 +42,7 @@ class Newcomer {
   // no member.
   Newcomer(const Arena& arena, Node node, std::string id, Deadline deadline);
   // The same, where its membership is known.
-  Newcomer(Node node, std::string id, Member old)
-      : node_(std::move(node)), id_(std::move(id)), old_(std::move(old)) {}
+  Newcomer(const Arena& arena, Node node, std::string id, Member old);
 
   const Node& node() const { return node_; }
   const Member& old() const { return old_; }  // id "": made by default.
@@ -71,7 +70,8 @@ class Newcomer {
   Node node_{};
   std::string id_{};
   Member old_{};
-  bool add_sent_ = false;  // Only ever after the old member was seen to be gone.
+  std::string old_adder_{};  // The fault that had added the old member, if one had.
+  bool add_sent_ = false;    // Only ever after the old member was seen to be gone.
   bool add_accepted_ = false;
   pid_t stopped_pid_ = 0;  // The node's last process when the add request was sent.
 };

@@ -17,6 +17,8 @@ constexpr Nanos next_try = std::chrono::milliseconds(20);
 constexpr Nanos doubt =
     std::chrono::milliseconds(200);  // Then members that differ are asked again.
 constexpr auto settling_patience = std::chrono::seconds(10);
+// A leader may be slow to notice that a member is back: hashicorp/raft backs off for up to 10 s.
+constexpr auto reconnect_patience = std::chrono::seconds(15);
 constexpr Nanos certainty = std::chrono::seconds(1);
 constexpr auto standstill = std::chrono::seconds(2);
 constexpr Nanos state_poll = std::chrono::milliseconds(50);
@@ -56,7 +58,22 @@ bool StateWatch::compares_under_load() const {
 
 void StateWatch::expect_recovery(const std::string& node) {
   const std::lock_guard lock(mutex_);
+  healed_[node] = Clock::now();
   recovering_[node] = Clock::now() + recovery_window;
+}
+
+// Whether a member is behind that may not have heard from the others since its fault.
+bool StateWatch::awaits_laggard(const Round& round) {
+  std::int64_t highest = 0;
+  for (const Asked& asked : round)
+    if (asked.state.error.empty()) highest = std::max(highest, asked.state.revision);
+  const std::lock_guard lock(mutex_);
+  return std::ranges::any_of(round, [&](const Asked& asked) {
+    const auto healed = healed_.find(asked.node.name);
+    return asked.state.error.empty() &&
+           (asked.state.revision < highest || !system_->numbers_states()) &&
+           healed != healed_.end() && Clock::now() < healed->second + reconnect_patience;
+  });
 }
 
 bool StateWatch::awaits_recovery() {
@@ -194,7 +211,8 @@ std::vector<std::string> StateWatch::compare_settled(const std::function<bool()>
   Round round = ask_all();
   // Who is behind comes nearer: members that stand still where they are will not meet.
   Deadline moved = Clock::now();
-  while (!agree(round) && Clock::now() < std::min(deadline, moved + standstill)) {
+  while (!agree(round) &&
+         (Clock::now() < std::min(deadline, moved + standstill) || awaits_laggard(round))) {
     if (!sleep_for(doubt, stop)) return {"the members were not compared: interrupted"};
     Round next = ask_all();
     if (!stands_still(round, next)) moved = Clock::now();

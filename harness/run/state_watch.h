@@ -69,6 +69,7 @@ class StateWatch {
   MemberState query(const Node& node, std::int64_t revision) const;
   MemberState ask(const Node& node, std::int64_t revision);
   Round ask_all();
+  bool awaits_laggard(const Round& round);
   void write(const Asked& asked, bool settled);
 
   Cluster& cluster_;
@@ -76,7 +77,8 @@ class StateWatch {
   const std::function<Nanos()> now_;
   const OnDoubt on_doubt_;
   const LoadPause pause_;
-  std::mutex mutex_;                            // Guards recovering_.
+  std::mutex mutex_;                            // Guards the next two.
+  std::map<std::string, Deadline> healed_;      // When the last fault on each node ended.
   std::map<std::string, Deadline> recovering_;  // Until when each node is waited for.
   std::vector<SeenState> answers_;              // Of the comparison that goes on.
   std::optional<Nanos> quickest_;               // Of these.

@@ -229,7 +229,7 @@ class Membership final : public Fault {
     for (const Node& other : arena.cluster.nodes()) {
       const Member* member = member_on(*members, other.name);
       if (member == nullptr || other.id == node_.id) continue;
-      leaving_.emplace_back(other, order.id, *member);
+      leaving_.emplace_back(arena, other, order.id, *member);
       others.push_back(other);
     }
     std::vector<std::jthread> askers;

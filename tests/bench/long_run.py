@@ -24,12 +24,15 @@ class Peaks:
     node_data: int = 0
 
 
-def family(pid: int) -> Iterator[int]:
-    yield pid
-    for task in Path(f"/proc/{pid}/task").glob("*"):
+def family(first: int) -> list[int]:
+    parents = {}
+    for stat in Path("/proc").glob("[0-9]*/stat"):
         with suppress(OSError):
-            for child in (task / "children").read_text().split():
-                yield from family(int(child))
+            parents[int(stat.parent.name)] = int(stat.read_text().rsplit(")", 1)[1].split()[1])
+    found = [first]
+    for pid in found:
+        found.extend(child for child, parent in parents.items() if parent == pid)
+    return found
 
 
 def sample(pid: int, peaks: Peaks) -> None:

@@ -73,6 +73,19 @@ TEST_F(Members, OneThatIsBehindGetsTimeToCatchUp) {
   EXPECT_EQ(verdict()->outcome, Outcome::valid);
 }
 
+TEST_F(Members, OneThatTheLeaderFindsLateAfterItsRestartIsNotAccused) {
+  watch_.stop();
+  for (const Node& node : cluster_.nodes()) system_.hold(node.name, 7, "a");
+  system_.hold("n2", 1, "empty");
+  watch_.expect_recovery("n2");
+  const std::jthread late([&] {
+    std::this_thread::sleep_for(seconds(5));  // Members that stand still get 4 s.
+    system_.hold("n2", 7, "a");
+  });
+  EXPECT_TRUE(watch_.compare_settled([] { return true; }, {}).empty());
+  EXPECT_EQ(verdict()->outcome, Outcome::valid);
+}
+
 TEST_F(Members, ThatStayApartThoughEachCaughtUpAreDifferent) {
   system_.hold("n1", 7, "a");
   system_.hold("n2", 7, "a");

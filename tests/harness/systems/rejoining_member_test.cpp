@@ -5,6 +5,7 @@
 #include <fstream>
 
 #include "harness/nemesis.h"
+#include "nemesis/members.h"
 #include "nemesis/schedule/plan.h"
 #include "tests/support/loopback_cluster.h"
 #include "tests/support/sleepers.h"
@@ -110,6 +111,18 @@ TEST_F(RejoiningMember, EachChangeIsSeenAndWipesTheNodeOnce) {
 TEST_F(RejoiningMember, AShrinkReportsRemovalsAfterTheMembersAreBack) {
   EXPECT_EQ(run("membership", "shrink", "n1"), "3 members; some had been removed");
   EXPECT_EQ(heal_code_, "members-removed");
+}
+
+// Two faults saw it gone, as two shrinks do, and the other one was quicker.
+TEST_F(RejoiningMember, OneThatAnotherFaultAddedAgainIsStarted) {
+  Newcomer quick(arena_, cluster_.node("n2"), "quick", soon());
+  Newcomer slow(arena_, cluster_.node("n2"), "slow", soon());
+  slow.remove(arena_, soon());
+  quick.join(arena_, false, soon());
+  ASSERT_NE(cluster_.status(cluster_.node("n2")).life, Life::running);
+  slow.join(arena_, false, Clock::now() + std::chrono::seconds(2));
+  EXPECT_EQ(cluster_.status(cluster_.node("n2")).life, Life::running);
+  EXPECT_EQ(system_.joins, 1);
 }
 
 // The listed member could be the old one, which must not forget its votes.
