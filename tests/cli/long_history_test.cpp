@@ -136,7 +136,7 @@ std::string comparable(Results results) {
   return results_to_json(results);
 }
 
-void expect_same(Results streamed, const Results& whole) {
+void expect_same(const Results& streamed, const Results& whole) {
   for (const auto member : {&Performance::p50, &Performance::p95, &Performance::p99,
                             &Performance::p99_quiet, &Performance::p99_fault})
     expect_rounded(streamed.performance.*member, whole.performance.*member);
