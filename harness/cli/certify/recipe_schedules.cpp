@@ -12,18 +12,31 @@ class FaultChain {
  public:
   FaultChain& then(const std::string& delay, const std::string& fault, const std::string& target,
                    const std::vector<std::string>& lines) {
-    const std::string start = steps_ == 0 ? R"(at = "1s")"
-                                          : R"(on = { healed = "step-)" + std::to_string(steps_) +
-                                                R"(", delay = ")" + delay + "\" }";
-    text_ += "[[fault]]\nid = \"step-" + std::to_string(++steps_) + "\"\nfault = \"" + fault +
-             "\"\ntarget = \"" + target + "\"\n" + start + "\n" + join(lines, "\n") + "\n\n";
+    add(last_ == 0 ? R"(at = "1s")" : after("healed", delay), fault, target, lines);
+    last_ = steps_;
+    return *this;
+  }
+  // Starts while the last fault of the chain is in force; the chain does not wait for it.
+  FaultChain& meanwhile(const std::string& delay, const std::string& fault,
+                        const std::string& target, const std::vector<std::string>& lines) {
+    add(after("applied", delay), fault, target, lines);
     return *this;
   }
   const std::string& text() const { return text_; }
 
  private:
+  std::string after(const std::string& event, const std::string& delay) const {
+    return "on = { " + event + R"( = "step-)" + std::to_string(last_) + R"(", delay = ")" + delay +
+           "\" }";
+  }
+  void add(const std::string& start, const std::string& fault, const std::string& target,
+           const std::vector<std::string>& lines) {
+    text_ += "[[fault]]\nid = \"step-" + std::to_string(++steps_) + "\"\nfault = \"" + fault +
+             "\"\ntarget = \"" + target + "\"\n" + start + "\n" + join(lines, "\n") + "\n\n";
+  }
+
   std::string text_;
-  int steps_ = 0;
+  int steps_ = 0, last_ = 0;
 };
 
 constexpr const char* until_writes_succeed = R"(until = { ack = "write", count = 100 })";
@@ -76,9 +89,11 @@ std::string new_member_schedule(int nodes) {
   for (int node = nodes; node > nodes - (nodes - 1) / 2; --node)
     minority.push_back("n" + std::to_string(node));
   FaultChain chain;
-  for (int round = 0; round < 6; ++round)
-    chain.then("5s", "elect", "n1", {R"(lasts = "1s")"})
-        .then("200ms", "membership", "n2", {R"(kind = "replace")", R"(lasts = "100ms")"})
+  // The leader is removed, so that n1's term begins without the member that it will need.
+  for (int round = 0; round < 5; ++round)
+    chain.then("5s", "elect", "n2", {R"(lasts = "1s")"})
+        .then("200ms", "membership", "n2", {R"(kind = "remove")", R"(lasts = "3s")"})
+        .meanwhile("500ms", "elect", "n1", {R"(lasts = "1s")"})
         // Longer than the liveness check waits.
         .then("2s", "partition", join(minority, "+"), {R"(lasts = "62s")", until_writes_succeed});
   return chain.text();

@@ -12,7 +12,7 @@ std::string minority_schedule(int nodes);
 std::string leading_minority_schedule(int nodes);
 // One node after the other loses power, and keeps some sectors of what it had not fsynced.
 std::string torn_writes_schedule(int nodes);
-// A member is replaced, and then the same leader has no majority without the new one.
+// A member is added, and then the same leader has no majority without it.
 std::string new_member_schedule(int nodes);
 
 }  // namespace clew
