@@ -112,10 +112,9 @@ const std::vector<Bug> bugs{{},
                             {plant_repeated_revision, "revisions", "revision-twice"},
                             {plant_outage, "progress", ""}};
 
-void expect_rounded(Nanos& rounded, Nanos exact) {
+void expect_rounded(Nanos rounded, Nanos exact) {
   EXPECT_GE(rounded, exact);
   EXPECT_LE(rounded.count(), exact.count() + exact.count() / 100);
-  rounded = exact;
 }
 
 // Without times of checking, and without what a long history explains from fewer keys.
@@ -136,10 +135,12 @@ std::string comparable(Results results) {
   return results_to_json(results);
 }
 
-void expect_same(const Results& streamed, const Results& whole) {
+void expect_same(Results streamed, const Results& whole) {
   for (const auto member : {&Performance::p50, &Performance::p95, &Performance::p99,
-                            &Performance::p99_quiet, &Performance::p99_fault})
+                            &Performance::p99_quiet, &Performance::p99_fault}) {
     expect_rounded(streamed.performance.*member, whole.performance.*member);
+    streamed.performance.*member = whole.performance.*member;
+  }
   const auto binned = [](const Results& results) {
     std::uint64_t sum = 0;
     for (const TimeBin& bin : results.performance.bins) sum += bin.ops.total();
@@ -147,7 +148,7 @@ void expect_same(const Results& streamed, const Results& whole) {
   };
   EXPECT_EQ(binned(streamed), binned(whole));
   EXPECT_LE(streamed.performance.bins.size(), 120U);
-  EXPECT_EQ(comparable(streamed), comparable(whole));
+  EXPECT_EQ(comparable(std::move(streamed)), comparable(whole));
 }
 
 class LongHistory : public ::testing::Test {
