@@ -11,6 +11,7 @@
 #include "harness/error.h"
 #include "harness/store/atomic_file.h"
 #include "harness/store/ordered_events.h"
+#include "harness/util/heap.h"
 #include "harness/util/memory_guard.h"
 #include "reports/reporter.h"
 #include "reports/results/recording.h"
@@ -89,8 +90,11 @@ int deliver(const Results& results, const RunDir& dir, const Voice& voice) {
   int code = results.exit_code;
   // Its reports need another pass over the history, for which the verdict need not wait.
   const bool is_long = history_text_bytes(dir.file("history.jsonl")) >= long_history_bytes;
-  if (is_long) print_results(results, dir.path(), voice);
-  if (is_long && !voice.quiet) std::fputs("clew: writing the reports\n", stderr);
+  if (is_long) {
+    print_results(results, dir.path(), voice);
+    if (!voice.quiet) std::fputs("clew: writing the reports\n", stderr);
+    trim_heap();
+  }
   try {
     write_reports(dir, results, voice.report_max_mb * 1'000'000);
   } catch (const EnvironmentError& e) {

@@ -24,6 +24,7 @@
 #include "harness/ssh/ssh_cluster.h"
 #include "harness/store/atomic_file.h"
 #include "harness/systems/existing_cluster.h"
+#include "harness/util/heap.h"
 #include "nemesis/schedule/plan.h"
 #include "nemesis/schedule/schedule_file.h"
 #include "reports/results/gates.h"
@@ -229,6 +230,7 @@ int test_run(const TestArguments& test, const Voice& voice, System& system, cons
                   !(info.expects_promised && info.promise.weaker()), capture, logs);
   Recorded recorded;
   {
+    const LeanHeap heap;
     const auto cluster = make_cluster(test, dir, spec.seed, spec.schedule, display, capture);
     if (test.over_ssh && test.schedule.empty()) {  // Only now is it known what they can do.
       give_up_impossible_parameters(spec.schedule, *cluster, system);

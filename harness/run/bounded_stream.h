@@ -12,6 +12,6 @@ namespace clew {
 // `keys` new keys, and keeps the first and the last two. It ignores the operations on older keys,
 // which the check of the whole history covers; its outcome is then unknown at best.
 std::unique_ptr<Stream> with_bounded_keys(std::function<std::unique_ptr<Stream>()> make,
-                                          std::size_t keys = 8192);
+                                          std::size_t keys = 2048);
 
 }  // namespace clew

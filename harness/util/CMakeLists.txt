@@ -3,6 +3,7 @@ clew_library(clew_util HOT
     cgroup_memory.cpp
     check.cpp
     excerpt.cpp
+    heap.cpp
     huge_pages.cpp
     memory_guard.cpp
     nearest.cpp

@@ -172,6 +172,7 @@ class Etcd final : public System,
                  "--initial-cluster=" + members,
                  std::string("--initial-cluster-state=") + (joins.empty() ? "new" : "existing"),
                  "--initial-cluster-token=clew",
+                 "--max-wals=2",  // The usual five of 64 MB would fill a node's tmpfs.
                  "--heartbeat-interval=" + std::to_string(heartbeat_.count()),
                  "--election-timeout=" + std::to_string(election_.count()), "--logger=zap",
                  "--log-outputs=stderr"}};
