@@ -7,6 +7,8 @@
 #include <unordered_set>
 #include <vector>
 
+#include "harness/key_kinds.h"
+
 namespace clew {
 namespace {
 
@@ -81,14 +83,21 @@ class BoundedStream final : public Stream {
   struct Generation {
     std::unique_ptr<Stream> stream{};
     std::unordered_set<std::string> keys{};
+    std::size_t weight = 0;
   };
+
+  // The streams remember most operations on a directory, and next to nothing of a register.
+  static std::size_t weight_of(const std::string& key) {
+    return kind_of_key(key) == KeyKind::directory ? 16 : 1;
+  }
 
   Stream* stream_of(const std::string& key) {
     for (const Generation& each : generations_)
       if (each.keys.contains(key)) return each.stream.get();
     if (dropped_.may_contain(key)) return nullptr;
-    if (generations_.back().keys.size() >= keys_) start_generation();
+    if (generations_.back().weight >= keys_) start_generation();
     generations_.back().keys.insert(key);
+    generations_.back().weight += weight_of(key);
     return generations_.back().stream.get();
   }
 

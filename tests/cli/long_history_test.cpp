@@ -8,6 +8,8 @@
 #include "checkers/formats/export.h"
 #include "checkers/formats/import.h"
 #include "checkers/linearizability/merged_verdict.h"
+#include "checkers/linearizable.h"
+#include "checkers/models/cas_register.h"
 #include "harness/analysis/analysis.h"
 #include "harness/analysis/long_run.h"
 #include "harness/analysis/run_evidence.h"
@@ -428,6 +430,22 @@ TEST(BoundedStream, ADroppedKeyThatComesBackIsNoViolationAndAKeptOneStillIs) {
     return is_ok(op, "read") && op.key == "k2";
   }).value = -7;
   EXPECT_EQ(live(simulated.ops)->outcome(), Outcome::invalid);
+}
+
+TEST(BoundedStream, KeepsFewerDirectoriesThanRegisters) {
+  const auto streams_for = [](const std::string& prefix) {
+    int made = 0;
+    const auto make = [&made] {
+      ++made;
+      return linearizable<CasRegister>()->stream();
+    };
+    const auto stream = with_bounded_keys(make, 64);
+    for (int i = 0; i < 64; ++i)
+      stream->feed({.process = i, .f = "read", .key = prefix + std::to_string(i)});
+    return made;
+  };
+  EXPECT_EQ(streams_for("k"), 1);
+  EXPECT_EQ(streams_for("dir"), 16);
 }
 
 }  // namespace
