@@ -9,7 +9,7 @@
 namespace clew {
 namespace {
 
-constexpr std::size_t most_words = 200;
+constexpr std::size_t most_words = 200, most_panics = 1000;
 
 // The words around the alarm: a line of a log may be long.
 std::string around(std::string_view text, std::size_t at) {
@@ -17,16 +17,20 @@ std::string around(std::string_view text, std::size_t at) {
   return std::string(text.substr(from, most_words));
 }
 
+bool is_during_change(Nanos time, const std::string& node, const std::vector<FaultRecord>& faults) {
+  constexpr Nanos log_lag = std::chrono::seconds(1);
+  return std::ranges::any_of(faults, [&](const FaultRecord& fault) {
+    return fault.due <= time && time - log_lag <= fault.healed &&
+           effects_of(fault).changes_membership && may_end_server(fault, node);
+  });
+}
+
 // The new member on that node has no part in what the removed one did.
 bool panicked_as_member(const std::string& node, const std::vector<FaultRecord>& faults,
                         const AlarmTimes& times) {
-  constexpr Nanos log_lag = std::chrono::seconds(1);
   const auto found = times.find(node);
   return found != times.end() && std::ranges::any_of(found->second, [&](Nanos time) {
-           return std::ranges::none_of(faults, [&](const FaultRecord& fault) {
-             return effects_of(fault).changes_membership && may_end_server(fault, node) &&
-                    fault.due <= time && time - log_lag <= fault.healed;
-           });
+           return !is_during_change(time, node, faults);
          });
 }
 
@@ -55,6 +59,8 @@ void ServerHealth::hear(const std::string& node, std::string_view text, Nanos ti
     heard.last_words = around(text, at);
     heard.first_error = std::min(heard.first_error, time);
     if (++heard.times == 1) heard.words = heard.last_words;
+    if (time == never && !alarms_[i].of_data && panics_[node].size() < most_panics)
+      panics_[node].push_back({i, heard.last_words});
     return;
   }
 }
@@ -66,17 +72,39 @@ void ServerHealth::see(const ClientEvent& event) {
 
 void ServerHealth::hear(const History& history) { Scans({}, {this}).see_all(history); }
 
+std::optional<ServerHealth::Heard> ServerHealth::heard_as_member(
+    std::size_t alarm, const std::string& node, const std::vector<FaultRecord>& faults,
+    const AlarmTimes& times) const {
+  const auto lines = panics_.find(node);
+  const auto at = times.find(node);
+  if (lines == panics_.end() || at == times.end() || lines->second.size() != at->second.size())
+    return std::nullopt;
+  Heard heard;
+  for (std::size_t i = 0; i < at->second.size(); ++i) {
+    if (lines->second[i].alarm != alarm || is_during_change(at->second[i], node, faults)) continue;
+    if (++heard.times > 1) continue;
+    heard.words = lines->second[i].words;
+    heard.first_error = at->second[i];
+  }
+  return heard;
+}
+
 Verdict ServerHealth::verdict(
     const std::vector<FaultRecord>& faults, const AlarmTimes& times,
     const std::function<Nanos(const std::string&, const std::string&)>& logged_at) const {
   Verdict verdict{.checker = "server-health", .reason = "no server called itself broken"};
   std::string findings, doubts, explained;
-  for (const auto& [who, heard] : heard_) {
+  for (const auto& [who, all] : heard_) {
     const Alarm& alarm = alarms_[who.first];
     const FaultRecord* reason = reason_for(alarm, who.second, faults, times);
     // The first may be the one that its removal explains.
-    const bool quotes_last =
+    const bool partly_explained =
         reason == nullptr && reason_for(alarm, who.second, faults, {}) != nullptr;
+    const std::optional<Heard> rest =
+        partly_explained ? heard_as_member(who.first, who.second, faults, times) : std::nullopt;
+    if (rest && rest->times == 0) continue;  // Another alarm has the panic that counts.
+    const Heard& heard = rest ? *rest : all;
+    const bool quotes_last = partly_explained && !rest;
     const std::string said = who.second + " reported '" +
                              (quotes_last ? heard.last_words : heard.words) + "'" +
                              (heard.times > 1 ? ", " + std::to_string(heard.times) + " times" : "");
@@ -89,7 +117,7 @@ Verdict ServerHealth::verdict(
     // A panic has no timestamp in the log, so the run recorded one.
     if (const auto panics = times.find(who.second);
         !alarm.of_data && panics != times.end() && !panics->second.empty()) {
-      at = std::min(at, quotes_last ? panics->second.back() : panics->second.front());
+      if (!rest) at = std::min(at, quotes_last ? panics->second.back() : panics->second.front());
     } else if (logged_at) {
       at = std::min(at, logged_at(who.second, heard.words));
     }

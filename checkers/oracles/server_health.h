@@ -2,6 +2,7 @@
 
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -42,7 +43,18 @@ class ServerHealth final : public EventScan {
     std::string last_words{};
     Nanos first_error = never;  // When a client first got it.
   };
+  struct Panic {
+    std::size_t alarm = 0;
+    std::string words{};
+  };
+  // What the node said outside its membership changes, and when. Nothing if `times` does not have
+  // one time for each of its panics, so that they cannot be told apart.
+  std::optional<Heard> heard_as_member(std::size_t alarm, const std::string& node,
+                                       const std::vector<FaultRecord>& faults,
+                                       const AlarmTimes& times) const;
+
   std::vector<Alarm> alarms_;
+  std::map<std::string, std::vector<Panic>> panics_{};            // The first in each node's log.
   std::map<std::pair<std::size_t, std::string>, Heard> heard_{};  // By alarm and node.
 };
 

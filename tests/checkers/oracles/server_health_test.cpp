@@ -72,6 +72,25 @@ TEST(ServerHealth, ARemovalExcusesNoPanicBeforeOrLongAfterIt) {
             std::string::npos);
 }
 
+TEST(ServerHealth, OfSeveralPanicsTheOneThatNoRemovalExplainsIsQuoted) {
+  using std::chrono::seconds;
+  ServerHealth health = listening();
+  std::vector<FaultRecord> removals;
+  for (const int at : {10, 30}) {
+    FaultRecord& removal = removals.emplace_back(disk("remove", "n1"));
+    removal.fault = "membership";
+    removal.due = removal.applied = seconds(at);
+    removal.healed = seconds(at + 2);
+  }
+  for (const char* line : {"panic: removed", "panic: tx closed", "panic: removed"})
+    health.hear("n1", line);
+  const Verdict verdict =
+      health.verdict(removals, {{"n1", {seconds(11), seconds(20), seconds(31)}}});
+  EXPECT_EQ(verdict.outcome, Outcome::invalid);
+  EXPECT_TRUE(verdict.reason.ends_with("n1 reported 'panic: tx closed'")) << verdict.reason;
+  EXPECT_EQ(verdict.onset.value_or(Onset{}).first_symptom, seconds(20));
+}
+
 TEST(ServerHealth, AMemberThatWasRemovedMayEndItself) {
   ServerHealth health = listening();
   health.hear("n1", "panic: failed to find local ID in cluster members");
