@@ -5,6 +5,7 @@ clew_library(clew_workloads PLUGINS
     families.cpp
     fit.cpp
     mixed_load.cpp
+    query_load.cpp
     register.cpp
     register_load.cpp
   LATER

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "harness/key_kinds.h"
+#include "workloads/query_load.h"
 
 namespace clew {
 namespace {
@@ -14,8 +15,10 @@ constexpr int operations_per_directory = 60, most_unsettled = 8;
 constexpr std::size_t directories_kept = 256, unread_kept = 32, puts_kept = 64;
 constexpr double revisit_share = 0.3;
 constexpr Nanos longest_lease = 10s;  // After its directory is retired.
-constexpr Nanos least_patience = 250ms, longest_watch = 600ms, watch_gap = 150ms;
+constexpr Nanos least_patience = 250ms, longest_watch = 600ms, watch_gap = 80ms;
+constexpr Nanos slow_gap = 40ms;        // Between two writes to the slow directory.
 constexpr Nanos watch_gap_of_one = 8s;  // A watch occupies its client: few clients make few.
+constexpr Nanos slow_gap_of_one = 2s;
 // Compaction rests for a part of each minute, so that nodes also restart with a long history.
 constexpr Nanos compaction_gap = 1500ms, rest_from = 20s, rest_until = 45s;
 
@@ -28,12 +31,6 @@ std::int64_t directory_number(const std::string& name) {
 }
 
 std::string any_key(Rng& rng) { return Directory::key_name(rng.below(Directory::keys)); }
-
-Value::Object any_bounds(Rng& rng) {
-  const std::size_t from = rng.below(Directory::keys);
-  const std::size_t to = from + 1 + rng.below(Directory::keys - from);
-  return {{"from", Directory::key_name(from)}, {"to", Directory::key_name(to)}};
-}
 
 bool writes_directory(const std::string& f) {
   return f != "get" && f != "range" && f != "scan" && f != "transact-read" && !concerns_the_past(f);
@@ -75,7 +72,9 @@ Next DirectoryLoad::next(const Context& context) {
   Op op = choose(context);
   Nanos& patience = patience_[context.worker] = Nanos::max();
   if (op.f == "watch-from")
-    patience = Nanos(context.rng.between(least_patience.count(), longest_watch.count()));
+    patience = stalled_.contains(context.node)
+                   ? 2 * longest_watch
+                   : Nanos(context.rng.between(least_patience.count(), longest_watch.count()));
   if (writes_directory(op.f) || op.f == "compact") patience = std::max(least_patience, 8 * usual_);
   const auto known = directories_.find(directory_number(op.key));
   if (known != directories_.end() && writes_directory(op.f)) ++known->second.unsettled;
@@ -86,14 +85,18 @@ Op DirectoryLoad::choose(const Context& context) {
   if (auto op = compaction(context)) return *op;
   if (auto op = watch(context)) return *op;
   if (auto op = revisit(context)) return *op;
-  std::int64_t& number = in_use_.at(context.rng.below(in_use_.size()));
+  const bool slowly = has("watches") && context.now >= next_slow_write_;
+  std::int64_t& number =
+      slowly ? in_use_.back() : in_use_.at(context.rng.below(in_use_.size() - 1));
   if (const Known& old = directories_.at(number);
       old.operations >= operations_per_directory || old.unsettled >= most_unsettled)
     retire(number, context);
   Known& directory = directories_.at(number);
   ++directory.operations;
   std::optional<Op> op;
-  while (!op) op = draw(directory, context.rng);
+  while (!op || (slowly && !writes_directory(op->f))) op = draw(directory, context.rng);
+  if (slowly)
+    next_slow_write_ = context.now + std::max(slow_gap, slow_gap_of_one / context.workers);
   op->key = directory.name;
   return *op;
 }
@@ -118,20 +121,27 @@ std::optional<Op> DirectoryLoad::compaction(const Context& context) {
             .value = Value::object({{"revision", revision}, {"at-delete", at_delete}})};
 }
 
-// Resumes where the last watch of a directory ended, on whichever node's turn it is.
+// Resumes where the last watch of a directory ended, on whichever node's turn it is. Most watch the
+// slow directory, where a later event shows that earlier ones are missing. A node whose last watch
+// got no event may be about to catch up: its watches start earlier, and last longer.
 std::optional<Op> DirectoryLoad::watch(const Context& context) {
-  if (!has("watches") || (context.now < next_watch_ && !watch_next_)) return std::nullopt;
+  Nanos& next_watch = next_watch_[std::string(context.node)];
+  if (!has("watches") || (context.now < next_watch && !watch_next_)) return std::nullopt;
   const auto compacted = std::exchange(watch_next_, std::nullopt);
-  const std::int64_t number = compacted.value_or(opened_ - context.rng.between(1, 4));
+  const bool stalled = stalled_.contains(context.node);
+  const std::int64_t number = compacted.value_or(
+      stalled || context.rng.chance(0.6) ? in_use_.back() : opened_ - context.rng.between(1, 4));
   const auto known = directories_.find(number);
   if (known == directories_.end()) return std::nullopt;
   const Known& directory = known->second;
   std::optional<std::int64_t> from = readable_revision(directory, context.rng);
   if (!from) return std::nullopt;
   const bool in_use = std::ranges::find(in_use_, number) != in_use_.end();
-  if (directory.resume > compacted_ && (in_use || directory.resume <= directory.revisions.back()))
+  if (!stalled && directory.resume > compacted_ &&
+      (in_use || directory.resume <= directory.revisions.back()))
     from = directory.resume;
-  next_watch_ = context.now + std::max(watch_gap, watch_gap_of_one / context.workers);
+  next_watch = context.now +
+               std::ssize(next_watch_) * std::max(watch_gap, watch_gap_of_one / context.workers);
   return Op{.f = "watch-from", .key = directory.name, .value = compacted ? compacted_ : *from};
 }
 
@@ -164,11 +174,12 @@ std::optional<Op> DirectoryLoad::revisit(const Context& context) {
 
 // Nothing if the draw falls on a family that is left out.
 std::optional<Op> DirectoryLoad::draw(Known& directory, Rng& rng) {
-  constexpr std::array<std::string_view, 20> wheel{
+  constexpr std::array<std::string_view, 22> wheel{
       "get",           "put",          "put",          "put",          "put",
       "deletes",       "deletes",      "ranges",       "ranges",       "scans",
       "range-deletes", "transactions", "transactions", "transactions", "transactions",
-      "transactions",  "leases",       "leases",       "leases",       "old-revisions"};
+      "transactions",  "leases",       "leases",       "leases",       "old-revisions",
+      "queries",       "queries"};
   const std::string_view drawn = wheel.at(rng.below(wheel.size()));
   if (drawn == "get") return Op{.f = "get", .value = any_key(rng)};
   if (drawn == "put") return Op{.f = "put", .value = Value::List{any_key(rng), ++last_value_}};
@@ -179,6 +190,7 @@ std::optional<Op> DirectoryLoad::draw(Known& directory, Rng& rng) {
     return Op{.f = "delete-range", .value = Value::object(any_bounds(rng))};
   if (drawn == "transactions") return transaction(directory, rng.chance(0.5), rng);
   if (drawn == "leases") return lease_operation(directory, rng);
+  if (drawn == "queries") return Op{.f = "query", .value = any_query(directory.revisions, rng)};
   if (drawn == "scans") {
     Value::Object bounds = any_bounds(rng);
     bounds.emplace_back("limit", rng.between(0, 3));
@@ -244,6 +256,12 @@ void DirectoryLoad::update(const Op& invocation, const Op& completion) {
     usual_ += (completion.time - invocation.time - usual_) / (ok ? 16 : 512);
   if (invocation.f == "revoke-lease" && completion.kind != Kind::fail)
     read_everywhere(invocation.key);
+  if (invocation.f == "watch-from") {
+    if (ok)
+      stalled_.erase(invocation.node);
+    else
+      stalled_.insert(invocation.node);
+  }
   if (invocation.f == "compact") {
     if (completion.error == left_out_known_bug) {
       compacts_at_deletes_ = false;

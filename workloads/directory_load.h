@@ -5,6 +5,7 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -14,7 +15,8 @@
 
 namespace clew {
 
-// Operations on directories (checkers/models/directory.h). Two are in use at a time. One is retired
+// Operations on directories (checkers/models/directory.h). Two are in use at a time, and a slow one
+// that outlasts a watch. One is retired
 // after a few dozen operations, or a few writes without a response, which keeps the search small.
 // Retired ones are read through every node, also at old revisions, and lose their leases seconds
 // later, when restarts and snapshots have come between.
@@ -62,13 +64,15 @@ class DirectoryLoad final : public Generator {
 
   Families chosen_;
   std::map<std::int64_t, Known> directories_;  // The latest ones, by number.
-  std::array<std::int64_t, 2> in_use_{};
+  std::array<std::int64_t, 3> in_use_{};       // The last is the slow one.
   std::int64_t opened_ = 0, last_value_ = 0;
   std::map<std::string, std::deque<std::string>, std::less<>> unread_;  // By node.
   std::multimap<Nanos, Revocation> revocations_;                        // By when they are due.
   std::map<int, Nanos> patience_;                                       // By worker.
   Nanos usual_{};                                                       // Latency of a write.
-  Nanos next_compaction_{}, next_watch_{};
+  Nanos next_compaction_{}, next_slow_write_{};
+  std::map<std::string, Nanos> next_watch_;     // By node.
+  std::set<std::string, std::less<>> stalled_;  // Nodes whose last watch failed.
   std::int64_t compacted_ = 0, compactions_ = 0;
   // Where to compact: revisions that hold only a put, and a delete with its directory.
   std::deque<std::int64_t> puts_;

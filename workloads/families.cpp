@@ -33,6 +33,7 @@ std::span<const Family> families() {
        {"grant-lease", "write-leased", "revoke-lease"},
        {writes("grant-lease"), writes("write-leased"), writes("revoke-lease")}},
       {"old-revisions", "reads at old revisions", {"range-at"}, {{.name = "range-at"}}},
+      {"queries", "sorted, filtered and counted reads", {"query"}, {{.name = "query"}}},
       {"watches", "watches", {"watch-from"}, {{.name = "watch-from"}}},
       {"compaction", "compaction by clients", {"compact"}, {{.name = "compact"}}},
   };

@@ -6,6 +6,7 @@
 #include <set>
 #include <unordered_map>
 
+#include "checkers/directories/query.h"
 #include "checkers/models/arguments.h"
 #include "checkers/models/directory.h"
 #include "harness/key_kinds.h"
@@ -46,7 +47,14 @@ class KeyFacts {
   void unchanged(std::int64_t after, std::int64_t until, const Source& watch) {
     if (after < until && !is_quiet(after, until)) quiet_.push_back({after, until, watch});
   }
-  std::size_t size() const { return facts_.size() + quiet_.size() + possible_.size(); }
+  // A read at `until` says that the key was created at `from`.
+  void exists(std::int64_t from, std::int64_t until, const Source& read) {
+    Life& life = lives_[from];
+    if (until > life.until) life = {until, read};
+  }
+  std::size_t size() const {
+    return facts_.size() + quiet_.size() + lives_.size() + possible_.size();
+  }
 
   std::optional<Contradiction> contradiction(const Values& values) const {
     if (rival_) {
@@ -58,7 +66,8 @@ class KeyFacts {
                            {first.source, rival_->second.source}};
     }
     auto found = misplaced_value(values);
-    return found ? found : missing_event(values);
+    if (!found) found = missing_event(values);
+    return found ? found : broken_life(values);
   }
 
  private:
@@ -66,6 +75,11 @@ class KeyFacts {
   struct Quiet {
     std::int64_t after = 0, until = 0;
     Source watch{};
+  };
+
+  struct Life {
+    std::int64_t until = 0;
+    Source read{};
   };
 
   bool is_quiet(std::int64_t after, std::int64_t until) const {
@@ -135,7 +149,20 @@ class KeyFacts {
     return std::nullopt;
   }
 
+  std::optional<Contradiction> broken_life(const Values& values) const {
+    for (const auto& [created, life] : lives_)
+      for (auto it = facts_.lower_bound(created - 1); it != facts_.end() && it->first <= life.until;
+           ++it)
+        if ((it->second.value == nil_atom) != (it->first < created))
+          return Contradiction{"wrong-created-revision",
+                               told(*it, values) + ", but at " + revision_text(life.until) +
+                                   " it counts as created at " + revision_text(created),
+                               {it->second.source, life.read}};
+    return std::nullopt;
+  }
+
   std::map<std::int64_t, Fact> facts_;
+  std::map<std::int64_t, Life> lives_;                  // By the revision that created the key.
   std::optional<std::pair<std::int64_t, Fact>> rival_;  // Of a revision that has another value.
   std::vector<Quiet> quiet_;
   std::set<Atom> possible_;
@@ -205,6 +232,7 @@ class DirectoryFacts {
   std::optional<Contradiction> learn(const Op& request, const Op& response) {
     if (concerns_the_past(request.f)) {
       if (response.kind != Kind::ok) return std::nullopt;
+      if (request.f == "query") return learn_query(request, response);
       const std::int64_t revision = integer_of(request, request.value, "a revision");
       return request.f == "watch-from" ? learn_events(revision, response)
                                        : learn_range({.does = Do::scan}, revision, response);
@@ -216,8 +244,33 @@ class DirectoryFacts {
       return std::nullopt;
     }
     if (input->does == Do::scan) return learn_range(*input, response.revision, response);
-    learn_outcome(*input, Directory::parse_output(*input, response, values_), response.revision);
+    const Directory::Output output = Directory::parse_output(*input, response, values_);
+    learn_outcome(*input, output, response.revision);
+    if (input->does == Do::transact)
+      learn_previous(output.succeeded ? input->then : input->otherwise, response);
     return std::nullopt;
+  }
+
+  std::optional<Contradiction> learn_query(const Op& request, const Op& response) {
+    if (const auto wrong = wrong_in_query(request, response))
+      return Contradiction{"wrong-query-result", "a query " + *wrong};
+    return learn_range(
+        {.does = Do::scan}, response.revision,
+        {.f = response.f, .key = response.key, .value = whole_directory_in(response)});
+  }
+
+  // The values that a transaction's writes have replaced.
+  void learn_previous(std::vector<Directory::Step> steps, const Op& response) {
+    const Value* previous = response.value.find("previous");
+    if (previous == nullptr || !previous->is_list()) return;
+    std::erase_if(steps, [](const Directory::Step& step) { return step.does == Do::get; });
+    const Value::List& replaced = previous->as_list();
+    if (replaced.size() != steps.size()) bad_value(response, "a previous value for each write");
+    // Deletes of absent keys alone make no revision.
+    const bool changed = std::ranges::count(steps, Do::put, &Directory::Step::does) > 0 ||
+                         !std::ranges::all_of(replaced, &Value::is_nil);
+    for (std::size_t i = 0; i < steps.size() && changed; ++i)
+      holds(steps[i].key, response.revision - 1, values_.intern(replaced[i]));
   }
 
   void learn_outcome(const Directory::Input& input, const Directory::Output& output,
@@ -266,6 +319,15 @@ class DirectoryFacts {
                                                             " as modified at " +
                                                             revision_text(modified)};
       holds(key, modified, value, true);
+      if (items.size() < 5 || !items[3].is_int() || !items[4].is_int()) continue;
+      const std::int64_t created = items[3].as_int(), version = items[4].as_int();
+      if (created < 1 || version < 1 || version - 1 > modified - created ||
+          (version == 1 && created != modified))
+        return Contradiction{"wrong-version", "a read has key " + Directory::key_name(key) +
+                                                  " as created at " + revision_text(created) +
+                                                  " and modified at " + revision_text(modified) +
+                                                  ", with version " + std::to_string(version)};
+      keys_[key].exists(created, modified, source_);
     }
     if (input.limit <= 0 || std::ssize(entries) < input.limit)
       for (; next < input.end; ++next) holds(next, revision, nil_atom);
@@ -280,7 +342,7 @@ class DirectoryFacts {
     known.fill(from - 1);
     std::int64_t last = from - 1;
     for (const Value& event : response.value.as_list()) {
-      if (!event.is_list() || event.as_list().size() != 3) bad_value(response, needs);
+      if (!event.is_list() || event.as_list().size() < 3) bad_value(response, needs);
       const Value::List& items = event.as_list();
       const std::int64_t revision = integer_of(response, items[0], needs);
       const std::uint8_t key = Directory::key_number(items[1]);
@@ -295,6 +357,7 @@ class DirectoryFacts {
       if (revision == known[key]) return wrong("repeated-event", " twice");
       keys_[key].unchanged(known[key], revision - 1, source_);
       holds(key, revision, values_.intern(items[2]), true);
+      if (items.size() > 3) holds(key, revision - 1, values_.intern(items[3]));
       known[key] = last = revision;
     }
     for (std::size_t key = 0; key < Directory::keys; ++key)

@@ -13,7 +13,8 @@ namespace clew {
 //
 //   range-at R     -> as range, but of revision R
 //   watch-from R   -> [[revision, key, value or nil], ...]: all changes from R to the last one
-//   listed
+//   listed; a fourth item is the value that the change replaced
+//   query          -> see query.h
 //
 // The stream remembers the latest 1,024 directories; check() all.
 std::unique_ptr<Checker> key_history();

@@ -33,7 +33,8 @@ Families supported_families(const System& system) {
 std::string toml_for(const Family& family, const RunOptions& options) {
   if (!options.system.ends_with(".toml")) return {};
   const bool external_only = family.name == "leases" || family.name == "old-revisions" ||
-                             family.name == "watches" || family.name == "compaction";
+                             family.name == "queries" || family.name == "watches" ||
+                             family.name == "compaction";
   return external_only
              ? "an external client with verbs = [..., \"" + join(family.needs, "\", \"") + "\"]"
              : "[client." + family.needs.front() + "]";

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <set>
@@ -61,6 +62,17 @@ class SimulatedStore final : public Client {
     return all;
   }
 
+  // The revision that created the key as it is at `revision`, and its writes since then.
+  std::pair<std::int64_t, std::int64_t> life_of(const std::string& key, std::int64_t revision) {
+    std::int64_t created = 0, version = 0;
+    for (const auto& [at, value] : keys_[key]) {
+      if (at > revision) break;
+      if (value.is_nil() && !has("outlives-deletes")) version = 0;
+      if (!value.is_nil() && version++ == 0) created = at;
+    }
+    return {created, has("never-counts") ? 1 : version};
+  }
+
   Value range(const Op& op) {
     const bool old = op.f == "range-at";
     const std::int64_t revision = old && !has("ignores-revision") ? op.value.as_int() : revision_;
@@ -68,14 +80,64 @@ class SimulatedStore final : public Client {
     Value::List entries;
     for (const std::string& suffix : suffixes(op)) {
       const auto [modified, value] = at(op.key + suffix, revision);
+      const auto [created, version] = life_of(op.key + suffix, revision);
       if (!value.is_nil())
-        entries.emplace_back(
-            Value::List{suffix, value, has("wrong-modified") ? revision : modified});
+        entries.emplace_back(has("wrong-modified") && !op.f.empty()
+                                 ? Value::List{suffix, value, revision}
+                                 : Value::List{suffix, value, modified, created, version});
       if (limit != nullptr && limit->as_int() > 0 && std::ssize(entries) == limit->as_int() &&
           !has("ignores-limit"))
         break;
     }
     return entries;
+  }
+
+  static bool passes(const Value& entry, const Value& test) {
+    const Value::List& parts = test.as_list();
+    const std::int64_t held = entry.is_nil() ? 0 : field_of(entry, parts[0]).as_int();
+    const std::map<std::string, bool> results{{"=", held == parts[2].as_int()},
+                                              {"!=", held != parts[2].as_int()},
+                                              {"<", held < parts[2].as_int()},
+                                              {">", held > parts[2].as_int()}};
+    return results.at(parts[1].as_text());
+  }
+  static Value field_of(const Value& entry, const Value& name) {
+    const std::map<std::string, std::size_t> places{
+        {"modified", 2}, {"created", 3}, {"version", 4}};
+    return name == Value("key") ? Value() : entry.as_list().at(places.at(name.as_text()));
+  }
+  Value::List entries_within(const std::string& prefix, const Value& bounds) {
+    return range({.key = prefix,
+                  .value =
+                      Value::object({{"from", *bounds.find("from")}, {"to", *bounds.find("to")}})})
+        .as_list();
+  }
+
+  Value query(const Op& op) {
+    const Value& condition = *op.value.find("if");
+    Value::List compared = entries_within(op.key, condition);
+    if (compared.empty()) compared.emplace_back();
+    Value::List found = entries_within(op.key, op.value);
+    const std::int64_t count = std::ssize(found), limit = op.value.find("limit")->as_int();
+    for (const Value& test : op.value.find("where")->as_list())
+      std::erase_if(found, [&](const Value& entry) { return !passes(entry, test); });
+    if (const Value& sort = *op.value.find("sort"); sort != Value("key") && !has("never-sorts"))
+      std::ranges::sort(found, {}, [&](const Value& it) { return field_of(it, sort).as_int(); });
+    if (op.value.find("descending")->as_bool()) std::ranges::reverse(found);
+    if (*op.value.find("returns") == Value("count")) found.clear();
+    const bool more = limit > 0 && std::ssize(found) > limit;
+    if (more) found.resize(static_cast<std::size_t>(limit));
+    for (Value& entry : found) {
+      Value::List items = entry.as_list();
+      if (*op.value.find("returns") == Value("keys")) items[1] = {};
+      entry = items;
+    }
+    const auto holds = [&](const Value& entry) { return passes(entry, *condition.find("each")); };
+    return Value::object({{"all", range({.key = op.key})},
+                          {"succeeded", std::ranges::all_of(compared, holds)},
+                          {"found", found},
+                          {"count", count},
+                          {"more", more}});
   }
 
   Value transact(const Op& op) {
@@ -87,16 +149,18 @@ class SimulatedStore final : public Client {
                                                     : !held.is_nil() && held != condition[2];
       succeeded = holds && (succeeded || has("last-condition"));
     }
-    Value::List gets;
+    Value::List gets, previous;
     for (const Value& each : op.value.find(succeeded ? "then" : "else")->as_list()) {
       const Value::List& step = each.as_list();
       const std::string key = op.key + step[1].as_text();
-      if (step[0] == Value("get"))
+      if (step[0] == Value("get")) {
         gets.push_back(get(key));
-      else
-        put(key, step.size() > 2 ? step[2] : Value());
+        continue;
+      }
+      previous.push_back(has("forgets-previous") ? Value() : get(key));
+      put(key, step.size() > 2 ? step[2] : Value());
     }
-    return Value::object({{"succeeded", succeeded}, {"gets", gets}});
+    return Value::object({{"succeeded", succeeded}, {"gets", gets}, {"previous", previous}});
   }
 
   Value watch(const Op& op) {
@@ -105,8 +169,10 @@ class SimulatedStore final : public Client {
     for (const std::string& suffix : suffixes(op))
       for (const auto& [revision, value] : keys_[op.key + suffix])
         if (revision >= from && !(value.is_nil() && has("drops-deletes")))
-          events.emplace(revision,
-                         Value::List{revision, suffix, has("invents-values") ? Value(-1) : value});
+          events.emplace(
+              revision,
+              Value::List{revision, suffix, has("invents-values") ? Value(-1) : value,
+                          at(op.key + suffix, revision - (has("previous-is-new") ? 0 : 1)).second});
     Value::List list;
     for (const auto& [revision, event] : events)
       list.insert(list.end(), has("repeats-events") ? 2 : 1, event);
@@ -145,6 +211,7 @@ class SimulatedStore final : public Client {
     if (op.f == "read") return get(op.key);
     if (op.f == "delete") return put(op.key, {});
     if (op.f == "range" || op.f == "scan" || op.f == "range-at") return range(op);
+    if (op.f == "query") return query(op);
     if (op.f == "transact") return transact(op);
     if (op.f == "watch-from") return watch(op);
     if (op.f.find("lease") != std::string::npos) return use_lease(op);

@@ -12,5 +12,6 @@ clew_library(clew_etcd PLUGINS
     etcd_upkeep.cpp
     etcd_versions.cpp
     etcd_auth.cpp
+    etcd_query.cpp
   USES clew_system_tools
   PRIVATE nlohmann_json::nlohmann_json)

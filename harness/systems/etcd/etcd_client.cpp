@@ -196,9 +196,14 @@ class WatchReader {
       const auto kv = event.find("kv");
       if (kv == event.end()) continue;
       const bool gone = event.value("type", "") == "DELETE";
-      events_.emplace_back(
-          Value::List{whole_number(*kv, "mod_revision"), bytes_of(*kv, "key").value_or("?"),
-                      gone ? Value() : observed_value(bytes_of(*kv, "value").value_or("?"))});
+      const auto value_of = [](const json& it) {
+        return observed_value(bytes_of(it, "value").value_or("?"));
+      };
+      Value::List items{whole_number(*kv, "mod_revision"), bytes_of(*kv, "key").value_or("?"),
+                        gone ? Value() : value_of(*kv)};
+      if (const auto before = event.find("prev_kv"); before != event.end())
+        items.push_back(value_of(*before));
+      events_.emplace_back(std::move(items));
     }
   }
   Value::List take_events() { return std::move(events_); }
@@ -468,6 +473,7 @@ Completion EtcdClient::watch(const Op& op, Deadline deadline) {
   ++range_end.back();
   json create{{"key", base64_encode(prefix)}, {"range_end", base64_encode(range_end)}};
   if (op.value.is_int()) create["start_revision"] = std::to_string(op.value.as_int());
+  if (op.f == "watch-from") create["prev_kv"] = true;
   WatchReader reader;
   const HttpResult result =
       authorized(json_post("/v3/watch", json{{"create_request", create}}.dump()), deadline,

@@ -6,6 +6,7 @@
 
 #include "harness/key_kinds.h"
 #include "harness/systems/etcd/etcd_protobuf.h"
+#include "harness/systems/etcd/etcd_query.h"
 #include "harness/systems/stored_value.h"
 
 namespace clew {
@@ -17,7 +18,9 @@ using namespace etcd_protobuf;
 namespace rpc {
 constexpr std::uint32_t key = 1, range_end = 2, limit = 3, revision = 4, serializable = 7;
 constexpr std::uint32_t put_value = 2, put_lease = 3;
-constexpr std::uint32_t kvs = 2, kv_modified = 3, kv_value = 5, deleted = 2;
+constexpr std::uint32_t kvs = 2, kv_value = 5, deleted = 2;
+constexpr std::uint32_t put_wants_previous = 4, put_previous = 2, delete_wants_previous = 3,
+                        delete_previous = 3;
 constexpr std::uint32_t compare = 1, success = 2, failure = 3, succeeded = 2, responses = 3;
 constexpr std::uint32_t op_range = 1, op_put = 2, op_delete = 3;
 constexpr std::uint32_t result = 1, target = 2, compared_key = 3, created = 5, compared_value = 7;
@@ -73,17 +76,34 @@ std::string condition_message(const std::string& prefix, const Value::List& cond
 
 std::string step_message(const std::string& prefix, const Value::List& step) {
   const std::string key = prefix + step.at(1).as_text();
+  const bool gets = step.at(0) == Value("get"), puts = step.at(0) == Value("put");
+  std::string request = puts ? put_request(key, step.at(2)) : key_request(key);
+  if (!gets)
+    protozero::pbf_writer(request).add_bool(
+        puts ? rpc::put_wants_previous : rpc::delete_wants_previous, true);
   std::string message;
-  protozero::pbf_writer out(message);
-  if (step.at(0) == Value("put"))
-    out.add_message(rpc::op_put, put_request(key, step.at(2)));
-  else
-    out.add_message(step.at(0) == Value("get") ? rpc::op_range : rpc::op_delete, key_request(key));
+  protozero::pbf_writer(message).add_message(gets   ? rpc::op_range
+                                             : puts ? rpc::op_put
+                                                    : rpc::op_delete,
+                                             request);
   return message;
 }
 
 Value value_in(std::string_view kv) {
   return observed_value(std::string(field_in(kv, rpc::kv_value)));
+}
+
+// What each write of a TxnResponse has replaced, null for an absent key.
+Value::List previous_values(std::string_view txn) {
+  Value::List values;
+  for (const std::string_view response : fields_in(txn, rpc::responses))
+    for (const auto& [op, field] : {std::pair(rpc::op_put, rpc::put_previous),
+                                    std::pair(rpc::op_delete, rpc::delete_previous)})
+      for (const std::string_view write : fields_in(response, op)) {
+        const std::vector<std::string_view> kvs = fields_in(write, field);
+        values.push_back(kvs.empty() ? Value() : value_in(kvs.front()));
+      }
+  return values;
 }
 
 bool is_answer(const GrpcResult& result, std::string_view error) {
@@ -106,7 +126,11 @@ bool logs_snapshot(const Cluster& cluster, const Node& node, std::uint64_t from)
 Value::List::iterator first_backward(Value::List& events, std::int64_t from) {
   for (auto it = events.begin(); it != events.end(); ++it) {
     const std::int64_t revision = it->as_list()[0].as_int();
-    if (revision < from || std::find(events.begin(), it, *it) != it) return it;
+    const auto is_same = [&](const Value& event) {
+      return std::equal(event.as_list().begin(), event.as_list().begin() + 2,
+                        it->as_list().begin());
+    };
+    if (revision < from || std::any_of(events.begin(), it, is_same)) return it;
     from = revision;
   }
   return events.end();
@@ -119,6 +143,7 @@ const VerbTable<EtcdDirectoryClient>& EtcdDirectoryClient::table() {
   static const VerbTable<Self> all("etcd's client", {{"range", &Self::range},
                                                      {"scan", &Self::range},
                                                      {"range-at", &Self::range},
+                                                     {"query", &Self::query},
                                                      {"delete", &Self::erase},
                                                      {"delete-range", &Self::erase},
                                                      {"transact", &Self::transact},
@@ -136,7 +161,8 @@ const std::vector<std::string>& EtcdDirectoryClient::verbs() {
 }
 
 bool EtcdDirectoryClient::only_reads(const Op& op) {
-  if (op.f != "transact") return op.f == "range" || op.f == "scan" || op.f == "range-at";
+  if (op.f != "transact")
+    return op.f == "range" || op.f == "scan" || op.f == "range-at" || op.f == "query";
   const auto gets = [&](const char* branch) {
     return std::ranges::all_of(op.value.find(branch)->as_list(), [](const Value& step) {
       return step.as_list().at(0) == Value("get");
@@ -153,16 +179,18 @@ Completion EtcdDirectoryClient::range(const Op& op, Deadline deadline) {
   out.add_bool(rpc::serializable, options_.serializable);
   const GrpcResult result = call_("/etcdserverpb.KV/Range", request, deadline);
   if (!result.ok()) return Completion::fail(result.error);
-  const std::int64_t revision = revision_in(result.message);
+  return ok_at(etcd_entries(etcd_key_of(op), result.message),
+               options_.serializable ? 0 : revision_in(result.message));
+}
+
+Completion EtcdDirectoryClient::query(const Op& op, Deadline deadline) {
   const std::string prefix = etcd_key_of(op);
-  Value::List entries;
-  for (const std::string_view kv : fields_in(result.message, rpc::kvs)) {
-    std::string_view key = field_in(kv, rpc::key);
-    if (key.starts_with(prefix)) key.remove_prefix(prefix.size());
-    entries.emplace_back(
-        Value::List{std::string(key), value_in(kv), number_in(kv, rpc::kv_modified)});
-  }
-  return ok_at(std::move(entries), options_.serializable ? 0 : revision);
+  const GrpcResult result =
+      call_("/etcdserverpb.KV/Txn", etcd_query_request(prefix, op.value, options_.serializable),
+            deadline);
+  if (!result.ok()) return Completion::fail(result.error);
+  return ok_at(etcd_query_result(prefix, op.value, result.message),
+               options_.serializable ? 0 : revision_in(result.message));
 }
 
 Completion EtcdDirectoryClient::erase(const Op& op, Deadline deadline) {
@@ -194,7 +222,8 @@ Completion EtcdDirectoryClient::transact(const Op& op, Deadline deadline) {
     }
   }
   return ok_at(Value::object({{"succeeded", number_in(result.message, rpc::succeeded) != 0},
-                              {"gets", std::move(gets)}}),
+                              {"gets", std::move(gets)},
+                              {"previous", previous_values(result.message)}}),
                revision_in(result.message));
 }
 
@@ -237,8 +266,7 @@ Completion EtcdDirectoryClient::compact(const Op& op, Deadline deadline) {
 Completion EtcdDirectoryClient::watch_from(const Op& op, Deadline deadline) {
   const auto log_begin =
       options_.avoided.watch_across_snapshot ? log_size(cluster_, node_) : std::nullopt;
-  Completion done = EtcdClient(cluster_, node_, options_)
-                        .invoke({.f = "watch", .key = op.key, .value = op.value}, deadline);
+  Completion done = EtcdClient(cluster_, node_, options_).watch(op, deadline);
   if (done.kind != Kind::ok) return done;
   const std::string prefix = etcd_key_of(op);
   Value::List events;

@@ -32,6 +32,7 @@ class EtcdDirectoryClient {
   static const VerbTable<EtcdDirectoryClient>& table();
 
   Completion range(const Op& op, Deadline deadline);
+  Completion query(const Op& op, Deadline deadline);
   Completion erase(const Op& op, Deadline deadline);
   Completion transact(const Op& op, Deadline deadline);
   Completion grant_lease(const Op& op, Deadline deadline);
