@@ -47,12 +47,13 @@ struct FaultEffects {
   bool only_cuts_links = false;   // It touches no server.
   std::optional<CutSides> cut{};  // Once it has been applied, if the cut has two sides.
   // Writes must succeed if a majority is fully connected. Its `hit` has "views" (the nodes that
-  // each node reaches), "network" and "of" (which of how many networks this is).
+  // each node reaches) and, for one of a list, "network" and "of" (which of how many it is).
   bool partial_network = false;
+  bool needs_voter = false;  // An election needs the votes of the nodes that it hit.
 
   // Clients.
-  bool clients_only = false;   // It breaks nothing of the system,
-  bool observes_only = false;  // and does not disturb the load: reports leave it out.
+  bool clients_only = false;   // It breaks nothing of the system.
+  bool observes_only = false;  // It is a check that hardly disturbs the load: reports leave it out.
   bool pauses_clients = false;
   bool writes_large_values = false;
   bool floods = false;  // It adds as much load as the machine can serve.

@@ -41,6 +41,8 @@ class Asker {
 
   // When a change was acknowledged last; another answer means that there was one since.
   virtual Nanos last_change() const = 0;
+  // Whether one was acknowledged that was requested after `time`.
+  virtual bool changed_since(Deadline /*time*/) const { return true; }
   // Whether each node that ever answered a client has done so since then.
   virtual bool all_answered_since(Nanos /*time*/) const { return true; }
 };

@@ -223,6 +223,7 @@ struct LogPatterns {
   std::string snapshot_taken{};
   std::string snapshot_installed{};  // One that another node sent.
   std::string log_truncated{};       // Uncommitted entries give way to a new leader's.
+  std::string snapshot_transfer{};   // It begins to receive one.
 };
 
 // Optional interface: systems whose servers log what happens to their replicated log.

@@ -4,6 +4,7 @@ clew_library(clew_nemesis
     members.cpp
     networks.cpp
     parameters.cpp
+    progress_wait.cpp
     repeated.cpp
     servers.cpp
     shapes.cpp

@@ -16,7 +16,7 @@ namespace {
 
 constexpr Nanos answer_patience = std::chrono::seconds(2);
 constexpr auto change_again_after = std::chrono::milliseconds(50);
-constexpr auto leaving_patience = std::chrono::seconds(1);
+constexpr auto leaving_patience = std::chrono::milliseconds(100);
 
 constexpr const char* emptied_for = "joined-as";  // In the machine's folder: the member's id.
 constexpr const char* added_by = "added-by";      // There too: the last fault that asked to add it.

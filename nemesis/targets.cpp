@@ -14,7 +14,8 @@
 namespace clew {
 namespace {
 
-constexpr auto ask_patience = std::chrono::milliseconds(250);  // A paused node never answers.
+constexpr auto ask_patience = std::chrono::milliseconds(250);   // A paused node never answers.
+constexpr auto first_patience = std::chrono::milliseconds(40);  // A majority is enough.
 constexpr auto ask_again_after = std::chrono::milliseconds(20);
 
 using Claims = std::vector<std::optional<Leadership>>;  // By place of the node.
@@ -169,7 +170,12 @@ void connect(DirectedLinks& links, const std::vector<int>& from, const std::vect
 Node find_leader(const Arena& arena, Deadline deadline) {
   auto* primary = dynamic_cast<HasPrimary*>(&arena.system);
   if (primary == nullptr) throw HarnessError("this system has no leader to aim at");
-  Candidate best;
+  const Claims quick = ask_all(arena, *primary, std::min(deadline, Clock::now() + first_patience));
+  Candidate best = best_candidate(arena, quick);
+  // A leader that was too slow to confirm it may have been paused or deposed.
+  if (best.by_majority && quick[static_cast<std::size_t>(best.node - arena.cluster.nodes().data())])
+    return *best.node;
+  best = {};
   do {
     // The last question may come too late for an answer: what was heard before still holds.
     const Candidate heard = best_candidate(arena, ask_all(arena, *primary, deadline));

@@ -15,16 +15,19 @@ namespace {
 using Names = std::vector<std::string>;
 
 constexpr std::size_t enough_asked = 20;
+// A fault may end only once the network is in force, so that a node cannot catch up in between.
+constexpr Nanos handover = std::chrono::milliseconds(500);
 
 // A network while it was in force.
 struct Stay {
   const FaultRecord* fault = nullptr;
-  std::int64_t number = 0, of = 0;
+  std::int64_t number = 0, of = 0;  // 0: a bare majority, which is in no list.
+  Nanos alone_from{};               // Then the faults before it were healed.
   Names majority{};                 // The largest whole one; empty: there is none.
   Nanos alone_until = never;        // Then another fault began.
   std::size_t asked = 0, done = 0;  // Changes.
 
-  Nanos from() const { return fault->applied; }
+  Nanos from() const { return alone_from; }
   Nanos to() const { return fault->healing; }
   Nanos alone() const { return std::min(to(), alone_until) - from(); }
   bool is_stuck() const {
@@ -80,10 +83,14 @@ std::vector<Stay> stays_of(const std::vector<FaultRecord>& faults, const Names& 
     Stay stay{.fault = &fault,
               .number = number_in(fault.hit, "network"),
               .of = number_in(fault.hit, "of"),
+              .alone_from = fault.applied,
               .majority = whole_majority(views_of(fault.hit, nodes.size()), nodes)};
     for (const FaultRecord& other : faults)
+      if (other.applied < fault.applied && other.healed < fault.applied + handover)
+        stay.alone_from = std::max(stay.alone_from, std::min(other.healed, fault.healing));
+    for (const FaultRecord& other : faults)
       if (&other != &fault && !was_left_out(other) && other.healed > stay.from() &&
-          !effects_of(other).clients_only)
+          std::min(other.due, other.applied) < stay.to() && !effects_of(other).clients_only)
         stay.alone_until = std::min({stay.alone_until, other.due, other.applied});
     stays.push_back(std::move(stay));
   }
@@ -100,21 +107,29 @@ std::string coverage(const std::vector<Stay>& stays) {
   std::set<std::int64_t> seen;
   std::size_t due = 0, due_done = 0, others = 0, others_done = 0;
   for (const Stay& stay : stays) {
+    if (stay.number == 0) continue;
     seen.insert(stay.number);
     (stay.majority.empty() ? others : due) += 1;
     (stay.majority.empty() ? others_done : due_done) += stay.done > 0 ? 1 : 0;
   }
+  const std::size_t bare = stays.size() - due - others;
+  const auto bare_done = std::ranges::count_if(
+      stays, [](const Stay& stay) { return stay.number == 0 && stay.done > 0; });
+  std::string bare_text = "writes succeeded in " +
+                          some_of(static_cast<std::size_t>(bare_done), bare) + " bare majorities";
+  if (seen.empty()) return bare_text;
   std::string numbers;
   for (const std::int64_t number : seen)
     numbers += (numbers.empty() ? "" : ", ") + std::to_string(number);
-  std::string text = std::to_string(seen.size()) + " of the " + std::to_string(stays.front().of) +
+  std::string text = std::to_string(seen.size()) + " of the " +
+                     std::to_string(std::ranges::max(stays, {}, &Stay::of).of) +
                      " partial networks were seen: " + numbers;
   if (due > 0)
     text += "; writes succeeded in " + some_of(due_done, due) + " with a connected majority";
   if (others > 0)
     text += (due > 0 ? ", and in " : "; writes succeeded in ") + some_of(others_done, others) +
             " without one, where they need not";
-  return text;
+  return bare == 0 ? text : text + "; " + bare_text;
 }
 
 std::optional<Verdict> check_stays(const std::vector<Stay>& stays,
@@ -128,9 +143,10 @@ std::optional<Verdict> check_stays(const std::vector<Stay>& stays,
     return verdict;
   }
   verdict.reason = "No write succeeded for " + format_duration(stuck->alone()) + " from " +
-                   format_duration(stuck->from()) + " on, in partial network " +
-                   std::to_string(stuck->number) + " (" + stuck->fault->id + "), though " +
-                   names_listed(stuck->majority) +
+                   format_duration(stuck->from()) + " on, in " +
+                   (stuck->number == 0 ? "a bare majority"
+                                       : "partial network " + std::to_string(stuck->number)) +
+                   " (" + stuck->fault->id + "), though " + names_listed(stuck->majority) +
                    ", a majority, ran and reached each other all the time";
   verdict.onset =
       Onset{.last_good = stuck->from(), .first_symptom = stuck->from() + connectivity_limit};

@@ -15,7 +15,7 @@ namespace clew {
 // leader takes. The fault leaves it in force for longer.
 inline constexpr Nanos connectivity_limit = std::chrono::seconds(15);
 
-// What came of the partial networks that the fault `connectivity` put in force: where some majority
+// What came of the partial networks that `connectivity` and `quorum` put in force: where a majority
 // of the nodes is whole, each reaching each other, changes must succeed, whoever else is connected
 // to whom. Invalid, anomaly "no-progress", where one such network was in force for
 // connectivity_limit, alone, its clients asked for changes, and none was made and acknowledged in

@@ -24,4 +24,5 @@ clew_library(clew_run HOT
     spec.cpp
     steering.cpp
     state_watch.cpp
+    recovery.cpp
   USES clew_lab clew_oracles clew_schedule clew_secrets clew_system_tools clew_workloads)

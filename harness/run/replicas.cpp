@@ -81,7 +81,9 @@ void Replicas::see(const Op& op) {
 }
 
 void Replicas::see(const FaultRecord& fault) {
-  if (fault.applied == never || fault.healed == never || effects_of(fault).clients_only) return;
+  if (fault.applied == never || fault.healed == never) return;
+  if (const FaultEffects effects = effects_of(fault); effects.clients_only || effects.observes_only)
+    return;
   for (const std::string& node : nodes_hit(fault.hit)) {
     states_.expect_recovery(node);
     if (reader_.reads_locally()) request(node, recovery_delay);

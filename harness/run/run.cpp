@@ -19,6 +19,7 @@
 #include "harness/run/manual_recovery.h"
 #include "harness/run/read_retries.h"
 #include "harness/run/recorder.h"
+#include "harness/run/recovery.h"
 #include "harness/run/replicas.h"
 #include "harness/run/runner.h"
 #include "harness/run/seat_asker.h"
@@ -31,6 +32,7 @@
 #include "harness/store/phases.h"
 #include "harness/util/program_name.h"
 #include "harness/verbs.h"
+#include "nemesis/progress_wait.h"
 #include "nemesis/schedule/conductor.h"
 #include "nemesis/schedule/fsync_watch.h"
 #include "nemesis/schedule/journal.h"
@@ -42,7 +44,6 @@ namespace {
 
 constexpr auto start_patience = std::chrono::seconds(60);  // Five Javas on a busy machine.
 constexpr auto setup_patience = std::chrono::seconds(20);
-constexpr auto recovery_patience = std::chrono::seconds(30);
 // Plus a quarter of the load's time: a longer run has more keys.
 constexpr auto final_reads_limit = std::chrono::seconds(60);
 // Whether a cluster is dead is asked often enough, and not so often that clients drown in errors.
@@ -143,17 +144,19 @@ class Run {
         });
     Recorder recorder(folder_ / "history.jsonl", zero, [&](const Op& op) {
       judge.see(op);
-      if (op.process >= 0 && changes(verbs_, op.f)) situations.see_write(op);
-      const bool changed = op.process >= 0 && succeeded_change(op);
-      if (changed) last_change_ = op.time;
-      nemesis->events().told(op, changed);
+      const bool is_write = op.process >= 0 && changes(verbs_, op.f);
+      if (is_write) {
+        situations.see_write(op);
+        writes_.see(op);
+      }
+      nemesis->events().told(op, is_write && op.kind == Kind::ok);
       if (Replicas* replicas = examiner) replicas->see(op);
       observer_.operation(op);
     });
     Runner runner(
         seats(), recorder,
         {.seed = plan_.seed, .op_timeout = plan_.op_timeout, .asks = faults_ask_clients()});
-    SeatAsker asker(runner, system_, cluster_, last_change_);
+    SeatAsker asker(runner, system_, cluster_, writes_);
     observer_.recording([&] {
       const RunCounts& counts = runner.counts();
       return RunState{.elapsed = recorder.now(),
@@ -257,6 +260,7 @@ class Run {
     conductor.start();
     if (is_steered()) steering.start();
     run_load(runner);
+    await_stalled_network(conductor, runner, recorder);
     {
       const std::lock_guard lock(freezing_);
       load_over_ = true;
@@ -272,10 +276,10 @@ class Run {
     if (recorder.failed() || ended_early()) return;
     ManualRecovery person(cluster_, system_);
     const bool alive = takes_changes(conductor, runner, recorder);
-    const bool recovered = alive && recovers();
+    const bool recovered = alive && recovers(conductor);
     for (std::string& help : person.stop()) out_.warnings.push_back(std::move(help));
     final_reads(runner, recorder, alive);
-    if (recovered) compare_members(replicas, recorder);
+    if (recovered) compare_members(conductor, replicas, recorder);
     if (stop_.stop_requested()) ending_ = RunEnding::interrupted;
   }
 
@@ -371,6 +375,17 @@ class Run {
     runner.run(*load, end_load_.get_token());
   }
 
+  // A network in which a write must succeed gets its full time: healing it would hide a stall.
+  void await_stalled_network(const Conductor& conductor, Runner& runner, const Recorder& recorder) {
+    if (!conductor.is_in_overtime() || end_load_.stop_requested()) return;
+    const std::stop_callback interrupted(stop_, [this] { end_load_.request_stop(); });
+    const Gen more =
+        time_limit(recorder.now() + ProgressWait::longest,
+                   until([&](const Op& /*any*/) { return !conductor.is_in_overtime(); },
+                         stagger(changes_a_second, borrow(*load_))));
+    runner.run(*more, end_load_.get_token());
+  }
+
   // One that is gone ends the load: need_machines() will tell, and no verdict could come of it.
   void watch_machines(const std::stop_token& stop) try {
     while (sleep_for(std::chrono::seconds(1), stop))
@@ -383,7 +398,7 @@ class Run {
   // Everything is healed. Only who goes on asking learns that a cluster is dead: the load does,
   // until a change succeeds or the time that any system gets is over. False: none did.
   bool takes_changes(const Conductor& conductor, Runner& runner, Recorder& recorder) {
-    const Nanos last = last_change_;
+    const Nanos last = writes_.last_acknowledgement();
     if (last == Nanos{-1}) return true;  // It never did: the load may have none.
     Nanos since = last + silence < recorder.now() ? recorder.now() : Nanos{};
     for (const FaultRecord& fault : conductor.records())
@@ -394,22 +409,18 @@ class Run {
     const Gen more = time_limit(end, until([this](const Op& op) { return succeeded_change(op); },
                                            stagger(changes_a_second, borrow(*load_))));
     runner.run(*more, stop_);
-    return last_change_.load() > last || stop_.stop_requested();
+    return writes_.last_acknowledgement() > last || stop_.stop_requested();
   }
 
   bool succeeded_change(const Op& op) const { return op.kind == Kind::ok && changes(verbs_, op.f); }
 
   // One that does not recover is a finding of its own, and no reason to judge less of what was
   // recorded.
-  bool recovers() {
-    try {
-      system_.await_ready(cluster_, Clock::now() + recovery_patience);
-      return true;
-    } catch (const EnvironmentError& e) {
-      out_.warnings.push_back("the cluster did not recover after everything was healed: " +
-                              std::string(e.what()));
-      return false;
-    }
+  bool recovers(const Conductor& conductor) {
+    const std::string why = await_recovery(cluster_, system_, conductor.records(), stop_);
+    if (!why.empty())
+      out_.warnings.push_back("the cluster did not recover after everything was healed: " + why);
+    return why.empty();
   }
 
   // What survived. Where one node has not recovered the others can still serve the reads; of a dead
@@ -429,11 +440,11 @@ class Run {
     runner.run(*reads, stop_);
   }
 
-  void compare_members(Replicas& replicas, const Recorder& recorder) {
+  void compare_members(const Conductor& conductor, Replicas& replicas, const Recorder& recorder) {
     if (stop_.stop_requested() || !replicas.examines()) return;
     phases_->begin(RunPhase::comparison, recorder.now());
     observer_.phase("comparing the members");
-    for (std::string& problem : replicas.examine_at_end([this] { return recovers(); }, stop_))
+    for (std::string& problem : replicas.examine_at_end([&] { return recovers(conductor); }, stop_))
       out_.warnings.push_back(std::move(problem));
   }
 
@@ -452,8 +463,8 @@ class Run {
   std::mutex freezing_;  // Guards the next two.
   bool load_over_ = false, frozen_ = false;
   std::atomic<bool> machine_lost_{false};
-  std::atomic<Nanos> last_change_ = Nanos{-1};  // When one was acknowledged; -1: never.
-  Gen load_{};                                  // Goes on where the run needs more of it.
+  WriteProgress writes_;
+  Gen load_{};  // Goes on where the run needs more of it.
   std::optional<PhaseJournal> phases_{};
   RunEnding ending_ = RunEnding::complete;
   Recorded out_;

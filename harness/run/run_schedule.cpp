@@ -9,6 +9,7 @@
 #include "harness/util/text.h"
 #include "harness/verbs.h"
 #include "nemesis/schedule/plan.h"
+#include "nemesis/schedule/recovery_check.h"
 #include "nemesis/schedule/rounds.h"
 #include "nemesis/schedule/scenarios.h"
 #include "nemesis/schedule/schedule.h"
@@ -141,6 +142,9 @@ void resolve_schedule(RunSpec& spec, const RunOptions& options, const System& sy
                   [](const FaultRecord& entry) { return !round_of(entry).empty(); })) {
     for (const std::string& name : scenario_names())
       if (is_playable(name, spared, impossible)) spec.scenarios.push_back(name);
+    for (const std::string& name : std::vector(spec.scenarios))
+      std::erase(spec.scenarios, scenario_traits(name).replaces);
+    spec.checks_recovery = !impossible(recovery_check(1, {}).front());
     close_loop(spec, options, system);
   }
   if (spared && misses_power_loss(spec, options))

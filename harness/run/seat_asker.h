@@ -1,11 +1,11 @@
 #pragma once
 
-#include <atomic>
 #include <string>
 #include <utility>
 
 #include "harness/nemesis.h"
 #include "harness/run/runner.h"
+#include "harness/run/write_progress.h"
 #include "harness/system.h"
 
 namespace clew {
@@ -13,8 +13,8 @@ namespace clew {
 // Gives faults access to the clients of a run.
 class SeatAsker final : public Asker {
  public:
-  SeatAsker(Runner& runner, System& system, Cluster& cluster, const std::atomic<Nanos>& last_change)
-      : runner_(runner), system_(system), cluster_(cluster), last_change_(last_change) {}
+  SeatAsker(Runner& runner, System& system, Cluster& cluster, const WriteProgress& writes)
+      : runner_(runner), system_(system), cluster_(cluster), writes_(writes) {}
 
   Op ask(const Node& node, Op op) override {
     const Seat seat{.node = node.name,
@@ -37,14 +37,15 @@ class SeatAsker final : public Asker {
   bool owes_large_value(int client) const override {
     return runner_.owes_large_value(static_cast<std::size_t>(client));
   }
-  Nanos last_change() const override { return last_change_; }
+  Nanos last_change() const override { return writes_.last_acknowledgement(); }
+  bool changed_since(Deadline time) const override { return writes_.has_succeeded_since(time); }
   bool all_answered_since(Nanos time) const override { return runner_.all_answered_since(time); }
 
  private:
   Runner& runner_;
   System& system_;
   Cluster& cluster_;
-  const std::atomic<Nanos>& last_change_;
+  const WriteProgress& writes_;
 };
 
 }  // namespace clew

@@ -7,6 +7,7 @@
 #include "harness/util/text.h"
 #include "nemesis/schedule/fsync_watch.h"
 #include "nemesis/schedule/plan.h"
+#include "nemesis/schedule/recovery_check.h"
 #include "nemesis/schedule/rounds.h"
 #include "nemesis/schedule/schedule_file.h"
 
@@ -21,6 +22,9 @@ constexpr Nanos quick_failover = std::chrono::milliseconds(1500);
 constexpr Nanos status_timeout = std::chrono::milliseconds(250);
 constexpr Nanos status_interval = std::chrono::milliseconds(10);
 constexpr Nanos quiet_at_end = std::chrono::seconds(1);
+// A slower system may need more time to catch up than a bare majority is given.
+constexpr Nanos slowest_checked_restart = std::chrono::seconds(3);
+constexpr Nanos harmless_check = std::chrono::milliseconds(300);
 constexpr int pause_in_percent = 4;  // Of --nemesis-interval, between rounds.
 constexpr std::string_view calibration_round = "calibration#";
 
@@ -69,22 +73,37 @@ void Steering::steer(const std::stop_token& stop) {
   if (stop.stop_requested()) return;
   setting_.calibrator.set(calibration);
   const Situations& situations = setting_.situations;
+  const bool restarts_slowly = calibration.restart >= slowest_checked_restart;
+  checks_recovery_ = spec.checks_recovery && !restarts_slowly;
+  std::vector<std::string> scenarios = spec.scenarios;
+  if (restarts_slowly) std::erase_if(scenarios, needs_quick_restarts);
   planner_.emplace(RoundPlanner::Setting{
-      .scenarios = spec.scenarios,
+      .scenarios = std::move(scenarios),
       .schedule = spec.schedule,
       .seed = spec.seed,
       .nodes = setting_.cluster.nodes().size(),
       .time_scale = calibration.time_scale,
       .tears_writes = setting_.system.promise(true).level != Guaranteed::lost_writes,
-      .is_reached = [&](const std::string& name) { return situations.count(name) > 0; },
+      .times_reached = [&](const std::string& name) { return situations.count(name); },
       .is_observable = [&](const std::string& name) { return situations.is_observable(name); }});
+  std::vector<FaultRecord> last_round;
   while (setting_.conductor.await_calm(spec.nemesis_interval * pause_in_percent / 100, stop)) {
+    check_recovery(last_round, stop);
     setting_.after_round();
     std::vector<FaultRecord> round =
         planner_->next(whole_milliseconds(setting_.now()), spec.time_limit - quiet_at_end);
     if (round.empty()) return;
-    planner_->learn(play(std::move(round), stop));
+    last_round = play(std::move(round), stop);
+    planner_->learn(last_round);
   }
+}
+
+void Steering::check_recovery(const std::vector<FaultRecord>& round, const std::stop_token& stop) {
+  if (!checks_recovery_ || !needs_recovery_check(round)) return;
+  const Nanos start = whole_milliseconds(setting_.now());
+  play(recovery_check(++recovery_checks_, start), stop);
+  // The nodes that were left out for so long have begun an election.
+  if (setting_.now() > start + harmless_check) setting_.conductor.await_calm({}, stop);
 }
 
 Calibration Steering::measure(const std::stop_token& stop) {
@@ -172,6 +191,11 @@ std::vector<Untested> Steering::untested() const {
       !failed.empty())
     gaps.push_back({"the last steps of " + join(failed, ", "),
                     "an event did not occur, or a fault could not be applied; see the faults", ""});
+  if (planner_ && !checks_recovery_)
+    gaps.push_back({"whether each node can form a quorum after a restart",
+                    spec.checks_recovery ? "the system restarts too slowly"
+                                         : "this cluster cannot have the fault quorum",
+                    ""});
   return gaps;
 }
 

@@ -48,6 +48,7 @@ class Steering {
 
  private:
   void steer(const std::stop_token& stop);
+  void check_recovery(const std::vector<FaultRecord>& round, const std::stop_token& stop);
   Calibration measure(const std::stop_token& stop);
   Nanos await_restart(const FaultRecord& kill, const std::stop_token& stop) const;
   std::vector<FaultRecord> play(std::vector<FaultRecord> round, const std::stop_token& stop);
@@ -56,6 +57,8 @@ class Steering {
   std::optional<RoundPlanner> planner_{};
   std::vector<FaultRecord> played_{};  // As they were planned.
   Nanos next_save_{};
+  bool checks_recovery_ = false;
+  int recovery_checks_ = 0;
   std::vector<std::string> problems_{};
   std::jthread thread_;  // Last: it ends before the rest goes.
 };

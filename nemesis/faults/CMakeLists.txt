@@ -21,6 +21,7 @@ clew_library(clew_faults PLUGINS
     partition.cpp
     pause.cpp
     power_loss.cpp
+    quorum.cpp
     upgrade.cpp
     wipe.cpp
     erase.cpp

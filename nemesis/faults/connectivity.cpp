@@ -15,15 +15,13 @@
 #include "harness/error.h"
 #include "harness/nemesis.h"
 #include "nemesis/networks.h"
+#include "nemesis/progress_wait.h"
 #include "nemesis/shapes.h"
 #include "nemesis/targets.h"
 #include "nemesis/traffic.h"
 
 namespace clew {
 namespace {
-
-// A little longer than a checker waits before it has a finding: checkers/oracles/connectivity.h.
-constexpr Nanos longest_stay = std::chrono::seconds(16);
 
 class Connectivity final : public Fault {
  public:
@@ -76,7 +74,7 @@ class Connectivity final : public Fault {
     return Value::object({{"network", static_cast<std::int64_t>(number + 1)},
                           {"of", static_cast<std::int64_t>(all.size())},
                           {"leader", leader.name},
-                          {"views", views(arena)}});
+                          {"views", views_of(arena, cut_)}});
   }
 
   // Followers may have nothing to say to each other: a link without frames is cut all the same.
@@ -89,14 +87,8 @@ class Connectivity final : public Fault {
                     " passed"};
   }
 
-  bool is_done(Arena& arena) override {
-    if (!due_ || arena.asker == nullptr) return true;
-    const Nanos last = arena.asker->last_change();
-    if (!asked_) before_ = last;
-    asked_ = true;
-    return last != before_;
-  }
-  Nanos overtime() const override { return longest_stay; }
+  bool is_done(Arena& arena) override { return !due_ || progress_.is_over(arena); }
+  Nanos overtime() const override { return ProgressWait::longest; }
 
   void heal(Arena& arena, Deadline /*deadline*/) override {
     Network& network = need_network(arena, "cut");
@@ -143,26 +135,11 @@ class Connectivity final : public Fault {
                       [&](const auto& link) { return links.at(link.first, link.second).hole; }));
   }
 
-  // Whom each node reaches, itself included; n1 first.
-  Value::List views(const Arena& arena) const {
-    Value::List views;
-    for (const Node& node : arena.cluster.nodes()) {
-      Value::List view;
-      for (const Node& other : arena.cluster.nodes())
-        if (std::find(cut_.links.begin(), cut_.links.end(), std::pair(node.id, other.id)) ==
-            cut_.links.end())
-          view.emplace_back(other.name);
-      views.emplace_back(std::move(view));
-    }
-    return views;
-  }
-
   std::string id_;
   Cut cut_;
-  Traffic traffic_;     // Since it was cut, or since it was healed.
-  bool due_ = false;    // A change must succeed.
-  bool asked_ = false;  // is_done() was.
-  Nanos before_{};      // The last change by then.
+  Traffic traffic_;   // Since it was cut, or since it was healed.
+  bool due_ = false;  // A change must succeed.
+  ProgressWait progress_;
 };
 
 const Register<Fault, Connectivity> connectivity_registered;

@@ -8,6 +8,7 @@ clew_library(clew_schedule
     leader_watch.cpp
     log_watch.cpp
     plan.cpp
+    recovery_check.cpp
     round_planner.cpp
     rounds.cpp
     scenarios.cpp

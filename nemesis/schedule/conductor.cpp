@@ -217,6 +217,9 @@ bool Conductor::await_calm(Nanos pause, const std::stop_token& stop) {
   bool going_on = sleep_until(last_heal_.load() + pause, stop);
   while (going_on && !frozen_ && !has_recovered("") && !time.is_over(now_(), is_stalled()))
     going_on = sleep_until(now_() + look_every, stop);
+  if (arena_.asker != nullptr && now_() >= next_straggler_wait_ &&
+      !arena_.asker->all_answered_since(last_heal_))
+    next_straggler_wait_ = now_() + recovery_patience;
   return going_on && !frozen_;
 }
 
@@ -336,7 +339,7 @@ bool Conductor::has_recovered(const std::string& round) const {
   if (awaits_change()) return false;
   const Nanos healed = last_heal_;
   if (last_change() != Nanos{0} && now_() < healed + straggler_patience &&
-      !arena_.asker->all_answered_since(healed))
+      now_() >= next_straggler_wait_ && !arena_.asker->all_answered_since(healed))
     return false;
   const std::lock_guard lock(mutex_);
   return std::none_of(records_.begin(), records_.end(), [&](const FaultRecord& other) {

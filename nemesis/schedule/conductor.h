@@ -59,6 +59,9 @@ class Conductor {
   // False after a stop or a freeze.
   bool await_calm(Nanos pause, const std::stop_token& stop);
 
+  // Whether a fault stays beyond its time, because it is not done.
+  bool is_in_overtime() const { return overtime_ > 0; }
+
   // What goes on in the run is told here, for the faults that wait for it.
   Events& events() { return events_; }
 
@@ -138,6 +141,7 @@ class Conductor {
   std::mutex recovering_;                      // Guards the next.
   Nanos waited_for_{-1};  // What is planned up to then waits for recovery no more.
   std::atomic<Nanos> last_heal_{Nanos{0}};
+  Nanos next_straggler_wait_{};        // A node that had its time is not waited for in each round.
   std::atomic<Nanos> late_{Nanos{0}};  // So much later than planned comes what is still to come.
 };
 

@@ -12,6 +12,7 @@ namespace clew {
 namespace {
 
 constexpr int most_tries = 3;  // In a row, before a scenario has to wait for its turn again.
+constexpr std::uint64_t often = 4;
 constexpr int absence_step = 3, longest_absence = 6;
 constexpr double slow_system = 1.5;  // Its time scale.
 constexpr Nanos usual_round = std::chrono::milliseconds(1200);
@@ -38,8 +39,9 @@ void scale_times(FaultRecord& fault, Nanos start, double factor) {
 RoundPlanner::RoundPlanner(Setting setting)
     : setting_(std::move(setting)), rng_(Rng::stream(setting_.seed, "round planner")) {
   for (const std::string& name : setting_.scenarios)
-    candidates_.push_back(
-        {.name = name, .traits = scenario_traits(name), .first = may_take_longer(name)});
+    candidates_.push_back({.name = name,
+                           .traits = scenario_traits(name),
+                           .first = may_take_longer(name) && scenario_traits(name).aims.empty()});
   std::erase_if(setting_.schedule, [](const auto& fault) { return !round_of(fault).empty(); });
   if (!setting_.schedule.empty()) candidates_.emplace_back();
 }
@@ -47,19 +49,23 @@ RoundPlanner::RoundPlanner(Setting setting)
 bool RoundPlanner::lacks_an_aim(const Candidate& candidate) const {
   return std::any_of(candidate.traits.aims.begin(), candidate.traits.aims.end(),
                      [&](const std::string& aim) {
-                       return setting_.is_observable(aim) && !setting_.is_reached(aim);
+                       return setting_.is_observable(aim) && setting_.times_reached(aim) == 0;
                      });
 }
 
 // First come scenarios that have not run, mixed with second tries at situations that are missing.
-// One whose aims were reached on the way can wait, like one that lost a race. Last come repeats.
+// Those that aim at a rare situation lead, as no other scenario stands in for them. One whose aims
+// were often reached on the way can wait, like one that lost a race. Last come repeats.
 double RoundPlanner::urgency(const Candidate& candidate) {
   const double noise = rng_.unit();
   const std::vector<std::string>& aims = candidate.traits.aims;
+  const auto is_frequent = [&](const std::string& aim) {
+    return setting_.times_reached(aim) >= often;
+  };
   const bool can_wait =
-      candidate.name.empty() ||
-      (!aims.empty() && std::all_of(aims.begin(), aims.end(), setting_.is_reached));
-  if (candidate.plays == 0) return (candidate.first ? 20 : can_wait ? 5 : 10) + noise;
+      candidate.name.empty() || (!aims.empty() && std::ranges::all_of(aims, is_frequent));
+  if (candidate.plays == 0)
+    return (candidate.first ? 20 : can_wait ? 5 : aims.empty() ? 10 : 10.2) + noise;
   const bool tries_again = candidate.misses > 0 && candidate.misses < most_tries;
   // A slow system has time for few rounds, which one scenario must not use up.
   const bool at_once = candidate.misses == 1 && setting_.time_scale < slow_system;
@@ -99,6 +105,9 @@ std::vector<FaultRecord> RoundPlanner::scenario(const Candidate& candidate, Nano
       if (fault.until.match == faults.front().id && fault.lasts != never) fault.lasts += longer;
     }
   }
+  // On a timer it would as often strike after the installation, in place of the step for that.
+  if (!setting_.is_observable("snapshot-transfer"))
+    std::erase_if(faults, [](const auto& fault) { return fault.on.match == "snapshot-transfer"; });
   for (FaultRecord& fault : faults)
     if (fault.on.event == "reached" && !setting_.is_observable(fault.on.match) &&
         (fault.on.match != "snapshot-taken" || candidate.plays > 1))  // The disk may show that.
@@ -112,7 +121,8 @@ void RoundPlanner::vary(std::vector<FaultRecord>& faults, const Candidate& candi
   const bool again = candidate.completed > 0;
   for (FaultRecord& fault : faults) {
     if (!candidate.traits.aims.empty()) {  // Short delays most often: most steps take little time.
-      fault.on.delay = multiplied(fault.on.delay, 2 * std::pow(rng_.unit(), 2));
+      if (fault.on.delay < shortest_scaled)
+        fault.on.delay = multiplied(fault.on.delay, 2 * std::pow(rng_.unit(), 2));
     } else if (again) {
       fault.on.delay = multiplied(fault.on.delay, 0.5 + rng_.unit());
     }
@@ -153,7 +163,7 @@ void RoundPlanner::learn(const std::vector<FaultRecord>& records) {
   if (!played.traits.needs_snapshot || !setting_.is_observable("snapshot-installed")) return;
   // A step that waited for the installation in vain: the leader still had the entries.
   if (std::any_of(records.begin(), records.end(), [](const FaultRecord& step) {
-        return step.on.event == "reached" && step.due == never;
+        return step.on.match == "snapshot-installed" && step.due == never;
       }))
     absence_ = std::min(absence_ * absence_step, longest_absence);
 }

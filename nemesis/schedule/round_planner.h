@@ -24,7 +24,8 @@ class RoundPlanner {
     std::size_t nodes = 0;
     double time_scale = 1;
     bool tears_writes = false;  // The system promises to survive a power loss.
-    std::function<bool(const std::string&situation)> is_reached{}, is_observable{};
+    std::function<std::uint64_t(const std::string& situation)> times_reached{};
+    std::function<bool(const std::string& situation)> is_observable{};
   };
 
   explicit RoundPlanner(Setting setting);

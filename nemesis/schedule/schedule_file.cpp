@@ -182,6 +182,9 @@ ScenarioTraits read_traits(const std::string& where, const toml::table& root) {
         fail(where, value, std::string(name.str()) + " must be true or false");
       (name == "repeat_first" ? traits.repeat_first : traits.needs_snapshot) =
           value.value_or(false);
+    } else if (name == "replaces") {
+      if (!value.is_string()) fail(where, value, "replaces must be the name of a scenario");
+      traits.replaces = value.value_or(std::string());
     } else if (name == "aims") {
       if (!value.is_array()) fail(where, value, "aims must be a list of situations");
       for (const toml::node& aim : *value.as_array()) {

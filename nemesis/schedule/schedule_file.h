@@ -36,6 +36,7 @@ struct ScenarioTraits {
   // unless it is named.
   std::vector<std::string> aims{};
   bool needs_snapshot = false;  // Its first step lasts until the node that it hit needs one.
+  std::string replaces{};  // A simpler scenario, which a run that can play this one leaves out.
 };
 ScenarioTraits parse_traits(const std::string& text, const std::string& where);
 

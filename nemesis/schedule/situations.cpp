@@ -23,6 +23,8 @@ constexpr std::array life_events{
     LifeEvent{"election", "a node is elected", "its election"},
     LifeEvent{"log-truncated", "an uncommitted log suffix is overwritten", "a log truncation"},
     LifeEvent{"snapshot-taken", "a node takes a snapshot", "taking a snapshot"},
+    LifeEvent{"snapshot-transfer", "a node begins to receive the leader's snapshot",
+              "the start of a snapshot transfer"},
     LifeEvent{"snapshot-installed", "a node installs the leader's snapshot",
               "installing a snapshot"},
     LifeEvent{"compaction", "the store is compacted on request", "a compaction"},
@@ -37,13 +39,17 @@ std::string event_of(const std::string& situation) {
 
 std::vector<Reached> all_situations() {
   std::vector<Reached> all{{"writes-in-flight", "the leader changes with writes in flight"},
-                           {"even-size", "the cluster has an even number of members"}};
+                           {"even-size", "the cluster has an even number of members"},
+                           {"needed-voter", "an election needs the vote of a node that was away"},
+                           {"membership-change+needed-voter",
+                            "an election needs a node that missed a membership change"}};
   for (const LifeEvent& event : life_events) {
     const std::string name = event.name, noun = event.noun;
     all.push_back({name, event.what});
     if (name == "log-truncated" || name == "snapshot-installed")  // A restart may cure the damage.
       all.push_back({lead_after(name), "a node leads and serves after " + noun});
     all.push_back({crash_after(name), "a node crashes right after " + noun});
+    if (name == "snapshot-transfer") continue;  // The next snapshot replaces what is left of it.
     all.push_back({lead_after(crash_after(name)),
                    "a node that crashed right after " + noun + " leads and serves"});
   }
@@ -79,6 +85,7 @@ Situations::Situations(std::vector<std::string> nodes, const LogPatterns& patter
   add_pattern(
       "snapshot-installed", patterns.snapshot_installed,
       "starts to restore snapshot|Installed remote snapshot|Getting a snapshot from leader");
+  add_pattern("snapshot-transfer", patterns.snapshot_transfer, "receiving database snapshot");
   add_pattern("log-truncated", patterns.log_truncated,
               "found conflict at index|clearing log suffix|Truncating log to get in sync");
 }
@@ -126,18 +133,24 @@ void Situations::see(const FaultRecord& fault) {
   const bool crashes = effects.stops_nodes && effects.restarts_servers;
   const bool changes_members = effects.changes_membership && fault.kind != "shrink";
   const bool compacts = effects.compacts && fault.verified;
-  if (!crashes && !changes_members && !compacts) return;
+  if (!crashes && !changes_members && !compacts && !effects.needs_voter) return;
   {
     const std::lock_guard lock(mutex_);
     // The heal of a membership change is another one.
     const bool rejoined = changes_members && fault.healed != never && fault.kind != "replace";
     if (!faults_counted_.insert(fault.id + (rejoined ? " healed" : "")).second) return;
+    if (changes_members) members_changed_ = now_();
     if (changes_members && !rejoined && nodes_.size() % 2 == 1) ++counts_["even-size"];
   }
+  if (effects.needs_voter) return need_voter(fault.applied);
   if (changes_members) return happen_everywhere("membership-change");
   if (compacts) return happen_everywhere("compaction");
+  // A power loss holds all fsyncs for a while before it strikes.
+  const Nanos struck = effects.loses_unsynced_writes
+                           ? std::clamp(fault.due, fault.applied - right_after, fault.applied)
+                           : fault.applied;
   for (const std::string& server : nodes_hit(fault.hit))
-    crash(server.substr(0, server.find('/')), fault.applied);
+    crash(server.substr(0, server.find('/')), struck);
 }
 
 void Situations::see_log(const std::string& node, std::string_view line) {
@@ -183,6 +196,13 @@ void Situations::happen_everywhere(const std::string& situation) {
     for (auto& [name, life] : nodes_) life.events[situation] = now_();
   }
   listener_(situation, "");
+}
+
+void Situations::need_voter(Nanos time) {
+  const std::lock_guard lock(mutex_);
+  ++counts_["needed-voter"];
+  if (members_changed_ && time - *members_changed_ < right_after)
+    ++counts_["membership-change+needed-voter"];
 }
 
 void Situations::crash(const std::string& node, Nanos time) {

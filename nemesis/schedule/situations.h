@@ -64,6 +64,7 @@ class Situations {
   void add_pattern(const std::string& situation, const std::string& declared, const char* usual);
   void happen(const std::string& situation, const std::string& node);
   void happen_everywhere(const std::string& situation);
+  void need_voter(Nanos time);
   void crash(const std::string& node, Nanos time);
 
   const std::function<Nanos()> now_;
@@ -75,6 +76,7 @@ class Situations {
   std::map<std::string, std::uint64_t> counts_{};
   std::set<std::string> faults_counted_{};
   LeaderSpan leader_{};
+  std::optional<Nanos> members_changed_{};  // When they did last.
   std::int64_t writes_in_flight_ = 0;
   bool snapshot_logged_ = false;
   bool write_timed_out_ = false;  // Since the last acknowledgement.

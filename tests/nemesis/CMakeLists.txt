@@ -32,7 +32,7 @@ clew_test(clew_conductor_tests UNIT
 # Real frames between real processes, and a real etcd.
 add_executable(clew_chatter chatter.cpp)
 clew_test(clew_partition_tests
-  SOURCES faults/link_faults_test.cpp faults/partition_test.cpp
+  SOURCES faults/link_faults_test.cpp faults/partition_test.cpp faults/quorum_test.cpp
   LIBS clew_faults clew_schedule clew_base)
 target_compile_definitions(clew_partition_tests
   PRIVATE CLEW_CHATTER="$<TARGET_FILE:clew_chatter>")

@@ -55,7 +55,7 @@ void count_faults(RunSummary& summary, const Results& results, int upgrades_per_
   bool only_largest_minorities = true;
   for (const FaultRecord& fault : results.faults) {
     const FaultEffects effects = effects_of(fault);
-    if (!fault.verified || effects.clients_only) continue;
+    if (!fault.verified || effects.clients_only || effects.observes_only) continue;
     ++summary.faults[fault.fault];
     const std::size_t hit = nodes_hit(fault.hit).size();
     if (effects.stops_nodes && hit != minority) only_largest_minorities = false;

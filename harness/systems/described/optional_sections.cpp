@@ -71,7 +71,8 @@ StateRequest state_in(const TomlSection& section, const std::vector<std::string>
 }
 
 void log_in(Description& out, const TomlSection& section) {
-  section.need_known({"elected", "snapshot-taken", "snapshot-installed", "log-truncated"});
+  section.need_known(
+      {"elected", "snapshot-taken", "snapshot-transfer", "snapshot-installed", "log-truncated"});
   const auto pattern = [&](const std::string& key) {
     std::string text = section.text(key);
     if (!text.empty())
@@ -81,7 +82,8 @@ void log_in(Description& out, const TomlSection& section) {
   out.elected_words = section.text("elected");
   out.log_patterns = {.snapshot_taken = pattern("snapshot-taken"),
                       .snapshot_installed = pattern("snapshot-installed"),
-                      .log_truncated = pattern("log-truncated")};
+                      .log_truncated = pattern("log-truncated"),
+                      .snapshot_transfer = pattern("snapshot-transfer")};
 }
 
 RequestTemplate upkeep_in(const Description& out, const TomlSection& section,

@@ -256,7 +256,8 @@ class Etcd final : public System,
   LogPatterns log_patterns() const override {
     return {.snapshot_taken = "saved snapshot",
             .snapshot_installed = "applying snapshot",
-            .log_truncated = "found conflict at index"};
+            .log_truncated = "found conflict at index",
+            .snapshot_transfer = "receiving database snapshot"};
   }
 
   // As members ask each other when they look for corruption. The gateway tells no more than the

@@ -110,6 +110,26 @@ TEST(Connectivity, AFaultWhoseTurnDidNotComeIsNoExcuse) {
             Outcome::invalid);
 }
 
+TEST(Connectivity, ABareMajorityCountsFromTheHealThatHandsOverToIt) {
+  FaultRecord quorum = network(0, 5, 21, whole);
+  quorum.id = "quorum#1";
+  quorum.fault = "quorum";
+  FaultRecord cut{.id = "partition#1",
+                  .fault = "partition",
+                  .due = seconds(4),
+                  .applied = seconds(4),
+                  .healing = milliseconds(5010),
+                  .healed = milliseconds(5010)};
+  const auto verdict = judged(silent_between(5, 21, 30), {cut, quorum});
+  ASSERT_TRUE(verdict);
+  EXPECT_EQ(verdict->anomaly, "no-progress");
+  EXPECT_NE(verdict->reason.find("in a bare majority (quorum#1)"), std::string::npos);
+  EXPECT_EQ(judged(silent_between(5, 20, 30), {cut, quorum}).value_or(Verdict()).reason,
+            "writes succeeded in 1 of 1 bare majorities");
+  cut.healed = seconds(8);
+  EXPECT_EQ(judged(silent_between(5, 21, 30), {cut, quorum})->outcome, Outcome::valid);
+}
+
 TEST(Connectivity, TellsWhichNetworksWereSeen) {
   const auto verdict =
       judged(silent_between(10, 14, 30), {network(17, 5, 8, whole), network(3, 10, 13, star)});

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "harness/fault_effects.h"
+#include "nemesis/schedule/recovery_check.h"
 #include "nemesis/schedule/scenarios.h"
 
 namespace clew {
@@ -16,13 +17,14 @@ using std::chrono::seconds;
 class RoundPlannerTest : public testing::Test {
  protected:
   RoundPlanner planner(std::vector<std::string> scenarios, std::uint64_t seed, double scale = 1) {
-    return RoundPlanner({.scenarios = std::move(scenarios),
-                         .seed = seed,
-                         .nodes = 5,
-                         .time_scale = scale,
-                         .tears_writes = durable_,
-                         .is_reached = [this](const auto& name) { return reached_.contains(name); },
-                         .is_observable = [this](const auto&) { return observable_; }});
+    return RoundPlanner(
+        {.scenarios = std::move(scenarios),
+         .seed = seed,
+         .nodes = 5,
+         .time_scale = scale,
+         .tears_writes = durable_,
+         .times_reached = [this](const auto& name) { return 10 * reached_.count(name); },
+         .is_observable = [this](const auto&) { return observable_; }});
   }
 
   // Plays a round in which every step succeeds, or only the first.
@@ -101,6 +103,21 @@ TEST_F(RoundPlannerTest, NoStepWaitsForWhatCannotBeObserved) {
   observable_ = false;
   RoundPlanner rounds = planner({"truncated-crash"}, 1);
   EXPECT_EQ(play(rounds).at(1).on.event, "healed");
+}
+
+TEST_F(RoundPlannerTest, OnlyATransferThatCanBeObservedIsInterrupted) {
+  RoundPlanner rounds = planner({"installed-crash"}, 1);
+  const std::size_t steps = play(rounds).size();
+  observable_ = false;
+  EXPECT_EQ(play(rounds).size(), steps - 1);
+}
+
+TEST_F(RoundPlannerTest, ARecoveryCheckFollowsARestartAndCanBeReplayed) {
+  RoundPlanner restarts = planner({"two-leaders-die"}, 1), cuts = planner({"lone-leader"}, 1);
+  EXPECT_TRUE(needs_recovery_check(play(restarts)));
+  EXPECT_FALSE(needs_recovery_check(play(cuts)));
+  const std::string text = schedule_to_toml(recovery_check(3, seconds(10)));
+  EXPECT_EQ(schedule_to_toml(parse_schedule(text, "a check", {})), text);
 }
 
 TEST_F(RoundPlannerTest, ASlowSystemGetsLongerStepsAndFewerRounds) {

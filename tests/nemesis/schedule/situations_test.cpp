@@ -60,6 +60,20 @@ TEST_F(SituationsTest, ACrashLongAfterAnEventDoesNotCount) {
   EXPECT_EQ(situations_.count("snapshot-taken+crash"), 0U);
 }
 
+TEST_F(SituationsTest, ANeededVoterHasMissedOnlyARecentMembershipChange) {
+  const auto need_voter = [this](const char* id, const char* kind) {
+    situations_.see(FaultRecord{.id = id, .fault = "quorum", .kind = kind, .applied = now_});
+  };
+  strike("membership", "n2");
+  need_voter("first", "commit");
+  EXPECT_EQ(situations_.count("needed-voter"), 0U);
+  need_voter("second", "election");
+  now_ += std::chrono::seconds(5);
+  need_voter("third", "election");
+  EXPECT_EQ(situations_.count("needed-voter"), 2U);
+  EXPECT_EQ(situations_.count("membership-change+needed-voter"), 1U);
+}
+
 TEST_F(SituationsTest, ALeaderChangeCountsAsInFlightOnlyWithOpenWrites) {
   elect("n1");
   write_at("n1");

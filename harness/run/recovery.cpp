@@ -1,0 +1,43 @@
+#include "harness/run/recovery.h"
+
+#include <algorithm>
+
+#include "checkers/oracles/excuses.h"
+#include "harness/error.h"
+
+namespace clew {
+namespace {
+
+// False if there is none.
+bool restart_exited_servers(Cluster& cluster, System& system) try {
+  bool any = false;
+  for (const Node& node : cluster.nodes())
+    for (const Node& server : cluster.servers(node)) {
+      if (cluster.status(server).life != Life::gone) continue;
+      system.start(cluster, server);
+      any = true;
+    }
+  return any;
+} catch (const EnvironmentError&) { return false; }  // Its machine is gone, which the run reports.
+
+}  // namespace
+
+std::string await_recovery(Cluster& cluster, System& system, const std::vector<FaultRecord>& faults,
+                           const std::stop_token& stop, Nanos patience) {
+  const Deadline deadline = Clock::now() + patience;
+  const bool may_be_blamed =
+      std::ranges::any_of(faults, [](const FaultRecord& it) { return it.applied != never; }) &&
+      excuse_for_silence(faults, cluster.nodes().size()).empty() && excuse_for_data(faults).empty();
+  while (true) {
+    try {
+      system.await_ready(cluster, std::max(deadline, Clock::now() + patience / 10));
+      return {};
+    } catch (const EnvironmentError& e) {
+      if (!may_be_blamed || !sleep_for(std::min(left(deadline), patience / 10), stop) ||
+          left(deadline) == Nanos{0} || !restart_exited_servers(cluster, system))
+        return e.what();
+    }
+  }
+}
+
+}  // namespace clew

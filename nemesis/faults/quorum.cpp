@@ -1,0 +1,116 @@
+// quorum: leaves a bare majority connected, so that each of its members is needed. It stays until a
+// write succeeds. A spare member hides one that never catches up or never votes.
+//
+//   commit    the majority has the leader, which must replicate to the target
+//   election  it lacks the leader, so the target must vote
+
+#include <algorithm>
+#include <array>
+
+#include "harness/coordinator.h"
+#include "harness/error.h"
+#include "harness/nemesis.h"
+#include "nemesis/progress_wait.h"
+#include "nemesis/shapes.h"
+#include "nemesis/targets.h"
+
+namespace clew {
+namespace {
+
+class Quorum final : public Fault {
+ public:
+  static constexpr std::string_view name = "quorum";
+  static constexpr std::string_view summary =
+      "leaves a bare majority that includes the target; writes must succeed";
+  static constexpr std::array<OptionSpec, 0> options{};
+
+  static FaultEffects effects(const FaultRecord& record) {
+    const bool elects = record.kind == "election";
+    return {.partial_network = true, .needs_voter = elects, .observes_only = !elects};
+  }
+
+  explicit Quorum(const Options& /*given*/) {}
+
+  std::vector<std::string> kinds() const override { return {"commit", "election"}; }
+  std::vector<std::string> targets() const override { return {"one", "follower", "minority"}; }
+  std::vector<Need> needs() const override { return {Need::hold_links}; }
+  std::string why_not(const System& system, const std::string& /*kind*/) const override {
+    if (dynamic_cast<const HasPrimary*>(&system) == nullptr) return "it has no leader";
+    return dynamic_cast<const LeaderHoldsNoData*>(&system) != nullptr
+               ? "its data has other quorums than its leader"
+               : "";
+  }
+  std::string why_not_on(std::size_t nodes) const override {
+    return nodes < 3 ? "it needs at least 3 nodes" : "";
+  }
+  bool in_all() const override { return false; }  // Beside other faults nothing is demanded.
+
+  Value inject(Arena& arena, const Order& order, Rng& rng, Deadline deadline) override {
+    Network& network = need_network(arena, "held");
+    const int nodes = static_cast<int>(arena.cluster.nodes().size());
+    const Node leader = find_leader(arena, deadline);
+    const bool keeps_leader = order.kind != "election";
+    std::vector<Node> followers = candidates(arena, order, leader, rng, deadline);
+    const auto needed = static_cast<std::size_t>(nodes / 2) + (keeps_leader ? 0 : 1);
+    if (followers.size() < needed) throw HarnessError("too few nodes are running");
+    followers.resize(needed);
+
+    std::vector<int> majority;
+    if (keeps_leader) majority.push_back(leader.id);
+    for (const Node& follower : followers) majority.push_back(follower.id);
+    cut_ = cut_off(nodes, majority);
+    // Held, not dropped: afterwards the others need not wait for TCP to retransmit.
+    LinkMatrix links(nodes);
+    for (const auto& [from, to] : cut_.links) links.at(from, to).hold = true;
+    id_ = order.id;
+    network.overlay(id_, links);
+    return Value::object({{"nodes", *hit_nodes(followers).find("nodes")},
+                          {"leader", leader.name},
+                          {"views", views_of(arena, cut_)}});
+  }
+
+  Evidence verify(Arena& arena) override {
+    const std::size_t held = links_held(arena);
+    return {.holds = held == cut_.links.size(), .text = std::to_string(held) + " links are held"};
+  }
+
+  bool is_done(Arena& arena) override { return progress_.is_over(arena); }
+  Nanos overtime() const override { return ProgressWait::longest; }
+
+  void heal(Arena& arena, Deadline /*deadline*/) override {
+    if (!id_.empty()) need_network(arena, "held").remove(id_);
+  }
+
+  Evidence verify_healed(Arena& /*arena*/) override {
+    return {.holds = true, .text = "it holds no link"};
+  }
+
+ private:
+  // The running followers: first those of the target, then the others.
+  static std::vector<Node> candidates(const Arena& arena, const Order& order, const Node& leader,
+                                      Rng& rng, Deadline deadline) {
+    const auto is_running = [](Life life) { return life == Life::running; };
+    const std::vector<Node> target = pick_nodes(arena, order.target, rng, deadline, is_running);
+    std::vector<Node> all = pick_nodes(arena, "all", rng, deadline, is_running);
+    std::erase_if(all, [&](const Node& node) { return node.id == leader.id; });
+    rng.shuffle(all);
+    std::ranges::stable_partition(
+        all, [&](const Node& node) { return std::ranges::count(target, node.id, &Node::id) > 0; });
+    return all;
+  }
+
+  std::size_t links_held(const Arena& arena) const {
+    const LinkMatrix links = need_network(arena, "held").in_force();
+    return static_cast<std::size_t>(std::ranges::count_if(
+        cut_.links, [&](const auto& link) { return links.at(link.first, link.second).hold; }));
+  }
+
+  std::string id_;
+  Cut cut_;
+  ProgressWait progress_;
+};
+
+const Register<Fault, Quorum> quorum_registered;
+
+}  // namespace
+}  // namespace clew

@@ -1,0 +1,26 @@
+#pragma once
+
+#include <optional>
+
+#include "harness/nemesis.h"
+#include "nemesis/shapes.h"
+
+namespace clew {
+
+// Keeps a partial network in force until a write succeeds in it.
+class ProgressWait {
+ public:
+  // A little longer than it takes to become a finding: checkers/oracles/connectivity.h.
+  static constexpr Nanos longest = std::chrono::seconds(16);
+
+  // Only writes that are requested after the first call count.
+  bool is_over(const Arena& arena);
+
+ private:
+  std::optional<Deadline> since_{};
+};
+
+// Whom each node reaches, itself included; n1 first. For "views" in the `hit` of such a network.
+Value::List views_of(const Arena& arena, const Cut& cut);
+
+}  // namespace clew
