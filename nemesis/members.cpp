@@ -111,8 +111,11 @@ void Newcomer::remove(Arena& arena, Deadline deadline, Nanos grace) const {
   });
 }
 
-// Not the one that is removed: it may be gone before it answers.
+// Not the one that is removed: it may be gone before it answers. The leader first: a node that is
+// cut off lists the members, too, but loses the request.
 Node Newcomer::another_node(const Arena& arena) const {
+  if (Node leader = find_leader(arena, Clock::now() + answer_patience); leader.id != node_.id)
+    return leader;
   for (const Node& node : arena.cluster.nodes())
     if (node.id != node_.id && arena.cluster.status(node).life == Life::running &&
         membership_of(arena).members(arena.cluster, node, Clock::now() + answer_patience / 4))
