@@ -28,6 +28,23 @@ std::string last_adder(const Arena& arena, const Node& node) {
 
 Deadline soon(Deadline deadline) { return std::min(deadline, Clock::now() + answer_patience); }
 
+// Until the nodes that `node` reaches list it as `member`. A new etcd member asks any of them for
+// its own id, and keeps that of its predecessor if that one lags.
+void await_listed(const Arena& arena, const Node& node, const Member& member, Deadline deadline) {
+  const Network* network = arena.cluster.network();
+  for (const Node& other : arena.cluster.nodes()) {
+    if (other.id == node.id ||
+        (network != nullptr && network->in_force().at(node.id, other.id).hole))
+      continue;
+    while (left(deadline) > Nanos{0}) {
+      const auto members = membership_of(arena).members(
+          arena.cluster, other, std::min(deadline, Clock::now() + answer_patience / 8));
+      if (!members || member_with(*members, member.id) != nullptr) break;
+      std::this_thread::sleep_for(change_again_after / 5);
+    }
+  }
+}
+
 }  // namespace
 
 const Member* member_on(const std::vector<Member>& members, const std::string& node) {
@@ -140,7 +157,10 @@ void Newcomer::join(Arena& arena, bool learner, Deadline deadline) {
     }
     const Member* now = member_on(members, node_.name);
     if (now == nullptr) return false;
-    if (has_never_run(arena, *now)) make_empty_for(arena, *now, members, deadline);
+    if (has_never_run(arena, *now)) {
+      make_empty_for(arena, *now, members, deadline);
+      await_listed(arena, node_, *now, soon(deadline));
+    }
     let_run(arena);
     return true;
   });

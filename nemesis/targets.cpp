@@ -197,6 +197,16 @@ std::vector<Node> pick_nodes(const Arena& arena, const std::string& target, Rng&
                            : pick_others(arena, target, rng, deadline, fit, {});
 }
 
+Node pick_one_node(const Arena& arena, const std::string& target, Rng& rng, Deadline deadline) {
+  std::vector<Node> nodes =
+      pick_nodes(arena, target, rng, deadline, [](Life life) { return life == Life::running; });
+  if (nodes.size() == 1) return nodes.front();
+  const int leader = find_leader(arena, deadline).id;
+  const auto follows =
+      std::ranges::partition(nodes, [&](const Node& it) { return it.id == leader; });
+  return follows.empty() ? nodes.front() : nodes[nodes.size() - 1 - rng.below(follows.size())];
+}
+
 std::vector<Node> pick_serving_nodes(const Arena& arena, const std::string& target, Rng& rng,
                                      Deadline deadline) {
   std::vector<Node> picked =

@@ -30,6 +30,9 @@ std::vector<Node> pick_nodes(
     const Arena& arena, const std::string& target, Rng& rng, Deadline deadline,
     const std::function<bool(Life)>& fit = [](Life) { return true; });
 
+// One running node of the target; of several, one that does not lead.
+Node pick_one_node(const Arena& arena, const std::string& target, Rng& rng, Deadline deadline);
+
 // Running nodes, to send them requests. "one" prefers a node that responds and knows a leader: a
 // server that was just restarted may serve nobody for seconds.
 std::vector<Node> pick_serving_nodes(const Arena& arena, const std::string& target, Rng& rng,

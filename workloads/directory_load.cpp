@@ -134,7 +134,7 @@ std::optional<Op> DirectoryLoad::watch(const Context& context) {
   const auto known = directories_.find(number);
   if (known == directories_.end()) return std::nullopt;
   const Known& directory = known->second;
-  std::optional<std::int64_t> from = readable_revision(directory, context.rng);
+  std::optional<std::int64_t> from = any_revision(directory, context.rng);
   if (!from) return std::nullopt;
   const bool in_use = std::ranges::find(in_use_, number) != in_use_.end();
   if (!stalled && directory.resume > compacted_ &&
@@ -145,9 +145,11 @@ std::optional<Op> DirectoryLoad::watch(const Context& context) {
   return Op{.f = "watch-from", .key = directory.name, .value = compacted ? compacted_ : *from};
 }
 
-std::optional<std::int64_t> DirectoryLoad::readable_revision(const Known& directory,
-                                                             Rng& rng) const {
-  if (directory.revisions.empty() || directory.revisions.back() < compacted_) return std::nullopt;
+std::optional<std::int64_t> DirectoryLoad::any_revision(const Known& directory, Rng& rng) const {
+  if (directory.revisions.empty()) return std::nullopt;
+  // The store must refuse a compacted revision, or else still get it right.
+  if (rng.chance(0.1)) return rng.pick(directory.revisions);
+  if (directory.revisions.back() < compacted_) return std::nullopt;
   return std::max({rng.pick(directory.revisions) - rng.between(0, 1), compacted_, std::int64_t{1}});
 }
 
@@ -166,7 +168,7 @@ std::optional<Op> DirectoryLoad::revisit(const Context& context) {
   }
   const Known& directory =
       std::next(directories_.begin(), rng.between(0, std::ssize(directories_) - 1))->second;
-  const auto revision = readable_revision(directory, rng);
+  const auto revision = any_revision(directory, rng);
   if (has("old-revisions") && revision && rng.chance(0.7))
     return Op{.f = "range-at", .key = directory.name, .value = *revision};
   return read_of(directory.name, rng);
@@ -196,7 +198,7 @@ std::optional<Op> DirectoryLoad::draw(Known& directory, Rng& rng) {
     bounds.emplace_back("limit", rng.between(0, 3));
     return Op{.f = "scan", .value = Value::object(std::move(bounds))};
   }
-  const auto revision = readable_revision(directory, rng);
+  const auto revision = any_revision(directory, rng);
   if (!revision) return std::nullopt;
   return Op{.f = "range-at", .value = *revision};
 }

@@ -56,7 +56,7 @@ class DirectoryLoad final : public Generator {
   std::optional<Op> compaction(const Context& context);
   std::optional<Op> watch(const Context& context);
   std::optional<Op> revisit(const Context& context);
-  std::optional<std::int64_t> readable_revision(const Known& directory, Rng& rng) const;
+  std::optional<std::int64_t> any_revision(const Known& directory, Rng& rng) const;
   std::optional<Op> draw(Known& directory, Rng& rng);
   Op lease_operation(Known& directory, Rng& rng);
   Op transaction(const Known& directory, bool writes, Rng& rng);

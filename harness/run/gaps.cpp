@@ -28,6 +28,11 @@ Untested why_unreached(const std::string& situation, const RunSpec& spec, const 
       (members == nullptr || !members->can(MemberChange::remove)))
     return {.why = "the system's membership cannot be changed",
             .enable = in_toml("[members] request = \"...\"")};
+  if (situation.ends_with("needed-voter") && !spec.checks_recovery)
+    return {.why = "this cluster cannot have the fault quorum"};
+  if (situation == "membership-change+needed-voter" && !members->can(MemberChange::learner))
+    return {.why = "the system has no learners",
+            .enable = in_toml("[members] add-learner = {...}")};
   if (!situations.is_observable(situation))
     return {.why = "no known log line showed it, so it may have happened unnoticed",
             .enable = in_toml("[log] " + Situations::log_key_of(situation) + " = \"...\"")};

@@ -5,6 +5,7 @@
 
 #include "harness/store/atomic_file.h"
 #include "harness/util/text.h"
+#include "nemesis/progress_wait.h"
 #include "nemesis/schedule/fsync_watch.h"
 #include "nemesis/schedule/plan.h"
 #include "nemesis/schedule/recovery_check.h"
@@ -99,9 +100,10 @@ void Steering::steer(const std::stop_token& stop) {
 }
 
 void Steering::check_recovery(const std::vector<FaultRecord>& round, const std::stop_token& stop) {
-  if (!checks_recovery_ || !needs_recovery_check(round)) return;
+  if (!checks_recovery_ || has_stalled_ || !needs_recovery_check(round)) return;
   const Nanos start = whole_milliseconds(setting_.now());
   play(recovery_check(++recovery_checks_, start), stop);
+  has_stalled_ = setting_.now() >= start + ProgressWait::longest;
   // The nodes that were left out for so long have begun an election.
   if (setting_.now() > start + harmless_check) setting_.conductor.await_calm({}, stop);
 }

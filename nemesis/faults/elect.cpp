@@ -34,13 +34,7 @@ class Elect final : public Fault {
 
   Value inject(Arena& arena, const Order& order, Rng& rng, Deadline deadline) override {
     deadline = std::max(deadline, Clock::now() + status_timeout);  // It may have begun late.
-    std::vector<Node> nodes = pick_nodes(arena, order.target, rng, deadline,
-                                         [](Life life) { return life == Life::running; });
-    if (nodes.size() > 1)
-      std::erase_if(nodes, [leader = find_leader(arena, deadline).id](const Node& node) {
-        return node.id == leader;
-      });
-    election_ = {.node = arena.cluster.node(nodes[rng.below(nodes.size())].name),
+    election_ = {.node = arena.cluster.node(pick_one_node(arena, order.target, rng, deadline).name),
                  .owner = order.id};
     // Applied even if the node does not lead yet: the cluster was disturbed, and it may still win.
     obstacle_ = election_.hold(arena, deadline);

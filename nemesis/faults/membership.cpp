@@ -88,8 +88,7 @@ class Membership final : public Fault {
     if (kind_ == "transfer") return transfer(arena, order, rng, deadline);
     if (kind_ == "shrink") return shrink(arena, order, rng, deadline);
     deadline = at_least(change_timeout, deadline);
-    const std::vector<Node> nodes = pick_nodes(arena, order.target, rng, deadline, is_running);
-    node_ = nodes.size() == 1 ? nodes.front() : rng.pick(nodes);
+    node_ = pick_one_node(arena, order.target, rng, deadline);
     newcomer_ = Newcomer(arena, node_, order.id, deadline);
     newcomer_.remove(arena, deadline, election_timeout);
     if (kind_ != "remove") {

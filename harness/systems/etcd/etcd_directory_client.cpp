@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <optional>
 #include <protozero/pbf_writer.hpp>
+#include <span>
 
 #include "harness/key_kinds.h"
 #include "harness/systems/etcd/etcd_protobuf.h"
@@ -22,7 +23,7 @@ constexpr std::uint32_t kvs = 2, kv_value = 5, deleted = 2;
 constexpr std::uint32_t put_wants_previous = 4, put_previous = 2, delete_wants_previous = 3,
                         delete_previous = 3;
 constexpr std::uint32_t compare = 1, success = 2, failure = 3, succeeded = 2, responses = 3;
-constexpr std::uint32_t op_range = 1, op_put = 2, op_delete = 3;
+constexpr std::uint32_t op_range = 1, op_put = 2, op_delete = 3, op_txn = 4;
 constexpr std::uint32_t result = 1, target = 2, compared_key = 3, created = 5, compared_value = 7;
 constexpr std::uint32_t grant_ttl = 1, grant_id = 2, revoke_id = 1, compact_revision = 1;
 constexpr std::int32_t equal = 0, not_equal = 3, by_creation = 1, by_value = 3;
@@ -87,6 +88,33 @@ std::string step_message(const std::string& prefix, const Value::List& step) {
                                                     : rpc::op_delete,
                                              request);
   return message;
+}
+
+// Of three conditions, the last two go into a nested transaction, which means the same.
+std::string txn_message(const Op& op, std::span<const Value> conditions) {
+  const std::string prefix = etcd_key_of(op);
+  const bool nests = conditions.size() == 3;
+  std::string message;
+  protozero::pbf_writer out(message);
+  for (const Value& condition : nests ? conditions.first(1) : conditions)
+    out.add_message(rpc::compare, condition_message(prefix, condition.as_list()));
+  if (nests) {
+    protozero::pbf_writer(out, rpc::success)
+        .add_message(rpc::op_txn, txn_message(op, conditions.subspan(1)));
+  } else {
+    for (const Value& step : op.value.find("then")->as_list())
+      out.add_message(rpc::success, step_message(prefix, step.as_list()));
+  }
+  for (const Value& step : op.value.find("else")->as_list())
+    out.add_message(rpc::failure, step_message(prefix, step.as_list()));
+  return message;
+}
+
+std::string_view innermost_txn(std::string_view txn) {
+  for (const std::string_view response : fields_in(txn, rpc::responses))
+    if (const auto nested = fields_in(response, rpc::op_txn); !nested.empty())
+      return nested.front();
+  return txn;
 }
 
 Value value_in(std::string_view kv) {
@@ -202,28 +230,21 @@ Completion EtcdDirectoryClient::erase(const Op& op, Deadline deadline) {
 }
 
 Completion EtcdDirectoryClient::transact(const Op& op, Deadline deadline) {
-  const std::string prefix = etcd_key_of(op);
-  std::string request;
-  protozero::pbf_writer out(request);
-  for (const Value& condition : op.value.find("if")->as_list())
-    out.add_message(rpc::compare, condition_message(prefix, condition.as_list()));
-  for (const Value& step : op.value.find("then")->as_list())
-    out.add_message(rpc::success, step_message(prefix, step.as_list()));
-  for (const Value& step : op.value.find("else")->as_list())
-    out.add_message(rpc::failure, step_message(prefix, step.as_list()));
+  const std::string request = txn_message(op, op.value.find("if")->as_list());
   const GrpcResult result = call_("/etcdserverpb.KV/Txn", request, deadline);
   if (!result.ok()) return only_reads(op) ? Completion::fail(result.error) : failed_change(result);
+  const std::string_view txn = innermost_txn(result.message);
   Value::List gets;
-  for (const std::string_view response : fields_in(result.message, rpc::responses)) {
+  for (const std::string_view response : fields_in(txn, rpc::responses)) {
     for (const std::string_view found : fields_in(response, rpc::op_range)) {
       const std::vector<std::string_view> kvs = fields_in(found, rpc::kvs);
       if (kvs.empty()) gets.emplace_back();
       for (const std::string_view kv : kvs) gets.push_back(value_in(kv));
     }
   }
-  return ok_at(Value::object({{"succeeded", number_in(result.message, rpc::succeeded) != 0},
+  return ok_at(Value::object({{"succeeded", number_in(txn, rpc::succeeded) != 0},
                               {"gets", std::move(gets)},
-                              {"previous", previous_values(result.message)}}),
+                              {"previous", previous_values(txn)}}),
                revision_in(result.message));
 }
 
