@@ -54,7 +54,6 @@ clew_library(clew_reports PLUGINS
     results/live.cpp
     results/log_dates.cpp
     results/long_recording.cpp
-    results/node_logs.cpp
     results/performance.cpp
     results/recording.cpp
     results/recovery.cpp
@@ -62,7 +61,9 @@ clew_library(clew_reports PLUGINS
     results/results.cpp
     results/story.cpp
     results/wilson.cpp
+    results/node_logs.cpp  # It shares private names with the SVG files, so not their unity batch.
   USES clew_formats clew_net clew_oracles
   PRIVATE nlohmann_json::nlohmann_json ZLIB::ZLIB)
+set_source_files_properties(html/html_timeline.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)  # Its private names are common words.
 add_subdirectory(serve)
 add_subdirectory(certification)

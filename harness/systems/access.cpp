@@ -56,7 +56,7 @@ bool may_be_missing_tls(const std::string& error) {
   constexpr std::array signs{"connection closed", "ECONNRESET", "HTTP 400", "without TLS",
                              "HTTP/1.x status line"};
   return std::any_of(signs.begin(), signs.end(),
-                     [&](const char* sign) { return error.find(sign) != std::string::npos; });
+                     [&](const char* word) { return error.find(word) != std::string::npos; });
 }
 
 }  // namespace

@@ -34,6 +34,8 @@ function(_clew_compile name sources uses)
   set_target_properties(${target} PROPERTIES UNITY_BUILD ${CLEW_UNITY})
   if(ARG_HOT)
     fast_code(${target})
+  else()  # Each batch instantiates the same templates again. Hot code needs small ones to be inlined.
+    set_target_properties(${target} PROPERTIES UNITY_BUILD_BATCH_SIZE 27)
   endif()
 endfunction()
 

@@ -21,7 +21,7 @@
 namespace clew {
 namespace {
 
-constexpr auto death_patience = std::chrono::seconds(5);
+constexpr auto exit_patience = std::chrono::seconds(5);
 
 class DamageFault final : public Fault {
  public:
@@ -51,7 +51,7 @@ class DamageFault final : public Fault {
     for (const Node& node : nodes) victims_.push_back({node, arena.cluster.status(node).pid});
     for (const Node& node : nodes) arena.cluster.signal(node, SIGKILL);
     for (Victim& victim : victims_) {
-      if (!arena.cluster.await(victim.node, Life::gone, Clock::now() + death_patience))
+      if (!arena.cluster.await(victim.node, Life::gone, Clock::now() + exit_patience))
         throw HarnessError(victim.node.name + " did not die");
       victim.damage = arena.cluster.machine(victim.node).damage(which_, share_, rng.next());
     }
