@@ -1,10 +1,12 @@
 #include "checkers/oracles/server_health.h"
 
 #include <algorithm>
+#include <cstdlib>
 
 #include "checkers/oracles/excuses.h"
 #include "checkers/oracles/scanning_oracle.h"
 #include "harness/fault_effects.h"
+#include "harness/util/nearest.h"
 
 namespace clew {
 namespace {
@@ -47,6 +49,24 @@ const FaultRecord* reason_for(const Alarm& alarm, const std::string& node,
     return ruins_data(fault, hit.empty() ? node : hit.front());
   });
   return it == faults.end() ? nullptr : &*it;
+}
+
+// A server must notice a torn file when it restarts, and may say so. One that cannot do without the
+// file fails other checks.
+bool is_about_torn_file(Nanos time, std::size_t times, const std::string& node,
+                        const std::vector<FaultRecord>& faults) {
+  constexpr Nanos restart = std::chrono::seconds(3);
+  bool follows_one = false;
+  std::size_t torn = 0;
+  for (const FaultRecord& fault : faults) {
+    if (!effects_of(fault).loses_unsynced_writes ||
+        std::strtod(parameter_of(fault, "kept").c_str(), nullptr) <= 0 ||
+        !contains(nodes_hit(fault.hit), node))
+      continue;
+    ++torn;
+    follows_one = follows_one || (fault.applied <= time && time - restart <= fault.healed);
+  }
+  return follows_one && times <= 2 * torn;  // It may read the file twice.
 }
 
 }  // namespace
@@ -97,6 +117,9 @@ Verdict ServerHealth::verdict(
   for (const auto& [who, all] : heard_) {
     const Alarm& alarm = alarms_[who.first];
     const FaultRecord* reason = reason_for(alarm, who.second, faults, times);
+    if (reason == nullptr && alarm.of_data && logged_at && all.first_error == never &&
+        is_about_torn_file(logged_at(who.second, all.words), all.times, who.second, faults))
+      continue;
     // The first may be the one that its removal explains.
     const bool partly_explained =
         reason == nullptr && reason_for(alarm, who.second, faults, {}) != nullptr;

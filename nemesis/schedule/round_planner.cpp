@@ -77,9 +77,14 @@ double RoundPlanner::urgency(const Candidate& candidate) {
     return setting_.times_reached(aim) >= often;
   };
   const bool can_wait =
-      candidate.name.empty() || (!aims.empty() && std::ranges::all_of(aims, is_frequent));
+      candidate.name.empty() || (!aims.empty() && candidate.traits.replaces.empty() &&
+                                 std::ranges::all_of(aims, is_frequent));
   if (candidate.plays == 0)
-    return (candidate.first ? 20 : can_wait ? 5 : aims.empty() ? 10 : 10.2) + noise;
+    return (candidate.first                             ? 20
+            : can_wait                                  ? 5
+            : aims.empty() && !candidate.traits.steered ? 10
+                                                        : 10.2) +
+           noise;
   const bool tries_again = candidate.misses > 0 && candidate.misses < most_tries;
   // A slow system has time for few rounds, which one scenario must not use up.
   const bool at_once = candidate.misses == 1 && setting_.time_scale < slow_system;

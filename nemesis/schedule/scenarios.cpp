@@ -52,7 +52,10 @@ std::vector<std::string> scenario_names() {
 std::vector<std::string> open_loop_scenarios() {
   static const std::vector<std::string> names = [] {
     std::vector<std::string> all = scenario_names();
-    std::erase_if(all, [](const std::string& name) { return !scenario_traits(name).aims.empty(); });
+    std::erase_if(all, [](const std::string& name) {
+      const ScenarioTraits traits = scenario_traits(name);
+      return traits.steered || !traits.aims.empty();
+    });
     return all;
   }();
   return names;

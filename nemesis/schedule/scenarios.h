@@ -11,7 +11,7 @@ namespace clew {
 // A scenario is several faults, one set off by the other, that a kind of mistake needs to show: a
 // file of nemesis/scenarios.
 std::vector<std::string> scenario_names();
-std::vector<std::string> open_loop_scenarios();  // Those without aims.
+std::vector<std::string> open_loop_scenarios();  // Those without aims that are not `steered`.
 ScenarioTraits scenario_traits(const std::string& name);
 
 // Its faults as part of a schedule, from `start` on, their ids behind that of the round:

@@ -176,12 +176,14 @@ toml::table parse_table(const std::string& text, const std::string& where) try {
 // Refuses all other keys beside the faults.
 ScenarioTraits read_traits(const std::string& where, const toml::table& root) {
   ScenarioTraits traits;
+  const std::map<std::string_view, bool*> flags{{"repeat_first", &traits.repeat_first},
+                                                {"needs_snapshot", &traits.needs_snapshot},
+                                                {"steered", &traits.steered}};
   for (const auto& [name, value] : root) {
-    if (name == "repeat_first" || name == "needs_snapshot") {
+    if (const auto flag = flags.find(name.str()); flag != flags.end()) {
       if (!value.is_boolean())
         fail(where, value, std::string(name.str()) + " must be true or false");
-      (name == "repeat_first" ? traits.repeat_first : traits.needs_snapshot) =
-          value.value_or(false);
+      *flag->second = value.value_or(false);
     } else if (name == "replaces") {
       if (!value.is_string()) fail(where, value, "replaces must be the name of a scenario");
       traits.replaces = value.value_or(std::string());

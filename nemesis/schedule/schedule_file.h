@@ -35,6 +35,7 @@ struct ScenarioTraits {
   // The situations that it is for. Such a scenario needs feedback, so no open-loop schedule has it
   // unless it is named.
   std::vector<std::string> aims{};
+  bool steered = false;  // No open-loop schedule has it either: a seed must keep its schedule.
   bool needs_snapshot = false;  // Its first step lasts until the node that it hit needs one.
   std::string replaces{};  // A simpler scenario, which a run that can play this one leaves out.
 };

@@ -82,9 +82,8 @@ Situations::Situations(std::vector<std::string> nodes, const LogPatterns& patter
   // The lines of etcd-io/raft and etcd, of hashicorp/raft, and of ZooKeeper.
   add_pattern("snapshot-taken", patterns.snapshot_taken,
               "saved snapshot|snapshot complete up to|Snapshot taken in");
-  add_pattern(
-      "snapshot-installed", patterns.snapshot_installed,
-      "starts to restore snapshot|Installed remote snapshot|Getting a snapshot from leader");
+  add_pattern("snapshot-installed", patterns.snapshot_installed,
+              "starts to restore snapshot|copied to local snapshot|Getting a snapshot from leader");
   add_pattern("snapshot-transfer", patterns.snapshot_transfer, "receiving database snapshot");
   add_pattern("log-truncated", patterns.log_truncated,
               "found conflict at index|clearing log suffix|Truncating log to get in sync");

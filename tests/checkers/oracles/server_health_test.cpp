@@ -40,6 +40,24 @@ TEST(ServerHealth, AnAnswerThatCallsTheClusterCorruptIsAFindingHoweverOftenItIsG
       "Servers report corruption or a panic: n2 reported 'etcdserver: corrupt cluster', 3 times");
 }
 
+TEST(ServerHealth, AServerMayReportAFileThatAPowerLossHasJustTorn) {
+  const auto outcome = [](const std::string& kept, int logged_after, int times) {
+    FaultRecord loss = disk("", "n1");
+    loss.fault = "power-loss";
+    loss.parameters = {{"kept", kept}};
+    ServerHealth health({{.text = "crc mismatch", .anomaly = "says-corrupt", .of_data = true}});
+    for (int i = 0; i < times; ++i) health.hear("n1", "snap: crc mismatch");
+    const auto logged_at = [&](const auto&, const auto&) {
+      return std::chrono::seconds(logged_after);
+    };
+    return health.verdict({loss}, {}, logged_at).outcome;
+  };
+  EXPECT_EQ(outcome("0.5", 1, 1), Outcome::valid);
+  EXPECT_EQ(outcome("0", 1, 1), Outcome::invalid);
+  EXPECT_EQ(outcome("0.5", 9, 1), Outcome::invalid);
+  EXPECT_EQ(outcome("0.5", 1, 3), Outcome::invalid);
+}
+
 TEST(ServerHealth, ServersThatSayNothingOfTheKindAreWell) {
   ServerHealth health = listening();
   health.hear("n1", "lost the leader");
