@@ -10,8 +10,9 @@ namespace clew {
 // Keeps a partial network in force until a write succeeds in it.
 class ProgressWait {
  public:
-  // A little longer than it takes to become a finding: checkers/oracles/connectivity.h.
-  static constexpr Nanos longest = std::chrono::seconds(16);
+  // Each a little longer than it takes to become a finding: checkers/oracles/connectivity.h.
+  static constexpr Nanos in_partial_network = std::chrono::seconds(16);
+  static constexpr Nanos in_bare_majority = std::chrono::seconds(31);
 
   // Only writes that are requested after the first call count.
   bool is_over(const Arena& arena);

@@ -30,8 +30,9 @@ struct Stay {
   Nanos from() const { return alone_from; }
   Nanos to() const { return fault->healing; }
   Nanos alone() const { return std::min(to(), alone_until) - from(); }
+  Nanos limit() const { return number == 0 ? bare_majority_limit : connectivity_limit; }
   bool is_stuck() const {
-    return !majority.empty() && done == 0 && asked >= enough_asked && alone() >= connectivity_limit;
+    return !majority.empty() && done == 0 && asked >= enough_asked && alone() >= limit();
   }
 };
 
@@ -149,7 +150,7 @@ std::optional<Verdict> check_stays(const std::vector<Stay>& stays,
                    " (" + stuck->fault->id + "), though " + names_listed(stuck->majority) +
                    ", a majority, ran and reached each other all the time";
   verdict.onset =
-      Onset{.last_good = stuck->from(), .first_symptom = stuck->from() + connectivity_limit};
+      Onset{.last_good = stuck->from(), .first_symptom = stuck->from() + stuck->limit()};
   verdict.cause = excuse_for_silence(faults, nodes.size());
   verdict.outcome = verdict.cause.empty() ? Outcome::invalid : Outcome::unknown;
   if (verdict.cause.empty()) verdict.anomaly = "no-progress";

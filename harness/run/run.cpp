@@ -380,7 +380,7 @@ class Run {
     if (!conductor.is_in_overtime() || end_load_.stop_requested()) return;
     const std::stop_callback interrupted(stop_, [this] { end_load_.request_stop(); });
     const Gen more =
-        time_limit(recorder.now() + ProgressWait::longest,
+        time_limit(recorder.now() + ProgressWait::in_bare_majority,
                    until([&](const Op& /*any*/) { return !conductor.is_in_overtime(); },
                          stagger(changes_a_second, borrow(*load_))));
     runner.run(*more, end_load_.get_token());

@@ -25,7 +25,7 @@ constexpr Nanos status_interval = std::chrono::milliseconds(10);
 constexpr Nanos quiet_at_end = std::chrono::seconds(1);
 // A slower system may need more time to catch up than a bare majority is given.
 constexpr Nanos slowest_checked_restart = std::chrono::seconds(3);
-constexpr Nanos harmless_check = std::chrono::milliseconds(300);
+constexpr Nanos harmless_check = std::chrono::milliseconds(200);
 constexpr int pause_in_percent = 4;  // Of --nemesis-interval, between rounds.
 constexpr std::string_view calibration_round = "calibration#";
 
@@ -101,11 +101,16 @@ void Steering::steer(const std::stop_token& stop) {
 
 void Steering::check_recovery(const std::vector<FaultRecord>& round, const std::stop_token& stop) {
   if (!checks_recovery_ || has_stalled_ || !needs_recovery_check(round)) return;
-  const Nanos start = whole_milliseconds(setting_.now());
-  play(recovery_check(++recovery_checks_, start), stop);
-  has_stalled_ = setting_.now() >= start + ProgressWait::longest;
-  // The nodes that were left out for so long have begun an election.
-  if (setting_.now() > start + harmless_check) setting_.conductor.await_calm({}, stop);
+  ++recovery_checks_;
+  for (const bool is_second : {false, true}) {
+    const Nanos start = whole_milliseconds(setting_.now());
+    const FaultRecord check =
+        play({recovery_check(recovery_checks_, is_second, start)}, stop).front();
+    has_stalled_ = setting_.now() >= start + ProgressWait::in_bare_majority;
+    // The nodes that were left out for so long have begun an election.
+    if (setting_.now() > start + harmless_check && !setting_.conductor.await_calm({}, stop)) return;
+    if (check.applied == never || has_stalled_ || stop.stop_requested()) return;
+  }
 }
 
 Calibration Steering::measure(const std::stop_token& stop) {

@@ -58,7 +58,7 @@ class Steering {
   std::vector<FaultRecord> played_{};  // As they were planned.
   Nanos next_save_{};
   bool checks_recovery_ = false;
-  bool has_stalled_ = false;  // One finding is enough: each takes a quarter of a minute.
+  bool has_stalled_ = false;  // One finding is enough: each takes half a minute.
   int recovery_checks_ = 0;
   std::vector<std::string> problems_{};
   std::jthread thread_;  // Last: it ends before the rest goes.

@@ -88,7 +88,7 @@ class Connectivity final : public Fault {
   }
 
   bool is_done(Arena& arena) override { return !due_ || progress_.is_over(arena); }
-  Nanos overtime() const override { return ProgressWait::longest; }
+  Nanos overtime() const override { return ProgressWait::in_partial_network; }
 
   void heal(Arena& arena, Deadline /*deadline*/) override {
     Network& network = need_network(arena, "cut");

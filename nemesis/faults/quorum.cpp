@@ -75,7 +75,7 @@ class Quorum final : public Fault {
   }
 
   bool is_done(Arena& arena) override { return progress_.is_over(arena); }
-  Nanos overtime() const override { return ProgressWait::longest; }
+  Nanos overtime() const override { return ProgressWait::in_bare_majority; }
 
   void heal(Arena& arena, Deadline /*deadline*/) override {
     if (!id_.empty()) need_network(arena, "held").remove(id_);

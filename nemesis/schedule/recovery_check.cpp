@@ -8,23 +8,14 @@
 
 namespace clew {
 
-std::vector<FaultRecord> recovery_check(int number, Nanos start) {
-  constexpr Nanos lasts = std::chrono::milliseconds(1), longest = std::chrono::seconds(20);
+FaultRecord recovery_check(int number, bool is_second, Nanos start) {
   const std::string round = "recovery-check#" + std::to_string(number);
-  const FaultRecord some{.id = round + "/some",
-                         .fault = "quorum",
-                         .kind = "commit",
-                         .target = "follower",
-                         .planned = start,
-                         .planned_heal = start + lasts};
-  FaultRecord others = some;
-  others.id = round + "/others";
-  others.target = "not-hit:" + some.id;
-  others.planned_heal = never;
-  others.on = {.event = "healed", .match = some.id};
-  others.latest = start + longest;
-  others.lasts = lasts;
-  return {some, others};
+  return {.id = round + (is_second ? "/others" : "/some"),
+          .fault = "quorum",
+          .kind = "commit",
+          .target = is_second ? "not-hit:" + round + "/some" : "follower",
+          .planned = start,
+          .planned_heal = start + std::chrono::milliseconds(1)};
 }
 
 bool needs_quick_restarts(const std::string& scenario) {

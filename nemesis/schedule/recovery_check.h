@@ -7,9 +7,9 @@
 
 namespace clew {
 
-// A round of two bare majorities, which together need every node. It finds a node that has not
+// One of two bare majorities, which together need every node. They find a node that has not
 // recovered from the round before, which the next election or restart would cure unseen.
-std::vector<FaultRecord> recovery_check(int number, Nanos start);
+FaultRecord recovery_check(int number, bool is_second, Nanos start);
 
 // Whether one of its steps is a bare majority, which gives a node a limited time to start.
 bool needs_quick_restarts(const std::string& scenario);

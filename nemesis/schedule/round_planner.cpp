@@ -79,14 +79,12 @@ double RoundPlanner::urgency(const Candidate& candidate) {
   const bool can_wait =
       candidate.name.empty() || (!aims.empty() && candidate.traits.replaces.empty() &&
                                  std::ranges::all_of(aims, is_frequent));
+  // A slow system has time for few rounds, which the long ones must not use up.
+  const bool leads =
+      (!aims.empty() || candidate.traits.steered) && setting_.time_scale < slow_system;
   if (candidate.plays == 0)
-    return (candidate.first                             ? 20
-            : can_wait                                  ? 5
-            : aims.empty() && !candidate.traits.steered ? 10
-                                                        : 10.2) +
-           noise;
+    return (candidate.first ? 20 : can_wait ? 5 : leads ? 10.2 : 10) + noise;
   const bool tries_again = candidate.misses > 0 && candidate.misses < most_tries;
-  // A slow system has time for few rounds, which one scenario must not use up.
   const bool at_once = candidate.misses == 1 && setting_.time_scale < slow_system;
   if (tries_again) return (at_once && lacks_an_aim(candidate) ? 10.4 : 5) + noise;
   const double weight = candidate.traits.repeat_first || candidate.name.empty() ? 2 : 1;

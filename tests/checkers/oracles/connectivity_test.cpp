@@ -111,7 +111,7 @@ TEST(Connectivity, AFaultWhoseTurnDidNotComeIsNoExcuse) {
 }
 
 TEST(Connectivity, ABareMajorityCountsFromTheHealThatHandsOverToIt) {
-  FaultRecord quorum = network(0, 5, 21, whole);
+  FaultRecord quorum = network(0, 5, 36, whole);
   quorum.id = "quorum#1";
   quorum.fault = "quorum";
   FaultRecord cut{.id = "partition#1",
@@ -120,14 +120,14 @@ TEST(Connectivity, ABareMajorityCountsFromTheHealThatHandsOverToIt) {
                   .applied = seconds(4),
                   .healing = milliseconds(5010),
                   .healed = milliseconds(5010)};
-  const auto verdict = judged(silent_between(5, 21, 30), {cut, quorum});
+  const auto verdict = judged(silent_between(5, 36, 45), {cut, quorum});
   ASSERT_TRUE(verdict);
   EXPECT_EQ(verdict->anomaly, "no-progress");
   EXPECT_NE(verdict->reason.find("in a bare majority (quorum#1)"), std::string::npos);
-  EXPECT_EQ(judged(silent_between(5, 20, 30), {cut, quorum}).value_or(Verdict()).reason,
+  EXPECT_EQ(judged(silent_between(5, 34, 45), {cut, quorum}).value_or(Verdict()).reason,
             "writes succeeded in 1 of 1 bare majorities");
   cut.healed = seconds(8);
-  EXPECT_EQ(judged(silent_between(5, 21, 30), {cut, quorum})->outcome, Outcome::valid);
+  EXPECT_EQ(judged(silent_between(5, 36, 45), {cut, quorum})->outcome, Outcome::valid);
 }
 
 TEST(Connectivity, TellsWhichNetworksWereSeen) {

@@ -116,7 +116,8 @@ TEST_F(RoundPlannerTest, ARecoveryCheckFollowsARestartAndCanBeReplayed) {
   RoundPlanner restarts = planner({"two-leaders-die"}, 1), cuts = planner({"lone-leader"}, 1);
   EXPECT_TRUE(needs_recovery_check(play(restarts)));
   EXPECT_FALSE(needs_recovery_check(play(cuts)));
-  const std::string text = schedule_to_toml(recovery_check(3, seconds(10)));
+  const std::string text = schedule_to_toml(
+      {recovery_check(3, false, seconds(10)), recovery_check(3, true, seconds(11))});
   EXPECT_EQ(schedule_to_toml(parse_schedule(text, "a check", {})), text);
 }
 

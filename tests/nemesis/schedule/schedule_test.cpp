@@ -216,7 +216,7 @@ TEST(Schedule, AnUnknownFaultOrTargetIsToldWithTheNearestName) {
       "--nemesis: unknown fault 'pasue'; did you mean 'pause'? known: ask, client-pause, "
       "clock, compact, connectivity, cpu, damage, defragment, disk, elect, erase, flood, hold, "
       "kill, large-values, "
-      "log-pipe, membership, memory, packet, partition, pause, power-loss, upgrade, wipe");
+      "log-pipe, membership, memory, packet, partition, pause, power-loss, quorum, upgrade, wipe");
   EXPECT_EQ(error_of("kill:leadr"),
             "--nemesis: unknown target of kill 'leadr'; did you mean 'leader'? known: one, "
             "minority, majority, all, leader, follower");
