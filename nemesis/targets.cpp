@@ -202,9 +202,9 @@ Node pick_one_node(const Arena& arena, const std::string& target, Rng& rng, Dead
       pick_nodes(arena, target, rng, deadline, [](Life life) { return life == Life::running; });
   if (nodes.size() == 1) return nodes.front();
   const int leader = find_leader(arena, deadline).id;
-  const auto follows =
-      std::ranges::partition(nodes, [&](const Node& it) { return it.id == leader; });
-  return follows.empty() ? nodes.front() : nodes[nodes.size() - 1 - rng.below(follows.size())];
+  const Node any = nodes.front();
+  std::erase_if(nodes, [&](const Node& node) { return node.id == leader; });
+  return nodes.empty() ? any : rng.pick(nodes);
 }
 
 std::vector<Node> pick_serving_nodes(const Arena& arena, const std::string& target, Rng& rng,

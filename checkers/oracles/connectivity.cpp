@@ -152,6 +152,8 @@ std::optional<Verdict> check_stays(const std::vector<Stay>& stays,
   verdict.onset =
       Onset{.last_good = stuck->from(), .first_symptom = stuck->from() + stuck->limit()};
   verdict.cause = excuse_for_silence(faults, nodes.size());
+  // A bare majority cannot do without a member whose data was corrupted.
+  if (verdict.cause.empty() && stuck->number == 0) verdict.cause = excuse_for_data(faults);
   verdict.outcome = verdict.cause.empty() ? Outcome::invalid : Outcome::unknown;
   if (verdict.cause.empty()) verdict.anomaly = "no-progress";
   return verdict;

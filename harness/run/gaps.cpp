@@ -7,6 +7,7 @@
 #include "harness/nemesis.h"
 #include "harness/util/text.h"
 #include "nemesis/schedule/plan.h"
+#include "nemesis/schedule/recovery_check.h"
 
 namespace clew {
 namespace {
@@ -29,7 +30,7 @@ Untested why_unreached(const std::string& situation, const RunSpec& spec, const 
     return {.why = "the system's membership cannot be changed",
             .enable = in_toml("[members] request = \"...\"")};
   if (situation.ends_with("needed-voter") && !spec.checks_recovery)
-    return {.why = "this cluster cannot have the fault quorum"};
+    return {.why = why_no_recovery_check};
   if (situation == "membership-change+needed-voter" && !members->can(MemberChange::learner))
     return {.why = "the system has no learners",
             .enable = in_toml("[members] add-learner = {...}")};

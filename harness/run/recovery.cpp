@@ -14,11 +14,12 @@ bool restart_exited_servers(Cluster& cluster, System& system) try {
   for (const Node& node : cluster.nodes())
     for (const Node& server : cluster.servers(node)) {
       if (cluster.status(server).life != Life::gone) continue;
+      if (Disk* disk = cluster.disk(node)) disk->counts();
       system.start(cluster, server);
       any = true;
     }
   return any;
-} catch (const EnvironmentError&) { return false; }  // Its machine is gone, which the run reports.
+} catch (const EnvironmentError&) { return false; }  // Its machine or disk is gone, by our doing.
 
 }  // namespace
 

@@ -144,7 +144,8 @@ void resolve_schedule(RunSpec& spec, const RunOptions& options, const System& sy
       if (is_playable(name, spared, impossible)) spec.scenarios.push_back(name);
     for (const std::string& name : std::vector(spec.scenarios))
       std::erase(spec.scenarios, scenario_traits(name).replaces);
-    spec.checks_recovery = !impossible(recovery_check(1, false, {}));
+    spec.checks_recovery = !impossible(recovery_check(1, false, {})) &&
+                           system.promise(true).level != Guaranteed::lost_writes;
     close_loop(spec, options, system);
   }
   if (spared && misses_power_loss(spec, options))

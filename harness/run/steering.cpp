@@ -74,10 +74,9 @@ void Steering::steer(const std::stop_token& stop) {
   if (stop.stop_requested()) return;
   setting_.calibrator.set(calibration);
   const Situations& situations = setting_.situations;
-  const bool restarts_slowly = calibration.restart >= slowest_checked_restart;
-  checks_recovery_ = spec.checks_recovery && !restarts_slowly;
+  checks_recovery_ = spec.checks_recovery && calibration.restart < slowest_checked_restart;
   std::vector<std::string> scenarios = spec.scenarios;
-  if (restarts_slowly) std::erase_if(scenarios, needs_quick_restarts);
+  if (!checks_recovery_) std::erase_if(scenarios, has_bare_majority);
   planner_.emplace(RoundPlanner::Setting{
       .scenarios = std::move(scenarios),
       .schedule = spec.schedule,
@@ -200,8 +199,7 @@ std::vector<Untested> Steering::untested() const {
                     "an event did not occur, or a fault could not be applied; see the faults", ""});
   if (planner_ && !checks_recovery_)
     gaps.push_back({"whether each node can form a quorum after a restart",
-                    spec.checks_recovery ? "the system restarts too slowly"
-                                         : "this cluster cannot have the fault quorum",
+                    spec.checks_recovery ? "the system restarts too slowly" : why_no_recovery_check,
                     ""});
   return gaps;
 }

@@ -34,7 +34,7 @@ function(_clew_compile name sources uses)
   set_target_properties(${target} PROPERTIES UNITY_BUILD ${CLEW_UNITY})
   if(ARG_HOT)
     fast_code(${target})
-  else()  # Each batch instantiates the same templates again. Hot code needs small ones to be inlined.
+  else()  # Each batch instantiates the same templates again. Hot code keeps small batches, for inlining.
     set_target_properties(${target} PROPERTIES UNITY_BUILD_BATCH_SIZE 27)
   endif()
 endfunction()

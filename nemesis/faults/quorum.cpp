@@ -94,8 +94,9 @@ class Quorum final : public Fault {
     std::vector<Node> all = pick_nodes(arena, "all", rng, deadline, is_running);
     std::erase_if(all, [&](const Node& node) { return node.id == leader.id; });
     rng.shuffle(all);
-    std::ranges::stable_partition(
-        all, [&](const Node& node) { return std::ranges::count(target, node.id, &Node::id) > 0; });
+    std::stable_partition(all.begin(), all.end(), [&](const Node& node) {
+      return std::ranges::count(target, node.id, &Node::id) > 0;
+    });
     return all;
   }
 

@@ -18,7 +18,7 @@ FaultRecord recovery_check(int number, bool is_second, Nanos start) {
           .planned_heal = start + std::chrono::milliseconds(1)};
 }
 
-bool needs_quick_restarts(const std::string& scenario) {
+bool has_bare_majority(const std::string& scenario) {
   return std::ranges::any_of(scenario_at(scenario, scenario, {}), [](const FaultRecord& step) {
     const FaultEffects effects = effects_of(step);
     return effects.partial_network && (effects.observes_only || effects.needs_voter);

@@ -126,6 +126,10 @@ TEST(Connectivity, ABareMajorityCountsFromTheHealThatHandsOverToIt) {
   EXPECT_NE(verdict->reason.find("in a bare majority (quorum#1)"), std::string::npos);
   EXPECT_EQ(judged(silent_between(5, 34, 45), {cut, quorum}).value_or(Verdict()).reason,
             "writes succeeded in 1 of 1 bare majorities");
+  FaultRecord damage = cut;
+  damage.fault = "damage";
+  damage.hit = Value::object({{"nodes", Value::List{"n3"}}});
+  EXPECT_EQ(judged(silent_between(5, 36, 45), {damage, quorum})->outcome, Outcome::unknown);
   cut.healed = seconds(8);
   EXPECT_EQ(judged(silent_between(5, 36, 45), {cut, quorum})->outcome, Outcome::valid);
 }
