@@ -368,8 +368,8 @@ class Linearizable final : public Checker {
     brief.brief = true;
     const auto rejudge = [&](const History& changed, const Budget& budget) {
       const auto keys = partition(changed);
-      const KeyVerdict again = judge_key<M>(changed, keys.front(), brief, budget).verdict;
-      return Rejudged{again.outcome, again.cause};
+      KeyJudgement again = judge_key<M>(changed, keys.front(), brief, budget);
+      return Rejudged{again.verdict.outcome, again.verdict.cause, std::move(again.order)};
     };
     add_diagnosis(verdict, history, limits, std::move(stop), read, rejudge);
   }

@@ -25,12 +25,13 @@ class KeyAudit {
     if (first.outcome != Outcome::valid) return first;
     std::vector<std::vector<FailedChange>> groups;
     for (auto& [kind, failures] : by_kind(suspect_.failures)) groups.push_back(failures);
-    needed_ = fewest(groups);
+    sufficient_ = used_by(first.order, suspect_.failures);
+    drop_groups(groups);
     thin_out();
     return first;
   }
 
-  const std::vector<FailedChange>& needed() const { return needed_; }
+  const std::vector<FailedChange>& needed() const { return sufficient_; }
   // Why there may be an idle one among these; empty: there is none.
   const std::string& cause() const { return cause_; }
 
@@ -49,33 +50,72 @@ class KeyAudit {
     return rejudge_(reclassified(history_, *suspect_.key, unknown), budget_);
   }
 
+  // If so, `sufficient_` is now a part of them.
   bool enough(const std::vector<FailedChange>& unknown) {
+    const auto is_unknown = [&](const FailedChange& failure) {
+      return std::ranges::find(unknown, failure.invoked, &FailedChange::invoked) != unknown.end();
+    };
+    if (sufficient_.size() <= most_judged && std::ranges::all_of(sufficient_, is_unknown))
+      return true;
     const Rejudged end =
         ++judged_ > most_judged ? Rejudged{Outcome::unknown, "step limit"} : judge(unknown);
     if (end.outcome == Outcome::unknown && cause_.empty()) cause_ = end.cause;
+    if (end.outcome == Outcome::valid) sufficient_ = used_by(end.order, unknown);
     return end.outcome == Outcome::valid;
+  }
+
+  // Those of `unknown` that an order needs: they take effect in it, or could not have been refused.
+  // Each call takes effect as early as the order allows. This spares most searches.
+  std::vector<FailedChange> used_by(const std::vector<std::uint32_t>& order,
+                                    std::vector<FailedChange> unknown) const {
+    if (order.empty() || suspect_.key->tied) return unknown;
+    struct Held {
+      std::uint32_t from = 0;  // Just after this event.
+      Atom value = nil_atom;
+    };
+    std::vector<Held> states{{}};
+    std::unordered_set<std::uint32_t> took_effect;
+    std::uint32_t now = 0;
+    for (const std::uint32_t position : order) {
+      const std::uint32_t invoked = suspect_.key->events.at(position);
+      now = std::max(now, invoked);
+      const auto change = suspect_.changes.find(invoked);
+      if (change == suspect_.changes.end()) continue;
+      const RegisterAct& act = change->second;
+      if (act.act == Act::cas && act.from != states.back().value) continue;
+      states.push_back({now, act.to});
+      took_effect.insert(invoked);
+    }
+    std::erase_if(unknown, [&](const FailedChange& failure) {
+      if (took_effect.contains(failure.invoked)) return false;
+      if (!failure.refused) return true;
+      auto state = std::ranges::lower_bound(states.begin() + 1, states.end(), failure.invoked, {},
+                                            &Held::from);
+      for (--state; state != states.end() && state->from < failure.ended; ++state)
+        if (state->value != *failure.refused) return true;
+      return false;
+    });
+    return unknown;
   }
 
   // Leaves out ever smaller stretches of the failures, at last single ones.
   void thin_out() {
-    for (std::size_t size = needed_.size() / 2; size > 0; size /= 2) {
-      for (std::size_t begin = 0; begin < needed_.size() && judged_ <= most_judged;) {
-        const auto first = needed_.begin() + static_cast<std::ptrdiff_t>(begin);
-        const std::size_t end = std::min(begin + size, needed_.size());
-        std::vector<FailedChange> rest(needed_.begin(), first);
-        rest.insert(rest.end(), needed_.begin() + static_cast<std::ptrdiff_t>(end), needed_.end());
+    for (std::size_t size = sufficient_.size() / 2; size > 0; size /= 2) {
+      for (std::size_t begin = 0; begin < sufficient_.size() && judged_ <= most_judged;) {
+        const auto first = sufficient_.begin() + static_cast<std::ptrdiff_t>(begin);
+        const std::size_t end = std::min(begin + size, sufficient_.size());
+        std::vector<FailedChange> rest(sufficient_.begin(), first);
+        rest.insert(rest.end(), sufficient_.begin() + static_cast<std::ptrdiff_t>(end),
+                    sufficient_.end());
         // Without any it is invalid, as is known.
-        if (!rest.empty() && enough(rest))
-          needed_ = std::move(rest);
-        else
-          begin = end;
+        if (rest.empty() || !enough(rest)) begin = end;
       }
     }
   }
 
   // Drops each group that the rest can do without. The more is unknown the more
   // is explained, so one pass leaves none that is idle, unless time runs out.
-  std::vector<FailedChange> fewest(const std::vector<std::vector<FailedChange>>& groups) {
+  void drop_groups(const std::vector<std::vector<FailedChange>>& groups) {
     std::vector<std::uint8_t> keep(groups.size(), 1);
     const auto kept = [&] {
       std::vector<FailedChange> out;
@@ -87,14 +127,13 @@ class KeyAudit {
       keep[i] = 0;
       if (!enough(kept())) keep[i] = 1;
     }
-    return kept();
   }
 
   const History& history_;
   const SuspectKey& suspect_;
   const Rejudge& rejudge_;
   const Budget& budget_;
-  std::vector<FailedChange> needed_;
+  std::vector<FailedChange> sufficient_;  // With these as unknown, the key is valid.
   std::size_t judged_ = 0;
   std::string cause_;
 };

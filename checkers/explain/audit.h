@@ -4,10 +4,12 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <unordered_map>
 #include <vector>
 
 #include "checkers/engines/engine.h"
 #include "checkers/linearizability/partition.h"
+#include "checkers/model.h"
 #include "checkers/verdict.h"
 
 namespace clew {
@@ -21,18 +23,22 @@ namespace clew {
 // as positions in History::ops().
 struct FailedChange {
   std::uint32_t invoked = 0, ended = 0;
+  std::optional<Atom> refused{};  // Of a CAS whose failure shows that this value was not there.
 };
 
 // An invalid key, and what failed on it.
 struct SuspectKey {
   const KeyEvents* key = nullptr;
   std::vector<FailedChange> failures{};
+  // The calls that may change the state, failed ones too, by the position of their invocation.
+  std::unordered_map<std::uint32_t, RegisterAct> changes{};
 };
 
 // Judges the only key of a history: valid, invalid, or unknown with a cause.
 struct Rejudged {
   Outcome outcome = Outcome::unknown;
   std::string cause{};
+  std::vector<std::uint32_t> order{};  // Of valid, if it is known: positions in History::ops().
 };
 using Rejudge = std::function<Rejudged(const History&, const Budget&)>;
 

@@ -51,7 +51,7 @@ class Remarks {
     StalenessCount staleness;
     // In the order of the verdict: the gravest first.
     for (KeyVerdict& verdict : verdict_.keys) {
-      const DiagnosedKey key = read(*places.at(verdict.key));
+      DiagnosedKey key = read(*places.at(verdict.key));
       staleness.add(key.timed);
       if (verdict.outcome == Outcome::valid) continue;  // So it keeps all weaker promises.
       auto guarantees = judge_weaker(key.calls, key.values, budget_);
@@ -59,7 +59,8 @@ class Remarks {
       merge(verdict_.guarantees, std::move(guarantees), verdict.key);
       if (verdict.outcome != Outcome::invalid) continue;
       ++invalid_;
-      if (!key.failures.empty()) suspects_.push_back({key.events, key.failures});
+      if (!key.failures.empty())
+        suspects_.push_back({key.events, std::move(key.failures), std::move(key.changes)});
     }
     verdict_.staleness = staleness.take();
   }

@@ -19,6 +19,7 @@ struct DiagnosedKey {
   std::vector<SessionCall> calls{};
   std::vector<TimedCall> timed{};
   std::vector<FailedChange> failures{};
+  std::unordered_map<std::uint32_t, RegisterAct> changes{};  // As in SuspectKey, if a call failed.
   Values values{};
 };
 
@@ -50,9 +51,17 @@ requires KnowsRegister<M> DiagnosedKey diagnosed_key(const History& history,
       continue;
     const auto input = M::parse_input(ops[at], out.values);
     // What changes nothing whatever it answered is left out either way.
-    if (input && !is_pure<M>(*input, nullptr) && M::as_register(*input, nullptr).mutates())
-      out.failures.push_back({at, static_cast<std::uint32_t>(end)});
+    if (!input || is_pure<M>(*input, nullptr) || !M::as_register(*input, nullptr).mutates())
+      continue;
+    const RegisterAct act = M::as_register(*input, nullptr);
+    bool absent = true;
+    answer_of<M>(*input, ops[end], fail_means, out.values, absent);
+    out.failures.push_back({at, static_cast<std::uint32_t>(end)});
+    if (!absent) out.failures.back().refused = act.from;
+    out.changes.emplace(at, act);
   }
+  for (std::size_t i = 0; i < calls.size() && !out.failures.empty(); ++i)
+    if (calls[i].mutates()) out.changes.emplace(key.calls[i].op, calls[i]);
   return out;
 }
 

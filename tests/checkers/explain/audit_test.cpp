@@ -4,6 +4,7 @@
 
 #include "checkers/key_judge.h"
 #include "checkers/models/cas_register.h"
+#include "harness/rng.h"
 
 namespace clew {
 namespace {
@@ -122,6 +123,60 @@ TEST(Audit, OneBadKeyThatStandsIsEnoughForTheVerdict) {
   ASSERT_TRUE(verdict.audit);
   EXPECT_EQ(verdict.audit->resting, 1U);
   EXPECT_FALSE(verdict.audit->whole);
+}
+
+// Three clients, whose calls overlap and have random outcomes.
+History random_calls(Rng& rng) {
+  std::vector<Op> ops;
+  std::array<std::optional<Op>, 3> open;
+  for (int step = 0; step < 30; ++step) {
+    const std::size_t client = rng.below(open.size());
+    Op op = open.at(client).value_or(Op{.process = static_cast<std::int64_t>(client), .key = "k"});
+    if (open.at(client)) {
+      op.kind = op.f == "read" || rng.chance(0.3) ? Kind::ok : Kind::fail;
+      if (op.f == "read") op.value = rng.between(1, 3);
+      if (op.kind == Kind::fail) op.error = op.f == "cas" ? compare_failed : "timeout";
+      open.at(client).reset();
+    } else {
+      op.f = rng.pick(std::vector<std::string>{"read", "write", "cas", "cas"});
+      if (op.f == "write") op.value = rng.between(1, 3);
+      if (op.f == "cas") op.value = Value::List{rng.between(1, 3), rng.between(1, 3)};
+      open.at(client) = op;
+    }
+    op.index = step;
+    op.time = Nanos(step);
+    ops.push_back(std::move(op));
+  }
+  return History(std::move(ops));
+}
+
+TEST(Audit, TheFailuresThatItNamesAreEnoughAndNoneIsIdle) {
+  const auto checker = linearizable<CasRegister>({});
+  Rng rng(1);
+  int audited = 0;
+  for (int round = 0; round < 1000; ++round) {
+    const History history = random_calls(rng);
+    const Verdict verdict = checker->check(history, {.threads = 1}, {});
+    if (!verdict.audit || verdict.audit->resting == 0) continue;
+    ++audited;
+    std::vector<FailedChange> named;
+    for (const Classification& kind : verdict.audit->needed)
+      for (const std::int64_t index : kind.ops) {
+        const auto at = static_cast<std::uint32_t>(index);
+        named.push_back({at, static_cast<std::uint32_t>(history.completion(at))});
+      }
+    const auto outcome_with = [&](const std::vector<FailedChange>& unknown) {
+      const History changed = reclassified(history, partition(history).front(), unknown);
+      return checker->check(changed, {.threads = 1, .explaining = {}}, {}).outcome;
+    };
+    ASSERT_EQ(outcome_with(named), Outcome::valid) << round;
+    for (std::size_t i = 0; i < named.size(); ++i) {
+      std::vector<FailedChange> fewer = named;
+      fewer.erase(fewer.begin() + static_cast<std::ptrdiff_t>(i));
+      ASSERT_EQ(outcome_with(fewer), Outcome::invalid) << round;
+    }
+  }
+  EXPECT_GT(audited, 100);
 }
 
 TEST(Audit, WithoutTimeItIsUndecidedAndSaysWhy) {
