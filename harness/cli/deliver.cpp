@@ -75,13 +75,19 @@ void write_reports(const RunDir& dir, const Results& results, std::size_t most_b
   if (first) std::rethrow_exception(first);
 }
 
-void print_results(const Results& results, const std::filesystem::path& run_dir,
-                   const Voice& voice) {
-  const std::string text =
+std::string results_text(const Results& results, const std::filesystem::path& run_dir,
+                         const Voice& voice) {
+  std::string text =
       voice.json ? results_to_json(results)
                  : text_summary(results, run_dir, colour_wanted(voice.colour), utf8_locale());
+  if (!text.empty() && text.back() != '\n') text += '\n';
+  return text;
+}
+
+void print_results(const Results& results, const std::filesystem::path& run_dir,
+                   const Voice& voice) {
+  const std::string text = results_text(results, run_dir, voice);
   std::fwrite(text.data(), 1, text.size(), stdout);
-  if (!text.empty() && text.back() != '\n') std::fputc('\n', stdout);
   std::fflush(stdout);
 }
 

@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <filesystem>
+#include <string>
 
 #include "harness/cli/voice.h"
 #include "harness/store/store.h"
@@ -17,7 +18,10 @@ void write_reports(const RunDir& dir, const Results& results, std::size_t most_b
 // exit code.
 int deliver(const Results& results, const RunDir& dir, const Voice& voice);
 
-// Prints the outcome to stdout: text, or results.json. `run_dir` may be empty.
+// The outcome as text, or results.json. `run_dir` may be empty.
+std::string results_text(const Results& results, const std::filesystem::path& run_dir,
+                         const Voice& voice);
+// Prints that to stdout.
 void print_results(const Results& results, const std::filesystem::path& run_dir,
                    const Voice& voice);
 

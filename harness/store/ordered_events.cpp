@@ -1,9 +1,11 @@
 #include "harness/store/ordered_events.h"
 
+#include <fcntl.h>
+#include <unistd.h>
+
 #include <algorithm>
 #include <array>
 #include <deque>
-#include <fstream>
 #include <memory>
 #include <unordered_map>
 #include <unordered_set>
@@ -13,6 +15,7 @@
 #include "harness/store/event_reader.h"
 #include "harness/store/history_file.h"
 #include "harness/store/input.h"
+#include "harness/util/fd.h"
 #include "harness/util/short_text.h"
 
 namespace clew {
@@ -185,7 +188,8 @@ std::uintmax_t history_text_bytes(const std::filesystem::path& path) {
   const std::uintmax_t bytes = std::filesystem::file_size(path, error);
   if (error) return 0;
   std::array<char, 4> start{};
-  std::ifstream(path, std::ios::binary).read(start.data(), start.size());
+  const Fd file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+  if (::read(file.get(), start.data(), start.size()) < 0) return bytes;
   return is_gzip({start.data(), start.size()}) ? usual_ratio * bytes : bytes;
 }
 

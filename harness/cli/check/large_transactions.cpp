@@ -20,6 +20,8 @@
 namespace clew {
 namespace {
 
+constexpr std::size_t large = 1 << 20;  // Bytes.
+
 constexpr std::size_t piece_bytes = std::size_t{256} << 10;
 
 // Registers are not recognized without an option.
@@ -118,7 +120,6 @@ void add_latencies(Results& results, const txn::TxnHistory& history) {
 std::optional<Results> check_stream(const CheckArguments& check, std::istream& in,
                                     std::size_t bytes, const ReadLimits& limits,
                                     bool with_latencies) {
-  constexpr std::size_t large = 1 << 20;
   if (bytes < large || !(check.model.empty() || has_isolation_level(check.model)) ||
       !check.workload.empty() || !check.certificate.empty() || !check.gates.empty() || check.key ||
       check.initial || check.independent)
@@ -149,7 +150,7 @@ std::optional<Results> check_large_file(const CheckArguments& check, const std::
                                         const ReadLimits& limits, bool with_latencies) {
   std::error_code error;
   const std::uintmax_t bytes = std::filesystem::file_size(path, error);
-  if (error || path == "-") return std::nullopt;  // A pipe can be read only once.
+  if (error || path == "-" || bytes < large) return std::nullopt;  // A pipe can be read only once.
   std::ifstream in(path, std::ios::binary);
   return check_stream(check, in, bytes, limits, with_latencies);
 }

@@ -5,11 +5,12 @@
 #include <utility>
 
 #include "harness/cli/check/check_file.h"
+#include "harness/cli/deliver.h"
 
 namespace clew {
 namespace {
 
-constexpr std::size_t inputs_at_once = 64;
+constexpr std::size_t inputs_at_once = 256;
 constexpr std::uintmax_t small_file_bytes = std::uintmax_t{256} << 10;
 constexpr Nanos longest_attempt = std::chrono::milliseconds(400);
 constexpr int shortest_share = 8;  // No step of a check gets less of a time limit than 1/8.
@@ -18,11 +19,12 @@ constexpr int shortest_share = 8;  // No step of a check gets less of a time lim
 
 QuickChecks::QuickChecks(const CheckArguments& check, const Voice& voice, std::stop_token stop)
     : check_(check),
+      voice_(voice),
       silent_{.json = voice.json, .quiet = true},
       stop_(std::move(stop)),
       pool_(check.check.threads) {}
 
-std::optional<Results> QuickChecks::take(std::size_t input) {
+std::optional<QuickChecks::Checked> QuickChecks::take(std::size_t input) {
   if (check_.inputs.size() == 1 || pool_.threads() == 1) return std::nullopt;
   if (input >= first_ + results_.size()) {
     first_ = input;
@@ -33,7 +35,7 @@ std::optional<Results> QuickChecks::take(std::size_t input) {
   return std::move(results_.at(input - first_));
 }
 
-std::optional<Results> QuickChecks::attempt(const std::string& path) const try {
+std::optional<QuickChecks::Checked> QuickChecks::attempt(const std::string& path) const try {
   std::error_code error;  // Of a folder or a pipe.
   if (path == "-" || std::filesystem::file_size(path, error) > small_file_bytes || error)
     return std::nullopt;
@@ -46,10 +48,11 @@ std::optional<Results> QuickChecks::attempt(const std::string& path) const try {
   const Nanos shortest =
       limits.explaining > Nanos{0} ? std::min(limits.time, limits.explaining) : limits.time;
   const Deadline in_time = Clock::now() + shortest / shortest_share;
-  std::optional<Results> found;
+  std::optional<Checked> found;
   check_file(std::move(check), silent_, path, stop_,
              [&](Results& results, const HistoryReference& /*reference*/) {
-               if (results.outcome != Outcome::unknown) found = std::move(results);
+               if (results.outcome != Outcome::unknown)
+                 found = Checked{results_text(results, {}, voice_), results.exit_code};
                return 0;
              });
   return Clock::now() < in_time && !stop_.stop_requested() ? std::move(found) : std::nullopt;

@@ -85,7 +85,7 @@ int tell_limit(const std::string& input, const LimitReached& limit) {
 
 // Options that do not apply to an input are dropped if they come from a file, else refused.
 int check_input(const Invocation& call, CheckArguments check, const std::string& input,
-                const std::optional<Results>& known, const std::stop_token& stop) {
+                const std::optional<QuickChecks::Checked>& known, const std::stop_token& stop) {
   const auto typed = [&](const char* option) { return !call.from_file(option); };
   if (const auto file = history_file_named(input, check.store)) {
     guard_input(input == "-" ? std::string(standard_input) : file->string());
@@ -97,7 +97,8 @@ int check_input(const Invocation& call, CheckArguments check, const std::string&
       throw UsageError("--report-max-mb: " + input + " is a history, and only a run gets a report");
     if (check.expect == "promised") check.expect.clear();
     if (!known || *file != input) return check_file(check, call.voice, *file, stop);
-    print_results(*known, {}, call.voice);
+    std::fwrite(known->output.data(), 1, known->output.size(), stdout);
+    std::fflush(stdout);
     return known->exit_code;
   }
   std::error_code error;

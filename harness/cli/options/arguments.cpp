@@ -28,7 +28,8 @@ struct CommandLine {
       "clew"};
   std::map<std::string, Declared> commands{};  // CLI11 points into it.
 
-  explicit CommandLine(const ChosenPlugins& chosen) {
+  // Declaring all options takes milliseconds, so with `only` the other commands get none.
+  explicit CommandLine(const ChosenPlugins& chosen, std::string_view only = {}) {
     app.require_subcommand(1);
     app.set_version_flag("--version", "clew " CLEW_VERSION);
     app.formatter_fn(help_of);
@@ -40,6 +41,7 @@ struct CommandLine {
       CLI::App& parser = *app.add_subcommand(name, std::string(entry.summary));
       auto& [command, options] =
           commands.emplace(name, Declared{entry.make({}), OptionSet(parser)}).first->second;
+      if (!only.empty() && name != only) continue;
       command->declare(options);
       options.add_common();
       if (name == chosen.command) declare_options(options.plugins, parser, chosen);
@@ -70,7 +72,11 @@ std::optional<Arguments> parse_arguments(const std::vector<std::string>& words) 
   if (words[1].starts_with("__"))
     return Arguments{SubcommandRegistry::instance().find("command", words[1]).make({}), {words}};
   Config config = Config::find(words);
-  CommandLine line(chosen_plugins(common_table(), words, config));
+  // An alias is known only to its command, and a file may have options of any.
+  const bool is_named = SubcommandRegistry::instance().entries().contains(words[1]);
+  const std::string_view only = is_named ? std::string_view(words[1]) : std::string_view();
+  CommandLine line(chosen_plugins(table_of(CommandLine({}, only).app), words, config),
+                   config.file().empty() ? only : std::string_view());
   config.attach(line.app);
   if (!parse(line.app, words)) return std::nullopt;
   const std::string name = line.app.get_subcommands().front()->get_name();
