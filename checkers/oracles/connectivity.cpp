@@ -151,7 +151,7 @@ std::optional<Verdict> check_stays(const std::vector<Stay>& stays,
                    ", a majority, ran and reached each other all the time";
   verdict.onset =
       Onset{.last_good = stuck->from(), .first_symptom = stuck->from() + stuck->limit()};
-  verdict.cause = excuse_for_silence(faults, nodes.size());
+  verdict.cause = excuse_for_silence(faults, nodes.size(), verdict.onset->first_symptom);
   // A bare majority cannot do without a member whose data was corrupted.
   if (verdict.cause.empty() && stuck->number == 0) verdict.cause = excuse_for_data(faults);
   verdict.outcome = verdict.cause.empty() ? Outcome::invalid : Outcome::unknown;

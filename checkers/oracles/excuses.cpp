@@ -54,10 +54,11 @@ bool may_end_server(const FaultRecord& fault, const std::string& node) {
          bends_timers(fault);
 }
 
-Cause excuse_for_silence(const std::vector<FaultRecord>& faults, std::size_t nodes) {
+Cause excuse_for_silence(const std::vector<FaultRecord>& faults, std::size_t nodes, Nanos until) {
   std::set<std::string> ruined;
   std::string by;
   for (const FaultRecord& fault : faults) {
+    if (fault.planned > until) continue;
     if (fault.applied != never && fault.healed == never)
       return {fault.id + "-was-not-healed", fault.id + " was not healed"};
     if (effects_of(fault).changes_membership && !fault.error.empty() && !was_left_out(fault))

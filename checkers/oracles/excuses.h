@@ -28,7 +28,9 @@ Cause excuse_for_data(const std::vector<FaultRecord>& faults);
 bool may_end_server(const FaultRecord& fault, const std::string& node);
 
 // Why a cluster of `nodes` need not take changes any more, though everything was healed:
-// "damage#1 ruined the data of n1, n2 and n3". Empty: it must.
-Cause excuse_for_silence(const std::vector<FaultRecord>& faults, std::size_t nodes);
+// "damage#1 ruined the data of n1, n2 and n3". Empty: it must. A fault that was planned for after
+// `until` excuses nothing.
+Cause excuse_for_silence(const std::vector<FaultRecord>& faults, std::size_t nodes,
+                         Nanos until = never);
 
 }  // namespace clew

@@ -136,7 +136,7 @@ std::optional<Verdict> MajorityProgress::check_silence() const {
                      names_listed(names_in(majority, nodes_)) +
                      ", a majority, ran and reached each other all the time";
     verdict.onset = Onset{.last_good = silence_.from, .first_symptom = from};
-    verdict.cause = excuse_for_silence(faults_, nodes_.size());
+    verdict.cause = excuse_for_silence(faults_, nodes_.size(), to);
     verdict.outcome = verdict.cause.empty() ? Outcome::invalid : Outcome::unknown;
     if (verdict.cause.empty()) verdict.anomaly = "no-progress";
     return verdict;

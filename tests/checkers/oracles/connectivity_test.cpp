@@ -110,6 +110,23 @@ TEST(Connectivity, AFaultWhoseTurnDidNotComeIsNoExcuse) {
             Outcome::invalid);
 }
 
+TEST(Connectivity, AFailedMembershipChangeExcusesOnlyLaterStalls) {
+  const auto outcome_with_change_at = [](int second) {
+    const FaultRecord change{.id = "membership#1",
+                             .fault = "membership",
+                             .kind = "replace",
+                             .planned = seconds(second),
+                             .due = seconds(second),
+                             .healing = seconds(second + 1),
+                             .healed = seconds(second + 1),
+                             .hit = Value::object({{"nodes", Value::List{"n2"}}}),
+                             .error = "could not be applied: n2 was not added again"};
+    return judged(silent_between(5, 21, 30), {network(17, 5, 21, whole), change})->outcome;
+  };
+  EXPECT_EQ(outcome_with_change_at(1), Outcome::unknown);
+  EXPECT_EQ(outcome_with_change_at(25), Outcome::invalid);
+}
+
 TEST(Connectivity, ABareMajorityCountsFromTheHealThatHandsOverToIt) {
   FaultRecord quorum = network(0, 5, 36, whole);
   quorum.id = "quorum#1";
