@@ -24,7 +24,7 @@ func openStorage(folder string) (s *storage, err error) {
 	if s.FileSnapshotStore, err = raft.NewFileSnapshotStore(folder, 2, os.Stderr); err != nil {
 		return nil, err
 	}
-	if s.BoltStore, err = raftboltdb.NewBoltStore(filepath.Join(folder, "raft.db")); err != nil {
+	if s.BoltStore, err = openBolt(filepath.Join(folder, "raft.db")); err != nil {
 		return nil, err
 	}
 	if err := errors.Join(syncFolder(folder), syncFolder(filepath.Join(folder, ".."))); err != nil {
@@ -35,6 +35,24 @@ func openStorage(folder string) (s *storage, err error) {
 		err = s.rebase(snapshots[0].Index, snapshots[0].Term)
 	}
 	return s, err
+}
+
+// openBolt creates the file under another name: bbolt cannot open one whose first write was torn.
+func openBolt(path string) (*raftboltdb.BoltStore, error) {
+	if _, err := os.Stat(path); errors.Is(err, os.ErrNotExist) {
+		fresh := path + ".new"
+		if err := os.RemoveAll(fresh); err != nil {
+			return nil, err
+		}
+		store, err := raftboltdb.NewBoltStore(fresh)
+		if err != nil {
+			return nil, err
+		}
+		if err := errors.Join(store.Close(), os.Rename(fresh, path)); err != nil {
+			return nil, err
+		}
+	}
+	return raftboltdb.NewBoltStore(path)
 }
 
 func syncFolder(path string) error {
