@@ -142,8 +142,6 @@ void resolve_schedule(RunSpec& spec, const RunOptions& options, const System& sy
                   [](const FaultRecord& entry) { return !round_of(entry).empty(); })) {
     for (const std::string& name : scenario_names())
       if (is_playable(name, spared, impossible)) spec.scenarios.push_back(name);
-    for (const std::string& name : std::vector(spec.scenarios))
-      std::erase(spec.scenarios, scenario_traits(name).replaces);
     spec.checks_recovery = !impossible(recovery_check(1, false, {})) &&
                            system.promise(true).level != Guaranteed::lost_writes;
     close_loop(spec, options, system);

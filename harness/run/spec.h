@@ -63,8 +63,8 @@ struct RunSpec {
   std::vector<Untested> untested{};  // Known before it starts.
 
   // The closed loop. `scenarios` empty: `schedule` is played as it is.
-  std::vector<std::string> scenarios{};
-  bool checks_recovery = false;  // The cluster can have a recovery_check() between rounds.
+  std::vector<std::string> scenarios{};  // All that are playable; see scenarios_to_play().
+  bool checks_recovery = false;          // The cluster can have a recovery_check() between rounds.
   Nanos nemesis_interval{};
   bool calibrates_timeouts = false, calibrates_rate = false;
   bool lifts_read_timeout = false;  // The calibrated one replaces the client's, not just caps it.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "harness/log_retention.h"
 #include "harness/store/atomic_file.h"
 #include "harness/util/text.h"
 #include "nemesis/progress_wait.h"
@@ -75,15 +76,16 @@ void Steering::steer(const std::stop_token& stop) {
   setting_.calibrator.set(calibration);
   const Situations& situations = setting_.situations;
   checks_recovery_ = spec.checks_recovery && calibration.restart < slowest_checked_restart;
-  std::vector<std::string> scenarios = spec.scenarios;
-  if (!checks_recovery_) std::erase_if(scenarios, has_bare_majority);
+  const auto* dropping = dynamic_cast<const DropsLogOnRestart*>(&setting_.system);
   planner_.emplace(RoundPlanner::Setting{
-      .scenarios = std::move(scenarios),
+      .scenarios = scenarios_to_play(spec.scenarios, checks_recovery_),
       .schedule = spec.schedule,
       .seed = spec.seed,
       .nodes = setting_.cluster.nodes().size(),
       .time_scale = calibration.time_scale,
       .tears_writes = setting_.system.promise(true).level != Guaranteed::lost_writes,
+      .restart_shortens_log = dropping != nullptr && dropping->restart_shortens_log() &&
+                              situations.is_observable("snapshot-taken"),
       .times_reached = [&](const std::string& name) { return situations.count(name); },
       .is_observable = [&](const std::string& name) { return situations.is_observable(name); }});
   std::vector<FaultRecord> last_round;
@@ -164,24 +166,29 @@ std::vector<FaultRecord> Steering::play(std::vector<FaultRecord> round,
     write_file_atomically(setting_.folder / "schedule.toml", schedule_to_toml(played_));
     next_save_ = now + now / 20;
   }
-  // It slows every fsync down, so it is used only until the logs or the disk show a snapshot.
+  // It slows every fsync down, so it is used only in the rounds that wait for one.
   std::optional<FsyncWatch> fsyncs;
-  const bool wants_snapshot = std::any_of(round.begin(), round.end(), [](const FaultRecord& step) {
-    return step.on.match == "snapshot-taken";
+  const bool finds_snapshots = !setting_.situations.logs_snapshots();
+  const bool waits = std::ranges::any_of(round, [&](const FaultRecord& step) {
+    return step.on.event == "fsync" || (finds_snapshots && step.on.match == "snapshot-taken");
   });
-  if (lossy_disks && wants_snapshot && !setting_.situations.logs_snapshots())
-    fsyncs.emplace(cluster, [this](const std::string& node, const std::string& path) {
-      setting_.situations.see_fsync(node, path);
-    });
+  if (lossy_disks && waits)
+    fsyncs.emplace(cluster,
+                   [this, finds_snapshots](const std::string& node, const std::string& path) {
+                     if (finds_snapshots) setting_.situations.see_fsync(node, path);
+                     setting_.conductor.events().fsync(node, path);
+                   });
   return setting_.conductor.play_round(std::move(round), stop);
 }
 
 std::vector<Untested> Steering::untested() const {
   const RunSpec& spec = setting_.spec;
   std::vector<Untested> gaps;
-  const std::vector<std::string> unplayed = planner_ ? planner_->unplayed() : spec.scenarios;
+  const std::vector<std::string> scenarios =
+      scenarios_to_play(spec.scenarios, planner_ ? checks_recovery_ : spec.checks_recovery);
+  const std::vector<std::string> unplayed = planner_ ? planner_->unplayed() : scenarios;
   if (!unplayed.empty()) {
-    const std::size_t all = spec.scenarios.size();
+    const std::size_t all = scenarios.size();
     const auto seconds = static_cast<std::size_t>(
         std::chrono::ceil<std::chrono::seconds>(std::min(spec.time_limit, setting_.now())).count());
     // With a tenth to spare, rounded up to ten seconds.

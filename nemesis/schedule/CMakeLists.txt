@@ -15,6 +15,7 @@ clew_library(clew_schedule
     schedule.cpp
     schedule_file.cpp
     situations.cpp
+    snapshot_absence.cpp
   USES clew_nemesis clew_store
   PRIVATE tomlplusplus)
 

@@ -7,6 +7,16 @@
 #include "nemesis/schedule/scenarios.h"
 
 namespace clew {
+namespace {
+
+bool has_bare_majority(const std::string& scenario) {
+  return std::ranges::any_of(scenario_at(scenario, scenario, {}), [](const FaultRecord& step) {
+    const FaultEffects effects = effects_of(step);
+    return effects.partial_network && (effects.observes_only || effects.needs_voter);
+  });
+}
+
+}  // namespace
 
 FaultRecord recovery_check(int number, bool is_second, Nanos start) {
   const std::string round = "recovery-check#" + std::to_string(number);
@@ -18,11 +28,12 @@ FaultRecord recovery_check(int number, bool is_second, Nanos start) {
           .planned_heal = start + std::chrono::milliseconds(1)};
 }
 
-bool has_bare_majority(const std::string& scenario) {
-  return std::ranges::any_of(scenario_at(scenario, scenario, {}), [](const FaultRecord& step) {
-    const FaultEffects effects = effects_of(step);
-    return effects.partial_network && (effects.observes_only || effects.needs_voter);
-  });
+std::vector<std::string> scenarios_to_play(std::vector<std::string> playable,
+                                           bool checks_recovery) {
+  if (!checks_recovery) std::erase_if(playable, has_bare_majority);
+  for (const std::string& name : std::vector(playable))
+    std::erase(playable, scenario_traits(name).replaces);
+  return playable;
 }
 
 bool needs_recovery_check(const std::vector<FaultRecord>& round) {

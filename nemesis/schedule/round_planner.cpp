@@ -7,6 +7,7 @@
 #include "harness/fault_effects.h"
 #include "nemesis/schedule/rounds.h"
 #include "nemesis/schedule/scenarios.h"
+#include "nemesis/schedule/snapshot_absence.h"
 
 namespace clew {
 namespace {
@@ -32,20 +33,6 @@ void scale_times(FaultRecord& fault, Nanos start, double factor) {
   for (Nanos* time : {&fault.planned, &fault.planned_heal, &fault.latest})
     if (*time != never) *time = start + scaled(*time - start);
   for (Nanos* time : {&fault.lasts, &fault.on.delay, &fault.until.delay}) *time = scaled(*time);
-}
-
-// The first step keeps a node away: for its own time, or until a later step is over.
-void lengthen_absence(std::vector<FaultRecord>& faults, int factor) {
-  FaultRecord& away = faults.front();
-  const auto ending = std::ranges::find(faults, away.until.match, &FaultRecord::id);
-  const Nanos longer =
-      (ending == faults.end() ? away.planned_heal - away.planned : ending->lasts) * (factor - 1);
-  away.planned_heal += longer;
-  if (ending != faults.end()) ending->lasts += longer;
-  for (FaultRecord& fault : faults) {
-    if (fault.latest != never) fault.latest += longer;
-    if (fault.until.match == away.id && fault.lasts != never) fault.lasts += longer;
-  }
 }
 
 }  // namespace
@@ -114,7 +101,10 @@ std::vector<FaultRecord> RoundPlanner::scenario(const Candidate& candidate, Nano
   const std::string round = candidate.name + "#" + std::to_string(candidate.plays);
   std::vector<FaultRecord> faults = scenario_at(candidate.name, round, start);
   vary(faults, candidate);
-  if (candidate.traits.needs_snapshot) lengthen_absence(faults, absence_);
+  if (candidate.traits.needs_snapshot && setting_.restart_shortens_log)
+    restart_leader_in_absence(faults, round);
+  else if (candidate.traits.needs_snapshot)
+    lengthen_absence(faults, absence_);
   // On a timer it would as often strike after the installation, in place of the step for that.
   if (!setting_.is_observable("snapshot-transfer"))
     std::erase_if(faults, [](const auto& fault) { return fault.on.match == "snapshot-transfer"; });
@@ -138,7 +128,7 @@ void RoundPlanner::vary(std::vector<FaultRecord>& faults, const Candidate& candi
     }
     if (again && fault.fault == "kill" && rng_.chance(0.5)) fault.fault = "power-loss";
     // On one node only: the others go on if it cannot repair its files.
-    if (setting_.tears_writes && !candidate.traits.aims.empty() &&
+    if (setting_.tears_writes && (!candidate.traits.aims.empty() || candidate.traits.steered) &&
         effects_of(fault).loses_unsynced_writes && rng_.chance(0.75))
       fault.parameters = {{"kept", "0.5"}};
   }

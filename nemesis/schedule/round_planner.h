@@ -23,7 +23,8 @@ class RoundPlanner {
     std::uint64_t seed = 0;
     std::size_t nodes = 0;
     double time_scale = 1;
-    bool tears_writes = false;  // The system promises to survive a power loss.
+    bool tears_writes = false;          // The system promises to survive a power loss.
+    bool restart_shortens_log = false;  // See DropsLogOnRestart.
     std::function<std::uint64_t(const std::string& situation)> times_reached{};
     std::function<bool(const std::string& situation)> is_observable{};
   };

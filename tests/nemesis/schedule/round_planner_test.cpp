@@ -23,6 +23,7 @@ class RoundPlannerTest : public testing::Test {
          .nodes = 5,
          .time_scale = scale,
          .tears_writes = durable_,
+         .restart_shortens_log = restart_shortens_log_,
          .times_reached = [this](const auto& name) { return 10 * reached_.count(name); },
          .is_observable = [this](const auto&) { return observable_; }});
   }
@@ -40,7 +41,7 @@ class RoundPlannerTest : public testing::Test {
   }
 
   std::set<std::string> reached_{};
-  bool observable_ = true, durable_ = true;
+  bool observable_ = true, durable_ = true, restart_shortens_log_ = false;
 };
 
 TEST_F(RoundPlannerTest, PlaysEveryScenarioAndEachRoundCanBeReplayedFromItsFile) {
@@ -97,6 +98,33 @@ TEST_F(RoundPlannerTest, ANodeStaysAwayLongerUntilItNeedsASnapshot) {
   EXPECT_EQ(absence(play(rounds)), 3 * first);
   EXPECT_EQ(absence(play(rounds)), 3 * first);
   EXPECT_EQ(rounds.never_completed(), std::vector<std::string>{});
+}
+
+TEST_F(RoundPlannerTest, ANodeStaysAwayUntilTheLeaderHasRestartedIfThatShortensItsLog) {
+  restart_shortens_log_ = true;
+  for (const std::string& name : scenario_names()) {
+    if (!scenario_traits(name).needs_snapshot) continue;
+    RoundPlanner rounds = planner({name}, 1);
+    const std::vector<FaultRecord> round = play(rounds);
+    const auto away = std::ranges::find(round, name + "#1/away", &FaultRecord::id);
+    const auto election = std::ranges::find(round, away->until.match, &FaultRecord::id);
+    ASSERT_NE(election, round.end()) << name;
+    EXPECT_EQ(election->fault, "elect");
+    EXPECT_EQ(std::prev(election)->fault, "kill");
+    EXPECT_EQ(std::prev(election)->on.match, "snapshot-taken");
+    const std::string text = schedule_to_toml(round);
+    EXPECT_EQ(schedule_to_toml(parse_schedule(text, "a round", {})), text);
+  }
+}
+
+TEST(ScenariosToPlay, AScenarioThatIsLeftOutReplacesNoOther) {
+  const auto plays = [](const char* name, bool checks_recovery) {
+    return std::ranges::count(scenarios_to_play(scenario_names(), checks_recovery), name) == 1;
+  };
+  EXPECT_TRUE(plays("added-crash", true));
+  EXPECT_FALSE(plays("even-split", true));
+  EXPECT_FALSE(plays("added-crash", false));
+  EXPECT_TRUE(plays("even-split", false));
 }
 
 TEST_F(RoundPlannerTest, NoStepWaitsForWhatCannotBeObserved) {

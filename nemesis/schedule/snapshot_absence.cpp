@@ -1,0 +1,60 @@
+#include "nemesis/schedule/snapshot_absence.h"
+
+#include <algorithm>
+
+#include "harness/fault_effects.h"
+
+namespace clew {
+
+// The absence ends at its own time, or when a later step is over.
+void lengthen_absence(std::vector<FaultRecord>& faults, int factor) {
+  FaultRecord& away = faults.front();
+  const auto ending = std::ranges::find(faults, away.until.match, &FaultRecord::id);
+  const Nanos longer =
+      (ending == faults.end() ? away.planned_heal - away.planned : ending->lasts) * (factor - 1);
+  away.planned_heal += longer;
+  if (ending != faults.end()) ending->lasts += longer;
+  for (FaultRecord& fault : faults) {
+    if (fault.latest != never) fault.latest += longer;
+    if (fault.until.match == away.id && fault.lasts != never) fault.lasts += longer;
+  }
+}
+
+void restart_leader_in_absence(std::vector<FaultRecord>& faults, const std::string& round) {
+  using namespace std::chrono_literals;
+  constexpr Nanos for_snapshot = 2s, for_election = 2s;
+  const auto flood =
+      std::ranges::find_if(faults, [](const FaultRecord& step) { return effects_of(step).floods; });
+  if (flood == faults.end()) return;
+  const std::string leader = "hit:" + flood->id;
+  const FaultRecord restart{.id = round + "/sender",
+                            .fault = "kill",
+                            .target = leader,
+                            .planned = flood->planned,
+                            .planned_heal = never,
+                            .on = {.event = "reached",
+                                   .match = "snapshot-taken",
+                                   .node = leader,
+                                   .after = flood->id,
+                                   .delay = 30ms},
+                            .lasts = 20ms,
+                            .latest = flood->latest + for_snapshot};
+  const FaultRecord election{.id = round + "/sender-leads",
+                             .fault = "elect",
+                             .target = leader,
+                             .planned = flood->planned,
+                             .planned_heal = never,
+                             .on = {.event = "healed", .match = restart.id, .delay = 100ms},
+                             .until = {.event = "ack", .match = "change", .node = leader},
+                             .lasts = for_election,
+                             .latest = restart.latest + for_election};
+  flood->lasts = for_snapshot;
+  flood->until = {.event = "applied", .match = restart.id};
+  for (auto later = flood + 1; later != faults.end(); ++later)
+    if (later->latest != never) later->latest += for_election;
+  faults.front().planned_heal = std::max(faults.front().planned_heal, restart.latest);
+  faults.front().until = {.event = "healed", .match = election.id};
+  faults.insert(flood + 1, {restart, election});
+}
+
+}  // namespace clew
