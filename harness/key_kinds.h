@@ -25,9 +25,11 @@ inline KeyKind kind_of_key(std::string_view key) {
   return is(list_prefix) ? KeyKind::list : KeyKind::plain;
 }
 
+inline bool is_watch(std::string_view f) { return f == "watch-from" || f == "watch-progress"; }
+
 // Operations on a directory that only their revisions relate to the others.
 inline bool concerns_the_past(std::string_view f) {
-  return f == "range-at" || f == "watch-from" || f == "compact" || f == "query";
+  return f == "range-at" || is_watch(f) || f == "compact" || f == "query";
 }
 
 // The error of a `compact` that a client did not send, because its revision holds a delete and the

@@ -1,6 +1,6 @@
 clew_library(clew_workloads PLUGINS
   SOURCES
-    directory_client.cpp
+    at_each_node.cpp directory_client.cpp
     directory_load.cpp
     families.cpp
     fit.cpp

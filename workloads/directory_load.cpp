@@ -14,6 +14,8 @@ using namespace std::chrono_literals;
 constexpr int operations_per_directory = 60, most_unsettled = 8;
 constexpr std::size_t directories_kept = 256, unread_kept = 32, puts_kept = 64;
 constexpr double revisit_share = 0.3;
+constexpr double future_share = 0.1;  // Of watches: they start at a revision that is yet to come,
+constexpr int furthest_ahead = 100;   // by at most so many.
 constexpr Nanos longest_lease = 10s;  // After its directory is retired.
 constexpr Nanos least_patience = 250ms, longest_watch = 600ms, watch_gap = 80ms;
 constexpr Nanos slow_gap = 40ms;        // Between two writes to the slow directory.
@@ -21,6 +23,8 @@ constexpr Nanos watch_gap_of_one = 8s;  // A watch occupies its client: few clie
 constexpr Nanos slow_gap_of_one = 2s;
 // Compaction rests for a part of each minute, so that nodes also restart with a long history.
 constexpr Nanos compaction_gap = 1500ms, rest_from = 20s, rest_until = 45s;
+// A store may compact in the background, after its response: one watch races it, one comes later.
+constexpr Nanos compaction_lag = 500ms;
 
 std::string directory_name(std::int64_t number) {
   return directory_prefix + std::to_string(number);
@@ -71,7 +75,7 @@ void DirectoryLoad::read_everywhere(const std::string& name) {
 Next DirectoryLoad::next(const Context& context) {
   Op op = choose(context);
   Nanos& patience = patience_[context.worker] = Nanos::max();
-  if (op.f == "watch-from")
+  if (is_watch(op.f))
     patience = stalled_.contains(context.node)
                    ? 2 * longest_watch
                    : Nanos(context.rng.between(least_patience.count(), longest_watch.count()));
@@ -85,7 +89,7 @@ Op DirectoryLoad::choose(const Context& context) {
   if (auto op = compaction(context)) return *op;
   if (auto op = watch(context)) return *op;
   if (auto op = revisit(context)) return *op;
-  const bool slowly = has("watches") && context.now >= next_slow_write_;
+  const bool slowly = has_watches() && context.now >= next_slow_write_;
   std::int64_t& number =
       slowly ? in_use_.back() : in_use_.at(context.rng.below(in_use_.size() - 1));
   if (const Known& old = directories_.at(number);
@@ -126,8 +130,10 @@ std::optional<Op> DirectoryLoad::compaction(const Context& context) {
 // got no event may be about to catch up: its watches start earlier, and last longer.
 std::optional<Op> DirectoryLoad::watch(const Context& context) {
   Nanos& next_watch = next_watch_[std::string(context.node)];
-  if (!has("watches") || (context.now < next_watch && !watch_next_)) return std::nullopt;
-  const auto compacted = std::exchange(watch_next_, std::nullopt);
+  std::optional<std::int64_t> compacted;
+  if (!due_watches_.empty() && due_watches_.begin()->first <= context.now)
+    compacted = due_watches_.extract(due_watches_.begin()).mapped();
+  if (!has_watches() || (context.now < next_watch && !compacted)) return std::nullopt;
   const bool stalled = stalled_.contains(context.node);
   const std::int64_t number = compacted.value_or(
       stalled || context.rng.chance(0.6) ? in_use_.back() : opened_ - context.rng.between(1, 4));
@@ -140,9 +146,14 @@ std::optional<Op> DirectoryLoad::watch(const Context& context) {
   if (!stalled && directory.resume > compacted_ &&
       (in_use || directory.resume <= directory.revisions.back()))
     from = directory.resume;
+  if (in_use && context.rng.chance(future_share))
+    from = directory.revisions.back() + context.rng.between(1, furthest_ahead);
   next_watch = context.now +
                std::ssize(next_watch_) * std::max(watch_gap, watch_gap_of_one / context.workers);
-  return Op{.f = "watch-from", .key = directory.name, .value = compacted ? compacted_ : *from};
+  const bool with_progress = has("progress") && (!has("watches") || context.rng.chance(0.3));
+  return Op{.f = with_progress ? "watch-progress" : "watch-from",
+            .key = directory.name,
+            .value = compacted ? compacted_ : *from};
 }
 
 std::optional<std::int64_t> DirectoryLoad::any_revision(const Known& directory, Rng& rng) const {
@@ -258,7 +269,7 @@ void DirectoryLoad::update(const Op& invocation, const Op& completion) {
     usual_ += (completion.time - invocation.time - usual_) / (ok ? 16 : 512);
   if (invocation.f == "revoke-lease" && completion.kind != Kind::fail)
     read_everywhere(invocation.key);
-  if (invocation.f == "watch-from") {
+  if (is_watch(invocation.f)) {
     if (ok)
       stalled_.erase(invocation.node);
     else
@@ -269,7 +280,9 @@ void DirectoryLoad::update(const Op& invocation, const Op& completion) {
       compacts_at_deletes_ = false;
     } else if (completion.kind != Kind::fail) {
       compacted_ = std::max(compacted_, invocation.value.find("revision")->as_int());
-      if (invocation.value.find("at-delete")->as_bool()) watch_next_ = number;
+      if (invocation.value.find("at-delete")->as_bool())
+        due_watches_.insert(
+            {{completion.time, number}, {completion.time + compaction_lag, number}});
     }
   }
   const auto known = directories_.find(number);
@@ -299,7 +312,7 @@ void DirectoryLoad::learn(Known& directory, const Op& invocation, const Op& comp
   if (f == "range" || f == "scan") std::ranges::for_each(items, see);
   if (f == "grant-lease")
     directory.leases.at(static_cast<std::size_t>(invocation.value.as_int())) = Lease::granted;
-  if (f == "watch-from" && !items.empty() && items.back().is_list()) {
+  if (is_watch(f) && !items.empty() && items.back().is_list()) {
     const Value::List& event = items.back().as_list();
     if (!event.empty() && event[0].is_int()) directory.resume = event[0].as_int() + 1;
   }

@@ -48,6 +48,7 @@ class DirectoryLoad final : public Generator {
   };
 
   bool has(std::string_view family) const { return chosen_.contains(family); }
+  bool has_watches() const { return has("watches") || has("progress"); }
   std::int64_t open_directory();
   void retire(std::int64_t& number, const Context& context);
   void read_everywhere(const std::string& name);
@@ -78,7 +79,8 @@ class DirectoryLoad final : public Generator {
   std::deque<std::int64_t> puts_;
   std::optional<std::pair<std::int64_t, std::int64_t>> last_delete_;
   bool compacts_at_deletes_ = true;
-  std::optional<std::int64_t> watch_next_;  // The directory that was compacted at a delete.
+  // Of a directory that was compacted at a delete, by when they are due.
+  std::multimap<Nanos, std::int64_t> due_watches_;
 };
 
 }  // namespace clew

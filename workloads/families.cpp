@@ -35,6 +35,7 @@ std::span<const Family> families() {
       {"old-revisions", "reads at old revisions", {"range-at"}, {{.name = "range-at"}}},
       {"queries", "sorted, filtered and counted reads", {"query"}, {{.name = "query"}}},
       {"watches", "watches", {"watch-from"}, {{.name = "watch-from"}}},
+      {"progress", "progress notifications", {"watch-progress"}, {{.name = "watch-progress"}}},
       {"compaction", "compaction by clients", {"compact"}, {{.name = "compact"}}},
   };
   return all;

@@ -3,6 +3,7 @@
 #include <limits>
 
 #include "harness/key_kinds.h"
+#include "workloads/at_each_node.h"
 
 namespace clew {
 namespace {
@@ -62,9 +63,7 @@ Gen MixedLoad::final_reads() const {
   if (lists_) parts.push_back(lists_->final_reads());
   if (directories_) {
     parts.push_back(once_each(directories_->reads(std::numeric_limits<std::int64_t>::max())));
-    parts.push_back(roles({{.make = [latest = directories_->reads(directories_read_everywhere)](
-                                        int) { return once_each(latest); }},
-                           {.make = [](int) { return once_each({}); }}}));
+    parts.push_back(once_at_each_node(directories_->reads(directories_read_everywhere)));
   }
   return phases(std::move(parts));
 }

@@ -14,6 +14,7 @@
 #include "checkers/linearizable.h"
 #include "checkers/models/cas_register.h"
 #include "harness/error.h"
+#include "harness/routine_values.h"
 #include "harness/util/text.h"
 #include "workloads/directory_client.h"
 #include "workloads/families.h"
@@ -25,7 +26,7 @@
 namespace clew {
 namespace {
 
-class RegisterWorkload final : public Workload, public TranslatesVerbs {
+class RegisterWorkload final : public Workload, public TranslatesVerbs, public WritesRoutineValues {
  public:
   static constexpr std::string_view name = "register";
   static constexpr std::string_view summary =
@@ -44,7 +45,7 @@ class RegisterWorkload final : public Workload, public TranslatesVerbs {
       {"operations", OptionSpec::Kind::text, "none",
        "more operations, on keys of their own: all, none, or a list of counters, lists, deletes, "
        "ranges, scans, range-deletes, transactions, leases, old-revisions, queries, watches, "
-       "compaction; "
+       "progress, compaction; "
        "without --workload, a run with the default faults has all that the system supports"},
   }};
 
@@ -86,6 +87,7 @@ class RegisterWorkload final : public Workload, public TranslatesVerbs {
     load_.allow_large(std::min(bytes, static_cast<std::size_t>(largest_value_)));
     return load_.has_large_values();
   }
+  void limit_routine_values(std::size_t bytes) override { load_.limit_routine_values(bytes); }
   Gen load() override { return mixed_ ? borrow(*mixed_) : borrow(load_); }
 
   Gen final_reads() override { return mixed_ ? mixed_->final_reads() : load_.final_reads(); }

@@ -5,6 +5,7 @@
 
 #include "harness/systems/large_value.h"
 #include "harness/systems/read_modify_write.h"
+#include "workloads/at_each_node.h"
 
 namespace clew {
 namespace {
@@ -144,8 +145,9 @@ Value RegisterLoad::fresh_value(const Context& context) {
   if (!has_large_values() || context.now < next_large_) return last_value_;
   const Nanos gap = large_gap + context.now / large_gap_share;
   next_large_ = context.now + Nanos(context.rng.between(0, 2 * gap.count()));
+  const std::size_t largest = std::min(settings_.largest_value, largest_routine_value_);
   const auto most =
-      static_cast<std::int64_t>(settings_.largest_value >> context.rng.below(halvings));
+      static_cast<std::int64_t>(std::max(largest >> context.rng.below(halvings), 2 * least_large));
   return large_value(last_value_, static_cast<std::size_t>(context.rng.between(most / 2, most)));
 }
 
@@ -227,10 +229,7 @@ Gen RegisterLoad::final_reads() const {
   std::vector<Op> all = looks(0, next_key_);
   for (std::int64_t key = 0; key < cold_keys_used(); ++key) all.push_back(look_at(cold_name(key)));
   parts.push_back(once_each(std::move(all)));
-  parts.push_back(
-      roles({{.make = [this, used = next_key_](
-                          int) { return once_each(looks(used - most_everywhere, used)); }},
-             {.make = [](int) { return once_each({}); }}}));
+  parts.push_back(once_at_each_node(looks(next_key_ - most_everywhere, next_key_)));
   return phases(std::move(parts));
 }
 

@@ -55,6 +55,7 @@ class RegisterLoad final : public Generator {
 
   explicit RegisterLoad(const Settings& settings);
   void allow_large(std::size_t bytes) { settings_.largest_value = bytes; }
+  void limit_routine_values(std::size_t bytes) { largest_routine_value_ = bytes; }
   bool has_large_values() const;
 
   Next next(const Context& context) override;
@@ -100,6 +101,7 @@ class RegisterLoad final : public Generator {
   void learn_time(Place& place, Nanos took, bool answered);
 
   Settings settings_;
+  std::size_t largest_routine_value_ = SIZE_MAX;
   std::vector<Key> keys_{};
   std::map<std::string, Place, std::less<>> places_{};  // By node.
   std::map<int, Place*> seats_{};                       // By worker.

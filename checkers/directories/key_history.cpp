@@ -6,6 +6,7 @@
 #include <set>
 #include <unordered_map>
 
+#include "checkers/directories/key_facts.h"
 #include "checkers/directories/query.h"
 #include "checkers/models/arguments.h"
 #include "checkers/models/directory.h"
@@ -14,159 +15,10 @@
 namespace clew {
 namespace {
 
-using Source = std::shared_ptr<const ShownCall>;
-
-struct Contradiction {
-  std::string anomaly{}, what{};
-  std::vector<Source> sources{};
-  std::string key{};  // Within the directory, if it is about one.
-};
-
-std::string revision_text(std::int64_t revision) { return "revision " + std::to_string(revision); }
-
-// All that is known of one key.
-class KeyFacts {
- public:
-  struct Fact {
-    Atom value = nil_atom;
-    bool changed = false;  // At this very revision; false: not known.
-    Source source{};
-  };
-
-  void may_write(Atom value) { possible_.insert(value); }
-  void never_written(Atom value) { possible_.erase(value); }
-  void holds(std::int64_t revision, const Fact& fact) {
-    const auto [known, fresh] = facts_.emplace(revision, fact);
-    if (fresh) return;
-    if (known->second.value != fact.value)
-      rival_ = {revision, fact};
-    else if (fact.changed && !known->second.changed)
-      known->second = fact;
-  }
-  // A watch had no event in (after, until].
-  void unchanged(std::int64_t after, std::int64_t until, const Source& watch) {
-    if (after < until && !is_quiet(after, until)) quiet_.push_back({after, until, watch});
-  }
-  // A read at `until` says that the key was created at `from`.
-  void exists(std::int64_t from, std::int64_t until, const Source& read) {
-    Life& life = lives_[from];
-    if (until > life.until) life = {until, read};
-  }
-  std::size_t size() const {
-    return facts_.size() + quiet_.size() + lives_.size() + possible_.size();
-  }
-
-  std::optional<Contradiction> contradiction(const Values& values) const {
-    if (rival_) {
-      const Fact& first = facts_.at(rival_->first);
-      return Contradiction{"wrong-value-at-revision",
-                           "is both " + values.text(first.value) + " and " +
-                               values.text(rival_->second.value) + " at " +
-                               revision_text(rival_->first),
-                           {first.source, rival_->second.source}};
-    }
-    auto found = misplaced_value(values);
-    if (!found) found = missing_event(values);
-    return found ? found : broken_life(values);
-  }
-
- private:
-  using Dated = std::pair<const std::int64_t, Fact>;
-  struct Quiet {
-    std::int64_t after = 0, until = 0;
-    Source watch{};
-  };
-
-  struct Life {
-    std::int64_t until = 0;
-    Source read{};
-  };
-
-  bool is_quiet(std::int64_t after, std::int64_t until) const {
-    return after >= until || std::ranges::any_of(quiet_, [&](const Quiet& each) {
-             return each.after <= after && until <= each.until;
-           });
-  }
-
-  static std::string told(const Dated& fact, const Values& values) {
-    return (fact.second.changed ? "becomes " : "is ") + values.text(fact.second.value) + " at " +
-           revision_text(fact.first);
-  }
-
-  // A value is held over one stretch of revisions, which begins with its write.
-  std::optional<Contradiction> misplaced_value(const Values& values) const {
-    std::vector<const Dated*> first(values.size());
-    const Dated* last = nullptr;
-    for (const Dated& dated : facts_) {
-      const Fact& fact = dated.second;
-      const Dated* before = std::exchange(last, &dated);
-      if (fact.value == nil_atom) {
-        if (fact.changed && before != nullptr && before->second.value == nil_atom &&
-            is_quiet(before->first, dated.first - 1))
-          return Contradiction{"delete-of-nothing",
-                               "is deleted at " + revision_text(dated.first) +
-                                   ", though it is absent since " + revision_text(before->first),
-                               {before->second.source, fact.source}};
-        continue;
-      }
-      if (!possible_.contains(fact.value))
-        return Contradiction{"never-written",
-                             told(dated, values) + ", a value that no client wrote to it",
-                             {fact.source}};
-      const Dated* earlier = first[fact.value];
-      if (earlier == nullptr) {
-        first[fact.value] = &dated;
-      } else if (fact.changed) {
-        return Contradiction{
-            earlier->second.changed ? "write-at-two-revisions" : "value-before-its-write",
-            told(*earlier, values) + ", and " + told(dated, values) + ", but it was written once",
-            {earlier->second.source, fact.source}};
-      } else if (before->second.value != fact.value) {
-        return Contradiction{"wrong-value-at-revision",
-                             told(*earlier, values) + ", " + told(*before, values) + ", and " +
-                                 told(dated, values) + " again, but it was written once",
-                             {earlier->second.source, before->second.source, fact.source}};
-      }
-    }
-    return std::nullopt;
-  }
-
-  std::optional<Contradiction> missing_event(const Values& values) const {
-    for (const Quiet& quiet : quiet_) {
-      const Dated* before = nullptr;
-      for (auto it = facts_.lower_bound(quiet.after);
-           it != facts_.end() && it->first <= quiet.until; before = &*it++) {
-        const bool changed = it->second.changed && it->first > quiet.after;
-        if (!changed && (before == nullptr || before->second.value == it->second.value)) continue;
-        return Contradiction{
-            "missing-event",
-            (changed ? "" : told(*before, values) + " and ") + told(*it, values) +
-                ", but a watch has no event for it from " + revision_text(quiet.after + 1) +
-                " to " + std::to_string(quiet.until),
-            {changed ? nullptr : before->second.source, it->second.source, quiet.watch}};
-      }
-    }
-    return std::nullopt;
-  }
-
-  std::optional<Contradiction> broken_life(const Values& values) const {
-    for (const auto& [created, life] : lives_)
-      for (auto it = facts_.lower_bound(created - 1); it != facts_.end() && it->first <= life.until;
-           ++it)
-        if ((it->second.value == nil_atom) != (it->first < created))
-          return Contradiction{"wrong-created-revision",
-                               told(*it, values) + ", but at " + revision_text(life.until) +
-                                   " it counts as created at " + revision_text(created),
-                               {it->second.source, life.read}};
-    return std::nullopt;
-  }
-
-  std::map<std::int64_t, Fact> facts_;
-  std::map<std::int64_t, Life> lives_;                  // By the revision that created the key.
-  std::optional<std::pair<std::int64_t, Fact>> rival_;  // Of a revision that has another value.
-  std::vector<Quiet> quiet_;
-  std::set<Atom> possible_;
-};
+using key_facts::Contradiction;
+using key_facts::KeyFacts;
+using key_facts::revision_text;
+using key_facts::Source;
 
 // Turns the operations on one directory into facts.
 class DirectoryFacts {
@@ -234,8 +86,8 @@ class DirectoryFacts {
       if (response.kind != Kind::ok) return std::nullopt;
       if (request.f == "query") return learn_query(request, response);
       const std::int64_t revision = integer_of(request, request.value, "a revision");
-      return request.f == "watch-from" ? learn_events(revision, response)
-                                       : learn_range({.does = Do::scan}, revision, response);
+      return is_watch(request.f) ? learn_events(revision, response)
+                                 : learn_range({.does = Do::scan}, revision, response);
     }
     const auto input = Directory::parse_input(request, values_);
     if (!input) return std::nullopt;
@@ -340,11 +192,17 @@ class DirectoryFacts {
     if (from < 1) bad_value(response, "a positive revision in its request");
     std::array<std::int64_t, Directory::keys> known{};  // The watch has all events up to there.
     known.fill(from - 1);
-    std::int64_t last = from - 1;
+    std::int64_t last = from - 1, notified = 0;
     for (const Value& event : response.value.as_list()) {
-      if (!event.is_list() || event.as_list().size() < 3) bad_value(response, needs);
+      const std::size_t size = event.is_list() ? event.as_list().size() : 0;
+      const bool is_progress = size == 1 && response.f == "watch-progress";
+      if (size < 3 && !is_progress) bad_value(response, needs);
       const Value::List& items = event.as_list();
       const std::int64_t revision = integer_of(response, items[0], needs);
+      if (is_progress) {
+        notified = std::max(notified, revision);
+        continue;
+      }
       const std::uint8_t key = Directory::key_number(items[1]);
       const auto wrong = [&](const char* anomaly, const std::string& why) {
         return Contradiction{anomaly, "a watch from " + revision_text(from) + " has the event " +
@@ -354,6 +212,9 @@ class DirectoryFacts {
       if (revision < from) return wrong("event-out-of-order", ", which is older");
       if (revision < last)
         return wrong("event-out-of-order", " after one of " + revision_text(last));
+      if (revision <= notified)
+        return wrong("event-after-progress",
+                     " after a progress notification of " + revision_text(notified));
       if (revision == known[key]) return wrong("repeated-event", " twice");
       keys_[key].unchanged(known[key], revision - 1, source_);
       holds(key, revision, values_.intern(items[2]), true);
@@ -361,7 +222,7 @@ class DirectoryFacts {
       known[key] = last = revision;
     }
     for (std::size_t key = 0; key < Directory::keys; ++key)
-      keys_[key].unchanged(known[key], last, source_);
+      keys_[key].unchanged(known[key], std::max(last, notified), source_);
     return std::nullopt;
   }
 
@@ -384,7 +245,7 @@ class KeyHistoryStream final : public Stream {
     }
     const auto request = open_.extract(op.process);
     if (!request || facts == nullptr) return;
-    if (op.kind == Kind::ok && (op.revision != 0 || op.f == "watch-from")) ++with_revisions_;
+    if (op.kind == Kind::ok && (op.revision != 0 || is_watch(op.f))) ++with_revisions_;
     if (auto found = facts->complete(request.mapped(), op)) {
       contradiction_ = std::move(*found);
       violation_ = Violation{op.key, op.time};
@@ -429,7 +290,7 @@ class KeyHistoryStream final : public Stream {
 // Of a long operation, only what it says about `key`: "watch-from 7 -> b: 452 at 9".
 std::string text_about(const std::string& key, const Op& request, const Op& response) {
   std::string text = request.f + (request.value.is_int() ? " " + to_text(request.value) : "");
-  const bool watch = request.f == "watch-from";
+  const bool watch = is_watch(request.f);
   if (watch || request.f == "range" || request.f == "range-at" || request.f == "scan") {
     std::string entries;
     for (const Value& entry : response.value.is_list() ? response.value.as_list() : Value::List{}) {

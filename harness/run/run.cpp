@@ -11,6 +11,7 @@
 #include "checkers/oracles/progress.h"
 #include "harness/error.h"
 #include "harness/nemesis.h"
+#include "harness/routine_values.h"
 #include "harness/run/bounded_stream.h"
 #include "harness/run/cpu_wait_watch.h"
 #include "harness/run/gaps.h"
@@ -92,6 +93,10 @@ class Run {
     if (const std::string why = why_impossible(plan_, cluster_, system_); !why.empty())
       throw EnvironmentError(why);
     large_values_ = workload_.allow_large(system_.largest_value());
+    const auto* limiting = dynamic_cast<const LimitsRoutineValues*>(&system_);
+    if (auto* writing = dynamic_cast<WritesRoutineValues*>(&workload_);
+        limiting != nullptr && writing != nullptr)
+      writing->limit_routine_values(limiting->largest_routine_value());
     out_.warnings = plan_.warnings;
     start_cluster();
     const RestartSettings settings(plan_, system_, folder_);

@@ -75,6 +75,14 @@ TEST_F(KnownBugs, ACompactionAtADeleteDropsItsWatchEvent) {
   EXPECT_TRUE(has("but a watch has no event for it")) << out_;
 }
 
+TEST_F(KnownBugs, AProgressNotificationOvertakesEvents) {
+  if (!version_.starts_with("etcd Version: 3.4.23")) GTEST_SKIP() << "not known of " << version_;
+  const int code = run({"--known-bugs", "--operations", "progress", "--nodes", "1", "--nemesis",
+                        "none", "--time-limit", "19", "--fail-fast"});
+  EXPECT_EQ(code, 1) << out_;
+  EXPECT_TRUE(has("after a progress notification of")) << out_;
+}
+
 TEST_F(KnownBugs, ACrashInACompactionAtADeleteMakesTheRevisionGoBack) {
   if (!version_.starts_with("etcd Version: 3.4.23")) GTEST_SKIP() << "not known of " << version_;
   const std::string schedule = std::string(CLEW_SOURCE_DIR) + "/nemesis/bugs/etcd-17780.toml";

@@ -162,6 +162,8 @@ TEST(Operations, EachPlantedBugIsFoundLiveAndAfterwards) {
        {"value-before-its-write", "wrong-value-at-revision", "delete-of-nothing"}},
       {"drops-deletes", {"missing-event"}},
       {"starts-early", {"event-out-of-order"}},
+      {"early-progress", {"event-after-progress"}},
+      {"progress-hides-events", {"missing-event"}},
       {"repeats-events", {"repeated-event"}},
       {"invents-values", {"never-written", "wrong-value-at-revision"}}};
   for (const auto& [bug, possible] : bugs) {
@@ -170,6 +172,27 @@ TEST(Operations, EachPlantedBugIsFoundLiveAndAfterwards) {
     ASSERT_EQ(found.size(), 1U) << bug << ": " << ::testing::PrintToString(found);
     EXPECT_TRUE(possible.contains(*found.begin())) << bug << ": " << *found.begin();
   }
+}
+
+// etcd loses the delete only when its compaction, which runs in the background, is over.
+TEST(Operations, ACompactionAtADeleteIsWatchedAtOnceAndAgainLater) {
+  const History history = OperationsRun("", 1).history();
+  const auto ops = history.ops();
+  int twice = 0;
+  for (const Op& compaction : ops) {
+    if (compaction.f != "compact" || compaction.kind != Kind::ok ||
+        !compaction.value.find("at-delete")->as_bool())
+      continue;
+    const auto watched_within = [&](int from, int to) {
+      return std::ranges::any_of(ops, [&](const Op& op) {
+        const auto after = (op.time - compaction.time) / std::chrono::milliseconds(1);
+        return op.kind == Kind::invoke && op.f.starts_with("watch-") && op.key == compaction.key &&
+               op.value == *compaction.value.find("revision") && after >= from && after < to;
+      });
+    };
+    twice += watched_within(0, 400) && watched_within(500, 1000) ? 1 : 0;
+  }
+  EXPECT_GE(twice, 3);
 }
 
 TEST(Operations, AKeyHistoryCounterexampleShowsOnlyTheKeyConcerned) {

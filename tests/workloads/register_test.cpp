@@ -5,8 +5,10 @@
 #include <set>
 
 #include "harness/error.h"
+#include "harness/routine_values.h"
 #include "harness/systems/large_value.h"
 #include "tests/support/played.h"
+#include "workloads/at_each_node.h"
 #include "workloads/workload.h"
 
 namespace clew {
@@ -242,6 +244,39 @@ TEST(RegisterWorkload, SomeValuesAreLargeWhereTheSystemTakesThemAndFewerAsTimeGo
   EXPECT_GT(first_minute, 15);
   EXPECT_LT(first_minute, 200);
   EXPECT_LT(large_values_in(std::chrono::minutes(20), 500'000), 10 * first_minute);
+}
+
+TEST(RegisterWorkload, RoutineValuesStayWithinTheirLimit) {
+  const auto largest_with = [](std::size_t limit) {
+    const auto workload = make("4", "1000", "1:1:0");
+    workload->allow_large(500'000);
+    dynamic_cast<WritesRoutineValues&>(*workload).limit_routine_values(limit);
+    const Gen load = workload->load();
+    TwoNodes clients(*load);
+    std::size_t largest = 0;
+    int worker = 0;
+    for (Nanos now{}; now < std::chrono::minutes(2); now += milliseconds(5))
+      if (const Op op = clients.finish(clients.ask(worker++ % 4, now), now);
+          is_large_value(op.value))
+        largest = std::max(largest, large_bytes(op.value.as_text())->size());
+    return largest;
+  };
+  EXPECT_GT(largest_with(500'000), 32'000U);
+  EXPECT_GT(largest_with(32'000), 8'000U);
+  EXPECT_LE(largest_with(32'000), 32'000U);
+}
+
+TEST(RegisterWorkload, TheClientsOfANodeShareItsFinalReads) {
+  const Gen reads = once_at_each_node({{.f = "read", .key = "a"}, {.f = "read", .key = "b"}});
+  Rng rng(1);
+  const auto key_for = [&](int worker, std::string_view node) {
+    const Next next = reads->next({Nanos{}, worker, 4, worker, node, rng});
+    return std::holds_alternative<Op>(next) ? std::get<Op>(next).key : "done";
+  };
+  EXPECT_EQ(key_for(0, "n1"), "a");
+  EXPECT_EQ(key_for(2, "n1"), "b");
+  EXPECT_EQ(key_for(0, "n1"), "done");
+  EXPECT_EQ(key_for(1, "n2"), "a");
 }
 
 // A run against a store that returns only so many bytes of each value.

@@ -176,6 +176,9 @@ class SimulatedStore final : public Client {
     Value::List list;
     for (const auto& [revision, event] : events)
       list.insert(list.end(), has("repeats-events") ? 2 : 1, event);
+    if (op.f != "watch-progress") return list;
+    if (has("progress-hides-events")) list.clear();
+    list.insert(has("early-progress") ? list.begin() : list.end(), Value(Value::List{revision_}));
     return list;
   }
 
@@ -213,7 +216,7 @@ class SimulatedStore final : public Client {
     if (op.f == "range" || op.f == "scan" || op.f == "range-at") return range(op);
     if (op.f == "query") return query(op);
     if (op.f == "transact") return transact(op);
-    if (op.f == "watch-from") return watch(op);
+    if (op.f.starts_with("watch-")) return watch(op);
     if (op.f.find("lease") != std::string::npos) return use_lease(op);
     if (op.f == "delete-range") {
       int deleted = 0;

@@ -9,7 +9,9 @@
 #include <thread>
 
 #include "harness/error.h"
+#include "harness/log_retention.h"
 #include "harness/net/base64.h"
+#include "harness/routine_values.h"
 #include "harness/system.h"
 #include "harness/systems/access.h"
 #include "harness/systems/etcd/etcd_directory_client.h"
@@ -68,7 +70,9 @@ class Etcd final : public System,
                    public LogsElections,
                    public LogsReplication,
                    public TellsState,
-                   public HasSettings {
+                   public HasSettings,
+                   public LimitsRoutineValues,
+                   public DropsLogOnRestart {
  public:
   static constexpr std::string_view name = "etcd";
   static constexpr std::string_view summary = "the key-value store under Kubernetes, 3.4 to 3.7";
@@ -83,7 +87,7 @@ class Etcd final : public System,
        "entirely"},
       {"gateway", OptionSpec::Kind::flag, "", "clients use only the JSON gateway, not gRPC"},
       {"known-bugs", OptionSpec::Kind::flag, "",
-       "also test the cases of compaction and watches that this release is known to get wrong"},
+       "also test the cases that this release is known to get wrong"},
       {"node-arg", OptionSpec::Kind::many, "",
        "passed to every server, such as --node-arg=--unsafe-no-fsync"},
       // Half of etcd's own and less, in the proportion that it wants: nothing is acknowledged until
@@ -140,6 +144,11 @@ class Etcd final : public System,
   std::vector<Untested> untested() const override { return client_.avoided.untested(); }
   // A swap carries two of them, and a request may have 1.5 MiB.
   std::size_t largest_value() const override { return 750'000; }
+  // Without that flag, a member keeps 5,000 entries.
+  bool restart_shortens_log() const override { return catch_up_flag_.empty(); }
+  std::size_t largest_routine_value() const override {
+    return client_.avoided.slow_log_repair ? 32'000 : largest_value();
+  }
   bool batches_requests() const override { return true; }
   Promise promise(bool power_fails) const override {
     for (const std::string& argument : node_args_)

@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "harness/key_kinds.h"
 #include "harness/net/base64.h"
 #include "harness/systems/access.h"
 #include "harness/systems/etcd/etcd_errors.h"
@@ -191,7 +192,7 @@ class WatchReader {
       trouble_ = "canceled: " + result->value("cancel_reason", "");
     forgotten_ = forgotten_ || whole_number(*result, "compact_revision") > 0;
     const auto events = result->find("events");
-    if (events == result->end() || !events->is_array()) return;
+    if (events == result->end() || !events->is_array()) return take_progress(*result);
     for (const json& event : *events) {
       const auto kv = event.find("kv");
       if (kv == event.end()) continue;
@@ -212,6 +213,15 @@ class WatchReader {
   bool forgotten() const { return forgotten_; }
 
  private:
+  // The response to a progress request is for the whole stream: before the watch is confirmed, and
+  // after it was canceled, it says nothing of it.
+  void take_progress(const json& result) {
+    const auto header = result.find("header");
+    if (begun_ && trouble_.empty() && !forgotten_ && header != result.end() &&
+        result.value("watch_id", json()) == "-1")
+      events_.emplace_back(Value::List{whole_number(*header, "revision")});
+  }
+
   std::string trouble_{};
   Value::List events_{};
   bool begun_ = false;
@@ -473,15 +483,17 @@ Completion EtcdClient::watch(const Op& op, Deadline deadline) {
   ++range_end.back();
   json create{{"key", base64_encode(prefix)}, {"range_end", base64_encode(range_end)}};
   if (op.value.is_int()) create["start_revision"] = std::to_string(op.value.as_int());
-  if (op.f == "watch-from") create["prev_kv"] = true;
+  if (is_watch(op.f)) create["prev_kv"] = true;
+  std::string requests = json{{"create_request", create}}.dump();
+  if (op.f == "watch-progress" && !options_.avoided.early_progress)
+    requests += R"({"progress_request":{}})";
   WatchReader reader;
   const HttpResult result =
-      authorized(json_post("/v3/watch", json{{"create_request", create}}.dump()), deadline,
-                 [&](const HttpRequest& request) {
-                   return http_.stream_lines(
-                       request, std::min(deadline, Clock::now() + left(deadline) * 9 / 10),
-                       [&](const std::string& line) { reader.take_line(line); });
-                 });
+      authorized(json_post("/v3/watch", requests), deadline, [&](const HttpRequest& request) {
+        return http_.stream_lines(request,
+                                  std::min(deadline, Clock::now() + left(deadline) * 9 / 10),
+                                  [&](const std::string& line) { reader.take_line(line); });
+      });
   if (!reader.begun())
     return Completion::fail(reader.trouble().empty() ? result.error : reader.trouble());
   Value::List events = reader.take_events();

@@ -154,8 +154,13 @@ bool logs_snapshot(const Cluster& cluster, const Node& node, std::uint64_t from)
 Value::List::iterator first_backward(Value::List& events, std::int64_t from) {
   for (auto it = events.begin(); it != events.end(); ++it) {
     const std::int64_t revision = it->as_list()[0].as_int();
+    if (it->as_list().size() == 1) {  // A progress notification.
+      from = std::max(from, revision + 1);
+      continue;
+    }
     const auto is_same = [&](const Value& event) {
-      return std::equal(event.as_list().begin(), event.as_list().begin() + 2,
+      return event.as_list().size() > 1 &&
+             std::equal(event.as_list().begin(), event.as_list().begin() + 2,
                         it->as_list().begin());
     };
     if (revision < from || std::any_of(events.begin(), it, is_same)) return it;
@@ -179,7 +184,8 @@ const VerbTable<EtcdDirectoryClient>& EtcdDirectoryClient::table() {
                                                      {"write-leased", &Self::write_leased},
                                                      {"revoke-lease", &Self::revoke_lease},
                                                      {"compact", &Self::compact},
-                                                     {"watch-from", &Self::watch_from}});
+                                                     {"watch-from", &Self::watch_from},
+                                                     {"watch-progress", &Self::watch_from}});
   return all;
 }
 
@@ -293,14 +299,17 @@ Completion EtcdDirectoryClient::watch_from(const Op& op, Deadline deadline) {
   Value::List events;
   for (const Value& event : done.value.as_list()) {
     Value::List items = event.as_list();
-    if (items[1].as_text().starts_with(prefix)) items[1] = items[1].as_text().substr(prefix.size());
+    if (items.size() > 1 && items[1].as_text().starts_with(prefix))
+      items[1] = items[1].as_text().substr(prefix.size());
     events.emplace_back(std::move(items));
   }
   const auto backward = first_backward(events, op.value.as_int());
   if (backward != events.end() && log_begin && logs_snapshot(cluster_, node_, *log_begin))
     events.erase(backward, events.end());
   // A node that is cut off accepts watches, too: that is no sign of progress.
-  return events.empty() ? Completion::fail("no event arrived") : Completion::ok(std::move(events));
+  const auto is_event = [](const Value& item) { return item.as_list().size() > 1; };
+  if (std::ranges::none_of(events, is_event)) return Completion::fail("no event arrived");
+  return Completion::ok(std::move(events));
 }
 
 }  // namespace clew

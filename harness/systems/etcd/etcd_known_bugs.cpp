@@ -21,6 +21,8 @@ void EtcdKnownBugs::add_release(const std::string& version) {
   compaction_at_delete = compaction_at_delete || lacks_fix(version, {"3.4.36", "3.5.18"});
   watch_across_snapshot =
       watch_across_snapshot || lacks_fix(version, {"3.4.38", "3.5.22", "3.6.2"});
+  early_progress = early_progress || lacks_fix(version, {"3.4.25", "3.5.8"});
+  slow_log_repair = slow_log_repair || version.empty() || older(version, "3.5.0");
 }
 
 std::vector<Untested> EtcdKnownBugs::untested() const {
@@ -32,6 +34,14 @@ std::vector<Untested> EtcdKnownBugs::untested() const {
   if (watch_across_snapshot)
     all.push_back({"watches that are open while their member installs a snapshot",
                    "this release can send old events (etcd issues 15271, 20221)", "--known-bugs"});
+  if (early_progress)
+    all.push_back({"progress notifications",
+                   "this release can send one ahead of its events (etcd issue 15220)",
+                   "--known-bugs"});
+  if (slow_log_repair)
+    all.push_back({"values over 32 KB outside the fault large-values",
+                   "with them, this release may never repair a follower's log (etcd PR 11964)",
+                   "--known-bugs"});
   return all;
 }
 
