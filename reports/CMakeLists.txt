@@ -7,17 +7,14 @@ clew_library(clew_reports PLUGINS
     lanes.cpp
     wording.cpp
     files/annotations.cpp
-    files/batch_files.cpp
     files/json.cpp
     files/junit.cpp
     files/junit_suite.cpp
     files/markdown.cpp
     files/markdown_text.cpp
     files/metrics.cpp
-    files/spreadsheet.cpp
     files/text.cpp
     files/text_findings.cpp
-    files/trace.cpp
     html/frame.cpp
     html/html.cpp
     html/html_charts.cpp
@@ -39,7 +36,6 @@ clew_library(clew_reports PLUGINS
     html/svg_counterexample.cpp
     html/svg_narrow.cpp
     html/trend.cpp
-    results/batch.cpp
     results/client_lanes.cpp
     results/coverage_text.cpp
     results/digest.cpp
@@ -62,6 +58,11 @@ clew_library(clew_reports PLUGINS
     results/story.cpp
     results/wilson.cpp
     results/node_logs.cpp  # It shares private names with the SVG files, so not their unity batch.
+  LATER
+    files/batch_files.cpp
+    files/spreadsheet.cpp
+    files/trace.cpp
+    results/batch.cpp
   USES clew_formats clew_net clew_oracles
   PRIVATE nlohmann_json::nlohmann_json ZLIB::ZLIB)
 set_source_files_properties(html/html_timeline.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)  # Its private names are common words.

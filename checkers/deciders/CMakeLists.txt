@@ -7,6 +7,7 @@ clew_library(clew_deciders HOT
     ${counter}
     count_order.cpp
     list_order.cpp
+  LATER
     queue_order.cpp
     text_fault.cpp
     text_order.cpp

@@ -14,6 +14,7 @@ clew_library(clew_public HOT
     value_access.cpp
     $<TARGET_OBJECTS:clew_checkers>
     $<TARGET_OBJECTS:clew_deciders>
+    $<TARGET_OBJECTS:clew_deciders_all>
     $<TARGET_OBJECTS:clew_model_checkers>
   USES Threads::Threads)
 set_source_files_properties(own_model.cpp recorder.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

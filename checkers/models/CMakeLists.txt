@@ -35,7 +35,7 @@ using AllModels = std::tuple<@model_classes@>;
 }
 ]])
 
-clew_library(clew_model_checkers HOT SOURCES ${model_sources} models.cpp USES clew_deciders)
+clew_library(clew_model_checkers HOT SOURCES ${model_sources} models.cpp USES clew_deciders_all)
 target_include_directories(clew_model_checkers PRIVATE ${PROJECT_BINARY_DIR})
 
 # With --initial, which reads EDN and so needs the file formats. clew::checkers does without.

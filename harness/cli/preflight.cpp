@@ -13,7 +13,7 @@
 #include "harness/node/clock/clock_look.h"
 #include "harness/node/disk/fuse_disk.h"
 #include "harness/run/run.h"
-#include "harness/ssh/ssh_machine.h"
+#include "harness/cli/remote_access.h"
 #include "harness/systems/described/has_description.h"
 #include "harness/systems/servers.h"
 #include "harness/util/program_name.h"
@@ -75,9 +75,8 @@ std::string PlannedCluster::why_not(Need need) const {
   if (!test_.existing.empty() && !(test_.over_ssh && need == Need::cut_links))
     return ExistingCluster({}, {}).why_not(need);
   if (test_.over_ssh) {
-    // No machine behind SSH can do this, whatever its agent finds.
-    if (need != Need::pipe_logs) return {};
-    return nodes_.front().name + ": " + clew::why_not(need, AgentInfo{});
+    const std::string why = remote_access(test_.ssh)->why_never(need);
+    return why.empty() ? why : nodes_.front().name + ": " + why;
   }
   if (need == Need::lossy_disks) return FuseDisk::why_not();
   const std::string why = need == Need::bend_clocks ? why_clocks_cannot_be_bent() : "";

@@ -21,7 +21,7 @@
 #include "harness/run/log_trimmer.h"
 #include "harness/run/run.h"
 #include "harness/secrets/redact.h"
-#include "harness/ssh/ssh_cluster.h"
+#include "harness/cli/remote_access.h"
 #include "harness/store/atomic_file.h"
 #include "harness/systems/existing_cluster.h"
 #include "harness/util/heap.h"
@@ -32,9 +32,6 @@
 
 namespace clew {
 namespace {
-
-constexpr auto login_patience = std::chrono::seconds(60);  // With each node.
-constexpr Nanos notable_gap = std::chrono::milliseconds(100);
 
 // Tells a run to the progress display, and to live.json in its folder.
 class Display final : public Observer {
@@ -157,36 +154,22 @@ class Display final : public Observer {
   LiveFile live_;
 };
 
-std::unique_ptr<SshCluster> log_in(const TestArguments& test, const std::filesystem::path& folder,
-                                   std::uint64_t seed, Display& display) {
-  display.phase("logging in to " + std::to_string(test.nodes.size()) + " nodes");
-  auto cluster =
-      std::make_unique<SshCluster>(test.ssh.nodes, test.ssh.access, folder, login_patience, seed);
-  for (const Node& node : cluster->nodes()) {
-    const AgentLink::ClockGap gap = cluster->at(node).agent().clock_gap();
-    if (gap.within < notable_gap && std::chrono::abs(gap.ahead) > notable_gap)
-      display.event("the clock of " + node.name + " is " +
-                    format_duration(std::chrono::abs(gap.ahead)) +
-                    (gap.ahead < Nanos{0} ? " behind" : " ahead") + "; it orders no operation");
-  }
-  return cluster;
-}
-
 // Nodes that run already, behind SSH, or in the lab.
 std::unique_ptr<Cluster> make_cluster(const TestArguments& test, const RunDir& dir,
                                       std::uint64_t seed, const std::vector<FaultRecord>& schedule,
                                       Display& display, Capture& capture) {
   const std::filesystem::path folder = dir.file("nodes");
-  std::unique_ptr<SshCluster> behind_ssh =
-      test.ssh.is_used() ? log_in(test, folder, seed, display) : nullptr;
+  const bool lossy_disks =
+      test.existing.empty() && std::any_of(schedule.begin(), schedule.end(), needs_lossy_disks);
+  std::unique_ptr<Cluster> behind_ssh;
+  if (test.ssh.is_used()) {
+    display.phase("logging in to " + std::to_string(test.nodes.size()) + " nodes");
+    behind_ssh = remote_access(test.ssh)->log_in(
+        test.ssh, {folder, seed, lossy_disks, [&](const std::string& text) { display.event(text); }});
+  }
   if (!test.existing.empty())
     return std::make_unique<ExistingCluster>(test.existing, folder, std::move(behind_ssh));
-  const bool lossy_disks = std::any_of(schedule.begin(), schedule.end(), needs_lossy_disks);
-  if (behind_ssh) {
-    // Where they cannot be had, the run tells which fault that costs.
-    if (lossy_disks && behind_ssh->why_not(Need::lossy_disks).empty()) behind_ssh->mount_disks();
-    return behind_ssh;
-  }
+  if (behind_ssh) return behind_ssh;
   return std::make_unique<Lab>(
       static_cast<int>(test.nodes.size()), folder,
       LabOptions{.data_on_tmpfs = test.data == "tmpfs",

@@ -2,6 +2,7 @@
 clew_library(clew_system_tools
   SOURCES
     attached_system.cpp
+    description_format.cpp
     existing_cluster.cpp
     go_alarms.cpp
     large_value.cpp

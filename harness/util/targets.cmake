@@ -85,9 +85,9 @@ file(CONFIGURE OUTPUT standard_headers.cpp CONTENT "")
 foreach(headers clew_standard_headers clew_standard_headers_fast)
   add_library(${headers} OBJECT EXCLUDE_FROM_ALL ${PROJECT_BINARY_DIR}/standard_headers.cpp)
   target_precompile_headers(${headers} PRIVATE
-    <algorithm> <array> <atomic> <chrono> <condition_variable> <cstdint> <cstdio> <filesystem> <fstream>
-    <functional> <map> <memory> <mutex> <optional> <set> <span> <sstream> <stdexcept> <stop_token> <string>
-    <string_view> <thread> <tuple> <unordered_map> <utility> <variant> <vector>)
+    <algorithm> <array> <atomic> <charconv> <chrono> <cmath> <condition_variable> <cstdint> <cstdio> <deque>
+    <filesystem> <fstream> <functional> <map> <memory> <mutex> <optional> <set> <span> <sstream> <stdexcept>
+    <stop_token> <string> <string_view> <thread> <tuple> <unordered_map> <unordered_set> <utility> <variant> <vector>)
 endforeach()
 fast_code(clew_standard_headers_fast)
 

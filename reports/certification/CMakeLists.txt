@@ -2,4 +2,4 @@
 clew_embed(dossier_style reports/certification/dossier_style.h dossier_style=dossier.css)
 clew_library(clew_certification
   SOURCES ${dossier_style} dossier.cpp dossier_page.cpp
-  USES clew_reports)
+  USES clew_reports_all)

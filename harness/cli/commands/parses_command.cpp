@@ -1,6 +1,7 @@
 #include <filesystem>
 
 #include "harness/cli/options/arguments.h"
+#include "harness/cli/options/test_arguments.h"
 
 namespace clew {
 namespace {
@@ -16,8 +17,12 @@ class ParsesCommand final : public Subcommand {
     std::error_code error;
     for (const std::string& word : call.words)  // Parsing would use up a pipe.
       if (std::filesystem::is_other(word.substr(word.find('=') + 1), error)) return 1;
-    return call.words.size() > 2 && parse_arguments({call.words.begin() + 1, call.words.end()}) ? 0
-                                                                                                : 1;
+    if (call.words.size() <= 2) return 1;
+    const auto parsed = parse_arguments({call.words.begin() + 1, call.words.end()});
+    if (!parsed) return 1;
+    // A longer history is worth the wait for the optimised checkers.
+    const auto* test = dynamic_cast<const TestArguments*>(parsed->command.get());
+    return test != nullptr && test->time_limit > std::chrono::minutes(5) ? 1 : 0;
   }
 };
 

@@ -5,6 +5,7 @@
 #include "harness/cli/options/limit_options.h"
 #include "harness/cli/options/quantities.h"
 #include "harness/cli/options/tested_options.h"
+#include "harness/cli/remote_access.h"
 #include "harness/cli/shell.h"
 #include "harness/cli/subcommand.h"
 #include "harness/cli/test_runs.h"
@@ -116,6 +117,7 @@ class TestCommand final : public Subcommand, public TestArguments {
   void understand(const OptionSet& options) override {
     over_ssh = ssh.is_used();
     if (over_ssh) {
+      (void)remote_access(ssh);
       nodes = understand_ssh(ssh, nodes_, nodes_file_, options);
     } else {
       need_no_ssh_options(options);

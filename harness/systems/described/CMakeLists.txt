@@ -1,7 +1,7 @@
 # What `clew new` writes.
 clew_embed(example_files harness/systems/described/example.h
   example_description=example/system.toml example_store=example/store.py example_client=../examples/client.py)
-clew_library(clew_described
+clew_library(clew_described PLUGINS
   SOURCES
     ${example_files}
     answer.cpp

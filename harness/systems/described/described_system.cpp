@@ -13,6 +13,7 @@
 #include "harness/systems/described/led_system.h"
 #include "harness/systems/described/masked_description.h"
 #include "harness/systems/described/versioned_system.h"
+#include "harness/systems/description_format.h"
 
 namespace clew {
 namespace {
@@ -56,12 +57,9 @@ std::unique_ptr<System> made(const Kept& kept, const Options& typed) {
   return std::make_unique<GuardedSystem<VersionedSystem<Kind>>>(what, given, references);
 }
 
-}  // namespace
-
-void add_described_system(const std::string& system, const fs::path& file) {
+const Kept& register_description(const std::string& system, const fs::path& file) {
   std::unique_ptr<Kept>& kept = kept_descriptions()[system];
-  if (kept) return;
-  auto fresh = std::make_unique<Kept>(Kept{.description = read_description(file)});
+    auto fresh = std::make_unique<Kept>(Kept{.description = read_description(file)});
   fresh->masked = mask_description(fresh->description);
   if (!fresh->masked.summary.empty()) fresh->description.summary = fresh->masked.summary;
   for (const std::string& name : fresh->masked.credential_options) mark_credential_option(name);
@@ -85,7 +83,32 @@ void add_described_system(const std::string& system, const fs::path& file) {
                     if (what.leader) return made<LedSystem>(all, given);
                     return made<PlainSystem>(all, given);
                   }});
+  return *kept;
 }
+
+std::string text_to_keep(const Kept& kept) {
+  const Description& what = kept.description;
+  const std::string& text = kept.masked.text;
+  if (what.says_folder) return text;
+  std::string folder = "folder = ";  // A key of the top must come before the first table.
+  append_json_string(folder, what.folder.string());
+  return folder + "  # Where this file was when the run began.\n" + text;
+}
+
+class TomlFormat final : public DescriptionFormat {
+ public:
+  static constexpr std::string_view name = "toml";
+  static constexpr std::string_view summary = "systems that a TOML file describes";
+
+  Loaded load(const std::string& system, const fs::path& file) const override {
+    const Kept& kept = register_description(system, file);
+    return {kept.description.existing, text_to_keep(kept)};
+  }
+};
+
+const Register<DescriptionFormat, TomlFormat> toml_registered;
+
+}  // namespace
 
 std::map<std::string, std::string> add_described_systems() {
   std::map<std::string, std::string> mistakes;
@@ -100,23 +123,6 @@ std::map<std::string, std::string> add_described_systems() {
     } catch (const UsageError& e) { mistakes[name] = e.what(); }
   }
   return mistakes;
-}
-
-std::vector<ExistingNode> existing_nodes(const std::string& system) {
-  const auto kept = kept_descriptions().find(system);
-  const bool known = kept != kept_descriptions().end() && kept->second;
-  return known ? kept->second->description.existing : std::vector<ExistingNode>{};
-}
-
-std::string description_to_keep(const std::string& system) {
-  const auto kept = kept_descriptions().find(system);
-  if (kept == kept_descriptions().end() || !kept->second) return {};
-  const Description& what = kept->second->description;
-  const std::string& text = kept->second->masked.text;
-  if (what.says_folder) return text;
-  std::string folder = "folder = ";  // A key of the top must come before the first table.
-  append_json_string(folder, what.folder.string());
-  return folder + "  # Where this file was when the run began.\n" + text;
 }
 
 }  // namespace clew

@@ -5,4 +5,4 @@ clew_library(clew_rethinkdb PLUGINS
     rethinkdb_connection.cpp
     rethinkdb_errors.cpp
     rethinkdb_terms.cpp
-  USES clew_system_tools)
+  USES clew_net_all clew_system_tools)

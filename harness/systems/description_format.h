@@ -1,0 +1,24 @@
+#pragma once
+
+#include <filesystem>
+#include <string>
+#include <vector>
+
+#include "harness/systems/existing_cluster.h"
+
+namespace clew {
+
+// Makes systems from files. It is a plug-in, so that a program can be built without it.
+class DescriptionFormat {
+ public:
+  struct Loaded {
+    std::vector<ExistingNode> existing{};  // See existing_nodes().
+    std::string to_keep{};                 // See description_to_keep().
+  };
+
+  virtual ~DescriptionFormat() = default;
+  // Adds `system` to the SystemRegistry. Throws UsageError.
+  virtual Loaded load(const std::string& system, const std::filesystem::path& file) const = 0;
+};
+
+}  // namespace clew
