@@ -187,12 +187,13 @@ std::optional<Op> DirectoryLoad::revisit(const Context& context) {
 
 // Nothing if the draw falls on a family that is left out.
 std::optional<Op> DirectoryLoad::draw(Known& directory, Rng& rng) {
-  constexpr std::array<std::string_view, 22> wheel{
-      "get",           "put",          "put",          "put",          "put",
-      "deletes",       "deletes",      "ranges",       "ranges",       "scans",
-      "range-deletes", "transactions", "transactions", "transactions", "transactions",
-      "transactions",  "leases",       "leases",       "leases",       "old-revisions",
-      "queries",       "queries"};
+  constexpr std::array<std::string_view, 24> wheel{
+      "get",          "put",          "put",           "put",
+      "put",          "deletes",      "deletes",       "ranges",
+      "ranges",       "scans",        "range-deletes", "transactions",
+      "transactions", "transactions", "transactions",  "transactions",
+      "leases",       "leases",       "leases",        "old-revisions",
+      "queries",      "queries",      "overwrites",    "invalid-transactions"};
   const std::string_view drawn = wheel.at(rng.below(wheel.size()));
   if (drawn == "get") return Op{.f = "get", .value = any_key(rng)};
   if (drawn == "put") return Op{.f = "put", .value = Value::List{any_key(rng), ++last_value_}};
@@ -202,6 +203,10 @@ std::optional<Op> DirectoryLoad::draw(Known& directory, Rng& rng) {
   if (drawn == "range-deletes")
     return Op{.f = "delete-range", .value = Value::object(any_bounds(rng))};
   if (drawn == "transactions") return transaction(directory, rng.chance(0.5), rng);
+  if (drawn == "invalid-transactions")
+    return Op{.f = "transact-invalid", .value = transaction(directory, true, rng).value};
+  if (drawn == "overwrites")
+    return Op{.f = "overwrite", .value = Value::List{any_key(rng), ++last_value_}};
   if (drawn == "leases") return lease_operation(directory, rng);
   if (drawn == "queries") return Op{.f = "query", .value = any_query(directory.revisions, rng)};
   if (drawn == "scans") {
@@ -306,7 +311,8 @@ void DirectoryLoad::learn(Known& directory, const Op& invocation, const Op& comp
   static const Value::List nothing;
   const Value::List& items = completion.value.is_list() ? completion.value.as_list() : nothing;
   if (f == "get" || f == "put") see(completion.value);
-  if (f == "write-leased") see(invocation.value);
+  if (f == "write-leased" || (f == "overwrite" && completion.value == Value(true)))
+    see(invocation.value);
   if (f == "delete") see(Value::List{invocation.value, Value()});
   if (f == "range") directory.seen = {};
   if (f == "range" || f == "scan") std::ranges::for_each(items, see);

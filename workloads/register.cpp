@@ -44,8 +44,8 @@ class RegisterWorkload final : public Workload, public TranslatesVerbs, public W
        "clients of each node that follow --mix; further ones only read"},
       {"operations", OptionSpec::Kind::text, "none",
        "more operations, on keys of their own: all, none, or a list of counters, lists, deletes, "
-       "ranges, scans, range-deletes, transactions, leases, old-revisions, queries, watches, "
-       "progress, compaction; "
+       "ranges, scans, range-deletes, transactions, leases, overwrites, invalid-transactions, "
+       "old-revisions, queries, watches, progress, compaction; "
        "without --workload, a run with the default faults has all that the system supports"},
   }};
 

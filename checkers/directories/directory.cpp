@@ -115,7 +115,8 @@ std::string steps_text(const std::vector<Directory::Step>& steps, const Values& 
 
 std::string request_text(const Directory::Input& input, const Values& values) {
   const std::string key = Directory::key_name(input.key);
-  const std::string lease = "lease " + std::to_string(input.lease);
+  const std::string lease =
+      input.lease == Directory::same_lease ? "its lease" : "lease " + std::to_string(input.lease);
   const std::string span = key + ".." + Directory::key_name(input.end - 1U);
   switch (input.does) {
     case Do::get: return "get " + key;
@@ -128,6 +129,7 @@ std::string request_text(const Directory::Input& input, const Values& values) {
     case Do::erase_range: return "delete " + span;
     case Do::grant: return "grant " + lease;
     case Do::revoke: return "revoke " + lease;
+    case Do::invalid: return "invalid transaction";
     case Do::transact: break;
   }
   std::string text;
@@ -156,7 +158,13 @@ Directory::Output Directory::apply(State& state, const Input& input) {
   Output out;
   switch (input.does) {
     case Do::get: out.entries.push_back({input.key, state.values[input.key]}); break;
+    case Do::invalid: out.succeeded = false; break;
     case Do::put:
+      if (input.lease == same_lease) {
+        out.succeeded = state.values[input.key] != nil_atom;
+        if (out.succeeded) state.values[input.key] = input.value;
+        break;
+      }
       out.succeeded = input.lease == no_lease || state.granted[input.lease];
       if (!out.succeeded) break;
       store(state, input.key, input.value);
@@ -208,7 +216,7 @@ bool Directory::matches(const Output& given, const Output& seen) {
 }
 
 bool Directory::pure(const Input& input, const Output* output) {
-  if (input.does == Do::get || input.does == Do::scan) return true;
+  if (input.does == Do::get || input.does == Do::scan || input.does == Do::invalid) return true;
   if (input.does != Do::transact)
     return output != nullptr && (!output->succeeded || output->deleted == 0);
   if (output != nullptr) return only_gets(output->succeeded ? input.then : input.otherwise);
@@ -217,11 +225,13 @@ bool Directory::pure(const Input& input, const Output* output) {
 
 std::optional<Directory::Input> Directory::parse_input(const Op& op, Values& values) {
   if (op.f == "get") return Input{.does = Do::get, .key = key_in(op, op.value)};
-  if (op.f == "put" || op.f == "write-leased") {
-    const Value::List& items = list_in(op, op.value, op.f == "put" ? 2 : 3);
+  if (op.f == "put" || op.f == "write-leased" || op.f == "overwrite") {
+    const Value::List& items = list_in(op, op.value, op.f == "write-leased" ? 3 : 2);
     return Input{.does = Do::put,
                  .key = key_in(op, items[0]),
-                 .lease = op.f == "put" ? no_lease : lease_in(op, items[2]),
+                 .lease = op.f == "put"         ? no_lease
+                          : op.f == "overwrite" ? same_lease
+                                                : lease_in(op, items[2]),
                  .value = values.intern(items[1])};
   }
   if (op.f == "delete") {
@@ -236,6 +246,7 @@ std::optional<Directory::Input> Directory::parse_input(const Op& op, Values& val
   }
   if (op.f == "delete-range") return bounds_of(Do::erase_range, op);
   if (op.f == "transact" || op.f == "transact-read") return transaction_of(op, values);
+  if (op.f == "transact-invalid") return Input{.does = Do::invalid};
   if (op.f == "grant-lease") return Input{.does = Do::grant, .lease = lease_in(op, op.value)};
   if (op.f == "revoke-lease") return Input{.does = Do::revoke, .lease = lease_in(op, op.value)};
   return std::nullopt;
@@ -267,6 +278,7 @@ Directory::Output Directory::parse_output(const Input& input, const Op& op, Valu
         out.entries.push_back({0, values.intern(each)});
       break;
     case Do::grant: break;
+    case Do::invalid:
     case Do::revoke: out.succeeded = boolean_in(op, op.value); break;
   }
   return out;
@@ -295,7 +307,10 @@ std::string Directory::show(const Input& input, const Output* output, const Valu
   if (input.does == Do::scan) return request + " -> {" + entries + "}";
   if (input.does == Do::transact)
     return request + (output->succeeded ? " -> then [" : " -> else [") + entries + "]";
-  return output->succeeded ? request : request + " -> no such lease";
+  if (input.does == Do::invalid)
+    return request + (output->succeeded ? " -> accepted" : " -> rejected");
+  if (output->succeeded) return request;
+  return request + (input.lease == same_lease ? " -> no such key" : " -> no such lease");
 }
 
 }  // namespace clew

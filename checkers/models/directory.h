@@ -15,17 +15,30 @@ namespace clew {
 //   scan {from, to, limit}        -> the same; `to` is exclusive, limit 0 is none
 //   delete-range {from, to}       -> the number of keys deleted; anything else: not reported
 //   transact {if, then, else}     -> {succeeded, gets}; transact-read is one without writes
+//   transact-invalid {if, then, else} -> whether it was accepted, which it must not be
 //   grant-lease 0
 //   write-leased ["a", value, 0]  -> false, and no write, if there is no such lease
+//   overwrite ["a", value]        -> false, and no write, if the key is absent; keeps its lease
 //   revoke-lease 0                -> whether there was one; deletes the keys attached to it
 struct Directory {
   static constexpr std::string_view name = "directory";
-  static constexpr std::array<std::string_view, 11> functions = {
-      "get",      "put",           "delete",      "range",        "scan",        "delete-range",
-      "transact", "transact-read", "grant-lease", "write-leased", "revoke-lease"};
-  static constexpr std::uint8_t keys = 5, leases = 2, no_lease = leases;
+  static constexpr std::array<std::string_view, 13> functions = {
+      "get",          "put",       "delete",          "range",       "scan",
+      "delete-range", "transact",  "transact-read",   "grant-lease", "write-leased",
+      "revoke-lease", "overwrite", "transact-invalid"};
+  static constexpr std::uint8_t keys = 5, leases = 2, no_lease = leases, same_lease = leases + 1;
 
-  enum class Do : std::uint8_t { get, put, erase, scan, erase_range, transact, grant, revoke };
+  enum class Do : std::uint8_t {
+    get,
+    put,
+    erase,
+    scan,
+    erase_range,
+    transact,
+    grant,
+    revoke,
+    invalid
+  };
   struct State {
     std::array<Atom, keys> values{};
     std::array<std::uint8_t, leases> attached{};  // A bit for each key.

@@ -23,7 +23,7 @@ bool made_a_revision(const Op& request, const Op& response) {
   const auto positive = [](const Value& count) { return count.is_int() && count.as_int() > 0; };
   const Value& result = response.value;
   if (request.f == "grant-lease" || request.f == "revoke-lease") return false;
-  if (request.f == "write-leased") return result == Value(true);
+  if (request.f == "write-leased" || request.f == "overwrite") return result == Value(true);
   if (request.f == "delete-range") return positive(result);
   if (request.f == "delete")
     return result.is_list() && !result.as_list().empty() && positive(result.as_list().back());

@@ -32,9 +32,9 @@ Families supported_families(const System& system) {
 // The TOML that adds the operations of `family`; empty for a built-in system.
 std::string toml_for(const Family& family, const RunOptions& options) {
   if (!options.system.ends_with(".toml")) return {};
-  const bool external_only = family.name == "leases" || family.name == "old-revisions" ||
-                             family.name == "queries" || family.name == "watches" ||
-                             family.name == "compaction";
+  static const Families with_table{"counters", "lists",         "deletes",     "ranges",
+                                   "scans",    "range-deletes", "transactions"};
+  const bool external_only = !with_table.contains(family.name);
   return external_only
              ? "an external client with verbs = [..., \"" + join(family.needs, "\", \"") + "\"]"
              : "[client." + family.needs.front() + "]";

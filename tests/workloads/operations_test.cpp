@@ -151,6 +151,8 @@ TEST(Operations, EachPlantedBugIsFoundLiveAndAfterwards) {
       {"ignores-limit", {"directory"}},
       {"last-condition", {"directory"}},
       {"stays-attached", {"directory"}},
+      {"overwrite-detaches", {"directory"}},
+      {"accepts-invalid", {"directory"}},
       {"never-attached", {"directory"}},
       {"ignores-revision", {"wrong-modified-revision", "wrong-value-at-revision", "missing-event"}},
       {"wrong-modified", {"write-at-two-revisions"}},
@@ -172,6 +174,11 @@ TEST(Operations, EachPlantedBugIsFoundLiveAndAfterwards) {
     ASSERT_EQ(found.size(), 1U) << bug << ": " << ::testing::PrintToString(found);
     EXPECT_TRUE(possible.contains(*found.begin())) << bug << ": " << *found.begin();
   }
+}
+
+TEST(Operations, TheWritesOfARejectedTransactionAreFound) {
+  const std::set<std::string> found = OperationsRun("rejects-too-late", 1).findings();
+  EXPECT_TRUE(found.contains("directory") && found.contains("live"));
 }
 
 // etcd loses the delete only when its compaction, which runs in the background, is over.

@@ -199,6 +199,15 @@ class SimulatedStore final : public Client {
     return true;
   }
 
+  Value overwrite(const Op& op) {
+    const std::string key = op.key + op.value.as_list()[0].as_text();
+    if (get(key).is_nil()) return false;
+    const auto before = leases_;
+    put(key, op.value.as_list()[1]);
+    if (!has("overwrite-detaches")) leases_ = before;
+    return true;
+  }
+
   void grow(const Op& op) {
     const Value held = get(op.key);
     if (op.f == "increment") {
@@ -216,6 +225,9 @@ class SimulatedStore final : public Client {
     if (op.f == "range" || op.f == "scan" || op.f == "range-at") return range(op);
     if (op.f == "query") return query(op);
     if (op.f == "transact") return transact(op);
+    if (op.f == "transact-invalid" && has("rejects-too-late")) transact(op);
+    if (op.f == "transact-invalid") return has("accepts-invalid");
+    if (op.f == "overwrite") return overwrite(op);
     if (op.f.starts_with("watch-")) return watch(op);
     if (op.f.find("lease") != std::string::npos) return use_lease(op);
     if (op.f == "delete-range") {

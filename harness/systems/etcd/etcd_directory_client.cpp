@@ -18,7 +18,7 @@ using namespace etcd_protobuf;
 // Field numbers, from etcd's rpc.proto and kv.proto.
 namespace rpc {
 constexpr std::uint32_t key = 1, range_end = 2, limit = 3, revision = 4, serializable = 7;
-constexpr std::uint32_t put_value = 2, put_lease = 3;
+constexpr std::uint32_t put_value = 2, put_lease = 3, put_keeps_lease = 6;
 constexpr std::uint32_t kvs = 2, kv_value = 5, deleted = 2;
 constexpr std::uint32_t put_wants_previous = 4, put_previous = 2, delete_wants_previous = 3,
                         delete_previous = 3;
@@ -31,6 +31,7 @@ constexpr std::int32_t equal = 0, not_equal = 3, by_creation = 1, by_value = 3;
 
 constexpr std::int64_t lease_seconds = 100'000'000;  // It never expires.
 constexpr std::string_view no_such_lease = "etcdserver: requested lease not found";
+constexpr std::string_view no_such_key = "etcdserver: key not found";
 
 std::int64_t lease_id(const Op& op, const Value& lease) {
   return static_cast<std::int64_t>(std::hash<std::string>()(op.key + to_json(lease)) >> 2) + 1;
@@ -90,8 +91,17 @@ std::string step_message(const std::string& prefix, const Value::List& step) {
   return message;
 }
 
+// A put with a lease that was never granted. etcd must reject the whole transaction.
+std::string invalid_step(const Op& op) {
+  std::string request = put_request(etcd_key_of(op) + "z", Value(0));
+  protozero::pbf_writer(request).add_int64(rpc::put_lease, lease_id(op, Value("none")));
+  std::string message;
+  protozero::pbf_writer(message).add_message(rpc::op_put, request);
+  return message;
+}
+
 // Of three conditions, the last two go into a nested transaction, which means the same.
-std::string txn_message(const Op& op, std::span<const Value> conditions) {
+std::string txn_message(const Op& op, std::span<const Value> conditions, bool is_invalid) {
   const std::string prefix = etcd_key_of(op);
   const bool nests = conditions.size() == 3;
   std::string message;
@@ -100,13 +110,15 @@ std::string txn_message(const Op& op, std::span<const Value> conditions) {
     out.add_message(rpc::compare, condition_message(prefix, condition.as_list()));
   if (nests) {
     protozero::pbf_writer(out, rpc::success)
-        .add_message(rpc::op_txn, txn_message(op, conditions.subspan(1)));
+        .add_message(rpc::op_txn, txn_message(op, conditions.subspan(1), is_invalid));
   } else {
     for (const Value& step : op.value.find("then")->as_list())
       out.add_message(rpc::success, step_message(prefix, step.as_list()));
+    if (is_invalid) out.add_message(rpc::success, invalid_step(op));
   }
   for (const Value& step : op.value.find("else")->as_list())
     out.add_message(rpc::failure, step_message(prefix, step.as_list()));
+  if (is_invalid) out.add_message(rpc::failure, invalid_step(op));
   return message;
 }
 
@@ -180,6 +192,8 @@ const VerbTable<EtcdDirectoryClient>& EtcdDirectoryClient::table() {
                                                      {"delete", &Self::erase},
                                                      {"delete-range", &Self::erase},
                                                      {"transact", &Self::transact},
+                                                     {"transact-invalid", &Self::transact},
+                                                     {"overwrite", &Self::overwrite},
                                                      {"grant-lease", &Self::grant_lease},
                                                      {"write-leased", &Self::write_leased},
                                                      {"revoke-lease", &Self::revoke_lease},
@@ -236,8 +250,11 @@ Completion EtcdDirectoryClient::erase(const Op& op, Deadline deadline) {
 }
 
 Completion EtcdDirectoryClient::transact(const Op& op, Deadline deadline) {
-  const std::string request = txn_message(op, op.value.find("if")->as_list());
+  const bool is_invalid = op.f == "transact-invalid";
+  const std::string request = txn_message(op, op.value.find("if")->as_list(), is_invalid);
   const GrpcResult result = call_("/etcdserverpb.KV/Txn", request, deadline);
+  if (is_invalid && is_answer(result, no_such_lease)) return Completion::ok(false);
+  if (is_invalid && result.ok()) return Completion::ok(true);
   if (!result.ok()) return only_reads(op) ? Completion::fail(result.error) : failed_change(result);
   const std::string_view txn = innermost_txn(result.message);
   Value::List gets;
@@ -269,6 +286,15 @@ Completion EtcdDirectoryClient::write_leased(const Op& op, Deadline deadline) {
   protozero::pbf_writer(request).add_int64(rpc::put_lease, lease_id(op, items.at(2)));
   const GrpcResult result = call_("/etcdserverpb.KV/Put", request, deadline);
   if (is_answer(result, no_such_lease)) return Completion::ok(false);
+  return result.ok() ? ok_at(true, revision_in(result.message)) : failed_change(result);
+}
+
+Completion EtcdDirectoryClient::overwrite(const Op& op, Deadline deadline) {
+  const Value::List& items = op.value.as_list();
+  std::string request = put_request(etcd_key_of(op) + items.at(0).as_text(), items.at(1));
+  protozero::pbf_writer(request).add_bool(rpc::put_keeps_lease, true);
+  const GrpcResult result = call_("/etcdserverpb.KV/Put", request, deadline);
+  if (is_answer(result, no_such_key)) return Completion::ok(false);
   return result.ok() ? ok_at(true, revision_in(result.message)) : failed_change(result);
 }
 

@@ -37,6 +37,7 @@ class EtcdDirectoryClient {
   Completion transact(const Op& op, Deadline deadline);
   Completion grant_lease(const Op& op, Deadline deadline);
   Completion write_leased(const Op& op, Deadline deadline);
+  Completion overwrite(const Op& op, Deadline deadline);
   Completion revoke_lease(const Op& op, Deadline deadline);
   Completion compact(const Op& op, Deadline deadline);
   Completion watch_from(const Op& op, Deadline deadline);
