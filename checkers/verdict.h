@@ -166,7 +166,8 @@ struct Onset {
   Nanos last_good = Nanos::max();  // max: not known.
   Nanos first_symptom{};
   std::string node{};
-  std::int64_t op = -1;  // The offending invocation in the history file, if there is one.
+  std::int64_t op = -1;     // The offending invocation in the history file, if there is one.
+  std::string diagnosis{};  // Where the check itself can tell: "split-brain".
 };
 
 struct Verdict {

@@ -81,6 +81,7 @@ std::optional<Onset> OneLeader::onset(
   wins.resize(std::max<std::size_t>(wins.size(), 2), {never, wins.front().second});
   std::ranges::sort(wins);
   Onset onset{.last_good = Nanos{0}, .first_symptom = wins[1].first, .node = wins[1].second};
+  if (contested->second.size() > 1) onset.diagnosis = "split-brain";
   // The next term bounds an election without a time, unless terms were forgotten.
   const bool bounded =
       wins[1].first == never && std::ranges::is_sorted(claims, {}, &LeaderSpan::term);

@@ -83,7 +83,7 @@ void diagnose_oracle(RunFinding& finding, const Verdict& verdict, const LastSucc
                      const Results& results) {
   if (verdict.onset && verdict.onset->last_good == never && finding.at != never)
     finding.window.from = last_success(finding);
-  if (verdict.reason.starts_with("Two leaders")) finding.diagnosis = "split-brain";
+  if (verdict.onset) finding.diagnosis = verdict.onset->diagnosis;
   // A write that every replica has lost fails the comparison with the history too.
   const bool lost = results.lost_writes && results.lost_writes->lost > 0;
   if (finding.anomaly == "members-differ" || (finding.anomaly == "replica-diverged" && !lost))

@@ -76,5 +76,15 @@ TEST(OneLeader, AVoteThatWasLostWithItsDiskAccusesNobodyAndIsNoPass) {
   EXPECT_EQ(leaders.verdict({lying})->outcome, Outcome::unknown);
 }
 
+TEST(OneLeader, OnlyTwoNodesMakeASplitBrain) {
+  for (const std::string second : {"n1", "n2"}) {
+    OneLeader leaders = listening();
+    leaders.hear("n1", "a became leader at term 5");
+    leaders.hear(second, "b became leader at term 5");
+    const auto onset = leaders.onset({}, [](const auto&, const auto&) { return never; });
+    EXPECT_EQ(onset.value().diagnosis, second == "n1" ? "" : "split-brain");
+  }
+}
+
 }  // namespace
 }  // namespace clew
