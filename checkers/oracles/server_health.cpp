@@ -12,6 +12,7 @@ namespace clew {
 namespace {
 
 constexpr std::size_t most_words = 200, most_panics = 1000;
+constexpr Nanos log_lag = std::chrono::seconds(1);
 
 // The words around the alarm: a line of a log may be long.
 std::string around(std::string_view text, std::size_t at) {
@@ -20,7 +21,6 @@ std::string around(std::string_view text, std::size_t at) {
 }
 
 bool is_during_change(Nanos time, const std::string& node, const std::vector<FaultRecord>& faults) {
-  constexpr Nanos log_lag = std::chrono::seconds(1);
   return std::ranges::any_of(faults, [&](const FaultRecord& fault) {
     return fault.due <= time && time - log_lag <= fault.healed &&
            effects_of(fault).changes_membership && may_end_server(fault, node);
@@ -70,6 +70,18 @@ bool is_about_torn_file(Nanos time, std::size_t times, const std::string& node,
 }
 
 }  // namespace
+
+bool is_inexcusable_panic(const std::string& node, Nanos now,
+                          const std::vector<FaultRecord>& faults) {
+  return std::ranges::none_of(faults, [&](const FaultRecord& fault) {
+    const FaultEffects effects = effects_of(fault);
+    if (fault.due == never) return false;
+    // Whom it hits may not be known yet.
+    if (now - log_lag <= fault.healed)
+      return effects.may_crash_server || effects.corrupts_data || effects.bends_timers;
+    return effects.changes_membership ? ruins_data(fault, node) : may_end_server(fault, node);
+  });
+}
 
 void ServerHealth::hear(const std::string& node, std::string_view text, Nanos time) {
   for (std::size_t i = 0; i < alarms_.size(); ++i) {

@@ -58,4 +58,9 @@ class ServerHealth final : public EventScan {
   std::map<std::pair<std::size_t, std::string>, Heard> heard_{};  // By alarm and node.
 };
 
+// During a run: whether a panic at `now` will be a finding, whatever becomes of the faults that
+// have begun.
+bool is_inexcusable_panic(const std::string& node, Nanos now,
+                          const std::vector<FaultRecord>& faults);
+
 }  // namespace clew

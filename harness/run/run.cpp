@@ -215,8 +215,8 @@ class Run {
                            .folder = folder_,
                            .steered = is_steered(),
                            .now = [&] { return recorder.now(); },
-                           .on_two_leaders = plan_.fail_fast ? [&] { fail_fast(conductor); }
-                                                             : std::function<void()>{}});
+                           .on_violation = plan_.fail_fast ? [&] { fail_fast(conductor); }
+                                                           : std::function<void()>{}});
     std::optional<FsyncWatch> fsyncs;
     if (conductor.events().wants_fsyncs())
       fsyncs.emplace(cluster_, [&](const std::string& node, const std::string& path) {

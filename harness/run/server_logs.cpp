@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "checkers/oracles/one_leader.h"
+#include "checkers/oracles/server_health.h"
 #include "harness/store/alarm_times.h"
 
 namespace clew {
@@ -21,8 +22,12 @@ class LogDispatch {
   void operator()(const std::string& node, const std::string& line) {
     Events& events = to_.conductor.events();
     to_.situations.see_log(node, line);
-    if (is_panic(line) && panics_++ < most_alarm_times)
-      append_alarm_time(to_.folder, node, to_.now());
+    if (is_panic(line) && panics_++ < most_alarm_times) {
+      const Nanos now = to_.now();
+      append_alarm_time(to_.folder, node, now);
+      if (to_.on_violation && is_inexcusable_panic(node, now, to_.conductor.records()))
+        to_.on_violation();
+    }
     if (events.wants_logs()) events.log_line(node, line);
     const auto term = term_won(line, elected_);
     if (!term) return;
@@ -30,10 +35,10 @@ class LogDispatch {
     const LeaderSpan span{.node = node, .term = *term, .from = to_.now()};
     to_.situations.see(span);
     events.leader(span);
-    if (!to_.on_two_leaders) return;
+    if (!to_.on_violation) return;
     leaders_.hear(node, line);
     const auto verdict = leaders_.verdict(to_.conductor.records());
-    if (verdict && verdict->outcome == Outcome::invalid) to_.on_two_leaders();
+    if (verdict && verdict->outcome == Outcome::invalid) to_.on_violation();
   }
 
  private:

@@ -19,7 +19,7 @@ struct LogReaders {
   std::filesystem::path folder{};  // Of the run: the times of panics are stored there.
   bool steered = false;
   std::function<Nanos()> now{};
-  std::function<void()> on_two_leaders{};  // In one term; may be empty.
+  std::function<void()> on_violation{};  // Two leaders in one term, or a panic. May be empty.
 };
 
 std::unique_ptr<LogWatch> watch_server_logs(const LogReaders& readers);

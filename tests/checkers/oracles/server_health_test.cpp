@@ -161,5 +161,24 @@ TEST(ServerHealth, ARemovalThatWasOnlyAskedForExcusesNoPanic) {
   EXPECT_EQ(health.verdict({shrink}).outcome, Outcome::valid);
 }
 
+TEST(ServerHealth, ARunStopsOnlyAtAPanicThatNoFaultCanExcuseLater) {
+  const Nanos now = std::chrono::seconds(10);
+  EXPECT_TRUE(is_inexcusable_panic("n1", now, {}));
+  FaultRecord error = disk("fsync-error", "n1");
+  error.due = error.applied;
+  EXPECT_FALSE(is_inexcusable_panic("n1", now, {error}));
+  EXPECT_TRUE(is_inexcusable_panic("n2", now, {error}));
+
+  FaultRecord removal{.fault = "membership", .kind = "remove", .due = Nanos{1}};
+  EXPECT_FALSE(is_inexcusable_panic("n1", now, {removal})) << "it may yet name this node";
+  removal.applied = removal.due;
+  removal.healed = now / 2;
+  removal.hit = error.hit;
+  EXPECT_TRUE(is_inexcusable_panic("n1", now, {removal}));
+  ServerHealth health = listening();
+  health.hear("n1", "panic: no");
+  EXPECT_EQ(health.verdict({removal}, {{"n1", {now}}}).outcome, Outcome::invalid);
+}
+
 }  // namespace
 }  // namespace clew
