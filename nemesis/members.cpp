@@ -73,10 +73,11 @@ std::string why_no_change(const System& system, MemberChange change) {
 
 std::vector<Member> members_of(const Arena& arena, Deadline deadline) {
   // A leader that was just removed, or just started, is named by the others but does not respond.
-  for (;;) {
+  for (Nanos timeout = answer_patience / 4;; timeout = std::min(2 * timeout, answer_patience)) {
     const Node leader = find_leader(arena, deadline);
     // Finding it may have taken all the time.
-    const Deadline listed_by = std::max(soon(deadline), Clock::now() + answer_patience / 4);
+    const Deadline listed_by =
+        Clock::now() + std::clamp(left(deadline), answer_patience / 4, timeout);
     if (auto members = membership_of(arena).members(arena.cluster, leader, listed_by))
       return *std::move(members);
     std::this_thread::sleep_for(std::min<Nanos>(left(deadline), change_again_after));

@@ -81,18 +81,27 @@ std::vector<Stay> stays_of(const std::vector<FaultRecord>& faults, const Names& 
     if (!effects_of(fault).partial_network || !fault.verified || !fault.hit.is_object() ||
         fault.healing == never)
       continue;
+    const Value* of_voters = fault.hit.find("majority");
     Stay stay{.fault = &fault,
               .number = number_in(fault.hit, "network"),
               .of = number_in(fault.hit, "of"),
               .alone_from = fault.applied,
-              .majority = whole_majority(views_of(fault.hit, nodes.size()), nodes)};
+              .majority = of_voters != nullptr
+                              ? nodes_hit(*of_voters)
+                              : whole_majority(views_of(fault.hit, nodes.size()), nodes)};
     for (const FaultRecord& other : faults)
       if (other.applied < fault.applied && other.healed < fault.applied + handover)
         stay.alone_from = std::max(stay.alone_from, std::min(other.healed, fault.healing));
-    for (const FaultRecord& other : faults)
-      if (&other != &fault && !was_left_out(other) && other.healed > stay.from() &&
-          std::min(other.due, other.applied) < stay.to() && !effects_of(other).clients_only)
-        stay.alone_until = std::min({stay.alone_until, other.due, other.applied});
+    for (const FaultRecord& other : faults) {
+      if (&other == &fault || was_left_out(other) || other.healed <= stay.from() ||
+          std::min(other.due, other.applied) >= stay.to() || effects_of(other).clients_only)
+        continue;
+      // The voters were counted after that change, and are right until it is undone.
+      const bool is_counted = of_voters != nullptr && other.verified && other.applied < fault.due &&
+                              effects_of(other).changes_membership;
+      stay.alone_until = std::min(stay.alone_until,
+                                  is_counted ? other.healing : std::min(other.due, other.applied));
+    }
     stays.push_back(std::move(stay));
   }
   return stays;

@@ -84,8 +84,7 @@ void Steering::steer(const std::stop_token& stop) {
       .nodes = setting_.cluster.nodes().size(),
       .time_scale = calibration.time_scale,
       .tears_writes = setting_.system.promise(true).level != Guaranteed::lost_writes,
-      .restart_shortens_log = dropping != nullptr && dropping->restart_shortens_log() &&
-                              situations.is_observable("snapshot-taken"),
+      .restart_shortens_log = dropping != nullptr && situations.is_observable("snapshot-taken"),
       .times_reached = [&](const std::string& name) { return situations.count(name); },
       .is_observable = [&](const std::string& name) { return situations.is_observable(name); }});
   std::vector<FaultRecord> last_round;

@@ -10,6 +10,7 @@
 #include "harness/coordinator.h"
 #include "harness/error.h"
 #include "harness/nemesis.h"
+#include "nemesis/members.h"
 #include "nemesis/progress_wait.h"
 #include "nemesis/shapes.h"
 #include "nemesis/targets.h"
@@ -22,26 +23,32 @@ class Quorum final : public Fault {
   static constexpr std::string_view name = "quorum";
   static constexpr std::string_view summary =
       "leaves a bare majority that includes the target; writes must succeed";
-  static constexpr std::array<OptionSpec, 0> options{};
+  static constexpr std::array<OptionSpec, 1> options{{
+      {"of-voters", OptionSpec::Kind::flag, "",
+       "the majority is one of the current voters, while up to two nodes are removed or learners"},
+  }};
 
   static FaultEffects effects(const FaultRecord& record) {
     const bool elects = record.kind == "election";
     return {.partial_network = true, .needs_voter = elects, .observes_only = !elects};
   }
 
-  explicit Quorum(const Options& /*given*/) {}
+  explicit Quorum(const Options& given) : of_voters_(given.flag("of-voters")) {}
 
   std::vector<std::string> kinds() const override { return {"commit", "election"}; }
   std::vector<std::string> targets() const override { return {"one", "follower", "minority"}; }
   std::vector<Need> needs() const override { return {Need::hold_links}; }
   std::string why_not(const System& system, const std::string& /*kind*/) const override {
     if (dynamic_cast<const HasPrimary*>(&system) == nullptr) return "it has no leader";
+    if (of_voters_ && dynamic_cast<const HasMembership*>(&system) == nullptr)
+      return "it does not list its members";
     return dynamic_cast<const LeaderHoldsNoData*>(&system) != nullptr
                ? "its data has other quorums than its leader"
                : "";
   }
   std::string why_not_on(std::size_t nodes) const override {
-    return nodes < 3 ? "it needs at least 3 nodes" : "";
+    const std::size_t least = of_voters_ ? 5 : 3;
+    return nodes < least ? "it needs at least " + std::to_string(least) + " nodes" : "";
   }
   bool in_all() const override { return false; }  // Beside other faults nothing is demanded.
 
@@ -51,7 +58,9 @@ class Quorum final : public Fault {
     const Node leader = find_leader(arena, deadline);
     const bool keeps_leader = order.kind != "election";
     std::vector<Node> followers = candidates(arena, order, leader, rng, deadline);
-    const auto needed = static_cast<std::size_t>(nodes / 2) + (keeps_leader ? 0 : 1);
+    const std::size_t voters =
+        of_voters_ ? keep_voters(followers, arena, deadline) : arena.cluster.nodes().size();
+    const std::size_t needed = voters / 2 + (keeps_leader ? 0 : 1);
     if (followers.size() < needed) throw HarnessError("too few nodes are running");
     followers.resize(needed);
 
@@ -64,9 +73,12 @@ class Quorum final : public Fault {
     for (const auto& [from, to] : cut_.links) links.at(from, to).hold = true;
     id_ = order.id;
     network.overlay(id_, links);
-    return Value::object({{"nodes", *hit_nodes(followers).find("nodes")},
-                          {"leader", leader.name},
-                          {"views", views_of(arena, cut_)}});
+    Value::Object hit{{"nodes", *hit_nodes(followers).find("nodes")},
+                      {"leader", leader.name},
+                      {"views", views_of(arena, cut_)}};
+    if (keeps_leader) followers.push_back(leader);
+    if (of_voters_) hit.emplace_back("majority", hit_nodes(followers));
+    return Value::object(std::move(hit));
   }
 
   Evidence verify(Arena& arena) override {
@@ -100,12 +112,21 @@ class Quorum final : public Fault {
     return all;
   }
 
+  // Returns the number of all voters.
+  static std::size_t keep_voters(std::vector<Node>& nodes, const Arena& arena, Deadline deadline) {
+    std::vector<Member> voters = members_of(arena, deadline);
+    std::erase_if(voters, [](const Member& member) { return member.learner; });
+    std::erase_if(nodes, [&](const Node& node) { return member_on(voters, node.name) == nullptr; });
+    return voters.size();
+  }
+
   std::size_t links_held(const Arena& arena) const {
     const LinkMatrix links = need_network(arena, "held").in_force();
     return static_cast<std::size_t>(std::ranges::count_if(
         cut_.links, [&](const auto& link) { return links.at(link.first, link.second).hold; }));
   }
 
+  const bool of_voters_;
   std::string id_;
   Cut cut_;
   ProgressWait progress_;

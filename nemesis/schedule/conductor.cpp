@@ -438,6 +438,9 @@ void Conductor::watch(std::size_t index, const std::stop_token& stop) {
   do { look(false); } while (!seen && !await_heal(index, now_() + look_every, stop));
   if (seen) await_heal(index, never, stop);
   await_done(*entry(index).fault, stop);
+  // What lasts until another fault is healed shares that one's overtime.
+  if (record(index).until.event == "healed")
+    while (overtime_ > 0 && sleep_until(now_() + look_every, stop)) {}
   look(true);
 }
 

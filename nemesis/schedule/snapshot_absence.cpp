@@ -51,7 +51,7 @@ void restart_leader_in_absence(std::vector<FaultRecord>& faults, const std::stri
   flood->lasts = for_snapshot;
   flood->until = {.event = "applied", .match = restart.id};
   for (auto later = flood + 1; later != faults.end(); ++later)
-    if (later->latest != never) later->latest += for_election;
+    if (later->latest != never) later->latest += for_election / 4;
   faults.front().planned_heal = std::max(faults.front().planned_heal, restart.latest);
   faults.front().until = {.event = "healed", .match = election.id};
   faults.insert(flood + 1, {restart, election});

@@ -72,6 +72,7 @@ class Etcd final : public System,
                    public TellsState,
                    public HasSettings,
                    public LimitsRoutineValues,
+                   // It keeps 5,000 entries, and all of them for 30 s after it sent a snapshot.
                    public DropsLogOnRestart {
  public:
   static constexpr std::string_view name = "etcd";
@@ -144,8 +145,6 @@ class Etcd final : public System,
   std::vector<Untested> untested() const override { return client_.avoided.untested(); }
   // A swap carries two of them, and a request may have 1.5 MiB.
   std::size_t largest_value() const override { return 750'000; }
-  // Without that flag, a member keeps 5,000 entries.
-  bool restart_shortens_log() const override { return catch_up_flag_.empty(); }
   std::size_t largest_routine_value() const override {
     return client_.avoided.slow_log_repair ? 32'000 : largest_value();
   }

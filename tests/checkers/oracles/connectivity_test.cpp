@@ -172,5 +172,25 @@ TEST(Connectivity, AFaultThatFallsDueInItsLastMomentExcusesNothing) {
             Outcome::invalid);
 }
 
+TEST(Connectivity, AMajorityOfTheVotersMustCommitWhileMembersAreRemoved) {
+  FaultRecord quorum = network(0, 5, 36, whole);
+  quorum.fault = "quorum";
+  FaultRecord removal{.id = "membership#1",
+                      .fault = "membership",
+                      .kind = "remove",
+                      .due = seconds(3),
+                      .applied = seconds(4),
+                      .healing = seconds(36),
+                      .healed = seconds(37),
+                      .verified = true};
+  const auto verdict = [&] { return judged(silent_between(5, 36, 45), {removal, quorum}).value(); };
+  EXPECT_EQ(verdict().outcome, Outcome::valid) << "a majority of the nodes may be none of voters";
+  quorum.hit = parse_json(R"({"majority":{"nodes":["n1","n2"]}})");
+  EXPECT_EQ(verdict().outcome, Outcome::invalid);
+  EXPECT_NE(verdict().reason.find("though n1 and n2"), std::string::npos);
+  removal.healing = seconds(20);
+  EXPECT_EQ(verdict().outcome, Outcome::valid) << "the voters changed";
+}
+
 }  // namespace
 }  // namespace clew

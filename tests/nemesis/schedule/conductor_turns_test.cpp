@@ -28,6 +28,19 @@ TEST_F(ConductorPlays, NoOtherFaultBeginsWhileOneHasMoreTime) {
   EXPECT_TRUE(await_healed(0));
 }
 
+TEST_F(ConductorPlays, WhatLastsUntilAFaultIsHealedSharesItsOvertime) {
+  std::atomic<bool> done = false;
+  behaviours()["slow"].overtime = seconds(600);
+  behaviours()["slow"].is_done = [&] { return done.load(); };
+  FaultRecord around = planned("quick", 1, 0, 2000);
+  around.until = {.event = "healed", .match = "slow#1"};
+  const auto playing = start({around, planned("slow", 1, 10, 1000)});
+  ASSERT_TRUE(await([&] { return now() > milliseconds(2300); }));
+  EXPECT_EQ(record(0).healing, never);
+  done = true;
+  EXPECT_TRUE(await_healed(0));
+}
+
 // Clients of which nothing is known but when a change succeeded.
 struct Changes final : Asker {
   Op ask(const Node& /*node*/, Op op) override { return op; }

@@ -118,6 +118,15 @@ TEST_F(RoundPlannerTest, ANodeStaysAwayUntilTheLeaderHasRestartedIfThatShortensI
   }
 }
 
+TEST_F(RoundPlannerTest, ACrashComesAtAnyFsyncUpToTheCountInItsFile) {
+  RoundPlanner rounds = planner({"recovering-crash"}, 1);
+  std::set<int> counts;
+  for (int i = 0; i < 60; ++i)
+    for (const FaultRecord& step : play(rounds))
+      if (step.id.ends_with("/second")) counts.insert(step.on.count);
+  EXPECT_EQ(counts, (std::set{1, 2, 3, 4}));
+}
+
 TEST(ScenariosToPlay, AScenarioThatIsLeftOutReplacesNoOther) {
   const auto plays = [](const char* name, bool checks_recovery) {
     return std::ranges::count(scenarios_to_play(scenario_names(), checks_recovery), name) == 1;
