@@ -7,14 +7,20 @@
 
 namespace clew {
 
-ClientEvent Scans::event_of(const Op& op, const Op& invocation) const {
-  ClientEvent event{op, invocation, changes_ && changes_(op.f)};
-  for (const Verb& verb : verbs_) {
-    if (!same_short_text(verb.name, op.f)) continue;
-    event.changes |= verb.changes;
-    event.shows |= verb.shows;
+Scans::Scans(const std::vector<Verb>& verbs, std::vector<EventScan*> scans)
+    : scans_(std::move(scans)) {
+  for (const Verb& verb : verbs) {
+    auto known = std::ranges::find(verbs_, verb.name, &Verb::name);
+    if (known == verbs_.end()) known = verbs_.insert(known, verb);
+    known->changes |= verb.changes;
+    known->shows |= verb.shows;
   }
-  return event;
+}
+
+ClientEvent Scans::event_of(const Op& op, const Op& invocation) const {
+  for (const Verb& verb : verbs_)
+    if (same_short_text(verb.name, op.f)) return {op, invocation, verb.changes, verb.shows};
+  return {op, invocation, changes_ && changes_(op.f)};
 }
 
 void Scans::see(const Op& op, const Op& invocation) {

@@ -50,8 +50,7 @@ class Scans {
  public:
   using IsWrite = std::function<bool(const std::string& f)>;
 
-  explicit Scans(std::vector<Verb> verbs, std::vector<EventScan*> scans = {})
-      : verbs_(std::move(verbs)), scans_(std::move(scans)) {}
+  explicit Scans(const std::vector<Verb>& verbs, std::vector<EventScan*> scans = {});
   Scans(IsWrite changes, EventScan& scan) : changes_(std::move(changes)), scans_{&scan} {}
 
   void add(EventScan& scan) { scans_.push_back(&scan); }
@@ -63,7 +62,7 @@ class Scans {
  private:
   ClientEvent event_of(const Op& op, const Op& invocation) const;
 
-  std::vector<Verb> verbs_;
+  std::vector<Verb> verbs_;  // Each name once.
   IsWrite changes_;
   std::vector<EventScan*> scans_;
 };

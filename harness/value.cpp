@@ -17,10 +17,20 @@ std::vector<std::size_t> by_name(const Value::Object& members) {
   return places;
 }
 
+// Comparing a few names in pairs is quicker than sorting them.
+bool may_repeat_a_name(const Value::Object& members) {
+  constexpr std::size_t few = 8;
+  if (members.size() > few) return true;
+  for (std::size_t i = 0; i < members.size(); ++i)
+    for (std::size_t j = 0; j < i; ++j)
+      if (members[i].first == members[j].first) return true;
+  return false;
+}
+
 }  // namespace
 
 Value Value::object(Object members) {
-  const std::vector<std::size_t> places = by_name(members);
+  const auto places = may_repeat_a_name(members) ? by_name(members) : std::vector<std::size_t>();
   std::vector<std::size_t> gone;
   for (std::size_t i = 0, first = 0; i < places.size(); ++i) {
     if (members[places[i]].first != members[places[first]].first) first = i;

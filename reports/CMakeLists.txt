@@ -5,7 +5,6 @@ clew_library(clew_reports PLUGINS
   SOURCES
     ${page_template}
     lanes.cpp
-    wording.cpp
     files/annotations.cpp
     files/json.cpp
     files/junit.cpp
@@ -46,18 +45,20 @@ clew_library(clew_reports PLUGINS
     results/fixtures.cpp
     results/gates.cpp
     results/headline.cpp
-    results/latency_histogram.cpp
     results/live.cpp
     results/log_dates.cpp
     results/long_recording.cpp
-    results/performance.cpp
     results/recording.cpp
-    results/recovery.cpp
     results/remarks.cpp
     results/results.cpp
     results/story.cpp
     results/wilson.cpp
-    results/node_logs.cpp  # It shares private names with the SVG files, so not their unity batch.
+  HOT_SOURCES
+    results/latency_histogram.cpp
+    results/node_logs.cpp
+    results/performance.cpp
+    results/recovery.cpp
+    wording.cpp
   LATER
     files/batch_files.cpp
     files/spreadsheet.cpp

@@ -7,7 +7,7 @@ add_custom_target(unit_tests)
 
 # The libraries below the plug-ins.
 add_library(clew_base INTERFACE)
-target_link_libraries(clew_base INTERFACE clew_external_client clew_lab clew_store clew_system_tools)
+target_link_libraries(clew_base INTERFACE clew_external_client clew_lab clew_net_all clew_store clew_system_tools)
 
 # clew_test(name SOURCES... LIBS libraries... [UNIT]): one executable of tests, each found by ctest.
 # Without UNIT they run clusters and the like: one at a time, from the start on, beside the others.

@@ -37,10 +37,14 @@ class KeyFacts {
   };
 
   void may_write(Atom value) { possible_.insert(value); }
-  void never_written(Atom value) { possible_.erase(value); }
+  void never_written(Atom value) { unchecked_ |= possible_.erase(value) > 0; }
   void holds(std::int64_t revision, const Fact& fact) {
-    const auto [known, fresh] = facts_.emplace(revision, fact);
-    if (fresh) return;
+    const auto [known, fresh] = facts_.try_emplace(revision, fact);
+    if (fresh) {
+      unchecked_ |= !only_confirms(known);
+      return;
+    }
+    unchecked_ |= known->second.value != fact.value || (fact.changed && !known->second.changed);
     if (known->second.value != fact.value)
       rival_ = {revision, fact};
     else if (fact.changed && !known->second.changed)
@@ -48,18 +52,24 @@ class KeyFacts {
   }
   // A watch had no event in (after, until].
   void unchanged(std::int64_t after, std::int64_t until, const Source& watch) {
-    if (after < until && !is_quiet(after, until)) quiet_.push_back({after, until, watch});
+    if (is_quiet(after, until)) return;
+    quiet_.push_back({after, until, watch});
+    unchecked_ = true;
   }
   // A read at `until` says that the key was created at `from`.
   void exists(std::int64_t from, std::int64_t until, const Source& read) {
     Life& life = lives_[from];
-    if (until > life.until) life = {until, read};
+    if (until <= life.until) return;
+    life = {until, read};
+    unchecked_ = true;
   }
   std::size_t size() const {
     return facts_.size() + quiet_.size() + lives_.size() + possible_.size();
   }
 
-  std::optional<Contradiction> contradiction(const Values& values) const {
+  // Looks only if something was added since the last call.
+  std::optional<Contradiction> new_contradiction(const Values& values) {
+    if (!std::exchange(unchecked_, false)) return std::nullopt;
     if (rival_) {
       const Fact& first = facts_.at(rival_->first);
       return Contradiction{"wrong-value-at-revision",
@@ -84,6 +94,13 @@ class KeyFacts {
     std::int64_t until = 0;
     Source read{};
   };
+
+  // A read after all else that is known, of the value that was there last. Every life ends at a
+  // fact, so none reaches it.
+  bool only_confirms(std::map<std::int64_t, Fact>::const_iterator added) const {
+    return !added->second.changed && added != facts_.begin() && std::next(added) == facts_.end() &&
+           std::prev(added)->second.value == added->second.value;
+  }
 
   bool is_quiet(std::int64_t after, std::int64_t until) const {
     return after >= until || std::ranges::any_of(quiet_, [&](const Quiet& each) {
@@ -169,6 +186,7 @@ class KeyFacts {
   std::optional<std::pair<std::int64_t, Fact>> rival_;  // Of a revision that has another value.
   std::vector<Quiet> quiet_;
   std::set<Atom> possible_;
+  bool unchecked_ = false;
 };
 
 }  // namespace clew::key_facts

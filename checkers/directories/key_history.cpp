@@ -10,6 +10,7 @@
 #include "checkers/directories/query.h"
 #include "checkers/models/arguments.h"
 #include "checkers/models/directory.h"
+#include "checkers/scan.h"
 #include "harness/key_kinds.h"
 
 namespace clew {
@@ -36,14 +37,13 @@ class DirectoryFacts {
                                                     .process = request.process,
                                                     .node = request.node,
                                                     .f = request.f,
-                                                    .text = text_of(request, response),
                                                     .invoked = request.time,
                                                     .returned = response.time,
                                                     .outcome = response.kind});
     if (auto wrong = learn(request, response))
       return Contradiction{wrong->anomaly, wrong->what, {source_}};
     for (std::size_t key = 0; key < Directory::keys; ++key) {
-      auto found = keys_[key].contradiction(values_);
+      auto found = keys_[key].new_contradiction(values_);
       if (!found) continue;
       found->key = Directory::key_name(key);
       found->what = "key " + found->key + " " + found->what;
@@ -62,13 +62,8 @@ class DirectoryFacts {
  private:
   using Do = Directory::Do;
 
-  static std::string text_of(const Op& request, const Op& response) {
-    std::string text = request.f + (request.value.is_nil() ? "" : " " + to_text(request.value));
-    if (response.value != request.value) text += " -> " + to_text(response.value);
-    return response.revision == 0 ? text : text + " (" + revision_text(response.revision) + ")";
-  }
-
   static std::vector<Directory::Step> puts_of(const Directory::Input& input) {
+    if (input.does != Do::put && input.does != Do::transact) return {};
     std::vector<Directory::Step> puts{{input.does, input.key, input.value}};
     puts.insert(puts.end(), input.then.begin(), input.then.end());
     puts.insert(puts.end(), input.otherwise.begin(), input.otherwise.end());
@@ -231,22 +226,24 @@ class DirectoryFacts {
   Source source_;  // The operation that is being read.
 };
 
-class KeyHistoryStream final : public Stream {
+class KeyHistoryStream final : public Stream, public EventScan {
  public:
-  explicit KeyHistoryStream(std::size_t remembered) : remembered_(remembered) {}
+  explicit KeyHistoryStream(std::size_t remembered, std::stop_token stop = {})
+      : remembered_(remembered), stop_(std::move(stop)) {}
 
   void feed(const Op& op) override {
     if (op.process < 0 || violation_ || kind_of_key(op.key) != KeyKind::directory) return;
+    if (op.kind == Kind::invoke) return see({op, open_[op.process] = op});
+    if (const auto request = open_.extract(op.process)) see({op, request.mapped()});
+  }
+  void see(const ClientEvent& event) override {
+    const Op& op = event.op;
+    if (violation_ || kind_of_key(op.key) != KeyKind::directory || stop_.stop_requested()) return;
     DirectoryFacts* facts = facts_of(op.key);
-    if (op.kind == Kind::invoke) {
-      open_[op.process] = op;
-      if (facts != nullptr) facts->invoke(op);
-      return;
-    }
-    const auto request = open_.extract(op.process);
-    if (!request || facts == nullptr) return;
+    if (facts == nullptr) return;
+    if (op.kind == Kind::invoke) return facts->invoke(op);
     if (op.kind == Kind::ok && (op.revision != 0 || is_watch(op.f))) ++with_revisions_;
-    if (auto found = facts->complete(request.mapped(), op)) {
+    if (auto found = facts->complete(event.invocation, op)) {
       contradiction_ = std::move(*found);
       violation_ = Violation{op.key, op.time};
     }
@@ -279,6 +276,7 @@ class KeyHistoryStream final : public Stream {
   }
 
   std::size_t remembered_;
+  std::stop_token stop_;
   std::map<std::int64_t, DirectoryFacts> directories_;
   std::int64_t forgotten_ = -1;  // All directories up to this number.
   std::unordered_map<std::int64_t, Op> open_;
@@ -286,6 +284,12 @@ class KeyHistoryStream final : public Stream {
   std::optional<Violation> violation_;
   Contradiction contradiction_;
 };
+
+std::string whole_text(const Op& request, const Op& response) {
+  std::string text = request.f + (request.value.is_nil() ? "" : " " + to_text(request.value));
+  if (response.value != request.value) text += " -> " + to_text(response.value);
+  return response.revision == 0 ? text : text + " (" + revision_text(response.revision) + ")";
+}
 
 // Of a long operation, only what it says about `key`: "watch-from 7 -> b: 452 at 9".
 std::string text_about(const std::string& key, const Op& request, const Op& response) {
@@ -311,15 +315,16 @@ class KeyHistory final : public Checker {
                 std::stop_token stop) const override {
     const auto begin = Clock::now();
     Verdict verdict{.checker = "key-history"};
-    KeyHistoryStream all(std::numeric_limits<std::size_t>::max());
-    for (const Op& op : history.ops()) {
-      if (stop.stop_requested() && !all.violation()) {
-        verdict.outcome = Outcome::unknown;
-        verdict.cause = Cause::from_code(cause_code::interrupted);
-        verdict.reason = "The check was interrupted.";
-        return verdict;
-      }
-      all.feed(op);
+    KeyHistoryStream all(std::numeric_limits<std::size_t>::max(), stop);
+    const auto is_on_directory = [](const Op& op) {
+      return kind_of_key(op.key) == KeyKind::directory;
+    };
+    if (std::ranges::any_of(history.ops(), is_on_directory)) Scans({}, {&all}).see_all(history);
+    if (stop.stop_requested() && !all.violation()) {
+      verdict.outcome = Outcome::unknown;
+      verdict.cause = Cause::from_code(cause_code::interrupted);
+      verdict.reason = "The check was interrupted.";
+      return verdict;
     }
     verdict.reason = std::to_string(all.with_revisions()) +
                      " responses with revisions agree on the history of each key";
@@ -349,12 +354,17 @@ class KeyHistory final : public Checker {
     }
     constexpr std::size_t longest_text = 40;
     const auto ops = history.ops();
-    for (std::size_t i = 0; i < ops.size() && !found.key.empty(); ++i)
-      for (ShownCall& call : out.calls)
-        if (ops[i].kind == Kind::invoke && ops[i].process == call.process &&
-            ops[i].time == call.invoked && ops[i].index == call.index &&
-            call.text.size() > longest_text)
-          call.text = text_about(found.key, ops[i], ops[history.completion(i)]);
+    for (std::size_t i = 0; i < ops.size(); ++i)
+      for (ShownCall& call : out.calls) {
+        if (ops[i].kind != Kind::invoke || ops[i].process != call.process ||
+            ops[i].time != call.invoked || ops[i].index != call.index ||
+            history.completion(i) == History::none)
+          continue;
+        const Op& response = ops[history.completion(i)];
+        call.text = whole_text(ops[i], response);
+        if (!found.key.empty() && call.text.size() > longest_text)
+          call.text = text_about(found.key, ops[i], response);
+      }
     std::ranges::sort(out.calls, {},
                       [](const ShownCall& call) { return std::pair(call.invoked, call.index); });
     out.calls_in_key = static_cast<std::size_t>(std::ranges::count_if(

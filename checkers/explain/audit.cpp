@@ -164,7 +164,7 @@ History reclassified(const History& history, const KeyEvents& key,
   std::vector<Op> ops;
   ops.reserve(key.events.size());
   for (const std::uint32_t at : key.events) {
-    Op op = history.ops()[at];
+    Op& op = ops.emplace_back(history.ops()[at]);
     const auto process = processes.try_emplace(op.process, fresh).first;
     fresh += process->second == fresh;
     op.process = process->second;
@@ -172,7 +172,6 @@ History reclassified(const History& history, const KeyEvents& key,
       op.kind = Kind::info;
       processes.erase(process);
     }
-    ops.push_back(std::move(op));
   }
   return History(std::move(ops));
 }

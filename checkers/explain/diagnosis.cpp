@@ -11,6 +11,7 @@ namespace {
 
 constexpr std::size_t most_memory = std::size_t{256} << 20;
 constexpr std::size_t most_audited = 50;  // Keys.
+constexpr std::size_t few_events = 256;  // Of a key: its beginning is not worth a check of its own.
 
 // The strongest promise that a key keeps.
 std::string strongest(const std::vector<Guarantee>& guarantees) {
@@ -93,7 +94,8 @@ class Remarks {
     return [this, &rejudge](const History& history, const Budget& budget) -> Rejudged {
       try {
         const auto ops = history.ops();
-        const Nanos end = ops.empty() ? Nanos::max() : shown(ops.front().key);
+        if (ops.size() <= few_events) return rejudge(history, budget);
+        const Nanos end = shown(ops.front().key);
         std::vector<Op> early;
         for (std::size_t i = 0; i < ops.size() && ops[i].time <= end; ++i) early.push_back(ops[i]);
         if (!early.empty() && early.size() < ops.size()) {

@@ -1,4 +1,4 @@
-clew_library(clew_oracles HOT PLUGINS
+clew_library(clew_oracles HOT JOINED PLUGINS
   SOURCES
     assertions.cpp
     completion.cpp

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "harness/util/short_text.h"
 #include "reports/wording.h"
 
 namespace clew {
@@ -34,7 +35,7 @@ std::map<std::string, std::uint64_t> most_frequent(std::map<std::string, std::ui
 
 Tally& TallyScan::Tallies::of(const std::string& name) {
   for (const auto& [known, tally] : recent_)
-    if (known == name) return *tally;
+    if (same_short_text(known, name)) return *tally;
   Tally& tally = tallies_[plain(name, 60)];
   if (recent_.size() < most_recent) recent_.emplace_back(name, &tally);
   return tally;

@@ -9,11 +9,11 @@
 #include <sstream>
 
 #include "harness/cli/options/chosen_system.h"
+#include "harness/cli/remote_access.h"
 #include "harness/error.h"
 #include "harness/node/clock/clock_look.h"
 #include "harness/node/disk/fuse_disk.h"
 #include "harness/run/run.h"
-#include "harness/cli/remote_access.h"
 #include "harness/systems/described/has_description.h"
 #include "harness/systems/servers.h"
 #include "harness/util/program_name.h"

@@ -11,6 +11,7 @@
 #include "harness/analysis/power_promise.h"
 #include "harness/cli/deliver.h"
 #include "harness/cli/interrupts.h"
+#include "harness/cli/remote_access.h"
 #include "harness/cli/shell.h"
 #include "harness/cli/status/leader_labels.h"
 #include "harness/cli/status/live_file.h"
@@ -21,7 +22,6 @@
 #include "harness/run/log_trimmer.h"
 #include "harness/run/run.h"
 #include "harness/secrets/redact.h"
-#include "harness/cli/remote_access.h"
 #include "harness/store/atomic_file.h"
 #include "harness/systems/existing_cluster.h"
 #include "harness/util/heap.h"
@@ -165,7 +165,8 @@ std::unique_ptr<Cluster> make_cluster(const TestArguments& test, const RunDir& d
   if (test.ssh.is_used()) {
     display.phase("logging in to " + std::to_string(test.nodes.size()) + " nodes");
     behind_ssh = remote_access(test.ssh)->log_in(
-        test.ssh, {folder, seed, lossy_disks, [&](const std::string& text) { display.event(text); }});
+        test.ssh,
+        {folder, seed, lossy_disks, [&](const std::string& text) { display.event(text); }});
   }
   if (!test.existing.empty())
     return std::make_unique<ExistingCluster>(test.existing, folder, std::move(behind_ssh));

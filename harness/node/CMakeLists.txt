@@ -4,7 +4,7 @@ if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|amd64|AMD64)$")
 else()
   set(arch no_arch.cpp)
 endif()
-clew_library(clew_node HOT
+clew_library(clew_node HOT JOINED
   SOURCES
     clock/${arch}
     delay_queue.cpp

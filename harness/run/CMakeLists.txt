@@ -1,5 +1,5 @@
 # One run as a library call: the command line and the tests make the same.
-clew_library(clew_run HOT
+clew_library(clew_run HOT JOINED
   SOURCES
     bounded_stream.cpp
     calibrator.cpp

@@ -191,21 +191,55 @@ class Recorded {
     return word("\"info\"") && (kind = Kind::info, true);
   }
 
-  bool value(Value& value) {
-    std::int64_t number = 0;
+  bool value(Value& value, int depth = 0) {
     if (word("null")) return true;
-    if (word("[")) return pair(value);
+    if (at_ >= end_ || depth >= most_nested) return false;
+    if (*at_ == '"') {
+      std::string bytes;
+      return text(bytes) && (value = Value(std::move(bytes)), true);
+    }
+    if (word("[")) return list(value, depth + 1);
+    if (word("{")) return object(value, depth + 1);
+    if (word("true")) return value = Value(true), true;
+    if (word("false")) return value = Value(false), true;
+    std::int64_t number = 0;
     if (!integer(number)) return false;
     value = Value(number);
     return true;
   }
 
-  bool pair(Value& value) {
-    Value::List items(2);
-    if (*at_ == '[' || !this->value(items[0]) || !word(",")) return false;
-    if (*at_ == '[' || !this->value(items[1]) || !word("]")) return false;
+  bool list(Value& value, int depth) {
+    Value::List items;
+    items.reserve(count_items());
+    while (!word("]"))
+      if ((!items.empty() && !word(",")) || !this->value(items.emplace_back(), depth)) return false;
     value = Value(std::move(items));
     return true;
+  }
+
+  bool object(Value& value, int depth) {
+    Value::Object fields;
+    fields.reserve(count_items());
+    while (!word("}")) {
+      if (!fields.empty() && !word(",")) return false;
+      auto& [name, member] = fields.emplace_back();
+      if (!text(name) || !word(":") || !this->value(member, depth)) return false;
+    }
+    value = Value::object(std::move(fields));
+    return true;
+  }
+
+  // Up to the closing bracket. A guess, since texts may have brackets.
+  std::size_t count_items() const {
+    std::size_t commas = 0;
+    bool quoted = false;
+    const char* at = at_;
+    for (int depth = 0; at < end_ && depth >= 0; ++at) {
+      quoted ^= *at == '"';
+      commas += *at == ',' && depth == 0 && !quoted;
+      depth += (*at == '[' || *at == '{') - (*at == ']' || *at == '}');
+    }
+    return at - at_ > 1 ? commas + 1 : 0;
   }
 
   const char* at_;

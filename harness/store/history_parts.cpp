@@ -17,7 +17,7 @@ namespace {
 
 constexpr std::size_t all_buffers_bytes = std::size_t{16} << 20;
 
-enum class Packed : std::uint8_t { nil, integer, list, json };
+enum class Packed : std::uint8_t { nil, boolean, integer, text, list, object, json };
 
 constexpr std::size_t longest_number = 10;
 
@@ -58,12 +58,24 @@ class Packer {
   void value(const Value& value) {
     if (value.is_nil()) return used_until(tagged(Packed::nil, 0));
     if (value.is_int()) return used_until(put_integer(tagged(Packed::integer, 0), value.as_int()));
-    if (!value.is_list()) {
-      const std::string json = to_json(value);
-      return used_until(put_text(tagged(Packed::json, json.size()), json));
+    if (value.is_bool())
+      return used_until(put_number(tagged(Packed::boolean, 0), value.as_bool() ? 1 : 0));
+    if (value.is_text()) return text(Packed::text, value.as_text());
+    if (value.is_list()) {
+      used_until(put_number(tagged(Packed::list, 0), value.as_list().size()));
+      for (const Value& item : value.as_list()) this->value(item);
+    } else if (value.is_object()) {
+      used_until(put_number(tagged(Packed::object, 0), value.as_object().size()));
+      for (const auto& [name, member] : value.as_object()) {
+        used_until(put_text(room_for(longest_number + name.size()), name));
+        this->value(member);
+      }
+    } else {
+      text(Packed::json, to_json(value));
     }
-    used_until(put_number(tagged(Packed::list, 0), value.as_list().size()));
-    for (const Value& item : value.as_list()) this->value(item);
+  }
+  void text(Packed kind, std::string_view bytes) {
+    used_until(put_text(tagged(kind, bytes.size()), bytes));
   }
 
   // Leaves room for a number and `more` bytes.
@@ -102,12 +114,28 @@ class Unpacker {
     switch (static_cast<Packed>(number())) {
       case Packed::nil: return {};
       case Packed::integer: return integer();
-      case Packed::json: return parse_json(text());
-      case Packed::list: break;
+      case Packed::boolean: return number() != 0;
+      case Packed::text: return std::string(text());
+      case Packed::list: return list();
+      case Packed::object: return object();
+      case Packed::json: break;
     }
-    Value::List items(number());
-    for (Value& item : items) item = value();
+    return parse_json(text());
+  }
+  Value list() {
+    Value::List items;
+    std::size_t left = number();
+    for (items.reserve(left); left > 0; --left) items.push_back(value());
     return items;
+  }
+  Value object() {
+    Value::Object members;
+    std::size_t left = number();
+    for (members.reserve(left); left > 0; --left) {
+      const std::string_view name = text();
+      members.emplace_back(name, value());
+    }
+    return Value::object(std::move(members));
   }
   // `op` is a fresh one.
   void event(Op& op) {

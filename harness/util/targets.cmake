@@ -8,12 +8,21 @@ function(fast_code target)
   endif()
 endfunction()
 
-# clew_library(NAME [HOT] [PLUGINS] SOURCES files... [LATER files...] USES libraries... [PRIVATE libraries...])
-#   HOT      compiled with CLEW_HOT_FLAGS.
+# clew_library(NAME [HOT [JOINED]] [PLUGINS] SOURCES files... [HOT_SOURCES files...] [LATER files...]
+#              USES libraries... [PRIVATE libraries...])
+#   HOT      compiled with CLEW_HOT_FLAGS, and in small unity batches, for inlining.
+#   JOINED   in large batches all the same. Each batch instantiates the same templates again.
 #   PLUGINS  its files register themselves, so each is linked even if nothing refers to it.
+#   HOT_SOURCES  the few files of another library that are compiled as if it were HOT.
 #   LATER    files that clew-etcd, the first program built in a fresh clone, leaves out. NAME_all includes them.
 function(clew_library name)
-  cmake_parse_arguments(ARG "HOT;PLUGINS" "" "SOURCES;LATER;USES;PRIVATE" ${ARGN})
+  cmake_parse_arguments(ARG "HOT;JOINED;PLUGINS" "" "SOURCES;HOT_SOURCES;LATER;USES;PRIVATE" ${ARGN})
+  if(ARG_HOT_SOURCES)
+    set(ARG_HOT ON)
+    _clew_compile(${name}_hot "${ARG_HOT_SOURCES}" "${ARG_USES}")
+    set(ARG_HOT OFF)
+    list(APPEND ARG_USES ${name}_hot)
+  endif()
   _clew_compile(${name} "${ARG_SOURCES}" "${ARG_USES}")
   if(ARG_LATER)
     _clew_compile(${name}_all "${ARG_LATER}" ${name})
@@ -34,7 +43,8 @@ function(_clew_compile name sources uses)
   set_target_properties(${target} PROPERTIES UNITY_BUILD ${CLEW_UNITY})
   if(ARG_HOT)
     fast_code(${target})
-  else()  # Each batch instantiates the same templates again. Hot code keeps small batches, for inlining.
+  endif()
+  if(ARG_JOINED OR NOT ARG_HOT)
     set_target_properties(${target} PROPERTIES UNITY_BUILD_BATCH_SIZE 27)
   endif()
 endfunction()

@@ -42,7 +42,7 @@ clew_test(clew_cli_tests
   LIBS clew_plugins clew_report_samples clew_checker_fuzzing)
 target_compile_definitions(clew_cli_tests PRIVATE
   CLEW_BINARY="$<TARGET_FILE:clew>" CLEW_VERIFY_BINARY="$<TARGET_FILE:clew-verify>")
-add_dependencies(clew_cli_tests clew clew-verify)
+add_dependencies(clew_cli_tests clew clew-etcd clew-verify)
 clew_test(clew_workload_runs_tests SOURCES transaction_runs_test.cpp workloads_test.cpp LIBS clew_base)
 target_compile_definitions(clew_workload_runs_tests PRIVATE CLEW_BINARY="$<TARGET_FILE:clew>")
 add_dependencies(clew_workload_runs_tests clew)

@@ -106,6 +106,22 @@ esac)");
   EXPECT_EQ(run({"test", "etcd"}).out, "clew: test etcd\n") << "there is one that can do it all";
 }
 
+TEST(FirstProgram, LeavesToTheWholeOneWhatItLacks) {
+  const auto accepts = [](const char* program, std::vector<std::string> words) {
+    words.insert(words.begin(),
+                 {fs::path(CLEW_BINARY).replace_filename(program), "__parses", "test"});
+    return run_command(words, Clock::now() + std::chrono::seconds(60)).exit_code == 0;
+  };
+  EXPECT_TRUE(accepts("clew-etcd", {"etcd", "--serializable"}));
+  EXPECT_FALSE(accepts("clew-etcd", {"etcd", "--time-limit=1h"}));
+  for (const std::vector<std::string>& words :
+       {std::vector<std::string>{CLEW_SOURCE_DIR "/tests/subjects/hashicorp/store.toml"},
+        {"etcd", "--cluster=ssh", "--nodes=127.0.0.1"}}) {
+    EXPECT_FALSE(accepts("clew-etcd", words)) << words.back();
+    EXPECT_TRUE(accepts("clew", words)) << words.back();
+  }
+}
+
 TEST_F(Wrapper, ABuildThatFailsShowsItsErrorsAndNamesItsLog) {
   play("cmake",
        R"(case "$1" in --preset) ;; *) echo "x.cpp:1: error: no such thing"; exit 1 ;; esac)");

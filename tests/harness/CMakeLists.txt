@@ -3,6 +3,7 @@ clew_test(clew_harness_tests UNIT
     cpu_wait_test.cpp
     event_reader_test.cpp
     generator_test.cpp
+    history_parts_test.cpp
     history_test.cpp
     input_test.cpp
     options_test.cpp

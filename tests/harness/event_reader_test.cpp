@@ -129,6 +129,8 @@ std::string recorded_line(Rng& rng) {
   if (rng.chance(0.2))
     op.value = Value(Value::List{number(), rng.chance(0.5) ? number() : Value()});
   if (rng.chance(0.1)) op.value = parse_json(rng.chance(0.5) ? "[[1,2],[3]]" : "\"text\"");
+  if (rng.chance(0.2))
+    op.value = parse_json(R"({"if":[["a","=",null],[]],"a":true,"b":{},"c":["],",false,-7]})");
   if (rng.chance(0.7)) op.node = "n" + std::to_string(rng.below(5));
   if (rng.chance(0.3)) op.error = rng.chance(0.5) ? "timeout" : "no answer: {\"a\":1}";
   std::string line = line_of(op);

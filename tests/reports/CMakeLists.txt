@@ -3,7 +3,7 @@ add_library(clew_report_samples STATIC
   ../support/sample_results.cpp
   ../support/well_formed.cpp
 )
-target_link_libraries(clew_report_samples PUBLIC clew_analysis clew_models clew_oracles clew_faults)
+target_link_libraries(clew_report_samples PUBLIC clew_analysis clew_described clew_models clew_oracles clew_reports_all clew_faults)
 
 clew_test(clew_reports_tests UNIT
   SOURCES

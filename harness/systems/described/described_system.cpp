@@ -59,7 +59,7 @@ std::unique_ptr<System> made(const Kept& kept, const Options& typed) {
 
 const Kept& register_description(const std::string& system, const fs::path& file) {
   std::unique_ptr<Kept>& kept = kept_descriptions()[system];
-    auto fresh = std::make_unique<Kept>(Kept{.description = read_description(file)});
+  auto fresh = std::make_unique<Kept>(Kept{.description = read_description(file)});
   fresh->masked = mask_description(fresh->description);
   if (!fresh->masked.summary.empty()) fresh->description.summary = fresh->masked.summary;
   for (const std::string& name : fresh->masked.credential_options) mark_credential_option(name);
