@@ -94,8 +94,8 @@ std::string_view fault_state(const FaultRecord& fault) {
 }
 
 // Of the last fault of a disturbance; "–" of the others, and where nobody tried.
-std::string recovered(const Results& results, const FaultRecord& fault) {
-  for (const RecoveryTime& recovery : recovery_times(results)) {
+std::string recovered(const std::vector<RecoveryTime>& times, const FaultRecord& fault) {
+  for (const RecoveryTime& recovery : times) {
     if (recovery.after != fault.id) continue;
     if (recovery.time == never) return "never";
     return (recovery.reached ? "" : "over ") + format_duration(recovery.time);
@@ -103,7 +103,7 @@ std::string recovered(const Results& results, const FaultRecord& fault) {
   return "–";
 }
 
-void fault_row(Markup& page, const Results& results, const FaultRecord& fault) {
+void fault_row(Markup& page, const std::vector<RecoveryTime>& times, const FaultRecord& fault) {
   const std::string_view state = fault_state(fault);
   page.open("tr", {{"class", state.starts_with("✗")   ? "bad"
                              : state.starts_with("!") ? "unsure"
@@ -116,7 +116,7 @@ void fault_row(Markup& page, const Results& results, const FaultRecord& fault) {
   cell(page, span(fault.planned, fault.planned_heal), "num");
   cell(page, fault.applied == never ? "never" : at_second(fault.applied), "num");
   cell(page, at_second(fault.healed), "num");
-  cell(page, recovered(results, fault), "num");
+  cell(page, recovered(times, fault), "num");
   page.open("td", {{"class", "wide"}});
   const auto line = [&](std::string_view what, const std::string& text) {
     if (text.empty()) return;
@@ -181,13 +181,13 @@ std::string group_summary(const FaultGroup& group) {
 }
 
 // Shows at most `room` rows, and takes them off it.
-void fault_table(Markup& page, const Results& results, const std::string& label,
+void fault_table(Markup& page, const std::vector<RecoveryTime>& times, const std::string& label,
                  const std::vector<const FaultRecord*>& faults, std::size_t& room) {
   open_table(
       page, label,
       {"fault", "what", "state", "#planned", "#applied", "#healed", "#progress after", "evidence"});
   for (std::size_t i = 0; i < faults.size() && room > 0; ++i, --room)
-    fault_row(page, results, *faults[i]);
+    fault_row(page, times, *faults[i]);
   close_table(page);
 }
 
@@ -313,6 +313,7 @@ void html_keys(Markup& page, const Results& results) {
 }
 
 void html_faults(Markup& page, const Results& results) {
+  const std::vector<RecoveryTime> times = recovery_times(results);
   if (results.faults.empty()) return;
   page.open("section", {{"id", "faults"}}).element("h2", "Fault schedule");
   page.element("p", "A fault counts only if it was seen to be in force; the evidence says how.");
@@ -320,7 +321,7 @@ void html_faults(Markup& page, const Results& results) {
   if (results.faults.size() <= most_unfolded) {
     std::vector<const FaultRecord*> all;
     for (const FaultRecord& fault : results.faults) all.push_back(&fault);
-    fault_table(page, results, "Faults", all, room);
+    fault_table(page, times, "Faults", all, room);
     page.close();
     return;
   }
@@ -334,7 +335,7 @@ void html_faults(Markup& page, const Results& results) {
                             [&](const FaultRecord* fault) { return suspects.contains(fault->id); }))
       page.text(" ").element("span", "✗ in the finding's window", {{"class", "cross"}});
     page.close();
-    fault_table(page, results, "Faults of " + plain(group.name, 60), group.faults, room);
+    fault_table(page, times, "Faults of " + plain(group.name, 60), group.faults, room);
     page.close();
   }
   if (results.faults.size() > most_faults)
