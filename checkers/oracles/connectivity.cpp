@@ -206,6 +206,7 @@ struct ConnectivityOracle final : ScanningOracle {
   std::unique_ptr<VerdictScan> scan(const RunEvidence& run) const override {
     return std::make_unique<ConnectivityScan>(run);
   }
+  Needs needs() const override { return Needs::evidence_and_outcomes; }
   std::string_view headline(const Verdict& /*invalid*/) const override {
     return "MAKES NO PROGRESS";
   }

@@ -11,20 +11,21 @@ namespace clew {
 // final_read_coverage() as a scan. It keeps the name of each key.
 class FinalReadScan final : public EventScan {
  public:
-  explicit FinalReadScan(Nanos from) : from_(from) {}
+  // The final reads do not begin before `earliest`.
+  explicit FinalReadScan(Nanos earliest) : earliest_(earliest) {}
 
   void see(const ClientEvent& event) override;
   void see_unanswered(const ClientEvent& event) override { take(event); }
-  FinalReadCoverage coverage() const;
+  FinalReadCoverage coverage(Nanos from) const;
 
  private:
   struct Use {
-    bool written = false, read = false;
+    Nanos first_write = Nanos::max(), last_read = Nanos::min();  // Their invocations.
   };
 
   void take(const ClientEvent& event);
 
-  Nanos from_;
+  Nanos earliest_;
   std::unordered_map<std::string, Use> keys_;
   bool reads_without_key_ = false;
 };

@@ -32,24 +32,30 @@ void FinalReadScan::see(const ClientEvent& event) {
 
 void FinalReadScan::take(const ClientEvent& event) {
   const Op& request = event.invocation;
-  if (request.time < from_ && event.op.kind != Kind::fail && event.changes)
-    each_key_used_by(request, true, [&](const std::string& key) { keys_[key].written = true; });
+  if (event.op.kind != Kind::fail && event.changes)
+    each_key_used_by(request, true, [&](const std::string& key) {
+      Nanos& first = keys_[key].first_write;
+      first = std::min(first, request.time);
+    });
   if (!event.shows) return;
-  const bool read = request.time >= from_ && event.op.kind == Kind::ok && reads_whole_key(event.op);
+  const bool read =
+      request.time >= earliest_ && event.op.kind == Kind::ok && reads_whole_key(event.op);
   each_key_used_by(request, false, [&](const std::string& key) {
     reads_without_key_ |= key.empty();
-    if (read) keys_[key].read = true;
+    if (!read) return;
+    Nanos& last = keys_[key].last_read;
+    last = std::max(last, request.time);
   });
 }
 
-FinalReadCoverage FinalReadScan::coverage() const {
+FinalReadCoverage FinalReadScan::coverage(Nanos from) const {
   // Reads without a key, such as watches, cover all keys at once: their checker knows how well.
-  if (reads_without_key_ && !(keys_.contains("") && keys_.at("").written)) return {};
+  if (reads_without_key_ && !(keys_.contains("") && keys_.at("").first_write < from)) return {};
   FinalReadCoverage coverage;
   for (const auto& [key, use] : keys_) {
-    if (!use.written) continue;
+    if (use.first_write >= from) continue;
     ++coverage.keys;
-    if (!use.read) coverage.unread.push_back(key);
+    if (use.last_read < from) coverage.unread.push_back(key);
   }
   std::ranges::sort(coverage.unread);
   return coverage;
@@ -59,7 +65,7 @@ FinalReadCoverage final_read_coverage(const History& history, const std::vector<
                                       Nanos from) {
   FinalReadScan scan(from);
   Scans(verbs, {&scan}).see_all(history);
-  return scan.coverage();
+  return scan.coverage(from);
 }
 
 std::optional<Verdict> check_final_reads(const FinalReadCoverage& coverage) {

@@ -107,6 +107,7 @@ struct ProgressOracle final : ScanningOracle {
   std::unique_ptr<VerdictScan> scan(const RunEvidence& run) const override {
     return std::make_unique<ProgressScan>(run);
   }
+  Needs needs() const override { return Needs::evidence_and_outcomes; }
   std::string_view headline(const Verdict& invalid) const override {
     return invalid.anomaly == "no-progress" ? "MAKES NO PROGRESS" : "DOES NOT RECOVER";
   }

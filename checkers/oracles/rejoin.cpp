@@ -99,6 +99,7 @@ struct RejoinOracle final : ScanningOracle {
   std::unique_ptr<VerdictScan> scan(const RunEvidence& run) const override {
     return std::make_unique<RejoinScan>(run);
   }
+  Needs needs() const override { return Needs::evidence_and_outcomes; }
   std::string_view headline(const Verdict& /*invalid*/) const override {
     return "A NODE DOES NOT REJOIN";
   }

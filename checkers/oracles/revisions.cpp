@@ -160,6 +160,7 @@ struct RevisionsOracle final : ScanningOracle {
   std::unique_ptr<VerdictScan> scan(const RunEvidence& run) const override {
     return std::make_unique<RevisionOrder>(run.faults);
   }
+  Needs needs() const override { return Needs::events; }
   std::string_view headline(const Verdict& /*invalid*/) const override {
     return "REVISIONS FIT NO ORDER";
   }

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <memory>
 
 #include "checkers/oracles/oracle.h"
@@ -14,6 +15,15 @@ class ScanningOracle : public Oracle {
  public:
   // `run` outlives the scan. Its `why_incomplete` and `final_reads` are set only by verdict().
   virtual std::unique_ptr<VerdictScan> scan(const RunEvidence& run) const = 0;
+
+  // What the scan reads before verdict(). Unless one needs `everything`, a long history is read
+  // while it is recorded.
+  enum class Needs : std::uint8_t {
+    everything,
+    events,                 // Nothing of `run`.
+    evidence_and_outcomes,  // Of an event only its time, kind, node, error and invocation's time.
+  };
+  virtual Needs needs() const { return Needs::everything; }
 
   std::optional<Verdict> check(const History& history, const RunEvidence& run) const final {
     const std::unique_ptr<VerdictScan> scanning = scan(run);

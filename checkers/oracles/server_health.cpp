@@ -205,6 +205,7 @@ struct ServerHealthOracle final : ScanningOracle {
   std::unique_ptr<VerdictScan> scan(const RunEvidence& run) const override {
     return std::make_unique<HealthScan>(run);
   }
+  Needs needs() const override { return Needs::evidence_and_outcomes; }
   std::string_view headline(const Verdict& /*invalid*/) const override {
     return "SERVERS CALL THEMSELVES BROKEN";
   }

@@ -51,6 +51,20 @@ class Splitter final : public EventScan {
   Nanos last_write_ = Nanos::min();
 };
 
+class LastSuccessScan final : public EventScan {
+ public:
+  explicit LastSuccessScan(const RunFinding& finding) : finding_(finding) {}
+
+  void see(const ClientEvent& event) override {
+    if (succeeds_before(event.op, finding_)) time_ = event.op.time;
+  }
+  Nanos time() const { return time_; }
+
+ private:
+  const RunFinding& finding_;
+  Nanos time_{};
+};
+
 // Those with the shortest proofs, then the first ones, up to `operations`.
 HistoryParts::Keys keys_to_explain(const Verdict& verdict, std::size_t operations) {
   std::map<std::string_view, std::size_t> sizes;
@@ -106,18 +120,27 @@ LongCheck::LongCheck(const EventFile& file, Results& results, const Workload& wo
       sizes_(sizes),
       checkers_(workload.checkers()),
       scans_(scans_of(checkers_)),
-      parts_(
-          std::clamp<std::size_t>(history_text_bytes(file.path) / sizes.part_bytes, 1, most_parts),
-          temporary_folder),
-      recovery_(results.faults, results.nodes.size()),
-      performance_(scan_performance(results.faults)) {
+      parts_(std::clamp<std::size_t>(
+                 std::max(history_text_bytes(file.path), sizes.expected_bytes) / sizes.part_bytes,
+                 1, most_parts),
+             temporary_folder),
+      outcomes_(file.await_more ? std::make_unique<OutcomeLog>(temporary_folder) : nullptr) {
   results.verbs = workload.verbs();
+}
+
+std::vector<EventScan*> LongCheck::start_fault_scans() {
+  recovery_ = std::make_unique<RecoveryScan>(results_.faults, results_.nodes.size());
+  performance_ = scan_performance(results_.faults);
+  return {recovery_.get(), performance_.get()};
 }
 
 const HistoryOutline& LongCheck::read(const std::vector<EventScan*>& others,
                                       const std::optional<std::string>& key) {
   Splitter splitter(parts_, last_written_);
-  Scans own(results_.verbs, {&splitter, &tallies_, &recovery_, performance_.get()});
+  Scans own(results_.verbs,
+            outcomes_ ? std::vector<EventScan*>{outcomes_.get()} : start_fault_scans());
+  own.add(splitter);
+  own.add(tallies_);
   for (const auto& scan : scans_)
     if (scan) own.add(*scan);
   Scans of_all_keys(results_.verbs);
@@ -134,6 +157,26 @@ const HistoryOutline& LongCheck::read(const std::vector<EventScan*>& others,
   if (key && results_.ops.total() == 0)
     throw UsageError("--key: no operation has the key '" + *key + "'");
   return outline_;
+}
+
+void LongCheck::replay_outcomes(std::vector<EventScan*> others) {
+  for (EventScan* scan : start_fault_scans()) others.push_back(scan);
+  outcomes_->replay(others);
+  tallies_.fill(results_);
+}
+
+Nanos LongCheck::last_success_before(const RunFinding& finding) const {
+  LastSuccessScan scan(finding);
+  if (outcomes_) {
+    outcomes_->replay({&scan});
+  } else {
+    EventFile again = file_;
+    again.limits = {};  // The violation must not get lost.
+    read_in_time_order(again, [&](const Op& op, const Op& invocation) {
+      scan.see({op, invocation});
+    });
+  }
+  return scan.time();
 }
 
 // Returns the history of the keys that it looked at.
@@ -159,15 +202,7 @@ History LongCheck::explain(const Checker& checker, Verdict& verdict, Limits limi
 void LongCheck::diagnose_by(const History& failing, const Limits& limits,
                             const std::vector<ClusterEvent>& elections) {
   diagnose(results_, failing, elections, limits.explaining > Nanos{0},
-           [&](const RunFinding& finding) {
-             EventFile again = file_;
-             again.limits = {};  // The violation must not get lost.
-             Nanos last{};
-             read_in_time_order(again, [&](const Op& op, const Op& /*invocation*/) {
-               if (succeeds_before(op, finding)) last = op.time;
-             });
-             return last;
-           });
+           [&](const RunFinding& finding) { return last_success_before(finding); });
   std::optional<LostWrites>& lost = results_.lost_writes;
   if (lost && lost->lost == 0 && !explained_all_) lost.reset();
   if (!lost) return;
@@ -202,7 +237,7 @@ void LongCheck::finish(const Limits& limits, const std::stop_token& stop,
   std::ranges::move(of_oracles, std::back_inserter(results_.verdicts));
   results_.leader_changes = count_leader_changes(results_.leaders);
   results_.performance = performance_->result();
-  results_.recovery = recovery_.result();
+  results_.recovery = recovery_->result();
   if (std::ranges::any_of(results_.verdicts, [&](const Verdict& verdict) {
         return counted_outcome(results_, verdict) == Outcome::invalid;
       }))

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "checkers/scan.h"
+#include "harness/analysis/outcome_log.h"
 #include "harness/analysis/tally_scan.h"
 #include "harness/store/history_parts.h"
 #include "harness/store/ordered_events.h"
@@ -23,6 +24,7 @@ struct LongCheckSizes {
   std::size_t part_bytes = std::size_t{512} << 10;  // Of the file, on average.
   std::size_t listed_keys = 10'000;
   std::size_t explained_operations = 100'000;
+  std::uintmax_t expected_bytes = 0;  // Of a file that still grows.
 };
 
 // Checks a history that is too long for memory. One pass feeds the statistics and splits the events
@@ -38,11 +40,16 @@ class LongCheck {
   const HistoryOutline& read(const std::vector<EventScan*>& others,
                              const std::optional<std::string>& key);
 
+  // After read() of a file that grew, once `results` has the faults. `others` see an OutcomeLog.
+  void replay_outcomes(std::vector<EventScan*> others);
+
   // Completes the results, as analyze_run() does.
   void finish(const Limits& limits, const std::stop_token& stop, std::vector<Verdict> of_oracles,
               const std::function<std::vector<ClusterEvent>()>& elections);
 
  private:
+  std::vector<EventScan*> start_fault_scans();
+  Nanos last_success_before(const RunFinding& finding) const;
   History explain(const Checker& checker, Verdict& verdict, Limits limits,
                   const std::stop_token& stop);
   void diagnose_by(const History& failing, const Limits& limits,
@@ -55,8 +62,9 @@ class LongCheck {
   const std::vector<std::unique_ptr<VerdictScan>> scans_;  // By checker; null: it checks by key.
   HistoryParts parts_;
   TallyScan tallies_;
-  RecoveryScan recovery_;
-  const std::unique_ptr<PerformanceScan> performance_;
+  std::unique_ptr<OutcomeLog> outcomes_;  // Only of a file that grows.
+  std::unique_ptr<RecoveryScan> recovery_;
+  std::unique_ptr<PerformanceScan> performance_;
   HistoryOutline outline_;
   std::string last_written_;  // A key.
   bool explained_all_ = true;

@@ -1,5 +1,7 @@
 #include "harness/analysis/long_run.h"
 
+#include <utility>
+
 #include "checkers/oracles/final_read_scan.h"
 #include "checkers/oracles/scanning_oracle.h"
 #include "harness/analysis/power_promise.h"
@@ -7,7 +9,6 @@
 #include "harness/analysis/run_evidence.h"
 
 namespace clew {
-namespace {
 
 // An oracle at work on a long run.
 struct OracleTask {
@@ -20,6 +21,8 @@ struct OracleTask {
   }
 };
 
+namespace {
+
 OracleTask start_oracle(std::string_view name, const RunEvidence& evidence) {
   OracleTask task{.name = name, .oracle = oracle_named(name)};
   if (const auto* scanning = dynamic_cast<const ScanningOracle*>(task.oracle.get())) {
@@ -28,6 +31,15 @@ OracleTask start_oracle(std::string_view name, const RunEvidence& evidence) {
     throw NotStreamable("the oracle '" + std::string(name) + "' needs all of it at once");
   }
   return task;
+}
+
+// Whether its scan waits for the end of a run whose history is read meanwhile.
+bool waits_for_evidence(std::string_view name) {
+  const std::unique_ptr<Oracle> oracle = oracle_named(name);
+  const auto* scanning = dynamic_cast<const ScanningOracle*>(oracle.get());
+  if (scanning != nullptr && scanning->needs() == ScanningOracle::Needs::everything)
+    throw NotStreamable("the oracle '" + std::string(name) + "' needs the whole run");
+  return scanning != nullptr && scanning->needs() != ScanningOracle::Needs::events;
 }
 
 // What an oracle says of the events before `end`, by another pass.
@@ -74,30 +86,87 @@ std::vector<Verdict> oracle_verdicts(const std::vector<OracleTask>& tasks, const
 
 }  // namespace
 
+// For a finished run: learn(), read(), finish(). For one that goes on, read() comes first.
+class LongRunPass {
+ public:
+  LongRunPass(EventFile file, const Workload& workload, const LongCheckSizes& sizes,
+              Nanos earliest_final_read)
+      : file_(std::move(file)),
+        grows_(file_.await_more != nullptr),
+        check_(file_, results_, workload, sizes, file_.path.parent_path()),
+        final_reads_(earliest_final_read) {}
+
+  void learn(Results results, RunEvidence evidence) {
+    results.verbs = results_.verbs;
+    results_ = std::move(results);
+    evidence_ = std::move(evidence);
+  }
+
+  void read(const std::optional<std::string>& key) {
+    std::vector<EventScan*> scans{&final_reads_};
+    for (const std::string_view name : OracleRegistry::instance().ranked()) {
+      if (key && oracle_named(name)->checks_system()) continue;
+      oracles_.push_back(grows_ && waits_for_evidence(name) ? OracleTask{.name = name}
+                                                            : start_oracle(name, evidence_));
+      if (oracles_.back().scan) scans.push_back(oracles_.back().scan.get());
+    }
+    outline_ = &check_.read(scans, key);
+    file_.await_more = nullptr;
+  }
+
+  Results finish(const StoredRun& run, const RunPhases& phases, const Limits& limits,
+                 const std::stop_token& stop) {
+    if (grows_) check_.replay_outcomes(start_waiting_oracles());
+    if (outline_->cut) results_.warnings.emplace_back(cut_run_warning);
+    add_run_end(evidence_, results_, phases, outline_->history, outline_->events,
+                [&] { return final_reads_.coverage(phases.final_reads.value_or(never)); });
+    check_.finish(limits, stop,
+                  oracle_verdicts(oracles_, file_, outline_->history, evidence_, results_),
+                  [&] { return logged_elections(run, evidence_.elected_words); });
+    return std::move(results_);
+  }
+
+ private:
+  std::vector<EventScan*> start_waiting_oracles() {
+    std::vector<EventScan*> scans;
+    for (OracleTask& task : oracles_) {
+      if (task.oracle) continue;
+      task = start_oracle(task.name, evidence_);
+      scans.push_back(task.scan.get());
+    }
+    return scans;
+  }
+
+  EventFile file_;
+  const bool grows_;
+  Results results_;
+  RunEvidence evidence_;
+  LongCheck check_;
+  FinalReadScan final_reads_;
+  std::vector<OracleTask> oracles_;
+  const HistoryOutline* outline_ = nullptr;
+};
+
+std::shared_ptr<LongRunPass> read_growing_run(EventFile file, const Workload& workload,
+                                              const LongCheckSizes& sizes) {
+  auto pass = std::make_shared<LongRunPass>(std::move(file), workload, sizes, Nanos{0});
+  pass->read({});
+  return pass;
+}
+
 void analyze_long_run(StoredRun& run, RunEvidence evidence, const Workload& workload,
                       const Limits& limits, const std::stop_token& stop,
                       const std::optional<std::string>& key, const LongCheckSizes& sizes) {
   const std::optional<RunPhases> phases = read_phases(run.folder / phases_file);
   if (!phases || !run.long_history) throw NotStreamable("an older version recorded it");
-  const EventFile& file = *run.long_history;
-  Results results = run.results;
-  LongCheck check(file, results, workload, sizes, run.folder);
-  FinalReadScan final_reads(phases->final_reads.value_or(never));
-  std::vector<EventScan*> scans{&final_reads};
-  std::vector<OracleTask> oracles;
-  for (const std::string_view name : OracleRegistry::instance().ranked()) {
-    if (key && oracle_named(name)->checks_system()) continue;
-    oracles.push_back(start_oracle(name, evidence));
-    if (oracles.back().scan) scans.push_back(oracles.back().scan.get());
-  }
-
-  const HistoryOutline& outline = check.read(scans, key);
-  if (outline.cut) results.warnings.emplace_back(cut_run_warning);
-  add_run_end(evidence, results, *phases, outline.history, outline.events,
-              [&] { return final_reads.coverage(); });
-  check.finish(limits, stop, oracle_verdicts(oracles, file, outline.history, evidence, results),
-               [&] { return logged_elections(run, evidence.elected_words); });
-  run.results = std::move(results);
+  std::shared_ptr<LongRunPass> pass = std::exchange(run.first_pass, nullptr);
+  const bool is_read = pass && !key;
+  if (!is_read)
+    pass = std::make_shared<LongRunPass>(*run.long_history, workload, sizes,
+                                         phases->final_reads.value_or(never));
+  pass->learn(run.results, std::move(evidence));
+  if (!is_read) pass->read(key);
+  run.results = pass->finish(run, *phases, limits, stop);
 }
 
 }  // namespace clew

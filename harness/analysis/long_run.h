@@ -1,5 +1,6 @@
 #pragma once
 
+#include <memory>
 #include <optional>
 #include <stop_token>
 #include <string>
@@ -9,6 +10,11 @@
 #include "harness/analysis/stored_run.h"
 
 namespace clew {
+
+// The pass over a history that is being recorded: see EventFile::await_more. The result is for
+// StoredRun::first_pass, and `workload` must outlive it. Throws NotStreamable.
+std::shared_ptr<LongRunPass> read_growing_run(EventFile file, const Workload& workload,
+                                              const LongCheckSizes& sizes);
 
 // analyze_run() for a run with a StoredRun::long_history. If it throws NotStreamable, `run` is as
 // it was.

@@ -78,7 +78,8 @@ StoredRun read_stored_run(const fs::path& folder, const ReadLimits& limits) {
 }
 
 StoredRun open_stored_run(const fs::path& folder, const ReadLimits& limits,
-                          std::uintmax_t long_from) {
+                          std::uintmax_t long_from,
+                          std::optional<std::vector<FaultRecord>> faults) {
   StoredRun run{.folder = folder, .info = read_run_info(folder)};
   run.results = results_of(run.info);
   std::error_code error;
@@ -88,7 +89,9 @@ StoredRun open_stored_run(const fs::path& folder, const ReadLimits& limits,
   run.long_history = EventFile{
       .path = folder / "history.jsonl", .concurrency = run.info.concurrency, .limits = limits};
   if (history_text_bytes(run.long_history->path) < long_from) load_history(run);
-  if (fs::exists(folder / "schedule.jsonl", error))
+  if (faults)
+    run.results.faults = *std::move(faults);
+  else if (fs::exists(folder / "schedule.jsonl", error))
     run.results.faults = read_journal(folder / "schedule.jsonl");
   recall_results(run);
   try {

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <filesystem>
+#include <memory>
 #include <optional>
 #include <vector>
 
@@ -12,6 +13,8 @@
 
 namespace clew {
 
+class LongRunPass;
+
 // A run's folder, read for analysis.
 struct StoredRun {
   std::filesystem::path folder{};
@@ -21,13 +24,16 @@ struct StoredRun {
   Results results{};
   // Of a long run, in place of `ops`: analyze_run() reads it as a stream if it can.
   std::optional<EventFile> long_history{};
+  std::shared_ptr<LongRunPass> first_pass{};  // If that history was read during the run.
 };
 
 // Throws UsageError for a missing or damaged file, and LimitReached.
 StoredRun read_stored_run(const std::filesystem::path& folder, const ReadLimits& limits = {});
-// The same, but a history of `long_from` bytes or more stays on disk.
+// The same, but a history of `long_from` bytes or more stays on disk. With `faults`, the journal of
+// faults is not read.
 StoredRun open_stored_run(const std::filesystem::path& folder, const ReadLimits& limits = {},
-                          std::uintmax_t long_from = long_history_bytes);
+                          std::uintmax_t long_from = long_history_bytes,
+                          std::optional<std::vector<FaultRecord>> faults = {});
 // Reads StoredRun::long_history into StoredRun::ops.
 void load_history(StoredRun& run);
 

@@ -8,6 +8,7 @@
 #include "checkers/oracles/oracle.h"
 #include "harness/analysis/analysis.h"
 #include "harness/analysis/assemble.h"
+#include "harness/analysis/history_follower.h"
 #include "harness/analysis/power_promise.h"
 #include "harness/cli/deliver.h"
 #include "harness/cli/interrupts.h"
@@ -212,6 +213,8 @@ int test_run(const TestArguments& test, const Voice& voice, System& system, cons
   LogTrimmer logs(dir.file("nodes"), trimming_for(test, system));
   Display display(test, voice, dir, info.system + " x " + info.nemesis,
                   !(info.expects_promised && info.promise.weaker()), capture, logs);
+  HistoryFollower follower({.path = dir.file("history.jsonl"), .concurrency = info.concurrency},
+                           make_workload(test.workload, spec.workload_options), spec.time_limit);
   Recorded recorded;
   {
     const LeanHeap heap;
@@ -228,10 +231,11 @@ int test_run(const TestArguments& test, const Voice& voice, System& system, cons
   } catch (const EnvironmentError&) {}  // redact_run() tries again, and warns.
 
   display.phase("judging");
-  StoredRun stored = open_stored_run(dir.path());
+  StoredRun stored =
+      open_stored_run(dir.path(), {}, long_history_bytes, std::move(recorded.faults));
+  stored.first_pass = follower.finish();
   Results& results = stored.results;
   results.zero = recorded.zero;
-  results.faults = std::move(recorded.faults);
   results.leaders = std::move(recorded.leaders);
   results.gates = parse_gates(test.gates);
   note_promise_with_power(results, system);

@@ -22,6 +22,7 @@ clew_library(clew_store HOT
     compressed_run.cpp
     retention.cpp
     sparse_file.cpp
+    spill_file.cpp
     stored_runs.cpp
     tar_file.cpp
   USES clew_harness

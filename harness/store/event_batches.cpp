@@ -19,7 +19,7 @@ constexpr std::size_t longest_line = std::size_t{256} << 20;
 class FileLines {
  public:
   explicit FileLines(const EventFile& file)
-      : limits_(file.limits), in_(::gzopen(file.path.c_str(), "rbe"), ::gzclose) {
+      : file_(file), in_(::gzopen(file.path.c_str(), "rbe"), ::gzclose) {
     if (!in_) throw NotStreamable("it cannot be opened");
   }
 
@@ -42,7 +42,7 @@ class FileLines {
 
  private:
   bool fill() {
-    limits_.check();
+    file_.limits.check();
     std::memmove(buffer_.data(), buffer_.data() + at_, size_ -= at_);
     at_ = 0;
     if (size_ == room_) room_ *= 2;
@@ -54,10 +54,12 @@ class FileLines {
     ::gzerror(in_.get(), &error);
     if (got < 0 || error != Z_OK) throw NotStreamable("it cannot be read to its end");
     size_ += static_cast<std::size_t>(got);
-    return got > 0;
+    if (!file_.await_more) return got > 0;
+    ::gzclearerr(in_.get());  // It remembers the end.
+    return got > 0 || file_.await_more();
   }
 
-  const ReadLimits& limits_;
+  const EventFile& file_;
   std::unique_ptr<gzFile_s, int (*)(gzFile)> in_;
   std::string buffer_;
   std::size_t room_ = std::size_t{512} << 10, at_ = 0, size_ = 0;

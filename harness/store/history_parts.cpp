@@ -1,16 +1,10 @@
 #include "harness/store/history_parts.h"
 
-#include <fcntl.h>
-#include <unistd.h>
-
 #include <algorithm>
-#include <cerrno>
-#include <cstdlib>
 #include <tuple>
+#include <utility>
 
-#include "harness/error.h"
 #include "harness/key_kinds.h"
-#include "harness/store/ordered_events.h"
 
 namespace clew {
 namespace {
@@ -154,37 +148,13 @@ class Unpacker {
   const char* end_;
 };
 
-Fd unlinked_file(const std::filesystem::path& folder) {
-  std::error_code error;
-  for (const auto& place : {folder, std::filesystem::temp_directory_path(error)}) {
-    if (place.empty()) continue;
-    std::string name = place / ".clew-parts-XXXXXX";
-    Fd file(::mkostemp(name.data(), O_CLOEXEC));
-    if (!file) continue;
-    ::unlink(name.c_str());
-    return file;
-  }
-  throw NotStreamable("no temporary file can be created; set TMPDIR");
-}
-
-// `transfer` is pread or pwrite.
-template <class Byte, class Transfer>
-void transfer_all(Transfer transfer, int file, Byte* bytes, std::size_t size, std::uint64_t at) {
-  for (std::size_t done = 0; done < size;) {
-    const ssize_t moved = transfer(file, bytes + done, size - done, static_cast<off_t>(at + done));
-    if (moved < 0 && errno == EINTR) continue;
-    if (moved <= 0) throw NotStreamable(errno_text("a temporary file", moved < 0 ? errno : EIO));
-    done += static_cast<std::size_t>(moved);
-  }
-}
-
 }  // namespace
 
 HistoryParts::HistoryParts(std::size_t parts, const std::filesystem::path& folder)
     : plain_parts_(parts),
       parts_(parts + parts / 4 + 1),
       chunk_bytes_(std::clamp<std::size_t>(all_buffers_bytes / parts_.size(), 4096, 65536)),
-      file_(unlinked_file(folder)) {}
+      file_(folder) {}
 
 // A part with registers alone is checked without being split again.
 std::size_t HistoryParts::part_of(std::string_view key) const {
@@ -199,9 +169,7 @@ void HistoryParts::add(const Op& op) {
   ++part.events;
   Packer(part.buffer, part.unwritten).event(op);
   if (part.unwritten < chunk_bytes_) return;
-  transfer_all(::pwrite, file_.get(), part.buffer.data(), part.unwritten, written_);
-  part.chunks.emplace_back(written_, part.unwritten);
-  written_ += std::exchange(part.unwritten, 0);
+  part.chunks.push_back(file_.append({part.buffer.data(), std::exchange(part.unwritten, 0)}));
   if (part.buffer.size() > 2 * chunk_bytes_) std::string().swap(part.buffer);  // A large value.
 }
 
@@ -213,9 +181,8 @@ void HistoryParts::read(const Part& part, const Keys* only, std::vector<Op>& ops
     }
   };
   std::string bytes;
-  for (const auto& [offset, size] : part.chunks) {
-    bytes.resize(size);
-    transfer_all(::pread, file_.get(), bytes.data(), size, offset);
+  for (const SpillFile::Chunk& chunk : part.chunks) {
+    file_.read(chunk, bytes);
     unpack(bytes);
   }
   unpack({part.buffer.data(), part.unwritten});

@@ -1,24 +1,22 @@
 #pragma once
 
 #include <cstddef>
-#include <cstdint>
 #include <filesystem>
 #include <set>
 #include <string>
 #include <vector>
 
 #include "harness/op.h"
-#include "harness/util/fd.h"
+#include "harness/store/spill_file.h"
 
 namespace clew {
 
-// Events in an unlinked temporary file, split by key. A part has all events of its keys, however
-// far apart they are, in the order in which they were added. Disk errors throw NotStreamable.
+// Events in a SpillFile, split by key. A part has all events of its keys, however
+// far apart they are, in the order in which they were added.
 class HistoryParts {
  public:
   using Keys = std::set<std::string, std::less<>>;
 
-  // The file is made in `folder` if that is possible, or else in the temporary directory.
   HistoryParts(std::size_t parts, const std::filesystem::path& folder);
 
   void add(const Op& op);
@@ -31,7 +29,7 @@ class HistoryParts {
 
  private:
   struct Part {
-    std::vector<std::pair<std::uint64_t, std::size_t>> chunks{};  // Offset and size in the file.
+    std::vector<SpillFile::Chunk> chunks{};
     std::string buffer{};
     std::size_t unwritten = 0;  // Bytes at the start of the buffer.
     std::size_t events = 0;
@@ -43,8 +41,7 @@ class HistoryParts {
   std::size_t plain_parts_;  // The others have counters, lists and directories.
   std::vector<Part> parts_;
   std::size_t chunk_bytes_;
-  Fd file_;
-  std::uint64_t written_ = 0;
+  SpillFile file_;
 };
 
 }  // namespace clew

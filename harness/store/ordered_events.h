@@ -42,6 +42,8 @@ struct EventFile {
   ReadLimits limits{};
   // An event may come this many lines too late. A completion may be `max_delay` lines late.
   std::size_t delay = 4096, max_delay = 400'000;
+  // Of a file that is still being written: called at its end, and false once it cannot have grown.
+  std::function<bool()> await_more{};
 };
 
 // What is known of a history after one pass.

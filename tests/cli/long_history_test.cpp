@@ -11,11 +11,13 @@
 #include "checkers/linearizable.h"
 #include "checkers/models/cas_register.h"
 #include "harness/analysis/analysis.h"
+#include "harness/analysis/history_follower.h"
 #include "harness/analysis/long_run.h"
 #include "harness/analysis/run_evidence.h"
 #include "harness/cli/check/check_long_file.h"
 #include "harness/cli/check/check_workload.h"
 #include "harness/run/bounded_stream.h"
+#include "harness/store/atomic_file.h"
 #include "harness/store/history_file.h"
 #include "harness/store/phases.h"
 #include "reports/results/long_recording.h"
@@ -218,6 +220,54 @@ TEST_F(LongHistory, ARunGetsTheSameResultsWhereverABugIs) {
     }
     ASSERT_EQ(results.exit_code, bug.plant == nullptr ? 0 : 1) << results.sentence;
   }
+}
+
+TEST_F(LongHistory, ARunThatIsReadWhileItGrowsGetsTheSameResults) {
+  const auto workload = registers();
+  for (std::uint64_t seed = 0; seed < 30; ++seed) {
+    SCOPED_TRACE("seed " + std::to_string(seed));
+    const Bug& bug = bugs[seed % bugs.size()];
+    SimulatedRun simulated(seed, seed == 0 ? 10 * run_operations : run_operations);
+    if (bug.plant != nullptr) bug.plant(simulated.ops, static_cast<double>(seed) / 30);
+    if (seed % 7 == 6) simulated.ops.pop_back();  // One operation gets no response.
+    StoredRun run = store(simulated);
+    const Results whole = in_memory(run);
+    const std::string text = read_file(file());
+    std::size_t written = 100;
+    std::filesystem::resize_file(file(), written);
+    Rng rng(seed);
+    const auto write_more = [&] {
+      const std::string more = text.substr(written, 1 + rng.below(9000));
+      std::ofstream(file(), std::ios::app) << more;
+      written += more.size();
+      return !more.empty();
+    };
+    run.first_pass = read_growing_run(
+        {.path = file(), .concurrency = SimulatedRun::clients, .await_more = write_more}, *workload,
+        tiny);
+    std::filesystem::remove(file());  // It is not needed again.
+    expect_same(streamed(run), whole);
+  }
+}
+
+TEST_F(LongHistory, AFollowerReadsToTheEndAndLeavesShortOrDamagedHistoriesAlone) {
+  SimulatedRun simulated(1, run_operations);
+  plant_lost_write(simulated.ops, 1);
+  StoredRun run = store(simulated);
+  const std::string text = read_file(file());
+  const EventFile history{.path = file(), .concurrency = SimulatedRun::clients};
+  EXPECT_EQ(HistoryFollower(history, registers(), seconds(1)).finish(), nullptr);
+
+  std::filesystem::resize_file(file(), text.size() / 2);
+  HistoryFollower follower(history, registers(), seconds(1), 100);
+  std::ofstream(file(), std::ios::app) << text.substr(text.size() / 2);
+  const Results whole = in_memory(run);
+  run.first_pass = follower.finish();
+  ASSERT_NE(run.first_pass, nullptr);
+  expect_same(streamed(std::move(run)), whole);
+
+  std::ofstream(file(), std::ios::app) << "not an event\n";
+  EXPECT_EQ(HistoryFollower(history, registers(), seconds(1), 100).finish(), nullptr);
 }
 
 TEST_F(LongHistory, ATruncatedRunAndOneKeyGetTheSameResults) {
