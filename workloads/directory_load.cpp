@@ -194,6 +194,10 @@ std::optional<Op> DirectoryLoad::draw(Known& directory, Rng& rng) {
       "transactions", "transactions", "transactions",  "transactions",
       "leases",       "leases",       "leases",        "old-revisions",
       "queries",      "queries",      "overwrites",    "invalid-transactions"};
+  // An overwrite matters on a key with a lease, which few have for long.
+  if (const Value key = std::exchange(directory.just_leased, {});
+      !key.is_nil() && has("overwrites") && rng.chance(0.5))
+    return Op{.f = "overwrite", .value = Value::List{key, ++last_value_}};
   const std::string_view drawn = wheel.at(rng.below(wheel.size()));
   if (drawn == "get") return Op{.f = "get", .value = any_key(rng)};
   if (drawn == "put") return Op{.f = "put", .value = Value::List{any_key(rng), ++last_value_}};
@@ -210,7 +214,7 @@ std::optional<Op> DirectoryLoad::draw(Known& directory, Rng& rng) {
   if (drawn == "leases") return lease_operation(directory, rng);
   if (drawn == "queries") return Op{.f = "query", .value = any_query(directory.revisions, rng)};
   if (drawn == "scans") {
-    Value::Object bounds = any_bounds(rng);
+    Value::Object bounds = wide_bounds(rng);
     bounds.emplace_back("limit", rng.between(0, 3));
     return Op{.f = "scan", .value = Value::object(std::move(bounds))};
   }
@@ -313,6 +317,7 @@ void DirectoryLoad::learn(Known& directory, const Op& invocation, const Op& comp
   if (f == "get" || f == "put") see(completion.value);
   if (f == "write-leased" || (f == "overwrite" && completion.value == Value(true)))
     see(invocation.value);
+  if (f == "write-leased") directory.just_leased = invocation.value.as_list().front();
   if (f == "delete") see(Value::List{invocation.value, Value()});
   if (f == "range") directory.seen = {};
   if (f == "range" || f == "scan") std::ranges::for_each(items, see);

@@ -39,6 +39,7 @@ class DirectoryLoad final : public Generator {
     int unsettled = 0;                          // Writes in flight or of unknown outcome.
     std::array<Value, Directory::keys> seen{};  // A guess, so that conditions often hold.
     std::array<Lease, Directory::leases> leases{};
+    Value just_leased{};                    // A key.
     std::vector<std::int64_t> revisions{};  // Of its acknowledged writes.
     std::int64_t resume = 0;                // Where its next watch starts; 0: anywhere.
   };

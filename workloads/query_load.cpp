@@ -31,6 +31,11 @@ Value::Object any_bounds(Rng& rng) {
   return {{"from", Directory::key_name(from)}, {"to", Directory::key_name(to)}};
 }
 
+Value::Object wide_bounds(Rng& rng) {
+  if (rng.chance(0.5)) return any_bounds(rng);
+  return {{"from", "a"}, {"to", Directory::key_name(Directory::keys)}};
+}
+
 Value any_query(std::span<const std::int64_t> revisions, Rng& rng) {
   Value::Object condition = any_bounds(rng);
   const std::string field = one_of(std::array{"modified", "created", "version"}, rng);
@@ -43,8 +48,7 @@ Value any_query(std::span<const std::int64_t> revisions, Rng& rng) {
       if (!revisions.empty() && rng.chance(0.15))
         filters.push_back(any_test(filtered, side, revisions, rng));
 
-  Value::Object query = any_bounds(rng);
-  if (rng.chance(0.5)) query = {{"from", "a"}, {"to", Directory::key_name(Directory::keys)}};
+  Value::Object query = wide_bounds(rng);
   query.emplace_back("if", Value::object(std::move(condition)));
   query.emplace_back("where", std::move(filters));
   query.emplace_back("sort",
