@@ -142,7 +142,14 @@ class Etcd final : public System,
     std::ranges::sort(all);
     return all;
   }
-  std::vector<Untested> untested() const override { return client_.avoided.untested(); }
+  std::vector<Untested> untested() const override {
+    std::vector<Untested> all = client_.avoided.untested();
+    if (!client_.guarded_writes)
+      all.push_back({"transactions that write and read a compacted revision",
+                     "releases before 3.7 apply them on some members only (etcd issue 18667)",
+                     "--guarded-writes"});
+    return all;
+  }
   // A swap carries two of them, and a request may have 1.5 MiB.
   std::size_t largest_value() const override { return 750'000; }
   std::size_t largest_routine_value() const override {
