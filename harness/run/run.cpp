@@ -232,6 +232,7 @@ class Run {
                        .situations = situations,
                        .calibrator = calibrator_,
                        .relief = relief_,
+                       .clients = asker,
                        .now = [&] { return recorder.now(); },
                        .folder = folder_,
                        .large_values = large_values_,

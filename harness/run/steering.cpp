@@ -3,9 +3,11 @@
 #include <algorithm>
 #include <utility>
 
+#include "checkers/oracles/excuses.h"
 #include "harness/log_retention.h"
 #include "harness/store/atomic_file.h"
 #include "harness/util/text.h"
+#include "nemesis/leaderless.h"
 #include "nemesis/progress_wait.h"
 #include "nemesis/schedule/fsync_watch.h"
 #include "nemesis/schedule/plan.h"
@@ -27,6 +29,7 @@ constexpr Nanos quiet_at_end = std::chrono::seconds(1);
 // A slower system may need more time to catch up than a bare majority is given.
 constexpr Nanos slowest_checked_restart = std::chrono::seconds(3);
 constexpr Nanos harmless_check = std::chrono::milliseconds(200);
+constexpr Nanos notable_wait = std::chrono::seconds(10);
 constexpr int pause_in_percent = 4;  // Of --nemesis-interval, between rounds.
 constexpr std::string_view calibration_round = "calibration#";
 
@@ -88,15 +91,37 @@ void Steering::steer(const std::stop_token& stop) {
       .times_reached = [&](const std::string& name) { return situations.count(name); },
       .is_observable = [&](const std::string& name) { return situations.is_observable(name); }});
   std::vector<FaultRecord> last_round;
+  Nanos round_end{};
   while (setting_.conductor.await_calm(spec.nemesis_interval * pause_in_percent / 100, stop)) {
+    if (!await_leaderless(round_end, stop)) return;
     check_recovery(last_round, stop);
     setting_.after_round();
     std::vector<FaultRecord> round =
         planner_->next(whole_milliseconds(setting_.now()), spec.time_limit - quiet_at_end);
     if (round.empty()) return;
     last_round = play(std::move(round), stop);
+    round_end = setting_.now();
     planner_->learn(last_round);
   }
+}
+
+// The next election would cure a node that ignores its leader, and so would a bare majority that
+// needs it. Left alone, it fails the rejoin check at the end. False if it stayed so until then.
+bool Steering::await_leaderless(Nanos since, const std::stop_token& stop) {
+  if (!checks_recovery_ || setting_.clients.all_answered_since(since)) return true;
+  Cluster& cluster = setting_.cluster;
+  auto& primary = dynamic_cast<HasPrimary&>(setting_.system);
+  const std::optional<Node> node = find_leaderless(cluster, primary);
+  if (!node || !excuse_for_silence(setting_.conductor.records(), cluster.nodes().size()).empty())
+    return true;
+  const Nanos begin = setting_.now();
+  const bool follows = await_leader_at(cluster, primary, *node,
+                                       Clock::now() + (setting_.spec.time_limit - begin), stop);
+  if (const Nanos waited = setting_.now() - begin; waited >= notable_wait)
+    problems_.push_back(node->name + " knew no leader for " + format_duration(waited) + " from " +
+                        format_duration(begin) +
+                        " on, though a majority did; no faults were injected meanwhile");
+  return follows;
 }
 
 void Steering::check_recovery(const std::vector<FaultRecord>& round, const std::stop_token& stop) {

@@ -32,6 +32,7 @@ class Steering {
     Situations& situations;
     Calibrator& calibrator;
     LoadRelief& relief;
+    const Asker& clients;
     std::function<Nanos()> now{};
     std::filesystem::path folder{};
     bool large_values = false;            // The workload has them.
@@ -48,6 +49,7 @@ class Steering {
 
  private:
   void steer(const std::stop_token& stop);
+  bool await_leaderless(Nanos since, const std::stop_token& stop);
   void check_recovery(const std::vector<FaultRecord>& round, const std::stop_token& stop);
   Calibration measure(const std::stop_token& stop);
   Nanos await_restart(const FaultRecord& kill, const std::stop_token& stop) const;
