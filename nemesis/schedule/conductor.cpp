@@ -439,8 +439,9 @@ void Conductor::watch(std::size_t index, const std::stop_token& stop) {
   if (seen) await_heal(index, never, stop);
   await_done(*entry(index).fault, stop);
   // What lasts until another fault is healed shares that one's overtime.
+  const auto is_awaited = [&] { return !events_.await(index, Events::Edge::until, now_(), stop); };
   if (record(index).until.event == "healed")
-    while (overtime_ > 0 && sleep_until(now_() + look_every, stop)) {}
+    while (overtime_ > 0 && is_awaited() && sleep_until(now_() + look_every, stop)) {}
   look(true);
 }
 

@@ -37,8 +37,9 @@ TEST_F(ConductorPlays, WhatLastsUntilAFaultIsHealedSharesItsOvertime) {
   const auto playing = start({around, planned("slow", 1, 10, 1000)});
   ASSERT_TRUE(await([&] { return now() > milliseconds(2300); }));
   EXPECT_EQ(record(0).healing, never);
+  conductor_->events().healed({.id = "slow#1", .healed = now()});
+  EXPECT_TRUE(await_healed(0)) << "its event ends it, even during an overtime";
   done = true;
-  EXPECT_TRUE(await_healed(0));
 }
 
 // Clients of which nothing is known but when a change succeeded.
