@@ -74,7 +74,8 @@ void add_query_options(std::string& range, const Value& query) {
     const std::uint32_t least =
         test.at(0) == Value("modified") ? query_field::min_modified : query_field::min_created;
     const bool is_minimum = test.at(1) == Value(">");
-    out.add_int64(is_minimum ? least : least + 1, test.at(2).as_int() + (is_minimum ? 1 : -1));
+    const std::int64_t bound = test.at(2).as_int() + (is_minimum ? 1 : -1);
+    out.add_int64(is_minimum ? least : least + 1, bound == 0 ? -1 : bound);  // 0 means no filter.
   }
 }
 

@@ -4,6 +4,8 @@
 
 #include <gtest/gtest.h>
 
+#include "harness/systems/etcd/etcd_protobuf.h"
+#include "harness/systems/etcd/etcd_query.h"
 #include "tests/support/scripted.h"
 
 namespace clew {
@@ -48,6 +50,16 @@ TEST(EtcdGrpcClient, AWriteIsDoneOnlyWhenAllOfItsAnswerCame) {
   EXPECT_EQ(answered_with(a_write, whole).revision, 7);
   for (std::size_t size = 0; size < whole.size(); ++size)
     EXPECT_EQ(answered_with(a_write, whole.substr(0, size), 5ms).kind, Kind::info) << size;
+}
+
+TEST(EtcdGrpcClient, AFilterBelowTheFirstRevisionIsNotSentAsNoFilter) {
+  using namespace etcd_protobuf;
+  const Value query = parse_json(R"({"from": "a", "to": "f", "where": [["modified", "<", 1]],
+      "sort": "key", "descending": false, "limit": 0, "returns": "values",
+      "if": {"from": "a", "to": "b", "each": ["version", "=", 0]}})");
+  const std::string request = etcd_query_request("dir1-", query, false);
+  constexpr std::uint32_t success = 2, range = 1, max_mod_revision = 11;
+  EXPECT_LT(number_in(field_in(fields_in(request, success).at(0), range), max_mod_revision), 0);
 }
 
 TEST(EtcdGrpcClient, OnlyAKnownRefusalIsAFailure) {
