@@ -25,11 +25,20 @@ inline KeyKind kind_of_key(std::string_view key) {
   return is(list_prefix) ? KeyKind::list : KeyKind::plain;
 }
 
-inline bool is_watch(std::string_view f) { return f == "watch-from" || f == "watch-progress"; }
+inline bool is_watch(std::string_view f) {
+  return f == "watch-from" || f == "watch-progress" || f == "watch-filtered" ||
+         f == "watch-versions";
+}
 
-// Operations on a directory that only their revisions relate to the others.
-inline bool concerns_the_past(std::string_view f) {
-  return f == "range-at" || is_watch(f) || f == "compact" || f == "query";
+inline bool tests_expiry(std::string_view f) {
+  return f == "hold-lease" || f == "renew-lease" || f == "list-leases";
+}
+
+// Operations that are recorded on a directory, but are no part of its model: their revisions relate
+// them to the others, or they use keys of their own.
+inline bool is_outside_model(std::string_view f) {
+  return f == "range-at" || is_watch(f) || f == "compact" || f == "query" ||
+         f == "transact-nested" || tests_expiry(f);
 }
 
 // The error of a `compact` that a client did not send, because its revision holds a delete and the

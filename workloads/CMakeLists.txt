@@ -2,6 +2,7 @@ clew_library(clew_workloads PLUGINS
   SOURCES
     at_each_node.cpp directory_client.cpp
     directory_load.cpp
+    expiry_load.cpp
     families.cpp
     fit.cpp
     mixed_load.cpp

@@ -15,6 +15,9 @@ class DirectoryClient final : public Client {
     if (kind_of_key(op.key) != KeyKind::directory) return client_->invoke(op, deadline);
     Op flat = op;
     flat.key += '-';
+    if (op.f == "transact-nested") flat.key = "nested-";
+    if (op.f == "watch-versions") flat.key = directory_prefix;
+    if (tests_expiry(op.f)) flat.key = "expiring-";
     const bool of_one_key = op.f == "get" || op.f == "delete";
     if (of_one_key) {
       flat.key += op.value.as_text();

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "harness/client.h"
 #include "harness/key_kinds.h"
 #include "workloads/query_load.h"
 
@@ -13,7 +14,7 @@ using namespace std::chrono_literals;
 
 constexpr int operations_per_directory = 60, most_unsettled = 8;
 constexpr std::size_t directories_kept = 256, unread_kept = 32, puts_kept = 64;
-constexpr double revisit_share = 0.3;
+constexpr double revisit_share = 0.3, nested_share = 0.06, filtered_share = 0.2;
 constexpr double future_share = 0.1;  // Of watches: they start at a revision that is yet to come,
 constexpr int furthest_ahead = 100;   // by at most so many.
 constexpr Nanos longest_lease = 10s;  // After its directory is retired.
@@ -21,6 +22,8 @@ constexpr Nanos least_patience = 250ms, longest_watch = 600ms, watch_gap = 80ms;
 constexpr Nanos slow_gap = 40ms;        // Between two writes to the slow directory.
 constexpr Nanos watch_gap_of_one = 8s;  // A watch occupies its client: few clients make few.
 constexpr Nanos slow_gap_of_one = 2s;
+constexpr Nanos backlog_gap = 2s;
+constexpr std::size_t longest_backlog = 1800;  // Writes. etcd sends 1,000 revisions at a time.
 // Compaction rests for a part of each minute, so that nodes also restart with a long history.
 constexpr Nanos compaction_gap = 1500ms, rest_from = 20s, rest_until = 45s;
 // A store may compact in the background, after its response: one watch races it, one comes later.
@@ -37,7 +40,7 @@ std::int64_t directory_number(const std::string& name) {
 std::string any_key(Rng& rng) { return Directory::key_name(rng.below(Directory::keys)); }
 
 bool writes_directory(const std::string& f) {
-  return f != "get" && f != "range" && f != "scan" && f != "transact-read" && !concerns_the_past(f);
+  return f != "get" && f != "range" && f != "scan" && f != "transact-read" && !is_outside_model(f);
 }
 
 }  // namespace
@@ -79,7 +82,9 @@ Next DirectoryLoad::next(const Context& context) {
     patience = stalled_.contains(context.node)
                    ? 2 * longest_watch
                    : Nanos(context.rng.between(least_patience.count(), longest_watch.count()));
-  if (writes_directory(op.f) || op.f == "compact") patience = std::max(least_patience, 8 * usual_);
+  if (writes_directory(op.f) || op.f == "compact" || op.f == "transact-nested" ||
+      tests_expiry(op.f))
+    patience = std::max(least_patience, 8 * usual_);
   const auto known = directories_.find(directory_number(op.key));
   if (known != directories_.end() && writes_directory(op.f)) ++known->second.unsettled;
   return op;
@@ -88,6 +93,10 @@ Next DirectoryLoad::next(const Context& context) {
 Op DirectoryLoad::choose(const Context& context) {
   if (auto op = compaction(context)) return *op;
   if (auto op = watch(context)) return *op;
+  if (auto op = on_other_keys(context)) {
+    op->key = directory_name(in_use_.front());
+    return *op;
+  }
   if (auto op = revisit(context)) return *op;
   const bool slowly = has_watches() && context.now >= next_slow_write_;
   std::int64_t& number =
@@ -150,15 +159,40 @@ std::optional<Op> DirectoryLoad::watch(const Context& context) {
     from = directory.revisions.back() + context.rng.between(1, furthest_ahead);
   next_watch = context.now +
                std::ssize(next_watch_) * std::max(watch_gap, watch_gap_of_one / context.workers);
-  const bool with_progress = has("progress") && (!has("watches") || context.rng.chance(0.3));
-  return Op{.f = with_progress ? "watch-progress" : "watch-from",
-            .key = directory.name,
-            .value = compacted ? compacted_ : *from};
+  return watch_of(directory.name, compacted ? compacted_ : *from, compacted ? 0 : filtered_share,
+                  context.rng);
 }
+
+Op DirectoryLoad::watch_of(const std::string& name, std::int64_t from, double filtered,
+                           Rng& rng) const {
+  if (has("filters") && (rng.chance(filtered) || !(has("watches") || has("progress")))) {
+    Value::Object scope = any_bounds(rng);
+    scope.emplace_back("events", std::array{"all", "all", "puts", "deletes"}.at(rng.below(4)));
+    scope.emplace_back("revision", from);
+    return {.f = "watch-filtered", .key = name, .value = Value::object(std::move(scope))};
+  }
+  const bool with_progress = has("progress") && (!has("watches") || rng.chance(0.5));
+  return {.f = with_progress ? "watch-progress" : "watch-from", .key = name, .value = from};
+}
+
+// The history files these under the current directory, so that no key of it grows without bound.
+std::optional<Op> DirectoryLoad::on_other_keys(const Context& context) {
+  if (has("nested-transactions") && context.rng.chance(nested_share))
+    return Op{.f = "transact-nested",
+              .value = any_nested_transaction(nested_revisions_, context.rng)};
+  if (has("backlog") && context.now >= next_backlog_ && !backlog_.empty()) {
+    next_backlog_ = context.now + std::max(backlog_gap, watch_gap_of_one / context.workers);
+    return Op{.f = "watch-versions", .value = std::max(backlog_.front(), compacted_)};
+  }
+  // Not every turn: one slow client must get to the directories too.
+  return has("expiry") && context.rng.chance(0.25) ? expiry_.next(context) : std::nullopt;
+}
+
+Gen DirectoryLoad::await_expiry() const { return expiry_.await_expiry(directory_name(opened_)); }
 
 std::optional<std::int64_t> DirectoryLoad::any_revision(const Known& directory, Rng& rng) const {
   if (directory.revisions.empty()) return std::nullopt;
-  // The store must refuse a compacted revision, or else still get it right.
+  // The store must refuse a compacted revision.
   if (rng.chance(0.1)) return rng.pick(directory.revisions);
   if (directory.revisions.back() < compacted_) return std::nullopt;
   return std::max({rng.pick(directory.revisions) - rng.between(0, 1), compacted_, std::int64_t{1}});
@@ -180,6 +214,8 @@ std::optional<Op> DirectoryLoad::revisit(const Context& context) {
   const Known& directory =
       std::next(directories_.begin(), rng.between(0, std::ssize(directories_) - 1))->second;
   const auto revision = any_revision(directory, rng);
+  if (has("old-revisions") && compacted_ > 1 && rng.chance(0.15))
+    return Op{.f = "range-at", .key = directory.name, .value = compacted_ - rng.between(0, 1)};
   if (has("old-revisions") && revision && rng.chance(0.7))
     return Op{.f = "range-at", .key = directory.name, .value = *revision};
   return read_of(directory.name, rng);
@@ -232,7 +268,9 @@ Op DirectoryLoad::lease_operation(Known& directory, Rng& rng) {
     return {.f = "grant-lease", .value = lease};
   }
   if (state == Lease::requested) return {.f = "get", .value = any_key(rng)};
-  if (rng.chance(0.1)) return {.f = "revoke-lease", .value = lease};
+  // Only the slow directory is watched while its leases end.
+  const bool is_slow = directory_number(directory.name) == in_use_.back();
+  if (rng.chance(is_slow ? 0.25 : 0.1)) return {.f = "revoke-lease", .value = lease};
   return {.f = "write-leased", .value = Value::List{any_key(rng), ++last_value_, lease}};
 }
 
@@ -278,7 +316,14 @@ void DirectoryLoad::update(const Op& invocation, const Op& completion) {
     usual_ += (completion.time - invocation.time - usual_) / (ok ? 16 : 512);
   if (invocation.f == "revoke-lease" && completion.kind != Kind::fail)
     read_everywhere(invocation.key);
-  if (is_watch(invocation.f)) {
+  if (tests_expiry(invocation.f)) expiry_.update(invocation, completion);
+  if (invocation.f == "transact-nested" && ok) nested_revisions_.push_back(completion.revision);
+  if (nested_revisions_.size() > puts_kept) nested_revisions_.erase(nested_revisions_.begin());
+  if (invocation.f == "watch-versions") {
+    if (completion.error == history_forgotten) backlog_.clear();  // A fault has compacted.
+    return;
+  }
+  if (is_watch(invocation.f) && invocation.f != "watch-filtered") {
     if (ok)
       stalled_.erase(invocation.node);
     else
@@ -330,6 +375,8 @@ void DirectoryLoad::learn(Known& directory, const Op& invocation, const Op& comp
   const std::int64_t revision = completion.revision;
   if (revision <= 0 || !writes_directory(f)) return;
   directory.revisions.insert(std::ranges::upper_bound(directory.revisions, revision), revision);
+  backlog_.push_back(revision);
+  if (backlog_.size() > longest_backlog) backlog_.pop_front();
   if (f == "put") puts_.push_back(revision);
   if (puts_.size() > puts_kept) puts_.pop_front();
   if (f == "delete" && items.size() == 2 && items[1] == Value(1))

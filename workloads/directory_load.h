@@ -11,6 +11,7 @@
 
 #include "checkers/models/directory.h"
 #include "harness/generator.h"
+#include "workloads/expiry_load.h"
 #include "workloads/families.h"
 
 namespace clew {
@@ -30,6 +31,7 @@ class DirectoryLoad final : public Generator {
 
   // Reads of the latest `count` directories, or of all if there are fewer.
   std::vector<Op> reads(std::int64_t count) const;
+  Gen await_expiry() const;
 
  private:
   enum class Lease : std::uint8_t { none, requested, granted };
@@ -49,7 +51,7 @@ class DirectoryLoad final : public Generator {
   };
 
   bool has(std::string_view family) const { return chosen_.contains(family); }
-  bool has_watches() const { return has("watches") || has("progress"); }
+  bool has_watches() const { return has("watches") || has("progress") || has("filters"); }
   std::int64_t open_directory();
   void retire(std::int64_t& number, const Context& context);
   void read_everywhere(const std::string& name);
@@ -57,6 +59,8 @@ class DirectoryLoad final : public Generator {
   Op read_of(const std::string& name, Rng& rng) const;
   std::optional<Op> compaction(const Context& context);
   std::optional<Op> watch(const Context& context);
+  Op watch_of(const std::string& name, std::int64_t from, double filtered, Rng& rng) const;
+  std::optional<Op> on_other_keys(const Context& context);
   std::optional<Op> revisit(const Context& context);
   std::optional<std::int64_t> any_revision(const Known& directory, Rng& rng) const;
   std::optional<Op> draw(Known& directory, Rng& rng);
@@ -65,17 +69,20 @@ class DirectoryLoad final : public Generator {
   void learn(Known& directory, const Op& invocation, const Op& completion);
 
   Families chosen_;
-  std::map<std::int64_t, Known> directories_;  // The latest ones, by number.
-  std::array<std::int64_t, 3> in_use_{};       // The last is the slow one.
+  ExpiryLoad expiry_;
+  std::vector<std::int64_t> nested_revisions_;  // The latest ones.
+  std::map<std::int64_t, Known> directories_;   // The latest ones, by number.
+  std::array<std::int64_t, 3> in_use_{};        // The last is the slow one.
   std::int64_t opened_ = 0, last_value_ = 0;
   std::map<std::string, std::deque<std::string>, std::less<>> unread_;  // By node.
   std::multimap<Nanos, Revocation> revocations_;                        // By when they are due.
   std::map<int, Nanos> patience_;                                       // By worker.
   Nanos usual_{};                                                       // Latency of a write.
-  Nanos next_compaction_{}, next_slow_write_{};
+  Nanos next_compaction_{}, next_slow_write_{}, next_backlog_{};
   std::map<std::string, Nanos> next_watch_;     // By node.
   std::set<std::string, std::less<>> stalled_;  // Nodes whose last watch failed.
   std::int64_t compacted_ = 0, compactions_ = 0;
+  std::deque<std::int64_t> backlog_;  // The revisions of the latest writes, if not compacted.
   // Where to compact: revisions that hold only a put, and a delete with its directory.
   std::deque<std::int64_t> puts_;
   std::optional<std::pair<std::int64_t, std::int64_t>> last_delete_;

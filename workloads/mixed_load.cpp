@@ -64,6 +64,7 @@ Gen MixedLoad::final_reads() const {
   if (directories_) {
     parts.push_back(once_each(directories_->reads(std::numeric_limits<std::int64_t>::max())));
     parts.push_back(once_at_each_node(directories_->reads(directories_read_everywhere)));
+    parts.push_back(directories_->await_expiry());
   }
   return phases(std::move(parts));
 }

@@ -17,4 +17,7 @@ Value::Object wide_bounds(Rng& rng);
 // those of the directory's writes, where a comparison that is off by one shows.
 Value any_query(std::span<const std::int64_t> revisions, Rng& rng);
 
+// The value of a `transact-nested` (checkers/directories/nested_transaction.h), likewise.
+Value any_nested_transaction(std::span<const std::int64_t> revisions, Rng& rng);
+
 }  // namespace clew

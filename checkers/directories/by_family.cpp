@@ -20,8 +20,7 @@ constexpr std::size_t key_kinds = 4;
 // The index of the checker for `op`; nothing if none needs it.
 std::optional<std::size_t> checker_for(const Op& op) {
   const KeyKind kind = kind_of_key(op.key);
-  if (op.process < 0 || (kind == KeyKind::directory && concerns_the_past(op.f)))
-    return std::nullopt;
+  if (op.process < 0 || (kind == KeyKind::directory && is_outside_model(op.f))) return std::nullopt;
   return static_cast<std::size_t>(kind);
 }
 

@@ -7,7 +7,10 @@
 #include <unordered_map>
 
 #include "checkers/directories/key_facts.h"
+#include "checkers/directories/nested_transaction.h"
 #include "checkers/directories/query.h"
+#include "checkers/directories/selection.h"
+#include "checkers/directories/watched_versions.h"
 #include "checkers/models/arguments.h"
 #include "checkers/models/directory.h"
 #include "checkers/scan.h"
@@ -21,18 +24,49 @@ using key_facts::KeyFacts;
 using key_facts::revision_text;
 using key_facts::Source;
 
+// What a watch asked for.
+class WatchScope {
+ public:
+  explicit WatchScope(const Op& request) {
+    if (request.f != "watch-filtered") {
+      revision_ = integer_of(request, request.value, "a revision");
+      return;
+    }
+    const auto text = [&](const char* name) {
+      return selection::part_of(request, request.value, name, &Value::is_text);
+    };
+    revision_ = selection::part_of(request, request.value, "revision", &Value::is_int).as_int();
+    first_ = Directory::key_number(text("from"));
+    end_ = Directory::key_number(text("to"));
+    puts_ = text("events") != Value("deletes");
+    deletes_ = text("events") != Value("puts");
+  }
+
+  std::int64_t revision() const { return revision_; }
+  bool admits(std::size_t key, bool is_delete) const {
+    return key >= first_ && key < end_ && (is_delete ? deletes_ : puts_);
+  }
+  bool has_all_events_of(std::size_t key) const { return admits(key, false) && admits(key, true); }
+
+ private:
+  std::int64_t revision_ = 0;
+  std::size_t first_ = 0, end_ = Directory::keys;
+  bool puts_ = true, deletes_ = true;
+};
+
 // Turns the operations on one directory into facts.
 class DirectoryFacts {
  public:
   void invoke(const Op& op) {
-    if (concerns_the_past(op.f)) return;
+    if (is_outside_model(op.f)) return;
     const auto input = Directory::parse_input(op, values_);
     if (!input) return;  // The linearizability checker reports it.
     for (const Directory::Step& put : puts_of(*input)) keys_[put.key].may_write(put.value);
   }
 
   std::optional<Contradiction> complete(const Op& request, const Op& response) {
-    if (response.kind == Kind::info || request.f == "compact") return std::nullopt;
+    if (response.kind == Kind::info || request.f == "compact" || tests_expiry(request.f))
+      return std::nullopt;
     source_ = std::make_shared<ShownCall>(ShownCall{.index = request.index,
                                                     .process = request.process,
                                                     .node = request.node,
@@ -77,12 +111,14 @@ class DirectoryFacts {
 
   // Returns what is wrong with the response by itself.
   std::optional<Contradiction> learn(const Op& request, const Op& response) {
-    if (concerns_the_past(request.f)) {
+    if (is_outside_model(request.f)) {
       if (response.kind != Kind::ok) return std::nullopt;
       if (request.f == "query") return learn_query(request, response);
+      if (request.f == "transact-nested") return check_nested(request, response);
+      if (request.f == "watch-versions") return check_versions(request, response);
+      if (is_watch(request.f)) return learn_events(WatchScope(request), response);
       const std::int64_t revision = integer_of(request, request.value, "a revision");
-      return is_watch(request.f) ? learn_events(revision, response)
-                                 : learn_range({.does = Do::scan}, revision, response);
+      return learn_range({.does = Do::scan}, revision, response);
     }
     const auto input = Directory::parse_input(request, values_);
     if (!input) return std::nullopt;
@@ -96,6 +132,18 @@ class DirectoryFacts {
     if (input->does == Do::transact)
       learn_previous(output.succeeded ? input->then : input->otherwise, response);
     return std::nullopt;
+  }
+
+  static std::optional<Contradiction> check_nested(const Op& request, const Op& response) {
+    const auto wrong = wrong_in_nested_transaction(request, response);
+    if (!wrong) return std::nullopt;
+    return Contradiction{"wrong-transaction-result", "a nested transaction " + *wrong};
+  }
+
+  static std::optional<Contradiction> check_versions(const Op& request, const Op& response) {
+    const auto wrong = wrong_in_watched_versions(request, response);
+    if (!wrong) return std::nullopt;
+    return Contradiction{"broken-version-sequence", "a watch of all directories " + *wrong};
   }
 
   std::optional<Contradiction> learn_query(const Op& request, const Op& response) {
@@ -181,7 +229,8 @@ class DirectoryFacts {
     return std::nullopt;
   }
 
-  std::optional<Contradiction> learn_events(std::int64_t from, const Op& response) {
+  std::optional<Contradiction> learn_events(const WatchScope& scope, const Op& response) {
+    const std::int64_t from = scope.revision();
     const std::string needs = "a list of [revision, key, value] as its response";
     if (!response.value.is_list()) bad_value(response, needs);
     if (from < 1) bad_value(response, "a positive revision in its request");
@@ -204,6 +253,8 @@ class DirectoryFacts {
                                           to_text(event) + why};
       };
       if (key == Directory::keys) return wrong("never-written", ", of a key that no client wrote");
+      if (!scope.admits(key, items[2].is_nil()))
+        return wrong("unwanted-event", ", which its filter excludes");
       if (revision < from) return wrong("event-out-of-order", ", which is older");
       if (revision < last)
         return wrong("event-out-of-order", " after one of " + revision_text(last));
@@ -211,13 +262,14 @@ class DirectoryFacts {
         return wrong("event-after-progress",
                      " after a progress notification of " + revision_text(notified));
       if (revision == known[key]) return wrong("repeated-event", " twice");
-      keys_[key].unchanged(known[key], revision - 1, source_);
+      if (scope.has_all_events_of(key)) keys_[key].unchanged(known[key], revision - 1, source_);
       holds(key, revision, values_.intern(items[2]), true);
       if (items.size() > 3) holds(key, revision - 1, values_.intern(items[3]));
       known[key] = last = revision;
     }
     for (std::size_t key = 0; key < Directory::keys; ++key)
-      keys_[key].unchanged(known[key], std::max(last, notified), source_);
+      if (scope.has_all_events_of(key))
+        keys_[key].unchanged(known[key], std::max(last, notified), source_);
     return std::nullopt;
   }
 
@@ -287,7 +339,8 @@ class KeyHistoryStream final : public Stream, public EventScan {
 
 std::string whole_text(const Op& request, const Op& response) {
   std::string text = request.f + (request.value.is_nil() ? "" : " " + to_text(request.value));
-  if (response.value != request.value) text += " -> " + to_text(response.value);
+  if (response.value != request.value && request.f != "watch-versions")
+    text += " -> " + to_text(response.value);
   return response.revision == 0 ? text : text + " (" + revision_text(response.revision) + ")";
 }
 

@@ -1,12 +1,15 @@
 clew_library(clew_oracles HOT JOINED PLUGINS
   SOURCES
     assertions.cpp
+    compacted_reads.cpp
     completion.cpp
     connectivity.cpp
     equal_members.cpp
     excuses.cpp
     final_reads.cpp
+    lease_expiry.cpp
     majority_progress.cpp
+    member_lists.cpp
     one_leader.cpp
     overload.cpp
     power_losses.cpp

@@ -61,7 +61,8 @@ Cause excuse_for_silence(const std::vector<FaultRecord>& faults, std::size_t nod
     if (fault.planned > until) continue;
     if (fault.applied != never && fault.healed == never)
       return {fault.id + "-was-not-healed", fault.id + " was not healed"};
-    if (effects_of(fault).changes_membership && !fault.error.empty() && !was_left_out(fault))
+    // One that hit nobody has sent no request.
+    if (effects_of(fault).changes_membership && !fault.error.empty() && !fault.hit.is_nil())
       return {fault.id + "-may-have-left-the-cluster-without-a-majority",
               fault.id + " may have left the cluster without a majority: " + fault.error};
     if (bends_timers(fault))

@@ -5,6 +5,7 @@
 
 #include "checkers/oracles/excuses.h"
 #include "checkers/oracles/overload.h"
+#include "checkers/oracles/replica_reads.h"
 #include "checkers/oracles/scanning_oracle.h"
 #include "harness/fault_effects.h"
 
@@ -14,8 +15,9 @@ namespace {
 // A run waits this long for every node to be ready before its final reads.
 constexpr Nanos rejoin_limit = std::chrono::seconds(30);
 
-struct NodeService {
+struct RequestsAtNode {
   Nanos first_success = never, last_success{}, last_failure{};
+  std::size_t failures = 0;  // Since the last success.
   std::string last_error{};
 };
 
@@ -29,7 +31,8 @@ bool may_stay_away(const std::string& node, const std::vector<FaultRecord>& faul
 }
 
 // No verdict unless it is violated: most runs do not wait long enough to fail it.
-std::optional<Verdict> check_rejoin(const std::map<std::string, NodeService>& nodes,
+std::optional<Verdict> check_rejoin(const std::map<std::string, RequestsAtNode>& nodes,
+                                    const char* request, std::size_t least_failures,
                                     const RunEvidence& run) {
   Nanos first_fault = never, last_heal{};
   for (const FaultRecord& fault : run.faults) {
@@ -50,12 +53,12 @@ std::optional<Verdict> check_rejoin(const std::map<std::string, NodeService>& no
       return it.second.last_success > since + rejoin_limit;
     };
     if (service.last_failure < since + rejoin_limit || std::ranges::none_of(nodes, still_serves) ||
-        may_stay_away(node, run.faults) ||
+        service.failures < least_failures || may_stay_away(node, run.faults) ||
         was_overloaded(since, service.last_failure, run.cpu_waits))
       continue;
     return Verdict{
         .outcome = Outcome::invalid,
-        .reason = node + " did not rejoin: it served its last request after " +
+        .reason = node + " did not rejoin: it served its last " + request + " after " +
                   format_duration(service.last_success) + ", and " +
                   format_duration(service.last_failure - last_heal) +
                   " after the last heal it still failed ('" + service.last_error +
@@ -73,22 +76,34 @@ class RejoinScan final : public VerdictScan {
   void see(const ClientEvent& event) override {
     const Op& op = event.op;
     if (op.kind == Kind::invoke) return;
-    NodeService& node = nodes_[op.node];
-    if (op.kind == Kind::ok) {
-      node.first_success = std::min(node.first_success, op.time);
-      node.last_success = op.time;
-    } else {
-      node.last_failure = op.time;
-      node.last_error = op.error;
-    }
+    count(op, nodes_[op.node]);
+    if (!by_kind_ || !(event.changes || event.shows) || op.error == compare_failed) return;
+    count(op, (event.changes ? writes_ : reads_)[op.node]);
   }
   std::optional<Verdict> verdict(const History& /*outline*/) override {
-    return check_rejoin(nodes_, run_);
+    constexpr std::size_t no_chance = 20;  // So many failures in a row are no bad luck.
+    if (auto found = check_rejoin(nodes_, "request", 1, run_)) return found;
+    if (auto found = check_rejoin(reads_, "read", no_chance, run_)) return found;
+    return check_rejoin(writes_, "write", no_chance, run_);
   }
 
  private:
+  static void count(const Op& op, RequestsAtNode& node) {
+    if (op.kind == Kind::ok) {
+      node.first_success = std::min(node.first_success, op.time);
+      node.last_success = op.time;
+      node.failures = 0;
+    } else {
+      node.last_failure = op.time;
+      node.last_error = op.error;
+      ++node.failures;
+    }
+  }
+
   const RunEvidence& run_;
-  std::map<std::string, NodeService> nodes_;
+  // Elsewhere a write may fail for good reasons, such as a lock that another client holds.
+  const bool by_kind_ = has_registers(run_.verbs);
+  std::map<std::string, RequestsAtNode> nodes_, reads_, writes_;
 };
 
 struct RejoinOracle final : ScanningOracle {

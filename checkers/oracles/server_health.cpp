@@ -5,6 +5,7 @@
 
 #include "checkers/oracles/excuses.h"
 #include "checkers/oracles/scanning_oracle.h"
+#include "harness/alarm_match.h"
 #include "harness/fault_effects.h"
 #include "harness/util/nearest.h"
 
@@ -84,17 +85,15 @@ bool is_inexcusable_panic(const std::string& node, Nanos now,
 }
 
 void ServerHealth::hear(const std::string& node, std::string_view text, Nanos time) {
-  for (std::size_t i = 0; i < alarms_.size(); ++i) {
-    const std::size_t at = text.find(alarms_[i].text);
-    if (at == std::string_view::npos) continue;
-    Heard& heard = heard_[{i, node}];
-    heard.last_words = around(text, at);
-    heard.first_error = std::min(heard.first_error, time);
-    if (++heard.times == 1) heard.words = heard.last_words;
-    if (time == never && !alarms_[i].of_data && panics_[node].size() < most_panics)
-      panics_[node].push_back({i, heard.last_words});
-    return;
-  }
+  const Alarm* alarm = alarm_in(text, alarms_);
+  if (alarm == nullptr) return;
+  const auto i = static_cast<std::size_t>(alarm - alarms_.data());
+  Heard& heard = heard_[{i, node}];
+  heard.last_words = around(text, text.find(alarm->text));
+  heard.first_error = std::min(heard.first_error, time);
+  if (++heard.times == 1) heard.words = heard.last_words;
+  if (time == never && !alarms_[i].of_data && panics_[node].size() < most_panics)
+    panics_[node].push_back({i, heard.last_words});
 }
 
 void ServerHealth::see(const ClientEvent& event) {

@@ -71,7 +71,10 @@ void resolve_operations(RunSpec& spec, const RunOptions& options, const System& 
     spec.untested.push_back(
         {join(not_chosen, ", "), "they are not part of this load", "--operations all"});
   const std::vector<std::string> operations = system.speaks();
-  if (chosen.contains("leases"))
+  if (chosen.contains("expiry"))
+    spec.untested.push_back({"lease renewals across an election",
+                             "a deposed leader may still end the lease (etcd issue 15247)", ""});
+  else if (chosen.contains("leases"))
     spec.untested.push_back(
         {"lease expiry", "the leases of this load end only when they are revoked",
          std::ranges::count(operations, "announce") > 0 ? "--workload discovery" : ""});

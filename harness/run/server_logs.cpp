@@ -1,9 +1,8 @@
 #include "harness/run/server_logs.h"
 
-#include <algorithm>
-
 #include "checkers/oracles/one_leader.h"
 #include "checkers/oracles/server_health.h"
+#include "harness/alarm_match.h"
 #include "harness/store/alarm_times.h"
 
 namespace clew {
@@ -43,9 +42,8 @@ class LogDispatch {
 
  private:
   bool is_panic(const std::string& line) const {
-    return std::ranges::any_of(alarms_, [&](const Alarm& alarm) {
-      return !alarm.of_data && line.find(alarm.text) != std::string::npos;
-    });
+    const Alarm* alarm = alarm_in(line, alarms_);
+    return alarm != nullptr && !alarm->of_data;
   }
 
   LogReaders to_;

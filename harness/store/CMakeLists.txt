@@ -12,6 +12,7 @@ clew_library(clew_store HOT
     input.cpp
     json_lines.cpp
     member_journal.cpp
+    member_lists_file.cpp
     ordered_events.cpp
     phases.cpp
     read_limits.cpp

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "harness/client.h"
+#include "harness/key_kinds.h"
 
 namespace clew::testing {
 
@@ -19,7 +20,9 @@ class SimulatedStore final : public Client {
 
   Completion invoke(const Op& op, Deadline /*deadline*/) override {
     changed_ = false;
+    nested_ = op.f == "transact-nested";
     Completion done = Completion::ok(perform(op));
+    if (std::exchange(rejected_, false)) return Completion::fail("key not found");
     if (changed_) ++revision_;
     if (op.f == "cas" && !changed_) return Completion::fail(std::string(compare_failed));
     done.revision =
@@ -30,7 +33,8 @@ class SimulatedStore final : public Client {
  private:
   using Versions = std::map<std::int64_t, Value>;  // By revision; nil is a delete.
 
-  bool has(const char* bug) const { return bug_ == bug; }
+  // Nested transactions have bugs of their own.
+  bool has(const char* bug) const { return bug_ == bug && nested_ == bug_.starts_with("nested-"); }
 
   std::pair<std::int64_t, Value> at(const std::string& key, std::int64_t revision) {
     const Versions& versions = keys_[key];
@@ -75,7 +79,8 @@ class SimulatedStore final : public Client {
 
   Value range(const Op& op) {
     const bool old = op.f == "range-at";
-    const std::int64_t revision = old && !has("ignores-revision") ? op.value.as_int() : revision_;
+    const std::int64_t revision =
+        old && !has("ignores-revision") ? op.value.as_int() : revision_ + (changed_ ? 1 : 0);
     const Value* limit = op.value.find("limit");
     Value::List entries;
     for (const std::string& suffix : suffixes(op)) {
@@ -94,6 +99,7 @@ class SimulatedStore final : public Client {
 
   static bool passes(const Value& entry, const Value& test) {
     const Value::List& parts = test.as_list();
+    if (entry.is_nil() && parts[0] == Value("value")) return false;
     const std::int64_t held = entry.is_nil() ? 0 : field_of(entry, parts[0]).as_int();
     const std::map<std::string, bool> results{{"=", held == parts[2].as_int()},
                                               {"!=", held != parts[2].as_int()},
@@ -103,7 +109,7 @@ class SimulatedStore final : public Client {
   }
   static Value field_of(const Value& entry, const Value& name) {
     const std::map<std::string, std::size_t> places{
-        {"modified", 2}, {"created", 3}, {"version", 4}};
+        {"value", 1}, {"modified", 2}, {"created", 3}, {"version", 4}};
     return name == Value("key") ? Value() : entry.as_list().at(places.at(name.as_text()));
   }
   Value::List entries_within(const std::string& prefix, const Value& bounds) {
@@ -113,10 +119,16 @@ class SimulatedStore final : public Client {
         .as_list();
   }
 
-  Value query(const Op& op) {
-    const Value& condition = *op.value.find("if");
-    Value::List compared = entries_within(op.key, condition);
-    if (compared.empty()) compared.emplace_back();
+  static bool holds(Value::List entries, const Value& condition) {
+    std::erase_if(entries, [&](const Value& entry) {
+      return std::ranges::count(suffixes({.value = condition}), entry.as_list()[0].as_text()) == 0;
+    });
+    if (entries.empty()) entries.emplace_back();
+    return std::ranges::all_of(
+        entries, [&](const Value& entry) { return passes(entry, *condition.find("each")); });
+  }
+
+  Value::Object select(const Op& op) {
     Value::List found = entries_within(op.key, op.value);
     const std::int64_t count = std::ssize(found), limit = op.value.find("limit")->as_int();
     for (const Value& test : op.value.find("where")->as_list())
@@ -132,12 +144,77 @@ class SimulatedStore final : public Client {
       if (*op.value.find("returns") == Value("keys")) items[1] = {};
       entry = items;
     }
-    const auto holds = [&](const Value& entry) { return passes(entry, *condition.find("each")); };
-    return Value::object({{"all", range({.key = op.key})},
-                          {"succeeded", std::ranges::all_of(compared, holds)},
-                          {"found", found},
-                          {"count", count},
-                          {"more", more}});
+    return {{"found", found}, {"count", count}, {"more", more && !has("nested-no-more")}};
+  }
+
+  Value query(const Op& op) {
+    Value::Object result = select(op);
+    const Value all = range({.key = op.key});
+    result.emplace_back("all", all);
+    result.emplace_back("succeeded", holds(all.as_list(), *op.value.find("if")));
+    return Value::object(result);
+  }
+
+  Value::Object nested_step(const std::string& prefix, const Value& step, const Value& before) {
+    const std::string& does = step.find("do")->as_text();
+    if (does == "get") return select({.key = prefix, .value = step});
+    if (does == "transact")
+      return nested(prefix, step, has("nested-compares-late") ? range({.key = prefix}) : before);
+    if (does == "delete") {
+      const Value::List gone = entries_within(prefix, step);
+      for (const std::string& suffix : suffixes({.value = step}))
+        if (!has("nested-keeps-keys")) put(prefix + suffix, {});
+      return {{"previous", gone},
+              {"count", std::ssize(has("nested-miscounts") ? before.as_list() : gone)}};
+    }
+    const std::string& key = step.find("key")->as_text();
+    Value::List previous =
+        entries_within(prefix, Value::object({{"from", key}, {"to", key + "+"}}));
+    const Value* value = step.find("value");
+    rejected_ |= value == nullptr && previous.empty() && !has("nested-keeps-nothing");
+    put(prefix + key, value == nullptr ? get(prefix + key) : *value);
+    if (has("nested-forgets-previous")) previous.clear();
+    return {{"previous", previous}};
+  }
+
+  Value::Object nested(const std::string& prefix, const Value& request, const Value& before) {
+    const bool succeeded = std::ranges::all_of(request.find("if")->as_list(), [&](const Value& it) {
+      return holds(before.as_list(), it);
+    });
+    Value::List results;
+    for (const Value& step : request.find(succeeded ? "then" : "else")->as_list()) {
+      Value::Object result = nested_step(prefix, step, before);
+      result.emplace_back("do", *step.find("do"));
+      results.push_back(Value::object(result));
+    }
+    return {{"succeeded", succeeded}, {"steps", results}};
+  }
+
+  Value transact_nested(const Op& op) {
+    if (has("nested-rejects")) return Value::object({{"rejected", "duplicate key"}});
+    const Value before = range({.key = op.key});
+    Value::Object result = nested(op.key, op.value, before);
+    result.emplace_back("before", before);
+    result.emplace_back("after", range({.key = op.key}));
+    if (rejected_)
+      for (const std::string& suffix : suffixes({})) keys_[op.key + suffix].erase(revision_ + 1);
+    return Value::object(result);
+  }
+
+  Value watch_versions(const Op& op) {
+    std::multimap<std::int64_t, Value> events;
+    for (const auto& [key, versions] : keys_) {
+      std::int64_t version = 0;
+      for (const auto& [revision, value] : versions) {
+        version = value.is_nil() ? 0 : version + 1;
+        if (key.starts_with(op.key) && revision >= op.value.as_int() &&
+            !(has("skips-between-batches") && revision % 10 == 0))
+          events.emplace(revision, Value::List{revision, key, version});
+      }
+    }
+    Value::List list;
+    for (const auto& [revision, event] : events) list.push_back(event);
+    return list;
   }
 
   Value transact(const Op& op) {
@@ -165,10 +242,15 @@ class SimulatedStore final : public Client {
 
   Value watch(const Op& op) {
     std::multimap<std::int64_t, Value> events;
-    const std::int64_t from = op.value.as_int() - (has("starts-early") ? 20 : 0);
+    const Value* wanted = has("ignores-filter") ? nullptr : op.value.find("events");
+    const auto is_wanted = [&](const Value& value) {
+      return wanted == nullptr || *wanted != Value(value.is_nil() ? "puts" : "deletes");
+    };
+    const Value& start = op.value.is_int() ? op.value : *op.value.find("revision");
+    const std::int64_t from = start.as_int() - (has("starts-early") ? 20 : 0);
     for (const std::string& suffix : suffixes(op))
       for (const auto& [revision, value] : keys_[op.key + suffix])
-        if (revision >= from && !(value.is_nil() && has("drops-deletes")))
+        if (revision >= from && is_wanted(value) && !(value.is_nil() && has("drops-deletes")))
           events.emplace(
               revision,
               Value::List{revision, suffix, has("invents-values") ? Value(-1) : value,
@@ -228,6 +310,9 @@ class SimulatedStore final : public Client {
     if (op.f == "transact-invalid" && has("rejects-too-late")) transact(op);
     if (op.f == "transact-invalid") return has("accepts-invalid");
     if (op.f == "overwrite") return overwrite(op);
+    if (op.f == "transact-nested") return transact_nested(op);
+    if (op.f == "watch-versions") return watch_versions(op);
+    if (tests_expiry(op.f)) return {};  // It has no clock; see lease_expiry_test.cpp.
     if (op.f.starts_with("watch-")) return watch(op);
     if (op.f.find("lease") != std::string::npos) return use_lease(op);
     if (op.f == "delete-range") {
@@ -245,7 +330,7 @@ class SimulatedStore final : public Client {
   std::map<std::string, Versions> keys_;
   std::map<std::string, std::set<std::string>> leases_;
   std::int64_t revision_ = 1;
-  bool changed_ = false;
+  bool changed_ = false, nested_ = false, rejected_ = false;
 };
 
 }  // namespace clew::testing

@@ -127,7 +127,7 @@ class Etcd final : public System,
 
   void prepare(const fs::path& cache) override {
     servers_.prepare(cache);
-    catch_up_flag_ = find_catch_up_flag(servers_);
+    flags_ = find_etcd_flags(servers_);
     if (known_bugs_) return;
     client_.avoided = {};
     // "3.4.23..3.5.16", "3.5.16,n1=3.4.23"
@@ -199,7 +199,7 @@ class Etcd final : public System,
   }
 
   std::vector<ServerSetting> settings() const override {
-    return etcd_settings(heartbeat_, election_, catch_up_flag_);
+    return etcd_settings(heartbeat_, election_, flags_);
   }
   void set(const std::vector<std::string>& arguments) override { settings_ = arguments; }
   void set_for(const Node& node, const std::vector<std::string>& arguments) override {
@@ -527,7 +527,7 @@ class Etcd final : public System,
   const bool known_bugs_;
   const std::vector<std::string> node_args_;
   std::vector<std::string> settings_{};
-  std::string catch_up_flag_{};
+  EtcdFlags flags_{};
   const std::chrono::milliseconds heartbeat_;
   const std::chrono::milliseconds election_;
   std::mutex bootstrap_mutex_;

@@ -177,9 +177,22 @@ std::optional<Value> seen_in(const json& body, const Op& op) {
   return with_values(op, seen);
 }
 
+void narrow_watch(json& create, const std::string& prefix, const Value& scope) {
+  const std::string &from = scope.find("from")->as_text(), &to = scope.find("to")->as_text();
+  create["start_revision"] = std::to_string(scope.find("revision")->as_int());
+  create["key"] = base64_encode(prefix + from);
+  create["range_end"] = base64_encode(prefix + to);
+  if (to[0] == from[0] + 1) create.erase("range_end");  // etcd indexes these watches apart.
+  const std::string& events = scope.find("events")->as_text();
+  if (events != "all") create["filters"] = json::array({events == "puts" ? 1 : 0});  // FilterType.
+}
+
 // Takes what a watch's stream says, line by line.
 class WatchReader {
  public:
+  WatchReader(bool wants_progress, bool wants_versions)
+      : wants_progress_(wants_progress), wants_versions_(wants_versions) {}
+
   void take_line(const std::string& line) {
     const json message = json::parse(line, nullptr, false);
     const auto result = message.is_object() ? message.find("result") : message.end();
@@ -201,7 +214,9 @@ class WatchReader {
         return observed_value(bytes_of(it, "value").value_or("?"));
       };
       Value::List items{whole_number(*kv, "mod_revision"), bytes_of(*kv, "key").value_or("?"),
-                        gone ? Value() : value_of(*kv)};
+                        wants_versions_ ? Value(whole_number(*kv, "version"))
+                        : gone          ? Value()
+                                        : value_of(*kv)};
       if (const auto before = event.find("prev_kv"); before != event.end())
         items.push_back(value_of(*before));
       events_.emplace_back(std::move(items));
@@ -217,11 +232,12 @@ class WatchReader {
   // after it was canceled, it says nothing of it.
   void take_progress(const json& result) {
     const auto header = result.find("header");
-    if (begun_ && trouble_.empty() && !forgotten_ && header != result.end() &&
-        result.value("watch_id", json()) == "-1")
+    if (begun_ && trouble_.empty() && !forgotten_ && header != result.end() && wants_progress_ &&
+        !result.value("created", false))
       events_.emplace_back(Value::List{whole_number(*header, "revision")});
   }
 
+  bool wants_progress_, wants_versions_;
   std::string trouble_{};
   Value::List events_{};
   bool begun_ = false;
@@ -483,11 +499,14 @@ Completion EtcdClient::watch(const Op& op, Deadline deadline) {
   ++range_end.back();
   json create{{"key", base64_encode(prefix)}, {"range_end", base64_encode(range_end)}};
   if (op.value.is_int()) create["start_revision"] = std::to_string(op.value.as_int());
-  if (is_watch(op.f)) create["prev_kv"] = true;
+  const bool wants_versions = op.f == "watch-versions";
+  if (is_watch(op.f) && !wants_versions) create["prev_kv"] = true;
+  if (op.f == "watch-filtered") narrow_watch(create, prefix, op.value);
+  const bool wants_progress = op.f == "watch-progress" && !options_.avoided.early_progress;
+  if (wants_progress) create["progress_notify"] = true;
   std::string requests = json{{"create_request", create}}.dump();
-  if (op.f == "watch-progress" && !options_.avoided.early_progress)
-    requests += R"({"progress_request":{}})";
-  WatchReader reader;
+  if (wants_progress) requests += R"({"progress_request":{}})";
+  WatchReader reader(wants_progress, wants_versions);
   const HttpResult result =
       authorized(json_post("/v3/watch", requests), deadline, [&](const HttpRequest& request) {
         return http_.stream_lines(request,

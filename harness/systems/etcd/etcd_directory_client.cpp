@@ -6,6 +6,7 @@
 #include <span>
 
 #include "harness/key_kinds.h"
+#include "harness/systems/etcd/etcd_expiry.h"
 #include "harness/systems/etcd/etcd_protobuf.h"
 #include "harness/systems/etcd/etcd_query.h"
 #include "harness/systems/stored_value.h"
@@ -18,7 +19,7 @@ using namespace etcd_protobuf;
 // Field numbers, from etcd's rpc.proto and kv.proto.
 namespace rpc {
 constexpr std::uint32_t key = 1, range_end = 2, limit = 3, revision = 4, serializable = 7;
-constexpr std::uint32_t put_value = 2, put_lease = 3, put_keeps_lease = 6;
+constexpr std::uint32_t put_value = 2, put_lease = 3, put_keeps_value = 5, put_keeps_lease = 6;
 constexpr std::uint32_t kvs = 2, kv_value = 5, deleted = 2;
 constexpr std::uint32_t put_wants_previous = 4, put_previous = 2, delete_wants_previous = 3,
                         delete_previous = 3;
@@ -32,10 +33,11 @@ constexpr std::int32_t equal = 0, not_equal = 3, by_creation = 1, by_value = 3;
 constexpr std::int64_t lease_seconds = 100'000'000;  // It never expires.
 constexpr std::string_view no_such_lease = "etcdserver: requested lease not found";
 constexpr std::string_view no_such_key = "etcdserver: key not found";
-
-std::int64_t lease_id(const Op& op, const Value& lease) {
-  return static_cast<std::int64_t>(std::hash<std::string>()(op.key + to_json(lease)) >> 2) + 1;
-}
+constexpr std::string_view duplicate_key = "etcdserver: duplicate key given in txn request";
+constexpr std::string_view compacted_revision =
+    "etcdserver: mvcc: required revision has been compacted";
+constexpr std::string_view future_revision =
+    "etcdserver: mvcc: required revision is a future revision";
 
 // The start of a range, put or delete request.
 std::string key_request(const std::string& key) {
@@ -91,13 +93,42 @@ std::string step_message(const std::string& prefix, const Value::List& step) {
   return message;
 }
 
-// A put with a lease that was never granted. etcd must reject the whole transaction.
-std::string invalid_step(const Op& op) {
-  std::string request = put_request(etcd_key_of(op) + "z", Value(0));
-  protozero::pbf_writer(request).add_int64(rpc::put_lease, lease_id(op, Value("none")));
+std::string wrapped(std::uint32_t field, const std::string& inner) {
   std::string message;
-  protozero::pbf_writer(message).add_message(rpc::op_put, request);
+  protozero::pbf_writer(message).add_message(field, inner);
   return message;
+}
+
+struct InvalidStep {
+  std::string message{};
+  std::string_view error{};
+};
+
+// A step for which etcd must reject the whole transaction. The operation decides which one.
+InvalidStep invalid_step(const Op& op) {
+  const std::string key = etcd_key_of(op) + "z";
+  const auto nested = [](const std::string& first, const std::string& second) {
+    return wrapped(rpc::op_txn, wrapped(rpc::success, first) + wrapped(rpc::success, second));
+  };
+  const std::string put = wrapped(rpc::op_put, put_request(key, Value(0)));
+  std::string request = key_request(key);
+  protozero::pbf_writer out(request);
+  switch (std::hash<std::string>()(to_json(op.value)) % 7) {
+    case 0: return {nested(put, put), duplicate_key};
+    case 1: return {nested(put, wrapped(rpc::op_delete, request)), duplicate_key};
+    case 2:
+      out.add_bool(rpc::put_keeps_value, true);
+      return {wrapped(rpc::op_put, request), no_such_key};
+    case 3:
+      out.add_bool(rpc::put_keeps_lease, true);
+      return {wrapped(rpc::op_put, request), no_such_key};
+    case 4:  // Nested, as other members skip the reads of the outer level (etcd issue 18667).
+      out.add_int64(rpc::revision, std::int64_t{1} << 60);
+      return {nested(put, wrapped(rpc::op_range, request)), future_revision};
+    default:
+      out.add_int64(rpc::put_lease, lease_id(op, Value("none")));
+      return {wrapped(rpc::op_put, request), no_such_lease};
+  }
 }
 
 // Of three conditions, the last two go into a nested transaction, which means the same.
@@ -114,11 +145,11 @@ std::string txn_message(const Op& op, std::span<const Value> conditions, bool is
   } else {
     for (const Value& step : op.value.find("then")->as_list())
       out.add_message(rpc::success, step_message(prefix, step.as_list()));
-    if (is_invalid) out.add_message(rpc::success, invalid_step(op));
+    if (is_invalid) out.add_message(rpc::success, invalid_step(op).message);
   }
   for (const Value& step : op.value.find("else")->as_list())
     out.add_message(rpc::failure, step_message(prefix, step.as_list()));
-  if (is_invalid) out.add_message(rpc::failure, invalid_step(op));
+  if (is_invalid) out.add_message(rpc::failure, invalid_step(op).message);
   return message;
 }
 
@@ -164,18 +195,19 @@ bool logs_snapshot(const Cluster& cluster, const Node& node, std::uint64_t from)
 
 // The first event that is before the start of the watch or the event before it, or is a repeat.
 Value::List::iterator first_backward(Value::List& events, std::int64_t from) {
-  for (auto it = events.begin(); it != events.end(); ++it) {
+  for (auto it = events.begin(), same_revision = it; it != events.end(); ++it) {
     const std::int64_t revision = it->as_list()[0].as_int();
     if (it->as_list().size() == 1) {  // A progress notification.
       from = std::max(from, revision + 1);
       continue;
     }
+    if (revision > from) same_revision = it;
     const auto is_same = [&](const Value& event) {
       return event.as_list().size() > 1 &&
              std::equal(event.as_list().begin(), event.as_list().begin() + 2,
                         it->as_list().begin());
     };
-    if (revision < from || std::any_of(events.begin(), it, is_same)) return it;
+    if (revision < from || std::any_of(same_revision, it, is_same)) return it;
     from = revision;
   }
   return events.end();
@@ -193,6 +225,12 @@ const VerbTable<EtcdDirectoryClient>& EtcdDirectoryClient::table() {
                                                      {"delete-range", &Self::erase},
                                                      {"transact", &Self::transact},
                                                      {"transact-invalid", &Self::transact},
+                                                     {"transact-nested", &Self::transact_nested},
+                                                     {"hold-lease", &Self::expiry},
+                                                     {"renew-lease", &Self::expiry},
+                                                     {"list-leases", &Self::expiry},
+                                                     {"watch-filtered", &Self::watch_from},
+                                                     {"watch-versions", &Self::watch_from},
                                                      {"overwrite", &Self::overwrite},
                                                      {"grant-lease", &Self::grant_lease},
                                                      {"write-leased", &Self::write_leased},
@@ -210,7 +248,8 @@ const std::vector<std::string>& EtcdDirectoryClient::verbs() {
 
 bool EtcdDirectoryClient::only_reads(const Op& op) {
   if (op.f != "transact")
-    return op.f == "range" || op.f == "scan" || op.f == "range-at" || op.f == "query";
+    return op.f == "range" || op.f == "scan" || op.f == "range-at" || op.f == "query" ||
+           op.f == "list-leases";
   const auto gets = [&](const char* branch) {
     return std::ranges::all_of(op.value.find(branch)->as_list(), [](const Value& step) {
       return step.as_list().at(0) == Value("get");
@@ -226,6 +265,8 @@ Completion EtcdDirectoryClient::range(const Op& op, Deadline deadline) {
   if (op.f == "range-at") out.add_int64(rpc::revision, op.value.as_int());
   out.add_bool(rpc::serializable, options_.serializable);
   const GrpcResult result = call_("/etcdserverpb.KV/Range", request, deadline);
+  if (is_answer(result, compacted_revision))
+    return Completion::fail(std::string(history_forgotten));
   if (!result.ok()) return Completion::fail(result.error);
   return ok_at(etcd_entries(etcd_key_of(op), result.message),
                options_.serializable ? 0 : revision_in(result.message));
@@ -237,7 +278,7 @@ Completion EtcdDirectoryClient::query(const Op& op, Deadline deadline) {
       call_("/etcdserverpb.KV/Txn", etcd_query_request(prefix, op.value, options_.serializable),
             deadline);
   if (!result.ok()) return Completion::fail(result.error);
-  return ok_at(etcd_query_result(prefix, op.value, result.message),
+  return ok_at(etcd_query_result(prefix, result.message),
                options_.serializable ? 0 : revision_in(result.message));
 }
 
@@ -253,7 +294,7 @@ Completion EtcdDirectoryClient::transact(const Op& op, Deadline deadline) {
   const bool is_invalid = op.f == "transact-invalid";
   const std::string request = txn_message(op, op.value.find("if")->as_list(), is_invalid);
   const GrpcResult result = call_("/etcdserverpb.KV/Txn", request, deadline);
-  if (is_invalid && is_answer(result, no_such_lease)) return Completion::ok(false);
+  if (is_invalid && is_answer(result, invalid_step(op).error)) return Completion::ok(false);
   if (is_invalid && result.ok()) return Completion::ok(true);
   if (!result.ok()) return only_reads(op) ? Completion::fail(result.error) : failed_change(result);
   const std::string_view txn = innermost_txn(result.message);
@@ -269,6 +310,21 @@ Completion EtcdDirectoryClient::transact(const Op& op, Deadline deadline) {
                               {"gets", std::move(gets)},
                               {"previous", previous_values(txn)}}),
                revision_in(result.message));
+}
+
+Completion EtcdDirectoryClient::transact_nested(const Op& op, Deadline deadline) {
+  const std::string prefix = etcd_key_of(op);
+  const GrpcResult result =
+      call_("/etcdserverpb.KV/Txn", etcd_nested_request(prefix, op.value), deadline);
+  if (is_answer(result, no_such_key)) return Completion::fail(result.error);
+  if (is_answer(result, duplicate_key))
+    return Completion::ok(Value::object({{"rejected", result.error}}));
+  if (!result.ok()) return failed_change(result);
+  return ok_at(etcd_nested_result(prefix, result.message), revision_in(result.message));
+}
+
+Completion EtcdDirectoryClient::expiry(const Op& op, Deadline deadline) {
+  return invoke_on_expiring_leases(op, call_, deadline);
 }
 
 Completion EtcdDirectoryClient::grant_lease(const Op& op, Deadline deadline) {
@@ -329,7 +385,8 @@ Completion EtcdDirectoryClient::watch_from(const Op& op, Deadline deadline) {
       items[1] = items[1].as_text().substr(prefix.size());
     events.emplace_back(std::move(items));
   }
-  const auto backward = first_backward(events, op.value.as_int());
+  const Value& from = op.value.is_int() ? op.value : *op.value.find("revision");
+  const auto backward = first_backward(events, from.as_int());
   if (backward != events.end() && log_begin && logs_snapshot(cluster_, node_, *log_begin))
     events.erase(backward, events.end());
   // A node that is cut off accepts watches, too: that is no sign of progress.

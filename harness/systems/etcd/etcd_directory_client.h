@@ -35,6 +35,8 @@ class EtcdDirectoryClient {
   Completion query(const Op& op, Deadline deadline);
   Completion erase(const Op& op, Deadline deadline);
   Completion transact(const Op& op, Deadline deadline);
+  Completion transact_nested(const Op& op, Deadline deadline);
+  Completion expiry(const Op& op, Deadline deadline);
   Completion grant_lease(const Op& op, Deadline deadline);
   Completion write_leased(const Op& op, Deadline deadline);
   Completion overwrite(const Op& op, Deadline deadline);

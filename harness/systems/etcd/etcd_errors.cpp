@@ -2,6 +2,7 @@
 
 #include <array>
 
+#include "harness/alarm_match.h"
 #include "harness/systems/go_alarms.h"
 
 namespace clew {
@@ -103,6 +104,9 @@ std::vector<Alarm> etcd_alarms() {
               data("walpb: crc mismatch"),
               data("snap: crc mismatch"),
               {.text = R"("level":"panic")", .anomaly = "panicked"}});
+  // etcdmain/etcd.go: a new member that cannot reach the others exits, and is started again.
+  all.push_back({.text = R"("msg":"discovery failed")", .anomaly = harmless_line});
+  all.push_back({.text = R"("level":"fatal")", .anomaly = "panicked"});
   return all;
 }
 

@@ -38,6 +38,10 @@ std::int64_t revision_in(std::string_view answer) {
   return number_in(header, header_revision);
 }
 
+std::int64_t lease_id(const Op& op, const Value& lease) {
+  return static_cast<std::int64_t>(std::hash<std::string>()(op.key + to_json(lease)) >> 2) + 1;
+}
+
 Completion ok_at(Value value, std::int64_t revision) {
   Completion done = Completion::ok(std::move(value));
   done.revision = revision;

@@ -4,15 +4,20 @@
 
 namespace clew {
 
-std::string find_catch_up_flag(const Servers& servers) {
-  constexpr Nanos timeout = std::chrono::seconds(2);
+EtcdFlags find_etcd_flags(const Servers& servers) {
   if (servers.text().find('=') != std::string::npos || servers.steps().size() > 1) return {};
   const std::string program = servers.program({.id = 1, .name = "n1"}).string();
-  for (const char* flag : {"--snapshot-catchup-entries", "--experimental-snapshot-catchup-entries"})
-    if (run_command({program, std::string(flag) + "=1", "--version"}, Clock::now() + timeout)
-            .exit_code == 0)
-      return flag;
-  return {};
+  const auto find = [&](const std::string& name) {
+    constexpr Nanos timeout = std::chrono::seconds(2);
+    for (const std::string& flag : {"--" + name, "--experimental-" + name})
+      if (run_command({program, flag + "=0", "--version"}, Clock::now() + timeout).exit_code == 0)
+        return flag;
+    return std::string();
+  };
+  // 3.4 panics if a snapshot arrives during a compaction, so it keeps its short compactions.
+  if (!servers.text().empty() && older(servers.text(), "3.5.0")) return {};
+  return {find("snapshot-catchup-entries"), find("compaction-batch-limit"),
+          find("watch-progress-notify-interval")};
 }
 
 // What all of 3.4 to 3.7 have. By itself etcd takes no snapshot in a minute. A larger batch loses
@@ -20,7 +25,7 @@ std::string find_catch_up_flag(const Servers& servers) {
 // Without a pre-vote, the default of 3.4 alone, they spend a quarter of the run on elections.
 std::vector<ServerSetting> etcd_settings(std::chrono::milliseconds heartbeat,
                                          std::chrono::milliseconds election_timeout,
-                                         const std::string& catch_up_flag) {
+                                         const EtcdFlags& flags) {
   ServerSetting election{"--election-timeout", {""}, "election", {"100", "120"}, "ms"};
   if (heartbeat.count() <= 50) election.values = {"250", "300"};  // At least five heartbeats.
   constexpr bool per_node = true;
@@ -43,8 +48,13 @@ std::vector<ServerSetting> etcd_settings(std::chrono::milliseconds heartbeat,
       // The check refuses every membership change for five seconds after a restart.
       {"--strict-reconfig-check", {""}, "", {"false"}}};
   // Otherwise a follower needs a snapshot only once it is 5,000 entries behind.
-  if (!catch_up_flag.empty())
-    all.push_back({catch_up_flag, {""}, "", {"300", "400"}, "", per_node});
+  if (!flags.catch_up.empty())
+    all.push_back({flags.catch_up, {""}, "", {"300", "400"}, "", per_node});
+  // etcd sleeps between batches, so that crashes and snapshots find a compaction half done.
+  if (!flags.compaction_batch.empty())
+    all.push_back({flags.compaction_batch, {""}, "", {"", "100", "100"}, "", per_node});
+  if (!flags.progress_interval.empty())
+    all.push_back({flags.progress_interval, {""}, "", {"100ms"}});
   return all;
 }
 

@@ -9,13 +9,15 @@
 
 namespace clew {
 
-// The flag for how far a follower may be behind before it needs a snapshot. Its name differs by
-// release. Empty for 3.4, which has none, and for mixed versions.
-std::string find_catch_up_flag(const Servers& servers);
+// Flags whose names differ by release. Empty if the release has none, and for mixed versions.
+struct EtcdFlags {
+  std::string catch_up{}, compaction_batch{}, progress_interval{};
+};
+EtcdFlags find_etcd_flags(const Servers& servers);
 
 // The settings that a run randomizes, given the timers that were asked for.
 std::vector<ServerSetting> etcd_settings(std::chrono::milliseconds heartbeat,
                                          std::chrono::milliseconds election_timeout,
-                                         const std::string& catch_up_flag);
+                                         const EtcdFlags& flags);
 
 }  // namespace clew

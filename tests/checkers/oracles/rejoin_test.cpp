@@ -41,6 +41,41 @@ TEST_F(Rejoin, ANodeThatServesNothingLongAfterTheLastHealIsAViolation) {
   EXPECT_FALSE(is_violated(5, 50, 60)) << "it came back";
 }
 
+TEST_F(Rejoin, ANodeMustServeBothReadsAndWrites) {
+  run_.verbs = {
+      {.name = "read", .shows = true}, {.name = "write", .changes = true}, {.name = "cas"}};
+  const auto reason = [&](const std::string& failing, int from) {
+    std::vector<Op> ops;
+    for (int second = 0; second < 45; ++second)
+      for (const std::string& node : run_.nodes)
+        for (const char* f : {"read", "write"}) {
+          Op op{.index = std::ssize(ops),
+                .time = seconds(second),
+                .process = std::ssize(ops),
+                .f = f};
+          op.node = node;
+          ops.push_back(op);
+          op.kind = node == "n2" && f == failing && second >= from ? Kind::info : Kind::ok;
+          ++op.index;
+          ops.push_back(op);
+        }
+    return oracle_named("rejoin")->check(History(std::move(ops)), run_).value_or(Verdict()).reason;
+  };
+  EXPECT_TRUE(reason("write", 5).starts_with("n2 did not rejoin: it served its last write"));
+  EXPECT_TRUE(reason("read", 5).starts_with("n2 did not rejoin: it served its last read"));
+  EXPECT_EQ(reason("write", 0), "") << "in this system not every node takes writes";
+}
+
+TEST_F(Rejoin, AMembershipChangeThatSentNothingIsNoExcuse) {
+  FaultRecord& change =
+      run_.faults.emplace_back(FaultRecord{.fault = "membership", .kind = "remove"});
+  change.due = seconds(8);
+  change.error = "could not be applied: no leader was known";
+  EXPECT_TRUE(is_violated(5, 99, 45));
+  change.hit = Value::object({{"nodes", Value::List{"n3"}}});
+  EXPECT_FALSE(is_violated(5, 99, 45));
+}
+
 TEST_F(Rejoin, ANodeThatDidNotServeBeforeTheFaultsNeedNot) { EXPECT_FALSE(is_violated(0, 99, 45)); }
 
 TEST_F(Rejoin, CorruptedDataOrAnOverloadedMachineExcuseIt) {

@@ -2,6 +2,9 @@
 
 #include <gtest/gtest.h>
 
+#include "harness/alarm_match.h"
+#include "harness/systems/etcd/etcd_errors.h"
+
 namespace clew {
 namespace {
 
@@ -23,6 +26,15 @@ TEST(EtcdLog, AnErrorGoesBeforeAnyWarningAndAWarningBeforeNothing) {
   EXPECT_EQ(first_complaint(info + warning + info), "failed to verify flags: too short");
   EXPECT_EQ(first_complaint(info), "");
   EXPECT_EQ(first_complaint(""), "");
+}
+
+TEST(EtcdAlarms, AFatalErrorIsOneUnlessANewMemberFoundNoPeers) {
+  const std::vector<Alarm> all = etcd_alarms();
+  EXPECT_NE(alarm_in(R"({"level":"fatal","msg":"failed to tombstone an existing key"})", all),
+            nullptr);
+  EXPECT_EQ(alarm_in(R"({"level":"fatal","msg":"discovery failed","error":"no peers"})", all),
+            nullptr);
+  EXPECT_NE(alarm_in(R"({"msg":"discovery failed","error":"walpb: crc mismatch"})", all), nullptr);
 }
 
 }  // namespace

@@ -1,0 +1,55 @@
+// The membership is replicated state too, and no hash of the keys covers it.
+
+#include "checkers/oracles/excuses.h"
+#include "checkers/oracles/overload.h"
+#include "checkers/oracles/scanning_oracle.h"
+#include "harness/store/member_lists_file.h"
+#include "harness/util/text.h"
+
+namespace clew {
+namespace {
+
+std::string listed_by_whom(const MemberLists& lists) {
+  std::map<std::string, std::vector<std::string>> nodes;
+  for (const auto& [node, members] : lists) nodes[members].push_back(node);
+  std::vector<std::string> parts;
+  parts.reserve(nodes.size());
+  for (const auto& [members, names] : nodes)
+    parts.push_back(names_listed(names) + (names.size() == 1 ? " lists " : " list ") + members);
+  return join(parts, "; ");
+}
+
+struct MemberListsOracle final : EvidenceOracle {
+  static constexpr std::string_view name = "member-lists";
+  static constexpr std::string_view summary =
+      "after membership changes, all nodes list the same members";
+  static constexpr int rank = 7;
+
+  std::optional<Verdict> check(const History& /*history*/, const RunEvidence& run) const override {
+    const auto seen = run.folder.empty() ? std::nullopt : read_member_lists(run.folder);
+    if (!seen || seen->lists.size() < 2) return std::nullopt;
+    if (are_equal_lists(seen->lists))
+      return Verdict{.reason = std::to_string(seen->lists.size()) + " nodes list the same members"};
+    const std::string reason = "The nodes disagreed on the members for " +
+                               format_duration(seen->to - seen->from) +
+                               " after the last heal: " + listed_by_whom(seen->lists);
+    if (was_overloaded(seen->from, seen->to, run.cpu_waits))
+      return Verdict{.outcome = Outcome::unknown,
+                     .cause = {"member-lists-differ,-but-overloaded",
+                               "member lists differ, but the machine was overloaded"},
+                     .reason = reason};
+    return Verdict{.outcome = Outcome::invalid,
+                   .reason = reason,
+                   .anomaly = "member-lists-differ",
+                   .onset = Onset{.first_symptom = seen->from}};
+  }
+  std::string_view headline(const Verdict& /*invalid*/) const override {
+    return "MEMBER LISTS DIFFER";
+  }
+  bool fails_if_writes_are_lost() const override { return true; }
+};
+
+const Register<Oracle, MemberListsOracle> member_lists_oracle_registered;
+
+}  // namespace
+}  // namespace clew
