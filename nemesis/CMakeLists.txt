@@ -1,7 +1,6 @@
 clew_library(clew_nemesis
   SOURCES
     election.cpp
-    leaderless.cpp
     members.cpp
     networks.cpp
     parameters.cpp

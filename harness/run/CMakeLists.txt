@@ -10,6 +10,8 @@ clew_library(clew_run HOT JOINED
     load_relief.cpp
     log_trimmer.cpp
     manual_recovery.cpp
+    member_agreement.cpp
+    node_service.cpp
     operations.cpp
     read_retries.cpp
     recorder.cpp

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "checkers/oracles/progress.h"
+#include "checkers/oracles/replica_reads.h"
 #include "harness/error.h"
 #include "harness/nemesis.h"
 #include "harness/routine_values.h"
@@ -18,6 +19,7 @@
 #include "harness/run/live_judge.h"
 #include "harness/run/load_relief.h"
 #include "harness/run/manual_recovery.h"
+#include "harness/run/member_agreement.h"
 #include "harness/run/read_retries.h"
 #include "harness/run/recorder.h"
 #include "harness/run/recovery.h"
@@ -45,6 +47,7 @@ namespace {
 
 constexpr auto start_patience = std::chrono::seconds(60);  // Five Javas on a busy machine.
 constexpr auto setup_patience = std::chrono::seconds(20);
+constexpr auto member_list_limit = std::chrono::seconds(20);
 // Plus a quarter of the load's time: a longer run has more keys.
 constexpr auto final_reads_limit = std::chrono::seconds(60);
 // Whether a cluster is dead is asked often enough, and not so often that clients drown in errors.
@@ -149,6 +152,7 @@ class Run {
         });
     Recorder recorder(folder_ / "history.jsonl", zero, [&](const Op& op) {
       judge.see(op);
+      if (is_steered()) service_.see(op);
       const bool is_write = op.process >= 0 && changes(verbs_, op.f);
       if (is_write) {
         situations.see_write(op);
@@ -182,6 +186,7 @@ class Run {
           record_fault(recorder, fault);
           situations.see(fault);
           relief_.see(fault);
+          service_.see(fault);
           if (is_calibration(fault)) calibrator_.await_write_after(fault.applied);
           if (Replicas* replicas = examiner) replicas->see(fault);
           observer_.fault(fault);
@@ -232,7 +237,7 @@ class Run {
                        .situations = situations,
                        .calibrator = calibrator_,
                        .relief = relief_,
-                       .clients = asker,
+                       .service = service_,
                        .now = [&] { return recorder.now(); },
                        .folder = folder_,
                        .large_values = large_values_,
@@ -266,7 +271,8 @@ class Run {
     conductor.start();
     if (is_steered()) steering.start();
     run_load(runner);
-    await_stalled_network(conductor, runner, recorder);
+    await_stall([&] { return conductor.is_in_overtime() || steering.awaits_node(); }, runner,
+                recorder);
     {
       const std::lock_guard lock(freezing_);
       load_over_ = true;
@@ -285,6 +291,7 @@ class Run {
     const bool recovered = alive && recovers(conductor);
     for (std::string& help : person.stop()) out_.warnings.push_back(std::move(help));
     final_reads(runner, recorder, alive);
+    if (recovered) compare_member_lists(conductor, recorder);
     if (recovered) compare_members(conductor, replicas, recorder);
     if (stop_.stop_requested()) ending_ = RunEnding::interrupted;
   }
@@ -381,14 +388,14 @@ class Run {
     runner.run(*load, end_load_.get_token());
   }
 
-  // A network in which a write must succeed gets its full time: healing it would hide a stall.
-  void await_stalled_network(const Conductor& conductor, Runner& runner, const Recorder& recorder) {
-    if (!conductor.is_in_overtime() || end_load_.stop_requested()) return;
+  // A network or a node that must serve gets its full time: the end of the load would hide a stall.
+  void await_stall(const std::function<bool()>& is_stalled, Runner& runner,
+                   const Recorder& recorder) {
+    if (!is_stalled() || end_load_.stop_requested()) return;
     const std::stop_callback interrupted(stop_, [this] { end_load_.request_stop(); });
-    const Gen more =
-        time_limit(recorder.now() + ProgressWait::in_bare_majority,
-                   until([&](const Op& /*any*/) { return !conductor.is_in_overtime(); },
-                         stagger(changes_a_second, borrow(*load_))));
+    const Gen more = time_limit(recorder.now() + ProgressWait::in_bare_majority,
+                                until([&](const Op& /*any*/) { return !is_stalled(); },
+                                      stagger(changes_a_second, borrow(*load_))));
     runner.run(*more, end_load_.get_token());
   }
 
@@ -446,6 +453,17 @@ class Run {
     runner.run(*reads, stop_);
   }
 
+  void compare_member_lists(const Conductor& conductor, const Recorder& recorder) try {
+    if (!must_agree_on_members(conductor.records(), cluster_.nodes().size())) return;
+    FinalMemberLists seen{.from = recorder.now()};
+    seen.lists = await_equal_member_lists(cluster_, system_, std::chrono::seconds(2),
+                                          Clock::now() + member_list_limit, stop_);
+    seen.to = recorder.now();
+    if (!stop_.stop_requested()) write_member_lists(folder_, seen);
+  } catch (const EnvironmentError& e) {
+    out_.warnings.push_back(std::string("the member lists were not compared: ") + e.what());
+  }
+
   void compare_members(const Conductor& conductor, Replicas& replicas, const Recorder& recorder) {
     if (stop_.stop_requested() || !replicas.examines()) return;
     phases_->begin(RunPhase::comparison, recorder.now());
@@ -470,6 +488,8 @@ class Run {
   bool load_over_ = false, frozen_ = false;
   std::atomic<bool> machine_lost_{false};
   WriteProgress writes_;
+  // Only registers are sure to be read and written through every node all the time.
+  NodeService service_{has_registers(verbs_) ? verbs_ : std::vector<Verb>{}};
   Gen load_{};  // Goes on where the run needs more of it.
   std::optional<PhaseJournal> phases_{};
   RunEnding ending_ = RunEnding::complete;

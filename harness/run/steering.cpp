@@ -5,9 +5,10 @@
 
 #include "checkers/oracles/excuses.h"
 #include "harness/log_retention.h"
+#include "harness/run/member_agreement.h"
 #include "harness/store/atomic_file.h"
+#include "harness/util/nearest.h"
 #include "harness/util/text.h"
-#include "nemesis/leaderless.h"
 #include "nemesis/progress_wait.h"
 #include "nemesis/schedule/fsync_watch.h"
 #include "nemesis/schedule/plan.h"
@@ -24,6 +25,8 @@ constexpr Nanos longest_restart = std::chrono::seconds(10);
 // Election timeouts are random, so a quick system is measured twice.
 constexpr Nanos quick_failover = std::chrono::milliseconds(1500);
 constexpr Nanos status_timeout = std::chrono::milliseconds(250);
+// A node that is still starting does not respond, and must not hold up the run.
+constexpr Nanos survey_timeout = std::chrono::milliseconds(80);
 constexpr Nanos status_interval = std::chrono::milliseconds(10);
 constexpr Nanos quiet_at_end = std::chrono::seconds(1);
 // A slower system may need more time to catch up than a bare majority is given.
@@ -86,6 +89,7 @@ void Steering::steer(const std::stop_token& stop) {
       .seed = spec.seed,
       .nodes = setting_.cluster.nodes().size(),
       .time_scale = calibration.time_scale,
+      .restart = calibration.restart,
       .tears_writes = setting_.system.promise(true).level != Guaranteed::lost_writes,
       .restart_shortens_log = dropping != nullptr && situations.is_observable("snapshot-taken"),
       .times_reached = [&](const std::string& name) { return situations.count(name); },
@@ -93,8 +97,9 @@ void Steering::steer(const std::stop_token& stop) {
   std::vector<FaultRecord> last_round;
   Nanos round_end{};
   while (setting_.conductor.await_calm(spec.nemesis_interval * pause_in_percent / 100, stop)) {
-    if (!await_leaderless(round_end, stop)) return;
+    if (!await_service(round_end, stop)) return;
     check_recovery(last_round, stop);
+    await_member_lists(last_round, stop);
     setting_.after_round();
     std::vector<FaultRecord> round =
         planner_->next(whole_milliseconds(setting_.now()), spec.time_limit - quiet_at_end);
@@ -105,23 +110,46 @@ void Steering::steer(const std::stop_token& stop) {
   }
 }
 
-// The next election would cure a node that ignores its leader, and so would a bare majority that
-// needs it. Left alone, it fails the rejoin check at the end. False if it stayed so until then.
-bool Steering::await_leaderless(Nanos since, const std::stop_token& stop) {
-  if (!checks_recovery_ || setting_.clients.all_answered_since(since)) return true;
+// The next restart or election would cure a node that is deadlocked or ignores its leader. Left
+// alone, it fails the rejoin check at the end. False if it stayed so until then.
+bool Steering::await_service(Nanos since, const std::stop_token& stop) {
+  if (!checks_recovery_) return true;
   Cluster& cluster = setting_.cluster;
   auto& primary = dynamic_cast<HasPrimary&>(setting_.system);
-  const std::optional<Node> node = find_leaderless(cluster, primary);
-  if (!node || !excuse_for_silence(setting_.conductor.records(), cluster.nodes().size()).empty())
-    return true;
+  for (const std::string& name : setting_.service.silent_since(since)) {
+    const Node& node = cluster.node(name);
+    // A healthy etcd takes five seconds for some of its starts.
+    if (setting_.service.is_starting(name) &&
+        !primary.leadership(cluster, node, Clock::now() + survey_timeout))
+      continue;
+    if (!excuse_for_silence(setting_.conductor.records(), cluster.nodes().size()).empty()) break;
+    const Nanos begin = setting_.now();
+    awaits_node_ = true;
+    while (contains(setting_.service.silent_since(since), name) &&
+           cluster.status(node).life != Life::gone && sleep_for(status_interval, stop)) {}
+    awaits_node_ = false;
+    if (const Nanos waited = setting_.now() - begin; waited >= notable_wait)
+      problems_.push_back(name + " served no reads or no writes for " + format_duration(waited) +
+                          " from " + format_duration(begin) +
+                          " on; no faults were injected meanwhile");
+  }
+  return !stop.stop_requested();
+}
+
+// The next change or restart would cure a wrong list. Left alone, it fails the check at the end.
+void Steering::await_member_lists(const std::vector<FaultRecord>& round,
+                                  const std::stop_token& stop) {
+  const std::size_t nodes = setting_.cluster.nodes().size();
+  if (!must_agree_on_members(round, nodes) ||
+      !must_agree_on_members(setting_.conductor.records(), nodes))
+    return;
   const Nanos begin = setting_.now();
-  const bool follows = await_leader_at(cluster, primary, *node,
-                                       Clock::now() + (setting_.spec.time_limit - begin), stop);
+  await_equal_member_lists(setting_.cluster, setting_.system, survey_timeout,
+                           Clock::now() + (setting_.spec.time_limit - begin), stop);
   if (const Nanos waited = setting_.now() - begin; waited >= notable_wait)
-    problems_.push_back(node->name + " knew no leader for " + format_duration(waited) + " from " +
-                        format_duration(begin) +
-                        " on, though a majority did; no faults were injected meanwhile");
-  return follows;
+    problems_.push_back("the nodes listed different members for " + format_duration(waited) +
+                        " from " + format_duration(begin) +
+                        " on; no faults were injected meanwhile");
 }
 
 void Steering::check_recovery(const std::vector<FaultRecord>& round, const std::stop_token& stop) {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <atomic>
 #include <filesystem>
 #include <functional>
 #include <optional>
@@ -10,6 +11,7 @@
 
 #include "harness/run/calibrator.h"
 #include "harness/run/load_relief.h"
+#include "harness/run/node_service.h"
 #include "harness/run/spec.h"
 #include "nemesis/schedule/conductor.h"
 #include "nemesis/schedule/round_planner.h"
@@ -32,7 +34,7 @@ class Steering {
     Situations& situations;
     Calibrator& calibrator;
     LoadRelief& relief;
-    const Asker& clients;
+    const NodeService& service;
     std::function<Nanos()> now{};
     std::filesystem::path folder{};
     bool large_values = false;            // The workload has them.
@@ -44,12 +46,15 @@ class Steering {
   void start();
   // Ends the current round, which heals it. What went wrong, a line each.
   std::vector<std::string> stop();
+  // Whether it waits for a node that does not serve.
+  bool awaits_node() const { return awaits_node_; }
   // After stop().
   std::vector<Untested> untested() const;
 
  private:
   void steer(const std::stop_token& stop);
-  bool await_leaderless(Nanos since, const std::stop_token& stop);
+  bool await_service(Nanos since, const std::stop_token& stop);
+  void await_member_lists(const std::vector<FaultRecord>& round, const std::stop_token& stop);
   void check_recovery(const std::vector<FaultRecord>& round, const std::stop_token& stop);
   Calibration measure(const std::stop_token& stop);
   Nanos await_restart(const FaultRecord& kill, const std::stop_token& stop) const;
@@ -61,6 +66,7 @@ class Steering {
   Nanos next_save_{};
   bool checks_recovery_ = false;
   bool has_stalled_ = false;  // One finding is enough: each takes half a minute.
+  std::atomic<bool> awaits_node_{false};
   int recovery_checks_ = 0;
   std::vector<std::string> problems_{};
   std::jthread thread_;  // Last: it ends before the rest goes.

@@ -2,9 +2,12 @@
 
 #include <algorithm>
 #include <array>
+#include <thread>
 
+#include "harness/error.h"
 #include "harness/nemesis.h"
 #include "nemesis/election.h"
+#include "nemesis/parameters.h"
 #include "nemesis/targets.h"
 
 namespace clew {
@@ -14,13 +17,17 @@ class Elect final : public Fault {
  public:
   static constexpr std::string_view name = "elect";
   static constexpr std::string_view summary = "makes a chosen node the leader";
-  static constexpr std::array<OptionSpec, 0> options{};
+  static constexpr std::array<OptionSpec, 1> options{{
+      {"responds-within", OptionSpec::Kind::duration, "",
+       "gives up if the node has not responded after this long"},
+  }};
 
   // It may cut any link, and the cut changes. Declaring no cut keeps the liveness checks from
   // assuming a connected majority.
   static FaultEffects effects(const FaultRecord& /*record*/) { return {}; }
 
-  explicit Elect(const Options& /*given*/) {}
+  explicit Elect(const Options& given)
+      : responds_within_(duration_or_zero(given, "responds-within")) {}
 
   std::vector<std::string> targets() const override { return node_targets(); }
   bool in_all() const override { return false; }
@@ -36,6 +43,8 @@ class Elect final : public Fault {
     deadline = std::max(deadline, Clock::now() + status_timeout);  // It may have begun late.
     election_ = {.node = arena.cluster.node(pick_one_node(arena, order.target, rng, deadline).name),
                  .owner = order.id};
+    if (responds_within_ > Nanos{0})
+      await_response(arena, std::min(deadline, Clock::now() + responds_within_));
     // Applied even if the node does not lead yet: the cluster was disturbed, and it may still win.
     obstacle_ = election_.hold(arena, deadline);
     return hit_nodes({election_.node});
@@ -58,6 +67,15 @@ class Elect final : public Fault {
  private:
   static constexpr Nanos status_timeout = std::chrono::milliseconds(300);
 
+  void await_response(const Arena& arena, Deadline deadline) const {
+    auto& primary = dynamic_cast<HasPrimary&>(arena.system);
+    while (!primary.leadership(arena.cluster, election_.node, deadline)) {
+      if (left(deadline) == Nanos{0}) throw HarnessError(election_.node.name + " does not respond");
+      std::this_thread::sleep_for(std::chrono::milliseconds(10));
+    }
+  }
+
+  Nanos responds_within_;
   Election election_;
   std::string obstacle_;
 };

@@ -4,6 +4,7 @@
 //   replace   a member is removed and a new one without data takes its place at once
 //   learner   the same, as a learner; healing promotes it
 //   transfer  the leader hands over to another member; `every` so often, until that one leads
+//   repeat    a voter is added and promoted again, as by an operator who missed the response
 //   shrink    a node is asked to remove all others, at once. One without its peers can agree to one
 //             such change at most, and finish none. Only in schedules, and when asked for.
 
@@ -56,7 +57,7 @@ class Membership final : public Fault {
   // A removed member has nothing to go on with, and etcd's may panic. A shrink requests the removal
   // of all but one, and usually gets none.
   static FaultEffects effects(const FaultRecord& record) {
-    if (record.kind == "transfer") return {.restarts_servers = true};
+    if (record.kind == "transfer" || record.kind == "repeat") return {.restarts_servers = true};
     const bool removed = record.kind != "shrink" || !record.verified_healed ||
                          migrated_heal_code(record) == members_removed;
     return {.restarts_servers = true, .may_crash_server = removed, .changes_membership = true};
@@ -66,18 +67,17 @@ class Membership final : public Fault {
       : every_(duration_of_at_least(given, "every", shortest_every)) {}
 
   std::vector<std::string> kinds() const override {
-    return {"remove", "replace", "learner", "transfer", "shrink"};
+    return {"remove", "replace", "learner", "transfer", "shrink", "repeat"};
   }
   std::vector<std::string> drawn_kinds() const override {
     return {"remove", "replace", "learner", "transfer"};
   }
   std::vector<std::string> targets() const override { return {"one", "leader", "follower"}; }
   std::string why_not(const System& system, const std::string& kind) const override {
-    static const std::map<std::string, MemberChange> changes{{"remove", MemberChange::remove},
-                                                             {"replace", MemberChange::replace},
-                                                             {"learner", MemberChange::learner},
-                                                             {"transfer", MemberChange::transfer},
-                                                             {"shrink", MemberChange::remove}};
+    static const std::map<std::string, MemberChange> changes{
+        {"remove", MemberChange::remove},   {"replace", MemberChange::replace},
+        {"learner", MemberChange::learner}, {"transfer", MemberChange::transfer},
+        {"shrink", MemberChange::remove},   {"repeat", MemberChange::replace}};
     return why_no_change(system, changes.at(kind));
   }
   // The change is the fault; and a system refuses it until it is sure of its members.
@@ -87,6 +87,7 @@ class Membership final : public Fault {
     kind_ = order.kind;
     if (kind_ == "transfer") return transfer(arena, order, rng, deadline);
     if (kind_ == "shrink") return shrink(arena, order, rng, deadline);
+    if (kind_ == "repeat") return repeat(arena, order, rng, deadline);
     deadline = at_least(change_timeout, deadline);
     node_ = pick_one_node(arena, order.target, rng, deadline);
     newcomer_ = Newcomer(arena, node_, order.id, deadline);
@@ -104,6 +105,10 @@ class Membership final : public Fault {
   }
 
   Evidence verify(Arena& arena) override {
+    if (kind_ == "repeat")
+      return {
+          .holds = true,
+          .text = node_.name + " was added again: " + (refusal_.empty() ? "accepted" : refusal_)};
     if (kind_ == "shrink")
       return {.holds = true,
               .text = node_.name + " was asked to remove " + std::to_string(leaving_.size()) +
@@ -150,7 +155,7 @@ class Membership final : public Fault {
   }
 
   Evidence verify_healed(Arena& arena) override {
-    if (kind_ == "transfer") return {.holds = true, .text = "nothing to heal"};
+    if (kind_ == "transfer" || kind_ == "repeat") return {.holds = true, .text = "nothing to heal"};
     if (kind_ == "shrink") {
       const std::vector<Member> members = members_of(arena, Clock::now() + look_patience);
       const bool all_stayed = std::all_of(leaving_.begin(), leaving_.end(), [&](const auto& each) {
@@ -211,6 +216,20 @@ class Membership final : public Fault {
     return hit_nodes({node_});
   }
 
+  Value repeat(Arena& arena, const Order& order, Rng& rng, Deadline deadline) {
+    deadline = at_least(look_patience, deadline);
+    node_ = pick_one_node(arena, order.target, rng, deadline);
+    const std::vector<Member> members = members_of(arena, deadline);
+    const Member* member = member_on(members, node_.name);
+    if (member == nullptr || member->learner) throw HarnessError(node_.name + " is not a voter");
+    HasMembership& membership = membership_of(arena);
+    const Node leader = find_leader(arena, deadline);
+    refusal_ = membership.add_member(arena.cluster, leader, node_, false, deadline);
+    if (membership.can(MemberChange::learner))
+      membership.promote_member(arena.cluster, leader, *member, deadline);
+    return hit_nodes({node_});
+  }
+
   static bool still_leads(Arena& arena, const Node& leader) {
     auto* primary = dynamic_cast<HasPrimary*>(&arena.system);
     const auto claim = primary == nullptr ? std::nullopt
@@ -260,6 +279,7 @@ class Membership final : public Fault {
 
   Nanos every_;
   std::string kind_;
+  std::string refusal_;  // Of a repeat.
   Node node_;
   int old_leader_ = 0;
   Newcomer newcomer_;

@@ -21,6 +21,7 @@ constexpr Nanos usual_round = std::chrono::milliseconds(1200);
 constexpr Nanos shortest_scaled = std::chrono::milliseconds(200);
 // For a situation that cannot be observed: it follows a heal after about this long.
 constexpr Nanos blind_delay = std::chrono::milliseconds(100);
+constexpr Nanos quickest_slow_start = std::chrono::milliseconds(900);
 
 Nanos multiplied(Nanos time, double factor) {
   return std::chrono::round<std::chrono::milliseconds>(time * factor);
@@ -112,7 +113,14 @@ std::vector<FaultRecord> RoundPlanner::scenario(const Candidate& candidate, Nano
     if (fault.on.event == "reached" && !setting_.is_observable(fault.on.match) &&
         (fault.on.match != "snapshot-taken" || candidate.plays > 1))  // The disk may show that.
       fault.on = {.event = "healed", .match = fault.on.after, .delay = blind_delay};
-  if (candidate.traits.aims.empty()) maybe_slow_down(faults, round, start, rng_);
+  // The rest of the round is not worth the seconds that a slow start takes.
+  if (FaultRecord& last = faults.back(); last.fault == "elect" && setting_.restart > Nanos{0}) {
+    const Nanos limit = std::max(quickest_slow_start, 4 * setting_.restart);
+    last.parameters = {
+        {"responds-within", std::to_string(limit / std::chrono::milliseconds(1)) + "ms"}};
+  }
+  if (candidate.traits.aims.empty() && !candidate.traits.steered)
+    maybe_slow_down(faults, round, start, rng_);
   return faults;
 }
 
@@ -121,7 +129,7 @@ void RoundPlanner::vary(std::vector<FaultRecord>& faults, const Candidate& candi
   const bool again = candidate.completed > 0;
   for (FaultRecord& fault : faults) {
     if (!candidate.traits.aims.empty()) {  // Short delays most often: most steps take little time.
-      if (fault.on.delay < shortest_scaled)
+      if (fault.on.delay < shortest_scaled && !effects_of(fault).clients_only)
         fault.on.delay = multiplied(fault.on.delay, 2 * std::pow(rng_.unit(), 2));
     } else if (again) {
       fault.on.delay = multiplied(fault.on.delay, 0.5 + rng_.unit());

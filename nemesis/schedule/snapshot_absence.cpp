@@ -5,14 +5,22 @@
 #include "harness/fault_effects.h"
 
 namespace clew {
+namespace {
+
+// A membership change may prepare the absence.
+FaultRecord& absence_in(std::vector<FaultRecord>& faults) {
+  return faults.at(effects_of(faults.front()).changes_membership ? 1 : 0);
+}
+
+}  // namespace
 
 // The absence ends at its own time, or when a later step is over.
 void lengthen_absence(std::vector<FaultRecord>& faults, int factor) {
-  FaultRecord& away = faults.front();
+  FaultRecord& away = absence_in(faults);
   const auto ending = std::ranges::find(faults, away.until.match, &FaultRecord::id);
   const Nanos longer =
       (ending == faults.end() ? away.planned_heal - away.planned : ending->lasts) * (factor - 1);
-  away.planned_heal += longer;
+  (away.planned_heal == never ? away.lasts : away.planned_heal) += longer;
   if (ending != faults.end()) ending->lasts += longer;
   for (FaultRecord& fault : faults) {
     if (fault.latest != never) fault.latest += longer;
@@ -52,8 +60,9 @@ void restart_leader_in_absence(std::vector<FaultRecord>& faults, const std::stri
   flood->until = {.event = "applied", .match = restart.id};
   for (auto later = flood + 1; later != faults.end(); ++later)
     if (later->latest != never) later->latest += for_election / 4;
-  faults.front().planned_heal = std::max(faults.front().planned_heal, restart.latest);
-  faults.front().until = {.event = "healed", .match = election.id};
+  FaultRecord& away = absence_in(faults);
+  away.planned_heal = std::max(away.planned_heal, restart.latest);
+  away.until = {.event = "healed", .match = election.id};
   faults.insert(flood + 1, {restart, election});
 }
 

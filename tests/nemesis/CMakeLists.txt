@@ -3,7 +3,6 @@ clew_test(clew_nemesis_tests UNIT
   SOURCES
     faults/process_faults_test.cpp
     networks_test.cpp
-    leaderless_test.cpp
     schedule/events_test.cpp
     schedule/journal_test.cpp
     schedule/leader_watch_test.cpp

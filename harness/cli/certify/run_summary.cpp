@@ -20,7 +20,8 @@ const char* claim_of_checker(const std::string& checker) {
   if (checker == "progress" || checker == "connectivity" || checker == "rejoin")
     return claim_name::progress;
   if (checker == "leaders") return claim_name::one_leader;
-  if (checker == "members" || checker == "replicas") return claim_name::convergence;
+  if (checker == "members" || checker == "replicas" || checker == "member-lists")
+    return claim_name::convergence;
   if (checker == "server-health" || checker == "assertions") return claim_name::health;
   return claim_name::linearizability;
 }

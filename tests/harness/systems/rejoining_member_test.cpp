@@ -4,7 +4,10 @@
 
 #include <fstream>
 
+#include "checkers/oracles/oracle.h"
+#include "harness/error.h"
 #include "harness/nemesis.h"
+#include "harness/run/member_agreement.h"
 #include "nemesis/members.h"
 #include "nemesis/schedule/plan.h"
 #include "tests/support/loopback_cluster.h"
@@ -18,10 +21,11 @@ namespace {
 class NamedMembers final : public Sleepers, public HasMembership {
  public:
   bool can(MemberChange /*change*/) const override { return true; }
-  std::optional<std::vector<Member>> members(Cluster& /*cluster*/, const Node& /*via*/,
+  std::optional<std::vector<Member>> members(Cluster& /*cluster*/, const Node& via,
                                              Deadline /*deadline*/) override {
     const std::lock_guard lock(mutex_);
     if (Clock::now() < silent_until_) return std::nullopt;
+    if (via.name == "n3" && stale_lists-- > 0) return std::vector(list_.begin() + 1, list_.end());
     return list_;
   }
   std::string remove_member(Cluster& /*cluster*/, const Node& /*via*/, const Member& member,
@@ -51,6 +55,7 @@ class NamedMembers final : public Sleepers, public HasMembership {
   Nanos election{};       // Nobody lists the members for this long after a removal.
   std::string add_error;  // The response to an add request, which takes effect regardless.
   int joins = 0;
+  int stale_lists = 0;  // So often, n3 does not list n1.
 
  private:
   std::mutex mutex_;  // A shrink removes from several threads.
@@ -94,6 +99,38 @@ class RejoiningMember : public ::testing::Test {
   Arena arena_{cluster_, system_};
   std::string heal_code_;
 };
+
+TEST_F(RejoiningMember, ARepeatedAdditionIsSentOnceAndLeavesTheNodeAlone) {
+  run("membership", "repeat", "n2");
+  EXPECT_EQ(std::ranges::count(members_of(arena_, soon()), "n2", &Member::id), 2);
+  EXPECT_TRUE(std::filesystem::exists(old_data()));
+}
+
+TEST_F(RejoiningMember, AListMayLagButNotStayWrong) {
+  const auto verdict = [&](Deadline deadline) {
+    system_.stale_lists = 2;
+    const Nanos timeout = std::chrono::seconds(1);
+    write_member_lists(folder_.path(), {.lists = await_equal_member_lists(cluster_, system_,
+                                                                          timeout, deadline, {})});
+    return oracle_named("member-lists")->check({}, {.folder = folder_.path()}).value_or(Verdict());
+  };
+  EXPECT_EQ(verdict(soon()).reason, "3 nodes list the same members");
+  const Verdict wrong = verdict(Clock::now());
+  EXPECT_EQ(wrong.outcome, Outcome::invalid);
+  EXPECT_TRUE(wrong.reason.ends_with("n1 and n2 list n1, n2, n3; n3 lists n2, n3")) << wrong.reason;
+}
+
+TEST_F(RejoiningMember, AnElectionCanGiveUpOnANodeThatDoesNotRespond) {
+  NamedMembers silent;
+  Arena arena{cluster_, silent};
+  FaultRecord elect{.fault = "elect"};
+  elect.parameters = {{"responds-within", "20ms"}};
+  Rng rng(1);
+  try {
+    make_fault(elect)->inject(arena, {.id = "it#1", .target = "n2"}, rng, soon());
+    ADD_FAILURE() << "it was applied";
+  } catch (const HarnessError& e) { EXPECT_STREQ(e.what(), "n2 does not respond"); }
+}
 
 TEST_F(RejoiningMember, EachChangeIsSeenAndWipesTheNodeOnce) {
   int joins = 0;

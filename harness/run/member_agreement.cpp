@@ -1,0 +1,51 @@
+#include "harness/run/member_agreement.h"
+
+#include <algorithm>
+
+#include "checkers/oracles/excuses.h"
+#include "harness/fault_effects.h"
+#include "harness/util/text.h"
+
+namespace clew {
+namespace {
+
+constexpr Nanos member_list_poll = std::chrono::milliseconds(50);
+constexpr Nanos patient_list_timeout = std::chrono::seconds(2);
+
+std::string member_list_text(const std::vector<Member>& members) {
+  std::vector<std::string> names;
+  names.reserve(members.size());
+  for (const Member& member : members)
+    names.push_back((member.id == member.node ? "" : member.node + "=") + member.id +
+                    (member.learner ? " (learner)" : ""));
+  std::ranges::sort(names);
+  return names.empty() ? "nobody" : join(names, ", ");
+}
+
+}  // namespace
+
+bool must_agree_on_members(const std::vector<FaultRecord>& faults, std::size_t nodes) {
+  bool changed = false;
+  for (const FaultRecord& fault : faults) {
+    if (!effects_of(fault).changes_membership || fault.hit.is_nil()) continue;
+    if (!fault.error.empty()) return false;  // A node may have been left outside.
+    changed = true;
+  }
+  return changed && excuse_for_data(faults).empty() && excuse_for_silence(faults, nodes).empty();
+}
+
+MemberLists await_equal_member_lists(Cluster& cluster, System& system, Nanos request_timeout,
+                                     Deadline deadline, const std::stop_token& stop) {
+  auto* membership = dynamic_cast<HasMembership*>(&system);
+  if (membership == nullptr) return {};
+  for (;; request_timeout = patient_list_timeout) {
+    MemberLists lists;
+    for (const Node& node : cluster.nodes())
+      if (const auto members = membership->members(cluster, node, Clock::now() + request_timeout))
+        lists[node.name] = member_list_text(*members);
+    if (are_equal_lists(lists) || left(deadline) == Nanos{0} || !sleep_for(member_list_poll, stop))
+      return lists;
+  }
+}
+
+}  // namespace clew

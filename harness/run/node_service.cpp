@@ -1,0 +1,51 @@
+#include "harness/run/node_service.h"
+
+#include <algorithm>
+
+#include "harness/fault_effects.h"
+
+namespace clew {
+
+void NodeService::see(const Op& op) {
+  if (op.process < 0 || op.kind == Kind::invoke) return;
+  // A stuck node may still serve a watch of its old events.
+  const auto verb = std::ranges::find(verbs_, op.f, &Verb::name);
+  if (verb == verbs_.end() || !(verb->changes || verb->shows)) return;
+  const std::lock_guard lock(mutex_);
+  Served& served = nodes_[op.node];
+  if (op.kind != Kind::ok) return;
+  const std::size_t kind = verb->changes ? 1 : 0;
+  served.last.at(kind) = op.time;
+  if (!had_fault_) served.at_first.at(kind) = true;
+}
+
+void NodeService::see(const FaultRecord& fault) {
+  if (fault.applied == never) return;
+  const std::lock_guard lock(mutex_);
+  had_fault_ = true;
+  if (fault.healing == never || !effects_of(fault).restarts_servers) return;
+  for (const std::string& server : nodes_hit(fault.hit))
+    if (const auto node = nodes_.find(server.substr(0, server.find('/'))); node != nodes_.end())
+      node->second.restarted = fault.healing;
+}
+
+std::vector<std::string> NodeService::silent_since(Nanos time) const {
+  const std::lock_guard lock(mutex_);
+  const auto lacks = [&](const Served& served, std::size_t kind) {
+    return served.last.at(kind) < time && std::ranges::all_of(nodes_, [kind](const auto& each) {
+             return each.second.at_first.at(kind);
+           });
+  };
+  std::vector<std::string> silent;
+  for (const auto& [node, served] : nodes_)
+    if (lacks(served, 0) || lacks(served, 1)) silent.push_back(node);
+  return silent;
+}
+
+bool NodeService::is_starting(const std::string& node) const {
+  const std::lock_guard lock(mutex_);
+  const Served& served = nodes_.at(node);
+  return std::ranges::max(served.last) < served.restarted;
+}
+
+}  // namespace clew

@@ -1,0 +1,42 @@
+#pragma once
+
+#include <array>
+#include <map>
+#include <mutex>
+#include <string>
+#include <vector>
+
+#include "harness/fault_record.h"
+#include "harness/op.h"
+#include "harness/verb.h"
+
+namespace clew {
+
+// When each node last served a read and a write. For any thread.
+class NodeService {
+ public:
+  explicit NodeService(std::vector<Verb> verbs) : verbs_(std::move(verbs)) {}
+
+  void see(const Op& op);
+  void see(const FaultRecord& fault);
+
+  // The nodes without a successful read, or without a successful write, since `time`. Each kind
+  // counts only if every node served it before the first fault: in some systems only leaders do.
+  std::vector<std::string> silent_since(Nanos time) const;
+  // Whether it has served nothing since a fault restarted it.
+  bool is_starting(const std::string& node) const;
+
+ private:
+  struct Served {
+    std::array<Nanos, 2> last{};  // Of reads and of writes.
+    std::array<bool, 2> at_first{};
+    Nanos restarted{};
+  };
+
+  const std::vector<Verb> verbs_;
+  mutable std::mutex mutex_;
+  std::map<std::string, Served> nodes_;
+  bool had_fault_ = false;
+};
+
+}  // namespace clew
