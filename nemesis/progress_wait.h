@@ -12,7 +12,7 @@ class ProgressWait {
  public:
   // Each a little longer than it takes to become a finding: checkers/oracles/connectivity.h.
   static constexpr Nanos in_partial_network = std::chrono::seconds(16);
-  static constexpr Nanos in_bare_majority = std::chrono::seconds(31);
+  static constexpr Nanos in_bare_majority = std::chrono::seconds(36);
 
   // Only writes that are requested after the first call count.
   bool is_over(const Arena& arena);

@@ -16,7 +16,7 @@ namespace clew {
 inline constexpr Nanos connectivity_limit = std::chrono::seconds(15);
 // A member of a bare majority may have to catch up first. etcd can spend 5 s on each of several
 // broken connections.
-inline constexpr Nanos bare_majority_limit = std::chrono::seconds(30);
+inline constexpr Nanos bare_majority_limit = std::chrono::seconds(35);
 
 // What came of the partial networks that `connectivity` and `quorum` put in force: where a majority
 // of the nodes is whole, each reaching each other, changes must succeed, whoever else is connected

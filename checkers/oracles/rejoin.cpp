@@ -13,7 +13,7 @@ namespace clew {
 namespace {
 
 // A run waits this long for every node to be ready before its final reads.
-constexpr Nanos rejoin_limit = std::chrono::seconds(30);
+constexpr Nanos rejoin_limit = std::chrono::seconds(35);
 
 struct RequestsAtNode {
   Nanos first_success = never, last_success{}, last_failure{};

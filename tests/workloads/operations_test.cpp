@@ -10,11 +10,13 @@
 #include "checkers/certificate.h"
 #include "checkers/directories/by_family.h"
 #include "checkers/directories/key_history.h"
+#include "checkers/directories/nested_transaction.h"
 #include "checkers/oracles/revisions.h"
 #include "harness/defaults.h"
 #include "harness/error.h"
 #include "harness/verbs.h"
 #include "tests/workloads/simulated_store.h"
+#include "workloads/query_load.h"
 #include "workloads/workload.h"
 
 namespace clew {
@@ -162,13 +164,7 @@ TEST(Operations, EachPlantedBugIsFoundLiveAndAfterwards) {
       {"forgets-previous", {"wrong-value-at-revision", "wrong-created-revision", "missing-event"}},
       {"previous-is-new",
        {"value-before-its-write", "wrong-value-at-revision", "delete-of-nothing"}},
-      {"nested-no-more", {"wrong-transaction-result"}},
-      {"nested-compares-late", {"wrong-transaction-result"}},
       {"nested-keeps-keys", {"wrong-transaction-result"}},
-      {"nested-miscounts", {"wrong-transaction-result"}},
-      {"nested-keeps-nothing", {"wrong-transaction-result"}},
-      {"nested-forgets-previous", {"wrong-transaction-result"}},
-      {"nested-rejects", {"wrong-transaction-result"}},
       {"ignores-filter", {"unwanted-event"}},
       {"skips-between-batches", {"broken-version-sequence"}},
       {"drops-deletes", {"missing-event"}},
@@ -183,6 +179,37 @@ TEST(Operations, EachPlantedBugIsFoundLiveAndAfterwards) {
     ASSERT_EQ(found.size(), 1U) << bug << ": " << ::testing::PrintToString(found);
     EXPECT_TRUE(possible.contains(*found.begin())) << bug << ": " << *found.begin();
   }
+}
+
+// As many as succeed in a default run of etcd.
+std::string first_wrong_nested_transaction(const std::string& bug) {
+  testing::SimulatedStore store(bug);
+  Rng rng(1);
+  std::vector<std::int64_t> revisions;
+  while (revisions.size() < 500) {
+    const Op request{
+        .f = "transact-nested", .key = "nested-", .value = any_nested_transaction(revisions, rng)};
+    const Completion done = store.invoke(request, {});
+    if (done.kind != Kind::ok) continue;
+    revisions.push_back(done.revision);
+    if (const auto wrong =
+            wrong_in_nested_transaction(request, {.value = done.value, .revision = done.revision}))
+      return *wrong;
+  }
+  return "none";
+}
+
+TEST(Operations, EachPlantedBugOfNestedTransactionsIsNamed) {
+  const std::map<std::string, std::string> bugs{
+      {"", "none"},
+      {"nested-no-more", "has a read that denies"},
+      {"nested-compares-late", "takes the wrong branch"},
+      {"nested-miscounts", "reports other deleted keys"},
+      {"nested-keeps-nothing", "keeps the value of the absent key"},
+      {"nested-forgets-previous", "returns the wrong previous value"},
+      {"nested-rejects", "is valid, but was rejected"}};
+  for (const auto& [bug, words] : bugs)
+    EXPECT_EQ(first_wrong_nested_transaction(bug).substr(0, words.size()), words) << bug;
 }
 
 TEST(Operations, TheWritesOfARejectedTransactionAreFound) {

@@ -128,7 +128,7 @@ TEST(Connectivity, AFailedMembershipChangeExcusesOnlyLaterStalls) {
 }
 
 TEST(Connectivity, ABareMajorityCountsFromTheHealThatHandsOverToIt) {
-  FaultRecord quorum = network(0, 5, 36, whole);
+  FaultRecord quorum = network(0, 5, 41, whole);
   quorum.id = "quorum#1";
   quorum.fault = "quorum";
   FaultRecord cut{.id = "partition#1",
@@ -137,18 +137,18 @@ TEST(Connectivity, ABareMajorityCountsFromTheHealThatHandsOverToIt) {
                   .applied = seconds(4),
                   .healing = milliseconds(5010),
                   .healed = milliseconds(5010)};
-  const auto verdict = judged(silent_between(5, 36, 45), {cut, quorum});
+  const auto verdict = judged(silent_between(5, 41, 45), {cut, quorum});
   ASSERT_TRUE(verdict);
   EXPECT_EQ(verdict->anomaly, "no-progress");
   EXPECT_NE(verdict->reason.find("in a bare majority (quorum#1)"), std::string::npos);
-  EXPECT_EQ(judged(silent_between(5, 34, 45), {cut, quorum}).value_or(Verdict()).reason,
+  EXPECT_EQ(judged(silent_between(5, 39, 45), {cut, quorum}).value_or(Verdict()).reason,
             "writes succeeded in 1 of 1 bare majorities");
   FaultRecord damage = cut;
   damage.fault = "damage";
   damage.hit = Value::object({{"nodes", Value::List{"n3"}}});
-  EXPECT_EQ(judged(silent_between(5, 36, 45), {damage, quorum})->outcome, Outcome::unknown);
+  EXPECT_EQ(judged(silent_between(5, 41, 45), {damage, quorum})->outcome, Outcome::unknown);
   cut.healed = seconds(8);
-  EXPECT_EQ(judged(silent_between(5, 36, 45), {cut, quorum})->outcome, Outcome::valid);
+  EXPECT_EQ(judged(silent_between(5, 41, 45), {cut, quorum})->outcome, Outcome::valid);
 }
 
 TEST(Connectivity, TellsWhichNetworksWereSeen) {
@@ -173,17 +173,17 @@ TEST(Connectivity, AFaultThatFallsDueInItsLastMomentExcusesNothing) {
 }
 
 TEST(Connectivity, AMajorityOfTheVotersMustCommitWhileMembersAreRemoved) {
-  FaultRecord quorum = network(0, 5, 36, whole);
+  FaultRecord quorum = network(0, 5, 41, whole);
   quorum.fault = "quorum";
   FaultRecord removal{.id = "membership#1",
                       .fault = "membership",
                       .kind = "remove",
                       .due = seconds(3),
                       .applied = seconds(4),
-                      .healing = seconds(36),
-                      .healed = seconds(37),
+                      .healing = seconds(41),
+                      .healed = seconds(42),
                       .verified = true};
-  const auto verdict = [&] { return judged(silent_between(5, 36, 45), {removal, quorum}).value(); };
+  const auto verdict = [&] { return judged(silent_between(5, 41, 45), {removal, quorum}).value(); };
   EXPECT_EQ(verdict().outcome, Outcome::valid) << "a majority of the nodes may be none of voters";
   quorum.hit = parse_json(R"({"majority":{"nodes":["n1","n2"]}})");
   EXPECT_EQ(verdict().outcome, Outcome::invalid);

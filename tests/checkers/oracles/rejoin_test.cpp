@@ -36,8 +36,8 @@ class Rejoin : public testing::Test {
 };
 
 TEST_F(Rejoin, ANodeThatServesNothingLongAfterTheLastHealIsAViolation) {
-  EXPECT_TRUE(is_violated(5, 99, 45));
-  EXPECT_FALSE(is_violated(5, 99, 35)) << "it was not given 30 s";
+  EXPECT_TRUE(is_violated(5, 99, 50));
+  EXPECT_FALSE(is_violated(5, 99, 42)) << "it was not given 35 s";
   EXPECT_FALSE(is_violated(5, 50, 60)) << "it came back";
 }
 
@@ -46,7 +46,7 @@ TEST_F(Rejoin, ANodeMustServeBothReadsAndWrites) {
       {.name = "read", .shows = true}, {.name = "write", .changes = true}, {.name = "cas"}};
   const auto reason = [&](const std::string& failing, int from) {
     std::vector<Op> ops;
-    for (int second = 0; second < 45; ++second)
+    for (int second = 0; second < 50; ++second)
       for (const std::string& node : run_.nodes)
         for (const char* f : {"read", "write"}) {
           Op op{.index = std::ssize(ops),
@@ -71,19 +71,19 @@ TEST_F(Rejoin, AMembershipChangeThatSentNothingIsNoExcuse) {
       run_.faults.emplace_back(FaultRecord{.fault = "membership", .kind = "remove"});
   change.due = seconds(8);
   change.error = "could not be applied: no leader was known";
-  EXPECT_TRUE(is_violated(5, 99, 45));
+  EXPECT_TRUE(is_violated(5, 99, 50));
   change.hit = Value::object({{"nodes", Value::List{"n3"}}});
-  EXPECT_FALSE(is_violated(5, 99, 45));
+  EXPECT_FALSE(is_violated(5, 99, 50));
 }
 
-TEST_F(Rejoin, ANodeThatDidNotServeBeforeTheFaultsNeedNot) { EXPECT_FALSE(is_violated(0, 99, 45)); }
+TEST_F(Rejoin, ANodeThatDidNotServeBeforeTheFaultsNeedNot) { EXPECT_FALSE(is_violated(0, 99, 50)); }
 
 TEST_F(Rejoin, CorruptedDataOrAnOverloadedMachineExcuseIt) {
   run_.cpu_waits = {{seconds(10), seconds(45), overload_wait}};
-  EXPECT_FALSE(is_violated(5, 99, 45));
+  EXPECT_FALSE(is_violated(5, 99, 50));
   run_.cpu_waits.clear();
   run_.faults.front().fault = "damage";
-  EXPECT_FALSE(is_violated(5, 99, 45));
+  EXPECT_FALSE(is_violated(5, 99, 50));
 }
 
 }  // namespace
