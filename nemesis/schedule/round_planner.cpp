@@ -134,8 +134,10 @@ void RoundPlanner::vary(std::vector<FaultRecord>& faults, const Candidate& candi
     } else if (again) {
       fault.on.delay = multiplied(fault.on.delay, 0.5 + rng_.unit());
     }
-    // Which fsync is the critical one differs from system to system.
-    if (fault.on.event == "fsync" && fault.on.count > 1)
+    // Which fsync is the critical one differs from system to system. A kill keeps what was
+    // written, so it tries the last one first.
+    if (fault.on.event == "fsync" && fault.on.count > 1 &&
+        (again || effects_of(fault).loses_unsynced_writes))
       fault.on.count = static_cast<int>(rng_.between(1, fault.on.count));
     if (again && fault.fault == "kill" && rng_.chance(0.5)) fault.fault = "power-loss";
     // On one node only: the others go on if it cannot repair its files.
