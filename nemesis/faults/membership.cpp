@@ -135,6 +135,7 @@ class Membership final : public Fault {
 
   void heal(Arena& arena, Deadline deadline) override {
     if (kind_ == "shrink") return bring_back(arena, deadline);
+    if (!repeated_.empty()) return remove_duplicate(arena, deadline);
     const std::string& old = newcomer_.old().id;
     if (kind_ == "transfer" || old.empty()) return;
     const std::vector<Member> members = members_of(arena, deadline);
@@ -155,7 +156,8 @@ class Membership final : public Fault {
   }
 
   Evidence verify_healed(Arena& arena) override {
-    if (kind_ == "transfer" || kind_ == "repeat") return {.holds = true, .text = "nothing to heal"};
+    if (kind_ == "repeat") return {.holds = true, .text = "no second member is left"};
+    if (kind_ == "transfer") return {.holds = true, .text = "nothing to heal"};
     if (kind_ == "shrink") {
       const std::vector<Member> members = members_of(arena, Clock::now() + look_patience);
       const bool all_stayed = std::all_of(leaving_.begin(), leaving_.end(), [&](const auto& each) {
@@ -224,10 +226,26 @@ class Membership final : public Fault {
     if (member == nullptr || member->learner) throw HarnessError(node_.name + " is not a voter");
     HasMembership& membership = membership_of(arena);
     const Node leader = find_leader(arena, deadline);
+    repeated_ = member->id;
     refusal_ = membership.add_member(arena.cluster, leader, node_, false, deadline);
     if (membership.can(MemberChange::learner))
       membership.promote_member(arena.cluster, leader, *member, deadline);
     return hit_nodes({node_});
+  }
+
+  // A system that lists a second member on the node has done as it was told. It must not stay.
+  void remove_duplicate(Arena& arena, Deadline deadline) const {
+    try_until(deadline, node_.name + " is listed twice", [&](std::string& why) {
+      std::vector<Member> members = members_of(arena, deadline);
+      if (std::erase_if(members, [&](const Member& it) { return it.id == repeated_; }) == 0)
+        return true;  // It was replaced.
+      const Member* duplicate = member_on(members, node_.name);
+      if (duplicate == nullptr) return true;
+      why = membership_of(arena).remove_member(arena.cluster, find_leader(arena, deadline),
+                                               *duplicate,
+                                               std::min(deadline, Clock::now() + look_patience));
+      return false;
+    });
   }
 
   static bool still_leads(Arena& arena, const Node& leader) {
@@ -279,7 +297,7 @@ class Membership final : public Fault {
 
   Nanos every_;
   std::string kind_;
-  std::string refusal_;  // Of a repeat.
+  std::string repeated_, refusal_;  // Of a repeat: the member's id, and the response.
   Node node_;
   int old_leader_ = 0;
   Newcomer newcomer_;

@@ -37,7 +37,12 @@ class NamedMembers final : public Sleepers, public HasMembership {
   }
   std::string add_member(Cluster& /*cluster*/, const Node& /*via*/, const Node& node, bool learner,
                          Deadline /*deadline*/) override {
-    list_.push_back({.id = node.name, .node = node.name, .learner = learner, .started = true});
+    const bool is_second = member_on(list_, node.name) != nullptr;
+    duplicates += is_second ? 1 : 0;
+    list_.push_back({.id = is_second ? "second" : node.name,
+                     .node = node.name,
+                     .learner = learner,
+                     .started = true});
     return add_error;
   }
   std::string promote_member(Cluster& /*cluster*/, const Node& /*via*/, const Member& member,
@@ -54,7 +59,7 @@ class NamedMembers final : public Sleepers, public HasMembership {
 
   Nanos election{};       // Nobody lists the members for this long after a removal.
   std::string add_error;  // The response to an add request, which takes effect regardless.
-  int joins = 0;
+  int joins = 0, duplicates = 0;
   int stale_lists = 0;  // So often, n3 does not list n1.
 
  private:
@@ -100,9 +105,10 @@ class RejoiningMember : public ::testing::Test {
   std::string heal_code_;
 };
 
-TEST_F(RejoiningMember, ARepeatedAdditionIsSentOnceAndLeavesTheNodeAlone) {
+TEST_F(RejoiningMember, ARepeatedAdditionIsSentOnceAndItsDuplicateIsRemoved) {
   run("membership", "repeat", "n2");
-  EXPECT_EQ(std::ranges::count(members_of(arena_, soon()), "n2", &Member::id), 2);
+  EXPECT_EQ(std::ranges::count(members_of(arena_, soon()), "n2", &Member::node), 1);
+  EXPECT_EQ(system_.duplicates, 1);
   EXPECT_TRUE(std::filesystem::exists(old_data()));
 }
 
