@@ -204,6 +204,10 @@ std::optional<Op> DirectoryLoad::revisit(const Context& context) {
   if (!rng.chance(revisit_share)) return std::nullopt;
   if (!revocations_.empty() && revocations_.begin()->first <= context.now) {
     const Revocation due = revocations_.extract(revocations_.begin()).mapped();
+    if (due.is_done)
+      return Op{.f = "write-leased",
+                .key = directory_name(due.directory),
+                .value = Value::List{any_key(rng), ++last_value_, due.lease}};
     return Op{.f = "revoke-lease", .key = directory_name(due.directory), .value = due.lease};
   }
   if (!unread.empty() && rng.chance(0.7)) {
@@ -345,6 +349,10 @@ void DirectoryLoad::update(const Op& invocation, const Op& completion) {
   if (invocation.f == "revoke-lease" && completion.kind == Kind::fail)
     revocations_.emplace(completion.time + 1s,
                          Revocation{number, static_cast<int>(invocation.value.as_int())});
+  // By then a node that was away is back, and must know that the lease is gone.
+  if (invocation.f == "revoke-lease" && ok)
+    revocations_.emplace(completion.time + 2s,
+                         Revocation{number, static_cast<int>(invocation.value.as_int()), true});
   if (ok) learn(known->second, invocation, completion);
 }
 

@@ -48,6 +48,7 @@ class DirectoryLoad final : public Generator {
   struct Revocation {
     std::int64_t directory = 0;
     int lease = 0;
+    bool is_done = false;  // Then a write tries to use the lease.
   };
 
   bool has(std::string_view family) const { return chosen_.contains(family); }

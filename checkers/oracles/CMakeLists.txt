@@ -9,6 +9,7 @@ clew_library(clew_oracles HOT JOINED PLUGINS
     final_reads.cpp
     lease_expiry.cpp
     majority_progress.cpp
+    joins.cpp
     member_lists.cpp
     one_leader.cpp
     overload.cpp

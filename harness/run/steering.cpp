@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "checkers/oracles/excuses.h"
+#include "harness/error.h"
 #include "harness/log_retention.h"
 #include "harness/run/member_agreement.h"
 #include "harness/store/atomic_file.h"
@@ -107,6 +108,10 @@ void Steering::steer(const std::stop_token& stop) {
     last_round = play(std::move(round), stop);
     round_end = setting_.now();
     planner_->learn(last_round);
+    // More faults could take the majority from a cluster that lacks a member.
+    for (const FaultRecord& step : last_round)
+      if (step.applied != never && !step.error.empty() && effects_of(step).changes_membership)
+        throw HarnessError(step.id + " " + step.error);
   }
 }
 

@@ -72,7 +72,9 @@ void add_query_options(std::string& range, const Value& query) {
   const std::int32_t target = target_number(text_at(query, "sort")) + 1;
   const bool descending = query.find("descending")->as_bool();
   // Keys come in order by themselves, and etcd then applies the limit in its index.
-  if (descending || target != 0) out.add_enum(query_field::sort_order, descending ? 2 : 1);
+  // Another target implies the ascending order, but etcd would then apply a limit before sorting.
+  if (descending || (target != 0 && query.find("limit")->as_int() > 0))
+    out.add_enum(query_field::sort_order, descending ? 2 : 1);
   out.add_enum(query_field::sort_target, target);
   out.add_bool(query_field::keys_only, text_at(query, "returns") == "keys");
   out.add_bool(query_field::count_only, text_at(query, "returns") == "count");

@@ -1,0 +1,95 @@
+// Liveness of membership changes: a serving cluster must take a new voter. The other liveness
+// checks excuse a cluster whose change was never finished.
+
+#include <algorithm>
+#include <filesystem>
+
+#include "checkers/oracles/excuses.h"
+#include "checkers/oracles/overload.h"
+#include "checkers/oracles/scanning_oracle.h"
+#include "harness/fault_effects.h"
+
+namespace clew {
+namespace {
+
+// Of the last attempt, when all else is healed. One as long has failed before it.
+constexpr Nanos join_limit = std::chrono::seconds(30);
+
+bool is_unhealed(const FaultRecord& fault) {
+  return fault.applied != never && fault.healed == never;
+}
+
+// The requests in a user's description may be wrong, unless they have worked.
+bool has_proven_requests(const FaultRecord& change, const RunEvidence& run) {
+  std::error_code error;
+  return !std::filesystem::exists(std::filesystem::path(run.folder) / "system.toml", error) ||
+         std::ranges::any_of(run.faults, [&](const FaultRecord& other) {
+           return other.fault == change.fault && other.kind == change.kind && other.verified_healed;
+         });
+}
+
+// Only a scenario is sure to keep other faults from disturbing a member that joins.
+bool was_undisturbed(const FaultRecord& change, const RunEvidence& run) {
+  const std::size_t slash = change.id.find('/');
+  if (slash == std::string::npos) return false;
+  std::vector<FaultRecord> others = run.faults;
+  std::erase_if(others, [&](const FaultRecord& other) {
+    return other.id.starts_with(change.id.substr(0, slash + 1));
+  });
+  return excuse_for_data(run.faults).empty() &&
+         excuse_for_silence(others, run.nodes.size()).empty() &&
+         std::ranges::none_of(others, [&](const FaultRecord& other) {
+           return other.applied != never && other.healed > change.applied;
+         });
+}
+
+class JoinScan final : public VerdictScan {
+ public:
+  explicit JoinScan(const RunEvidence& run) : run_(run) {}
+
+  void see(const ClientEvent& event) override {
+    if (event.op.kind == Kind::ok) last_success_ = event.op.time;
+  }
+
+  // No verdict unless it is violated.
+  std::optional<Verdict> verdict(const History& /*outline*/) override {
+    for (const FaultRecord& change : run_.faults) {
+      if (!is_unhealed(change) || !effects_of(change).changes_membership ||
+          last_success_ - join_limit < change.healing || !has_proven_requests(change, run_) ||
+          !was_undisturbed(change, run_) || !run_.why_incomplete.empty() ||
+          was_overloaded(change.healing, last_success_, run_.cpu_waits))
+        continue;
+      const std::string nodes = names_listed(nodes_hit(change.hit));
+      return Verdict{.outcome = Outcome::invalid,
+                     .reason = nodes + " did not become a voter, though the cluster served: " +
+                               change.id + " " + change.error.substr(0, change.error.find(';')),
+                     .anomaly = "no-join",
+                     .onset = Onset{.first_symptom = change.applied}};
+    }
+    return std::nullopt;
+  }
+
+ private:
+  const RunEvidence& run_;
+  Nanos last_success_{};
+};
+
+struct JoinsOracle final : ScanningOracle {
+  static constexpr std::string_view name = "joins";
+  static constexpr std::string_view summary = "liveness: a new member becomes a voter";
+  static constexpr int rank = 7;
+
+  std::unique_ptr<VerdictScan> scan(const RunEvidence& run) const override {
+    return std::make_unique<JoinScan>(run);
+  }
+  Needs needs() const override { return Needs::events; }
+  std::string_view headline(const Verdict& /*invalid*/) const override {
+    return "A NEW MEMBER DOES NOT JOIN";
+  }
+  bool fails_if_writes_are_lost() const override { return true; }
+};
+
+const Register<Oracle, JoinsOracle> joins_oracle_registered;
+
+}  // namespace
+}  // namespace clew

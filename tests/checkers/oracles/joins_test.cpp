@@ -1,0 +1,55 @@
+#include <gtest/gtest.h>
+
+#include <fstream>
+
+#include "tests/support/directory_history.h"
+#include "tests/support/temporary_folder.h"
+
+namespace clew {
+namespace {
+
+// A learner was added at 10 s, and its promotion has failed from 60 s on.
+class Joins : public ::testing::Test {
+ protected:
+  Joins() {
+    FaultRecord& change = run_.faults.emplace_back(
+        FaultRecord{.id = "round#1/new", .fault = "membership", .kind = "learner"});
+    change.applied = std::chrono::seconds(10);
+    change.healing = std::chrono::seconds(60);
+    change.error = "could not be healed: n2 was not promoted";
+  }
+
+  std::string with_last_read_at(int second) const {
+    testing::DirectoryHistory history;
+    history.add(0, 1000 * second, "range", "null", "[]");
+    return history.checked_by("joins", run_);
+  }
+
+  RunEvidence run_{.nodes = {"n1", "n2", "n3"}};
+};
+
+TEST_F(Joins, AServingClusterMustTakeANewVoter) {
+  EXPECT_EQ(with_last_read_at(91), "no-join");
+  EXPECT_EQ(with_last_read_at(59), "no verdict") << "the cluster may be dead";
+  run_.faults[0].healed = std::chrono::seconds(85);
+  EXPECT_EQ(with_last_read_at(91), "no verdict");
+}
+
+TEST_F(Joins, NotIfAnotherFaultCameBetween) {
+  run_.faults.push_back({.id = "kill#1", .fault = "kill", .applied = Nanos(1), .healed = Nanos(2)});
+  EXPECT_EQ(with_last_read_at(91), "no-join");
+  run_.faults[1].healed = std::chrono::seconds(11);
+  EXPECT_EQ(with_last_read_at(91), "no verdict");
+}
+
+TEST_F(Joins, ADescribedSystemIsBlamedOnlyIfItsRequestsHaveWorked) {
+  const TemporaryFolder folder;
+  run_.folder = folder.path();
+  std::ofstream(folder.path() / "system.toml") << "summary = 'mine'";
+  EXPECT_EQ(with_last_read_at(91), "no verdict");
+  run_.faults.push_back({.fault = "membership", .kind = "learner", .verified_healed = true});
+  EXPECT_EQ(with_last_read_at(91), "no-join");
+}
+
+}  // namespace
+}  // namespace clew
