@@ -59,7 +59,8 @@ void ExpiryLoad::update(const Op& invocation, const Op& completion) {
 }
 
 Gen ExpiryLoad::await_expiry(const std::string& key) const {
-  return held_ == 0 ? once_each({}) : std::make_unique<AwaitExpiry>(key);
+  if (held_ == 0) return once_each({});
+  return std::make_unique<AwaitExpiry>(key);
 }
 
 }  // namespace clew

@@ -106,6 +106,11 @@ std::vector<Alarm> etcd_alarms() {
               {.text = R"("level":"panic")", .anomaly = "panicked"}});
   // etcdmain/etcd.go: a new member that cannot reach the others exits, and is started again.
   all.push_back({.text = R"("msg":"discovery failed")", .anomaly = harmless_line});
+  // It is right to exit when its disk is gone, full or failing.
+  for (const char* error :
+       {"transport endpoint is not connected", "software caused connection abort",
+        "no space left on device", "input/output error"})
+    all.push_back({.text = error, .anomaly = harmless_line});
   all.push_back({.text = R"("level":"fatal")", .anomaly = "panicked"});
   return all;
 }
