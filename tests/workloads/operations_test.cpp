@@ -32,8 +32,10 @@ std::unique_ptr<Workload> with_operations(const std::string& operations) {
 // requests fail, or time out and are applied before that, much later, or never.
 class OperationsRun {
  public:
-  OperationsRun(const std::string& bug, std::uint64_t seed, int clients = 10)
-      : store_(workload_->adapt(std::make_unique<testing::SimulatedStore>(bug))),
+  OperationsRun(const std::string& bug, std::uint64_t seed, int clients = 10,
+                const std::string& operations = "all")
+      : workload_(with_operations(operations)),
+        store_(workload_->adapt(std::make_unique<testing::SimulatedStore>(bug))),
         rng_(seed),
         workers_(static_cast<std::size_t>(clients)) {
     for (int step = 0; step < 15'000; ++step) {
@@ -123,7 +125,7 @@ class OperationsRun {
     return ops_.emplace_back(std::move(op));
   }
 
-  std::unique_ptr<Workload> workload_ = with_operations("all");
+  std::unique_ptr<Workload> workload_;
   Gen load_ = workload_->load();
   std::unique_ptr<Client> store_;
   Rng rng_;
@@ -165,7 +167,6 @@ TEST(Operations, EachPlantedBugIsFoundLiveAndAfterwards) {
       {"previous-is-new",
        {"value-before-its-write", "wrong-value-at-revision", "delete-of-nothing"}},
       {"nested-keeps-keys", {"wrong-transaction-result"}},
-      {"ignores-filter", {"unwanted-event"}},
       {"skips-between-batches", {"broken-version-sequence"}},
       {"drops-deletes", {"missing-event"}},
       {"starts-early", {"event-out-of-order"}},
@@ -210,6 +211,15 @@ TEST(Operations, EachPlantedBugOfNestedTransactionsIsNamed) {
       {"nested-rejects", "is valid, but was rejected"}};
   for (const auto& [bug, words] : bugs)
     EXPECT_EQ(first_wrong_nested_transaction(bug).substr(0, words.size()), words) << bug;
+}
+
+// Among all operations, so short a run has hardly a watch with a filter.
+TEST(Operations, AWatchThatIgnoresItsFilterIsFound) {
+  for (std::uint64_t seed = 1; seed <= 3; ++seed) {
+    EXPECT_EQ(OperationsRun("", seed, 10, "filters,deletes").findings(), std::set<std::string>());
+    EXPECT_EQ(OperationsRun("ignores-filter", seed, 10, "filters,deletes").findings(),
+              (std::set<std::string>{"live", "unwanted-event"}));
+  }
 }
 
 TEST(Operations, TheWritesOfARejectedTransactionAreFound) {
