@@ -93,12 +93,6 @@ std::string step_message(const std::string& prefix, const Value::List& step) {
   return message;
 }
 
-std::string wrapped(std::uint32_t field, const std::string& inner) {
-  std::string message;
-  protozero::pbf_writer(message).add_message(field, inner);
-  return message;
-}
-
 struct InvalidStep {
   std::string message{};
   std::string_view error{};

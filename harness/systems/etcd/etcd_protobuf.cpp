@@ -1,6 +1,7 @@
 #include "harness/systems/etcd/etcd_protobuf.h"
 
 #include <protozero/pbf_reader.hpp>
+#include <protozero/pbf_writer.hpp>
 #include <utility>
 
 #include "harness/systems/etcd/etcd_errors.h"
@@ -36,6 +37,12 @@ std::int64_t revision_in(std::string_view answer) {
   const std::string_view header = field_in(answer, header_field);
   if (header.empty()) throw protozero::exception();
   return number_in(header, header_revision);
+}
+
+std::string wrapped(std::uint32_t field, const std::string& inner) {
+  std::string message;
+  protozero::pbf_writer(message).add_message(field, inner);
+  return message;
 }
 
 std::int64_t lease_id(const Op& op, const Value& lease) {

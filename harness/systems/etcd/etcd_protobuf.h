@@ -19,6 +19,9 @@ std::int64_t revision_in(std::string_view answer);
 Completion ok_at(Value value, std::int64_t revision);
 Completion failed_change(const GrpcResult& result);
 
+// A message whose only field is `inner`.
+std::string wrapped(std::uint32_t field, const std::string& inner);
+
 // The id of the lease that has this name below the prefix of `op`.
 std::int64_t lease_id(const Op& op, const Value& lease);
 

@@ -88,18 +88,13 @@ void add_query_options(std::string& range, const Value& query) {
   }
 }
 
-std::string request_op(std::uint32_t kind, const std::string& request) {
-  std::string message;
-  protozero::pbf_writer(message).add_message(kind, request);
-  return message;
-}
-
 std::string nested_request(const std::string& prefix, const Value& transaction,
                            const std::string& first_and_last);
 
 std::string nested_step(const std::string& prefix, const Value& step) {
   const std::string& does = text_at(step, "do");
-  if (does == "transact") return request_op(query_field::op_txn, nested_request(prefix, step, ""));
+  if (does == "transact")
+    return etcd_protobuf::wrapped(query_field::op_txn, nested_request(prefix, step, ""));
   std::string request;
   protozero::pbf_writer out(request);
   if (does == "put") {
@@ -108,17 +103,17 @@ std::string nested_step(const std::string& prefix, const Value& step) {
     if (value != nullptr) out.add_bytes(query_field::put_value, stored_bytes(*value));
     out.add_bool(query_field::put_wants_previous, true);
     out.add_bool(query_field::put_keeps_value, value == nullptr);
-    return request_op(query_field::op_put, request);
+    return etcd_protobuf::wrapped(query_field::op_put, request);
   }
   const std::string &from = text_at(step, "from"), &to = text_at(step, "to");
   out.add_bytes(query_field::key, prefix + from);
   if (to[0] != from[0] + 1) out.add_bytes(query_field::range_end, prefix + to);
   if (does == "get") {
     add_query_options(request, step);
-    return request_op(query_field::op_range, request);
+    return etcd_protobuf::wrapped(query_field::op_range, request);
   }
   out.add_bool(query_field::delete_wants_previous, true);
-  return request_op(query_field::op_delete, request);
+  return etcd_protobuf::wrapped(query_field::op_delete, request);
 }
 
 std::string nested_request(const std::string& prefix, const Value& transaction,
@@ -214,8 +209,9 @@ Value etcd_query_result(const std::string& prefix, std::string_view response) {
 std::string etcd_nested_request(const std::string& prefix, const Value& transaction) {
   std::string end = prefix;
   ++end.back();
-  return nested_request(prefix, transaction,
-                        request_op(query_field::op_range, range_between(prefix, end, false)));
+  return nested_request(
+      prefix, transaction,
+      etcd_protobuf::wrapped(query_field::op_range, range_between(prefix, end, false)));
 }
 
 Value etcd_nested_result(const std::string& prefix, std::string_view response) {

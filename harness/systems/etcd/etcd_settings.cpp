@@ -14,7 +14,7 @@ EtcdFlags find_etcd_flags(const Servers& servers) {
         return flag;
     return std::string();
   };
-  // 3.4 panics if a snapshot arrives during a compaction, so it keeps its short compactions.
+  // 3.4 can panic during a compaction ("tx closed"), so it keeps its short compactions.
   if (!servers.text().empty() && older(servers.text(), "3.5.0")) return {};
   return {find("snapshot-catchup-entries"), find("compaction-batch-limit"),
           find("watch-progress-notify-interval")};
