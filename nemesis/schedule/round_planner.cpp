@@ -56,8 +56,8 @@ bool RoundPlanner::lacks_an_aim(const Candidate& candidate) const {
 }
 
 // First come scenarios that have not run, mixed with second tries at situations that are missing.
-// Those that aim at a rare situation lead, as no other scenario stands in for them. One whose aims
-// were often reached on the way can wait, like one that lost a race. Last come repeats.
+// Quick ones lead, then those that aim at a rare situation, as no other stands in for them. One
+// whose aims were often reached on the way can wait, like one that lost a race. Last come repeats.
 double RoundPlanner::urgency(const Candidate& candidate) {
   const double noise = rng_.unit();
   const std::vector<std::string>& aims = candidate.traits.aims;
@@ -70,6 +70,7 @@ double RoundPlanner::urgency(const Candidate& candidate) {
   // A slow system has time for few rounds, which the long ones must not use up.
   const bool leads =
       (!aims.empty() || candidate.traits.steered) && setting_.time_scale < slow_system;
+  if (candidate.plays == 0 && candidate.traits.quick) return 10.8 + noise / 2;
   if (candidate.plays == 0)
     return (candidate.first ? 20 : can_wait ? 5 : leads ? 10.2 : 10) + noise;
   const bool tries_again = candidate.misses > 0 && candidate.misses < most_tries;

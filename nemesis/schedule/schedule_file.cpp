@@ -177,6 +177,7 @@ toml::table parse_table(const std::string& text, const std::string& where) try {
 ScenarioTraits read_traits(const std::string& where, const toml::table& root) {
   ScenarioTraits traits;
   const std::map<std::string_view, bool*> flags{{"repeat_first", &traits.repeat_first},
+                                                {"quick", &traits.quick},
                                                 {"needs_snapshot", &traits.needs_snapshot},
                                                 {"steered", &traits.steered}};
   for (const auto& [name, value] : root) {

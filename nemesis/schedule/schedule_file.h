@@ -38,6 +38,7 @@ struct ScenarioTraits {
   bool steered = false;  // No open-loop schedule has it either: a seed must keep its schedule.
   bool needs_snapshot = false;  // Its first step lasts until the node that it hit needs one.
   std::string replaces{};  // A simpler scenario, which a run that can play this one leaves out.
+  bool quick = false;      // It is over after one election, so every steered run has time for it.
 };
 ScenarioTraits parse_traits(const std::string& text, const std::string& where);
 

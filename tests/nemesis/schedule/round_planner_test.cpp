@@ -82,6 +82,16 @@ TEST_F(RoundPlannerTest, AMissingSituationComesBeforeOneThatWasReached) {
   }
 }
 
+TEST_F(RoundPlannerTest, LongScenariosDoNotCrowdOutQuickOnes) {
+  observable_ = false;
+  for (std::uint64_t seed = 0; seed < 5; ++seed) {
+    RoundPlanner rounds = planner(scenario_names(), seed);
+    for (std::size_t i = 0; i < scenario_names().size() / 2; ++i) play(rounds);
+    for (const char* name : {"lone-leader", "sleeping-leader", "late-answers"})
+      EXPECT_EQ(std::ranges::count(rounds.unplayed(), name), 0) << name << ", seed " << seed;
+  }
+}
+
 TEST_F(RoundPlannerTest, ASlowSystemGetsEveryScenarioBeforeASecondTry) {
   for (std::uint64_t seed = 0; seed < 20; ++seed) {
     RoundPlanner rounds = planner({"installed-crash", "lone-leader"}, seed, 2);
