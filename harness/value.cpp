@@ -29,6 +29,20 @@ bool may_repeat_a_name(const Value::Object& members) {
 
 }  // namespace
 
+Value::Value(const Value& other) : data_(other.data_) {}
+
+// By a copy, as `other` may be an item of this value.
+Value& Value::operator=(const Value& other) {
+  if (other.is_nil()) return *this = Value();
+  return *this = other.is_int() ? Value(other.as_int()) : Value(other);
+}
+
+[[gnu::flatten]] void Value::destroy() noexcept { data_.~Data(); }
+
+[[gnu::flatten]] void Value::take_any(Value& other) noexcept {
+  ::new (&data_) Data(std::move(other.data_));
+}
+
 Value Value::object(Object members) {
   const auto places = may_repeat_a_name(members) ? by_name(members) : std::vector<std::size_t>();
   std::vector<std::size_t> gone;

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <new>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -25,7 +26,7 @@ class Value {
   using Member = std::pair<std::string, Value>;
   using Object = std::vector<Member>;
 
-  Value() = default;  // nil
+  Value() noexcept : data_() {}  // nil
   Value(bool b) : data_(b) {}
   Value(int i) : data_(std::int64_t{i}) {}
   Value(std::int64_t i) : data_(i) {}
@@ -33,6 +34,20 @@ class Value {
   Value(const char* s) : data_(std::string(s)) {}
   Value(std::string s) : data_(std::move(s)) {}
   Value(List items) : data_(std::move(items)) {}
+  // Most values are nil or an integer. These skip the variant's dispatch, which is slow.
+  Value(const Value& other);
+  Value(Value&& other) noexcept { take(other); }
+  Value& operator=(const Value& other);
+  Value& operator=(Value&& other) noexcept {
+    if (this == &other) return *this;
+    if (owns_memory()) destroy();
+    take(other);
+    return *this;
+  }
+  ~Value() {
+    if (owns_memory()) destroy();
+  }
+
   // Of members with the same name the last counts, at the place of the first.
   static Value object(Object members);
   // The whole number with these decimal digits, perhaps behind a '-': is_int() if 64 bits hold
@@ -70,7 +85,27 @@ class Value {
     std::string digits{};
     bool operator==(const Large&) const = default;
   };
-  std::variant<std::monostate, bool, std::int64_t, Large, double, std::string, List, Object> data_;
+  using Data =
+      std::variant<std::monostate, bool, std::int64_t, double, Large, std::string, List, Object>;
+  static constexpr std::size_t scalar_types = 4;
+
+  bool owns_memory() const { return data_.index() >= scalar_types; }
+  void destroy() noexcept;
+  // These begin the life of `data_`.
+  void take(Value& other) noexcept {
+    if (other.is_nil()) {
+      ::new (&data_) Data();
+    } else if (other.is_int()) {
+      ::new (&data_) Data(other.as_int());
+    } else {
+      take_any(other);
+    }
+  }
+  void take_any(Value& other) noexcept;
+
+  union {
+    Data data_;
+  };
 };
 
 // Compact JSON on one line. Doubles keep a fraction ("42.0"), so that types survive a round trip.

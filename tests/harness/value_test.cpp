@@ -75,5 +75,19 @@ TEST(Value, BrokenJsonIsAUsageErrorThatNamesTheByte) {
     EXPECT_THROW(parse_json(text), UsageError) << text;
 }
 
+TEST(Value, AnyValueReplacesAnyOtherAndAnItemItsList) {
+  const Value all = parse_json(
+      R"([null,true,7,0.5,18446744073709551616,"a text too long to be inline",[[1]],{"a":[]}])");
+  for (std::size_t i = 0; i < all.as_list().size(); ++i) {
+    const Value& next = all.as_list()[i];
+    for (const Value& old : all.as_list()) {
+      EXPECT_EQ(Value(old) = next, next);
+      EXPECT_EQ(Value(old) = Value(next), next);
+    }
+    Value list = all;
+    EXPECT_EQ(list = list.as_list()[i], next);
+  }
+}
+
 }  // namespace
 }  // namespace clew
