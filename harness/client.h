@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "harness/clock.h"
 #include "harness/op.h"
@@ -40,6 +41,15 @@ class Client {
   // From now on a read waits until its deadline, whatever the system's --read-timeout. A client
   // that wraps another passes this on.
   virtual void lift_read_timeout() { read_timeout_lifted_ = true; }
+
+  // Optional: how many operations read_batch() takes. A client that wraps another may pass both on.
+  virtual std::size_t largest_read_batch() const { return 0; }
+  // Performs `read` and `range` operations in one request. One completion for each, as invoke()
+  // would give it; if the request fails, a single one that says why.
+  virtual std::vector<Completion> read_batch(const std::vector<Op>& /*reads*/,
+                                             Deadline /*deadline*/) {
+    return {Completion::fail("this client reads one key at a time")};
+  }
 
  protected:
   // When to give up a read.

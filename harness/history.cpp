@@ -1,7 +1,9 @@
 #include "harness/history.h"
 
 #include <algorithm>
+#include <array>
 #include <limits>
+#include <memory_resource>
 #include <string>
 #include <unordered_map>
 #include <unordered_set>
@@ -28,23 +30,19 @@ struct Track {
   bool retired = false;              // Had an unknown outcome.
 };
 
-// The tracks of all processes. Numbers are small as a rule; those that are not
-// are looked up.
+// The tracks of all processes. Few are in use at a time, so most need no search.
 class Tracks {
  public:
-  explicit Tracks(std::size_t events) : small_(2 * events + 1024) {}
-
   Track& operator[](std::int64_t process) {
-    const auto number = static_cast<std::size_t>(process);
-    if (number >= small_) return far_[process];
-    if (number >= near_.size()) near_.resize(std::max(number + 1, 2 * near_.size()));
-    return near_[number];
+    auto& [number, track] = recent_[static_cast<std::size_t>(process) % recent_.size()];
+    if (track == nullptr || number != process) track = &all_[number = process];
+    return *track;
   }
 
  private:
-  std::size_t small_;
-  std::vector<Track> near_{};
-  std::unordered_map<std::int64_t, Track> far_{};
+  std::array<std::pair<std::int64_t, Track*>, 256> recent_{};
+  std::pmr::monotonic_buffer_resource memory_;
+  std::pmr::unordered_map<std::int64_t, Track> all_{&memory_};
 };
 
 // Where no process ends and begins at one time.
@@ -106,7 +104,7 @@ std::vector<std::size_t> pair_up(const std::vector<Op>& ops, const History::Heir
   std::vector<std::size_t> pair;
   reserve_on_huge_pages(pair, ops.size());
   pair.assign(ops.size(), History::none);
-  Tracks tracks(ops.size());
+  Tracks tracks;
   Inheritance inheritance(ops, heirs);
   for (std::size_t i = 0; i < ops.size(); ++i) {
     const Op& op = ops[i];
@@ -199,7 +197,8 @@ void put_in_order(std::vector<Op>& ops, std::vector<std::uint32_t> order) {
 std::int64_t count_clients(const std::vector<Op>& ops, std::int64_t concurrency) {
   std::unordered_set<std::int64_t> retired;
   for (const Op& op : ops) {
-    if (op.process >= concurrency && !retired.contains(op.process - concurrency))
+    if (op.process >= concurrency && op.process < first_batch_process &&
+        !retired.contains(op.process - concurrency))
       return concurrency + 1;
     if (op.process >= 0 && op.kind == Kind::info) retired.insert(op.process);
   }

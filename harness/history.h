@@ -37,6 +37,8 @@ class History {
   }
 
   std::span<const Op> ops() const { return ops_; }
+  // For their memory to be used again.
+  std::vector<Op> release() && { return std::move(ops_); }
   bool empty() const { return ops_.empty(); }
 
   // Position of the completion of the invocation at `i`; `none` if it never came back.

@@ -25,6 +25,10 @@ std::string_view to_string(Kind kind);
 // `process` of events that no client made.
 inline constexpr std::int64_t nemesis_process = -1;
 
+// Each read of a batch (Client::read_batch) needs a process of its own. These begin here, and
+// belong to their client as other processes do, by the remainder.
+inline constexpr std::int64_t first_batch_process = 1'000'000'000;
+
 // One line of a history.
 struct Op {
   std::int64_t index = -1;  // Position in the recorded file; -1 before it is recorded.

@@ -38,6 +38,13 @@ class DirectoryClient final : public Client {
   }
 
   void lift_read_timeout() override { client_->lift_read_timeout(); }
+  std::size_t largest_read_batch() const override { return client_->largest_read_batch(); }
+  std::vector<Completion> read_batch(const std::vector<Op>& reads, Deadline deadline) override {
+    std::vector<Op> named = reads;
+    for (Op& op : named)
+      if (kind_of_key(op.key) == KeyKind::directory) op.key += '-';
+    return client_->read_batch(named, deadline);
+  }
 
  private:
   std::unique_ptr<Client> client_;

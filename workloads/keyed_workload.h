@@ -22,6 +22,11 @@ class KeyedWorkload : public Workload {
 
   Gen load() override { return borrow(load_); }
   Gen final_reads() override { return load_.final_reads(); }
+  std::vector<Op> reads_of_all_keys() const override {
+    std::vector<Op> all = load_.reads_of_all_keys();
+    std::erase_if(all, [](const Op& op) { return op.f != "read" || !op.value.is_nil(); });
+    return all;
+  }
 
  protected:
   // What `settings` says of keys and operations is taken from the options.

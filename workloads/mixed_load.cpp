@@ -56,6 +56,18 @@ void MixedLoad::update(const Op& invocation, const Op& completion) {
   if (kind == KeyKind::directory && directories_) directories_->update(invocation, completion);
 }
 
+std::vector<Op> MixedLoad::reads_of_all_keys() const {
+  std::vector<Op> all = registers_.reads_of_all_keys();
+  const auto add = [&all](std::vector<Op> more) {
+    for (Op& op : more)
+      if (op.f != "get") all.push_back(std::move(op));  // That reads a part of a directory.
+  };
+  if (counters_) add(counters_->reads_of_all_keys());
+  if (lists_) add(lists_->reads_of_all_keys());
+  if (directories_) add(directories_->reads(std::numeric_limits<std::int64_t>::max()));
+  return all;
+}
+
 Gen MixedLoad::final_reads() const {
   std::vector<Gen> parts;
   parts.push_back(registers_.final_reads());

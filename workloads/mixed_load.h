@@ -21,6 +21,7 @@ class MixedLoad final : public Generator {
   void update(const Op& invocation, const Op& completion) override;
   Nanos patience(int worker) const override { return last_.at(worker)->patience(worker); }
   Gen final_reads() const;
+  std::vector<Op> reads_of_all_keys() const;
 
   // How many clients to add to a node that has so many for registers.
   static int added_clients(int register_clients) {

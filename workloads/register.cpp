@@ -92,6 +92,9 @@ class RegisterWorkload final : public Workload, public TranslatesVerbs, public W
   Gen load() override { return mixed_ ? borrow(*mixed_) : borrow(load_); }
 
   Gen final_reads() override { return mixed_ ? mixed_->final_reads() : load_.final_reads(); }
+  std::vector<Op> reads_of_all_keys() const override {
+    return mixed_ ? mixed_->reads_of_all_keys() : load_.reads_of_all_keys();
+  }
 
   std::vector<std::unique_ptr<Checker>> checkers() const override {
     if (families_.empty()) return with_stats(linearizable<CasRegister>(), {"cas"});

@@ -224,11 +224,15 @@ Op RegisterLoad::look_at(std::string key) const {
   return {.f = settings_.look.f, .key = std::move(key), .value = settings_.look.value};
 }
 
-Gen RegisterLoad::final_reads() const {
-  std::vector<Gen> parts;
+std::vector<Op> RegisterLoad::reads_of_all_keys() const {
   std::vector<Op> all = looks(0, next_key_);
   for (std::int64_t key = 0; key < cold_keys_used(); ++key) all.push_back(look_at(cold_name(key)));
-  parts.push_back(once_each(std::move(all)));
+  return all;
+}
+
+Gen RegisterLoad::final_reads() const {
+  std::vector<Gen> parts;
+  parts.push_back(once_each(reads_of_all_keys()));
   parts.push_back(once_at_each_node(looks(next_key_ - most_everywhere, next_key_)));
   return phases(std::move(parts));
 }

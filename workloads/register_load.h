@@ -65,6 +65,7 @@ class RegisterLoad final : public Generator {
   // Once it is over: each key is looked at once by whoever is free, then the latest ones through
   // every node.
   Gen final_reads() const;
+  std::vector<Op> reads_of_all_keys() const;
 
   std::int64_t keys_used() const { return next_key_; }
   static std::string key_name(std::int64_t number) { return "k" + std::to_string(number); }

@@ -32,6 +32,9 @@ class Workload {
   virtual Gen load() = 0;
   // After everything is healed: what survived.
   virtual Gen final_reads() { return nullptr; }
+  // The first of the final reads of each key, where that is a `read` or a `range`. A long run may
+  // send these in batches beforehand, and then leaves them out of final_reads().
+  virtual std::vector<Op> reads_of_all_keys() const { return {}; }
   virtual std::vector<std::unique_ptr<Checker>> checkers() const = 0;
 };
 

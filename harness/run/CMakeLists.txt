@@ -1,9 +1,11 @@
 # One run as a library call: the command line and the tests make the same.
 clew_library(clew_run HOT JOINED
   SOURCES
+    batched_reads.cpp
     bounded_stream.cpp
     calibrator.cpp
     cpu_wait_watch.cpp
+    final_read_phase.cpp
     key_ledger.cpp
     gaps.cpp
     live_judge.cpp

@@ -41,8 +41,11 @@ Replicas::Replicas(Setting setting)
       states_(setting_.arena.cluster, setting_.arena.system, setting_.now,
               setting_.folder / "members.jsonl",
               [this](const std::vector<SeenState>& seen) {
-                const auto verdict = judge_members(seen, setting_.faults());
-                if (verdict && verdict->outcome == Outcome::invalid) setting_.on_divergence();
+                const auto diverges = [&seen](const auto& faults) {
+                  const auto verdict = judge_members(seen, faults);
+                  return verdict && verdict->outcome == Outcome::invalid;
+                };
+                if (setting_.test_faults(diverges)) setting_.on_divergence();
               },
               {.is_allowed = [this] { return may_pause_clients(); },
                .set = [this](bool paused) { pause_clients(paused); }}),
@@ -61,11 +64,16 @@ bool Replicas::can_read_keys() const {
                                      !arena.system.promise(false).weaker());
 }
 
+bool Replicas::has_fault(bool (*fits)(const FaultRecord&)) const {
+  return setting_.test_faults(
+      [fits](const auto& faults) { return std::ranges::any_of(faults, fits); });
+}
+
 // Not while a client-pause fault is due either: resuming would undo it.
 bool Replicas::may_pause_clients() const {
   if (stopped_ || setting_.arena.asker == nullptr || setting_.arena.asker->last_change() < Nanos{0})
     return false;
-  return std::ranges::none_of(setting_.faults(), [](const FaultRecord& fault) {
+  return !has_fault([](const FaultRecord& fault) {
     return fault.healed == never && fault.error.empty() &&
            (fault.applied != never || (fault.due != never && effects_of(fault).pauses_clients));
   });
@@ -151,7 +159,8 @@ void Replicas::record(const Examination& examination) {
   if (!append_examination(setting_.folder / replica_journal_file, examination))
     journal_failed_ = true;
   if (examination.keys > 0) examined_.insert(examination.node);
-  if (examination.divergence && excuse_for_data(setting_.faults()).empty() &&
+  if (examination.divergence &&
+      setting_.test_faults([](const auto& faults) { return excuse_for_data(faults).empty(); }) &&
       setting_.arena.system.promise(true).level != Guaranteed::lost_writes)
     setting_.on_divergence();
 }
@@ -161,8 +170,7 @@ bool Replicas::examines() const {
   if (!reads_keys_ || ledger_.position() == 0) return false;
   if (reader_.reads_locally()) return true;
   // Elections take time, which a run without faults need not spend.
-  return setting_.arena.cluster.nodes().size() >= 3 &&
-         std::ranges::any_of(setting_.faults(), [](const FaultRecord& fault) {
+  return setting_.arena.cluster.nodes().size() >= 3 && has_fault([](const FaultRecord& fault) {
            return fault.applied != never && !effects_of(fault).clients_only;
          });
 }

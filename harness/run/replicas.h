@@ -24,13 +24,14 @@ namespace clew {
 // one, else by local reads, else by reads through each node while it leads.
 class Replicas {
  public:
+  using FaultTest = std::function<bool(const std::vector<FaultRecord>&)>;
   struct Setting {
     Arena arena;  // Its asker is set.
     std::vector<Verb> verbs{};
     std::filesystem::path folder{};  // Of the run.
     std::function<Nanos()> now{};
-    std::function<std::vector<FaultRecord>()> faults{};
-    std::function<void()> on_divergence{};  // From any thread, once it is certain.
+    std::function<bool(const FaultTest&)> test_faults{};  // On those so far.
+    std::function<void()> on_divergence{};                // From any thread, once it is certain.
   };
 
   explicit Replicas(Setting setting);
@@ -55,6 +56,7 @@ class Replicas {
   };
 
   bool can_read_keys() const;
+  bool has_fault(bool (*fits)(const FaultRecord&)) const;
   bool may_pause_clients() const;
   void pause_clients(bool paused) const;
   void request(const std::string& node, Nanos delay);

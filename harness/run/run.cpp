@@ -15,12 +15,12 @@
 #include "harness/routine_values.h"
 #include "harness/run/bounded_stream.h"
 #include "harness/run/cpu_wait_watch.h"
+#include "harness/run/final_read_phase.h"
 #include "harness/run/gaps.h"
 #include "harness/run/live_judge.h"
 #include "harness/run/load_relief.h"
 #include "harness/run/manual_recovery.h"
 #include "harness/run/member_agreement.h"
-#include "harness/run/read_retries.h"
 #include "harness/run/recorder.h"
 #include "harness/run/recovery.h"
 #include "harness/run/replicas.h"
@@ -48,8 +48,6 @@ namespace {
 constexpr auto start_patience = std::chrono::seconds(60);  // Five Javas on a busy machine.
 constexpr auto setup_patience = std::chrono::seconds(20);
 constexpr auto member_list_limit = std::chrono::seconds(20);
-// Plus a quarter of the load's time: a longer run has more keys.
-constexpr auto final_reads_limit = std::chrono::seconds(60);
 // Whether a cluster is dead is asked often enough, and not so often that clients drown in errors.
 constexpr double changes_a_second = 50;
 constexpr Nanos silence = std::chrono::seconds(5);  // So long without a change: it may be dead.
@@ -197,7 +195,7 @@ class Run {
                        .verbs = verbs_,
                        .folder = folder_,
                        .now = [&] { return recorder.now(); },
-                       .faults = [&] { return conductor.records(); },
+                       .test_faults = [&](const auto& test) { return conductor.inspect(test); },
                        .on_divergence = [&] { fail_fast(conductor); }});
     examiner = &replicas;
     // After an exception the conductor still heals, and reports it, when `replicas` is gone.
@@ -438,19 +436,14 @@ class Run {
 
   // What survived. Where one node has not recovered the others can still serve the reads; of a dead
   // cluster only the phase is recorded, so that its keys count as unread.
-  void final_reads(Runner& runner, const Recorder& recorder, bool alive) {
+  void final_reads(Runner& runner, Recorder& recorder, bool alive) {
     if (stop_.stop_requested()) return;
     Gen reads = workload_.final_reads();
     if (!reads) return;
     phases_->begin(RunPhase::final_reads, recorder.now());
     if (!alive) return;
     observer_.phase("final reads");
-    reads =
-        with_retries({.first_timeout = std::max<Nanos>(plan_.op_timeout, std::chrono::seconds(1))},
-                     std::move(reads));
-    reads = time_limit(recorder.now() + final_reads_limit + plan_.time_limit / 4, std::move(reads));
-    runner.lift_timeouts();
-    runner.run(*reads, stop_);
+    run_final_reads(std::move(reads), workload_, plan_, runner, recorder, stop_);
   }
 
   void compare_member_lists(const Conductor& conductor, const Recorder& recorder) try {

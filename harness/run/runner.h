@@ -73,12 +73,13 @@ class Runner {
   // Whether each node at which an operation ever succeeded has had one since. From any thread.
   bool all_answered_since(Nanos time) const;
 
+  const std::vector<Seat>& seats() const { return seats_; }
+  std::int64_t stride() const;  // Between two process numbers of one worker.
   const RunCounts& counts() const { return counts_; }
 
  private:
   struct Shared;
   void work(std::size_t worker, Shared& shared);
-  std::int64_t stride() const;
   void back_off(Deadline invoked, Nanos backoff, const std::stop_token& stop);
   bool await_wake(std::size_t worker, const std::stop_token& stop);
   Op record(Op& op, const Seat& seat, std::unique_ptr<Client>& client, Nanos patience);

@@ -24,8 +24,10 @@ class LogDispatch {
     if (is_panic(line) && panics_++ < most_alarm_times) {
       const Nanos now = to_.now();
       append_alarm_time(to_.folder, node, now);
-      if (to_.on_violation && is_inexcusable_panic(node, now, to_.conductor.records()))
-        to_.on_violation();
+      const auto is_finding = [&](const auto& faults) {
+        return is_inexcusable_panic(node, now, faults);
+      };
+      if (to_.on_violation && to_.conductor.inspect(is_finding)) to_.on_violation();
     }
     if (events.wants_logs()) events.log_line(node, line);
     const auto term = term_won(line, elected_);
@@ -36,7 +38,8 @@ class LogDispatch {
     events.leader(span);
     if (!to_.on_violation) return;
     leaders_.hear(node, line);
-    const auto verdict = leaders_.verdict(to_.conductor.records());
+    const auto verdict =
+        to_.conductor.inspect([&](const auto& faults) { return leaders_.verdict(faults); });
     if (verdict && verdict->outcome == Outcome::invalid) to_.on_violation();
   }
 

@@ -65,8 +65,7 @@ std::vector<std::string> Steering::stop() {
   if (!thread_.joinable()) return {};
   thread_ = {};
   try {
-    if (!played_.empty())
-      write_file_atomically(setting_.folder / "schedule.toml", schedule_to_toml(played_));
+    if (!played_.empty()) write_file_atomically(setting_.folder / "schedule.toml", played_);
   } catch (const std::exception& e) { problems_.emplace_back(e.what()); }
   return problems_;
 }
@@ -127,7 +126,9 @@ bool Steering::await_service(Nanos since, const std::stop_token& stop) {
     if (setting_.service.is_starting(name) &&
         !primary.leadership(cluster, node, Clock::now() + survey_timeout))
       continue;
-    if (!excuse_for_silence(setting_.conductor.records(), cluster.nodes().size()).empty()) break;
+    const Cause excuse = setting_.conductor.inspect(
+        [&](const auto& faults) { return excuse_for_silence(faults, cluster.nodes().size()); });
+    if (!excuse.empty()) break;
     const Nanos begin = setting_.now();
     awaits_node_ = true;
     while (contains(setting_.service.silent_since(since), name) &&
@@ -145,9 +146,10 @@ bool Steering::await_service(Nanos since, const std::stop_token& stop) {
 void Steering::await_member_lists(const std::vector<FaultRecord>& round,
                                   const std::stop_token& stop) {
   const std::size_t nodes = setting_.cluster.nodes().size();
-  if (!must_agree_on_members(round, nodes) ||
-      !must_agree_on_members(setting_.conductor.records(), nodes))
-    return;
+  const auto must_agree = [nodes](const auto& faults) {
+    return must_agree_on_members(faults, nodes);
+  };
+  if (!must_agree(round) || !setting_.conductor.inspect(must_agree)) return;
   const Nanos begin = setting_.now();
   await_equal_member_lists(setting_.cluster, setting_.system, survey_timeout,
                            Clock::now() + (setting_.spec.time_limit - begin), stop);
@@ -217,10 +219,10 @@ std::vector<FaultRecord> Steering::play(std::vector<FaultRecord> round,
   if (!lossy_disks) spare_disks(round);
   if (!setting_.large_values) spare_large_values(round);
   give_up_impossible_parameters(round, cluster, setting_.system);
-  played_.insert(played_.end(), round.begin(), round.end());
+  played_ += (played_.empty() ? "" : "\n") + schedule_to_toml(round);
   // So that a run that is killed can be replayed. Ever more rarely, as the file grows.
   if (const Nanos now = setting_.now(); now >= next_save_) {
-    write_file_atomically(setting_.folder / "schedule.toml", schedule_to_toml(played_));
+    write_file_atomically(setting_.folder / "schedule.toml", played_);
     next_save_ = now + now / 20;
   }
   // It slows every fsync down, so it is used only in the rounds that wait for one.

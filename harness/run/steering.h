@@ -62,7 +62,7 @@ class Steering {
 
   Setting setting_;
   std::optional<RoundPlanner> planner_{};
-  std::vector<FaultRecord> played_{};  // As they were planned.
+  std::string played_{};  // As schedule.toml has it.
   Nanos next_save_{};
   bool checks_recovery_ = false;
   bool has_stalled_ = false;  // One finding is enough: each takes half a minute.

@@ -9,6 +9,7 @@
 #include <memory>
 #include <unordered_map>
 #include <unordered_set>
+#include <utility>
 
 #include "harness/error.h"
 #include "harness/store/event_batches.h"
@@ -50,19 +51,22 @@ class TimeOrder {
   TimeOrder(const EventFile& file, const Visitor& visit)
       : file_(file), visit_(visit), clients_(file.concurrency) {}
 
-  HistoryOutline read() {
+  [[gnu::flatten]] HistoryOutline read() {
     EventBatches batches(file_);
     for (std::vector<Op> ops = batches.next(); !ops.empty(); ops = batches.next()) {
       Batch& batch = held_.emplace_back(Batch{.ops = std::move(ops)});
       for (std::size_t i = 0; i < batch.ops.size(); ++i) {
-        if (i + look_ahead < batch.ops.size()) prefetch(batch.ops[i + look_ahead]);
+        if (i + look_ahead < batch.ops.size())
+          __builtin_prefetch(&batch.ops[i + look_ahead].process);
         take(batch.ops[i], batch);
-        while (waiting_.size() > file_.delay &&
-               (waiting_.size() > file_.max_delay || !may_be_overtaken(waiting_.front())))
+        while (waiting_events_ > file_.delay &&
+               (waiting_events_ > file_.max_delay || !may_be_overtaken(waiting_.front())))
           release();
       }
-      for (; !held_.empty() && held_.front().waiting == 0; held_.pop_front())
+      for (; !held_.empty() && held_.front().waiting == 0; held_.pop_front()) {
+        keep_open_invocations();
         batches.reuse(std::move(held_.front().ops));
+      }
     }
     while (!waiting_.empty()) release();
     return outline(batches.cut());
@@ -76,7 +80,9 @@ class TimeOrder {
   struct Process {
     const Op* open = nullptr;  // By the file. Only compared: it may be released already.
     Nanos last = Nanos::min();
-    Op invocation{};  // The last one that was released.
+    Op* invocation = nullptr;  // Released and open: in its batch, or else `kept`.
+    bool borrows = false;      // Whether it is among `borrowers_`.
+    Op kept{};
   };
   struct Waiting {
     std::pair<Nanos, bool> place{};  // Invocations come first among equal times.
@@ -85,13 +91,19 @@ class TimeOrder {
     Batch* batch = nullptr;
   };
 
-  // The events are in the cache of the core that parsed them.
-  static constexpr std::size_t look_ahead = 8;
-  static void prefetch(const Op& op) {
-    __builtin_prefetch(&op.time, 1);
-    __builtin_prefetch(&op.key, 1);
-    __builtin_prefetch(&op.node, 1);
-    __builtin_prefetch(&op.error, 1);
+  // The events are in the cache of the core that parsed them, and so are the items of their lists.
+  static constexpr std::size_t look_ahead = 16;
+  [[gnu::always_inline]] static void prefetch_after(const Op* op, const std::vector<Op>& batch) {
+    if (std::cmp_less_equal(batch.data() + batch.size() - op, look_ahead)) return;
+    __builtin_prefetch(&op[look_ahead].time);
+    __builtin_prefetch(&op[look_ahead].key);
+    __builtin_prefetch(&op[look_ahead].value);
+    __builtin_prefetch(&op[look_ahead].node);
+    __builtin_prefetch(&op[look_ahead].error);
+    const Value& value = op[look_ahead / 4].value;
+    if (!value.is_list()) return;
+    __builtin_prefetch(value.as_list().data());
+    __builtin_prefetch(value.as_list().data() + value.as_list().size());
   }
 
   // The completion of an open operation may have any time since its invocation.
@@ -100,14 +112,21 @@ class TimeOrder {
   void take(Op& op, Batch& batch) {
     last_time_ = ++events_ == 1 ? op.time : std::max(last_time_, op.time);
     if (op.process < 0) return;
-    const Waiting event{{op.time, op.kind != Kind::invoke}, &op, &follow(op), &batch};
-    if (event.place < released_) throw NotStreamable("its events are not in order of time");
+    Process& process = follow(op);
+    const std::pair place(op.time, op.kind != Kind::invoke);
+    if (place < released_) throw NotStreamable("its events are not in order of time");
     ++batch.waiting;
-    if (waiting_.empty() || waiting_.back().place <= event.place) return waiting_.push_back(event);
-    waiting_.insert(
-        std::upper_bound(waiting_.begin(), waiting_.end(), event,
-                         [](const auto& a, const auto& b) { return a.place < b.place; }),
-        event);
+    ++waiting_events_;
+    Waiting& event = place >= latest_ ? waiting_.emplace_back() : make_room_at(place);
+    latest_ = std::max(latest_, place);
+    event.place = place;
+    event.op = &op;
+    event.process = &process;
+    event.batch = &batch;
+  }
+
+  [[gnu::noinline]] Waiting& make_room_at(std::pair<Nanos, bool> place) {
+    return *waiting_.emplace(std::ranges::upper_bound(waiting_, place, {}, &Waiting::place));
   }
 
   Process& process_numbered(std::int64_t number) {
@@ -115,7 +134,7 @@ class TimeOrder {
     if (process != nullptr && recent == number) return *process;
     const auto [found, is_new] = processes_.try_emplace(number);
     if (is_new && file_.concurrency > 0 && number >= file_.concurrency &&
-        !retired_.contains(number - file_.concurrency))
+        number < first_batch_process && !retired_.contains(number - file_.concurrency))
       clients_ = file_.concurrency + 1;
     recent = number;
     process = &found->second;
@@ -141,18 +160,35 @@ class TimeOrder {
   void release() {
     const Waiting event = waiting_.front();
     waiting_.pop_front();
+    --waiting_events_;
     released_ = event.place;
     --event.batch->waiting;
+    prefetch_after(event.op, event.batch->ops);
     Op& op = *event.op;
-    Op& invocation = event.process->invocation;
+    Process& process = *event.process;
     if (op.kind == Kind::invoke) {
-      invocation = std::move(op);
-      return visit_(invocation, invocation);
+      process.invocation = &op;
+      if (!std::exchange(process.borrows, true)) borrowers_.push_back(op.process);
+      return visit_(op, op);
     }
+    const Op& invocation = *std::exchange(process.invocation, nullptr);
     if (!same_short_text(invocation.f, op.f) || !same_short_text(invocation.key, op.key))
       throw NotStreamable("a completion differs from its invocation");
     visit_(op, invocation);
     if (op.kind == Kind::info) processes_.erase(op.process);
+  }
+
+  // Before a batch is used again.
+  void keep_open_invocations() {
+    for (const std::int64_t number : borrowers_) {
+      const auto found = processes_.find(number);
+      if (found == processes_.end()) continue;
+      Process& process = found->second;
+      process.borrows = false;
+      if (process.invocation != nullptr)
+        process.kept = std::move(*std::exchange(process.invocation, &process.kept));
+    }
+    borrowers_.clear();
   }
 
   HistoryOutline outline(bool cut) {
@@ -162,7 +198,7 @@ class TimeOrder {
     HistoryOutline out{
         .events = events_, .cut = cut, .history = History(std::move(last), clients_)};
     for (auto& [number, process] : processes_)
-      if (process.open != nullptr) out.unanswered.push_back(std::move(process.invocation));
+      if (process.open != nullptr) out.unanswered.push_back(std::move(*process.invocation));
     return out;
   }
 
@@ -170,10 +206,12 @@ class TimeOrder {
   const Visitor& visit_;
   std::deque<Batch> held_;
   std::deque<Waiting> waiting_;
-  std::pair<Nanos, bool> released_{Nanos::min(), false};
+  std::size_t waiting_events_ = 0;  // A deque is slow to count.
+  std::pair<Nanos, bool> released_{Nanos::min(), false}, latest_ = released_;
   std::unordered_map<std::int64_t, Process> processes_;
   // Saves most searches. An erased process may stay here: it is retired, so nobody asks.
   std::array<std::pair<std::int64_t, Process*>, 256> recent_{};
+  std::vector<std::int64_t> borrowers_;  // Processes whose invocation may be in a batch.
   RetiredProcesses retired_;
   int clients_;
   std::uint64_t events_ = 0;

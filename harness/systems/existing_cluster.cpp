@@ -76,6 +76,12 @@ class FreshKeys final : public Client {
     return client_->invoke(named, deadline);
   }
   void lift_read_timeout() override { client_->lift_read_timeout(); }
+  std::size_t largest_read_batch() const override { return client_->largest_read_batch(); }
+  std::vector<Completion> read_batch(const std::vector<Op>& reads, Deadline deadline) override {
+    std::vector<Op> named = reads;
+    for (Op& op : named) op.key = prefix_ + op.key;
+    return client_->read_batch(named, deadline);
+  }
 
  private:
   const std::string prefix_;

@@ -75,6 +75,13 @@ class Conductor {
   std::vector<std::string> stop_and_heal();
 
   std::vector<FaultRecord> records() const;
+  // What `look` says of the records, without a copy: a long run has thousands. Faults wait for it,
+  // and it must not call the conductor.
+  template <class Look>
+  auto inspect(const Look& look) const {
+    const std::lock_guard lock(mutex_);
+    return look(records_);
+  }
 
  private:
   struct Lane {  // Entries that are played one after the other.

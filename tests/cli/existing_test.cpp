@@ -6,9 +6,11 @@
 #include <csignal>
 #include <future>
 #include <memory>
+#include <set>
 #include <vector>
 
 #include "harness/node/process.h"
+#include "harness/store/history_file.h"
 #include "tests/cli/command.h"
 #include "tests/support/temporary_folder.h"
 
@@ -109,6 +111,18 @@ TEST_F(Existing, AnEtcdOfSomebodyElseIsTestedTwiceAndRunsOn) {
                     folder_.path());
   EXPECT_EQ(result.exit_code, 0) << result.out << result.err;
   EXPECT_NE(result.out.find("only its responses were checked"), std::string::npos) << result.out;
+
+  // So many keys are read in batches, which must have the run's prefix too.
+  const CommandResult many =
+      testing::clew({"test", "etcd", "--existing", "--nodes=127.43.0.1:12379", "--time-limit=2",
+                     "--keys=3000", "--operations=counters,lists,ranges"},
+                    folder_.path());
+  EXPECT_EQ(many.exit_code, 0) << many.out << many.err;
+  std::set<std::string> batched;
+  for (const Op& op : read_history_file(folder_.path() / "store/latest/history.jsonl").ops)
+    if (op.process >= first_batch_process && !op.value.is_nil() && op.value != Value(Value::List{}))
+      batched.insert(op.f);
+  EXPECT_EQ(batched, (std::set<std::string>{"range", "read"}));
   EXPECT_EQ(etcd.status().life, Life::running);
 }
 

@@ -9,6 +9,7 @@
 #include "harness/systems/access.h"
 #include "harness/systems/etcd/etcd_directory_client.h"
 #include "harness/systems/etcd/etcd_protobuf.h"
+#include "harness/systems/etcd/etcd_query.h"
 #include "harness/systems/stored_value.h"
 
 namespace clew {
@@ -19,14 +20,35 @@ using namespace etcd_protobuf;
 // Numbers of fields, from etcd's rpc.proto and kv.proto.
 namespace field {
 constexpr std::uint32_t key = 1;  // Of a range, a put, a delete, and a key with its value.
-constexpr std::uint32_t put_value = 2, range_serializable = 7;
-constexpr std::uint32_t txn_compare = 1, txn_success = 2, op_put = 2, op_delete = 3;
+constexpr std::uint32_t put_value = 2, range_end = 2, range_serializable = 7;
+constexpr std::uint32_t txn_compare = 1, txn_success = 2, op_range = 1, op_put = 2, op_delete = 3;
 constexpr std::uint32_t compare_target = 2, compare_key = 3, compare_created = 5, compare_value = 7;
-constexpr std::uint32_t range_kvs = 2, kv_value = 5, txn_succeeded = 2;
+constexpr std::uint32_t range_kvs = 2, kv_value = 5, txn_succeeded = 2, txn_responses = 3;
 constexpr std::uint32_t status_leader = 4, status_term = 6;
 constexpr std::uint32_t auth_name = 1, auth_password = 2, auth_token = 2;
 }  // namespace field
 constexpr std::int32_t target_create = 1, target_value = 3;
+
+// Of a `read` or a `range`.
+std::string read_message(const Op& op, bool serializable) {
+  std::string message, key = etcd_key_of(op);
+  protozero::pbf_writer out(message);
+  out.add_bytes(field::key, key);
+  ++key.back();
+  if (op.f == "range") out.add_bytes(field::range_end, key);
+  out.add_bool(field::range_serializable, serializable);
+  return message;
+}
+
+Completion read_result(const Op& op, std::string_view range, std::int64_t revision) {
+  if (op.f == "range") return ok_at(etcd_entries(etcd_key_of(op), range), revision);
+  const std::vector<std::string_view> kvs = fields_in(range, field::range_kvs);
+  if (kvs.size() > 1 || (!kvs.empty() && field_in(kvs[0], field::key) != etcd_key_of(op)))
+    return Completion::fail("cannot be parsed: other keys than were requested");
+  return ok_at(
+      kvs.empty() ? Value() : observed_value(std::string(field_in(kvs[0], field::kv_value))),
+      revision);
+}
 
 // A put, or for nil a delete.
 std::string hold_message(const Op& op, const Value& value) {
@@ -76,19 +98,27 @@ std::optional<EtcdGrpcClient::Status> EtcdGrpcClient::status(Deadline deadline) 
 } catch (const protozero::exception&) { return std::nullopt; }
 
 Completion EtcdGrpcClient::read(const Op& op, Deadline deadline) {
-  std::string request;
-  protozero::pbf_writer out(request);
-  out.add_bytes(field::key, etcd_key_of(op));
-  out.add_bool(field::range_serializable, options_.serializable);
-  const GrpcResult result = call("/etcdserverpb.KV/Range", request, deadline);
+  const GrpcResult result =
+      call("/etcdserverpb.KV/Range", read_message(op, options_.serializable), deadline);
   if (!result.ok()) return Completion::fail(result.error);
   const std::int64_t revision = revision_in(result.message);
-  const std::vector<std::string_view> kvs = fields_in(result.message, field::range_kvs);
-  if (kvs.size() > 1 || (!kvs.empty() && field_in(kvs[0], field::key) != etcd_key_of(op)))
-    return Completion::fail("cannot be parsed: other keys than were requested");
-  return ok_at(
-      kvs.empty() ? Value() : observed_value(std::string(field_in(kvs[0], field::kv_value))),
-      options_.serializable ? 0 : revision);
+  return read_result(op, result.message, options_.serializable ? 0 : revision);
+}
+
+std::vector<Completion> EtcdGrpcClient::read_batch(const std::vector<Op>& reads,
+                                                   Deadline deadline) {
+  std::string request;
+  for (const Op& op : reads)
+    request += wrapped(field::txn_success,
+                       wrapped(field::op_range, read_message(op, options_.serializable)));
+  const GrpcResult result = call("/etcdserverpb.KV/Txn", request, deadline);
+  if (!result.ok()) return {Completion::fail(result.error)};
+  const std::int64_t revision = revision_in(result.message);
+  std::vector<Completion> all;
+  for (const std::string_view response : fields_in(result.message, field::txn_responses))
+    for (const std::string_view range : fields_in(response, field::op_range))
+      all.push_back(read_result(reads.at(all.size()), range, options_.serializable ? 0 : revision));
+  return all;
 }
 
 // What leaves nothing behind may have changed nothing, and has no revision then.

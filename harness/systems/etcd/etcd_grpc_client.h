@@ -28,6 +28,9 @@ class EtcdGrpcClient final : public Client {
     Client::lift_read_timeout();
     gateway_.lift_read_timeout();
   }
+  // A read-only transaction, below the default of --max-txn-ops.
+  std::size_t largest_read_batch() const override { return 100; }
+  std::vector<Completion> read_batch(const std::vector<Op>& reads, Deadline deadline) override;
 
   struct Status {
     std::uint64_t leader = 0;  // Its member id; 0: the node knows none.

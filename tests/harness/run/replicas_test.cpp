@@ -152,13 +152,13 @@ class ReplicaCheck : public ::testing::Test {
     system_.has_local_reads = local_reads;
     system_.start_all(cluster_);
     system_.make_leader("n1");
-    replicas_ = std::make_unique<Replicas>(
-        Replicas::Setting{.arena = {.cluster = cluster_, .system = system_},
-                          .verbs = run_.verbs,
-                          .folder = folder_.path(),
-                          .now = [] { return Nanos(std::chrono::seconds(7)); },
-                          .faults = [this] { return run_.faults; },
-                          .on_divergence = [this] { diverged_ = true; }});
+    replicas_ = std::make_unique<Replicas>(Replicas::Setting{
+        .arena = {.cluster = cluster_, .system = system_},
+        .verbs = run_.verbs,
+        .folder = folder_.path(),
+        .now = [] { return Nanos(std::chrono::seconds(7)); },
+        .test_faults = [this](const Replicas::FaultTest& test) { return test(run_.faults); },
+        .on_divergence = [this] { diverged_ = true; }});
     write("k0", 1);
     write("c3", 2);
   }

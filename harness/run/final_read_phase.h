@@ -1,0 +1,15 @@
+#pragma once
+
+#include <stop_token>
+
+#include "harness/run/runner.h"
+#include "harness/run/spec.h"
+#include "workloads/workload.h"
+
+namespace clew {
+
+// Performs `reads`, the workload's final reads, with retries. Many keys are read in batches.
+void run_final_reads(Gen reads, const Workload& workload, const RunSpec& spec, Runner& runner,
+                     Recorder& recorder, const std::stop_token& stop);
+
+}  // namespace clew
