@@ -2,6 +2,7 @@ clew_library(clew_oracles HOT JOINED PLUGINS
   SOURCES
     assertions.cpp
     compacted_reads.cpp
+    alarm_search.cpp
     completion.cpp
     connectivity.cpp
     equal_members.cpp

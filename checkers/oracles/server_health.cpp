@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdlib>
 
+#include "checkers/oracles/alarm_search.h"
 #include "checkers/oracles/excuses.h"
 #include "checkers/oracles/scanning_oracle.h"
 #include "harness/alarm_match.h"
@@ -177,12 +178,17 @@ namespace {
 
 class HealthScan final : public VerdictScan {
  public:
-  explicit HealthScan(const RunEvidence& run) : run_(run), health_(run.alarms) {
+  explicit HealthScan(const RunEvidence& run)
+      : run_(run), search_(run.alarms), health_(run.alarms) {
     if (!run.alarms.empty())
-      run.read_logs([&](const auto& node, const auto& line) { health_.hear(node, line); });
+      run.read_logs([&](const auto& node, const auto& line) {
+        if (search_.may_match(line)) health_.hear(node, line);
+      });
   }
 
-  void see(const ClientEvent& event) override { health_.see(event); }
+  void see(const ClientEvent& event) override {
+    if (search_.may_match(event.op.error)) health_.see(event);
+  }
   std::optional<Verdict> verdict(const History& /*outline*/) override {
     if (run_.alarms.empty()) return std::nullopt;
     return health_.verdict(run_.faults,
@@ -192,6 +198,7 @@ class HealthScan final : public VerdictScan {
 
  private:
   const RunEvidence& run_;
+  const AlarmSearch search_;
   ServerHealth health_;
 };
 
