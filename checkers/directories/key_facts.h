@@ -63,6 +63,7 @@ class KeyFacts {
     life = {until, read};
     unchecked_ = true;
   }
+  std::int64_t last_revision() const { return facts_.empty() ? 0 : facts_.rbegin()->first; }
   std::size_t size() const {
     return facts_.size() + quiet_.size() + lives_.size() + possible_.size();
   }

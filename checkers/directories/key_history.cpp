@@ -86,6 +86,12 @@ class DirectoryFacts {
     return std::nullopt;
   }
 
+  std::int64_t last_revision() const {
+    std::int64_t last = 0;
+    for (const KeyFacts& key : keys_) last = std::max(last, key.last_revision());
+    return last;
+  }
+
   std::size_t bytes() const {
     constexpr std::size_t per_fact = 200;
     std::size_t sum = sizeof(*this) + values_.bytes();
@@ -314,6 +320,11 @@ class KeyHistoryStream final : public Stream, public EventScan {
     return sum;
   }
 
+  std::int64_t last_revision() const {
+    std::int64_t last = 0;
+    for (const auto& [number, facts] : directories_) last = std::max(last, facts.last_revision());
+    return last;
+  }
   std::uint64_t with_revisions() const { return with_revisions_; }
   const Contradiction& contradiction() const { return contradiction_; }
 
@@ -429,5 +440,11 @@ class KeyHistory final : public Checker {
 }  // namespace
 
 std::unique_ptr<Checker> key_history() { return std::make_unique<KeyHistory>(); }
+
+std::int64_t last_known_revision(const History& history) {
+  KeyHistoryStream all(std::numeric_limits<std::size_t>::max());
+  Scans({}, {&all}).see_all(history);
+  return all.last_revision();
+}
 
 }  // namespace clew

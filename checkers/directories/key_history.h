@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <memory>
 
 #include "checkers/checker.h"
@@ -18,5 +19,9 @@ namespace clew {
 //
 // The stream remembers the latest 1,024 directories; check() all.
 std::unique_ptr<Checker> key_history();
+
+// The last revision at which `history` says what a key of a directory holds; 0 if none. To that
+// checker, all later revisions are alike.
+std::int64_t last_known_revision(const History& history);
 
 }  // namespace clew

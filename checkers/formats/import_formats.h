@@ -44,7 +44,10 @@ void normalise_transactions(Imported& imported);
 
 // --fail-means observed: a cas that failed without an error of its own was refused.
 void observe_refusals(Imported& imported);
-inline bool is_cas(const Op& op) { return op.f == "cas" || op.f == "cas-version"; }
+inline bool is_cas(const Op& op) {
+  const std::string_view f = op.f;
+  return f == "cas" || f == "cas-version";
+}
 
 // By its byte order mark.
 bool is_utf16(std::string_view text);

@@ -1,9 +1,13 @@
 #include "checkers/formats/line_import.h"
 
+#include <array>
+#include <charconv>
+
 #include "checkers/formats/import_formats.h"
 #include "checkers/formats/words.h"
 #include "harness/error.h"
 #include "harness/store/ordered_events.h"
+#include "harness/util/short_text.h"
 
 namespace clew {
 namespace {
@@ -20,7 +24,7 @@ void need_same(std::optional<T>& first, T now) {
 
 }  // namespace
 
-bool LineImport::read(std::string_view line, bool unterminated, Op& op) {
+[[gnu::flatten]] bool LineImport::read(std::string_view line, bool unterminated, Op& op) {
   if (events_ == 0) is_json_ = line.starts_with("{\"");
   if (unterminated && line.starts_with('{') && line.find('}') == std::string_view::npos &&
       line.find('\r') == std::string_view::npos && is_json_)
@@ -93,8 +97,14 @@ void LineImport::take_key(Op& op) {
   const Value& key = op.value.as_list()[0];
   need_same(text_in_tuples_, key.is_text());
   need_usual(key.is_int() || (key.is_text() && !key.as_text().empty()));
-  op.key = key.is_text() ? key.as_text() : std::to_string(key.as_int());
-  op.value = Value(op.value.as_list()[1]);
+  if (key.is_text()) {
+    op.key = key.as_text();
+  } else {
+    std::array<char, 24> digits{};
+    char* const end = std::to_chars(digits.begin(), digits.end(), key.as_int()).ptr;
+    assign_padded(op.key, {digits.begin(), end});
+  }
+  op.value = op.value.as_list()[1];
   if (op.kind != Kind::invoke || (f != "read" && f != "dequeue")) return;
   need_usual(op.value.is_nil());
   reads_ = true;

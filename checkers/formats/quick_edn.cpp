@@ -1,9 +1,12 @@
 #include "checkers/formats/quick_edn.h"
 
 #include <cstring>
+#include <utility>
 
 #include "checkers/formats/words.h"
 #include "harness/store/event_reader.h"
+#include "harness/util/digits.h"
+#include "harness/util/short_text.h"
 
 namespace clew {
 namespace {
@@ -24,7 +27,9 @@ bool QuickEdn::has_key() const { return (members_ & member_bit::key) != 0; }
 bool QuickEdn::has_error() const { return (members_ & member_bit::error) != 0; }
 
 inline void QuickEdn::skip_space() {
-  while (peek() == ' ' || peek() == ',') ++at_;
+  const char* at = at_;  // A local stays in a register.
+  while (at < end_ && (*at == ' ' || *at == ',')) ++at;
+  at_ = at;
 }
 
 inline bool QuickEdn::ends_token() const {
@@ -46,13 +51,10 @@ inline bool QuickEdn::literal(std::string_view text) {
 }
 
 inline bool QuickEdn::integer(std::int64_t& number) {
-  constexpr int most_digits = 18;  // More might not fit.
   const bool negative = peek() == '-';
   const char* const first = at_ + (negative ? 1 : 0);
-  const char* last = first;
   std::int64_t sum = 0;
-  for (; last < end_ && *last >= '0' && *last <= '9' && last - first < most_digits; ++last)
-    sum = 10 * sum + (*last - '0');
+  const char* const last = read_digits(first, end_, sum);
   if (last == first || (last - first > 1 && *first == '0')) return false;
   at_ = last;
   number = negative ? -sum : sum;
@@ -80,11 +82,15 @@ inline bool QuickEdn::text(std::string& out) {
   if (literal("nil")) return true;
   Word found;
   if (!word(found)) return false;
-  out.append(found.text);
+  if (std::cmp_less(end_ - found.text.data(), short_text_bytes)) {
+    out = found.text;
+  } else {
+    assign_padded(out, found.text);
+  }
   return true;
 }
 
-bool QuickEdn::value(Value& out, int depth) {
+[[gnu::flatten]] bool QuickEdn::value(Value& out, int depth) {
   constexpr int most_nested = 8;
   if (literal("nil")) return true;
   if (peek() == ':' || peek() == '"') {
@@ -156,7 +162,7 @@ bool QuickEdn::member(Op& op) {
   return is(":revision", member_bit::revision) && integer(op.revision);
 }
 
-std::size_t QuickEdn::read(std::string_view text, Op& op) {
+[[gnu::flatten]] std::size_t QuickEdn::read(std::string_view text, Op& op) {
   constexpr std::string_view record = "#jepsen.history.Op{";
   constexpr unsigned needed =
       member_bit::process | member_bit::type | member_bit::f | member_bit::value;

@@ -33,6 +33,10 @@ std::size_t keys_in(const KeyVerdict& entry) {
   return is_summary(entry) ? std::strtoull(entry.key.c_str() + 1, nullptr, 10) : 1;
 }
 
+std::size_t responses_with_revisions(const Verdict& verdict) {
+  return std::strtoull(verdict.reason.c_str(), nullptr, 10);  // It begins with that count.
+}
+
 std::string reason_by_keys(const Verdict& verdict) {
   std::size_t keys = 0, calls = 0, bad = 0;
   for (const KeyVerdict& key : verdict.keys) {
@@ -83,8 +87,7 @@ void MergedVerdict::add(Verdict part) {
   whole_.check_time += part.check_time;
   whole_.dropped_calls += part.dropped_calls;
   const bool by_key = part.checker == "linearizable";
-  if (!by_key && part.outcome == Outcome::valid)  // Its reason begins with that count.
-    with_revisions_ += std::strtoull(part.reason.c_str(), nullptr, 10);
+  if (!by_key && part.outcome == Outcome::valid) with_revisions_ += responses_with_revisions(part);
 
   std::ranges::move(part.keys, std::back_inserter(whole_.keys));
   if (whole_.keys.size() > 2 * listed_keys_) trim_keys();
@@ -95,6 +98,15 @@ void MergedVerdict::add(Verdict part) {
     return std::pair(by_key ? each.calls.size() : 0, last_response(each));
   });
   shown.resize(std::min(shown.size(), by_key ? counterexamples_ : 1));
+}
+
+void MergedVerdict::add_valid_key(KeyVerdict key, std::size_t dropped_calls,
+                                  std::size_t with_revisions) {
+  with_revisions_ += with_revisions;
+  if (whole_.checker != "linearizable") return;
+  whole_.dropped_calls += dropped_calls;
+  whole_.keys.push_back(std::move(key));
+  if (whole_.keys.size() > 2 * listed_keys_) trim_keys();
 }
 
 void MergedVerdict::trim_keys() {

@@ -13,6 +13,9 @@ bool is_summary(const KeyVerdict& entry);
 // How many keys it stands for.
 std::size_t keys_in(const KeyVerdict& entry);
 
+// How many responses a valid verdict of `key-history` rests on.
+std::size_t responses_with_revisions(const Verdict& verdict);
+
 // Verdict::reason of linearizability, from the other members.
 std::string reason_by_keys(const Verdict& verdict);
 
@@ -25,6 +28,8 @@ class MergedVerdict {
       : listed_keys_(listed_keys), counterexamples_(counterexamples) {}
 
   void add(Verdict part);
+  // After the parts: a key that is in none of them.
+  void add_valid_key(KeyVerdict key, std::size_t dropped_calls, std::size_t with_revisions);
   Verdict take();
 
  private:

@@ -5,6 +5,7 @@
 #include "checkers/model.h"
 #include "harness/error.h"
 #include "harness/util/excerpt.h"
+#include "harness/util/short_text.h"
 
 namespace clew {
 
@@ -50,9 +51,10 @@ struct CasRegister {
   }
 
   static std::optional<Input> parse_input(const Op& op, Values& values) {
-    if (op.f == "read") return Input{};
-    if (op.f == "write") return Input{Verb::write, nil_atom, values.intern(op.value)};
-    if (op.f != "cas") return std::nullopt;
+    if (same_short_text(op.f, "read")) return Input{};
+    if (same_short_text(op.f, "write"))
+      return Input{Verb::write, nil_atom, values.intern(op.value)};
+    if (!same_short_text(op.f, "cas")) return std::nullopt;
     if (!op.value.is_list() || op.value.as_list().size() != 2)
       throw UsageError("event " + std::to_string(op.index) +
                        ": a cas needs the value [old, new], " + "not " +

@@ -126,6 +126,15 @@ LongCheck::LongCheck(const EventFile& file, Results& results, const Workload& wo
              temporary_folder),
       outcomes_(file.await_more ? std::make_unique<OutcomeLog>(temporary_folder) : nullptr) {
   results.verbs = workload.verbs();
+  if (file.await_more)
+    early_ = std::make_unique<EarlyChecks>(checkers_by_key(), parts_, sizes.idle);
+}
+
+std::vector<const Checker*> LongCheck::checkers_by_key() const {
+  std::vector<const Checker*> by_key;
+  for (std::size_t i = 0; i < checkers_.size(); ++i)
+    if (!scans_[i]) by_key.push_back(checkers_[i].get());
+  return by_key;
 }
 
 std::vector<EventScan*> LongCheck::start_fault_scans() {
@@ -140,6 +149,7 @@ const HistoryOutline& LongCheck::read(const std::vector<EventScan*>& others,
   Scans own(results_.verbs,
             outcomes_ ? std::vector<EventScan*>{outcomes_.get()} : start_fault_scans());
   own.add(splitter);
+  if (early_) own.add(*early_);
   own.add(tallies_);
   for (const auto& scan : scans_)
     if (scan) own.add(*scan);
@@ -218,11 +228,9 @@ void LongCheck::finish(const Limits& limits, const std::stop_token& stop,
       "long history: every operation was checked, but latency percentiles are rounded up by less "
       "than 1 %");
   results_.verdicts.clear();
-  std::vector<const Checker*> by_key;
-  for (std::size_t i = 0; i < checkers_.size(); ++i)
-    if (!scans_[i]) by_key.push_back(checkers_[i].get());
   std::vector<Verdict> of_parts =
-      check_parts(by_key, parts_, outline_.history, results_, limits, stop, sizes_.listed_keys);
+      check_parts(checkers_by_key(), parts_, early_.get(), outline_.history, results_, limits, stop,
+                  sizes_.listed_keys);
   History failing;
   for (std::size_t i = 0, taken = 0; i < checkers_.size(); ++i) {
     Verdict verdict =

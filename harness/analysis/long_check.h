@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "checkers/scan.h"
+#include "harness/analysis/early_checks.h"
 #include "harness/analysis/outcome_log.h"
 #include "harness/analysis/tally_scan.h"
 #include "harness/store/history_parts.h"
@@ -21,10 +22,11 @@ namespace clew {
 
 // What bounds the memory of a LongCheck.
 struct LongCheckSizes {
-  std::size_t part_bytes = std::size_t{512} << 10;  // Of the file, on average.
+  std::size_t part_bytes = std::size_t{256} << 10;  // Of the file, on average.
   std::size_t listed_keys = 10'000;
   std::size_t explained_operations = 100'000;
-  std::uintmax_t expected_bytes = 0;  // Of a file that still grows.
+  std::uintmax_t expected_bytes = 0;      // Of a file that still grows.
+  Nanos idle = std::chrono::seconds(45);  // Likewise: a key is then checked early.
 };
 
 // Checks a history that is too long for memory. One pass feeds the statistics and splits the events
@@ -48,6 +50,7 @@ class LongCheck {
               const std::function<std::vector<ClusterEvent>()>& elections);
 
  private:
+  std::vector<const Checker*> checkers_by_key() const;
   std::vector<EventScan*> start_fault_scans();
   Nanos last_success_before(const RunFinding& finding) const;
   History explain(const Checker& checker, Verdict& verdict, Limits limits,
@@ -63,6 +66,7 @@ class LongCheck {
   HistoryParts parts_;
   TallyScan tallies_;
   std::unique_ptr<OutcomeLog> outcomes_;  // Only of a file that grows.
+  std::unique_ptr<EarlyChecks> early_;    // Likewise.
   std::unique_ptr<RecoveryScan> recovery_;
   std::unique_ptr<PerformanceScan> performance_;
   HistoryOutline outline_;

@@ -1,6 +1,7 @@
 #include "harness/analysis/part_checks.h"
 
 #include <algorithm>
+#include <mutex>
 #include <vector>
 
 #include "checkers/engines/thread_pool.h"
@@ -23,6 +24,26 @@ Nanos share_of(Deadline deadline, std::size_t shares) {
   return std::max<Nanos>((deadline - Clock::now()) / static_cast<std::int64_t>(shares), Nanos(1));
 }
 
+// Overwriting the events of a part that was checked is faster than making new ones.
+class SpareEvents {
+ public:
+  std::vector<Op> take() {
+    const std::lock_guard lock(mutex_);
+    if (spares_.empty()) return {};
+    std::vector<Op> ops = std::move(spares_.back());
+    spares_.pop_back();
+    return ops;
+  }
+  void put(std::vector<Op> ops) {
+    const std::lock_guard lock(mutex_);
+    spares_.push_back(std::move(ops));
+  }
+
+ private:
+  std::mutex mutex_;
+  std::vector<std::vector<Op>> spares_;  // At most one for each thread.
+};
+
 }  // namespace
 
 bool checks_keys_apart(const Checker& checker) {
@@ -31,18 +52,23 @@ bool checks_keys_apart(const Checker& checker) {
 }
 
 std::vector<Verdict> check_parts(const std::vector<const Checker*>& checkers,
-                                 const HistoryParts& parts, const History& outline,
-                                 const Results& results, const Limits& limits,
-                                 const std::stop_token& stop, std::size_t listed_keys) {
+                                 const HistoryParts& parts, const EarlyChecks* early,
+                                 const History& outline, const Results& results,
+                                 const Limits& limits, const std::stop_token& stop,
+                                 std::size_t listed_keys) {
   if (checkers.empty()) return {};
   const auto begin = Clock::now();
   const Deadline deadline = begin + std::min<Nanos>(limits.time, std::chrono::hours(24 * 365));
+  const auto unsettled = early == nullptr ? std::vector<HistoryParts::Keys>{} : early->unsettled();
+  SpareEvents spares;
   const auto check = [&](std::size_t part, const Limits& its_limits) {
-    const History history(parts.events(part), outline);
+    const HistoryParts::Keys* only = early == nullptr ? nullptr : &unsettled[part];
+    History history(parts.events(part, only, spares.take()), outline);
     std::vector<Verdict> verdicts;
     verdicts.reserve(checkers.size());
     for (const Checker* checker : checkers)
       verdicts.push_back(run_checker(*checker, history, results, its_limits, stop));
+    spares.put(std::move(history).release());
     return verdicts;
   };
   std::vector<MergedVerdict> merged(checkers.size(), {listed_keys, limits.counterexamples});
@@ -59,7 +85,7 @@ std::vector<Verdict> check_parts(const std::vector<const Checker*>& checkers,
 
   // A hard part must not use up the time of the others: it gets what is left after them.
   std::vector<std::size_t> hard;
-  const std::size_t step = std::size_t{16} * pool.threads();
+  const std::size_t step = std::size_t{64} * pool.threads();
   for (std::size_t first = 0; first < parts.size(); first += step) {
     std::vector<std::vector<Verdict>> by_part(std::min(step, parts.size() - first));
     shared.time = share_of(deadline, parts.size() - first + by_part.size());
@@ -76,6 +102,7 @@ std::vector<Verdict> check_parts(const std::vector<const Checker*>& checkers,
     alone.time = share_of(deadline, hard.size());
     merge(check(hard.back(), alone));
   }
+  if (early != nullptr) early->add_to(merged);
   std::vector<Verdict> verdicts;
   verdicts.reserve(merged.size());
   for (MergedVerdict& each : merged) verdicts.push_back(each.take());

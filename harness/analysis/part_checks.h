@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "checkers/checker.h"
+#include "harness/analysis/early_checks.h"
 #include "harness/store/history_parts.h"
 #include "reports/results/results.h"
 
@@ -15,10 +16,12 @@ bool checks_keys_apart(const Checker& checker);
 
 // run_checker() with each checker on each part, a few parts at a time, within one time limit.
 // Violations are proven, but not shrunk or explained. `outline` names the clients; see
-// MergedVerdict for `listed_keys`.
+// MergedVerdict for `listed_keys`. Keys that `early` has settled are not checked again; it may be
+// null.
 std::vector<Verdict> check_parts(const std::vector<const Checker*>& checkers,
-                                 const HistoryParts& parts, const History& outline,
-                                 const Results& results, const Limits& limits,
-                                 const std::stop_token& stop, std::size_t listed_keys);
+                                 const HistoryParts& parts, const EarlyChecks* early,
+                                 const History& outline, const Results& results,
+                                 const Limits& limits, const std::stop_token& stop,
+                                 std::size_t listed_keys);
 
 }  // namespace clew

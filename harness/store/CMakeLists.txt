@@ -21,6 +21,7 @@ clew_library(clew_store HOT
     store.cpp
 
     compressed_run.cpp
+    packed_events.cpp
     retention.cpp
     sparse_file.cpp
     spill_file.cpp

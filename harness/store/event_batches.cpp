@@ -65,6 +65,41 @@ class FileLines {
   std::size_t room_ = std::size_t{512} << 10, at_ = 0, size_ = 0;
 };
 
+void prefetch_to_write(const void* address) {
+#ifdef __x86_64__
+  asm volatile("prefetchw (%0)" : : "r"(address));  // The builtin needs -mprfchw for this.
+#else
+  __builtin_prefetch(address, 1);
+#endif
+}
+
+// Takes the events after `at` back from the cache of the core that has read them.
+void reclaim_after(const std::vector<Op>& batch, std::size_t at) {
+  constexpr std::size_t far = 8, near = 3;
+  if (at + far >= batch.size()) return;
+  const Op& op = batch[at + far];
+  prefetch_to_write(&op.time);
+  prefetch_to_write(&op.key);
+  prefetch_to_write(&op.node);
+  prefetch_to_write(&op.error);
+  const Value& value = batch[at + near].value;
+  if (!value.is_list()) return;
+  prefetch_to_write(value.as_list().data());
+  prefetch_to_write(value.as_list().data() + value.as_list().size());
+}
+
+// op = Op(), but it keeps the memory of its texts.
+void make_fresh(Op& op) {
+  auto& [index, time, process, kind, f, key, value, node, error, revision] = op;
+  index = -1;
+  time = {};
+  process = revision = 0;
+  kind = Kind::invoke;
+  value = {};
+  for (std::string* text : {&f, &key, &node, &error})
+    if (!text->empty()) text->clear();
+}
+
 }  // namespace
 
 EventBatches::EventBatches(const EventFile& file)
@@ -79,26 +114,31 @@ EventBatches::EventBatches(const EventFile& file)
         changed_.notify_all();
       }) {}
 
-void EventBatches::read(const EventFile& file, const std::stop_token& stop) {
+[[gnu::flatten]] void EventBatches::read(const EventFile& file, const std::stop_token& stop) {
   FileLines lines(file);
   const LineParser parse = file.parser();
   std::vector<Op> batch;
-  std::size_t bytes = 0;
+  std::size_t bytes = 0, events = 0;
   for (bool more = true; more;) {
     std::string_view line;
     more = lines.next(line);
     if (line.ends_with('\r')) line.remove_suffix(1);
     if (line.empty()) continue;
-    batch.reserve(batch_events);
-    if (!parse(line, !more, batch.emplace_back())) {
-      batch.pop_back();
+    if (events == 0) batch.resize(batch_events);
+    reclaim_after(batch, events);
+    make_fresh(batch[events]);
+    if (parse(line, !more, batch[events])) {
+      ++events;
+    } else {
       cut_ = true;
     }
     bytes += line.size();
-    if (batch.size() < batch_events && bytes < batch_bytes) continue;
+    if (events < batch_events && bytes < batch_bytes) continue;
+    batch.resize(events);
     if (!hand_over(batch, stop)) return;
-    bytes = 0;
+    bytes = events = 0;
   }
+  batch.resize(events);
   if (!batch.empty()) hand_over(batch, stop);
 }
 
@@ -114,7 +154,6 @@ bool EventBatches::hand_over(std::vector<Op>& batch, const std::stop_token& stop
     }
   }
   changed_.notify_all();
-  spare.clear();
   batch = std::move(spare);
   return true;
 }
@@ -126,13 +165,13 @@ std::vector<Op> EventBatches::next() {
   if (full_.empty()) return {};
   std::vector<Op> batch = std::move(full_.front());
   full_.pop_front();
-  changed_.notify_all();
+  if (full_.size() == batches_ahead / 2) changed_.notify_all();  // Waking a thread is slow.
   return batch;
 }
 
 void EventBatches::reuse(std::vector<Op> batch) {
   const std::lock_guard lock(mutex_);
-  if (used_.size() < batches_ahead) used_.push_back(std::move(batch));
+  if (used_.size() < 2 * batches_ahead) used_.push_back(std::move(batch));
 }
 
 }  // namespace clew

@@ -7,6 +7,9 @@
 #include <array>
 #include <cstring>
 
+#include "harness/util/digits.h"
+#include "harness/util/short_text.h"
+
 namespace clew {
 namespace {
 
@@ -123,6 +126,22 @@ bool member_of(std::string_view name, const dom::element& element, Op& op,
   return !is_nearly_known(name);
 }
 
+// Looks at a multiple of eight bytes. Compilers call memcmp on a path with many conditions, which
+// they take for a rare one.
+template <std::size_t Size>
+bool begins_with(const char* at, const char* literal) {
+  if constexpr (Size > 8) {
+    return begins_with<8>(at, literal) && begins_with<Size - 8>(at + 8, literal + 8);
+  } else {
+    std::uint64_t found = 0, wanted = 0;
+    std::memcpy(&found, at, sizeof found);
+#pragma GCC unroll 8
+    for (std::size_t i = 0; i < Size; ++i)
+      wanted |= std::uint64_t{static_cast<unsigned char>(literal[i])} << 8 * i;
+    return (found ^ wanted) << (64 - 8 * Size) == 0;
+  }
+}
+
 // Reads what a recorder writes, member by member in its order and with neither blanks
 // nor escapes, at several times the speed of any parser of JSON. Whatever else it meets
 // ends it: the line may still be in order. It may look at what is behind the line, but
@@ -153,7 +172,7 @@ class Recorded {
 
   template <std::size_t N>
   bool word(const char (&literal)[N]) {
-    if (at_ >= end_ || std::memcmp(at_, literal, N - 1) != 0) return false;
+    if (at_ >= end_ || !begins_with<N - 1>(at_, literal)) return false;
     at_ += N - 1;
     return true;
   }
@@ -164,9 +183,7 @@ class Recorded {
     at_ += negative;
     const char* first = at_;
     std::int64_t sum = 0;
-    const char* at = first;
-    for (; *at >= '0' && *at <= '9' && at - first < most_digits; ++at) sum = 10 * sum + (*at - '0');
-    at_ = at;
+    at_ = read_digits(first, first + most_digits, sum);
     const auto digits = at_ - first;
     if (digits == 0 || (digits > 1 && *first == '0')) return false;
     number = negative ? -sum : sum;
@@ -179,8 +196,7 @@ class Recorded {
     const char* at = first;  // A local stays in a register.
     while (at < end_ && static_cast<signed char>(*at) >= ' ' && *at != '"' && *at != '\\') ++at;
     at_ = at;
-    out.clear();
-    out.append(first, static_cast<std::size_t>(at - first));
+    assign_padded(out, {first, static_cast<std::size_t>(at - first)});
     return word("\"");
   }
 
@@ -194,6 +210,17 @@ class Recorded {
   bool value(Value& value, int depth = 0) {
     if (word("null")) return true;
     if (at_ >= end_ || depth >= most_nested) return false;
+    if (*at_ == '-' || (*at_ >= '0' && *at_ <= '9')) {
+      std::int64_t number = 0;
+      return integer(number) && (value = Value(number), true);
+    }
+    Recorded inner = *this;  // By a copy, so that this one stays in registers.
+    const bool whole = inner.other_value(value, depth);
+    at_ = inner.at_;
+    return whole;
+  }
+
+  [[gnu::noinline, gnu::flatten]] bool other_value(Value& value, int depth) {
     if (*at_ == '"') {
       std::string bytes;
       return text(bytes) && (value = Value(std::move(bytes)), true);
@@ -201,11 +228,7 @@ class Recorded {
     if (word("[")) return list(value, depth + 1);
     if (word("{")) return object(value, depth + 1);
     if (word("true")) return value = Value(true), true;
-    if (word("false")) return value = Value(false), true;
-    std::int64_t number = 0;
-    if (!integer(number)) return false;
-    value = Value(number);
-    return true;
+    return word("false") && (value = Value(false), true);
   }
 
   bool list(Value& value, int depth) {
@@ -246,6 +269,10 @@ class Recorded {
   const char* end_;
 };
 
+[[gnu::flatten]] bool read_recorded(std::string_view line, Op& op) {
+  return Recorded(line).read(op);
+}
+
 }  // namespace
 
 struct EventReader::Parser {
@@ -259,7 +286,7 @@ EventReader::~EventReader() = default;
 std::size_t EventReader::padding() { return simdjson::SIMDJSON_PADDING; }
 
 bool EventReader::read(std::string_view line, Op& op) {
-  if (Recorded(line).read(op)) return true;
+  if (read_recorded(line, op)) return true;
   // simdjson takes half a surrogate pair for a character; the plain reader does not.
   for (std::size_t at = line.find('\\'); at != std::string_view::npos; at = line.find('\\', at + 2))
     if (at + 1 < line.size() && line[at + 1] == 'u') return false;

@@ -2,11 +2,11 @@
 
 #include <cstddef>
 #include <filesystem>
-#include <set>
 #include <string>
 #include <vector>
 
 #include "harness/op.h"
+#include "harness/store/packed_events.h"
 #include "harness/store/spill_file.h"
 
 namespace clew {
@@ -15,15 +15,17 @@ namespace clew {
 // far apart they are, in the order in which they were added.
 class HistoryParts {
  public:
-  using Keys = std::set<std::string, std::less<>>;
+  using Keys = KeySet;
 
   HistoryParts(std::size_t parts, const std::filesystem::path& folder);
 
   void add(const Op& op);
 
   std::size_t size() const { return parts_.size(); }
-  // Any number of threads may read at once.
-  std::vector<Op> events(std::size_t part) const;
+  std::size_t part_of(std::string_view key) const;
+  // Any number of threads may read at once. The result has the memory of `used`.
+  std::vector<Op> events(std::size_t part, const Keys* only = nullptr,
+                         std::vector<Op> used = {}) const;
   // Ordered by time, invocations first.
   std::vector<Op> events_of(const Keys& keys) const;
 
@@ -32,11 +34,9 @@ class HistoryParts {
     std::vector<SpillFile::Chunk> chunks{};
     std::string buffer{};
     std::size_t unwritten = 0;  // Bytes at the start of the buffer.
-    std::size_t events = 0;
   };
 
-  std::size_t part_of(std::string_view key) const;
-  void read(const Part& part, const Keys* only, std::vector<Op>& ops) const;
+  void read(const Part& part, const Keys* only, std::vector<Op>& ops, std::size_t& count) const;
 
   std::size_t plain_parts_;  // The others have counters, lists and directories.
   std::vector<Part> parts_;

@@ -134,7 +134,10 @@ std::string comparable(Results results) {
     verdict.check_time = {};
     verdict.staleness.reset();
     for (Counterexample& shown : verdict.counterexamples) shown.sentence.clear();
-    for (KeyVerdict& key : verdict.keys) key.check_time = {};
+    for (KeyVerdict& key : verdict.keys) {
+      key.check_time = {};
+      key.configurations = 0;
+    }
   }
   return results_to_json(results);
 }
@@ -244,7 +247,7 @@ TEST_F(LongHistory, ARunThatIsReadWhileItGrowsGetsTheSameResults) {
     };
     run.first_pass = read_growing_run(
         {.path = file(), .concurrency = SimulatedRun::clients, .await_more = write_more}, *workload,
-        tiny);
+        {.part_bytes = tiny.part_bytes, .idle = SimulatedRun::tick * static_cast<int>(5 * seed)});
     std::filesystem::remove(file());  // It is not needed again.
     expect_same(streamed(run), whole);
   }

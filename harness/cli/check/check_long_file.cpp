@@ -1,56 +1,31 @@
 #include "harness/cli/check/check_long_file.h"
 
 #include "checkers/formats/line_import.h"
+#include "harness/analysis/operation_kinds.h"
 #include "harness/cli/check/check_file.h"
 #include "harness/cli/check/check_hints.h"
 #include "harness/cli/check/check_steps.h"
 #include "harness/cli/check/check_workload.h"
 #include "harness/error.h"
-#include "harness/key_kinds.h"
 #include "harness/store/event_batches.h"
 
 namespace clew {
 namespace {
 
-// One invocation for each function and kind of key: all that the choice of a workload depends on.
-class OperationKinds final : public EventScan {
- public:
-  void see(const ClientEvent& event) override { add(event.op); }
-  void add(const Op& op) {
-    if (op.process < 0 || op.kind != Kind::invoke) return;
-    const KeyKind kind = kind_of_key(op.key);
-    for (const auto& [known_kind, known] : seen_)
-      if (known_kind == kind && known.f == op.f) return;
-    if (seen_.size() == most_kinds) throw NotStreamable("no model has so many operations");
-    seen_.emplace_back(kind, Op{.process = std::ssize(seen_), .f = op.f, .key = op.key});
-  }
-  History history() const {
-    std::vector<Op> ops;
-    ops.reserve(seen_.size());
-    for (const auto& [kind, op] : seen_) ops.push_back(op);
-    return History(std::move(ops));
-  }
-
- private:
-  static constexpr std::size_t most_kinds = 100;
-  std::vector<std::pair<KeyKind, Op>> seen_;
-};
-
-void add_first_events(OperationKinds& kinds, const EventFile& file) {
+void parse_first_events(const EventFile& file) {
   constexpr int first_batches = 8;
   EventBatches batches(file);
-  for (int i = 0; i < first_batches; ++i)
-    for (const Op& op : batches.next()) kinds.add(op);
+  for (int i = 0; i < first_batches; ++i) batches.reuse(batches.next());
 }
 
 // Nothing if the rest of the file calls for another workload than `kinds` did; it has more then.
-std::optional<Results> check_with(OperationKinds& kinds, const CheckArguments& check,
+std::optional<Results> check_with(const OperationKinds& kinds, const CheckArguments& check,
                                   const Voice& voice, const EventFile& file,
                                   const LineImport& import, const LongCheckSizes& sizes) {
   const FileWorkload chosen = file_workload(check, kinds.history());
   Results results{.workload = chosen.name};
   LongCheck long_check(file, results, *chosen.workload, sizes);
-  const HistoryOutline& outline = long_check.read({&kinds}, check.key);
+  const HistoryOutline& outline = long_check.read({}, check.key);
   const FileWorkload in_the_end = file_workload(check, kinds.history());
   if (in_the_end.model != chosen.model || in_the_end.mixed != chosen.mixed) return std::nullopt;
   need_fitting_model(check, chosen, kinds.history());
@@ -75,16 +50,18 @@ std::optional<Results> check_long_file(const CheckArguments& check, const Voice&
       !check.fail_means.empty() || check.independent)
     return std::nullopt;
   LineImport import;
-  const auto parser = [&import]() -> LineParser {
+  OperationKinds kinds;  // The parser fills it, as its thread has time to spare.
+  const auto parser = [&]() -> LineParser {
     import = LineImport();
-    return [&import](std::string_view line, bool unterminated, Op& op) {
-      return import.read(line, unterminated, op);
+    return [&](std::string_view line, bool unterminated, Op& op) {
+      if (!import.read(line, unterminated, op)) return false;
+      kinds.add(op);
+      return true;
     };
   };
   const EventFile file{.path = path, .parser = parser, .limits = limits};
   try {
-    OperationKinds kinds;
-    add_first_events(kinds, file);
+    parse_first_events(file);
     std::optional<Results> results = check_with(kinds, check, voice, file, import, sizes);
     return results ? std::move(results) : check_with(kinds, check, voice, file, import, sizes);
   } catch (const NotStreamable&) { return std::nullopt; } catch (const UsageError&) {
