@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "harness/util/text.h"
+#include "workloads/expiry_load.h"
 
 namespace clew {
 namespace {
@@ -71,7 +72,11 @@ void resolve_operations(RunSpec& spec, const RunOptions& options, const System& 
     spec.untested.push_back(
         {join(not_chosen, ", "), "they are not part of this load", "--operations all"});
   const std::vector<std::string> operations = system.speaks();
-  if (chosen.contains("expiry"))
+  if (chosen.contains("expiry") && options.time_limit <= ExpiryLoad::first_lease)
+    spec.untested.push_back({"lease expiry",
+                             "such leases begin after " + format_duration(ExpiryLoad::first_lease),
+                             "a longer --time-limit"});
+  else if (chosen.contains("expiry"))
     spec.untested.push_back({"lease renewals across an election",
                              "a deposed leader may still end the lease (etcd issue 15247)", ""});
   else if (chosen.contains("leases"))

@@ -32,6 +32,16 @@ TEST(RunSpec, RunsAreComparedByWhatDiffersFromTheDefaultsInForce) {
   EXPECT_EQ(compared({"--nemesis=connectivity"}), "");
 }
 
+TEST(RunSpec, ARunThatEndsBeforeItsFirstShortLeaseSaysSo) {
+  for (const int seconds : {10, 20}) {
+    const TestArguments test =
+        parse_test({"clew", "test", "etcd", "--time-limit=" + std::to_string(seconds)});
+    const RunSpec spec = resolve(test, *make_system(test), PlannedCluster(test), 1);
+    EXPECT_EQ(std::ranges::count(spec.untested, "lease expiry", &Untested::what),
+              seconds == 10 ? 1 : 0);
+  }
+}
+
 TEST(RunSpec, WithoutASeedPrintConfigShowsWhatOneMayChoose) {
   const std::string out = testing::clew({"test", "etcd", "--config=none", "--print-config"}).out;
   for (const char* line : {"# concurrency = '105'", "# rate = '3500'",
