@@ -7,6 +7,7 @@
 #include "checkers/oracles/overload.h"
 #include "checkers/oracles/scanning_oracle.h"
 #include "harness/fault_effects.h"
+#include "harness/fault_index.h"
 #include "harness/util/nearest.h"
 
 namespace clew {
@@ -77,6 +78,7 @@ Names whole_majority(const std::vector<std::set<std::string>>& views, const Name
 
 std::vector<Stay> stays_of(const std::vector<FaultRecord>& faults, const Names& nodes) {
   std::vector<Stay> stays;
+  const FaultIndex index(faults, [](const FaultRecord& /*any*/) { return true; });
   for (const FaultRecord& fault : faults) {
     if (!effects_of(fault).partial_network || !fault.verified || !fault.hit.is_object() ||
         fault.healing == never)
@@ -89,18 +91,19 @@ std::vector<Stay> stays_of(const std::vector<FaultRecord>& faults, const Names& 
               .majority = of_voters != nullptr
                               ? nodes_hit(*of_voters)
                               : whole_majority(views_of(fault.hit, nodes.size()), nodes)};
-    for (const FaultRecord& other : faults)
-      if (other.applied < fault.applied && other.healed < fault.applied + handover)
-        stay.alone_from = std::max(stay.alone_from, std::min(other.healed, fault.healing));
-    for (const FaultRecord& other : faults) {
-      if (&other == &fault || was_left_out(other) || other.healed <= stay.from() ||
-          std::min(other.due, other.applied) >= stay.to() || effects_of(other).clients_only)
+    const auto others = index.in_force(fault.applied, fault.healing);
+    for (const FaultRecord* other : others)
+      if (other->applied < fault.applied && other->healed < fault.applied + handover)
+        stay.alone_from = std::max(stay.alone_from, std::min(other->healed, fault.healing));
+    for (const FaultRecord* other : others) {
+      if (other == &fault || other->healed <= stay.from() ||
+          std::min(other->due, other->applied) >= stay.to() || effects_of(*other).clients_only)
         continue;
       // The voters were counted after that change, and are right until it is undone.
-      const bool is_counted = of_voters != nullptr && other.verified && other.applied < fault.due &&
-                              effects_of(other).changes_membership;
-      stay.alone_until = std::min(stay.alone_until,
-                                  is_counted ? other.healing : std::min(other.due, other.applied));
+      const bool is_counted = of_voters != nullptr && other->verified &&
+                              other->applied < fault.due && effects_of(*other).changes_membership;
+      stay.alone_until = std::min(
+          stay.alone_until, is_counted ? other->healing : std::min(other->due, other->applied));
     }
     stays.push_back(std::move(stay));
   }

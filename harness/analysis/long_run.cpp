@@ -7,6 +7,7 @@
 #include "harness/analysis/power_promise.h"
 #include "harness/analysis/run_end.h"
 #include "harness/analysis/run_evidence.h"
+#include "harness/fault_effects.h"
 
 namespace clew {
 
@@ -86,7 +87,7 @@ std::vector<Verdict> oracle_verdicts(const std::vector<OracleTask>& tasks, const
 
 }  // namespace
 
-// For a finished run: learn(), read(), finish(). For one that goes on, read() comes first.
+// For a finished run: borrow(), read(), finish(). For one that goes on, read() comes first.
 class LongRunPass {
  public:
   LongRunPass(EventFile file, const Workload& workload, const LongCheckSizes& sizes,
@@ -96,10 +97,21 @@ class LongRunPass {
         check_(file_, results_, workload, sizes, file_.path.parent_path()),
         final_reads_(earliest_final_read) {}
 
-  void learn(Results results, RunEvidence evidence) {
-    results.verbs = results_.verbs;
-    results_ = std::move(results);
+  // Until the pass has ended: a night's faults are too many for copies.
+  void borrow(Results& results, RunEvidence& evidence) {
+    std::vector<FaultRecord> faults = std::exchange(results.faults, {});
+    std::vector<Verb> verbs = std::move(results_.verbs);
+    results_ = results;
+    results_.verbs = std::move(verbs);
+    results_.faults = std::move(faults);
+    // The evidence dates log lines by `results`.
+    for (const FaultRecord& fault : results_.faults)
+      if (effects_of(fault).clock_skew) results.faults.push_back(fault);
     evidence_ = std::move(evidence);
+  }
+  void give_back(Results& results, RunEvidence& evidence) {
+    results.faults = std::move(results_.faults);
+    evidence = std::move(evidence_);
   }
 
   void read(const std::optional<std::string>& key) {
@@ -154,7 +166,7 @@ std::shared_ptr<LongRunPass> read_growing_run(EventFile file, const Workload& wo
   return pass;
 }
 
-void analyze_long_run(StoredRun& run, RunEvidence evidence, const Workload& workload,
+void analyze_long_run(StoredRun& run, RunEvidence& evidence, const Workload& workload,
                       const Limits& limits, const std::stop_token& stop,
                       const std::optional<std::string>& key, const LongCheckSizes& sizes) {
   const std::optional<RunPhases> phases = read_phases(run.folder / phases_file);
@@ -164,9 +176,14 @@ void analyze_long_run(StoredRun& run, RunEvidence evidence, const Workload& work
   if (!is_read)
     pass = std::make_shared<LongRunPass>(*run.long_history, workload, sizes,
                                          phases->final_reads.value_or(never));
-  pass->learn(run.results, std::move(evidence));
-  if (!is_read) pass->read(key);
-  run.results = pass->finish(run, *phases, limits, stop);
+  pass->borrow(run.results, evidence);
+  try {
+    if (!is_read) pass->read(key);
+    run.results = pass->finish(run, *phases, limits, stop);
+  } catch (...) {
+    pass->give_back(run.results, evidence);
+    throw;
+  }
 }
 
 }  // namespace clew

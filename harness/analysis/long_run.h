@@ -16,9 +16,9 @@ namespace clew {
 std::shared_ptr<LongRunPass> read_growing_run(EventFile file, const Workload& workload,
                                               const LongCheckSizes& sizes);
 
-// analyze_run() for a run with a StoredRun::long_history. If it throws NotStreamable, `run` is as
-// it was.
-void analyze_long_run(StoredRun& run, RunEvidence evidence, const Workload& workload,
+// analyze_run() for a run with a StoredRun::long_history. It uses `evidence` up. If it throws
+// NotStreamable, that and `run` can be used again.
+void analyze_long_run(StoredRun& run, RunEvidence& evidence, const Workload& workload,
                       const Limits& limits, const std::stop_token& stop,
                       const std::optional<std::string>& key, const LongCheckSizes& sizes = {});
 

@@ -6,6 +6,7 @@
 #include <unordered_map>
 
 #include "harness/fault_effects.h"
+#include "harness/fault_index.h"
 #include "reports/wording.h"
 
 namespace clew {
@@ -22,58 +23,9 @@ bool breaks_something(const FaultRecord& fault) {
   return fault.verified && fault.applied != never && !effects_of(fault).observes_only;
 }
 
-// `never` of one that was left out.
-Nanos begin_of(const FaultRecord& fault) {
-  return fault.applied == never && fault.healing == never ? never
-                                                          : std::min(fault.due, fault.applied);
+FaultIndex disturbing(const std::vector<FaultRecord>& faults) {
+  return {faults, [](const FaultRecord& fault) { return !effects_of(fault).observes_only; }};
 }
-
-// The faults that may have done something, proven or not, by time. A long run has tens of
-// thousands.
-class FaultIndex {
- public:
-  explicit FaultIndex(const std::vector<FaultRecord>& faults) {
-    for (const FaultRecord& fault : faults)
-      if (begin_of(fault) != never && !effects_of(fault).observes_only)
-        entries_.push_back({begin_of(fault), fault.healed, &fault});
-    std::ranges::stable_sort(entries_, {}, &Entry::begin);
-    for (std::size_t i = 1; i < entries_.size(); ++i)
-      entries_[i].all_healed = std::max(entries_[i].all_healed, entries_[i - 1].all_healed);
-  }
-
-  // Those that had begun by `until` and were not yet healed at `since`.
-  std::vector<const FaultRecord*> in_force(Nanos since, Nanos until) const {
-    std::vector<const FaultRecord*> found;
-    for (auto it = after(until); it != entries_.begin() && (--it)->all_healed > since;)
-      if (it->fault->healed > since) found.push_back(it->fault);
-    return found;
-  }
-
-  // When `fault` had been healed.
-  bool others_in_force(const FaultRecord& fault) const {
-    return std::ranges::any_of(in_force(fault.healed, fault.healed),
-                               [&](const FaultRecord* other) { return other->id != fault.id; });
-  }
-
-  // When the next one began after `fault` had been healed; `never`: none did.
-  Nanos next_begin(const FaultRecord& fault) const {
-    const auto next = after(fault.healed);
-    return next == entries_.end() ? never : next->begin;
-  }
-
- private:
-  struct Entry {
-    Nanos begin{};
-    Nanos all_healed{};  // This one and those before it.
-    const FaultRecord* fault = nullptr;
-  };
-
-  std::vector<Entry>::const_iterator after(Nanos time) const {
-    return std::ranges::upper_bound(entries_, time, {}, &Entry::begin);
-  }
-
-  std::vector<Entry> entries_;
-};
 
 FaultImpact impact_of(const FaultRecord& fault, const FaultIndex& faults, const ProgressLog& log) {
   FaultImpact impact{.id = fault.id};
@@ -224,7 +176,7 @@ Recovery RecoveryScan::result() const {
   Recovery recovery;
   if (faults_.empty()) return recovery;
   const ProgressLog& log = changing_.last_try > Nanos{0} ? changing_ : all_;
-  const FaultIndex index(faults_);
+  const FaultIndex index = disturbing(faults_);
   for (const FaultRecord& fault : faults_)
     if (breaks_something(fault)) recovery.faults.push_back(impact_of(fault, index, log));
   if (nodes_ > 0) check_claim(recovery, stretches(steps_, index, log.last_try), log, nodes_);
@@ -240,7 +192,7 @@ Recovery measure_recovery(const History& history, const std::vector<FaultRecord>
 
 std::vector<RecoveryTime> recovery_times(const Results& results) {
   std::vector<RecoveryTime> times;
-  const FaultIndex index(results.faults);
+  const FaultIndex index = disturbing(results.faults);
   std::unordered_map<std::string_view, const FaultRecord*> by_id;
   for (const FaultRecord& fault : results.faults) by_id.emplace(fault.id, &fault);
   for (const FaultImpact& impact : results.recovery.faults) {

@@ -187,8 +187,9 @@ class LongHistory : public ::testing::Test {
 
   static Results streamed(StoredRun run, const LongCheckSizes& sizes = tiny,
                           const std::optional<std::string>& key = {}) {
-    analyze_long_run(run, gather_evidence(run, !key), *registers(),
-                     {.threads = 2, .explaining = seconds(600)}, {}, key, sizes);
+    RunEvidence evidence = gather_evidence(run, !key);
+    analyze_long_run(run, evidence, *registers(), {.threads = 2, .explaining = seconds(600)}, {},
+                     key, sizes);
     return run.results;
   }
   static Results in_memory(StoredRun run, const std::optional<std::string>& key = {}) {
@@ -271,6 +272,31 @@ TEST_F(LongHistory, AFollowerReadsToTheEndAndLeavesShortOrDamagedHistoriesAlone)
 
   std::ofstream(file(), std::ios::app) << "not an event\n";
   EXPECT_EQ(HistoryFollower(history, registers(), seconds(1), 100).finish(), nullptr);
+}
+
+TEST_F(LongHistory, AnInvocationOutlivesTheBatchThatItWasReadIn) {
+  constexpr std::int64_t count = 30'000, slow = 3;  // The first ones stay open.
+  std::string text;
+  auto add = [&text, index = 0](std::int64_t process, Kind kind) mutable {
+    ++index;
+    append_history_line(
+        text, {index, Nanos(index), process, kind, "write", "k", Value::List{process, "text"}});
+  };
+  for (std::int64_t process = 0; process < count; ++process) {
+    add(process, Kind::invoke);
+    if (process >= slow) add(process, Kind::ok);
+  }
+  add(0, Kind::ok);
+  add(1, Kind::info);
+  std::ofstream(file()) << text;
+  std::int64_t matching = 0;
+  const HistoryOutline outline = read_in_time_order(
+      {.path = file(), .delay = 0, .max_delay = 10}, [&](const Op& op, const Op& invocation) {
+        if (op.kind != Kind::invoke && op.value == invocation.value) ++matching;
+      });
+  EXPECT_EQ(matching, count - 1);
+  ASSERT_EQ(outline.unanswered.size(), 1U);
+  EXPECT_EQ(to_json(outline.unanswered[0].value), R"([2,"text"])");
 }
 
 TEST_F(LongHistory, ATruncatedRunAndOneKeyGetTheSameResults) {
@@ -362,6 +388,7 @@ TEST_F(LongHistory, AnUnorderedOrTiedRunIsReadIntoMemoryAndSaysSo) {
     EXPECT_THROW(streamed(run), NotStreamable);
     analyze_run(run, *registers(), one_thread);
     EXPECT_EQ(run.results.exit_code, 1);
+    EXPECT_EQ(run.results.faults.size(), simulated.faults().size());
     EXPECT_NE(results_to_json(run.results).find("was read into memory"), std::string::npos);
   }
 }

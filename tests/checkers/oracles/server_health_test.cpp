@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "checkers/oracles/alarm_search.h"
+
 namespace clew {
 namespace {
 
@@ -17,6 +19,19 @@ FaultRecord disk(const std::string& kind, const std::string& node) {
           .applied = Nanos{1},
           .healed = Nanos{2},
           .hit = Value::object({{"nodes", Value::List{node}}})};
+}
+
+TEST(AlarmSearch, FindsAnAlarmOfAnyLengthAtAnyPlace) {
+  const std::string text = "panic: assertion failed";
+  for (std::size_t length = 1; length <= text.size(); ++length) {
+    const std::vector<Alarm> alarms{{.text = "corrupt cluster"}, {.text = text.substr(0, length)}};
+    const AlarmSearch search(alarms);
+    for (std::string line; line.size() < 30; line += 'c')
+      for (const Alarm& alarm : alarms) {
+        EXPECT_TRUE(search.may_match(line + alarm.text)) << line << alarm.text;
+        EXPECT_EQ(search.may_match(line + alarm.text.substr(0, alarm.text.size() - 1)), length < 4);
+      }
+  }
 }
 
 TEST(ServerHealth, AnAnswerThatCallsTheClusterCorruptIsAFindingHoweverOftenItIsGiven) {
