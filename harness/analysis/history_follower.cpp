@@ -4,11 +4,15 @@
 #include <exception>
 #include <utility>
 
+#include "harness/util/heap.h"
+
 namespace clew {
 namespace {
 
 // Often, so that the work comes in portions too small to disturb the cluster.
 constexpr Nanos follow_interval = std::chrono::milliseconds(200);
+// Otherwise each thread keeps the most memory that it ever had, and over hours these peaks add up.
+constexpr unsigned waits_between_trims = 50;
 
 }  // namespace
 
@@ -26,7 +30,8 @@ void HistoryFollower::follow(EventFile file, Nanos time_limit, std::uintmax_t lo
     if (!sleep_for(follow_interval, ended)) return;
   const Nanos passed = std::max<Nanos>(Clock::now() - begin, follow_interval);
   // After the end the file is read once more: it may have grown during the last wait.
-  file.await_more = [&ended, is_last = false]() mutable {
+  file.await_more = [&ended, is_last = false, waits = 0U]() mutable {
+    if (waits++ % waits_between_trims == 0) trim_heap();
     return !std::exchange(is_last, !sleep_for(follow_interval, ended));
   };
   pass_ = read_growing_run(
