@@ -7,6 +7,7 @@
 #include <thread>
 
 #include "harness/error.h"
+#include "harness/flood_keys.h"
 #include "harness/nemesis.h"
 #include "harness/util/nearest.h"
 #include "nemesis/targets.h"
@@ -63,7 +64,7 @@ class Flood final : public Fault {
   void write(const Arena& arena, const Node& node, std::int64_t writer,
              const std::stop_token& stop) {
     std::unique_ptr<Client> client;
-    Op op{.f = "write", .key = "flood" + std::to_string(writer)};
+    Op op{.f = "write", .key = flood_key(writer)};
     for (std::int64_t value = 1; !stop.stop_requested(); ++value) {
       op.value = value;
       Kind outcome = Kind::info;

@@ -96,6 +96,15 @@ TEST_P(WatchAgainstWrites, AValueUnderAnotherKeyWasNeverWritten) {
   EXPECT_EQ(anomalies().at(0), "watch-never-written");
 }
 
+TEST_P(WatchAgainstWrites, TheEventsOfAFloodNeedNoRecordedWriteButMustNotBeSkipped) {
+  write(1, 1);
+  write(3, 3);
+  watch({}, {event(1, 10), event(2, 7, "clew/flood12"), event(3, 30)});
+  EXPECT_EQ(verdict().outcome, Outcome::valid);
+  watch(1, events({1, 3}));
+  EXPECT_EQ(anomalies(), Names{"watch-gap"});
+}
+
 TEST_P(WatchAgainstWrites, AFailedWriteMustNotBeDelivered) {
   write(1, 1);
   write(2, 2, Kind::fail);
