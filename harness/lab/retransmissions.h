@@ -19,6 +19,9 @@ class Retransmissions {
   // An Ethernet frame. What is not TCP over IPv4, and a reset, nobody would send again.
   void lost(std::span<const char> frame);
   std::vector<Frame> take();
+  // Returns a reset for the sender of each. In place of the segment, take() then has a probe, by
+  // which the receiver learns of the reset.
+  std::vector<Frame> reset();
 
  private:
   struct Segment {

@@ -93,15 +93,29 @@ LinkCount Switch::count(int from, int to) const { return lanes_.count(link_index
 
 std::uint64_t Switch::let_go(int from, int to, std::uint64_t frames) {
   std::uint64_t done = 0;
+  on_thread([&, link = link_index(from, to)] { done = lanes_.let_go(link, frames); });
+  return done;
+}
+
+std::size_t Switch::reset_connections(const std::vector<std::pair<int, int>>& links) {
+  std::size_t sent = 0;
+  on_thread([&] {
+    for (const auto& [from, to] : links)
+      for (const auto& reset : retransmissions_[link_index(from, to)].reset())
+        sent += deliver(link_index(to, from), reset) ? 1U : 0U;
+  });
+  return sent;
+}
+
+void Switch::on_thread(const std::function<void()>& task) {
   std::unique_lock lock(mutex_);
-  releases_.push_back({link_index(from, to), frames, &done});
+  tasks_.push_back(&task);
   try {
     await_thread(lock);
   } catch (const HarnessError&) {
-    std::erase_if(releases_, [&](const Release& release) { return release.done == &done; });
+    std::erase(tasks_, &task);
     throw;
   }
-  return done;
 }
 
 std::uint64_t Switch::held(int from, int to) const { return lanes_.held(link_index(from, to)); }
@@ -163,8 +177,8 @@ void Switch::apply() {
   for (auto& [link, lost] : retransmissions_)
     if (!lanes_.at(link).hole)
       for (const auto& frame : lost.take()) lanes_.enter(link, frame);
-  for (const Release& asked : releases_) *asked.done = lanes_.let_go(asked.link, asked.frames);
-  releases_.clear();
+  for (const auto* task : tasks_) (*task)();
+  tasks_.clear();
   done_ = seen_ = wanted_.load();
   applied_.notify_all();
 }

@@ -3,6 +3,7 @@
 #include <atomic>
 #include <condition_variable>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <mutex>
 #include <span>
@@ -10,6 +11,7 @@
 #include <thread>
 #include <vector>
 
+#include "harness/connection_reset.h"
 #include "harness/lab/capture.h"
 #include "harness/lab/retransmissions.h"
 #include "harness/network.h"
@@ -23,7 +25,7 @@ namespace clew {
 // through it and is treated as the link from the one to the other says, in force at the moment the
 // frame is read: see LinkLanes. When a cut ends, TCP goes on at once: see Retransmissions.
 // Thread-safe.
-class Switch final : public Network, private LinkLanes::Exit {
+class Switch final : public Network, public ResetsConnections, private LinkLanes::Exit {
  public:
   // Borrows the ports' descriptors, by id; they must outlive the switch, as must `capture`.
   Switch(std::vector<int> ports, Rng rng, Capture* capture = nullptr);
@@ -40,14 +42,10 @@ class Switch final : public Network, private LinkLanes::Exit {
   LinkCount count(int from, int to) const override;
   std::uint64_t let_go(int from, int to, std::uint64_t frames) override;
   std::uint64_t held(int from, int to) const override;
+  std::size_t reset_connections(const std::vector<std::pair<int, int>>& links) override;
 
  private:
-  struct Release {  // What let_go() asks of the thread.
-    std::size_t link = 0;
-    std::uint64_t frames = 0;
-    std::uint64_t* done = nullptr;
-  };
-
+  void on_thread(const std::function<void()>& task);
   void publish(std::unique_lock<std::mutex>& lock);
   void await_thread(std::unique_lock<std::mutex>& lock);
   void run();
@@ -70,7 +68,7 @@ class Switch final : public Network, private LinkLanes::Exit {
   std::condition_variable applied_;
   std::map<std::string, LinkMatrix> overlays_;
   LinkMatrix in_force_;
-  std::vector<Release> releases_;
+  std::vector<const std::function<void()>*> tasks_;
   std::uint64_t done_ = 0;  // Changes in force.
 
   // The thread's own.

@@ -12,6 +12,7 @@
 #include <cstdint>
 #include <thread>
 
+#include "harness/connection_reset.h"
 #include "harness/error.h"
 #include "harness/nemesis.h"
 #include "nemesis/parameters.h"
@@ -45,10 +46,12 @@ class Partition final : public Fault {
  public:
   static constexpr std::string_view name = "partition";
   static constexpr std::string_view summary = "cuts links between nodes";
-  static constexpr std::array<OptionSpec, 2> options{{
+  static constexpr std::array<OptionSpec, 3> options{{
       {"flap", OptionSpec::Kind::duration, "",
        "opens the cut for this long, closes it for as long, and so on"},
       {"clients", OptionSpec::Kind::flag, "", "cuts off the clients of the first side too"},
+      {"reset", OptionSpec::Kind::flag, "",
+       "resets the stalled TCP connections at the heal, which loses their messages; not over SSH"},
   }};
 
   static FaultEffects effects(const FaultRecord& record) {
@@ -57,9 +60,13 @@ class Partition final : public Fault {
 
   explicit Partition(const Options& given)
       : flap_(duration_of_at_least(given, "flap", shortest_flap)),
-        clients_too_(given.flag("clients")) {}
+        clients_too_(given.flag("clients")),
+        resets_(given.flag("reset")) {}
 
-  std::vector<Need> needs() const override { return {Need::cut_links}; }
+  std::vector<Need> needs() const override {
+    if (resets_) return {Need::cut_links, Need::hold_links};
+    return {Need::cut_links};
+  }
   std::vector<std::string> targets() const override {
     return {"halves", "one", "leader", "majority-ring", "bridge", "one-way", "links"};
   }
@@ -74,6 +81,8 @@ class Partition final : public Fault {
 
   Value inject(Arena& arena, const Order& order, Rng& rng, Deadline deadline) override {
     Network& network = network_of(arena);
+    if (resets_ && dynamic_cast<ResetsConnections*>(&network) == nullptr)
+      throw HarnessError("connections cannot be reset on this cluster; leave out reset");
     const int nodes = static_cast<int>(arena.cluster.nodes().size());
     cut_ = draw_cut(arena, order.target, nodes, rng, deadline);
     if (clients_too_ && order.target != "majority-ring")
@@ -111,6 +120,8 @@ class Partition final : public Fault {
   void heal(Arena& arena, Deadline /*deadline*/) override {
     flapping_ = {};  // Asks it to stop, and waits.
     Network& network = network_of(arena);
+    if (resets_ && !id_.empty())
+      resets_sent_ += dynamic_cast<ResetsConnections&>(network).reset_connections(cut_.links);
     network.remove(id_);
     traffic_ = Traffic(network, cut_.links);
   }
@@ -123,7 +134,8 @@ class Partition final : public Fault {
     return {.holds = since.passed > 0,
             .text = frames(since.passed) + " passed since on the links that were cut; " +
                     std::to_string(open_links(network)) + " of " +
-                    std::to_string(cut_.links.size()) + " are open"};
+                    std::to_string(cut_.links.size()) + " are open" +
+                    (resets_ ? "; " + std::to_string(resets_sent_) + " resets were sent" : "")};
   }
 
  private:
@@ -180,7 +192,8 @@ class Partition final : public Fault {
   }
 
   Nanos flap_;
-  bool clients_too_;
+  bool clients_too_, resets_;
+  std::size_t resets_sent_ = 0;
   std::string id_;
   Cut cut_;
   std::atomic<int> flaps_{0};

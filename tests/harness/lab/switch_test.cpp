@@ -142,6 +142,27 @@ TEST_P(SwitchTest, ACutIsSilentAndAConnectionResumesAfterTheHeal) {
   });
 }
 
+TEST_P(SwitchTest, AResetEndsAStalledConnectionAtBothEnds) {
+  with_net([](Net& net) {
+    Fd client, server;
+    ASSERT_NO_FATAL_FAILURE(net.connect_tcp(client, server));
+    LinkMatrix cut(nodes);
+    cut.at(1, 2).hole = cut.at(2, 1).hole = true;
+    net.fabric->overlay("cut", cut);
+    EXPECT_EQ(net.fabric->reset_connections({{1, 2}, {2, 1}}), 0U) << "it is idle";
+    ASSERT_EQ(::send(client.get(), "x", 1, MSG_NOSIGNAL), 1);
+    EXPECT_TRUE(eventually(10s, [&] { return net.fabric->reset_connections({{1, 2}}) == 1; }));
+    const auto is_reset = [](const Fd& socket) {
+      char byte = 0;
+      return readable(socket, 10'000) && ::recv(socket.get(), &byte, 1, 0) < 0 &&
+             errno == ECONNRESET;
+    };
+    EXPECT_TRUE(is_reset(client));
+    net.fabric->remove("cut");
+    EXPECT_TRUE(is_reset(server)) << "and the byte is lost";
+  });
+}
+
 TEST_P(SwitchTest, DropLosesAboutItsShare) {
   with_net([](Net& net) {
     Link link;
