@@ -27,7 +27,7 @@ inline KeyKind kind_of_key(std::string_view key) {
 
 inline bool is_watch(std::string_view f) {
   return f == "watch-from" || f == "watch-progress" || f == "watch-filtered" ||
-         f == "watch-versions";
+         f == "watch-versions" || f == "watch-crowded";
 }
 
 inline bool tests_expiry(std::string_view f) {

@@ -23,6 +23,19 @@ std::string message_prefix(std::size_t length) {
   return {bytes.rbegin(), bytes.rend()};
 }
 
+std::vector<std::string> whole_messages(std::string_view bytes) {
+  std::vector<std::string> messages;
+  while (bytes.size() >= prefix_size && bytes[0] == 0) {
+    std::size_t length = 0;
+    for (const char byte : bytes.substr(0, prefix_size))
+      length = length << 8 | static_cast<unsigned char>(byte);
+    if (bytes.size() - prefix_size < length) break;
+    messages.emplace_back(bytes.substr(prefix_size, length));
+    bytes.remove_prefix(prefix_size + length);
+  }
+  return messages;
+}
+
 std::string_view as_chars(const std::uint8_t* bytes, std::size_t size) {
   return {reinterpret_cast<const char*>(bytes), size};
 }
@@ -64,19 +77,19 @@ class GrpcConnection::Session {
   Session(const Session&) = delete;
   Session& operator=(const Session&) = delete;
 
-  GrpcResult call(std::string_view method, std::string_view request, Deadline deadline,
+  GrpcResult call(std::string_view method, std::string body, bool streams, Deadline deadline,
                   std::string_view authorization) {
     const std::size_t sent_before = stream_.sent();
     try {
       while (!stream_.quiet()) receive(deadline);  // A ping, or the server's goodbye.
-      submit(method, request, authorization);
+      submit(method, std::move(body), authorization);
       while (!call_.closed) {
         // Answers to pings go with the next request: a frame less for each call.
         if (call_.sent < call_.request.size()) send(deadline);
         receive(deadline);
         call_.heard = true;
       }
-      return answer();
+      return answer(streams);
     } catch (const ByteStream::Broken& broken) {
       const bool sent = stream_.sent() != sent_before;
       usable_ = sent && left(deadline) == Nanos{0} && cancel();
@@ -86,6 +99,7 @@ class GrpcConnection::Session {
   }
 
   bool is_usable() const { return usable_; }
+  std::string_view received() const { return call_.answer; }
 
  private:
   struct Call {
@@ -98,10 +112,10 @@ class GrpcConnection::Session {
     bool closed = false;
   };
 
-  void submit(std::string_view method, std::string_view request, std::string_view authorization) {
+  void submit(std::string_view method, std::string body, std::string_view authorization) {
     if (nghttp2_session_check_request_allowed(http2_) == 0)
       throw ByteStream::Broken{"the server takes no more requests"};
-    call_ = {.request = message_prefix(request.size()).append(request)};
+    call_ = {.request = std::move(body)};
     const std::array fields{header_field(":method", "POST"),
                             header_field(":scheme", stream_.wire().uses_tls() ? "https" : "http"),
                             header_field(":path", method),
@@ -110,8 +124,8 @@ class GrpcConnection::Session {
                             header_field("te", "trailers"),
                             header_field("authorization", authorization)};
     const std::size_t count = fields.size() - (authorization.empty() ? 1 : 0);
-    const nghttp2_data_provider body{.source = {}, .read_callback = on_room};
-    call_.stream = nghttp2_submit_request(http2_, nullptr, fields.data(), count, &body, nullptr);
+    const nghttp2_data_provider data{.source = {}, .read_callback = on_room};
+    call_.stream = nghttp2_submit_request(http2_, nullptr, fields.data(), count, &data, nullptr);
     need_success(call_.stream);
   }
 
@@ -158,9 +172,9 @@ class GrpcConnection::Session {
     received_ += bytes.size();
   }
 
-  GrpcResult answer() const {
+  GrpcResult answer(bool streams) const {
     if (!call_.status) throw ByteStream::Broken{"the call ended without a status"};
-    if (*call_.status != 0)
+    if (*call_.status != 0 || streams)
       return {.fate = HttpResult::Fate::answered, .code = *call_.status, .error = call_.error};
     const std::string& bytes = call_.answer;
     if (bytes.size() < prefix_size ||
@@ -218,8 +232,23 @@ GrpcConnection::~GrpcConnection() = default;
 
 GrpcResult GrpcConnection::call(std::string_view method, std::string_view request,
                                 Deadline deadline, std::string_view authorization) {
+  return exchange(method, message_prefix(request.size()).append(request), false, deadline,
+                  authorization);
+}
+
+GrpcResult GrpcConnection::stream(std::string_view method, const std::vector<std::string>& requests,
+                                  Deadline deadline, std::string_view authorization) {
+  std::string body;
+  for (const std::string& request : requests) body += message_prefix(request.size()) + request;
+  return exchange(method, std::move(body), true, deadline, authorization);
+}
+
+GrpcResult GrpcConnection::exchange(std::string_view method, std::string body, bool streams,
+                                    Deadline deadline, std::string_view authorization) {
   if (!session_) return {.fate = HttpResult::Fate::not_sent, .error = "connection closed"};
-  GrpcResult result = session_->call(method, request, deadline, authorization);
+  GrpcResult result = session_->call(method, std::move(body), streams, deadline, authorization);
+  if (streams && result.fate != HttpResult::Fate::not_sent)
+    result.messages = whole_messages(session_->received());
   if (!session_->is_usable()) session_.reset();
   return result;
 }

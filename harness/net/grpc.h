@@ -3,6 +3,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "harness/clock.h"
 #include "harness/net/http.h"
@@ -15,11 +16,12 @@ struct GrpcResult {
   int code = 0;           // The status of an answer; 0 is OK.
   std::string message{};  // What was answered with OK, serialized.
   std::string error{};    // The server's words for another status, or why there is no answer.
+  std::vector<std::string> messages{};  // Of a stream: those that arrived whole.
 
   bool ok() const { return fate == HttpResult::Fate::answered && code == 0; }
 };
 
-// Unary gRPC calls, one at a time. A call goes out at most once: unlike gRPC's own
+// gRPC calls, one at a time. A call goes out at most once: unlike gRPC's own
 // library this neither retries nor dials, and it has no threads.
 class GrpcConnection {
  public:
@@ -31,9 +33,16 @@ class GrpcConnection {
   // has closed the connection, all calls are `not_sent`. `authorization` is that header's value.
   GrpcResult call(std::string_view method, std::string_view request, Deadline deadline,
                   std::string_view authorization = {});
+  // Sends all of `requests`, and collects the responses until the deadline or the end of the
+  // stream, 4 MiB at most.
+  GrpcResult stream(std::string_view method, const std::vector<std::string>& requests,
+                    Deadline deadline, std::string_view authorization = {});
 
  private:
   class Session;
+  GrpcResult exchange(std::string_view method, std::string body, bool streams, Deadline deadline,
+                      std::string_view authorization);
+
   std::unique_ptr<Session> session_;
 };
 

@@ -14,5 +14,6 @@ clew_library(clew_etcd PLUGINS
     etcd_versions.cpp
     etcd_auth.cpp
     etcd_query.cpp
+    etcd_watch.cpp
   USES clew_system_tools
   PRIVATE nlohmann_json::nlohmann_json)

@@ -5,7 +5,6 @@
 #include <set>
 #include <utility>
 
-#include "harness/key_kinds.h"
 #include "harness/net/base64.h"
 #include "harness/systems/access.h"
 #include "harness/systems/etcd/etcd_errors.h"
@@ -177,22 +176,9 @@ std::optional<Value> seen_in(const json& body, const Op& op) {
   return with_values(op, seen);
 }
 
-void narrow_watch(json& create, const std::string& prefix, const Value& scope) {
-  const std::string &from = scope.find("from")->as_text(), &to = scope.find("to")->as_text();
-  create["start_revision"] = std::to_string(scope.find("revision")->as_int());
-  create["key"] = base64_encode(prefix + from);
-  create["range_end"] = base64_encode(prefix + to);
-  if (to[0] == from[0] + 1) create.erase("range_end");  // etcd indexes these watches apart.
-  const std::string& events = scope.find("events")->as_text();
-  if (events != "all") create["filters"] = json::array({events == "puts" ? 1 : 0});  // FilterType.
-}
-
 // Takes what a watch's stream says, line by line.
 class WatchReader {
  public:
-  WatchReader(bool wants_progress, bool wants_versions)
-      : wants_progress_(wants_progress), wants_versions_(wants_versions) {}
-
   void take_line(const std::string& line) {
     const json message = json::parse(line, nullptr, false);
     const auto result = message.is_object() ? message.find("result") : message.end();
@@ -205,21 +191,14 @@ class WatchReader {
       trouble_ = "canceled: " + result->value("cancel_reason", "");
     forgotten_ = forgotten_ || whole_number(*result, "compact_revision") > 0;
     const auto events = result->find("events");
-    if (events == result->end() || !events->is_array()) return take_progress(*result);
+    if (events == result->end() || !events->is_array()) return;
     for (const json& event : *events) {
       const auto kv = event.find("kv");
       if (kv == event.end()) continue;
       const bool gone = event.value("type", "") == "DELETE";
-      const auto value_of = [](const json& it) {
-        return observed_value(bytes_of(it, "value").value_or("?"));
-      };
-      Value::List items{whole_number(*kv, "mod_revision"), bytes_of(*kv, "key").value_or("?"),
-                        wants_versions_ ? Value(whole_number(*kv, "version"))
-                        : gone          ? Value()
-                                        : value_of(*kv)};
-      if (const auto before = event.find("prev_kv"); before != event.end())
-        items.push_back(value_of(*before));
-      events_.emplace_back(std::move(items));
+      events_.emplace_back(
+          Value::List{whole_number(*kv, "mod_revision"), bytes_of(*kv, "key").value_or("?"),
+                      gone ? Value() : observed_value(bytes_of(*kv, "value").value_or("?"))});
     }
   }
   Value::List take_events() { return std::move(events_); }
@@ -228,16 +207,6 @@ class WatchReader {
   bool forgotten() const { return forgotten_; }
 
  private:
-  // The response to a progress request is for the whole stream: before the watch is confirmed, and
-  // after it was canceled, it says nothing of it.
-  void take_progress(const json& result) {
-    const auto header = result.find("header");
-    if (begun_ && trouble_.empty() && !forgotten_ && header != result.end() && wants_progress_ &&
-        !result.value("created", false))
-      events_.emplace_back(Value::List{whole_number(*header, "revision")});
-  }
-
-  bool wants_progress_, wants_versions_;
   std::string trouble_{};
   Value::List events_{};
   bool begun_ = false;
@@ -499,16 +468,10 @@ Completion EtcdClient::watch(const Op& op, Deadline deadline) {
   ++range_end.back();
   json create{{"key", base64_encode(prefix)}, {"range_end", base64_encode(range_end)}};
   if (op.value.is_int()) create["start_revision"] = std::to_string(op.value.as_int());
-  const bool wants_versions = op.f == "watch-versions";
-  if (is_watch(op.f) && !wants_versions) create["prev_kv"] = true;
-  if (op.f == "watch-filtered") narrow_watch(create, prefix, op.value);
-  const bool wants_progress = op.f == "watch-progress" && !options_.avoided.early_progress;
-  if (wants_progress) create["progress_notify"] = true;
-  std::string requests = json{{"create_request", create}}.dump();
-  if (wants_progress) requests += R"({"progress_request":{}})";
-  WatchReader reader(wants_progress, wants_versions);
+  const std::string body = json{{"create_request", create}}.dump();
+  WatchReader reader;
   const HttpResult result =
-      authorized(json_post("/v3/watch", requests), deadline, [&](const HttpRequest& request) {
+      authorized(json_post("/v3/watch", body), deadline, [&](const HttpRequest& request) {
         return http_.stream_lines(request,
                                   std::min(deadline, Clock::now() + left(deadline) * 9 / 10),
                                   [&](const std::string& line) { reader.take_line(line); });

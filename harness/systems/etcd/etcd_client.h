@@ -60,9 +60,6 @@ class EtcdClient final : public Client {
     return spoken().invoke(*this, op, deadline);
   }
 
-  // For `watch-from`, an event also has the value that it replaced, if etcd still knows it.
-  Completion watch(const Op& op, Deadline deadline);
-
  private:
   static const VerbTable<EtcdClient>& spoken();
 
@@ -78,6 +75,7 @@ class EtcdClient final : public Client {
   std::string grant_lease(std::int64_t seconds, std::string& why, Deadline deadline);
   Completion acquire(const Op& op, Deadline deadline);
   Completion release(const Op& op, Deadline deadline);
+  Completion watch(const Op& op, Deadline deadline);
   Completion announce(const Op& op, Deadline deadline);
   Completion withdraw(const Op& op, Deadline deadline);
   Completion discover(const Op& op, Deadline deadline);

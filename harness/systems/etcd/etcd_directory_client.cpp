@@ -9,6 +9,7 @@
 #include "harness/systems/etcd/etcd_expiry.h"
 #include "harness/systems/etcd/etcd_protobuf.h"
 #include "harness/systems/etcd/etcd_query.h"
+#include "harness/systems/etcd/etcd_watch.h"
 #include "harness/systems/stored_value.h"
 
 namespace clew {
@@ -187,26 +188,6 @@ bool logs_snapshot(const Cluster& cluster, const Node& node, std::uint64_t from)
          std::string::npos;
 }
 
-// The first event that is before the start of the watch or the event before it, or is a repeat.
-Value::List::iterator first_backward(Value::List& events, std::int64_t from) {
-  for (auto it = events.begin(), same_revision = it; it != events.end(); ++it) {
-    const std::int64_t revision = it->as_list()[0].as_int();
-    if (it->as_list().size() == 1) {  // A progress notification.
-      from = std::max(from, revision + 1);
-      continue;
-    }
-    if (revision > from) same_revision = it;
-    const auto is_same = [&](const Value& event) {
-      return event.as_list().size() > 1 &&
-             std::equal(event.as_list().begin(), event.as_list().begin() + 2,
-                        it->as_list().begin());
-    };
-    if (revision < from || std::any_of(same_revision, it, is_same)) return it;
-    from = revision;
-  }
-  return events.end();
-}
-
 }  // namespace
 
 const VerbTable<EtcdDirectoryClient>& EtcdDirectoryClient::table() {
@@ -230,6 +211,7 @@ const VerbTable<EtcdDirectoryClient>& EtcdDirectoryClient::table() {
                                                      {"write-leased", &Self::write_leased},
                                                      {"revoke-lease", &Self::revoke_lease},
                                                      {"compact", &Self::compact},
+                                                     {"watch-crowded", &Self::watch_from},
                                                      {"watch-from", &Self::watch_from},
                                                      {"watch-progress", &Self::watch_from}});
   return all;
@@ -327,6 +309,7 @@ Completion EtcdDirectoryClient::grant_lease(const Op& op, Deadline deadline) {
   out.add_int64(rpc::grant_ttl, lease_seconds);
   out.add_int64(rpc::grant_id, lease_id(op, op.value));
   const GrpcResult result = call_("/etcdserverpb.Lease/LeaseGrant", request, deadline);
+  if (is_answer(result, "etcdserver: lease already exists")) return Completion::fail(result.error);
   return result.ok() ? ok_at(op.value, revision_in(result.message)) : failed_change(result);
 }
 
@@ -367,26 +350,12 @@ Completion EtcdDirectoryClient::compact(const Op& op, Deadline deadline) {
 }
 
 Completion EtcdDirectoryClient::watch_from(const Op& op, Deadline deadline) {
-  const auto log_begin =
-      options_.avoided.watch_across_snapshot ? log_size(cluster_, node_) : std::nullopt;
-  Completion done = EtcdClient(cluster_, node_, options_).watch(op, deadline);
-  if (done.kind != Kind::ok) return done;
-  const std::string prefix = etcd_key_of(op);
-  Value::List events;
-  for (const Value& event : done.value.as_list()) {
-    Value::List items = event.as_list();
-    if (items.size() > 1 && items[1].as_text().starts_with(prefix))
-      items[1] = items[1].as_text().substr(prefix.size());
-    events.emplace_back(std::move(items));
-  }
-  const Value& from = op.value.is_int() ? op.value : *op.value.find("revision");
-  const auto backward = first_backward(events, from.as_int());
-  if (backward != events.end() && log_begin && logs_snapshot(cluster_, node_, *log_begin))
-    events.erase(backward, events.end());
-  // A node that is cut off accepts watches, too: that is no sign of progress.
-  const auto is_event = [](const Value& item) { return item.as_list().size() > 1; };
-  if (std::ranges::none_of(events, is_event)) return Completion::fail("no event arrived");
-  return Completion::ok(std::move(events));
+  const EtcdKnownBugs& avoided = options_.avoided;
+  const auto log_begin = avoided.watch_across_snapshot ? log_size(cluster_, node_) : std::nullopt;
+  const GrpcResult stream = stream_("/etcdserverpb.Watch/Watch", etcd_watch_requests(op, avoided),
+                                    Clock::now() + left(deadline) * 9 / 10);
+  return etcd_watch_result(op, stream,
+                           [&] { return log_begin && logs_snapshot(cluster_, node_, *log_begin); });
 }
 
 }  // namespace clew

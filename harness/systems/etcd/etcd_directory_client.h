@@ -12,15 +12,21 @@
 
 namespace clew {
 
-// The operations on the keys below a prefix (docs/client-protocol.md), each as one gRPC request;
-// `watch-from` uses the JSON gateway, which can stream.
+// The operations on the keys below a prefix (docs/client-protocol.md), each as one gRPC call.
 class EtcdDirectoryClient {
  public:
   using Call =
       std::function<GrpcResult(std::string_view method, const std::string& request, Deadline)>;
+  using Stream = std::function<GrpcResult(std::string_view method,
+                                          const std::vector<std::string>& requests, Deadline)>;
 
-  EtcdDirectoryClient(Cluster& cluster, Node node, const EtcdClientOptions& options, Call call)
-      : cluster_(cluster), node_(std::move(node)), options_(options), call_(std::move(call)) {}
+  EtcdDirectoryClient(Cluster& cluster, Node node, const EtcdClientOptions& options, Call call,
+                      Stream stream)
+      : cluster_(cluster),
+        node_(std::move(node)),
+        options_(options),
+        call_(std::move(call)),
+        stream_(std::move(stream)) {}
 
   static const std::vector<std::string>& verbs();
   static bool only_reads(const Op& op);
@@ -48,6 +54,7 @@ class EtcdDirectoryClient {
   Node node_;
   EtcdClientOptions options_;
   Call call_;
+  Stream stream_;
 };
 
 }  // namespace clew

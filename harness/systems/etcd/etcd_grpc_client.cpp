@@ -71,6 +71,12 @@ std::string compare_message(const Op& op, const Value& value) {
   return message;
 }
 
+auto unary(std::string_view method, std::string_view request, Deadline deadline) {
+  return [=](GrpcConnection& connection, const std::string& token) {
+    return connection.call(method, request, deadline, token);
+  };
+}
+
 }  // namespace
 
 Completion EtcdGrpcClient::invoke(const Op& op, Deadline deadline) try {
@@ -82,7 +88,8 @@ Completion EtcdGrpcClient::invoke(const Op& op, Deadline deadline) try {
   if (EtcdDirectoryClient::only_reads(op))
     deadline = read_deadline(deadline, options_.read_timeout);
   return EtcdDirectoryClient(cluster_, node_, options_,
-                             std::bind_front(&EtcdGrpcClient::call, this))
+                             std::bind_front(&EtcdGrpcClient::call, this),
+                             std::bind_front(&EtcdGrpcClient::stream, this))
       .invoke(op, deadline);
 } catch (const protozero::exception&) {
   const std::string why = "cannot be parsed: not an etcd response";
@@ -148,33 +155,47 @@ Completion EtcdGrpcClient::cas(const Op& op, Deadline deadline) {
 
 GrpcResult EtcdGrpcClient::call(std::string_view method, const std::string& request,
                                 Deadline deadline) {
+  return authorized(unary(method, request, deadline), deadline);
+}
+
+GrpcResult EtcdGrpcClient::stream(std::string_view method, const std::vector<std::string>& requests,
+                                  Deadline deadline) {
+  return authorized(
+      [&](GrpcConnection& connection, const std::string& token) {
+        return connection.stream(method, requests, deadline, token);
+      },
+      deadline);
+}
+
+GrpcResult EtcdGrpcClient::authorized(const Send& send, Deadline deadline) {
   const auto login = [&](const Credentials& user, std::string& why) {
     std::string question;
     protozero::pbf_writer out(question);
     out.add_string(field::auth_name, user.user);
     out.add_string(field::auth_password, user.password);
-    const GrpcResult result = call_with("", "/etcdserverpb.Auth/Authenticate", question, deadline);
+    const GrpcResult result =
+        call_with("", unary("/etcdserverpb.Auth/Authenticate", question, deadline), deadline);
     why = result.error;
     return result.ok() ? std::string(field_in(result.message, field::auth_token)) : "";
   };
   GrpcResult result{.fate = HttpResult::Fate::not_sent};
   const auto token = auth_.token(login, deadline, result.error);
   if (!token) return result;
-  result = call_with(*token, method, request, deadline);
+  result = call_with(*token, send, deadline);
   auth_.note_error(*token, result.error);
   return result;
 }
 
 // A connection that turns out to be closed before a byte was sent is replaced once.
-GrpcResult EtcdGrpcClient::call_with(const std::string& token, std::string_view method,
-                                     const std::string& request, Deadline deadline) {
+GrpcResult EtcdGrpcClient::call_with(const std::string& token, const Send& send,
+                                     Deadline deadline) {
   GrpcResult result{.fate = HttpResult::Fate::not_sent};
-  if (connection_) result = connection_->call(method, request, deadline, token);
+  if (connection_) result = send(*connection_, token);
   if (result.fate != HttpResult::Fate::not_sent) return result;
   Wire wire = dial_client(cluster_, node_, etcd_client_port, "h2", deadline, result.error);
   if (!wire) return result;
   connection_.emplace(std::move(wire), authority_of(cluster_, node_, etcd_client_port));
-  return connection_->call(method, request, deadline, token);
+  return send(*connection_, token);
 }
 
 }  // namespace clew

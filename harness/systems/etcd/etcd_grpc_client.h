@@ -39,12 +39,16 @@ class EtcdGrpcClient final : public Client {
   std::optional<Status> status(Deadline deadline);  // Nothing where it does not answer.
 
  private:
+  using Send = std::function<GrpcResult(GrpcConnection&, const std::string& token)>;
+
   Completion read(const Op& op, Deadline deadline);
   Completion write(const Op& op, Deadline deadline);
   Completion cas(const Op& op, Deadline deadline);
   GrpcResult call(std::string_view method, const std::string& request, Deadline deadline);
-  GrpcResult call_with(const std::string& token, std::string_view method,
-                       const std::string& request, Deadline deadline);
+  GrpcResult stream(std::string_view method, const std::vector<std::string>& requests,
+                    Deadline deadline);
+  GrpcResult authorized(const Send& send, Deadline deadline);
+  GrpcResult call_with(const std::string& token, const Send& send, Deadline deadline);
 
   Cluster& cluster_;
   const Node node_;

@@ -22,6 +22,7 @@ void EtcdKnownBugs::add_release(const std::string& version) {
   watch_across_snapshot =
       watch_across_snapshot || lacks_fix(version, {"3.4.38", "3.5.22", "3.6.2"});
   early_progress = early_progress || lacks_fix(version, {"3.4.25", "3.5.8"});
+  full_watch_stream = full_watch_stream || lacks_fix(version, {"3.4.31", "3.5.13"});
   slow_log_repair = slow_log_repair || version.empty() || older(version, "3.5.0");
 }
 
@@ -37,6 +38,10 @@ std::vector<Untested> EtcdKnownBugs::untested() const {
   if (early_progress)
     all.push_back({"progress notifications",
                    "this release can send one ahead of its events (etcd issue 15220)",
+                   "--known-bugs"});
+  if (full_watch_stream)
+    all.push_back({"watchers that fall behind on a full stream",
+                   "after a compaction, this release can skip their events (etcd issue 17529)",
                    "--known-bugs"});
   if (slow_log_repair)
     all.push_back({"values over 32 KB outside the fault large-values",

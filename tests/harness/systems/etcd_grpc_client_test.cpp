@@ -52,6 +52,17 @@ TEST(EtcdGrpcClient, AWriteIsDoneOnlyWhenAllOfItsAnswerCame) {
     EXPECT_EQ(answered_with(a_write, whole.substr(0, size), 5ms).kind, Kind::info) << size;
 }
 
+TEST(EtcdGrpcClient, AWatchKeepsTheResponsesThatArrivedWhole) {
+  using etcd_protobuf::wrapped;
+  const std::string event =
+      wrapped(11, wrapped(2, wrapped(1, "clew/d-a") + "\x18\x07" + wrapped(5, "1")));
+  const std::string half = frame(0, 0, 1, "\0\0\0\0\x20"s + revision_7);
+  const Completion done =
+      answered_with({.f = "watch-from", .key = "d-", .value = 7},
+                    greeting + message(revision_7 + event) + half + trailers("14"));
+  EXPECT_EQ(to_json(done.value), R"([[7,"a",1]])") << done.error;
+}
+
 TEST(EtcdGrpcClient, AFilterBelowTheFirstRevisionIsNotSentAsNoFilter) {
   using namespace etcd_protobuf;
   const Value query = parse_json(R"({"from": "a", "to": "f", "where": [["modified", "<", 1]],
