@@ -20,6 +20,7 @@ struct Context {
   std::string_view node{};   // Where this worker is connected.
   Rng& rng;
   bool large_value = false;  // A fault wants it to write one, as large as the system takes.
+  bool reads_only = false;   // A fault wants the cluster idle. A generator may ignore that.
 };
 
 struct Wait {

@@ -22,7 +22,7 @@ constexpr Nanos least_patience = 250ms, longest_watch = 600ms, watch_gap = 80ms;
 constexpr Nanos slow_gap = 40ms;        // Between two writes to the slow directory.
 constexpr Nanos watch_gap_of_one = 8s;  // A watch occupies its client: few clients make few.
 constexpr Nanos slow_gap_of_one = 2s;
-constexpr Nanos backlog_gap = 2s;
+constexpr Nanos backlog_gap = 2s, crowd_gap = 2s;
 constexpr std::size_t longest_backlog = 1800;  // Writes. etcd sends 1,000 revisions at a time.
 // Compaction rests for a part of each minute, so that nodes also restart with a long history.
 constexpr Nanos compaction_gap = 1500ms, rest_from = 20s, rest_until = 45s;
@@ -91,14 +91,17 @@ Next DirectoryLoad::next(const Context& context) {
 }
 
 Op DirectoryLoad::choose(const Context& context) {
+  if (context.reads_only)
+    return watch(context).value_or(read_of(directory_name(in_use_.front()), context.rng));
   if (auto op = compaction(context)) return *op;
   if (auto op = watch(context)) return *op;
+  if (auto op = crowd(context)) return *op;
   if (auto op = on_other_keys(context)) {
     op->key = directory_name(in_use_.front());
     return *op;
   }
   if (auto op = revisit(context)) return *op;
-  const bool slowly = has_watches() && context.now >= next_slow_write_;
+  const bool slowly = (has_watches() || has("crowds")) && context.now >= next_slow_write_;
   std::int64_t& number =
       slowly ? in_use_.back() : in_use_.at(context.rng.below(in_use_.size() - 1));
   if (const Known& old = directories_.at(number);
@@ -161,6 +164,17 @@ std::optional<Op> DirectoryLoad::watch(const Context& context) {
                std::ssize(next_watch_) * std::max(watch_gap, watch_gap_of_one / context.workers);
   return watch_of(directory.name, compacted ? compacted_ : *from, compacted ? 0 : filtered_share,
                   context.rng);
+}
+
+// Some start at a compacted revision, where each watcher must be told so.
+std::optional<Op> DirectoryLoad::crowd(const Context& context) {
+  const Known& slow = directories_.at(in_use_.back());
+  if (!has("crowds") || context.now < next_crowd_ || slow.revisions.empty()) return std::nullopt;
+  next_crowd_ = context.now + std::max(crowd_gap, watch_gap_of_one / context.workers);
+  const bool too_old = compacted_ > 1 && context.rng.chance(0.4);
+  return Op{.f = "watch-crowded",
+            .key = slow.name,
+            .value = too_old ? compacted_ - 1 : slow.revisions.back()};
 }
 
 Op DirectoryLoad::watch_of(const std::string& name, std::int64_t from, double filtered,
@@ -263,7 +277,8 @@ std::optional<Op> DirectoryLoad::draw(Known& directory, Rng& rng) {
   return Op{.f = "range-at", .value = *revision};
 }
 
-// A lease is granted once, and used only after that was acknowledged.
+// A lease is used only after its grant was acknowledged. A second grant must leave its keys
+// attached.
 Op DirectoryLoad::lease_operation(Known& directory, Rng& rng) {
   const std::int64_t lease = rng.between(0, Directory::leases - 1);
   Lease& state = directory.leases.at(static_cast<std::size_t>(lease));
@@ -272,6 +287,7 @@ Op DirectoryLoad::lease_operation(Known& directory, Rng& rng) {
     return {.f = "grant-lease", .value = lease};
   }
   if (state == Lease::requested) return {.f = "get", .value = any_key(rng)};
+  if (rng.chance(0.08)) return {.f = "grant-lease", .value = lease};
   // Only the slow directory is watched while its leases end.
   const bool is_slow = directory_number(directory.name) == in_use_.back();
   if (rng.chance(is_slow ? 0.25 : 0.1)) return {.f = "revoke-lease", .value = lease};
@@ -327,7 +343,8 @@ void DirectoryLoad::update(const Op& invocation, const Op& completion) {
     if (completion.error == history_forgotten) backlog_.clear();  // A fault has compacted.
     return;
   }
-  if (is_watch(invocation.f) && invocation.f != "watch-filtered") {
+  if (is_watch(invocation.f) && invocation.f != "watch-filtered" &&
+      invocation.f != "watch-crowded") {
     if (ok)
       stalled_.erase(invocation.node);
     else

@@ -60,6 +60,7 @@ class DirectoryLoad final : public Generator {
   Op read_of(const std::string& name, Rng& rng) const;
   std::optional<Op> compaction(const Context& context);
   std::optional<Op> watch(const Context& context);
+  std::optional<Op> crowd(const Context& context);
   Op watch_of(const std::string& name, std::int64_t from, double filtered, Rng& rng) const;
   std::optional<Op> on_other_keys(const Context& context);
   std::optional<Op> revisit(const Context& context);
@@ -79,7 +80,7 @@ class DirectoryLoad final : public Generator {
   std::multimap<Nanos, Revocation> revocations_;                        // By when they are due.
   std::map<int, Nanos> patience_;                                       // By worker.
   Nanos usual_{};                                                       // Latency of a write.
-  Nanos next_compaction_{}, next_slow_write_{}, next_backlog_{};
+  Nanos next_compaction_{}, next_slow_write_{}, next_backlog_{}, next_crowd_{};
   std::map<std::string, Nanos> next_watch_;     // By node.
   std::set<std::string, std::less<>> stalled_;  // Nodes whose last watch failed.
   std::int64_t compacted_ = 0, compactions_ = 0;

@@ -54,6 +54,7 @@ std::span<const Family> families() {
        "watches that start far behind",
        {"watch-versions"},
        {{.name = "watch-versions"}}},
+      {"crowds", "many watchers on one stream", {"watch-crowded"}, {{.name = "watch-crowded"}}},
       {"compaction", "compaction by clients", {"compact"}, {{.name = "compact"}}},
   };
   return all;

@@ -46,7 +46,7 @@ class RegisterWorkload final : public Workload, public TranslatesVerbs, public W
        "more operations, on keys of their own: all, none, or a list of counters, lists, deletes, "
        "ranges, scans, range-deletes, transactions, leases, overwrites, invalid-transactions, "
        "nested-transactions, expiry, old-revisions, queries, watches, progress, filters, "
-       "backlog, compaction; "
+       "backlog, crowds, compaction; "
        "without --workload, a run with the default faults has all that the system supports"},
   }};
 
@@ -60,6 +60,7 @@ class RegisterWorkload final : public Workload, public TranslatesVerbs, public W
         takes_all_(given.has("operations") && given.text("operations") == "all"),
         families_(given.has("operations") ? parse_families(given.text("operations")) : Families()) {
     if (!families_.empty()) mixed_.emplace(load_, families_);
+    if (families_.contains("deletes")) load_.compare_with_absence();
   }
 
   std::vector<Verb> verbs() const override {

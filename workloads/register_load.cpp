@@ -15,6 +15,7 @@ constexpr double unread_share = 0.5;     // Of the reads at a node that has not 
 constexpr double old_share = 0.05;       // Of the other reads.
 constexpr double last_share = 0.75;      // Of the reads while no change is answered.
 constexpr double cold_share = 0.2;       // Of all operations.
+constexpr double absence_share = 0.1;    // Of the CAS.
 
 // Both are longer where the system is slow.
 constexpr Nanos silence = std::chrono::milliseconds(100);
@@ -52,7 +53,7 @@ Next RegisterLoad::next(const Context& context) {
     for (std::size_t i = keys_.size() / 2; i < keys_.size(); ++i) give_up(keys_[i]);
     waiting_since_ = Nanos::max();  // Once, until one is answered.
   }
-  const bool changes = may_change(place, context.worker);
+  const bool changes = !context.reads_only && may_change(place, context.worker);
   Key& key = keys_[context.rng.below(keys_.size())];
   const std::optional<Op> cold = cold_operation(changes, context.rng);
   Op op = cold ? *cold : operation_on(key, changes, context);
@@ -132,6 +133,10 @@ Op RegisterLoad::operation_on(Key& key, bool may_change, const Context& context)
     return op;
   }
   const Value value = fresh_value(context);
+  if (draw >= mix.read + mix.write && compares_with_absence_ && context.rng.chance(absence_share))
+    return {.f = "cas",
+            .key = key.name,
+            .value = Value::List{key.seen.is_nil() ? Value(last_value_ + 1) : Value(), value}};
   if (draw < mix.read + mix.write || key.seen.is_nil())
     return {.f = "write", .key = key.name, .value = value};
   return {.f = "cas", .key = key.name, .value = Value::List{key.seen, value}};

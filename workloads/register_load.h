@@ -56,6 +56,8 @@ class RegisterLoad final : public Generator {
   explicit RegisterLoad(const Settings& settings);
   void allow_large(std::size_t bytes) { settings_.largest_value = bytes; }
   void limit_routine_values(std::size_t bytes) { largest_routine_value_ = bytes; }
+  // Some CAS then expect a present key to be absent, or an absent one to have a value.
+  void compare_with_absence() { compares_with_absence_ = true; }
   bool has_large_values() const;
 
   Next next(const Context& context) override;
@@ -103,6 +105,7 @@ class RegisterLoad final : public Generator {
 
   Settings settings_;
   std::size_t largest_routine_value_ = SIZE_MAX;
+  bool compares_with_absence_ = false;
   std::vector<Key> keys_{};
   std::map<std::string, Place, std::less<>> places_{};  // By node.
   std::map<int, Place*> seats_{};                       // By worker.

@@ -25,14 +25,18 @@ using testing::with_operations;
 
 TEST(Operations, ACorrectStorePassesAndEveryOperationSucceeds) {
   for (const int clients : {2, 4, 6, 10, 36}) {
-    const OperationsRun run("", static_cast<std::uint64_t>(clients), clients);
-    EXPECT_EQ(run.findings(), std::set<std::string>()) << clients << " clients";
-    const History history = run.history();
-    EXPECT_TRUE(has_named_keys(history));
-    for (const Verb& verb : run.workload().verbs())
-      EXPECT_TRUE(std::ranges::any_of(
-          history.ops(), [&](const Op& op) { return op.f == verb.name && op.kind == Kind::ok; }))
-          << verb.name << ", " << clients << " clients";
+    std::set<std::string> missing;
+    for (const Verb& verb : with_operations("all")->verbs()) missing.insert(verb.name);
+    // Few clients make only a few watches in one run, and each draws its kind.
+    for (std::uint64_t seed = 1; seed <= 5 && !missing.empty(); ++seed) {
+      const OperationsRun run("", seed, clients);
+      EXPECT_EQ(run.findings(), std::set<std::string>()) << clients << " clients";
+      const History history = run.history();
+      EXPECT_TRUE(has_named_keys(history));
+      for (const Op& op : history.ops())
+        if (op.kind == Kind::ok) missing.erase(op.f);
+    }
+    EXPECT_EQ(missing, std::set<std::string>()) << clients << " clients";
   }
 }
 
@@ -108,6 +112,21 @@ TEST(Operations, AWatchThatIgnoresItsFilterIsFound) {
     EXPECT_EQ(OperationsRun("ignores-filter", seed, 10, "filters,deletes").findings(),
               (std::set<std::string>{"live", "unwanted-event"}));
   }
+}
+
+TEST(Operations, RequestsThatMustHaveNoEffectAreSent) {
+  for (std::uint64_t seed = 1; seed <= 3; ++seed) {
+    EXPECT_TRUE(OperationsRun("creates-twice", seed, 10, "deletes").findings().contains("live"));
+    EXPECT_TRUE(
+        OperationsRun("grant-detaches", seed, 10, "leases,ranges").findings().contains("live"));
+  }
+}
+
+TEST(Operations, ARepeatedEventInACrowdedWatchIsFound) {
+  EXPECT_EQ(OperationsRun("", 1, 10, "crowds,deletes").findings(), std::set<std::string>());
+  EXPECT_TRUE(OperationsRun("repeats-events", 1, 10, "crowds,deletes")
+                  .findings()
+                  .contains("repeated-event"));
 }
 
 TEST(Operations, TheWritesOfARejectedTransactionAreFound) {

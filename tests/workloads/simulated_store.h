@@ -268,6 +268,7 @@ class SimulatedStore final : public Client {
     const bool writes = op.f == "write-leased";
     const std::string name = op.key + to_json(writes ? op.value.as_list()[2] : op.value);
     if (op.f == "grant-lease") leases_[name];
+    if (op.f == "grant-lease" && has("grant-detaches")) leases_[name].clear();
     if (!leases_.contains(name)) return false;
     if (writes) {
       const std::string key = op.key + op.value.as_list()[0].as_text();
@@ -301,6 +302,10 @@ class SimulatedStore final : public Client {
     put(op.key, list);
   }
 
+  bool matches(const Value& held, const Value& expected) const {
+    return held == expected || (has("creates-twice") && expected.is_nil());
+  }
+
   Value perform(const Op& op) {
     if (op.f == "read") return get(op.key);
     if (op.f == "delete") return put(op.key, {});
@@ -321,7 +326,8 @@ class SimulatedStore final : public Client {
       return deleted;
     }
     if (op.f == "write") put(op.key, op.value);
-    if (op.f == "cas" && get(op.key) == op.value.as_list()[0]) put(op.key, op.value.as_list()[1]);
+    if (op.f == "cas" && matches(get(op.key), op.value.as_list()[0]))
+      put(op.key, op.value.as_list()[1]);
     if (op.f == "increment" || op.f == "append") grow(op);
     return op.value;
   }
