@@ -20,7 +20,6 @@ constexpr Nanos leader_patience = std::chrono::seconds(3);              // For o
 constexpr Nanos recovery_patience = std::chrono::seconds(5);            // Between two rounds.
 constexpr Nanos silence_patience = progress_limit + recovery_patience;  // Then it is a finding.
 constexpr Nanos step_patience = std::chrono::milliseconds(500);
-constexpr Nanos shortest_quiet = std::chrono::milliseconds(200);
 constexpr Nanos straggler_patience = std::chrono::seconds(1);  // For the last node to be back.
 constexpr Nanos tolerated_delay = std::chrono::seconds(3);     // A minute has so much to spare.
 constexpr auto heal_patience = std::chrono::seconds(10);
@@ -212,10 +211,10 @@ std::vector<FaultRecord> Conductor::play_round(std::vector<FaultRecord> round,
   return round;
 }
 
-bool Conductor::await_calm(Nanos pause, const std::stop_token& stop) {
+bool Conductor::await_calm(Nanos pause, const std::stop_token& stop, Nanos quiet) {
   RecoveryTime time(now_());
   bool going_on = sleep_until(last_heal_.load() + pause, stop);
-  while (going_on && !frozen_ && !has_recovered("") && !time.is_over(now_(), is_stalled()))
+  while (going_on && !frozen_ && !has_recovered("", quiet) && !time.is_over(now_(), is_stalled()))
     going_on = sleep_until(now_() + look_every, stop);
   if (arena_.asker != nullptr && now_() >= next_straggler_wait_ &&
       !arena_.asker->all_answered_since(last_heal_))
@@ -321,22 +320,22 @@ Nanos Conductor::last_change() const {
 }
 
 // No change has succeeded since the last heal, but for what may have been under way.
-bool Conductor::awaits_change() const {
+bool Conductor::awaits_change(Nanos quiet) const {
   const Nanos last = last_change(), healed = last_heal_;
-  return last != Nanos{0} && healed != Nanos{0} && last < healed + shortest_quiet;
+  return last != Nanos{0} && healed != Nanos{0} && last < healed + quiet;
 }
 
 // Changes used to succeed, all is healed, and none does. The next fault might cure it, unseen.
 bool Conductor::is_stalled() const {
-  if (last_change() < Nanos{0} || !awaits_change()) return false;
+  if (last_change() < Nanos{0} || !awaits_change(usual_quiet)) return false;
   const std::lock_guard lock(mutex_);
   return std::none_of(records_.begin(), records_.end(), [](const FaultRecord& other) {
     return other.applied != never && other.healed == never;
   });
 }
 
-bool Conductor::has_recovered(const std::string& round) const {
-  if (awaits_change()) return false;
+bool Conductor::has_recovered(const std::string& round, Nanos quiet) const {
+  if (awaits_change(quiet)) return false;
   const Nanos healed = last_heal_;
   if (last_change() != Nanos{0} && now_() < healed + straggler_patience &&
       now_() >= next_straggler_wait_ && !arena_.asker->all_answered_since(healed))
@@ -476,9 +475,10 @@ void Conductor::heal(std::size_t index) {
   if (record(index).applied != never) last_heal_ = now_();
   update(index, "", [now = now_()](FaultRecord& changed) { changed.healing = now; });
   std::string error;
+  const bool was_frozen = frozen_;
   for (int tries = 0; tries < heal_tries; ++tries) {
     error = failure_of([&] { entry(index).fault->heal(arena_, Clock::now() + heal_patience); });
-    if (error.empty()) break;
+    if (error.empty() || (frozen_ && !was_frozen)) break;  // Frozen servers cannot help.
   }
   const Nanos healed = now_();
   if (record(index).applied != never) last_heal_ = healed;

@@ -56,8 +56,9 @@ class Conductor {
   // done before stop_and_heal().
   std::vector<FaultRecord> play_round(std::vector<FaultRecord> round, const std::stop_token& stop);
   // Until `pause` after the last heal, and until the cluster has recovered or has had its time.
-  // False after a stop or a freeze.
-  bool await_calm(Nanos pause, const std::stop_token& stop);
+  // Only a write that succeeds `quiet` after the heal shows that. False after a stop or a freeze.
+  static constexpr Nanos usual_quiet = std::chrono::milliseconds(200);
+  bool await_calm(Nanos pause, const std::stop_token& stop, Nanos quiet = usual_quiet);
 
   // Whether a fault stays beyond its time, because it is not done.
   bool is_in_overtime() const { return overtime_ > 0; }
@@ -107,9 +108,9 @@ class Conductor {
   bool is_all_over_before(Nanos planned) const;
   void await_recovery(const FaultRecord& plan, const std::stop_token& stop);
   Nanos last_change() const;
-  bool awaits_change() const;
+  bool awaits_change(Nanos quiet) const;
   bool is_stalled() const;
-  bool has_recovered(const std::string& round) const;
+  bool has_recovered(const std::string& round, Nanos quiet = usual_quiet) const;
   bool inject(std::size_t index);
   Order order_of(std::size_t index, const FaultRecord& plan) const;
   void watch(std::size_t index, const std::stop_token& stop);

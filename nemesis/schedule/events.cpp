@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "harness/error.h"
+#include "nemesis/schedule/scenarios.h"
 #include "nemesis/targets.h"
 
 namespace clew {
@@ -154,9 +155,13 @@ bool Events::matches(const Expectation& expectation, const Event& event) const {
   return trigger.match == "any" || trigger.match == event.subject;
 }
 
-// What ends a fault counts from when it was applied.
+// What ends a fault counts from when it was applied. A step of a round is healed only once, so a
+// later step that is slow to start must not miss that.
 bool Events::is_armed(const Expectation& expectation) const {
-  if (expectation.edge == Edge::until && !hit_.contains(expectation.owner)) return false;
+  const bool comes_once =
+      expectation.trigger.event == "healed" && !round_of({.id = expectation.owner}).empty();
+  if (expectation.edge == Edge::until && !comes_once && !hit_.contains(expectation.owner))
+    return false;
   return expectation.trigger.after.empty() || hit_.contains(expectation.trigger.after);
 }
 

@@ -298,6 +298,20 @@ TEST_F(ConductorPlays, HealingIsTriedAgainABoundedNumberOfTimes) {
   EXPECT_TRUE(record(1).verified) << "it was in force nevertheless";
 }
 
+TEST_F(ConductorPlays, AHealThatAFreezeInterruptsIsNotRepeatedBeforeTheEnd) {
+  std::atomic<int> tries = 0;
+  behaviours()["quick"].heal = [&](Arena&) {
+    if (++tries > 1) return;
+    conductor_->freeze();
+    throw HarnessError("no leader was known");
+  };
+  const auto playing = start({});
+  conductor_->play_round({planned("quick", 1, 0, 300)}, {});
+  EXPECT_EQ(tries, 1);
+  conductor_->stop_and_heal();
+  EXPECT_EQ(tries, 2);
+}
+
 TEST_F(ConductorPlays, AStopHealsWhatIsInForceAndLeavesOutTheRest) {
   std::atomic<int> in_force = 0;
   for (auto& [name, each] : behaviours()) {

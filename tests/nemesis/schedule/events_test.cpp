@@ -51,6 +51,14 @@ TEST(Events, TheNthAcknowledgedOperationOfAFunctionSetsAFaultOff) {
   EXPECT_EQ(event->text, "write of k1 acknowledged by n3");
 }
 
+TEST(Events, AStepThatStartsLateDoesNotMissTheHealThatEndsIt) {
+  const Trigger until{.event = "healed", .match = "round#1/cut"};
+  Told told({waits_for("round#1/late", {}, until), waits_for("plain", {}, until)});
+  told.events.healed({.id = "round#1/cut", .healed = milliseconds(1)});
+  EXPECT_TRUE(told.came(0, Edge::until));
+  EXPECT_FALSE(told.came(1, Edge::until));
+}
+
 // It waits for two seconds where nobody tells it to go on.
 constexpr auto at_once = milliseconds(1500);
 
