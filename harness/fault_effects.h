@@ -63,6 +63,8 @@ struct FaultEffects {
   bool needs_fast_links = false;  // No delay is added to a scenario that has it.
   // The fault that takes its place in scenarios where disks cannot lose writes.
   std::string_view without_lossy_disks{};
+
+  bool pauses_writes = false;  // Clients only read.
 };
 
 // The effects that the fault of this record declares; none if no such fault is linked. The record

@@ -8,7 +8,7 @@ namespace clew {
 
 inline constexpr std::string_view flood_prefix = "flood";
 
-// The fault `flood` writes these keys outside the history.
+// The faults `flood` and `churn` write these keys outside the history.
 inline std::string flood_key(std::int64_t writer) {
   return std::string(flood_prefix) + std::to_string(writer);
 }

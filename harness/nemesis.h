@@ -45,6 +45,11 @@ class Asker {
   virtual bool changed_since(Deadline /*time*/) const { return true; }
   // Whether each node that ever answered a client has done so since then.
   virtual bool all_answered_since(Nanos /*time*/) const { return true; }
+
+  // Clients only read, until each call with true has had one with false. Does not wait.
+  virtual void pause_writes(bool /*paused*/) {}
+  // Whether each node has served a read since then; true where only some nodes serve reads.
+  virtual bool all_read_since(Deadline /*time*/) const { return true; }
 };
 
 // What a fault may touch.

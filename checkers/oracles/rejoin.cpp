@@ -31,14 +31,16 @@ bool may_stay_away(const std::string& node, const std::vector<FaultRecord>& faul
 }
 
 // No verdict unless it is violated: most runs do not wait long enough to fail it.
+// With `pause`, it checks the run up to the end of that pause of the writes.
 std::optional<Verdict> check_rejoin(const std::map<std::string, RequestsAtNode>& nodes,
                                     const char* request, std::size_t least_failures,
-                                    const RunEvidence& run) {
+                                    const RunEvidence& run, const FaultRecord* pause = nullptr) {
   Nanos first_fault = never, last_heal{};
   for (const FaultRecord& fault : run.faults) {
     if (fault.applied == never) continue;
     first_fault = std::min(first_fault, fault.applied);
-    last_heal = std::max(last_heal, fault.healed);
+    if (pause == nullptr || fault.due < pause->healing)
+      last_heal = std::max(last_heal, &fault == pause ? fault.applied : fault.healed);
   }
   if (first_fault == never || !excuse_for_silence(run.faults, run.nodes.size()).empty())
     return std::nullopt;
@@ -62,7 +64,8 @@ std::optional<Verdict> check_rejoin(const std::map<std::string, RequestsAtNode>&
                   format_duration(service.last_success) + ", and " +
                   format_duration(service.last_failure - last_heal) +
                   " after the last heal it still failed ('" + service.last_error +
-                  "') while other nodes served",
+                  "') while other nodes served" +
+                  (pause == nullptr ? "" : " and writes were paused (" + pause->id + ")"),
         .anomaly = "no-rejoin",
         .onset = Onset{.last_good = service.last_success, .first_symptom = since, .node = node}};
   }
@@ -71,23 +74,33 @@ std::optional<Verdict> check_rejoin(const std::map<std::string, RequestsAtNode>&
 
 class RejoinScan final : public VerdictScan {
  public:
-  explicit RejoinScan(const RunEvidence& run) : run_(run) {}
+  explicit RejoinScan(const RunEvidence& run) : run_(run) {
+    for (const FaultRecord& fault : run.faults)
+      if (fault.applied != never && effects_of(fault).pauses_writes)
+        pauses_.emplace(fault.healing, &fault);
+  }
 
   void see(const ClientEvent& event) override {
     const Op& op = event.op;
     if (op.kind == Kind::invoke) return;
+    // The next write may cure the node.
+    for (; !pauses_.empty() && pauses_.begin()->first <= op.time; pauses_.erase(pauses_.begin()))
+      if (!while_idle_)
+        while_idle_ = check_rejoin(reads_, "read", no_chance, run_, pauses_.begin()->second);
     count(op, nodes_[op.node]);
     if (!by_kind_ || !(event.changes || event.shows) || op.error == compare_failed) return;
     count(op, (event.changes ? writes_ : reads_)[op.node]);
   }
   std::optional<Verdict> verdict(const History& /*outline*/) override {
-    constexpr std::size_t no_chance = 20;  // So many failures in a row are no bad luck.
+    if (while_idle_) return while_idle_;
     if (auto found = check_rejoin(nodes_, "request", 1, run_)) return found;
     if (auto found = check_rejoin(reads_, "read", no_chance, run_)) return found;
     return check_rejoin(writes_, "write", no_chance, run_);
   }
 
  private:
+  static constexpr std::size_t no_chance = 20;  // So many failures in a row are no bad luck.
+
   static void count(const Op& op, RequestsAtNode& node) {
     if (op.kind == Kind::ok) {
       node.first_success = std::min(node.first_success, op.time);
@@ -104,6 +117,8 @@ class RejoinScan final : public VerdictScan {
   // Elsewhere a write may fail for good reasons, such as a lock that another client holds.
   const bool by_kind_ = has_registers(run_.verbs);
   std::map<std::string, RequestsAtNode> nodes_, reads_, writes_;
+  std::multimap<Nanos, const FaultRecord*> pauses_;  // Of the writes, by their end.
+  std::optional<Verdict> while_idle_;
 };
 
 struct RejoinOracle final : ScanningOracle {

@@ -12,6 +12,7 @@ clew_library(clew_run HOT JOINED
     load_relief.cpp
     log_trimmer.cpp
     manual_recovery.cpp
+    leader_agreement.cpp
     member_agreement.cpp
     node_service.cpp
     operations.cpp

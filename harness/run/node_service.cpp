@@ -29,16 +29,23 @@ void NodeService::see(const FaultRecord& fault) {
       node->second.restarted = fault.healing;
 }
 
+bool NodeService::lacks(const Served& served, std::size_t kind, Nanos since) const {
+  return served.last.at(kind) < since && std::ranges::all_of(nodes_, [kind](const auto& each) {
+           return each.second.at_first.at(kind);
+         });
+}
+
+bool NodeService::all_read_since(Nanos time) const {
+  const std::lock_guard lock(mutex_);
+  return std::ranges::none_of(nodes_,
+                              [&](const auto& each) { return lacks(each.second, 0, time); });
+}
+
 std::vector<std::string> NodeService::silent_since(Nanos time) const {
   const std::lock_guard lock(mutex_);
-  const auto lacks = [&](const Served& served, std::size_t kind) {
-    return served.last.at(kind) < time && std::ranges::all_of(nodes_, [kind](const auto& each) {
-             return each.second.at_first.at(kind);
-           });
-  };
   std::vector<std::string> silent;
   for (const auto& [node, served] : nodes_)
-    if (lacks(served, 0) || lacks(served, 1)) silent.push_back(node);
+    if (lacks(served, 0, time) || lacks(served, 1, time)) silent.push_back(node);
   return silent;
 }
 

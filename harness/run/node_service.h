@@ -23,6 +23,7 @@ class NodeService {
   // The nodes without a successful read, or without a successful write, since `time`. Each kind
   // counts only if every node served it before the first fault: in some systems only leaders do.
   std::vector<std::string> silent_since(Nanos time) const;
+  bool all_read_since(Nanos time) const;
   // Whether it has served nothing since a fault restarted it.
   bool is_starting(const std::string& node) const;
 
@@ -32,6 +33,8 @@ class NodeService {
     std::array<bool, 2> at_first{};
     Nanos restarted{};
   };
+
+  bool lacks(const Served& served, std::size_t kind, Nanos since) const;
 
   const std::vector<Verb> verbs_;
   mutable std::mutex mutex_;

@@ -150,7 +150,7 @@ class Run {
         });
     Recorder recorder(folder_ / "history.jsonl", zero, [&](const Op& op) {
       judge.see(op);
-      if (is_steered()) service_.see(op);
+      if (is_steered() || !plan_.schedule.empty()) service_.see(op);
       const bool is_write = op.process >= 0 && changes(verbs_, op.f);
       if (is_write) {
         situations.see_write(op);
@@ -163,7 +163,7 @@ class Run {
     Runner runner(
         seats(), recorder,
         {.seed = plan_.seed, .op_timeout = plan_.op_timeout, .asks = faults_ask_clients()});
-    SeatAsker asker(runner, system_, cluster_, writes_);
+    SeatAsker asker(runner, system_, cluster_, writes_, service_, zero);
     observer_.recording([&] {
       const RunCounts& counts = runner.counts();
       return RunState{.elapsed = recorder.now(),

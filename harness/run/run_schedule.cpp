@@ -116,6 +116,7 @@ void resolve_schedule(RunSpec& spec, const RunOptions& options, const System& sy
     const auto fault = make_fault(entry);
     return (spared && (options.over_ssh ? needs_the_lab : needs_lossy_disks)(entry)) ||
            (holds_leases && effects_of(entry).pauses_clients) ||
+           (effects_of(entry).pauses_writes && options.workload != "register") ||
            !fault->why_not(system, entry.kind).empty() ||
            !fault->why_not_on(options.nodes.size()).empty();
   };

@@ -66,7 +66,8 @@ void Runner::work(std::size_t worker, Shared& shared) {
                                     .process = process_[worker],
                                     .node = seats_[worker].node,
                                     .rng = shared.rng,
-                                    .large_value = large_[worker]});
+                                    .large_value = large_[worker],
+                                    .reads_only = write_pauses_ > 0});
       if (std::holds_alternative<Op>(next))
         patience = std::min(patience, shared.generator.patience(static_cast<int>(worker)));
     }

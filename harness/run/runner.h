@@ -66,6 +66,9 @@ class Runner {
   void want_large_value(std::size_t worker, bool wanted) { large_[worker] = wanted; }
   bool owes_large_value(std::size_t worker) const { return large_[worker]; }
 
+  // Context::reads_only, while any caller wants it. From any thread.
+  void pause_writes(bool paused) { write_pauses_ += paused ? 1 : -1; }
+
   // Something has changed for the better: workers that back off after failures ask again at once,
   // and soon again. From any thread.
   void end_backoff();
@@ -99,6 +102,7 @@ class Runner {
   std::atomic<std::int64_t> asked_{0};
   std::vector<std::atomic<Nanos>> last_ok_;  // By worker; 0: never.
   std::vector<std::atomic<bool>> large_;     // By worker.
+  std::atomic<int> write_pauses_{0};
   RunCounts counts_;
   int runs_ = 0;
   std::atomic<bool> timeouts_lifted_{false};

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "harness/nemesis.h"
+#include "harness/run/node_service.h"
 #include "harness/run/runner.h"
 #include "harness/run/write_progress.h"
 #include "harness/system.h"
@@ -13,8 +14,14 @@ namespace clew {
 // Gives faults access to the clients of a run.
 class SeatAsker final : public Asker {
  public:
-  SeatAsker(Runner& runner, System& system, Cluster& cluster, const WriteProgress& writes)
-      : runner_(runner), system_(system), cluster_(cluster), writes_(writes) {}
+  SeatAsker(Runner& runner, System& system, Cluster& cluster, const WriteProgress& writes,
+            const NodeService& service, Deadline zero)
+      : runner_(runner),
+        system_(system),
+        cluster_(cluster),
+        writes_(writes),
+        service_(service),
+        zero_(zero) {}
 
   Op ask(const Node& node, Op op) override {
     const Seat seat{.node = node.name,
@@ -40,12 +47,18 @@ class SeatAsker final : public Asker {
   Nanos last_change() const override { return writes_.last_acknowledgement(); }
   bool changed_since(Deadline time) const override { return writes_.has_succeeded_since(time); }
   bool all_answered_since(Nanos time) const override { return runner_.all_answered_since(time); }
+  void pause_writes(bool paused) override { runner_.pause_writes(paused); }
+  bool all_read_since(Deadline time) const override {
+    return service_.all_read_since(time - zero_);
+  }
 
  private:
   Runner& runner_;
   System& system_;
   Cluster& cluster_;
   const WriteProgress& writes_;
+  const NodeService& service_;
+  Deadline zero_;  // Of the run's clock.
 };
 
 }  // namespace clew

@@ -6,6 +6,7 @@
 #include "checkers/oracles/excuses.h"
 #include "harness/error.h"
 #include "harness/log_retention.h"
+#include "harness/run/leader_agreement.h"
 #include "harness/run/member_agreement.h"
 #include "harness/store/atomic_file.h"
 #include "harness/util/nearest.h"
@@ -96,8 +97,12 @@ void Steering::steer(const std::stop_token& stop) {
       .is_observable = [&](const std::string& name) { return situations.is_observable(name); }});
   std::vector<FaultRecord> last_round;
   Nanos round_end{};
-  while (setting_.conductor.await_calm(spec.nemesis_interval * pause_in_percent / 100, stop)) {
+  while (pause_after(last_round, stop)) {
     if (!await_service(round_end, stop)) return;
+    // A node that its leader ignores may have served by redirecting to the previous one.
+    if (checks_after(last_round) && !follow_one_leader(stop) &&
+        !await_service(setting_.now(), stop))
+      return;
     check_recovery(last_round, stop);
     await_member_lists(last_round, stop);
     setting_.after_round();
@@ -107,11 +112,23 @@ void Steering::steer(const std::stop_token& stop) {
     last_round = play(std::move(round), stop);
     round_end = setting_.now();
     planner_->learn(last_round);
+    if (stop.stop_requested()) return;
     // More faults could take the majority from a cluster that lacks a member.
     for (const FaultRecord& step : last_round)
       if (step.applied != never && !step.error.empty() && effects_of(step).changes_membership)
         throw HarnessError(step.id + " " + step.error);
   }
+}
+
+bool Steering::checks_after(const std::vector<FaultRecord>& round) const {
+  return checks_recovery_ && !has_stalled_ && needs_recovery_check(round);
+}
+
+// A recovery check proves progress itself, and counts as part of the pause.
+bool Steering::pause_after(const std::vector<FaultRecord>& round, const std::stop_token& stop) {
+  const Nanos pause = setting_.spec.nemesis_interval * pause_in_percent / 100;
+  return checks_after(round) ? setting_.conductor.await_calm(pause - harmless_check, stop, {})
+                             : setting_.conductor.await_calm(pause, stop);
 }
 
 // The next restart or election would cure a node that is deadlocked or ignores its leader. Left
@@ -142,6 +159,15 @@ bool Steering::await_service(Nanos since, const std::stop_token& stop) {
   return !stop.stop_requested();
 }
 
+// In some systems followers never name their leader, so it gives up after a few times.
+bool Steering::follow_one_leader(const std::stop_token& stop) {
+  if (leader_disputes_ >= 2) return true;
+  const bool agree = await_same_leader(setting_.cluster, dynamic_cast<HasPrimary&>(setting_.system),
+                                       survey_timeout, Clock::now() + quick_failover, stop);
+  leader_disputes_ = agree ? 0 : leader_disputes_ + 1;
+  return agree;
+}
+
 // The next change or restart would cure a wrong list. Left alone, it fails the check at the end.
 void Steering::await_member_lists(const std::vector<FaultRecord>& round,
                                   const std::stop_token& stop) {
@@ -160,7 +186,7 @@ void Steering::await_member_lists(const std::vector<FaultRecord>& round,
 }
 
 void Steering::check_recovery(const std::vector<FaultRecord>& round, const std::stop_token& stop) {
-  if (!checks_recovery_ || has_stalled_ || !needs_recovery_check(round)) return;
+  if (!checks_after(round)) return;
   ++recovery_checks_;
   for (const bool is_second : {false, true}) {
     const Nanos start = whole_milliseconds(setting_.now());

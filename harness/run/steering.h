@@ -53,6 +53,9 @@ class Steering {
 
  private:
   void steer(const std::stop_token& stop);
+  bool checks_after(const std::vector<FaultRecord>& round) const;
+  bool pause_after(const std::vector<FaultRecord>& round, const std::stop_token& stop);
+  bool follow_one_leader(const std::stop_token& stop);
   bool await_service(Nanos since, const std::stop_token& stop);
   void await_member_lists(const std::vector<FaultRecord>& round, const std::stop_token& stop);
   void check_recovery(const std::vector<FaultRecord>& round, const std::stop_token& stop);
@@ -67,6 +70,7 @@ class Steering {
   bool checks_recovery_ = false;
   bool has_stalled_ = false;  // One finding is enough: each takes half a minute.
   std::atomic<bool> awaits_node_{false};
+  int leader_disputes_ = 0;  // In a row.
   int recovery_checks_ = 0;
   std::vector<std::string> problems_{};
   std::jthread thread_;  // Last: it ends before the rest goes.

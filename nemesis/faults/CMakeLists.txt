@@ -25,4 +25,6 @@ clew_library(clew_faults PLUGINS
     upgrade.cpp
     wipe.cpp
     erase.cpp
+    churn.cpp
+    write_pause.cpp
   USES clew_nemesis clew_system_tools)

@@ -9,10 +9,11 @@
 namespace clew {
 namespace {
 
-bool has_bare_majority(const std::string& scenario) {
+bool demands_recovery(const std::string& scenario) {
   return std::ranges::any_of(scenario_at(scenario, scenario, {}), [](const FaultRecord& step) {
     const FaultEffects effects = effects_of(step);
-    return effects.partial_network && (effects.observes_only || effects.needs_voter);
+    return effects.pauses_writes ||
+           (effects.partial_network && (effects.observes_only || effects.needs_voter));
   });
 }
 
@@ -30,7 +31,7 @@ FaultRecord recovery_check(int number, bool is_second, Nanos start) {
 
 std::vector<std::string> scenarios_to_play(std::vector<std::string> playable,
                                            bool checks_recovery) {
-  if (!checks_recovery) std::erase_if(playable, has_bare_majority);
+  if (!checks_recovery) std::erase_if(playable, demands_recovery);
   for (const std::string& name : std::vector(playable))
     std::erase(playable, scenario_traits(name).replaces);
   return playable;

@@ -143,7 +143,7 @@ void RoundPlanner::vary(std::vector<FaultRecord>& faults, const Candidate& candi
     if (again && fault.fault == "kill" && rng_.chance(0.5)) fault.fault = "power-loss";
     // On one node only: the others go on if it cannot repair its files.
     if (setting_.tears_writes && (!candidate.traits.aims.empty() || candidate.traits.steered) &&
-        effects_of(fault).loses_unsynced_writes && rng_.chance(0.75))
+        effects_of(fault).loses_unsynced_writes && fault.target != "all" && rng_.chance(0.75))
       fault.parameters = {{"kept", "0.5"}};
   }
   FaultRecord& first = faults.front();

@@ -190,6 +190,21 @@ TEST_F(RunTest, ASteeredRunStatesItsCoverageAndItsReplayKeepsTheCalibration) {
   EXPECT_EQ(whole(latest() / "schedule.toml"), played);
 }
 
+TEST_F(RunTest, AfterAChurnAnIdleFollowerCatchesUpOnResetConnections) {
+  std::ofstream(folder_.path() / "idle.toml") << R"(fault = [
+{id = "churn", fault = "churn", target = "leader", at = "1s", lasts = "20ms", keys = 250},
+{id = "cut", fault = "partition", target = "n1", on = {healed = "churn"}, lasts = "1s", reset = true},
+{fault = "write-pause", target = "all", on = {applied = "cut"}, until = {healed = "cut"}, until-read = true}])";
+  const CommandResult result = testing::clew({"test", "etcd", "--nodes=3", "--operations=all",
+                                              "--schedule=idle.toml", "--time-limit=4", "-q"},
+                                             folder_.path());
+  ASSERT_EQ(result.exit_code, 0) << result.out << result.err;
+  const std::string faults = whole(latest() / "schedule.jsonl");
+  for (const char* evidence : {"250 of 250 keys", " resets were sent", "no new write succeeded"})
+    EXPECT_NE(faults.find(evidence), std::string::npos) << evidence << faults;
+  EXPECT_EQ(faults.find("; 0 resets"), std::string::npos);
+}
+
 TEST_F(RunTest, AFaultThatCouldNotBeAppliedMakesTheRunVacuous) {
   // A cluster of one has no links to cut.
   const CommandResult result =

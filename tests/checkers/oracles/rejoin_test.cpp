@@ -86,5 +86,18 @@ TEST_F(Rejoin, CorruptedDataOrAnOverloadedMachineExcuseIt) {
   EXPECT_FALSE(is_violated(5, 99, 50));
 }
 
+TEST_F(Rejoin, ANodeMustServeReadsWhileWritesArePaused) {
+  run_.verbs = {
+      {.name = "read", .shows = true}, {.name = "write", .changes = true}, {.name = "cas"}};
+  run_.faults.front().due = seconds(5);
+  FaultRecord& pause = run_.faults.emplace_back(FaultRecord{.fault = "write-pause"});
+  pause.due = pause.applied = seconds(6);
+  pause.healing = pause.healed = seconds(50);
+  EXPECT_TRUE(is_violated(5, 50, 60)) << "the first write cured it";
+  EXPECT_FALSE(is_violated(5, 40, 60));
+  run_.faults.front().healed = seconds(20);
+  EXPECT_FALSE(is_violated(5, 50, 60)) << "it had only 30 s since its restart";
+}
+
 }  // namespace
 }  // namespace clew

@@ -30,7 +30,9 @@ TEST_F(NodeServiceTest, ANodeIsSilentUntilItHasServedAReadAndAWrite) {
   serve("n1", {"read", "write"}, 8);
   serve("n2", {"watch"}, 8);
   EXPECT_TRUE(service_.is_starting("n2"));
+  EXPECT_FALSE(service_.all_read_since(Nanos(7)));
   serve("n2", {"read"}, 8);
+  EXPECT_TRUE(service_.all_read_since(Nanos(7)));
   EXPECT_FALSE(service_.is_starting("n2"));
   EXPECT_EQ(service_.silent_since(Nanos(7)), Names{"n2"});
   serve("n2", {"write"}, 9);

@@ -213,10 +213,11 @@ TEST(Schedule, OfAllASystemIsSparedWhatItCannotBeHitWithAndNothingThatWasAskedFo
 TEST(Schedule, AnUnknownFaultOrTargetIsToldWithTheNearestName) {
   EXPECT_EQ(
       error_of("pasue"),
-      "--nemesis: unknown fault 'pasue'; did you mean 'pause'? known: ask, client-pause, "
+      "--nemesis: unknown fault 'pasue'; did you mean 'pause'? known: ask, churn, client-pause, "
       "clock, compact, connectivity, cpu, damage, defragment, disk, elect, erase, flood, hold, "
       "kill, large-values, "
-      "log-pipe, membership, memory, packet, partition, pause, power-loss, quorum, upgrade, wipe");
+      "log-pipe, membership, memory, packet, partition, pause, power-loss, quorum, upgrade, wipe, "
+      "write-pause");
   EXPECT_EQ(error_of("kill:leadr"),
             "--nemesis: unknown target of kill 'leadr'; did you mean 'leader'? known: one, "
             "minority, majority, all, leader, follower");

@@ -1,0 +1,75 @@
+// write-pause: clients only read and watch. Under load the next write repairs much: it resends
+// lost entries, spreads the commit index, and refills a log that a snapshot has emptied.
+
+#include <array>
+#include <optional>
+#include <utility>
+
+#include "harness/error.h"
+#include "harness/nemesis.h"
+#include "nemesis/progress_wait.h"
+#include "nemesis/targets.h"
+
+namespace clew {
+namespace {
+
+class WritePause final : public Fault {
+ public:
+  static constexpr std::string_view name = "write-pause";
+  static constexpr std::string_view summary = "clients only read and watch, so the cluster is idle";
+  static constexpr std::array<OptionSpec, 1> options{{
+      {"until-read", OptionSpec::Kind::flag, "", "stays until each node has served a read"},
+  }};
+
+  static FaultEffects effects(const FaultRecord& /*record*/) {
+    return {.clients_only = true, .pauses_writes = true};
+  }
+
+  explicit WritePause(const Options& given) : until_read_(given.flag("until-read")) {}
+
+  std::vector<std::string> targets() const override { return {"all"}; }
+  bool in_all() const override { return false; }
+
+  Value inject(Arena& arena, const Order& order, Rng& rng, Deadline deadline) override {
+    const std::vector<int> clients = pick_clients(arena, "all", rng, deadline);
+    if (!order.target.empty() && order.target != "all")
+      throw HarnessError("it pauses the writes of all clients; use target = \"all\"");
+    arena.asker->pause_writes(true);
+    paused_ = true;
+    drained_ = Clock::now() + drain_time;
+    return hit_clients(clients);
+  }
+
+  Evidence verify(Arena& arena) override {
+    if (arena.asker->changed_since(drained_)) return {.text = "the clients went on writing"};
+    if (Clock::now() < drained_ + drain_time) return {.text = "it was too short to tell"};
+    return {.holds = true, .text = "no new write succeeded"};
+  }
+
+  bool is_done(Arena& arena) override {
+    if (!due_) due_ = Clock::now();
+    return !until_read_ || arena.asker->all_read_since(*due_);
+  }
+  Nanos overtime() const override {
+    return until_read_ ? ProgressWait::in_bare_majority : Nanos{0};
+  }
+
+  void heal(Arena& arena, Deadline /*deadline*/) override {
+    if (std::exchange(paused_, false)) arena.asker->pause_writes(false);
+  }
+  Evidence verify_healed(Arena& /*arena*/) override { return {.holds = true, .text = "it ended"}; }
+
+ private:
+  // A client draws its operation ahead of the time that the rate allots to it.
+  static constexpr Nanos drain_time = std::chrono::milliseconds(150);
+
+  const bool until_read_;
+  bool paused_ = false;
+  Deadline drained_{};
+  std::optional<Deadline> due_;
+};
+
+const Register<Fault, WritePause> write_pause_registered;
+
+}  // namespace
+}  // namespace clew
