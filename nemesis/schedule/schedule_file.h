@@ -39,6 +39,7 @@ struct ScenarioTraits {
   bool needs_snapshot = false;  // Its first step lasts until the node that it hit needs one.
   std::string replaces{};  // A simpler scenario, which a run that can play this one leaves out.
   bool quick = false;      // It is over after one election, so every steered run has time for it.
+  bool overlaps = false;   // Others reach most of what it does, so a steered run plays them first.
 };
 ScenarioTraits parse_traits(const std::string& text, const std::string& where);
 

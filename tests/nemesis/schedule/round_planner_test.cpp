@@ -92,6 +92,14 @@ TEST_F(RoundPlannerTest, LongScenariosDoNotCrowdOutQuickOnes) {
   }
 }
 
+TEST_F(RoundPlannerTest, AScenarioThatOverlapsOthersWaitsForThem) {
+  for (std::uint64_t seed = 0; seed < 20; ++seed) {
+    RoundPlanner rounds = planner({"left-behind", "old-entries"}, seed);
+    play(rounds);
+    EXPECT_EQ(rounds.unplayed(), std::vector<std::string>{"left-behind"});
+  }
+}
+
 TEST_F(RoundPlannerTest, ASlowSystemGetsEveryScenarioBeforeASecondTry) {
   for (std::uint64_t seed = 0; seed < 20; ++seed) {
     RoundPlanner rounds = planner({"installed-crash", "lone-leader"}, seed, 2);
