@@ -31,10 +31,12 @@ bool may_stay_away(const std::string& node, const std::vector<FaultRecord>& faul
 }
 
 // No verdict unless it is violated: most runs do not wait long enough to fail it.
+// No node has anything to rejoin before `resumed`.
 // With `pause`, it checks the run up to the end of that pause of the writes.
 std::optional<Verdict> check_rejoin(const std::map<std::string, RequestsAtNode>& nodes,
                                     const char* request, std::size_t least_failures,
-                                    const RunEvidence& run, const FaultRecord* pause = nullptr) {
+                                    const RunEvidence& run, Nanos resumed,
+                                    const FaultRecord* pause = nullptr) {
   Nanos first_fault = never, last_heal{};
   for (const FaultRecord& fault : run.faults) {
     if (fault.applied == never) continue;
@@ -50,7 +52,7 @@ std::optional<Verdict> check_rejoin(const std::map<std::string, RequestsAtNode>&
   };
   if (!std::ranges::all_of(nodes, served_at_first)) return std::nullopt;
   for (const auto& [node, service] : nodes) {
-    const Nanos since = std::max(last_heal, service.last_success);
+    const Nanos since = std::max({last_heal, resumed, service.last_success});
     const auto still_serves = [&](const auto& it) {
       return it.second.last_success > since + rejoin_limit;
     };
@@ -75,9 +77,11 @@ std::optional<Verdict> check_rejoin(const std::map<std::string, RequestsAtNode>&
 class RejoinScan final : public VerdictScan {
  public:
   explicit RejoinScan(const RunEvidence& run) : run_(run) {
-    for (const FaultRecord& fault : run.faults)
-      if (fault.applied != never && effects_of(fault).pauses_writes)
-        pauses_.emplace(fault.healing, &fault);
+    for (const FaultRecord& fault : run.faults) {
+      if (fault.applied == never) continue;
+      last_heal_ = std::max(last_heal_, fault.healed);
+      if (effects_of(fault).pauses_writes) pauses_.emplace(fault.healing, &fault);
+    }
   }
 
   void see(const ClientEvent& event) override {
@@ -86,16 +90,18 @@ class RejoinScan final : public VerdictScan {
     // The next write may cure the node.
     for (; !pauses_.empty() && pauses_.begin()->first <= op.time; pauses_.erase(pauses_.begin()))
       if (!while_idle_)
-        while_idle_ = check_rejoin(reads_, "read", no_chance, run_, pauses_.begin()->second);
+        while_idle_ = check_rejoin(reads_, "read", no_chance, run_, {}, pauses_.begin()->second);
+    if (resumed_ == Nanos{0} && event.changes && op.kind == Kind::ok && op.time >= last_heal_)
+      resumed_ = op.time;
     count(op, nodes_[op.node]);
     if (!by_kind_ || !(event.changes || event.shows) || op.error == compare_failed) return;
     count(op, (event.changes ? writes_ : reads_)[op.node]);
   }
   std::optional<Verdict> verdict(const History& /*outline*/) override {
     if (while_idle_) return while_idle_;
-    if (auto found = check_rejoin(nodes_, "request", 1, run_)) return found;
-    if (auto found = check_rejoin(reads_, "read", no_chance, run_)) return found;
-    return check_rejoin(writes_, "write", no_chance, run_);
+    if (auto found = check_rejoin(nodes_, "request", 1, run_, resumed_)) return found;
+    if (auto found = check_rejoin(reads_, "read", no_chance, run_, resumed_)) return found;
+    return check_rejoin(writes_, "write", no_chance, run_, resumed_);
   }
 
  private:
@@ -119,6 +125,7 @@ class RejoinScan final : public VerdictScan {
   std::map<std::string, RequestsAtNode> nodes_, reads_, writes_;
   std::multimap<Nanos, const FaultRecord*> pauses_;  // Of the writes, by their end.
   std::optional<Verdict> while_idle_;
+  Nanos last_heal_{}, resumed_{};  // The latter: the first acknowledged write since.
 };
 
 struct RejoinOracle final : ScanningOracle {

@@ -66,6 +66,28 @@ TEST_F(Rejoin, ANodeMustServeBothReadsAndWrites) {
   EXPECT_EQ(reason("write", 0), "") << "in this system not every node takes writes";
 }
 
+TEST_F(Rejoin, AnOutageOfTheWholeClusterDoesNotCountAgainstTheLastNodeToReturn) {
+  run_.verbs = {{.name = "write", .changes = true}};
+  const auto is_violated_by = [&](int end) {
+    std::vector<Op> ops;
+    for (int second = 0; second < end; ++second)
+      for (const std::string& node : run_.nodes) {
+        const bool fails = second >= 5 && (second < 46 || node == "n2");
+        for (const Kind kind : {Kind::invoke, fails ? Kind::fail : Kind::ok}) {
+          ops.push_back({.index = std::ssize(ops),
+                         .time = seconds(second),
+                         .process = 0,
+                         .kind = kind,
+                         .f = "write"});
+          ops.back().node = node;
+        }
+      }
+    return oracle_named("rejoin")->check(History(std::move(ops)), run_).has_value();
+  };
+  EXPECT_FALSE(is_violated_by(50));
+  EXPECT_TRUE(is_violated_by(85));
+}
+
 TEST_F(Rejoin, AMembershipChangeThatSentNothingIsNoExcuse) {
   FaultRecord& change =
       run_.faults.emplace_back(FaultRecord{.fault = "membership", .kind = "remove"});
