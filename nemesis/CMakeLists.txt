@@ -1,6 +1,7 @@
 clew_library(clew_nemesis
   SOURCES
     election.cpp
+    leader_claims.cpp
     members.cpp
     networks.cpp
     parameters.cpp

@@ -10,6 +10,7 @@
 #include "harness/error.h"
 #include "harness/util/nearest.h"
 #include "harness/util/text.h"
+#include "nemesis/leader_claims.h"
 
 namespace clew {
 namespace {
@@ -21,21 +22,7 @@ constexpr auto ask_again_after = std::chrono::milliseconds(20);
 using Claims = std::vector<std::optional<Leadership>>;  // By place of the node.
 
 Claims ask_all(const Arena& arena, HasPrimary& primary, Deadline deadline) {
-  const auto nodes = arena.cluster.nodes();
-  Claims claims(nodes.size());
-  const Deadline answer_by = std::min(deadline, Clock::now() + ask_patience);
-  std::vector<std::jthread> askers;
-  for (std::size_t i = 0; i < nodes.size(); ++i) {
-    if (arena.cluster.status(nodes[i]).life != Life::running) continue;
-    askers.emplace_back([&, i] {
-      try {
-        claims[i] = primary.leadership(arena.cluster, nodes[i], answer_by);
-      } catch (const std::exception&) {  // As good as no answer: there is a next time.
-      }
-    });
-  }
-  askers.clear();
-  return claims;
+  return leader_claims(arena.cluster, primary, std::min(deadline, Clock::now() + ask_patience));
 }
 
 struct Candidate {
