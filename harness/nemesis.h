@@ -48,6 +48,9 @@ class Asker {
 
   // Clients only read, until each call with true has had one with false. Does not wait.
   virtual void pause_writes(bool /*paused*/) {}
+  // A client draws its operation ahead of the time that the rate allots to it. When the last one
+  // that may be a write is due.
+  virtual Deadline last_write_due() const { return {}; }
   // Whether each node has served a read since then; true where only some nodes serve reads.
   virtual bool all_read_since(Deadline /*time*/) const { return true; }
 };

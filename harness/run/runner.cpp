@@ -60,6 +60,7 @@ void Runner::work(std::size_t worker, Shared& shared) {
     Nanos patience = timeouts_lifted_ ? Nanos::max() : settings_.op_timeout;
     {
       const std::lock_guard lock(shared.mutex);
+      const bool reads_only = write_pauses_ > 0;
       next = shared.generator.next({.now = recorder_.now(),
                                     .worker = static_cast<int>(worker),
                                     .workers = static_cast<int>(seats_.size()),
@@ -67,7 +68,9 @@ void Runner::work(std::size_t worker, Shared& shared) {
                                     .node = seats_[worker].node,
                                     .rng = shared.rng,
                                     .large_value = large_[worker],
-                                    .reads_only = write_pauses_ > 0});
+                                    .reads_only = reads_only});
+      if (const Op* op = std::get_if<Op>(&next); op != nullptr && !reads_only)
+        last_write_due_ = std::max(last_write_due_.load(), op->time);
       if (std::holds_alternative<Op>(next))
         patience = std::min(patience, shared.generator.patience(static_cast<int>(worker)));
     }

@@ -68,6 +68,7 @@ class Runner {
 
   // Context::reads_only, while any caller wants it. From any thread.
   void pause_writes(bool paused) { write_pauses_ += paused ? 1 : -1; }
+  Nanos last_write_due() const { return last_write_due_; }  // See Asker.
 
   // Something has changed for the better: workers that back off after failures ask again at once,
   // and soon again. From any thread.
@@ -103,6 +104,7 @@ class Runner {
   std::vector<std::atomic<Nanos>> last_ok_;  // By worker; 0: never.
   std::vector<std::atomic<bool>> large_;     // By worker.
   std::atomic<int> write_pauses_{0};
+  std::atomic<Nanos> last_write_due_{};
   RunCounts counts_;
   int runs_ = 0;
   std::atomic<bool> timeouts_lifted_{false};

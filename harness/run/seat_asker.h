@@ -48,6 +48,7 @@ class SeatAsker final : public Asker {
   bool changed_since(Deadline time) const override { return writes_.has_succeeded_since(time); }
   bool all_answered_since(Nanos time) const override { return runner_.all_answered_since(time); }
   void pause_writes(bool paused) override { runner_.pause_writes(paused); }
+  Deadline last_write_due() const override { return zero_ + runner_.last_write_due(); }
   bool all_read_since(Deadline time) const override {
     return service_.all_read_since(time - zero_);
   }

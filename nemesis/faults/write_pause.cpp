@@ -1,6 +1,7 @@
 // write-pause: clients only read and watch. Under load the next write repairs much: it resends
 // lost entries, spreads the commit index, and refills a log that a snapshot has emptied.
 
+#include <algorithm>
 #include <array>
 #include <optional>
 #include <utility>
@@ -36,7 +37,7 @@ class WritePause final : public Fault {
       throw HarnessError("it pauses the writes of all clients; use target = \"all\"");
     arena.asker->pause_writes(true);
     paused_ = true;
-    drained_ = Clock::now() + drain_time;
+    drained_ = std::max(Clock::now(), arena.asker->last_write_due()) + drain_time;
     return hit_clients(clients);
   }
 
@@ -60,8 +61,8 @@ class WritePause final : public Fault {
   Evidence verify_healed(Arena& /*arena*/) override { return {.holds = true, .text = "it ended"}; }
 
  private:
-  // A client draws its operation ahead of the time that the rate allots to it.
-  static constexpr Nanos drain_time = std::chrono::milliseconds(150);
+  // On a busy machine a client sends its request late.
+  static constexpr Nanos drain_time = std::chrono::milliseconds(100);
 
   const bool until_read_;
   bool paused_ = false;
