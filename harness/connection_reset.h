@@ -1,8 +1,11 @@
 #pragma once
 
 #include <cstddef>
+#include <string>
 #include <utility>
 #include <vector>
+
+#include "harness/clock.h"
 
 namespace clew {
 
@@ -13,6 +16,14 @@ class ResetsConnections {
   // Sends a TCP reset to each sender that has lost a segment on one of these cut links (from, to).
   // Returns their number.
   virtual std::size_t reset_connections(const std::vector<std::pair<int, int>>& links) = 0;
+
+  // Each open connection that sends data on these links before `until` is reset at its sender,
+  // and the data is kept under the name of `owner`.
+  virtual void strand(const std::string& owner, const std::vector<std::pair<int, int>>& links,
+                      Deadline until) = 0;
+  virtual std::size_t stranded(const std::string& owner) = 0;  // Connections.
+  // Also across a later cut, which the data had already passed.
+  virtual void deliver_stranded(const std::string& owner) = 0;
 };
 
 }  // namespace clew

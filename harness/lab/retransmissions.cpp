@@ -1,94 +1,19 @@
 #include "harness/lab/retransmissions.h"
 
-#include <arpa/inet.h>
-#include <net/ethernet.h>
-#include <netinet/ip.h>
-#include <netinet/tcp.h>
-
-#include <array>
-#include <cstring>
 #include <utility>
 
+#include "harness/lab/tcp_segment.h"
+
 namespace clew {
-namespace {
-
-template <class Header>
-bool read_header(std::span<const char> frame, std::size_t at, Header& header) {
-  if (frame.size() < at + sizeof header) return false;
-  std::memcpy(&header, frame.data() + at, sizeof header);
-  return true;
-}
-
-// RFC 1071, in network byte order like its input.
-template <class... Parts>
-std::uint16_t internet_checksum(const Parts&... parts) {
-  std::uint32_t sum = 0;
-  const auto add = [&sum](const auto& part) {
-    std::array<std::uint16_t, sizeof part / 2> words{};
-    std::memcpy(words.data(), &part, sizeof part);
-    for (const std::uint16_t word : words) sum += word;
-  };
-  (add(parts), ...);
-  while (sum > 0xffff) sum = (sum & 0xffff) + (sum >> 16);
-  return static_cast<std::uint16_t>(~sum);
-}
-
-struct SegmentHeaders {
-  ether_header ethernet{};
-  iphdr ip{};
-  tcphdr tcp{};
-
-  bool read(std::span<const char> frame) {
-    return read_header(frame, 0, ethernet) && ntohs(ethernet.ether_type) == ETHERTYPE_IP &&
-           read_header(frame, sizeof ethernet, ip) && ip.protocol == IPPROTO_TCP &&
-           read_header(frame, sizeof ethernet + std::size_t{4} * ip.ihl, tcp);
-  }
-};
-
-// Without options or data.
-Retransmissions::Frame frame_of(SegmentHeaders headers, std::uint8_t flags) {
-  auto& [ethernet, ip, tcp] = headers;
-  ip.ihl = sizeof ip / 4;
-  ip.tot_len = htons(sizeof ip + sizeof tcp);
-  tcp.doff = sizeof tcp / 4;
-  tcp.th_flags = flags;
-  ip.check = tcp.check = 0;
-  ip.check = internet_checksum(ip);
-  tcp.check = internet_checksum(ip.saddr, ip.daddr, htons(IPPROTO_TCP), htons(sizeof tcp), tcp);
-  Retransmissions::Frame frame(sizeof ethernet + sizeof ip + sizeof tcp);
-  std::memcpy(frame.data(), &ethernet, sizeof ethernet);
-  std::memcpy(frame.data() + sizeof ethernet, &ip, sizeof ip);
-  std::memcpy(frame.data() + sizeof ethernet + sizeof ip, &tcp, sizeof tcp);
-  return frame;
-}
-
-// The response of a closed port to this segment (RFC 9293, 3.10.7.1).
-Retransmissions::Frame reset_for(SegmentHeaders lost) {
-  auto& [ethernet, ip, tcp] = lost;
-  for (int i = 0; i < ETH_ALEN; ++i) std::swap(ethernet.ether_dhost[i], ethernet.ether_shost[i]);
-  std::swap(ip.saddr, ip.daddr);
-  std::swap(tcp.source, tcp.dest);
-  tcp.seq = std::exchange(tcp.ack_seq, 0);
-  return frame_of(lost, TH_RST);
-}
-
-// Far outside the window, so that its receiver responds with an ACK (3.10.7.4).
-Retransmissions::Frame probe_for(SegmentHeaders lost) {
-  lost.tcp.seq = htonl(ntohl(lost.tcp.seq) - (1U << 28));
-  return frame_of(lost, TH_ACK);
-}
-
-}  // namespace
 
 void Retransmissions::lost(std::span<const char> frame) {
   SegmentHeaders headers;
   if (!headers.read(frame)) return;
-  const auto& [ethernet, ip, tcp] = headers;
+  const tcphdr& tcp = headers.tcp;
   const std::pair ports{tcp.source, tcp.dest};
   if (tcp.rst != 0) return void(last_.erase(ports));
   if (last_.size() == most_connections && !last_.contains(ports)) return;
-  const bool bare_ack =
-      tcp.syn == 0 && tcp.fin == 0 && ntohs(ip.tot_len) == 4 * (ip.ihl + tcp.doff);
+  const bool bare_ack = tcp.syn == 0 && tcp.fin == 0 && !headers.has_data();
   Segment& kept = last_[ports];
   if (bare_ack && !kept.bare_ack) return;  // It would get no answer.
   kept = {.frame = {frame.begin(), frame.end()}, .bare_ack = bare_ack};

@@ -107,6 +107,29 @@ std::size_t Switch::reset_connections(const std::vector<std::pair<int, int>>& li
   return sent;
 }
 
+void Switch::strand(const std::string& owner, const std::vector<std::pair<int, int>>& links,
+                    Deadline until) {
+  const auto send = [this](int from, int to, std::span<const char> frame) {
+    deliver(link_index(from, to), frame);
+  };
+  on_thread([&] { stranded_.try_emplace(owner, links, until, send); });
+}
+
+std::size_t Switch::stranded(const std::string& owner) {
+  std::size_t connections = 0;
+  on_thread([&] {
+    if (const auto it = stranded_.find(owner); it != stranded_.end())
+      connections = it->second.size();
+  });
+  return connections;
+}
+
+void Switch::deliver_stranded(const std::string& owner) {
+  on_thread([&] {
+    if (const auto taken = stranded_.extract(owner)) taken.mapped().deliver();
+  });
+}
+
 void Switch::on_thread(const std::function<void()>& task) {
   std::unique_lock lock(mutex_);
   tasks_.push_back(&task);
@@ -203,7 +226,11 @@ void Switch::forward(int from, std::span<const char> frame) {
     return;
   }
   const int to = static_cast<unsigned char>(frame[5]);
-  if (frame[0] == 2 && to <= nodes_ && to != from) lanes_.enter(link_index(from, to), frame);
+  if (frame[0] != 2 || to > nodes_ || to == from) return;
+  const std::size_t link = link_index(from, to);
+  for (auto& [owner, connections] : stranded_)
+    if (!lanes_.at(link).hole && connections.intercept(from, to, frame)) return;
+  lanes_.enter(link, frame);
 }
 
 void Switch::lose(std::size_t link, std::span<const char> frame) {

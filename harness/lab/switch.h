@@ -14,6 +14,7 @@
 #include "harness/connection_reset.h"
 #include "harness/lab/capture.h"
 #include "harness/lab/retransmissions.h"
+#include "harness/lab/stranded_connections.h"
 #include "harness/network.h"
 #include "harness/node/lanes.h"
 #include "harness/rng.h"
@@ -43,6 +44,10 @@ class Switch final : public Network, public ResetsConnections, private LinkLanes
   std::uint64_t let_go(int from, int to, std::uint64_t frames) override;
   std::uint64_t held(int from, int to) const override;
   std::size_t reset_connections(const std::vector<std::pair<int, int>>& links) override;
+  void strand(const std::string& owner, const std::vector<std::pair<int, int>>& links,
+              Deadline until) override;
+  std::size_t stranded(const std::string& owner) override;
+  void deliver_stranded(const std::string& owner) override;
 
  private:
   void on_thread(const std::function<void()>& task);
@@ -74,6 +79,7 @@ class Switch final : public Network, public ResetsConnections, private LinkLanes
   // The thread's own.
   LinkLanes lanes_;
   std::map<std::size_t, Retransmissions> retransmissions_;  // By link.
+  std::map<std::string, StrandedConnections> stranded_;     // By owner.
   std::uint64_t seen_ = 0;                                  // == done_, without the lock.
   Deadline armed_ = Deadline::max();
   std::vector<char> buffer_;

@@ -17,6 +17,7 @@ clew_library(clew_faults PLUGINS
     log_pipe.cpp
     membership.cpp
     memory.cpp
+    overtake.cpp
     packet.cpp
     partition.cpp
     pause.cpp

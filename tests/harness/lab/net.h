@@ -33,12 +33,12 @@ struct Net {
   int netns(int id) const { return ports[static_cast<std::size_t>(id)].netns.get(); }
 
   // From port 1 to port 2.
-  void connect_tcp(Fd& client, Fd& server) const {
+  void connect_tcp(Fd& client, Fd& server, std::uint16_t port = 7001) const {
     const Fd listener = socket_in(netns(2), SOCK_STREAM);
-    ASSERT_TRUE(bind_to(listener, 2, 7001));
+    ASSERT_TRUE(bind_to(listener, 2, port));
     ASSERT_EQ(::listen(listener.get(), 1), 0);
     client = socket_in(netns(1), SOCK_STREAM);
-    const sockaddr_in to = endpoint(2, 7001);
+    const sockaddr_in to = endpoint(2, port);
     ::connect(client.get(), reinterpret_cast<const sockaddr*>(&to), sizeof to);
     ASSERT_TRUE(readable(listener, 10'000));
     server = Fd(::accept(listener.get(), nullptr, nullptr));

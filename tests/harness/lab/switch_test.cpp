@@ -163,6 +163,33 @@ TEST_P(SwitchTest, AResetEndsAStalledConnectionAtBothEnds) {
   });
 }
 
+TEST_P(SwitchTest, StrandedDataArrivesAfterThatOfALaterConnection) {
+  with_net([](Net& net) {
+    const auto receive = [](const Fd& socket) {
+      char byte = 0;
+      if (!readable(socket, 10'000)) return -ETIMEDOUT;
+      return ::recv(socket.get(), &byte, 1, 0) < 0 ? -errno : int{byte};
+    };
+    Fd client, server, next_client, next_server;
+    ASSERT_NO_FATAL_FAILURE(net.connect_tcp(client, server));
+    net.fabric->strand("late", {{1, 2}}, Deadline::max());
+    ASSERT_EQ(::send(client.get(), "a", 1, MSG_NOSIGNAL), 1);
+    EXPECT_EQ(receive(client), -ECONNRESET);
+    ASSERT_EQ(::send(server.get(), "?", 1, MSG_NOSIGNAL), 1) << "this must not reveal the reset";
+
+    ASSERT_NO_FATAL_FAILURE(net.connect_tcp(next_client, next_server, 7002));
+    ASSERT_EQ(::send(next_client.get(), "b", 1, MSG_NOSIGNAL), 1);
+    EXPECT_EQ(receive(next_server), 'b');
+    EXPECT_FALSE(readable(server, 0));
+    EXPECT_EQ(net.fabric->stranded("late"), 1U);
+
+    net.fabric->deliver_stranded("late");
+    EXPECT_EQ(receive(server), 'a');
+    EXPECT_EQ(receive(server), -ECONNRESET);
+    EXPECT_EQ(net.fabric->stranded("late"), 0U);
+  });
+}
+
 TEST_P(SwitchTest, DropLosesAboutItsShare) {
   with_net([](Net& net) {
     Link link;

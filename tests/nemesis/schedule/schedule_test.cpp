@@ -216,7 +216,8 @@ TEST(Schedule, AnUnknownFaultOrTargetIsToldWithTheNearestName) {
       "--nemesis: unknown fault 'pasue'; did you mean 'pause'? known: ask, churn, client-pause, "
       "clock, compact, connectivity, cpu, damage, defragment, disk, elect, erase, flood, hold, "
       "kill, large-values, "
-      "log-pipe, membership, memory, packet, partition, pause, power-loss, quorum, upgrade, wipe, "
+      "log-pipe, membership, memory, overtake, packet, partition, pause, power-loss, quorum, "
+      "upgrade, wipe, "
       "write-pause");
   EXPECT_EQ(error_of("kill:leadr"),
             "--nemesis: unknown target of kill 'leadr'; did you mean 'leader'? known: one, "

@@ -1,0 +1,26 @@
+#pragma once
+
+#include <net/ethernet.h>
+#include <netinet/ip.h>
+#include <netinet/tcp.h>
+
+#include <span>
+#include <vector>
+
+namespace clew {
+
+struct SegmentHeaders {
+  ether_header ethernet{};
+  iphdr ip{};
+  tcphdr tcp{};
+
+  bool read(std::span<const char> frame);  // False unless it is TCP over IPv4.
+  bool has_data() const;
+};
+
+// The response of a closed port to this segment (RFC 9293, 3.10.7.1).
+std::vector<char> reset_for(SegmentHeaders lost);
+// Far outside the window, so that its receiver responds with an ACK (3.10.7.4).
+std::vector<char> probe_for(SegmentHeaders lost);
+
+}  // namespace clew
