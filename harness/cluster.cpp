@@ -36,6 +36,7 @@ std::vector<Node> Cluster::servers(const Node& node) const {
 }
 
 void Cluster::start(const Node& node, const Command& command) {
+  if (before_start_) before_start_(node);
   machine(node).start(node.service, command);
 }
 

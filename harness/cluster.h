@@ -2,9 +2,11 @@
 
 #include <cstdint>
 #include <filesystem>
+#include <functional>
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "harness/clock.h"
@@ -80,6 +82,13 @@ class Cluster {
   std::filesystem::path data_dir(const Node& node) const;
   void wipe(const Node& node) { machine(node).wipe(); }
   Disk* disk(const Node& node) { return machine(node).disk(); }
+
+  // Called while status() still describes the previous process. Set it only while no other thread
+  // starts servers.
+  void before_each_start(std::function<void(const Node&)> call) { before_start_ = std::move(call); }
+
+ private:
+  std::function<void(const Node&)> before_start_;
 };
 
 }  // namespace clew

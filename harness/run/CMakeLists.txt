@@ -5,6 +5,7 @@ clew_library(clew_run HOT JOINED
     bounded_stream.cpp
     calibrator.cpp
     cpu_wait_watch.cpp
+    exit_watch.cpp
     final_read_phase.cpp
     key_ledger.cpp
     gaps.cpp

@@ -8,6 +8,7 @@
 #include <optional>
 #include <utility>
 
+#include "checkers/oracles/crashes.h"
 #include "checkers/oracles/progress.h"
 #include "checkers/oracles/replica_reads.h"
 #include "harness/error.h"
@@ -15,6 +16,7 @@
 #include "harness/routine_values.h"
 #include "harness/run/bounded_stream.h"
 #include "harness/run/cpu_wait_watch.h"
+#include "harness/run/exit_watch.h"
 #include "harness/run/final_read_phase.h"
 #include "harness/run/gaps.h"
 #include "harness/run/live_judge.h"
@@ -176,6 +178,7 @@ class Run {
     const std::unique_ptr<Observer, void (*)(Observer*)> end_recording(
         &observer_, [](Observer* observer) { observer->recording({}); });
     Journal journal(folder_ / "schedule.jsonl");
+    ExitWatch exits(cluster_, folder_, [&] { return recorder.now(); });
     Conductor conductor(
         {.cluster = cluster_, .system = system_, .asker = &asker},
         is_steered() ? std::vector<FaultRecord>{} : plan_.schedule, journal,
@@ -220,6 +223,10 @@ class Run {
                            .now = [&] { return recorder.now(); },
                            .on_violation = plan_.fail_fast ? [&] { fail_fast(conductor); }
                                                            : std::function<void()>{}});
+    const std::jthread exit_polling = exits.poll([&](const ServerExit& exit) {
+      const auto explain = [&](const auto& faults) { return is_explained(exit, faults); };
+      if (is_crash(exit) && !conductor.inspect(explain)) fail_fast(conductor);
+    });
     std::optional<FsyncWatch> fsyncs;
     if (conductor.events().wants_fsyncs())
       fsyncs.emplace(cluster_, [&](const std::string& node, const std::string& path) {
@@ -243,6 +250,7 @@ class Run {
     play(conductor, steering, runner, recorder, replicas);
     out_.leaders = leaders.stop();
     out_.faults = conductor.records();
+    for (std::string& exit : exits.warnings(out_.faults)) out_.warnings.push_back(std::move(exit));
     coverage_lost_ = false;
     save_coverage(situations, untested(steering, situations));
     if (coverage_lost_) out_.warnings.emplace_back("coverage.json could not be written");

@@ -13,6 +13,7 @@ clew_library(clew_store HOT
     json_lines.cpp
     member_journal.cpp
     member_lists_file.cpp
+    server_exits.cpp
     ordered_events.cpp
     phases.cpp
     read_limits.cpp

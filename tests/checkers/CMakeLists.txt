@@ -41,6 +41,7 @@ clew_test(clew_checkers_tests UNIT
     oracles/majority_progress_test.cpp
     oracles/one_leader_test.cpp
     oracles/progress_test.cpp
+    oracles/crashes_test.cpp
     oracles/rejoin_test.cpp
     oracles/revisions_test.cpp
     oracles/server_health_test.cpp

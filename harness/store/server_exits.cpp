@@ -1,0 +1,35 @@
+#include "harness/store/server_exits.h"
+
+#include <fstream>
+
+#include "harness/store/json_lines.h"
+
+namespace clew {
+namespace {
+
+constexpr const char* server_exits_file = "exits.jsonl";
+
+}  // namespace
+
+bool append_server_exit(const std::filesystem::path& run_folder, const ServerExit& exit) {
+  std::ofstream out(run_folder / server_exits_file, std::ios::app);
+  out << to_json(Value::object({{"time", exit.time.count()},
+                                {"node", exit.node},
+                                {"service", exit.service},
+                                {"ending", exit.ending}}))
+      << '\n';
+  return out.flush().good();
+}
+
+std::vector<ServerExit> read_server_exits(const std::filesystem::path& run_folder) {
+  std::vector<ServerExit> exits;
+  read_json_lines(run_folder / server_exits_file, [&](const Value& line) {
+    exits.push_back({.time = Nanos(needed(line, "time", &Value::is_int).as_int()),
+                     .node = needed(line, "node", &Value::is_text).as_text(),
+                     .service = needed(line, "service", &Value::is_text).as_text(),
+                     .ending = needed(line, "ending", &Value::is_text).as_text()});
+  });
+  return exits;
+}
+
+}  // namespace clew
