@@ -39,6 +39,7 @@ clew_test(clew_cli_tests
     versions_test.cpp
     wrapper_test.cpp
     your_own_test.cpp
+    server_exits_test.cpp
   LIBS clew_plugins clew_report_samples clew_checker_fuzzing)
 target_compile_definitions(clew_cli_tests PRIVATE
   CLEW_BINARY="$<TARGET_FILE:clew>" CLEW_VERIFY_BINARY="$<TARGET_FILE:clew-verify>")

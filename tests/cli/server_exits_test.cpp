@@ -1,0 +1,89 @@
+// A correct register whose server ends once, without a word, and is restarted.
+
+#include <gtest/gtest.h>
+
+#include <fstream>
+
+#include "tests/cli/command.h"
+#include "tests/support/temporary_folder.h"
+
+namespace clew {
+namespace {
+
+constexpr const char* ending_server = R"toml(
+[service]
+command = ["python3", "-c", '''
+import http.server, os, pathlib, socketserver, sys
+os.chdir(sys.argv[1])
+class Handler(http.server.BaseHTTPRequestHandler):
+    writes = 0
+    def do_GET(self):
+        key = pathlib.Path(self.path[1:])
+        body = key.read_bytes() if key.exists() else b""
+        self.send_response(200 if body else 404)
+        self.send_header("Content-Length", str(len(body)))
+        self.end_headers()
+        self.wfile.write(body)
+    def do_PUT(self):
+        Handler.writes += self.path.startswith("/k")  # Of the load.
+        if Handler.writes == 10 and not os.path.exists("ended"):
+            os.mkdir("ended")
+            exec(sys.argv[2])
+        *old, new = self.rfile.read(int(self.headers["Content-Length"])).split()
+        key = pathlib.Path(self.path[1:])
+        if old and old[0] != (key.read_bytes() if key.exists() else b"null"):
+            return self.send_error(409)
+        key.write_bytes(new)
+        self.do_GET()
+    do_POST = do_PUT
+socketserver.TCPServer.allow_reuse_address = True
+socketserver.TCPServer.request_queue_size = 128
+socketserver.TCPServer((sys.argv[3], 8000), Handler).serve_forever()
+''', "{data}", "{ending}", "{address}"]
+[options]
+ending = { default = "pass", help = "what the server does at its tenth write" }
+[client]
+port = 8000
+read = { request = "GET /{key}", absent = 404 }
+write = { request = "PUT /{key}", body = "{value}" }
+cas = { request = "POST /{key}", body = "{old} {new}", refused = 409 }
+)toml";
+
+class ServerExits : public ::testing::Test {
+ protected:
+  void SetUp() override {
+    if (const std::string why = testing::missing_for_clusters(); !why.empty()) GTEST_SKIP() << why;
+    std::ofstream(folder_.path() / "my.toml") << ending_server;
+  }
+  CommandResult run(std::vector<std::string> words) const {
+    words.insert(words.begin(),
+                 {"test", "my.toml", "-q", "--nodes=1", "--nemesis=none", "--time-limit=3"});
+    return testing::clew(words, folder_.path());
+  }
+
+  TemporaryFolder folder_;
+};
+
+TEST_F(ServerExits, ACrashFailsTheRunAndItsLaterCheck) {
+  for (const CommandResult& result :
+       {run({"--ending=os.abort()"}), testing::clew({"check", "store/latest"}, folder_.path())}) {
+    EXPECT_EQ(result.exit_code, 1) << result.out << result.err;
+    EXPECT_NE(result.out.find("A SERVER CRASHED"), std::string::npos) << result.out;
+    EXPECT_EQ(result.out.find("crashes in all"), std::string::npos) << "it is counted once";
+  }
+}
+
+TEST_F(ServerExits, FailFastStopsAtACrash) {
+  const CommandResult result = run({"--ending=os.abort()", "--fail-fast"});
+  EXPECT_EQ(result.exit_code, 1) << result.out << result.err;
+  EXPECT_NE(result.out.find("ended at the first violation"), std::string::npos) << result.out;
+}
+
+TEST_F(ServerExits, APlainExitIsAWarning) {
+  const CommandResult result = run({"--ending=os._exit(3)"});
+  EXPECT_EQ(result.exit_code, 0) << result.out << result.err;
+  EXPECT_NE(result.out.find("n1 ended by itself"), std::string::npos) << result.out;
+}
+
+}  // namespace
+}  // namespace clew
