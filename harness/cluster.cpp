@@ -14,6 +14,7 @@ std::string_view to_string(Need need) {
     case Need::damage_files: return "damage files";
     case Need::lossy_disks: return "lose what was not fsynced";
     case Need::pipe_logs: return "leave logs unread";
+    case Need::reset_connections: return "reset connections";
   }
   return "do that";
 }

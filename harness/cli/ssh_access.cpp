@@ -25,7 +25,8 @@ class AccessBySsh final : public RemoteAccess {
   }
 
   std::string why_never(Need need) const override {
-    return need == Need::pipe_logs ? why_not(need, AgentInfo{}) : "";
+    return need == Need::pipe_logs || need == Need::reset_connections ? why_not(need, AgentInfo{})
+                                                                      : "";
   }
 
  private:

@@ -57,7 +57,8 @@ std::vector<FaultRecord> draw_upgrades(std::vector<FaultSpec>& specs, std::size_
 bool needs_the_lab(const FaultRecord& entry) {
   const std::vector<Need> needs = make_fault(entry)->needs();
   return needs_lossy_disks(entry) || std::any_of(needs.begin(), needs.end(), [](Need need) {
-           return need == Need::hold_links || need == Need::shape_links;
+           return need == Need::hold_links || need == Need::shape_links ||
+                  need == Need::reset_connections;
          });
 }
 

@@ -27,7 +27,7 @@ class Overtake final : public Fault {
   explicit Overtake(const Options& given)
       : within_(duration_of_at_least(given, "within", std::chrono::milliseconds(1))) {}
 
-  std::vector<Need> needs() const override { return {Need::hold_links}; }
+  std::vector<Need> needs() const override { return {Need::reset_connections}; }
   std::vector<std::string> targets() const override { return link_targets(); }
   bool in_all() const override { return false; }
 

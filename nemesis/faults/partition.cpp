@@ -64,7 +64,7 @@ class Partition final : public Fault {
         resets_(given.flag("reset")) {}
 
   std::vector<Need> needs() const override {
-    if (resets_) return {Need::cut_links, Need::hold_links};
+    if (resets_) return {Need::cut_links, Need::reset_connections};
     return {Need::cut_links};
   }
   std::vector<std::string> targets() const override {

@@ -56,8 +56,8 @@ void LoopbackCluster::reserve_addresses() {
 std::string LoopbackCluster::why_not(Need need) const {
   if (need == Need::lossy_disks) return "its disks are ordinary ones";
   if (need == Need::pipe_logs) return "they go into files";
-  const bool links =
-      need == Need::cut_links || need == Need::hold_links || need == Need::shape_links;
+  const bool links = need == Need::cut_links || need == Need::hold_links ||
+                     need == Need::shape_links || need == Need::reset_connections;
   return links ? "its nodes are loopback addresses, between which there are no links" : "";
 }
 
