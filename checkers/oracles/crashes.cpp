@@ -19,24 +19,51 @@ bool is_crash(const ServerExit& exit) {
   return std::ranges::any_of(endings, [&](const char* it) { return exit.ending.starts_with(it); });
 }
 
+namespace {
+
+// A server does not give up in the same instant, and its exit is polled.
+constexpr Nanos time_to_give_up = std::chrono::seconds(5);
+
+bool has_begun(const FaultRecord& fault, const ServerExit& exit) {
+  return std::min(fault.due, fault.applied) <= exit.time;
+}
+
+bool explains_at_once(const FaultRecord& fault, const ServerExit& exit) {
+  const FaultEffects effects = effects_of(fault);
+  const std::vector<std::string> hit = nodes_hit(fault.hit);
+  // While a fault is being applied, it is not known whom it hits.
+  const bool may_hit = (hit.empty() && fault.error.empty()) ||
+                       std::ranges::any_of(hit, [&](const std::string& server) {
+                         return server.substr(0, server.find('/')) == exit.node;
+                       });
+  // In a power loss the disk may go before the process.
+  return has_begun(fault, exit) && may_hit && exit.time <= fault.healed &&
+         (effects.may_crash_server || effects.corrupts_data || effects.upgrades ||
+          effects.loses_unsynced_writes);
+}
+
+bool may_have_harmed(const FaultRecord& fault, const ServerExit& exit) {
+  const bool is_new_member = effects_of(fault).changes_membership && fault.error.empty();
+  return has_begun(fault, exit) &&
+         (is_new_member ? ruins_data(fault, exit.node) : may_end_server(fault, exit.node));
+}
+
+}  // namespace
+
 bool is_explained(const ServerExit& exit, const std::vector<FaultRecord>& faults) {
   return std::ranges::any_of(faults, [&](const FaultRecord& fault) {
-    if (std::min(fault.due, fault.applied) > exit.time) return false;
-    const FaultEffects effects = effects_of(fault);
-    const std::vector<std::string> hit = nodes_hit(fault.hit);
-    // While a fault is being applied, it is not known whom it hits.
-    const bool may_hit = (hit.empty() && fault.error.empty()) ||
-                         std::ranges::any_of(hit, [&](const std::string& server) {
-                           return server.substr(0, server.find('/')) == exit.node;
-                         });
-    // In a power loss the disk may go before the process.
-    if (may_hit && exit.time <= fault.healed &&
-        (effects.may_crash_server || effects.corrupts_data || effects.upgrades ||
-         effects.loses_unsynced_writes))
-      return true;
-    const bool is_new_member = effects.changes_membership && fault.error.empty();
-    return is_new_member ? ruins_data(fault, exit.node) : may_end_server(fault, exit.node);
+    return explains_at_once(fault, exit) || may_have_harmed(fault, exit);
   });
+}
+
+Outcome outcome_of(const ServerExit& exit, const std::vector<FaultRecord>& faults) {
+  const auto surely_explains = [&](const FaultRecord& fault) {
+    return explains_at_once(fault, exit) ||
+           (may_have_harmed(fault, exit) &&
+            (ruins_data(fault, exit.node) || exit.time - time_to_give_up <= fault.healed));
+  };
+  if (!is_crash(exit) || std::ranges::any_of(faults, surely_explains)) return Outcome::valid;
+  return is_explained(exit, faults) ? Outcome::unknown : Outcome::invalid;
 }
 
 namespace {
@@ -49,24 +76,27 @@ struct CrashOracle final : EvidenceOracle {
   std::optional<Verdict> check(const History& /*history*/, const RunEvidence& run) const override {
     if (run.folder.empty()) return std::nullopt;
     std::vector<ServerExit> crashes = read_server_exits(run.folder);
-    std::erase_if(crashes, [&](const auto& exit) {
-      return !is_crash(exit) || is_explained(exit, run.faults);
-    });
-    if (crashes.empty()) return std::nullopt;
+    Outcome worst = Outcome::valid;
+    for (const ServerExit& exit : crashes) worst = std::max(worst, outcome_of(exit, run.faults));
+    if (worst == Outcome::valid) return std::nullopt;
+    std::erase_if(crashes, [&](const auto& exit) { return outcome_of(exit, run.faults) != worst; });
     const ServerExit& first = crashes.front();
     return Verdict{
-        .outcome = Outcome::invalid,
+        .outcome = worst,
+        .cause = worst == Outcome::invalid
+                     ? Cause{}
+                     : Cause{"a-server-crashed,-but-after-a-fault",
+                             "a server crashed, but an earlier fault may have harmed it"},
         .reason =
             first.node + (first.service.empty() ? "" : "/" + first.service) + " crashed after " +
             format_duration(first.time) + ": " + first.ending +
             (crashes.size() > 1 ? "; " + std::to_string(crashes.size()) + " crashes in all" : ""),
-        .anomaly = "crashed",
+        .anomaly = worst == Outcome::invalid ? "crashed" : "",
         .onset = Onset{.first_symptom = first.time, .node = first.node}};
   }
   std::string_view headline(const Verdict& /*invalid*/) const override {
     return "A SERVER CRASHED";
   }
-  bool fails_if_writes_are_lost() const override { return true; }
 };
 
 const Register<Oracle, CrashOracle> crash_oracle_registered;

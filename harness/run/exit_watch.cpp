@@ -57,10 +57,15 @@ std::vector<std::string> ExitWatch::warnings(const std::vector<FaultRecord>& fau
   if (!exits.empty())
     all.push_back(exits[0].node + " ended by itself after " + format_duration(exits[0].time) +
                   ": " + exits[0].ending + (exits.size() > 1 ? "; more are in exits.jsonl" : ""));
+  return all;
+}
+
+void ExitWatch::need_all_recorded() {
   const std::lock_guard lock(mutex_);
   if (!all_recorded_)
-    all.emplace_back("exits.jsonl is incomplete, so a crash may have gone unseen");
-  return all;
+    throw EnvironmentError("a server ended, and that could not be recorded in " +
+                           (folder_ / "exits.jsonl").string() +
+                           "; free some space and repeat the run");
 }
 
 }  // namespace clew

@@ -27,6 +27,8 @@ class ExitWatch {
   std::jthread poll(std::function<void(const ServerExit&)> on_exit);
   // After a last look: the exits that no fault explains and that are no finding.
   std::vector<std::string> warnings(const std::vector<FaultRecord>& faults);
+  // Throws EnvironmentError, as the check would not see a crash that is missing from the file.
+  void need_all_recorded();
 
  private:
   void look_at(const Node& node);

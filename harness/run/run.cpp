@@ -256,6 +256,7 @@ class Run {
     if (coverage_lost_) out_.warnings.emplace_back("coverage.json could not be written");
     recorder.finish();
     need_machines();
+    exits.need_all_recorded();
     judge.finish();
     if (!judge.trouble().empty())
       out_.warnings.push_back("the live check ended early: " + judge.trouble());

@@ -39,8 +39,11 @@ class Handler(http.server.BaseHTTPRequestHandler):
 socketserver.TCPServer.allow_reuse_address = True
 socketserver.TCPServer.request_queue_size = 128
 socketserver.TCPServer((sys.argv[3], 8000), Handler).serve_forever()
-''', "{data}", "{ending}", "{address}"]
+''', "{data}", "{ending}", "{address}", "{lossy}"]
+[promises]
+lossy = "lost-writes"
 [options]
+lossy = { flag = "lossy", help = "it may lose writes" }
 ending = { default = "pass", help = "what the server does at its tenth write" }
 [client]
 port = 8000
@@ -77,6 +80,20 @@ TEST_F(ServerExits, FailFastStopsAtACrash) {
   const CommandResult result = run({"--ending=os.abort()", "--fail-fast"});
   EXPECT_EQ(result.exit_code, 1) << result.out << result.err;
   EXPECT_NE(result.out.find("ended at the first violation"), std::string::npos) << result.out;
+}
+
+TEST_F(ServerExits, AWeakPromiseExcusesNoCrash) {
+  const CommandResult result = run({"--ending=os.abort()", "--lossy", "--expect=promised"});
+  EXPECT_EQ(result.exit_code, 1) << result.out << result.err;
+}
+
+TEST_F(ServerExits, ACrashThatCannotBeRecordedIsNoPass) {
+  const std::string runs = "pathlib.Path('" + folder_.path().string() + "').glob('store/*/2*')";
+  const CommandResult result =
+      run({"--ending=(next(" + runs + ") / 'exits.jsonl').mkdir(); os.abort()"});
+  EXPECT_NE(result.exit_code, 0);
+  EXPECT_NE(result.err.find("could not be recorded"), std::string::npos)
+      << result.out << result.err;
 }
 
 TEST_F(ServerExits, APlainExitIsAWarning) {

@@ -311,7 +311,8 @@ std::string PlainSystem::find_obstacle(Cluster& cluster, Deadline deadline) {
   for (const Node& node : cluster.nodes()) {
     const ProcessStatus status = cluster.status(node);
     if (status.life == Life::gone)
-      throw EnvironmentError(node.name + " does not stay up: it " + status.ending +
+      throw EnvironmentError(node.name + " does not stay up: it " +
+                             (status.ending.starts_with("killed") ? "was " : "") + status.ending +
                              complaint_of(cluster, node));
     const std::unique_ptr<Client> client = plain_client(cluster, node);
     const Completion read =

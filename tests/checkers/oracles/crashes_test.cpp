@@ -37,5 +37,20 @@ TEST(Crashes, CorruptedDataExplainsLaterOnesOnly) {
   EXPECT_FALSE(crash_is_explained("disk", "bit-rot", "n2", 4));
 }
 
+TEST(Crashes, OneLongAfterADiskErrorIsUnknown) {
+  using std::chrono::seconds;
+  const auto outcome = [](const char* node, int second) {
+    return outcome_of({.time = seconds(second), .node = node, .ending = "killed by SIGSEGV"},
+                      {{.fault = "disk",
+                        .kind = "full",
+                        .applied = seconds(5),
+                        .healed = seconds(10),
+                        .hit = Value::object({{"nodes", Value::List{"n2"}}})}});
+  };
+  EXPECT_EQ(outcome("n2", 11), Outcome::valid);
+  EXPECT_EQ(outcome("n2", 30), Outcome::unknown);
+  EXPECT_EQ(outcome("n1", 30), Outcome::invalid);
+}
+
 }  // namespace
 }  // namespace clew
