@@ -67,11 +67,21 @@ std::vector<Untested> coverage_gaps(const RunSpec& spec, const System& system,
   std::vector<std::string> absent;
   for (const auto& [name, entry] : FaultRegistry::instance().entries()) {
     const FaultRecord plan{.fault = std::string(name)};
-    const auto took_effect = [&](const FaultRecord& it) {
-      return it.fault == plan.fault && it.verified;
+    const auto took_effect = [&](const std::string& kind) {
+      return std::ranges::any_of(faults, [&](const FaultRecord& it) {
+        return it.fault == plan.fault && it.verified && (kind.empty() || it.kind == kind);
+      });
     };
-    if (make_fault(plan)->in_all() && std::none_of(faults.begin(), faults.end(), took_effect))
+    const auto fault = make_fault(plan);
+    if (!fault->in_all()) continue;
+    if (!took_effect("")) {
       absent.push_back(plan.fault);
+      continue;
+    }
+    // A slow disk says nothing about a full one.
+    for (const std::string& kind : fault->drawn_kinds())
+      if (!took_effect(kind) && fault->why_not(system, kind).empty())
+        absent.push_back(plan.fault + ":" + kind);
   }
   if (!absent.empty())
     gaps.push_back({"the faults " + join(absent, ", "), "none took effect", "--nemesis all"});
