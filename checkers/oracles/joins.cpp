@@ -1,13 +1,16 @@
-// Liveness of membership changes: a serving cluster must take a new voter. The other liveness
-// checks excuse a cluster whose change was never finished.
+// Liveness of membership changes: a serving cluster must respond to them, and take a new voter.
+// The other liveness checks excuse a cluster whose change was never finished.
 
 #include <algorithm>
 #include <filesystem>
+#include <map>
+#include <set>
 
 #include "checkers/oracles/excuses.h"
 #include "checkers/oracles/overload.h"
 #include "checkers/oracles/scanning_oracle.h"
 #include "harness/fault_effects.h"
+#include "harness/heal_codes.h"
 
 namespace clew {
 namespace {
@@ -43,12 +46,29 @@ bool was_undisturbed(const FaultRecord& change, const RunEvidence& run) {
          });
 }
 
+bool was_alone(const FaultRecord& change, const RunEvidence& run) {
+  return excuse_for_data(run.faults).empty() &&
+         excuse_for_silence(run.faults, run.nodes.size(), change.applied).empty() &&
+         std::ranges::none_of(run.faults, [&](const FaultRecord& other) {
+           return &other != &change && other.applied < change.healing &&
+                  other.healed > change.applied;
+         });
+}
+
 class JoinScan final : public VerdictScan {
  public:
-  explicit JoinScan(const RunEvidence& run) : run_(run) {}
+  explicit JoinScan(const RunEvidence& run) : run_(run) {
+    for (const FaultRecord& change : run.faults)
+      if (change.heal_code == change_unanswered && was_alone(change, run))
+        unanswered_.try_emplace(&change);
+  }
 
   void see(const ClientEvent& event) override {
-    if (event.op.kind == Kind::ok) last_success_ = event.op.time;
+    if (event.op.kind != Kind::ok) return;
+    last_success_ = event.op.time;
+    for (auto& [change, seconds] : unanswered_)
+      if (event.changes && change->applied < last_success_ && last_success_ < change->healing)
+        seconds.insert(last_success_ / std::chrono::seconds(1));
   }
 
   // No verdict unless it is violated.
@@ -66,25 +86,44 @@ class JoinScan final : public VerdictScan {
                      .anomaly = "no-join",
                      .onset = Onset{.first_symptom = change.applied}};
     }
-    return std::nullopt;
+    return hung_change();
   }
 
  private:
+  std::optional<Verdict> hung_change() const {
+    for (const auto& [change, seconds] : unanswered_) {
+      if (std::chrono::seconds(std::ssize(seconds)) < join_limit ||
+          was_overloaded(change->applied, change->healing, run_.cpu_waits))
+        continue;
+      return Verdict{.outcome = Outcome::invalid,
+                     .reason = "The leader responded to no membership change for " +
+                               format_duration(change->healing - change->applied) + " after " +
+                               change->id + ", though writes succeeded",
+                     .anomaly = change_unanswered,
+                     .onset = Onset{.first_symptom = change->applied}};
+    }
+    return std::nullopt;
+  }
+
   const RunEvidence& run_;
   Nanos last_success_{};
+  // The seconds in which a write succeeded meanwhile.
+  std::map<const FaultRecord*, std::set<std::int64_t>> unanswered_;
 };
 
 struct JoinsOracle final : ScanningOracle {
   static constexpr std::string_view name = "joins";
-  static constexpr std::string_view summary = "liveness: a new member becomes a voter";
+  static constexpr std::string_view summary =
+      "liveness: membership changes get a response, and a new member becomes a voter";
   static constexpr int rank = 7;
 
   std::unique_ptr<VerdictScan> scan(const RunEvidence& run) const override {
     return std::make_unique<JoinScan>(run);
   }
   Needs needs() const override { return Needs::events; }
-  std::string_view headline(const Verdict& /*invalid*/) const override {
-    return "A NEW MEMBER DOES NOT JOIN";
+  std::string_view headline(const Verdict& invalid) const override {
+    return invalid.anomaly == change_unanswered ? "MEMBERSHIP CHANGES HANG"
+                                                : "A NEW MEMBER DOES NOT JOIN";
   }
   bool fails_if_writes_are_lost() const override { return true; }
 };

@@ -22,7 +22,7 @@ std::string listed_by_whom(const MemberLists& lists) {
 struct MemberListsOracle final : EvidenceOracle {
   static constexpr std::string_view name = "member-lists";
   static constexpr std::string_view summary =
-      "after membership changes, all nodes list the same members";
+      "after membership changes and restarts, all nodes list the same members";
   static constexpr int rank = 7;
 
   std::optional<Verdict> check(const History& /*history*/, const RunEvidence& run) const override {

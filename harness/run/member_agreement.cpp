@@ -5,6 +5,8 @@
 #include "checkers/oracles/excuses.h"
 #include "harness/fault_effects.h"
 #include "harness/util/text.h"
+#include "nemesis/schedule/recovery_check.h"
+#include "nemesis/schedule/scenarios.h"
 
 namespace clew {
 namespace {
@@ -27,6 +29,8 @@ std::string member_list_text(const std::vector<Member>& members) {
 bool must_agree_on_members(const std::vector<FaultRecord>& faults, std::size_t nodes) {
   bool changed = false;
   for (const FaultRecord& fault : faults) {
+    // A restart or a snapshot rebuilds a node's list.
+    changed = changed || (!round_of(fault).empty() && needs_recovery_check({fault}));
     if (!effects_of(fault).changes_membership || fault.hit.is_nil()) continue;
     if (!fault.error.empty()) return false;  // A node may have been left outside.
     changed = true;

@@ -9,7 +9,8 @@
 
 namespace clew {
 
-// Whether these faults changed the membership, and did nothing that lets a node keep an old one.
+// Whether these faults changed the membership or restarted a node in a scenario, and did nothing
+// that lets a node keep an old one.
 bool must_agree_on_members(const std::vector<FaultRecord>& faults, std::size_t nodes);
 
 // Asks every node until those that respond agree. Returns the last response of each.

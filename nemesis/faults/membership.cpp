@@ -4,9 +4,11 @@
 //   replace   a member is removed and a new one without data takes its place at once
 //   learner   the same, as a learner; healing promotes it
 //   transfer  the leader hands over to another member; `every` so often, until that one leads
-//   repeat    a voter is added and promoted again, as by an operator who missed the response
+//   repeat    a voter is added and promoted again, as by an operator who missed the response.
+//             It lasts until one more such request gets a response.
 //   shrink    a node is asked to remove all others, at once. One without its peers can agree to one
 //             such change at most, and finish none. Only in schedules, and when asked for.
+//             With `keep-target`, the other nodes of the target stay.
 
 #include <algorithm>
 #include <array>
@@ -15,9 +17,11 @@
 #include <thread>
 
 #include "harness/error.h"
+#include "harness/heal_codes.h"
 #include "harness/nemesis.h"
 #include "nemesis/members.h"
 #include "nemesis/parameters.h"
+#include "nemesis/progress_wait.h"
 #include "nemesis/targets.h"
 
 namespace clew {
@@ -30,6 +34,8 @@ constexpr Nanos order_patience = std::chrono::milliseconds(300);  // For what ma
 constexpr Nanos change_timeout = std::chrono::seconds(7);
 constexpr Nanos election_timeout = std::chrono::seconds(5);
 constexpr Nanos start_timeout = std::chrono::seconds(5);  // For a new member to show as started.
+// Below the five seconds after which etcd responds with a timeout of its own.
+constexpr Nanos response_timeout = std::chrono::seconds(4);
 constexpr Nanos poll_interval = std::chrono::milliseconds(20);
 constexpr Nanos shortest_every = std::chrono::milliseconds(5);
 
@@ -49,9 +55,10 @@ class Membership final : public Fault {
   static constexpr std::string_view name = "membership";
   static constexpr std::string_view summary =
       "removes, replaces and adds members, moves the leader";
-  static constexpr std::array<OptionSpec, 1> options{{
+  static constexpr std::array<OptionSpec, 2> options{{
       {"every", OptionSpec::Kind::duration, "",
        "for a transfer: the request is repeated at this interval until the leader has handed over"},
+      {"keep-target", OptionSpec::Kind::flag, "", "for a shrink: no node of the target is removed"},
   }};
 
   // A removed member has nothing to go on with, and etcd's may panic. A shrink requests the removal
@@ -64,7 +71,8 @@ class Membership final : public Fault {
   }
 
   explicit Membership(const Options& given)
-      : every_(duration_of_at_least(given, "every", shortest_every)) {}
+      : every_(duration_of_at_least(given, "every", shortest_every)),
+        keeps_target_(given.flag("keep-target")) {}
 
   std::vector<std::string> kinds() const override {
     return {"remove", "replace", "learner", "transfer", "shrink", "repeat"};
@@ -79,6 +87,9 @@ class Membership final : public Fault {
         {"learner", MemberChange::learner}, {"transfer", MemberChange::transfer},
         {"shrink", MemberChange::remove},   {"repeat", MemberChange::replace}};
     return why_no_change(system, changes.at(kind));
+  }
+  std::string why_not_on(std::size_t nodes) const override {
+    return keeps_target_ && nodes < 5 ? "it needs at least 5 nodes" : "";
   }
   // The change is the fault; and a system refuses it until it is sure of its members.
   double inject_share() const override { return 1; }
@@ -133,6 +144,19 @@ class Membership final : public Fault {
                             : ", and was not replaced")};
   }
 
+  // A refusal is a response too.
+  bool is_done(Arena& arena) override {
+    if (!awaits_response_) return true;
+    const Node leader = find_leader(arena, Clock::now() + look_patience);
+    const Deadline deadline = Clock::now() + response_timeout;
+    membership_of(arena).add_member(arena.cluster, leader, node_, false, deadline);
+    awaits_response_ = left(deadline) < poll_interval;
+    return !awaits_response_;
+  }
+  Nanos overtime() const override {
+    return awaits_response_ ? ProgressWait::in_bare_majority : Nanos{0};
+  }
+
   void heal(Arena& arena, Deadline deadline) override {
     if (kind_ == "shrink") return bring_back(arena, deadline);
     if (!repeated_.empty()) return remove_duplicate(arena, deadline);
@@ -156,6 +180,8 @@ class Membership final : public Fault {
   }
 
   Evidence verify_healed(Arena& arena) override {
+    if (awaits_response_)
+      return {.holds = true, .text = "further requests got no response", .code = change_unanswered};
     if (kind_ == "repeat") return {.holds = true, .text = "no second member is left"};
     if (kind_ == "transfer") return {.holds = true, .text = "nothing to heal"};
     if (kind_ == "shrink") {
@@ -163,7 +189,7 @@ class Membership final : public Fault {
       const bool all_stayed = std::all_of(leaving_.begin(), leaving_.end(), [&](const auto& each) {
         return !each.has_left(members);
       });
-      return {.holds = members.size() == leaving_.size() + 1,
+      return {.holds = members.size() == leaving_.size() + staying_,
               .text = std::to_string(members.size()) + " members; " +
                       (all_stayed ? "no member was removed" : "some had been removed"),
               .code = all_stayed ? members_kept : members_removed};
@@ -227,7 +253,9 @@ class Membership final : public Fault {
     HasMembership& membership = membership_of(arena);
     const Node leader = find_leader(arena, deadline);
     repeated_ = member->id;
+    const Deadline quick = Clock::now() + response_timeout / 4;
     refusal_ = membership.add_member(arena.cluster, leader, node_, false, deadline);
+    awaits_response_ = Clock::now() < std::min(quick, deadline);
     if (membership.can(MemberChange::learner))
       membership.promote_member(arena.cluster, leader, *member, deadline);
     return hit_nodes({node_});
@@ -258,14 +286,18 @@ class Membership final : public Fault {
 
   // What it says is true of itself: whoever leads may be cut off.
   Value shrink(Arena& arena, const Order& order, Rng& rng, Deadline deadline) {
-    node_ = pick_nodes(arena, order.target, rng, deadline, is_running).front();
+    std::vector<Node> staying = pick_nodes(arena, order.target, rng, deadline, is_running);
+    if (!keeps_target_) staying.resize(1);
+    node_ = *std::find_if(staying.begin(), staying.end() - 1,
+                          [&](const Node& node) { return still_leads(arena, node); });
+    staying_ = staying.size();
     HasMembership& membership = membership_of(arena);
     const auto members = membership.members(arena.cluster, node_, Clock::now() + order_patience);
     if (!members) throw HarnessError(node_.name + " does not list the members");
     std::vector<Node> others;
     for (const Node& other : arena.cluster.nodes()) {
       const Member* member = member_on(*members, other.name);
-      if (member == nullptr || other.id == node_.id) continue;
+      if (member == nullptr || std::ranges::count(staying, other.id, &Node::id) > 0) continue;
       leaving_.emplace_back(arena, other, order.id, *member);
       others.push_back(other);
     }
@@ -296,13 +328,16 @@ class Membership final : public Fault {
   }
 
   Nanos every_;
+  bool keeps_target_;
+  bool awaits_response_ = false;  // Of a repeat whose first request got one.
   std::string kind_;
   std::string repeated_, refusal_;  // Of a repeat: the member's id, and the response.
   Node node_;
   int old_leader_ = 0;
   Newcomer newcomer_;
   std::vector<Newcomer> leaving_;  // Of a shrink.
-  std::atomic<int> agreed_{0};     // To the removal of how many.
+  std::size_t staying_ = 0;
+  std::atomic<int> agreed_{0};  // To the removal of how many.
 };
 
 const Register<Fault, Membership> membership_registered;

@@ -51,5 +51,25 @@ TEST_F(Joins, ADescribedSystemIsBlamedOnlyIfItsRequestsHaveWorked) {
   EXPECT_EQ(with_last_read_at(91), "no-join");
 }
 
+TEST_F(Joins, ALeaderThatTakesWritesMustRespondToAChange) {
+  using std::chrono::seconds;
+  run_.verbs = {{.name = "put", .changes = true}};
+  FaultRecord repeat{.fault = "membership", .kind = "repeat", .applied = seconds(10)};
+  repeat.healing = repeat.healed = seconds(46);
+  const auto with_writes_until = [&](int last) {
+    testing::DirectoryHistory history;
+    for (int second = 1; second <= last; ++second)
+      history.add(0, 1000 * second, "put", R"(["a", 1])", R"(["a", 1])");
+    return history.checked_by("joins", run_);
+  };
+  run_.faults = {repeat};
+  EXPECT_EQ(with_writes_until(50), "no verdict");
+  run_.faults[0].heal_code = "change-unanswered";
+  EXPECT_EQ(with_writes_until(50), "change-unanswered");
+  EXPECT_EQ(with_writes_until(25), "no verdict") << "the cluster may have had no leader";
+  run_.faults.push_back({.fault = "kill", .applied = seconds(20), .healed = seconds(21)});
+  EXPECT_EQ(with_writes_until(50), "no verdict");
+}
+
 }  // namespace
 }  // namespace clew

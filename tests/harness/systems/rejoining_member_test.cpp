@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include <fstream>
+#include <thread>
 
 #include "checkers/oracles/oracle.h"
 #include "harness/error.h"
@@ -36,7 +37,8 @@ class NamedMembers final : public Sleepers, public HasMembership {
     return {};
   }
   std::string add_member(Cluster& /*cluster*/, const Node& /*via*/, const Node& node, bool learner,
-                         Deadline /*deadline*/) override {
+                         Deadline deadline) override {
+    if (hangs) std::this_thread::sleep_until(deadline);
     const bool is_second = member_on(list_, node.name) != nullptr;
     duplicates += is_second ? 1 : 0;
     list_.push_back({.id = is_second ? "second" : node.name,
@@ -59,6 +61,7 @@ class NamedMembers final : public Sleepers, public HasMembership {
 
   Nanos election{};       // Nobody lists the members for this long after a removal.
   std::string add_error;  // The response to an add request, which takes effect regardless.
+  bool hangs = false;     // An add request gets no response.
   int joins = 0, duplicates = 0;
   int stale_lists = 0;  // So often, n3 does not list n1.
 
@@ -110,6 +113,41 @@ TEST_F(RejoiningMember, ARepeatedAdditionIsSentOnceAndItsDuplicateIsRemoved) {
   EXPECT_EQ(std::ranges::count(members_of(arena_, soon()), "n2", &Member::node), 1);
   EXPECT_EQ(system_.duplicates, 1);
   EXPECT_TRUE(std::filesystem::exists(old_data()));
+}
+
+TEST_F(RejoiningMember, ARepeatedAdditionLastsUntilTheNextChangeGetsAResponse) {
+  const auto fault = make_fault({.fault = "membership"});
+  Rng rng(1);
+  fault->inject(arena_, {.id = "it#1", .kind = "repeat", .target = "n2"}, rng, soon());
+  system_.hangs = true;
+  EXPECT_FALSE(fault->is_done(arena_));
+  EXPECT_EQ(fault->verify_healed(arena_).code, "change-unanswered");
+  system_.hangs = false;
+  system_.add_error = "refused";
+  EXPECT_TRUE(fault->is_done(arena_));
+  EXPECT_EQ(fault->verify_healed(arena_).code, "");
+}
+
+TEST_F(RejoiningMember, AShrinkAsksTheLeaderAndCanKeepItsWholeTarget) {
+  for (const Node& node : cluster_.nodes()) system_.claim(node.name, "n3", 2);
+  FaultRecord shrink{.fault = "membership"};
+  shrink.parameters = {{"keep-target", "true"}};
+  const auto fault = make_fault(shrink);
+  Rng rng(1);
+  const Value hit =
+      fault->inject(arena_, {.id = "it#1", .kind = "shrink", .target = "n1+n3"}, rng, soon());
+  EXPECT_EQ(nodes_hit(hit), std::vector<std::string>{"n2"});
+  EXPECT_TRUE(fault->verify(arena_).text.starts_with("n3 was asked"));
+}
+
+TEST(MemberAgreement, IsAlsoDemandedAfterARestartInAScenario) {
+  const auto after = [](const char* id, const char* fault) {
+    return must_agree_on_members(
+        {{.id = id, .fault = fault, .applied = Nanos(1), .healed = Nanos(2)}}, 3);
+  };
+  EXPECT_TRUE(after("round#1/crash", "kill"));
+  EXPECT_FALSE(after("round#1/cut", "partition"));
+  EXPECT_FALSE(after("kill#1", "kill"));
 }
 
 TEST_F(RejoiningMember, AListMayLagButNotStayWrong) {
