@@ -9,6 +9,8 @@ clew_library(clew_workloads PLUGINS
     query_load.cpp
     register.cpp
     register_load.cpp
+    unusual_keys.cpp
+    unusual_values.cpp
   LATER
     append.cpp
     bank.cpp

@@ -1,11 +1,13 @@
 #include "workloads/directory_load.h"
 
 #include <algorithm>
+#include <numeric>
 #include <utility>
 
 #include "harness/client.h"
 #include "harness/key_kinds.h"
 #include "workloads/query_load.h"
+#include "workloads/unusual_values.h"
 
 namespace clew {
 namespace {
@@ -56,6 +58,11 @@ std::int64_t DirectoryLoad::open_directory() {
       std::ranges::find(in_use_, oldest->first) == in_use_.end())
     directories_.erase(oldest);
   return opened_++;
+}
+
+Value DirectoryLoad::fresh_value() {
+  ++last_value_;
+  return has("unusual-values") ? sometimes_unusual(last_value_) : Value(last_value_);
 }
 
 void DirectoryLoad::retire(std::int64_t& number, const Context& context) {
@@ -221,7 +228,7 @@ std::optional<Op> DirectoryLoad::revisit(const Context& context) {
     if (due.is_done)
       return Op{.f = "write-leased",
                 .key = directory_name(due.directory),
-                .value = Value::List{any_key(rng), ++last_value_, due.lease}};
+                .value = Value::List{any_key(rng), fresh_value(), due.lease}};
     return Op{.f = "revoke-lease", .key = directory_name(due.directory), .value = due.lease};
   }
   if (!unread.empty() && rng.chance(0.7)) {
@@ -251,24 +258,27 @@ std::optional<Op> DirectoryLoad::draw(Known& directory, Rng& rng) {
   // An overwrite matters on a key with a lease, which few have for long.
   if (const Value key = std::exchange(directory.just_leased, {});
       !key.is_nil() && has("overwrites") && rng.chance(0.5))
-    return Op{.f = "overwrite", .value = Value::List{key, ++last_value_}};
+    return Op{.f = "overwrite", .value = Value::List{key, fresh_value()}};
   const std::string_view drawn = wheel.at(rng.below(wheel.size()));
   if (drawn == "get") return Op{.f = "get", .value = any_key(rng)};
-  if (drawn == "put") return Op{.f = "put", .value = Value::List{any_key(rng), ++last_value_}};
+  if (drawn == "put") return Op{.f = "put", .value = Value::List{any_key(rng), fresh_value()}};
   if (!has(drawn)) return std::nullopt;
   if (drawn == "deletes") return Op{.f = "delete", .value = any_key(rng)};
   if (drawn == "ranges") return Op{.f = "range"};
+  const auto bounds_by = [&](const auto& usual) {
+    return has("empty-ranges") && rng.chance(0.15) ? empty_bounds(rng) : usual(rng);
+  };
   if (drawn == "range-deletes")
-    return Op{.f = "delete-range", .value = Value::object(any_bounds(rng))};
+    return Op{.f = "delete-range", .value = Value::object(bounds_by(any_bounds))};
   if (drawn == "transactions") return transaction(directory, rng.chance(0.5), rng);
   if (drawn == "invalid-transactions")
     return Op{.f = "transact-invalid", .value = transaction(directory, true, rng).value};
   if (drawn == "overwrites")
-    return Op{.f = "overwrite", .value = Value::List{any_key(rng), ++last_value_}};
+    return Op{.f = "overwrite", .value = Value::List{any_key(rng), fresh_value()}};
   if (drawn == "leases") return lease_operation(directory, rng);
   if (drawn == "queries") return Op{.f = "query", .value = any_query(directory.revisions, rng)};
   if (drawn == "scans") {
-    Value::Object bounds = wide_bounds(rng);
+    Value::Object bounds = bounds_by(wide_bounds);
     bounds.emplace_back("limit", rng.between(0, 3));
     return Op{.f = "scan", .value = Value::object(std::move(bounds))};
   }
@@ -291,31 +301,37 @@ Op DirectoryLoad::lease_operation(Known& directory, Rng& rng) {
   // Only the slow directory is watched while its leases end.
   const bool is_slow = directory_number(directory.name) == in_use_.back();
   if (rng.chance(is_slow ? 0.25 : 0.1)) return {.f = "revoke-lease", .value = lease};
-  return {.f = "write-leased", .value = Value::List{any_key(rng), ++last_value_, lease}};
+  return {.f = "write-leased", .value = Value::List{any_key(rng), fresh_value(), lease}};
 }
 
-// Both branches read the keys of the conditions. A branch writes a key at most once.
+// Both branches read the keys of the conditions. Some have no condition, or two on one key.
 Op DirectoryLoad::transaction(const Known& directory, bool writes, Rng& rng) {
   std::vector<std::size_t> keys{0, 1, 2, 3, 4};
   static_assert(Directory::keys == 5);
   rng.shuffle(keys);
+  if (rng.chance(0.15)) keys[1] = keys[0];
   Value::List conditions, gets;
   for (std::size_t i = 0, count = 1 + rng.below(3); i < count; ++i) {
     const std::string key = Directory::key_name(keys[i]);
     const Value& seen = directory.seen.at(keys[i]);
-    if (seen.is_nil() || rng.chance(0.7))
+    if (!seen.is_nil() && has("unusual-values") && rng.chance(0.1))
+      conditions.emplace_back(Value::List{key, rng.chance(0.5) ? "=" : "!=", near_miss_of(seen)});
+    else if (seen.is_nil() || rng.chance(0.7))
       conditions.emplace_back(Value::List{key, rng.chance(0.9) ? "=" : "!=", seen});
     else
       conditions.emplace_back(Value::List{
           key, "!=", rng.chance(0.5) ? Value() : Value(rng.between(1, last_value_ + 1))});
     gets.emplace_back(Value::List{"get", key});
   }
+  if (rng.chance(0.08)) conditions.clear();
   const auto branch = [&](std::size_t count) {
     Value::List steps = gets;
+    std::iota(keys.begin(), keys.end(), 0);
     rng.shuffle(keys);
+    if (has("repeated-writes") && rng.chance(0.3)) keys[1] = keys[0];
     for (std::size_t i = 0; writes && i < count; ++i) {
       const std::string key = Directory::key_name(keys[i]);
-      steps.emplace_back(rng.chance(0.75) ? Value::List{"put", key, ++last_value_}
+      steps.emplace_back(rng.chance(0.75) ? Value::List{"put", key, fresh_value()}
                                           : Value::List{"delete", key});
     }
     rng.shuffle(steps);
@@ -380,7 +396,8 @@ void DirectoryLoad::learn(Known& directory, const Op& invocation, const Op& comp
     if (!entry.is_list() || entry.as_list().size() < 2) return;
     const std::uint8_t key = Directory::key_number(entry.as_list()[0]);
     const Value& value = entry.as_list()[1];
-    if (key < Directory::keys) directory.seen.at(key) = value.is_int() ? value : Value();
+    if (key < Directory::keys)
+      directory.seen.at(key) = value.is_int() || has("unusual-values") ? value : Value();
   };
   static const Value::List nothing;
   const Value::List& items = completion.value.is_list() ? completion.value.as_list() : nothing;

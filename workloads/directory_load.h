@@ -54,6 +54,7 @@ class DirectoryLoad final : public Generator {
   bool has(std::string_view family) const { return chosen_.contains(family); }
   bool has_watches() const { return has("watches") || has("progress") || has("filters"); }
   std::int64_t open_directory();
+  Value fresh_value();
   void retire(std::int64_t& number, const Context& context);
   void read_everywhere(const std::string& name);
   Op choose(const Context& context);

@@ -2,11 +2,14 @@
 
 #include <algorithm>
 
+#include "harness/edge_cases.h"
 #include "harness/error.h"
 #include "harness/util/nearest.h"
 #include "harness/util/text.h"
 
 namespace clew {
+
+bool Family::is_edge_case() const { return std::ranges::count(edge_case_names, name) > 0; }
 
 bool Family::is_supported(const std::vector<std::string>& client_operations) const {
   return std::ranges::all_of(needs, [&](const std::string& operation) {
@@ -19,6 +22,10 @@ std::span<const Family> families() {
   const auto writes = [](const char* name) { return Verb{.name = name, .changes = true}; };
   static const std::vector<Family> all{
       {"counters", "increments", {"increment"}, {writes("increment")}},
+      {"sums",
+       "increments that return the sum",
+       {"add-and-get"},
+       {{.name = "add-and-get", .shows = true, .changes = true}}},
       {"lists", "appends", {"append"}, {writes("append")}},
       {"deletes", "deletes", {"delete"}, {writes("delete")}},
       {"ranges", "prefix reads", {"range"}, {reads("range")}},
@@ -56,6 +63,11 @@ std::span<const Family> families() {
        {{.name = "watch-versions"}}},
       {"crowds", "many watchers on one stream", {"watch-crowded"}, {{.name = "watch-crowded"}}},
       {"compaction", "compaction by clients", {"compact"}, {{.name = "compact"}}},
+      {"unusual-keys", "unusual keys and open bounds"},
+      {"unusual-values", "unusual values"},
+      {"empty-ranges", "empty and inverted ranges"},
+      {"repeated-writes", "transactions that write a key twice"},
+      {"repeated-values", "writes of an earlier value or of null"},
   };
   return all;
 }
@@ -87,8 +99,13 @@ std::string families_text(const Families& chosen) {
   return names.empty() ? "none" : join(names, ",");
 }
 
+bool adds_operations(const Families& chosen) {
+  return chosen.size() > chosen.count("unusual-values");
+}
+
 bool uses_directories(const Families& chosen) {
-  return chosen.size() > chosen.count("counters") + chosen.count("lists");
+  return !std::ranges::includes(
+      Families{"counters", "sums", "lists", "unusual-values", "repeated-values"}, chosen);
 }
 
 }  // namespace clew

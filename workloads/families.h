@@ -17,6 +17,7 @@ struct Family {
   std::vector<std::string> needs{};  // Client operations.
   std::vector<Verb> verbs{};         // In the history.
 
+  bool is_edge_case() const;  // See harness/edge_cases.h.
   bool is_supported(const std::vector<std::string>& client_operations) const;
 };
 
@@ -27,6 +28,9 @@ using Families = std::set<std::string_view>;  // By name.
 // "ranges,deletes", "all" or "none". Throws UsageError.
 Families parse_families(const std::string& text);
 std::string families_text(const Families& chosen);
+
+// Whether any of them has operations or keys of its own.
+bool adds_operations(const Families& chosen);
 
 // Whether any of them works on directories (checkers/models/directory.h).
 bool uses_directories(const Families& chosen);

@@ -32,7 +32,8 @@ class MixedLoad final : public Generator {
   bool runs_families(const Context& context) const;
 
   RegisterLoad& registers_;
-  std::optional<RegisterLoad> counters_, lists_;
+  bool unusual_values_;
+  std::optional<RegisterLoad> counters_, lists_, repeats_;
   std::optional<DirectoryLoad> directories_;
   std::vector<Generator*> wheel_;                              // One is drawn.
   std::map<std::string, std::set<int>, std::less<>> workers_;  // By node.

@@ -111,6 +111,12 @@ Value::Object wide_bounds(Rng& rng) {
   return {{"from", "a"}, {"to", Directory::key_name(Directory::keys)}};
 }
 
+// Never up to "a", which may be stored as the empty suffix, an open bound.
+Value::Object empty_bounds(Rng& rng) {
+  const std::size_t from = 1 + rng.below(Directory::keys - 1);
+  return {{"from", Directory::key_name(from)}, {"to", Directory::key_name(1 + rng.below(from))}};
+}
+
 Value any_query(std::span<const std::int64_t> revisions, Rng& rng) {
   Value::Object query = any_read(revisions, false, rng);
   query.emplace_back("if", any_condition(revisions, false, rng));

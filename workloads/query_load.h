@@ -12,6 +12,8 @@ namespace clew {
 Value::Object any_bounds(Rng& rng);
 // The same, but often the whole directory, so that a limit matters.
 Value::Object wide_bounds(Rng& rng);
+// Bounds with no key between them: "to" is at most "from".
+Value::Object empty_bounds(Rng& rng);
 
 // The value of a `query` (checkers/directories/query.h). Its numbers are drawn near `revisions`,
 // those of the directory's writes, where a comparison that is off by one shows.

@@ -1,6 +1,6 @@
 // register: independent registers that are read, written and compared-and-swapped.
 //
-// Every value is written at most once in a run, so that each read names the
+// Every value is written to a key at most once, so that each read names the
 // write it saw: that makes anomalies visible at once and the check near-linear.
 
 #include <algorithm>
@@ -43,10 +43,12 @@ class RegisterWorkload final : public Workload, public TranslatesVerbs, public W
       {"writers", OptionSpec::Kind::number, "4",
        "clients of each node that follow --mix; further ones only read"},
       {"operations", OptionSpec::Kind::text, "none",
-       "more operations, on keys of their own: all, none, or a list of counters, lists, deletes, "
+       "more operations, on keys of their own: all, none, or a list of counters, sums, lists, "
+       "deletes, "
        "ranges, scans, range-deletes, transactions, leases, overwrites, invalid-transactions, "
        "nested-transactions, expiry, old-revisions, queries, watches, progress, filters, "
-       "backlog, crowds, compaction; "
+       "backlog, crowds, compaction, unusual-keys, unusual-values, empty-ranges, repeated-writes, "
+       "repeated-values; "
        "without --workload, a run with the default faults has all that the system supports"},
   }};
 
@@ -59,8 +61,9 @@ class RegisterWorkload final : public Workload, public TranslatesVerbs, public W
         largest_value_(at_least(1, given, "largest-value")),
         takes_all_(given.has("operations") && given.text("operations") == "all"),
         families_(given.has("operations") ? parse_families(given.text("operations")) : Families()) {
-    if (!families_.empty()) mixed_.emplace(load_, families_);
+    if (adds_operations(families_)) mixed_.emplace(load_, families_);
     if (families_.contains("deletes")) load_.compare_with_absence();
+    if (families_.contains("unusual-values")) load_.use_unusual_values();
   }
 
   std::vector<Verb> verbs() const override {
@@ -83,7 +86,8 @@ class RegisterWorkload final : public Workload, public TranslatesVerbs, public W
     return all;
   }
   std::unique_ptr<Client> adapt(std::unique_ptr<Client> client) const override {
-    return uses_directories(families_) ? with_directories(std::move(client)) : std::move(client);
+    if (!uses_directories(families_)) return client;
+    return with_directories(std::move(client), families_.contains("unusual-keys"));
   }
   bool allow_large(std::size_t bytes) override {
     load_.allow_large(std::min(bytes, static_cast<std::size_t>(largest_value_)));

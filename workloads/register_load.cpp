@@ -6,6 +6,7 @@
 #include "harness/systems/large_value.h"
 #include "harness/systems/read_modify_write.h"
 #include "workloads/at_each_node.h"
+#include "workloads/unusual_values.h"
 
 namespace clew {
 namespace {
@@ -16,6 +17,7 @@ constexpr double old_share = 0.05;       // Of the other reads.
 constexpr double last_share = 0.75;      // Of the reads while no change is answered.
 constexpr double cold_share = 0.2;       // Of all operations.
 constexpr double absence_share = 0.1;    // Of the CAS.
+constexpr double near_miss_share = 0.1;  // Of the CAS.
 
 // Both are longer where the system is slow.
 constexpr Nanos silence = std::chrono::milliseconds(100);
@@ -110,10 +112,14 @@ std::optional<Op> RegisterLoad::cold_operation(bool may_change, Rng& rng) {
   if (settings_.cold_keys == 0 || mix.write == 0 || std::cmp_equal(next_key_, keys_.size()) ||
       !rng.chance(cold_share))
     return std::nullopt;
-  if (may_change && rng.below(mix.read + mix.write + mix.cas) >= mix.read)
-    return Op{.f = "write",
-              .key = cold_name(cold_writes_++ % settings_.cold_keys),
-              .value = ++last_value_};
+  if (may_change && rng.below(mix.read + mix.write + mix.cas) >= mix.read) {
+    const std::int64_t key = cold_writes_ % settings_.cold_keys;
+    // Here a zero value lasts long enough to go through snapshots and restarts.
+    const std::int64_t turn = cold_writes_++ / settings_.cold_keys + key % 16;
+    const std::optional<Value> zero = uses_unusual_values_ ? zero_value_at(turn) : std::nullopt;
+    ++last_value_;
+    return Op{.f = "write", .key = cold_name(key), .value = zero.value_or(small_value())};
+  }
   if (cold_writes_ == 0) return std::nullopt;
   return look_at(cold_name(rng.between(0, cold_keys_used() - 1)));
 }
@@ -132,7 +138,9 @@ Op RegisterLoad::operation_on(Key& key, bool may_change, const Context& context)
     op.key = key.name;
     return op;
   }
-  const Value value = fresh_value(context);
+  const Value value = fresh_value(key, context);
+  if (draw >= mix.read + mix.write && uses_unusual_values_ && context.rng.chance(near_miss_share))
+    return {.f = "cas", .key = key.name, .value = Value::List{near_miss_of(key.seen), value}};
   if (draw >= mix.read + mix.write && compares_with_absence_ && context.rng.chance(absence_share))
     return {.f = "cas",
             .key = key.name,
@@ -146,8 +154,13 @@ bool RegisterLoad::has_large_values() const {
   return settings_.largest_value >= least_large << halvings;
 }
 
-Value RegisterLoad::fresh_value(const Context& context) {
-  if (!has_large_values() || context.now < next_large_) return last_value_;
+Value RegisterLoad::small_value() const {
+  return uses_unusual_values_ ? sometimes_unusual(last_value_) : Value(last_value_);
+}
+
+Value RegisterLoad::fresh_value(const Key& key, const Context& context) {
+  if (auto zero = zero_value_at(key.given); zero && uses_unusual_values_) return *zero;
+  if (!has_large_values() || context.now < next_large_) return small_value();
   const Nanos gap = large_gap + context.now / large_gap_share;
   next_large_ = context.now + Nanos(context.rng.between(0, 2 * gap.count()));
   const std::size_t largest = std::min(settings_.largest_value, largest_routine_value_);
@@ -192,7 +205,8 @@ void RegisterLoad::learn_of(Key& key, const Op& invocation, const Op& completion
   if (is_change(invocation)) key.changed = invocation.time;
   if (invocation.f == "cas") {
     key.seen = invocation.value.as_list().at(1);
-  } else if (completion.value.is_int() || is_large_value(completion.value) || settings_.change) {
+  } else if (completion.value.is_int() || is_large_value(completion.value) || settings_.change ||
+             (uses_unusual_values_ && !completion.value.is_nil())) {
     key.seen = completion.value;
   }
 }

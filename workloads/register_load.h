@@ -58,6 +58,7 @@ class RegisterLoad final : public Generator {
   void limit_routine_values(std::size_t bytes) { largest_routine_value_ = bytes; }
   // Some CAS then expect a present key to be absent, or an absent one to have a value.
   void compare_with_absence() { compares_with_absence_ = true; }
+  void use_unusual_values() { uses_unusual_values_ = true; }
   bool has_large_values() const;
 
   Next next(const Context& context) override;
@@ -97,7 +98,8 @@ class RegisterLoad final : public Generator {
   std::optional<Op> cold_operation(bool may_change, Rng& rng);
   std::int64_t cold_keys_used() const;
   Op operation_on(Key& key, bool may_change, const Context& context);
-  Value fresh_value(const Context& context);
+  Value fresh_value(const Key& key, const Context& context);
+  Value small_value() const;
   void give_up(Key& key);
   Nanos patience_at(const Place& place) const;
   void learn_of(Key& key, const Op& invocation, const Op& completion);
@@ -105,7 +107,7 @@ class RegisterLoad final : public Generator {
 
   Settings settings_;
   std::size_t largest_routine_value_ = SIZE_MAX;
-  bool compares_with_absence_ = false;
+  bool compares_with_absence_ = false, uses_unusual_values_ = false;
   std::vector<Key> keys_{};
   std::map<std::string, Place, std::less<>> places_{};  // By node.
   std::map<int, Place*> seats_{};                       // By worker.

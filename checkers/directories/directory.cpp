@@ -117,7 +117,9 @@ std::string request_text(const Directory::Input& input, const Values& values) {
   const std::string key = Directory::key_name(input.key);
   const std::string lease =
       input.lease == Directory::same_lease ? "its lease" : "lease " + std::to_string(input.lease);
-  const std::string span = key + ".." + Directory::key_name(input.end - 1U);
+  const std::string span = input.key < input.end
+                               ? key + ".." + Directory::key_name(input.end - 1U)
+                               : "from " + key + " up to " + Directory::key_name(input.end);
   switch (input.does) {
     case Do::get: return "get " + key;
     case Do::put:

@@ -170,8 +170,10 @@ class DirectoryFacts {
     // Deletes of absent keys alone make no revision.
     const bool changed = std::ranges::count(steps, Do::put, &Directory::Step::does) > 0 ||
                          !std::ranges::all_of(replaced, &Value::is_nil);
+    std::set<std::uint8_t> written;
     for (std::size_t i = 0; i < steps.size() && changed; ++i)
-      holds(steps[i].key, response.revision - 1, values_.intern(replaced[i]));
+      if (written.insert(steps[i].key).second)
+        holds(steps[i].key, response.revision - 1, values_.intern(replaced[i]));
   }
 
   void learn_outcome(const Directory::Input& input, const Directory::Output& output,

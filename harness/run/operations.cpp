@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "harness/edge_cases.h"
+#include "harness/error.h"
 #include "harness/util/text.h"
 #include "workloads/expiry_load.h"
 
@@ -24,17 +26,23 @@ bool is_default_run(const RunOptions& options, const System& system) {
 
 Families supported_families(const System& system) {
   const std::vector<std::string> operations = system.speaks();
+  const auto* accepting = dynamic_cast<const AcceptsEdgeCases*>(&system);
+  const auto edge_cases =
+      accepting == nullptr ? std::vector<std::string>{} : accepting->edge_cases();
   Families supported;
   for (const Family& family : families())
-    if (family.is_supported(operations)) supported.insert(family.name);
+    if (family.is_edge_case() ? std::ranges::count(edge_cases, family.name) > 0
+                              : family.is_supported(operations))
+      supported.insert(family.name);
   return supported;
 }
 
 // The TOML that adds the operations of `family`; empty for a built-in system.
 std::string toml_for(const Family& family, const RunOptions& options) {
   if (!options.system.ends_with(".toml")) return {};
-  static const Families with_table{"counters", "lists",         "deletes",     "ranges",
-                                   "scans",    "range-deletes", "transactions"};
+  if (family.is_edge_case()) return "edge-cases = [\"" + std::string(family.name) + "\"]";
+  static const Families with_table{"counters", "sums",  "lists",         "deletes",
+                                   "ranges",   "scans", "range-deletes", "transactions"};
   const bool external_only = !with_table.contains(family.name);
   return external_only
              ? "an external client with verbs = [..., \"" + join(family.needs, "\", \"") + "\"]"
@@ -62,9 +70,17 @@ void resolve_operations(RunSpec& spec, const RunOptions& options, const System& 
 
   std::vector<std::string> not_chosen;
   for (const Family& family : families()) {
+    const std::string toml = toml_for(family, options);
+    if (family.is_edge_case() && chosen.contains(family.name) && !supported.contains(family.name))
+      throw UsageError(
+          "--operations: " + options.system + " is not known to accept " +
+          std::string(family.what) +
+          (toml.empty() ? "; leave out " + std::string(family.name) : "; if it does, add " + toml));
     if (!supported.contains(family.name))
-      spec.untested.push_back({std::string(family.what), "the client has no such operation",
-                               toml_for(family, options)});
+      spec.untested.push_back({std::string(family.what),
+                               family.is_edge_case() ? "the system is not known to accept them"
+                                                     : "the client has no such operation",
+                               toml});
     else if (!chosen.contains(family.name))
       not_chosen.emplace_back(family.what);
   }

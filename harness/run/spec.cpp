@@ -76,7 +76,7 @@ Load default_load(const RunOptions& options, const System& system) {
   int per_node = raised ? std::clamp(raised_clients / nodes, usual_clients_per_node, most_per_node)
                         : usual_clients_per_node;
   int rate = raised ? raised_rate : usual_rate;
-  if (!operations_of(options, system).empty()) {  // On top, so that registers lose nothing.
+  if (adds_operations(operations_of(options, system))) {  // On top, so that registers lose nothing.
     per_node += MixedLoad::added_clients(per_node);
     rate += added_rate;
   }

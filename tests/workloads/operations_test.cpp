@@ -11,6 +11,7 @@
 #include "checkers/directories/by_family.h"
 #include "checkers/directories/key_history.h"
 #include "checkers/directories/nested_transaction.h"
+#include "harness/edge_cases.h"
 #include "harness/error.h"
 #include "tests/workloads/operations_run.h"
 #include "tests/workloads/simulated_store.h"
@@ -120,6 +121,30 @@ TEST(Operations, RequestsThatMustHaveNoEffectAreSent) {
     EXPECT_TRUE(
         OperationsRun("grant-detaches", seed, 10, "leases,ranges").findings().contains("live"));
   }
+}
+
+TEST(Operations, EachEdgeCaseFindsBugsThatTheOrdinaryLoadMisses) {
+  const std::string ordinary = "counters,ranges,scans,range-deletes,transactions";
+  const std::map<std::string, std::string> families{{"rounds", ",unusual-values"},
+                                                    {"ends-at-nul", ",unusual-values"},
+                                                    {"omits-empty", ",unusual-values"},
+                                                    {"adds-one", ",unusual-values"},
+                                                    {"skips-bare-prefix", ",unusual-keys"},
+                                                    {"closes-open-bound", ",unusual-keys"},
+                                                    {"swaps-bounds", ",empty-ranges"},
+                                                    {"keeps-first-write", ",repeated-writes"},
+                                                    {"skips-equal-value", ",repeated-values"},
+                                                    {"returns-old-sum", ",sums"}};
+  for (const auto& [bug, family] : families) {
+    EXPECT_EQ(OperationsRun(bug, 1, 10, ordinary).findings(), std::set<std::string>()) << bug;
+    const std::set<std::string> found = OperationsRun(bug, 1, 10, ordinary + family).findings();
+    EXPECT_TRUE(found.contains("live") || found.contains("revisions")) << bug;
+  }
+}
+
+TEST(Operations, AnEdgeCaseAloneIsAValidLoad) {
+  for (const char* family : edge_case_names)
+    EXPECT_EQ(OperationsRun("", 1, 10, family).findings(), std::set<std::string>()) << family;
 }
 
 TEST(Operations, ARepeatedEventInACrowdedWatchIsFound) {

@@ -27,6 +27,7 @@ class SimulatedStore final : public Client {
     if (op.f == "cas" && !changed_) return Completion::fail(std::string(compare_failed));
     done.revision =
         revision_ - (changed_ && op.f == "delete-range" && has("same-revision") ? 1 : 0);
+    if (op.f == "write" && op.value.is_nil()) done.revision = 0;  // As the real clients do.
     return done;
   }
 
@@ -44,24 +45,42 @@ class SimulatedStore final : public Client {
   }
   Value get(const std::string& key) { return at(key, revision_ + 1).second; }
 
+  Value stored(const Value& value) const {
+    if (has("rounds") && value.is_int())
+      return static_cast<std::int64_t>(static_cast<double>(value.as_int()));
+    if (has("ends-at-nul") && value.is_text())
+      return value.as_text().substr(0, value.as_text().find('\0'));
+    return has("omits-empty") && value == Value("") ? Value() : value;
+  }
+
   // Returns the number of keys changed.
   int put(const std::string& key, const Value& value) {
     if (value.is_nil() && get(key).is_nil()) return 0;
-    keys_[key][revision_ + 1] = value;
+    if (has("keeps-first-write") && keys_[key].contains(revision_ + 1)) return 1;
+    if (const std::size_t dash = key.find('-'); dash != std::string::npos)
+      suffixes_.insert(key.substr(dash + 1));
+    keys_[key][revision_ + 1] = stored(value);
+    // A transaction that creates and deletes a key leaves no event.
+    if (value.is_nil() && at(key, revision_).second.is_nil()) keys_[key].erase(revision_ + 1);
     changed_ = true;
     if (!has("stays-attached"))
       for (const std::string lease : {"0", "1"})
-        if (const auto it = leases_.find(key.substr(0, key.size() - 1) + lease);
+        if (const auto it = leases_.find(key.substr(0, key.find('-') + 1) + lease);
             it != leases_.end())
           it->second.erase(key);
     return 1;
   }
 
-  static std::vector<std::string> suffixes(const Op& op) {
-    const Value *from = op.value.find("from"), *to = op.value.find("to");
+  std::vector<std::string> suffixes(const Op& op) const {
+    const bool bounded = op.value.find("from") != nullptr;
+    std::string from = bounded ? op.value.find("from")->as_text() : "";
+    std::string to = bounded ? op.value.find("to")->as_text() : "";
+    if (has("swaps-bounds") && to < from && !to.empty()) std::swap(from, to);
+    if (has("closes-open-bound") && to.empty()) to = "~";
     std::vector<std::string> all;
-    for (const std::string suffix : {"a", "b", "c", "d", "e"})
-      if (from == nullptr || (suffix >= from->as_text() && suffix < to->as_text()))
+    for (const std::string& suffix : suffixes_)
+      if (suffix >= from && (to.empty() || suffix < to) &&
+          !(suffix.empty() && has("skips-bare-prefix")))
         all.push_back(suffix);
     return all;
   }
@@ -119,7 +138,7 @@ class SimulatedStore final : public Client {
         .as_list();
   }
 
-  static bool holds(Value::List entries, const Value& condition) {
+  bool holds(Value::List entries, const Value& condition) const {
     std::erase_if(entries, [&](const Value& entry) {
       return std::ranges::count(suffixes({.value = condition}), entry.as_list()[0].as_text()) == 0;
     });
@@ -291,15 +310,18 @@ class SimulatedStore final : public Client {
     return true;
   }
 
-  void grow(const Op& op) {
+  Value grow(const Op& op) {
     const Value held = get(op.key);
-    if (op.f == "increment") {
-      put(op.key, (held.is_nil() ? 0 : held.as_int()) + (has("increments-twice") ? 2 : 1));
-      return;
+    if (op.f != "append") {
+      const std::int64_t before = held.is_nil() ? 0 : held.as_int();
+      const std::int64_t step = has("adds-one") ? 1 : op.value.as_int();
+      put(op.key, before + step * (has("increments-twice") ? 2 : 1));
+      return has("returns-old-sum") ? Value(before) : get(op.key);
     }
     Value::List list = held.is_nil() ? Value::List() : held.as_list();
     list.insert(list.end(), has("appends-twice") ? 2 : 1, op.value);
     put(op.key, list);
+    return list;
   }
 
   bool matches(const Value& held, const Value& expected) const {
@@ -325,7 +347,9 @@ class SimulatedStore final : public Client {
       for (const std::string& suffix : suffixes(op)) deleted += put(op.key + suffix, {});
       return deleted;
     }
-    if (op.f == "write") put(op.key, op.value);
+    if (op.f == "add-and-get") return grow(op);
+    if (op.f == "write" && !(has("skips-equal-value") && get(op.key) == op.value))
+      put(op.key, op.value);
     if (op.f == "cas" && matches(get(op.key), op.value.as_list()[0]))
       put(op.key, op.value.as_list()[1]);
     if (op.f == "increment" || op.f == "append") grow(op);
@@ -335,6 +359,7 @@ class SimulatedStore final : public Client {
   std::string bug_;
   std::map<std::string, Versions> keys_;
   std::map<std::string, std::set<std::string>> leases_;
+  std::set<std::string> suffixes_;  // Of all directories.
   std::int64_t revision_ = 1;
   bool changed_ = false, nested_ = false, rejected_ = false;
 };

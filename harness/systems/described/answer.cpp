@@ -163,6 +163,7 @@ bool StoreAnswer::lacks_only_status(const std::vector<AnswerRule>& rules) const 
 std::optional<Value> StoreAnswer::value(const DescribedVerb& verb) const {
   std::optional<Value> found = at(verb.value_at);
   if (!found && verb.value_at.empty()) found = Value(body_);  // It is no JSON, but plain text.
+  if (verb.keeps_empty_text && found == Value("")) return found;
   return decoded(std::move(found), verb.value_base64);
 }
 

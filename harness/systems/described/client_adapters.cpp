@@ -3,6 +3,7 @@
 #include <functional>
 #include <utility>
 
+#include "harness/convert_strings.h"
 #include "harness/systems/described/description.h"
 #include "harness/systems/large_value.h"
 
@@ -25,24 +26,6 @@ class AdaptedClient final : public Client {
   std::unique_ptr<Client> client_;
   Invoke invoke_;
 };
-
-// Replaces each string, at any depth, for which `convert` has a result.
-Value convert_strings(const Value& value, std::optional<std::string> (*convert)(std::string_view)) {
-  if (value.is_text()) {
-    std::optional<std::string> converted = convert(value.as_text());
-    return converted ? Value(std::move(*converted)) : value;
-  }
-  if (value.is_list()) {
-    Value::List items;
-    for (const Value& item : value.as_list()) items.push_back(convert_strings(item, convert));
-    return items;
-  }
-  if (!value.is_object()) return value;
-  Value::Object members;
-  for (const auto& [name, member] : value.as_object())
-    members.emplace_back(name, convert_strings(member, convert));
-  return Value::object(std::move(members));
-}
 
 }  // namespace
 

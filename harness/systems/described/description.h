@@ -75,6 +75,7 @@ struct DescribedVerb {
   int line = 0;
   std::string revision_at{};          // Empty: not reported.
   std::optional<ItemPlaces> items{};  // Of a range read; `value_at` is then within each item.
+  bool keeps_empty_text = false;      // Otherwise "" means that there is no value.
 };
 
 // The operation that reads a key from one node's own replica. No workload uses it.
@@ -195,6 +196,7 @@ struct Description {
   std::vector<ServerSetting> settings{};  // The first value of each is its default.
   std::size_t largest_value = 0;
   bool raised_load = false;
+  std::vector<std::string> edge_cases{};
   std::vector<Untested> unusable{};  // Operations whose tables lack what a workload needs.
 
   // Where a node listens for clients: "10.88.0.1:8080", without a port where the file has none.

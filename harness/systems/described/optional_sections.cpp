@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "harness/edge_cases.h"
 #include "harness/regex.h"
 #include "harness/systems/described/described_verb.h"
 #include "harness/systems/large_value.h"
@@ -106,6 +107,16 @@ std::size_t largest_value_in(const TomlSection& root) {
   return bytes;
 }
 
+void edge_cases_in(Description& out, const TomlSection& root) {
+  const std::vector<std::string> known(edge_case_names.begin(), edge_case_names.end());
+  out.edge_cases = root.texts("edge-cases");
+  for (const std::string& name : out.edge_cases)
+    if (!contains(known, name))
+      root.fail(*root.find("edge-cases"), unknown_name("edge case", name, known));
+  for (auto& [name, verb] : out.verbs)
+    verb.keeps_empty_text = contains(out.edge_cases, "unusual-values");
+}
+
 }  // namespace
 
 std::vector<ServerSetting> settings_in(const TomlSection& root,
@@ -128,6 +139,7 @@ void read_optional_sections(Description& out, const TomlSection& root,
   need_settings_used(out, root);
   out.largest_value = largest_value_in(root);
   out.raised_load = root.flag("raised-load");
+  edge_cases_in(out, root);
   std::vector<std::string> variables{"node", "address", "revision"};
   variables.insert(variables.end(), options.begin(), options.end());
   for (const TomlSection& section : root.sections("state"))

@@ -14,7 +14,8 @@ namespace clew {
 std::vector<ServerSetting> settings_in(const TomlSection& root,
                                        const std::vector<std::string>& taken);
 
-// [state], [log], [compact], [defragment], largest-value and raised-load. After the services.
+// [state], [log], [compact], [defragment], largest-value, raised-load and edge-cases. After the
+// services.
 void read_optional_sections(Description& out, const TomlSection& root,
                             const std::vector<std::string>& options);
 

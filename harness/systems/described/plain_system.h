@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/edge_cases.h"
 #include "harness/system.h"
 #include "harness/systems/access.h"
 #include "harness/systems/described/description.h"
@@ -19,6 +20,7 @@ namespace clew {
 // A system that does what a description says, as far as it has no leader.
 class PlainSystem : public System,
                     public Attachable,
+                    public AcceptsEdgeCases,
                     public SupportsAccess,
                     public RaisesAlarms,
                     public TellsState,
@@ -39,6 +41,7 @@ class PlainSystem : public System,
   std::vector<Alarm> alarms() const override { return what_.alarms; }
   std::size_t largest_value() const override { return what_.largest_value; }
   bool batches_requests() const override { return what_.raised_load; }
+  std::vector<std::string> edge_cases() const override { return what_.edge_cases; }
   std::vector<Untested> untested() const override { return what_.unusable; }
   std::string elected_words() const override { return what_.elected_words; }
   LogPatterns log_patterns() const override { return what_.log_patterns; }

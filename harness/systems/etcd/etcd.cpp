@@ -8,6 +8,7 @@
 #include <set>
 #include <thread>
 
+#include "harness/edge_cases.h"
 #include "harness/error.h"
 #include "harness/log_retention.h"
 #include "harness/net/base64.h"
@@ -61,6 +62,7 @@ std::string decimal_id(const Member& member) {
 
 class Etcd final : public System,
                    public Attachable,
+                   public AcceptsEdgeCases,
                    public SupportsAccess,
                    public HasPrimary,
                    public HasMembership,
@@ -141,6 +143,11 @@ class Etcd final : public System,
     if (!gateway_) std::ranges::copy(EtcdDirectoryClient::verbs(), std::back_inserter(all));
     std::ranges::sort(all);
     return all;
+  }
+  // It rejects a transaction that writes a key twice.
+  std::vector<std::string> edge_cases() const override {
+    if (gateway_) return {};
+    return {"unusual-keys", "unusual-values", "empty-ranges", "repeated-values"};
   }
   std::vector<Untested> untested() const override {
     std::vector<Untested> all = client_.avoided.untested();

@@ -28,6 +28,7 @@ constexpr std::uint32_t compare = 1, success = 2, failure = 3, succeeded = 2, re
 constexpr std::uint32_t op_range = 1, op_put = 2, op_delete = 3, op_txn = 4;
 constexpr std::uint32_t result = 1, target = 2, compared_key = 3, created = 5, compared_value = 7;
 constexpr std::uint32_t grant_ttl = 1, grant_id = 2, revoke_id = 1, compact_revision = 1;
+constexpr std::uint32_t compact_waits = 2;  // "physical"
 constexpr std::int32_t equal = 0, not_equal = 3, by_creation = 1, by_value = 3;
 }  // namespace rpc
 
@@ -60,8 +61,8 @@ std::string bounded_request(const Op& op) {
   std::string request = key_request(from == nullptr ? prefix : prefix + from->as_text());
   std::string end = prefix;
   ++end.back();
-  protozero::pbf_writer(request).add_bytes(rpc::range_end,
-                                           to == nullptr ? end : prefix + to->as_text());
+  protozero::pbf_writer(request).add_bytes(
+      rpc::range_end, to == nullptr || to->as_text().empty() ? end : prefix + to->as_text());
   return request;
 }
 
@@ -237,15 +238,25 @@ bool EtcdDirectoryClient::only_reads(const Op& op) {
 Completion EtcdDirectoryClient::range(const Op& op, Deadline deadline) {
   std::string request = bounded_request(op);
   protozero::pbf_writer out(request);
-  if (const Value* limit = op.value.find("limit")) out.add_int64(rpc::limit, limit->as_int());
+  const Value *limit = op.value.find("limit"), *to = op.value.find("to");
+  if (limit != nullptr) out.add_int64(rpc::limit, limit->as_int());
+  // etcd's own open bound reaches past the prefix. Of two equal fields the last one counts.
+  const bool is_open =
+      to != nullptr && to->as_text().empty() && limit != nullptr && limit->as_int() > 0;
+  if (is_open) out.add_bytes(rpc::range_end, std::string(1, '\0'));
   if (op.f == "range-at") out.add_int64(rpc::revision, op.value.as_int());
   out.add_bool(rpc::serializable, options_.serializable);
   const GrpcResult result = call_("/etcdserverpb.KV/Range", request, deadline);
   if (is_answer(result, compacted_revision))
     return Completion::fail(std::string(history_forgotten));
   if (!result.ok()) return Completion::fail(result.error);
-  return ok_at(etcd_entries(etcd_key_of(op), result.message),
-               options_.serializable ? 0 : revision_in(result.message));
+  const std::string prefix = etcd_key_of(op);
+  Value::List entries = etcd_entries(prefix, result.message);
+  const std::vector<std::string_view> kvs = fields_in(result.message, rpc::kvs);
+  while (is_open && !entries.empty() &&
+         field_in(kvs.at(entries.size() - 1), rpc::key).substr(0, prefix.size()) > prefix)
+    entries.pop_back();
+  return ok_at(std::move(entries), options_.serializable ? 0 : revision_in(result.message));
 }
 
 Completion EtcdDirectoryClient::query(const Op& op, Deadline deadline) {
@@ -343,8 +354,10 @@ Completion EtcdDirectoryClient::compact(const Op& op, Deadline deadline) {
   if (options_.avoided.compaction_at_delete && op.value.find("at-delete")->as_bool())
     return Completion::fail(std::string(left_out_known_bug));
   std::string request;
-  protozero::pbf_writer(request).add_int64(rpc::compact_revision,
-                                           op.value.find("revision")->as_int());
+  const std::int64_t revision = op.value.find("revision")->as_int();
+  protozero::pbf_writer out(request);
+  out.add_int64(rpc::compact_revision, revision);
+  out.add_bool(rpc::compact_waits, revision % 4 == 0);
   const GrpcResult result = call_("/etcdserverpb.KV/Compact", request, deadline);
   return result.ok() ? Completion::ok(op.value) : failed_change(result);
 }

@@ -93,6 +93,15 @@ TEST_F(DescribedFeatures, AMissingListIsEmptyAndAMalformedOneFails) {
   }
 }
 
+TEST_F(DescribedFeatures, AnEmptyStringIsAValueOnlyWithUnusualValues) {
+  respond(R"({"v":""})");
+  describe("");
+  EXPECT_EQ(invoke("read").value, Value());
+  describe("", R"(edge-cases = ["unusual-values"])");
+  EXPECT_EQ(invoke("read").value, Value(""));
+  EXPECT_PRED2(has_text, mistake("", R"(edge-cases = ["unusual-value"])"), "my.toml:1: ");
+}
+
 TEST_F(DescribedFeatures, OlderFilesKeepTheirMeaning) {
   describe(R"(range = { request = "GET /{key}" }
 delete-range = { request = "DELETE /{key}?{from}&{to}" }

@@ -1,0 +1,21 @@
+#pragma once
+
+#include <array>
+#include <string>
+#include <vector>
+
+namespace clew {
+
+// Families of --operations that add unusual arguments to other operations. A correct store may
+// reject those or give them another meaning, so a system must declare the ones that it accepts.
+inline constexpr std::array edge_case_names{"unusual-keys", "unusual-values", "empty-ranges",
+                                            "repeated-writes", "repeated-values"};
+
+// Optional interface of a System.
+class AcceptsEdgeCases {
+ public:
+  virtual ~AcceptsEdgeCases() = default;
+  virtual std::vector<std::string> edge_cases() const = 0;
+};
+
+}  // namespace clew
