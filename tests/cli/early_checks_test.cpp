@@ -65,8 +65,13 @@ TEST(EarlyChecks, TheVerdictsOnACorrectStoreAndOnBrokenOnesStayTheSame) {
     EXPECT_EQ(run.verdicts(), run.verdicts(false)) << bug;
     EXPECT_EQ(run.is_violated(), !bug.empty()) << bug;
     if (!bug.empty()) continue;
-    for (const std::string kind : {"k", "count", "list", "dir"})
+    for (const std::string kind : {"k", "count", "list"})
       EXPECT_TRUE(run.is_settled(kind + "0") || run.is_settled(kind + "1")) << kind;
+    // The load revisits old directories until its end, which unsettles some.
+    int settled = 0;
+    for (int number = 0; number < 8; ++number)
+      settled += run.is_settled("dir" + std::to_string(number)) ? 1 : 0;
+    EXPECT_GE(settled, 2);
   }
 }
 
