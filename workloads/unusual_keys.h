@@ -1,7 +1,5 @@
 #pragma once
 
-#include <string>
-
 #include "harness/op.h"
 
 namespace clew {

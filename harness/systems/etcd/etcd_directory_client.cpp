@@ -252,10 +252,12 @@ Completion EtcdDirectoryClient::range(const Op& op, Deadline deadline) {
   if (!result.ok()) return Completion::fail(result.error);
   const std::string prefix = etcd_key_of(op);
   Value::List entries = etcd_entries(prefix, result.message);
-  const std::vector<std::string_view> kvs = fields_in(result.message, rpc::kvs);
-  while (is_open && !entries.empty() &&
-         field_in(kvs.at(entries.size() - 1), rpc::key).substr(0, prefix.size()) > prefix)
-    entries.pop_back();
+  if (is_open) {
+    const std::vector<std::string_view> kvs = fields_in(result.message, rpc::kvs);
+    while (!entries.empty() &&
+           field_in(kvs.at(entries.size() - 1), rpc::key).substr(0, prefix.size()) > prefix)
+      entries.pop_back();
+  }
   return ok_at(std::move(entries), options_.serializable ? 0 : revision_in(result.message));
 }
 
