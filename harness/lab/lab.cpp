@@ -8,6 +8,7 @@
 #include <cstring>
 
 #include "harness/error.h"
+#include "harness/lab/keepalive_probes.h"
 #include "harness/lab/sandbox.h"
 #include "harness/net/dial.h"
 #include "harness/node/clock/clock_look.h"
@@ -91,6 +92,10 @@ std::string Lab::why_not(Need need) const {
   const std::string why = why_clocks_cannot_be_bent();
   return why.empty() ? why
                      : why + "; " + std::string(program_name()) + " doctor shows what is missing";
+}
+
+void Lab::send_keepalives() {
+  for (const Node& node : nodes_) trigger_keepalives(ports_[static_cast<std::size_t>(node.id)]);
 }
 
 Fd Lab::dial(const Node& node, std::uint16_t port, Deadline deadline, std::string& why) {

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "harness/cluster.h"
+#include "harness/keepalives.h"
 #include "harness/lab/port.h"
 #include "harness/lab/switch.h"
 #include "harness/node/local_machine.h"
@@ -34,7 +35,7 @@ struct LabOptions {
 //   nodes_dir/n1/log    stdout and stderr of the server, on disk, kept
 //   nodes_dir/n1/data   data_dir(); with data_on_tmpfs a mount only we see
 //   nodes_dir/n1/disk   with lossy_disks what is behind data_dir()
-class Lab final : public Cluster {
+class Lab final : public Cluster, public SendsKeepalives {
  public:
   // Only inside run_in_sandbox(), else HarnessError. Throws EnvironmentError
   // when a part cannot be made, as disks that can lose something.
@@ -49,6 +50,7 @@ class Lab final : public Cluster {
   Machine& machine(const Node& node) override;
   Fd dial(const Node& node, std::uint16_t port, Deadline deadline, std::string& why) override;
   Network* network() override { return switch_.get(); }
+  void send_keepalives() override;
 
   PortKind port_kind() const { return port_kind_; }
   // Borrowed: for setns(), SpawnOptions::netns. Node 0 is the clients' side.

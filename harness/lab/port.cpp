@@ -176,6 +176,13 @@ PortKind best_port_kind() {
   return tun ? PortKind::tap : PortKind::veth;
 }
 
+void in_namespace_of(const Port& port, const std::function<void()>& work) {
+  on_own_thread([&] {
+    enter(port.netns);
+    work();
+  });
+}
+
 std::string port_address(int id) {
   const in_addr address{htonl(address_of(id))};
   std::array<char, INET_ADDRSTRLEN> text{};

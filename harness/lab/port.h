@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -39,6 +40,9 @@ struct Port {
 // EnvironmentError. Leaves nothing behind once the descriptors are closed,
 // except the caller's eth0 in veth mode, which goes with its namespace.
 std::vector<Port> make_ports(const PortOptions& options);
+
+// Runs `work` on a thread in that network namespace, and passes on its exception.
+void in_namespace_of(const Port& port, const std::function<void()>& work);
 
 // "10.88.0.3" for node 3, "10.88.0.254" for the clients' side, 0.
 std::string port_address(int id);

@@ -22,5 +22,7 @@ struct SegmentHeaders {
 std::vector<char> reset_for(SegmentHeaders lost);
 // Far outside the window, so that its receiver responds with an ACK (3.10.7.4).
 std::vector<char> probe_for(SegmentHeaders lost);
+// A SYN, which an open connection drops and acknowledges whatever its number (RFC 5961, 4.2).
+std::vector<char> challenge_for(SegmentHeaders headers);
 
 }  // namespace clew

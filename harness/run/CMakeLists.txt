@@ -7,6 +7,7 @@ clew_library(clew_run HOT JOINED
     cpu_wait_watch.cpp
     exit_watch.cpp
     final_read_phase.cpp
+    keepalive_stalls.cpp
     key_ledger.cpp
     gaps.cpp
     live_judge.cpp

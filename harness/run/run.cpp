@@ -19,6 +19,7 @@
 #include "harness/run/exit_watch.h"
 #include "harness/run/final_read_phase.h"
 #include "harness/run/gaps.h"
+#include "harness/run/keepalive_stalls.h"
 #include "harness/run/live_judge.h"
 #include "harness/run/load_relief.h"
 #include "harness/run/manual_recovery.h"
@@ -277,6 +278,9 @@ class Run {
     phases_->begin(RunPhase::load, recorder.now());
     conductor.start();
     if (is_steered()) steering.start();
+    std::jthread keepalives;
+    if (is_steered() || plan_.calibration)
+      keepalives = shorten_keepalive_stalls(cluster_, service_, [&] { return recorder.now(); });
     run_load(runner);
     await_stall([&] { return conductor.is_in_overtime() || steering.awaits_node(); }, runner,
                 recorder);

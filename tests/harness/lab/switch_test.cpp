@@ -11,6 +11,7 @@
 #include <set>
 #include <sstream>
 
+#include "harness/lab/keepalive_probes.h"
 #include "net.h"
 
 namespace clew {
@@ -160,6 +161,35 @@ TEST_P(SwitchTest, AResetEndsAStalledConnectionAtBothEnds) {
     EXPECT_TRUE(is_reset(client));
     net.fabric->remove("cut");
     EXPECT_TRUE(is_reset(server)) << "and the byte is lost";
+  });
+}
+
+TEST_P(SwitchTest, AnEarlyKeepaliveEndsOnlyAHalfOpenConnectionThatHasOneDue) {
+  with_net([](Net& net) {
+    enum : std::uint8_t { soon, late, none, healthy, all };
+    std::array<Fd, all> clients, servers;
+    for (std::uint16_t i = 0; i < all; ++i) {
+      ASSERT_NO_FATAL_FAILURE(net.connect_tcp(clients[i], servers[i], 7001 + i));
+      const int on = i == none ? 0 : 1, idle = i == late ? 7200 : 30;
+      ASSERT_EQ(::setsockopt(clients[i].get(), SOL_TCP, TCP_KEEPIDLE, &idle, sizeof idle), 0);
+      ASSERT_EQ(::setsockopt(clients[i].get(), SOL_SOCKET, SO_KEEPALIVE, &on, sizeof on), 0);
+    }
+    net.fabric->overlay("cut", one_way(2, 1, hole()));
+    for (const auto i : {soon, late, none}) {
+      const linger reset{1, 0};
+      ASSERT_EQ(::setsockopt(servers[i].get(), SOL_SOCKET, SO_LINGER, &reset, sizeof reset), 0);
+      servers[i] = Fd();
+    }
+    ASSERT_TRUE(eventually(10s, [&] { return net.fabric->count(2, 1).dropped >= 3; }));
+    net.fabric->remove("cut");
+    EXPECT_FALSE(readable(clients[soon], 50));
+    EXPECT_TRUE(eventually(10s, [&] {
+      trigger_keepalives(net.ports[1]);
+      return readable(clients[soon], 100);
+    }));
+    for (const auto i : {late, none, healthy}) EXPECT_FALSE(readable(clients[i], 50)) << int{i};
+    ASSERT_EQ(::send(clients[healthy].get(), "x", 1, MSG_NOSIGNAL), 1);
+    EXPECT_TRUE(readable(servers[healthy], 10'000));
   });
 }
 

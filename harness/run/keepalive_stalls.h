@@ -1,0 +1,16 @@
+#pragma once
+
+#include <functional>
+#include <thread>
+
+#include "harness/cluster.h"
+#include "harness/run/node_service.h"
+
+namespace clew {
+
+// While a node serves nothing, this thread has the cluster send its TCP keepalives early, if it
+// can. Waiting for one would cost half of a default run.
+[[nodiscard]] std::jthread shorten_keepalive_stalls(Cluster& cluster, const NodeService& service,
+                                                    std::function<Nanos()> now);
+
+}  // namespace clew
