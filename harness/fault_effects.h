@@ -65,6 +65,9 @@ struct FaultEffects {
   std::string_view without_lossy_disks{};
 
   bool pauses_writes = false;  // Clients only read.
+  // Its heal starts new processes on intact data, so it explains no later crash or silence.
+  bool ends_with_restart = false;
+  bool graceful = false;  // It asks servers to stop, which does not count as a crash.
 };
 
 // The effects that the fault of this record declares; none if no such fault is linked. The record

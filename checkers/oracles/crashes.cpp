@@ -21,9 +21,6 @@ bool is_crash(const ServerExit& exit) {
 
 namespace {
 
-// A server does not give up in the same instant, and its exit is polled.
-constexpr Nanos time_to_give_up = std::chrono::seconds(5);
-
 bool has_begun(const FaultRecord& fault, const ServerExit& exit) {
   return std::min(fault.due, fault.applied) <= exit.time;
 }
@@ -43,9 +40,7 @@ bool explains_at_once(const FaultRecord& fault, const ServerExit& exit) {
 }
 
 bool may_have_harmed(const FaultRecord& fault, const ServerExit& exit) {
-  const bool is_new_member = effects_of(fault).changes_membership && fault.error.empty();
-  return has_begun(fault, exit) &&
-         (is_new_member ? ruins_data(fault, exit.node) : may_end_server(fault, exit.node));
+  return has_begun(fault, exit) && may_end_server_later(fault, exit.node);
 }
 
 }  // namespace
@@ -59,8 +54,7 @@ bool is_explained(const ServerExit& exit, const std::vector<FaultRecord>& faults
 Outcome outcome_of(const ServerExit& exit, const std::vector<FaultRecord>& faults) {
   const auto surely_explains = [&](const FaultRecord& fault) {
     return explains_at_once(fault, exit) ||
-           (may_have_harmed(fault, exit) &&
-            (ruins_data(fault, exit.node) || exit.time - time_to_give_up <= fault.healed));
+           (may_have_harmed(fault, exit) && !is_remote_cause(fault, exit.node, exit.time));
   };
   if (!is_crash(exit) || std::ranges::any_of(faults, surely_explains)) return Outcome::valid;
   return is_explained(exit, faults) ? Outcome::unknown : Outcome::invalid;
@@ -83,10 +77,7 @@ struct CrashOracle final : EvidenceOracle {
     const ServerExit& first = crashes.front();
     return Verdict{
         .outcome = worst,
-        .cause = worst == Outcome::invalid
-                     ? Cause{}
-                     : Cause{"a-server-crashed,-but-after-a-fault",
-                             "a server crashed, but an earlier fault may have harmed it"},
+        .cause = worst == Outcome::invalid ? Cause{} : crash_after_fault(),
         .reason =
             first.node + (first.service.empty() ? "" : "/" + first.service) + " crashed after " +
             format_duration(first.time) + ": " + first.ending +

@@ -54,6 +54,23 @@ bool may_end_server(const FaultRecord& fault, const std::string& node) {
          bends_timers(fault);
 }
 
+bool may_end_server_later(const FaultRecord& fault, const std::string& node) {
+  const FaultEffects effects = effects_of(fault);
+  const bool starts_anew = effects.changes_membership || effects.ends_with_restart;
+  return starts_anew && fault.error.empty() ? ruins_data(fault, node) : may_end_server(fault, node);
+}
+
+bool is_remote_cause(const FaultRecord& fault, const std::string& node, Nanos time) {
+  // A server does not give up in the same instant, and its exit is polled.
+  constexpr Nanos time_to_give_up = std::chrono::seconds(5);
+  return !ruins_data(fault, node) && time - time_to_give_up > fault.healed;
+}
+
+Cause crash_after_fault() {
+  return {"a-server-crashed,-but-after-a-fault",
+          "a server crashed, but an earlier fault may have harmed it"};
+}
+
 Cause excuse_for_silence(const std::vector<FaultRecord>& faults, std::size_t nodes, Nanos until) {
   std::set<std::string> ruined;
   std::string by;

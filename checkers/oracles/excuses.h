@@ -27,6 +27,14 @@ Cause excuse_for_data(const std::vector<FaultRecord>& faults);
 // it is no member any more.
 bool may_end_server(const FaultRecord& fault, const std::string& node);
 
+// Whether `fault` may still end that server once it is healed. A new member or a new process has no
+// part in what happened to the old one.
+bool may_end_server_later(const FaultRecord& fault, const std::string& node);
+
+// Whether it is no more than a possible cause of a crash at `time`, as it was healed long before.
+bool is_remote_cause(const FaultRecord& fault, const std::string& node, Nanos time);
+Cause crash_after_fault();  // For a crash that has only remote causes.
+
 // Why a cluster of `nodes` need not take changes any more, though everything was healed:
 // "damage#1 ruined the data of n1, n2 and n3". Empty: it must. A fault that was planned for after
 // `until` excuses nothing.

@@ -23,10 +23,8 @@ struct RequestsAtNode {
 
 bool may_stay_away(const std::string& node, const std::vector<FaultRecord>& faults) {
   return std::ranges::any_of(faults, [&](const FaultRecord& fault) {
-    const FaultEffects effects = effects_of(fault);
-    const bool is_member_again =
-        effects.changes_membership && !effects.corrupts_data && fault.verified_healed;
-    return may_end_server(fault, node) && !is_member_again;
+    const bool may_be_no_member = effects_of(fault).changes_membership && !fault.verified_healed;
+    return may_be_no_member ? may_end_server(fault, node) : may_end_server_later(fault, node);
   });
 }
 

@@ -22,30 +22,40 @@ std::string around(std::string_view text, std::size_t at) {
   return std::string(text.substr(from, most_words));
 }
 
-bool is_during_change(Nanos time, const std::string& node, const std::vector<FaultRecord>& faults) {
-  return std::ranges::any_of(faults, [&](const FaultRecord& fault) {
-    return fault.due <= time && time - log_lag <= fault.healed &&
-           effects_of(fault).changes_membership && may_end_server(fault, node);
-  });
+bool may_explain_panic(const FaultRecord& fault, const std::string& node, Nanos time) {
+  if (time < std::min(fault.due, fault.applied)) return false;
+  if (time - log_lag <= fault.healed) return may_end_server(fault, node);
+  return effects_of(fault).changes_membership ? ruins_data(fault, node)
+                                              : may_end_server_later(fault, node);
 }
 
-// The new member on that node has no part in what the removed one did.
-bool panicked_as_member(const std::string& node, const std::vector<FaultRecord>& faults,
-                        const AlarmTimes& times) {
-  const auto found = times.find(node);
-  return found != times.end() && std::ranges::any_of(found->second, [&](Nanos time) {
-           return !is_during_change(time, node, faults);
-         });
+Outcome outcome_of_panic(const std::string& node, Nanos time,
+                         const std::vector<FaultRecord>& faults) {
+  Outcome outcome = Outcome::invalid;
+  for (const FaultRecord& fault : faults) {
+    if (!may_explain_panic(fault, node, time)) continue;
+    if (!is_remote_cause(fault, node, time)) return Outcome::valid;
+    outcome = Outcome::unknown;
+  }
+  return outcome;
+}
+
+// Of the panics whose time was recorded.
+Outcome worst_panic(const std::string& node, const std::vector<FaultRecord>& faults,
+                    const AlarmTimes& times) {
+  Outcome worst = Outcome::valid;
+  if (const auto found = times.find(node); found != times.end())
+    for (const Nanos time : found->second)
+      worst = std::max(worst, outcome_of_panic(node, time, faults));
+  return worst;
 }
 
 // The fault that explains the alarm; null: none does.
 const FaultRecord* reason_for(const Alarm& alarm, const std::string& node,
                               const std::vector<FaultRecord>& faults, const AlarmTimes& times) {
-  const bool as_member = panicked_as_member(node, faults, times);
+  if (!alarm.of_data && worst_panic(node, faults, times) == Outcome::invalid) return nullptr;
   const auto it = std::find_if(faults.begin(), faults.end(), [&](const FaultRecord& fault) {
-    if (!alarm.of_data)
-      return may_end_server(fault, node) &&
-             !(as_member && effects_of(fault).changes_membership && !ruins_data(fault, node));
+    if (!alarm.of_data) return may_end_server(fault, node);
     // Ruined data of one member shows at any other that compares.
     const std::vector<std::string> hit = nodes_hit(fault.hit);
     return ruins_data(fault, hit.empty() ? node : hit.front());
@@ -81,7 +91,7 @@ bool is_inexcusable_panic(const std::string& node, Nanos now,
     // Whom it hits may not be known yet.
     if (now - log_lag <= fault.healed)
       return effects.may_crash_server || effects.corrupts_data || effects.bends_timers;
-    return effects.changes_membership ? ruins_data(fault, node) : may_end_server(fault, node);
+    return may_explain_panic(fault, node, now);
   });
 }
 
@@ -104,7 +114,7 @@ void ServerHealth::see(const ClientEvent& event) {
 
 void ServerHealth::hear(const History& history) { Scans({}, {this}).see_all(history); }
 
-std::optional<ServerHealth::Heard> ServerHealth::heard_as_member(
+std::optional<ServerHealth::Heard> ServerHealth::heard_without_excuse(
     std::size_t alarm, const std::string& node, const std::vector<FaultRecord>& faults,
     const AlarmTimes& times) const {
   const auto lines = panics_.find(node);
@@ -113,7 +123,9 @@ std::optional<ServerHealth::Heard> ServerHealth::heard_as_member(
     return std::nullopt;
   Heard heard;
   for (std::size_t i = 0; i < at->second.size(); ++i) {
-    if (lines->second[i].alarm != alarm || is_during_change(at->second[i], node, faults)) continue;
+    if (lines->second[i].alarm != alarm ||
+        outcome_of_panic(node, at->second[i], faults) != Outcome::invalid)
+      continue;
     if (++heard.times > 1) continue;
     heard.words = lines->second[i].words;
     heard.first_error = at->second[i];
@@ -125,25 +137,29 @@ Verdict ServerHealth::verdict(
     const std::vector<FaultRecord>& faults, const AlarmTimes& times,
     const std::function<Nanos(const std::string&, const std::string&)>& logged_at) const {
   Verdict verdict{.checker = "server-health", .reason = "no server called itself broken"};
-  std::string findings, doubts, explained;
+  std::string findings, doubts, late, explained;
   for (const auto& [who, all] : heard_) {
     const Alarm& alarm = alarms_[who.first];
     const FaultRecord* reason = reason_for(alarm, who.second, faults, times);
     if (reason == nullptr && alarm.of_data && logged_at && all.first_error == never &&
         is_about_torn_file(logged_at(who.second, all.words), all.times, who.second, faults))
       continue;
-    // The first may be the one that its removal explains.
+    // The first may be the one that a fault explains.
     const bool partly_explained =
         reason == nullptr && reason_for(alarm, who.second, faults, {}) != nullptr;
     const std::optional<Heard> rest =
-        partly_explained ? heard_as_member(who.first, who.second, faults, times) : std::nullopt;
+        partly_explained ? heard_without_excuse(who.first, who.second, faults, times)
+                         : std::nullopt;
     if (rest && rest->times == 0) continue;  // Another alarm has the panic that counts.
     const Heard& heard = rest ? *rest : all;
     const bool quotes_last = partly_explained && !rest;
     const std::string said = who.second + " reported '" +
                              (quotes_last ? heard.last_words : heard.words) + "'" +
                              (heard.times > 1 ? ", " + std::to_string(heard.times) + " times" : "");
-    std::string& where = reason == nullptr ? findings : (alarm.of_data ? doubts : explained);
+    std::string& panics_after_fault =
+        worst_panic(who.second, faults, times) == Outcome::valid ? explained : late;
+    std::string& where =
+        reason == nullptr ? findings : (alarm.of_data ? doubts : panics_after_fault);
     where += (where.empty() ? "" : "; ") + said +
              (reason == nullptr ? "" : ", after " + reason->id + " had hit it");
     if (reason != nullptr) continue;
@@ -168,6 +184,10 @@ Verdict ServerHealth::verdict(
         "servers-call-their-data-broken",
         "servers reported corruption, but a fault had corrupted their data on purpose"};
     verdict.reason = doubts;
+  } else if (!late.empty()) {
+    verdict.outcome = Outcome::unknown;
+    verdict.cause = crash_after_fault();
+    verdict.reason = late;
   } else if (!explained.empty()) {
     verdict.reason = "servers ended themselves, as they may: " + explained;
   }

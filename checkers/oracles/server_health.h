@@ -47,11 +47,11 @@ class ServerHealth final : public EventScan {
     std::size_t alarm = 0;
     std::string words{};
   };
-  // What the node said outside its membership changes, and when. Nothing if `times` does not have
+  // What the node said that no fault explains, and when. Nothing if `times` does not have
   // one time for each of its panics, so that they cannot be told apart.
-  std::optional<Heard> heard_as_member(std::size_t alarm, const std::string& node,
-                                       const std::vector<FaultRecord>& faults,
-                                       const AlarmTimes& times) const;
+  std::optional<Heard> heard_without_excuse(std::size_t alarm, const std::string& node,
+                                            const std::vector<FaultRecord>& faults,
+                                            const AlarmTimes& times) const;
 
   std::vector<Alarm> alarms_;
   std::map<std::string, std::vector<Panic>> panics_{};            // The first in each node's log.

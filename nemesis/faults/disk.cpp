@@ -28,18 +28,22 @@ class DiskFault final : public Fault {
  public:
   static constexpr std::string_view name = "disk";
   static constexpr std::string_view summary = "disks that are slow, full, broken, or lie";
-  static constexpr std::array<OptionSpec, 2> options{{
+  static constexpr std::array<OptionSpec, 3> options{{
       {"by", OptionSpec::Kind::duration, "300ms", "how much longer an fsync takes"},
       {"share", OptionSpec::Kind::text, "0.2", "the share of system calls, or of reads, that fail"},
+      {"restart", OptionSpec::Kind::flag, "",
+       "the heal restarts the servers, which must then recover"},
   }};
 
   static FaultEffects effects(const FaultRecord& record) {
     return {.restarts_servers = true,
             .may_crash_server = record.kind != "slow-fsync",
-            .corrupts_data = record.kind == "bit-rot" || record.kind == "lying-fsync"};
+            .corrupts_data = record.kind == "bit-rot" || record.kind == "lying-fsync",
+            .ends_with_restart = has_flag(record, "restart")};
   }
 
-  explicit DiskFault(const Options& given) : by_(given.duration("by")), share_(share_of(given)) {
+  explicit DiskFault(const Options& given)
+      : by_(given.duration("by")), share_(share_of(given)), restarts_(given.flag("restart")) {
     if (by_ > std::chrono::seconds(60)) throw UsageError("by: must be at most 60 s");
   }
 
@@ -82,8 +86,9 @@ class DiskFault final : public Fault {
     return evidence;
   }
 
-  void heal(Arena& arena, Deadline /*deadline*/) override {
+  void heal(Arena& arena, Deadline deadline) override {
     for (const Node& node : nodes_) disk_of(arena, node).set({});
+    if (restarts_) kill_and_await(arena, nodes_, deadline);
     // Who was given an error gives up, but not in the same instant.
     for (std::size_t i = 0; i < nodes_.size(); ++i)
       if (disk_of(arena, nodes_[i]).counts().errors > before_[i].errors)
@@ -141,6 +146,7 @@ class DiskFault final : public Fault {
 
   Nanos by_;
   double share_;
+  bool restarts_;
   std::string kind_;
   std::vector<Node> nodes_;
   std::vector<DiskCounts> before_;

@@ -12,7 +12,7 @@ namespace {
 bool demands_recovery(const std::string& scenario) {
   return std::ranges::any_of(scenario_at(scenario, scenario, {}), [](const FaultRecord& step) {
     const FaultEffects effects = effects_of(step);
-    return effects.pauses_writes ||
+    return effects.pauses_writes || effects.ends_with_restart ||
            (effects.partial_network && (effects.observes_only || effects.needs_voter));
   });
 }

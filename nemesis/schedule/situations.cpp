@@ -129,7 +129,7 @@ void Situations::see(const LeaderSpan& leader) {
 void Situations::see(const FaultRecord& fault) {
   if (fault.applied == never) return;
   const FaultEffects effects = effects_of(fault);
-  const bool crashes = effects.stops_nodes && effects.restarts_servers;
+  const bool crashes = effects.stops_nodes && effects.restarts_servers && !effects.graceful;
   const bool changes_members = effects.changes_membership && fault.kind != "shrink";
   const bool compacts = effects.compacts && fault.verified;
   if (!crashes && !changes_members && !compacts && !effects.needs_voter) return;

@@ -29,7 +29,8 @@ const char* claim_of_checker(const std::string& checker) {
 }
 
 bool is_crash(const FaultEffects& effects) {
-  return effects.stops_nodes && !effects.freezes && !effects.changes_membership;
+  return effects.stops_nodes && !effects.freezes && !effects.graceful &&
+         !effects.changes_membership;
 }
 
 // ---- Evidence ----

@@ -24,7 +24,8 @@ TEST(Crashes, APlainExitIsNone) {
 }
 
 TEST(Crashes, APowerLossOrRemovalExplainsOneOnlyOnItsNodeAndWhileItLasts) {
-  for (const auto& [fault, kind] : {std::pair{"power-loss", ""}, {"membership", "remove"}}) {
+  for (const auto& [fault, kind] :
+       {std::pair{"power-loss", ""}, {"membership", "remove"}, {"shutdown", ""}}) {
     EXPECT_TRUE(crash_is_explained(fault, kind, "n2", 7)) << fault;
     EXPECT_FALSE(crash_is_explained(fault, kind, "n1", 7)) << fault;
     EXPECT_FALSE(crash_is_explained(fault, kind, "n2", 11)) << fault;

@@ -121,5 +121,14 @@ TEST_F(Rejoin, ANodeMustServeReadsWhileWritesArePaused) {
   EXPECT_FALSE(is_violated(5, 50, 60)) << "it had only 30 s since its restart";
 }
 
+TEST_F(Rejoin, ADiskErrorIsNoExcuseOnceTheServerWasRestarted) {
+  FaultRecord& fault = run_.faults.front();
+  fault.fault = "disk";
+  fault.kind = "write-error";
+  EXPECT_FALSE(is_violated(5, 99, 50));
+  fault.parameters = {{"restart", "true"}};
+  EXPECT_TRUE(is_violated(5, 99, 50));
+}
+
 }  // namespace
 }  // namespace clew

@@ -195,5 +195,25 @@ TEST(ServerHealth, ARunStopsOnlyAtAPanicThatNoFaultCanExcuseLater) {
   EXPECT_EQ(health.verdict({removal}, {{"n1", {now}}}).outcome, Outcome::invalid);
 }
 
+TEST(ServerHealth, ADiskErrorExcusesAPanicOnlyNearItsTime) {
+  using std::chrono::seconds;
+  ServerHealth health = listening();
+  health.hear("n1", "panic: log not found");
+  FaultRecord error = disk("write-error", "n1");
+  error.due = error.applied = seconds(10);
+  error.healed = seconds(12);
+  const auto outcome = [&](int second) {
+    const Outcome found = health.verdict({error}, {{"n1", {seconds(second)}}}).outcome;
+    EXPECT_TRUE(found == Outcome::invalid || !is_inexcusable_panic("n1", seconds(second), {error}));
+    return found;
+  };
+  EXPECT_EQ(outcome(5), Outcome::invalid);
+  EXPECT_EQ(outcome(14), Outcome::valid);
+  EXPECT_EQ(outcome(30), Outcome::unknown);
+  error.parameters = {{"restart", "true"}};
+  EXPECT_EQ(outcome(11), Outcome::valid);
+  EXPECT_EQ(outcome(14), Outcome::invalid);
+}
+
 }  // namespace
 }  // namespace clew

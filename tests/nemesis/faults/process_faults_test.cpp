@@ -75,6 +75,18 @@ TEST_F(ProcessFaults, AKilledServerIsGoneAndComesBackAsAnotherProcess) {
   EXPECT_FALSE(kill->verify(arena_).holds) << "it is over";
 }
 
+TEST_F(ProcessFaults, AShutdownKillsOnlyAServerThatOutlastsItsGrace) {
+  const auto shutdown = make_fault({.fault = "shutdown", .parameters = {{"grace", "500ms"}}});
+  cluster_.signal(cluster_.node("n3"), SIGSTOP);
+  ASSERT_TRUE(cluster_.await(cluster_.node("n3"), Life::stopped, soon()));
+  inject(*shutdown, "n2+n3");
+  EXPECT_EQ(shutdown->verify(arena_).text, "n2: killed by SIGTERM; n3: killed by SIGKILL");
+  EXPECT_FALSE(shutdown->verify_healed(arena_).holds);
+  shutdown->heal(arena_, soon());
+  EXPECT_TRUE(shutdown->verify_healed(arena_).holds);
+  EXPECT_FALSE(shutdown->verify(arena_).holds);
+}
+
 TEST_F(ProcessFaults, APausedServerIsStoppedAndGoesOnAsTheSameProcess) {
   const auto pause = make("pause");
   const pid_t before = pid("n3");

@@ -217,7 +217,7 @@ TEST(Schedule, AnUnknownFaultOrTargetIsToldWithTheNearestName) {
       "clock, compact, connectivity, cpu, damage, defragment, disk, elect, erase, flood, hold, "
       "kill, large-values, "
       "log-pipe, membership, memory, overtake, packet, partition, pause, power-loss, quorum, "
-      "upgrade, wipe, "
+      "shutdown, upgrade, wipe, "
       "write-pause");
   EXPECT_EQ(error_of("kill:leadr"),
             "--nemesis: unknown target of kill 'leadr'; did you mean 'leader'? known: one, "
