@@ -1,5 +1,7 @@
 #pragma once
 
+#include <cstddef>
+
 namespace clew {
 
 // Of a System whose leader may keep many log entries from before its last snapshot, but in memory
@@ -7,6 +9,13 @@ namespace clew {
 class DropsLogOnRestart {
  public:
   virtual ~DropsLogOnRestart() = default;
+};
+
+// Of a System whose log is a series of files, and holds even a CAS whose comparison fails.
+class RotatesLog {
+ public:
+  virtual ~RotatesLog() = default;
+  virtual std::size_t log_segment() const = 0;  // The bytes of one file; 0 if that is not known.
 };
 
 }  // namespace clew

@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "harness/log_retention.h"
 #include "harness/nemesis.h"
 #include "harness/util/text.h"
 #include "nemesis/schedule/plan.h"
@@ -64,6 +65,10 @@ std::vector<Untested> coverage_gaps(const RunSpec& spec, const System& system,
     gaps.push_back({"other server settings", "none was randomized", "[settings] name = [...]"});
   if (spec.described && system.largest_value() == 0)
     gaps.push_back({"large values", "the largest value is not known", "largest-value = 1000000"});
+  const auto* rotating = dynamic_cast<const RotatesLog*>(&system);
+  if (!spec.scenarios.empty() && (rotating == nullptr || rotating->log_segment() == 0))
+    gaps.push_back({"log rotation", "the size of a log file is not known",
+                    spec.described ? "log-segment = BYTES" : ""});
   std::vector<std::string> absent;
   for (const auto& [name, entry] : FaultRegistry::instance().entries()) {
     const FaultRecord plan{.fault = std::string(name)};

@@ -10,6 +10,7 @@ clew_library(clew_faults PLUGINS
     defragment.cpp
     disk.cpp
     elect.cpp
+    fill_log.cpp
     flood.cpp
     hold.cpp
     kill.cpp

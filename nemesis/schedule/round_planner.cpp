@@ -71,7 +71,8 @@ double RoundPlanner::urgency(const Candidate& candidate) {
   const bool leads =
       (!aims.empty() || candidate.traits.steered) && setting_.time_scale < slow_system;
   if (candidate.plays == 0 && candidate.traits.quick) return 10.8 + noise / 2;
-  if (candidate.plays == 0 && candidate.traits.overlaps) return 9 + noise;
+  if (candidate.plays == 0 && (candidate.traits.overlaps || candidate.traits.costly))
+    return 9 + noise;
   if (candidate.plays == 0)
     return (candidate.first ? 20 : can_wait ? 5 : leads ? 10.2 : 10) + noise;
   const bool tries_again = candidate.misses > 0 && candidate.misses < most_tries;

@@ -40,6 +40,7 @@ struct ScenarioTraits {
   std::string replaces{};  // A simpler scenario, which a run that can play this one leaves out.
   bool quick = false;      // It is over after one election, so every steered run has time for it.
   bool overlaps = false;   // Others reach most of what it does, so a steered run plays them first.
+  bool costly = false;     // It takes the time of several others, which therefore come first.
 };
 ScenarioTraits parse_traits(const std::string& text, const std::string& where);
 

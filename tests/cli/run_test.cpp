@@ -205,6 +205,27 @@ TEST_F(RunTest, AfterAChurnAnIdleFollowerCatchesUpOnResetConnections) {
   EXPECT_EQ(faults.find("; 0 resets"), std::string::npos);
 }
 
+TEST_F(RunTest, EtcdRotatesItsLogAndRestartsAfterAShutdownAndADiskFault) {
+  if (::access("/dev/fuse", R_OK | W_OK) != 0) GTEST_SKIP() << "/dev/fuse cannot be opened here";
+  std::ofstream(folder_.path() / "storage.toml") << R"(fault = [
+{id = "slow", fault = "disk", kind = "slow-fsync", by = "1ms", restart = true, target = "n1", at = "300ms", lasts = "500ms"},
+{id = "stop", fault = "shutdown", grace = "500ms", target = "n1", on = {healed = "slow", delay = "2s"}, lasts = "20ms"},
+{fault = "fill-log", target = "n1", on = {ack = "change", after = "stop", count = 5}, lasts = "1s"}])";
+  const CommandResult result = testing::clew({"test", "etcd", "--nodes=1", "--rate=100",
+                                              "--schedule=storage.toml", "--time-limit=8", "-q"},
+                                             folder_.path());
+  ASSERT_EQ(result.exit_code, 0) << result.out << result.err;
+  const std::string log = whole(latest() / "nodes/n1/log");
+  std::size_t at = 0;
+  for (const char* next : {"restarting local member", "received signal", "restarting local member",
+                           "created a new WAL segment"}) {
+    at = log.find(next, at);
+    ASSERT_NE(at, std::string::npos) << next << result.out;
+  }
+  EXPECT_NE(whole(latest() / "results.json").find("disk:full"), std::string::npos)
+      << "a slow disk leaves the other kinds untested";
+}
+
 TEST_F(RunTest, AFaultThatCouldNotBeAppliedMakesTheRunVacuous) {
   // A cluster of one has no links to cut.
   const CommandResult result =

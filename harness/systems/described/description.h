@@ -194,7 +194,7 @@ struct Description {
   std::string elected_words{};
   LogPatterns log_patterns{};
   std::vector<ServerSetting> settings{};  // The first value of each is its default.
-  std::size_t largest_value = 0;
+  std::size_t largest_value = 0, log_segment = 0;
   bool raised_load = false;
   std::vector<std::string> edge_cases{};
   std::vector<Untested> unusable{};  // Operations whose tables lack what a workload needs.

@@ -96,15 +96,22 @@ RequestTemplate upkeep_in(const Description& out, const TomlSection& section,
   return request;
 }
 
-std::size_t largest_value_in(const TomlSection& root) {
-  constexpr std::size_t most_bytes = 3'000'000;  // In base64 it still fits an HTTP response.
-  const toml::node* node = root.find("largest-value");
+std::size_t bytes_in(const TomlSection& root, const std::string& key, std::size_t most) {
+  const toml::node* node = root.find(key);
   if (node == nullptr) return 0;
   const auto bytes = static_cast<std::size_t>(node->value_exact<std::int64_t>().value_or(0));
-  if (bytes < least_large || bytes > most_bytes)
-    root.fail(*node, "largest-value must be a number of bytes from " + std::to_string(least_large) +
-                         " to " + std::to_string(most_bytes));
+  if (bytes < least_large || bytes > most)
+    root.fail(*node, key + " must be a number of bytes from " + std::to_string(least_large) +
+                         " to " + std::to_string(most));
   return bytes;
+}
+
+void sizes_in(Description& out, const TomlSection& root) {
+  // In base64 it still fits an HTTP response.
+  out.largest_value = bytes_in(root, "largest-value", 3'000'000);
+  out.log_segment = bytes_in(root, "log-segment", std::size_t{128} << 20);
+  if (out.log_segment > 0 && out.largest_value == 0)
+    root.fail(*root.find("log-segment"), "large values fill the log: add largest-value = BYTES");
 }
 
 void edge_cases_in(Description& out, const TomlSection& root) {
@@ -137,7 +144,7 @@ std::vector<ServerSetting> settings_in(const TomlSection& root,
 void read_optional_sections(Description& out, const TomlSection& root,
                             const std::vector<std::string>& options) {
   need_settings_used(out, root);
-  out.largest_value = largest_value_in(root);
+  sizes_in(out, root);
   out.raised_load = root.flag("raised-load");
   edge_cases_in(out, root);
   std::vector<std::string> variables{"node", "address", "revision"};

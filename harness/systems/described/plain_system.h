@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "harness/edge_cases.h"
+#include "harness/log_retention.h"
 #include "harness/system.h"
 #include "harness/systems/access.h"
 #include "harness/systems/described/description.h"
@@ -27,6 +28,7 @@ class PlainSystem : public System,
                     public ReadsLocally,
                     public HasUpkeep,
                     public HasSettings,
+                    public RotatesLog,
                     public LogsElections,
                     public LogsReplication {
  public:
@@ -40,6 +42,7 @@ class PlainSystem : public System,
   bool alone() const override { return what_.single_server; }
   std::vector<Alarm> alarms() const override { return what_.alarms; }
   std::size_t largest_value() const override { return what_.largest_value; }
+  std::size_t log_segment() const override { return what_.log_segment; }
   bool batches_requests() const override { return what_.raised_load; }
   std::vector<std::string> edge_cases() const override { return what_.edge_cases; }
   std::vector<Untested> untested() const override { return what_.unusable; }

@@ -75,6 +75,7 @@ class Etcd final : public System,
                    public HasSettings,
                    public LimitsRoutineValues,
                    // It keeps 5,000 entries, and all of them for 30 s after it sent a snapshot.
+                   public RotatesLog,
                    public DropsLogOnRestart {
  public:
   static constexpr std::string_view name = "etcd";
@@ -164,6 +165,7 @@ class Etcd final : public System,
   std::size_t largest_routine_value() const override {
     return client_.avoided.slow_log_repair ? 32'000 : largest_value();
   }
+  std::size_t log_segment() const override { return 64'000'000; }  // wal.SegmentSizeBytes
   bool batches_requests() const override { return true; }
   Promise promise(bool power_fails) const override {
     for (const std::string& argument : node_args_)

@@ -45,6 +45,8 @@ std::vector<ServerSetting> etcd_settings(std::chrono::milliseconds heartbeat,
        per_node},
       {"--backend-batch-interval", {"", "10ms", "1s"}, "", {}, "", per_node},
       {"--backend-batch-limit", {"", "1", "1000"}, "", {"", "10", "1000"}, "", per_node},
+      // Otherwise no run is long enough for a restart without the first WAL file.
+      {"--max-wals", {""}, "", {"1"}},
       // The check refuses every membership change for five seconds after a restart.
       {"--strict-reconfig-check", {""}, "", {"false"}}};
   // Otherwise a follower needs a snapshot only once it is 5,000 entries behind.

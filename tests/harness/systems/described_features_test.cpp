@@ -208,6 +208,8 @@ TEST_F(DescribedFeatures, MistakesNameTheirLine) {
       {R"(range = { request = "GET /", each = "/a" })", ":8: [client.range] needs key and value"}};
   for (const auto& [text, message] : mistakes) EXPECT_PRED2(has_text, mistake(text), message);
   EXPECT_PRED2(has_text, mistake("", "largest-value = 5"), ":1: largest-value must be");
+  EXPECT_PRED2(has_text, mistake("", "log-segment = '64MB'"), ":1: log-segment must be");
+  EXPECT_PRED2(has_text, mistake("", "log-segment = 5000"), "add largest-value");
 }
 
 // A store whose scan may ignore its bounds.

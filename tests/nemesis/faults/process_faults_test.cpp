@@ -80,7 +80,7 @@ TEST_F(ProcessFaults, AShutdownKillsOnlyAServerThatOutlastsItsGrace) {
   cluster_.signal(cluster_.node("n3"), SIGSTOP);
   ASSERT_TRUE(cluster_.await(cluster_.node("n3"), Life::stopped, soon()));
   inject(*shutdown, "n2+n3");
-  EXPECT_EQ(shutdown->verify(arena_).text, "n2: killed by SIGTERM; n3: killed by SIGKILL");
+  EXPECT_EQ(shutdown->verify(arena_).text, "n2: killed by SIGTERM, n3: killed by SIGKILL");
   EXPECT_FALSE(shutdown->verify_healed(arena_).holds);
   shutdown->heal(arena_, soon());
   EXPECT_TRUE(shutdown->verify_healed(arena_).holds);

@@ -100,6 +100,13 @@ TEST_F(RoundPlannerTest, AScenarioThatOverlapsOthersWaitsForThem) {
   }
 }
 
+TEST_F(RoundPlannerTest, ACostlyScenarioWaitsForTheOthers) {
+  for (std::uint64_t seed = 0; seed < 20; ++seed) {
+    RoundPlanner rounds = planner({"rotation-crash", "old-entries"}, seed);
+    EXPECT_EQ(name_of(play(rounds)), "old-entries");
+  }
+}
+
 TEST_F(RoundPlannerTest, ASlowSystemGetsEveryScenarioBeforeASecondTry) {
   for (std::uint64_t seed = 0; seed < 20; ++seed) {
     RoundPlanner rounds = planner({"installed-crash", "lone-leader"}, seed, 2);

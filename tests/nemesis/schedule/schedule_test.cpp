@@ -214,7 +214,8 @@ TEST(Schedule, AnUnknownFaultOrTargetIsToldWithTheNearestName) {
   EXPECT_EQ(
       error_of("pasue"),
       "--nemesis: unknown fault 'pasue'; did you mean 'pause'? known: ask, churn, client-pause, "
-      "clock, compact, connectivity, cpu, damage, defragment, disk, elect, erase, flood, hold, "
+      "clock, compact, connectivity, cpu, damage, defragment, disk, elect, erase, fill-log, flood, "
+      "hold, "
       "kill, large-values, "
       "log-pipe, membership, memory, overtake, packet, partition, pause, power-loss, quorum, "
       "shutdown, upgrade, wipe, "
