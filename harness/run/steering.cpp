@@ -90,6 +90,7 @@ void Steering::steer(const std::stop_token& stop) {
       .seed = spec.seed,
       .nodes = setting_.cluster.nodes().size(),
       .time_scale = calibration.time_scale,
+      .election = calibration.election,
       .restart = calibration.restart,
       .tears_writes = setting_.system.promise(true).level != Guaranteed::lost_writes,
       .restart_shortens_log = dropping != nullptr && situations.is_observable("snapshot-taken"),

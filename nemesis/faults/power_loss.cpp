@@ -23,6 +23,8 @@ namespace {
 constexpr auto going_dark_patience = std::chrono::seconds(5);
 constexpr auto pending_patience = std::chrono::milliseconds(500);
 constexpr auto fsync_patience = std::chrono::milliseconds(20);  // Of what was written.
+// An idle victim must not delay the loss until the next election.
+constexpr auto wait_for_other_victims = std::chrono::milliseconds(80);
 constexpr auto look_every = std::chrono::milliseconds(1);
 
 class PowerLoss final : public Fault {
@@ -131,7 +133,9 @@ class PowerLoss final : public Fault {
         const DiskCounts counts = arena.cluster.disk(victim.node)->counts();
         const bool unsynced = counts.unsynced_pages > 0;
         victim.in_fsync = unsynced && counts.waiting_fsyncs > 0;
-        all = all && (victim.in_fsync || (unsynced && Clock::now() > no_fsync_comes));
+        const bool ready = victim.in_fsync || (unsynced && Clock::now() > no_fsync_comes);
+        if (ready) deadline = std::min(deadline, Clock::now() + wait_for_other_victims);
+        all = all && ready;
       }
     } while (!all && Clock::now() < deadline && sleep_for(look_every, nobody.get_token()));
   }

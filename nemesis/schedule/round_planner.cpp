@@ -21,6 +21,7 @@ constexpr Nanos usual_round = std::chrono::milliseconds(1200);
 constexpr Nanos shortest_scaled = std::chrono::milliseconds(200);
 // For a situation that cannot be observed: it follows a heal after about this long.
 constexpr Nanos blind_delay = std::chrono::milliseconds(100);
+constexpr std::chrono::duration<double, std::milli> tight_election{200};
 constexpr Nanos quickest_slow_start = std::chrono::milliseconds(900);
 
 Nanos multiplied(Nanos time, double factor) {
@@ -72,9 +73,12 @@ double RoundPlanner::urgency(const Candidate& candidate) {
       (!aims.empty() || candidate.traits.steered) && setting_.time_scale < slow_system;
   if (candidate.plays == 0 && candidate.traits.quick) return 10.8 + noise / 2;
   if (candidate.plays == 0 && (candidate.traits.overlaps || candidate.traits.costly))
-    return 9 + noise;
+    return 8 + noise;
   if (candidate.plays == 0)
     return (candidate.first ? 20 : can_wait ? 5 : leads ? 10.2 : 10) + noise;
+  // Whether it won its race cannot be seen, so a second try is worth more than an overlapping one.
+  if (candidate.plays == 1 && candidate.traits.repeat_first && setting_.time_scale < slow_system)
+    return 9 + noise;
   const bool tries_again = candidate.misses > 0 && candidate.misses < most_tries;
   const bool at_once = candidate.misses == 1 && setting_.time_scale < slow_system;
   if (tries_again) return (at_once && lacks_an_aim(candidate) ? 10.4 : 5) + noise;
@@ -97,7 +101,9 @@ std::vector<FaultRecord> RoundPlanner::next(Nanos start, Nanos end) {
   ++chosen.plays;
   std::vector<FaultRecord> faults =
       chosen.name.empty() ? ordinary_faults(start) : scenario(chosen, start);
-  for (FaultRecord& fault : faults) scale_times(fault, start, setting_.time_scale);
+  const double scale =
+      std::max(setting_.time_scale, chosen.traits.tight ? setting_.election / tight_election : 0);
+  for (FaultRecord& fault : faults) scale_times(fault, start, scale);
   return faults;
 }
 

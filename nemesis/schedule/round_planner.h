@@ -23,6 +23,7 @@ class RoundPlanner {
     std::uint64_t seed = 0;
     std::size_t nodes = 0;
     double time_scale = 1;
+    Nanos election{};                   // As measured; zero if it was not.
     Nanos restart{};                    // How long one usually takes; zero if that is not known.
     bool tears_writes = false;          // The system promises to survive a power loss.
     bool restart_shortens_log = false;  // See DropsLogOnRestart.

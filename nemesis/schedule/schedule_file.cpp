@@ -178,6 +178,7 @@ ScenarioTraits read_traits(const std::string& where, const toml::table& root) {
   ScenarioTraits traits;
   const std::map<std::string_view, bool*> flags{{"repeat_first", &traits.repeat_first},
                                                 {"quick", &traits.quick},
+                                                {"tight", &traits.tight},
                                                 {"costly", &traits.costly},
                                                 {"overlaps", &traits.overlaps},
                                                 {"needs_snapshot", &traits.needs_snapshot},

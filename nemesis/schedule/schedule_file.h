@@ -41,6 +41,7 @@ struct ScenarioTraits {
   bool quick = false;      // It is over after one election, so every steered run has time for it.
   bool overlaps = false;   // Others reach most of what it does, so a steered run plays them first.
   bool costly = false;     // It takes the time of several others, which therefore come first.
+  bool tight = false;  // Its times are for elections of 200 ms, and leave no room for slower ones.
 };
 ScenarioTraits parse_traits(const std::string& text, const std::string& where);
 

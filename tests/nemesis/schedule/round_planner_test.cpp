@@ -23,6 +23,7 @@ class RoundPlannerTest : public testing::Test {
          .seed = seed,
          .nodes = 5,
          .time_scale = scale,
+         .election = election_,
          .tears_writes = durable_,
          .restart_shortens_log = restart_shortens_log_,
          .times_reached = [this](const auto& name) { return 10 * reached_.count(name); },
@@ -41,6 +42,7 @@ class RoundPlannerTest : public testing::Test {
     return round.front().id.substr(0, round.front().id.find('#'));
   }
 
+  Nanos election_{};
   std::set<std::string> reached_{};
   bool observable_ = true, durable_ = true, restart_shortens_log_ = false;
 };
@@ -104,6 +106,22 @@ TEST_F(RoundPlannerTest, ACostlyScenarioWaitsForTheOthers) {
   for (std::uint64_t seed = 0; seed < 20; ++seed) {
     RoundPlanner rounds = planner({"rotation-crash", "old-entries"}, seed);
     EXPECT_EQ(name_of(play(rounds)), "old-entries");
+  }
+}
+
+TEST_F(RoundPlannerTest, RivalCandidatesAreHeldForLongerThanAnElectionTakes) {
+  for (const int election : {150, 450, 1800}) {
+    election_ = milliseconds(election);
+    RoundPlanner rounds = planner({"rival-candidates"}, 1, std::max(1.0, election / 600.0));
+    EXPECT_GT(play(rounds).back().lasts, election_);
+  }
+}
+
+TEST_F(RoundPlannerTest, ARaceIsTriedTwiceBeforeAnOverlappingScenario) {
+  for (std::uint64_t seed = 0; seed < 20; ++seed) {
+    RoundPlanner rounds = planner({"left-behind", "votes-forgotten"}, seed);
+    for (const char* next : {"votes-forgotten", "votes-forgotten", "left-behind"})
+      EXPECT_EQ(name_of(play(rounds)), next);
   }
 }
 
