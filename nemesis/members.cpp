@@ -118,8 +118,20 @@ bool Newcomer::has_left(const std::vector<Member>& members) const {
   return add_sent_ || member_with(members, old_.id) == nullptr;
 }
 
+std::vector<Member> Newcomer::settled_members(const Arena& arena, Deadline deadline) const {
+  // After that it counts as overwritten, since some systems list uncommitted changes.
+  const Deadline applied_by = std::min(deadline, Clock::now() + 2 * answer_patience);
+  while (true) {
+    std::vector<Member> members = members_of(arena, deadline);
+    if (!seen_removed_ || has_left(members) || last_adder(arena, node_) != old_adder_ ||
+        left(applied_by) == Nanos{0})
+      return members;
+    std::this_thread::sleep_for(change_again_after / 5);
+  }
+}
+
 // Its server ends by itself once it learns of it.
-void Newcomer::remove(Arena& arena, Deadline deadline, Nanos grace) const {
+void Newcomer::remove(Arena& arena, Deadline deadline, Nanos grace) {
   arena.downs->take(node_.name, id_);
   if (add_sent_) return;  // The old id may be the new member's.
   try_until(deadline, node_.name + " was not seen to be removed", [&](std::string& why) {
@@ -127,6 +139,7 @@ void Newcomer::remove(Arena& arena, Deadline deadline, Nanos grace) const {
     why = membership_of(arena).remove_member(arena.cluster, via, old_, soon(deadline));
     return has_left(members_of(arena, std::max(deadline, Clock::now() + grace)));
   });
+  seen_removed_ = true;
 }
 
 // Not the one that is removed: it may be gone before it answers. The leader first: a node that is

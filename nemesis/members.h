@@ -49,10 +49,13 @@ class Newcomer {
 
   // Whether the old member has left, although its id may be in `members` again.
   bool has_left(const std::vector<Member>& members) const;
+  // The leader's list. A new leader gets some seconds to apply a removal that its predecessor
+  // showed.
+  std::vector<Member> settled_members(const Arena& arena, Deadline deadline) const;
 
   // Each throws HarnessError where it was not done in time; what was begun may be done yet. May be
   // called again. `grace`: how long a sent request may take to show, even past the deadline.
-  void remove(Arena& arena, Deadline deadline, Nanos grace = {}) const;
+  void remove(Arena& arena, Deadline deadline, Nanos grace = {});
   void join(Arena& arena, bool learner, Deadline deadline);
   // Starts its server, unless another fault keeps it down.
   void let_run(Arena& arena) const;
@@ -71,7 +74,8 @@ class Newcomer {
   std::string id_{};
   Member old_{};
   std::string old_adder_{};  // The fault that had added the old member, if one had.
-  bool add_sent_ = false;    // Only ever after the old member was seen to be gone.
+  bool seen_removed_ = false;
+  bool add_sent_ = false;  // Only ever after the old member was seen to be gone.
   bool add_accepted_ = false;
   pid_t stopped_pid_ = 0;  // The node's last process when the add request was sent.
 };

@@ -162,7 +162,7 @@ class Membership final : public Fault {
     if (!repeated_.empty()) return remove_duplicate(arena, deadline);
     const std::string& old = newcomer_.old().id;
     if (kind_ == "transfer" || old.empty()) return;
-    const std::vector<Member> members = members_of(arena, deadline);
+    const std::vector<Member> members = newcomer_.settled_members(arena, deadline);
     if (!newcomer_.has_left(members)) return newcomer_.let_run(arena);  // Nothing came of it.
     if (member_on(members, node_.name) == nullptr || newcomer_.is_kept_down(arena))
       newcomer_.join(arena, false, deadline);

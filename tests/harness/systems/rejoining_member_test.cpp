@@ -27,7 +27,7 @@ class NamedMembers final : public Sleepers, public HasMembership {
     const std::lock_guard lock(mutex_);
     if (Clock::now() < silent_until_) return std::nullopt;
     if (via.name == "n3" && stale_lists-- > 0) return std::vector(list_.begin() + 1, list_.end());
-    return list_;
+    return lagging_lists-- > 0 ? first_list_ : list_;
   }
   std::string remove_member(Cluster& /*cluster*/, const Node& /*via*/, const Member& member,
                             Deadline /*deadline*/) override {
@@ -63,7 +63,8 @@ class NamedMembers final : public Sleepers, public HasMembership {
   std::string add_error;  // The response to an add request, which takes effect regardless.
   bool hangs = false;     // An add request gets no response.
   int joins = 0, duplicates = 0;
-  int stale_lists = 0;  // So often, n3 does not list n1.
+  int stale_lists = 0;    // So often, n3 does not list n1.
+  int lagging_lists = 0;  // So often, the list is that of the start.
 
  private:
   std::mutex mutex_;  // A shrink removes from several threads.
@@ -71,6 +72,7 @@ class NamedMembers final : public Sleepers, public HasMembership {
   std::vector<Member> list_{{.id = "n1", .node = "n1", .started = true},
                             {.id = "n2", .node = "n2", .started = true},
                             {.id = "n3", .node = "n3", .started = true}};
+  const std::vector<Member> first_list_ = list_;
 };
 
 class RejoiningMember : public ::testing::Test {
@@ -216,6 +218,15 @@ TEST_F(RejoiningMember, TheDataIsKeptIfTheAddRequestWasNotAcknowledged) {
 TEST_F(RejoiningMember, ARemovalThatShowsOnlyAfterTheFaultsTimeIsSeen) {
   system_.election = std::chrono::milliseconds(300);
   EXPECT_EQ(run("membership", "replace", "n2", Clock::now()), "n2 is member n2");
+}
+
+TEST_F(RejoiningMember, ANewLeaderThatStillListsARemovedMemberDoesNotEndTheHeal) {
+  const auto fault = make_fault({.fault = "membership"});
+  Rng rng(1);
+  fault->inject(arena_, {.id = "it#1", .kind = "remove", .target = "n2"}, rng, soon());
+  system_.lagging_lists = 2;
+  fault->heal(arena_, soon());
+  EXPECT_EQ(system_.joins, 1);
 }
 
 }  // namespace
