@@ -31,10 +31,9 @@ bool has_proven_requests(const FaultRecord& change, const RunEvidence& run) {
          });
 }
 
-// Only a scenario is sure to keep other faults from disturbing a member that joins.
+// By the faults outside its round.
 bool was_undisturbed(const FaultRecord& change, const RunEvidence& run) {
   const std::size_t slash = change.id.find('/');
-  if (slash == std::string::npos) return false;
   std::vector<FaultRecord> others = run.faults;
   std::erase_if(others, [&](const FaultRecord& other) {
     return other.id.starts_with(change.id.substr(0, slash + 1));
@@ -71,25 +70,38 @@ class JoinScan final : public VerdictScan {
         seconds.insert(last_success_ / std::chrono::seconds(1));
   }
 
-  // No verdict unless it is violated.
+  // No verdict if every change was finished.
   std::optional<Verdict> verdict(const History& /*outline*/) override {
+    std::optional<Verdict> found = hung_change();
     for (const FaultRecord& change : run_.faults) {
+      // Only a scenario is sure to keep other faults from disturbing a member that joins.
       if (!is_unhealed(change) || !effects_of(change).changes_membership ||
-          last_success_ - join_limit < change.healing || !has_proven_requests(change, run_) ||
-          !was_undisturbed(change, run_) || !run_.why_incomplete.empty() ||
-          was_overloaded(change.healing, last_success_, run_.cpu_waits))
+          change.id.find('/') == std::string::npos || !run_.why_incomplete.empty())
         continue;
-      const std::string nodes = names_listed(nodes_hit(change.hit));
-      return Verdict{.outcome = Outcome::invalid,
-                     .reason = nodes + " did not become a voter, though the cluster served: " +
-                               change.id + " " + change.error.substr(0, change.error.find(';')),
-                     .anomaly = "no-join",
-                     .onset = Onset{.first_symptom = change.applied}};
+      Verdict failed = failed_join(change);
+      if (failed.outcome == Outcome::invalid) return failed;
+      if (!found) found = std::move(failed);
     }
-    return hung_change();
+    return found;
   }
 
  private:
+  // Whoever is to blame, the cluster is not whole and the other liveness checks are off.
+  Verdict failed_join(const FaultRecord& change) const {
+    const std::string what = names_listed(nodes_hit(change.hit)) + " did not become a voter";
+    const std::string error = change.id + " " + change.error.substr(0, change.error.find(';'));
+    if (last_success_ - join_limit < change.healing || !has_proven_requests(change, run_) ||
+        !was_undisturbed(change, run_) ||
+        was_overloaded(change.healing, last_success_, run_.cpu_waits))
+      return {.outcome = Outcome::unknown,
+              .cause = {"unfinished-membership-change", "a membership change was never finished"},
+              .reason = what + ": " + error};
+    return {.outcome = Outcome::invalid,
+            .reason = what + ", though the cluster served: " + error,
+            .anomaly = "no-join",
+            .onset = Onset{.first_symptom = change.applied}};
+  }
+
   std::optional<Verdict> hung_change() const {
     for (const auto& [change, seconds] : unanswered_) {
       if (std::chrono::seconds(std::ssize(seconds)) < join_limit ||

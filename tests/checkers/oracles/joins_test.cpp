@@ -30,7 +30,7 @@ class Joins : public ::testing::Test {
 
 TEST_F(Joins, AServingClusterMustTakeANewVoter) {
   EXPECT_EQ(with_last_read_at(91), "no-join");
-  EXPECT_EQ(with_last_read_at(59), "no verdict") << "the cluster may be dead";
+  EXPECT_EQ(with_last_read_at(59), "unknown") << "the cluster may be dead";
   run_.faults[0].healed = std::chrono::seconds(85);
   EXPECT_EQ(with_last_read_at(91), "no verdict");
 }
@@ -39,14 +39,16 @@ TEST_F(Joins, NotIfAnotherFaultCameBetween) {
   run_.faults.push_back({.id = "kill#1", .fault = "kill", .applied = Nanos(1), .healed = Nanos(2)});
   EXPECT_EQ(with_last_read_at(91), "no-join");
   run_.faults[1].healed = std::chrono::seconds(11);
-  EXPECT_EQ(with_last_read_at(91), "no verdict");
+  EXPECT_EQ(with_last_read_at(91), "unknown");
+  run_.faults[0].id = "membership#1";
+  EXPECT_EQ(with_last_read_at(91), "no verdict") << "it is no scenario";
 }
 
 TEST_F(Joins, ADescribedSystemIsBlamedOnlyIfItsRequestsHaveWorked) {
   const TemporaryFolder folder;
   run_.folder = folder.path();
   std::ofstream(folder.path() / "system.toml") << "summary = 'mine'";
-  EXPECT_EQ(with_last_read_at(91), "no verdict");
+  EXPECT_EQ(with_last_read_at(91), "unknown");
   run_.faults.push_back({.fault = "membership", .kind = "learner", .verified_healed = true});
   EXPECT_EQ(with_last_read_at(91), "no-join");
 }
