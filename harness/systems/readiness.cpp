@@ -1,5 +1,6 @@
 #include "harness/systems/readiness.h"
 
+#include <algorithm>
 #include <thread>
 
 #include "harness/error.h"
@@ -7,9 +8,15 @@
 
 namespace clew {
 
+void pause_between_probes(Deadline began, Deadline deadline) {
+  const Nanos pause = std::max<Nanos>(std::chrono::milliseconds(20), (Clock::now() - began) / 20);
+  std::this_thread::sleep_for(std::min(pause, left(deadline)));
+}
+
 void await_readiness(const Cluster& cluster, const std::string& system, Deadline deadline,
                      const std::function<std::string()>& obstacle) {
   std::string found = cluster.nodes().front().name + " was given no time to start";
+  const Deadline began = Clock::now();
   while (left(deadline) > Nanos{0}) {
     found = obstacle();
     if (found.empty()) return;
@@ -20,7 +27,7 @@ void await_readiness(const Cluster& cluster, const std::string& system, Deadline
               system + " is not ready: " + server.text() + " " + status.ending +
               "; its log: " + cluster.machine(node).kept_log(server.service).string());
     if (is_protocol_error(found)) break;
-    std::this_thread::sleep_for(std::chrono::milliseconds(20));
+    pause_between_probes(began, deadline);
   }
   throw EnvironmentError(system + " is not ready: " + found);
 }

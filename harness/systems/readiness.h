@@ -13,4 +13,7 @@ namespace clew {
 void await_readiness(const Cluster& cluster, const std::string& system, Deadline deadline,
                      const std::function<std::string()>& obstacle);
 
+// Ever longer, so that probes cannot keep a server from starting an election.
+void pause_between_probes(Deadline began, Deadline deadline);
+
 }  // namespace clew

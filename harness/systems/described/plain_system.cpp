@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <array>
-#include <thread>
 
 #include "harness/error.h"
 #include "harness/net/dial.h"
@@ -15,6 +14,7 @@
 #include "harness/systems/described/described_client.h"
 #include "harness/systems/described/described_isolation.h"
 #include "harness/systems/described/node_requests.h"
+#include "harness/systems/readiness.h"
 #include "harness/systems/txn_steps.h"
 #include "harness/util/nearest.h"
 
@@ -23,7 +23,6 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr auto look_again_after = std::chrono::milliseconds(20);
 constexpr auto unexplained_patience = std::chrono::seconds(5);
 constexpr auto answer_patience = std::chrono::seconds(1);
 constexpr auto version_patience = std::chrono::seconds(10);
@@ -169,13 +168,14 @@ void PlainSystem::start(Cluster& cluster, const Node& node) try {
 
 void PlainSystem::await_ready(Cluster& cluster, Deadline deadline) {
   std::string obstacle = cluster.nodes().front().name + " was given no time to start";
+  const Deadline began = Clock::now();
   while (left(deadline) > Nanos{0}) {
     std::string found = find_obstacle(cluster, deadline);
     if (found.empty()) return;
     if (!rehearsed_ && is_protocol_error(found))
       throw EnvironmentError(what_.title + " is not ready: " + found);
     if (left(deadline) > Nanos{0}) obstacle = std::move(found);  // Else it had no time to answer.
-    std::this_thread::sleep_for(look_again_after);
+    pause_between_probes(began, deadline);
   }
   throw EnvironmentError(what_.title + " is not ready: " + obstacle);
 }

@@ -11,7 +11,8 @@ clew_test(clew_described_tests UNIT
     close_delimited_test.cpp described_features_test.cpp ${PROJECT_SOURCE_DIR}/tests/support/http_server.cpp
   LIBS clew_described)
 clew_test(clew_loopback_tests
-  SOURCES assertion_file_test.cpp loopback_cluster_test.cpp ${PROJECT_SOURCE_DIR}/tests/support/loopback_cluster.cpp
+  SOURCES assertion_file_test.cpp loopback_cluster_test.cpp readiness_test.cpp
+    ${PROJECT_SOURCE_DIR}/tests/support/loopback_cluster.cpp
   LIBS clew_base)
 clew_test(clew_etcd_client_tests UNIT
   SOURCES etcd_client_test.cpp etcd_errors_test.cpp etcd_grpc_client_test.cpp etcd_log_test.cpp
