@@ -22,6 +22,7 @@ constexpr Nanos shortest_scaled = std::chrono::milliseconds(200);
 // For a situation that cannot be observed: it follows a heal after about this long.
 constexpr Nanos blind_delay = std::chrono::milliseconds(100);
 constexpr std::chrono::duration<double, std::milli> tight_election{200};
+constexpr Nanos notable_stall = std::chrono::milliseconds(500);
 constexpr Nanos quickest_slow_start = std::chrono::milliseconds(900);
 
 Nanos multiplied(Nanos time, double factor) {
@@ -71,6 +72,7 @@ double RoundPlanner::urgency(const Candidate& candidate) {
   // A slow system has time for few rounds, which the long ones must not use up.
   const bool leads =
       (!aims.empty() || candidate.traits.steered) && setting_.time_scale < slow_system;
+  if (candidate.stalled && candidate.plays == 1) return 30;
   if (candidate.plays == 0 && candidate.traits.quick) return 10.8 + noise / 2;
   if (candidate.plays == 0 && (candidate.traits.overlaps || candidate.traits.costly))
     return 8 + noise;
@@ -180,6 +182,11 @@ void RoundPlanner::learn(const std::vector<FaultRecord>& records) {
   Candidate& played = candidates_[current_];
   const bool complete = std::all_of(records.begin(), records.end(),
                                     [](const FaultRecord& step) { return step.applied != never; });
+  // A write of the server's own, as in its first seconds, may have cured an idle node.
+  played.stalled = std::ranges::any_of(records, [&](const FaultRecord& step) {
+    return effects_of(step).pauses_writes && step.healing != never &&
+           step.healing - multiplied(notable_stall, setting_.time_scale) > step.planned_heal;
+  });
   played.completed += complete ? 1 : 0;
   played.misses = complete && !lacks_an_aim(played) ? 0 : played.misses + 1;
   if (!played.traits.needs_snapshot || !setting_.is_observable("snapshot-installed")) return;

@@ -49,6 +49,7 @@ class RoundPlanner {
     int plays = 0, completed = 0;
     int misses = 0;  // In a row.
     bool first = false;
+    bool stalled = false;  // In its last round, for too short a time to be a finding.
   };
 
   double urgency(const Candidate& candidate);

@@ -125,6 +125,23 @@ TEST_F(RoundPlannerTest, ARaceIsTriedTwiceBeforeAnOverlappingScenario) {
   }
 }
 
+TEST_F(RoundPlannerTest, AnIdleNodeThatStalledIsTriedOnceMoreAtOnce) {
+  for (const int stall : {0, 2}) {
+    RoundPlanner rounds = planner({"idle-follower", "old-entries"}, 1);
+    int tries = 0;
+    for (; tries < 5; ++tries) {
+      std::vector<FaultRecord> round = rounds.next(seconds(10), seconds(1000));
+      if (name_of(round) != "idle-follower") break;
+      for (FaultRecord& step : round) {
+        step.applied = step.planned_heal = seconds(10);
+        step.healing = seconds(10 + stall);
+      }
+      rounds.learn(round);
+    }
+    EXPECT_EQ(tries, stall > 0 ? 2 : 1);
+  }
+}
+
 TEST_F(RoundPlannerTest, ASlowSystemGetsEveryScenarioBeforeASecondTry) {
   for (std::uint64_t seed = 0; seed < 20; ++seed) {
     RoundPlanner rounds = planner({"installed-crash", "lone-leader"}, seed, 2);
