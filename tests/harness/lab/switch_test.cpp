@@ -169,7 +169,8 @@ TEST_P(SwitchTest, AnEarlyKeepaliveEndsOnlyAHalfOpenConnectionThatHasOneDue) {
     enum : std::uint8_t { soon, late, none, healthy, all };
     std::array<Fd, all> clients, servers;
     for (std::uint16_t i = 0; i < all; ++i) {
-      ASSERT_NO_FATAL_FAILURE(net.connect_tcp(clients[i], servers[i], 7001 + i));
+      ASSERT_NO_FATAL_FAILURE(
+          net.connect_tcp(clients[i], servers[i], static_cast<std::uint16_t>(7001 + i)));
       const int on = i == none ? 0 : 1, idle = i == late ? 7200 : 30;
       ASSERT_EQ(::setsockopt(clients[i].get(), SOL_TCP, TCP_KEEPIDLE, &idle, sizeof idle), 0);
       ASSERT_EQ(::setsockopt(clients[i].get(), SOL_SOCKET, SO_KEEPALIVE, &on, sizeof on), 0);
