@@ -96,8 +96,9 @@ void Steering::steer(const std::stop_token& stop) {
       .restart_shortens_log = dropping != nullptr && situations.is_observable("snapshot-taken"),
       .times_reached = [&](const std::string& name) { return situations.count(name); },
       .is_observable = [&](const std::string& name) { return situations.is_observable(name); }});
-  std::vector<FaultRecord> last_round;
-  Nanos round_end{};
+  // The nodes that the calibration restarted must recover like any other.
+  std::vector<FaultRecord> last_round = setting_.conductor.records();
+  Nanos round_end = setting_.now();
   while (pause_after(last_round, stop)) {
     if (!await_service(round_end, stop)) return;
     // A node that its leader ignores may have served by redirecting to the previous one.

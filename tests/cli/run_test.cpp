@@ -179,6 +179,11 @@ TEST_F(RunTest, ASteeredRunStatesItsCoverageAndItsReplayKeepsTheCalibration) {
   EXPECT_GT(calibration.find("election_ns")->as_int(), 50'000'000);
   const std::string played = whole(latest() / "schedule.toml");
   EXPECT_NE(played.find("calibration#1/leader"), std::string::npos);
+  if (calibration.find("restart_ns")->as_int() < 3'000'000'000) {
+    EXPECT_LE(played.find("recovery-check#1/"),
+              played.find("#1/", played.rfind("calibration#") + 20))
+        << "no scenario comes before the first recovery check";
+  }
 
   ASSERT_EQ(testing::clew({"check", "latest"}, folder_.path()).exit_code, 0);
   EXPECT_EQ(*parse_json(whole(latest() / "results.json")).find("coverage"),
