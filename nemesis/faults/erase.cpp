@@ -35,10 +35,8 @@ class Erase final : public Fault {
     nodes_ = pick_nodes(arena, order.target, rng, deadline, is_alive);
     for (Node& node : nodes_) node.service.clear();  // Its services share the disk.
     for (const Node& node : nodes_) arena.downs->take(node.name, id_);
-    for (const Node& node : nodes_) arena.cluster.signal(node, SIGKILL);
+    kill_and_await(arena, nodes_, Clock::now() + std::chrono::seconds(5));
     for (const Node& node : nodes_) {
-      if (!arena.cluster.await(node, Life::gone, Clock::now() + std::chrono::seconds(5)))
-        throw HarnessError(node.name + " did not die");
       arena.cluster.machine(node).put(marker, id_);
       arena.cluster.wipe(node);
     }

@@ -74,8 +74,8 @@ class Etcd final : public System,
                    public TellsState,
                    public HasSettings,
                    public LimitsRoutineValues,
-                   // It keeps 5,000 entries, and all of them for 30 s after it sent a snapshot.
                    public RotatesLog,
+                   // It keeps 5,000 entries, and all of them for 30 s after it sent a snapshot.
                    public DropsLogOnRestart {
  public:
   static constexpr std::string_view name = "etcd";
