@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <string>
 #include <utility>
 #include <vector>
@@ -24,6 +25,12 @@ class ResetsConnections {
   virtual std::size_t stranded(const std::string& owner) = 0;  // Connections.
   // Also across a later cut, which the data had already passed.
   virtual void deliver_stranded(const std::string& owner) = 0;
+
+  // The first connection on these links that sends more than `bytes` without a response ends there.
+  virtual void sever(const std::string& owner, const std::vector<std::pair<int, int>>& links,
+                     std::uint32_t bytes) = 0;
+  virtual bool has_severed(const std::string& owner) = 0;
+  virtual void stop_severing(const std::string& owner) = 0;
 };
 
 }  // namespace clew

@@ -1,11 +1,9 @@
 #include "harness/lab/stranded_connections.h"
 
-#include "harness/lab/tcp_segment.h"
-
 namespace clew {
 
 StrandedConnections::StrandedConnections(const std::vector<std::pair<int, int>>& links,
-                                         Deadline until, Send send)
+                                         Deadline until, SendFrame send)
     : links_(links.begin(), links.end()), until_(until), send_(std::move(send)) {}
 
 bool StrandedConnections::intercept(int from, int to, std::span<const char> frame) {

@@ -109,10 +109,7 @@ std::size_t Switch::reset_connections(const std::vector<std::pair<int, int>>& li
 
 void Switch::strand(const std::string& owner, const std::vector<std::pair<int, int>>& links,
                     Deadline until) {
-  const auto send = [this](int from, int to, std::span<const char> frame) {
-    deliver(link_index(from, to), frame);
-  };
-  on_thread([&] { stranded_.try_emplace(owner, links, until, send); });
+  on_thread([&] { stranded_.try_emplace(owner, links, until, direct_sender()); });
 }
 
 std::size_t Switch::stranded(const std::string& owner) {
@@ -128,6 +125,27 @@ void Switch::deliver_stranded(const std::string& owner) {
   on_thread([&] {
     if (const auto taken = stranded_.extract(owner)) taken.mapped().deliver();
   });
+}
+
+void Switch::sever(const std::string& owner, const std::vector<std::pair<int, int>>& links,
+                   std::uint32_t bytes) {
+  on_thread([&] { severed_.try_emplace(owner, links, bytes, direct_sender()); });
+}
+
+bool Switch::has_severed(const std::string& owner) {
+  bool severed = false;
+  on_thread([&] { severed = severed_.contains(owner) && severed_.at(owner).is_severed(); });
+  return severed;
+}
+
+void Switch::stop_severing(const std::string& owner) {
+  on_thread([&] { severed_.erase(owner); });
+}
+
+SendFrame Switch::direct_sender() {
+  return [this](int from, int to, std::span<const char> frame) {
+    deliver(link_index(from, to), frame);
+  };
 }
 
 void Switch::on_thread(const std::function<void()>& task) {
@@ -230,6 +248,8 @@ void Switch::forward(int from, std::span<const char> frame) {
   const std::size_t link = link_index(from, to);
   for (auto& [owner, connections] : stranded_)
     if (!lanes_.at(link).hole && connections.intercept(from, to, frame)) return;
+  for (auto& [owner, connection] : severed_)
+    if (!lanes_.at(link).hole && connection.intercept(from, to, frame)) return;
   lanes_.enter(link, frame);
 }
 

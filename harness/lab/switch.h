@@ -14,6 +14,7 @@
 #include "harness/connection_reset.h"
 #include "harness/lab/capture.h"
 #include "harness/lab/retransmissions.h"
+#include "harness/lab/severed_connection.h"
 #include "harness/lab/stranded_connections.h"
 #include "harness/network.h"
 #include "harness/node/lanes.h"
@@ -48,8 +49,13 @@ class Switch final : public Network, public ResetsConnections, private LinkLanes
               Deadline until) override;
   std::size_t stranded(const std::string& owner) override;
   void deliver_stranded(const std::string& owner) override;
+  void sever(const std::string& owner, const std::vector<std::pair<int, int>>& links,
+             std::uint32_t bytes) override;
+  bool has_severed(const std::string& owner) override;
+  void stop_severing(const std::string& owner) override;
 
  private:
+  SendFrame direct_sender();  // Past the rules of the link.
   void on_thread(const std::function<void()>& task);
   void publish(std::unique_lock<std::mutex>& lock);
   void await_thread(std::unique_lock<std::mutex>& lock);
@@ -80,6 +86,7 @@ class Switch final : public Network, public ResetsConnections, private LinkLanes
   LinkLanes lanes_;
   std::map<std::size_t, Retransmissions> retransmissions_;  // By link.
   std::map<std::string, StrandedConnections> stranded_;     // By owner.
+  std::map<std::string, SeveredConnection> severed_;        // By owner.
   std::uint64_t seen_ = 0;                                  // == done_, without the lock.
   Deadline armed_ = Deadline::max();
   std::vector<char> buffer_;

@@ -72,6 +72,8 @@ std::vector<char> probe_for(SegmentHeaders lost) {
   return frame_of(lost, TH_ACK);
 }
 
+std::vector<char> fin_for(SegmentHeaders lost) { return frame_of(lost, TH_FIN | TH_ACK); }
+
 std::vector<char> challenge_for(SegmentHeaders headers) { return frame_of(headers, TH_SYN); }
 
 }  // namespace clew

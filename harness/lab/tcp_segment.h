@@ -4,10 +4,16 @@
 #include <netinet/ip.h>
 #include <netinet/tcp.h>
 
+#include <cstdint>
+#include <functional>
 #include <span>
+#include <tuple>
 #include <vector>
 
 namespace clew {
+
+using Flow = std::tuple<int, int, std::uint16_t, std::uint16_t>;  // Nodes and ports: from, to.
+using SendFrame = std::function<void(int from, int to, std::span<const char> frame)>;
 
 struct SegmentHeaders {
   ether_header ethernet{};
@@ -22,6 +28,8 @@ struct SegmentHeaders {
 std::vector<char> reset_for(SegmentHeaders lost);
 // Far outside the window, so that its receiver responds with an ACK (3.10.7.4).
 std::vector<char> probe_for(SegmentHeaders lost);
+// Ends the stream where the data of this segment would begin.
+std::vector<char> fin_for(SegmentHeaders lost);
 // A SYN, which an open connection drops and acknowledges whatever its number (RFC 5961, 4.2).
 std::vector<char> challenge_for(SegmentHeaders headers);
 

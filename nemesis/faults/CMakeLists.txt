@@ -24,7 +24,7 @@ clew_library(clew_faults PLUGINS
     pause.cpp
     power_loss.cpp
     quorum.cpp
-    shutdown.cpp
+    sever.cpp shutdown.cpp
     upgrade.cpp
     wipe.cpp
     erase.cpp

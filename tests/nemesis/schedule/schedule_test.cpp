@@ -218,7 +218,7 @@ TEST(Schedule, AnUnknownFaultOrTargetIsToldWithTheNearestName) {
       "hold, "
       "kill, large-values, "
       "log-pipe, membership, memory, overtake, packet, partition, pause, power-loss, quorum, "
-      "shutdown, upgrade, wipe, "
+      "sever, shutdown, upgrade, wipe, "
       "write-pause");
   EXPECT_EQ(error_of("kill:leadr"),
             "--nemesis: unknown target of kill 'leadr'; did you mean 'leader'? known: one, "
