@@ -28,9 +28,11 @@ class DiskFault final : public Fault {
  public:
   static constexpr std::string_view name = "disk";
   static constexpr std::string_view summary = "disks that are slow, full, broken, or lie";
-  static constexpr std::array<OptionSpec, 3> options{{
+  static constexpr std::array<OptionSpec, 4> options{{
       {"by", OptionSpec::Kind::duration, "300ms", "how much longer an fsync takes"},
       {"share", OptionSpec::Kind::text, "0.2", "the share of system calls, or of reads, that fail"},
+      {"room", OptionSpec::Kind::number, "0",
+       "on a full disk, each file may still grow to this many bytes"},
       {"restart", OptionSpec::Kind::flag, "",
        "the heal restarts the servers, which must then recover"},
   }};
@@ -43,7 +45,11 @@ class DiskFault final : public Fault {
   }
 
   explicit DiskFault(const Options& given)
-      : by_(given.duration("by")), share_(share_of(given)), restarts_(given.flag("restart")) {
+      : by_(given.duration("by")),
+        share_(share_of(given)),
+        room_(given.number("room")),
+        restarts_(given.flag("restart")) {
+    if (room_ < 0) throw UsageError("room: must not be negative");
     if (by_ > std::chrono::seconds(60)) throw UsageError("by: must be at most 60 s");
   }
 
@@ -121,7 +127,7 @@ class DiskFault final : public Fault {
   }
 
   DiskRules rules() const {
-    DiskRules rules;
+    DiskRules rules{.room = room_};
     if (kind_ == "slow-fsync") rules.slow_fsync = by_;
     if (kind_ == "hanging-fsync") rules.hanging_fsync = true;
     if (kind_ == "lying-fsync") rules.lying_fsync = true;
@@ -146,6 +152,7 @@ class DiskFault final : public Fault {
 
   Nanos by_;
   double share_;
+  std::int64_t room_;
   bool restarts_;
   std::string kind_;
   std::vector<Node> nodes_;

@@ -259,7 +259,8 @@ std::string answer(const std::string& request) {
     std::int64_t slow = 0;
     std::int64_t flush = 0;
     if (words >> rules.lying_fsync >> slow >> rules.hanging_fsync >> rules.fsync_error >>
-        rules.write_error >> rules.read_error >> rules.full >> rules.rotten_read >> flush) {
+        rules.write_error >> rules.read_error >> rules.full >> rules.rotten_read >> flush >>
+        rules.room) {
       rules.slow_fsync = Nanos(slow);
       rules.flush_every = Nanos(flush);
       disk->set(rules);

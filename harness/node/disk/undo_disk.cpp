@@ -46,7 +46,7 @@ std::string UndoDisk::real(const std::string& path) const {
 
 int UndoDisk::create(const std::string& path, int flags, mode_t mode) {
   const std::lock_guard lock(mutex_);
-  if (rules_.full) return ++counts_.refused, -ENOSPC;
+  if (rules_.full && rules_.room == 0) return ++counts_.refused, -ENOSPC;
   const std::string file = real(path);
   const bool there = ::access(file.c_str(), F_OK) == 0;
   const int fd =
@@ -202,8 +202,10 @@ ssize_t UndoDisk::write(int fd, const char* bytes, std::size_t count, off_t at) 
   ++counts_.writes;
   if (chance(rules_.write_error)) return ++counts_.errors, -EIO;
   // Preallocated room is there also on a full disk.
-  if (rules_.full && at + static_cast<off_t>(count) > size_of(fd))
-    return ++counts_.refused, -ENOSPC;
+  if (rules_.full && at + static_cast<off_t>(count) > size_of(fd)) {
+    if (at >= rules_.room) return ++counts_.refused, -ENOSPC;
+    count = std::min(count, static_cast<std::size_t>(rules_.room - at));
+  }
   keep_pages(dirty(fd, false), at, at + static_cast<off_t>(count));
   const ssize_t put = ::pwrite(fd, bytes, count, at);
   return put < 0 ? -errno : put;

@@ -206,6 +206,13 @@ TEST_F(UndoDiskTest, ErrorsAndAFullDiskAreGivenAndCounted) {
   EXPECT_EQ(disk_.sync(file.get(), {}), 0);
 }
 
+TEST_F(UndoDiskTest, ADiskWithLittleRoomWritesPartOfAFile) {
+  disk_.set({.full = true, .room = 3});
+  const Fd file(disk_.create("a", O_RDWR, 0644));
+  EXPECT_EQ(disk_.write(file.get(), "abcde", 5, 0), 3);
+  EXPECT_EQ(disk_.write(file.get(), "de", 2, 3), -ENOSPC);
+}
+
 TEST_F(UndoDiskTest, RotChangesWhatIsReadAndNotWhatIsThere) {
   synced("a", std::string(100, 'x'));
   disk_.set({.rotten_read = 1});
