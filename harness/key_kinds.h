@@ -38,7 +38,7 @@ inline bool tests_expiry(std::string_view f) {
 // them to the others, or they use keys of their own.
 inline bool is_outside_model(std::string_view f) {
   return f == "range-at" || is_watch(f) || f == "compact" || f == "query" ||
-         f == "transact-nested" || tests_expiry(f);
+         f == "transact-nested" || f == "check-api" || tests_expiry(f);
 }
 
 // The error of a `compact` that a client did not send, because its revision holds a delete and the

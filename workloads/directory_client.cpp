@@ -20,6 +20,7 @@ class DirectoryClient final : public Client {
     flat.value = value;
     flat.key += '-';
     if (op.f == "transact-nested") flat.key = "nested-";
+    if (op.f == "check-api") flat.key = "api-";
     if (op.f == "watch-versions") flat.key = directory_prefix;
     if (tests_expiry(op.f)) flat.key = "expiring-";
     const bool of_one_key = op.f == "get" || op.f == "delete";

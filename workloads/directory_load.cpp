@@ -24,7 +24,7 @@ constexpr Nanos least_patience = 250ms, longest_watch = 600ms, watch_gap = 80ms;
 constexpr Nanos slow_gap = 40ms;        // Between two writes to the slow directory.
 constexpr Nanos watch_gap_of_one = 8s;  // A watch occupies its client: few clients make few.
 constexpr Nanos slow_gap_of_one = 2s;
-constexpr Nanos backlog_gap = 2s, crowd_gap = 2s;
+constexpr Nanos backlog_gap = 2s, crowd_gap = 2s, api_check_gap = 150ms;
 constexpr std::size_t longest_backlog = 1800;  // Writes. etcd sends 1,000 revisions at a time.
 // Compaction rests for a part of each minute, so that nodes also restart with a long history.
 constexpr Nanos compaction_gap = 1500ms, rest_from = 20s, rest_until = 45s;
@@ -92,6 +92,8 @@ Next DirectoryLoad::next(const Context& context) {
   if (writes_directory(op.f) || op.f == "compact" || op.f == "transact-nested" ||
       tests_expiry(op.f))
     patience = std::max(least_patience, 8 * usual_);
+  if (op.f == "check-api")
+    patience = std::max(2 * least_patience, 16 * usual_);  // Several requests.
   const auto known = directories_.find(directory_number(op.key));
   if (known != directories_.end() && writes_directory(op.f)) ++known->second.unsettled;
   return op;
@@ -205,6 +207,10 @@ std::optional<Op> DirectoryLoad::on_other_keys(const Context& context) {
     next_backlog_ = context.now + std::max(backlog_gap, watch_gap_of_one / context.workers);
     return Op{.f = "watch-versions", .value = std::max(backlog_.front(), compacted_)};
   }
+  if (has("api-checks") && context.now >= next_api_check_) {
+    next_api_check_ = context.now + std::max(api_check_gap, slow_gap_of_one / context.workers);
+    return Op{.f = "check-api", .value = api_checks_++};
+  }
   // Not every turn: one slow client must get to the directories too.
   return has("expiry") && context.rng.chance(0.25) ? expiry_.next(context) : std::nullopt;
 }
@@ -240,7 +246,7 @@ std::optional<Op> DirectoryLoad::revisit(const Context& context) {
       std::next(directories_.begin(), rng.between(0, std::ssize(directories_) - 1))->second;
   const auto revision = any_revision(directory, rng);
   if (has("old-revisions") && compacted_ > 1 && rng.chance(0.15))
-    return Op{.f = "range-at", .key = directory.name, .value = compacted_ - rng.between(0, 1)};
+    return Op{.f = "range-at", .key = directory.name, .value = compacted_ + rng.between(-1, 1)};
   if (has("old-revisions") && revision && rng.chance(0.7))
     return Op{.f = "range-at", .key = directory.name, .value = *revision};
   return read_of(directory.name, rng);

@@ -81,7 +81,8 @@ class DirectoryLoad final : public Generator {
   std::multimap<Nanos, Revocation> revocations_;                        // By when they are due.
   std::map<int, Nanos> patience_;                                       // By worker.
   Nanos usual_{};                                                       // Latency of a write.
-  Nanos next_compaction_{}, next_slow_write_{}, next_backlog_{}, next_crowd_{};
+  Nanos next_compaction_{}, next_slow_write_{}, next_backlog_{}, next_crowd_{}, next_api_check_{};
+  std::int64_t api_checks_ = 0;
   std::map<std::string, Nanos> next_watch_;     // By node.
   std::set<std::string, std::less<>> stalled_;  // Nodes whose last watch failed.
   std::int64_t compacted_ = 0, compactions_ = 0;

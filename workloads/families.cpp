@@ -52,6 +52,7 @@ std::span<const Family> families() {
        "leases that expire",
        {"hold-lease", "renew-lease", "list-leases"},
        {{.name = "hold-lease"}, {.name = "renew-lease"}, {.name = "list-leases"}}},
+      {"api-checks", "rare and invalid requests", {"check-api"}, {{.name = "check-api"}}},
       {"old-revisions", "reads at old revisions", {"range-at"}, {{.name = "range-at"}}},
       {"queries", "sorted, filtered and counted reads", {"query"}, {{.name = "query"}}},
       {"watches", "watches", {"watch-from"}, {{.name = "watch-from"}}},

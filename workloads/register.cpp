@@ -45,7 +45,8 @@ class RegisterWorkload final : public Workload, public TranslatesVerbs, public W
       {"operations", OptionSpec::Kind::text, "none",
        "more operations, on keys of their own: all, none, or a list of counters, sums, lists, "
        "deletes, ranges, scans, range-deletes, transactions, leases, overwrites, "
-       "invalid-transactions, nested-transactions, expiry, old-revisions, queries, watches, "
+       "invalid-transactions, nested-transactions, expiry, api-checks, old-revisions, queries, "
+       "watches, "
        "progress, filters, backlog, crowds, compaction, unusual-keys, unusual-values, "
        "empty-ranges, repeated-writes, repeated-values; "
        "without --workload, a run with the default faults has all that the system supports"},

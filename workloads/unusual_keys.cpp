@@ -23,8 +23,8 @@ bool is_history_key(std::string_view text) {
 }  // namespace
 
 bool has_unusual_keys(const Op& op) {
-  const bool uses_other_keys =
-      op.f == "transact-nested" || op.f == "watch-versions" || tests_expiry(op.f);
+  const bool uses_other_keys = op.f == "transact-nested" || op.f == "watch-versions" ||
+                               op.f == "check-api" || tests_expiry(op.f);
   return kind_of_key(op.key) == KeyKind::directory && (op.key.back() - '0') % 2 == 1 &&
          !uses_other_keys;
 }

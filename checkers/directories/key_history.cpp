@@ -65,7 +65,8 @@ class DirectoryFacts {
   }
 
   std::optional<Contradiction> complete(const Op& request, const Op& response) {
-    if (response.kind == Kind::info || request.f == "compact" || tests_expiry(request.f))
+    if (response.kind == Kind::info || request.f == "compact" || request.f == "check-api" ||
+        tests_expiry(request.f))
       return std::nullopt;
     source_ = std::make_shared<ShownCall>(ShownCall{.index = request.index,
                                                     .process = request.process,

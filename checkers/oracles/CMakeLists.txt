@@ -1,7 +1,7 @@
 clew_library(clew_oracles HOT JOINED PLUGINS
   SOURCES
     assertions.cpp
-    compacted_reads.cpp
+    api_checks.cpp compacted_reads.cpp kept_revisions.cpp
     alarm_search.cpp
     completion.cpp
     connectivity.cpp

@@ -56,7 +56,8 @@ clew_test(clew_checkers_tests UNIT
 clew_test(clew_presence_tests UNIT SOURCES fencing_test.cpp presence_test.cpp query_test.cpp same_order_test.cpp
   LIBS clew_directories clew_models clew_oracles)
 clew_test(clew_assertions_tests UNIT
-  SOURCES oracles/assertions_test.cpp oracles/compacted_reads_test.cpp oracles/joins_test.cpp
+  SOURCES oracles/api_checks_test.cpp oracles/assertions_test.cpp
+    oracles/compacted_reads_test.cpp oracles/kept_revisions_test.cpp oracles/joins_test.cpp
     oracles/lease_expiry_test.cpp
   LIBS clew_faults clew_oracles)
 

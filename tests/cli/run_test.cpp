@@ -208,6 +208,8 @@ TEST_F(RunTest, AfterAChurnAnIdleFollowerCatchesUpOnResetConnections) {
   for (const char* evidence : {"250 of 250 keys", " resets were sent", "no new write succeeded"})
     EXPECT_NE(faults.find(evidence), std::string::npos) << evidence << faults;
   EXPECT_EQ(faults.find("; 0 resets"), std::string::npos);
+  EXPECT_NE(whole(latest() / "results.json").find("invalid requests were right"),
+            std::string::npos);
 }
 
 TEST_F(RunTest, EtcdRotatesItsLogAndRestartsAfterAShutdownAndADiskFault) {

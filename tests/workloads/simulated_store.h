@@ -339,6 +339,7 @@ class SimulatedStore final : public Client {
     if (op.f == "overwrite") return overwrite(op);
     if (op.f == "transact-nested") return transact_nested(op);
     if (op.f == "watch-versions") return watch_versions(op);
+    if (op.f == "check-api") return Value::List{};
     if (tests_expiry(op.f)) return {};  // It has no clock; see lease_expiry_test.cpp.
     if (op.f.starts_with("watch-")) return watch(op);
     if (op.f.find("lease") != std::string::npos) return use_lease(op);

@@ -156,8 +156,6 @@ class Etcd final : public System,
       all.push_back({"transactions that write and read a compacted revision",
                      "releases before 3.7 apply them on some members only (etcd issue 18667)",
                      "--guarded-writes"});
-    all.push_back({"a crash while the WAL changes its file",
-                   "that happens every 64 MB, and no scenario aims at it", ""});
     return all;
   }
   // A swap carries two of them, and a request may have 1.5 MiB.

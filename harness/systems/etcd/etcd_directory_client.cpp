@@ -6,6 +6,7 @@
 #include <span>
 
 #include "harness/key_kinds.h"
+#include "harness/systems/etcd/etcd_api_checks.h"
 #include "harness/systems/etcd/etcd_expiry.h"
 #include "harness/systems/etcd/etcd_protobuf.h"
 #include "harness/systems/etcd/etcd_query.h"
@@ -202,6 +203,7 @@ const VerbTable<EtcdDirectoryClient>& EtcdDirectoryClient::table() {
                                                      {"transact", &Self::transact},
                                                      {"transact-invalid", &Self::transact},
                                                      {"transact-nested", &Self::transact_nested},
+                                                     {"check-api", &Self::check_api},
                                                      {"hold-lease", &Self::expiry},
                                                      {"renew-lease", &Self::expiry},
                                                      {"list-leases", &Self::expiry},
@@ -310,6 +312,10 @@ Completion EtcdDirectoryClient::transact_nested(const Op& op, Deadline deadline)
     return Completion::ok(Value::object({{"rejected", result.error}}));
   if (!result.ok()) return failed_change(result);
   return ok_at(etcd_nested_result(prefix, result.message), revision_in(result.message));
+}
+
+Completion EtcdDirectoryClient::check_api(const Op& op, Deadline deadline) {
+  return check_etcd_api(op, call_, stream_, deadline);
 }
 
 Completion EtcdDirectoryClient::expiry(const Op& op, Deadline deadline) {

@@ -42,6 +42,7 @@ class EtcdDirectoryClient {
   Completion erase(const Op& op, Deadline deadline);
   Completion transact(const Op& op, Deadline deadline);
   Completion transact_nested(const Op& op, Deadline deadline);
+  Completion check_api(const Op& op, Deadline deadline);
   Completion expiry(const Op& op, Deadline deadline);
   Completion grant_lease(const Op& op, Deadline deadline);
   Completion write_leased(const Op& op, Deadline deadline);

@@ -16,7 +16,7 @@ clew_test(clew_loopback_tests
   LIBS clew_base)
 clew_test(clew_etcd_client_tests UNIT
   SOURCES etcd_client_test.cpp etcd_errors_test.cpp etcd_grpc_client_test.cpp etcd_log_test.cpp
-    etcd_watch_test.cpp
+    etcd_api_checks_test.cpp etcd_watch_test.cpp
     ${PROJECT_SOURCE_DIR}/tests/support/http_server.cpp
   LIBS clew_systems clew_base)
 clew_test(clew_external_client_tests UNIT

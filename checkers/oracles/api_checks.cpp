@@ -1,0 +1,74 @@
+// Compares the responses of `check-api` with those that its client expected.
+
+#include "checkers/models/arguments.h"
+#include "checkers/oracles/excuses.h"
+#include "checkers/oracles/scanning_oracle.h"
+#include "harness/key_kinds.h"
+
+namespace clew {
+namespace {
+
+class ApiCheckScan final : public VerdictScan {
+ public:
+  explicit ApiCheckScan(const RunEvidence& run) : run_(run) {}
+
+  void see(const ClientEvent& event) override {
+    const Op& op = event.op;
+    if (op.kind != Kind::ok || op.f != "check-api" || kind_of_key(op.key) != KeyKind::directory)
+      return;
+    if (!op.value.is_list()) bad_value(op, form);
+    for (const Value& result : op.value.as_list()) {
+      if (!result.is_list() || result.as_list().size() != 3 || !result.as_list()[0].is_text())
+        bad_value(op, form);
+      const Value::List& parts = result.as_list();
+      ++checked_;
+      if (finding_ || parts[1] == parts[2]) continue;
+      finding_ = Verdict{
+          .outcome = Outcome::invalid,
+          .reason = op.node + " gave a wrong response for " + parts[0].as_text() + ": " +
+                    to_json(parts[2]) + " instead of " + to_json(parts[1]),
+          .anomaly = "wrong-response",
+          .onset = Onset{.first_symptom = op.time, .node = op.node, .op = event.invocation.index}};
+    }
+  }
+
+  std::optional<Verdict> verdict(const History& /*outline*/) override {
+    if (checked_ == 0) return std::nullopt;
+    if (!finding_)
+      return Verdict{.reason = std::to_string(checked_) +
+                               " responses to rare and invalid requests were right"};
+    const Cause excuse = excuse_for_data(run_.faults);
+    if (excuse.empty()) return finding_;
+    return Verdict{
+        .outcome = Outcome::unknown,
+        .cause = {"wrong-response,-but-" + excuse.code(), "a response was wrong, but " + excuse},
+        .reason = finding_->reason};
+  }
+
+ private:
+  static constexpr const char* form = "a list of [what, expected, actual]";
+
+  const RunEvidence& run_;
+  std::size_t checked_ = 0;
+  std::optional<Verdict> finding_;
+};
+
+struct ApiChecksOracle final : ScanningOracle {
+  static constexpr std::string_view name = "api-checks";
+  static constexpr std::string_view summary = "rare and invalid requests get the right response";
+  static constexpr int rank = 7;
+
+  std::unique_ptr<VerdictScan> scan(const RunEvidence& run) const override {
+    return std::make_unique<ApiCheckScan>(run);
+  }
+  Needs needs() const override { return Needs::events; }
+  std::string_view headline(const Verdict& /*invalid*/) const override {
+    return "A REQUEST GOT A WRONG RESPONSE";
+  }
+  bool fails_if_writes_are_lost() const override { return true; }
+};
+
+const Register<Oracle, ApiChecksOracle> api_checks_oracle_registered;
+
+}  // namespace
+}  // namespace clew

@@ -1,0 +1,30 @@
+#include <gtest/gtest.h>
+
+#include "tests/support/directory_history.h"
+
+namespace clew {
+namespace {
+
+TEST(ApiChecks, EveryResponseMustBeTheExpectedOne) {
+  testing::DirectoryHistory history;
+  history.add(0, 5, "check-api", "0", "0").kind = Kind::info;
+  EXPECT_EQ(history.checked_by("api-checks"), "no verdict");
+  history.add(10, 20, "check-api", "1", R"([["keys", ["a"], ["a"]]])");
+  EXPECT_EQ(history.checked_by("api-checks"), "valid");
+  history.add(30, 40, "check-api", "2", R"([["time", -1, -1], ["a put", "rejected", "accepted"]])");
+  EXPECT_EQ(history.checked_by("api-checks"), "wrong-response");
+  const RunEvidence damaged{
+      .faults = {{.id = "rot", .fault = "disk", .kind = "bit-rot", .applied = Nanos{1}}}};
+  EXPECT_EQ(history.checked_by("api-checks", damaged), "unknown");
+}
+
+TEST(ApiChecks, AResultOfAnotherShapeIsAnError) {
+  for (const char* result : {"true", "[1]", R"([["time", -1]])", "[[1, 2, 2]]"}) {
+    testing::DirectoryHistory history;
+    history.add(10, 20, "check-api", "1", result);
+    EXPECT_ANY_THROW(history.checked_by("api-checks")) << result;
+  }
+}
+
+}  // namespace
+}  // namespace clew
