@@ -3,6 +3,7 @@
 #include <concepts>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 #include <vector>
@@ -65,6 +66,8 @@ struct Arena {
   std::shared_ptr<Sleeps> sleeps = std::make_shared<Sleeps>();
   // Performs one operation through a client of that node; nullptr where there are none.
   Asker* asker = nullptr;
+  // If set, is told when the server of a new voter starts.
+  std::function<void(const Node&)> on_join{};
 };
 
 // One entry of a schedule, as its fault sees it when its turn has come.

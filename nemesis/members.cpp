@@ -118,14 +118,21 @@ bool Newcomer::has_left(const std::vector<Member>& members) const {
   return add_sent_ || member_with(members, old_.id) == nullptr;
 }
 
+// Whether the list lacks the last change of this fault, and no other one has added the node since.
+bool Newcomer::is_stale(const Arena& arena, const std::vector<Member>& members) const {
+  if (!seen_added_)
+    return seen_removed_ && !has_left(members) && last_adder(arena, node_) == old_adder_;
+  const Member* listed = member_with(members, seen_added_->id);
+  return (listed == nullptr || listed->learner != seen_added_->learner) &&
+         last_adder(arena, node_) == id_;
+}
+
 std::vector<Member> Newcomer::settled_members(const Arena& arena, Deadline deadline) const {
   // After that it counts as overwritten, since some systems list uncommitted changes.
   const Deadline applied_by = std::min(deadline, Clock::now() + 2 * answer_patience);
   while (true) {
     std::vector<Member> members = members_of(arena, deadline);
-    if (!seen_removed_ || has_left(members) || last_adder(arena, node_) != old_adder_ ||
-        left(applied_by) == Nanos{0})
-      return members;
+    if (!is_stale(arena, members) || left(applied_by) == Nanos{0}) return members;
     std::this_thread::sleep_for(change_again_after / 5);
   }
 }
@@ -175,6 +182,8 @@ void Newcomer::join(Arena& arena, bool learner, Deadline deadline) {
       make_empty_for(arena, *now, members, deadline);
       await_listed(arena, node_, *now, soon(deadline));
     }
+    seen_added_ = *now;
+    if (!learner && arena.on_join) arena.on_join(node_);
     let_run(arena);
     return true;
   });

@@ -3,6 +3,7 @@
 #include <sys/types.h>
 
 #include <functional>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -49,7 +50,7 @@ class Newcomer {
 
   // Whether the old member has left, although its id may be in `members` again.
   bool has_left(const std::vector<Member>& members) const;
-  // The leader's list. A new leader gets some seconds to apply a removal that its predecessor
+  // The leader's list. A new leader gets some seconds to apply the changes that its predecessor
   // showed.
   std::vector<Member> settled_members(const Arena& arena, Deadline deadline) const;
 
@@ -63,6 +64,7 @@ class Newcomer {
   Evidence is_member_again(const Arena& arena) const;
 
  private:
+  bool is_stale(const Arena& arena, const std::vector<Member>& members) const;
   Node another_node(const Arena& arena) const;
   std::string add(Arena& arena, bool learner, Deadline deadline);
   bool has_never_run(const Arena& arena, const Member& member) const;
@@ -74,6 +76,7 @@ class Newcomer {
   std::string id_{};
   Member old_{};
   std::string old_adder_{};  // The fault that had added the old member, if one had.
+  std::optional<Member> seen_added_{};
   bool seen_removed_ = false;
   bool add_sent_ = false;  // Only ever after the old member was seen to be gone.
   bool add_accepted_ = false;

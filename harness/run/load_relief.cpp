@@ -44,9 +44,16 @@ void LoadRelief::see(const FaultRecord& fault) {
   if (!enabled_) return;
   if (effects.floods && fault.applied != never) floods_.insert(fault.id);
   if (fault.healing != never) floods_.erase(fault.id);
-  if (fault.healed == never || !effects.stops_nodes || !effects.restarts_servers) return;
+  const bool restarts =
+      effects.ends_with_restart || (effects.stops_nodes && effects.restarts_servers);
+  if (fault.healed == never || !restarts) return;
   for (const std::string& server : nodes_hit(fault.hit))
     starting_[server.substr(0, server.find('/'))] = fault.healed;
+}
+
+void LoadRelief::see_start(const std::string& node, Nanos now) {
+  const std::lock_guard lock(mutex_);
+  if (enabled_) starting_[node] = now;
 }
 
 Gen LoadRelief::apply_to(Gen load) { return std::make_unique<Relieved>(*this, std::move(load)); }

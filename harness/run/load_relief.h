@@ -18,6 +18,7 @@ class LoadRelief {
  public:
   void enable();
   void see(const FaultRecord& fault);
+  void see_start(const std::string& node, Nanos now);  // Of a server in the middle of a fault.
   // This must outlive the result.
   Gen apply_to(Gen load);
 

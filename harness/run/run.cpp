@@ -181,7 +181,10 @@ class Run {
     Journal journal(folder_ / "schedule.jsonl");
     ExitWatch exits(cluster_, folder_, [&] { return recorder.now(); });
     Conductor conductor(
-        {.cluster = cluster_, .system = system_, .asker = &asker},
+        {.cluster = cluster_,
+         .system = system_,
+         .asker = &asker,
+         .on_join = [&](const Node& node) { relief_.see_start(node.name, recorder.now()); }},
         is_steered() ? std::vector<FaultRecord>{} : plan_.schedule, journal,
         [&] { return recorder.now(); }, plan_.seed,
         [&](const FaultRecord& fault) {

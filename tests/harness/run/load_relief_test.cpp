@@ -69,5 +69,17 @@ TEST_F(LoadReliefTest, OnlyRestartsOnASaturatedMachineCount) {
   EXPECT_EQ(requests_at("n2"), 100);
 }
 
+TEST_F(LoadReliefTest, ANewVoterAndARestartAfterADiskFaultCountToo) {
+  relief_.enable();
+  relief_.see_start("n1", now_);
+  EXPECT_EQ(requests_at("n2"), 10);
+  now_ += std::chrono::seconds(2);
+  relief_.see({.fault = "disk",
+               .parameters = {{"restart", "true"}},
+               .healed = now_,
+               .hit = hit_nodes({{.id = 1, .name = "n1"}})});
+  EXPECT_EQ(requests_at("n2"), 10);
+}
+
 }  // namespace
 }  // namespace clew

@@ -229,5 +229,14 @@ TEST_F(RejoiningMember, ANewLeaderThatStillListsARemovedMemberDoesNotEndTheHeal)
   EXPECT_EQ(system_.joins, 1);
 }
 
+TEST_F(RejoiningMember, ARestartedLeaderThatStillListsALearnerAsAVoterDoesNotEndTheHeal) {
+  const auto fault = make_fault({.fault = "membership"});
+  Rng rng(1);
+  fault->inject(arena_, {.id = "it#1", .kind = "learner", .target = "n2"}, rng, soon());
+  system_.lagging_lists = 3;
+  fault->heal(arena_, soon());
+  EXPECT_EQ(fault->verify_healed(arena_).text, "n2 is member n2");
+}
+
 }  // namespace
 }  // namespace clew
