@@ -123,7 +123,7 @@ void need_local_programs(const TestArguments& test, const System& system) {
 
 void need_possible_faults(const TestArguments& test, const System& system, const RunSpec& spec) {
   const bool in_lab = !test.ssh.is_used() && test.existing.empty();
-  if (in_lab && std::any_of(spec.schedule.begin(), spec.schedule.end(), needs_lossy_disks))
+  if (in_lab && spec.uses_lossy_disks())
     if (const std::string why = FuseDisk::why_not(); !why.empty())
       throw EnvironmentError("no disk can lose anything here: " + why + "; " +
                              std::string(program_name()) + " doctor shows what is missing");

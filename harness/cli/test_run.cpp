@@ -157,11 +157,10 @@ class Display final : public Observer {
 
 // Nodes that run already, behind SSH, or in the lab.
 std::unique_ptr<Cluster> make_cluster(const TestArguments& test, const RunDir& dir,
-                                      std::uint64_t seed, const std::vector<FaultRecord>& schedule,
-                                      Display& display, Capture& capture) {
+                                      const RunSpec& spec, Display& display, Capture& capture) {
   const std::filesystem::path folder = dir.file("nodes");
-  const bool lossy_disks =
-      test.existing.empty() && std::any_of(schedule.begin(), schedule.end(), needs_lossy_disks);
+  const bool lossy_disks = test.existing.empty() && spec.uses_lossy_disks();
+  const std::uint64_t seed = spec.seed;
   std::unique_ptr<Cluster> behind_ssh;
   if (test.ssh.is_used()) {
     display.phase("logging in to " + std::to_string(test.nodes.size()) + " nodes");
@@ -176,7 +175,7 @@ std::unique_ptr<Cluster> make_cluster(const TestArguments& test, const RunDir& d
       static_cast<int>(test.nodes.size()), folder,
       LabOptions{.data_on_tmpfs = test.data == "tmpfs",
                  .lossy_disks = lossy_disks,
-                 .pipe_logs = std::any_of(schedule.begin(), schedule.end(), needs_piped_logs),
+                 .pipe_logs = std::ranges::any_of(spec.schedule, needs_piped_logs),
                  .seed = seed,
                  .capture = test.capture ? &capture : nullptr});
 }
@@ -218,7 +217,7 @@ int test_run(const TestArguments& test, const Voice& voice, System& system, cons
   Recorded recorded;
   {
     const LeanHeap heap;
-    const auto cluster = make_cluster(test, dir, spec.seed, spec.schedule, display, capture);
+    const auto cluster = make_cluster(test, dir, spec, display, capture);
     if (test.over_ssh && test.schedule.empty()) {  // Only now is it known what they can do.
       give_up_impossible_parameters(spec.schedule, *cluster, system);
       store_schedule(dir, spec);

@@ -108,8 +108,7 @@ RunInfo describe(const TestArguments& test, const System& system, const RunSpec&
                .argv = argv,
                .repeat_command = repeat_command(test, spec.seed, argv),
                .environment = environment(test),
-               .promise = system.promise(
-                   std::any_of(spec.schedule.begin(), spec.schedule.end(), needs_lossy_disks)),
+               .promise = system.promise(spec.uses_lossy_disks()),
                .expects_promised = test.expect == "promised",
                .server_settings = spec.server_settings};
   if (!spec.server_settings.empty())

@@ -88,6 +88,10 @@ void close_loop(RunSpec& spec, const RunOptions& options, const System& system) 
 
 }  // namespace
 
+bool RunSpec::uses_lossy_disks() const {
+  return scenarios_use_lossy_disks || std::ranges::any_of(schedule, needs_lossy_disks);
+}
+
 void resolve_schedule(RunSpec& spec, const RunOptions& options, const System& system,
                       const Cluster& cluster) {
   std::vector<FaultRecord>& schedule = spec.schedule;
@@ -143,7 +147,10 @@ void resolve_schedule(RunSpec& spec, const RunOptions& options, const System& sy
       std::any_of(schedule.begin(), schedule.end(),
                   [](const FaultRecord& entry) { return !round_of(entry).empty(); })) {
     for (const std::string& name : scenario_names())
-      if (is_playable(name, spared, impossible)) spec.scenarios.push_back(name);
+      if (is_playable(name, spared, impossible) &&
+          (options.nodes.size() >= 5 || !scenario_traits(name).needs_two_spare_nodes))
+        spec.scenarios.push_back(name);
+    spec.scenarios_use_lossy_disks = !spared;
     spec.checks_recovery = !impossible(recovery_check(1, false, {})) &&
                            system.promise(true).level != Guaranteed::lost_writes;
     close_loop(spec, options, system);

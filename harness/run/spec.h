@@ -71,6 +71,9 @@ struct RunSpec {
   bool described = false;           // The system is defined by a TOML file.
   std::optional<Calibration> calibration{};       // Given, and not measured.
   std::vector<ServerSetting> restart_settings{};  // Drawn again at each restart.
+  bool scenarios_use_lossy_disks = false;         // Even if a short `schedule` has none that does.
+
+  bool uses_lossy_disks() const;
 };
 
 struct Load {

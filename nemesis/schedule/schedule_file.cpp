@@ -176,13 +176,15 @@ toml::table parse_table(const std::string& text, const std::string& where) try {
 // Refuses all other keys beside the faults.
 ScenarioTraits read_traits(const std::string& where, const toml::table& root) {
   ScenarioTraits traits;
-  const std::map<std::string_view, bool*> flags{{"repeat_first", &traits.repeat_first},
-                                                {"quick", &traits.quick},
-                                                {"tight", &traits.tight},
-                                                {"costly", &traits.costly},
-                                                {"overlaps", &traits.overlaps},
-                                                {"needs_snapshot", &traits.needs_snapshot},
-                                                {"steered", &traits.steered}};
+  const std::map<std::string_view, bool*> flags{
+      {"repeat_first", &traits.repeat_first},
+      {"quick", &traits.quick},
+      {"tight", &traits.tight},
+      {"costly", &traits.costly},
+      {"overlaps", &traits.overlaps},
+      {"needs_snapshot", &traits.needs_snapshot},
+      {"needs_two_spare_nodes", &traits.needs_two_spare_nodes},
+      {"steered", &traits.steered}};
   for (const auto& [name, value] : root) {
     if (const auto flag = flags.find(name.str()); flag != flags.end()) {
       if (!value.is_boolean())

@@ -42,6 +42,7 @@ struct ScenarioTraits {
   bool overlaps = false;   // Others reach most of what it does, so a steered run plays them first.
   bool costly = false;     // It takes the time of several others, which therefore come first.
   bool tight = false;  // Its times are for elections of 200 ms, and leave no room for slower ones.
+  bool needs_two_spare_nodes = false;  // Writes must go on while two nodes are away.
 };
 ScenarioTraits parse_traits(const std::string& text, const std::string& where);
 
