@@ -9,6 +9,7 @@
 #include "harness/error.h"
 #include "harness/flood_keys.h"
 #include "harness/nemesis.h"
+#include "harness/systems/large_value.h"
 #include "harness/util/nearest.h"
 #include "nemesis/targets.h"
 
@@ -17,6 +18,9 @@ namespace {
 
 constexpr Nanos flood_timeout = std::chrono::milliseconds(700);
 constexpr Nanos flood_backoff = std::chrono::milliseconds(50);
+// The first writers also leave a large value, so that a snapshot takes several frames and writes.
+constexpr std::int64_t most_flood_writers = 1000, large_flood_values = 2;
+constexpr std::size_t large_flood_value = 32'000;
 
 class Flood final : public Fault {
  public:
@@ -32,7 +36,8 @@ class Flood final : public Fault {
   }
 
   explicit Flood(const Options& given) : writers_(given.number("writers")) {
-    if (writers_ < 0 || writers_ > 1000) throw UsageError("writers: must be between 0 and 1000");
+    if (writers_ < 0 || writers_ > most_flood_writers)
+      throw UsageError("writers: must be between 0 and 1000");
   }
 
   std::vector<std::string> targets() const override { return node_targets(); }
@@ -64,14 +69,18 @@ class Flood final : public Fault {
   void write(const Arena& arena, const Node& node, std::int64_t writer,
              const std::stop_token& stop) {
     std::unique_ptr<Client> client;
-    Op op{.f = "write", .key = flood_key(writer)};
+    bool is_large =
+        writer < large_flood_values && arena.system.largest_value() >= large_flood_value;
     for (std::int64_t value = 1; !stop.stop_requested(); ++value) {
-      op.value = value;
+      const Op op{.f = "write",
+                  .key = flood_key(is_large ? most_flood_writers + writer : writer),
+                  .value = is_large ? large_value(value, large_flood_value) : Value(value)};
       Kind outcome = Kind::info;
       try {
         if (!client) client = arena.system.connect(arena.cluster, node);
         outcome = client->invoke(op, Clock::now() + flood_timeout).kind;
       } catch (const std::exception&) { outcome = Kind::info; }
+      is_large = is_large && outcome == Kind::fail;
       if (outcome == Kind::info) client.reset();
       if (outcome == Kind::ok) {
         ++written_;

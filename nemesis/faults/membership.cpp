@@ -55,9 +55,11 @@ class Membership final : public Fault {
   static constexpr std::string_view name = "membership";
   static constexpr std::string_view summary =
       "removes, replaces and adds members, moves the leader";
-  static constexpr std::array<OptionSpec, 2> options{{
+  static constexpr std::array<OptionSpec, 3> options{{
       {"every", OptionSpec::Kind::duration, "",
        "for a transfer: the request is repeated at this interval until the leader has handed over"},
+      {"may-fail", OptionSpec::Kind::flag, "",
+       "for a transfer: one request is enough, whatever comes of it"},
       {"keep-target", OptionSpec::Kind::flag, "", "for a shrink: no node of the target is removed"},
   }};
 
@@ -72,6 +74,7 @@ class Membership final : public Fault {
 
   explicit Membership(const Options& given)
       : every_(duration_of_at_least(given, "every", shortest_every)),
+        may_fail_(given.flag("may-fail")),
         keeps_target_(given.flag("keep-target")) {}
 
   std::vector<std::string> kinds() const override {
@@ -116,10 +119,11 @@ class Membership final : public Fault {
   }
 
   Evidence verify(Arena& arena) override {
+    const std::string response = refusal_.empty() ? "accepted" : refusal_;
     if (kind_ == "repeat")
-      return {
-          .holds = true,
-          .text = node_.name + " was added again: " + (refusal_.empty() ? "accepted" : refusal_)};
+      return {.holds = true, .text = node_.name + " was added again: " + response};
+    if (kind_ == "transfer" && may_fail_)
+      return {.holds = true, .text = "a transfer to " + node_.name + " was requested: " + response};
     if (kind_ == "shrink")
       return {.holds = true,
               .text = node_.name + " was asked to remove " + std::to_string(leaving_.size()) +
@@ -231,6 +235,11 @@ class Membership final : public Fault {
     const Member* to = member_on(members, node_.name);
     if (to == nullptr) throw HarnessError(node_.name + " is not a member");
     old_leader_ = leader.id;
+    if (may_fail_) {
+      refusal_ = membership_of(arena).move_leader(arena.cluster, leader, *to,
+                                                  Clock::now() + order_patience / 3);
+      return hit_nodes({node_});
+    }
     std::string why;
     do {
       const Nanos patience = insists ? order_patience : look_patience;
@@ -328,10 +337,12 @@ class Membership final : public Fault {
   }
 
   Nanos every_;
+  bool may_fail_;
   bool keeps_target_;
   bool awaits_response_ = false;  // Of a repeat whose first request got one.
   std::string kind_;
-  std::string repeated_, refusal_;  // Of a repeat: the member's id, and the response.
+  std::string repeated_;  // Of a repeat: the member's id.
+  std::string refusal_;   // Of a request that may fail.
   Node node_;
   int old_leader_ = 0;
   Newcomer newcomer_;

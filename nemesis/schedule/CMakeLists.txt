@@ -1,7 +1,7 @@
 clew_library(clew_schedule
   SOURCES
     conductor.cpp
-    events.cpp
+    events.cpp failed_steps.cpp
     fault_deck.cpp
     fsync_watch.cpp
     journal.cpp

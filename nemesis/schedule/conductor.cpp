@@ -8,6 +8,7 @@
 
 #include "harness/error.h"
 #include "harness/util/priority.h"
+#include "nemesis/schedule/failed_steps.h"
 #include "nemesis/schedule/plan.h"
 #include "nemesis/schedule/scenarios.h"
 #include "nemesis/targets.h"
@@ -50,14 +51,6 @@ std::string failure_of(const Step& step) {
 bool aims_at_leader(const FaultRecord& plan) {
   return !parse_hit_target(plan.target) && (plan.target.find("leader") != std::string::npos ||
                                             plan.target.find("follower") != std::string::npos);
-}
-
-// The step that would set it off has failed.
-bool waits_in_vain(const FaultRecord& step, const std::vector<FaultRecord>& round) {
-  return step.due == never && std::any_of(round.begin(), round.end(), [&](const auto& other) {
-           return (other.id == step.on.match || other.id == step.on.after) &&
-                  other.applied == never && !other.error.empty();
-         });
 }
 
 // How long a cluster gets to recover: some seconds, and while it is stalled until that is a

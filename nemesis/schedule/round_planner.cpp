@@ -83,7 +83,9 @@ double RoundPlanner::urgency(const Candidate& candidate) {
     return 9 + noise;
   const bool tries_again = candidate.misses > 0 && candidate.misses < most_tries;
   const bool at_once = candidate.misses == 1 && setting_.time_scale < slow_system;
-  if (tries_again) return (at_once && lacks_an_aim(candidate) ? 10.4 : 5) + noise;
+  if (tries_again && at_once && lacks_an_aim(candidate))
+    return (candidate.completed == 0 ? 10.4 : 9) + noise;  // With all steps it came close.
+  if (tries_again) return 5 + noise;
   const double weight = candidate.traits.repeat_first || candidate.name.empty() ? 2 : 1;
   return noise / 2 - candidate.plays / weight;
 }

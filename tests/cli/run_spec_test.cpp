@@ -42,6 +42,24 @@ TEST(RunSpec, ARunThatEndsBeforeItsFirstShortLeaseSaysSo) {
   }
 }
 
+TEST(RunSpec, AShortSteeredRunHasTheDisksThatItsScenariosNeed) {
+  const TestArguments test = parse_test({"clew", "test", "etcd", "--time-limit=25"});
+  const PlannedCluster cluster(test);
+  for (std::uint64_t seed = 0; seed < 20; ++seed)
+    EXPECT_EQ(resolve(test, *make_system(test), cluster, seed).uses_lossy_disks(),
+              cluster.why_not(Need::lossy_disks).empty())
+        << seed;
+}
+
+TEST(RunSpec, AScenarioWithTwoNodesAwayNeedsFive) {
+  for (const int nodes : {4, 5}) {
+    const TestArguments test =
+        parse_test({"clew", "test", "etcd", "--nodes=" + std::to_string(nodes)});
+    const RunSpec spec = resolve(test, *make_system(test), PlannedCluster(test), 1);
+    EXPECT_EQ(std::ranges::count(spec.scenarios, "pair-installed"), nodes == 5 ? 1 : 0);
+  }
+}
+
 TEST(RunSpec, WithoutASeedPrintConfigShowsWhatOneMayChoose) {
   const std::string out = testing::clew({"test", "etcd", "--config=none", "--print-config"}).out;
   for (const char* line : {"# concurrency = '105'", "# rate = '3500'",

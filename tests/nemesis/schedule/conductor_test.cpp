@@ -121,6 +121,16 @@ TEST_F(ConductorPlays, ARoundEndsAsSoonAsTheStepThatOthersWaitForHasFailed) {
   EXPECT_EQ(conductor_->records().size(), 3U);
 }
 
+TEST_F(ConductorPlays, AStepIsHealedOnceTheOneThatWouldEndItHasFailed) {
+  behaviours()["quick"].inject = [](Arena&, Deadline) { throw HarnessError("no leader"); };
+  const auto playing = start({});
+  FaultRecord lasting = planned("slow", 1, 0, 30'000);
+  lasting.until = {.event = "healed", .match = "quick#1"};
+  const auto round = conductor_->play_round({planned("quick", 1, 0, 30'000), lasting}, {});
+  EXPECT_TRUE(round.at(1).verified);
+  EXPECT_LT(round.at(1).healing, round.at(1).planned_heal);
+}
+
 TEST_F(ConductorPlays, InjectionHasHalfOfTheFaultsTime) {
   std::atomic<std::int64_t> patience = 0;
   behaviours()["quick"].inject = [&](Arena&, Deadline deadline) {

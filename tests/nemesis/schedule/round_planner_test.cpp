@@ -50,7 +50,7 @@ class RoundPlannerTest : public testing::Test {
 TEST_F(RoundPlannerTest, PlaysEveryScenarioAndEachRoundCanBeReplayedFromItsFile) {
   for (std::uint64_t seed = 0; seed < 3; ++seed) {
     RoundPlanner rounds = planner(scenario_names(), seed, 2.5);
-    for (int i = 0; i < 70; ++i) {
+    for (int i = 0; i < 80; ++i) {
       const std::string text = schedule_to_toml(play(rounds));
       EXPECT_EQ(schedule_to_toml(parse_schedule(text, "a round", {})), text);
     }
@@ -106,6 +106,15 @@ TEST_F(RoundPlannerTest, ACostlyScenarioWaitsForTheOthers) {
   for (std::uint64_t seed = 0; seed < 20; ++seed) {
     RoundPlanner rounds = planner({"rotation-crash", "old-entries"}, seed);
     EXPECT_EQ(name_of(play(rounds)), "old-entries");
+  }
+}
+
+TEST_F(RoundPlannerTest, AScenarioThatPlayedAllItsStepsIsRetriedOnlyAfterTheOthers) {
+  for (std::uint64_t seed = 0; seed < 20; ++seed) {
+    RoundPlanner rounds = planner({"elected-crash", "old-entries", "left-behind"}, seed);
+    const std::string first = name_of(play(rounds));
+    EXPECT_NE(name_of(play(rounds)), first);
+    EXPECT_EQ(name_of(play(rounds)), "elected-crash") << "its situation is still missing";
   }
 }
 
