@@ -212,6 +212,13 @@ TEST_F(Described, AServerThatEndsIsToldWithItsLastWords) {
   EXPECT_TRUE(has("nodes/n1/log")) << out_;
 }
 
+TEST_F(Described, AServerThatExitsAtATrialRequestIsReportedWithThatRequest) {
+  change("my-store.py", R"("POST": compare_and_swap)", R"("POST": lambda *_: os._exit(9))");
+  EXPECT_EQ(test({}), 4);
+  EXPECT_TRUE(has("a cas from 71 to 72")) << out_;
+  EXPECT_TRUE(has("does not stay up: it exited with 9")) << out_;
+}
+
 TEST_F(Described, AProgramThatIsNotThereIsToldWithTheLine) {
   change("my.toml", "\"python3\"", "\"pithon3\"");
   EXPECT_EQ(test({}), 254);

@@ -311,7 +311,8 @@ std::string PlainSystem::find_obstacle(Cluster& cluster, Deadline deadline) {
   for (const Node& node : cluster.nodes()) {
     const ProcessStatus status = cluster.status(node);
     if (status.life == Life::gone)
-      throw EnvironmentError(node.name + " does not stay up: it " +
+      throw EnvironmentError((failed_trial_.empty() ? "" : "a " + failed_trial_ + "; then ") +
+                             node.name + " does not stay up: it " +
                              (status.ending.starts_with("killed") ? "was " : "") + status.ending +
                              complaint_of(cluster, node));
     const std::unique_ptr<Client> client = plain_client(cluster, node);
@@ -343,8 +344,8 @@ std::string PlainSystem::rehearse(Cluster& cluster, const Node& serving, Deadlin
   const MemberState before = state_of(serving);
   const std::unique_ptr<Client> client = connect(cluster, serving);
   client->lift_read_timeout();
-  if (const std::string obstacle = rehearsal_.play(*client, deadline); !obstacle.empty())
-    return serving.name + ": " + obstacle;
+  failed_trial_ = rehearsal_.play(*client, deadline);
+  if (!failed_trial_.empty()) return serving.name + ": " + failed_trial_;
   // Others may be writing to a system that runs already.
   if (!what_.state || !what_.existing.empty()) return {};
   return rehearsal_.compare_states(cluster.nodes(), state_of, before, deadline);

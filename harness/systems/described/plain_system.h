@@ -116,6 +116,7 @@ class PlainSystem : public System,
   ExternalClients programs_{};
   Rehearsal rehearsal_{what_};
   bool rehearsed_ = false;
+  std::string failed_trial_;                     // The request at which the last rehearsal stopped.
   std::optional<Deadline> unexplained_since_{};  // An answer that the description does not know.
 };
 
