@@ -114,11 +114,11 @@ class ApiChecks {
 
   void unusual_leases() {
     using namespace api_field;
-    const std::string unknown = numbered(lease, lease_id(op_, Value("unknown")));
+    const std::string absent = numbered(lease, lease_id(op_, Value("unknown")));
     expect("the time left of an unknown lease", -1,
-           number_in(send("Lease/LeaseTimeToLive", unknown), time_left));
+           number_in(send("Lease/LeaseTimeToLive", absent), time_left));
     expect("the renewed time of an unknown lease", 0,
-           number_in(send("Lease/LeaseKeepAlive", unknown), time_left));
+           number_in(send("Lease/LeaseKeepAlive", absent), time_left));
     expect_rejection("a lease of 2^60 seconds", "Lease/LeaseGrant",
                      numbered(wanted_time, out_of_reach));
     expect("whether a lease of no time gets the minimum", true,
