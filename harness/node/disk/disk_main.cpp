@@ -140,9 +140,9 @@ std::string path_of(int fd) {
   return path.starts_with(tree) ? path.substr(tree.size()) : "";
 }
 
-int do_fsync(const char* /*path*/, int /*data_only*/, fuse_file_info* info) {
+int do_fsync(const char* /*path*/, int data_only, fuse_file_info* info) {
   if (const int code = bell.ring(path_of(fd_of(info)), given_up); code != 0) return code;
-  return disk->sync(fd_of(info), given_up);
+  return disk->sync(fd_of(info), given_up, data_only != 0);
 }
 
 int do_fsyncdir(const char* /*path*/, int /*data_only*/, fuse_file_info* info) {

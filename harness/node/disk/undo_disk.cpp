@@ -258,13 +258,27 @@ int UndoDisk::refuse_fsync(const GivenUp& given_up) {
   return code;
 }
 
-int UndoDisk::sync(int fd, const GivenUp& given_up) {
+// Then ext4's fdatasync commits no journal transaction (i_datasync_tid in fs/ext4/fsync.c).
+bool UndoDisk::is_only_overwritten(ino_t inode, off_t size) const {
+  const auto file = dirty_.find(inode);
+  if (file == dirty_.end() || file->second.synced_size != size) return false;
+  for (const auto& [at, old] : file->second.pages)  // Zeros may have been a hole.
+    if (std::ranges::all_of(old, [](char byte) { return byte == 0; })) return false;
+  return std::ranges::none_of(names_, [&](const Name& name) {
+    if (name.change != Change::made && name.change != Change::renamed) return false;
+    struct stat named {};
+    return ::lstat(real(name.to.empty() ? name.path : name.to).c_str(), &named) == 0 &&
+           named.st_ino == inode;
+  });
+}
+
+int UndoDisk::sync(int fd, const GivenUp& given_up, bool data_only) {
   if (const int code = refuse_fsync(given_up); code != 0) return code;
   const std::lock_guard lock(mutex_);
   if (rules_.lying_fsync) return ++counts_.lied, 0;
-  keep_names();
   struct stat found {};
   if (::fstat(fd, &found) != 0) return -errno;
+  if (!data_only || !is_only_overwritten(found.st_ino, found.st_size)) keep_names();
   dirty_.erase(found.st_ino);
   return 0;
 }

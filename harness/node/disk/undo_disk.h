@@ -24,9 +24,9 @@ namespace clew {
 // a name is kept as its undoing. fsync forgets them; lose() plays them back.
 //
 // As ext4 does it: an fsync of any file or folder keeps all changes of names so far,
-// and the contents of that file only. Paths are relative to the folder, without a
-// leading slash; "" is the folder itself. Functions return 0 or a count, or -errno.
-// Thread-safe.
+// and the contents of that file only. An fdatasync of mere overwrites keeps no names.
+// Paths are relative to the folder, without a leading slash; "" is the folder itself.
+// Functions return 0 or a count, or -errno. Thread-safe.
 class UndoDisk {
  public:
   // Keeps its things in `behind`/tree and `behind`/removed.
@@ -48,7 +48,7 @@ class UndoDisk {
   // Each waits where the rules or a hold say so, in short steps: when `given_up` says
   // that who asked is being killed, nothing is kept and the answer is -EINTR.
   using GivenUp = std::function<bool()>;
-  int sync(int fd, const GivenUp& given_up);  // A file's.
+  int sync(int fd, const GivenUp& given_up, bool data_only = false);  // A file's.
   int sync_folder(const GivenUp& given_up);
   // Everything is synced, where the rules say that it is time.
   void flush_if_due(Deadline now);
@@ -80,6 +80,7 @@ class UndoDisk {
   Dirty& dirty(int fd, bool fresh);
   void keep_pages(Dirty& file, off_t from, off_t to);
   std::string keep_aside(const std::string& path);
+  bool is_only_overwritten(ino_t inode, off_t size) const;
   void keep_names();
   void keep_all();
   void undo(const Name& name);

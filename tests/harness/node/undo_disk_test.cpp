@@ -307,5 +307,24 @@ TEST_F(UndoDiskTest, AfterAnyCallsALossLeavesExactlyWhatWasDurable) {
   }
 }
 
+TEST_F(UndoDiskTest, AnFdatasyncOfOverwritesKeepsNoRenameOfAnotherFile) {
+  const auto rename_survives = [&](const std::string& file, off_t at, bool data_only) {
+    disk_.remove("snap", false);
+    synced("log", std::string(4096, 'x') + std::string(4096, 0));
+    synced("snap.tmp", "state");
+    EXPECT_EQ(disk_.rename("snap.tmp", "snap", 0), 0);
+    write(file, "y", at);
+    EXPECT_EQ(disk_.sync(open(file).get(), {}, data_only), 0);
+    disk_.lose(0, 1);
+    EXPECT_NE(text(file).value_or("").find('y'), std::string::npos);
+    return text("snap").has_value();
+  };
+  EXPECT_FALSE(rename_survives("log", 0, true));
+  EXPECT_TRUE(rename_survives("log", 0, false));
+  EXPECT_TRUE(rename_survives("log", 4096, true)) << "it filled a hole";
+  EXPECT_TRUE(rename_survives("log", 8192, true)) << "it grew";
+  EXPECT_TRUE(rename_survives("snap", 0, true));
+}
+
 }  // namespace
 }  // namespace clew
