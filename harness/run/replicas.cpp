@@ -33,6 +33,12 @@ constexpr Nanos longest_sweep = std::chrono::milliseconds(1200);
 constexpr Nanos head_start_timeout = std::chrono::milliseconds(100);
 constexpr int max_failures_in_a_row = 2;  // Of elections: the system is too slow for the rest too.
 
+bool keeps_cluster_idle(const FaultRecord& fault) {
+  if (fault.applied == never || fault.healed != never) return false;
+  const FaultEffects effects = effects_of(fault);
+  return effects.pauses_writes || (effects.pauses_clients && fault.target == "all");
+}
+
 }  // namespace
 
 Replicas::Replicas(Setting setting)
@@ -139,6 +145,8 @@ void Replicas::watch(const std::stop_token& stop) {
       request(cluster.nodes()[turn++ % cluster.nodes().size()].name, Nanos{0});
       routine = Clock::now() + routine_interval;
     }
+    // An examination writes a marker, which could cure what only an idle cluster shows.
+    if (has_fault(keeps_cluster_idle)) continue;
     const std::optional<std::string> node = take_request();
     if (!node) continue;
     Examination examination;

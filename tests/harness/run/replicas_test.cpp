@@ -208,6 +208,17 @@ TEST_F(ReplicaCheck, LocalReadsPassCorrectReplicas) {
   EXPECT_FALSE(diverged_);
 }
 
+TEST_F(ReplicaCheck, NoReplicaIsExaminedWhileWritesArePaused) {
+  run_.faults.push_back({.fault = "write-pause", .applied = Nanos{1}});
+  start(true);
+  system_.corrupt("n3", "k0", 9);
+  replicas_->see(run_.faults[0]);
+  std::this_thread::sleep_for(std::chrono::seconds(1));
+  EXPECT_FALSE(diverged_);
+  finish();
+  EXPECT_EQ(verdict().anomaly, "replica-diverged");
+}
+
 TEST_F(ReplicaCheck, LocalReadsFindAWrongValueAfterARecovery) {
   start(true);
   system_.corrupt("n3", "k0", 9);
