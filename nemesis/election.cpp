@@ -100,8 +100,9 @@ bool claims_to_lead(const Arena& arena, const Node& node, Deadline deadline) {
 }
 
 std::string Election::hold(const Arena& arena, Deadline deadline) const {
-  const bool transfers = dynamic_cast<TransfersLeadership*>(&arena.system) != nullptr ||
-                         why_no_change(arena.system, MemberChange::transfer).empty();
+  const bool transfers =
+      may_transfer && (dynamic_cast<TransfersLeadership*>(&arena.system) != nullptr ||
+                       why_no_change(arena.system, MemberChange::transfer).empty());
   if (!transfers) need_network(arena, "cut");
   if (!transfers && arena.cluster.nodes().size() < 3)
     return "without a leadership transfer it takes three nodes";

@@ -17,6 +17,7 @@ struct Election {
   std::string owner{};  // Of the network overlay.
   // Writes through the given leader, to make the node's log the longest. Empty: the load does.
   std::function<void(const Node&)> write{};
+  bool may_transfer = true;
 
   // "" once the node leads, and then no link is cut. Otherwise the reason, and links may stay cut
   // until end(). Throws EnvironmentError if it needs to cut links and the cluster cannot.

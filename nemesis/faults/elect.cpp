@@ -17,9 +17,11 @@ class Elect final : public Fault {
  public:
   static constexpr std::string_view name = "elect";
   static constexpr std::string_view summary = "makes a chosen node the leader";
-  static constexpr std::array<OptionSpec, 1> options{{
+  static constexpr std::array<OptionSpec, 2> options{{
       {"responds-within", OptionSpec::Kind::duration, "",
        "gives up if the node has not responded after this long"},
+      {"no-transfer", OptionSpec::Kind::flag, "",
+       "by cutting links, even if the system can transfer its leadership"},
   }};
 
   // It may cut any link, and the cut changes. Declaring no cut keeps the liveness checks from
@@ -27,7 +29,8 @@ class Elect final : public Fault {
   static FaultEffects effects(const FaultRecord& /*record*/) { return {}; }
 
   explicit Elect(const Options& given)
-      : responds_within_(duration_or_zero(given, "responds-within")) {}
+      : responds_within_(duration_or_zero(given, "responds-within")),
+        may_transfer_(!given.flag("no-transfer")) {}
 
   std::vector<std::string> targets() const override { return node_targets(); }
   bool in_all() const override { return false; }
@@ -42,7 +45,8 @@ class Elect final : public Fault {
   Value inject(Arena& arena, const Order& order, Rng& rng, Deadline deadline) override {
     deadline = std::max(deadline, Clock::now() + status_timeout);  // It may have begun late.
     election_ = {.node = arena.cluster.node(pick_one_node(arena, order.target, rng, deadline).name),
-                 .owner = order.id};
+                 .owner = order.id,
+                 .may_transfer = may_transfer_};
     if (responds_within_ > Nanos{0})
       await_response(arena, std::min(deadline, Clock::now() + responds_within_));
     // Applied even if the node does not lead yet: the cluster was disturbed, and it may still win.
@@ -76,6 +80,7 @@ class Elect final : public Fault {
   }
 
   Nanos responds_within_;
+  bool may_transfer_;
   Election election_;
   std::string obstacle_;
 };

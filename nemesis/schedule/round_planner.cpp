@@ -129,8 +129,8 @@ std::vector<FaultRecord> RoundPlanner::scenario(const Candidate& candidate, Nano
   // The rest of the round is not worth the seconds that a slow start takes.
   if (FaultRecord& last = faults.back(); last.fault == "elect" && setting_.restart > Nanos{0}) {
     const Nanos limit = std::max(quickest_slow_start, 4 * setting_.restart);
-    last.parameters = {
-        {"responds-within", std::to_string(limit / std::chrono::milliseconds(1)) + "ms"}};
+    last.parameters.emplace_back("responds-within",
+                                 std::to_string(limit / std::chrono::milliseconds(1)) + "ms");
   }
   if (candidate.traits.aims.empty() && !candidate.traits.steered)
     maybe_slow_down(faults, round, start, rng_);

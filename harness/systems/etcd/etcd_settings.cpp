@@ -17,7 +17,7 @@ EtcdFlags find_etcd_flags(const Servers& servers) {
   // 3.4 can panic during a compaction ("tx closed"), so it keeps its short compactions.
   if (!servers.text().empty() && older(servers.text(), "3.5.0")) return {};
   return {find("snapshot-catchup-entries"), find("compaction-batch-limit"),
-          find("watch-progress-notify-interval")};
+          find("watch-progress-notify-interval"), find("compaction-sleep-interval")};
 }
 
 // What all of 3.4 to 3.7 have. By itself etcd takes no snapshot in a minute. A larger batch loses
@@ -55,6 +55,8 @@ std::vector<ServerSetting> etcd_settings(std::chrono::milliseconds heartbeat,
   // etcd sleeps between batches, so that crashes and snapshots find a compaction half done.
   if (!flags.compaction_batch.empty())
     all.push_back({flags.compaction_batch, {""}, "", {"", "100", "100"}, "", per_node});
+  if (!flags.compaction_sleep.empty())
+    all.push_back({flags.compaction_sleep, {""}, "", {"", "100ms"}, "", per_node});
   if (!flags.progress_interval.empty())
     all.push_back({flags.progress_interval, {""}, "", {"100ms"}});
   return all;

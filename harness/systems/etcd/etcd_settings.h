@@ -11,7 +11,7 @@ namespace clew {
 
 // Flags whose names differ by release. Empty if the release has none, and for mixed versions.
 struct EtcdFlags {
-  std::string catch_up{}, compaction_batch{}, progress_interval{};
+  std::string catch_up{}, compaction_batch{}, progress_interval{}, compaction_sleep{};
 };
 EtcdFlags find_etcd_flags(const Servers& servers);
 

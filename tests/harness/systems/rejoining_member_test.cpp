@@ -238,5 +238,18 @@ TEST_F(RejoiningMember, ARestartedLeaderThatStillListsALearnerAsAVoterDoesNotEnd
   EXPECT_EQ(fault->verify_healed(arena_).text, "n2 is member n2");
 }
 
+TEST_F(RejoiningMember, AnElectionWithoutATransferNeedsLinksToCut) {
+  NamedMembers members;
+  Arena arena{cluster_, members};
+  FaultRecord elect{.fault = "elect"};
+  Rng rng(1);
+  const auto inject = [&] {
+    make_fault(elect)->inject(arena, {.id = "it#1", .target = "n2"}, rng, Clock::now());
+  };
+  EXPECT_NO_THROW(inject());
+  elect.parameters = {{"no-transfer", "true"}};
+  EXPECT_THROW(inject(), EnvironmentError);
+}
+
 }  // namespace
 }  // namespace clew
