@@ -115,6 +115,17 @@ void warn_of_faults(Results& results) {
     warn(results, "faults hit the leader, but no other node was seen to take over");
 }
 
+// It leads the list: every other gap is expected.
+void list_failing_operations(Results& results) {
+  if (results.coverage.situations.empty() || results.outcome != Outcome::valid) return;
+  std::vector<Untested>& gaps = results.coverage.untested;
+  for (const auto& [f, tally] : results.by_function) {
+    const Untested gap{"a successful " + f, "none of " + counted(tally.total(), "request") +
+                                                " succeeded; see the errors"};
+    if (tally.ok == 0 && std::ranges::count(gaps, gap) == 0) gaps.insert(gaps.begin(), gap);
+  }
+}
+
 // A cluster that is down gives no wrong answers.
 void warn_of_standstill(Results& results) {
   const Nanos from = results.performance.outage_from;
@@ -227,7 +238,8 @@ std::string what_is_wrong(const Results& results) {
   const auto linearizable =
       std::find_if(results.verdicts.begin(), results.verdicts.end(),
                    [](const Verdict& verdict) { return verdict.checker == "linearizable"; });
-  if (linearizable == results.verdicts.end() || linearizable->outcome == Outcome::invalid)
+  if (linearizable == results.verdicts.end() || linearizable->outcome == Outcome::invalid ||
+      results.ops.total() == 0)
     return found;
   return found + (linearizable->outcome == Outcome::valid
                       ? " This is not a violation of linearizability: the responses that arrived "
@@ -352,6 +364,7 @@ void conclude(Results& results, bool faults_were_asked_for) {
     results.outcome = std::max(results.outcome, counted_outcome(results, verdict));
   warn_of_standstill(results);
   warn_of_faults(results);
+  list_failing_operations(results);
   results.cause = results.outcome == Outcome::unknown ? cause_of_unknown(results) : Cause();
   only_faults_missing = only_faults_missing && results.outcome == Outcome::valid;
   if (results.outcome == Outcome::valid && !results.vacuous.empty()) {

@@ -373,5 +373,14 @@ TEST(Conclusion, ScenariosThatWereNeverPlayedAreNamedAndSpareRoundsAreNot) {
     EXPECT_EQ(warning.find("took effect"), std::string::npos);
 }
 
+TEST(Conclusion, AnOperationThatNeverSucceededIsListedAsNotTested) {
+  Results results = samples::valid();
+  results.coverage = {.situations = {{.name = "election"}}};
+  results.by_function["append"].info = 40;
+  for (int i = 0; i < 2; ++i) conclude(results, false);
+  ASSERT_EQ(results.coverage.untested.size(), 1U);
+  EXPECT_EQ(results.coverage.untested[0].what, "a successful append");
+}
+
 }  // namespace
 }  // namespace clew
