@@ -167,13 +167,9 @@ struct AssertionsOracle final : EvidenceOracle {
                      .cause = {"assertions-unreadable", "some assertions could not be read"},
                      .reason = assertions.unread()};
     const std::string reason = "Assertions failed: " + failed;
-    const Cause excuse = excuse_for_data(run.faults);
-    if (excuse.empty())
-      return Verdict{.outcome = Outcome::invalid, .reason = reason, .anomaly = "assertion-failed"};
-    return Verdict{
-        .outcome = Outcome::unknown,
-        .cause = {"assertion-failed,-but-" + excuse.code(), "an assertion failed, but " + excuse},
-        .reason = reason};
+    return unless_data_was_corrupted(
+        {.outcome = Outcome::invalid, .reason = reason, .anomaly = "assertion-failed"},
+        {"assertion-failed", "an assertion failed"}, run.faults);
   }
 
   void cover(const RunEvidence& run, Coverage& coverage) const override {

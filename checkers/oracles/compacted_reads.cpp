@@ -46,12 +46,8 @@ class CompactionScan final : public VerdictScan {
   std::optional<Verdict> verdict(const History& /*outline*/) override {
     if (compactions_.empty()) return std::nullopt;
     if (!finding_) return Verdict{.reason = "no read was served from before a compaction"};
-    const Cause excuse = excuse_for_data(run_.faults);
-    if (excuse.empty()) return finding_;
-    return Verdict{
-        .outcome = Outcome::unknown,
-        .cause = {"lost-compaction,-but-" + excuse.code(), "a compaction was lost, but " + excuse},
-        .reason = finding_->reason};
+    return unless_data_was_corrupted(*finding_, {"lost-compaction", "a compaction was lost"},
+                                     run_.faults);
   }
 
  private:

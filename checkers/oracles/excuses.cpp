@@ -49,6 +49,15 @@ Cause excuse_for_data(const std::vector<FaultRecord>& faults) {
   return {};
 }
 
+Verdict unless_data_was_corrupted(Verdict finding, const Cause& what,
+                                  const std::vector<FaultRecord>& faults) {
+  const Cause excuse = excuse_for_data(faults);
+  if (excuse.empty()) return finding;
+  return {.outcome = Outcome::unknown,
+          .cause = {what.code() + ",-but-" + excuse.code(), what + ", but " + excuse},
+          .reason = std::move(finding.reason)};
+}
+
 bool may_end_server(const FaultRecord& fault, const std::string& node) {
   return (effects_of(fault).may_crash_server && hits(fault, node)) || ruins_data(fault, node) ||
          bends_timers(fault);
@@ -97,6 +106,15 @@ Cause excuse_for_silence(const std::vector<FaultRecord>& faults, std::size_t nod
   const std::string some = std::to_string(ruined.size()), all = std::to_string(nodes);
   return {by + "-ruined-the-data-of-" + some + "-of-" + all + "-nodes",
           by + " corrupted the data of " + some + " of " + all + " nodes"};
+}
+
+bool is_excused_from_serving(const std::string& node, std::vector<FaultRecord> faults,
+                             std::size_t nodes) {
+  std::erase_if(faults, [&](const FaultRecord& fault) {
+    return effects_of(fault).changes_membership && fault.applied == never &&
+           fault.healed != never && !hits(fault, node);
+  });
+  return !excuse_for_silence(faults, nodes).empty();
 }
 
 }  // namespace clew

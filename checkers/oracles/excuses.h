@@ -3,6 +3,7 @@
 #include <string>
 #include <vector>
 
+#include "checkers/verdict.h"
 #include "harness/cause.h"
 #include "harness/fault_record.h"
 
@@ -23,6 +24,10 @@ bool ruins_data(const FaultRecord& fault, const std::string& node);
 // nothing did.
 Cause excuse_for_data(const std::vector<FaultRecord>& faults);
 
+// `finding`, or unknown if a fault corrupted data. `what` then begins the cause.
+Verdict unless_data_was_corrupted(Verdict finding, const Cause& what,
+                                  const std::vector<FaultRecord>& faults);
+
 // Whether a sound server may end itself for it: its disk fails, its memory ends, time runs back,
 // it is no member any more.
 bool may_end_server(const FaultRecord& fault, const std::string& node);
@@ -40,5 +45,10 @@ Cause crash_after_fault();  // For a crash that has only remote causes.
 // `until` excuses nothing.
 Cause excuse_for_silence(const std::vector<FaultRecord>& faults, std::size_t nodes,
                          Nanos until = never);
+
+// Whether `node` need not serve although others do. A membership change that timed out and was
+// healed may still remove the nodes that it named, but no others.
+bool is_excused_from_serving(const std::string& node, std::vector<FaultRecord> faults,
+                             std::size_t nodes);
 
 }  // namespace clew

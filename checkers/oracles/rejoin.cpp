@@ -42,8 +42,7 @@ std::optional<Verdict> check_rejoin(const std::map<std::string, RequestsAtNode>&
     if (pause == nullptr || fault.due < pause->healing)
       last_heal = std::max(last_heal, &fault == pause ? fault.applied : fault.healed);
   }
-  if (first_fault == never || !excuse_for_silence(run.faults, run.nodes.size()).empty())
-    return std::nullopt;
+  if (first_fault == never) return std::nullopt;
   // In some systems only the leader serves.
   const auto served_at_first = [&](const auto& it) {
     return it.second.first_success < first_fault;
@@ -56,6 +55,7 @@ std::optional<Verdict> check_rejoin(const std::map<std::string, RequestsAtNode>&
     };
     if (service.last_failure < since + rejoin_limit || std::ranges::none_of(nodes, still_serves) ||
         service.failures < least_failures || may_stay_away(node, run.faults) ||
+        is_excused_from_serving(node, run.faults, run.nodes.size()) ||
         was_overloaded(since, service.last_failure, run.cpu_waits))
       continue;
     return Verdict{

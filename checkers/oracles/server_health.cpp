@@ -1,6 +1,7 @@
 #include "checkers/oracles/server_health.h"
 
 #include <algorithm>
+#include <array>
 #include <cstdlib>
 
 #include "checkers/oracles/alarm_search.h"
@@ -20,6 +21,14 @@ constexpr Nanos log_lag = std::chrono::seconds(1);
 std::string around(std::string_view text, std::size_t at) {
   const std::size_t from = at < most_words / 2 ? 0 : at - most_words / 2;
   return std::string(text.substr(from, most_words));
+}
+
+// A server may choose to panic when it cannot go on. No Go or Rust program chooses these.
+bool is_runtime_error(std::string_view text) {
+  constexpr std::array signs{"runtime error: ", " closed channel", "concurrent map ",
+                             "index out of bounds"};
+  return std::ranges::any_of(
+      signs, [&](const char* sign) { return text.find(sign) != std::string_view::npos; });
 }
 
 bool may_explain_panic(const FaultRecord& fault, const std::string& node, Nanos time) {
@@ -54,6 +63,9 @@ Outcome worst_panic(const std::string& node, const std::vector<FaultRecord>& fau
 const FaultRecord* reason_for(const Alarm& alarm, const std::string& node,
                               const std::vector<FaultRecord>& faults, const AlarmTimes& times) {
   if (!alarm.of_data && worst_panic(node, faults, times) == Outcome::invalid) return nullptr;
+  if (const auto at = times.find(node); !alarm.of_data && at != times.end() && !at->second.empty())
+    for (const FaultRecord& fault : faults)
+      if (may_explain_panic(fault, node, at->second.front())) return &fault;
   const auto it = std::find_if(faults.begin(), faults.end(), [&](const FaultRecord& fault) {
     if (!alarm.of_data) return may_end_server(fault, node);
     // Ruined data of one member shows at any other that compares.
@@ -103,6 +115,7 @@ void ServerHealth::hear(const std::string& node, std::string_view text, Nanos ti
   heard.last_words = around(text, text.find(alarm->text));
   heard.first_error = std::min(heard.first_error, time);
   if (++heard.times == 1) heard.words = heard.last_words;
+  if (heard.runtime_error.empty() && is_runtime_error(text)) heard.runtime_error = heard.last_words;
   if (time == never && !alarms_[i].of_data && panics_[node].size() < most_panics)
     panics_[node].push_back({i, heard.last_words});
 }
@@ -133,6 +146,17 @@ std::optional<ServerHealth::Heard> ServerHealth::heard_without_excuse(
   return heard;
 }
 
+Nanos ServerHealth::time_of_panic(const std::string& node, const std::string& words,
+                                  const AlarmTimes& times) const {
+  const auto lines = panics_.find(node);
+  const auto at = times.find(node);
+  if (lines == panics_.end() || at == times.end() || lines->second.size() != at->second.size())
+    return never;
+  for (std::size_t i = 0; i < at->second.size(); ++i)
+    if (lines->second[i].words == words) return at->second[i];
+  return never;
+}
+
 Verdict ServerHealth::verdict(
     const std::vector<FaultRecord>& faults, const AlarmTimes& times,
     const std::function<Nanos(const std::string&, const std::string&)>& logged_at) const {
@@ -144,6 +168,19 @@ Verdict ServerHealth::verdict(
     if (reason == nullptr && alarm.of_data && logged_at && all.first_error == never &&
         is_about_torn_file(logged_at(who.second, all.words), all.times, who.second, faults))
       continue;
+    const auto did_lasting_harm = [&node = who.second](const FaultRecord& fault) {
+      return may_end_server_later(fault, node);
+    };
+    if (reason != nullptr && !all.runtime_error.empty() &&
+        std::ranges::none_of(faults, did_lasting_harm)) {
+      findings +=
+          (findings.empty() ? "" : "; ") + who.second + " reported '" + all.runtime_error + "'";
+      if (verdict.anomaly.empty()) verdict.anomaly = alarm.anomaly;
+      if (!verdict.onset)
+        verdict.onset = Onset{.first_symptom = time_of_panic(who.second, all.runtime_error, times),
+                              .node = who.second};
+      continue;
+    }
     // The first may be the one that a fault explains.
     const bool partly_explained =
         reason == nullptr && reason_for(alarm, who.second, faults, {}) != nullptr;

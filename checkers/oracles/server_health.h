@@ -41,7 +41,8 @@ class ServerHealth final : public EventScan {
     std::size_t times = 0;
     std::string words{};  // The first time.
     std::string last_words{};
-    Nanos first_error = never;  // When a client first got it.
+    std::string runtime_error{};  // The first, such as a nil dereference.
+    Nanos first_error = never;    // When a client first got it.
   };
   struct Panic {
     std::size_t alarm = 0;
@@ -52,6 +53,9 @@ class ServerHealth final : public EventScan {
   std::optional<Heard> heard_without_excuse(std::size_t alarm, const std::string& node,
                                             const std::vector<FaultRecord>& faults,
                                             const AlarmTimes& times) const;
+  // Likewise `never`.
+  Nanos time_of_panic(const std::string& node, const std::string& words,
+                      const AlarmTimes& times) const;
 
   std::vector<Alarm> alarms_;
   std::map<std::string, std::vector<Panic>> panics_{};            // The first in each node's log.

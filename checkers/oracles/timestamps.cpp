@@ -87,13 +87,9 @@ struct TimestampsOracle final : EvidenceOracle {
     if (log.issued.empty() && log.damaged.empty()) return std::nullopt;
     Verdict verdict = find_timestamp_anomaly(log.issued);
     if (!verdict.anomaly.empty()) {
-      const Cause excuse = excuse_for_data(run.faults);
       verdict.outcome = Outcome::invalid;
-      if (excuse.empty()) return verdict;
-      return Verdict{.outcome = Outcome::unknown,
-                     .cause = {"timestamps-out-of-order,-but-" + excuse.code(),
-                               "timestamps are out of order, but " + excuse},
-                     .reason = verdict.reason};
+      return unless_data_was_corrupted(
+          verdict, {"timestamps-out-of-order", "timestamps are out of order"}, run.faults);
     }
     if (!log.damaged.empty()) {
       const std::string why =

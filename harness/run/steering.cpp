@@ -145,9 +145,10 @@ bool Steering::await_service(Nanos since, const std::stop_token& stop) {
     if (setting_.service.is_starting(name) &&
         !primary.leadership(cluster, node, Clock::now() + survey_timeout))
       continue;
-    const Cause excuse = setting_.conductor.inspect(
-        [&](const auto& faults) { return excuse_for_silence(faults, cluster.nodes().size()); });
-    if (!excuse.empty()) break;
+    const auto is_excused = [&](const auto& faults) {
+      return is_excused_from_serving(name, faults, cluster.nodes().size());
+    };
+    if (setting_.conductor.inspect(is_excused)) continue;
     const Nanos begin = setting_.now();
     awaits_node_ = true;
     while (contains(setting_.service.silent_since(since), name) &&

@@ -130,5 +130,16 @@ TEST_F(Rejoin, ADiskErrorIsNoExcuseOnceTheServerWasRestarted) {
   EXPECT_TRUE(is_violated(5, 99, 50));
 }
 
+TEST_F(Rejoin, ARemovalThatTimedOutExcusesOnlyItsNode) {
+  FaultRecord& change =
+      run_.faults.emplace_back(FaultRecord{.fault = "membership", .kind = "remove"});
+  change.healed = seconds(9);
+  change.error = "could not be applied: timed out";
+  change.hit = Value::object({{"nodes", Value::List{"n3"}}});
+  EXPECT_TRUE(is_violated(5, 99, 50));
+  change.hit = Value::object({{"nodes", Value::List{"n2"}}});
+  EXPECT_FALSE(is_violated(5, 99, 50));
+}
+
 }  // namespace
 }  // namespace clew

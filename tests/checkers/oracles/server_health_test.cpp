@@ -215,5 +215,29 @@ TEST(ServerHealth, ADiskErrorExcusesAPanicOnlyNearItsTime) {
   EXPECT_EQ(outcome(14), Outcome::invalid);
 }
 
+TEST(ServerHealth, AShutdownExplainsAPanicButNoRuntimeError) {
+  FaultRecord shutdown = disk("", "n1");
+  shutdown.fault = "shutdown";
+  ServerHealth health = listening();
+  health.hear("n1", "panic: stopped");
+  EXPECT_EQ(health.verdict({shutdown}).outcome, Outcome::valid);
+  health.hear("n1", "panic: runtime error: nil pointer dereference");
+  const Verdict verdict = health.verdict({shutdown}, {{"n1", {Nanos{1}, Nanos{2}}}});
+  EXPECT_EQ(verdict.anomaly, "panicked");
+  EXPECT_TRUE(verdict.reason.ends_with("nil pointer dereference'")) << verdict.reason;
+  EXPECT_EQ(verdict.onset.value_or(Onset{}).first_symptom, Nanos{2});
+  EXPECT_EQ(health.verdict({shutdown, disk("bit-rot", "n1")}).outcome, Outcome::valid);
+}
+
+TEST(ServerHealth, AnExplainedPanicNamesTheFaultOfItsTime) {
+  FaultRecord earlier = disk("", "n1"), then = disk("write-error", "n1");
+  earlier.id = earlier.fault = "shutdown";
+  then.applied = then.healed = std::chrono::seconds(30);
+  ServerHealth health = listening();
+  health.hear("n1", "panic: input/output error");
+  const std::string reason = health.verdict({earlier, then}, {{"n1", {then.applied}}}).reason;
+  EXPECT_TRUE(reason.ends_with("after disk#1 had hit it")) << reason;
+}
+
 }  // namespace
 }  // namespace clew
