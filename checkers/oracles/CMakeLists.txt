@@ -17,11 +17,13 @@ clew_library(clew_oracles HOT JOINED PLUGINS
     overload.cpp
     power_losses.cpp
     progress.cpp
+    rejections.cpp
     rejoin.cpp
     replica_reads.cpp
     revisions.cpp
     server_health.cpp
     silences.cpp
+    trial_requests.cpp
   LATER
     timestamps.cpp
   USES clew_checkers clew_store)

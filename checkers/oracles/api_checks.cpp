@@ -1,5 +1,7 @@
 // Compares the responses of `check-api` with those that its client expected.
 
+#include <map>
+
 #include "checkers/models/arguments.h"
 #include "checkers/oracles/excuses.h"
 #include "checkers/oracles/scanning_oracle.h"
@@ -22,6 +24,10 @@ class ApiCheckScan final : public VerdictScan {
         bad_value(op, form);
       const Value::List& parts = result.as_list();
       ++checked_;
+      if (parts[1] == Value("sometimes")) {
+        see_try(event, parts[0].as_text(), parts[2] == Value(true));
+        continue;
+      }
       if (finding_ || parts[1] == parts[2]) continue;
       finding_ = Verdict{
           .outcome = Outcome::invalid,
@@ -34,22 +40,42 @@ class ApiCheckScan final : public VerdictScan {
 
   std::optional<Verdict> verdict(const History& /*outline*/) override {
     if (checked_ == 0) return std::nullopt;
+    for (const auto& [what, tries] : tries_)
+      if (!finding_ && !tries.succeeded && tries.count >= enough_tries)
+        finding_ = Verdict{.outcome = Outcome::invalid,
+                           .reason = "No node sent " + what + " in any of " +
+                                     std::to_string(tries.count) + " tries",
+                           .anomaly = "missing-response",
+                           .onset = tries.first};
     if (!finding_)
       return Verdict{.reason = std::to_string(checked_) +
                                " responses to rare and invalid requests were right"};
-    const Cause excuse = excuse_for_data(run_.faults);
-    if (excuse.empty()) return finding_;
-    return Verdict{
-        .outcome = Outcome::unknown,
-        .cause = {"wrong-response,-but-" + excuse.code(), "a response was wrong, but " + excuse},
-        .reason = finding_->reason};
+    return unless_data_was_corrupted(*finding_, {"wrong-response", "a response was wrong"},
+                                     run_.faults);
   }
 
  private:
   static constexpr const char* form = "a list of [what, expected, actual]";
+  // One response that is missing may only be late.
+  static constexpr std::size_t enough_tries = 12;
+
+  struct Tries {
+    std::size_t count = 0;
+    bool succeeded = false;
+    Onset first{};
+  };
+
+  void see_try(const ClientEvent& event, const std::string& what, bool succeeded) {
+    Tries& tries = tries_[what];
+    if (++tries.count == 1)
+      tries.first = {
+          .first_symptom = event.op.time, .node = event.op.node, .op = event.invocation.index};
+    tries.succeeded = tries.succeeded || succeeded;
+  }
 
   const RunEvidence& run_;
   std::size_t checked_ = 0;
+  std::map<std::string, Tries> tries_;
   std::optional<Verdict> finding_;
 };
 
@@ -62,8 +88,9 @@ struct ApiChecksOracle final : ScanningOracle {
     return std::make_unique<ApiCheckScan>(run);
   }
   Needs needs() const override { return Needs::events; }
-  std::string_view headline(const Verdict& /*invalid*/) const override {
-    return "A REQUEST GOT A WRONG RESPONSE";
+  std::string_view headline(const Verdict& invalid) const override {
+    return invalid.anomaly == "missing-response" ? "A REQUEST NEVER GETS ITS RESPONSE"
+                                                 : "A REQUEST GOT A WRONG RESPONSE";
   }
   bool fails_if_writes_are_lost() const override { return true; }
 };

@@ -3,21 +3,12 @@
 #include "checkers/oracles/crashes.h"
 
 #include <algorithm>
-#include <array>
 
 #include "checkers/oracles/excuses.h"
 #include "checkers/oracles/scanning_oracle.h"
 #include "harness/fault_effects.h"
 
 namespace clew {
-
-bool is_crash(const ServerExit& exit) {
-  constexpr std::array endings{"killed by SIGSEGV", "killed by SIGABRT", "killed by SIGBUS",
-                               "killed by SIGILL", "killed by SIGFPE", "killed by SIGTRAP",
-                               // How a shell script passes on SIGABRT and SIGSEGV.
-                               "exited with 134", "exited with 139"};
-  return std::ranges::any_of(endings, [&](const char* it) { return exit.ending.starts_with(it); });
-}
 
 namespace {
 

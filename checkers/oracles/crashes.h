@@ -8,9 +8,6 @@
 
 namespace clew {
 
-// Such as by SIGSEGV or SIGABRT. A plain exit may be how a correct server asks for a restart.
-bool is_crash(const ServerExit& exit);
-
 // Whether one of the faults up to then may end a correct server.
 bool is_explained(const ServerExit& exit, const std::vector<FaultRecord>& faults);
 

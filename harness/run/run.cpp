@@ -12,6 +12,7 @@
 #include "checkers/oracles/progress.h"
 #include "checkers/oracles/replica_reads.h"
 #include "harness/error.h"
+#include "harness/failed_trial.h"
 #include "harness/nemesis.h"
 #include "harness/routine_values.h"
 #include "harness/run/bounded_stream.h"
@@ -34,6 +35,7 @@
 #include "harness/run/setup.h"
 #include "harness/run/steering.h"
 #include "harness/secrets/redact.h"
+#include "harness/store/atomic_file.h"
 #include "harness/store/coverage_file.h"
 #include "harness/store/phases.h"
 #include "harness/util/program_name.h"
@@ -109,7 +111,7 @@ class Run {
   }
 
  private:
-  void start_cluster() {
+  void start_cluster() try {
     const bool runs_already = system_.services(cluster_, cluster_.nodes().front()).empty();
     observer_.phase(runs_already ? "connecting to the cluster" : "starting the cluster");
     for (const Node& node : cluster_.nodes()) system_.start(cluster_, node);
@@ -117,6 +119,10 @@ class Run {
     // What is tested is the load, not a power cut in the middle of an installation.
     for (const Node& node : cluster_.nodes())
       if (Disk* disk = cluster_.disk(node)) disk->flush();
+  } catch (const FailedTrial& trial) {
+    failed_trial_ = true;
+    ending_ = RunEnding::fail_fast;
+    write_file_atomically(folder_ / failed_trial_file, redacted(trial.what()));
   }
 
   bool is_steered() const { return !plan_.scenarios.empty(); }
@@ -251,7 +257,7 @@ class Run {
                        .folder = folder_,
                        .large_values = large_values_,
                        .after_round = [&] { save_coverage(situations, {}); }});
-    play(conductor, steering, runner, recorder, replicas);
+    if (!failed_trial_) play(conductor, steering, runner, recorder, replicas);
     out_.leaders = leaders.stop();
     out_.faults = conductor.records();
     for (std::string& exit : exits.warnings(out_.faults)) out_.warnings.push_back(std::move(exit));
@@ -264,7 +270,7 @@ class Run {
     judge.finish();
     if (!judge.trouble().empty())
       out_.warnings.push_back("the live check ended early: " + judge.trouble());
-    out_.violation = judge.violation().has_value() || frozen_;
+    out_.violation = judge.violation().has_value() || frozen_ || failed_trial_;
     for (std::string& warning : out_.warnings) warning = redacted(warning);  // Some quote logs.
     phases_->end({.ending = ending_, .events = recorder.events(), .warnings = out_.warnings},
                  recorder.now());
@@ -491,7 +497,7 @@ class Run {
   const std::stop_token stop_;
   Calibrator calibrator_;
   LoadRelief relief_;
-  bool large_values_ = false, coverage_lost_ = false;
+  bool large_values_ = false, coverage_lost_ = false, failed_trial_ = false;
   std::stop_source end_load_;
   std::mutex freezing_;  // Guards the next two.
   bool load_over_ = false, frozen_ = false;

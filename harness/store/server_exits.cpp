@@ -1,5 +1,7 @@
 #include "harness/store/server_exits.h"
 
+#include <algorithm>
+#include <array>
 #include <fstream>
 
 #include "harness/store/json_lines.h"
@@ -10,6 +12,14 @@ namespace {
 constexpr const char* server_exits_file = "exits.jsonl";
 
 }  // namespace
+
+bool is_crash(const ServerExit& exit) {
+  constexpr std::array endings{"killed by SIGSEGV", "killed by SIGABRT", "killed by SIGBUS",
+                               "killed by SIGILL", "killed by SIGFPE", "killed by SIGTRAP",
+                               // How a shell script passes on SIGABRT and SIGSEGV.
+                               "exited with 134", "exited with 139"};
+  return std::ranges::any_of(endings, [&](const char* it) { return exit.ending.starts_with(it); });
+}
 
 bool append_server_exit(const std::filesystem::path& run_folder, const ServerExit& exit) {
   std::ofstream out(run_folder / server_exits_file, std::ios::app);

@@ -15,6 +15,9 @@ struct ServerExit {
   std::string ending{};  // As in ProcessStatus.
 };
 
+// Such as by SIGSEGV or SIGABRT. A plain exit may be how a correct server asks for a restart.
+bool is_crash(const ServerExit& exit);
+
 // False if it could not be written.
 bool append_server_exit(const std::filesystem::path& run_folder, const ServerExit& exit);
 

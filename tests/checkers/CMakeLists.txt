@@ -58,6 +58,7 @@ clew_test(clew_presence_tests UNIT SOURCES fencing_test.cpp presence_test.cpp qu
 clew_test(clew_assertions_tests UNIT
   SOURCES oracles/api_checks_test.cpp oracles/assertions_test.cpp
     oracles/compacted_reads_test.cpp oracles/kept_revisions_test.cpp oracles/joins_test.cpp
+    oracles/rejections_test.cpp
     oracles/lease_expiry_test.cpp
   LIBS clew_faults clew_oracles)
 

@@ -219,6 +219,29 @@ TEST_F(Described, AServerThatExitsAtATrialRequestIsReportedWithThatRequest) {
   EXPECT_TRUE(has("does not stay up: it exited with 9")) << out_;
 }
 
+TEST_F(Described, ACrashAtATrialRequestIsAFinding) {
+  change("my-store.py", R"("POST": compare_and_swap)", R"("POST": lambda *_: os.abort())");
+  EXPECT_EQ(test({}), 1);
+  EXPECT_TRUE(has("A TRIAL REQUEST FAILED") && has("a cas from 71 to 72")) << out_;
+  EXPECT_EQ(run({"check", "latest"}), 1) << out_;
+}
+
+TEST_F(Described, APanicAtATrialRequestIsAFinding) {
+  change("my-store.py", R"("POST": compare_and_swap)",
+         R"("POST": lambda *_: os._exit(os.write(2, b"panic: a bug\n")))");
+  change("my.toml", "summary =", "broken = [\"panic: \"]\nsummary =");
+  EXPECT_EQ(test({}), 1);
+  EXPECT_TRUE(has("panic: a bug")) << out_;
+}
+
+TEST_F(Described, AWrongResponseToATrialRequestIsAFindingOnlyIfTheFileIsVerified) {
+  change("my.toml", R"("new": {new})", R"("new": 1{new})");
+  EXPECT_EQ(test({}), 254) << out_;
+  change("my.toml", "summary =", "verified = true\nsummary =");
+  EXPECT_EQ(test({}), 1);
+  EXPECT_TRUE(has("Before the load, a read after a cas from 71 to 72 gives 172, not 72")) << out_;
+}
+
 TEST_F(Described, AProgramThatIsNotThereIsToldWithTheLine) {
   change("my.toml", "\"python3\"", "\"pithon3\"");
   EXPECT_EQ(test({}), 254);

@@ -24,4 +24,4 @@ clew_library(clew_described PLUGINS
     rehearsal.cpp
     template_text.cpp
     described_tls.cpp
-  USES clew_external_client clew_secrets clew_system_tools)
+  USES clew_external_client clew_secrets clew_store clew_system_tools)

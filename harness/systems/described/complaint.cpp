@@ -5,7 +5,9 @@
 #include <sstream>
 #include <string_view>
 
+#include "harness/alarm_match.h"
 #include "harness/secrets/redact.h"
+#include "harness/store/server_exits.h"
 
 namespace clew {
 namespace {
@@ -20,13 +22,25 @@ bool sounds_bad(const std::string& line) {
                      [&](std::string_view word) { return line.find(word) != line.npos; });
 }
 
-}  // namespace
-
-std::string complaint(const Machine& machine, const std::string& service) {
+std::string tail_of(const Machine& machine, const std::string& service, std::size_t bytes) {
   const std::string log = Machine::log_of(service);
   const std::uint64_t size = machine.size_of(log);
-  std::istringstream tail(
-      machine.read(log, size - std::min<std::uint64_t>(size, tail_bytes), tail_bytes));
+  return machine.read(log, size - std::min<std::uint64_t>(size, bytes), bytes);
+}
+
+}  // namespace
+
+bool has_crashed(Cluster& cluster, const Node& node, const std::vector<Alarm>& alarms) {
+  constexpr std::size_t longest_stack_dump = 1 << 20;
+  return std::ranges::any_of(cluster.servers(node), [&](const Node& server) {
+    return is_crash({.ending = cluster.status(server).ending}) ||
+           alarm_in(tail_of(cluster.machine(node), server.service, longest_stack_dump), alarms) !=
+               nullptr;
+  });
+}
+
+std::string complaint(const Machine& machine, const std::string& service) {
+  std::istringstream tail(tail_of(machine, service, tail_bytes));
   std::string last, worst;
   for (std::string line; std::getline(tail, line);) {
     if (line.find_first_not_of(" \t\r") == line.npos) continue;

@@ -196,6 +196,7 @@ struct Description {
   std::vector<ServerSetting> settings{};  // The first value of each is its default.
   std::size_t largest_value = 0, log_segment = 0;
   bool raised_load = false;
+  bool verified = false;  // A wrong result of a trial request is no mistake in the file.
   std::vector<std::string> edge_cases{};
   std::vector<Untested> unusable{};  // Operations whose tables lack what a workload needs.
 

@@ -146,6 +146,7 @@ void read_optional_sections(Description& out, const TomlSection& root,
   need_settings_used(out, root);
   sizes_in(out, root);
   out.raised_load = root.flag("raised-load");
+  out.verified = root.flag("verified");
   edge_cases_in(out, root);
   std::vector<std::string> variables{"node", "address", "revision"};
   variables.insert(variables.end(), options.begin(), options.end());

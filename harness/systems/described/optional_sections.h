@@ -14,7 +14,7 @@ namespace clew {
 std::vector<ServerSetting> settings_in(const TomlSection& root,
                                        const std::vector<std::string>& taken);
 
-// [state], [log], [compact], [defragment], the sizes, raised-load and edge-cases. After the
+// [state], [log], [compact], [defragment], the sizes, the flags and edge-cases. After the
 // services.
 void read_optional_sections(Description& out, const TomlSection& root,
                             const std::vector<std::string>& options);

@@ -6,6 +6,7 @@
 #include <array>
 
 #include "harness/error.h"
+#include "harness/failed_trial.h"
 #include "harness/net/dial.h"
 #include "harness/node/process.h"
 #include "harness/regex.h"
@@ -310,11 +311,15 @@ std::string PlainSystem::find_obstacle(Cluster& cluster, Deadline deadline) {
   std::string refusal;
   for (const Node& node : cluster.nodes()) {
     const ProcessStatus status = cluster.status(node);
-    if (status.life == Life::gone)
-      throw EnvironmentError((failed_trial_.empty() ? "" : "a " + failed_trial_ + "; then ") +
-                             node.name + " does not stay up: it " +
-                             (status.ending.starts_with("killed") ? "was " : "") + status.ending +
-                             complaint_of(cluster, node));
+    if (status.life == Life::gone) {
+      const std::string exit = node.name + " does not stay up: it " +
+                               (status.ending.starts_with("killed") ? "was " : "") + status.ending +
+                               complaint_of(cluster, node);
+      if (failed_trial_.empty()) throw EnvironmentError(exit);
+      const std::string both = "a " + failed_trial_ + "; then " + exit;
+      if (has_crashed(cluster, node, what_.alarms)) throw FailedTrial(both);
+      throw EnvironmentError(both);
+    }
     const std::unique_ptr<Client> client = plain_client(cluster, node);
     const Completion read =
         client->invoke(readiness_probe(what_), std::min(deadline, Clock::now() + answer_patience));
@@ -344,7 +349,8 @@ std::string PlainSystem::rehearse(Cluster& cluster, const Node& serving, Deadlin
   const MemberState before = state_of(serving);
   const std::unique_ptr<Client> client = connect(cluster, serving);
   client->lift_read_timeout();
-  failed_trial_ = rehearsal_.play(*client, deadline);
+  const bool is_linearizable = promise(false).level == Promise{}.level;
+  failed_trial_ = rehearsal_.play(*client, deadline, what_.verified && is_linearizable);
   if (!failed_trial_.empty()) return serving.name + ": " + failed_trial_;
   // Others may be writing to a system that runs already.
   if (!what_.state || !what_.existing.empty()) return {};

@@ -5,6 +5,8 @@
 #include <vector>
 
 #include "harness/error.h"
+#include "harness/failed_trial.h"
+#include "harness/rejection.h"
 #include "harness/systems/large_value.h"
 
 namespace clew {
@@ -188,17 +190,19 @@ std::string state_problem(std::span<const Node> nodes, const Rehearsal::StateOf&
 
 }  // namespace
 
-std::string Rehearsal::play(Client& client, Deadline deadline) {
+std::string Rehearsal::play(Client& client, Deadline deadline, bool blames_system) {
   if (!system_.speaks.contains("write") || !system_.speaks.contains("read")) return {};
   const std::string key = "clew-rehearsal-" + std::to_string(++played_);
   std::int64_t latest = 0;
   for (const Step& step : steps_of(system_)) {
     const Completion got = run_step(client, step, key, deadline);
     const std::string place = system_.place(system_.speaks.at(step.verb)) + ": a ";
+    const bool is_finding = blames_system && step.verb != local_read;  // That one may lag.
     if (is_wanted(step, got)) {
-      if (const std::string problem = revision_problem(system_, step, got, latest);
-          !problem.empty())
-        throw UsageError(place + step.verb + " " + problem);
+      const std::string problem = revision_problem(system_, step, got, latest);
+      if (!problem.empty() && is_finding)
+        throw FailedTrial("a " + step.verb + " " + problem.substr(0, problem.find(';')));
+      if (!problem.empty()) throw UsageError(place + step.verb + " " + problem);
       latest = std::max(latest, got.revision);
       continue;
     }
@@ -207,6 +211,7 @@ std::string Rehearsal::play(Client& client, Deadline deadline) {
     const bool answered = got.kind == Kind::ok || got.error == compare_failed;
     if (!wrong_since_) wrong_since_ = Clock::now();
     if (!answered && Clock::now() - *wrong_since_ < error_patience) return what;
+    if (is_finding && (answered || blames_request(got.error))) throw FailedTrial("a " + what);
     throw UsageError(place + what + "; is that how clients of this store " + step.verb + "?");
   }
   return {};

@@ -20,8 +20,9 @@ class Rehearsal {
   explicit Rehearsal(const Description& system) : system_(system) {}
 
   // "" when all of it went well, else what did not, which may be different the next time. Throws
-  // UsageError with the line in question where an answer is wrong, or errors do not end.
-  std::string play(Client& client, Deadline deadline);
+  // UsageError with the line in question where an answer is wrong, or errors do not end. With
+  // `blames_system`, a wrong response throws FailedTrial instead.
+  std::string play(Client& client, Deadline deadline, bool blames_system = false);
   // Likewise, after play(): all nodes must come to report one state, and not that from `before` it.
   std::string compare_states(std::span<const Node> nodes, const StateOf& state_of,
                              const MemberState& before, Deadline deadline) const;

@@ -29,11 +29,14 @@ constexpr std::uint32_t wanted_time = 1, lease = 1, wants_keys = 2;
 constexpr std::uint32_t granted_lease = 2, time_left = 3, granted_time = 4, keys = 5, leases = 2;
 constexpr std::uint32_t create = 1, cancel = 2, cancel_id = 1, wanted_id = 7, fragments = 8;
 constexpr std::uint32_t created = 3, canceled = 4, events = 11, event_kv = 2;
+constexpr std::uint32_t start_revision = 3, watch_id = 2, compacted_at = 5;
 }  // namespace api_field
 
 constexpr std::int64_t out_of_reach = std::int64_t{1} << 60;  // As a revision, and in seconds.
 constexpr std::int64_t years = 100'000'000;                   // Seconds.
 constexpr Nanos check_watch_time = std::chrono::milliseconds(60);
+// etcd serves watchers that are behind every 100 ms.
+constexpr Nanos catch_up_time = std::chrono::milliseconds(250);
 
 std::string numbered(std::uint32_t field, std::int64_t number) {
   std::string message;
@@ -43,12 +46,6 @@ std::string numbered(std::uint32_t field, std::int64_t number) {
 
 std::int64_t header_number(std::string_view response, std::uint32_t field) {
   return number_in(field_in(response, api_field::header), field);
-}
-
-// INVALID_ARGUMENT, NOT_FOUND and OUT_OF_RANGE. Other codes depend on the node's condition.
-bool is_rejection(const GrpcResult& result) {
-  return result.fate == HttpResult::Fate::answered &&
-         (result.code == 3 || result.code == 5 || result.code == 11);
 }
 
 class ApiChecks {
@@ -65,7 +62,7 @@ class ApiChecks {
     constexpr std::array groups{&ApiChecks::malformed_requests, &ApiChecks::future_revisions,
                                 &ApiChecks::unusual_leases,     &ApiChecks::keys_of_a_lease,
                                 &ApiChecks::invalid_watches,    &ApiChecks::watch_from_now,
-                                &ApiChecks::previous_values};
+                                &ApiChecks::previous_values,    &ApiChecks::watch_liveness};
     // A node that is cut off rejects requests too, which must not look like progress.
     const GrpcResult read = call_("/etcdserverpb.KV/Range", wrapped(api_field::key, key_),
                                   Clock::now() + left(deadline_) / 4);
@@ -207,6 +204,51 @@ class ApiChecks {
     expect("the revisions that a watch of all keys skips", 0, skipped);
   }
 
+  // A watch that stays silent has no wrong event for another check to find.
+  void watch_liveness() {
+    using namespace api_field;
+    constexpr std::int64_t cancelled_watch = 1, compacted_watch = 6;  // Ids count from 1.
+    const Deadline begin = Clock::now();
+    const std::string own = wrapped(key, key_);
+    const std::int64_t put = revision_in(send("KV/Put", own));
+    const std::int64_t deletion = revision_in(send("KV/DeleteRange", own));
+    const std::string from_put = own + numbered(start_revision, put);
+    std::vector<std::pair<const char*, std::string>> watchers{
+        {"the confirmation of a cancelled watch", from_put},
+        {"the past events of a key", from_put},
+        {"the past events of a range", from_put + wrapped(range_end, key_ + '-')},
+        {"the past events of an open range", from_put + wrapped(range_end, std::string(1, '\0'))},
+        {"the delete at which a watch starts", own + numbered(start_revision, deletion)}};
+    if (is_rejection(call_("/etcdserverpb.KV/Range", own + numbered(range_revision, 1), deadline_)))
+      watchers.emplace_back("the notice that a watch is compacted",
+                            own + numbered(start_revision, 1));
+    const Nanos enough = catch_up_time + (Clock::now() - begin);
+    if (left(deadline_) < enough) throw Unanswered("too slow to time a watch");
+
+    std::vector<std::string> requests;
+    requests.reserve(watchers.size() + 1);
+    for (const auto& [what, request] : watchers)
+      requests.push_back(wrapped(create, request + numbered(wanted_id, std::ssize(requests) + 1)));
+    requests.push_back(wrapped(cancel, numbered(cancel_id, cancelled_watch)));
+    const std::vector<std::string> responses = watch(requests, enough);
+    send("KV/Range", own);  // The node still serves.
+    for (const std::string& response : responses)
+      if (number_in(response, compacted_at) > put) throw Unanswered("its events were compacted");
+
+    for (std::int64_t id = 0; const auto& [what, request] : watchers) {
+      const auto completes = [&, wanted = ++id](const std::string& response) {
+        if (number_in(response, watch_id) != wanted) return false;
+        if (wanted == cancelled_watch) return number_in(response, canceled) != 0;
+        if (wanted == compacted_watch) return number_in(response, compacted_at) > 0;
+        return std::ranges::any_of(fields_in(response, events), [&](std::string_view event) {
+          return number_in(field_in(event, event_kv), kv_modified) == deletion;
+        });
+      };
+      results_.emplace_back(
+          Value::List{what, "sometimes", std::ranges::any_of(responses, completes)});
+    }
+  }
+
   void expect(const std::string& what, Value expected, Value actual) {
     is_wrong_ = is_wrong_ || expected != actual;
     results_.emplace_back(Value::List{what, std::move(expected), std::move(actual)});
@@ -226,9 +268,10 @@ class ApiChecks {
     return std::move(result.message);
   }
 
-  std::vector<std::string> watch(const std::vector<std::string>& requests) {
-    GrpcResult result = stream_("/etcdserverpb.Watch/Watch", requests,
-                                std::min(deadline_, Clock::now() + check_watch_time));
+  std::vector<std::string> watch(const std::vector<std::string>& requests,
+                                 Nanos time = check_watch_time) {
+    GrpcResult result =
+        stream_("/etcdserverpb.Watch/Watch", requests, std::min(deadline_, Clock::now() + time));
     if (result.messages.empty()) throw Unanswered("no watch was confirmed");
     return std::move(result.messages);
   }

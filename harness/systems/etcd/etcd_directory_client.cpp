@@ -6,6 +6,7 @@
 #include <span>
 
 #include "harness/key_kinds.h"
+#include "harness/rejection.h"
 #include "harness/systems/etcd/etcd_api_checks.h"
 #include "harness/systems/etcd/etcd_expiry.h"
 #include "harness/systems/etcd/etcd_protobuf.h"
@@ -178,6 +179,19 @@ bool is_answer(const GrpcResult& result, std::string_view error) {
   return result.fate == HttpResult::Fate::answered && result.error == error;
 }
 
+// Limits, access rights and the revisions that exist are no property of the request.
+std::string error_of(const GrpcResult& result) {
+  for (const char* words : {" too ", "auth", "user", "required revision"})
+    if (result.error.find(words) != std::string::npos) return result.error;
+  return std::string(is_rejection(result) ? rejected_as_invalid : "") + result.error;
+}
+
+Completion failed_write(const GrpcResult& result) {
+  Completion failed = failed_change(result);
+  failed.error = error_of(result);
+  return failed;
+}
+
 // Nothing if the machine is not clew's to look at.
 std::optional<std::uint64_t> log_size(const Cluster& cluster, const Node& node) try {
   return cluster.machine(node).size_of(Machine::log_of(""));
@@ -251,7 +265,7 @@ Completion EtcdDirectoryClient::range(const Op& op, Deadline deadline) {
   const GrpcResult result = call_("/etcdserverpb.KV/Range", request, deadline);
   if (is_answer(result, compacted_revision))
     return Completion::fail(std::string(history_forgotten));
-  if (!result.ok()) return Completion::fail(result.error);
+  if (!result.ok()) return Completion::fail(error_of(result));
   const std::string prefix = etcd_key_of(op);
   Value::List entries = etcd_entries(prefix, result.message);
   if (is_open) {
@@ -268,7 +282,7 @@ Completion EtcdDirectoryClient::query(const Op& op, Deadline deadline) {
   const GrpcResult result =
       call_("/etcdserverpb.KV/Txn", etcd_query_request(prefix, op.value, options_.serializable),
             deadline);
-  if (!result.ok()) return Completion::fail(result.error);
+  if (!result.ok()) return Completion::fail(error_of(result));
   return ok_at(etcd_query_result(prefix, result.message),
                options_.serializable ? 0 : revision_in(result.message));
 }
@@ -277,7 +291,7 @@ Completion EtcdDirectoryClient::erase(const Op& op, Deadline deadline) {
   const GrpcResult result =
       call_("/etcdserverpb.KV/DeleteRange",
             op.f == "delete" ? key_request(etcd_key_of(op)) : bounded_request(op), deadline);
-  if (!result.ok()) return failed_change(result);
+  if (!result.ok()) return failed_write(result);
   return ok_at(number_in(result.message, rpc::deleted), revision_in(result.message));
 }
 
@@ -287,7 +301,8 @@ Completion EtcdDirectoryClient::transact(const Op& op, Deadline deadline) {
   const GrpcResult result = call_("/etcdserverpb.KV/Txn", request, deadline);
   if (is_invalid && is_answer(result, invalid_step(op).error)) return Completion::ok(false);
   if (is_invalid && result.ok()) return Completion::ok(true);
-  if (!result.ok()) return only_reads(op) ? Completion::fail(result.error) : failed_change(result);
+  if (!result.ok())
+    return only_reads(op) ? Completion::fail(error_of(result)) : failed_write(result);
   const std::string_view txn = innermost_txn(result.message);
   Value::List gets;
   for (const std::string_view response : fields_in(txn, rpc::responses)) {
@@ -310,7 +325,7 @@ Completion EtcdDirectoryClient::transact_nested(const Op& op, Deadline deadline)
   if (is_answer(result, no_such_key)) return Completion::fail(result.error);
   if (is_answer(result, duplicate_key))
     return Completion::ok(Value::object({{"rejected", result.error}}));
-  if (!result.ok()) return failed_change(result);
+  if (!result.ok()) return failed_write(result);
   return ok_at(etcd_nested_result(prefix, result.message), revision_in(result.message));
 }
 
@@ -329,7 +344,7 @@ Completion EtcdDirectoryClient::grant_lease(const Op& op, Deadline deadline) {
   out.add_int64(rpc::grant_id, lease_id(op, op.value));
   const GrpcResult result = call_("/etcdserverpb.Lease/LeaseGrant", request, deadline);
   if (is_answer(result, "etcdserver: lease already exists")) return Completion::fail(result.error);
-  return result.ok() ? ok_at(op.value, revision_in(result.message)) : failed_change(result);
+  return result.ok() ? ok_at(op.value, revision_in(result.message)) : failed_write(result);
 }
 
 Completion EtcdDirectoryClient::write_leased(const Op& op, Deadline deadline) {
@@ -338,7 +353,7 @@ Completion EtcdDirectoryClient::write_leased(const Op& op, Deadline deadline) {
   protozero::pbf_writer(request).add_int64(rpc::put_lease, lease_id(op, items.at(2)));
   const GrpcResult result = call_("/etcdserverpb.KV/Put", request, deadline);
   if (is_answer(result, no_such_lease)) return Completion::ok(false);
-  return result.ok() ? ok_at(true, revision_in(result.message)) : failed_change(result);
+  return result.ok() ? ok_at(true, revision_in(result.message)) : failed_write(result);
 }
 
 Completion EtcdDirectoryClient::overwrite(const Op& op, Deadline deadline) {
@@ -347,7 +362,7 @@ Completion EtcdDirectoryClient::overwrite(const Op& op, Deadline deadline) {
   protozero::pbf_writer(request).add_bool(rpc::put_keeps_lease, true);
   const GrpcResult result = call_("/etcdserverpb.KV/Put", request, deadline);
   if (is_answer(result, no_such_key)) return Completion::ok(false);
-  return result.ok() ? ok_at(true, revision_in(result.message)) : failed_change(result);
+  return result.ok() ? ok_at(true, revision_in(result.message)) : failed_write(result);
 }
 
 Completion EtcdDirectoryClient::revoke_lease(const Op& op, Deadline deadline) {
@@ -355,7 +370,7 @@ Completion EtcdDirectoryClient::revoke_lease(const Op& op, Deadline deadline) {
   protozero::pbf_writer(request).add_int64(rpc::revoke_id, lease_id(op, op.value));
   const GrpcResult result = call_("/etcdserverpb.Lease/LeaseRevoke", request, deadline);
   if (is_answer(result, no_such_lease)) return Completion::ok(false);
-  return result.ok() ? ok_at(true, revision_in(result.message)) : failed_change(result);
+  return result.ok() ? ok_at(true, revision_in(result.message)) : failed_write(result);
 }
 
 Completion EtcdDirectoryClient::compact(const Op& op, Deadline deadline) {

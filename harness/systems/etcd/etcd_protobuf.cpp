@@ -55,6 +55,11 @@ Completion ok_at(Value value, std::int64_t revision) {
   return done;
 }
 
+bool is_rejection(const GrpcResult& result) {
+  return result.fate == HttpResult::Fate::answered &&
+         (result.code == 3 || result.code == 5 || result.code == 11);
+}
+
 Completion failed_change(const GrpcResult& result) {
   const bool definite = result.fate == HttpResult::Fate::not_sent ||
                         etcd_definitely_refused(result.code, result.error);

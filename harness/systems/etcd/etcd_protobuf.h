@@ -19,6 +19,9 @@ std::int64_t revision_in(std::string_view answer);
 Completion ok_at(Value value, std::int64_t revision);
 Completion failed_change(const GrpcResult& result);
 
+// INVALID_ARGUMENT, NOT_FOUND and OUT_OF_RANGE. Other codes depend on the node's condition.
+bool is_rejection(const GrpcResult& result);
+
 // A message whose only field is `inner`.
 std::string wrapped(std::uint32_t field, const std::string& inner);
 

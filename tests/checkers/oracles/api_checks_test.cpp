@@ -26,5 +26,16 @@ TEST(ApiChecks, AResultOfAnotherShapeIsAnError) {
   }
 }
 
+TEST(ApiChecks, AResponseThatMayBeLateMustArriveInOneOfManyTries) {
+  testing::DirectoryHistory history;
+  for (int i = 0; i < 12; ++i) {
+    history.add(10 * i, 10 * i + 5, "check-api", "7",
+                R"([["an event", "sometimes", false], ["a notice", "sometimes", true]])");
+    EXPECT_EQ(history.checked_by("api-checks"), i < 11 ? "valid" : "missing-response");
+  }
+  history.add(200, 205, "check-api", "7", R"([["an event", "sometimes", true]])");
+  EXPECT_EQ(history.checked_by("api-checks"), "valid");
+}
+
 }  // namespace
 }  // namespace clew

@@ -18,6 +18,7 @@ class EtcdApiChecks : public testing::Test {
     watches,
     from_now,
     previous,
+    liveness,
     groups
   };
 
@@ -28,15 +29,18 @@ class EtcdApiChecks : public testing::Test {
         {.f = "check-api", .key = "api-", .value = group},
         [&](std::string_view, const std::string&, Deadline) {
           if (++calls > responses_) return GrpcResult{};
-          return GrpcResult{.fate = HttpResult::Fate::answered, .code = calls == 1 ? 0 : code_};
+          GrpcResult result{.fate = HttpResult::Fate::answered, .code = calls == 1 ? 0 : code_};
+          result.message = etcd_protobuf::wrapped(1, "\x18\x05");  // At revision 5.
+          return result;
         },
         [&](std::string_view, const std::vector<std::string>&, Deadline) {
           return GrpcResult{.messages = stream_};
         },
-        Clock::now());
+        Clock::now() + std::chrono::minutes(1));
     if (done.kind != Kind::ok) return done.kind == Kind::fail ? "fail" : "info";
     for (const Value& result : done.value.as_list())
-      if (result.as_list()[1] != result.as_list()[2]) return "wrong";
+      if (result.as_list()[2] != (group == liveness ? Value(true) : result.as_list()[1]))
+        return "wrong";
     return "right";
   }
 

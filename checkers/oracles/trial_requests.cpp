@@ -1,0 +1,33 @@
+// Trial requests come before the history, so their failure is kept in a file of its own.
+
+#include "checkers/oracles/scanning_oracle.h"
+#include "harness/failed_trial.h"
+#include "harness/store/atomic_file.h"
+
+namespace clew {
+namespace {
+
+struct TrialRequestsOracle final : EvidenceOracle {
+  static constexpr std::string_view name = "trial-requests";
+  static constexpr std::string_view summary =
+      "the requests before the load get the right responses";
+  static constexpr int rank = 0;
+
+  std::optional<Verdict> check(const History& /*history*/, const RunEvidence& run) const override {
+    const auto file = std::filesystem::path(run.folder) / failed_trial_file;
+    if (std::error_code error; run.folder.empty() || !std::filesystem::exists(file, error))
+      return std::nullopt;
+    return Verdict{.outcome = Outcome::invalid,
+                   .reason = "Before the load, " + read_file(file),
+                   .anomaly = "failed-trial",
+                   .onset = Onset{.first_symptom = Nanos{0}}};
+  }
+  std::string_view headline(const Verdict& /*invalid*/) const override {
+    return "A TRIAL REQUEST FAILED";
+  }
+};
+
+const Register<Oracle, TrialRequestsOracle> trial_requests_oracle_registered;
+
+}  // namespace
+}  // namespace clew
