@@ -1,8 +1,7 @@
 // Trial requests come before the history, so their failure is kept in a file of its own.
 
 #include "checkers/oracles/scanning_oracle.h"
-#include "harness/failed_trial.h"
-#include "harness/store/atomic_file.h"
+#include "harness/store/failed_trial.h"
 
 namespace clew {
 namespace {
@@ -14,11 +13,10 @@ struct TrialRequestsOracle final : EvidenceOracle {
   static constexpr int rank = 0;
 
   std::optional<Verdict> check(const History& /*history*/, const RunEvidence& run) const override {
-    const auto file = std::filesystem::path(run.folder) / failed_trial_file;
-    if (std::error_code error; run.folder.empty() || !std::filesystem::exists(file, error))
-      return std::nullopt;
+    const auto message = run.folder.empty() ? std::nullopt : read_failed_trial(run.folder);
+    if (!message) return std::nullopt;
     return Verdict{.outcome = Outcome::invalid,
-                   .reason = "Before the load, " + read_file(file),
+                   .reason = "Before the load, " + *message,
                    .anomaly = "failed-trial",
                    .onset = Onset{.first_symptom = Nanos{0}}};
   }

@@ -19,12 +19,12 @@
 #include "harness/cli/status/progress.h"
 #include "harness/cli/status/violation_news.h"
 #include "harness/error.h"
-#include "harness/failed_trial.h"
 #include "harness/lab/lab.h"
 #include "harness/run/log_trimmer.h"
 #include "harness/run/run.h"
 #include "harness/secrets/redact.h"
 #include "harness/store/atomic_file.h"
+#include "harness/store/failed_trial.h"
 #include "harness/systems/existing_cluster.h"
 #include "harness/util/heap.h"
 #include "nemesis/schedule/plan.h"
@@ -95,8 +95,7 @@ class Display final : public Observer {
                     ": no order explains the responses up to " + format_duration(violation.at));
   }
   void recording(std::function<RunState()> state) override {
-    if (std::error_code error; std::filesystem::exists(dir_.path() / failed_trial_file, error))
-      lead_to_this_run();
+    if (read_failed_trial(dir_.path())) lead_to_this_run();
     const std::lock_guard lock(mutex_);
     if (state_) last_ = state_();  // It stays where it was.
     state_ = std::move(state);

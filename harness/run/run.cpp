@@ -12,7 +12,6 @@
 #include "checkers/oracles/progress.h"
 #include "checkers/oracles/replica_reads.h"
 #include "harness/error.h"
-#include "harness/failed_trial.h"
 #include "harness/nemesis.h"
 #include "harness/routine_values.h"
 #include "harness/run/bounded_stream.h"
@@ -35,8 +34,8 @@
 #include "harness/run/setup.h"
 #include "harness/run/steering.h"
 #include "harness/secrets/redact.h"
-#include "harness/store/atomic_file.h"
 #include "harness/store/coverage_file.h"
+#include "harness/store/failed_trial.h"
 #include "harness/store/phases.h"
 #include "harness/util/program_name.h"
 #include "harness/verbs.h"
@@ -122,7 +121,7 @@ class Run {
   } catch (const FailedTrial& trial) {
     failed_trial_ = true;
     ending_ = RunEnding::fail_fast;
-    write_file_atomically(folder_ / failed_trial_file, redacted(trial.what()));
+    write_failed_trial(folder_, redacted(trial.what()));
   }
 
   bool is_steered() const { return !plan_.scenarios.empty(); }

@@ -12,6 +12,7 @@ clew_library(clew_store HOT
     input.cpp
     json_lines.cpp
     member_journal.cpp
+    failed_trial.cpp
     member_lists_file.cpp
     server_exits.cpp
     ordered_events.cpp

@@ -6,10 +6,10 @@
 #include <array>
 
 #include "harness/error.h"
-#include "harness/failed_trial.h"
 #include "harness/net/dial.h"
 #include "harness/node/process.h"
 #include "harness/regex.h"
+#include "harness/store/failed_trial.h"
 #include "harness/systems/described/client_adapters.h"
 #include "harness/systems/described/complaint.h"
 #include "harness/systems/described/described_client.h"

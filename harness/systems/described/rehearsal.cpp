@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "harness/error.h"
-#include "harness/failed_trial.h"
 #include "harness/rejection.h"
+#include "harness/store/failed_trial.h"
 #include "harness/systems/large_value.h"
 
 namespace clew {

@@ -1,6 +1,9 @@
 #pragma once
 
+#include <filesystem>
+#include <optional>
 #include <stdexcept>
+#include <string>
 
 namespace clew {
 
@@ -10,7 +13,8 @@ struct FailedTrial : std::runtime_error {
   using runtime_error::runtime_error;
 };
 
-// In the run's folder: that message.
-inline constexpr const char* failed_trial_file = "failed-trial.txt";
+// failed-trial.txt holds that message.
+void write_failed_trial(const std::filesystem::path& run_folder, const std::string& message);
+std::optional<std::string> read_failed_trial(const std::filesystem::path& run_folder);
 
 }  // namespace clew
