@@ -17,9 +17,10 @@ using namespace std::chrono_literals;
 constexpr int operations_per_directory = 60, most_unsettled = 8;
 constexpr std::size_t directories_kept = 256, unread_kept = 32, puts_kept = 64;
 constexpr double revisit_share = 0.3, nested_share = 0.06, filtered_share = 0.2;
-constexpr double future_share = 0.1;  // Of watches: they start at a revision that is yet to come,
-constexpr int furthest_ahead = 100;   // by at most so many.
-constexpr Nanos longest_lease = 10s;  // After its directory is retired.
+constexpr double repeated_share = 0.1;  // Of writes: they have the value that was seen last.
+constexpr double future_share = 0.1;    // Of watches: they start at a revision that is yet to come,
+constexpr int furthest_ahead = 100;     // by at most so many.
+constexpr Nanos longest_lease = 10s;    // After its directory is retired.
 constexpr Nanos least_patience = 250ms, longest_watch = 600ms, watch_gap = 80ms;
 constexpr Nanos slow_gap = 40ms;        // Between two writes to the slow directory.
 constexpr Nanos watch_gap_of_one = 8s;  // A watch occupies its client: few clients make few.
@@ -63,6 +64,18 @@ std::int64_t DirectoryLoad::open_directory() {
 Value DirectoryLoad::fresh_value() {
   ++last_value_;
   return has("unusual-values") ? sometimes_unusual(last_value_) : Value(last_value_);
+}
+
+// A store may skip the write of a value that the key has, and with it the new revision or lease.
+Value DirectoryLoad::value_for(const Known& directory, std::size_t key, Rng& rng) {
+  const Value& seen = directory.seen.at(key);
+  return has("repeated-values") && !seen.is_nil() && rng.chance(repeated_share) ? seen
+                                                                                : fresh_value();
+}
+
+Value::List DirectoryLoad::any_entry(const Known& directory, Rng& rng) {
+  const std::size_t key = rng.below(Directory::keys);
+  return {Directory::key_name(key), value_for(directory, key, rng)};
 }
 
 void DirectoryLoad::retire(std::int64_t& number, const Context& context) {
@@ -267,7 +280,7 @@ std::optional<Op> DirectoryLoad::draw(Known& directory, Rng& rng) {
     return Op{.f = "overwrite", .value = Value::List{key, fresh_value()}};
   const std::string_view drawn = wheel.at(rng.below(wheel.size()));
   if (drawn == "get") return Op{.f = "get", .value = any_key(rng)};
-  if (drawn == "put") return Op{.f = "put", .value = Value::List{any_key(rng), fresh_value()}};
+  if (drawn == "put") return Op{.f = "put", .value = any_entry(directory, rng)};
   if (!has(drawn)) return std::nullopt;
   if (drawn == "deletes") return Op{.f = "delete", .value = any_key(rng)};
   if (drawn == "ranges") return Op{.f = "range"};
@@ -279,8 +292,7 @@ std::optional<Op> DirectoryLoad::draw(Known& directory, Rng& rng) {
   if (drawn == "transactions") return transaction(directory, rng.chance(0.5), rng);
   if (drawn == "invalid-transactions")
     return Op{.f = "transact-invalid", .value = transaction(directory, true, rng).value};
-  if (drawn == "overwrites")
-    return Op{.f = "overwrite", .value = Value::List{any_key(rng), fresh_value()}};
+  if (drawn == "overwrites") return Op{.f = "overwrite", .value = any_entry(directory, rng)};
   if (drawn == "leases") return lease_operation(directory, rng);
   if (drawn == "queries") return Op{.f = "query", .value = any_query(directory.revisions, rng)};
   if (drawn == "scans") {
@@ -307,7 +319,9 @@ Op DirectoryLoad::lease_operation(Known& directory, Rng& rng) {
   // Only the slow directory is watched while its leases end.
   const bool is_slow = directory_number(directory.name) == in_use_.back();
   if (rng.chance(is_slow ? 0.25 : 0.1)) return {.f = "revoke-lease", .value = lease};
-  return {.f = "write-leased", .value = Value::List{any_key(rng), fresh_value(), lease}};
+  Value::List arguments = any_entry(directory, rng);
+  arguments.emplace_back(lease);
+  return {.f = "write-leased", .value = std::move(arguments)};
 }
 
 // Both branches read the keys of the conditions. Some have no condition, or two on one key.
@@ -337,8 +351,9 @@ Op DirectoryLoad::transaction(const Known& directory, bool writes, Rng& rng) {
     if (has("repeated-writes") && rng.chance(0.3)) keys[1] = keys[0];
     for (std::size_t i = 0; writes && i < count; ++i) {
       const std::string key = Directory::key_name(keys[i]);
-      steps.emplace_back(rng.chance(0.75) ? Value::List{"put", key, fresh_value()}
-                                          : Value::List{"delete", key});
+      steps.emplace_back(rng.chance(0.75)
+                             ? Value::List{"put", key, value_for(directory, keys[i], rng)}
+                             : Value::List{"delete", key});
     }
     rng.shuffle(steps);
     return steps;

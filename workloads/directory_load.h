@@ -55,6 +55,8 @@ class DirectoryLoad final : public Generator {
   bool has_watches() const { return has("watches") || has("progress") || has("filters"); }
   std::int64_t open_directory();
   Value fresh_value();
+  Value value_for(const Known& directory, std::size_t key, Rng& rng);
+  Value::List any_entry(const Known& directory, Rng& rng);
   void retire(std::int64_t& number, const Context& context);
   void read_everywhere(const std::string& name);
   Op choose(const Context& context);

@@ -5,7 +5,6 @@
 #include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -36,8 +35,14 @@ class KeyFacts {
     Source source{};
   };
 
-  void may_write(Atom value) { possible_.insert(value); }
-  void never_written(Atom value) { unchecked_ |= possible_.erase(value) > 0; }
+  void may_write(Atom value) { ++possible_[value]; }
+  // Takes back one may_write.
+  void never_written(Atom value) {
+    const auto found = possible_.find(value);
+    if (found == possible_.end()) return;
+    if (--found->second == 0) possible_.erase(found);
+    unchecked_ = true;
+  }
   void holds(std::int64_t revision, const Fact& fact) {
     const auto [known, fresh] = facts_.try_emplace(revision, fact);
     if (fresh) {
@@ -63,9 +68,16 @@ class KeyFacts {
     life = {until, read};
     unchecked_ = true;
   }
+  // A read at `until` says that the key was last written at `from`. With a value that was written
+  // once, the other facts imply this.
+  void unmodified(std::int64_t from, std::int64_t until, Atom value, const Source& read) {
+    if (writes_of(value) < 2 || until <= from || until <= versions_[from].until) return;
+    versions_[from] = {until, read};
+    unchecked_ = true;
+  }
   std::int64_t last_revision() const { return facts_.empty() ? 0 : facts_.rbegin()->first; }
   std::size_t size() const {
-    return facts_.size() + quiet_.size() + lives_.size() + possible_.size();
+    return facts_.size() + quiet_.size() + lives_.size() + versions_.size() + possible_.size();
   }
 
   // Looks only if something was added since the last call.
@@ -81,6 +93,7 @@ class KeyFacts {
     }
     auto found = misplaced_value(values);
     if (!found) found = missing_event(values);
+    if (!found) found = outdated_version(values);
     return found ? found : broken_life(values);
   }
 
@@ -103,6 +116,11 @@ class KeyFacts {
            std::prev(added)->second.value == added->second.value;
   }
 
+  std::size_t writes_of(Atom value) const {
+    const auto found = possible_.find(value);
+    return found == possible_.end() ? 0 : found->second;
+  }
+
   bool is_quiet(std::int64_t after, std::int64_t until) const {
     return after >= until || std::ranges::any_of(quiet_, [&](const Quiet& each) {
              return each.after <= after && until <= each.until;
@@ -114,9 +132,10 @@ class KeyFacts {
            revision_text(fact.first);
   }
 
-  // A value is held over one stretch of revisions, which begins with its write.
+  // Each write of a value begins at most one stretch of revisions in which the key holds it.
   std::optional<Contradiction> misplaced_value(const Values& values) const {
     std::vector<const Dated*> first(values.size());
+    std::vector<std::size_t> stretches(values.size());
     const Dated* last = nullptr;
     for (const Dated& dated : facts_) {
       const Fact& fact = dated.second;
@@ -130,25 +149,44 @@ class KeyFacts {
                                {before->second.source, fact.source}};
         continue;
       }
-      if (!possible_.contains(fact.value))
+      const std::size_t writes = writes_of(fact.value);
+      if (writes == 0)
         return Contradiction{"never-written",
                              told(dated, values) + ", a value that no client wrote to it",
                              {fact.source}};
-      const Dated* earlier = first[fact.value];
-      if (earlier == nullptr) {
-        first[fact.value] = &dated;
-      } else if (fact.changed) {
-        return Contradiction{
-            earlier->second.changed ? "write-at-two-revisions" : "value-before-its-write",
-            told(*earlier, values) + ", and " + told(dated, values) + ", but it was written once",
-            {earlier->second.source, fact.source}};
-      } else if (before->second.value != fact.value) {
-        return Contradiction{"wrong-value-at-revision",
-                             told(*earlier, values) + ", " + told(*before, values) + ", and " +
-                                 told(dated, values) + " again, but it was written once",
-                             {earlier->second.source, before->second.source, fact.source}};
-      }
+      if (first[fact.value] == nullptr) first[fact.value] = &dated;
+      const bool begins = fact.changed || before == nullptr || before->second.value != fact.value;
+      if (begins && ++stretches[fact.value] > writes && before != nullptr)
+        return surplus_stretch(*first[fact.value], *before, dated, values);
     }
+    return std::nullopt;
+  }
+
+  Contradiction surplus_stretch(const Dated& first, const Dated& before, const Dated& again,
+                                const Values& values) const {
+    const std::size_t writes = writes_of(again.second.value);
+    const std::string but =
+        writes == 1 ? ", but it was written once"
+                    : ", but its " + std::to_string(writes) + " writes took effect before that";
+    if (again.second.changed)
+      return {first.second.changed ? "write-at-two-revisions" : "value-before-its-write",
+              told(first, values) + ", and " + told(again, values) + but,
+              {first.second.source, again.second.source}};
+    return {"wrong-value-at-revision",
+            told(first, values) + ", " + told(before, values) + ", and " + told(again, values) +
+                " again" + but,
+            {first.second.source, before.second.source, again.second.source}};
+  }
+
+  std::optional<Contradiction> outdated_version(const Values& values) const {
+    for (const auto& [modified, version] : versions_)
+      for (auto it = facts_.upper_bound(modified); it != facts_.end() && it->first <= version.until;
+           ++it)
+        if (it->second.changed || it->second.value != facts_.at(version.until).value)
+          return Contradiction{"wrong-modified-revision",
+                               told(*it, values) + ", but at " + revision_text(version.until) +
+                                   " it counts as last modified at " + revision_text(modified),
+                               {it->second.source, version.read}};
     return std::nullopt;
   }
 
@@ -184,9 +222,10 @@ class KeyFacts {
 
   std::map<std::int64_t, Fact> facts_;
   std::map<std::int64_t, Life> lives_;                  // By the revision that created the key.
+  std::map<std::int64_t, Life> versions_;               // By the revision that modified it.
   std::optional<std::pair<std::int64_t, Fact>> rival_;  // Of a revision that has another value.
   std::vector<Quiet> quiet_;
-  std::set<Atom> possible_;
+  std::map<Atom, std::size_t> possible_;  // How often each value may have been written.
   bool unchecked_ = false;
 };
 

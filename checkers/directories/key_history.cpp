@@ -223,6 +223,7 @@ class DirectoryFacts {
                                                             " as modified at " +
                                                             revision_text(modified)};
       holds(key, modified, value, true);
+      if (modified > 0) keys_[key].unmodified(modified, revision, value, source_);
       if (items.size() < 5 || !items[3].is_int() || !items[4].is_int()) continue;
       const std::int64_t created = items[3].as_int(), version = items[4].as_int();
       if (created < 1 || version < 1 || version - 1 > modified - created ||

@@ -134,6 +134,7 @@ TEST(Operations, EachEdgeCaseFindsBugsThatTheOrdinaryLoadMisses) {
                                                     {"swaps-bounds", ",empty-ranges"},
                                                     {"keeps-first-write", ",repeated-writes"},
                                                     {"skips-equal-value", ",repeated-values"},
+                                                    {"keeps-modified", ",repeated-values"},
                                                     {"returns-old-sum", ",sums"}};
   for (const auto& [bug, family] : families) {
     EXPECT_EQ(OperationsRun(bug, 1, 10, ordinary).findings(), std::set<std::string>()) << bug;

@@ -254,7 +254,10 @@ class SimulatedStore final : public Client {
         continue;
       }
       previous.push_back(has("forgets-previous") ? Value() : get(key));
-      put(key, step.size() > 2 ? step[2] : Value());
+      if (has("keeps-modified") && step.size() > 2 && get(key) == step[2])
+        changed_ = true;
+      else
+        put(key, step.size() > 2 ? step[2] : Value());
     }
     return Value::object({{"succeeded", succeeded}, {"gets", gets}, {"previous", previous}});
   }
