@@ -18,6 +18,7 @@ bool has_begun(const FaultRecord& fault, const ServerExit& exit) {
 
 bool explains_at_once(const FaultRecord& fault, const ServerExit& exit) {
   const FaultEffects effects = effects_of(fault);
+  if (effects.graceful && is_crash(exit)) return false;
   const std::vector<std::string> hit = nodes_hit(fault.hit);
   // While a fault is being applied, it is not known whom it hits.
   const bool may_hit = (hit.empty() && fault.error.empty()) ||

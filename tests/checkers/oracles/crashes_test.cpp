@@ -24,13 +24,13 @@ TEST(Crashes, APlainExitIsNone) {
 }
 
 TEST(Crashes, APowerLossOrRemovalExplainsOneOnlyOnItsNodeAndWhileItLasts) {
-  for (const auto& [fault, kind] :
-       {std::pair{"power-loss", ""}, {"membership", "remove"}, {"shutdown", ""}}) {
+  for (const auto& [fault, kind] : {std::pair{"power-loss", ""}, {"membership", "remove"}}) {
     EXPECT_TRUE(crash_is_explained(fault, kind, "n2", 7)) << fault;
     EXPECT_FALSE(crash_is_explained(fault, kind, "n1", 7)) << fault;
     EXPECT_FALSE(crash_is_explained(fault, kind, "n2", 11)) << fault;
   }
   EXPECT_FALSE(crash_is_explained("partition", "", "n2", 7));
+  EXPECT_FALSE(crash_is_explained("shutdown", "", "n2", 7));
 }
 
 TEST(Crashes, CorruptedDataExplainsLaterOnesOnly) {
