@@ -6,6 +6,7 @@
 #include "checkers/oracles/excuses.h"
 #include "checkers/oracles/scanning_oracle.h"
 #include "harness/key_kinds.h"
+#include "harness/revision.h"
 
 namespace clew {
 namespace {
@@ -14,7 +15,8 @@ namespace {
 std::string numbered(const History& history, const Op& op) {
   return "client " + std::to_string(history.client(op.process)) + "'s " + op.f +
          (op.key.empty() ? "" : " of " + op.key) + " on " + op.node + ", completed at " +
-         format_duration(op.time) + ", has revision " + std::to_string(op.revision);
+         format_duration(op.time) + ", has revision " +
+         std::to_string(reported_revision(op.revision));
 }
 
 // Whether a write certainly made a revision of its own. On a directory it may have changed nothing.

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "harness/error.h"
+#include "harness/revision.h"
 #include "harness/systems/described/answer.h"
 
 namespace clew {
@@ -126,7 +127,8 @@ Completion DescribedClient::perform(const Op& op, Deadline deadline) {
   understood_ = false;
   Completion done = judge(op, verb->second, reply);
   if (done.kind == Kind::ok && !verb->second.revision_at.empty())
-    done.revision = reply.answer->number(verb->second.revision_at).value_or(0);
+    if (const auto revision = reply.answer->number(verb->second.revision_at))
+      done.revision = recorded_revision(*revision);
   return done;
 }
 

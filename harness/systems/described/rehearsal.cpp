@@ -6,6 +6,7 @@
 
 #include "harness/error.h"
 #include "harness/rejection.h"
+#include "harness/revision.h"
 #include "harness/store/failed_trial.h"
 #include "harness/systems/large_value.h"
 
@@ -156,8 +157,9 @@ std::string revision_problem(const Description& system, const Step& step, const 
                              std::int64_t latest) {
   if (got.kind != Kind::ok) return {};
   const bool writes = step.verb == "write" || step.verb == "cas";
-  if (got.revision != 0 && got.revision < latest + (writes ? 1 : 0))
-    return "has revision " + std::to_string(got.revision) + " after " + std::to_string(latest) +
+  const std::int64_t revision = reported_revision(got.revision);
+  if (got.revision != 0 && revision < latest + (writes ? 1 : 0))
+    return "has revision " + std::to_string(revision) + " after " + std::to_string(latest) +
            "; revision must be one counter for the whole store that each write raises";
   const auto found = system.verbs.find(step.verb);
   if (found == system.verbs.end()) return {};

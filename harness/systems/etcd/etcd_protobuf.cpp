@@ -4,6 +4,7 @@
 #include <protozero/pbf_writer.hpp>
 #include <utility>
 
+#include "harness/revision.h"
 #include "harness/systems/etcd/etcd_errors.h"
 
 namespace clew::etcd_protobuf {
@@ -36,7 +37,7 @@ std::int64_t number_in(std::string_view message, std::uint32_t number) {
 std::int64_t revision_in(std::string_view answer) {
   const std::string_view header = field_in(answer, header_field);
   if (header.empty()) throw protozero::exception();
-  return number_in(header, header_revision);
+  return recorded_revision(number_in(header, header_revision));
 }
 
 std::string wrapped(std::uint32_t field, const std::string& inner) {

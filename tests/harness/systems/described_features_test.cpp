@@ -129,6 +129,14 @@ TEST_F(DescribedFeatures, AWriteOfNullDeletesAndHasNoRevision) {
   EXPECT_EQ(done.revision, 0);
 }
 
+TEST_F(DescribedFeatures, RevisionZeroIsNotTakenForNone) {
+  describe("");
+  respond(R"({"v":1,"rev":0})");
+  EXPECT_EQ(invoke("read").revision, -1);
+  respond(R"({"v":1})");
+  EXPECT_EQ(invoke("read").revision, 0);
+}
+
 TEST_F(DescribedFeatures, StaleReadsHaveNoRevision) {
   respond(R"({"v":1,"rev":4})");
   describe("");
