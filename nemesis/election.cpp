@@ -29,18 +29,6 @@ std::string leader_named_by(const Arena& arena, const Node& node, Deadline deadl
   return claim ? claim->leader : "";
 }
 
-std::string transfer_leadership(const Arena& arena, const Node& leader, const Node& node,
-                                Deadline deadline) {
-  if (auto* direct = dynamic_cast<TransfersLeadership*>(&arena.system))
-    return direct->transfer_leadership(arena.cluster, leader, node, request_deadline(deadline));
-  HasMembership& membership = membership_of(arena);
-  const auto members = membership.members(arena.cluster, leader, request_deadline(deadline));
-  if (!members) return leader.name + " does not list the members";
-  const Member* member = member_on(*members, node.name);
-  if (member == nullptr) return node.name + " is not a member";
-  return membership.move_leader(arena.cluster, leader, *member, request_deadline(deadline));
-}
-
 // Only links between `hub` and the nodes other than `isolated` stay open.
 Cut star_around(int nodes, int hub, int isolated) {
   Cut cut;
@@ -99,6 +87,18 @@ bool claims_to_lead(const Arena& arena, const Node& node, Deadline deadline) {
   return leader_named_by(arena, node, deadline) == node.name;
 }
 
+std::string transfer_leadership(const Arena& arena, const Node& leader, const Node& node,
+                                Deadline deadline) {
+  if (auto* direct = dynamic_cast<TransfersLeadership*>(&arena.system))
+    return direct->transfer_leadership(arena.cluster, leader, node, deadline);
+  HasMembership& membership = membership_of(arena);
+  const auto members = membership.members(arena.cluster, leader, deadline);
+  if (!members) return leader.name + " does not list the members";
+  const Member* member = member_on(*members, node.name);
+  if (member == nullptr) return node.name + " is not a member";
+  return membership.move_leader(arena.cluster, leader, *member, deadline);
+}
+
 std::string Election::hold(const Arena& arena, Deadline deadline) const {
   const bool transfers =
       may_transfer && (dynamic_cast<TransfersLeadership*>(&arena.system) != nullptr ||
@@ -115,7 +115,7 @@ std::string Election::hold(const Arena& arena, Deadline deadline) const {
       // A restarted etcd serves nobody for seconds if a transfer drops its first proposal.
       if (leader_named_by(arena, node, deadline).empty())
         throw HarnessError(node.name + " knows no leader");
-      latest = transfers ? transfer_leadership(arena, leader, node, deadline)
+      latest = transfers ? transfer_leadership(arena, leader, node, request_deadline(deadline))
                          : force_election(arena, *this, leader, deadline);
     } catch (const HarnessError& e) { latest = e.what(); }
     // A request that ran into the deadline would hide why the earlier ones failed.

@@ -10,6 +10,10 @@ namespace clew {
 // Whether `node` itself reports that it is the leader.
 bool claims_to_lead(const Arena& arena, const Node& node, Deadline deadline);
 
+// Sends one request to `leader`. "" if it was accepted, else why not.
+std::string transfer_leadership(const Arena& arena, const Node& leader, const Node& node,
+                                Deadline deadline);
+
 // Makes one node the leader: by a leadership transfer if the system has one, else by cutting links
 // so that no other node can win an election.
 struct Election {

@@ -23,6 +23,7 @@ clew_library(clew_oracles HOT JOINED PLUGINS
     revisions.cpp
     server_health.cpp
     silences.cpp
+    transfers.cpp
     trial_requests.cpp
   LATER
     timestamps.cpp

@@ -31,5 +31,6 @@ clew_library(clew_run HOT JOINED
     spec.cpp
     steering.cpp
     state_watch.cpp
+    transfer_check.cpp
     recovery.cpp
   USES clew_lab clew_oracles clew_schedule clew_secrets clew_system_tools clew_workloads)

@@ -11,6 +11,7 @@
 #include "checkers/oracles/crashes.h"
 #include "checkers/oracles/progress.h"
 #include "checkers/oracles/replica_reads.h"
+#include "checkers/oracles/transfers.h"
 #include "harness/error.h"
 #include "harness/nemesis.h"
 #include "harness/routine_values.h"
@@ -33,6 +34,7 @@
 #include "harness/run/server_settings.h"
 #include "harness/run/setup.h"
 #include "harness/run/steering.h"
+#include "harness/run/transfer_check.h"
 #include "harness/secrets/redact.h"
 #include "harness/store/coverage_file.h"
 #include "harness/store/failed_trial.h"
@@ -312,6 +314,7 @@ class Run {
     final_reads(runner, recorder, alive);
     if (recovered) compare_member_lists(conductor, recorder);
     if (recovered) compare_members(conductor, replicas, recorder);
+    if (recovered) check_transfers(conductor, recorder);
     if (stop_.stop_requested()) ending_ = RunEnding::interrupted;
   }
 
@@ -484,6 +487,26 @@ class Run {
     observer_.phase("comparing the members");
     for (std::string& problem : replicas.examine_at_end([&] { return recovers(conductor); }, stop_))
       out_.warnings.push_back(std::move(problem));
+  }
+
+  // Last, as a new leader could cure what the other checks look for.
+  void check_transfers(const Conductor& conductor, const Recorder& recorder) try {
+    const std::optional<Calibration> calibration = calibrator_.known();
+    if (!calibration || cluster_.nodes().size() < 2 || !promises_transfers(system_) ||
+        !must_agree_on_members(conductor.records(), cluster_.nodes().size()))
+      return;
+    observer_.phase("transferring the leadership");
+    const Nanos timeout = std::max<Nanos>(std::chrono::seconds(2), 4 * calibration->election);
+    auto attempts = try_transfers(
+        {.cluster = cluster_, .system = system_}, timeout, [&] { return recorder.now(); }, stop_);
+    for (TransferAttempt& attempt : attempts) attempt.error = redacted(attempt.error);
+    if (stop_.stop_requested()) return;
+    write_transfers(folder_, attempts);
+    if (outcome_of_transfers(attempts) == Outcome::unknown)
+      out_.warnings.push_back("the check of leadership transfers ended without a result after " +
+                              std::to_string(attempts.size()) + " attempts");
+  } catch (const EnvironmentError& e) {
+    out_.warnings.push_back(std::string("leadership transfers were not checked: ") + e.what());
   }
 
   const RunSpec& plan_;

@@ -14,6 +14,7 @@ clew_library(clew_store HOT
     member_journal.cpp
     failed_trial.cpp
     member_lists_file.cpp
+    transfers_file.cpp
     server_exits.cpp
     ordered_events.cpp
     phases.cpp

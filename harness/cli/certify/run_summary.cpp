@@ -18,7 +18,7 @@ bool has_checked(const Results& results, std::string_view checker) {
 // Every other check is of the responses that clients got.
 const char* claim_of_checker(const std::string& checker) {
   if (checker == "progress" || checker == "connectivity" || checker == "rejoin" ||
-      checker == "joins")
+      checker == "joins" || checker == "transfers")
     return claim_name::progress;
   if (checker == "leaders") return claim_name::one_leader;
   if (checker == "members" || checker == "replicas" || checker == "member-lists")

@@ -71,6 +71,12 @@ std::optional<Leadership> LedSystem::leadership(Cluster& cluster, const Node& no
   return claim;
 }
 
+// A request without the member only makes the leader step down.
+bool MemberedSystem::promises_transfers() const {
+  return what().verified && can(MemberChange::transfer) &&
+         what().members->changes.at("transfer").uses("id");
+}
+
 bool MemberedSystem::can(MemberChange change) const {
   const auto knows = [this](const char* name) { return what().members->changes.contains(name); };
   switch (change) {

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/leadership_transfer.h"
 #include "harness/systems/described/described_connection.h"
 #include "harness/systems/described/plain_system.h"
 
@@ -30,10 +31,11 @@ class LedSystem : public PlainSystem, public HasPrimary {
 };
 
 // One whose members change while it runs, too.
-class MemberedSystem : public LedSystem, public HasMembership {
+class MemberedSystem : public LedSystem, public HasMembership, public PromisesTransfers {
  public:
   using LedSystem::LedSystem;
 
+  bool promises_transfers() const override;
   bool can(MemberChange change) const override;
   std::optional<std::vector<Member>> members(Cluster& cluster, const Node& via,
                                              Deadline deadline) override;

@@ -10,6 +10,7 @@
 
 #include "harness/edge_cases.h"
 #include "harness/error.h"
+#include "harness/leadership_transfer.h"
 #include "harness/log_retention.h"
 #include "harness/net/base64.h"
 #include "harness/routine_values.h"
@@ -66,6 +67,7 @@ class Etcd final : public System,
                    public SupportsAccess,
                    public HasPrimary,
                    public HasMembership,
+                   public PromisesTransfers,
                    public HasVersions,
                    public HasUpkeep,
                    public RaisesAlarms,
@@ -380,6 +382,7 @@ class Etcd final : public System,
                  deadline);
   }
 
+  bool promises_transfers() const override { return true; }
   std::string move_leader(Cluster& cluster, const Node& leader, const Member& to,
                           Deadline deadline) override {
     return order(cluster, leader, "/v3/maintenance/transfer-leadership",

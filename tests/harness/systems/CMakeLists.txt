@@ -47,7 +47,8 @@ clew_test(clew_declared_isolation_tests UNIT
   SOURCES transactions_test.cpp
   LIBS clew_systems clew_described clew_faults clew_oracles_all clew_transactions clew_base)
 clew_test(clew_rejoining_member_tests UNIT
-  SOURCES rejoining_member_test.cpp ${PROJECT_SOURCE_DIR}/tests/support/loopback_cluster.cpp
+  SOURCES rejoining_member_test.cpp transfer_check_test.cpp
+    ${PROJECT_SOURCE_DIR}/tests/support/loopback_cluster.cpp
   LIBS clew_faults clew_oracles clew_run clew_schedule clew_base)
 
 # Real servers.

@@ -1,0 +1,61 @@
+// Liveness of leadership transfers. Faults repeat one until it works, which hides that most fail.
+
+#include "checkers/oracles/transfers.h"
+
+#include <algorithm>
+
+#include "checkers/oracles/overload.h"
+#include "checkers/oracles/scanning_oracle.h"
+
+namespace clew {
+namespace {
+
+bool is_failed_transfer(const TransferAttempt& attempt) { return !attempt.error.empty(); }
+
+struct TransfersOracle final : EvidenceOracle {
+  static constexpr std::string_view name = "transfers";
+  static constexpr std::string_view summary =
+      "liveness: in a healthy cluster, a leadership transfer makes its target the leader";
+  static constexpr int rank = 11;
+
+  std::optional<Verdict> check(const History& /*history*/, const RunEvidence& run) const override {
+    if (run.folder.empty()) return std::nullopt;
+    const std::vector<TransferAttempt> attempts = read_transfers(run.folder);
+    const auto first = std::ranges::find_if(attempts, is_failed_transfer);
+    const Outcome outcome = outcome_of_transfers(attempts);
+    if (outcome == Outcome::unknown && first == attempts.end()) return std::nullopt;
+    std::string reason = std::to_string(std::ranges::count_if(attempts, is_failed_transfer)) +
+                         " of " + std::to_string(attempts.size()) +
+                         " leadership transfers failed in the recovered, idle cluster";
+    if (outcome == Outcome::valid) return Verdict{.reason = reason};
+    reason += "; the first, from " + first->leader + " to " + first->target + ": " + first->error;
+    if (outcome == Outcome::unknown ||
+        was_overloaded(first->begin, attempts.back().end, run.cpu_waits))
+      return Verdict{.outcome = Outcome::unknown,
+                     .cause = {"unreliable-transfers", "leadership transfers were unreliable"},
+                     .reason = reason};
+    return Verdict{.outcome = Outcome::invalid,
+                   .reason = reason,
+                   .anomaly = "no-transfer",
+                   .onset = Onset{.first_symptom = first->begin, .node = first->leader}};
+  }
+  std::string_view headline(const Verdict& /*invalid*/) const override {
+    return "LEADERSHIP TRANSFERS FAIL";
+  }
+  bool fails_if_writes_are_lost() const override { return true; }
+};
+
+const Register<Oracle, TransfersOracle> transfers_oracle_registered;
+
+}  // namespace
+
+// If one transfer in ten fails at random, about one run in 40 million is invalid.
+Outcome outcome_of_transfers(const std::vector<TransferAttempt>& attempts) {
+  constexpr int lead_to_pass = 4, lead_to_fail = 8;
+  const auto failures = std::ranges::count_if(attempts, is_failed_transfer);
+  const auto successes = std::ssize(attempts) - failures;
+  if (successes - failures >= lead_to_pass) return Outcome::valid;
+  return failures - successes >= lead_to_fail ? Outcome::invalid : Outcome::unknown;
+}
+
+}  // namespace clew

@@ -1,0 +1,64 @@
+#include "harness/run/transfer_check.h"
+
+#include "checkers/oracles/transfers.h"
+#include "harness/error.h"
+#include "harness/leadership_transfer.h"
+#include "harness/run/leader_agreement.h"
+#include "nemesis/election.h"
+#include "nemesis/targets.h"
+
+namespace clew {
+namespace {
+
+constexpr std::size_t most_transfers = 40;
+// A new leader first has to learn where its followers' logs end.
+constexpr Nanos transfer_pause = std::chrono::milliseconds(30);
+
+// "" if `target` took over, whatever the response was.
+std::string try_transfer(const Arena& arena, const Node& leader, const Node& target, Nanos timeout,
+                         const std::stop_token& stop) {
+  const Deadline deadline = Clock::now() + timeout;
+  const std::string response = transfer_leadership(arena, leader, target, deadline);
+  while (!claims_to_lead(arena, target, Clock::now() + timeout))
+    if (Clock::now() >= deadline || !sleep_for(transfer_pause, stop))
+      return target.name + " did not lead within " + format_duration(timeout) +
+             (response.empty() ? "" : " (" + response + ")");
+  return {};
+}
+
+std::optional<Node> undisputed_leader(const Arena& arena, Nanos timeout,
+                                      const std::stop_token& stop) try {
+  if (!await_same_leader(arena.cluster, dynamic_cast<HasPrimary&>(arena.system), timeout,
+                         Clock::now() + timeout, stop))
+    return std::nullopt;
+  return find_leader(arena, Clock::now() + timeout);
+} catch (const HarnessError&) { return std::nullopt; }
+
+}  // namespace
+
+bool promises_transfers(const System& system) {
+  const auto* promising = dynamic_cast<const PromisesTransfers*>(&system);
+  return promising != nullptr && promising->promises_transfers();
+}
+
+std::vector<TransferAttempt> try_transfers(const Arena& arena, Nanos timeout,
+                                           const std::function<Nanos()>& now,
+                                           const std::stop_token& stop) {
+  const auto nodes = arena.cluster.nodes();
+  std::vector<TransferAttempt> attempts;
+  std::size_t next = 0;
+  while (attempts.size() < most_transfers && outcome_of_transfers(attempts) == Outcome::unknown &&
+         sleep_for(transfer_pause, stop)) {
+    const std::optional<Node> leader = undisputed_leader(arena, timeout, stop);
+    if (!leader) break;
+    if (nodes[next % nodes.size()].id == leader->id) ++next;
+    const Node& target = nodes[next++ % nodes.size()];
+    TransferAttempt attempt{.begin = now(), .leader = leader->name, .target = target.name};
+    attempt.error = try_transfer(arena, *leader, target, timeout, stop);
+    attempt.end = now();
+    attempts.push_back(std::move(attempt));
+  }
+  return attempts;
+}
+
+}  // namespace clew
