@@ -23,17 +23,23 @@ class Quorum final : public Fault {
   static constexpr std::string_view name = "quorum";
   static constexpr std::string_view summary =
       "leaves a bare majority that includes the target; writes must succeed";
-  static constexpr std::array<OptionSpec, 1> options{{
+  static constexpr std::array<OptionSpec, 2> options{{
       {"of-voters", OptionSpec::Kind::flag, "",
        "the majority is one of the current voters, while up to two nodes are removed or learners"},
+      {"bridge", OptionSpec::Kind::flag, "",
+       "for an election: the old leader still reaches one member of the majority"},
   }};
 
   static FaultEffects effects(const FaultRecord& record) {
     const bool elects = record.kind == "election";
-    return {.partial_network = true, .needs_voter = elects, .observes_only = !elects};
+    return {.partial_network = true,
+            .needs_voter = elects,
+            .observes_only = !elects,
+            .needs_fast_links = true};
   }
 
-  explicit Quorum(const Options& given) : of_voters_(given.flag("of-voters")) {}
+  explicit Quorum(const Options& given)
+      : of_voters_(given.flag("of-voters")), bridge_(given.flag("bridge")) {}
 
   std::vector<std::string> kinds() const override { return {"commit", "election"}; }
   std::vector<std::string> targets() const override { return {"one", "follower", "minority"}; }
@@ -68,6 +74,10 @@ class Quorum final : public Fault {
     if (keeps_leader) majority.push_back(leader.id);
     for (const Node& follower : followers) majority.push_back(follower.id);
     cut_ = cut_off(nodes, majority);
+    if (bridge_) {
+      std::erase(cut_.links, std::pair(leader.id, majority.back()));
+      std::erase(cut_.links, std::pair(majority.back(), leader.id));
+    }
     // Held, not dropped: afterwards the others need not wait for TCP to retransmit.
     LinkMatrix links(nodes);
     for (const auto& [from, to] : cut_.links) links.at(from, to).hold = true;
@@ -126,7 +136,7 @@ class Quorum final : public Fault {
         cut_.links, [&](const auto& link) { return links.at(link.first, link.second).hold; }));
   }
 
-  const bool of_voters_;
+  const bool of_voters_, bridge_;
   std::string id_;
   Cut cut_;
   ProgressWait progress_;

@@ -53,5 +53,22 @@ TEST(Quorum, NeverCountsOnANodeThatIsNotRunning) {
   });
 }
 
+TEST(Quorum, ABridgeConnectsTheOldLeaderToOneOfTheMajority) {
+  CLEW_NEEDS_SANDBOX();
+  on_stage([](Stage& stage) {
+    FaultRecord bridge{.fault = "quorum"};
+    bridge.parameters = {{"bridge", "true"}};
+    auto fault = make_fault(bridge);
+    stage.inject(*fault, {.id = "quorum#1", .kind = "election", .target = "n2"});
+    EXPECT_TRUE(fault->verify(stage.arena).holds);
+    std::set<int> majority = reached_by(2, stage.network);
+    EXPECT_EQ(majority.size(), 3U);
+    EXPECT_EQ(
+        std::erase_if(majority, [&](int id) { return reached_by(4, stage.network).contains(id); }),
+        1U);
+    stage.heal(*fault);
+  });
+}
+
 }  // namespace
 }  // namespace clew
