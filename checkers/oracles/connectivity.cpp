@@ -35,6 +35,11 @@ struct Stay {
   bool is_stuck() const {
     return !majority.empty() && done == 0 && asked >= enough_asked && alone() >= limit();
   }
+  // No scenario means to disturb its own bare majority.
+  bool is_stuck_in_scenario() const {
+    return number == 0 && fault->id.find('/') != std::string::npos && done == 0 &&
+           asked >= enough_asked && to() - from() >= limit();
+  }
 };
 
 std::int64_t number_in(const Value& hit, const char* name) {
@@ -153,6 +158,14 @@ std::optional<Verdict> check_stays(const std::vector<Stay>& stays,
       std::find_if(stays.begin(), stays.end(), [](const Stay& stay) { return stay.is_stuck(); });
   if (stuck == stays.end()) {
     verdict.reason = coverage(stays);
+    if (const auto it = std::ranges::find_if(stays, &Stay::is_stuck_in_scenario);
+        it != stays.end()) {
+      verdict.outcome = Outcome::unknown;
+      verdict.cause = {"stall-beside-another-fault",
+                       "a bare majority stalled while another fault was active"};
+      verdict.reason = "No write succeeded for " + format_duration(it->to() - it->from()) + " in " +
+                       it->fault->id;
+    }
     return verdict;
   }
   verdict.reason = "No write succeeded for " + format_duration(stuck->alone()) + " from " +

@@ -37,7 +37,6 @@
 #include "harness/systems/described/described_system.h"
 #include "harness/systems/servers.h"
 #include "nemesis/schedule/plan.h"
-#include "nemesis/schedule/recovery_check.h"
 #include "nemesis/schedule/schedule_file.h"
 
 namespace clew {
@@ -287,7 +286,7 @@ void print_dry_run(TestArguments test, std::vector<std::string> argv) {
     std::printf(
         "# The run calibrates itself, then chooses among %zu scenarios by its coverage so far.\n"
         "# Below is the open-loop schedule of this seed, which --schedule can play.\n",
-        scenarios_to_play(spec.scenarios, spec.checks_recovery).size());
+        spec.chosen_scenarios(spec.checks_recovery).size());
   std::printf("# These faults, in this order of their beginning:\n\n%s",
               schedule_to_toml(spec.schedule).c_str());
 }

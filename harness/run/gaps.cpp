@@ -6,7 +6,9 @@
 
 #include "harness/log_retention.h"
 #include "harness/nemesis.h"
+#include "harness/run/transfer_check.h"
 #include "harness/util/text.h"
+#include "nemesis/members.h"
 #include "nemesis/schedule/plan.h"
 #include "nemesis/schedule/recovery_check.h"
 
@@ -19,7 +21,7 @@ Untested why_unreached(const std::string& situation, const RunSpec& spec, const 
   const auto in_toml = [&](const std::string& line) { return spec.described ? line : ""; };
   if (dynamic_cast<const HasPrimary*>(&system) == nullptr)
     return {.why = "the system names no leader", .enable = in_toml("[leader] request = \"...\"")};
-  if (spec.scenarios.empty())
+  if (spec.scenarios.empty() || spec.names_scenarios)
     return {.why = "this run did not aim at them", .enable = "the default --nemesis, for 60 s"};
   const auto* upkeep = dynamic_cast<const HasUpkeep*>(&system);
   if (situation.starts_with("compaction") && (upkeep == nullptr || !upkeep->can_compact()))
@@ -65,6 +67,10 @@ std::vector<Untested> coverage_gaps(const RunSpec& spec, const System& system,
     gaps.push_back({"other server settings", "none was randomized", "[settings] name = [...]"});
   if (spec.described && system.largest_value() == 0)
     gaps.push_back({"large values", "the largest value is not known", "largest-value = 1000000"});
+  if (spec.described && !spec.scenarios.empty() && !promises_transfers(system) &&
+      why_no_change(system, MemberChange::transfer).empty())
+    gaps.push_back({"whether leadership transfers work", "a failure could be a mistake in the file",
+                    "verified = true, and {id} in transfer"});
   const auto* rotating = dynamic_cast<const RotatesLog*>(&system);
   if (!spec.scenarios.empty() && (rotating == nullptr || rotating->log_segment() == 0))
     gaps.push_back({"log rotation", "the size of a log file is not known",

@@ -6,6 +6,7 @@
 #include "harness/fault_effects.h"
 #include "harness/run/server_settings.h"
 #include "harness/systems/servers.h"
+#include "harness/util/nearest.h"
 #include "harness/util/text.h"
 #include "harness/verbs.h"
 #include "nemesis/schedule/plan.h"
@@ -75,6 +76,26 @@ bool misses_power_loss(const RunSpec& spec, const RunOptions& options) {
   return false;
 }
 
+std::vector<std::string> named_scenarios(const std::vector<FaultSpec>& specs) {
+  std::vector<std::string> names;
+  for (const FaultSpec& it : specs)
+    if (it.fault == scenario_class && !it.kind.empty() && !contains(names, it.kind))
+      names.push_back(it.kind);
+  return names;
+}
+
+// Such a scenario reaches its situation only if it is adapted to the system.
+bool needs_steering(const std::string& scenario) {
+  return !contains(open_loop_scenarios(), scenario);
+}
+
+void warn_of_unplanned(RunSpec& spec, std::vector<std::string> named) {
+  for (const FaultRecord& entry : spec.schedule)
+    std::erase(named, entry.id.substr(0, entry.id.find('#')));
+  for (const std::string& name : named)
+    spec.warnings.push_back("scenario " + name + " was not tested: it needs a longer --time-limit");
+}
+
 // For a run that calibrates itself, and for its replay.
 void close_loop(RunSpec& spec, const RunOptions& options, const System& system) {
   spec.nemesis_interval = options.nemesis_interval;
@@ -90,6 +111,10 @@ void close_loop(RunSpec& spec, const RunOptions& options, const System& system) 
 
 bool RunSpec::uses_lossy_disks() const {
   return scenarios_use_lossy_disks || std::ranges::any_of(schedule, needs_lossy_disks);
+}
+
+std::vector<std::string> RunSpec::chosen_scenarios(bool with_recovery_checks) const {
+  return names_scenarios ? scenarios : scenarios_to_play(scenarios, with_recovery_checks);
 }
 
 void resolve_schedule(RunSpec& spec, const RunOptions& options, const System& system,
@@ -128,6 +153,7 @@ void resolve_schedule(RunSpec& spec, const RunOptions& options, const System& sy
   const bool all_scenarios = std::any_of(specs.begin(), specs.end(), [](const FaultSpec& it) {
     return it.fault == scenario_class && it.kind.empty() && !it.swarm;
   });
+  const std::vector<std::string> named = named_scenarios(specs);
   // A scenario that was named stays, and is refused later.
   leave_out_scenarios(specs, spared, impossible);
 
@@ -142,14 +168,27 @@ void resolve_schedule(RunSpec& spec, const RunOptions& options, const System& sy
   if (spared) spare_disks(schedule);
   if (!workload->allow_large(system.largest_value())) spare_large_values(schedule);
   give_up_impossible_parameters(schedule, cluster, system);
+  const auto can_play = [&](const std::string& name) {
+    return is_playable(name, spared, impossible);
+  };
   // Upgrades need their fixed turns.
-  if (all_scenarios && upgrades == 0 && dynamic_cast<const HasPrimary*>(&system) != nullptr &&
+  const bool can_steer = upgrades == 0 && dynamic_cast<const HasPrimary*>(&system) != nullptr;
+  if (can_steer && all_scenarios &&
       std::any_of(schedule.begin(), schedule.end(),
                   [](const FaultRecord& entry) { return !round_of(entry).empty(); })) {
-    for (const std::string& name : scenario_names())
-      if (is_playable(name, spared, impossible) &&
-          (options.nodes.size() >= 5 || !scenario_traits(name).needs_two_spare_nodes))
-        spec.scenarios.push_back(name);
+    std::ranges::copy_if(
+        scenario_names(), std::back_inserter(spec.scenarios), [&](const std::string& name) {
+          return can_play(name) &&
+                 (options.nodes.size() >= 5 || !scenario_traits(name).needs_two_spare_nodes);
+        });
+  } else if (can_steer && std::ranges::any_of(named, needs_steering) &&
+             std::ranges::all_of(named, can_play)) {
+    spec.scenarios = named;
+    spec.names_scenarios = true;
+  }
+  if (spec.scenarios.empty()) {
+    warn_of_unplanned(spec, named);
+  } else {
     spec.scenarios_use_lossy_disks = !spared;
     spec.checks_recovery = !impossible(recovery_check(1, false, {})) &&
                            system.promise(true).level != Guaranteed::lost_writes;

@@ -63,7 +63,8 @@ struct RunSpec {
   std::vector<Untested> untested{};  // Known before it starts.
 
   // The closed loop. `scenarios` empty: `schedule` is played as it is.
-  std::vector<std::string> scenarios{};  // All that are playable; see scenarios_to_play().
+  std::vector<std::string> scenarios{};  // All that are playable; see chosen_scenarios().
+  bool names_scenarios = false;          // --nemesis lists them, so none is left out.
   bool checks_recovery = false;          // The cluster can have a recovery_check() between rounds.
   Nanos nemesis_interval{};
   bool calibrates_timeouts = false, calibrates_rate = false;
@@ -74,6 +75,7 @@ struct RunSpec {
   bool scenarios_use_lossy_disks = false;         // Even if a short `schedule` has none that does.
 
   bool uses_lossy_disks() const;
+  std::vector<std::string> chosen_scenarios(bool with_recovery_checks) const;
 };
 
 struct Load {

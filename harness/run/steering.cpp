@@ -85,7 +85,7 @@ void Steering::steer(const std::stop_token& stop) {
   checks_recovery_ = spec.checks_recovery && calibration.restart < slowest_checked_restart;
   const auto* dropping = dynamic_cast<const DropsLogOnRestart*>(&setting_.system);
   planner_.emplace(RoundPlanner::Setting{
-      .scenarios = scenarios_to_play(spec.scenarios, checks_recovery_),
+      .scenarios = spec.chosen_scenarios(checks_recovery_),
       .schedule = spec.schedule,
       .seed = spec.seed,
       .nodes = setting_.cluster.nodes().size(),
@@ -273,7 +273,7 @@ std::vector<Untested> Steering::untested() const {
   const RunSpec& spec = setting_.spec;
   std::vector<Untested> gaps;
   const std::vector<std::string> scenarios =
-      scenarios_to_play(spec.scenarios, planner_ ? checks_recovery_ : spec.checks_recovery);
+      spec.chosen_scenarios(planner_ ? checks_recovery_ : spec.checks_recovery);
   const std::vector<std::string> unplayed = planner_ ? planner_->unplayed() : scenarios;
   if (!unplayed.empty()) {
     const std::size_t all = scenarios.size();

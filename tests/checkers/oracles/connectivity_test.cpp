@@ -127,6 +127,20 @@ TEST(Connectivity, AFailedMembershipChangeExcusesOnlyLaterStalls) {
   EXPECT_EQ(outcome_with_change_at(25), Outcome::invalid);
 }
 
+TEST(Connectivity, AStallInAScenarioBesideAnotherFaultIsUnknown) {
+  FaultRecord quorum = network(0, 5, 41, whole);
+  quorum.id = "round#1/needed";
+  quorum.fault = "quorum";
+  const FaultRecord slow{.id = "round#1/slow",
+                         .fault = "packet",
+                         .due = seconds(4),
+                         .applied = seconds(4),
+                         .healing = seconds(42),
+                         .healed = seconds(42)};
+  EXPECT_EQ(judged(silent_between(5, 41, 45), {slow, quorum})->outcome, Outcome::unknown);
+  EXPECT_EQ(judged(silent_between(5, 39, 45), {slow, quorum})->outcome, Outcome::valid);
+}
+
 TEST(Connectivity, ABareMajorityCountsFromTheHealThatHandsOverToIt) {
   FaultRecord quorum = network(0, 5, 41, whole);
   quorum.id = "quorum#1";
