@@ -159,7 +159,8 @@ void RoundPlanner::vary(std::vector<FaultRecord>& faults, const Candidate& candi
       fault.parameters = {{"kept", "0.5"}};
   }
   FaultRecord& first = faults.front();
-  if (!again || setting_.nodes < 5 || !effects_of(first).only_cuts_links || rng_.chance(0.5))
+  const std::size_t with_one_more_spare = candidate.traits.needs_two_spare_nodes ? 7 : 5;
+  if (!again || setting_.nodes < with_one_more_spare || !effects_of(first).only_cuts_links || rng_.chance(0.5))
     return;
   if (first.target == "leader" || first.target == "follower<->others")
     first.target = first.target.substr(0, first.target.find('<')) + "+follower<->others";

@@ -196,6 +196,17 @@ TEST_F(RoundPlannerTest, ACrashComesAtAnyFsyncUpToTheCountInItsFile) {
   EXPECT_EQ(counts, (std::set{1, 2, 3, 4}));
 }
 
+TEST_F(RoundPlannerTest, ARepeatCutsOffOneMoreNodeOnlyIfAMajorityIsLeft) {
+  const auto targets = [&](const char* scenario) {
+    RoundPlanner rounds = planner({scenario}, 1);
+    std::set<std::string> all;
+    for (int i = 0; i < 30; ++i) all.insert(play(rounds).front().target);
+    return all.size();
+  };
+  EXPECT_EQ(targets("idle-installed"), 2U);
+  EXPECT_EQ(targets("pair-installed"), 1U);
+}
+
 TEST(ScenariosToPlay, AScenarioThatIsLeftOutReplacesNoOther) {
   const auto plays = [](const char* name, bool checks_recovery) {
     return std::ranges::count(scenarios_to_play(scenario_names(), checks_recovery), name) == 1;
