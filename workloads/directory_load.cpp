@@ -25,7 +25,7 @@ constexpr Nanos least_patience = 250ms, longest_watch = 600ms, watch_gap = 80ms;
 constexpr Nanos slow_gap = 40ms;        // Between two writes to the slow directory.
 constexpr Nanos watch_gap_of_one = 8s;  // A watch occupies its client: few clients make few.
 constexpr Nanos slow_gap_of_one = 2s;
-constexpr Nanos backlog_gap = 2s, crowd_gap = 2s, api_check_gap = 150ms;
+constexpr Nanos backlog_gap = 2s, crowd_gap = 2s, api_check_gap = 100ms;
 constexpr std::size_t longest_backlog = 1800;  // Writes. etcd sends 1,000 revisions at a time.
 // Compaction rests for a part of each minute, so that nodes also restart with a long history.
 constexpr Nanos compaction_gap = 1500ms, rest_from = 20s, rest_until = 45s;
@@ -106,7 +106,7 @@ Next DirectoryLoad::next(const Context& context) {
       tests_expiry(op.f))
     patience = std::max(least_patience, 8 * usual_);
   if (op.f == "check-api")
-    patience = std::max(2 * least_patience, 16 * usual_);  // Several requests.
+    patience = std::max(3 * least_patience, 16 * usual_);  // Several requests.
   const auto known = directories_.find(directory_number(op.key));
   if (known != directories_.end() && writes_directory(op.f)) ++known->second.unsettled;
   return op;

@@ -136,9 +136,8 @@ class DirectoryFacts {
     if (input->does == Do::scan) return learn_range(*input, response.revision, response);
     const Directory::Output output = Directory::parse_output(*input, response, values_);
     learn_outcome(*input, output, response.revision);
-    if (input->does == Do::transact)
-      learn_previous(output.succeeded ? input->then : input->otherwise, response);
-    return std::nullopt;
+    if (input->does != Do::transact) return std::nullopt;
+    return learn_previous(output.succeeded ? input->then : input->otherwise, response);
   }
 
   static std::optional<Contradiction> check_nested(const Op& request, const Op& response) {
@@ -162,12 +161,15 @@ class DirectoryFacts {
   }
 
   // The values that a transaction's writes have replaced.
-  void learn_previous(std::vector<Directory::Step> steps, const Op& response) {
+  std::optional<Contradiction> learn_previous(std::vector<Directory::Step> steps,
+                                              const Op& response) {
     const Value* previous = response.value.find("previous");
-    if (previous == nullptr || !previous->is_list()) return;
+    if (previous == nullptr || !previous->is_list()) return std::nullopt;
     std::erase_if(steps, [](const Directory::Step& step) { return step.does == Do::get; });
     const Value::List& replaced = previous->as_list();
-    if (replaced.size() != steps.size()) bad_value(response, "a previous value for each write");
+    if (replaced.size() != steps.size())
+      return Contradiction{"wrong-transaction-result",
+                           "a transaction has not one result for each write"};
     // Deletes of absent keys alone make no revision.
     const bool changed = std::ranges::count(steps, Do::put, &Directory::Step::does) > 0 ||
                          !std::ranges::all_of(replaced, &Value::is_nil);
@@ -175,6 +177,7 @@ class DirectoryFacts {
     for (std::size_t i = 0; i < steps.size() && changed; ++i)
       if (written.insert(steps[i].key).second)
         holds(steps[i].key, response.revision - 1, values_.intern(replaced[i]));
+    return std::nullopt;
   }
 
   void learn_outcome(const Directory::Input& input, const Directory::Output& output,

@@ -2,6 +2,7 @@
 
 #include <nghttp2/nghttp2.h>
 
+#include <algorithm>
 #include <array>
 #include <charconv>
 #include <optional>
@@ -21,6 +22,12 @@ constexpr std::size_t prefix_size = 5;  // Of a message: whether it is compresse
 std::string message_prefix(std::size_t length) {
   const std::string bytes = little_endian(length, prefix_size);
   return {bytes.rbegin(), bytes.rend()};
+}
+
+std::string framed_messages(const std::vector<std::string>& messages) {
+  std::string bytes;
+  for (const std::string& message : messages) bytes += message_prefix(message.size()) + message;
+  return bytes;
 }
 
 std::vector<std::string> whole_messages(std::string_view bytes) {
@@ -77,12 +84,14 @@ class GrpcConnection::Session {
   Session(const Session&) = delete;
   Session& operator=(const Session&) = delete;
 
-  GrpcResult call(std::string_view method, std::string body, bool streams, Deadline deadline,
+  GrpcResult call(std::string_view method, Body body, bool streams, Deadline deadline,
                   std::string_view authorization) {
     const std::size_t sent_before = stream_.sent();
     try {
       while (!stream_.quiet()) receive(deadline);  // A ping, or the server's goodbye.
+      const Nanos delay = body.delay;
       submit(method, std::move(body), authorization);
+      if (call_.withheld > 0) send_first_part(delay, deadline);
       while (!call_.closed) {
         // Answers to pings go with the next request: a frame less for each call.
         if (call_.sent < call_.request.size()) send(deadline);
@@ -105,17 +114,17 @@ class GrpcConnection::Session {
   struct Call {
     std::string request{};
     std::int32_t stream = 0;
-    std::size_t sent = 0;
+    std::size_t sent = 0, withheld = 0;  // Bytes at the start and at the end of the request.
     std::string answer{}, error{};
     std::optional<int> status{};
     bool heard = false;  // The server has sent something since: gRPC pings whoever asks it.
     bool closed = false;
   };
 
-  void submit(std::string_view method, std::string body, std::string_view authorization) {
+  void submit(std::string_view method, Body body, std::string_view authorization) {
     if (nghttp2_session_check_request_allowed(http2_) == 0)
       throw ByteStream::Broken{"the server takes no more requests"};
-    call_ = {.request = std::move(body)};
+    call_ = {.request = std::move(body.first) + body.later, .withheld = body.later.size()};
     const std::array fields{header_field(":method", "POST"),
                             header_field(":scheme", stream_.wire().uses_tls() ? "https" : "http"),
                             header_field(":path", method),
@@ -127,6 +136,18 @@ class GrpcConnection::Session {
     const nghttp2_data_provider data{.source = {}, .read_callback = on_room};
     call_.stream = nghttp2_submit_request(http2_, nullptr, fields.data(), count, &data, nullptr);
     need_success(call_.stream);
+  }
+
+  void send_first_part(Nanos delay, Deadline deadline) {
+    send(deadline);
+    const Deadline end = std::min(deadline, Clock::now() + delay);
+    try {
+      for (; !call_.closed; call_.heard = true) receive(end);
+    } catch (const ByteStream::Broken&) {
+      if (left(end) > Nanos{0}) throw;
+    }
+    call_.withheld = 0;
+    nghttp2_session_resume_data(http2_, call_.stream);  // It fails if nothing was deferred yet.
   }
 
   // Whether the connection can be kept. If all who wait for a leader dialled again and again, that
@@ -186,6 +207,8 @@ class GrpcConnection::Session {
   static ssize_t on_room(nghttp2_session*, std::int32_t, std::uint8_t* room, std::size_t size,
                          std::uint32_t* flags, nghttp2_data_source*, void* user) {
     Call& call = *static_cast<Call*>(user);
+    size = std::min(size, call.request.size() - call.withheld - call.sent);
+    if (size == 0 && call.withheld > 0) return NGHTTP2_ERR_DEFERRED;
     const std::size_t copied = call.request.copy(reinterpret_cast<char*>(room), size, call.sent);
     call.sent += copied;
     if (call.sent == call.request.size()) *flags |= NGHTTP2_DATA_FLAG_EOF;
@@ -232,18 +255,18 @@ GrpcConnection::~GrpcConnection() = default;
 
 GrpcResult GrpcConnection::call(std::string_view method, std::string_view request,
                                 Deadline deadline, std::string_view authorization) {
-  return exchange(method, message_prefix(request.size()).append(request), false, deadline,
-                  authorization);
+  return exchange(method, {.first = message_prefix(request.size()).append(request)}, false,
+                  deadline, authorization);
 }
 
-GrpcResult GrpcConnection::stream(std::string_view method, const std::vector<std::string>& requests,
+GrpcResult GrpcConnection::stream(std::string_view method, const GrpcRequests& requests,
                                   Deadline deadline, std::string_view authorization) {
-  std::string body;
-  for (const std::string& request : requests) body += message_prefix(request.size()) + request;
-  return exchange(method, std::move(body), true, deadline, authorization);
+  return exchange(
+      method, {framed_messages(requests.first), framed_messages(requests.later), requests.delay},
+      true, deadline, authorization);
 }
 
-GrpcResult GrpcConnection::exchange(std::string_view method, std::string body, bool streams,
+GrpcResult GrpcConnection::exchange(std::string_view method, Body body, bool streams,
                                     Deadline deadline, std::string_view authorization) {
   if (!session_) return {.fate = HttpResult::Fate::not_sent, .error = "connection closed"};
   GrpcResult result = session_->call(method, std::move(body), streams, deadline, authorization);

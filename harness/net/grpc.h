@@ -21,6 +21,12 @@ struct GrpcResult {
   bool ok() const { return fate == HttpResult::Fate::answered && code == 0; }
 };
 
+// What a client sends on a stream.
+struct GrpcRequests {
+  std::vector<std::string> first{}, later{};
+  Nanos delay{};  // Between the two.
+};
+
 // gRPC calls, one at a time. A call goes out at most once: unlike gRPC's own
 // library this neither retries nor dials, and it has no threads.
 class GrpcConnection {
@@ -35,12 +41,16 @@ class GrpcConnection {
                   std::string_view authorization = {});
   // Sends all of `requests`, and collects the responses until the deadline or the end of the
   // stream, 4 MiB at most.
-  GrpcResult stream(std::string_view method, const std::vector<std::string>& requests,
-                    Deadline deadline, std::string_view authorization = {});
+  GrpcResult stream(std::string_view method, const GrpcRequests& requests, Deadline deadline,
+                    std::string_view authorization = {});
 
  private:
   class Session;
-  GrpcResult exchange(std::string_view method, std::string body, bool streams, Deadline deadline,
+  struct Body {
+    std::string first{}, later{};
+    Nanos delay{};
+  };
+  GrpcResult exchange(std::string_view method, Body body, bool streams, Deadline deadline,
                       std::string_view authorization);
 
   std::unique_ptr<Session> session_;

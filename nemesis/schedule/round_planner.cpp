@@ -160,7 +160,8 @@ void RoundPlanner::vary(std::vector<FaultRecord>& faults, const Candidate& candi
   }
   FaultRecord& first = faults.front();
   const std::size_t with_one_more_spare = candidate.traits.needs_two_spare_nodes ? 7 : 5;
-  if (!again || setting_.nodes < with_one_more_spare || !effects_of(first).only_cuts_links || rng_.chance(0.5))
+  if (!again || setting_.nodes < with_one_more_spare || !effects_of(first).only_cuts_links ||
+      rng_.chance(0.5))
     return;
   if (first.target == "leader" || first.target == "follower<->others")
     first.target = first.target.substr(0, first.target.find('<')) + "+follower<->others";

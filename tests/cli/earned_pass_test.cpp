@@ -152,9 +152,15 @@ TEST_F(EarnedPass, WithoutTheDiskServerPowerLossIsReportedAsUntested) {
 }
 
 TEST_F(EarnedPass, ANamedScenarioIsPlayedOrReportedAsUntested) {
-  const CommandResult steered = testing::clew({"test", "etcd", "--nodes=3", "--nemesis=scenario:replaced-crash", "--time-limit=3", "--dry-run"}, folder_.path());
-  EXPECT_TRUE(mentions(steered.out, "calibrates itself, then chooses among 1 ")) << steered.out << steered.err;
-  const CommandResult run = testing::clew({"test", "etcd", "--nodes=3", "--nemesis=scenario:old-entries", "--time-limit=2", "-q"}, folder_.path());
+  const CommandResult steered =
+      testing::clew({"test", "etcd", "--nodes=3", "--nemesis=scenario:replaced-crash",
+                     "--time-limit=3", "--dry-run"},
+                    folder_.path());
+  EXPECT_TRUE(mentions(steered.out, "calibrates itself, then chooses among 1 "))
+      << steered.out << steered.err;
+  const CommandResult run = testing::clew(
+      {"test", "etcd", "--nodes=3", "--nemesis=scenario:old-entries", "--time-limit=2", "-q"},
+      folder_.path());
   EXPECT_TRUE(mentions(run.out, "scenario old-entries was not tested")) << run.out << run.err;
 }
 

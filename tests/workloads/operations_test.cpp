@@ -59,6 +59,7 @@ TEST(Operations, EachPlantedBugIsFoundLiveAndAfterwards) {
       {"forgets-previous", {"wrong-value-at-revision", "wrong-created-revision", "missing-event"}},
       {"previous-is-new",
        {"value-before-its-write", "wrong-value-at-revision", "delete-of-nothing"}},
+      {"omits-results", {"wrong-transaction-result"}},
       {"nested-keeps-keys", {"wrong-transaction-result"}},
       {"skips-between-batches", {"broken-version-sequence"}},
       {"drops-deletes", {"missing-event"}},

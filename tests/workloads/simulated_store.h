@@ -253,7 +253,7 @@ class SimulatedStore final : public Client {
         gets.push_back(get(key));
         continue;
       }
-      previous.push_back(has("forgets-previous") ? Value() : get(key));
+      if (!has("omits-results")) previous.push_back(has("forgets-previous") ? Value() : get(key));
       if (has("keeps-modified") && step.size() > 2 && get(key) == step[2])
         changed_ = true;
       else

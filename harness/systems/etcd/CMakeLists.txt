@@ -4,7 +4,8 @@ clew_library(clew_etcd PLUGINS
     etcd_client.cpp
     etcd_directory_client.cpp
     etcd_errors.cpp
-    etcd_api_checks.cpp etcd_expiry.cpp
+    etcd_api_checks.cpp etcd_api_session.cpp etcd_watch_checks.cpp
+    etcd_expiry.cpp
     etcd_grpc_client.cpp
     etcd_known_bugs.cpp
     etcd_log.cpp

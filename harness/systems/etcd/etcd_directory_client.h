@@ -17,8 +17,8 @@ class EtcdDirectoryClient {
  public:
   using Call =
       std::function<GrpcResult(std::string_view method, const std::string& request, Deadline)>;
-  using Stream = std::function<GrpcResult(std::string_view method,
-                                          const std::vector<std::string>& requests, Deadline)>;
+  using Stream =
+      std::function<GrpcResult(std::string_view method, const GrpcRequests& requests, Deadline)>;
 
   EtcdDirectoryClient(Cluster& cluster, Node node, const EtcdClientOptions& options, Call call,
                       Stream stream)

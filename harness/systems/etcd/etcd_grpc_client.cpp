@@ -158,7 +158,7 @@ GrpcResult EtcdGrpcClient::call(std::string_view method, const std::string& requ
   return authorized(unary(method, request, deadline), deadline);
 }
 
-GrpcResult EtcdGrpcClient::stream(std::string_view method, const std::vector<std::string>& requests,
+GrpcResult EtcdGrpcClient::stream(std::string_view method, const GrpcRequests& requests,
                                   Deadline deadline) {
   return authorized(
       [&](GrpcConnection& connection, const std::string& token) {

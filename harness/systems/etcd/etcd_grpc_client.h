@@ -45,8 +45,7 @@ class EtcdGrpcClient final : public Client {
   Completion write(const Op& op, Deadline deadline);
   Completion cas(const Op& op, Deadline deadline);
   GrpcResult call(std::string_view method, const std::string& request, Deadline deadline);
-  GrpcResult stream(std::string_view method, const std::vector<std::string>& requests,
-                    Deadline deadline);
+  GrpcResult stream(std::string_view method, const GrpcRequests& requests, Deadline deadline);
   GrpcResult authorized(const Send& send, Deadline deadline);
   GrpcResult call_with(const std::string& token, const Send& send, Deadline deadline);
 

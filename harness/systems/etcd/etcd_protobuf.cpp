@@ -46,6 +46,16 @@ std::string wrapped(std::uint32_t field, const std::string& inner) {
   return message;
 }
 
+std::string numbered(std::uint32_t field, std::int64_t number) {
+  std::string message;
+  protozero::pbf_writer(message).add_int64(field, number);
+  return message;
+}
+
+std::int64_t header_number(std::string_view response, std::uint32_t field) {
+  return number_in(field_in(response, header_field), field);
+}
+
 std::int64_t lease_id(const Op& op, const Value& lease) {
   return static_cast<std::int64_t>(std::hash<std::string>()(op.key + to_json(lease)) >> 2) + 1;
 }

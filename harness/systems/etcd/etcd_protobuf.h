@@ -14,6 +14,7 @@ namespace clew::etcd_protobuf {
 std::vector<std::string_view> fields_in(std::string_view message, std::uint32_t number);
 std::string_view field_in(std::string_view message, std::uint32_t number);
 std::int64_t number_in(std::string_view message, std::uint32_t number);
+std::int64_t header_number(std::string_view response, std::uint32_t field);
 std::int64_t revision_in(std::string_view answer);
 
 Completion ok_at(Value value, std::int64_t revision);
@@ -22,8 +23,9 @@ Completion failed_change(const GrpcResult& result);
 // INVALID_ARGUMENT, NOT_FOUND and OUT_OF_RANGE. Other codes depend on the node's condition.
 bool is_rejection(const GrpcResult& result);
 
-// A message whose only field is `inner`.
+// A message whose only field is `inner`, or `number`.
 std::string wrapped(std::uint32_t field, const std::string& inner);
+std::string numbered(std::uint32_t field, std::int64_t number);
 
 // The id of the lease that has this name below the prefix of `op`.
 std::int64_t lease_id(const Op& op, const Value& lease);

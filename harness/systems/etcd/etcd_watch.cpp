@@ -128,7 +128,7 @@ Watcher& most_suspect(std::map<std::int64_t, Watcher>& watchers, std::int64_t fr
 
 }  // namespace
 
-std::vector<std::string> etcd_watch_requests(const Op& op, const EtcdKnownBugs& avoided) {
+GrpcRequests etcd_watch_requests(const Op& op, const EtcdKnownBugs& avoided) {
   const bool wants_progress = op.f == "watch-progress" && !avoided.early_progress;
   std::vector requests{create_request(op, 1, wants_progress)};
   if (wants_progress) requests.push_back(wrapped(watch_field::progress, ""));
@@ -144,7 +144,10 @@ std::vector<std::string> etcd_watch_requests(const Op& op, const EtcdKnownBugs& 
                     {create_request(op, cancelled_id, false), wrapped(watch_field::cancel, cancel),
                      create_request(future, future_id, false)});
   }
-  return requests;
+  GrpcRequests all{.first = std::move(requests), .delay = etcd_watcher_sync};
+  // etcd ignores the first request while the watcher is behind.
+  if (wants_progress) all.later.push_back(wrapped(watch_field::progress, ""));
+  return all;
 }
 
 Completion etcd_watch_result(const Op& op, const GrpcResult& stream,

@@ -7,6 +7,13 @@
 namespace clew {
 namespace {
 
+using etcd_protobuf::numbered;
+using etcd_protobuf::wrapped;
+
+std::string event_for(int watcher, int revision) {
+  return numbered(2, watcher) + wrapped(11, wrapped(2, numbered(3, revision)));
+}
+
 // Its server gives the same response to every call but the first.
 class EtcdApiChecks : public testing::Test {
  protected:
@@ -19,47 +26,51 @@ class EtcdApiChecks : public testing::Test {
     from_now,
     previous,
     liveness,
-    groups
+    overlaps,
+    new_events,
+    slow_watchers
   };
 
   // "fail", "info", "right" or "wrong".
   std::string outcome(int group) {
-    int calls = 0;
+    int calls = 0, revision = 5;
     const Completion done = check_etcd_api(
         {.f = "check-api", .key = "api-", .value = group},
         [&](std::string_view, const std::string&, Deadline) {
           if (++calls > responses_) return GrpcResult{};
           GrpcResult result{.fate = HttpResult::Fate::answered, .code = calls == 1 ? 0 : code_};
-          result.message = etcd_protobuf::wrapped(1, "\x18\x05");  // At revision 5.
+          result.message = wrapped(1, header_ + numbered(3, revision));
           return result;
         },
-        [&](std::string_view, const std::vector<std::string>&, Deadline) {
+        [&](std::string_view, const GrpcRequests&, Deadline) {
+          revision = 30;
           return GrpcResult{.messages = stream_};
         },
         Clock::now() + std::chrono::minutes(1));
     if (done.kind != Kind::ok) return done.kind == Kind::fail ? "fail" : "info";
     for (const Value& result : done.value.as_list())
-      if (result.as_list()[2] != (group == liveness ? Value(true) : result.as_list()[1]))
+      if (result.as_list()[2] !=
+          (result.as_list()[1] == Value("sometimes") ? Value(true) : result.as_list()[1]))
         return "wrong";
     return "right";
   }
 
   // Confirmed at revision 5.
   void watch_sees(std::initializer_list<char> revisions) {
-    using etcd_protobuf::wrapped;
     const auto third_field = [](char number) { return std::string{'\x18', number}; };
     stream_ = {wrapped(1, third_field(5)) + third_field(1)};
     for (const char revision : revisions)
       stream_.push_back(wrapped(11, wrapped(2, third_field(revision))));
   }
 
+  std::string header_ = numbered(1, 7) + numbered(2, 8) + numbered(4, 2);
   int responses_ = 100, code_ = 0;
   std::vector<std::string> stream_;
 };
 
 TEST_F(EtcdApiChecks, AServerThatAcceptsEverythingAndDoesNothingFailsEachGroup) {
   watch_sees({6, 8});
-  for (int group = 0; group < groups; ++group) EXPECT_EQ(outcome(group), "wrong") << group;
+  for (int group = 0; group <= overlaps; ++group) EXPECT_EQ(outcome(group), "wrong") << group;
 }
 
 TEST_F(EtcdApiChecks, AWatchOfAllKeysMustBeginAtTheNextRevision) {
@@ -71,7 +82,7 @@ TEST_F(EtcdApiChecks, AWatchOfAllKeysMustBeginAtTheNextRevision) {
 
 TEST_F(EtcdApiChecks, AValidRequestMayFindTheNodeUnavailableButMustNotBeRejected) {
   code_ = 14;
-  for (int group = 0; group < groups; ++group) EXPECT_EQ(outcome(group), "info") << group;
+  for (int group = 0; group <= slow_watchers; ++group) EXPECT_EQ(outcome(group), "info") << group;
   code_ = 3;
   EXPECT_EQ(outcome(previous), "wrong");
 }
@@ -81,6 +92,29 @@ TEST_F(EtcdApiChecks, ATimeoutHidesNoWrongResponse) {
   EXPECT_EQ(outcome(malformed), "fail");
   responses_ = 2;
   EXPECT_EQ(outcome(malformed), "wrong");
+}
+
+TEST_F(EtcdApiChecks, NewEventsAndProgressMustFollowTheCancellationOfATwin) {
+  const std::string cancelled = wrapped(1, numbered(3, 10)) + numbered(2, 3) + numbered(4, 1);
+  const std::vector all{cancelled, event_for(1, 11), event_for(2, 11), numbered(2, -1)};
+  for (std::size_t missing = 1; missing < all.size(); ++missing) {
+    stream_ = all;
+    stream_[missing] = event_for(3, 10);
+    EXPECT_EQ(outcome(new_events), "wrong") << missing;
+  }
+  stream_ = all;
+  EXPECT_EQ(outcome(new_events), "right");
+  header_ = numbered(1, 7) + numbered(2, 8);
+  EXPECT_EQ(outcome(new_events), "wrong") << "the header has no term";
+}
+
+TEST_F(EtcdApiChecks, EachWatcherOfACrowdMustGetItsEventUnlessTheStreamIsSlow) {
+  for (int watcher = 1; watcher < 500; ++watcher) stream_.push_back(event_for(watcher, 5));
+  EXPECT_EQ(outcome(slow_watchers), "right");
+  stream_.push_back(numbered(2, 501) + numbered(3, 1));
+  EXPECT_EQ(outcome(slow_watchers), "wrong");
+  stream_.push_back(event_for(500, 5));
+  EXPECT_EQ(outcome(slow_watchers), "right");
 }
 
 }  // namespace

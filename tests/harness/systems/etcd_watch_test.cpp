@@ -75,7 +75,8 @@ TEST_F(EtcdWatch, AReleaseThatLosesEventsOnAFullStreamGetsNoCrowd) {
   const auto requests = [](const char* release) {
     EtcdKnownBugs avoided;
     avoided.add_release(release);
-    return etcd_watch_requests({.f = "watch-crowded", .key = "dir1-", .value = 5}, avoided).size();
+    return etcd_watch_requests({.f = "watch-crowded", .key = "dir1-", .value = 5}, avoided)
+        .first.size();
   };
   EXPECT_LT(requests("3.5.12"), 10U);
   EXPECT_GT(requests("3.5.13"), 128U);
