@@ -144,11 +144,19 @@ void check_overlapping_steps(EtcdApiSession& api) {
 
 Completion check_etcd_api(const Op& op, const EtcdDirectoryClient::Call& call,
                           const EtcdDirectoryClient::Stream& stream, Deadline deadline) {
-  constexpr std::array groups{
-      check_malformed_requests, check_future_revisions, check_unusual_leases,
-      check_keys_of_a_lease,    check_invalid_watches,  check_watch_from_now,
-      check_previous_values,    check_past_events,      check_overlapping_steps,
-      check_new_events,         check_slow_watchers};
+  constexpr auto groups = std::to_array<EtcdApiSession::Group>({
+      {"malformed requests", check_malformed_requests},
+      {"future revisions", check_future_revisions},
+      {"unusual leases", check_unusual_leases},
+      {"keys of a lease", check_keys_of_a_lease},
+      {"invalid watches", check_invalid_watches},
+      {"watch from now", check_watch_from_now},
+      {"previous values", check_previous_values},
+      {"past events", check_past_events},
+      {"overlapping steps", check_overlapping_steps},
+      {"new events", check_new_events},
+      {"slow watchers", check_slow_watchers},
+  });
   return EtcdApiSession(op, call, stream, deadline)
       .run(groups.at(static_cast<std::size_t>(op.value.as_int()) % groups.size()));
 }

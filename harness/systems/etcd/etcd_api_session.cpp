@@ -9,6 +9,7 @@ namespace {
 using namespace etcd_protobuf;
 
 constexpr Nanos brief_watch = std::chrono::milliseconds(60);
+constexpr Nanos shortest_hang = std::chrono::milliseconds(400);
 constexpr const char* watch_method = "/etcdserverpb.Watch/Watch";
 
 }  // namespace
@@ -21,25 +22,43 @@ EtcdApiSession::EtcdApiSession(const Op& op, const EtcdDirectoryClient::Call& ca
       deadline_(deadline),
       key_(etcd_key_of(op) + to_json(op.value)) {}
 
-Completion EtcdApiSession::run(void (*group)(EtcdApiSession&)) {
+Completion EtcdApiSession::run(const Group& group) {
+  topic_ = group.topic;
   // A node that is cut off rejects requests too, which must not look like progress.
   const GrpcResult read = call_("/etcdserverpb.KV/Range", wrapped(api_field::key, key_),
                                 Clock::now() + left(deadline_) / 6);
   if (!read.ok()) return Completion::fail(read.error);
   try {
-    group(*this);
+    group.check(*this);
   } catch (const Unanswered& e) {
-    if (!is_wrong_) return Completion::info(e.what());
+    if (!has_evidence_) return Completion::info(e.what());
   }
   return Completion::ok(std::move(results_));
 }
 
 std::string EtcdApiSession::send(const std::string& method, const std::string& request) {
-  GrpcResult result = call_("/etcdserverpb." + method, request, deadline_);
+  const Deadline sent = Clock::now();
+  GrpcResult result = call_("/etcdserverpb." + method, request, sent + left(deadline_) * 7 / 8);
+  const std::string what = "a response to " + method + " (request " + std::to_string(++requests_) +
+                           " on " + topic_ + ")";
+  if (result.fate == HttpResult::Fate::answered) {
+    sometimes(what, true);
+  } else if (is_overtaken(Clock::now() - sent)) {
+    sometimes(what, false);
+    has_evidence_ = true;
+  }
   if (is_rejection(result)) expect("a valid " + method, "accepted", result.error);
   if (!result.ok()) throw Unanswered(result.error);
   check_header(method, result.message);
   return std::move(result.message);
+}
+
+// Whether the node serves a write in a tenth of the time for which a request got no response.
+bool EtcdApiSession::is_overtaken(Nanos waited) {
+  return waited >= shortest_hang &&
+         call_("/etcdserverpb.KV/Put", wrapped(api_field::key, key_ + "-probe"),
+               Clock::now() + waited / 10)
+             .ok();
 }
 
 // A node that has just started may not know its term. Maintenance responses differ by release.
@@ -79,7 +98,7 @@ std::vector<std::string> EtcdApiSession::watch_for(Nanos time, const GrpcRequest
 }
 
 void EtcdApiSession::expect(const std::string& what, Value expected, Value actual) {
-  is_wrong_ = is_wrong_ || expected != actual;
+  has_evidence_ = has_evidence_ || expected != actual;
   results_.emplace_back(Value::List{what, std::move(expected), std::move(actual)});
 }
 

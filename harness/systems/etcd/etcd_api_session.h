@@ -34,6 +34,10 @@ inline constexpr std::uint32_t progress = 3, filter = 5, watch_wants_previous = 
 // Sends the requests of one `check-api`, and collects its results. A method is such as "KV/Put".
 class EtcdApiSession {
  public:
+  struct Group {
+    const char* topic;
+    void (*check)(EtcdApiSession&);
+  };
   // Ends a group of checks that cannot go on.
   struct Unanswered : std::runtime_error {
     using runtime_error::runtime_error;
@@ -42,7 +46,7 @@ class EtcdApiSession {
   EtcdApiSession(const Op& op, const EtcdDirectoryClient::Call& call,
                  const EtcdDirectoryClient::Stream& stream, Deadline deadline);
 
-  Completion run(void (*group)(EtcdApiSession&));
+  Completion run(const Group& group);
 
   const Op& op() const { return op_; }
   const std::string& key() const { return key_; }  // No other operation uses it.
@@ -62,6 +66,7 @@ class EtcdApiSession {
   void sometimes(const std::string& what, bool arrived);
 
  private:
+  bool is_overtaken(Nanos waited);
   void check_header(const std::string& method, const std::string& response);
 
   const Op& op_;
@@ -71,7 +76,9 @@ class EtcdApiSession {
   const std::string key_;
   std::set<std::string> checked_headers_;  // By method.
   Value::List results_;
-  bool is_wrong_ = false;
+  std::string topic_;
+  int requests_ = 0;
+  bool has_evidence_ = false;  // Against the server: it is recorded even if the group ends early.
 };
 
 }  // namespace clew

@@ -8,7 +8,7 @@ namespace {
 // By a fault on n2 from second 5 to second 10.
 bool crash_is_explained(const char* fault, const char* kind, const char* node, int second) {
   using std::chrono::seconds;
-  return is_explained({.time = seconds(second), .node = node},
+  return is_explained({.time = seconds(second), .node = node, .ending = "killed by SIGSEGV"},
                       {{.fault = fault,
                         .kind = kind,
                         .applied = seconds(5),

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include <thread>
+
 #include "harness/systems/etcd/etcd_protobuf.h"
 
 namespace clew {
@@ -37,7 +39,8 @@ class EtcdApiChecks : public testing::Test {
     const Completion done = check_etcd_api(
         {.f = "check-api", .key = "api-", .value = group},
         [&](std::string_view, const std::string&, Deadline) {
-          if (++calls > responses_) return GrpcResult{};
+          if (++calls == hanging_call_) std::this_thread::sleep_for(std::chrono::milliseconds(400));
+          if (calls > responses_ || calls == hanging_call_) return GrpcResult{};
           GrpcResult result{.fate = HttpResult::Fate::answered, .code = calls == 1 ? 0 : code_};
           result.message = wrapped(1, header_ + numbered(3, revision));
           return result;
@@ -64,7 +67,7 @@ class EtcdApiChecks : public testing::Test {
   }
 
   std::string header_ = numbered(1, 7) + numbered(2, 8) + numbered(4, 2);
-  int responses_ = 100, code_ = 0;
+  int responses_ = 100, code_ = 0, hanging_call_ = 0;
   std::vector<std::string> stream_;
 };
 
@@ -115,6 +118,13 @@ TEST_F(EtcdApiChecks, EachWatcherOfACrowdMustGetItsEventUnlessTheStreamIsSlow) {
   EXPECT_EQ(outcome(slow_watchers), "wrong");
   stream_.push_back(event_for(500, 5));
   EXPECT_EQ(outcome(slow_watchers), "right");
+}
+
+TEST_F(EtcdApiChecks, ARequestThatHangsCountsOnlyIfTheNodeServesAWrite) {
+  hanging_call_ = 2;
+  EXPECT_EQ(outcome(leases), "wrong");
+  responses_ = 2;
+  EXPECT_EQ(outcome(leases), "info");
 }
 
 }  // namespace
