@@ -1,4 +1,4 @@
-// Liveness of leadership transfers. Faults repeat one until it works, which hides that most fail.
+// Liveness of leadership transfers. Faults repeat one until it works, which hides that many fail.
 
 #include "checkers/oracles/transfers.h"
 
@@ -49,13 +49,15 @@ const Register<Oracle, TransfersOracle> transfers_oracle_registered;
 
 }  // namespace
 
-// If one transfer in ten fails at random, about one run in 40 million is invalid.
+// The target of a broken transfer still wins about half of the time. If one transfer in twenty
+// fails at random, fewer than one run in a million is invalid.
 Outcome outcome_of_transfers(const std::vector<TransferAttempt>& attempts) {
-  constexpr int lead_to_pass = 4, lead_to_fail = 8;
+  constexpr int failure_weight = 3, passing_score = 8, failing_score = -18;
   const auto failures = std::ranges::count_if(attempts, is_failed_transfer);
   const auto successes = std::ssize(attempts) - failures;
-  if (successes - failures >= lead_to_pass) return Outcome::valid;
-  return failures - successes >= lead_to_fail ? Outcome::invalid : Outcome::unknown;
+  const auto score = successes - failure_weight * failures;
+  if (score >= passing_score) return Outcome::valid;
+  return score <= failing_score ? Outcome::invalid : Outcome::unknown;
 }
 
 }  // namespace clew

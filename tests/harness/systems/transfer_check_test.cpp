@@ -45,20 +45,20 @@ Verdict verdict_of_transfers(const std::string& script) {
 }
 
 TEST(TransferCheck, AcceptsALostRaceAndALostResponse) {
-  const Verdict verdict = verdict_of_transfers("-+?+++");
+  const Verdict verdict = verdict_of_transfers("-+?+++++++++");
   EXPECT_EQ(verdict.outcome, Outcome::valid);
-  EXPECT_TRUE(verdict.reason.starts_with("1 of 6 ")) << verdict.reason;
+  EXPECT_TRUE(verdict.reason.starts_with("1 of 12 ")) << verdict.reason;
 }
 
 TEST(TransferCheck, FindsTransfersThatWorkOnlyByChance) {
-  const Verdict verdict = verdict_of_transfers("-+---");
+  const Verdict verdict = verdict_of_transfers("-+");
   EXPECT_EQ(verdict.outcome, Outcome::invalid);
-  EXPECT_TRUE(verdict.reason.starts_with("11 of 14 ")) << verdict.reason;
+  EXPECT_TRUE(verdict.reason.starts_with("9 of 17 ")) << verdict.reason;
   EXPECT_NE(verdict.reason.find("from n1 to n2: n2 did not lead"), std::string::npos);
 }
 
-TEST(TransferCheck, IsUnknownIfHalfOfThemFail) {
-  EXPECT_EQ(verdict_of_transfers("+-").outcome, Outcome::unknown);
+TEST(TransferCheck, IsUnknownIfAQuarterOfThemFail) {
+  EXPECT_EQ(verdict_of_transfers("+++-").outcome, Outcome::unknown);
 }
 
 }  // namespace
