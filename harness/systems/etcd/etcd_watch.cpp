@@ -137,8 +137,7 @@ GrpcRequests etcd_watch_requests(const Op& op, const EtcdKnownBugs& avoided) {
       requests.push_back(create_request(op, id, false));
   } else {
     // Two others must not disturb it: a twin that is cancelled, and one far in the future.
-    std::string cancel;
-    protozero::pbf_writer(cancel).add_int64(watch_field::cancel_id, cancelled_id);
+    const std::string cancel = numbered(watch_field::cancel_id, cancelled_id);
     const Op future{.key = op.key + "unused", .value = std::int64_t{1} << 50};
     requests.insert(requests.end(),
                     {create_request(op, cancelled_id, false), wrapped(watch_field::cancel, cancel),

@@ -59,11 +59,9 @@ class EtcdApiChecks : public testing::Test {
   }
 
   // Confirmed at revision 5.
-  void watch_sees(std::initializer_list<char> revisions) {
-    const auto third_field = [](char number) { return std::string{'\x18', number}; };
-    stream_ = {wrapped(1, third_field(5)) + third_field(1)};
-    for (const char revision : revisions)
-      stream_.push_back(wrapped(11, wrapped(2, third_field(revision))));
+  void watch_sees(std::initializer_list<int> revisions) {
+    stream_ = {wrapped(1, numbered(3, 5)) + numbered(3, 1)};
+    for (const int revision : revisions) stream_.push_back(event_for(0, revision));
   }
 
   std::string header_ = numbered(1, 7) + numbered(2, 8) + numbered(4, 2);
