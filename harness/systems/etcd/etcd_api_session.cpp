@@ -25,15 +25,19 @@ EtcdApiSession::EtcdApiSession(const Op& op, const EtcdDirectoryClient::Call& ca
 Completion EtcdApiSession::run(const Group& group) {
   topic_ = group.topic;
   // A node that is cut off rejects requests too, which must not look like progress.
-  const GrpcResult read = call_("/etcdserverpb.KV/Range", wrapped(api_field::key, key_),
-                                Clock::now() + left(deadline_) / 6);
-  if (!read.ok()) return Completion::fail(read.error);
+  if (const GrpcResult read = probe(); !read.ok()) return Completion::fail(read.error);
   try {
     group.check(*this);
   } catch (const Unanswered& e) {
-    if (!has_evidence_) return Completion::info(e.what());
+    // The responses so far show that these requests do not always hang.
+    if (!has_evidence_ && (results_.empty() || !probe().ok())) return Completion::info(e.what());
   }
   return Completion::ok(std::move(results_));
+}
+
+GrpcResult EtcdApiSession::probe() {
+  return call_("/etcdserverpb.KV/Range", wrapped(api_field::key, key_),
+               Clock::now() + left(deadline_) / 6);
 }
 
 std::string EtcdApiSession::send(const std::string& method, const std::string& request) {

@@ -4,6 +4,7 @@
 #include <map>
 #include <protozero/pbf_writer.hpp>
 
+#include "harness/systems/etcd/etcd_api_fields.h"
 #include "harness/systems/etcd/etcd_client.h"
 #include "harness/systems/etcd/etcd_protobuf.h"
 #include "harness/systems/stored_value.h"
@@ -13,15 +14,7 @@ namespace {
 
 using namespace etcd_protobuf;
 
-// Field numbers, from etcd's rpc.proto and kv.proto.
-namespace watch_field {
-constexpr std::uint32_t create = 1, cancel = 2, progress = 3, cancel_id = 1;
-constexpr std::uint32_t key = 1, range_end = 2, start = 3, notify = 4, filter = 5,
-                        wants_previous = 6, wanted_id = 7;
-constexpr std::uint32_t id = 2, created = 3, canceled = 4, compacted = 5, reason = 6, events = 11;
-constexpr std::uint32_t type = 1, kv = 2, previous = 3, modified = 3, version = 4, value = 5;
-constexpr std::int32_t no_puts = 0, no_deletes = 1;
-}  // namespace watch_field
+constexpr std::int32_t no_puts = 0, no_deletes = 1;  // The filters of a watch.
 
 // A stream buffers 128 responses. Watchers that find it full take etcd's path for slow ones.
 constexpr std::int64_t crowd_size = 400;
@@ -42,32 +35,32 @@ std::string create_request(const Op& op, std::int64_t id, bool wants_progress) {
     key += from;
     end = to[0] == from[0] + 1 ? "" : prefix + to;  // etcd indexes watches of one key apart.
     if (const std::string& events = op.value.find("events")->as_text(); events != "all")
-      out.add_enum(watch_field::filter,
-                   events == "puts" ? watch_field::no_deletes : watch_field::no_puts);
+      out.add_enum(api_field::filter, events == "puts" ? no_deletes : no_puts);
   }
-  out.add_bytes(watch_field::key, key);
-  if (!end.empty()) out.add_bytes(watch_field::range_end, end);
-  out.add_int64(watch_field::start, start_of_watch(op));
-  out.add_bool(watch_field::notify, wants_progress);
-  out.add_bool(watch_field::wants_previous, op.f != "watch-versions" && op.f != "watch-crowded");
-  out.add_int64(watch_field::wanted_id, id);
-  return wrapped(watch_field::create, request);
+  out.add_bytes(api_field::key, key);
+  if (!end.empty()) out.add_bytes(api_field::range_end, end);
+  out.add_int64(api_field::start_revision, start_of_watch(op));
+  out.add_bool(api_field::notify, wants_progress);
+  out.add_bool(api_field::watch_wants_previous,
+               op.f != "watch-versions" && op.f != "watch-crowded");
+  out.add_int64(api_field::wanted_id, id);
+  return wrapped(api_field::create, request);
 }
 
 Value watch_event(const Op& op, std::string_view event) {
   const auto value_of = [](std::string_view kv) {
-    return observed_value(std::string(field_in(kv, watch_field::value)));
+    return observed_value(std::string(field_in(kv, api_field::kv_value)));
   };
-  const std::string_view kv = field_in(event, watch_field::kv);
-  std::string_view key = field_in(kv, watch_field::key);
+  const std::string_view kv = field_in(event, api_field::event_kv);
+  std::string_view key = field_in(kv, api_field::key);
   if (const std::string prefix = etcd_key_of(op); key.starts_with(prefix))
     key.remove_prefix(prefix.size());
-  Value::List items{number_in(kv, watch_field::modified), std::string(key)};
+  Value::List items{number_in(kv, api_field::kv_modified), std::string(key)};
   if (op.f == "watch-versions")
-    items.emplace_back(number_in(kv, watch_field::version));
+    items.emplace_back(number_in(kv, api_field::kv_version));
   else
-    items.push_back(number_in(event, watch_field::type) == 0 ? value_of(kv) : Value());
-  for (const std::string_view before : fields_in(event, watch_field::previous))
+    items.push_back(number_in(event, api_field::event_type) == 0 ? value_of(kv) : Value());
+  for (const std::string_view before : fields_in(event, api_field::event_previous))
     items.push_back(value_of(before));
   return items;
 }
@@ -78,11 +71,11 @@ struct Watcher {
   std::string ending{};  // Why the server cancelled it.
 
   void take(const Op& op, std::string_view response) {
-    const bool confirms = number_in(response, watch_field::created) != 0;
-    if (number_in(response, watch_field::canceled) != 0)
-      ending = "canceled: " + std::string(field_in(response, watch_field::reason));
-    if (number_in(response, watch_field::compacted) > 0) ending = history_forgotten;
-    const std::vector<std::string_view> more = fields_in(response, watch_field::events);
+    const bool confirms = number_in(response, api_field::created) != 0;
+    if (number_in(response, api_field::canceled) != 0)
+      ending = "canceled: " + std::string(field_in(response, api_field::cancel_reason));
+    if (number_in(response, api_field::compacted_at) > 0) ending = history_forgotten;
+    const std::vector<std::string_view> more = fields_in(response, api_field::events);
     for (const std::string_view event : more) events.push_back(watch_event(op, event));
     // A requested notification is for the whole stream: it says nothing of a watcher that is not
     // confirmed yet, or was cancelled.
@@ -131,21 +124,21 @@ Watcher& most_suspect(std::map<std::int64_t, Watcher>& watchers, std::int64_t fr
 GrpcRequests etcd_watch_requests(const Op& op, const EtcdKnownBugs& avoided) {
   const bool wants_progress = op.f == "watch-progress" && !avoided.early_progress;
   std::vector requests{create_request(op, 1, wants_progress)};
-  if (wants_progress) requests.push_back(wrapped(watch_field::progress, ""));
+  if (wants_progress) requests.push_back(wrapped(api_field::progress, ""));
   if (op.f == "watch-crowded" && !avoided.full_watch_stream) {
     for (std::int64_t id = 2; id <= crowd_size; ++id)
       requests.push_back(create_request(op, id, false));
   } else {
     // Two others must not disturb it: a twin that is cancelled, and one far in the future.
-    const std::string cancel = numbered(watch_field::cancel_id, cancelled_id);
+    const std::string cancel = numbered(api_field::cancel_id, cancelled_id);
     const Op future{.key = op.key + "unused", .value = std::int64_t{1} << 50};
     requests.insert(requests.end(),
-                    {create_request(op, cancelled_id, false), wrapped(watch_field::cancel, cancel),
+                    {create_request(op, cancelled_id, false), wrapped(api_field::cancel, cancel),
                      create_request(future, future_id, false)});
   }
   GrpcRequests all{.first = std::move(requests), .delay = etcd_watcher_sync};
   // etcd ignores the first request while the watcher is behind.
-  if (wants_progress) all.later.push_back(wrapped(watch_field::progress, ""));
+  if (wants_progress) all.later.push_back(wrapped(api_field::progress, ""));
   return all;
 }
 
@@ -153,7 +146,8 @@ Completion etcd_watch_result(const Op& op, const GrpcResult& stream,
                              const std::function<bool()>& may_go_back) {
   std::map<std::int64_t, Watcher> watchers;
   for (const std::string& response : stream.messages)  // The id of the whole stream is -1.
-    watchers[std::max<std::int64_t>(number_in(response, watch_field::id), 1)].take(op, response);
+    watchers[std::max<std::int64_t>(number_in(response, api_field::watch_id), 1)].take(op,
+                                                                                       response);
   // etcd drops the queued responses of a cancelled watcher, so that one may have gaps.
   watchers.erase(cancelled_id);
   Watcher& watcher = most_suspect(watchers, start_of_watch(op));

@@ -40,7 +40,8 @@ class EtcdApiChecks : public testing::Test {
         {.f = "check-api", .key = "api-", .value = group},
         [&](std::string_view, const std::string&, Deadline) {
           if (++calls == hanging_call_) std::this_thread::sleep_for(std::chrono::milliseconds(400));
-          if (calls > responses_ || calls == hanging_call_) return GrpcResult{};
+          if (calls > responses_ || calls == hanging_call_ || calls == lost_call_)
+            return GrpcResult{};
           GrpcResult result{.fate = HttpResult::Fate::answered, .code = calls == 1 ? 0 : code_};
           result.message = wrapped(1, header_ + numbered(3, revision));
           return result;
@@ -65,7 +66,7 @@ class EtcdApiChecks : public testing::Test {
   }
 
   std::string header_ = numbered(1, 7) + numbered(2, 8) + numbered(4, 2);
-  int responses_ = 100, code_ = 0, hanging_call_ = 0;
+  int responses_ = 100, code_ = 0, hanging_call_ = 0, lost_call_ = 0;
   std::vector<std::string> stream_;
 };
 
@@ -123,6 +124,13 @@ TEST_F(EtcdApiChecks, ARequestThatHangsCountsOnlyIfTheNodeServesAWrite) {
   EXPECT_EQ(outcome(leases), "wrong");
   responses_ = 2;
   EXPECT_EQ(outcome(leases), "info");
+}
+
+TEST_F(EtcdApiChecks, AGroupThatEndsEarlyKeepsItsResponsesIfTheNodeServes) {
+  lost_call_ = 3;
+  EXPECT_EQ(outcome(previous), "right");
+  responses_ = 2;
+  EXPECT_EQ(outcome(previous), "info");
 }
 
 }  // namespace
