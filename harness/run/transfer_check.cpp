@@ -50,7 +50,12 @@ std::vector<TransferAttempt> try_transfers(const Arena& arena, Nanos timeout,
   while (attempts.size() < most_transfers && outcome_of_transfers(attempts) == Outcome::unknown &&
          sleep_for(transfer_pause, stop)) {
     const std::optional<Node> leader = undisputed_leader(arena, timeout, stop);
-    if (!leader) break;
+    if (!leader) {
+      if (!attempts.empty() && attempts.back().error.empty())
+        attempts.back().error =
+            "the nodes then agreed on no leader within " + format_duration(timeout);
+      break;
+    }
     if (nodes[next % nodes.size()].id == leader->id) ++next;
     const Node& target = nodes[next++ % nodes.size()];
     TransferAttempt attempt{.begin = now(), .leader = leader->name, .target = target.name};

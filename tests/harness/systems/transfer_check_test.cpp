@@ -12,7 +12,7 @@ namespace clew {
 namespace {
 
 // Plays its script in a loop. '+': the transfer works; '-': it is accepted and ignored; '?': it
-// works, and the response is lost.
+// works, and the response is lost; '!': the old leader does not step down.
 class ScriptedTransfers final : public Sleepers, public TransfersLeadership {
  public:
   explicit ScriptedTransfers(std::string script) : script_(std::move(script)) {}
@@ -25,6 +25,7 @@ class ScriptedTransfers final : public Sleepers, public TransfersLeadership {
     EXPECT_NE(leader.id, to.id);
     const char step = script_[requests_++ % script_.size()];
     if (step != '-') elect(cluster, to.name);
+    if (step == '!') claim(leader.name, leader.name, 1);
     return step == '?' ? "timeout" : "";
   }
 
@@ -59,6 +60,12 @@ TEST(TransferCheck, FindsTransfersThatWorkOnlyByChance) {
 
 TEST(TransferCheck, IsUnknownIfAQuarterOfThemFail) {
   EXPECT_EQ(verdict_of_transfers("+++-").outcome, Outcome::unknown);
+}
+
+TEST(TransferCheck, IsUnknownIfOneLeavesTwoLeaders) {
+  const Verdict verdict = verdict_of_transfers("++!");
+  EXPECT_EQ(verdict.outcome, Outcome::unknown);
+  EXPECT_NE(verdict.reason.find("agreed on no leader"), std::string::npos) << verdict.reason;
 }
 
 }  // namespace
