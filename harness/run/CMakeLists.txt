@@ -24,6 +24,7 @@ clew_library(clew_run HOT JOINED
     replicas.cpp
     run.cpp
     run_schedule.cpp
+    scenario_limits.cpp
     runner.cpp
     server_logs.cpp
     server_settings.cpp

@@ -96,6 +96,7 @@ std::vector<Untested> coverage_gaps(const RunSpec& spec, const System& system,
   }
   if (!absent.empty())
     gaps.push_back({"the faults " + join(absent, ", "), "none took effect", "--nemesis all"});
+  gaps.insert(gaps.end(), spec.unplayable_scenarios.begin(), spec.unplayable_scenarios.end());
   return gaps;
 }
 

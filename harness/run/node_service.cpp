@@ -49,10 +49,13 @@ std::vector<std::string> NodeService::silent_since(Nanos time) const {
   return silent;
 }
 
-bool NodeService::is_starting(const std::string& node) const {
+bool NodeService::is_starting(const std::string& node, Nanos now) const {
+  // A healthy etcd takes over five seconds for some of its starts.
+  constexpr Nanos longest_usual_start = std::chrono::milliseconds(6500);
   const std::lock_guard lock(mutex_);
   const Served& served = nodes_.at(node);
-  return std::ranges::max(served.last) < served.restarted;
+  return std::ranges::max(served.last) < served.restarted &&
+         now < served.restarted + longest_usual_start;
 }
 
 }  // namespace clew

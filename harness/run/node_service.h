@@ -24,8 +24,8 @@ class NodeService {
   // counts only if every node served it before the first fault: in some systems only leaders do.
   std::vector<std::string> silent_since(Nanos time) const;
   bool all_read_since(Nanos time) const;
-  // Whether it has served nothing since a fault restarted it.
-  bool is_starting(const std::string& node) const;
+  // Whether it has served nothing since a fault restarted it, and that is still a usual wait.
+  bool is_starting(const std::string& node, Nanos now) const;
 
  private:
   struct Served {

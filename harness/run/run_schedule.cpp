@@ -4,11 +4,13 @@
 #include <iterator>
 
 #include "harness/fault_effects.h"
+#include "harness/run/scenario_limits.h"
 #include "harness/run/server_settings.h"
 #include "harness/systems/servers.h"
 #include "harness/util/nearest.h"
 #include "harness/util/text.h"
 #include "harness/verbs.h"
+#include "nemesis/schedule/optional_steps.h"
 #include "nemesis/schedule/plan.h"
 #include "nemesis/schedule/recovery_check.h"
 #include "nemesis/schedule/rounds.h"
@@ -52,15 +54,6 @@ std::vector<FaultRecord> draw_upgrades(std::vector<FaultSpec>& specs, std::size_
   std::vector<FaultRecord> turns = draw_schedule(steps, spec.seed, spec.time_limit, turn);
   turns.resize(std::min(turns.size(), count));
   return turns;
-}
-
-// The links and disks of ordinary machines can do less.
-bool needs_the_lab(const FaultRecord& entry) {
-  const std::vector<Need> needs = make_fault(entry)->needs();
-  return needs_lossy_disks(entry) || std::any_of(needs.begin(), needs.end(), [](Need need) {
-           return need == Need::hold_links || need == Need::shape_links ||
-                  need == Need::reset_connections;
-         });
 }
 
 // Whether a scenario would have cut the power, had the disks been able to lose writes.
@@ -137,19 +130,12 @@ void resolve_schedule(RunSpec& spec, const RunOptions& options, const System& sy
   const std::vector<FaultRecord> turns = draw_upgrades(specs, upgrades, spec);
 
   const auto workload = make_workload(options.workload, spec.workload_options);
-  // A paused client loses its leases through no fault of the system.
-  const bool holds_leases = changes(workload->verbs(), "release");
   const std::string no_lossy_disks = options.over_ssh ? "scenarios use no faulty disks over SSH"
                                                       : cluster.why_not(Need::lossy_disks);
   const bool spared = !no_lossy_disks.empty();
-  const auto impossible = [&](const FaultRecord& entry) {
-    const auto fault = make_fault(entry);
-    return (spared && (options.over_ssh ? needs_the_lab : needs_lossy_disks)(entry)) ||
-           (holds_leases && effects_of(entry).pauses_clients) ||
-           (effects_of(entry).pauses_writes && options.workload != "register") ||
-           !fault->why_not(system, entry.kind).empty() ||
-           !fault->why_not_on(options.nodes.size()).empty();
-  };
+  const ScenarioLimits limits{options, system, no_lossy_disks,
+                              changes(workload->verbs(), "release")};
+  const auto impossible = [&](const FaultRecord& step) { return limits.why_not(step).has_value(); };
   const bool all_scenarios = std::any_of(specs.begin(), specs.end(), [](const FaultSpec& it) {
     return it.fault == scenario_class && it.kind.empty() && !it.swarm;
   });
@@ -165,6 +151,8 @@ void resolve_schedule(RunSpec& spec, const RunOptions& options, const System& sy
   }
   draw_known_kinds(schedule, specs, system);
   if (dynamic_cast<const HasPrimary*>(&system) == nullptr) aim_at_no_leader(schedule, specs);
+  spec.omitted_steps = optional_steps(impossible);
+  omit_steps(schedule, spec.omitted_steps);
   if (spared) spare_disks(schedule);
   if (!workload->allow_large(system.largest_value())) spare_large_values(schedule);
   give_up_impossible_parameters(schedule, cluster, system);
@@ -176,11 +164,8 @@ void resolve_schedule(RunSpec& spec, const RunOptions& options, const System& sy
   if (can_steer && all_scenarios &&
       std::any_of(schedule.begin(), schedule.end(),
                   [](const FaultRecord& entry) { return !round_of(entry).empty(); })) {
-    std::ranges::copy_if(
-        scenario_names(), std::back_inserter(spec.scenarios), [&](const std::string& name) {
-          return can_play(name) &&
-                 (options.nodes.size() >= 5 || !scenario_traits(name).needs_two_spare_nodes);
-        });
+    spec.scenarios = limits.playable();
+    spec.unplayable_scenarios = limits.untested();
   } else if (can_steer && std::ranges::any_of(named, needs_steering) &&
              std::ranges::all_of(named, can_play)) {
     spec.scenarios = named;

@@ -13,6 +13,7 @@
 #include "harness/util/text.h"
 #include "nemesis/progress_wait.h"
 #include "nemesis/schedule/fsync_watch.h"
+#include "nemesis/schedule/optional_steps.h"
 #include "nemesis/schedule/plan.h"
 #include "nemesis/schedule/recovery_check.h"
 #include "nemesis/schedule/rounds.h"
@@ -34,6 +35,7 @@ constexpr Nanos quiet_at_end = std::chrono::seconds(1);
 // A slower system may need more time to catch up than a bare majority is given.
 constexpr Nanos slowest_checked_restart = std::chrono::seconds(3);
 constexpr Nanos harmless_check = std::chrono::milliseconds(200);
+constexpr Nanos quick_start = std::chrono::milliseconds(400);
 constexpr Nanos notable_wait = std::chrono::seconds(10);
 constexpr int pause_in_percent = 4;  // Of --nemesis-interval, between rounds.
 constexpr std::string_view calibration_round = "calibration#";
@@ -83,6 +85,8 @@ void Steering::steer(const std::stop_token& stop) {
   setting_.calibrator.set(calibration);
   const Situations& situations = setting_.situations;
   checks_recovery_ = spec.checks_recovery && calibration.restart < slowest_checked_restart;
+  if (checks_recovery_)  // Then await_service() waits for each node that has started.
+    setting_.conductor.limit_straggler_wait(std::max(quick_start, 3 * calibration.restart));
   const auto* dropping = dynamic_cast<const DropsLogOnRestart*>(&setting_.system);
   planner_.emplace(RoundPlanner::Setting{
       .scenarios = spec.chosen_scenarios(checks_recovery_),
@@ -96,6 +100,9 @@ void Steering::steer(const std::stop_token& stop) {
       .restart_shortens_log = dropping != nullptr && situations.is_observable("snapshot-taken"),
       .times_reached = [&](const std::string& name) { return situations.count(name); },
       .is_observable = [&](const std::string& name) { return situations.is_observable(name); }});
+  const std::vector<std::string> omitted = optional_steps([&](const FaultRecord& step) {
+    return contains(spec.omitted_steps, step.id) || (!checks_recovery_ && demands_recovery(step));
+  });
   // The nodes that the calibration restarted must recover like any other.
   std::vector<FaultRecord> last_round = setting_.conductor.records();
   Nanos round_end = setting_.now();
@@ -111,6 +118,7 @@ void Steering::steer(const std::stop_token& stop) {
     std::vector<FaultRecord> round =
         planner_->next(whole_milliseconds(setting_.now()), spec.time_limit - quiet_at_end);
     if (round.empty()) return;
+    omit_steps(round, omitted);
     last_round = play(std::move(round), stop);
     round_end = setting_.now();
     planner_->learn(last_round);
@@ -141,8 +149,7 @@ bool Steering::await_service(Nanos since, const std::stop_token& stop) {
   auto& primary = dynamic_cast<HasPrimary&>(setting_.system);
   for (const std::string& name : setting_.service.silent_since(since)) {
     const Node& node = cluster.node(name);
-    // A healthy etcd takes five seconds for some of its starts.
-    if (setting_.service.is_starting(name) &&
+    if (setting_.service.is_starting(name, setting_.now()) &&
         !primary.leadership(cluster, node, Clock::now() + survey_timeout))
       continue;
     const auto is_excused = [&](const auto& faults) {
@@ -292,10 +299,16 @@ std::vector<Untested> Steering::untested() const {
       !failed.empty())
     gaps.push_back({"the last steps of " + join(failed, ", "),
                     "an event did not occur, or a fault could not be applied; see the faults", ""});
-  if (planner_ && !checks_recovery_)
-    gaps.push_back({"whether each node can form a quorum after a restart",
-                    spec.checks_recovery ? "the system restarts too slowly" : why_no_recovery_check,
-                    ""});
+  if (planner_ && !checks_recovery_) {
+    const char* why =
+        spec.checks_recovery ? "the system restarts too slowly" : why_no_recovery_check;
+    gaps.push_back({"whether each node can form a quorum after a restart", why, ""});
+    std::vector<std::string> spared = spec.chosen_scenarios(true);
+    std::erase_if(spared, [&](const std::string& name) { return contains(scenarios, name); });
+    if (!spared.empty())
+      gaps.push_back(
+          {"scenarios that demand a quick recovery", why + (": " + join(spared, ", ")), ""});
+  }
   return gaps;
 }
 

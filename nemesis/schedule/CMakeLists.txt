@@ -7,6 +7,7 @@ clew_library(clew_schedule
     journal.cpp
     leader_watch.cpp
     log_watch.cpp
+    optional_steps.cpp
     plan.cpp
     recovery_check.cpp
     round_planner.cpp

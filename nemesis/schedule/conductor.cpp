@@ -21,8 +21,7 @@ constexpr Nanos leader_patience = std::chrono::seconds(3);              // For o
 constexpr Nanos recovery_patience = std::chrono::seconds(5);            // Between two rounds.
 constexpr Nanos silence_patience = progress_limit + recovery_patience;  // Then it is a finding.
 constexpr Nanos step_patience = std::chrono::milliseconds(500);
-constexpr Nanos straggler_patience = std::chrono::seconds(1);  // For the last node to be back.
-constexpr Nanos tolerated_delay = std::chrono::seconds(3);     // A minute has so much to spare.
+constexpr Nanos tolerated_delay = std::chrono::seconds(3);  // A minute has so much to spare.
 constexpr auto heal_patience = std::chrono::seconds(10);
 constexpr Nanos heal_evidence_patience = std::chrono::seconds(5);
 constexpr Nanos look_every = std::chrono::milliseconds(10);
@@ -330,7 +329,7 @@ bool Conductor::is_stalled() const {
 bool Conductor::has_recovered(const std::string& round, Nanos quiet) const {
   if (awaits_change(quiet)) return false;
   const Nanos healed = last_heal_;
-  if (last_change() != Nanos{0} && now_() < healed + straggler_patience &&
+  if (last_change() != Nanos{0} && now_() < healed + straggler_wait_ &&
       now_() >= next_straggler_wait_ && !arena_.asker->all_answered_since(healed))
     return false;
   const std::lock_guard lock(mutex_);

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <atomic>
 #include <cstdint>
 #include <deque>
@@ -59,6 +60,8 @@ class Conductor {
   // Only a write that succeeds `quiet` after the heal shows that. False after a stop or a freeze.
   static constexpr Nanos usual_quiet = std::chrono::milliseconds(200);
   bool await_calm(Nanos pause, const std::stop_token& stop, Nanos quiet = usual_quiet);
+  // Shortens its wait for the last node to serve again. From the same thread.
+  void limit_straggler_wait(Nanos most) { straggler_wait_ = std::min(straggler_wait_, most); }
 
   // Whether a fault stays beyond its time, because it is not done.
   bool is_in_overtime() const { return overtime_ > 0; }
@@ -149,7 +152,8 @@ class Conductor {
   std::mutex recovering_;                      // Guards the next.
   Nanos waited_for_{-1};  // What is planned up to then waits for recovery no more.
   std::atomic<Nanos> last_heal_{Nanos{0}};
-  Nanos next_straggler_wait_{};        // A node that had its time is not waited for in each round.
+  Nanos next_straggler_wait_{};  // A node that had its time is not waited for in each round.
+  Nanos straggler_wait_ = std::chrono::seconds(1);
   std::atomic<Nanos> late_{Nanos{0}};  // So much later than planned comes what is still to come.
 };
 

@@ -4,20 +4,16 @@
 #include <string>
 
 #include "harness/fault_effects.h"
+#include "nemesis/schedule/optional_steps.h"
 #include "nemesis/schedule/scenarios.h"
 
 namespace clew {
-namespace {
 
-bool demands_recovery(const std::string& scenario) {
-  return std::ranges::any_of(scenario_at(scenario, scenario, {}), [](const FaultRecord& step) {
-    const FaultEffects effects = effects_of(step);
-    return effects.pauses_writes || effects.ends_with_restart ||
-           (effects.partial_network && (effects.observes_only || effects.needs_voter));
-  });
+bool demands_recovery(const FaultRecord& step) {
+  const FaultEffects effects = effects_of(step);
+  return effects.pauses_writes || effects.ends_with_restart ||
+         (effects.partial_network && (effects.observes_only || effects.needs_voter));
 }
-
-}  // namespace
 
 FaultRecord recovery_check(int number, bool is_second, Nanos start) {
   const std::string round = "recovery-check#" + std::to_string(number);
@@ -31,7 +27,10 @@ FaultRecord recovery_check(int number, bool is_second, Nanos start) {
 
 std::vector<std::string> scenarios_to_play(std::vector<std::string> playable,
                                            bool checks_recovery) {
-  if (!checks_recovery) std::erase_if(playable, demands_recovery);
+  if (!checks_recovery)
+    std::erase_if(playable, [](const std::string& name) {
+      return std::ranges::any_of(required_steps(name), demands_recovery);
+    });
   for (const std::string& name : std::vector(playable))
     std::erase(playable, scenario_traits(name).replaces);
   return playable;

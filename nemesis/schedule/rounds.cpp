@@ -8,6 +8,7 @@
 #include "harness/rng.h"
 #include "nemesis/faults/packet.h"
 #include "nemesis/schedule/fault_deck.h"
+#include "nemesis/schedule/optional_steps.h"
 #include "nemesis/schedule/plan.h"
 #include "nemesis/schedule/scenarios.h"
 
@@ -180,12 +181,16 @@ void spare_large_values(std::vector<FaultRecord>& schedule) {
   });
 }
 
+std::vector<FaultRecord> simplest_form(const std::string& scenario, bool disks_spared) {
+  std::vector<FaultRecord> steps = required_steps(scenario);
+  if (disks_spared) spare_disks(steps);
+  spare_large_values(steps);
+  return steps;
+}
+
 bool is_playable(const std::string& scenario, bool disks_spared,
                  const std::function<bool(const FaultRecord&)>& impossible) {
-  std::vector<FaultRecord> faults = scenario_at(scenario, scenario, {});
-  if (disks_spared) spare_disks(faults);
-  spare_large_values(faults);
-  return std::none_of(faults.begin(), faults.end(), impossible);
+  return std::ranges::none_of(simplest_form(scenario, disks_spared), impossible);
 }
 
 void leave_out_scenarios(std::vector<FaultSpec>& specs, bool disks_spared,

@@ -33,6 +33,8 @@ void spare_disks(std::vector<FaultRecord>& schedule);
 // ones.
 void spare_large_values(std::vector<FaultRecord>& schedule);
 
+// The steps that a scenario cannot do without.
+std::vector<FaultRecord> simplest_form(const std::string& scenario, bool disks_spared);
 bool is_playable(const std::string& scenario, bool disks_spared,
                  const std::function<bool(const FaultRecord&)>& impossible);
 

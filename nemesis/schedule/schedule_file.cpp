@@ -193,6 +193,11 @@ ScenarioTraits read_traits(const std::string& where, const toml::table& root) {
     } else if (name == "replaces") {
       if (!value.is_string()) fail(where, value, "replaces must be the name of a scenario");
       traits.replaces = value.value_or(std::string());
+    } else if (name == "optional") {
+      if (!value.is_array() || !value.is_homogeneous<std::string>())
+        fail(where, value, "optional must list the ids of faults");
+      for (const toml::node& id : *value.as_array())
+        traits.optional.push_back(id.value_or(std::string()));
     } else if (name == "aims") {
       if (!value.is_array()) fail(where, value, "aims must be a list of situations");
       for (const toml::node& aim : *value.as_array()) {

@@ -43,6 +43,8 @@ struct ScenarioTraits {
   bool costly = false;     // It takes the time of several others, which therefore come first.
   bool tight = false;  // Its times are for elections of 200 ms, and leave no room for slower ones.
   bool needs_two_spare_nodes = false;  // Writes must go on while two nodes are away.
+  // The ids of steps that it can do without. Each follows another step, and picks no node for one.
+  std::vector<std::string> optional{};
 };
 ScenarioTraits parse_traits(const std::string& text, const std::string& where);
 

@@ -57,7 +57,19 @@ TEST(RunSpec, AScenarioWithTwoNodesAwayNeedsFive) {
         parse_test({"clew", "test", "etcd", "--nodes=" + std::to_string(nodes)});
     const RunSpec spec = resolve(test, *make_system(test), PlannedCluster(test), 1);
     EXPECT_EQ(std::ranges::count(spec.scenarios, "pair-installed"), nodes == 5 ? 1 : 0);
+    const auto names_it = [](const Untested& gap) {
+      return gap.what.find("pair-installed") != std::string::npos && gap.enable == "--nodes 5";
+    };
+    EXPECT_EQ(std::ranges::any_of(spec.unplayable_scenarios, names_it), nodes == 4);
   }
+}
+
+TEST(RunSpec, ASystemWithoutCompactionOmitsThatStepAndKeepsTheScenario) {
+  const TestArguments test = parse_test({"clew", "test", "consul"});
+  const RunSpec spec = resolve(test, *make_system(test), PlannedCluster(test), 1);
+  EXPECT_EQ(std::ranges::count(spec.scenarios, "idle-restart"), 1);
+  EXPECT_EQ(std::ranges::count(spec.omitted_steps, "idle-restart/compact"), 1);
+  EXPECT_EQ(std::ranges::count(spec.scenarios, "compaction-crash"), 0);
 }
 
 TEST(RunSpec, WithoutASeedPrintConfigShowsWhatOneMayChoose) {

@@ -29,11 +29,11 @@ TEST_F(NodeServiceTest, ANodeIsSilentUntilItHasServedAReadAndAWrite) {
   restart_n2();
   serve("n1", {"read", "write"}, 8);
   serve("n2", {"watch"}, 8);
-  EXPECT_TRUE(service_.is_starting("n2"));
+  EXPECT_TRUE(service_.is_starting("n2", Nanos(9)));
   EXPECT_FALSE(service_.all_read_since(Nanos(7)));
   serve("n2", {"read"}, 8);
   EXPECT_TRUE(service_.all_read_since(Nanos(7)));
-  EXPECT_FALSE(service_.is_starting("n2"));
+  EXPECT_FALSE(service_.is_starting("n2", Nanos(9)));
   EXPECT_EQ(service_.silent_since(Nanos(7)), Names{"n2"});
   serve("n2", {"write"}, 9);
   EXPECT_EQ(service_.silent_since(Nanos(7)), Names{});
@@ -46,6 +46,13 @@ TEST_F(NodeServiceTest, WhereOnlyALeaderTakesWritesNobodyOwesOne) {
   serve("n1", {"read"}, 8);
   serve("n2", {"read", "write"}, 8);
   EXPECT_EQ(service_.silent_since(Nanos(7)), Names{});
+}
+
+TEST_F(NodeServiceTest, AStartDoesNotExcuseANodeForever) {
+  serve("n2", {"read", "write"}, 1);
+  restart_n2();
+  EXPECT_TRUE(service_.is_starting("n2", std::chrono::seconds(6)));
+  EXPECT_FALSE(service_.is_starting("n2", std::chrono::seconds(7)));
 }
 
 }  // namespace

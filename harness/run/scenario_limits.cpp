@@ -1,0 +1,66 @@
+#include "harness/run/scenario_limits.h"
+
+#include <algorithm>
+
+#include "harness/fault_effects.h"
+#include "nemesis/schedule/plan.h"
+#include "nemesis/schedule/rounds.h"
+#include "nemesis/schedule/scenarios.h"
+
+namespace clew {
+namespace {
+
+// The links and disks of ordinary machines can do less.
+bool needs_the_lab(const FaultRecord& entry) {
+  const std::vector<Need> needs = make_fault(entry)->needs();
+  return needs_lossy_disks(entry) || std::any_of(needs.begin(), needs.end(), [](Need need) {
+           return need == Need::hold_links || need == Need::shape_links ||
+                  need == Need::reset_connections;
+         });
+}
+
+}  // namespace
+
+std::optional<Untested> ScenarioLimits::why_not(const FaultRecord& step) const {
+  const auto fault = make_fault(step);
+  if (const std::string why = fault->why_not(system, step.kind); !why.empty())
+    return Untested{.why = "the system does not support " + step.fault + ": " + why};
+  if (!fault->why_not_on(options.nodes.size()).empty())
+    return Untested{.why = "too few nodes", .enable = "--nodes 5"};
+  if (options.over_ssh && needs_the_lab(step))
+    return Untested{.why = "they need the lab's links or disks", .enable = "a run without SSH"};
+  if (!no_lossy_disks.empty() && needs_lossy_disks(step)) return Untested{.why = no_lossy_disks};
+  // A paused client loses its leases through no fault of the system.
+  if ((clients_hold_leases && effects_of(step).pauses_clients) ||
+      (effects_of(step).pauses_writes && options.workload != "register"))
+    return Untested{.why = "this workload cannot pause", .enable = "--workload register"};
+  return std::nullopt;
+}
+
+std::optional<Untested> ScenarioLimits::why_not(const std::string& scenario) const {
+  for (const FaultRecord& step : simplest_form(scenario, !no_lossy_disks.empty()))
+    if (auto obstacle = why_not(step)) return obstacle;
+  if (options.nodes.size() < 5 && scenario_traits(scenario).needs_two_spare_nodes)
+    return Untested{.why = "too few nodes", .enable = "--nodes 5"};
+  return std::nullopt;
+}
+
+std::vector<std::string> ScenarioLimits::playable() const {
+  std::vector<std::string> names = scenario_names();
+  std::erase_if(names, [this](const std::string& name) { return why_not(name).has_value(); });
+  return names;
+}
+
+std::vector<Untested> ScenarioLimits::untested() const {
+  std::vector<Untested> gaps;
+  for (const std::string& name : scenario_names()) {
+    const std::optional<Untested> obstacle = why_not(name);
+    if (!obstacle) continue;
+    auto same = std::ranges::find(gaps, obstacle->why, &Untested::why);
+    if (same == gaps.end()) same = gaps.insert(same, *obstacle);
+    same->what += (same->what.empty() ? "scenario " : ", ") + name;
+  }
+  return gaps;
+}
+
+}  // namespace clew

@@ -1,0 +1,58 @@
+#include "nemesis/schedule/optional_steps.h"
+
+#include <algorithm>
+
+#include "harness/util/nearest.h"
+#include "nemesis/schedule/scenarios.h"
+
+namespace clew {
+namespace {
+
+std::string step_name(const FaultRecord& step) { return step.id.substr(step.id.find('/') + 1); }
+
+void bypass(Trigger& trigger, const FaultRecord& omitted) {
+  if (trigger.after == omitted.id) trigger.after = omitted.on.match;
+  if (trigger.match != omitted.id) return;
+  const Nanos delay = trigger.delay + (trigger.event == "healed" ? omitted.lasts : Nanos{0});
+  trigger = omitted.on;
+  trigger.delay += delay;
+}
+
+template <class Predicate>
+void omit_if(std::vector<FaultRecord>& schedule, const Predicate& is_omitted) {
+  for (const FaultRecord& step : schedule) {
+    if (!is_omitted(step)) continue;
+    for (FaultRecord& other : schedule) {
+      bypass(other.on, step);
+      bypass(other.until, step);
+    }
+  }
+  std::erase_if(schedule, is_omitted);
+}
+
+}  // namespace
+
+std::vector<std::string> optional_steps(const std::function<bool(const FaultRecord&)>& is_chosen) {
+  std::vector<std::string> ids;
+  for (const std::string& scenario : scenario_names()) {
+    const std::vector<std::string> optional = scenario_traits(scenario).optional;
+    for (const FaultRecord& step : scenario_at(scenario, scenario, {}))
+      if (contains(optional, step_name(step)) && is_chosen(step)) ids.push_back(step.id);
+  }
+  return ids;
+}
+
+void omit_steps(std::vector<FaultRecord>& schedule, const std::vector<std::string>& steps) {
+  omit_if(schedule, [&](const FaultRecord& step) {
+    return contains(steps, step.id.substr(0, step.id.find('#')) + "/" + step_name(step));
+  });
+}
+
+std::vector<FaultRecord> required_steps(const std::string& scenario) {
+  const std::vector<std::string> optional = scenario_traits(scenario).optional;
+  std::vector<FaultRecord> steps = scenario_at(scenario, scenario, {});
+  omit_if(steps, [&](const FaultRecord& step) { return contains(optional, step_name(step)); });
+  return steps;
+}
+
+}  // namespace clew

@@ -1,0 +1,20 @@
+#pragma once
+
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "harness/fault_record.h"
+
+namespace clew {
+
+// The optional steps of all scenarios for which `is_chosen` holds, as "scenario/step".
+std::vector<std::string> optional_steps(const std::function<bool(const FaultRecord&)>& is_chosen);
+
+// Removes those steps from each round. What waited for one keeps its planned time.
+void omit_steps(std::vector<FaultRecord>& schedule, const std::vector<std::string>& steps);
+
+// The scenario without its optional steps.
+std::vector<FaultRecord> required_steps(const std::string& scenario);
+
+}  // namespace clew
