@@ -27,4 +27,8 @@ std::string stored_bytes(const Value& value) {
   return observed_value(text) == value ? text : to_json(value);
 }
 
+Value range_entry(const std::string& prefix, const std::string& key, Value value) {
+  return Value::List{key.starts_with(prefix) ? key.substr(prefix.size()) : key, std::move(value)};
+}
+
 }  // namespace clew

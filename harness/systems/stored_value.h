@@ -14,4 +14,7 @@ std::string stored_bytes(const Value& value);
 // checker must see: a store that returns what nobody wrote is broken.
 Value observed_value(const std::string& bytes);
 
+// An item of a `range` response. A key outside the prefix stays whole, for the checker to see.
+Value range_entry(const std::string& prefix, const std::string& key, Value value);
+
 }  // namespace clew

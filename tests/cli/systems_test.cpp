@@ -72,7 +72,8 @@ TEST(OtherSystems, NatsKeepsItWhereItWritesToTheDiskAtOnce) {
 }
 
 TEST(OtherSystems, GaleraIsLinearizableWhereReadsWait) {
-  expect_run({"galera", "--nemesis", "partition", "--time-limit", "6"}, 0, "LINEARIZABLE");
+  expect_run({"galera", "--nemesis", "partition", "--time-limit", "6", "--operations=all"}, 0,
+             "LINEARIZABLE");
 }
 
 std::string schedule(const std::string& name) {

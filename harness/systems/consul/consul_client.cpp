@@ -64,6 +64,8 @@ const VerbTable<ConsulClient>& ConsulClient::spoken() {
       {{"read", &ConsulClient::read},
        {"write", &ConsulClient::write},
        {"cas", &ConsulClient::cas},
+       {"delete", &ConsulClient::write},  // Its value is nil, and Consul reports no count.
+       {"range", &ConsulClient::range},
        {"acquire", &ConsulClient::acquire},
        {acquire_fenced, &ConsulClient::acquire},
        {"release", &ConsulClient::release},
@@ -143,13 +145,12 @@ Completion ConsulClient::modify_held(const Op& op, Deadline deadline) {
   return done;
 }
 
-// All keys below this one, as they are at one moment.
-std::optional<std::map<std::string, ConsulEntry>> ConsulClient::look_below(const Op& op,
-                                                                           std::string& why,
-                                                                           Deadline deadline) {
+// All keys with this prefix, as they are at one moment.
+std::optional<std::map<std::string, ConsulEntry>> ConsulClient::look_below(
+    const std::string& prefix, std::string& why, Deadline deadline) {
   const std::string mode = options_.consistency == "default" ? "" : "&" + options_.consistency;
   const HttpResult result =
-      http_.send({.path = "/v1/kv/" + consul_key(op) + "/?recurse" + mode, .tell_headers = true},
+      http_.send({.path = "/v1/kv/" + prefix + "?recurse" + mode, .tell_headers = true},
                  read_deadline(deadline, options_.read_timeout));
   const bool consuls = result.headers.contains("x-consul-index");
   if (consuls && result.status == 404 && result.body.empty())
@@ -166,10 +167,20 @@ std::optional<std::map<std::string, ConsulEntry>> ConsulClient::look_below(const
   return entries;
 }
 
+Completion ConsulClient::range(const Op& op, Deadline deadline) {
+  std::string why;
+  const std::string prefix = consul_key(op);
+  const auto found = look_below(prefix, why, deadline);
+  if (!found) return Completion::fail(why);
+  Value::List entries;
+  for (const auto& [key, entry] : *found) entries.push_back(range_entry(prefix, key, entry.value));
+  return Completion::ok(std::move(entries));
+}
+
 // What was read must still be so when the rest is written: a transaction says that by indexes.
 Completion ConsulClient::txn(const Op& op, Deadline deadline) {
   std::string why;
-  const auto before = look_below(op, why, deadline);
+  const auto before = look_below(consul_key(op) + "/", why, deadline);
   if (!before) return Completion::fail("not sent: " + why);
   std::map<std::string, ConsulEntry> after = *before;
   std::vector<Value> seen;

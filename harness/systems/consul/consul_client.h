@@ -31,6 +31,7 @@ struct ConsulEntry {
 // operation changes something by at most one request.
 //   read   a GET in the chosen mode
 //   write  a PUT
+//   delete, range   a DELETE; a GET with ?recurse
 //   cas    a consistent GET, which tells the value and its index; then a PUT that holds only
 //          where the key still has that index
 //   txn    a GET of the keys below this one, and a transaction that holds only where those that it
@@ -73,9 +74,10 @@ class ConsulClient final : public Client {
   Completion read(const Op& op, Deadline deadline);
   Completion write(const Op& op, Deadline deadline);
   Completion cas(const Op& op, Deadline deadline);
+  Completion range(const Op& op, Deadline deadline);
   Completion modify_held(const Op& op, Deadline deadline);
-  std::optional<std::map<std::string, ConsulEntry>> look_below(const Op& op, std::string& why,
-                                                               Deadline deadline);
+  std::optional<std::map<std::string, ConsulEntry>> look_below(const std::string& prefix,
+                                                               std::string& why, Deadline deadline);
   Completion txn(const Op& op, Deadline deadline);
   Completion optimistic_txn(const Op& op, Deadline deadline);
   // Writes the keys that `used` maps to true, if all of its keys still have their indexes.

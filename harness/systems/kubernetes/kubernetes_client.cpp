@@ -171,6 +171,7 @@ const VerbTable<KubernetesClient>& KubernetesClient::spoken() {
                                                  {{"read", &KubernetesClient::read},
                                                   {"write", &KubernetesClient::write},
                                                   {"cas", &KubernetesClient::cas},
+                                                  {"delete", &KubernetesClient::erase},
                                                   {"txn", &KubernetesClient::txn},
                                                   {"acquire", &KubernetesClient::acquire},
                                                   {acquire_fenced, &KubernetesClient::acquire},
@@ -226,12 +227,19 @@ Completion KubernetesClient::read(const Op& op, Deadline deadline) {
   return value ? Completion::ok(*value) : Completion::fail("it has no entry 'value'");
 }
 
+Completion KubernetesClient::erase(const Op& op, Deadline deadline) {
+  const std::string path = map_path(op);
+  const HttpResult result = ask("DELETE", path, "", deadline);
+  if (is_absent(result, path)) return Completion::ok(0);
+  return is_done(result) ? Completion::ok(1) : not_done(result);
+}
+
 // PUT wants an object, and POST wants none: somebody may make it, or take it away, between the two.
 Completion KubernetesClient::write(const Op& op, Deadline deadline) {
   const std::string path = map_path(op);
   if (op.value.is_nil()) {
-    const HttpResult result = ask("DELETE", path, "", deadline);
-    return is_done(result) || is_absent(result, path) ? Completion::ok(op.value) : not_done(result);
+    const Completion done = erase(op, deadline);
+    return done.kind == Kind::ok ? Completion::ok(op.value) : done;
   }
   const std::string body =
       text_of_object(path, {.fields = {{register_entry, stored_bytes(op.value)}}});

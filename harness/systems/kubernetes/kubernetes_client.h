@@ -38,6 +38,7 @@ struct KubernetesObject {
 // request that is not refused.
 //   read   a GET: of the most recent version, or of any with resourceVersion=0
 //   write  a PUT without a resourceVersion, or a POST where there is no object yet
+//   delete a DELETE
 //   cas    a GET of the most recent version, and a PUT that holds only for that resourceVersion
 //   txn    likewise: the keys are entries of one ConfigMap; see txn_parts.h
 //   add, append, increment, enqueue, dequeue   likewise: see read_modify_write.h
@@ -84,6 +85,7 @@ class KubernetesClient final : public Client {
   Completion read(const Op& op, Deadline deadline);
   Completion write(const Op& op, Deadline deadline);
   Completion cas(const Op& op, Deadline deadline);
+  Completion erase(const Op& op, Deadline deadline);
   Completion modify_held(const Op& op, Deadline deadline);
   Completion txn(const Op& op, Deadline deadline);
   Completion acquire(const Op& op, Deadline deadline);

@@ -6,6 +6,7 @@
 #include <atomic>
 
 #include "harness/error.h"
+#include "harness/leadership_transfer.h"
 #include "harness/net/dial.h"
 #include "harness/node/process.h"
 #include "harness/system.h"
@@ -20,7 +21,10 @@ namespace {
 constexpr ServerTable rethinkdb_table{
     .system = "rethinkdb", .label = "rethinkdb ", .oldest = "2.4", .newest = "2.4"};
 
-class RethinkDb final : public System, public HasPrimary, public RaisesAlarms {
+class RethinkDb final : public System,
+                        public HasPrimary,
+                        public TransfersLeadership,
+                        public RaisesAlarms {
  public:
   static constexpr std::string_view name = "rethinkdb";
   static constexpr std::string_view summary =
@@ -117,6 +121,15 @@ class RethinkDb final : public System, public HasPrimary, public RaisesAlarms {
       if (primary.is_text() && (claim.leader.empty() || primary == Value(node.name)))
         claim.leader = primary.as_text();
     return claim;
+  }
+
+  // Cutting links does not choose a primary: the configured one takes over again when it returns.
+  std::string transfer_leadership(Cluster& cluster, const Node& leader, const Node& to,
+                                  Deadline deadline) override {
+    const ReqlResult done =
+        RethinkDbNode(cluster, leader).ask(reql::set_primary(to.name), deadline);
+    if (changed(done)) return {};
+    return leader.name + ": " + (done.is_good() ? to_json(done.atom_value()) : done.error);
   }
 
   std::vector<Alarm> alarms() const override {

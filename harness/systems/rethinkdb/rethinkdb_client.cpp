@@ -39,7 +39,8 @@ Completion rethinkdb_written(const ReqlResult& result, const Op& op) {
   const bool was_missing = op.f == "cas" && skipped != nullptr && *skipped == Value(1);
   if (was_missing || (why != nullptr && *why == Value(std::string(reql::refusal))))
     return Completion::fail(std::string(compare_failed));
-  if (errors->as_int() == 0) return Completion::ok(op.value);
+  const Value* deleted = op.f == "delete" ? counts.find("deleted") : nullptr;
+  if (errors->as_int() == 0) return Completion::ok(deleted != nullptr ? *deleted : op.value);
   return Completion::info("not done: " + to_json(counts).substr(0, 200));
 }
 
@@ -55,10 +56,13 @@ ReqlResult RethinkDbNode::ask(const Value& term, Deadline deadline) {
 }
 
 const VerbTable<RethinkDbClient>& RethinkDbClient::spoken() {
-  static const VerbTable<RethinkDbClient> table("RethinkDB's client",
-                                                {{"read", &RethinkDbClient::read},
-                                                 {"write", &RethinkDbClient::write},
-                                                 {"cas", &RethinkDbClient::cas}});
+  static const VerbTable<RethinkDbClient> table(
+      "RethinkDB's client", {{"read", &RethinkDbClient::read},
+                             {"write", &RethinkDbClient::write},
+                             {"cas", &RethinkDbClient::cas},
+                             {"delete", &RethinkDbClient::write},  // Its value is nil.
+                             {"increment", &RethinkDbClient::accumulate},
+                             {"append", &RethinkDbClient::accumulate}});
   return table;
 }
 
@@ -78,6 +82,12 @@ Completion RethinkDbClient::cas(const Op& op, Deadline deadline) {
   const Value held = kept(op.value.as_list().at(0)), next = kept(op.value.as_list().at(1));
   if (held.is_nil() && next.is_nil()) return Completion::fail("not sent: nil to nil");
   return rethinkdb_written(server_.ask(reql::compare_and_set(op.key, held, next), deadline), op);
+}
+
+Completion RethinkDbClient::accumulate(const Op& op, Deadline deadline) {
+  if (!op.value.is_int()) return Completion::fail("not sent: only integers can be added");
+  const auto query = op.f == "append" ? reql::append : reql::increment;
+  return rethinkdb_written(server_.ask(query(op.key, op.value.as_int()), deadline), op);
 }
 
 }  // namespace clew

@@ -41,6 +41,7 @@ class RethinkDbNode {
 //   read   a get in the chosen mode
 //   write  an insert that replaces, or a delete
 //   cas    an update or a replace that compares, in one atomic step
+//   delete, increment, append   one atomic change each
 // Values are any JSON, kept as text; nil is a document that is not there.
 class RethinkDbClient final : public Client {
  public:
@@ -59,6 +60,7 @@ class RethinkDbClient final : public Client {
   Completion read(const Op& op, Deadline deadline);
   Completion write(const Op& op, Deadline deadline);
   Completion cas(const Op& op, Deadline deadline);
+  Completion accumulate(const Op& op, Deadline deadline);
 
   const RethinkDbClientOptions options_;
   RethinkDbNode server_;

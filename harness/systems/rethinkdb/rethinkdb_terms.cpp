@@ -14,6 +14,10 @@ enum Term : std::int64_t {
   table = 15,
   get = 16,
   eq = 17,
+  add = 24,
+  append_element = 29,
+  merge = 35,
+  nth = 45,
   update = 53,
   delete_ = 54,
   replace = 55,
@@ -22,6 +26,7 @@ enum Term : std::int64_t {
   table_create = 60,
   branch = 65,
   func = 69,
+  or_default = 92,
   bracket = 170,
   config = 174,
   status = 175,
@@ -55,6 +60,18 @@ Value::Object without_hook(Value::Object more = {}) {
   return more;
 }
 
+Value function_of_row(Value body) {
+  return term(func, {term(make_array, list(1)), std::move(body)});
+}
+Value field_of_row(const char* name) { return term(bracket, {term(var, list(1)), Value(name)}); }
+
+// The function is deterministic, which makes the replace atomic.
+Value accumulate(const std::string& key, Value initial, Term operation, std::int64_t operand) {
+  const Value held = term(or_default, {field_of_row("v"), std::move(initial)});
+  const Value next = document_of(key, term(operation, {held, Value(operand)}));
+  return term(replace, {document(key), function_of_row(next)}, without_hook());
+}
+
 }  // namespace
 
 Value read(const std::string& key, const std::string& read_mode) {
@@ -80,8 +97,14 @@ Value compare_and_set(const std::string& key, const Value& held, const Value& te
                                      : document_of(key, text);
   const Value refuse = term(raise_error, list(Value(std::string(refusal))));
   const Value choice = term(branch, {holds, next, refuse});
-  const Value change = term(func, {term(make_array, list(1)), choice});
+  const Value change = function_of_row(choice);
   return term(stays ? update : replace, {document(key), change}, without_hook());
+}
+
+Value increment(const std::string& key, std::int64_t by) { return accumulate(key, 0, add, by); }
+
+Value append(const std::string& key, std::int64_t element) {
+  return accumulate(key, term(make_array, {}), append_element, element);
 }
 
 Value make_database() { return term(db_create, list("clew")); }
@@ -93,6 +116,14 @@ Value make_table(std::int64_t replicas) {
 Value configure_table(const std::string& write_acks, const std::string& durability) {
   return term(update, {term(config, list(registers())),
                        Value::object({{"write_acks", write_acks}, {"durability", durability}})});
+}
+
+Value set_primary(const std::string& server) {
+  const Value shard = term(merge, {term(nth, {field_of_row("shards"), Value(0)}),
+                                   Value::object({{"primary_replica", server}})});
+  return term(update,
+              {term(config, list(registers())),
+               function_of_row(Value::object({{"shards", term(make_array, list(shard))}}))});
 }
 
 Value await_replicas(double seconds) {

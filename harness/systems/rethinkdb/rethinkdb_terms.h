@@ -19,11 +19,15 @@ Value read(const std::string& key, const std::string& read_mode);
 Value write(const std::string& key, const std::string& text);
 Value erase(const std::string& key);
 Value compare_and_set(const std::string& key, const Value& held, const Value& text);
+// These keep a number or an array in "v", not a text.
+Value increment(const std::string& key, std::int64_t by);
+Value append(const std::string& key, std::int64_t element);
 
 // For who starts a cluster.
 Value make_database();
 Value make_table(std::int64_t replicas);
 Value configure_table(const std::string& write_acks, const std::string& durability);
+Value set_primary(const std::string& server);
 Value await_replicas(double seconds);
 Value table_status();
 Value servers();  // A row for each that this one is in touch with.

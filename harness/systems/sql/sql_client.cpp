@@ -25,6 +25,16 @@ std::string upsert(const Op& op, const std::string& value, const std::string& ot
 
 std::string select_value(const Op& op) { return "SELECT v FROM clew.registers" + where_key(op); }
 
+// For `scan`, and for `range`, which has no bounds. No UTF-8 key has the byte 0xff.
+std::string select_range(const Op& op) {
+  const Value *from = op.value.find("from"), *to = op.value.find("to"),
+              *limit = op.value.find("limit");
+  return "SELECT k, v FROM clew.registers WHERE k >= " +
+         sql_bytes(op.key + (from != nullptr ? from->as_text() : "")) + " AND k < " +
+         sql_bytes(op.key + (to != nullptr ? to->as_text() : "\xff")) + " ORDER BY k" +
+         (limit != nullptr && limit->as_int() > 0 ? " LIMIT " + to_json(*limit) : "");
+}
+
 // Lists are kept as JSON: a last "]" makes room for the next element.
 std::string append_element(const Op& op) {
   const std::string element = to_json(op.value);
@@ -159,6 +169,9 @@ const VerbTable<SqlClient>& SqlClient::spoken() {
                                           {{"read", &SqlClient::read},
                                            {"write", &SqlClient::write},
                                            {"cas", &SqlClient::cas},
+                                           {"delete", &SqlClient::erase},
+                                           {"range", &SqlClient::scan},
+                                           {"scan", &SqlClient::scan},
                                            {"increment", &SqlClient::increment},
                                            {"append", &SqlClient::append},
                                            {"add", &SqlClient::append},
@@ -195,6 +208,24 @@ Completion SqlClient::write(const Op& op, Deadline deadline) {
   if (op.value.is_nil()) return change(op, "DELETE FROM clew.registers" + where_key(op), deadline);
   const std::string value = stored_bytes(op.value);
   return change(op, upsert(op, value, sql_bytes(value)), deadline);
+}
+
+Completion SqlClient::erase(const Op& op, Deadline deadline) {
+  const SqlResult result = server_.ask("DELETE FROM clew.registers" + where_key(op), deadline);
+  return result.is_done() ? Completion::ok(static_cast<std::int64_t>(result.rows))
+                          : unacknowledged(result);
+}
+
+Completion SqlClient::scan(const Op& op, Deadline deadline) {
+  const SqlResult result =
+      server_.ask(select_range(op), read_deadline(deadline, options_.read_timeout));
+  if (!result.is_done()) return Completion::fail(result.error);
+  Value::List entries;
+  for (const SqlResult::Row& row : result.found) {
+    if (row.size() != 2 || !row[0] || !row[1]) return Completion::fail("cannot be parsed");
+    entries.push_back(range_entry(op.key, *row[0], observed_value(*row[1])));
+  }
+  return Completion::ok(std::move(entries));
 }
 
 Completion SqlClient::cas(const Op& op, Deadline deadline) {

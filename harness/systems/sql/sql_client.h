@@ -63,6 +63,7 @@ class SqlNode {
 //   read       SELECT
 //   write      INSERT ... ON DUPLICATE KEY UPDATE, or DELETE
 //   cas        UPDATE ... WHERE the value is the old one; of nil INSERT, to nil DELETE
+//   delete     DELETE; range, scan  SELECT ... ORDER BY the key
 //   increment  adds to the number; append, add  puts an element at the end of the list
 //   txn        BEGIN, a SELECT of all rows below this key that it is about, the changes, COMMIT;
 //              where it only reads one SELECT; see txn_parts.h
@@ -90,6 +91,8 @@ class SqlClient final : public Client {
   Completion read(const Op& op, Deadline deadline);
   Completion write(const Op& op, Deadline deadline);
   Completion cas(const Op& op, Deadline deadline);
+  Completion erase(const Op& op, Deadline deadline);
+  Completion scan(const Op& op, Deadline deadline);
   Completion increment(const Op& op, Deadline deadline);
   Completion append(const Op& op, Deadline deadline);
   Completion txn(const Op& op, Deadline deadline);

@@ -41,6 +41,11 @@ TEST(Consul, ServesWhatItsClientAsksAndElectsASuccessor) {
   for (const Node& node : cluster.nodes())
     EXPECT_EQ(ask(*consul->connect(cluster, node), "read").value, Value(2)) << node.name;
 
+  for (const char* key : {"d-b", "d-a", "d-c", "d1-a"}) ask(*client, "write", 7, key);
+  EXPECT_EQ(ask(*client, "delete", {}, "d-b").kind, Kind::ok);
+  EXPECT_EQ(to_json(ask(*client, "range", {}, "d-").value), R"([["a",7],["c",7]])");
+  EXPECT_EQ(to_json(ask(*client, "range", {}, "e-").value), "[]");
+
   const auto other = consul->connect(cluster, cluster.nodes()[1]);
   EXPECT_EQ(ask(*client, "acquire", {}, "lock").kind, Kind::ok);
   EXPECT_EQ(ask(*other, "acquire", {}, "lock").kind, Kind::fail);

@@ -103,6 +103,15 @@ TEST(KubernetesClient, AWriteMakesTheObjectWhereThereIsNone) {
             Kind::fail);
 }
 
+TEST(KubernetesClient, ADeleteCountsWhatItRemoved) {
+  const Op erase{.f = "delete", .key = "k"};
+  const Exchange there = exchange(erase, {map_of("1")});
+  EXPECT_TRUE(there.asked.at(0).starts_with("DELETE " + maps + "/clew-k HTTP/1.1"));
+  EXPECT_EQ(there.done.value, Value(1));
+  EXPECT_EQ(exchange(erase, {missing}).done.value, Value(0));
+  EXPECT_EQ(exchange(erase, {""}).done.kind, Kind::info);
+}
+
 TEST(KubernetesClient, ACasHoldsOnlyForTheVersionThatWasRead) {
   const Exchange done = exchange(cas, {map_of("1", 77), map_of("2", 78)}, true);
   EXPECT_EQ(done.done.kind, Kind::ok) << done.done.error;

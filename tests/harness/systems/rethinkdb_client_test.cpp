@@ -94,6 +94,21 @@ TEST(RethinkDbClient, SpeaksTheWordsThatAServerUnderstood) {
             R"(null]],{"id":"q","v":"1"},[12,["cas refused"]]]]]]],{"ignore_write_hook":true}])");
 }
 
+TEST(RethinkDbClient, UpdatesAreFunctionsOfTheRow) {
+  EXPECT_EQ(to_json(reql::increment("a", 3)),
+            R"([55,[[16,[[15,[[14,["clew"]],"registers"]],"a"]],[69,[[2,[1]],{"id":"a","v":)"
+            R"([24,[[92,[[170,[[10,[1]],"v"]],0]],3]]}]]],{"ignore_write_hook":true}])");
+  EXPECT_EQ(to_json(reql::set_primary("n2")),
+            R"([53,[[174,[[15,[[14,["clew"]],"registers"]]]],[69,[[2,[1]],{"shards":[2,[[35,)"
+            R"([[45,[[170,[[10,[1]],"shards"]],0]],{"primary_replica":"n2"}]]]]}]]]])");
+}
+
+TEST(RethinkDbClient, ADeleteCountsWhatItRemoved) {
+  const ReqlResult result =
+      answer_to(reql::erase("a"), R"({"t":1,"r":[{"deleted":1,"errors":0}]})");
+  EXPECT_EQ(rethinkdb_written(result, {.f = "delete"}).value, Value(1));
+}
+
 TEST(RethinkDbClient, AReadReturnsWhatIsThere) {
   EXPECT_EQ(after_read(R"({"t":1,"r":[{"id":"a","v":"42"}]})").value, Value(42));
   const Completion none = after_read(R"({"t":1,"r":[null]})");

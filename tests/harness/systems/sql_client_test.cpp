@@ -96,6 +96,18 @@ TEST(SqlClient, AReadReturnsWhatIsThere) {
   EXPECT_TRUE(none.value.is_nil());
 }
 
+TEST(SqlClient, ADeleteCountsRowsAndAScanHasItsBoundsBehindThePrefix) {
+  const std::string delete_it = "DELETE FROM clew.registers WHERE k = x'6b'";
+  EXPECT_EQ(after({.f = "delete", .key = "k"}, delete_it, done).value, Value(1));
+  EXPECT_EQ(after({.f = "delete", .key = "k"}, delete_it, "").kind, Kind::info);
+  const Op scan{
+      .f = "scan", .key = "k", .value = Value::object({{"from", "a"}, {"to", "c"}, {"limit", 2}})};
+  const std::string scan_it =
+      "SELECT k, v FROM clew.registers WHERE k >= x'6b61' AND k < x'6b63' ORDER BY k LIMIT 2";
+  EXPECT_EQ(to_json(after(scan, scan_it, no_row).value), "[]");
+  EXPECT_EQ(after(scan, scan_it, row_of_list).kind, Kind::fail) << "a row without its key";
+}
+
 TEST(SqlClient, ACompareHoldsWhereItFoundARowThoughNothingChanged) {
   EXPECT_EQ(after(cas, swap_it, found_same).kind, Kind::ok);
   EXPECT_EQ(after(cas, swap_it, found_none).error, compare_failed);
