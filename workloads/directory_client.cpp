@@ -37,7 +37,7 @@ class DirectoryClient final : public Client {
     if (op.f == "transact-read") flat.f = "transact";
     Completion done = client_->invoke(flat, deadline);
     if (done.kind != Kind::ok) return done;
-    if (renames(op) && !of_one_key) done.value = with_history_keys(done.value);
+    if (renames(op) && !of_one_key) done.value = with_history_keys(op, done.value);
     if (of_one_key) done.value = Value::List{op.value, std::move(done.value)};
     if (op.f == "put") done.value = op.value;
     return done;
@@ -51,7 +51,7 @@ class DirectoryClient final : public Client {
       if (kind_of_key(op.key) == KeyKind::directory) op.key += '-';
     std::vector<Completion> all = client_->read_batch(named, deadline);
     for (std::size_t i = 0; i < all.size() && i < reads.size(); ++i)
-      if (renames(reads[i])) all[i].value = with_history_keys(all[i].value);
+      if (renames(reads[i])) all[i].value = with_history_keys(reads[i], all[i].value);
     return all;
   }
 

@@ -11,6 +11,6 @@ bool has_unusual_keys(const Op& op);
 
 // The value of an operation with the store's names, and that of a response with the history's.
 Value with_stored_keys(const Op& op);
-Value with_history_keys(const Value& response);
+Value with_history_keys(const Op& op, const Value& response);
 
 }  // namespace clew

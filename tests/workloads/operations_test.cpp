@@ -132,6 +132,7 @@ TEST(Operations, EachEdgeCaseFindsBugsThatTheOrdinaryLoadMisses) {
                                                     {"adds-one", ",unusual-values"},
                                                     {"skips-bare-prefix", ",unusual-keys"},
                                                     {"closes-open-bound", ",unusual-keys"},
+                                                    {"trims-slash", ",unusual-keys"},
                                                     {"swaps-bounds", ",empty-ranges"},
                                                     {"keeps-first-write", ",repeated-writes"},
                                                     {"skips-equal-value", ",repeated-values"},

@@ -332,6 +332,8 @@ class SimulatedStore final : public Client {
   }
 
   Value perform(const Op& op) {
+    if (op.f == "read" && has("trims-slash") && op.key.ends_with('/'))
+      return get(op.key.substr(0, op.key.size() - 1));
     if (op.f == "read") return get(op.key);
     if (op.f == "delete") return put(op.key, {});
     if (op.f == "range" || op.f == "scan" || op.f == "range-at") return range(op);
