@@ -324,16 +324,27 @@ class Membership final : public Fault {
     return hit_nodes(others);
   }
 
-  // Whoever is gone for good: that is certain once a later change has succeeded.
+  // Whoever is gone for good: that is certain once a later change has succeeded. A leader may queue
+  // the removals, so each one that shows is a reason to look again.
   void bring_back(Arena& arena, Deadline deadline) {
-    if (leaving_.empty()) return;
-    const Nanos before = arena.asker == nullptr ? Nanos{0} : arena.asker->last_change();
-    const Deadline settled = std::min(deadline, Clock::now() + look_patience);
-    while (arena.asker != nullptr && arena.asker->last_change() == before &&
-           left(settled) > Nanos{0})
+    std::vector<Newcomer*> open;
+    for (Newcomer& each : leaving_) open.push_back(&each);
+    while (!open.empty()) {
+      await_write(arena, std::min(deadline, Clock::now() + look_patience));
+      const std::vector<Member> members = members_of(arena, deadline);
+      const auto gone =
+          std::ranges::find_if(open, [&](const Newcomer* each) { return each->has_left(members); });
+      if (gone == open.end()) return;
+      (*gone)->join(arena, false, deadline);
+      open.erase(gone);
+    }
+  }
+
+  static void await_write(const Arena& arena, Deadline deadline) {
+    if (arena.asker == nullptr) return;
+    const Nanos before = arena.asker->last_change();
+    while (arena.asker->last_change() == before && left(deadline) > Nanos{0})
       std::this_thread::sleep_for(shortest_every);
-    for (Newcomer& each : leaving_)
-      if (each.has_left(members_of(arena, deadline))) each.join(arena, false, deadline);
   }
 
   Nanos every_;

@@ -32,6 +32,7 @@ class NamedMembers final : public Sleepers, public HasMembership {
   std::string remove_member(Cluster& /*cluster*/, const Node& /*via*/, const Member& member,
                             Deadline /*deadline*/) override {
     const std::lock_guard lock(mutex_);
+    if (member.id == queued_removal) return "timeout";
     std::erase_if(list_, [&](const Member& each) { return each.id == member.id; });
     silent_until_ = Clock::now() + election;
     return {};
@@ -39,6 +40,8 @@ class NamedMembers final : public Sleepers, public HasMembership {
   std::string add_member(Cluster& /*cluster*/, const Node& /*via*/, const Node& node, bool learner,
                          Deadline deadline) override {
     if (hangs) std::this_thread::sleep_until(deadline);
+    std::erase_if(list_, [&](const Member& each) { return each.id == queued_removal; });
+    queued_removal.clear();
     const bool is_second = member_on(list_, node.name) != nullptr;
     duplicates += is_second ? 1 : 0;
     list_.push_back({.id = is_second ? "second" : node.name,
@@ -59,9 +62,10 @@ class NamedMembers final : public Sleepers, public HasMembership {
   }
   void will_join(const Node& /*node*/, const std::vector<Member>& /*members*/) override { ++joins; }
 
-  Nanos election{};       // Nobody lists the members for this long after a removal.
-  std::string add_error;  // The response to an add request, which takes effect regardless.
-  bool hangs = false;     // An add request gets no response.
+  Nanos election{};            // Nobody lists the members for this long after a removal.
+  std::string add_error;       // The response to an add request, which takes effect regardless.
+  bool hangs = false;          // An add request gets no response.
+  std::string queued_removal;  // It takes effect only before the next add request.
   int joins = 0, duplicates = 0;
   int stale_lists = 0;    // So often, n3 does not list n1.
   int lagging_lists = 0;  // So often, the list is that of the start.
@@ -140,6 +144,15 @@ TEST_F(RejoiningMember, AShrinkAsksTheLeaderAndCanKeepItsWholeTarget) {
       fault->inject(arena_, {.id = "it#1", .kind = "shrink", .target = "n1+n3"}, rng, soon());
   EXPECT_EQ(nodes_hit(hit), std::vector<std::string>{"n2"});
   EXPECT_TRUE(fault->verify(arena_).text.starts_with("n3 was asked"));
+}
+
+TEST_F(RejoiningMember, AShrinkAlsoUndoesARemovalThatWasQueued) {
+  system_.queued_removal = "n2";
+  const auto fault = make_fault({.fault = "membership"});
+  Rng rng(1);
+  fault->inject(arena_, {.id = "it#1", .kind = "shrink", .target = "n1"}, rng, soon());
+  fault->heal(arena_, soon());
+  EXPECT_EQ(members_of(arena_, soon()).size(), 3U);
 }
 
 TEST(MemberAgreement, IsAlsoDemandedAfterARestartInAScenario) {
