@@ -49,13 +49,21 @@ std::vector<std::string> NodeService::silent_since(Nanos time) const {
   return silent;
 }
 
-bool NodeService::is_starting(const std::string& node, Nanos now) const {
+bool NodeService::Served::is_starting(Nanos now) const {
   // A healthy etcd takes over five seconds for some of its starts.
   constexpr Nanos longest_usual_start = std::chrono::milliseconds(6500);
+  return std::ranges::max(last) < restarted && now < restarted + longest_usual_start;
+}
+
+bool NodeService::is_starting(const std::string& node, Nanos now) const {
   const std::lock_guard lock(mutex_);
-  const Served& served = nodes_.at(node);
-  return std::ranges::max(served.last) < served.restarted &&
-         now < served.restarted + longest_usual_start;
+  return nodes_.at(node).is_starting(now);
+}
+
+bool NodeService::is_any_starting(Nanos now) const {
+  const std::lock_guard lock(mutex_);
+  return std::ranges::any_of(nodes_,
+                             [now](const auto& each) { return each.second.is_starting(now); });
 }
 
 }  // namespace clew

@@ -26,12 +26,15 @@ class NodeService {
   bool all_read_since(Nanos time) const;
   // Whether it has served nothing since a fault restarted it, and that is still a usual wait.
   bool is_starting(const std::string& node, Nanos now) const;
+  bool is_any_starting(Nanos now) const;
 
  private:
   struct Served {
     std::array<Nanos, 2> last{};  // Of reads and of writes.
     std::array<bool, 2> at_first{};
     Nanos restarted{};
+
+    bool is_starting(Nanos now) const;
   };
 
   bool lacks(const Served& served, std::size_t kind, Nanos since) const;

@@ -99,7 +99,8 @@ void Steering::steer(const std::stop_token& stop) {
       .tears_writes = setting_.system.promise(true).level != Guaranteed::lost_writes,
       .restart_shortens_log = dropping != nullptr && situations.is_observable("snapshot-taken"),
       .times_reached = [&](const std::string& name) { return situations.count(name); },
-      .is_observable = [&](const std::string& name) { return situations.is_observable(name); }});
+      .is_observable = [&](const std::string& name) { return situations.is_observable(name); },
+      .has_silent_node = [this] { return setting_.service.is_any_starting(setting_.now()); }});
   const std::vector<std::string> omitted = optional_steps([&](const FaultRecord& step) {
     return contains(spec.omitted_steps, step.id) || (!checks_recovery_ && demands_recovery(step));
   });

@@ -12,6 +12,7 @@ clew_library(clew_schedule
     recovery_check.cpp
     round_planner.cpp
     rounds.cpp
+    scenario_profile.cpp
     scenarios.cpp
     schedule.cpp
     schedule_file.cpp

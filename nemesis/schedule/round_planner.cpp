@@ -15,7 +15,6 @@ namespace {
 constexpr int most_tries = 3;  // In a row, before a scenario has to wait for its turn again.
 constexpr std::uint64_t often = 4;
 constexpr int absence_step = 3, longest_absence = 6;
-constexpr double slow_system = 1.5;  // Its time scale.
 constexpr Nanos usual_round = std::chrono::milliseconds(1200);
 // Shorter times are about a round trip or a restart, longer ones about the election timeout.
 constexpr Nanos shortest_scaled = std::chrono::milliseconds(200);
@@ -45,6 +44,7 @@ RoundPlanner::RoundPlanner(Setting setting)
   for (const std::string& name : setting_.scenarios)
     candidates_.push_back({.name = name,
                            .traits = scenario_traits(name),
+                           .profile = scenario_profile(name),
                            .first = may_take_longer(name) && scenario_traits(name).aims.empty()});
   std::erase_if(setting_.schedule, [](const auto& fault) { return !round_of(fault).empty(); });
   if (!setting_.schedule.empty()) candidates_.emplace_back();
@@ -69,20 +69,21 @@ double RoundPlanner::urgency(const Candidate& candidate) {
   const bool can_wait =
       candidate.name.empty() || (!aims.empty() && candidate.traits.replaces.empty() &&
                                  std::ranges::all_of(aims, is_frequent));
-  // A slow system has time for few rounds, which the long ones must not use up.
-  const bool leads =
-      (!aims.empty() || candidate.traits.steered) && setting_.time_scale < slow_system;
+  const bool is_slow = setting_.time_scale > 1;
+  const bool leads = !aims.empty() || candidate.traits.steered;
+  if (candidate.profile.awaits_all_nodes && setting_.has_silent_node && setting_.has_silent_node())
+    return noise - candidate.plays;
   if (candidate.stalled && candidate.plays == 1) return 30;
-  if (candidate.plays == 0 && candidate.traits.quick) return 10.8 + noise / 2;
   if (candidate.plays == 0 && (candidate.traits.overlaps || candidate.traits.costly))
     return 8 + noise;
+  if (candidate.plays == 0 && is_slow && !can_wait) return urgency_if_slow(candidate, noise);
+  if (candidate.plays == 0 && candidate.traits.quick) return 10.8 + noise / 2;
   if (candidate.plays == 0)
     return (candidate.first ? 20 : can_wait ? 5 : leads ? 10.2 : 10) + noise;
   // Whether it won its race cannot be seen, so a second try is worth more than an overlapping one.
-  if (candidate.plays == 1 && candidate.traits.repeat_first && setting_.time_scale < slow_system)
-    return 9 + noise;
+  if (candidate.plays == 1 && candidate.traits.repeat_first && !is_slow) return 9 + noise;
   const bool tries_again = candidate.misses > 0 && candidate.misses < most_tries;
-  const bool at_once = candidate.misses == 1 && setting_.time_scale < slow_system;
+  const bool at_once = candidate.misses == 1 && !is_slow;
   if (tries_again && at_once && lacks_an_aim(candidate))
     return (candidate.completed == 0 ? 10.4 : 9) + noise;  // With all steps it came close.
   if (tries_again) return 5 + noise;
@@ -90,17 +91,36 @@ double RoundPlanner::urgency(const Candidate& candidate) {
   return noise / 2 - candidate.plays / weight;
 }
 
+// A slow system has time for few rounds. The areas share it, and each begins with what is cheap.
+double RoundPlanner::urgency_if_slow(const Candidate& candidate, double noise) {
+  const ScenarioProfile& profile = candidate.profile;
+  const double share = profile.area == ScenarioProfile::Area::membership ? 0.5 : 1;
+  const double seconds = std::chrono::duration<double>(time_spent_[profile.area]).count() / share;
+  const double cost =
+      profile.cost + noise - (candidate.traits.quick || lacks_an_aim(candidate) ? 1 : 0);
+  return 10 + 1 / (2 + seconds + cost / 100);
+}
+
+// A scenario without an election is short on a slow system too.
+Nanos RoundPlanner::time_needed(const Candidate& candidate) const {
+  const bool is_short = !candidate.name.empty() && candidate.profile.cost < 1;
+  return multiplied(usual_round, is_short ? 1 : setting_.time_scale);
+}
+
 std::vector<FaultRecord> RoundPlanner::next(Nanos start, Nanos end) {
-  if (start + multiplied(usual_round, setting_.time_scale) > end) return {};
+  if (current_start_ != never)
+    time_spent_[candidates_[current_].profile.area] += start - current_start_;
   double most = 0;
   std::optional<std::size_t> best;
   for (std::size_t i = 0; i < candidates_.size(); ++i) {
     if (candidates_[i].name.empty() && schedule_used_ == setting_.schedule.size()) continue;
+    if (start + time_needed(candidates_[i]) > end) continue;
     const double mine = urgency(candidates_[i]);
     if (!best || mine > most) best = i, most = mine;
   }
   if (!best) return {};
   current_ = *best;
+  current_start_ = start;
   Candidate& chosen = candidates_[current_];
   ++chosen.plays;
   std::vector<FaultRecord> faults =

@@ -9,6 +9,7 @@
 
 #include "harness/fault_record.h"
 #include "harness/rng.h"
+#include "nemesis/schedule/scenario_profile.h"
 #include "nemesis/schedule/schedule_file.h"
 
 namespace clew {
@@ -29,6 +30,7 @@ class RoundPlanner {
     bool restart_shortens_log = false;  // See DropsLogOnRestart.
     std::function<std::uint64_t(const std::string& situation)> times_reached{};
     std::function<bool(const std::string& situation)> is_observable{};
+    std::function<bool()> has_silent_node{};  // One that is still starting.
   };
 
   explicit RoundPlanner(Setting setting);
@@ -46,6 +48,7 @@ class RoundPlanner {
   struct Candidate {
     std::string name{};  // Empty: faults outside scenarios.
     ScenarioTraits traits{};
+    ScenarioProfile profile{};
     int plays = 0, completed = 0;
     int misses = 0;  // In a row.
     bool first = false;
@@ -53,6 +56,8 @@ class RoundPlanner {
   };
 
   double urgency(const Candidate& candidate);
+  double urgency_if_slow(const Candidate& candidate, double noise);
+  Nanos time_needed(const Candidate& candidate) const;
   bool lacks_an_aim(const Candidate& candidate) const;
   std::vector<FaultRecord> scenario(const Candidate& candidate, Nanos start);
   std::vector<FaultRecord> ordinary_faults(Nanos start);
@@ -62,6 +67,8 @@ class RoundPlanner {
   Rng rng_;
   std::vector<Candidate> candidates_{};
   std::size_t current_ = 0;
+  Nanos current_start_ = never;
+  std::map<ScenarioProfile::Area, Nanos> time_spent_{};
   std::size_t schedule_used_ = 0;
   int absence_ = 1;  // How many times longer than written a node must be away to need a snapshot.
 };

@@ -27,7 +27,8 @@ class RoundPlannerTest : public testing::Test {
          .tears_writes = durable_,
          .restart_shortens_log = restart_shortens_log_,
          .times_reached = [this](const auto& name) { return 10 * reached_.count(name); },
-         .is_observable = [this](const auto&) { return observable_; }});
+         .is_observable = [this](const auto&) { return observable_; },
+         .has_silent_node = [this] { return has_silent_node_; }});
   }
 
   // Plays a round in which every step succeeds, or only the first.
@@ -44,7 +45,7 @@ class RoundPlannerTest : public testing::Test {
 
   Nanos election_{};
   std::set<std::string> reached_{};
-  bool observable_ = true, durable_ = true, restart_shortens_log_ = false;
+  bool observable_ = true, durable_ = true, restart_shortens_log_ = false, has_silent_node_ = false;
 };
 
 TEST_F(RoundPlannerTest, PlaysEveryScenarioAndEachRoundCanBeReplayedFromItsFile) {
@@ -242,9 +243,37 @@ TEST_F(RoundPlannerTest, ARecoveryCheckFollowsARestartAndCanBeReplayed) {
 TEST_F(RoundPlannerTest, ASlowSystemGetsLongerStepsAndFewerRounds) {
   RoundPlanner rounds = planner({"unanswered"}, 1, 4);
   EXPECT_TRUE(rounds.next(seconds(10), seconds(13)).empty());
+  EXPECT_FALSE(planner({"full-disk"}, 1, 4).next(seconds(10), seconds(13)).empty());
   const FaultRecord restart = play(rounds).back();
   EXPECT_EQ(restart.on.delay, 4 * milliseconds(1150));
   EXPECT_EQ(restart.lasts, milliseconds(50));
+}
+
+TEST_F(RoundPlannerTest, TheFirstRoundsOfASlowSystemCoverAllAreas) {
+  for (std::uint64_t seed = 0; seed < 10; ++seed) {
+    RoundPlanner rounds = planner(scenario_names(), seed, 3);
+    std::set<ScenarioProfile::Area> areas;
+    for (int i = 0; i < 4; ++i)
+      areas.insert(scenario_profile(name_of(rounds.next(seconds(5 * i), seconds(60)))).area);
+    EXPECT_EQ(areas.size(), 4U) << seed;
+  }
+}
+
+TEST(ScenarioProfile, FollowsFromTheSteps) {
+  using Area = ScenarioProfile::Area;
+  EXPECT_EQ(scenario_profile("lone-leader").area, Area::network);
+  EXPECT_EQ(scenario_profile("idle-restart").area, Area::crashes);
+  EXPECT_EQ(scenario_profile("switching-crash").area, Area::snapshots);
+  EXPECT_EQ(scenario_profile("added-crash").area, Area::membership);
+  EXPECT_LT(scenario_profile("recovering-crash").cost, scenario_profile("two-leaders-die").cost);
+}
+
+TEST_F(RoundPlannerTest, AScenarioThatWouldWaitForAStartingNodeComesLater) {
+  RoundPlanner rounds = planner({"idle-follower", "lone-leader", "sleeping-leader"}, 1);
+  has_silent_node_ = true;
+  EXPECT_NE(name_of(play(rounds)), "idle-follower");
+  has_silent_node_ = false;
+  EXPECT_EQ(name_of(play(rounds)), "idle-follower");
 }
 
 }  // namespace
