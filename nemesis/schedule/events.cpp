@@ -22,6 +22,7 @@ void Events::expect_round(const std::vector<FaultRecord>& round, std::size_t fir
   const std::lock_guard lock(mutex_);
   first_open_ = expectations_.size();
   acks_awaited_ = 0;
+  invoked_.clear();
   for (std::size_t i = 0; i < round.size(); ++i) {
     for (const Edge edge : {Edge::on, Edge::until}) {
       const Trigger& trigger = edge == Edge::on ? round[i].on : round[i].until;
@@ -48,7 +49,9 @@ void Events::expect(const FaultRecord& fault, const Trigger& trigger, Edge edge)
 // Under the recorder's lock, for every event of the history: the common case is a glance.
 void Events::told(const Op& completion, bool changes) {
   if (acks_awaited_.load(std::memory_order_relaxed) == 0) return;
-  if (completion.kind != Kind::ok || completion.process == nemesis_process) return;
+  if (completion.process == nemesis_process) return;
+  const Nanos invoked = track_request(completion);
+  if (completion.kind != Kind::ok) return;
   tell({.kind = "ack",
         .subject = completion.f,
         .node = completion.node,
@@ -56,7 +59,27 @@ void Events::told(const Op& completion, bool changes) {
         .text = completion.f + (completion.key.empty() ? "" : " of " + completion.key) +
                 " acknowledged by " + completion.node,
         .time = completion.time,
-        .changes = changes});
+        .changes = changes,
+        .invoked = invoked});
+}
+
+// When the request of `op` was sent; zero if that was before this round.
+Nanos Events::track_request(const Op& op) {
+  const std::lock_guard lock(mutex_);
+  if (op.kind == Kind::invoke) return invoked_[op.process] = op.time;
+  const auto open = invoked_.extract(op.process);
+  return open ? open.mapped() : Nanos{0};
+}
+
+// Responses that were in flight say nothing of the cluster under the fault. A hundred clients have
+// enough of them to end a scenario before its election.
+bool Events::was_in_flight(const Expectation& expectation, const Event& ack) const {
+  if (round_of({.id = expectation.owner}).empty()) return false;
+  const auto precedes = [&](const std::string& fault) {
+    const auto applied = applied_.find(fault);
+    return applied != applied_.end() && ack.invoked < applied->second;
+  };
+  return precedes(expectation.owner) || precedes(expectation.trigger.after);
 }
 
 void Events::log_line(const std::string& node, const std::string& line) {
@@ -70,8 +93,11 @@ void Events::log_line(const std::string& node, const std::string& line) {
 void Events::leader(const LeaderSpan& span) {
   {
     const std::lock_guard lock(mutex_);
-    if (!elected_.emplace(span.term, span.node).second) return;
-    if (elected_.rbegin()->second == span.node) leader_ = span.node;  // Not one of the past.
+    // Without terms, only a change of the node shows an election.
+    if (span.term == 0 ? span.node == leader_ : !elected_.emplace(span.term, span.node).second)
+      return;
+    if (span.term == 0 || elected_.rbegin()->second == span.node)
+      leader_ = span.node;  // Not one of the past.
   }
   tell({.kind = "leader",
         .subject = "any",
@@ -93,6 +119,7 @@ void Events::applied(const FaultRecord& fault) {
   {
     const std::lock_guard lock(mutex_);
     hit_[fault.id] = nodes_hit(fault.hit);
+    applied_[fault.id] = fault.applied;
   }
   tell({.kind = "applied",
         .subject = fault.id,
@@ -151,6 +178,7 @@ bool Events::matches(const Expectation& expectation, const Event& event) const {
   if (!trigger.node.empty() && !is_at(trigger.node, event.node)) return false;
   if (trigger.event == "log" || trigger.event == "fsync")
     return expectation.line->search(event.subject).has_value();
+  if (trigger.event == "ack" && was_in_flight(expectation, event)) return false;
   if (trigger.match == "change" && event.changes) return true;
   return trigger.match == "any" || trigger.match == event.subject;
 }

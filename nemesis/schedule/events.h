@@ -27,6 +27,7 @@ struct Event {
   std::string text{};     // For people: "write of k3 acknowledged by n2".
   Nanos time{};
   bool changes = false;  // An acknowledged operation that does.
+  Nanos invoked{};       // When that operation began.
 };
 
 // Where everything that happens in a run is told, and faults wait for their turn.
@@ -41,7 +42,7 @@ class Events {
   // More faults, the first of which has place `first` in the schedule. Earlier ones are over.
   void expect_round(const std::vector<FaultRecord>& round, std::size_t first);
 
-  // Of a client; others than ok are passed over. `changes`: its verb does.
+  // Of a client; invocations too, but only an ok is an event. `changes`: its verb does.
   void told(const Op& completion, bool changes = false);
   void log_line(const std::string& node, const std::string& line);
   void leader(const LeaderSpan& span);  // May be told twice, and counts once.
@@ -84,6 +85,8 @@ class Events {
   void expect(const FaultRecord& fault, const Trigger& trigger, Edge edge);
   bool tell(Event event);  // Whether it set something off.
   bool matches(const Expectation& expectation, const Event& event) const;
+  Nanos track_request(const Op& op);
+  bool was_in_flight(const Expectation& expectation, const Event& ack) const;
   bool is_armed(const Expectation& expectation) const;
   bool is_at(const std::string& where, const std::string& node) const;
 
@@ -101,6 +104,8 @@ class Events {
   std::deque<std::condition_variable_any> fired_;
   std::map<std::pair<std::size_t, Edge>, std::size_t> place_;  // Of a fault's, in expectations_.
   std::map<std::string, std::vector<std::string>> hit_;        // By id, once applied.
+  std::map<std::string, Nanos> applied_;                       // By id.
+  std::map<std::int64_t, Nanos> invoked_;                      // The open requests, by process.
   std::string leader_;
   std::set<std::pair<std::int64_t, std::string>> elected_{};  // Terms, and who led in them.
 };

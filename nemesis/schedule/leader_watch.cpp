@@ -54,7 +54,8 @@ void LeaderWatch::watch(HasPrimary& primary, const Node& node, const std::stop_t
         on_change_(seen);
       }
     } else if (claim) {
-      current.reset();  // It said itself that it does not lead.
+      current.reset();              // It said itself that it does not lead.
+      if (told == 0) told.reset();  // Without terms, its next claim is a new election.
     }
     // Of many nodes the followers are asked more rarely, or that would be most of their load.
     const auto crowd = static_cast<std::int64_t>(cluster_.nodes().size() / many_nodes);

@@ -199,5 +199,16 @@ TEST_F(Watch, ASystemWithoutLeadersHasNoSpans) {
   EXPECT_TRUE(watch(system)->stop().empty());
 }
 
+TEST_F(Watch, WithoutTermsTellsALeaderThatReturns) {
+  all_claim("n2", 0);
+  const auto leaders = watch(system_);
+  ASSERT_TRUE(await_told(1));
+  all_claim("n1", 0);
+  ASSERT_TRUE(await_told(2) && await_seen("n2"));
+  all_claim("n2", 0);
+  ASSERT_TRUE(await_told(3));
+  EXPECT_EQ(told().back(), "n2 0");
+}
+
 }  // namespace
 }  // namespace clew
