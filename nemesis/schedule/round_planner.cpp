@@ -58,7 +58,7 @@ bool RoundPlanner::lacks_an_aim(const Candidate& candidate) const {
 }
 
 // First come scenarios that have not run, mixed with second tries at situations that are missing.
-// Quick ones lead, then those that aim at a rare situation, as no other stands in for them. One
+// Quick and essential ones lead, then those that aim at a rare situation. One
 // whose aims were often reached on the way can wait, like one that lost a race. Last come repeats.
 double RoundPlanner::urgency(const Candidate& candidate) {
   const double noise = rng_.unit();
@@ -77,7 +77,8 @@ double RoundPlanner::urgency(const Candidate& candidate) {
   if (candidate.plays == 0 && (candidate.traits.overlaps || candidate.traits.costly))
     return 8 + noise;
   if (candidate.plays == 0 && is_slow && !can_wait) return urgency_if_slow(candidate, noise);
-  if (candidate.plays == 0 && candidate.traits.quick) return 10.8 + noise / 2;
+  if (candidate.plays == 0 && (candidate.traits.quick || candidate.traits.essential))
+    return 10.8 + noise / 2;
   if (candidate.plays == 0)
     return (candidate.first ? 20 : can_wait ? 5 : leads ? 10.2 : 10) + noise;
   // Whether it won its race cannot be seen, so a second try is worth more than an overlapping one.
@@ -96,8 +97,9 @@ double RoundPlanner::urgency_if_slow(const Candidate& candidate, double noise) {
   const ScenarioProfile& profile = candidate.profile;
   const double share = profile.area == ScenarioProfile::Area::membership ? 0.5 : 1;
   const double seconds = std::chrono::duration<double>(time_spent_[profile.area]).count() / share;
-  const double cost =
-      profile.cost + noise - (candidate.traits.quick || lacks_an_aim(candidate) ? 1 : 0);
+  const bool is_preferred =
+      candidate.traits.quick || candidate.traits.essential || lacks_an_aim(candidate);
+  const double cost = profile.cost + noise - (is_preferred ? 1 : 0);
   return 10 + 1 / (2 + seconds + cost / 100);
 }
 

@@ -179,6 +179,7 @@ ScenarioTraits read_traits(const std::string& where, const toml::table& root) {
   const std::map<std::string_view, bool*> flags{
       {"repeat_first", &traits.repeat_first},
       {"quick", &traits.quick},
+      {"essential", &traits.essential},
       {"tight", &traits.tight},
       {"costly", &traits.costly},
       {"overlaps", &traits.overlaps},

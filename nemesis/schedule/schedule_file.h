@@ -45,6 +45,7 @@ struct ScenarioTraits {
   bool needs_two_spare_nodes = false;  // Writes must go on while two nodes are away.
   // The ids of steps that it can do without. Each follows another step, and picks no node for one.
   std::vector<std::string> optional{};
+  bool essential = false;  // It tests a basic rule of the protocol, and no other stands in for it.
 };
 ScenarioTraits parse_traits(const std::string& text, const std::string& where);
 

@@ -276,5 +276,15 @@ TEST_F(RoundPlannerTest, AScenarioThatWouldWaitForAStartingNodeComesLater) {
   EXPECT_EQ(name_of(play(rounds)), "idle-follower");
 }
 
+TEST_F(RoundPlannerTest, TheEssentialScenariosComeBeforeMostOthers) {
+  observable_ = false;
+  for (std::uint64_t seed = 0; seed < 10; ++seed) {
+    RoundPlanner rounds = planner(scenario_names(), seed);
+    while (rounds.unplayed().size() > scenario_names().size() / 3) play(rounds);
+    for (const std::string& name : rounds.unplayed())
+      EXPECT_FALSE(scenario_traits(name).essential) << name << ", seed " << seed;
+  }
+}
+
 }  // namespace
 }  // namespace clew
