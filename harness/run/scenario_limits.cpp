@@ -19,14 +19,15 @@ bool needs_the_lab(const FaultRecord& entry) {
          });
 }
 
+Untested too_few_nodes() { return {.why = "too few nodes", .enable = "--nodes 5"}; }
+
 }  // namespace
 
 std::optional<Untested> ScenarioLimits::why_not(const FaultRecord& step) const {
   const auto fault = make_fault(step);
   if (const std::string why = fault->why_not(system, step.kind); !why.empty())
     return Untested{.why = "the system does not support " + step.fault + ": " + why};
-  if (!fault->why_not_on(options.nodes.size()).empty())
-    return Untested{.why = "too few nodes", .enable = "--nodes 5"};
+  if (!fault->why_not_on(options.nodes.size()).empty()) return too_few_nodes();
   if (options.over_ssh && needs_the_lab(step))
     return Untested{.why = "they need the lab's links or disks", .enable = "a run without SSH"};
   if (!no_lossy_disks.empty() && needs_lossy_disks(step)) return Untested{.why = no_lossy_disks};
@@ -41,7 +42,7 @@ std::optional<Untested> ScenarioLimits::why_not(const std::string& scenario) con
   for (const FaultRecord& step : simplest_form(scenario, !no_lossy_disks.empty()))
     if (auto obstacle = why_not(step)) return obstacle;
   if (options.nodes.size() < 5 && scenario_traits(scenario).needs_two_spare_nodes)
-    return Untested{.why = "too few nodes", .enable = "--nodes 5"};
+    return too_few_nodes();
   return std::nullopt;
 }
 

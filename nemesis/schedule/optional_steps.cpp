@@ -36,6 +36,7 @@ std::vector<std::string> optional_steps(const std::function<bool(const FaultReco
   std::vector<std::string> ids;
   for (const std::string& scenario : scenario_names()) {
     const std::vector<std::string> optional = scenario_traits(scenario).optional;
+    if (optional.empty()) continue;
     for (const FaultRecord& step : scenario_at(scenario, scenario, {}))
       if (contains(optional, step_name(step)) && is_chosen(step)) ids.push_back(step.id);
   }

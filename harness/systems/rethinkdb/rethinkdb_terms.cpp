@@ -90,7 +90,7 @@ Value erase(const std::string& key) { return term(delete_, list(document(key)), 
 Value compare_and_set(const std::string& key, const Value& held, const Value& text) {
   const Value row = term(var, list(1));
   const Value holds =
-      held.is_nil() ? term(eq, {row, Value()}) : term(eq, {term(bracket, {row, Value("v")}), held});
+      held.is_nil() ? term(eq, {row, Value()}) : term(eq, {field_of_row("v"), held});
   const bool stays = !held.is_nil() && !text.is_nil();
   const Value next = stays           ? Value::object({{"v", text}})
                      : text.is_nil() ? Value()
