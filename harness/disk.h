@@ -21,7 +21,8 @@ struct DiskRules {
   // The machine itself writes everything out this often, asked or not, as ext4's
   // journal does; 0: never.
   Nanos flush_every = std::chrono::seconds(5);
-  std::int64_t room = 0;  // On a full disk, each file may still grow to this size.
+  std::int64_t room = 0;        // On a full disk, each file may still grow to this size.
+  bool new_files_only = false;  // An fsync fails only if its file has nothing on disk yet.
 
   bool operator==(const DiskRules&) const = default;
 };

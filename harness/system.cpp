@@ -4,17 +4,13 @@
 #include <thread>
 
 #include "harness/error.h"
+#include "harness/service_files.h"
 
 namespace clew {
 namespace {
 
 constexpr auto ready_patience = std::chrono::seconds(30);
 constexpr auto ask_again_after = std::chrono::milliseconds(10);
-
-void put_files(Machine& machine, const Service& service) {
-  for (const ServiceFile& file : service.files)
-    if (!file.once || machine.size_of(file.path) == 0) machine.put(file.path, file.text);
-}
 
 // Tells the Antithesis SDKs where to write their assertions, unless the user did. They truncate the
 // file, so each start gets one that is still empty.

@@ -5,6 +5,7 @@ clew_library(clew_oracles HOT JOINED PLUGINS
     alarm_search.cpp
     completion.cpp
     connectivity.cpp
+    crash_states.cpp
     crashes.cpp
     equal_members.cpp
     excuses.cpp

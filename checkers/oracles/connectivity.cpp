@@ -150,6 +150,15 @@ std::string coverage(const std::vector<Stay>& stays) {
   return bare == 0 ? text : text + "; " + bare_text;
 }
 
+// A change that the scenario held in force throughout the stall. If its heal then fails, that is no
+// cause of the stall.
+bool is_held_through(const FaultRecord& change, const FaultRecord& network) {
+  const std::size_t slash = network.id.find('/');
+  return slash != std::string::npos && change.id.starts_with(network.id.substr(0, slash + 1)) &&
+         effects_of(change).changes_membership && change.verified &&
+         change.until.event == "healed" && change.healing >= network.healing;
+}
+
 std::optional<Verdict> check_stays(const std::vector<Stay>& stays,
                                    const std::vector<FaultRecord>& faults, const Names& nodes) {
   if (stays.empty()) return std::nullopt;
@@ -176,7 +185,9 @@ std::optional<Verdict> check_stays(const std::vector<Stay>& stays,
                    ", a majority, ran and reached each other all the time";
   verdict.onset =
       Onset{.last_good = stuck->from(), .first_symptom = stuck->from() + stuck->limit()};
-  verdict.cause = excuse_for_silence(faults, nodes.size(), verdict.onset->first_symptom);
+  std::vector<FaultRecord> suspects = faults;
+  std::erase_if(suspects, [&](const auto& it) { return is_held_through(it, *stuck->fault); });
+  verdict.cause = excuse_for_silence(suspects, nodes.size(), verdict.onset->first_symptom);
   // A bare majority cannot do without a member whose data was corrupted.
   if (verdict.cause.empty() && stuck->number == 0) verdict.cause = excuse_for_data(faults);
   verdict.outcome = verdict.cause.empty() ? Outcome::invalid : Outcome::unknown;

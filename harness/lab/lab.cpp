@@ -28,12 +28,6 @@ void make_folder(const fs::path& path) {
   if (error) throw EnvironmentError(errno_text("mkdir(" + path.string() + ")", error.value()));
 }
 
-void mount_tmpfs(const fs::path& at, std::uint64_t bytes) {
-  const std::string how = "mode=0755,size=" + std::to_string(bytes);
-  if (::mount("tmpfs", at.c_str(), "tmpfs", MS_NOSUID | MS_NODEV, how.c_str()) != 0)
-    throw EnvironmentError(errno_text("mount(tmpfs, " + at.string() + ")", errno));
-}
-
 // "connection refused"
 std::string lower_case(int error) {
   const char* known = ::strerrordesc_np(error);
@@ -43,6 +37,12 @@ std::string lower_case(int error) {
 }
 
 }  // namespace
+
+void mount_tmpfs(const fs::path& at, std::uint64_t bytes) {
+  const std::string how = "mode=0755,size=" + std::to_string(bytes);
+  if (::mount("tmpfs", at.c_str(), "tmpfs", MS_NOSUID | MS_NODEV, how.c_str()) != 0)
+    throw EnvironmentError(errno_text("mount(tmpfs, " + at.string() + ")", errno));
+}
 
 Lab::Lab(int nodes, const fs::path& nodes_dir, const LabOptions& options)
     : nodes_dir_(fs::absolute(nodes_dir)),

@@ -169,6 +169,16 @@ Port make_veth_port(int id, const PortOptions& options, const Fd& switch_netns) 
   return port;
 }
 
+Fd make_switch_netns() {
+  // Alive as long as the packet sockets are, which outlast this descriptor.
+  Fd switch_netns;
+  on_own_thread([&] {
+    switch_netns = enter_new_netns();
+    set_sysctl("ipv6/conf/default/disable_ipv6", "1");
+  });
+  return switch_netns;
+}
+
 }  // namespace
 
 PortKind best_port_kind() {
@@ -190,6 +200,14 @@ std::string port_address(int id) {
   return text.data();
 }
 
+Port make_unplugged_port(int id, const PortOptions& options) {
+  Port port = options.kind == PortKind::tap ? make_tap_port(id, options)
+                                            : make_veth_port(id, options, make_switch_netns());
+  // No TIME_WAIT, in which one server's connections would keep the next from its port.
+  in_namespace_of(port, [] { set_sysctl("ipv4/tcp_max_tw_buckets", "0"); });
+  return port;
+}
+
 std::vector<Port> make_ports(const PortOptions& options) {
   if (options.nodes < 1 || options.nodes > most_nodes)
     throw UsageError("the lab supports 1 to " + std::to_string(most_nodes) + " nodes, not " +
@@ -199,12 +217,7 @@ std::vector<Port> make_ports(const PortOptions& options) {
     for (int id = 0; id <= options.nodes; ++id) ports.push_back(make_tap_port(id, options));
     return ports;
   }
-  // Alive as long as the packet sockets are, which outlast this descriptor.
-  Fd switch_netns;
-  on_own_thread([&] {
-    switch_netns = enter_new_netns();
-    set_sysctl("ipv6/conf/default/disable_ipv6", "1");
-  });
+  const Fd switch_netns = make_switch_netns();
   for (int id = 0; id <= options.nodes; ++id)
     ports.push_back(make_veth_port(id, options, switch_netns));
   return ports;

@@ -41,6 +41,9 @@ struct Port {
 // except the caller's eth0 in veth mode, which goes with its namespace.
 std::vector<Port> make_ports(const PortOptions& options);
 
+// A second namespace with the address of node `id`. Its frames reach only who reads them.
+Port make_unplugged_port(int id, const PortOptions& options);
+
 // Runs `work` on a thread in that network namespace, and passes on its exception.
 void in_namespace_of(const Port& port, const std::function<void()>& work);
 

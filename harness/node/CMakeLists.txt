@@ -20,9 +20,13 @@ clew_library(clew_node HOT JOINED
     clock/layout.cpp
     clock/stopped.cpp
     clock/vdso.cpp
+    disk/crash_points.cpp
+    disk/crash_sampler.cpp
     disk/fuse_disk.cpp
     disk/served_disk.cpp
+    disk/tree_snapshots.cpp
     disk/undo_disk.cpp
+    disk/undo_disk_image.cpp
   USES clew_harness)
 add_subdirectory(links)
 

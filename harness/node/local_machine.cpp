@@ -98,8 +98,7 @@ void LocalMachine::start(const std::string& service, const Command& command) {
   }
   SpawnOptions options;
   options.argv = command.argv;
-  options.env = {"PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"};
-  options.env.insert(options.env.end(), command.env.begin(), command.env.end());
+  options.env = server_environment(command);
   options.log = at(log_of(service));
   if (setting_.pipe_logs)
     options.out = options.err = log_pipes_.try_emplace(service, options.log).first->second.in();

@@ -242,6 +242,12 @@ std::vector<std::string> environment_with(const std::vector<std::string>& more) 
   return all;
 }
 
+std::vector<std::string> server_environment(const Command& command) {
+  std::vector<std::string> all{"PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"};
+  all.insert(all.end(), command.env.begin(), command.env.end());
+  return all;
+}
+
 std::string describe_ending(int code, int status) {
   if (code == CLD_EXITED) return "exited with " + std::to_string(status);
   const char* name = ::sigabbrev_np(status);

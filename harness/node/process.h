@@ -23,6 +23,8 @@ using AtExec = std::function<void(pid_t)>;
 // Our own environment, with `more` ("NAME=value") in place of what has those names.
 std::vector<std::string> environment_with(const std::vector<std::string>& more);
 
+std::vector<std::string> server_environment(const Command& command);
+
 struct SpawnOptions {
   std::vector<std::string> argv{};  // Never a shell string; argv[0] is a path or found in PATH.
   std::vector<std::string> env{};   // The whole environment: "NAME=value".

@@ -5,6 +5,8 @@ clew_library(clew_run HOT JOINED
     bounded_stream.cpp
     calibrator.cpp
     cpu_wait_watch.cpp
+    crash_state_check.cpp
+    crash_trial.cpp
     exit_watch.cpp
     final_read_phase.cpp
     keepalive_stalls.cpp

@@ -17,6 +17,7 @@
 #include "harness/routine_values.h"
 #include "harness/run/bounded_stream.h"
 #include "harness/run/cpu_wait_watch.h"
+#include "harness/run/crash_state_check.h"
 #include "harness/run/exit_watch.h"
 #include "harness/run/final_read_phase.h"
 #include "harness/run/gaps.h"
@@ -54,6 +55,7 @@ namespace {
 constexpr auto start_patience = std::chrono::seconds(60);  // Five Javas on a busy machine.
 constexpr auto setup_patience = std::chrono::seconds(20);
 constexpr auto member_list_limit = std::chrono::seconds(20);
+constexpr Nanos time_for_crash_states = std::chrono::seconds(5);
 // Whether a cluster is dead is asked often enough, and not so often that clients drown in errors.
 constexpr double changes_a_second = 50;
 constexpr Nanos silence = std::chrono::seconds(5);  // So long without a change: it may be dead.
@@ -132,10 +134,11 @@ class Run {
     write_coverage_file(folder_, {{situations.all(), std::move(untested)}, calibrator_.known()});
   } catch (const EnvironmentError&) { coverage_lost_ = true; }
 
-  std::vector<Untested> untested(const Steering& steering, const Situations& situations) const {
+  std::vector<Untested> untested(const Steering& steering, const Situations& situations,
+                                 const CrashStateCheck& crashes) const {
     std::vector<Untested> all = is_steered() ? steering.untested() : std::vector<Untested>{};
     for (const auto& more : {plan_.untested, coverage_gaps(plan_, system_, situations, out_.faults),
-                             system_.untested()})
+                             system_.untested(), crashes.untested()})
       all.insert(all.end(), more.begin(), more.end());
     return all;
   }
@@ -258,16 +261,31 @@ class Run {
                        .folder = folder_,
                        .large_values = large_values_,
                        .after_round = [&] { save_coverage(situations, {}); }});
+    CrashStateCheck crashes(
+        {.cluster = cluster_,
+         .system = system_,
+         .folder = folder_,
+         .seed = plan_.seed,
+         .zero = zero,
+         .test_faults = [&](const auto& test) { return conductor.inspect(test); },
+         .on_violation = [&] { fail_fast(conductor); }});
+    if (!failed_trial_ && plan_.checks_crash_states)
+      crashes.start(is_steered() || plan_.calibration);
     if (!failed_trial_) play(conductor, steering, runner, recorder, replicas);
+    const Nanos extra = std::min(plan_.time_limit / 12, time_for_crash_states);
+    // After a slow recovery it has had that time already.
+    crashes.finish(std::min(Clock::now(), zero + plan_.time_limit + extra) + extra,
+                   ended_early() ? end_load_.get_token() : stop_);
     out_.leaders = leaders.stop();
     out_.faults = conductor.records();
     for (std::string& exit : exits.warnings(out_.faults)) out_.warnings.push_back(std::move(exit));
     coverage_lost_ = false;
-    save_coverage(situations, untested(steering, situations));
+    save_coverage(situations, untested(steering, situations, crashes));
     if (coverage_lost_) out_.warnings.emplace_back("coverage.json could not be written");
     recorder.finish();
     need_machines();
     exits.need_all_recorded();
+    crashes.need_all_recorded();
     judge.finish();
     if (!judge.trouble().empty())
       out_.warnings.push_back("the live check ended early: " + judge.trouble());

@@ -103,7 +103,8 @@ void close_loop(RunSpec& spec, const RunOptions& options, const System& system) 
 }  // namespace
 
 bool RunSpec::uses_lossy_disks() const {
-  return scenarios_use_lossy_disks || std::ranges::any_of(schedule, needs_lossy_disks);
+  return scenarios_use_lossy_disks || checks_crash_states ||
+         std::ranges::any_of(schedule, needs_lossy_disks);
 }
 
 std::vector<std::string> RunSpec::chosen_scenarios(bool with_recovery_checks) const {

@@ -53,6 +53,27 @@ void resolve_load(RunSpec& spec, const RunOptions& options, const System& system
   if (!options.is_given("largest-value")) spec.workload_options.set("largest-value", {"1"});
 }
 
+void resolve_crash_states(RunSpec& spec, const RunOptions& options, const System& system,
+                          const Cluster& cluster) {
+  const bool in_lab = !options.over_ssh && !options.attach;
+  if (options.crash_states == "on" && !in_lab)
+    throw UsageError("--crash-states on needs the local lab; leave it out");
+  if (options.crash_states == "on") {
+    spec.checks_crash_states = true;
+  } else if (spec.scenarios.empty() && !spec.calibration) {
+    return;
+  } else if (!in_lab || !cluster.why_not(Need::lossy_disks).empty()) {
+    spec.untested.push_back({"crash states", "they need the lab's faulty disks"});
+  } else if (options.crash_states == "off") {
+    spec.untested.push_back({"crash states", "they were turned off", "--crash-states on"});
+  } else if (system.promise(true).level == Guaranteed::lost_writes) {
+    spec.untested.push_back(
+        {"crash states", "the system does not promise durability", "--crash-states on"});
+  } else {
+    spec.checks_crash_states = true;
+  }
+}
+
 }  // namespace
 
 bool RunOptions::is_given(std::string_view option) const {
@@ -112,6 +133,7 @@ RunSpec resolve(const RunOptions& options, System& system, const Cluster& cluste
                 std::uint64_t seed) {
   RunSpec spec = resolve_settings(options, system, seed);
   resolve_schedule(spec, options, system, cluster);
+  resolve_crash_states(spec, options, system, cluster);
   return spec;
 }
 

@@ -37,7 +37,8 @@ struct RunOptions {
   std::string server_settings = "drawn";                        // or default
   std::optional<std::vector<std::string>> recorded_settings{};  // Of the run that is replayed.
   std::optional<Calibration> recorded_calibration{};            // Likewise.
-  std::vector<std::string> given{};  // What was typed, as "--name=value" or "--flag".
+  std::vector<std::string> given{};   // What was typed, as "--name=value" or "--flag".
+  std::string crash_states = "auto";  // or on, or off
 
   std::string asked_system() const { return system + (versions ? "@" + *versions : ""); }
   bool is_given(std::string_view option) const;
@@ -75,6 +76,7 @@ struct RunSpec {
   bool scenarios_use_lossy_disks = false;         // Even if a short `schedule` has none that does.
   std::vector<Untested> unplayable_scenarios{};
   std::vector<std::string> omitted_steps{};  // See optional_steps().
+  bool checks_crash_states = false;
 
   bool uses_lossy_disks() const;
   std::vector<std::string> chosen_scenarios(bool with_recovery_checks) const;

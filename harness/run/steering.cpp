@@ -128,7 +128,30 @@ void Steering::steer(const std::stop_token& stop) {
     for (const FaultRecord& step : last_round)
       if (step.applied != never && !step.error.empty() && effects_of(step).changes_membership)
         throw HarnessError(step.id + " " + step.error);
+    restart_late_majority(calibration, stop);
   }
+}
+
+// An etcd member whose first proposal is overwritten replicates, but serves nobody for five
+// seconds. Another start is quicker. Only once in a run, as it could also cure a bug.
+void Steering::restart_late_majority(const Calibration& calibration, const std::stop_token& stop) {
+  if (!checks_recovery_ || restarted_late_majority_) return;
+  const Nanos now = whole_milliseconds(setting_.now());
+  const Nanos usual = std::max<Nanos>(std::chrono::seconds(1), 2 * calibration.restart);
+  const std::vector<std::string> late = setting_.service.late_majority(now, usual);
+  const auto responds = [&](const std::string& name) {
+    return dynamic_cast<HasPrimary&>(setting_.system)
+        .leadership(setting_.cluster, setting_.cluster.node(name), Clock::now() + survey_timeout)
+        .has_value();
+  };
+  if (late.empty() || responds(late.front())) return;
+  restarted_late_majority_ = true;
+  play({{.id = "late-start#1/restart",
+         .fault = "kill",
+         .target = join(late, "+"),
+         .planned = now,
+         .planned_heal = now + survey_timeout + 2 * status_interval}},
+       stop);
 }
 
 bool Steering::checks_after(const std::vector<FaultRecord>& round) const {

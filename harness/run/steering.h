@@ -53,6 +53,7 @@ class Steering {
 
  private:
   void steer(const std::stop_token& stop);
+  void restart_late_majority(const Calibration& calibration, const std::stop_token& stop);
   bool checks_after(const std::vector<FaultRecord>& round) const;
   bool pause_after(const std::vector<FaultRecord>& round, const std::stop_token& stop);
   bool follow_one_leader(const std::stop_token& stop);
@@ -72,6 +73,7 @@ class Steering {
   std::atomic<bool> awaits_node_{false};
   int leader_disputes_ = 0;  // In a row.
   int recovery_checks_ = 0;
+  bool restarted_late_majority_ = false;
   std::vector<std::string> problems_{};
   std::jthread thread_;  // Last: it ends before the rest goes.
 };

@@ -15,6 +15,7 @@ clew_library(clew_store HOT
     failed_trial.cpp
     member_lists_file.cpp
     transfers_file.cpp
+    crash_states_file.cpp
     server_exits.cpp
     ordered_events.cpp
     phases.cpp

@@ -28,13 +28,15 @@ class DiskFault final : public Fault {
  public:
   static constexpr std::string_view name = "disk";
   static constexpr std::string_view summary = "disks that are slow, full, broken, or lie";
-  static constexpr std::array<OptionSpec, 4> options{{
+  static constexpr std::array<OptionSpec, 5> options{{
       {"by", OptionSpec::Kind::duration, "300ms", "how much longer an fsync takes"},
       {"share", OptionSpec::Kind::text, "0.2", "the share of system calls, or of reads, that fail"},
       {"room", OptionSpec::Kind::number, "0",
        "on a full disk, each file may still grow to this many bytes"},
       {"restart", OptionSpec::Kind::flag, "",
        "the heal restarts the servers, which must then recover"},
+      {"new-files", OptionSpec::Kind::flag, "",
+       "with fsync-error: only new files fail, such as a snapshot"},
   }};
 
   static FaultEffects effects(const FaultRecord& record) {
@@ -48,7 +50,8 @@ class DiskFault final : public Fault {
       : by_(given.duration("by")),
         share_(share_of(given)),
         room_(given.number("room")),
-        restarts_(given.flag("restart")) {
+        restarts_(given.flag("restart")),
+        new_files_only_(given.flag("new-files")) {
     if (room_ < 0) throw UsageError("room: must not be negative");
     if (by_ > std::chrono::seconds(60)) throw UsageError("by: must be at most 60 s");
   }
@@ -127,7 +130,7 @@ class DiskFault final : public Fault {
   }
 
   DiskRules rules() const {
-    DiskRules rules{.room = room_};
+    DiskRules rules{.room = room_, .new_files_only = new_files_only_};
     if (kind_ == "slow-fsync") rules.slow_fsync = by_;
     if (kind_ == "hanging-fsync") rules.hanging_fsync = true;
     if (kind_ == "lying-fsync") rules.lying_fsync = true;
@@ -153,7 +156,7 @@ class DiskFault final : public Fault {
   Nanos by_;
   double share_;
   std::int64_t room_;
-  bool restarts_;
+  bool restarts_, new_files_only_;
   std::string kind_;
   std::vector<Node> nodes_;
   std::vector<DiskCounts> before_;

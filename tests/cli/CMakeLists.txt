@@ -9,6 +9,7 @@ clew_test(clew_cli_tests
     client_faults_test.cpp
     config_test.cpp
     convert_test.cpp
+    crash_states_test.cpp
     described_rules_test.cpp
     described_test.cpp
     described_versions_test.cpp

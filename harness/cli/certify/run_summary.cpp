@@ -23,7 +23,8 @@ const char* claim_of_checker(const std::string& checker) {
   if (checker == "leaders") return claim_name::one_leader;
   if (checker == "members" || checker == "replicas" || checker == "member-lists")
     return claim_name::convergence;
-  if (checker == "server-health" || checker == "assertions" || checker == "crashes")
+  if (checker == "server-health" || checker == "assertions" || checker == "crashes" ||
+      checker == "crash-states")
     return claim_name::health;
   return claim_name::linearizability;
 }

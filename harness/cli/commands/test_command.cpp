@@ -75,6 +75,12 @@ class TestCommand final : public Subcommand, public TestArguments {
     options.add("--initial-settings", &initial_settings_, "SETTINGS",
                 "start the servers with these settings, as a run prints them. Restarts randomize "
                 "some, unless --server-settings is default");
+    options
+        .add(
+            "--crash-states", &crash_states, "WHEN",
+            "start isolated copies of the servers from what a crash would have left on disk; auto: "
+            "in steered runs of a system that promises durability")
+        .one_of({"auto", "on", "off"});
     options.add_store(store);
     options.add("--name", &(TestArguments::name), "NAME",
                 "the job's folder in the store; default: SYSTEM-WORKLOAD");

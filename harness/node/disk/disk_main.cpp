@@ -3,12 +3,13 @@
 // Told what to do over its standard output, a SOCK_SEQPACKET socket, one request a
 // message, each answered:
 //
-//   set LIE SLOW_NS HANG FSYNC_ERR WRITE_ERR READ_ERR FULL ROT FLUSH_NS   -> ok
+//   set LIE SLOW_NS HANG FSYNC_ERR WRITE_ERR READ_ERR FULL ROT FLUSH_NS ROOM NEW_ONLY   -> ok
 //   flush                                                   -> ok
 //   hold NS                                                 -> ok
 //   bell 1 | bell 0                                         -> ok
 //   counts                                                  -> ok N N N ...
 //   lose KEPT SEED                                          -> ok N N N ...
+//   crash ...                                               -> see CrashSampler
 //
 // Says "ready" once mounted. After "bell 1" each fsync is told over standard input,
 // another such socket, as "NUMBER PATH"; it goes on when "NUMBER" has come back.
@@ -20,6 +21,7 @@
 #include <fcntl.h>
 #include <fuse3/fuse.h>
 #include <fuse3/fuse_lowlevel.h>
+#include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
@@ -39,6 +41,7 @@
 #include <string>
 #include <thread>
 
+#include "harness/node/disk/crash_sampler.h"
 #include "harness/node/disk/fsync_bell.h"
 #include "harness/node/disk/undo_disk.h"
 
@@ -64,12 +67,29 @@ bool given_up() {
 }
 
 std::unique_ptr<UndoDisk> disk;
+std::unique_ptr<CrashSampler> crashes;
 FsyncBell bell(STDIN_FILENO);
 
 std::string relative(const char* path) { return path + 1; }
 std::string real(const char* path) { return disk->real(relative(path)); }
 int checked(int code) { return code < 0 ? -errno : 0; }
 int fd_of(const fuse_file_info* info) { return static_cast<int>(info->fh); }
+
+// Where a file is in the folder; "" of one that has lost its name.
+std::string path_of(int fd) {
+  std::array<char, 4096> buffer{};
+  const std::string link = "/proc/self/fd/" + std::to_string(fd);
+  const ssize_t got = ::readlink(link.c_str(), buffer.data(), buffer.size());
+  const std::string path(buffer.data(), static_cast<std::size_t>(std::max<ssize_t>(got, 0)));
+  const std::string tree = disk->real("") + "/";
+  return path.starts_with(tree) ? path.substr(tree.size()) : "";
+}
+
+// Passes on the result of an operation that CrashSampler counts as a landmark.
+int landmark(int result, const char* doing, const std::string& path, bool major = false) {
+  if (result >= 0) crashes->after_landmark(doing + path, major);
+  return result;
+}
 
 int do_getattr(const char* path, struct stat* found, fuse_file_info* info) {
   return checked(info != nullptr ? ::fstat(fd_of(info), found)
@@ -107,18 +127,20 @@ int do_open(const char* path, fuse_file_info* info) {
   // Before a page is overwritten its old bytes are read.
   const bool writes = (info->flags & O_ACCMODE) != O_RDONLY;
   const int fd = ::open(real(path).c_str(), (writes ? O_RDWR : O_RDONLY) | O_CLOEXEC);
-  return fd < 0 ? -errno : opened(fd, info);
+  const int code = fd < 0 ? -errno : opened(fd, info);
+  return writes ? landmark(code, "opening ", relative(path)) : code;
 }
 
 int do_create(const char* path, mode_t mode, fuse_file_info* info) {
   const int fd = disk->create(relative(path), info->flags, mode);
-  return fd < 0 ? fd : opened(fd, info);
+  return landmark(fd < 0 ? fd : opened(fd, info), "creating ", relative(path));
 }
 
 int do_truncate(const char* path, off_t size, fuse_file_info* info) {
-  if (info != nullptr) return disk->truncate(fd_of(info), size);
+  if (info != nullptr)
+    return landmark(disk->truncate(fd_of(info), size), "resizing ", path_of(fd_of(info)));
   const Fd fd(::open(real(path).c_str(), O_RDWR | O_CLOEXEC));
-  return fd ? disk->truncate(fd.get(), size) : -errno;
+  return fd ? landmark(disk->truncate(fd.get(), size), "resizing ", relative(path)) : -errno;
 }
 
 int do_read(const char* /*path*/, char* bytes, std::size_t count, off_t at, fuse_file_info* info) {
@@ -127,27 +149,27 @@ int do_read(const char* /*path*/, char* bytes, std::size_t count, off_t at, fuse
 
 int do_write(const char* /*path*/, const char* bytes, std::size_t count, off_t at,
              fuse_file_info* info) {
-  return static_cast<int>(disk->write(fd_of(info), bytes, count, at));
+  const ssize_t written = disk->write(fd_of(info), bytes, count, at);
+  if (written < 0) crashes->after_landmark("a failed write to " + path_of(fd_of(info)), true);
+  return static_cast<int>(written);
 }
 
-// Where a file is in the folder; "" of one that has lost its name.
-std::string path_of(int fd) {
-  std::array<char, 4096> buffer{};
-  const std::string link = "/proc/self/fd/" + std::to_string(fd);
-  const ssize_t got = ::readlink(link.c_str(), buffer.data(), buffer.size());
-  const std::string path(buffer.data(), static_cast<std::size_t>(std::max<ssize_t>(got, 0)));
-  const std::string tree = disk->real("") + "/";
-  return path.starts_with(tree) ? path.substr(tree.size()) : "";
+int announced_fsync(int fd, bool is_folder, bool data_only) {
+  const std::string path = path_of(fd);
+  if (const int code = bell.ring(path, given_up); code != 0) return code;
+  crashes->before_fsync(fd, path);
+  const int code = is_folder ? disk->sync_folder(given_up) : disk->sync(fd, given_up, data_only);
+  if (code == 0) crashes->after_fsync(path);
+  if (code == -EIO) crashes->after_landmark("a failed fsync of " + path, true);
+  return code;
 }
 
 int do_fsync(const char* /*path*/, int data_only, fuse_file_info* info) {
-  if (const int code = bell.ring(path_of(fd_of(info)), given_up); code != 0) return code;
-  return disk->sync(fd_of(info), given_up, data_only != 0);
+  return announced_fsync(fd_of(info), false, data_only != 0);
 }
 
 int do_fsyncdir(const char* /*path*/, int /*data_only*/, fuse_file_info* info) {
-  if (const int code = bell.ring(path_of(fd_of(info)), given_up); code != 0) return code;
-  return disk->sync_folder(given_up);
+  return announced_fsync(fd_of(info), true, false);
 }
 
 int do_release(const char* /*path*/, fuse_file_info* info) {
@@ -181,14 +203,19 @@ fuse_operations operations() {
   fuse_operations all{};
   all.getattr = do_getattr;
   all.readlink = do_readlink;
-  all.mkdir = [](const char* path, mode_t mode) { return disk->make_folder(relative(path), mode); };
-  all.unlink = [](const char* path) { return disk->remove(relative(path), false); };
+  all.mkdir = [](const char* path, mode_t mode) {
+    return landmark(disk->make_folder(relative(path), mode), "creating ", relative(path));
+  };
+  all.unlink = [](const char* path) {
+    return landmark(disk->remove(relative(path), false), "removing ", relative(path));
+  };
   all.rmdir = [](const char* path) { return disk->remove(relative(path), true); };
   all.symlink = [](const char* target, const char* path) {
     return disk->symlink(target, relative(path));
   };
   all.rename = [](const char* from, const char* to, unsigned flags) {
-    return disk->rename(relative(from), relative(to), flags);
+    return landmark(disk->rename(relative(from), relative(to), flags), "renaming ",
+                    relative(from) + " to " + relative(to), true);
   };
   all.link = [](const char* from, const char* to) {
     return disk->link(relative(from), relative(to));
@@ -240,6 +267,7 @@ std::string answer(const std::string& request) {
   std::string verb;
   words >> verb;
   if (verb == "counts") return told(disk->counts());
+  if (verb == "crash") return crashes->respond(words);
   if (verb == "flush") return disk->flush(), "ok";
   if (verb == "bell") {
     bool hung = false;
@@ -260,7 +288,7 @@ std::string answer(const std::string& request) {
     std::int64_t flush = 0;
     if (words >> rules.lying_fsync >> slow >> rules.hanging_fsync >> rules.fsync_error >>
         rules.write_error >> rules.read_error >> rules.full >> rules.rotten_read >> flush >>
-        rules.room) {
+        rules.room >> rules.new_files_only) {
       rules.slow_fsync = Nanos(slow);
       rules.flush_every = Nanos(flush);
       disk->set(rules);
@@ -274,11 +302,12 @@ void keep_flushing() {
   while (true) {
     std::this_thread::sleep_for(std::chrono::milliseconds(20));
     disk->flush_if_due(Clock::now());
+    crashes->make_room();
   }
 }
 
 void serve_requests() {
-  std::array<char, 512> buffer{};
+  std::array<char, 8192> buffer{};
   while (true) {
     const ssize_t got = ::recv(STDOUT_FILENO, buffer.data(), buffer.size(), 0);
     if (got < 0 && errno == EINTR) continue;
@@ -295,6 +324,11 @@ void serve_requests() {
 
 int serve(const char* behind, const char* mountpoint) {
   disk = std::make_unique<UndoDisk>(behind);
+  crashes = std::make_unique<CrashSampler>(*disk);
+  if (rlimit files{}; ::getrlimit(RLIMIT_NOFILE, &files) == 0) {  // Images keep files open.
+    files.rlim_cur = files.rlim_max;
+    ::setrlimit(RLIMIT_NOFILE, &files);
+  }
   ::umask(0);
   const fuse_operations all = operations();
   std::array<char*, 1> words{const_cast<char*>("clew-disk")};

@@ -92,7 +92,7 @@ void FuseDisk::fail() {
 
 std::string FuseDisk::receive() {
   pollfd entry{.fd = control_.get(), .events = POLLIN, .revents = 0};
-  std::array<char, 512> buffer{};
+  std::array<char, 1024> buffer{};
   ssize_t got = -1;
   if (::poll(&entry, 1, patience_ms) == 1)
     got = ::recv(control_.get(), buffer.data(), buffer.size(), 0);

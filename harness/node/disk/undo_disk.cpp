@@ -173,6 +173,7 @@ UndoDisk::Dirty& UndoDisk::dirty(int fd, bool fresh) {
 // The old bytes of each page in [from, to) that was synced and not changed since. What lies behind
 // the end by now was a hole, so it held zeros: see truncate().
 void UndoDisk::keep_pages(Dirty& file, off_t from, off_t to) {
+  snapshots_.before_change(file.fd.get(), from, to);
   for (off_t page = from / page_size * page_size; page < std::min(to, file.synced_size);
        page += page_size) {
     if (file.pages.contains(page)) continue;
@@ -206,21 +207,28 @@ ssize_t UndoDisk::write(int fd, const char* bytes, std::size_t count, off_t at) 
     if (at >= rules_.room) return ++counts_.refused, -ENOSPC;
     count = std::min(count, static_cast<std::size_t>(rules_.room - at));
   }
-  keep_pages(dirty(fd, false), at, at + static_cast<off_t>(count));
+  Dirty& file = dirty(fd, false);
+  const off_t end = at + static_cast<off_t>(count);
+  keep_pages(file, at, end);
+  file.sector_writes += (end + sector_size - 1) / sector_size - at / sector_size;
   const ssize_t put = ::pwrite(fd, bytes, count, at);
   return put < 0 ? -errno : put;
 }
 
-int UndoDisk::truncate(int fd, off_t size) {
-  const std::lock_guard lock(mutex_);
-  Dirty& file = dirty(fd, false);
+void UndoDisk::keep_data_from(Dirty& file, off_t from) {
   // Holes need no keeping: room of 64 MB that a log has for later would cost a restart that much.
-  for (off_t end = size; end < file.synced_size;) {
+  for (off_t end = from; end < size_of(file.fd.get());) {
     const off_t begin = ::lseek(file.fd.get(), end, SEEK_DATA);
     if (begin < 0) break;
     end = ::lseek(file.fd.get(), begin, SEEK_HOLE);
     keep_pages(file, begin, end);
   }
+}
+
+int UndoDisk::truncate(int fd, off_t size) {
+  const std::lock_guard lock(mutex_);
+  Dirty& file = dirty(fd, false);
+  keep_data_from(file, size);
   return result(::ftruncate(file.fd.get(), size));
 }
 
@@ -238,10 +246,12 @@ int UndoDisk::allocate(int fd, int mode, off_t at, off_t count) {
 }
 
 // Why it fails, where the rules say so; else 0, the wait being over.
-int UndoDisk::refuse_fsync(const GivenUp& given_up) {
+int UndoDisk::refuse_fsync(const GivenUp& given_up, ino_t file) {
   std::unique_lock lock(mutex_);
   ++counts_.fsyncs;
-  if (chance(rules_.fsync_error)) return ++counts_.errors, -EIO;
+  const bool is_new = dirty_.contains(file) && dirty_.at(file).synced_size == 0;
+  if ((is_new || !rules_.new_files_only) && chance(rules_.fsync_error))
+    return ++counts_.errors, -EIO;
   const Deadline slow_until = Clock::now() + rules_.slow_fsync;
   if (rules_.slow_fsync > Nanos{0}) ++counts_.slowed;
   if (rules_.hanging_fsync) ++counts_.hung;
@@ -273,12 +283,12 @@ bool UndoDisk::is_only_overwritten(ino_t inode, off_t size) const {
 }
 
 int UndoDisk::sync(int fd, const GivenUp& given_up, bool data_only) {
-  if (const int code = refuse_fsync(given_up); code != 0) return code;
-  const std::lock_guard lock(mutex_);
-  if (rules_.lying_fsync) return ++counts_.lied, 0;
   struct stat found {};
   if (::fstat(fd, &found) != 0) return -errno;
-  if (!data_only || !is_only_overwritten(found.st_ino, found.st_size)) keep_names();
+  if (const int code = refuse_fsync(given_up, found.st_ino); code != 0) return code;
+  const std::lock_guard lock(mutex_);
+  if (rules_.lying_fsync) return ++counts_.lied, 0;
+  if (!data_only || !is_only_overwritten(found.st_ino, size_of(fd))) keep_names();
   dirty_.erase(found.st_ino);
   return 0;
 }
@@ -337,6 +347,14 @@ DiskCounts UndoDisk::counts() const {
   return counts;
 }
 
+off_t UndoDisk::unsynced_sector_writes(int fd) const {
+  struct stat found {};
+  ::fstat(fd, &found);
+  const std::lock_guard lock(mutex_);
+  const auto file = dirty_.find(found.st_ino);
+  return file == dirty_.end() ? 0 : file->second.sector_writes;
+}
+
 // Each sector on its own: those that reach the disk before the others are not the
 // first ones that were written.
 std::uint64_t UndoDisk::lose_pages(Dirty& file, double kept, Rng& rng) {
@@ -372,10 +390,7 @@ std::uint64_t UndoDisk::lose_pages(Dirty& file, double kept, Rng& rng) {
   return lost.size();
 }
 
-DiskCounts UndoDisk::lose(double kept, std::uint64_t seed) {
-  const std::lock_guard lock(mutex_);
-  Rng rng = Rng::stream(seed, "power loss");
-  for (auto& [inode, file] : dirty_) counts_.lost_pages += lose_pages(file, kept, rng);
+void UndoDisk::lose_names(double kept, Rng& rng) {
   // The journal of a file system keeps its order: of the changes a first part is kept.
   std::size_t first_lost = 0;
   while (kept > 0 && first_lost < names_.size() && rng.chance(kept)) ++first_lost;
@@ -384,6 +399,18 @@ DiskCounts UndoDisk::lose(double kept, std::uint64_t seed) {
     undo(names_.back());
     names_.pop_back();
   }
+}
+
+DiskCounts UndoDisk::lose(double kept, std::uint64_t seed) {
+  const std::lock_guard lock(mutex_);
+  Rng rng = Rng::stream(seed, "power loss");
+  for (auto& [inode, file] : dirty_) {
+    const int fd = file.fd.get();
+    for (const auto& [page, old] : file.pages) snapshots_.before_change(fd, page, page + page_size);
+    keep_data_from(file, file.synced_size);
+    counts_.lost_pages += lose_pages(file, kept, rng);
+  }
+  lose_names(kept, rng);
   keep_all();
   held_until_ = {};
   released_.notify_all();

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "harness/disk.h"
+#include "harness/node/disk/tree_snapshots.h"
 #include "harness/rng.h"
 #include "harness/util/fd.h"
 
@@ -56,9 +57,17 @@ class UndoDisk {
 
   void set(const DiskRules& rules);
   DiskCounts counts() const;
+  off_t unsynced_sector_writes(int fd) const;
   void hold_fsyncs(Nanos at_most);
   // Throws EnvironmentError where the folder behind cannot be set back.
   DiskCounts lose(double kept, std::uint64_t seed);
+
+  // The disk at one moment, with what was not fsynced. Both throw std::exception.
+  struct Image;
+  std::shared_ptr<const Image> take_image();
+  // Creates `to`/data, with what lose() would have left at that moment.
+  void write_image(const Image& image, double kept, std::uint64_t seed,
+                   const std::filesystem::path& to) const;
 
  private:
   static constexpr off_t page_size = 4096;
@@ -69,6 +78,7 @@ class UndoDisk {
     Fd fd{};
     off_t synced_size = 0;
     std::map<off_t, std::vector<char>> pages{};  // Old bytes, by where the page begins.
+    off_t sector_writes = 0;
   };
   enum class Change : std::uint8_t { made, made_folder, removed, removed_folder, renamed };
   struct Name {
@@ -79,13 +89,15 @@ class UndoDisk {
 
   Dirty& dirty(int fd, bool fresh);
   void keep_pages(Dirty& file, off_t from, off_t to);
+  void keep_data_from(Dirty& file, off_t from);
   std::string keep_aside(const std::string& path);
   bool is_only_overwritten(ino_t inode, off_t size) const;
   void keep_names();
   void keep_all();
   void undo(const Name& name);
+  void lose_names(double kept, Rng& rng);
   static std::uint64_t lose_pages(Dirty& file, double kept, Rng& rng);
-  int refuse_fsync(const GivenUp& given_up);
+  int refuse_fsync(const GivenUp& given_up, ino_t file = 0);
   bool chance(double share);
 
   const std::filesystem::path tree_, removed_;
@@ -99,6 +111,7 @@ class UndoDisk {
   std::uint64_t next_kept_ = 0;
   Deadline flushed_ = Clock::now();
   Rng rng_{1};
+  TreeSnapshots snapshots_;
 };
 
 }  // namespace clew

@@ -146,23 +146,22 @@ Completion ConsulClient::modify_held(const Op& op, Deadline deadline) {
 }
 
 // All keys with this prefix, as they are at one moment.
-std::optional<std::map<std::string, ConsulEntry>> ConsulClient::look_below(
-    const std::string& prefix, std::string& why, Deadline deadline) {
+std::optional<ConsulClient::Entries> ConsulClient::look_below(const std::string& prefix,
+                                                              std::string& why, Deadline deadline) {
   const std::string mode = options_.consistency == "default" ? "" : "&" + options_.consistency;
   const HttpResult result =
       http_.send({.path = "/v1/kv/" + prefix + "?recurse" + mode, .tell_headers = true},
                  read_deadline(deadline, options_.read_timeout));
   const bool consuls = result.headers.contains("x-consul-index");
-  if (consuls && result.status == 404 && result.body.empty())
-    return std::map<std::string, ConsulEntry>{};
+  if (consuls && result.status == 404 && result.body.empty()) return Entries{};
   const json body = json::parse(result.body, nullptr, false);
   why = complaint_of(result);
   if (!consuls || result.status != 200 || !body.is_array()) return std::nullopt;
-  std::map<std::string, ConsulEntry> entries;
+  Entries entries;
   for (const json& found : body) {
     auto entry = entry_in(found);
     if (!entry) return std::nullopt;
-    entries.insert(std::move(*entry));
+    entries.push_back(std::move(*entry));
   }
   return entries;
 }
@@ -182,7 +181,7 @@ Completion ConsulClient::txn(const Op& op, Deadline deadline) {
   std::string why;
   const auto before = look_below(consul_key(op) + "/", why, deadline);
   if (!before) return Completion::fail("not sent: " + why);
-  std::map<std::string, ConsulEntry> after = *before;
+  std::map<std::string, ConsulEntry> after(before->begin(), before->end());
   std::vector<Value> seen;
   std::map<std::string, bool> used;  // By key: whether it is written.
   for (const TxnPart& part : parts_of(op)) {

@@ -76,8 +76,9 @@ class ConsulClient final : public Client {
   Completion cas(const Op& op, Deadline deadline);
   Completion range(const Op& op, Deadline deadline);
   Completion modify_held(const Op& op, Deadline deadline);
-  std::optional<std::map<std::string, ConsulEntry>> look_below(const std::string& prefix,
-                                                               std::string& why, Deadline deadline);
+  using Entries =
+      std::vector<std::pair<std::string, ConsulEntry>>;  // In the order of the response.
+  std::optional<Entries> look_below(const std::string& prefix, std::string& why, Deadline deadline);
   Completion txn(const Op& op, Deadline deadline);
   Completion optimistic_txn(const Op& op, Deadline deadline);
   // Writes the keys that `used` maps to true, if all of its keys still have their indexes.

@@ -202,6 +202,14 @@ TEST(Connectivity, AMajorityOfTheVotersMustCommitWhileMembersAreRemoved) {
   quorum.hit = parse_json(R"({"majority":{"nodes":["n1","n2"]}})");
   EXPECT_EQ(verdict().outcome, Outcome::invalid);
   EXPECT_NE(verdict().reason.find("though n1 and n2"), std::string::npos);
+  removal.hit = parse_json(R"({"nodes":["n3"]})");
+  removal.error = "could not be healed";
+  EXPECT_EQ(verdict().outcome, Outcome::unknown) << "an earlier attempt may have failed too";
+  quorum.id = "split#1/quorum";
+  removal.id = "split#1/removal";
+  removal.until.event = "healed";
+  EXPECT_EQ(verdict().outcome, Outcome::invalid) << "the heal waited for the end of the stall";
+  quorum.id = "quorum#1";
   removal.healing = seconds(20);
   EXPECT_EQ(verdict().outcome, Outcome::valid) << "the voters changed";
 }

@@ -3,4 +3,4 @@ clew_test(clew_node_tests
     delay_queue_test.cpp local_machine_test.cpp log_pipe_test.cpp packet_filter_test.cpp peer_links_test.cpp
     ${PROJECT_SOURCE_DIR}/tests/support/loopback_cluster.cpp
   LIBS clew_base clew_peer_links)
-clew_test(clew_undo_disk_tests UNIT SOURCES undo_disk_test.cpp LIBS clew_base)
+clew_test(clew_undo_disk_tests UNIT SOURCES crash_images_test.cpp undo_disk_test.cpp LIBS clew_base)

@@ -326,5 +326,13 @@ TEST_F(UndoDiskTest, AnFdatasyncOfOverwritesKeepsNoRenameOfAnotherFile) {
   EXPECT_TRUE(rename_survives("snap", 0, true));
 }
 
+TEST_F(UndoDiskTest, FsyncErrorsCanSpareOldFiles) {
+  synced("log", "one");
+  disk_.set({.fsync_error = 1, .new_files_only = true});
+  synced("log", "one two");
+  write("snapshot", "state");
+  EXPECT_EQ(disk_.sync(open("snapshot").get(), {}), -EIO);
+}
+
 }  // namespace
 }  // namespace clew

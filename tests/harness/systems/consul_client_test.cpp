@@ -193,5 +193,17 @@ TEST(ConsulClient, AnInstanceIsAnnouncedOnlyOnceTheCatalogHasIt) {
   EXPECT_EQ(with("critical"), Kind::info) << "the agent may tell it later";
 }
 
+TEST(ConsulClient, ARangeKeepsTheOrderAndTheDuplicatesOfItsResponse) {
+  std::string body;
+  for (const std::string name : {"b", "a", "a"})
+    body += R"(,{"Key":"clew/d/)" + name + R"(","Value":"MQ==","ModifyIndex":12})";
+  body = "[" + body.substr(1) + "]";
+  const Completion done = exchange({.f = "range", .key = "d/"},
+                                   {"HTTP/1.1 200 OK\r\nX-Consul-Index: 12\r\nContent-Length: " +
+                                    std::to_string(body.size()) + "\r\n\r\n" + body})
+                              .done;
+  EXPECT_EQ(to_json(done.value), R"([["b",1],["a",1],["a",1]])") << done.error;
+}
+
 }  // namespace
 }  // namespace clew

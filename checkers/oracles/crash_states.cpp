@@ -1,0 +1,70 @@
+// Crash consistency: a server must start from whatever a crash can leave on its disk.
+
+#include <algorithm>
+
+#include "checkers/oracles/scanning_oracle.h"
+#include "harness/store/crash_states_file.h"
+
+namespace clew {
+namespace {
+
+struct CrashStatesOracle final : EvidenceOracle {
+  using enum CrashTrial::Result;
+
+  static constexpr std::string_view name = crash_states_checker;
+  static constexpr std::string_view summary =
+      "a server starts from what a crash would have left on its disk";
+  static constexpr int rank = 12;
+
+  static std::vector<CrashTrial> trials_of(const RunEvidence& run) {
+    return run.folder.empty() ? std::vector<CrashTrial>{} : read_crash_trials(run.folder);
+  }
+  static std::size_t count(const std::vector<CrashTrial>& trials, CrashTrial::Result result) {
+    return static_cast<std::size_t>(std::ranges::count(trials, result, &CrashTrial::result));
+  }
+
+  std::optional<Verdict> check(const History& /*history*/, const RunEvidence& run) const override {
+    const std::vector<CrashTrial> trials = trials_of(run);
+    const std::size_t starts = count(trials, started);
+    if (starts == 0) return std::nullopt;  // The server may be unable to run as a copy.
+    const std::string tally = "servers started from " + std::to_string(starts) + " of " +
+                              std::to_string(trials.size()) + " crash states";
+    const auto first = std::ranges::find(trials, failed, &CrashTrial::result);
+    if (first == trials.end()) return Verdict{.reason = tally};
+    return Verdict{
+        .outcome = Outcome::invalid,
+        .reason = first->node + " would not survive " + first->crash + " at " +
+                  format_duration(first->time) + ": " + first->reason +
+                  ". Its data and log are in " + crash_state_folder(first->node) + "; " + tally,
+        .anomaly = "cannot-restart",
+        .onset =
+            Onset{.last_good = first->time, .first_symptom = first->time, .node = first->node}};
+  }
+
+  void cover(const RunEvidence& run, Coverage& coverage) const override {
+    const std::vector<CrashTrial> trials = trials_of(run);
+    if (trials.empty()) return;
+    const std::size_t starts = count(trials, started);
+    coverage.situations.insert(
+        coverage.situations.begin(),
+        {"crash-state", "a copy of a server starts from what a crash would have left", starts});
+    if (starts == 0) {
+      coverage.untested.push_back(
+          {"crash states", "no isolated copy of a server started: " + trials.front().reason});
+    } else if (const std::size_t open = count(trials, undecided); open > 0) {
+      coverage.untested.push_back(
+          {std::to_string(open) + " of " + std::to_string(trials.size()) + " crash states",
+           "the first: " + std::ranges::find(trials, undecided, &CrashTrial::result)->reason});
+    }
+  }
+
+  std::string_view headline(const Verdict& /*invalid*/) const override {
+    return "A SERVER CANNOT RESTART AFTER A CRASH";
+  }
+  bool fails_if_writes_are_lost() const override { return true; }
+};
+
+const Register<Oracle, CrashStatesOracle> crash_states_oracle_registered;
+
+}  // namespace
+}  // namespace clew

@@ -1,0 +1,124 @@
+#include "harness/lab/isolated_server.h"
+
+#include <fcntl.h>
+#include <sched.h>
+#include <sys/mount.h>
+#include <sys/syscall.h>
+
+#include <algorithm>
+#include <array>
+#include <fstream>
+
+#include "harness/node/descriptors.h"
+#include "harness/node/process.h"
+
+namespace clew {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr Nanos idle_poll = std::chrono::milliseconds(15);
+constexpr int idle_polls = 3;
+
+void need_success(long result, const char* call) {
+  if (result != 0) throw EnvironmentError(errno_text(call, errno));
+}
+
+// struct mount_attr, which older C libraries lack.
+void set_read_only(const fs::path& mount, bool read_only) {
+  constexpr unsigned recursive = 0x8000;
+  const std::array<std::uint64_t, 4> set_and_clear{read_only ? 1U : 0U, read_only ? 0U : 1U};
+  need_success(::syscall(SYS_mount_setattr, AT_FDCWD, mount.c_str(), recursive,
+                         set_and_clear.data(), sizeof set_and_clear),
+               "mount_setattr()");
+}
+
+// For the calling thread and its next child.
+void isolate(const IsolatedServer& server) {
+  need_success(::unshare(CLONE_NEWNS | CLONE_NEWPID | CLONE_NEWIPC), "unshare()");
+  need_success(::mount(server.folder.c_str(), server.seen_at.c_str(), nullptr, MS_BIND, nullptr),
+               "mount(MS_BIND)");
+  set_read_only("/", true);
+  set_read_only(server.seen_at, false);
+}
+
+// Their folders in /proc. With those of its descendants, as it may be a wrapper script.
+std::vector<fs::path> threads_of(const Process& process) {
+  std::vector<fs::path> threads;
+  for (std::vector pids{std::to_string(process.pid())}; !pids.empty();) {
+    std::error_code gone;
+    fs::directory_iterator task("/proc/" + pids.back() + "/task", gone);
+    pids.pop_back();
+    for (; !gone && task != fs::directory_iterator(); task.increment(gone)) {
+      std::ifstream children(threads.emplace_back(*task) / "children");
+      for (std::string child; children >> child;) pids.push_back(child);
+    }
+  }
+  return threads;
+}
+
+bool is_asleep(const fs::path& thread) {
+  std::string stat;
+  std::getline(std::ifstream(thread / "stat"), stat);
+  return stat.find(") S ") != std::string::npos;
+}
+
+// After its exec: until then it holds all our descriptors, and must not be starved.
+void give_idle_priority(const Process& process) {
+  const sched_param none{};
+  for (const fs::path& thread : threads_of(process))
+    ::sched_setscheduler(std::stoi(thread.filename()), SCHED_IDLE, &none);
+}
+
+bool has_tcp_socket() {
+  for (const char* file : {"/proc/thread-self/net/sockstat", "/proc/thread-self/net/sockstat6"}) {
+    std::ifstream counts(file);
+    for (std::string protocol, label, count, rest;
+         counts >> protocol >> label >> count && std::getline(counts, rest);)
+      if (protocol.starts_with("TCP") && count != "0") return true;
+  }
+  return false;
+}
+
+bool discard_frames(const Port& port) {
+  std::array<char, 2048> frame{};
+  bool any = false;
+  while (::read(port.frames.get(), frame.data(), frame.size()) > 0) any = true;
+  return any;
+}
+
+IsolatedStart await_start(const Process& process, Deadline deadline, const std::stop_token& stop) {
+  for (int idle = 0; idle < idle_polls;) {
+    if (process.await(Life::gone, Clock::now() + idle_poll))
+      return {.ending = process.status().ending};
+    if (left(deadline) == Nanos{0} || stop.stop_requested()) return {};
+    if (has_tcp_socket() && std::ranges::all_of(threads_of(process), is_asleep)) ++idle;
+  }
+  return {.started = true};
+}
+
+}  // namespace
+
+IsolatedStart start_isolated(const IsolatedServer& server, Deadline deadline,
+                             const std::stop_token& stop) {
+  const Fd log = open_or_throw(server.log, O_WRONLY | O_CREAT | O_TRUNC | O_APPEND);
+  SpawnOptions options{.argv = server.command.argv,
+                       .env = server_environment(server.command),
+                       .cwd = server.seen_at,
+                       .out = log.get(),
+                       .err = log.get()};
+  IsolatedStart result;
+  discard_frames(server.port);
+  in_namespace_of(server.port, [&] {
+    while (has_tcp_socket())  // A starved copy is slow to die.
+      if (left(deadline) == Nanos{0} || !sleep_for(idle_poll, stop)) return;
+    isolate(server);
+    const Process process(options);
+    if (server.yields) give_idle_priority(process);
+    result = await_start(process, deadline, stop);
+  });
+  result.sent_packets = discard_frames(server.port);
+  return result;
+}
+
+}  // namespace clew

@@ -1,0 +1,130 @@
+#include "harness/run/crash_state_check.h"
+
+#include "harness/error.h"
+#include "harness/store/atomic_file.h"
+
+namespace clew {
+namespace {
+
+constexpr std::size_t most_crash_trials = 100'000, trials_without_a_start = 8;
+constexpr Nanos crash_state_poll = std::chrono::milliseconds(50);
+// Copying the data costs the cluster some processor time even so.
+constexpr double worth_of_news = 0.3;
+constexpr Nanos pause_between_repeats = std::chrono::milliseconds(300);
+
+}  // namespace
+
+void CrashStateCheck::start(bool yields) try {
+  yields_ = yields;
+  Cluster& cluster = setting_.cluster;
+  auto* lab = dynamic_cast<Lab*>(&cluster);
+  if (lab == nullptr || lab->disk(lab->nodes().front()) == nullptr)
+    throw EnvironmentError("they need the lab's faulty disks");
+  for (const Node& node : cluster.nodes())
+    if (cluster.machine(node).services().size() != 1)
+      throw EnvironmentError("a node runs several services");
+  for (const Node& node : cluster.nodes()) copies_.emplace_back(*lab, node, setting_.seed);
+  workers_.emplace_back([this](const std::stop_token& stop) { work(stop); });
+} catch (const std::exception& e) { trouble_ = e.what(); }
+
+void CrashStateCheck::finish(Deadline deadline, const std::stop_token& stop) {
+  if (workers_.empty()) return;
+  const auto is_done = [&] {
+    const std::lock_guard lock(mutex_);
+    return is_over() || is_drained_ || left(deadline) == Nanos{0};
+  };
+  yields_ = false;
+  while (!is_done() && workers_.size() < copies_.size())
+    workers_.emplace_back([this](const std::stop_token& own) { work(own); });
+  while (!is_done() && sleep_for(crash_state_poll, stop)) {}
+  for (std::jthread& worker : workers_) worker.request_stop();
+  workers_.clear();
+  copies_.clear();
+  if (trials_ == 0 && trouble_.empty()) trouble_ = "the run had none to try";
+}
+
+std::vector<Untested> CrashStateCheck::untested() const {
+  if (trouble_.empty()) return {};
+  return {{trials_ == 0 ? "crash states" : "some crash states", trouble_}};
+}
+
+void CrashStateCheck::need_all_recorded() const {
+  if (lost_record_) std::rethrow_exception(lost_record_);
+}
+
+void CrashStateCheck::work(const std::stop_token& stop) try {
+  while (!stop.stop_requested()) {
+    if (const std::optional<Choice> choice = choose()) {
+      test(*choice, stop);
+      if (yields_ && choice->worth < worth_of_news) sleep_for(pause_between_repeats, stop);
+      const std::lock_guard lock(mutex_);
+      busy_.erase(choice->copy);
+    } else {
+      sleep_for(crash_state_poll, stop);
+    }
+  }
+} catch (const std::exception& e) {
+  const std::lock_guard lock(mutex_);
+  trouble_ = e.what();
+  is_broken_ = true;
+}
+
+bool CrashStateCheck::is_over() const {
+  return is_broken_ || found_violation() ||
+         trials_ >= (any_started_ ? most_crash_trials : trials_without_a_start);
+}
+
+bool CrashStateCheck::must_start(const Choice& choice) const {
+  return setting_.test_faults([&](const auto& faults) {
+    return must_start_from(choice.copy->node().name, choice.state.at - setting_.zero, faults);
+  });
+}
+
+std::optional<CrashStateCheck::Choice> CrashStateCheck::choose() {
+  const std::lock_guard lock(mutex_);
+  if (is_over()) return std::nullopt;
+  // Choosing uses a state up, so it waits until the target of a membership change is known.
+  if (setting_.test_faults(is_replacing_some_node)) return std::nullopt;
+  NodeCopy* best = nullptr;
+  double most = 0;
+  for (NodeCopy& copy : copies_)
+    if (const double worth = busy_.contains(&copy) ? 0 : copy.worth(trouble_); worth > most)
+      best = &copy, most = worth;
+  is_drained_ = best == nullptr && busy_.empty();
+  const std::optional<CrashState> state = best == nullptr ? std::nullopt : best->choose();
+  if (!state) return std::nullopt;
+  busy_.insert(best);
+  return Choice{best, *state, most};
+}
+
+void CrashStateCheck::test(const Choice& choice, const std::stop_token& stop) {
+  NodeCopy& copy = *choice.copy;
+  // First, so that no fault changes the command after the test of the faults.
+  const Service service = setting_.system.services(setting_.cluster, copy.node()).front();
+  if (!must_start(choice)) return;
+  for (NodeCopy& each : copies_) each.count_as_tested(choice.state);
+  std::string log;
+  CrashTrial trial =
+      try_crash_state({copy, choice.state, service, setting_.system, yields_}, log, stop);
+  if (trial.result == CrashTrial::Result::undecided && stop.stop_requested()) return;
+  trial.time = choice.state.at - setting_.zero;
+  record(trial);
+  const std::filesystem::path kept = setting_.folder / crash_state_folder(trial.node);
+  if (trial.result == CrashTrial::Result::failed && std::filesystem::create_directories(kept)) {
+    write_file_atomically(kept / "log", log);
+    copy.write_state(kept);
+  }
+}
+
+void CrashStateCheck::record(const CrashTrial& trial) {
+  const std::lock_guard lock(mutex_);
+  try {
+    append_crash_trial(setting_.folder, trial);
+  } catch (const EnvironmentError&) { lost_record_ = std::current_exception(); }
+  if (++trials_ == most_crash_trials) trouble_ = "a run tries 100,000 at most";
+  any_started_ = any_started_ || trial.result == CrashTrial::Result::started;
+  any_failed_ = any_failed_ || trial.result == CrashTrial::Result::failed;
+  if (found_violation()) setting_.on_violation();
+}
+
+}  // namespace clew

@@ -1,0 +1,30 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "harness/fault_record.h"
+#include "harness/lab/node_copy.h"
+#include "harness/store/crash_states_file.h"
+
+namespace clew {
+
+// Whether a fault has begun to remove or upgrade a node, and has not yet recorded which.
+bool is_replacing_some_node(const std::vector<FaultRecord>& faults);
+
+// Whether `node`, with its present command, must start from the data that it had at `time`.
+bool must_start_from(const std::string& node, Nanos time, const std::vector<FaultRecord>& faults);
+
+struct CrashExperiment {
+  NodeCopy& copy;
+  const CrashState& state;  // Its chosen one.
+  const Service& service;
+  const System& system;
+  bool yields = false;  // See IsolatedServer.
+};
+
+// Leaves the trial's time unset, and gives `log` what a server printed that failed.
+CrashTrial try_crash_state(CrashExperiment experiment, std::string& log,
+                           const std::stop_token& stop);
+
+}  // namespace clew
