@@ -1,7 +1,6 @@
 #include "harness/node/disk/tree_snapshots.h"
 
 #include <sys/resource.h>
-#include <sys/stat.h>
 
 #include <algorithm>
 #include <array>
@@ -29,7 +28,14 @@ void write_at(const Fd& file, const char* bytes, off_t count, off_t at) {
     throw EnvironmentError("there is no room for a copy of the data");
 }
 
-// Leaves the holes out: logs are preallocated.
+// Logs are preallocated, and what is appended to them need not be undone block by block.
+off_t end_of_data(const Fd& file) {
+  off_t end = 0;
+  for (off_t at = 0; (at = ::lseek(file.get(), end, SEEK_DATA)) >= 0;)
+    end = ::lseek(file.get(), at, SEEK_HOLE);
+  return end;
+}
+
 void copy_data(const Fd& from, const Fd& to, off_t size) {
   std::vector<char> buffer(32 * block_bytes);
   for (off_t at = 0; (at = ::lseek(from.get(), at, SEEK_DATA)) >= 0 && at < size;) {
@@ -44,7 +50,7 @@ void copy_data(const Fd& from, const Fd& to, off_t size) {
 
 struct TreeSnapshots::FileVersion {
   std::shared_ptr<const Fd> live{};
-  off_t size = 0;
+  off_t size = 0, data_end = 0;
   std::map<off_t, std::shared_ptr<const Block>> old_blocks{};  // Where the live file has changed.
   bool overflowed = false;
 };
@@ -63,7 +69,7 @@ TreeSnapshots::Snapshot TreeSnapshots::take(const fs::path& folder) {
       throw EnvironmentError("a node has over " + std::to_string(most_entries) + " files");
     Entry entry{path.substr(folder.native().size() + 1), found.st_mode, found.st_ino};
     if (S_ISLNK(found.st_mode)) entry.link_target = fs::read_symlink(path);
-    if (S_ISREG(found.st_mode)) entry.contents = add_version(path, found.st_ino, found.st_size);
+    if (S_ISREG(found.st_mode)) entry.contents = add_version(path, found);
     snapshot.push_back(std::move(entry));
   }
   std::ranges::sort(snapshot, {}, &Entry::path);
@@ -71,14 +77,17 @@ TreeSnapshots::Snapshot TreeSnapshots::take(const fs::path& folder) {
 }
 
 std::shared_ptr<TreeSnapshots::FileVersion> TreeSnapshots::add_version(const std::string& file,
-                                                                       ino_t inode, off_t size) {
-  auto& versions = versions_[inode];
+                                                                       const struct stat& found) {
+  auto& versions = versions_[found.st_ino];
   auto last = versions.empty() ? nullptr : versions.back().lock();
-  if (last && last->size == size && last->old_blocks.empty() && !last->overflowed) return last;
+  if (last && last->data_end == found.st_size && last->size == found.st_size &&
+      last->old_blocks.empty() && !last->overflowed)
+    return last;
   if (!last && versions_.size() > most_pinned_files())
     throw EnvironmentError("the limit of open files is too low");
-  auto version = std::make_shared<FileVersion>(FileVersion{
-      last ? last->live : std::make_shared<const Fd>(open_or_throw(file, O_RDONLY)), size});
+  const auto live = last ? last->live : std::make_shared<const Fd>(open_or_throw(file, O_RDONLY));
+  auto version =
+      std::make_shared<FileVersion>(FileVersion{live, found.st_size, end_of_data(*live)});
   versions.push_back(version);
   return version;
 }
@@ -93,7 +102,7 @@ void TreeSnapshots::before_change(int fd, off_t from, off_t to) {
     std::shared_ptr<Block> block;
     for (const auto& each : versions->second) {
       const auto version = each.lock();
-      if (!version || version->overflowed || at >= version->size ||
+      if (!version || version->overflowed || at >= version->data_end ||
           version->old_blocks.contains(at))
         continue;
       if (!block) {
@@ -128,13 +137,13 @@ void TreeSnapshots::write(const Snapshot& snapshot, const fs::path& to) const {
 // A block that changes during the copy is among the old blocks by the end of it.
 void TreeSnapshots::write_file(const Entry& entry, const fs::path& to) const {
   const Fd copy = open_or_throw(to, O_WRONLY | O_CREAT | O_EXCL, entry.mode & ALLPERMS);
-  copy_data(*entry.contents->live, copy, entry.contents->size);
+  copy_data(*entry.contents->live, copy, entry.contents->data_end);
   std::unique_lock lock(mutex_);
   const FileVersion version = *entry.contents;
   lock.unlock();
   if (version.overflowed) throw EnvironmentError("a file changed too much before it was copied");
   for (const auto& [at, block] : version.old_blocks) write_at(copy, block->data(), block_bytes, at);
-  if (::ftruncate(copy.get(), version.size) != 0)
+  if (::ftruncate(copy.get(), version.data_end) != 0 || ::ftruncate(copy.get(), version.size) != 0)
     throw EnvironmentError(errno_text("ftruncate()", errno));
 }
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include <sys/types.h>
+#include <sys/stat.h>
 
 #include <filesystem>
 #include <map>
@@ -35,7 +35,7 @@ class TreeSnapshots {
   void write(const Snapshot& snapshot, const std::filesystem::path& to) const;
 
  private:
-  std::shared_ptr<FileVersion> add_version(const std::string& file, ino_t inode, off_t size);
+  std::shared_ptr<FileVersion> add_version(const std::string& file, const struct stat& found);
   void write_file(const Entry& entry, const std::filesystem::path& to) const;
 
   mutable std::mutex mutex_;  // Guards the versions and what they hold.

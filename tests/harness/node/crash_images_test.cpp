@@ -71,6 +71,9 @@ TEST(CrashImages, OneThatOutgrewItsLimitIsRefusedAndNotWrong) {
   const Fd file(disk.create("log", 0, 0644));
   const std::string text(std::size_t{33} << 20U, 'x');
   disk.truncate(file.get(), std::ssize(text));
+  const auto preallocated = disk.take_image();
+  disk.write(file.get(), text.data(), text.size(), 0);
+  EXPECT_NO_THROW(disk.write_image(*preallocated, 1, 1, folder.path() / "empty"));
   const auto image = disk.take_image();
   disk.write(file.get(), text.data(), text.size(), 0);
   EXPECT_THROW(disk.write_image(*image, 1, 1, folder.path() / "copy"), EnvironmentError);
