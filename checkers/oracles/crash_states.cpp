@@ -31,14 +31,17 @@ struct CrashStatesOracle final : EvidenceOracle {
                               std::to_string(trials.size()) + " crash states";
     const auto first = std::ranges::find(trials, failed, &CrashTrial::result);
     if (first == trials.end()) return Verdict{.reason = tally};
+    Nanos last_good{};
+    for (const CrashTrial& trial : trials)
+      if (trial.result == started && trial.node == first->node && trial.time < first->time)
+        last_good = std::max(last_good, trial.time);
     return Verdict{
         .outcome = Outcome::invalid,
         .reason = first->node + " would not survive " + first->crash + " at " +
                   format_duration(first->time) + ": " + first->reason +
                   ". Its data and log are in " + crash_state_folder(first->node) + "; " + tally,
         .anomaly = "cannot-restart",
-        .onset =
-            Onset{.last_good = first->time, .first_symptom = first->time, .node = first->node}};
+        .onset = Onset{.last_good = last_good, .first_symptom = first->time, .node = first->node}};
   }
 
   void cover(const RunEvidence& run, Coverage& coverage) const override {

@@ -36,6 +36,15 @@ std::string panic_in(const std::vector<std::string>& lines, const System& system
   return {};
 }
 
+// The last line, or the root cause of a Java exception shortly before it.
+std::string last_words(const std::vector<std::string>& lines) {
+  constexpr std::size_t longest_trace = 40;
+  for (std::size_t back = 1; back <= std::min(lines.size(), longest_trace); ++back)
+    if (const std::string& line = lines[lines.size() - back]; line.starts_with("Caused by: "))
+      return line;
+  return lines.back();
+}
+
 CrashTrial restore_and_start(const CrashExperiment& it, std::string& log,
                              const std::stop_token& stop) {
   using enum CrashTrial::Result;
@@ -62,7 +71,7 @@ CrashTrial restore_and_start(const CrashExperiment& it, std::string& log,
     std::string reason = (start.ending.starts_with("killed") ? "it was " : "it ") + start.ending;
     if (!lines.empty())
       reason +=
-          ", saying '" + (panic.empty() ? lines.back() : panic).substr(0, longest_quote) + "'";
+          ", saying '" + (panic.empty() ? last_words(lines) : panic).substr(0, longest_quote) + "'";
     if (!missing.empty())
       return trial(undecided,
                    reason.append(", but it keeps ").append(missing) + " outside its data folder");

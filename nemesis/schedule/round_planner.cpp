@@ -78,7 +78,7 @@ double RoundPlanner::urgency(const Candidate& candidate) {
     return 8 + noise;
   if (candidate.plays == 0 && is_slow && !can_wait) return urgency_if_slow(candidate, noise);
   if (candidate.plays == 0 && (candidate.traits.quick || candidate.traits.essential))
-    return 10.8 + noise / 2;
+    return (candidate.traits.quick ? 11 : 10.8) + noise / 2;
   if (candidate.plays == 0)
     return (candidate.first ? 20 : can_wait ? 5 : leads ? 10.2 : 10) + noise;
   // Whether it won its race cannot be seen, so a second try is worth more than an overlapping one.
