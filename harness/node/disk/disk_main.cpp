@@ -36,6 +36,7 @@
 #include <cstring>
 #include <exception>
 #include <fstream>
+#include <future>
 #include <memory>
 #include <sstream>
 #include <string>
@@ -147,9 +148,21 @@ int do_read(const char* /*path*/, char* bytes, std::size_t count, off_t at, fuse
   return static_cast<int>(disk->read(fd_of(info), bytes, count, at));
 }
 
+// The kernel has put the bytes of a failed write into its page cache, where a memory map would show
+// them although they never reach the disk. On a thread: a page may be locked until we respond.
+void drop_cached_pages(const std::string& path) {
+  std::packaged_task<void()> drop([server = fuse_get_context()->fuse, path] {
+    fuse_invalidate_path(server, ("/" + path).c_str());
+  });
+  const std::future<void> dropped = drop.get_future();
+  std::thread(std::move(drop)).detach();
+  dropped.wait_for(std::chrono::milliseconds(50));
+}
+
 int do_write(const char* /*path*/, const char* bytes, std::size_t count, off_t at,
              fuse_file_info* info) {
   const ssize_t written = disk->write(fd_of(info), bytes, count, at);
+  if (written == -EIO) drop_cached_pages(path_of(fd_of(info)));
   if (written < 0) crashes->after_landmark("a failed write to " + path_of(fd_of(info)), true);
   return static_cast<int>(written);
 }

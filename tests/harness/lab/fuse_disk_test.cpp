@@ -321,5 +321,25 @@ TEST(FuseDisk, ThatIsGoneIsToldAndNothingHangs) {
   });
 }
 
+// bbolt would take its failed commit for done, and overwrite pages that the disk still needs.
+TEST(FuseDisk, AFailedWriteDoesNotShowInAMemoryMap) {
+  CLEW_NEEDS_FUSE();
+  on_a_disk([](FuseDisk& disk, const fs::path& data) {
+    const std::string page(4096, 'n');
+    write_text(data / "db", std::string(page.size(), 'o'), true);
+    const Fd file = open_file(data / "db");
+    void* map = ::mmap(nullptr, page.size(), PROT_READ, MAP_SHARED, file.get(), 0);
+    ASSERT_NE(map, MAP_FAILED);
+    const auto first_byte = [map]() -> char { return *static_cast<volatile char*>(map); };
+    EXPECT_EQ(first_byte(), 'o');
+    disk.set({.write_error = 1});
+    for (const std::size_t count : {page.size(), std::size_t{10}}) {
+      EXPECT_EQ(::pwrite(file.get(), page.data(), count, 0), -1);
+      EXPECT_EQ(first_byte(), 'o') << count;
+    }
+    ::munmap(map, page.size());
+  });
+}
+
 }  // namespace
 }  // namespace clew
