@@ -148,9 +148,17 @@ int do_read(const char* /*path*/, char* bytes, std::size_t count, off_t at, fuse
   return static_cast<int>(disk->read(fd_of(info), bytes, count, at));
 }
 
+bool is_mapped_by_caller(const std::string& path) {
+  std::ifstream maps("/proc/" + std::to_string(fuse_get_context()->pid) + "/maps");
+  for (std::string line; std::getline(maps, line);)
+    if (line.ends_with("/" + path)) return true;
+  return false;
+}
+
 // The kernel has put the bytes of a failed write into its page cache, where a memory map would show
 // them although they never reach the disk. On a thread: a page may be locked until we respond.
 void drop_cached_pages(const std::string& path) {
+  if (!is_mapped_by_caller(path)) return;
   std::packaged_task<void()> drop([server = fuse_get_context()->fuse, path] {
     fuse_invalidate_path(server, ("/" + path).c_str());
   });
