@@ -23,6 +23,7 @@ struct DiskRules {
   Nanos flush_every = std::chrono::seconds(5);
   std::int64_t room = 0;        // On a full disk, each file may still grow to this size.
   bool new_files_only = false;  // An fsync fails only if its file has nothing on disk yet.
+  Nanos error_burst{};          // After a failed write, all writes to its file fail for this long.
 
   bool operator==(const DiskRules&) const = default;
 };

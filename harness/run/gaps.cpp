@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "harness/fault_effects.h"
 #include "harness/log_retention.h"
 #include "harness/nemesis.h"
 #include "harness/run/transfer_check.h"
@@ -96,6 +97,9 @@ std::vector<Untested> coverage_gaps(const RunSpec& spec, const System& system,
   }
   if (!absent.empty())
     gaps.push_back({"the faults " + join(absent, ", "), "none took effect", "--nemesis all"});
+  if (std::ranges::any_of(faults, [](const auto& it) { return has_flag(it, "burst"); }))
+    gaps.push_back({"a disk write that succeeds right after a failed one",
+                    "write errors came in bursts", "--nemesis disk:write-error"});
   gaps.insert(gaps.end(), spec.unplayable_scenarios.begin(), spec.unplayable_scenarios.end());
   return gaps;
 }

@@ -28,7 +28,7 @@ class DiskFault final : public Fault {
  public:
   static constexpr std::string_view name = "disk";
   static constexpr std::string_view summary = "disks that are slow, full, broken, or lie";
-  static constexpr std::array<OptionSpec, 5> options{{
+  static constexpr std::array<OptionSpec, 6> options{{
       {"by", OptionSpec::Kind::duration, "300ms", "how much longer an fsync takes"},
       {"share", OptionSpec::Kind::text, "0.2", "the share of system calls, or of reads, that fail"},
       {"room", OptionSpec::Kind::number, "0",
@@ -37,6 +37,8 @@ class DiskFault final : public Fault {
        "the heal restarts the servers, which must then recover"},
       {"new-files", OptionSpec::Kind::flag, "",
        "with fsync-error: only new files fail, such as a snapshot"},
+      {"burst", OptionSpec::Kind::duration, "0",
+       "with write-error: after an error, all writes to that file fail for this long"},
   }};
 
   static FaultEffects effects(const FaultRecord& record) {
@@ -48,6 +50,7 @@ class DiskFault final : public Fault {
 
   explicit DiskFault(const Options& given)
       : by_(given.duration("by")),
+        burst_(given.duration("burst")),
         share_(share_of(given)),
         room_(given.number("room")),
         restarts_(given.flag("restart")),
@@ -130,7 +133,7 @@ class DiskFault final : public Fault {
   }
 
   DiskRules rules() const {
-    DiskRules rules{.room = room_, .new_files_only = new_files_only_};
+    DiskRules rules{.room = room_, .new_files_only = new_files_only_, .error_burst = burst_};
     if (kind_ == "slow-fsync") rules.slow_fsync = by_;
     if (kind_ == "hanging-fsync") rules.hanging_fsync = true;
     if (kind_ == "lying-fsync") rules.lying_fsync = true;
@@ -153,7 +156,7 @@ class DiskFault final : public Fault {
     return {now.errors - then.errors, "calls failed: input/output error"};
   }
 
-  Nanos by_;
+  Nanos by_, burst_;
   double share_;
   std::int64_t room_;
   bool restarts_, new_files_only_;

@@ -3,13 +3,10 @@
 // Told what to do over its standard output, a SOCK_SEQPACKET socket, one request a
 // message, each answered:
 //
-//   set LIE SLOW_NS HANG FSYNC_ERR WRITE_ERR READ_ERR FULL ROT FLUSH_NS ROOM NEW_ONLY   -> ok
-//   flush                                                   -> ok
-//   hold NS                                                 -> ok
-//   bell 1 | bell 0                                         -> ok
-//   counts                                                  -> ok N N N ...
-//   lose KEPT SEED                                          -> ok N N N ...
-//   crash ...                                               -> see CrashSampler
+//   set LIE SLOW_NS HANG FSYNC_ERR WRITE_ERR READ_ERR FULL ROT FLUSH_NS ROOM NEW_ONLY BURST_NS ->
+//   ok flush                                                   -> ok hold NS -> ok bell 1 | bell 0
+//   -> ok counts                                                  -> ok N N N ... lose KEPT SEED ->
+//   ok N N N ... crash ...                                               -> see CrashSampler
 //
 // Says "ready" once mounted. After "bell 1" each fsync is told over standard input,
 // another such socket, as "NUMBER PATH"; it goes on when "NUMBER" has come back.
@@ -307,9 +304,11 @@ std::string answer(const std::string& request) {
     DiskRules rules;
     std::int64_t slow = 0;
     std::int64_t flush = 0;
+    std::int64_t burst = 0;
     if (words >> rules.lying_fsync >> slow >> rules.hanging_fsync >> rules.fsync_error >>
         rules.write_error >> rules.read_error >> rules.full >> rules.rotten_read >> flush >>
-        rules.room >> rules.new_files_only) {
+        rules.room >> rules.new_files_only >> burst) {
+      rules.error_burst = Nanos(burst);
       rules.slow_fsync = Nanos(slow);
       rules.flush_every = Nanos(flush);
       disk->set(rules);

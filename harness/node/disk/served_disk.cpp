@@ -27,7 +27,8 @@ void ServedDisk::set(const DiskRules& rules) {
   request << "set " << rules.lying_fsync << ' ' << rules.slow_fsync.count() << ' '
           << rules.hanging_fsync << ' ' << rules.fsync_error << ' ' << rules.write_error << ' '
           << rules.read_error << ' ' << rules.full << ' ' << rules.rotten_read << ' '
-          << rules.flush_every.count() << ' ' << rules.room << ' ' << rules.new_files_only;
+          << rules.flush_every.count() << ' ' << rules.room << ' ' << rules.new_files_only << ' '
+          << rules.error_burst.count();
   ask(request.str());
 }
 

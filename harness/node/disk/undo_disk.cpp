@@ -185,6 +185,15 @@ void UndoDisk::keep_pages(Dirty& file, off_t from, off_t to) {
 
 bool UndoDisk::chance(double share) { return share > 0 && rng_.chance(share); }
 
+bool UndoDisk::fails_write(int fd) {
+  struct stat found {};
+  if (rules_.write_error == 0 || ::fstat(fd, &found) != 0) return false;
+  const Deadline now = Clock::now();
+  std::erase_if(failing_until_, [now](const auto& file) { return file.second <= now; });
+  if (chance(rules_.write_error)) failing_until_.emplace(found.st_ino, now + rules_.error_burst);
+  return failing_until_.contains(found.st_ino);
+}
+
 ssize_t UndoDisk::read(int fd, char* bytes, std::size_t count, off_t at) {
   const ssize_t got = ::pread(fd, bytes, count, at);
   if (got < 0) return -errno;
@@ -201,7 +210,7 @@ ssize_t UndoDisk::read(int fd, char* bytes, std::size_t count, off_t at) {
 ssize_t UndoDisk::write(int fd, const char* bytes, std::size_t count, off_t at) {
   const std::lock_guard lock(mutex_);
   ++counts_.writes;
-  if (chance(rules_.write_error)) return ++counts_.errors, -EIO;
+  if (fails_write(fd)) return ++counts_.errors, -EIO;
   // Preallocated room is there also on a full disk.
   if (rules_.full && at + static_cast<off_t>(count) > size_of(fd)) {
     if (at >= rules_.room) return ++counts_.refused, -ENOSPC;

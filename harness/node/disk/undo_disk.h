@@ -99,6 +99,7 @@ class UndoDisk {
   static std::uint64_t lose_pages(Dirty& file, double kept, Rng& rng);
   int refuse_fsync(const GivenUp& given_up, ino_t file = 0);
   bool chance(double share);
+  bool fails_write(int fd);
 
   const std::filesystem::path tree_, removed_;
   mutable std::mutex mutex_;  // Guards all below.
@@ -107,6 +108,7 @@ class UndoDisk {
   DiskRules rules_;
   DiskCounts counts_;
   std::map<ino_t, Dirty> dirty_;
+  std::map<ino_t, Deadline> failing_until_;
   std::vector<Name> names_;
   std::uint64_t next_kept_ = 0;
   Deadline flushed_ = Clock::now();

@@ -334,5 +334,18 @@ TEST_F(UndoDiskTest, FsyncErrorsCanSpareOldFiles) {
   EXPECT_EQ(disk_.sync(open("snapshot").get(), {}), -EIO);
 }
 
+TEST_F(UndoDiskTest, WriteErrorsCanComeInBursts) {
+  for (const Nanos burst : {Nanos{0}, Nanos(std::chrono::hours(1))}) {
+    disk_.set({.write_error = 0.5, .error_burst = burst});
+    std::string results;
+    for (int i = 0; i < 100; ++i)
+      results += disk_.write(open("a").get(), "x", 1, 0) < 0 ? 'E' : '.';
+    EXPECT_NE(results.find('E'), std::string::npos);
+    EXPECT_EQ(results.find("E.") == std::string::npos, burst > Nanos{0}) << results;
+  }
+  disk_.set({});
+  write("a", "healed");
+}
+
 }  // namespace
 }  // namespace clew
