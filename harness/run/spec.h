@@ -74,9 +74,9 @@ struct RunSpec {
   std::optional<Calibration> calibration{};       // Given, and not measured.
   std::vector<ServerSetting> restart_settings{};  // Drawn again at each restart.
   bool scenarios_use_lossy_disks = false;         // Even if a short `schedule` has none that does.
+  bool checks_crash_states = false;
   std::vector<Untested> unplayable_scenarios{};
   std::vector<std::string> omitted_steps{};  // See optional_steps().
-  bool checks_crash_states = false;
 
   bool uses_lossy_disks() const;
   std::vector<std::string> chosen_scenarios(bool with_recovery_checks) const;
