@@ -58,11 +58,9 @@ void resolve_crash_states(RunSpec& spec, const RunOptions& options, const System
   const bool in_lab = !options.over_ssh && !options.attach;
   if (options.crash_states == "on" && !in_lab)
     throw UsageError("--crash-states on needs the local lab; leave it out");
-  if (options.crash_states == "on") {
-    spec.checks_crash_states = true;
-  } else if (spec.scenarios.empty() && !spec.calibration) {
-    return;
-  } else if (!in_lab || !cluster.why_not(Need::lossy_disks).empty()) {
+  spec.checks_crash_states = options.crash_states == "on";
+  if (spec.checks_crash_states || (spec.scenarios.empty() && !spec.calibration)) return;
+  if (!in_lab || !cluster.why_not(Need::lossy_disks).empty()) {
     spec.untested.push_back({"crash states", "they need the lab's faulty disks"});
   } else if (options.crash_states == "off") {
     spec.untested.push_back({"crash states", "they were turned off", "--crash-states on"});
