@@ -8,8 +8,8 @@ namespace {
 
 constexpr std::size_t most_crash_trials = 100'000, trials_without_a_start = 8;
 constexpr Nanos crash_state_poll = std::chrono::milliseconds(50);
-// Copying the data costs the cluster some processor time even so.
-constexpr double worth_of_news = 0.3;
+// Copying takes processor time from the cluster, so states like the tested ones are tried slowly.
+constexpr double worth_of_new_state = 0.3;
 constexpr Nanos pause_between_repeats = std::chrono::milliseconds(300);
 
 }  // namespace
@@ -56,7 +56,7 @@ void CrashStateCheck::work(const std::stop_token& stop) try {
   while (!stop.stop_requested()) {
     if (const std::optional<Choice> choice = choose()) {
       test(*choice, stop);
-      if (yields_ && choice->worth < worth_of_news) sleep_for(pause_between_repeats, stop);
+      if (yields_ && choice->worth < worth_of_new_state) sleep_for(pause_between_repeats, stop);
       const std::lock_guard lock(mutex_);
       busy_.erase(choice->copy);
     } else {

@@ -37,8 +37,7 @@ class CrashStateCheck {
   // Goes on with the states that are left, until `deadline`.
   void finish(Deadline deadline, const std::stop_token& stop);
 
-  // These three come after finish().
-  bool found_violation() const { return any_started_ && any_failed_; }
+  // These two come after finish().
   std::vector<Untested> untested() const;
   void need_all_recorded() const;  // Throws EnvironmentError.
 
@@ -50,6 +49,7 @@ class CrashStateCheck {
   };
 
   void work(const std::stop_token& stop);
+  bool found_violation() const { return any_started_ && any_failed_; }
   bool is_over() const;
   bool must_start(const Choice& choice) const;
   std::optional<Choice> choose();

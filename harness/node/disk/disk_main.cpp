@@ -3,10 +3,14 @@
 // Told what to do over its standard output, a SOCK_SEQPACKET socket, one request a
 // message, each answered:
 //
-//   set LIE SLOW_NS HANG FSYNC_ERR WRITE_ERR READ_ERR FULL ROT FLUSH_NS ROOM NEW_ONLY BURST_NS ->
-//   ok flush                                                   -> ok hold NS -> ok bell 1 | bell 0
-//   -> ok counts                                                  -> ok N N N ... lose KEPT SEED ->
-//   ok N N N ... crash ...                                               -> see CrashSampler
+//   set LIE SLOW_NS HANG FSYNC_ERR WRITE_ERR READ_ERR FULL
+//       ROT FLUSH_NS ROOM NEW_ONLY BURST_NS                 -> ok
+//   flush                                                   -> ok
+//   hold NS                                                 -> ok
+//   bell 1 | bell 0                                         -> ok
+//   counts                                                  -> ok N N N ...
+//   lose KEPT SEED                                          -> ok N N N ...
+//   crash ...                                               -> see CrashSampler
 //
 // Says "ready" once mounted. After "bell 1" each fsync is told over standard input,
 // another such socket, as "NUMBER PATH"; it goes on when "NUMBER" has come back.

@@ -64,7 +64,7 @@ FuseDisk::FuseDisk(const fs::path& behind, const fs::path& mountpoint, const fs:
   const Fd err(::open(log.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644));
   SpawnOptions options;
   options.argv = {program().string(), behind.string(), mountpoint.string()};
-  options.env = {"PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"};
+  options.env = server_environment({});
   options.in = their_bell.get();
   options.out = their_control.get();
   options.err = err.get();
