@@ -24,6 +24,7 @@ struct DiskRules {
   std::int64_t room = 0;        // On a full disk, each file may still grow to this size.
   bool new_files_only = false;  // An fsync fails only if its file has nothing on disk yet.
   Nanos error_burst{};          // After a failed write, all writes to its file fail for this long.
+  std::string slow_files{};     // Only fsyncs of paths that contain this are slow.
 
   bool operator==(const DiskRules&) const = default;
 };

@@ -28,7 +28,7 @@ class DiskFault final : public Fault {
  public:
   static constexpr std::string_view name = "disk";
   static constexpr std::string_view summary = "disks that are slow, full, broken, or lie";
-  static constexpr std::array<OptionSpec, 6> options{{
+  static constexpr std::array<OptionSpec, 7> options{{
       {"by", OptionSpec::Kind::duration, "300ms", "how much longer an fsync takes"},
       {"share", OptionSpec::Kind::text, "0.2", "the share of system calls, or of reads, that fail"},
       {"room", OptionSpec::Kind::number, "0",
@@ -39,6 +39,7 @@ class DiskFault final : public Fault {
        "with fsync-error: only new files fail, such as a snapshot"},
       {"burst", OptionSpec::Kind::duration, "0",
        "with write-error: after an error, all writes to that file fail for this long"},
+      {"files", OptionSpec::Kind::text, "", "with slow-fsync: only files whose path contains this"},
   }};
 
   static FaultEffects effects(const FaultRecord& record) {
@@ -54,7 +55,10 @@ class DiskFault final : public Fault {
         share_(share_of(given)),
         room_(given.number("room")),
         restarts_(given.flag("restart")),
-        new_files_only_(given.flag("new-files")) {
+        new_files_only_(given.flag("new-files")),
+        files_(given.text("files")) {
+    if (files_.size() > 100 || files_.find('\n') != std::string::npos)
+      throw UsageError("files: must be one line of at most 100 bytes");
     if (room_ < 0) throw UsageError("room: must not be negative");
     if (by_ > std::chrono::seconds(60)) throw UsageError("by: must be at most 60 s");
   }
@@ -133,7 +137,10 @@ class DiskFault final : public Fault {
   }
 
   DiskRules rules() const {
-    DiskRules rules{.room = room_, .new_files_only = new_files_only_, .error_burst = burst_};
+    DiskRules rules{.room = room_,
+                    .new_files_only = new_files_only_,
+                    .error_burst = burst_,
+                    .slow_files = files_};
     if (kind_ == "slow-fsync") rules.slow_fsync = by_;
     if (kind_ == "hanging-fsync") rules.hanging_fsync = true;
     if (kind_ == "lying-fsync") rules.lying_fsync = true;
@@ -160,7 +167,7 @@ class DiskFault final : public Fault {
   double share_;
   std::int64_t room_;
   bool restarts_, new_files_only_;
-  std::string kind_;
+  std::string files_, kind_;
   std::vector<Node> nodes_;
   std::vector<DiskCounts> before_;
 };

@@ -4,7 +4,7 @@
 // message, each answered:
 //
 //   set LIE SLOW_NS HANG FSYNC_ERR WRITE_ERR READ_ERR FULL
-//       ROT FLUSH_NS ROOM NEW_ONLY BURST_NS                 -> ok
+//       ROT FLUSH_NS ROOM NEW_ONLY BURST_NS SLOW_FILES      -> ok
 //   flush                                                   -> ok
 //   hold NS                                                 -> ok
 //   bell 1 | bell 0                                         -> ok
@@ -180,7 +180,8 @@ int announced_fsync(int fd, bool is_folder, bool data_only) {
   const std::string path = path_of(fd);
   if (const int code = bell.ring(path, given_up); code != 0) return code;
   crashes->before_fsync(fd, path);
-  const int code = is_folder ? disk->sync_folder(given_up) : disk->sync(fd, given_up, data_only);
+  const int code =
+      is_folder ? disk->sync_folder(given_up) : disk->sync(fd, given_up, data_only, path);
   if (code == 0) crashes->after_fsync(path);
   if (code == -EIO) crashes->after_landmark("a failed fsync of " + path, true);
   return code;
@@ -312,6 +313,7 @@ std::string answer(const std::string& request) {
     if (words >> rules.lying_fsync >> slow >> rules.hanging_fsync >> rules.fsync_error >>
         rules.write_error >> rules.read_error >> rules.full >> rules.rotten_read >> flush >>
         rules.room >> rules.new_files_only >> burst) {
+      std::getline(words.ignore(), rules.slow_files);
       rules.error_burst = Nanos(burst);
       rules.slow_fsync = Nanos(slow);
       rules.flush_every = Nanos(flush);

@@ -28,7 +28,7 @@ void ServedDisk::set(const DiskRules& rules) {
           << rules.hanging_fsync << ' ' << rules.fsync_error << ' ' << rules.write_error << ' '
           << rules.read_error << ' ' << rules.full << ' ' << rules.rotten_read << ' '
           << rules.flush_every.count() << ' ' << rules.room << ' ' << rules.new_files_only << ' '
-          << rules.error_burst.count();
+          << rules.error_burst.count() << ' ' << rules.slow_files;
   ask(request.str());
 }
 

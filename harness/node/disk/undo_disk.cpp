@@ -255,14 +255,15 @@ int UndoDisk::allocate(int fd, int mode, off_t at, off_t count) {
 }
 
 // Why it fails, where the rules say so; else 0, the wait being over.
-int UndoDisk::refuse_fsync(const GivenUp& given_up, ino_t file) {
+int UndoDisk::refuse_fsync(const GivenUp& given_up, ino_t file, const std::string& path) {
   std::unique_lock lock(mutex_);
   ++counts_.fsyncs;
   const bool is_new = dirty_.contains(file) && dirty_.at(file).synced_size == 0;
   if ((is_new || !rules_.new_files_only) && chance(rules_.fsync_error))
     return ++counts_.errors, -EIO;
-  const Deadline slow_until = Clock::now() + rules_.slow_fsync;
-  if (rules_.slow_fsync > Nanos{0}) ++counts_.slowed;
+  const Nanos delay = path.find(rules_.slow_files) == path.npos ? Nanos{0} : rules_.slow_fsync;
+  const Deadline slow_until = Clock::now() + delay;
+  if (delay > Nanos{0}) ++counts_.slowed;
   if (rules_.hanging_fsync) ++counts_.hung;
   ++counts_.waiting_fsyncs;
   int code = 0;
@@ -291,10 +292,10 @@ bool UndoDisk::is_only_overwritten(ino_t inode, off_t size) const {
   });
 }
 
-int UndoDisk::sync(int fd, const GivenUp& given_up, bool data_only) {
+int UndoDisk::sync(int fd, const GivenUp& given_up, bool data_only, const std::string& path) {
   struct stat found {};
   if (::fstat(fd, &found) != 0) return -errno;
-  if (const int code = refuse_fsync(given_up, found.st_ino); code != 0) return code;
+  if (const int code = refuse_fsync(given_up, found.st_ino, path); code != 0) return code;
   const std::lock_guard lock(mutex_);
   if (rules_.lying_fsync) return ++counts_.lied, 0;
   if (!data_only || !is_only_overwritten(found.st_ino, size_of(fd))) keep_names();

@@ -49,7 +49,7 @@ class UndoDisk {
   // Each waits where the rules or a hold say so, in short steps: when `given_up` says
   // that who asked is being killed, nothing is kept and the answer is -EINTR.
   using GivenUp = std::function<bool()>;
-  int sync(int fd, const GivenUp& given_up, bool data_only = false);  // A file's.
+  int sync(int fd, const GivenUp& given_up, bool data_only = false, const std::string& path = "");
   int sync_folder(const GivenUp& given_up);
   // Everything is synced, where the rules say that it is time.
   void flush_if_due(Deadline now);
@@ -97,7 +97,7 @@ class UndoDisk {
   void undo(const Name& name);
   void lose_names(double kept, Rng& rng);
   static std::uint64_t lose_pages(Dirty& file, double kept, Rng& rng);
-  int refuse_fsync(const GivenUp& given_up, ino_t file = 0);
+  int refuse_fsync(const GivenUp& given_up, ino_t file = 0, const std::string& path = "");
   bool chance(double share);
   bool fails_write(int fd);
 

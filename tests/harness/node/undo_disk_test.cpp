@@ -232,6 +232,14 @@ TEST_F(UndoDiskTest, ASlowFsyncTakesAsLongAsAsked) {
   EXPECT_EQ(disk_.counts().slowed, 1U);
 }
 
+TEST_F(UndoDiskTest, OnlyTheNamedFilesAreSlow) {
+  disk_.set({.slow_fsync = milliseconds(1), .slow_files = "snap"});
+  EXPECT_EQ(disk_.sync(open("a").get(), {}, false, "wal/a"), 0);
+  EXPECT_EQ(disk_.counts().slowed, 0U);
+  EXPECT_EQ(disk_.sync(open("b").get(), {}, false, "member/snap/b"), 0);
+  EXPECT_EQ(disk_.counts().slowed, 1U);
+}
+
 TEST_F(UndoDiskTest, TheMachineWritesEverythingOutNowAndThen) {
   write("a", "one");
   disk_.flush_if_due(Clock::now() + std::chrono::seconds(6));
