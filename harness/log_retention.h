@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 
 namespace clew {
 
@@ -16,6 +17,13 @@ class RotatesLog {
  public:
   virtual ~RotatesLog() = default;
   virtual std::size_t log_segment() const = 0;  // The bytes of one file; 0 if that is not known.
+};
+
+// Of a System that keeps old versions of keys, and restores or copies them in batches.
+class BatchesVersions {
+ public:
+  virtual ~BatchesVersions() = default;
+  virtual std::int64_t largest_version_batch() const = 0;
 };
 
 }  // namespace clew

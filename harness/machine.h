@@ -15,6 +15,14 @@
 
 namespace clew {
 
+// A global integer of an executable, and the value that it gets before the program starts.
+struct ProgramVariable {
+  std::string symbol{};  // A Go package may lack its path: "wal.SegmentSizeBytes".
+  std::int64_t value = 0;
+  // Unless 0, a stripped executable is searched for the only 64-bit word with this initial value.
+  std::int64_t initially = 0;
+};
+
 struct Command {
   std::vector<std::string> argv{};  // Never a shell string; argv[0] is a path.
   std::vector<std::string>
@@ -22,6 +30,7 @@ struct Command {
   // A folder of this machine that the program needs as a whole: libraries, jars. Other machines are
   // sent it, and wherever the words above name it they mean that copy.
   std::filesystem::path installation{};
+  std::vector<ProgramVariable> variables{};  // Only on this machine.
 };
 
 enum class Life : std::uint8_t {

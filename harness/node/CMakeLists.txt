@@ -8,11 +8,13 @@ clew_library(clew_node HOT JOINED
   SOURCES
     clock/${arch}
     delay_queue.cpp
+    elf_file.cpp
     lanes.cpp
     local_machine.cpp
     log_pipe.cpp
     memory_limit.cpp
     process.cpp
+    program_variables.cpp
     wrong_bits.cpp
     clock/clock_bender.cpp
     clock/clock_look.cpp

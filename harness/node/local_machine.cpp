@@ -98,6 +98,7 @@ void LocalMachine::start(const std::string& service, const Command& command) {
   }
   SpawnOptions options;
   options.argv = command.argv;
+  options.variables = command.variables;
   options.env = server_environment(command);
   options.log = at(log_of(service));
   if (setting_.pipe_logs)

@@ -21,6 +21,7 @@
 
 #include "harness/error.h"
 #include "harness/node/descriptors.h"
+#include "harness/node/program_variables.h"
 #include "harness/util/fd.h"
 
 // Boost 1.86 moved these headers, and 1.88 removed the old ones.
@@ -147,13 +148,14 @@ std::string resolve(const std::string& program) {
 }
 
 // The child was told to be traced by this thread: it stops when exec() is done.
-void run_at_exec(pid_t pid, const AtExec& hook) {
+void run_at_exec(pid_t pid, const SpawnOptions& options) {
   try {
     siginfo_t info{};
     while (::waitid(P_PID, static_cast<id_t>(pid), &info, WSTOPPED | WEXITED | WNOWAIT) != 0)
       if (errno != EINTR) throw HarnessError(errno_text("waitid()", errno));
     if (info.si_code != CLD_TRAPPED) return;  // Killed already: that is for others to find.
-    hook(pid);
+    set_program_variables(pid, options.variables);
+    if (options.at_exec) options.at_exec(pid);
     if (::ptrace(PTRACE_DETACH, pid, nullptr, nullptr) != 0 && errno != ESRCH)
       throw HarnessError(errno_text("ptrace(DETACH)", errno));
   } catch (...) {
@@ -184,7 +186,7 @@ pid_t spawn(const SpawnOptions& options) {
   setup.report = report_out.get();
   setup.parent = ::getpid();
   setup.die_with_thread = options.die_with_thread;
-  setup.stop_at_exec = static_cast<bool>(options.at_exec);
+  setup.stop_at_exec = options.at_exec || !options.variables.empty();
   setup.failed = &failed;
 
   const std::vector<std::string> arguments(options.argv.begin() + 1, options.argv.end());
@@ -202,17 +204,8 @@ pid_t spawn(const SpawnOptions& options) {
     reap(pid);
     throw EnvironmentError("cannot execute " + program + ": " + describe(why, options));
   }
-  if (options.at_exec) run_at_exec(pid, options.at_exec);
+  if (setup.stop_at_exec) run_at_exec(pid, options);
   return pid;
-}
-
-// The state letter of /proc/.../stat; it follows the name, which may hold anything.
-char state_letter(const std::filesystem::path& stat) {
-  std::ifstream file(stat);
-  std::string text;
-  std::getline(file, text, '\0');
-  const auto end = text.rfind(')');
-  return end == std::string::npos || end + 2 >= text.size() ? '?' : text[end + 2];
 }
 
 // One thread in state T means that a stop has begun; the process has stopped
@@ -246,6 +239,15 @@ std::vector<std::string> server_environment(const Command& command) {
   std::vector<std::string> all{"PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"};
   all.insert(all.end(), command.env.begin(), command.env.end());
   return all;
+}
+
+// It follows the name, which may hold anything.
+char state_letter(const std::filesystem::path& stat) {
+  std::ifstream file(stat);
+  std::string text;
+  std::getline(file, text, '\0');
+  const auto end = text.rfind(')');
+  return end == std::string::npos || end + 2 >= text.size() ? '?' : text[end + 2];
 }
 
 std::string describe_ending(int code, int status) {

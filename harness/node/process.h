@@ -42,6 +42,7 @@ struct SpawnOptions {
   // instruction of its program, by ptrace; empty: no ptrace is involved. When it
   // throws, the child is killed and the exception passed on.
   AtExec at_exec{};
+  std::vector<ProgramVariable> variables{};  // Set at that moment, too.
 };
 
 // A child process and its process group. Its pid is not reaped before this
@@ -83,6 +84,9 @@ struct CommandResult {
 // EnvironmentError when it cannot be executed; its failing is data.
 CommandResult run_command(const std::vector<std::string>& argv, Deadline deadline,
                           const std::filesystem::path& cwd = {});
+
+// Of a file /proc/.../stat: 'R', 'S', 'T'; '?' if the thread is gone.
+char state_letter(const std::filesystem::path& stat);
 
 // "exited with 1", "killed by SIGKILL", "killed by SIGSEGV (core dumped)", from
 // what waitid() tells.

@@ -205,6 +205,9 @@ std::vector<fs::path> SshMachine::needed_by(const Command& command) const {
 // ---- Server processes ----
 
 void SshMachine::start(const std::string& service, const Command& command) {
+  if (!command.variables.empty())
+    throw EnvironmentError("cannot set " + command.variables.front().symbol +
+                           " over SSH; leave it out, or test in the local lab");
   if (before_start_) before_start_(command);
   const std::vector<fs::path> needed = needed_by(command);
   const auto there = [&](const std::string& path) {

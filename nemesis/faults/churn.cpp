@@ -9,6 +9,7 @@
 
 #include "harness/error.h"
 #include "harness/flood_keys.h"
+#include "harness/log_retention.h"
 #include "harness/nemesis.h"
 #include "harness/util/nearest.h"
 #include "nemesis/targets.h"
@@ -21,7 +22,7 @@ class Churn final : public Fault {
   static constexpr std::string_view name = "churn";
   static constexpr std::string_view summary = "creates and deletes thousands of keys";
   static constexpr std::array<OptionSpec, 1> options{{
-      {"keys", OptionSpec::Kind::number, "5500", "how many"},
+      {"keys", OptionSpec::Kind::number, "0", "how many; 0: enough for a second batch, or 5500"},
   }};
 
   static FaultEffects effects(const FaultRecord& /*record*/) {
@@ -29,7 +30,7 @@ class Churn final : public Fault {
   }
 
   explicit Churn(const Options& given) : keys_(given.number("keys")) {
-    if (keys_ < 1 || keys_ > 1'000'000) throw UsageError("keys: must be between 1 and 1000000");
+    if (keys_ < 0 || keys_ > 1'000'000) throw UsageError("keys: must be between 0 and 1000000");
   }
 
   std::vector<std::string> targets() const override { return {"one", "leader", "follower"}; }
@@ -40,6 +41,7 @@ class Churn final : public Fault {
 
   Value inject(Arena& arena, const Order& order, Rng& rng, Deadline deadline) override {
     const Node node = pick_one_node(arena, order.target, rng, deadline);
+    if (keys_ == 0) keys_ = keys_for(arena.system);
     running_ = writers;
     for (std::int64_t i = 0; i < writers; ++i)
       threads_.emplace_back([this, arena, node, i](const std::stop_token& stop) {
@@ -67,6 +69,12 @@ class Churn final : public Fault {
   static constexpr std::int64_t writers = 8, batch = 100;  // etcd takes 128 steps.
   static constexpr Nanos timeout = std::chrono::seconds(1);
 
+  // Each leaves two versions.
+  static std::int64_t keys_for(const System& system) {
+    const auto* batching = dynamic_cast<const BatchesVersions*>(&system);
+    return batching == nullptr ? 5500 : batching->largest_version_batch() * 11 / 20 + 1;
+  }
+
   static Op transaction(std::int64_t from, std::int64_t to, bool puts) {
     Value::List steps;
     for (std::int64_t key = from; key < to; ++key)
@@ -93,7 +101,7 @@ class Churn final : public Fault {
       }
   } catch (const std::exception&) { return; }
 
-  const std::int64_t keys_;
+  std::int64_t keys_;
   std::atomic<std::int64_t> deleted_{0}, running_{0};
   std::vector<std::jthread> threads_;  // Last: they end before the rest goes.
 };

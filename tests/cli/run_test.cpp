@@ -233,6 +233,32 @@ TEST_F(RunTest, EtcdRotatesItsLogAndRestartsAfterAShutdownAndADiskFault) {
       << "a slow disk leaves the other kinds untested";
 }
 
+TEST_F(RunTest, EtcdRotatesSmallLogFilesUnderOrdinaryLoad) {
+  const CommandResult result =
+      testing::clew({"test", "etcd", "--nodes=1", "--nemesis=none", "--time-limit=2", "-q",
+                     "--largest-value=0", "--initial-settings=wal.SegmentSizeBytes=8192"},
+                    folder_.path());
+  ASSERT_EQ(result.exit_code, 0) << result.out << result.err;
+  EXPECT_NE(whole(latest() / "nodes/n1/log").find("created a new WAL segment"), std::string::npos);
+  EXPECT_NE(whole(latest() / "results.json").find("the program has no symbols"), std::string::npos);
+}
+
+TEST_F(RunTest, AGlobalThatCannotBeSetEndsTheRun) {
+  std::ofstream(folder_.path() / "my.toml") << R"(
+service = { command = ["sleep", "60"], globals = { a = "{none}", "wal.Size" = 4096 } }
+settings = { none = [""] }
+[client]
+port = 80
+read = { request = "GET /{key}" }
+write = { request = "PUT /{key}", body = "{value}" }
+cas = { request = "POST /{key}", body = "{old} {new}", refused = 409 })";
+  const CommandResult result =
+      testing::clew({"test", "my.toml", "--nodes=1", "-q"}, folder_.path());
+  EXPECT_EQ(result.exit_code, 4);
+  EXPECT_NE((result.out + result.err).find("cannot set wal.Size in /"), std::string::npos)
+      << result.out << result.err;
+}
+
 TEST_F(RunTest, AFaultThatCouldNotBeAppliedMakesTheRunVacuous) {
   // A cluster of one has no links to cut.
   const CommandResult result =

@@ -185,7 +185,7 @@ class DescriptionReader {
   }
 
   void service(const TomlSection& section) {
-    section.need_known({"name", "command", "environment", "files", "ready-port"});
+    section.need_known({"name", "command", "environment", "files", "globals", "ready-port"});
     std::vector<std::string> known{"node",   "number", "address", "data",
                                    "folder", "here",   "nodes",   "joining"};
     known.insert(known.end(), option_names_.begin(), option_names_.end());
@@ -209,6 +209,7 @@ class DescriptionReader {
         section.fail(*node, "a file is written into the node's own folder, not to '" + name + "'");
       service.files.emplace_back(name, section.filled(*node, name, known));
     }
+    service.globals = globals_in(section, known);
     need_own_name(section, service);
     out_.services.push_back(std::move(service));
   }

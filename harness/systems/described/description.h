@@ -100,6 +100,7 @@ struct DescribedService {
   std::vector<Template> command{};
   std::vector<std::pair<std::string, Template>> environment{};
   std::vector<std::pair<std::string, Template>> files{};
+  std::vector<std::pair<std::string, Template>> globals{};  // By symbol.
   std::uint16_t ready_port = 0;  // The next service waits until somebody listens there; 0: no.
   int line = 0;
 };

@@ -21,7 +21,7 @@ bool is_template(const TomlValue& value) {
   if (top == "lists") return value.keys.size() == 2 || key == "each";
   if (top == "versions") return key != "sha256";
   if (top == "version") return true;
-  return contains({"headers", "environment", "files"}, parent_key(value)) ||
+  return contains({"headers", "environment", "files", "globals"}, parent_key(value)) ||
          contains({"command", "login", "request", "body", "redis"}, key);
 }
 

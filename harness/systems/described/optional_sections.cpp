@@ -43,6 +43,7 @@ bool service_uses(const DescribedService& service, const std::string& variable) 
   const auto entry_has = [&](const auto& entry) { return has(entry.second); };
   return std::ranges::any_of(service.command, has) ||
          std::ranges::any_of(service.environment, entry_has) ||
+         std::ranges::any_of(service.globals, entry_has) ||
          std::ranges::any_of(service.files, entry_has);
 }
 
@@ -139,6 +140,23 @@ std::vector<ServerSetting> settings_in(const TomlSection& root,
     settings.push_back(setting_in(root, name, *node));
   }
   return settings;
+}
+
+std::vector<std::pair<std::string, Template>> globals_in(
+    const TomlSection& service, const std::vector<std::string>& variables) {
+  std::vector<std::pair<std::string, Template>> globals;
+  for (const auto& [symbol, node] : service.members("globals")) {
+    if (const auto number = node->value_exact<std::int64_t>()) {
+      globals.emplace_back(symbol,
+                           service.filled(toml::value(std::to_string(*number)), symbol, {}));
+    } else if (node->is_string()) {
+      globals.emplace_back(symbol, service.filled(*node, symbol, variables));
+    } else {
+      service.fail(*node,
+                   R"(write a global as "wal.SegmentSize" = 65536, with its name in quotes)");
+    }
+  }
+  return globals;
 }
 
 void read_optional_sections(Description& out, const TomlSection& root,

@@ -19,4 +19,8 @@ std::vector<ServerSetting> settings_in(const TomlSection& root,
 void read_optional_sections(Description& out, const TomlSection& root,
                             const std::vector<std::string>& options);
 
+// The integers that a service sets in its executable, by symbol.
+std::vector<std::pair<std::string, Template>> globals_in(const TomlSection& service,
+                                                         const std::vector<std::string>& variables);
+
 }  // namespace clew

@@ -8,6 +8,7 @@
 #include "harness/error.h"
 #include "harness/net/dial.h"
 #include "harness/node/process.h"
+#include "harness/node/program_variables.h"
 #include "harness/regex.h"
 #include "harness/store/failed_trial.h"
 #include "harness/systems/described/client_adapters.h"
@@ -151,6 +152,9 @@ std::vector<Service> PlainSystem::services(Cluster& cluster, const Node& node) {
       service.command.env.push_back(name + "=" + text.fill(values));
     for (const auto& [path, text] : described.files)
       service.files.push_back({.path = path, .text = text.fill(values)});
+    for (const auto& [symbol, text] : described.globals)
+      if (const std::string value = text.fill(values); !value.empty())
+        service.command.variables.push_back(parse_variable(symbol, value));
     if (described.ready_port != 0)
       service.ready = [&cluster, node, port = described.ready_port] {
         std::string why;

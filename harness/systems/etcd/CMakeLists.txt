@@ -8,6 +8,7 @@ clew_library(clew_etcd PLUGINS
     etcd_expiry.cpp
     etcd_grpc_client.cpp
     etcd_known_bugs.cpp
+    etcd_limits.cpp
     etcd_log.cpp
     etcd_protobuf.cpp
     etcd_settings.cpp

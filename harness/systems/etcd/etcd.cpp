@@ -19,6 +19,7 @@
 #include "harness/systems/etcd/etcd_directory_client.h"
 #include "harness/systems/etcd/etcd_errors.h"
 #include "harness/systems/etcd/etcd_grpc_client.h"
+#include "harness/systems/etcd/etcd_limits.h"
 #include "harness/systems/etcd/etcd_log.h"
 #include "harness/systems/etcd/etcd_settings.h"
 #include "harness/systems/etcd/etcd_upkeep.h"
@@ -77,6 +78,7 @@ class Etcd final : public System,
                    public HasSettings,
                    public LimitsRoutineValues,
                    public RotatesLog,
+                   public BatchesVersions,
                    // It keeps 5,000 entries, and all of them for 30 s after it sent a snapshot.
                    public DropsLogOnRestart {
  public:
@@ -133,6 +135,7 @@ class Etcd final : public System,
   void prepare(const fs::path& cache) override {
     servers_.prepare(cache);
     flags_ = find_etcd_flags(servers_);
+    limits_.prepare(servers_);
     if (known_bugs_) return;
     client_.avoided = {};
     // "3.4.23..3.5.16", "3.5.16,n1=3.4.23"
@@ -154,6 +157,7 @@ class Etcd final : public System,
   }
   std::vector<Untested> untested() const override {
     std::vector<Untested> all = client_.avoided.untested();
+    std::ranges::copy(limits_.untested(), std::back_inserter(all));
     if (!client_.guarded_writes)
       all.push_back({"transactions that write and read a compacted revision",
                      "releases before 3.7 apply them on some members only (etcd issue 18667)",
@@ -165,7 +169,8 @@ class Etcd final : public System,
   std::size_t largest_routine_value() const override {
     return client_.avoided.slow_log_repair ? 32'000 : largest_value();
   }
-  std::size_t log_segment() const override { return 64'000'000; }  // wal.SegmentSizeBytes
+  std::size_t log_segment() const override { return limits_.wal_segment(settings_); }
+  std::int64_t largest_version_batch() const override { return limits_.version_batch(settings_); }
   bool batches_requests() const override { return true; }
   Promise promise(bool power_fails) const override {
     for (const std::string& argument : node_args_)
@@ -203,14 +208,15 @@ class Etcd final : public System,
                  "--election-timeout=" + std::to_string(election_.count()), "--logger=zap",
                  "--log-outputs=stderr"}};
     // Of two the last one counts.
-    const std::vector<std::string> settings = settings_of(node);
-    command.argv.insert(command.argv.end(), settings.begin(), settings.end());
+    limits_.apply(settings_of(node), command);
     command.argv.insert(command.argv.end(), node_args_.begin(), node_args_.end());
     return {{.command = std::move(command)}};
   }
 
   std::vector<ServerSetting> settings() const override {
-    return etcd_settings(heartbeat_, election_, flags_);
+    std::vector<ServerSetting> all = etcd_settings(heartbeat_, election_, flags_);
+    std::ranges::copy(limits_.settings(client_.avoided), std::back_inserter(all));
+    return all;
   }
   void set(const std::vector<std::string>& arguments) override { settings_ = arguments; }
   void set_for(const Node& node, const std::vector<std::string>& arguments) override {
@@ -540,6 +546,7 @@ class Etcd final : public System,
   const std::vector<std::string> node_args_;
   std::vector<std::string> settings_{};
   EtcdFlags flags_{};
+  EtcdLimits limits_{};
   const std::chrono::milliseconds heartbeat_;
   const std::chrono::milliseconds election_;
   std::mutex bootstrap_mutex_;

@@ -16,6 +16,7 @@ constexpr std::int64_t whole_stream = -1;  // As the id of a watcher.
 // What one watcher got.
 struct Delivery {
   std::int64_t last_event = 0, compacted_at = 0, cancelled_at = 0;  // Revisions; 0 if none.
+  std::int64_t last_sent = 0;  // The revision of the store when it sent the last event.
   bool responded = false, has_previous = false;
 };
 using Deliveries = std::map<std::int64_t, Delivery>;
@@ -30,6 +31,7 @@ Deliveries deliveries_in(const std::vector<std::string>& responses) {
     if (number_in(response, canceled) != 0) got.cancelled_at = revision_in(response);
     for (const std::string_view event : fields_in(response, events)) {
       got.last_event = number_in(field_in(event, event_kv), kv_modified);
+      got.last_sent = revision_in(response);
       got.has_previous = got.has_previous || !field_in(event, event_previous).empty();
     }
   }
@@ -142,7 +144,8 @@ void check_new_events(EtcdApiSession& api) {
   const std::int64_t middle = got[twin].cancelled_at;
   if (middle <= begin || revision_in(api.send("KV/Range", own)) < middle + enough_writes) return;
   api.sometimes("new events to a watch from now on", got[from_now].last_event > middle);
-  api.sometimes("new events to a watch that has caught up", got[from_past].last_event > middle);
+  if (got[from_past].last_sent <= got[from_past].last_event)  // Small batches can keep it behind.
+    api.sometimes("new events to a watch that has caught up", got[from_past].last_event > middle);
   api.sometimes("a requested progress notification", got[whole_stream].responded);
 }
 

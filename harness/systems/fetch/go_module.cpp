@@ -33,8 +33,8 @@ void build_go_module(const GoModule& wanted, const fs::path& folder, const fs::p
                                    << wanted.more;
   std::ofstream(source / "main.go") << wanted.main;
   try {
-    fetch_step({"/usr/bin/env", go, "build", "-mod=mod", "-trimpath",
-                "-ldflags=-s -w " + wanted.link, "-o", program.string(), wanted.package},
+    fetch_step({"/usr/bin/env", go, "build", "-mod=mod", "-trimpath", "-ldflags=-w " + wanted.link,
+                "-o", program.string(), wanted.package},
                source, deadline);
   } catch (const EnvironmentError& e) {
     if (std::string(e.what()).find(": dial ") == std::string::npos) throw;

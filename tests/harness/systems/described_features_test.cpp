@@ -210,6 +210,7 @@ TEST_F(DescribedFeatures, MistakesNameTheirLine) {
       {"[settings]\na = []", ":9: write a setting as"},
       {"[settings]\na = [1, \"\"]", ":9: an empty value must be the first"},
       {"[settings]\nnode = [1]", ":9: {node} is a variable already"},
+      {"[service.globals]\nwal.Size = 1", ":9: write a global as"},
       {"[log]\nlog-truncated = \"(\"", ":9: "},
       {"[state]\nrequest = \"GET /{revision}\"", ":8: [state] uses {revision}"},
       {"[snapshot]\nrequest = \"GET /{revision}\"", ":8: [snapshot] uses {revision}"},
