@@ -9,6 +9,7 @@
 #include <array>
 #include <fstream>
 
+#include "harness/lab/open_watch.h"
 #include "harness/node/descriptors.h"
 #include "harness/node/process.h"
 
@@ -19,6 +20,8 @@ namespace fs = std::filesystem;
 
 constexpr Nanos idle_poll = std::chrono::milliseconds(15);
 constexpr int idle_polls = 3;
+// A server may listen and sleep before it recovers. Or the state has only files that it ignores.
+constexpr int idle_polls_before_recovery = 100;
 
 void need_success(long result, const char* call) {
   if (result != 0) throw EnvironmentError(errno_text(call, errno));
@@ -57,11 +60,7 @@ std::vector<fs::path> threads_of(const Process& process) {
   return threads;
 }
 
-bool is_asleep(const fs::path& thread) {
-  std::string stat;
-  std::getline(std::ifstream(thread / "stat"), stat);
-  return stat.find(") S ") != std::string::npos;
-}
+bool is_asleep(const fs::path& thread) { return state_letter(thread / "stat") == 'S'; }
 
 // After its exec: until then it holds all our descriptors, and must not be starved.
 void give_idle_priority(const Process& process) {
@@ -87,12 +86,14 @@ bool discard_frames(const Port& port) {
   return any;
 }
 
-IsolatedStart await_start(const Process& process, Deadline deadline, const std::stop_token& stop) {
-  for (int idle = 0; idle < idle_polls;) {
+IsolatedStart await_start(const Process& process, const OpenWatch& data, Deadline deadline,
+                          const std::stop_token& stop) {
+  for (int before = 0, after = 0; before < idle_polls_before_recovery && after < idle_polls;) {
     if (process.await(Life::gone, Clock::now() + idle_poll))
       return {.ending = process.status().ending};
     if (left(deadline) == Nanos{0} || stop.stop_requested()) return {};
-    if (has_tcp_socket() && std::ranges::all_of(threads_of(process), is_asleep)) ++idle;
+    if (has_tcp_socket() && std::ranges::all_of(threads_of(process), is_asleep))
+      ++(data.all_unopened() ? before : after);
   }
   return {.started = true};
 }
@@ -106,7 +107,9 @@ IsolatedStart start_isolated(const IsolatedServer& server, Deadline deadline,
                        .env = server_environment(server.command),
                        .cwd = server.seen_at,
                        .out = log.get(),
-                       .err = log.get()};
+                       .err = log.get(),
+                       .variables = server.command.variables};
+  const OpenWatch data(server.folder / "data");
   IsolatedStart result;
   discard_frames(server.port);
   in_namespace_of(server.port, [&] {
@@ -115,7 +118,7 @@ IsolatedStart start_isolated(const IsolatedServer& server, Deadline deadline,
     isolate(server);
     const Process process(options);
     if (server.yields) give_idle_priority(process);
-    result = await_start(process, deadline, stop);
+    result = await_start(process, data, deadline, stop);
   });
   result.sent_packets = discard_frames(server.port);
   return result;

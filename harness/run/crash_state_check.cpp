@@ -44,8 +44,14 @@ void CrashStateCheck::finish(Deadline deadline, const std::stop_token& stop) {
 }
 
 std::vector<Untested> CrashStateCheck::untested() const {
-  if (trouble_.empty()) return {};
-  return {{trials_ == 0 ? "crash states" : "some crash states", trouble_}};
+  std::vector<Untested> gaps;
+  if (!trouble_.empty())
+    gaps.push_back({trials_ == 0 ? "crash states" : "some crash states", trouble_});
+  if (skipped_ > 0)
+    gaps.push_back(
+        {std::to_string(skipped_) + " of the sampled crash states",
+         "the node was replaced or upgraded since, or a fault may have damaged its data"});
+  return gaps;
 }
 
 void CrashStateCheck::need_all_recorded() const {
@@ -101,7 +107,10 @@ void CrashStateCheck::test(const Choice& choice, const std::stop_token& stop) {
   NodeCopy& copy = *choice.copy;
   // First, so that no fault changes the command after the test of the faults.
   const Service service = setting_.system.services(setting_.cluster, copy.node()).front();
-  if (!must_start(choice)) return;
+  if (!must_start(choice)) {
+    ++skipped_;
+    return;
+  }
   for (NodeCopy& each : copies_) each.count_as_tested(choice.state);
   std::string log;
   CrashTrial trial =

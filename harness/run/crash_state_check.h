@@ -59,6 +59,7 @@ class CrashStateCheck {
   const Setting setting_;
   std::list<NodeCopy> copies_{};
   std::atomic<bool> yields_ = false;
+  std::atomic<std::size_t> skipped_ = 0;
   std::mutex mutex_;  // Guards all below but the workers.
   std::set<const NodeCopy*> busy_{};
   std::size_t trials_ = 0;

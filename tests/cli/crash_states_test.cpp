@@ -16,11 +16,14 @@ namespace {
 constexpr const char* saving_server = R"toml(
 [service]
 command = ["python3", "-c", """
-import http.server, json, os, socket, socketserver, sys
+import http.server, json, os, socket, socketserver, sys, time
 data, address, quirks = sys.argv[1:]
 os.chdir(data)
 if "writes-elsewhere" in quirks:
     open("../../../../../../starts", "a").write("x")
+if "listens-first" in quirks:
+    metrics = socket.create_server((address, 9000))
+    time.sleep(0.3)
 try:
     keys = json.load(open("state")) if os.path.exists("state") else dict()
 except ValueError:
@@ -106,6 +109,12 @@ TEST_F(CrashStates, ARenameWithoutAnFsyncFailsTheRunAndItsLaterCheck) {
   EXPECT_TRUE(stored("nodes/n1/crash-state/log").starts_with("the state is damaged"));
   EXPECT_ANY_THROW(parse_json(stored("nodes/n1/crash-state/data/state")));
   EXPECT_TRUE(exists(folder_.path() / "store/latest/nodes/n1/crash-state/data/state"));
+}
+
+TEST_F(CrashStates, AServerThatSleepsBeforeItsRecoveryHasNotStarted) {
+  const CommandResult result = run("no-fsync,listens-first", "30");
+  EXPECT_EQ(result.exit_code, 1) << result.out << result.err;
+  EXPECT_NE(result.out.find("the state is damaged"), std::string::npos) << result.out;
 }
 
 TEST_F(CrashStates, AServerMayRepairItsFilesAndExit) {
