@@ -75,8 +75,17 @@ std::map<std::string, bool> scenarios_played(const Results& results) {
 void warn_of_scenarios(Results& results, const std::map<std::string, bool>& played) {
   std::string names;
   std::size_t missed = 0;
-  for (const auto& [name, began] : played)
-    if (!began) names += (missed++ == 0 ? "" : ", ") + name;
+  for (const auto& [name, took_effect] : played) {
+    if (took_effect) continue;
+    const auto was_applied = [round = name + "#"](const FaultRecord& fault) {
+      return fault.id.starts_with(round) && fault.applied != never;
+    };
+    if (std::ranges::any_of(results.faults, was_applied))
+      warn(results,
+           "scenario " + plain(name, 60) + " ran, but none of its faults took full effect");
+    else
+      names += (missed++ == 0 ? "" : ", ") + name;
+  }
   if (missed > 0)
     warn(results, std::to_string(missed) + " of " + counted(played.size(), "scenario") +
                       " never began: " + plain(names, 400) +

@@ -361,6 +361,14 @@ TEST(Standstill, AValidRunWhoseClusterWasDownForMostOfItSaysThatItShowsLittle) {
   EXPECT_TRUE(warnings(seconds(76)).at(0).starts_with("this run shows little: for 54.0 s"));
 }
 
+TEST(Conclusion, AScenarioWithoutEvidenceDidBegin) {
+  std::vector<FaultRecord> faults{fault(true), fault(false)};
+  faults[0].id = "a#1/it", faults[1].id = "b#1/it";
+  faults[1].applied = faults[0].applied;
+  EXPECT_EQ(concluded({verdict_of(Outcome::valid)}, read_and_write(), true, faults).warnings.at(0),
+            "scenario b ran, but none of its faults took full effect");
+}
+
 TEST(Conclusion, ScenariosThatWereNeverPlayedAreNamedAndSpareRoundsAreNot) {
   std::vector<FaultRecord> faults{fault(true), fault(false), fault(false)};
   faults[0].id = "a#1/it", faults[1].id = "a#2/it", faults[2].id = "b#1/it";
