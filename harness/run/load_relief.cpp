@@ -10,6 +10,9 @@ namespace {
 // The node may be cut off, or without a majority.
 constexpr Nanos longest_relief = std::chrono::milliseconds(1200);
 constexpr Nanos gap_in_relief = std::chrono::milliseconds(10);
+constexpr Nanos gap_in_recovery = std::chrono::milliseconds(3);
+// The responses right after a heal are worth the full load.
+constexpr Nanos full_load_after_heal = std::chrono::milliseconds(100);
 constexpr Nanos recheck_interval = std::chrono::milliseconds(50);
 
 }  // namespace
@@ -56,17 +59,29 @@ void LoadRelief::see_start(const std::string& node, Nanos now) {
   if (enabled_) starting_[node] = now;
 }
 
+void LoadRelief::begin_recovery(Nanos now) {
+  const std::lock_guard lock(mutex_);
+  if (enabled_) recovery_begin_ = now + full_load_after_heal;
+}
+
+Nanos LoadRelief::end_recovery() {
+  const std::lock_guard lock(mutex_);
+  return std::exchange(recovery_begin_, never) == never ? Nanos{0} : recheck_interval / 2;
+}
+
 Gen LoadRelief::apply_to(Gen load) { return std::make_unique<Relieved>(*this, std::move(load)); }
 
 bool LoadRelief::holds_back(const Context& context) {
   const std::lock_guard lock(mutex_);
   std::erase_if(starting_,
                 [&](const auto& it) { return it.second + longest_relief < context.now; });
-  if ((starting_.empty() && floods_.empty()) || starting_.contains(context.node) ||
-      context.large_value)
+  const bool is_urgent = !starting_.empty() || !floods_.empty();
+  const bool recovers =
+      recovery_begin_ <= context.now && context.now - recovery_begin_ < longest_relief;
+  if ((!is_urgent && !recovers) || starting_.contains(context.node) || context.large_value)
     return false;
   if (context.now < next_request_) return true;
-  next_request_ = context.now + gap_in_relief;
+  next_request_ = context.now + (is_urgent ? gap_in_relief : gap_in_recovery);
   return false;
 }
 

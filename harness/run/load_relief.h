@@ -19,6 +19,9 @@ class LoadRelief {
   void enable();
   void see(const FaultRecord& fault);
   void see_start(const std::string& node, Nanos now);  // Of a server in the middle of a fault.
+  // Between two rounds the load is moderate, while the run waits for the cluster to recover.
+  void begin_recovery(Nanos now);
+  Nanos end_recovery();  // Returns how long the full load takes to come back.
   // This must outlive the result.
   Gen apply_to(Gen load);
 
@@ -32,7 +35,7 @@ class LoadRelief {
   bool enabled_ = false;
   std::map<std::string, Nanos, std::less<>> starting_{};  // By node: since when.
   std::set<std::string> floods_{};                        // Those in force, by id.
-  Nanos next_request_{};
+  Nanos next_request_{}, recovery_begin_ = never;
 };
 
 }  // namespace clew

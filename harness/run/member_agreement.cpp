@@ -1,6 +1,7 @@
 #include "harness/run/member_agreement.h"
 
 #include <algorithm>
+#include <future>
 
 #include "checkers/oracles/excuses.h"
 #include "harness/fault_effects.h"
@@ -24,6 +25,17 @@ std::string member_list_text(const std::vector<Member>& members) {
   return names.empty() ? "nobody" : join(names, ", ");
 }
 
+MemberLists member_lists(Cluster& cluster, HasMembership& system, Deadline deadline) {
+  std::map<std::string, std::future<std::optional<std::vector<Member>>>> responses;
+  for (const Node& node : cluster.nodes())
+    responses[node.name] =
+        std::async(std::launch::async, [&] { return system.members(cluster, node, deadline); });
+  MemberLists lists;
+  for (auto& [node, response] : responses)
+    if (const auto members = response.get()) lists[node] = member_list_text(*members);
+  return lists;
+}
+
 }  // namespace
 
 bool must_agree_on_members(const std::vector<FaultRecord>& faults, std::size_t nodes) {
@@ -43,10 +55,7 @@ MemberLists await_equal_member_lists(Cluster& cluster, System& system, Nanos req
   auto* membership = dynamic_cast<HasMembership*>(&system);
   if (membership == nullptr) return {};
   for (;; request_timeout = patient_list_timeout) {
-    MemberLists lists;
-    for (const Node& node : cluster.nodes())
-      if (const auto members = membership->members(cluster, node, Clock::now() + request_timeout))
-        lists[node.name] = member_list_text(*members);
+    MemberLists lists = member_lists(cluster, *membership, Clock::now() + request_timeout);
     if (are_equal_lists(lists) || left(deadline) == Nanos{0} || !sleep_for(member_list_poll, stop))
       return lists;
   }

@@ -27,6 +27,8 @@ constexpr Nanos longest_election = std::chrono::seconds(15);
 constexpr Nanos longest_restart = std::chrono::seconds(10);
 // Election timeouts are random, so a quick system is measured twice.
 constexpr Nanos quick_failover = std::chrono::milliseconds(1500);
+// Unless it is so quick that no scenario would be scaled anyway.
+constexpr Nanos unscaled_election = std::chrono::milliseconds(200);
 constexpr Nanos status_timeout = std::chrono::milliseconds(250);
 // A node that is still starting does not respond, and must not hold up the run.
 constexpr Nanos survey_timeout = std::chrono::milliseconds(80);
@@ -116,6 +118,7 @@ void Steering::steer(const std::stop_token& stop) {
     check_recovery(last_round, stop);
     await_member_lists(last_round, stop);
     setting_.after_round();
+    sleep_for(setting_.relief.end_recovery(), stop);
     std::vector<FaultRecord> round =
         planner_->next(whole_milliseconds(setting_.now()), spec.time_limit - quiet_at_end);
     if (round.empty()) return;
@@ -160,6 +163,7 @@ bool Steering::checks_after(const std::vector<FaultRecord>& round) const {
 
 // A recovery check proves progress itself, and counts as part of the pause.
 bool Steering::pause_after(const std::vector<FaultRecord>& round, const std::stop_token& stop) {
+  if (checks_after(round)) setting_.relief.begin_recovery(setting_.now());
   const Nanos pause = setting_.spec.nemesis_interval * pause_in_percent / 100;
   return checks_after(round) ? setting_.conductor.await_calm(pause - harmless_check, stop, {})
                              : setting_.conductor.await_calm(pause, stop);
@@ -253,6 +257,7 @@ Calibration Steering::measure(const std::stop_token& stop) {
     measured.election += *acknowledged - kill.applied;
     measured.restart += await_restart(kill, stop);
     ++samples;
+    if (measured.election < unscaled_election) break;
   }
   measured.election /= std::max(samples, 1);
   measured.restart /= std::max(samples, 1);

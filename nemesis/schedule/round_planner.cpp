@@ -24,6 +24,26 @@ constexpr std::chrono::duration<double, std::milli> tight_election{200};
 constexpr Nanos notable_stall = std::chrono::milliseconds(500);
 constexpr Nanos quickest_slow_start = std::chrono::milliseconds(900);
 
+// The urgency of a round is one of these, plus up to 1 from the seed. Repeats stay below 1.
+struct Urgency {
+  static constexpr double after_stall = 30;
+  static constexpr double needs_overtime = 20;
+  static constexpr double quick = 13;
+  static constexpr double essential = 12;
+  static constexpr double early_retry = 10.4;  // These three mix.
+  static constexpr double steered = 10.2;
+  static constexpr double unplayed = 10;
+  static constexpr double second_try = 9;
+  static constexpr double overlapping = 8;
+  static constexpr double can_wait = 5;
+};
+
+// Weighted sampling: a scenario of half the length is twice as likely to come next.
+double favouring_short(const ScenarioProfile& profile, double noise) {
+  constexpr double usual_length = 4;
+  return std::pow(noise, (1 + profile.cost + profile.restarts) / usual_length);
+}
+
 Nanos multiplied(Nanos time, double factor) {
   return std::chrono::round<std::chrono::milliseconds>(time * factor);
 }
@@ -57,37 +77,39 @@ bool RoundPlanner::lacks_an_aim(const Candidate& candidate) const {
                      });
 }
 
-// First come scenarios that have not run, mixed with second tries at situations that are missing.
-// Quick and essential ones lead, then those that aim at a rare situation. One
-// whose aims were often reached on the way can wait, like one that lost a race. Last come repeats.
-double RoundPlanner::urgency(const Candidate& candidate) {
-  const double noise = rng_.unit();
-  const std::vector<std::string>& aims = candidate.traits.aims;
+double RoundPlanner::urgency_of_first_play(const Candidate& candidate, double noise) {
+  const ScenarioTraits& traits = candidate.traits;
   const auto is_frequent = [&](const std::string& aim) {
     return setting_.times_reached(aim) >= often;
   };
   const bool can_wait =
-      candidate.name.empty() || (!aims.empty() && candidate.traits.replaces.empty() &&
-                                 std::ranges::all_of(aims, is_frequent));
+      candidate.name.empty() || (!traits.aims.empty() && traits.replaces.empty() &&
+                                 std::ranges::all_of(traits.aims, is_frequent));
+  if (traits.overlaps || traits.costly) return Urgency::overlapping + noise;
+  if (setting_.time_scale > 1 && !can_wait) return urgency_if_slow(candidate, noise);
+  if (traits.quick) return Urgency::quick + noise;
+  if (traits.essential) return Urgency::essential + noise;
+  if (candidate.first) return Urgency::needs_overtime + noise;
+  if (can_wait) return Urgency::can_wait + noise;
+  return (!traits.aims.empty() || traits.steered ? Urgency::steered : Urgency::unplayed) +
+         favouring_short(candidate.profile, noise);
+}
+
+double RoundPlanner::urgency(const Candidate& candidate) {
+  const double noise = rng_.unit();
   const bool is_slow = setting_.time_scale > 1;
-  const bool leads = !aims.empty() || candidate.traits.steered;
   if (candidate.profile.awaits_all_nodes && setting_.has_silent_node && setting_.has_silent_node())
     return noise - candidate.plays;
-  if (candidate.stalled && candidate.plays == 1) return 30;
-  if (candidate.plays == 0 && (candidate.traits.overlaps || candidate.traits.costly))
-    return 8 + noise;
-  if (candidate.plays == 0 && is_slow && !can_wait) return urgency_if_slow(candidate, noise);
-  if (candidate.plays == 0 && (candidate.traits.quick || candidate.traits.essential))
-    return (candidate.traits.quick ? 11 : 10.8) + noise / 2;
-  if (candidate.plays == 0)
-    return (candidate.first ? 20 : can_wait ? 5 : leads ? 10.2 : 10) + noise;
+  if (candidate.plays == 0) return urgency_of_first_play(candidate, noise);
+  if (candidate.stalled && candidate.plays == 1) return Urgency::after_stall;
   // Whether it won its race cannot be seen, so a second try is worth more than an overlapping one.
-  if (candidate.plays == 1 && candidate.traits.repeat_first && !is_slow) return 9 + noise;
-  const bool tries_again = candidate.misses > 0 && candidate.misses < most_tries;
-  const bool at_once = candidate.misses == 1 && !is_slow;
-  if (tries_again && at_once && lacks_an_aim(candidate))
-    return (candidate.completed == 0 ? 10.4 : 9) + noise;  // With all steps it came close.
-  if (tries_again) return 5 + noise;
+  if (candidate.plays == 1 && candidate.traits.repeat_first && !is_slow)
+    return (candidate.traits.essential ? Urgency::early_retry : Urgency::second_try) + noise;
+  // With all steps it came close.
+  if (candidate.misses == 1 && !is_slow && lacks_an_aim(candidate))
+    return (candidate.completed == 0 ? Urgency::early_retry : Urgency::second_try) +
+           favouring_short(candidate.profile, noise);
+  if (candidate.misses > 0 && candidate.misses < most_tries) return Urgency::can_wait + noise;
   const double weight = candidate.traits.repeat_first || candidate.name.empty() ? 2 : 1;
   return noise / 2 - candidate.plays / weight;
 }
@@ -100,7 +122,7 @@ double RoundPlanner::urgency_if_slow(const Candidate& candidate, double noise) {
   const bool is_preferred =
       candidate.traits.quick || candidate.traits.essential || lacks_an_aim(candidate);
   const double cost = profile.cost + noise - (is_preferred ? 1 : 0);
-  return 10 + 1 / (2 + seconds + cost / 100);
+  return Urgency::unplayed + 1 / (2 + seconds + cost / 100);
 }
 
 // A scenario without an election is short on a slow system too.

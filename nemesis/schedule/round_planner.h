@@ -56,6 +56,7 @@ class RoundPlanner {
   };
 
   double urgency(const Candidate& candidate);
+  double urgency_of_first_play(const Candidate& candidate, double noise);
   double urgency_if_slow(const Candidate& candidate, double noise);
   Nanos time_needed(const Candidate& candidate) const;
   bool lacks_an_aim(const Candidate& candidate) const;

@@ -36,6 +36,7 @@ ScenarioProfile scenario_profile(const std::string& name) {
   for (const FaultRecord& step : scenario_at(name, name, {})) {
     profile.area = std::max(profile.area, area_of(step));
     profile.cost += cost_of(step);
+    profile.restarts += effects_of(step).restarts_servers ? 1 : 0;
     if (has_flag(step, "until-read")) profile.awaits_all_nodes = true;
   }
   return profile;

@@ -11,6 +11,7 @@ struct ScenarioProfile {
 
   Area area = Area::network;
   double cost = 0;                // Roughly, in elections.
+  int restarts = 0;               // Steps that start servers.
   bool awaits_all_nodes = false;  // It lasts until each node has served a read.
 };
 

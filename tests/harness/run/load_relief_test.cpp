@@ -81,5 +81,17 @@ TEST_F(LoadReliefTest, ANewVoterAndARestartAfterADiskFaultCountToo) {
   EXPECT_EQ(requests_at("n2"), 10);
 }
 
+TEST_F(LoadReliefTest, ARecoveryGetsAModerateLoadForALimitedTime) {
+  relief_.enable();
+  relief_.begin_recovery(now_);
+  EXPECT_EQ(requests_at("n1"), 100);
+  EXPECT_EQ(requests_at("n1"), 33);
+  EXPECT_GT(relief_.end_recovery(), Nanos{0});
+  EXPECT_EQ(requests_at("n1"), 100);
+  relief_.begin_recovery(now_);
+  now_ += std::chrono::seconds(2);
+  EXPECT_EQ(requests_at("n1"), 100);
+}
+
 }  // namespace
 }  // namespace clew

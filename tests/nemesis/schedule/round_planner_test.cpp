@@ -286,5 +286,16 @@ TEST_F(RoundPlannerTest, TheEssentialScenariosComeBeforeMostOthers) {
   }
 }
 
+TEST_F(RoundPlannerTest, EssentialScenariosLeadAndShortOnesMostlyFollow) {
+  int short_first = 0;
+  for (std::uint64_t seed = 0; seed < 100; ++seed) {
+    RoundPlanner rounds = planner({"installing-crash", "full-disk", "power-fails"}, seed);
+    EXPECT_EQ(name_of(play(rounds)), "power-fails");
+    short_first += name_of(play(rounds)) == "full-disk" ? 1 : 0;
+  }
+  EXPECT_GT(short_first, 65);
+  EXPECT_LT(short_first, 100);
+}
+
 }  // namespace
 }  // namespace clew
