@@ -95,6 +95,7 @@ void add_search_recipes(std::vector<Recipe>& all, const CampaignSubject& subject
                    .longest = 25s});
   };
   add("clocks", "--nemesis=clock,partition,pause", {5, 3});
+  all.back().weight = 2;  // Or the many scenarios crowd it out of a short campaign.
   add("swarm", "--nemesis=swarm", {5, 3});
   all.back().weight = 2;
   for (const std::string& workload : workloads) {
