@@ -236,7 +236,7 @@ TEST_F(RunTest, EtcdRotatesItsLogAndRestartsAfterAShutdownAndADiskFault) {
 TEST_F(RunTest, EtcdRotatesSmallLogFilesUnderOrdinaryLoad) {
   const CommandResult result =
       testing::clew({"test", "etcd", "--nodes=1", "--nemesis=none", "--time-limit=2", "-q",
-                     "--largest-value=0", "--initial-settings=wal.SegmentSizeBytes=8192"},
+                     "--largest-value=1", "--initial-settings=wal.SegmentSizeBytes=8192"},
                     folder_.path());
   ASSERT_EQ(result.exit_code, 0) << result.out << result.err;
   EXPECT_NE(whole(latest() / "nodes/n1/log").find("created a new WAL segment"), std::string::npos);

@@ -12,8 +12,9 @@ namespace {
 using etcd_protobuf::numbered;
 using etcd_protobuf::wrapped;
 
-std::string event_for(int watcher, int revision) {
-  return numbered(2, watcher) + wrapped(11, wrapped(2, numbered(3, revision)));
+std::string event_for(int watcher, int revision, int behind = 0) {
+  return wrapped(1, numbered(3, revision + behind)) + numbered(2, watcher) +
+         wrapped(11, wrapped(2, numbered(3, revision)));
 }
 
 // Its server gives the same response to every call but the first.
@@ -104,6 +105,11 @@ TEST_F(EtcdApiChecks, NewEventsAndProgressMustFollowTheCancellationOfATwin) {
     stream_[missing] = event_for(3, 10);
     EXPECT_EQ(outcome(new_events), "wrong") << missing;
   }
+  stream_ = all;
+  stream_[2] = event_for(2, 6);
+  EXPECT_EQ(outcome(new_events), "wrong");
+  stream_[2] = event_for(2, 6, 3);
+  EXPECT_EQ(outcome(new_events), "right") << "the watcher has not caught up";
   stream_ = all;
   EXPECT_EQ(outcome(new_events), "right");
   header_ = numbered(1, 7) + numbered(2, 8);
