@@ -122,7 +122,7 @@ void Steering::steer(const std::stop_token& stop) {
     std::vector<FaultRecord> round =
         planner_->next(whole_milliseconds(setting_.now()), spec.time_limit - quiet_at_end);
     if (round.empty()) return;
-    omit_steps(round, omitted);
+    omitted_steps_.merge(omit_steps(round, omitted));
     last_round = play(std::move(round), stop);
     round_end = setting_.now();
     planner_->learn(last_round);
@@ -328,6 +328,11 @@ std::vector<Untested> Steering::untested() const {
       !failed.empty())
     gaps.push_back({"the last steps of " + join(failed, ", "),
                     "an event did not occur, or a fault could not be applied; see the faults", ""});
+  if (!omitted_steps_.empty())
+    gaps.push_back({"optional steps of scenarios",
+                    "this system or cluster does not support " +
+                        join(std::vector(omitted_steps_.begin(), omitted_steps_.end()), ", "),
+                    ""});
   if (planner_ && !checks_recovery_) {
     const char* why =
         spec.checks_recovery ? "the system restarts too slowly" : why_no_recovery_check;

@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <functional>
 #include <optional>
+#include <set>
 #include <stop_token>
 #include <string>
 #include <thread>
@@ -75,6 +76,7 @@ class Steering {
   int recovery_checks_ = 0;
   bool restarted_late_majority_ = false;
   std::vector<std::string> problems_{};
+  std::set<std::string> omitted_steps_{};
   std::jthread thread_;  // Last: it ends before the rest goes.
 };
 

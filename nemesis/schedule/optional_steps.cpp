@@ -43,10 +43,15 @@ std::vector<std::string> optional_steps(const std::function<bool(const FaultReco
   return ids;
 }
 
-void omit_steps(std::vector<FaultRecord>& schedule, const std::vector<std::string>& steps) {
+std::set<std::string> omit_steps(std::vector<FaultRecord>& schedule,
+                                 const std::vector<std::string>& steps) {
+  std::set<std::string> found;
   omit_if(schedule, [&](const FaultRecord& step) {
-    return contains(steps, step.id.substr(0, step.id.find('#')) + "/" + step_name(step));
+    const std::string name = step.id.substr(0, step.id.find('#')) + "/" + step_name(step);
+    if (contains(steps, name)) found.insert(name);
+    return found.contains(name);
   });
+  return found;
 }
 
 std::vector<FaultRecord> required_steps(const std::string& scenario) {

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <functional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -11,8 +12,10 @@ namespace clew {
 // The optional steps of all scenarios for which `is_chosen` holds, as "scenario/step".
 std::vector<std::string> optional_steps(const std::function<bool(const FaultRecord&)>& is_chosen);
 
-// Removes those steps from each round. What waited for one keeps its planned time.
-void omit_steps(std::vector<FaultRecord>& schedule, const std::vector<std::string>& steps);
+// Removes those steps from each round. What waited for one keeps its planned time. Returns
+// those that it found.
+std::set<std::string> omit_steps(std::vector<FaultRecord>& schedule,
+                                 const std::vector<std::string>& steps);
 
 // The scenario without its optional steps.
 std::vector<FaultRecord> required_steps(const std::string& scenario);

@@ -10,9 +10,9 @@ namespace {
 TEST(OptionalSteps, WhatWaitedForAnOmittedStepKeepsItsTime) {
   std::vector<FaultRecord> round = scenario_at("idle-restart", "idle-restart#2", {});
   const std::size_t all = round.size();
-  omit_steps(round, {"full-disk/compact"});
+  EXPECT_TRUE(omit_steps(round, {"full-disk/compact"}).empty());
   EXPECT_EQ(round.size(), all);
-  omit_steps(round, {"idle-restart/compact"});
+  EXPECT_TRUE(omit_steps(round, {"idle-restart/compact"}).contains("idle-restart/compact"));
   EXPECT_EQ(round.size(), all - 1);
   EXPECT_EQ(round.back().on.event, "applied");
   EXPECT_EQ(round.back().on.match, "idle-restart#2/idle");
