@@ -13,6 +13,7 @@ clew_library(clew_run HOT JOINED
     key_ledger.cpp
     gaps.cpp
     live_judge.cpp
+    load_end.cpp
     load_relief.cpp
     log_trimmer.cpp
     manual_recovery.cpp

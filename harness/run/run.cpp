@@ -23,6 +23,7 @@
 #include "harness/run/gaps.h"
 #include "harness/run/keepalive_stalls.h"
 #include "harness/run/live_judge.h"
+#include "harness/run/load_end.h"
 #include "harness/run/load_relief.h"
 #include "harness/run/manual_recovery.h"
 #include "harness/run/member_agreement.h"
@@ -58,7 +59,6 @@ constexpr auto member_list_limit = std::chrono::seconds(20);
 constexpr Nanos time_for_crash_states = std::chrono::seconds(5);
 // Whether a cluster is dead is asked often enough, and not so often that clients drown in errors.
 constexpr double changes_a_second = 50;
-constexpr Nanos silence = std::chrono::seconds(5);  // So long without a change: it may be dead.
 
 // "applied", "healed" ...; empty of one that is planned only: nothing happened yet.
 std::string state_of(const FaultRecord& fault) {
@@ -309,7 +309,7 @@ class Run {
     std::jthread keepalives;
     if (is_steered() || plan_.calibration)
       keepalives = shorten_keepalive_stalls(cluster_, service_, [&] { return recorder.now(); });
-    run_load(runner);
+    run_load(runner, conductor, recorder);
     await_stall([&] { return conductor.is_in_overtime() || steering.awaits_node(); }, runner,
                 recorder);
     {
@@ -414,7 +414,7 @@ class Run {
     return seats;
   }
 
-  void run_load(Runner& runner) {
+  void run_load(Runner& runner, const Conductor& conductor, const Recorder& recorder) {
     load_ = workload_.load();
     Gen load = borrow(*load_);
     if (is_steered() || plan_.calibration) {
@@ -422,7 +422,16 @@ class Run {
     } else if (plan_.rate > 0) {
       load = stagger(plan_.rate, std::move(load));
     }
-    load = time_limit(plan_.time_limit, std::move(load));
+    load = load_end_.apply_to(std::move(load));
+    std::jthread outages;
+    if ((is_steered() || plan_.calibration) &&
+        dynamic_cast<HasManualRecovery*>(&system_) == nullptr)
+      outages = std::jthread([&](const std::stop_token& stop) {
+        while (sleep_for(std::chrono::milliseconds(500), stop))
+          conductor.inspect([&](const auto& faults) {
+            load_end_.update(recorder.now(), writes_.last_acknowledgement(), faults);
+          });
+      });
     const std::stop_callback interrupted(stop_, [this] { end_load_.request_stop(); });
     const std::jthread watch([this](const std::stop_token& stop) { watch_machines(stop); });
     runner.run(*load, end_load_.get_token());
@@ -453,7 +462,7 @@ class Run {
   bool takes_changes(const Conductor& conductor, Runner& runner, Recorder& recorder) {
     const Nanos last = writes_.last_acknowledgement();
     if (last == Nanos{-1}) return true;  // It never did: the load may have none.
-    Nanos since = last + silence < recorder.now() ? recorder.now() : Nanos{};
+    Nanos since = last + notable_outage < recorder.now() ? recorder.now() : Nanos{};
     for (const FaultRecord& fault : conductor.records())
       if (fault.applied != never && fault.healed != never) since = std::max(since, fault.healed);
     if (last >= since || stop_.stop_requested()) return true;
@@ -543,6 +552,7 @@ class Run {
   bool load_over_ = false, frozen_ = false;
   std::atomic<bool> machine_lost_{false};
   WriteProgress writes_;
+  LoadEnd load_end_{plan_.time_limit};
   // Only registers are sure to be read and written through every node all the time.
   NodeService service_{has_registers(verbs_) ? verbs_ : std::vector<Verb>{}};
   Gen load_{};  // Goes on where the run needs more of it.

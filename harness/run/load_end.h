@@ -1,0 +1,32 @@
+#pragma once
+
+#include <atomic>
+#include <vector>
+
+#include "harness/fault_record.h"
+#include "harness/generator.h"
+
+namespace clew {
+
+inline constexpr Nanos notable_outage = std::chrono::seconds(5);  // The cluster may be dead.
+
+// When the load ends: at the time limit, unless writes fail then with no fault active. A livelock
+// ends with the load that sustains it, so the load goes on until the outage is over or a finding.
+// Thread-safe.
+class LoadEnd {
+ public:
+  explicit LoadEnd(Nanos time_limit) : time_limit_(time_limit), end_(time_limit) {}
+
+  // `last_write` is negative if none has succeeded.
+  void update(Nanos now, Nanos last_write, const std::vector<FaultRecord>& faults);
+  // This must outlive the result.
+  Gen apply_to(Gen load) const;
+
+ private:
+  class Limited;
+
+  Nanos time_limit_;
+  std::atomic<Nanos> end_;
+};
+
+}  // namespace clew
