@@ -55,7 +55,7 @@ Next RegisterLoad::next(const Context& context) {
     for (std::size_t i = keys_.size() / 2; i < keys_.size(); ++i) give_up(keys_[i]);
     waiting_since_ = Nanos::max();  // Once, until one is answered.
   }
-  const bool changes = !context.reads_only && may_change(place, context.worker);
+  const bool changes = !context.reads_only && may_change(place, context);
   Key& key = keys_[context.rng.below(keys_.size())];
   const std::optional<Op> cold = cold_operation(changes, context.rng);
   Op op = cold ? *cold : operation_on(key, changes, context);
@@ -83,12 +83,15 @@ RegisterLoad::Place& RegisterLoad::sit_down(const Context& context) {
 }
 
 // Whether it is a writer, and one of the node's clients is still free to read meanwhile.
-bool RegisterLoad::may_change(const Place& place, int worker) const {
+bool RegisterLoad::may_change(const Place& place, const Context& context) const {
   if (settings_.mix.read == 0) return true;
-  const auto rank = std::distance(place.changing.begin(), place.changing.find(worker));
-  if (settings_.writers && rank >= *settings_.writers) return false;
+  const auto rank = std::distance(place.changing.begin(), place.changing.find(context.worker));
   const auto changing = std::count_if(place.changing.begin(), place.changing.end(),
                                       [](const auto& client) { return client.second; });
+  // Right after a cut all writers may be waiting, so one reader sends a large value for them.
+  const bool stands_in =
+      context.large_value && has_large_values() && changing > 0 && changing == settings_.writers;
+  if (settings_.writers && rank >= *settings_.writers && !stands_in) return false;
   const std::size_t clients = place.changing.size();
   return clients == 1 || static_cast<std::size_t>(changing) + 1 < clients;
 }

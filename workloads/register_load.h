@@ -93,7 +93,7 @@ class RegisterLoad final : public Generator {
   Op look_at(std::string key) const;
   std::vector<Op> looks(std::int64_t first, std::int64_t end) const;
   Place& sit_down(const Context& context);
-  bool may_change(const Place& place, int worker) const;
+  bool may_change(const Place& place, const Context& context) const;
   std::optional<std::string> old_key(Place& place, Rng& rng) const;
   std::optional<Op> cold_operation(bool may_change, Rng& rng);
   std::int64_t cold_keys_used() const;

@@ -362,5 +362,19 @@ TEST(RegisterWorkload, AKeyIsGivenUpWhenAnUnknownWriteOfItWasOvertaken) {
   EXPECT_EQ(clients.ask(1, milliseconds(7)).key, "k1");
 }
 
+TEST(RegisterWorkload, OneReaderSendsALargeValueIfAllWritersWait) {
+  const auto workload = make("4", "1000", "1:1:0");
+  workload->allow_large(500'000);
+  const Gen load = workload->load();
+  Rng rng(1);
+  const auto ask = [&](int worker, bool large) {
+    return std::get<Op>(load->next({Nanos{}, worker, 10, worker, "n1", rng, large}));
+  };
+  for (int worker = 0; worker < 10; ++worker) ask(worker, false);
+  for (int writer = 0; writer < 4; ++writer) ASSERT_EQ(ask(writer, true).f, "write");
+  EXPECT_TRUE(is_large_value(ask(7, true).value));
+  EXPECT_EQ(ask(8, true).f, "read");
+}
+
 }  // namespace
 }  // namespace clew
