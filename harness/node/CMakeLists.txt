@@ -36,7 +36,8 @@ add_subdirectory(links)
 # behind SSH.
 find_path(FUSE3_INCLUDE fuse3/fuse.h REQUIRED)
 find_library(FUSE3_STATIC libfuse3.a REQUIRED)
-clew_program(clew-disk STATIC SOURCES disk/disk_main.cpp disk/fsync_bell.cpp USES clew_node ${FUSE3_STATIC})
+clew_program(clew-disk STATIC SOURCES disk/disk_main.cpp disk/fsync_bell.cpp disk/unlinked_files.cpp
+  USES clew_node ${FUSE3_STATIC})
 target_include_directories(clew-disk SYSTEM PRIVATE ${FUSE3_INCLUDE} ${FUSE3_INCLUDE}/fuse3)
 target_compile_definitions(clew-disk PRIVATE _FILE_OFFSET_BITS=64)
 set_target_properties(clew-disk PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)  # That macro changes the standard headers.

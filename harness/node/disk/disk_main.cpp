@@ -46,6 +46,7 @@
 #include "harness/node/disk/crash_sampler.h"
 #include "harness/node/disk/fsync_bell.h"
 #include "harness/node/disk/undo_disk.h"
+#include "harness/node/disk/unlinked_files.h"
 
 namespace clew {
 namespace {
@@ -361,6 +362,7 @@ int serve(const char* behind, const char* mountpoint) {
   fuse_args arguments = FUSE_ARGS_INIT(1, words.data());
   fuse* server = fuse_new(&arguments, &all, sizeof all, nullptr);
   if (server == nullptr || fuse_mount(server, mountpoint) != 0) return 1;
+  serve_fstat_of_unlinked_files(fuse_get_session(server));
   const std::string ready = "ready";
   ::send(STDOUT_FILENO, ready.data(), ready.size(), MSG_NOSIGNAL);
   std::thread(serve_requests).detach();

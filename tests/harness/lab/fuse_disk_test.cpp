@@ -341,5 +341,26 @@ TEST(FuseDisk, AFailedWriteDoesNotShowInAMemoryMap) {
   });
 }
 
+TEST(FuseDisk, FstatWorksOnAFileThatWasRemovedOrReplaced) {
+  CLEW_NEEDS_FUSE();
+  on_a_disk([](FuseDisk& /*disk*/, const fs::path& data) {
+    write_text(data / "db", "old", true);
+    write_text(data / "snapshot", "a longer text", true);
+    const Fd replaced = open_file(data / "db"), removed = open_file(data / "scratch");
+    open_file(data / "db");  // Closing one descriptor leaves the other.
+    fs::rename(data / "snapshot", data / "db");
+    fs::remove(data / "scratch");
+    for (const int fd : {replaced.get(), removed.get()}) {
+      EXPECT_EQ(::pwrite(fd, "grown", 5, 0), 5);
+      struct stat file {};
+      EXPECT_EQ(::fstat(fd, &file), 0);
+      EXPECT_EQ(file.st_size, 5);
+      EXPECT_EQ(::ftruncate(fd, 4096), 0);
+      EXPECT_EQ(::fsync(fd), 0);
+    }
+    EXPECT_EQ(read_text(data / "db"), "a longer text");
+  });
+}
+
 }  // namespace
 }  // namespace clew
