@@ -88,9 +88,8 @@ bool RegisterLoad::may_change(const Place& place, const Context& context) const 
   const auto rank = std::distance(place.changing.begin(), place.changing.find(context.worker));
   const auto changing = std::count_if(place.changing.begin(), place.changing.end(),
                                       [](const auto& client) { return client.second; });
-  // Right after a cut all writers may be waiting, so one reader sends a large value for them.
-  const bool stands_in =
-      context.large_value && has_large_values() && changing > 0 && changing == settings_.writers;
+  // Right after a cut all writers may be waiting, so readers send the large values for them.
+  const bool stands_in = context.large_value && has_large_values() && changing <= settings_.writers;
   if (settings_.writers && rank >= *settings_.writers && !stands_in) return false;
   const std::size_t clients = place.changing.size();
   return clients == 1 || static_cast<std::size_t>(changing) + 1 < clients;

@@ -57,6 +57,7 @@ void Runner::work(std::size_t worker, Shared& shared) {
   Nanos backoff = first_backoff;
   while (!shared.stop.stop_requested() && !recorder_.failed()) {
     Next next = Done{};
+    const bool was_large = large_[worker];
     Nanos patience = timeouts_lifted_ ? Nanos::max() : settings_.op_timeout;
     {
       const std::lock_guard lock(shared.mutex);
@@ -67,7 +68,7 @@ void Runner::work(std::size_t worker, Shared& shared) {
                                     .process = process_[worker],
                                     .node = seats_[worker].node,
                                     .rng = shared.rng,
-                                    .large_value = large_[worker],
+                                    .large_value = was_large,
                                     .reads_only = reads_only});
       if (const Op* op = std::get_if<Op>(&next); op != nullptr && !reads_only)
         last_write_due_ = std::max(last_write_due_.load(), op->time);
@@ -82,6 +83,8 @@ void Runner::work(std::size_t worker, Shared& shared) {
     Op& op = std::get<Op>(next);
     if (op.time > recorder_.now() && !sleep_until(start + op.time, shared.stop)) return;
     if (!await_wake(worker, shared.stop)) return;
+    // Behind a cut, a read that was drawn before it would block this client for the whole fault.
+    if (large_[worker] && !was_large && op.f == "read") continue;
     if (perform(worker, op, patience, client, shared)) {
       backoff = first_backoff;
     } else {

@@ -147,5 +147,23 @@ TEST_F(RunnerTest, AWriteKeepsItsArgumentAsItsAnswer) {
   EXPECT_EQ(ops[1].value, Value(5));
 }
 
+TEST_F(RunnerTest, AReadThatWaitsForItsTurnGivesWayToALargeValue) {
+  Recorder recorder(folder_ / "history.jsonl", Clock::now());
+  std::vector<std::string> sent;
+  const auto respond = [&](const Op& op) {
+    sent.push_back(op.f);
+    return Completion::ok(1);
+  };
+  const Seat seat{.node = "n1", .connect = [&] { return std::make_unique<Scripted>(respond); }};
+  Runner runner({seat}, recorder, {.seed = 1, .op_timeout = std::chrono::seconds(1)});
+  const auto draw = [&](const Context& context) {
+    runner.want_large_value(0, true);
+    return Op{.f = context.large_value ? "write" : "read", .key = "k"};
+  };
+  runner.run(*limit(2, repeat(draw)), {});
+  recorder.finish();
+  EXPECT_EQ(sent, std::vector<std::string>{"write"});
+}
+
 }  // namespace
 }  // namespace clew
