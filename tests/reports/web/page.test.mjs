@@ -353,23 +353,26 @@ describe('hostile systems under test', () => {
 });
 
 describe('size and speed', () => {
+  // Times depend on the machine, so only the benchmark holds the page to them.
+  const timed = Boolean(process.env.CLEW_PAGE_BENCHMARK);
   const limits = { large: { megabytes: 3, ready: 2000, frame: 50 }, huge: { megabytes: 8, ready: 5000, frame: 100 } };
   for (const [name, limit] of Object.entries(limits))
-    test(`${name}: ${limit.megabytes} MB, usable in ${limit.ready / 1000} s, moves in ${limit.frame} ms`, async (t) => {
+    test(`${name}: ${limit.megabytes} MB, ${timed ? `usable in ${limit.ready / 1000} s, moves in ${limit.frame} ms` : 'zooms and pans without errors'}`, async (t) => {
       const made = written()[name];
       assert.ok(made.bytes <= limit.megabytes * 1e6, `${made.bytes} bytes`);
       // Five times the operations of `large`: writing takes as many times as long, or little more.
       if (name === 'huge') assert.ok(made.ms <= 12 * written().large.ms, `written in ${made.ms} ms, large in ${written().large.ms} ms`);
       // What it can do: a machine that others use, too, takes its time now and then.
       let best = null;
-      for (let attempt = 0; attempt < 10 && !(best?.ready <= limit.ready && best.p95 <= limit.frame); ++attempt) {
+      for (let attempt = 0; attempt < (timed ? 10 : 1) && !(best?.ready <= limit.ready && best.p95 <= limit.frame); ++attempt) {
         const one = await measure(name);
         best = { bad: [...(best?.bad ?? []), ...one.bad], ready: Math.min(one.ready, best?.ready ?? Infinity), p50: Math.min(one.p50, best?.p50 ?? Infinity), p95: Math.min(one.p95, best?.p95 ?? Infinity) };
       }
       t.diagnostic(`${made.bytes} bytes, written in ${made.ms} ms, usable in ${best.ready} ms, frames p50 ${best.p50.toFixed(1)} ms, p95 ${best.p95.toFixed(1)} ms`);
+      assert.deepEqual(best.bad, []);
+      if (!timed) return;
       assert.ok(best.ready <= limit.ready, `usable in ${best.ready} ms`);
       assert.ok(best.p95 <= limit.frame, `frames p95 ${best.p95} ms`);
-      assert.deepEqual(best.bad, []);
     });
 });
 
