@@ -126,17 +126,19 @@ class Until final : public Around {
 
 class TimeLimit final : public Around {
  public:
-  TimeLimit(Nanos end, Gen inner) : Around(std::move(inner)), end_(end) {}
+  TimeLimit(std::function<Nanos()> end, Gen inner)
+      : Around(std::move(inner)), end_(std::move(end)) {}
   Next next(const Context& context) override {
-    if (context.now >= end_) return Done{};
+    const Nanos end = end_();
+    if (context.now >= end) return Done{};
     Next next = inner_->next(context);
-    if (const Op* op = std::get_if<Op>(&next); op != nullptr && op->time >= end_) return Done{};
-    if (Wait* wait = std::get_if<Wait>(&next)) wait->until = std::min(wait->until, end_);
+    if (const Op* op = std::get_if<Op>(&next); op != nullptr && op->time >= end) return Done{};
+    if (Wait* wait = std::get_if<Wait>(&next)) wait->until = std::min(wait->until, end);
     return next;
   }
 
  private:
-  Nanos end_;
+  std::function<Nanos()> end_;
 };
 
 // Gaps are uniform in [0, 2/rate), as Jepsen's stagger: bursts and lulls, but
@@ -258,7 +260,12 @@ Gen borrow(Generator& inner) { return std::make_unique<Borrow>(inner); }
 Gen until(std::function<bool(const Op&)> over, Gen inner) {
   return std::make_unique<Until>(std::move(over), std::move(inner));
 }
-Gen time_limit(Nanos end, Gen inner) { return std::make_unique<TimeLimit>(end, std::move(inner)); }
+Gen time_limit(Nanos end, Gen inner) {
+  return moving_time_limit([end] { return end; }, std::move(inner));
+}
+Gen moving_time_limit(std::function<Nanos()> end, Gen inner) {
+  return std::make_unique<TimeLimit>(std::move(end), std::move(inner));
+}
 Gen stagger(double per_second, Gen inner) {
   return std::make_unique<Stagger>(per_second, std::move(inner));
 }

@@ -53,7 +53,8 @@ Gen impatient(Nanos patience, Gen inner);              // Waits no longer for an
 Gen limit(std::int64_t count, Gen inner);
 Gen borrow(Generator& inner);  // Lives elsewhere, and can go on after a run.
 Gen until(std::function<bool(const Op& completion)> over, Gen inner);  // Then Done for everybody.
-Gen time_limit(Nanos end, Gen inner);       // Done for whatever would be invoked at `end` or later.
+Gen time_limit(Nanos end, Gen inner);  // Done for whatever would be invoked at `end` or later.
+Gen moving_time_limit(std::function<Nanos()> end, Gen inner);
 Gen stagger(double per_second, Gen inner);  // Random gaps; `per_second` in total on average.
 Gen mix(std::vector<std::pair<int, Gen>> weighted);  // Draws by weight; drops those that are done.
 Gen phases(std::vector<Gen> parts);  // The next one starts when all workers are done with one.

@@ -5,23 +5,6 @@
 
 namespace clew {
 
-class LoadEnd::Limited final : public Generator {
- public:
-  Limited(const std::atomic<Nanos>& end, Gen load) : end_(end), load_(std::move(load)) {}
-
-  Next next(const Context& context) override {
-    return time_limit(end_, borrow(*load_))->next(context);
-  }
-  void update(const Op& invocation, const Op& completion) override {
-    load_->update(invocation, completion);
-  }
-  Nanos patience(int worker) const override { return load_->patience(worker); }
-
- private:
-  const std::atomic<Nanos>& end_;
-  Gen load_;
-};
-
 void LoadEnd::update(Nanos now, Nanos last_write, const std::vector<FaultRecord>& faults) {
   constexpr Nanos margin = std::chrono::seconds(2);
   Nanos since = last_write;
@@ -32,6 +15,8 @@ void LoadEnd::update(Nanos now, Nanos last_write, const std::vector<FaultRecord>
   end_ = is_outage ? std::max(time_limit_, since + progress_limit + margin) : time_limit_;
 }
 
-Gen LoadEnd::apply_to(Gen load) const { return std::make_unique<Limited>(end_, std::move(load)); }
+Gen LoadEnd::apply_to(Gen load) const {
+  return moving_time_limit([this] { return end_.load(); }, std::move(load));
+}
 
 }  // namespace clew

@@ -23,8 +23,6 @@ class LoadEnd {
   Gen apply_to(Gen load) const;
 
  private:
-  class Limited;
-
   Nanos time_limit_;
   std::atomic<Nanos> end_;
 };
