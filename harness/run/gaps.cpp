@@ -8,6 +8,7 @@
 #include "harness/log_retention.h"
 #include "harness/nemesis.h"
 #include "harness/run/transfer_check.h"
+#include "harness/systems/runtime_alarms.h"
 #include "harness/util/text.h"
 #include "nemesis/members.h"
 #include "nemesis/schedule/plan.h"
@@ -64,6 +65,9 @@ std::vector<Untested> coverage_gaps(const RunSpec& spec, const System& system,
       (electing == nullptr || electing->elected_words().empty()))
     gaps.push_back({"one leader in each term", "elections are not read from the logs",
                     "[log] elected = \"the text before the term\""});
+  if (spec.described && !has_own_alarms(system))
+    gaps.push_back({"the server's own panics and reports of corruption", "their text is not known",
+                    R"(broken = ["panic: ", "..."])"});
   if (spec.described && spec.server_settings.empty())
     gaps.push_back({"other server settings", "none was randomized", "[settings] name = [...]"});
   if (spec.described && system.largest_value() == 0)

@@ -9,6 +9,7 @@ clew_library(clew_system_tools
     node_http.cpp
     read_modify_write.cpp
     readiness.cpp
+    runtime_alarms.cpp
     servers.cpp
     stored_value.cpp
     txn_parts.cpp

@@ -102,5 +102,23 @@ TEST_F(ServerExits, APlainExitIsAWarning) {
   EXPECT_NE(result.out.find("n1 ended by itself"), std::string::npos) << result.out;
 }
 
+TEST_F(ServerExits, ARuntimeErrorFailsTheRunUnlessTheFileOptsOut) {
+  const std::string ending =
+      R"(--ending=os.write(2, b"panic: runtime error: index out of range [1]\n"); os._exit(2))";
+  const CommandResult result = run({ending});
+  EXPECT_EQ(result.exit_code, 1) << result.out << result.err;
+  EXPECT_NE(result.out.find("index out of range [1]'"), std::string::npos) << result.out;
+
+  std::ofstream(folder_.path() / "my.toml") << "broken = []" << ending_server;
+  EXPECT_EQ(run({ending}).exit_code, 0);
+}
+
+TEST_F(ServerExits, OtherPanicsAreACoverageGap) {
+  const CommandResult result =
+      run({R"(--ending=os.write(2, b"panic: no peer\n"); os._exit(2))", "--json"});
+  EXPECT_EQ(result.exit_code, 0) << result.out << result.err;
+  EXPECT_NE(result.out.find("the server's own panics"), std::string::npos) << result.out;
+}
+
 }  // namespace
 }  // namespace clew

@@ -17,6 +17,7 @@
 #include "harness/secrets/redact.h"
 #include "harness/store/atomic_file.h"
 #include "harness/systems/described/described_system.h"
+#include "harness/systems/runtime_alarms.h"
 #include "harness/systems/servers.h"
 #include "harness/util/text.h"
 #include "reports/wording.h"
@@ -121,14 +122,13 @@ CampaignTarget::CampaignTarget(const std::string& system, const std::vector<std:
   TestArguments masked = test_;
   OptionMasker(shell_command(options)).mask_recorded(masked);
   const auto* members = dynamic_cast<const HasMembership*>(made.get());
-  const auto* alarms = dynamic_cast<const RaisesAlarms*>(made.get());
   subject_ = {.system = title_of(test_.system),
               .options = shell_command(masked.given),
               .clew_version = CLEW_VERSION,
               .has_leader = dynamic_cast<const HasPrimary*>(made.get()) != nullptr,
               .has_membership = members != nullptr && (members->can(MemberChange::remove) ||
                                                        members->can(MemberChange::replace)),
-              .has_alarms = alarms != nullptr && !alarms->alarms().empty()};
+              .has_alarms = has_own_alarms(*made)};
   if (const auto* versions = dynamic_cast<const HasVersions*>(made.get())) {
     const std::vector<std::string> steps = versions->servers().steps();
     subject_.upgrades = static_cast<int>(steps.size()) - 1;

@@ -12,6 +12,7 @@
 #include "harness/systems/described/described_version.h"
 #include "harness/systems/described/optional_sections.h"
 #include "harness/systems/described/toml_section.h"
+#include "harness/systems/runtime_alarms.h"
 
 namespace clew {
 namespace {
@@ -41,6 +42,7 @@ class DescriptionReader {
     }
     for (const std::string& words : root_.texts("broken"))
       out_.alarms.push_back({.text = words, .anomaly = "says-broken"});
+    if (root_.find("broken") == nullptr) out_.alarms = runtime_alarms();
     options();
     lists();
     settings();

@@ -1,0 +1,30 @@
+#include "harness/systems/runtime_alarms.h"
+
+#include <algorithm>
+
+namespace clew {
+
+// Not every panic: many servers also panic when a peer or a port is unavailable.
+std::vector<Alarm> runtime_alarms() {
+  std::vector<Alarm> alarms;
+  for (const char* text :
+       {"runtime error: invalid memory address", "runtime error: index out of range",
+        "runtime error: slice bounds out of range", "runtime error: integer divide by zero",
+        "fatal error: concurrent map ", "panic: send on closed channel",
+        "panic: close of closed channel", "panic: assignment to entry in nil map",
+        "index out of bounds: the len is ", "attempt to subtract with overflow",
+        "internal error: entered unreachable code", "assertion `left == right` failed",
+        "ERROR: AddressSanitizer: "})
+    alarms.push_back({.text = text, .anomaly = "panicked"});
+  for (const char* text : {"WARNING: DATA RACE", "WARNING: ThreadSanitizer: data race"})
+    alarms.push_back({.text = text, .anomaly = "data-race"});
+  return alarms;
+}
+
+bool has_own_alarms(const System& system) {
+  const auto* alarming = dynamic_cast<const RaisesAlarms*>(&system);
+  return alarming != nullptr && !alarming->alarms().empty() &&
+         !std::ranges::equal(alarming->alarms(), runtime_alarms(), {}, &Alarm::text, &Alarm::text);
+}
+
+}  // namespace clew
