@@ -14,6 +14,7 @@ clew_library(clew_run HOT JOINED
     gaps.cpp
     live_judge.cpp
     load_end.cpp
+    load_phase.cpp
     load_relief.cpp
     log_trimmer.cpp
     manual_recovery.cpp

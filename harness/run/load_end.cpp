@@ -6,12 +6,13 @@
 namespace clew {
 
 void LoadEnd::update(Nanos now, Nanos last_write, const std::vector<FaultRecord>& faults) {
-  constexpr Nanos margin = std::chrono::seconds(2);
+  constexpr Nanos margin = std::chrono::seconds(2),
+                  shortest_outage = std::chrono::milliseconds(500);
   Nanos since = last_write;
   for (const FaultRecord& fault : faults)
     if (fault.applied != never) since = std::max(since, fault.healed);
   const bool is_outage =
-      last_write >= Nanos{0} && now - last_write >= notable_outage && since <= time_limit_;
+      last_write >= Nanos{0} && now - last_write >= shortest_outage && since <= time_limit_;
   end_ = is_outage ? std::max(time_limit_, since + progress_limit + margin) : time_limit_;
 }
 

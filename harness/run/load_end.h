@@ -8,8 +8,6 @@
 
 namespace clew {
 
-inline constexpr Nanos notable_outage = std::chrono::seconds(5);  // The cluster may be dead.
-
 // When the load ends: at the time limit, unless writes fail then with no fault active. A livelock
 // ends with the load that sustains it, so the load goes on until the outage is over or a finding.
 // Thread-safe.

@@ -23,7 +23,7 @@
 #include "harness/run/gaps.h"
 #include "harness/run/keepalive_stalls.h"
 #include "harness/run/live_judge.h"
-#include "harness/run/load_end.h"
+#include "harness/run/load_phase.h"
 #include "harness/run/load_relief.h"
 #include "harness/run/manual_recovery.h"
 #include "harness/run/member_agreement.h"
@@ -43,7 +43,6 @@
 #include "harness/store/phases.h"
 #include "harness/util/program_name.h"
 #include "harness/verbs.h"
-#include "nemesis/progress_wait.h"
 #include "nemesis/schedule/conductor.h"
 #include "nemesis/schedule/fsync_watch.h"
 #include "nemesis/schedule/journal.h"
@@ -57,8 +56,6 @@ constexpr auto start_patience = std::chrono::seconds(60);  // Five Javas on a bu
 constexpr auto setup_patience = std::chrono::seconds(20);
 constexpr auto member_list_limit = std::chrono::seconds(20);
 constexpr Nanos time_for_crash_states = std::chrono::seconds(5);
-// Whether a cluster is dead is asked often enough, and not so often that clients drown in errors.
-constexpr double changes_a_second = 50;
 
 // "applied", "healed" ...; empty of one that is planned only: nothing happened yet.
 std::string state_of(const FaultRecord& fault) {
@@ -129,6 +126,7 @@ class Run {
   }
 
   bool is_steered() const { return !plan_.scenarios.empty(); }
+  bool is_calibrated() const { return is_steered() || plan_.calibration; }  // Also its replay.
 
   void save_coverage(const Situations& situations, std::vector<Untested> untested) try {
     write_coverage_file(folder_, {{situations.all(), std::move(untested)}, calibrator_.known()});
@@ -269,8 +267,7 @@ class Run {
          .zero = zero,
          .test_faults = [&](const auto& test) { return conductor.inspect(test); },
          .on_violation = [&] { fail_fast(conductor); }});
-    if (!failed_trial_ && plan_.checks_crash_states)
-      crashes.start(is_steered() || plan_.calibration);
+    if (!failed_trial_ && plan_.checks_crash_states) crashes.start(is_calibrated());
     if (!failed_trial_) play(conductor, steering, runner, recorder, replicas);
     const Nanos extra = std::min(plan_.time_limit / 12, time_for_crash_states);
     // After a slow recovery it has had that time already.
@@ -307,11 +304,18 @@ class Run {
     conductor.start();
     if (is_steered()) steering.start();
     std::jthread keepalives;
-    if (is_steered() || plan_.calibration)
+    if (is_calibrated())
       keepalives = shorten_keepalive_stalls(cluster_, service_, [&] { return recorder.now(); });
-    run_load(runner, conductor, recorder);
-    await_stall([&] { return conductor.is_in_overtime() || steering.awaits_node(); }, runner,
-                recorder);
+    load_ = workload_.load();
+    LoadPhase load({.spec = plan_,
+                    .load = *load_,
+                    .runner = runner,
+                    .conductor = conductor,
+                    .writes = writes_,
+                    .now = [&] { return recorder.now(); },
+                    .outlasts_outages =
+                        is_calibrated() && dynamic_cast<HasManualRecovery*>(&system_) == nullptr});
+    run_load(load, [&] { return conductor.is_in_overtime() || steering.awaits_node(); });
     {
       const std::lock_guard lock(freezing_);
       load_over_ = true;
@@ -322,12 +326,17 @@ class Run {
     // Not after a failed write: the last phase says where the history ends.
     if (!recorder.failed()) phases_->begin(RunPhase::healing, recorder.now());
     for (const std::string& problem : steering.stop()) out_.warnings.push_back(problem);
-    for (const std::string& problem : conductor.stop_and_heal()) out_.warnings.push_back(problem);
+    const std::vector<std::string> repairs = conductor.stop_and_heal();
+    out_.warnings.insert(out_.warnings.end(), repairs.begin(), repairs.end());
     if (ended_early()) ending_ = RunEnding::fail_fast;
     if (recorder.failed() || ended_early()) return;
     ManualRecovery person(cluster_, system_);
-    const bool alive = takes_changes(conductor, runner, recorder);
-    const bool recovered = alive && recovers(conductor);
+    bool alive = stop_.stop_requested() || !load.needs_write();
+    if (!alive) {
+      observer_.phase("waiting for a change to succeed");
+      alive = load.await_write(!repairs.empty(), stop_);
+    }
+    const bool recovered = alive && !stop_.stop_requested() && recovers(conductor);
     for (std::string& help : person.stop()) out_.warnings.push_back(std::move(help));
     final_reads(runner, recorder, alive);
     if (recovered) compare_member_lists(conductor, recorder);
@@ -414,38 +423,16 @@ class Run {
     return seats;
   }
 
-  void run_load(Runner& runner, const Conductor& conductor, const Recorder& recorder) {
-    load_ = workload_.load();
-    Gen load = borrow(*load_);
-    if (is_steered() || plan_.calibration) {
-      load = relief_.apply_to(calibrator_.pace(std::move(load), verbs_));
-    } else if (plan_.rate > 0) {
-      load = stagger(plan_.rate, std::move(load));
-    }
-    load = load_end_.apply_to(std::move(load));
-    std::jthread outages;
-    if ((is_steered() || plan_.calibration) &&
-        dynamic_cast<HasManualRecovery*>(&system_) == nullptr)
-      outages = std::jthread([&](const std::stop_token& stop) {
-        while (sleep_for(std::chrono::milliseconds(500), stop))
-          conductor.inspect([&](const auto& faults) {
-            load_end_.update(recorder.now(), writes_.last_acknowledgement(), faults);
-          });
-      });
+  void run_load(LoadPhase& load, const std::function<bool()>& is_stalled) {
     const std::stop_callback interrupted(stop_, [this] { end_load_.request_stop(); });
     const std::jthread watch([this](const std::stop_token& stop) { watch_machines(stop); });
-    runner.run(*load, end_load_.get_token());
+    load.run([this](Gen requests) { return paced(std::move(requests)); }, end_load_.get_token());
+    load.outlast(is_stalled, end_load_.get_token());
   }
 
-  // A network or a node that must serve gets its full time: the end of the load would hide a stall.
-  void await_stall(const std::function<bool()>& is_stalled, Runner& runner,
-                   const Recorder& recorder) {
-    if (!is_stalled() || end_load_.stop_requested()) return;
-    const std::stop_callback interrupted(stop_, [this] { end_load_.request_stop(); });
-    const Gen more = time_limit(recorder.now() + ProgressWait::in_bare_majority,
-                                until([&](const Op& /*any*/) { return !is_stalled(); },
-                                      stagger(changes_a_second, borrow(*load_))));
-    runner.run(*more, end_load_.get_token());
+  Gen paced(Gen load) {
+    if (is_calibrated()) return relief_.apply_to(calibrator_.pace(std::move(load), verbs_));
+    return plan_.rate > 0 ? stagger(plan_.rate, std::move(load)) : std::move(load);
   }
 
   // One that is gone ends the load: need_machines() will tell, and no verdict could come of it.
@@ -456,25 +443,6 @@ class Run {
     machine_lost_ = true;
     end_load_.request_stop();
   }
-
-  // Everything is healed. Only who goes on asking learns that a cluster is dead: the load does,
-  // until a change succeeds or the time that any system gets is over. False: none did.
-  bool takes_changes(const Conductor& conductor, Runner& runner, Recorder& recorder) {
-    const Nanos last = writes_.last_acknowledgement();
-    if (last == Nanos{-1}) return true;  // It never did: the load may have none.
-    Nanos since = last + notable_outage < recorder.now() ? recorder.now() : Nanos{};
-    for (const FaultRecord& fault : conductor.records())
-      if (fault.applied != never && fault.healed != never) since = std::max(since, fault.healed);
-    if (last >= since || stop_.stop_requested()) return true;
-    observer_.phase("waiting for a change to succeed");
-    const Nanos end = recorder.now() + progress_limit + 2 * plan_.op_timeout;
-    const Gen more = time_limit(end, until([this](const Op& op) { return succeeded_change(op); },
-                                           stagger(changes_a_second, borrow(*load_))));
-    runner.run(*more, stop_);
-    return writes_.last_acknowledgement() > last || stop_.stop_requested();
-  }
-
-  bool succeeded_change(const Op& op) const { return op.kind == Kind::ok && changes(verbs_, op.f); }
 
   // One that does not recover is a finding of its own, and no reason to judge less of what was
   // recorded.
@@ -552,7 +520,6 @@ class Run {
   bool load_over_ = false, frozen_ = false;
   std::atomic<bool> machine_lost_{false};
   WriteProgress writes_;
-  LoadEnd load_end_{plan_.time_limit};
   // Only registers are sure to be read and written through every node all the time.
   NodeService service_{has_registers(verbs_) ? verbs_ : std::vector<Verb>{}};
   Gen load_{};  // Goes on where the run needs more of it.

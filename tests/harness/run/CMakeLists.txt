@@ -4,6 +4,7 @@ clew_test(clew_state_watch_tests UNIT
   SOURCES batched_reads_test.cpp calibrator_test.cpp manual_recovery_test.cpp read_retries_test.cpp replicas_test.cpp
     leader_agreement_test.cpp
     load_end_test.cpp
+    load_phase_test.cpp
     load_relief_test.cpp log_trimmer_test.cpp node_service_test.cpp recovery_test.cpp state_watch_test.cpp
     ${PROJECT_SOURCE_DIR}/tests/support/loopback_cluster.cpp
   LIBS clew_faults clew_oracles clew_run)

@@ -28,12 +28,12 @@ TEST_F(LoadEndTest, AnOutageKeepsItsLoadUntilItIsAFinding) {
 
 TEST_F(LoadEndTest, AWriteEndsTheOvertime) {
   end_.update(59s, 20s, faults_);
-  end_.update(65s, 64s, faults_);
+  end_.update(65s, 64900ms, faults_);
   EXPECT_FALSE(sends_at(65s));
 }
 
 TEST_F(LoadEndTest, OtherRunsEndOnTime) {
-  for (const Nanos last_write : {Nanos{57s}, Nanos{-1}}) {
+  for (const Nanos last_write : {Nanos{58900ms}, Nanos{-1}}) {
     end_.update(59s, last_write, faults_);
     EXPECT_TRUE(sends_at(59s));
     EXPECT_FALSE(sends_at(60s));
@@ -41,6 +41,11 @@ TEST_F(LoadEndTest, OtherRunsEndOnTime) {
   faults_.front().healed = never;
   end_.update(59s, 20s, faults_);
   EXPECT_FALSE(sends_at(60s));
+}
+
+TEST_F(LoadEndTest, AnOutageThatBeginsInTheLastSecondsKeepsItsLoad) {
+  end_.update(59900ms, 59s, faults_);
+  EXPECT_TRUE(sends_at(59s + progress_limit));
 }
 
 }  // namespace

@@ -16,6 +16,7 @@
 #include "nemesis/schedule/schedule.h"
 #include "tests/harness/lab/inside.h"
 #include "tests/support/loopback_cluster.h"
+#include "tests/support/sleepers.h"
 #include "tests/support/temporary_folder.h"
 
 namespace clew {
@@ -118,6 +119,23 @@ TEST(Run, AFaultThatTheClusterCannotDoIsRefusedBeforeAnythingStarts) {
     }
     EXPECT_EQ(cluster.status(cluster.node("n1")).life, Life::absent);
   }
+}
+
+TEST(Run, AnInterruptedRunDoesNotWaitForTheClusterToRecover) {
+  struct Interrupting final : Sleepers {
+    void await_ready(Cluster& /*cluster*/, Deadline /*deadline*/) override {
+      ++waits;
+      stop.request_stop();
+    }
+    int waits = 0;
+    std::stop_source stop;
+  } system;
+  const TemporaryFolder folder;
+  LoopbackCluster cluster(1, folder.path());
+  Observer nobody;
+  run(plan_of("none", seconds(12)), cluster, system, *make<Workload>("register"), folder.path(),
+      nobody, system.stop.get_token());
+  EXPECT_EQ(system.waits, 1);
 }
 
 }  // namespace

@@ -1,0 +1,66 @@
+#include "harness/run/load_phase.h"
+
+#include <algorithm>
+#include <thread>
+
+#include "nemesis/progress_wait.h"
+
+namespace clew {
+namespace {
+
+constexpr Nanos notable_outage = std::chrono::seconds(5);  // The cluster may be dead.
+constexpr Nanos outage_poll = std::chrono::milliseconds(200);
+constexpr double probing_rate = 50;  // More would fill the history with errors.
+
+}  // namespace
+
+void LoadPhase::run(const std::function<Gen(Gen)>& pace, const std::stop_token& stop) {
+  std::jthread outages;
+  if (setting_.outlasts_outages)
+    outages = std::jthread([this](const std::stop_token& own) {
+      while (sleep_for(outage_poll, own))
+        setting_.conductor.inspect([this](const auto& faults) {
+          end_.update(setting_.now(), setting_.writes.last_acknowledgement(), faults);
+        });
+    });
+  setting_.runner.run(*end_.apply_to(pace(borrow(setting_.load))), stop);
+}
+
+void LoadPhase::outlast(const std::function<bool()>& is_stalled, const std::stop_token& stop) {
+  send_slowly_while(is_stalled, ProgressWait::in_bare_majority, stop);
+}
+
+bool LoadPhase::needs_write() const {
+  const Nanos last = setting_.writes.last_acknowledgement();
+  // If none has ever succeeded, the load may have none.
+  return last >= Nanos{0} && (last < last_heal() || last + notable_outage < setting_.now());
+}
+
+bool LoadPhase::await_write(bool was_repaired, const std::stop_token& stop) {
+  const Nanos last = setting_.writes.last_acknowledgement();
+  const auto is_silent = [&] { return setting_.writes.last_acknowledgement() == last; };
+  const bool had_its_time = setting_.outlasts_outages && !was_repaired &&
+                            std::max(last, last_heal()) + progress_limit < setting_.now();
+  send_slowly_while(is_silent,
+                    (had_its_time ? notable_outage : progress_limit) + 2 * setting_.spec.op_timeout,
+                    stop);
+  return !is_silent() || stop.stop_requested();
+}
+
+void LoadPhase::send_slowly_while(const std::function<bool()>& condition, Nanos limit,
+                                  const std::stop_token& stop) {
+  if (!condition() || stop.stop_requested()) return;
+  const Gen more =
+      time_limit(setting_.now() + limit, until([&](const Op& /*any*/) { return !condition(); },
+                                               stagger(probing_rate, borrow(setting_.load))));
+  setting_.runner.run(*more, stop);
+}
+
+Nanos LoadPhase::last_heal() const {
+  Nanos last{};
+  for (const FaultRecord& fault : setting_.conductor.records())
+    if (fault.applied != never && fault.healed != never) last = std::max(last, fault.healed);
+  return last;
+}
+
+}  // namespace clew

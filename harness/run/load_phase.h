@@ -1,0 +1,50 @@
+#pragma once
+
+#include <functional>
+#include <stop_token>
+#include <utility>
+
+#include "harness/run/load_end.h"
+#include "harness/run/runner.h"
+#include "harness/run/spec.h"
+#include "harness/run/write_progress.h"
+#include "nemesis/schedule/conductor.h"
+
+namespace clew {
+
+// Sends a workload's requests: until the time limit, and beyond it while a liveness check needs
+// them.
+class LoadPhase {
+ public:
+  struct Setting {
+    const RunSpec& spec;
+    Generator& load;
+    Runner& runner;
+    const Conductor& conductor;
+    const WriteProgress& writes;
+    std::function<Nanos()> now{};
+    bool outlasts_outages = false;  // See LoadEnd.
+  };
+
+  explicit LoadPhase(Setting setting)
+      : setting_(std::move(setting)), end_(setting_.spec.time_limit) {}
+
+  void run(const std::function<Gen(Gen)>& pace, const std::stop_token& stop);
+  // A network or a node that must serve gets its full time: the end of the load would hide a stall.
+  void outlast(const std::function<bool()>& is_stalled, const std::stop_token& stop);
+
+  // After the last heal: whether only another write can show that the cluster is alive.
+  bool needs_write() const;
+  // False if none succeeded in time. `was_repaired`: the heal did more than end faults.
+  bool await_write(bool was_repaired, const std::stop_token& stop);
+
+ private:
+  void send_slowly_while(const std::function<bool()>& condition, Nanos limit,
+                         const std::stop_token& stop);
+  Nanos last_heal() const;
+
+  Setting setting_;
+  LoadEnd end_;
+};
+
+}  // namespace clew
