@@ -27,6 +27,7 @@ constexpr Nanos quickest_slow_start = std::chrono::milliseconds(900);
 // The urgency of a round is one of these, plus up to 1 from the seed. Repeats stay below 1.
 struct Urgency {
   static constexpr double after_stall = 30;
+  static constexpr double needs_idle_log = 21;  // Before leases expire, which appends entries.
   static constexpr double needs_overtime = 20;
   static constexpr double quick = 13;
   static constexpr double essential = 12;
@@ -89,6 +90,7 @@ double RoundPlanner::urgency_of_first_play(const Candidate& candidate, double no
   if (setting_.time_scale > 1 && !can_wait) return urgency_if_slow(candidate, noise);
   if (traits.quick) return Urgency::quick + noise;
   if (traits.essential) return Urgency::essential + noise;
+  if (candidate.profile.awaits_all_nodes) return Urgency::needs_idle_log + noise;
   if (candidate.first) return Urgency::needs_overtime + noise;
   if (can_wait) return Urgency::can_wait + noise;
   return (!traits.aims.empty() || traits.steered ? Urgency::steered : Urgency::unplayed) +

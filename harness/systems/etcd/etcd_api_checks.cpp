@@ -56,8 +56,10 @@ void check_unusual_leases(EtcdApiSession& api) {
              number_in(api.send("Lease/LeaseKeepAlive", absent), time_left));
   api.expect_rejection("a lease of 2^60 seconds", "Lease/LeaseGrant",
                        numbered(wanted_time, out_of_reach));
-  api.expect("whether a lease of no time gets the minimum", true,
-             number_in(api.send("Lease/LeaseGrant", ""), time_left) > 0);
+  const std::string grant = api.send("Lease/LeaseGrant", "");
+  api.expect("whether a lease of no time gets the minimum", true, number_in(grant, time_left) > 0);
+  // Its expiry would append an entry while the writes pause. It may have expired already.
+  api.is_rejected("Lease/LeaseRevoke", numbered(lease, number_in(grant, granted_lease)));
 }
 
 void check_keys_of_a_lease(EtcdApiSession& api) {
