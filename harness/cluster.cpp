@@ -15,6 +15,7 @@ std::string_view to_string(Need need) {
     case Need::lossy_disks: return "lose what was not fsynced";
     case Need::pipe_logs: return "leave logs unread";
     case Need::reset_connections: return "reset connections";
+    case Need::unused_addresses: return "name an unused address";
   }
   return "do that";
 }

@@ -37,6 +37,7 @@ enum class Need : std::uint8_t {
   lossy_disks,  // Disks that lose what was not fsynced, see Disk.
   pipe_logs,    // Servers print into pipes that may go unread.
   reset_connections,
+  unused_addresses,
 };
 std::string_view to_string(Need need);  // "cut links"
 

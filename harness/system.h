@@ -121,6 +121,7 @@ struct Member {
   std::string node{};  // By its address; empty for one that is none of the cluster's.
   bool learner = false;
   bool started = false;
+  std::string details{};  // Further replicated attributes, which all nodes must list alike.
 };
 
 enum class MemberChange : std::uint8_t { remove, replace, learner, transfer };

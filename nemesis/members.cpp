@@ -7,6 +7,7 @@
 #include <thread>
 #include <utility>
 
+#include "harness/absent_learner.h"
 #include "harness/error.h"
 #include "nemesis/servers.h"
 #include "nemesis/targets.h"
@@ -57,6 +58,13 @@ const Member* member_with(const std::vector<Member>& members, const std::string&
   const auto it = std::find_if(members.begin(), members.end(),
                                [&](const Member& member) { return member.id == id; });
   return it == members.end() ? nullptr : &*it;
+}
+
+const Member* absent_learner_in(const Arena& arena, const std::vector<Member>& members) {
+  // In other clusters, a member that is not one of the nodes is somebody else's.
+  if (dynamic_cast<const HasUnusedAddresses*>(&arena.cluster) == nullptr) return nullptr;
+  const Member* member = member_on(members, "");
+  return member != nullptr && member->learner ? member : nullptr;
 }
 
 HasMembership& membership_of(const Arena& arena) {
@@ -172,6 +180,12 @@ void Newcomer::join(Arena& arena, bool learner, Deadline deadline) {
     // Another fault may have added it again, under the old id.
     if (!has_left(members) && last_adder(arena, node_) == old_adder_)
       throw HarnessError("it is still a member");
+    // etcd allows one learner, and its new members must be told all others.
+    if (const Member* absent = absent_learner_in(arena, members)) {
+      why = membership_of(arena).remove_member(arena.cluster, another_node(arena), *absent,
+                                               soon(deadline));
+      return false;
+    }
     if (member_on(members, node_.name) == nullptr) {
       why = add(arena, learner, deadline);
       members = members_of(arena, deadline);

@@ -17,6 +17,8 @@ namespace clew {
 std::vector<Member> members_of(const Arena& arena, Deadline deadline);
 const Member* member_on(const std::vector<Member>& members, const std::string& node);
 const Member* member_with(const std::vector<Member>& members, const std::string& id);
+// What the fault `absent-learner` has left in this list, or null.
+const Member* absent_learner_in(const Arena& arena, const std::vector<Member>& members);
 
 // The face of a system whose members can change; HarnessError if it has none.
 HasMembership& membership_of(const Arena& arena);

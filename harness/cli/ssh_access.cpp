@@ -25,8 +25,10 @@ class AccessBySsh final : public RemoteAccess {
   }
 
   std::string why_never(Need need) const override {
-    return need == Need::pipe_logs || need == Need::reset_connections ? why_not(need, AgentInfo{})
-                                                                      : "";
+    return need == Need::pipe_logs || need == Need::reset_connections ||
+                   need == Need::unused_addresses
+               ? why_not(need, AgentInfo{})
+               : "";
   }
 
  private:

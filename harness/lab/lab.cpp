@@ -84,6 +84,12 @@ Machine& Lab::machine(const Node& node) {
   return *machines_[static_cast<std::size_t>(node.id - 1)];
 }
 
+std::optional<Node> Lab::absent_node(Rng& rng) const {
+  if (std::ssize(nodes_) == most_lab_nodes) return std::nullopt;
+  const auto id = static_cast<int>(rng.between(std::ssize(nodes_) + 1, most_lab_nodes));
+  return Node{.id = id, .name = "n" + std::to_string(id), .address = port_address(id)};
+}
+
 std::string Lab::why_not(Need need) const {
   if (need == Need::lossy_disks && machines_.front()->disk() == nullptr)
     return "its disks are ordinary ones";

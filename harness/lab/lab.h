@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/absent_learner.h"
 #include "harness/cluster.h"
 #include "harness/keepalives.h"
 #include "harness/lab/port.h"
@@ -37,7 +38,7 @@ void mount_tmpfs(const std::filesystem::path& at, std::uint64_t bytes);  // Thro
 //   nodes_dir/n1/log    stdout and stderr of the server, on disk, kept
 //   nodes_dir/n1/data   data_dir(); with data_on_tmpfs a mount only we see
 //   nodes_dir/n1/disk   with lossy_disks what is behind data_dir()
-class Lab final : public Cluster, public SendsKeepalives {
+class Lab final : public Cluster, public SendsKeepalives, public HasUnusedAddresses {
  public:
   // Only inside run_in_sandbox(), else HarnessError. Throws EnvironmentError
   // when a part cannot be made, as disks that can lose something.
@@ -53,6 +54,7 @@ class Lab final : public Cluster, public SendsKeepalives {
   Fd dial(const Node& node, std::uint16_t port, Deadline deadline, std::string& why) override;
   Network* network() override { return switch_.get(); }
   void send_keepalives() override;
+  std::optional<Node> absent_node(Rng& rng) const override;
 
   PortKind port_kind() const { return port_kind_; }
   // Borrowed: for setns(), SpawnOptions::netns. Node 0 is the clients' side.

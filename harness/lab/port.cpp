@@ -27,8 +27,6 @@
 namespace clew {
 namespace {
 
-constexpr int most_nodes = 253;  // 254 is the clients' side.
-
 std::uint32_t address_of(int id) {
   return 0x0a580000U + static_cast<std::uint32_t>(id == 0 ? 254 : id);
 }
@@ -209,8 +207,8 @@ Port make_unplugged_port(int id, const PortOptions& options) {
 }
 
 std::vector<Port> make_ports(const PortOptions& options) {
-  if (options.nodes < 1 || options.nodes > most_nodes)
-    throw UsageError("the lab supports 1 to " + std::to_string(most_nodes) + " nodes, not " +
+  if (options.nodes < 1 || options.nodes > most_lab_nodes)
+    throw UsageError("the lab supports 1 to " + std::to_string(most_lab_nodes) + " nodes, not " +
                      std::to_string(options.nodes));
   std::vector<Port> ports;
   if (options.kind == PortKind::tap) {

@@ -47,6 +47,8 @@ Port make_unplugged_port(int id, const PortOptions& options);
 // Runs `work` on a thread in that network namespace, and passes on its exception.
 void in_namespace_of(const Port& port, const std::function<void()>& work);
 
+inline constexpr int most_lab_nodes = 253;  // 254 is the clients' side.
+
 // "10.88.0.3" for node 3, "10.88.0.254" for the clients' side, 0.
 std::string port_address(int id);
 

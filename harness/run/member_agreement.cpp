@@ -19,8 +19,9 @@ std::string member_list_text(const std::vector<Member>& members) {
   std::vector<std::string> names;
   names.reserve(members.size());
   for (const Member& member : members)
-    names.push_back((member.id == member.node ? "" : member.node + "=") + member.id +
-                    (member.learner ? " (learner)" : ""));
+    names.push_back((member.id == member.node || member.node.empty() ? "" : member.node + "=") +
+                    member.id + (member.learner ? " (learner)" : "") +
+                    (member.details.empty() ? "" : " " + member.details));
   std::ranges::sort(names);
   return names.empty() ? "nobody" : join(names, ", ");
 }

@@ -15,7 +15,7 @@ bool needs_the_lab(const FaultRecord& entry) {
   const std::vector<Need> needs = make_fault(entry)->needs();
   return needs_lossy_disks(entry) || std::any_of(needs.begin(), needs.end(), [](Need need) {
            return need == Need::hold_links || need == Need::shape_links ||
-                  need == Need::reset_connections;
+                  need == Need::reset_connections || need == Need::unused_addresses;
          });
 }
 

@@ -69,7 +69,8 @@ std::string why_not(Need need, const AgentInfo& info) {
   if (need == Need::lossy_disks && !has_our_processor(info))
     return "clew-disk is built for this machine's processor only";
   if (need == Need::pipe_logs) return "servers of other machines print into files";
-  if (need == Need::reset_connections) return "that needs the local lab's switch";
+  if (need == Need::reset_connections || need == Need::unused_addresses)
+    return "that needs the local lab's switch";
   const bool shapes = need == Need::hold_links || need == Need::shape_links;
   const std::string why = need == Need::cut_links     ? info.no_cuts
                           : need == Need::bend_clocks ? info.no_clocks

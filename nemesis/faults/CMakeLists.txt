@@ -1,5 +1,6 @@
 clew_library(clew_faults PLUGINS
   SOURCES
+    absent_learner.cpp
     ask.cpp
     client_pause.cpp
     clock.cpp

@@ -193,7 +193,8 @@ class Membership final : public Fault {
       const bool all_stayed = std::all_of(leaving_.begin(), leaving_.end(), [&](const auto& each) {
         return !each.has_left(members);
       });
-      return {.holds = members.size() == leaving_.size() + staying_,
+      const std::size_t absent = absent_learner_in(arena, members) == nullptr ? 0 : 1;
+      return {.holds = members.size() == leaving_.size() + staying_ + absent,
               .text = std::to_string(members.size()) + " members; " +
                       (all_stayed ? "no member was removed" : "some had been removed"),
               .code = all_stayed ? members_kept : members_removed};

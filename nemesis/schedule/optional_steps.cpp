@@ -11,7 +11,8 @@ namespace {
 std::string step_name(const FaultRecord& step) { return step.id.substr(step.id.find('/') + 1); }
 
 void bypass(Trigger& trigger, const FaultRecord& omitted) {
-  if (trigger.after == omitted.id) trigger.after = omitted.on.match;
+  if (trigger.after == omitted.id)
+    trigger.after = omitted.on.after.empty() ? omitted.on.match : omitted.on.after;
   if (trigger.match != omitted.id) return;
   const Nanos delay = trigger.delay + (trigger.event == "healed" ? omitted.lasts : Nanos{0});
   trigger = omitted.on;

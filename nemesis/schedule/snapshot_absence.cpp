@@ -35,6 +35,8 @@ void restart_leader_in_absence(std::vector<FaultRecord>& faults, const std::stri
       std::ranges::find_if(faults, [](const FaultRecord& step) { return effects_of(step).floods; });
   if (flood == faults.end()) return;
   const std::string leader = "hit:" + flood->id;
+  // A step that sends requests to this leader comes before its restart.
+  const auto request = std::ranges::find(faults, leader, &FaultRecord::target);
   const FaultRecord restart{.id = round + "/sender",
                             .fault = "kill",
                             .target = leader,
@@ -43,7 +45,7 @@ void restart_leader_in_absence(std::vector<FaultRecord>& faults, const std::stri
                             .on = {.event = "reached",
                                    .match = "snapshot-taken",
                                    .node = leader,
-                                   .after = flood->id,
+                                   .after = (request == faults.end() ? flood : request)->id,
                                    .delay = 30ms},
                             .lasts = 20ms,
                             .latest = flood->latest + for_snapshot};

@@ -10,7 +10,7 @@ namespace clew {
 
 Paint fault_paint(std::string_view fault) {
   // All are dark enough for white labels.
-  static constexpr std::array<std::pair<std::string_view, std::string_view>, 29> colours{
+  static constexpr std::array<std::pair<std::string_view, std::string_view>, 30> colours{
       {{"partition", "#b35900"},    {"kill", "#a3123f"},         {"pause", "#007c99"},
        {"power-loss", "#4a5561"},   {"clock", "#00695c"},        {"packet", "#1f5aa6"},
        {"hold", "#8a6d00"},         {"disk", "#4d6b00"},         {"membership", "#a0309a"},
@@ -20,7 +20,7 @@ Paint fault_paint(std::string_view fault) {
        {"client-pause", "#80649c"}, {"large-values", "#8f5f6d"}, {"log-pipe", "#3f7a70"},
        {"overtake", "#2f7f8f"},     {"sever", "#7d2e68"},        {"shutdown", "#a8553a"},
        {"upgrade", "#8a3ffc"},      {"ask", "#6e7781"},          {"write-pause", "#5d6b9e"},
-       {"churn", "#9c4a1a"},        {"fill-log", "#6a4f2a"}}};
+       {"churn", "#9c4a1a"},        {"fill-log", "#6a4f2a"},     {"absent-learner", "#86407f"}}};
   std::size_t sum = 0;
   for (const char c : plain(fault)) sum = sum * 31 + static_cast<unsigned char>(c);
   std::string_view colour = colours[sum % colours.size()].second;

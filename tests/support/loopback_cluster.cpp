@@ -57,7 +57,8 @@ std::string LoopbackCluster::why_not(Need need) const {
   if (need == Need::lossy_disks) return "its disks are ordinary ones";
   if (need == Need::pipe_logs) return "they go into files";
   const bool links = need == Need::cut_links || need == Need::hold_links ||
-                     need == Need::shape_links || need == Need::reset_connections;
+                     need == Need::shape_links || need == Need::reset_connections ||
+                     need == Need::unused_addresses;
   return links ? "its nodes are loopback addresses, between which there are no links" : "";
 }
 

@@ -77,6 +77,10 @@ bool MemberedSystem::promises_transfers() const {
          what().members->changes.at("transfer").uses("id");
 }
 
+bool MemberedSystem::tolerates_absent_learner() const {
+  return what().verified && can(MemberChange::learner) && !what().members->learner_at.empty();
+}
+
 bool MemberedSystem::can(MemberChange change) const {
   const auto knows = [this](const char* name) { return what().members->changes.contains(name); };
   switch (change) {

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/absent_learner.h"
 #include "harness/leadership_transfer.h"
 #include "harness/systems/described/described_connection.h"
 #include "harness/systems/described/plain_system.h"
@@ -31,11 +32,15 @@ class LedSystem : public PlainSystem, public HasPrimary {
 };
 
 // One whose members change while it runs, too.
-class MemberedSystem : public LedSystem, public HasMembership, public PromisesTransfers {
+class MemberedSystem : public LedSystem,
+                       public HasMembership,
+                       public PromisesTransfers,
+                       public ToleratesAbsentLearner {
  public:
   using LedSystem::LedSystem;
 
   bool promises_transfers() const override;
+  bool tolerates_absent_learner() const override;
   bool can(MemberChange change) const override;
   std::optional<std::vector<Member>> members(Cluster& cluster, const Node& via,
                                              Deadline deadline) override;

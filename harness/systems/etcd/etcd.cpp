@@ -8,6 +8,7 @@
 #include <set>
 #include <thread>
 
+#include "harness/absent_learner.h"
 #include "harness/edge_cases.h"
 #include "harness/error.h"
 #include "harness/leadership_transfer.h"
@@ -69,6 +70,7 @@ class Etcd final : public System,
                    public HasPrimary,
                    public HasMembership,
                    public PromisesTransfers,
+                   public ToleratesAbsentLearner,
                    public HasVersions,
                    public HasUpkeep,
                    public RaisesAlarms,
@@ -360,10 +362,12 @@ class Etcd final : public System,
     std::vector<Member> members;
     for (const json& member : list->at("members")) {
       if (!member.is_object()) return std::nullopt;
-      members.push_back({.id = hex(number(member, "ID")),
-                         .node = node_of(cluster, member),
-                         .learner = member.value("isLearner", false),
-                         .started = !member.value("name", "").empty()});
+      members.push_back(
+          {.id = hex(number(member, "ID")),
+           .node = node_of(cluster, member),
+           .learner = member.value("isLearner", false),
+           .started = !member.value("name", "").empty(),
+           .details = member.value("name", "") + member.value("clientURLs", json::array()).dump()});
     }
     return members;
   }
@@ -388,6 +392,7 @@ class Etcd final : public System,
                  deadline);
   }
 
+  bool tolerates_absent_learner() const override { return true; }
   bool promises_transfers() const override { return true; }
   std::string move_leader(Cluster& cluster, const Node& leader, const Member& to,
                           Deadline deadline) override {

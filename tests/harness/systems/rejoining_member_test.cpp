@@ -27,6 +27,11 @@ class NamedMembers final : public Sleepers, public HasMembership {
     const std::lock_guard lock(mutex_);
     if (Clock::now() < silent_until_) return std::nullopt;
     if (via.name == "n3" && stale_lists-- > 0) return std::vector(list_.begin() + 1, list_.end());
+    if (via.name == "n3" && !details_at_n3.empty()) {
+      std::vector<Member> own = list_;
+      own.front().details = details_at_n3;
+      return own;
+    }
     return lagging_lists-- > 0 ? first_list_ : list_;
   }
   std::string remove_member(Cluster& /*cluster*/, const Node& /*via*/, const Member& member,
@@ -66,6 +71,7 @@ class NamedMembers final : public Sleepers, public HasMembership {
   std::string add_error;       // The response to an add request, which takes effect regardless.
   bool hangs = false;          // An add request gets no response.
   std::string queued_removal;  // It takes effect only before the next add request.
+  std::string details_at_n3;   // Of the first member.
   int joins = 0, duplicates = 0;
   int stale_lists = 0;    // So often, n3 does not list n1.
   int lagging_lists = 0;  // So often, the list is that of the start.
@@ -262,6 +268,24 @@ TEST_F(RejoiningMember, AnElectionWithoutATransferNeedsLinksToCut) {
   EXPECT_NO_THROW(inject());
   elect.parameters = {{"no-transfer", "true"}};
   EXPECT_THROW(inject(), EnvironmentError);
+}
+
+TEST_F(RejoiningMember, ListsThatDifferInAnAttributeAreNotEqual) {
+  system_.details_at_n3 = "old-url";
+  const MemberLists lists =
+      await_equal_member_lists(cluster_, system_, std::chrono::seconds(1), Clock::now(), {});
+  EXPECT_FALSE(are_equal_lists(lists));
+  EXPECT_EQ(lists.at("n3"), "n1 old-url, n2, n3");
+}
+
+TEST_F(RejoiningMember, OutsideTheLabAForeignLearnerIsKeptAndNoneIsAdded) {
+  system_.add_member(cluster_, {}, {}, true, soon());
+  run("membership", "replace", "n2");
+  EXPECT_EQ(members_of(arena_, soon()).size(), 4U);
+  const auto fault = make_fault({.fault = "absent-learner"});
+  Rng rng(1);
+  EXPECT_NE(fault->why_not(system_, ""), "");
+  EXPECT_THROW(fault->inject(arena_, {.id = "it#1", .target = "n1"}, rng, soon()), HarnessError);
 }
 
 }  // namespace

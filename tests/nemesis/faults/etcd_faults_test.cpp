@@ -290,5 +290,32 @@ TEST(Etcd, AWholeScheduleIsPlayedWithProofAndLeadersChange) {
   });
 }
 
+TEST(AbsentLearner, ReplacesTheLastOneAndMakesRoomForARealLearner) {
+  CLEW_NEEDS_SANDBOX();
+  with_etcd([](EtcdStage& stage) {
+    Rng rng(1);
+    std::set<std::string> ids;
+    std::string told;
+    const auto replace = [&] {
+      const auto fault = make_fault({.fault = "absent-learner"});
+      fault->inject(stage.arena, {.id = "it#1", .target = "leader"}, rng, in(seconds(30)));
+      const std::vector<Member> members = members_of(stage.arena, in(seconds(30)));
+      const Member* absent = absent_learner_in(stage.arena, members);
+      if (absent != nullptr) ids.insert(absent->id);
+      return Evidence{.holds = absent != nullptr && ids.size() >= 2,
+                      .text = fault->verify(stage.arena).text};
+    };
+    ASSERT_TRUE(stage.await(replace, told)) << told;
+    EXPECT_EQ(members_of(stage.arena, in(seconds(30))).size(), 6U);
+
+    const auto real = make_fault({.fault = "membership"});
+    real->inject(stage.arena, {.id = "it#2", .kind = "learner", .target = "follower"}, rng,
+                 in(seconds(60)));
+    real->heal(stage.arena, in(seconds(60)));
+    EXPECT_TRUE(stage.await([&] { return real->verify_healed(stage.arena); }, told)) << told;
+    EXPECT_EQ(members_of(stage.arena, in(seconds(30))).size(), 5U);
+  });
+}
+
 }  // namespace
 }  // namespace clew

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "harness/fault_effects.h"
+#include "nemesis/schedule/optional_steps.h"
 #include "nemesis/schedule/recovery_check.h"
 #include "nemesis/schedule/scenarios.h"
 
@@ -295,6 +296,25 @@ TEST_F(RoundPlannerTest, EssentialScenariosLeadAndShortOnesMostlyFollow) {
   }
   EXPECT_GT(short_first, 65);
   EXPECT_LT(short_first, 100);
+}
+
+TEST_F(RoundPlannerTest, TheRoundThatNeedsAnIdleLogComesFirst) {
+  for (std::uint64_t seed = 0; seed < 5; ++seed) {
+    RoundPlanner rounds = planner({"one-thread", "idle-follower", "lone-joiner"}, seed);
+    EXPECT_EQ(name_of(play(rounds)), "idle-follower");
+  }
+}
+
+TEST_F(RoundPlannerTest, ALeaderRestartsAfterItsMembershipChangeUnlessThatIsOmitted) {
+  restart_shortens_log_ = true;
+  RoundPlanner rounds = planner({"pair-installed"}, 1);
+  std::vector<FaultRecord> round = play(rounds);
+  const auto awaited = [&] {
+    return std::ranges::find(round, "pair-installed#1/sender", &FaultRecord::id)->on.after;
+  };
+  EXPECT_EQ(awaited(), "pair-installed#1/missed");
+  omit_steps(round, {"pair-installed/missed"});
+  EXPECT_EQ(awaited(), "pair-installed#1/flood");
 }
 
 }  // namespace

@@ -213,7 +213,8 @@ TEST(Schedule, OfAllASystemIsSparedWhatItCannotBeHitWithAndNothingThatWasAskedFo
 TEST(Schedule, AnUnknownFaultOrTargetIsToldWithTheNearestName) {
   EXPECT_EQ(
       error_of("pasue"),
-      "--nemesis: unknown fault 'pasue'; did you mean 'pause'? known: ask, churn, client-pause, "
+      "--nemesis: unknown fault 'pasue'; did you mean 'pause'? known: absent-learner, ask, churn, "
+      "client-pause, "
       "clock, compact, connectivity, cpu, damage, defragment, disk, elect, erase, fill-log, flood, "
       "hold, "
       "kill, large-values, "
