@@ -129,4 +129,12 @@ void Election::end(const Arena& arena) const {
   if (Network* network = arena.cluster.network()) network->remove(owner);
 }
 
+void await_status(const Arena& arena, const Node& node, Deadline deadline) {
+  auto& primary = dynamic_cast<HasPrimary&>(arena.system);
+  while (!primary.leadership(arena.cluster, node, deadline)) {
+    if (left(deadline) == Nanos{0}) throw HarnessError(node.name + " does not respond");
+    std::this_thread::sleep_for(std::chrono::milliseconds(10));
+  }
+}
+
 }  // namespace clew

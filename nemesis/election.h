@@ -29,4 +29,7 @@ struct Election {
   void end(const Arena& arena) const;
 };
 
+// Until the node reports its status. Throws HarnessError at the deadline.
+void await_status(const Arena& arena, const Node& node, Deadline deadline);
+
 }  // namespace clew

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <thread>
 
 #include "harness/error.h"
 #include "harness/nemesis.h"
@@ -48,7 +47,7 @@ class Elect final : public Fault {
                  .owner = order.id,
                  .may_transfer = may_transfer_};
     if (responds_within_ > Nanos{0})
-      await_response(arena, std::min(deadline, Clock::now() + responds_within_));
+      await_status(arena, election_.node, std::min(deadline, Clock::now() + responds_within_));
     // Applied even if the node does not lead yet: the cluster was disturbed, and it may still win.
     obstacle_ = election_.hold(arena, deadline);
     return hit_nodes({election_.node});
@@ -70,14 +69,6 @@ class Elect final : public Fault {
 
  private:
   static constexpr Nanos status_timeout = std::chrono::milliseconds(300);
-
-  void await_response(const Arena& arena, Deadline deadline) const {
-    auto& primary = dynamic_cast<HasPrimary&>(arena.system);
-    while (!primary.leadership(arena.cluster, election_.node, deadline)) {
-      if (left(deadline) == Nanos{0}) throw HarnessError(election_.node.name + " does not respond");
-      std::this_thread::sleep_for(std::chrono::milliseconds(10));
-    }
-  }
 
   Nanos responds_within_;
   bool may_transfer_;

@@ -6,10 +6,12 @@
 
 #include <algorithm>
 #include <array>
+#include <thread>
 
 #include "harness/coordinator.h"
 #include "harness/error.h"
 #include "harness/nemesis.h"
+#include "nemesis/election.h"
 #include "nemesis/members.h"
 #include "nemesis/progress_wait.h"
 #include "nemesis/shapes.h"
@@ -23,11 +25,13 @@ class Quorum final : public Fault {
   static constexpr std::string_view name = "quorum";
   static constexpr std::string_view summary =
       "leaves a bare majority that includes the target; writes must succeed";
-  static constexpr std::array<OptionSpec, 2> options{{
+  static constexpr std::array<OptionSpec, 3> options{{
       {"of-voters", OptionSpec::Kind::flag, "",
        "the majority is one of the current voters, while up to two nodes are removed or learners"},
       {"bridge", OptionSpec::Kind::flag, "",
        "for an election: the old leader still reaches one member of the majority"},
+      {"sole-candidate", OptionSpec::Kind::flag, "",
+       "for an election: the rest of the majority first misses a write, so the target must win"},
   }};
 
   static FaultEffects effects(const FaultRecord& record) {
@@ -39,7 +43,9 @@ class Quorum final : public Fault {
   }
 
   explicit Quorum(const Options& given)
-      : of_voters_(given.flag("of-voters")), bridge_(given.flag("bridge")) {}
+      : of_voters_(given.flag("of-voters")),
+        bridge_(given.flag("bridge")),
+        sole_candidate_(given.flag("sole-candidate")) {}
 
   std::vector<std::string> kinds() const override { return {"commit", "election"}; }
   std::vector<std::string> targets() const override { return {"one", "follower", "minority"}; }
@@ -59,7 +65,7 @@ class Quorum final : public Fault {
   bool in_all() const override { return false; }  // Beside other faults nothing is demanded.
 
   Value inject(Arena& arena, const Order& order, Rng& rng, Deadline deadline) override {
-    Network& network = need_network(arena, "held");
+    id_ = order.id;
     const int nodes = static_cast<int>(arena.cluster.nodes().size());
     const Node leader = find_leader(arena, deadline);
     const bool keeps_leader = order.kind != "election";
@@ -78,11 +84,8 @@ class Quorum final : public Fault {
       std::erase(cut_.links, std::pair(leader.id, majority.back()));
       std::erase(cut_.links, std::pair(majority.back(), leader.id));
     }
-    // Held, not dropped: afterwards the others need not wait for TCP to retransmit.
-    LinkMatrix links(nodes);
-    for (const auto& [from, to] : cut_.links) links.at(from, to).hold = true;
-    id_ = order.id;
-    network.overlay(id_, links);
+    if (sole_candidate_ && !keeps_leader) put_first_ahead(arena, followers);
+    hold(arena, cut_);
     Value::Object hit{{"nodes", *hit_nodes(followers).find("nodes")},
                       {"leader", leader.name},
                       {"views", views_of(arena, cut_)}};
@@ -93,7 +96,8 @@ class Quorum final : public Fault {
 
   Evidence verify(Arena& arena) override {
     const std::size_t held = links_held(arena);
-    return {.holds = held == cut_.links.size(), .text = std::to_string(held) + " links are held"};
+    return {.holds = held == cut_.links.size(),
+            .text = std::to_string(held) + " links are held" + candidacy_};
   }
 
   bool is_done(Arena& arena) override { return progress_.is_over(arena); }
@@ -108,6 +112,28 @@ class Quorum final : public Fault {
   }
 
  private:
+  // Held, not dropped: afterwards the others need not wait for TCP to retransmit.
+  void hold(const Arena& arena, const Cut& cut) const {
+    LinkMatrix links(static_cast<int>(arena.cluster.nodes().size()));
+    for (const auto& [from, to] : cut.links) links.at(from, to).hold = true;
+    need_network(arena, "held").overlay(id_, links);
+  }
+
+  // With the others of the majority away, a write cannot commit without the first.
+  void put_first_ahead(const Arena& arena, const std::vector<Node>& majority) {
+    constexpr Nanos timeout = std::chrono::milliseconds(900);
+    await_status(arena, majority.front(), Clock::now() + timeout);
+    std::vector<int> others;
+    for (std::size_t i = 1; i < majority.size(); ++i) others.push_back(majority[i].id);
+    hold(arena, cut_off(static_cast<int>(arena.cluster.nodes().size()), others));
+    const Deadline deadline = Clock::now() + timeout;
+    ProgressWait write;
+    while (!write.is_over(arena) && left(deadline) > Nanos{0})
+      std::this_thread::sleep_for(std::chrono::milliseconds(5));
+    candidacy_ = "; " + majority.front().name +
+                 (write.is_over(arena) ? " has a write that its voters lack" : " may not be ahead");
+  }
+
   // The running followers: first those of the target, then the others.
   static std::vector<Node> candidates(const Arena& arena, const Order& order, const Node& leader,
                                       Rng& rng, Deadline deadline) {
@@ -136,7 +162,8 @@ class Quorum final : public Fault {
         cut_.links, [&](const auto& link) { return links.at(link.first, link.second).hold; }));
   }
 
-  const bool of_voters_, bridge_;
+  const bool of_voters_, bridge_, sole_candidate_;
+  std::string candidacy_;  // Evidence of sole-candidate.
   std::string id_;
   Cut cut_;
   ProgressWait progress_;

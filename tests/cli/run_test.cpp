@@ -212,6 +212,19 @@ TEST_F(RunTest, AfterAChurnAnIdleFollowerCatchesUpOnResetConnections) {
             std::string::npos);
 }
 
+TEST_F(RunTest, TheSoleCandidateOfABareMajorityWins) {
+  std::ofstream(folder_.path() / "sole.toml") << R"(fault = [
+{id = "first", fault = "elect", target = "n1", at = "300ms", lasts = "3s", until = {ack = "change"}},
+{fault = "quorum", kind = "election", target = "n2", on = {healed = "first", delay = "1s"}, lasts = "2s", sole-candidate = true}])";
+  const CommandResult result = testing::clew({"test", "etcd", "--rate=200", "--node-arg=--pre-vote",
+                                              "--schedule=sole.toml", "--time-limit=6", "-q"},
+                                             folder_.path());
+  ASSERT_EQ(result.exit_code, 0) << result.out << result.err;
+  const std::string faults = whole(latest() / "schedule.jsonl");
+  EXPECT_NE(faults.find("n2 has a write that its voters lack"), std::string::npos) << faults;
+  EXPECT_NE(whole(latest() / "nodes/n2/log").find("became leader"), std::string::npos);
+}
+
 TEST_F(RunTest, EtcdRotatesItsLogAndRestartsAfterAShutdownAndADiskFault) {
   if (::access("/dev/fuse", R_OK | W_OK) != 0) GTEST_SKIP() << "/dev/fuse cannot be opened here";
   std::ofstream(folder_.path() / "storage.toml") << R"(fault = [
