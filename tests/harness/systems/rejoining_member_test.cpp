@@ -45,7 +45,8 @@ class NamedMembers final : public Sleepers, public HasMembership {
   std::string add_member(Cluster& /*cluster*/, const Node& /*via*/, const Node& node, bool learner,
                          Deadline deadline) override {
     if (hangs) std::this_thread::sleep_until(deadline);
-    std::erase_if(list_, [&](const Member& each) { return each.id == queued_removal; });
+    if (!queued_removal.empty())
+      std::erase_if(list_, [&](const Member& each) { return each.id == queued_removal; });
     queued_removal.clear();
     const bool is_second = member_on(list_, node.name) != nullptr;
     duplicates += is_second ? 1 : 0;
