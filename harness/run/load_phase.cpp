@@ -14,7 +14,7 @@ constexpr double probing_rate = 50;  // More would fill the history with errors.
 
 }  // namespace
 
-void LoadPhase::run(const std::function<Gen(Gen)>& pace, const std::stop_token& stop) {
+void LoadPhase::run(Gen paced_load, const std::stop_token& stop) {
   std::jthread outages;
   if (setting_.outlasts_outages)
     outages = std::jthread([this](const std::stop_token& own) {
@@ -23,7 +23,7 @@ void LoadPhase::run(const std::function<Gen(Gen)>& pace, const std::stop_token& 
           end_.update(setting_.now(), setting_.writes.last_acknowledgement(), faults);
         });
     });
-  setting_.runner.run(*end_.apply_to(pace(borrow(setting_.load))), stop);
+  setting_.runner.run(*end_.apply_to(std::move(paced_load)), stop);
 }
 
 void LoadPhase::outlast(const std::function<bool()>& is_stalled, const std::stop_token& stop) {

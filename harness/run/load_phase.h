@@ -29,7 +29,7 @@ class LoadPhase {
   explicit LoadPhase(Setting setting)
       : setting_(std::move(setting)), end_(setting_.spec.time_limit) {}
 
-  void run(const std::function<Gen(Gen)>& pace, const std::stop_token& stop);
+  void run(Gen paced_load, const std::stop_token& stop);
   // A network or a node that must serve gets its full time: the end of the load would hide a stall.
   void outlast(const std::function<bool()>& is_stalled, const std::stop_token& stop);
 

@@ -426,7 +426,7 @@ class Run {
   void run_load(LoadPhase& load, const std::function<bool()>& is_stalled) {
     const std::stop_callback interrupted(stop_, [this] { end_load_.request_stop(); });
     const std::jthread watch([this](const std::stop_token& stop) { watch_machines(stop); });
-    load.run([this](Gen requests) { return paced(std::move(requests)); }, end_load_.get_token());
+    load.run(paced(borrow(*load_)), end_load_.get_token());
     load.outlast(is_stalled, end_load_.get_token());
   }
 
