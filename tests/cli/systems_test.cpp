@@ -3,6 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include <fstream>
+
 #include "harness/node/clock/clock_look.h"
 #include "harness/node/disk/fuse_disk.h"
 #include "tests/cli/command.h"
@@ -51,8 +53,21 @@ TEST(OtherSystems, RedisLosesWhatItAcknowledgedWhenAnotherMasterTakesOver) {
       1, "reads were stale");
 }
 
+// One fault at a time: both releases lose writes if a fault interrupts a follower that catches up.
 TEST(OtherSystems, ZookeeperIsLinearizableBehindAMajority) {
-  expect_run({"zookeeper", "--nemesis", "partition,kill", "--time-limit", "10"}, 0, "LINEARIZABLE");
+  const TemporaryFolder folder;
+  std::ofstream(folder.path() / "in-turn.toml") << R"(fault = [
+{id = "cut", fault = "partition", target = "leader", at = "1s", lasts = "3s"},
+{fault = "kill", target = "leader", on = {ack = "write", node = "hit:cut", after = "cut", count = 20}, lasts = "2s"}])";
+  expect_run({"zookeeper", "--schedule", folder.path() / "in-turn.toml", "--time-limit", "12"}, 0,
+             "LINEARIZABLE");
+}
+
+TEST(OtherSystems, ZookeeperLosesWritesIfAFollowerCrashesWhileItCatchesUp) {
+  if (const std::string why = FuseDisk::why_not(); !why.empty()) GTEST_SKIP() << why;
+  expect_run({"zookeeper", "--schedule=" CLEW_SOURCE_DIR "/nemesis/bugs/zookeeper-4643.toml",
+              "--time-limit=12"},
+             1, "acknowledged writes were lost");
 }
 
 TEST(OtherSystems, WhatAServerOfZookeeperReadsAloneIsAsOldAsItPromises) {
