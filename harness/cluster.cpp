@@ -37,8 +37,16 @@ std::vector<Node> Cluster::servers(const Node& node) const {
   return servers;
 }
 
+Cluster::StartHook Cluster::before_each_start(StartHook::element_type call) {
+  auto hook = std::make_shared<StartHook::element_type>(std::move(call));
+  std::erase_if(start_hooks_, [](const auto& each) { return each.expired(); });
+  start_hooks_.push_back(hook);
+  return hook;
+}
+
 void Cluster::start(const Node& node, const Command& command) {
-  if (before_start_) before_start_(node);
+  for (const auto& each : start_hooks_)
+    if (const StartHook hook = each.lock()) (*hook)(node);
   machine(node).start(node.service, command);
 }
 

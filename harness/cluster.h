@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <functional>
+#include <memory>
 #include <span>
 #include <string>
 #include <string_view>
@@ -85,12 +86,13 @@ class Cluster {
   void wipe(const Node& node) { machine(node).wipe(); }
   Disk* disk(const Node& node) { return machine(node).disk(); }
 
-  // Called while status() still describes the previous process. Set it only while no other thread
-  // starts servers.
-  void before_each_start(std::function<void(const Node&)> call) { before_start_ = std::move(call); }
+  // Called while status() still describes the previous process, for as long as the result is kept.
+  // Add one only while no other thread starts servers.
+  using StartHook = std::shared_ptr<std::function<void(const Node&)>>;
+  [[nodiscard]] StartHook before_each_start(StartHook::element_type call);
 
  private:
-  std::function<void(const Node&)> before_start_;
+  std::vector<StartHook::weak_type> start_hooks_;
 };
 
 }  // namespace clew

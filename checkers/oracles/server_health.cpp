@@ -31,9 +31,18 @@ bool is_runtime_error(std::string_view text) {
       signs, [&](const char* sign) { return text.find(sign) != std::string_view::npos; });
 }
 
+// A panic gets the time at which it was read. The logs are read to their end before a server
+// starts, so after a restart it is the new process that panics.
+Nanos lag_after(const FaultRecord& fault) {
+  const FaultEffects effects = effects_of(fault);
+  const bool has_restarted =
+      effects.ends_with_restart || (effects.changes_membership && fault.verified_healed);
+  return has_restarted && fault.error.empty() ? Nanos{0} : log_lag;
+}
+
 bool may_explain_panic(const FaultRecord& fault, const std::string& node, Nanos time) {
   if (time < std::min(fault.due, fault.applied)) return false;
-  if (time - log_lag <= fault.healed) return may_end_server(fault, node);
+  if (time - lag_after(fault) <= fault.healed) return may_end_server(fault, node);
   return effects_of(fault).changes_membership ? ruins_data(fault, node)
                                               : may_end_server_later(fault, node);
 }
@@ -101,7 +110,7 @@ bool is_inexcusable_panic(const std::string& node, Nanos now,
     const FaultEffects effects = effects_of(fault);
     if (fault.due == never) return false;
     // Whom it hits may not be known yet.
-    if (now - log_lag <= fault.healed)
+    if (now - lag_after(fault) <= fault.healed)
       return effects.may_crash_server || effects.corrupts_data || effects.bends_timers;
     return may_explain_panic(fault, node, now);
   });

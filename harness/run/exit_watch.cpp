@@ -14,11 +14,10 @@ constexpr std::size_t most_exits = 100'000;
 }  // namespace
 
 ExitWatch::ExitWatch(Cluster& cluster, std::filesystem::path folder, std::function<Nanos()> now)
-    : cluster_(cluster), folder_(std::move(folder)), now_(std::move(now)) {
-  cluster_.before_each_start([this](const Node& server) { look_at(server); });
-}
-
-ExitWatch::~ExitWatch() { cluster_.before_each_start({}); }
+    : cluster_(cluster),
+      folder_(std::move(folder)),
+      now_(std::move(now)),
+      hook_(cluster.before_each_start([this](const Node& server) { look_at(server); })) {}
 
 std::jthread ExitWatch::poll(std::function<void(const ServerExit&)> on_exit) {
   return std::jthread([this, on_exit = std::move(on_exit)](const std::stop_token& stop) {

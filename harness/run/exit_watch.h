@@ -19,7 +19,6 @@ namespace clew {
 class ExitWatch {
  public:
   ExitWatch(Cluster& cluster, std::filesystem::path folder, std::function<Nanos()> now);
-  ~ExitWatch();
   ExitWatch(const ExitWatch&) = delete;
   ExitWatch& operator=(const ExitWatch&) = delete;
 
@@ -41,6 +40,7 @@ class ExitWatch {
   std::map<std::string, pid_t> last_ended_;  // By server.
   std::vector<ServerExit> exits_;
   bool all_recorded_ = true;
+  const Cluster::StartHook hook_;
 };
 
 }  // namespace clew

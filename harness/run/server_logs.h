@@ -12,7 +12,7 @@ namespace clew {
 
 // Who needs the servers' log lines during a run. All must outlive the watch.
 struct LogReaders {
-  const Cluster& cluster;
+  Cluster& cluster;
   const System& system;
   Conductor& conductor;
   Situations& situations;

@@ -6,6 +6,7 @@ clew_test(clew_nemesis_tests UNIT
     schedule/events_test.cpp
     schedule/journal_test.cpp
     schedule/leader_watch_test.cpp
+    schedule/log_watch_test.cpp
     schedule/optional_steps_test.cpp
     schedule/round_events_test.cpp
     schedule/round_planner_test.cpp

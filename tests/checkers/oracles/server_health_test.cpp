@@ -215,6 +215,19 @@ TEST(ServerHealth, ADiskErrorExcusesAPanicOnlyNearItsTime) {
   EXPECT_EQ(outcome(14), Outcome::invalid);
 }
 
+TEST(ServerHealth, AFaultExcusesNoPanicOfTheProcessThatItsHealHasStarted) {
+  ServerHealth health = listening();
+  health.hear("n1", "panic: tocommit(6292) is out of range");
+  FaultRecord error = disk("fsync-error", "n1"), removal = disk("remove", "n1");
+  error.parameters = {{"restart", "true"}};
+  removal.fault = "membership";
+  const Nanos soon = std::chrono::milliseconds(170);
+  EXPECT_EQ(health.verdict({removal}, {{"n1", {soon}}}).outcome, Outcome::valid);
+  removal.verified_healed = true;
+  for (const FaultRecord& fault : {error, removal})
+    EXPECT_EQ(health.verdict({fault}, {{"n1", {soon}}}).outcome, Outcome::invalid) << fault.fault;
+}
+
 TEST(ServerHealth, AShutdownExplainsAPanicButNoRuntimeError) {
   FaultRecord shutdown = disk("", "n1");
   shutdown.fault = "shutdown";
