@@ -28,13 +28,14 @@ class DiskFault final : public Fault {
  public:
   static constexpr std::string_view name = "disk";
   static constexpr std::string_view summary = "disks that are slow, full, broken, or lie";
-  static constexpr std::array<OptionSpec, 7> options{{
+  static constexpr std::array<OptionSpec, 8> options{{
       {"by", OptionSpec::Kind::duration, "300ms", "how much longer an fsync takes"},
       {"share", OptionSpec::Kind::text, "0.2", "the share of system calls, or of reads, that fail"},
       {"room", OptionSpec::Kind::number, "0",
        "on a full disk, each file may still grow to this many bytes"},
       {"restart", OptionSpec::Kind::flag, "",
        "the heal restarts the servers, which must then recover"},
+      {"power-loss", OptionSpec::Kind::flag, "", "as restart, and what was not fsynced is lost"},
       {"new-files", OptionSpec::Kind::flag, "",
        "with fsync-error: only new files fail, such as a snapshot"},
       {"burst", OptionSpec::Kind::duration, "0",
@@ -46,7 +47,8 @@ class DiskFault final : public Fault {
     return {.restarts_servers = true,
             .may_crash_server = record.kind != "slow-fsync",
             .corrupts_data = record.kind == "bit-rot" || record.kind == "lying-fsync",
-            .ends_with_restart = has_flag(record, "restart")};
+            .loses_unsynced_writes = has_flag(record, "power-loss"),
+            .ends_with_restart = has_flag(record, "restart") || has_flag(record, "power-loss")};
   }
 
   explicit DiskFault(const Options& given)
@@ -55,6 +57,7 @@ class DiskFault final : public Fault {
         share_(share_of(given)),
         room_(given.number("room")),
         restarts_(given.flag("restart")),
+        loses_power_(given.flag("power-loss")),
         new_files_only_(given.flag("new-files")),
         files_(given.text("files")) {
     if (files_.size() > 100 || files_.find('\n') != std::string::npos)
@@ -103,6 +106,10 @@ class DiskFault final : public Fault {
   }
 
   void heal(Arena& arena, Deadline deadline) override {
+    if (loses_power_) {  // First, or one healthy fsync would save everything.
+      kill_and_await(arena, nodes_, deadline);
+      for (const Node& node : nodes_) disk_of(arena, node).lose(0, 0);
+    }
     for (const Node& node : nodes_) disk_of(arena, node).set({});
     if (restarts_) kill_and_await(arena, nodes_, deadline);
     // Who was given an error gives up, but not in the same instant.
@@ -166,7 +173,7 @@ class DiskFault final : public Fault {
   Nanos by_, burst_;
   double share_;
   std::int64_t room_;
-  bool restarts_, new_files_only_;
+  bool restarts_, loses_power_, new_files_only_;
   std::string files_, kind_;
   std::vector<Node> nodes_;
   std::vector<DiskCounts> before_;

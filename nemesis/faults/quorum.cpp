@@ -25,13 +25,15 @@ class Quorum final : public Fault {
   static constexpr std::string_view name = "quorum";
   static constexpr std::string_view summary =
       "leaves a bare majority that includes the target; writes must succeed";
-  static constexpr std::array<OptionSpec, 3> options{{
+  static constexpr std::array<OptionSpec, 4> options{{
       {"of-voters", OptionSpec::Kind::flag, "",
        "the majority is one of the current voters, while up to two nodes are removed or learners"},
       {"bridge", OptionSpec::Kind::flag, "",
        "for an election: the old leader still reaches one member of the majority"},
       {"sole-candidate", OptionSpec::Kind::flag, "",
        "for an election: the rest of the majority first misses a write, so the target must win"},
+      {"responds-within", OptionSpec::Kind::duration, "900ms",
+       "with sole-candidate: gives up if the target has not responded after this long"},
   }};
 
   static FaultEffects effects(const FaultRecord& record) {
@@ -45,7 +47,8 @@ class Quorum final : public Fault {
   explicit Quorum(const Options& given)
       : of_voters_(given.flag("of-voters")),
         bridge_(given.flag("bridge")),
-        sole_candidate_(given.flag("sole-candidate")) {}
+        sole_candidate_(given.flag("sole-candidate")),
+        responds_within_(given.duration("responds-within")) {}
 
   std::vector<std::string> kinds() const override { return {"commit", "election"}; }
   std::vector<std::string> targets() const override { return {"one", "follower", "minority"}; }
@@ -121,12 +124,11 @@ class Quorum final : public Fault {
 
   // With the others of the majority away, a write cannot commit without the first.
   void put_first_ahead(const Arena& arena, const std::vector<Node>& majority) {
-    constexpr Nanos timeout = std::chrono::milliseconds(900);
-    await_status(arena, majority.front(), Clock::now() + timeout);
+    await_status(arena, majority.front(), Clock::now() + responds_within_);
     std::vector<int> others;
     for (std::size_t i = 1; i < majority.size(); ++i) others.push_back(majority[i].id);
     hold(arena, cut_off(static_cast<int>(arena.cluster.nodes().size()), others));
-    const Deadline deadline = Clock::now() + timeout;
+    const Deadline deadline = Clock::now() + responds_within_;
     ProgressWait write;
     while (!write.is_over(arena) && left(deadline) > Nanos{0})
       std::this_thread::sleep_for(std::chrono::milliseconds(5));
@@ -163,6 +165,7 @@ class Quorum final : public Fault {
   }
 
   const bool of_voters_, bridge_, sole_candidate_;
+  const Nanos responds_within_;
   std::string candidacy_;  // Evidence of sole-candidate.
   std::string id_;
   Cut cut_;

@@ -173,11 +173,12 @@ std::vector<FaultRecord> RoundPlanner::scenario(const Candidate& candidate, Nano
         (fault.on.match != "snapshot-taken" || candidate.plays > 1))  // The disk may show that.
       fault.on = {.event = "healed", .match = fault.on.after, .delay = blind_delay};
   // The rest of the round is not worth the seconds that a slow start takes.
-  if (FaultRecord& last = faults.back(); last.fault == "elect" && setting_.restart > Nanos{0}) {
-    const Nanos limit = std::max(quickest_slow_start, 4 * setting_.restart);
-    last.parameters.emplace_back("responds-within",
-                                 std::to_string(limit / std::chrono::milliseconds(1)) + "ms");
-  }
+  const Nanos limit = std::max(quickest_slow_start, 4 * setting_.restart);
+  for (FaultRecord& step : faults)
+    if (setting_.restart > Nanos{0} &&
+        ((&step == &faults.back() && step.fault == "elect") || has_flag(step, "sole-candidate")))
+      step.parameters.emplace_back("responds-within",
+                                   std::to_string(limit / std::chrono::milliseconds(1)) + "ms");
   if (candidate.traits.aims.empty() && !candidate.traits.steered)
     maybe_slow_down(faults, round, start, rng_);
   return faults;
@@ -201,7 +202,7 @@ void RoundPlanner::vary(std::vector<FaultRecord>& faults, const Candidate& candi
     if (again && fault.fault == "kill" && rng_.chance(0.5)) fault.fault = "power-loss";
     // On one node only: the others go on if it cannot repair its files.
     if (setting_.tears_writes && (!candidate.traits.aims.empty() || candidate.traits.steered) &&
-        effects_of(fault).loses_unsynced_writes && fault.target != "all" && rng_.chance(0.75))
+        fault.fault == "power-loss" && fault.target != "all" && rng_.chance(0.75))
       fault.parameters = {{"kept", "0.5"}};
   }
   FaultRecord& first = faults.front();

@@ -25,6 +25,7 @@ class RoundPlannerTest : public testing::Test {
          .nodes = 5,
          .time_scale = scale,
          .election = election_,
+         .restart = restart_,
          .tears_writes = durable_,
          .restart_shortens_log = restart_shortens_log_,
          .times_reached = [this](const auto& name) { return 10 * reached_.count(name); },
@@ -44,10 +45,19 @@ class RoundPlannerTest : public testing::Test {
     return round.front().id.substr(0, round.front().id.find('#'));
   }
 
-  Nanos election_{};
+  Nanos election_{}, restart_{};
   std::set<std::string> reached_{};
   bool observable_ = true, durable_ = true, restart_shortens_log_ = false, has_silent_node_ = false;
 };
+
+TEST_F(RoundPlannerTest, ASoleCandidateGetsTheTimeThatARestartTakes) {
+  restart_ = milliseconds(700);
+  RoundPlanner rounds = planner({"switching-crash"}, 1);
+  const std::vector<FaultRecord> round = play(rounds);
+  const auto step = std::ranges::find(round, "quorum", &FaultRecord::fault);
+  ASSERT_NE(step, round.end());
+  EXPECT_EQ(parameter_of(*step, "responds-within"), "2800ms");
+}
 
 TEST_F(RoundPlannerTest, PlaysEveryScenarioAndEachRoundCanBeReplayedFromItsFile) {
   for (std::uint64_t seed = 0; seed < 3; ++seed) {
