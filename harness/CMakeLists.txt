@@ -22,6 +22,6 @@ clew_library(clew_harness HOT
   USES clew_util
   PRIVATE nlohmann_json::nlohmann_json)
 
-foreach(folder util store net node lab ssh secrets systems run analysis cli)
+foreach(folder util store net node lab raft ssh secrets systems run analysis cli)
   add_subdirectory(${folder})
 endforeach()

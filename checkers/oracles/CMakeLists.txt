@@ -18,6 +18,7 @@ clew_library(clew_oracles HOT JOINED PLUGINS
     overload.cpp
     power_losses.cpp
     progress.cpp
+    raft_messages.cpp
     rejections.cpp
     rejoin.cpp
     replica_reads.cpp

@@ -56,6 +56,8 @@ class Lab final : public Cluster, public SendsKeepalives, public HasUnusedAddres
   void send_keepalives() override;
   std::optional<Node> absent_node(Rng& rng) const override;
 
+  void tap(SendFrame see) { switch_->tap(std::move(see)); }  // See Switch.
+
   PortKind port_kind() const { return port_kind_; }
   // Borrowed: for setns(), SpawnOptions::netns. Node 0 is the clients' side.
   int netns(int id) const { return ports_[static_cast<std::size_t>(id)].netns.get(); }

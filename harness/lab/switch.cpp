@@ -142,6 +142,10 @@ void Switch::stop_severing(const std::string& owner) {
   on_thread([&] { severed_.erase(owner); });
 }
 
+void Switch::tap(SendFrame see) {
+  on_thread([&] { tap_ = std::move(see); });
+}
+
 SendFrame Switch::direct_sender() {
   return [this](int from, int to, std::span<const char> frame) {
     deliver(link_index(from, to), frame);
@@ -245,6 +249,7 @@ void Switch::forward(int from, std::span<const char> frame) {
   }
   const int to = static_cast<unsigned char>(frame[5]);
   if (frame[0] != 2 || to > nodes_ || to == from) return;
+  if (tap_ && from != 0 && to != 0) tap_(from, to, frame);
   const std::size_t link = link_index(from, to);
   for (auto& [owner, connections] : stranded_)
     if (!lanes_.at(link).hole && connections.intercept(from, to, frame)) return;

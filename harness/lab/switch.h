@@ -54,6 +54,10 @@ class Switch final : public Network, public ResetsConnections, private LinkLanes
   bool has_severed(const std::string& owner) override;
   void stop_severing(const std::string& owner) override;
 
+  // From now on `see` gets each frame from one node to another, before a fault or its receiver
+  // does. It runs on the switch's thread, and must not throw.
+  void tap(SendFrame see);
+
  private:
   SendFrame direct_sender();  // Past the rules of the link.
   void on_thread(const std::function<void()>& task);
@@ -87,7 +91,8 @@ class Switch final : public Network, public ResetsConnections, private LinkLanes
   std::map<std::size_t, Retransmissions> retransmissions_;  // By link.
   std::map<std::string, StrandedConnections> stranded_;     // By owner.
   std::map<std::string, SeveredConnection> severed_;        // By owner.
-  std::uint64_t seen_ = 0;                                  // == done_, without the lock.
+  SendFrame tap_;
+  std::uint64_t seen_ = 0;  // == done_, without the lock.
   Deadline armed_ = Deadline::max();
   std::vector<char> buffer_;
 

@@ -22,6 +22,7 @@ clew_library(clew_run HOT JOINED
     member_agreement.cpp
     node_service.cpp
     operations.cpp
+    raft_message_check.cpp
     read_retries.cpp
     recorder.cpp
     replica_reader.cpp
@@ -38,4 +39,4 @@ clew_library(clew_run HOT JOINED
     state_watch.cpp
     transfer_check.cpp
     recovery.cpp
-  USES clew_lab clew_oracles clew_schedule clew_secrets clew_system_tools clew_workloads)
+  USES clew_lab clew_oracles clew_raft_safety clew_raft_traffic clew_schedule clew_secrets clew_system_tools clew_workloads)

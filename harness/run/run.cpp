@@ -27,6 +27,7 @@
 #include "harness/run/load_relief.h"
 #include "harness/run/manual_recovery.h"
 #include "harness/run/member_agreement.h"
+#include "harness/run/raft_message_check.h"
 #include "harness/run/recorder.h"
 #include "harness/run/recovery.h"
 #include "harness/run/replicas.h"
@@ -104,6 +105,8 @@ class Run {
         limiting != nullptr && writing != nullptr)
       writing->limit_routine_values(limiting->largest_routine_value());
     out_.warnings = plan_.warnings;
+    if (auto* lab = dynamic_cast<Lab*>(&cluster_); lab != nullptr && plan_.checks_raft_messages)
+      raft_messages_.emplace(*lab);
     start_cluster();
     const RestartSettings settings(plan_, system_, folder_);
     record();
@@ -268,7 +271,13 @@ class Run {
          .test_faults = [&](const auto& test) { return conductor.inspect(test); },
          .on_violation = [&] { fail_fast(conductor); }});
     if (!failed_trial_ && plan_.checks_crash_states) crashes.start(is_calibrated());
+    const RaftMessageCheck::Setting raft{.folder = folder_,
+                                         .zero = zero,
+                                         .faults = [&] { return conductor.records(); },
+                                         .on_violation = [&] { fail_fast(conductor); }};
+    std::jthread raft_polling = raft_messages_ ? raft_messages_->poll(raft) : std::jthread{};
     if (!failed_trial_) play(conductor, steering, runner, recorder, replicas);
+    raft_polling = {};
     const Nanos extra = std::min(plan_.time_limit / 12, time_for_crash_states);
     // After a slow recovery it has had that time already.
     crashes.finish(std::min(Clock::now(), zero + plan_.time_limit + extra) + extra,
@@ -283,6 +292,7 @@ class Run {
     need_machines();
     exits.need_all_recorded();
     crashes.need_all_recorded();
+    if (raft_messages_) raft_messages_->finish(raft);
     judge.finish();
     if (!judge.trouble().empty())
       out_.warnings.push_back("the live check ended early: " + judge.trouble());
@@ -523,6 +533,7 @@ class Run {
   // Only registers are sure to be read and written through every node all the time.
   NodeService service_{has_registers(verbs_) ? verbs_ : std::vector<Verb>{}};
   Gen load_{};  // Goes on where the run needs more of it.
+  std::optional<RaftMessageCheck> raft_messages_{};
   std::optional<PhaseJournal> phases_{};
   RunEnding ending_ = RunEnding::complete;
   Recorded out_;

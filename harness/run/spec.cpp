@@ -53,23 +53,42 @@ void resolve_load(RunSpec& spec, const RunOptions& options, const System& system
   if (!options.is_given("largest-value")) spec.workload_options.set("largest-value", {"1"});
 }
 
-void resolve_crash_states(RunSpec& spec, const RunOptions& options, const System& system,
-                          const Cluster& cluster) {
+// A check that only the lab can make. A steered run has it, unless the system may lose writes.
+struct LabCheck {
+  std::string subject, option, choice;
+  std::string why_not{};  // Of this cluster.
+};
+
+bool resolve_lab_check(const LabCheck& check, RunSpec& spec, const RunOptions& options,
+                       const System& system) {
+  const std::string enable = check.option + " on";
+  if (check.choice == "on" && (options.over_ssh || options.attach))
+    throw UsageError(enable + " needs the local lab; leave it out");
+  if (check.choice == "on") return true;
+  if (spec.scenarios.empty() && !spec.calibration) return false;
+  if (!check.why_not.empty())
+    spec.untested.push_back({check.subject, check.why_not});
+  else if (check.choice == "off")
+    spec.untested.push_back({check.subject, "they were turned off", enable});
+  else if (system.promise(true).level == Guaranteed::lost_writes)
+    spec.untested.push_back({check.subject, "the system does not promise durability", enable});
+  else
+    return true;
+  return false;
+}
+
+void resolve_lab_checks(RunSpec& spec, const RunOptions& options, const System& system,
+                        const Cluster& cluster) {
   const bool in_lab = !options.over_ssh && !options.attach;
-  if (options.crash_states == "on" && !in_lab)
-    throw UsageError("--crash-states on needs the local lab; leave it out");
-  spec.checks_crash_states = options.crash_states == "on";
-  if (spec.checks_crash_states || (spec.scenarios.empty() && !spec.calibration)) return;
-  if (!in_lab || !cluster.why_not(Need::lossy_disks).empty()) {
-    spec.untested.push_back({"crash states", "they need the lab's faulty disks"});
-  } else if (options.crash_states == "off") {
-    spec.untested.push_back({"crash states", "they were turned off", "--crash-states on"});
-  } else if (system.promise(true).level == Guaranteed::lost_writes) {
-    spec.untested.push_back(
-        {"crash states", "the system does not promise durability", "--crash-states on"});
-  } else {
-    spec.checks_crash_states = true;
-  }
+  const bool has_disks = in_lab && cluster.why_not(Need::lossy_disks).empty();
+  spec.checks_crash_states =
+      resolve_lab_check({"crash states", "--crash-states", options.crash_states,
+                         has_disks ? "" : "they need the lab's faulty disks"},
+                        spec, options, system);
+  spec.checks_raft_messages =
+      resolve_lab_check({"the messages between the nodes", "--raft-messages", options.raft_messages,
+                         in_lab ? "" : "clew sees them only in the local lab"},
+                        spec, options, system);
 }
 
 }  // namespace
@@ -131,7 +150,7 @@ RunSpec resolve(const RunOptions& options, System& system, const Cluster& cluste
                 std::uint64_t seed) {
   RunSpec spec = resolve_settings(options, system, seed);
   resolve_schedule(spec, options, system, cluster);
-  resolve_crash_states(spec, options, system, cluster);
+  resolve_lab_checks(spec, options, system, cluster);
   return spec;
 }
 

@@ -37,8 +37,8 @@ struct RunOptions {
   std::string server_settings = "drawn";                        // or default
   std::optional<std::vector<std::string>> recorded_settings{};  // Of the run that is replayed.
   std::optional<Calibration> recorded_calibration{};            // Likewise.
-  std::vector<std::string> given{};   // What was typed, as "--name=value" or "--flag".
-  std::string crash_states = "auto";  // or on, or off
+  std::vector<std::string> given{};  // What was typed, as "--name=value" or "--flag".
+  std::string crash_states = "auto", raft_messages = "auto";  // or on, or off
 
   std::string asked_system() const { return system + (versions ? "@" + *versions : ""); }
   bool is_given(std::string_view option) const;
@@ -74,7 +74,7 @@ struct RunSpec {
   std::optional<Calibration> calibration{};       // Given, and not measured.
   std::vector<ServerSetting> restart_settings{};  // Drawn again at each restart.
   bool scenarios_use_lossy_disks = false;         // Even if a short `schedule` has none that does.
-  bool checks_crash_states = false;
+  bool checks_crash_states = false, checks_raft_messages = false;
   std::vector<Untested> unplayable_scenarios{};
   std::vector<std::string> omitted_steps{};  // See optional_steps().
 

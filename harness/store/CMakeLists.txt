@@ -16,6 +16,7 @@ clew_library(clew_store HOT
     member_lists_file.cpp
     transfers_file.cpp
     crash_states_file.cpp
+    raft_check_file.cpp
     server_exits.cpp
     ordered_events.cpp
     phases.cpp

@@ -26,7 +26,7 @@ constexpr std::array run_file_names{
     "minimized.toml",   "phases.jsonl",    "replicas.jsonl",     "report.html",
     "results.json",     "run.json",        "schedule.jsonl",     "schedule.toml",
     "summary.md",       "system.toml",     "member-lists.jsonl", "exits.jsonl",
-    "failed-trial.txt", "transfers.jsonl", "crash-states.jsonl"};
+    "failed-trial.txt", "transfers.jsonl", "crash-states.jsonl", "raft-messages.jsonl"};
 
 bool only_digits(std::string_view text) {
   return text.find_first_not_of("0123456789") == std::string_view::npos;

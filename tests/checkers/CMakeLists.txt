@@ -62,6 +62,8 @@ clew_test(clew_assertions_tests UNIT
     oracles/lease_expiry_test.cpp
   LIBS clew_faults clew_oracles)
 
+clew_test(clew_raft_safety_tests UNIT SOURCES raft/raft_safety_test.cpp LIBS clew_raft_safety)
+
 add_library(clew_format_fuzzing STATIC
   formats/format_fuzz.cpp
   formats/notation.cpp

@@ -10,6 +10,7 @@ clew_test(clew_cli_tests
     config_test.cpp
     convert_test.cpp
     crash_states_test.cpp
+    raft_messages_test.cpp
     described_rules_test.cpp
     described_test.cpp
     described_versions_test.cpp

@@ -19,6 +19,7 @@ clew_test(clew_harness_tests UNIT
 
 add_subdirectory(lab)
 add_subdirectory(node)
+add_subdirectory(raft)
 add_subdirectory(run)
 add_subdirectory(ssh)
 add_subdirectory(systems)

@@ -24,7 +24,7 @@ const char* claim_of_checker(const std::string& checker) {
   if (checker == "members" || checker == "replicas" || checker == "member-lists")
     return claim_name::convergence;
   if (checker == "server-health" || checker == "assertions" || checker == "crashes" ||
-      checker == "crash-states")
+      checker == "crash-states" || checker == "raft-messages")
     return claim_name::health;
   return claim_name::linearizability;
 }

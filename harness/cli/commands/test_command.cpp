@@ -81,6 +81,11 @@ class TestCommand final : public Subcommand, public TestArguments {
             "start isolated copies of the servers from what a crash would have left on disk; auto: "
             "in steered runs of a system that promises durability")
         .one_of({"auto", "on", "off"});
+    options
+        .add("--raft-messages", &raft_messages, "WHEN",
+             "check the messages of etcd-io/raft or hashicorp/raft between the nodes against the "
+             "rules of Raft; auto: as for --crash-states")
+        .one_of({"auto", "on", "off"});
     options.add_store(store);
     options.add("--name", &(TestArguments::name), "NAME",
                 "the job's folder in the store; default: SYSTEM-WORKLOAD");

@@ -12,6 +12,7 @@
 #include "harness/node/process.h"
 #include "harness/store/atomic_file.h"
 #include "harness/store/crash_states_file.h"
+#include "harness/store/raft_check_file.h"
 #include "harness/store/regular_file.h"
 #include "harness/util/text.h"
 #include "nemesis/schedule/schedule_file.h"
@@ -129,6 +130,8 @@ std::vector<std::string> Trials::command(const Experiment& experiment,
   if (!had_settings_redrawn(folder_, info_)) set("server-settings", "default");
   if (std::ranges::count(recorded_.findings, crash_states_checker, &RunFinding::checker) > 0)
     set("crash-states", "on");
+  if (std::ranges::count(recorded_.findings, raft_messages_checker, &RunFinding::checker) > 0)
+    set("raft-messages", "on");
   set(schedule.empty() ? "nemesis" : "schedule", schedule.empty() ? "none" : schedule.string());
   set("seed", std::to_string(info_.seed));
   for (const std::string& word : test_.given)

@@ -5,7 +5,8 @@ file(GET_RUNTIME_DEPENDENCIES EXECUTABLES ${programs} RESOLVED_DEPENDENCIES_VAR 
   PRE_EXCLUDE_REGEXES "^ld-linux" "^lib(c|m|dl|rt|pthread|resolv)\\.so")
 
 # Debian packages whose code is compiled or linked into the programs.
-set(packages libarchive-dev libboost-dev libc6 libcli11-dev libfuse3-dev libprotozero-dev nlohmann-json3-dev)
+set(packages libarchive-dev libboost-dev libc6 libcli11-dev libfuse3-dev libmsgpack-cxx-dev libprotozero-dev
+  nlohmann-json3-dev)
 foreach(library ${libraries})
   cmake_path(GET library FILENAME name)
   file(REAL_PATH ${library} real)

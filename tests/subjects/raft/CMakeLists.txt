@@ -23,7 +23,8 @@ add_dependencies(clew_raft_system clew-raft)
 
 clew_test(clew_raft_tests UNIT
   SOURCES consensus_test.cpp journal_test.cpp random_run.cpp schedules_test.cpp simulated_cluster.cpp simulation_test.cpp
-  LIBS clew_raft clew_schedule clew_models clew_oracles)
+    message_rules_test.cpp
+  LIBS clew_raft clew_raft_safety clew_schedule clew_models clew_oracles)
 fast_code(clew_raft_tests)
 
 clew_test(clew_raft_cluster_tests SOURCES cluster_test.cpp LIBS clew_base)

@@ -26,9 +26,11 @@ constexpr Time to_recover = std::chrono::seconds(5);
 
 class Run {
  public:
-  Run(const Settings& settings, std::uint64_t seed)
+  Run(const Settings& settings, std::uint64_t seed, const SimulatedCluster::Listener& on_send)
       : random_(clew::Rng::stream(seed, "run")),
-        cluster_(settings, random_.chance(0.5) ? 3 : 5, random_.next()) {}
+        cluster_(settings, random_.chance(0.5) ? 3 : 5, random_.next()) {
+    cluster_.on_send(on_send);
+  }
 
   RandomRun go(Time length) {
     for (int client = 0; client < client_count; ++client) next_operation(client, client);
@@ -174,8 +176,9 @@ class Run {
 
 }  // namespace
 
-RandomRun run_at_random(const Settings& settings, std::uint64_t seed, Time length) {
-  return Run(settings, seed).go(length);
+RandomRun run_at_random(const Settings& settings, std::uint64_t seed, Time length,
+                        const SimulatedCluster::Listener& on_send) {
+  return Run(settings, seed, on_send).go(length);
 }
 
 }  // namespace raft

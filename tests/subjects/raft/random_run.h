@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <string>
 
 #include "tests/subjects/raft/consensus.h"
@@ -15,6 +16,7 @@ struct RandomRun {
 
 // Clients and faults at random on a simulated cluster for `length`; then all is healed, and it must
 // get to work again. What clients saw is judged by clew's own checker.
-RandomRun run_at_random(const Settings& settings, std::uint64_t seed, Time length);
+RandomRun run_at_random(const Settings& settings, std::uint64_t seed, Time length,
+                        const std::function<void(const Message&)>& on_send = {});
 
 }  // namespace raft

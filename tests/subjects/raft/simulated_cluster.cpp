@@ -74,6 +74,7 @@ void SimulatedCluster::work(NodeId id, Node& node) {
     node.in_cache.clear();
   }
   for (const Message& message : work.messages) {
+    if (on_send_) on_send_(message);
     const Time latency(random_.between(1, slowest_.count()));
     after(latency, [this, message = std::make_shared<const Message>(message)] {
       if (cut_.contains({message->from, message->to})) return;

@@ -22,6 +22,9 @@ class SimulatedCluster {
   // `settings`, but for `self`, `members` and `seed`.
   SimulatedCluster(const Settings& settings, NodeId nodes, std::uint64_t seed);
 
+  using Listener = std::function<void(const Message&)>;
+  void on_send(Listener listener) { on_send_ = std::move(listener); }
+
   Time now() const { return now_; }
   void after(Time delay, std::function<void()> what);
   void run_for(Time length);
@@ -88,6 +91,7 @@ class SimulatedCluster {
   std::map<Term, NodeId> leaders_;
   std::map<Index, std::uint64_t> states_;  // What the store was after that entry, as a hash.
   std::string broken_;
+  Listener on_send_;
 };
 
 }  // namespace raft
