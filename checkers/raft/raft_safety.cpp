@@ -151,7 +151,23 @@ void RaftSafety::check_election(const RaftMessage& message) {
                entry_text(committed_.index, *needed));
 }
 
+// A thread of a deposed leader may still send what it finds in the log, which has changed since.
+bool RaftSafety::may_be_deposed(const RaftMessage& message) const {
+  return std::any_of(terms_.upper_bound(message.term), terms_.end(), [&](const auto& later) {
+    return later.second.leader || later.second.candidates.contains(message.from);
+  });
+}
+
 void RaftSafety::see_entries(const RaftMessage& message) {
+  if (!may_be_deposed(message)) check_entries(message);
+  for (const RaftEntry& entry : message.entries) {
+    if (!entry.change) continue;
+    for (const RaftMember member : voters_.propose(entry)) forget(member, message.seen);
+    count_acks(terms_[message.term]);
+  }
+}
+
+void RaftSafety::check_entries(const RaftMessage& message) {
   if (message.log_term != 0) check_entry_term(message, message.index, message.log_term);
   for (const RaftEntry& entry : message.entries) {
     check_entry_term(message, entry.index, entry.term);
@@ -162,9 +178,6 @@ void RaftSafety::see_entries(const RaftMessage& message) {
       report(message, "log-mismatch", known.seen,
              "sent " + entry_text(entry.index, entry.term) +
                  " with another content than it had before");
-    if (!entry.change) continue;
-    for (const RaftMember member : voters_.propose(entry)) forget(member, message.seen);
-    count_acks(terms_[message.term]);
   }
 }
 
@@ -190,6 +203,7 @@ void RaftSafety::see_commit(const RaftMessage& message) {
     if (!voters_.may_be_majority({message.from})) return report_commit(message);
     committable_ = message.commit;
   }
+  if (may_be_deposed(message)) return;
   committed_ = {.term = message.term, .index = message.commit, .seen = message.seen};
   voters_.commit(message.commit, [&](std::uint64_t index, std::uint64_t of_term) {
     return entry_term(message.term, index).value_or(of_term) == of_term;

@@ -67,6 +67,7 @@ class RaftSafety {
   void see_leader(const RaftMessage& message);
   void check_election(const RaftMessage& message);
   void see_entries(const RaftMessage& message);
+  void check_entries(const RaftMessage& message);
   void check_entry_term(const RaftMessage& message, std::uint64_t index, std::uint64_t term);
   void see_commit(const RaftMessage& message);
   void report_commit(const RaftMessage& message);
@@ -75,6 +76,7 @@ class RaftSafety {
   void count_acks(const Term& term);
   void raise_promise(RaftMember member, const Sent& ack);
   void forget(RaftMember member, Nanos now);
+  bool may_be_deposed(const RaftMessage& message) const;
   bool is_current(const RaftMessage& message);
   std::optional<std::uint64_t> entry_term(std::uint64_t leader_term, std::uint64_t index) const;
   static Voters::Members supporters(const Term& term, RaftMember candidate);

@@ -184,6 +184,14 @@ TEST_F(RaftRules, AnEntryKeepsItsTerm) {
   EXPECT_EQ(anomaly(), "log-mismatch");
 }
 
+TEST_F(RaftRules, ADeposedLeaderMaySendFromALogThatItsSuccessorHasChanged) {
+  elect(2, 3, {3, 4}, 10, 2);
+  replicate(2, 3, {1, 3}, 11);
+  send({.kind = append, .from = 1, .to = 5, .term = 2, .commit = 11, .entries = {{11, 3}}}, true);
+  elect(3, 4, {1, 4}, 11, 3);
+  EXPECT_EQ(anomaly(), "");
+}
+
 TEST_F(RaftRules, ALearnerCountsOnlyOnceItIsPromoted) {
   for (const bool promoted : {true, false}) {
     start(false);
