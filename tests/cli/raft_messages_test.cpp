@@ -35,14 +35,16 @@ TEST_F(RaftMessages, OfACorrectEtcdAreAllDecodedAndFollowTheRules) {
   EXPECT_GT(recorded().elections, 1U);
 }
 
-TEST_F(RaftMessages, ShowAFollowerWithoutFsyncsInTheRunAndItsLaterCheck) {
+TEST_F(RaftMessages, ShowAClusterWithoutFsyncsInTheRunAndItsLaterCheck) {
   write_file_atomically(folder_.path() / "crash.toml", R"(fault = [
-{fault = "power-loss", target = "follower", at = "2s", lasts = "100ms"}])");
+{fault = "power-loss", target = "all", on = {ack = "write", count = 50}, lasts = "100ms"}])");
   for (const CommandResult& result :
-       {run({"--node-arg=--unsafe-no-fsync", "--schedule=crash.toml", "--time-limit=8"}),
-        testing::clew({"check", "store/latest"}, folder_.path())}) {
+       {run({"--node-arg=--unsafe-no-fsync", "--schedule=crash.toml", "--time-limit=30",
+             "--fail-fast", "--json"}),
+        testing::clew({"check", "store/latest", "--json"}, folder_.path())}) {
     EXPECT_EQ(result.exit_code, 1) << result.out << result.err;
-    EXPECT_NE(result.out.find("but had acknowledged"), std::string::npos) << result.out;
+    ASSERT_TRUE(recorded().violation) << result.out << result.err;
+    EXPECT_NE(result.out.find(recorded().violation->text), std::string::npos) << result.out;
   }
 }
 

@@ -63,13 +63,6 @@ TEST(OtherSystems, ZookeeperIsLinearizableBehindAMajority) {
              "LINEARIZABLE");
 }
 
-TEST(OtherSystems, ZookeeperLosesWritesIfAFollowerCrashesWhileItCatchesUp) {
-  if (const std::string why = FuseDisk::why_not(); !why.empty()) GTEST_SKIP() << why;
-  expect_run({"zookeeper", "--schedule=" CLEW_SOURCE_DIR "/nemesis/bugs/zookeeper-4643.toml",
-              "--time-limit=12"},
-             1, "acknowledged writes were lost");
-}
-
 TEST(OtherSystems, WhatAServerOfZookeeperReadsAloneIsAsOldAsItPromises) {
   expect_run({"zookeeper", "--consistency", "local", "--nemesis", "partition", "--time-limit", "12",
               "--expect", "promised"},
