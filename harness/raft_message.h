@@ -44,6 +44,9 @@ struct RaftMessage {
   std::optional<std::uint64_t> log_end{};
   // Of a vote request. Some libraries ask first, and may vote for another after a crash.
   bool has_saved_own_vote = false;
+  // Of an append. In some libraries a thread of a deposed leader may still send what it finds in
+  // the log, which has changed since.
+  bool may_outlive_term = false;
 
   std::string from_node{}, to_node{};
   // A message may reach the network long after it was made, so `seen` does not order messages. It

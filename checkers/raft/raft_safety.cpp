@@ -10,7 +10,8 @@ namespace {
 
 using std::to_string;
 
-constexpr std::size_t most_raft_terms = 1024;
+// Terms since the last commit are never forgotten: a late message of one could elect a leader.
+constexpr std::size_t usual_raft_terms = 1024, most_raft_terms = 65'536;
 
 std::string entry_text(std::uint64_t index, std::uint64_t term) {
   return "entry " + to_string(index) + " of term " + to_string(term);
@@ -24,14 +25,16 @@ bool RaftSafety::Sent::precedes(const RaftMessage& later) const {
   return seen < later.made_after || (stream != 0 && stream == later.stream);
 }
 
+bool RaftSafety::is_full() const { return terms_.size() > most_raft_terms; }
+
 void RaftSafety::see(const RaftMessage& message) {
-  if (violation_) return;
+  if (violation_ || is_full()) return;
   nodes_.try_emplace(message.from, message.from_node);
   nodes_.try_emplace(message.to, message.to_node);
   voters_.see(message);
   check_term(message);
   check_log_end(message);
-  while (terms_.size() > most_raft_terms && terms_.begin()->first < committed_.term)
+  while (terms_.size() > usual_raft_terms && terms_.begin()->first < committed_.term)
     forgotten_term_ = terms_.extract(terms_.begin()).key();
   if (message.term <= forgotten_term_) return;
   switch (message.kind) {
@@ -151,8 +154,8 @@ void RaftSafety::check_election(const RaftMessage& message) {
                entry_text(committed_.index, *needed));
 }
 
-// A thread of a deposed leader may still send what it finds in the log, which has changed since.
 bool RaftSafety::may_be_deposed(const RaftMessage& message) const {
+  if (!message.may_outlive_term) return false;
   return std::any_of(terms_.upper_bound(message.term), terms_.end(), [&](const auto& later) {
     return later.second.leader || later.second.candidates.contains(message.from);
   });

@@ -19,8 +19,9 @@ class RaftSafety {
  public:
   explicit RaftSafety(bool changes_on_append) : voters_(changes_on_append) {}
 
-  // Ignored after the first violation.
+  // Ignored after the first violation, and once it is full.
   void see(const RaftMessage& message);
+  bool is_full() const;  // Too many terms have passed without a commit.
   const std::optional<RaftViolation>& violation() const { return violation_; }
   std::uint64_t elections() const { return elections_; }
 

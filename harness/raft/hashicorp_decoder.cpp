@@ -149,7 +149,8 @@ class HashicorpDecoder final : public ConnectionReader {
         .kind = type == Rpc::vote ? RaftMessage::Kind::vote_request : RaftMessage::Kind::append,
         .term = number_of(request, "Term"),
         .index = number_of(request, is_append ? "PrevLogEntry" : "LastLogIndex"),
-        .log_term = number_of(request, is_append ? "PrevLogTerm" : "LastLogTerm")};
+        .log_term = number_of(request, is_append ? "PrevLogTerm" : "LastLogTerm"),
+        .may_outlive_term = true};
     if (type == Rpc::snapshot) message.commit = message.index;
     if (!is_append) return message;
     message.commit = number_of(request, "LeaderCommitIndex");

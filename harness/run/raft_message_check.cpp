@@ -23,6 +23,7 @@ struct RaftMessageCheck::Shared {
           ++result.messages;
           result.elections = safety->elections();
           if (safety->violation()) result.violation = safety->violation();
+          if (safety->is_full()) result.why_incomplete = "too many terms passed without a commit";
         }) {}
 
   void see(int from, int to, std::span<const char> frame) {

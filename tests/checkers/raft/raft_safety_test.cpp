@@ -184,12 +184,32 @@ TEST_F(RaftRules, AnEntryKeepsItsTerm) {
   EXPECT_EQ(anomaly(), "log-mismatch");
 }
 
-TEST_F(RaftRules, ADeposedLeaderMaySendFromALogThatItsSuccessorHasChanged) {
-  elect(2, 3, {3, 4}, 10, 2);
-  replicate(2, 3, {1, 3}, 11);
-  send({.kind = append, .from = 1, .to = 5, .term = 2, .commit = 11, .entries = {{11, 3}}}, true);
-  elect(3, 4, {1, 4}, 11, 3);
-  EXPECT_EQ(anomaly(), "");
+TEST_F(RaftRules, OnlyInSomeLibrariesMayADeposedLeaderSendFromALogThatHasChanged) {
+  for (const bool may : {true, false}) {
+    start(false);
+    elect(2, 3, {3, 4}, 10, 2);
+    replicate(2, 3, {1, 3}, 11);
+    send({.kind = append,
+          .from = 1,
+          .to = 5,
+          .term = 2,
+          .commit = 11,
+          .entries = {{11, 3}},
+          .may_outlive_term = may},
+         true);
+    elect(3, 4, {1, 4}, 11, 3);
+    EXPECT_EQ(anomaly(), may ? "" : "log-mismatch");
+  }
+}
+
+TEST_F(RaftRules, EndlessCampaignsEndTheCheck) {
+  std::uint64_t term = 3;
+  for (; term < 60'000; ++term) send({vote_request, 4, 5, term, 10, 2});
+  EXPECT_FALSE(safety_.is_full());
+  for (; term < 70'000; ++term) send({vote_request, 4, 5, term, 10, 2});
+  EXPECT_TRUE(safety_.is_full());
+  elect(4, term, {2, 3}, 10, 2);
+  EXPECT_EQ(safety_.elections(), 1U);
 }
 
 TEST_F(RaftRules, ALearnerCountsOnlyOnceItIsPromoted) {

@@ -104,6 +104,7 @@ TEST_F(RaftOnTheWire, PipelinedAppendsOfHashicorpRaftArePairedWithTheirResponses
                   packed("the disk failed") + packed(success) + packed("") + packed(success));
   ASSERT_EQ(seen_.size(), 5U);
   EXPECT_EQ(seen_[0].commit, 8U);
+  EXPECT_TRUE(seen_[0].may_outlive_term);
   EXPECT_EQ(seen_[0].entries.at(0).change->is_voter,
             (std::map<RaftMember, bool>{{seen_[0].from, true}, {seen_[0].to, false}}));
   EXPECT_EQ(std::tie(seen_[3].term, seen_[3].log_end), std::tuple(5U, 7U));
