@@ -2,6 +2,7 @@
 
 #include <arpa/inet.h>
 
+#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <cstring>
@@ -15,6 +16,11 @@ bool read_header(std::span<const char> frame, std::size_t at, Header& header) {
   if (frame.size() < at + sizeof header) return false;
   std::memcpy(&header, frame.data() + at, sizeof header);
   return true;
+}
+
+// Of those for IP and TCP, with their options.
+std::size_t size_of(const SegmentHeaders& headers) {
+  return std::size_t{4} * (headers.ip.ihl + headers.tcp.doff);
 }
 
 // RFC 1071, in network byte order like its input.
@@ -56,7 +62,13 @@ bool SegmentHeaders::read(std::span<const char> frame) {
          read_header(frame, sizeof ethernet + std::size_t{4} * ip.ihl, tcp);
 }
 
-bool SegmentHeaders::has_data() const { return ntohs(ip.tot_len) > 4 * (ip.ihl + tcp.doff); }
+bool SegmentHeaders::has_data() const { return ntohs(ip.tot_len) > size_of(*this); }
+
+std::string_view SegmentHeaders::data_in(std::span<const char> frame) const {
+  const std::size_t begin = sizeof ethernet + size_of(*this);
+  const std::size_t end = std::min(frame.size(), sizeof ethernet + ntohs(ip.tot_len));
+  return begin < end ? std::string_view(&frame[begin], end - begin) : std::string_view{};
+}
 
 std::vector<char> reset_for(SegmentHeaders lost) {
   auto& [ethernet, ip, tcp] = lost;

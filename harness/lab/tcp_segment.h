@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <functional>
 #include <span>
+#include <string_view>
 #include <tuple>
 #include <vector>
 
@@ -22,6 +23,7 @@ struct SegmentHeaders {
 
   bool read(std::span<const char> frame);  // False unless it is TCP over IPv4.
   bool has_data() const;
+  std::string_view data_in(std::span<const char> frame) const;
 };
 
 // The response of a closed port to this segment (RFC 9293, 3.10.7.1).

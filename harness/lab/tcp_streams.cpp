@@ -12,13 +12,6 @@ constexpr std::size_t most_early_bytes = std::size_t{32} << 20U;  // More than a
 // A reset may also be the response to a stray segment, after which the connection goes on.
 constexpr Nanos closed_linger = std::chrono::seconds(3);
 
-std::string_view data_in(std::span<const char> frame, const SegmentHeaders& headers) {
-  const std::size_t begin =
-      sizeof(ether_header) + std::size_t{4} * (headers.ip.ihl + headers.tcp.doff);
-  const std::size_t end = std::min(frame.size(), sizeof(ether_header) + ntohs(headers.ip.tot_len));
-  return begin < end ? std::string_view(&frame[begin], end - begin) : std::string_view{};
-}
-
 }  // namespace
 
 bool TcpStreams::Connection::is_closed() const {
@@ -49,7 +42,7 @@ void TcpStreams::see(int from, int to, std::span<const char> frame, Nanos now) {
   connection.last_frame = now;
   direction.has_reset = tcp.rst != 0;
   direction.has_ended = direction.has_ended || tcp.fin != 0;
-  const std::string_view data = data_in(frame, headers);
+  const std::string_view data = headers.data_in(frame);
   if (data.empty() || tcp.rst != 0) return;
   if (!deliver(connection, from_client, sequence, data)) connections_.erase(found);
 }
