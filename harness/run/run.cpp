@@ -11,7 +11,6 @@
 #include "checkers/oracles/crashes.h"
 #include "checkers/oracles/progress.h"
 #include "checkers/oracles/replica_reads.h"
-#include "checkers/oracles/transfers.h"
 #include "harness/error.h"
 #include "harness/nemesis.h"
 #include "harness/routine_values.h"
@@ -19,6 +18,7 @@
 #include "harness/run/cpu_wait_watch.h"
 #include "harness/run/crash_state_check.h"
 #include "harness/run/exit_watch.h"
+#include "harness/run/final_checks.h"
 #include "harness/run/final_read_phase.h"
 #include "harness/run/gaps.h"
 #include "harness/run/keepalive_stalls.h"
@@ -26,7 +26,6 @@
 #include "harness/run/load_phase.h"
 #include "harness/run/load_relief.h"
 #include "harness/run/manual_recovery.h"
-#include "harness/run/member_agreement.h"
 #include "harness/run/raft_message_check.h"
 #include "harness/run/recorder.h"
 #include "harness/run/recovery.h"
@@ -37,7 +36,6 @@
 #include "harness/run/server_settings.h"
 #include "harness/run/setup.h"
 #include "harness/run/steering.h"
-#include "harness/run/transfer_check.h"
 #include "harness/secrets/redact.h"
 #include "harness/store/coverage_file.h"
 #include "harness/store/failed_trial.h"
@@ -55,7 +53,6 @@ namespace {
 
 constexpr auto start_patience = std::chrono::seconds(60);  // Five Javas on a busy machine.
 constexpr auto setup_patience = std::chrono::seconds(20);
-constexpr auto member_list_limit = std::chrono::seconds(20);
 constexpr Nanos time_for_crash_states = std::chrono::seconds(5);
 
 // "applied", "healed" ...; empty of one that is planned only: nothing happened yet.
@@ -349,9 +346,20 @@ class Run {
     const bool recovered = alive && !stop_.stop_requested() && recovers(conductor);
     for (std::string& help : person.stop()) out_.warnings.push_back(std::move(help));
     final_reads(runner, recorder, alive);
-    if (recovered) compare_member_lists(conductor, recorder);
-    if (recovered) compare_members(conductor, replicas, recorder);
-    if (recovered) check_transfers(conductor, recorder);
+    if (recovered)
+      FinalChecks{.cluster = cluster_,
+                  .system = system_,
+                  .conductor = conductor,
+                  .replicas = replicas,
+                  .observer = observer_,
+                  .phases = *phases_,
+                  .folder = folder_,
+                  .calibration = calibrator_.known(),
+                  .now = [&] { return recorder.now(); },
+                  .recovers = [&] { return recovers(conductor); },
+                  .stop = stop_,
+                  .warnings = out_.warnings}
+          .run();
     if (stop_.stop_requested()) ending_ = RunEnding::interrupted;
   }
 
@@ -473,45 +481,6 @@ class Run {
     if (!alive) return;
     observer_.phase("final reads");
     run_final_reads(std::move(reads), workload_, plan_, runner, recorder, stop_);
-  }
-
-  void compare_member_lists(const Conductor& conductor, const Recorder& recorder) try {
-    if (!must_agree_on_members(conductor.records(), cluster_.nodes().size())) return;
-    FinalMemberLists seen{.from = recorder.now()};
-    seen.lists = await_equal_member_lists(cluster_, system_, std::chrono::seconds(2),
-                                          Clock::now() + member_list_limit, stop_);
-    seen.to = recorder.now();
-    if (!stop_.stop_requested()) write_member_lists(folder_, seen);
-  } catch (const EnvironmentError& e) {
-    out_.warnings.push_back(std::string("the member lists were not compared: ") + e.what());
-  }
-
-  void compare_members(const Conductor& conductor, Replicas& replicas, const Recorder& recorder) {
-    if (stop_.stop_requested() || !replicas.examines()) return;
-    phases_->begin(RunPhase::comparison, recorder.now());
-    observer_.phase("comparing the members");
-    for (std::string& problem : replicas.examine_at_end([&] { return recovers(conductor); }, stop_))
-      out_.warnings.push_back(std::move(problem));
-  }
-
-  // Last, as a new leader could cure what the other checks look for.
-  void check_transfers(const Conductor& conductor, const Recorder& recorder) try {
-    const std::optional<Calibration> calibration = calibrator_.known();
-    if (!calibration || cluster_.nodes().size() < 2 || !promises_transfers(system_) ||
-        !must_agree_on_members(conductor.records(), cluster_.nodes().size()))
-      return;
-    observer_.phase("transferring the leadership");
-    const Nanos timeout = std::max<Nanos>(std::chrono::seconds(2), 4 * calibration->election);
-    auto attempts = try_transfers(
-        {.cluster = cluster_, .system = system_}, timeout, [&] { return recorder.now(); }, stop_);
-    for (TransferAttempt& attempt : attempts) attempt.error = redacted(attempt.error);
-    if (stop_.stop_requested()) return;
-    write_transfers(folder_, attempts);
-    if (outcome_of_transfers(attempts) == Outcome::unknown)
-      out_.warnings.push_back("the check of leadership transfers ended without a result after " +
-                              std::to_string(attempts.size()) + " attempts");
-  } catch (const EnvironmentError& e) {
-    out_.warnings.push_back(std::string("leadership transfers were not checked: ") + e.what());
   }
 
   const RunSpec& plan_;
