@@ -93,6 +93,21 @@ TEST_F(KnownBugs, ACrashInACompactionAtADeleteMakesTheRevisionGoBack) {
   EXPECT_TRUE(has("Revisions go back: ")) << out_;
 }
 
+TEST_F(KnownBugs, ARestartPurgesAWalFileThatAPowerLossMakesNecessaryAgain) {
+  if (const std::string why = FuseDisk::why_not(); !why.empty()) GTEST_SKIP() << why;
+  std::vector<std::string> words{
+      "--nodes=3", "--time-limit=6",
+      "--schedule=" + std::string(CLEW_SOURCE_DIR) + "/nemesis/schedules/wal-purged.toml",
+      "--initial-settings=--max-wals=1 --snapshot-count=800 --pre-vote=true "
+      "wal.SegmentSizeBytes=65536"};
+  EXPECT_EQ(run(words), 0) << out_;
+  EXPECT_TRUE(has("power-loss 1 of 1")) << out_;
+  words.insert(words.end(), {"--known-bugs", "--fail-fast"});
+  // The disk's periodic flush can come between the kill and the power loss.
+  for (int attempt = 0; attempt < 4 && !has("wal: file not found"); ++attempt) run(words);
+  EXPECT_TRUE(has("wal: file not found")) << out_;
+}
+
 // Not a bug: what --unsafe-no-fsync says. And with fsync nothing may be lost.
 TEST_F(KnownBugs, WithFsyncAPowerLossOfAMajorityLosesNothing) {
   if (const std::string why = FuseDisk::why_not(); !why.empty()) GTEST_SKIP() << why;

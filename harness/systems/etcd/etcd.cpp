@@ -232,6 +232,7 @@ class Etcd final : public System,
   void start(Cluster& cluster, const Node& node) override {
     const std::lock_guard one_by_one(bootstrap_mutex_);
     remember_log(cluster, node);
+    avoid_purge_before_sync(cluster, node);
     System::start(cluster, node);
     if (bootstrapped_.insert(node.id).second) await_serving(cluster, node);
   }
@@ -412,6 +413,14 @@ class Etcd final : public System,
     const std::lock_guard lock(mutex_);
     const auto own = node_settings_.find(node.id);
     return own == node_settings_.end() ? settings_ : own->second;
+  }
+
+  // The kernel may write back what a killed server left at any time, so also before its restart.
+  void avoid_purge_before_sync(Cluster& cluster, const Node& node) {
+    Disk* disk = cluster.disk(node);
+    if (disk != nullptr && client_.avoided.purge_before_sync &&
+        std::ranges::count(settings_of(node), "--max-wals=1") > 0)
+      disk->flush();
   }
 
   // The members that a node which joined later knew of; none: it was there from the start.

@@ -24,6 +24,7 @@ void EtcdKnownBugs::add_release(const std::string& version) {
   early_progress = early_progress || lacks_fix(version, {"3.4.25", "3.5.8"});
   full_watch_stream = full_watch_stream || lacks_fix(version, {"3.4.31", "3.5.13"});
   slow_log_repair = slow_log_repair || version.empty() || older(version, "3.5.0");
+  purge_before_sync = true;  // No fix is known.
 }
 
 std::vector<Untested> EtcdKnownBugs::untested() const {
@@ -47,6 +48,9 @@ std::vector<Untested> EtcdKnownBugs::untested() const {
     all.push_back({"values over 32 KB outside the fault large-values",
                    "with them, this release may never repair a follower's log (etcd PR 11964)",
                    "--known-bugs"});
+  if (purge_before_sync)
+    all.push_back({"a power loss between a restart and its first fsync, with one WAL file kept",
+                   "etcd can have purged a WAL file that it still needs", "--known-bugs"});
   return all;
 }
 

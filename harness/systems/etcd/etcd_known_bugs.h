@@ -16,6 +16,9 @@ struct EtcdKnownBugs {
   // Pull request 11964. The leader probes a divergent follower one entry at a time, and each
   // heartbeat repeats the probe with up to 1 MB of entries, until the link cannot keep up.
   bool slow_log_repair = false;
+  // A killed server restarts from a snapshot whose WAL record it never syncs, and purges the older
+  // WAL files. If the power then fails, it has neither.
+  bool purge_before_sync = false;
 
   // Adds those of one release, such as "3.4.23"; all of them if `version` is empty.
   void add_release(const std::string& version);
