@@ -208,9 +208,12 @@ void RaftSafety::see_commit(const RaftMessage& message) {
   }
   if (may_be_deposed(message)) return;
   committed_ = {.term = message.term, .index = message.commit, .seen = message.seen};
-  voters_.commit(message.commit, [&](std::uint64_t index, std::uint64_t of_term) {
+  const auto is_in_log = [&](std::uint64_t index, std::uint64_t of_term) {
     return entry_term(message.term, index).value_or(of_term) == of_term;
-  });
+  };
+  // A new etcd member asks any peer for its id, and takes its predecessor's from one that lags.
+  for (const RaftMember member : voters_.commit(message.commit, is_in_log))
+    forget(member, Nanos::max());
   for (const auto& [member, ack] : term.acks) raise_promise(member, ack);
 }
 

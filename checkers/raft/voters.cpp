@@ -33,15 +33,20 @@ Voters::Members Voters::propose(const RaftEntry& entry) {
   return affected;
 }
 
-void Voters::commit(std::uint64_t index, const IsInLog& is_in_log) {
+Voters::Members Voters::commit(std::uint64_t index, const IsInLog& is_in_log) {
   settled_ = std::max(settled_, index);
+  Members retired;
   while (!proposed_.empty() && proposed_.begin()->first.first <= index) {
     const auto change = proposed_.extract(proposed_.begin());
     if (!is_in_log(change.key().first, change.key().second)) continue;
     committed_.push_back(changed(committed_.back(), change.mapped()));
     while (committed_.size() > (changes_on_append_ ? 1 : applied_configurations))
       committed_.pop_front();
+    if (change.mapped().lists_all || change.mapped().adds_learner) continue;
+    for (const auto& [member, is_voter] : change.mapped().is_voter)
+      if (!is_voter) retired.insert(member);
   }
+  return retired;
 }
 
 bool Voters::may_be_majority(const Members& members) const {

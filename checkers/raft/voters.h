@@ -24,8 +24,8 @@ class Voters {
   void see(const RaftMessage& message);  // Who exists, and who is asked for votes.
   // An entry that may not be committed. Returns the members that it may remove or add anew.
   Members propose(const RaftEntry& entry);
-  // Settles the proposed changes up to this index.
-  void commit(std::uint64_t index, const IsInLog& is_in_log);
+  // Settles the proposed changes up to this index. Returns the ids that are retired for good.
+  Members commit(std::uint64_t index, const IsInLog& is_in_log);
 
   bool may_be_majority(const Members& members) const;
   std::size_t count() const { return voters_of(committed_.back()).size(); }

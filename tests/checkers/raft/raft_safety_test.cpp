@@ -230,6 +230,17 @@ TEST_F(RaftRules, RemovalsLowerTheMajorityAndRefusedAdditionsDoNotRaiseIt) {
   EXPECT_EQ(anomaly(), "");
 }
 
+TEST_F(RaftRules, AMemberKeepsItsPromisesUntilItsRemovalIsCommitted) {
+  for (const bool committed : {true, false}) {
+    start(false);
+    propose({.index = 11, .term = 2, .change = VoterChange{.is_voter = {{2, false}}}});
+    replicate(1, 2, {2, 3}, 11);
+    if (committed) commit(1, 2, 11);
+    send({.kind = other, .from = 2, .to = 1, .term = 2, .log_end = 0});
+    EXPECT_EQ(anomaly(), committed ? "" : "lost-entries");
+  }
+}
+
 TEST_F(RaftRules, ACommittedListOfVotersReplacesTheOldOne) {
   start(true);
   change(11, only({1, 2, 3, 4}));
