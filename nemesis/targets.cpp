@@ -29,6 +29,7 @@ struct Candidate {
   const Node* node = nullptr;
   std::int64_t term = -1;
   bool by_majority = false;
+  std::size_t supporters = 0;
 };
 
 // Of the nodes that claim to lead, the one with the highest term. One that was just started may
@@ -45,9 +46,19 @@ Candidate best_candidate(const Arena& arena, const Claims& claims) {
       for (const auto& [reign, count] : named)
         if (count > nodes.size() / 2) claim = {.leader = reign.first, .term = reign.second};
     if (!claim || claim->leader != nodes[i].name || claim->term <= best.term) continue;
-    best = {&nodes[i], claim->term, named[{claim->leader, claim->term}] > nodes.size() / 2};
+    const std::size_t supporters = named[{claim->leader, claim->term}];
+    best = {&nodes[i], claim->term, supporters > nodes.size() / 2, supporters};
   }
   return best;
+}
+
+// After several removals, the members can be a minority of the nodes.
+bool leads_its_members(const Arena& arena, const Candidate& candidate, Deadline deadline) {
+  auto* membership = dynamic_cast<HasMembership*>(&arena.system);
+  if (membership == nullptr || candidate.node == nullptr) return false;
+  const auto members = membership->members(arena.cluster, *candidate.node,
+                                           std::min(deadline, Clock::now() + ask_patience));
+  return members && !members->empty() && candidate.supporters > members->size() / 2;
 }
 
 // "n2", "n1+n3": those that fit. Throws HarnessError where none does.
@@ -163,10 +174,12 @@ Node find_leader(const Arena& arena, Deadline deadline) {
   if (best.by_majority && quick[static_cast<std::size_t>(best.node - arena.cluster.nodes().data())])
     return *best.node;
   best = {};
+  const Deadline majority_by = Clock::now() + 2 * ask_patience;
   do {
     // The last question may come too late for an answer: what was heard before still holds.
     const Candidate heard = best_candidate(arena, ask_all(arena, *primary, deadline));
     if (heard.by_majority) return *heard.node;
+    if (Clock::now() > majority_by && leads_its_members(arena, heard, deadline)) return *heard.node;
     if (heard.node != nullptr) best = heard;
     std::this_thread::sleep_for(std::min<Nanos>(left(deadline), ask_again_after));
   } while (left(deadline) > Nanos{0});

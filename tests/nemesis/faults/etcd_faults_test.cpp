@@ -97,6 +97,21 @@ INSTANTIATE_TEST_SUITE_P(Etcd, Membership,
                          ::testing::Values("remove", "replace", "learner", "transfer"),
                          [](const auto& each) { return each.param; });
 
+TEST(Etcd, MembersReturnToAClusterOfAMinorityOfTheNodes) {
+  CLEW_NEEDS_SANDBOX();
+  with_etcd([](EtcdStage& stage) {
+    Rng rng(1);
+    std::vector<std::unique_ptr<Fault>> removals;
+    for (const std::string node : {"n3", "n4", "n5"})
+      removals.emplace_back(make_fault({.fault = "membership"}))
+          ->inject(stage.arena, {.id = node, .kind = "remove", .target = node}, rng,
+                   in(seconds(60)));
+    for (const auto& removal : removals) removal->heal(stage.arena, in(seconds(60)));
+    stage.system.await_ready(stage.lab, in(seconds(60)));
+    EXPECT_EQ(members_of(stage.arena, in(seconds(30))).size(), 5U);
+  });
+}
+
 TEST(Etcd, ALeaderWithoutItsPeersIsAskedToRemoveThemAndAllStay) {
   CLEW_NEEDS_SANDBOX();
   with_etcd([](EtcdStage& stage) {
