@@ -71,8 +71,14 @@ void RaftSafety::check_log_end(const RaftMessage& message) {
 }
 
 void RaftSafety::see_vote_request(const RaftMessage& message) {
-  terms_[message.term].candidates.try_emplace(message.from,
-                                              Candidacy{message.index, message.log_term});
+  Term& term = terms_[message.term];
+  Candidacy& first =
+      term.candidates.try_emplace(message.from, Candidacy{message.index, message.log_term})
+          .first->second;
+  if (first.index != message.index || first.log_term != message.log_term) {
+    first.is_ambiguous = true;
+    if (term.leader == message.from) term.base.reset();
+  }
   if (message.has_saved_own_vote) see_own_vote(message, "campaigned");
   const Sent& stored = promises_[message.from].stored;
   if (!is_current(message) || message.term <= stored.term) return;
@@ -85,34 +91,36 @@ void RaftSafety::see_vote_request(const RaftMessage& message) {
                " in term " + to_string(stored.term));
 }
 
+// Returns the sender's earlier vote in this term, if that was for another candidate.
+std::optional<RaftSafety::Vote> RaftSafety::cast(const RaftMessage& message, const Vote& vote) {
+  Vote& earlier = terms_[message.term].votes.try_emplace(message.from, vote).first->second;
+  // A new member at the address of an old one knows nothing of its vote, which may be seen late.
+  const Nanos since = promises_[message.from].since;
+  if (earlier.made_after < since) earlier = vote;
+  if (earlier.candidate == vote.candidate || vote.made_after < since) return std::nullopt;
+  return earlier;
+}
+
 void RaftSafety::see_own_vote(const RaftMessage& message, const std::string& deed) {
-  const Vote& vote = terms_[message.term]
-                         .votes.try_emplace(message.from, Vote{message.from, message.seen})
-                         .first->second;
-  if (vote.candidate != message.from)
-    report(message, "double-vote", vote.seen,
-           deed + in_term(message) + ", but had voted for " + nodes_[vote.candidate]);
+  if (const auto earlier = cast(message, {message.from, message.seen, message.seen}))
+    report(message, "double-vote", earlier->seen,
+           deed + in_term(message) + ", but had voted for " + nodes_[earlier->candidate]);
 }
 
 void RaftSafety::see_vote(const RaftMessage& message) {
-  Term& term = terms_[message.term];
-  const auto [vote, is_first] =
-      term.votes.try_emplace(message.from, Vote{message.to, message.seen});
-  // A new member at the address of an old one knows nothing of its vote.
-  const bool same_member = vote->second.seen >= promises_[message.from].since;
-  if (vote->second.candidate != message.to && same_member)
-    return report(message, "double-vote", vote->second.seen,
-                  "voted for both " + nodes_[vote->second.candidate] + " and " + message.to_node +
+  if (const auto earlier = cast(message, {message.to, message.seen, message.made_after}))
+    return report(message, "double-vote", earlier->seen,
+                  "voted for both " + nodes_[earlier->candidate] + " and " + message.to_node +
                       in_term(message));
-  const auto candidacy = term.candidates.find(message.to);
-  if (candidacy == term.candidates.end()) return;
-  Candidacy& candidate = candidacy->second;
+  Term& term = terms_[message.term];
+  Support& support = term.support[message.to];
+  support.voters.insert({message.from, message.to});
   // Counted now, as the configuration that the candidate uses may soon be out of date.
-  Voters::Members support = supporters(term, message.to);
-  support.insert(message.from);
-  candidate.won = candidate.won || voters_.may_be_majority(support);
-  if (!is_first) vote->second = {message.to, message.seen};
+  support.won = support.won || voters_.may_be_majority(support.voters);
 
+  const auto candidacy = term.candidates.find(message.to);
+  if (candidacy == term.candidates.end() || candidacy->second.is_ambiguous) return;
+  const Candidacy& candidate = candidacy->second;
   const Sent& stored = promises_[message.from].stored;
   const std::optional<std::uint64_t> stored_term = entry_term(stored.term, stored.index);
   if (is_current(message) && message.term > stored.term && stored_term &&
@@ -133,8 +141,8 @@ void RaftSafety::see_leader(const RaftMessage& message) {
   term.leader = message.from;
   term.led_from = message.seen;
   ++elections_;
-  if (const auto own = term.candidates.find(message.from); own != term.candidates.end())
-    term.base = own->second;
+  const auto own = term.candidates.find(message.from);
+  if (own != term.candidates.end() && !own->second.is_ambiguous) term.base = own->second;
   check_election(message);
 }
 
@@ -142,10 +150,11 @@ void RaftSafety::check_election(const RaftMessage& message) {
   Term& term = terms_[message.term];
   see_own_vote(message, "led");
   if (message.term <= committed_.term) return;  // The voters may have changed since.
-  const Voters::Members support = supporters(term, message.from);
-  if (!(term.base && term.base->won) && !voters_.may_be_majority(support))
+  Support& support = term.support[message.from];
+  support.voters.insert(message.from);
+  if (!support.won && !voters_.may_be_majority(support.voters))
     return report(message, "election-without-majority", committed_.seen,
-                  "led" + in_term(message) + " with the votes of " + names_of(support) +
+                  "led" + in_term(message) + " with the votes of " + names_of(support.voters) +
                       ", which is no majority of the " + to_string(voters_.count()) + " voters");
   const auto needed = entry_term(committed_.term, committed_.index);
   if (const auto has = entry_term(message.term, committed_.index); needed && has && needed != has)
@@ -278,13 +287,6 @@ std::optional<std::uint64_t> RaftSafety::entry_term(std::uint64_t leader_term,
     if (base.log_term >= at) return std::nullopt;
     at = base.log_term;
   }
-}
-
-Voters::Members RaftSafety::supporters(const Term& term, RaftMember candidate) {
-  Voters::Members members{candidate};
-  for (const auto& [voter, vote] : term.votes)
-    if (vote.candidate == candidate) members.insert(voter);
-  return members;
 }
 
 Voters::Members RaftSafety::holders(const Term& term, std::uint64_t index) {

@@ -35,15 +35,20 @@ class RaftSafety {
   };
   struct Candidacy {
     std::uint64_t index = 0, log_term = 0;  // Its last entry.
+    bool is_ambiguous = false;  // A new member at its address campaigned in the same term.
+  };
+  struct Support {
+    Voters::Members voters{};
     bool won = false;
   };
   struct Vote {
     RaftMember candidate = 0;
-    Nanos seen{};
+    Nanos seen{}, made_after{};
   };
   struct Term {
     std::map<RaftMember, Candidacy> candidates{};
-    std::map<RaftMember, Vote> votes{};  // By voter.
+    std::map<RaftMember, Vote> votes{};       // By voter.
+    std::map<RaftMember, Support> support{};  // By candidate.
     std::optional<RaftMember> leader{};
     Nanos led_from{};
     std::optional<Candidacy> base{};  // The leader's log when it was elected.
@@ -63,6 +68,7 @@ class RaftSafety {
   void check_term(const RaftMessage& message);
   void check_log_end(const RaftMessage& message);
   void see_vote_request(const RaftMessage& message);
+  std::optional<Vote> cast(const RaftMessage& message, const Vote& vote);
   void see_own_vote(const RaftMessage& message, const std::string& deed);
   void see_vote(const RaftMessage& message);
   void see_leader(const RaftMessage& message);
@@ -80,7 +86,6 @@ class RaftSafety {
   bool may_be_deposed(const RaftMessage& message) const;
   bool is_current(const RaftMessage& message);
   std::optional<std::uint64_t> entry_term(std::uint64_t leader_term, std::uint64_t index) const;
-  static Voters::Members supporters(const Term& term, RaftMember candidate);
   static Voters::Members holders(const Term& term, std::uint64_t index);
   std::string names_of(const Voters::Members& members) const;
   void report(const RaftMessage& message, const char* anomaly, Nanos earlier,

@@ -25,11 +25,15 @@ Voters::Members Voters::propose(const RaftEntry& entry) {
   for (const auto& [member, is_voter] : change.is_voter)
     if (!seen_.contains(member)) newcomers_.insert(member);
   if (!change.lists_all) return {};  // Then a new member has a new id.
-  const Configuration& last = committed_.back();
   Members affected;
-  for (const RaftMember member : seen_)
-    if (!change.is_voter.contains(member) || (last.lists_all && !last.is_voter.contains(member)))
-      affected.insert(member);
+  const auto add_missing = [&](const Configuration& configuration) {
+    for (const RaftMember member : seen_)
+      if (configuration.lists_all && !configuration.is_voter.contains(member))
+        affected.insert(member);
+  };
+  add_missing(committed_.back());
+  // One message can both commit a removal and add the member again.
+  for (const auto& [position, each] : proposed_) add_missing(each);
   return affected;
 }
 

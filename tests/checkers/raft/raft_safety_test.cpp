@@ -241,6 +241,44 @@ TEST_F(RaftRules, AMemberKeepsItsPromisesUntilItsRemovalIsCommitted) {
   }
 }
 
+// Member 4 is removed while it believes in term 3, and joins again with an empty disk.
+class RaftRulesOfAReplacement : public RaftRules {
+ protected:
+  RaftRulesOfAReplacement() { start(true); }
+
+  void replace() {
+    change(11, only({1, 2, 3, 5}));
+    change(12, only({1, 2, 3, 4, 5}));
+  }
+};
+
+TEST_F(RaftRulesOfAReplacement, ItMayCampaignInItsPredecessorsTermWithAnotherLog) {
+  campaign(4, 3, 5, 1);
+  replace();
+  elect(4, 3, {2, 3}, 12, 2);
+  EXPECT_EQ(anomaly(), "");
+}
+
+TEST_F(RaftRulesOfAReplacement, ItMayLeadInATermInWhichItsPredecessorVoted) {
+  send({vote, 4, 5, 3});
+  replace();
+  elect(4, 3, {2, 3}, 12, 2);
+  EXPECT_EQ(anomaly(), "");
+  send({vote, 4, 5, 3}, true);
+  EXPECT_EQ(anomaly(), "") << "its predecessor's vote, seen late";
+  send({vote, 4, 5, 3});
+  EXPECT_EQ(anomaly(), "double-vote");
+}
+
+TEST_F(RaftRulesOfAReplacement, ItMayBeAddedBeforeTheCommitOfTheRemovalIsSeen) {
+  propose({.index = 11, .term = 2, .change = only({1, 2, 3, 5})});
+  campaign(4, 3, 5, 1);
+  replicate(1, 2, {2, 3}, 11);
+  change(12, only({1, 2, 3, 4, 5}));
+  send({.kind = other, .from = 4, .to = 1, .term = 2, .log_end = 0});
+  EXPECT_EQ(anomaly(), "");
+}
+
 TEST_F(RaftRules, ACommittedListOfVotersReplacesTheOldOne) {
   start(true);
   change(11, only({1, 2, 3, 4}));
