@@ -18,7 +18,7 @@ bool read_header(std::span<const char> frame, std::size_t at, Header& header) {
   return true;
 }
 
-// Of those for IP and TCP, with their options.
+// The IP and TCP headers with their options, in bytes.
 std::size_t size_of(const SegmentHeaders& headers) {
   return std::size_t{4} * (headers.ip.ihl + headers.tcp.doff);
 }

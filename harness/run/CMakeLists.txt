@@ -8,7 +8,8 @@ clew_library(clew_run HOT JOINED
     crash_state_check.cpp
     crash_trial.cpp
     exit_watch.cpp
-    final_checks.cpp final_read_phase.cpp
+    final_checks.cpp
+    final_read_phase.cpp
     keepalive_stalls.cpp
     key_ledger.cpp
     gaps.cpp

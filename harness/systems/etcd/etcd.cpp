@@ -415,7 +415,7 @@ class Etcd final : public System,
     return own == node_settings_.end() ? settings_ : own->second;
   }
 
-  // The kernel may write back what a killed server left at any time, so also before its restart.
+  // This is realistic, as the kernel may flush a killed server's writes at any time.
   void avoid_purge_before_sync(Cluster& cluster, const Node& node) {
     Disk* disk = cluster.disk(node);
     if (disk != nullptr && client_.avoided.purge_before_sync &&
