@@ -16,6 +16,9 @@ std::string_view to_string(Need need) {
     case Need::pipe_logs: return "leave logs unread";
     case Need::reset_connections: return "reset connections";
     case Need::unused_addresses: return "name an unused address";
+    case Need::mangle_packets: return "duplicate, reorder or corrupt frames";
+    case Need::stall_threads: return "stall a thread";
+    case Need::single_connections: return "disturb a single connection";
   }
   return "do that";
 }

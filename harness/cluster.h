@@ -39,6 +39,9 @@ enum class Need : std::uint8_t {
   pipe_logs,    // Servers print into pipes that may go unread.
   reset_connections,
   unused_addresses,
+  mangle_packets,  // Duplicate, reorder or corrupt them.
+  stall_threads,
+  single_connections,  // Disturb one connection, and no other on its link.
 };
 std::string_view to_string(Need need);  // "cut links"
 

@@ -39,6 +39,7 @@ struct RunOptions {
   std::optional<Calibration> recorded_calibration{};            // Likewise.
   std::vector<std::string> given{};  // What was typed, as "--name=value" or "--flag".
   std::string crash_states = "auto", raft_messages = "auto";  // or on, or off
+  bool simulated = false;                                     // --cluster sim
 
   std::string asked_system() const { return system + (versions ? "@" + *versions : ""); }
   bool is_given(std::string_view option) const;
@@ -77,6 +78,7 @@ struct RunSpec {
   bool checks_crash_states = false, checks_raft_messages = false;
   std::vector<Untested> unplayable_scenarios{};
   std::vector<std::string> omitted_steps{};  // See optional_steps().
+  bool sends_bursts = false;                 // The rate rises for a moment after each fault.
 
   bool uses_lossy_disks() const;
   std::vector<std::string> chosen_scenarios(bool with_recovery_checks) const;
