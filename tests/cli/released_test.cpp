@@ -125,8 +125,9 @@ TEST_P(ReleasedRun, IsReplayed) {
   if (const std::string why = testing::missing_for_clusters(); !why.empty()) GTEST_SKIP() << why;
   // A description names the folder of its programs, which was the user's.
   if (std::string toml = testing::whole(run_ / "system.toml"); !toml.empty()) {
-    const std::string recorded_folder = "/home/qa";
-    toml.replace(toml.find(recorded_folder), recorded_folder.size(), home_.string());
+    const std::size_t recorded_folder = toml.find("/home/qa");
+    toml.replace(recorded_folder, toml.find('"', recorded_folder) - recorded_folder,
+                 home_.string());
     std::ofstream(run_ / "system.toml") << toml;
   }
   const CommandResult result = clew({"replay", run_, "--store", "again", "-q"});
@@ -138,15 +139,43 @@ TEST_P(ReleasedRun, IsReplayed) {
     EXPECT_EQ(to_json(*again.find(name)), to_json(*json("run.json").find(name))) << name;
 }
 
-INSTANTIATE_TEST_SUITE_P(Stores, ReleasedRun,
-                         ::testing::Values(ReleasedJob{"9b1660c", "valid", 0, 388},
-                                           ReleasedJob{"9b1660c", "stale", 0, 447},
-                                           ReleasedJob{"9b1660c", "lock", 0, 198},
-                                           ReleasedJob{"9b1660c", "watch", 0, 211},
-                                           ReleasedJob{"54d633f", "valid", 0, 433},
-                                           ReleasedJob{"54d633f", "stale", 1, 472},
-                                           ReleasedJob{"54d633f", "bank", 0, 210},
-                                           ReleasedJob{"54d633f", "described", 0, 317}));
+INSTANTIATE_TEST_SUITE_P(
+    Stores, ReleasedRun,
+    ::testing::Values(
+        ReleasedJob{"9b1660c", "valid", 0, 388}, ReleasedJob{"9b1660c", "stale", 0, 447},
+        ReleasedJob{"9b1660c", "lock", 0, 198}, ReleasedJob{"9b1660c", "watch", 0, 211},
+        ReleasedJob{"54d633f", "valid", 0, 433}, ReleasedJob{"54d633f", "stale", 1, 472},
+        ReleasedJob{"54d633f", "bank", 0, 210}, ReleasedJob{"54d633f", "described", 0, 317},
+        ReleasedJob{"9e40eaa", "steered", 0, 1470}, ReleasedJob{"9e40eaa", "stale", 1, 578},
+        ReleasedJob{"9e40eaa", "txn", 0, 238}, ReleasedJob{"9e40eaa", "described", 0, 341}));
+
+TEST(ReleasedCompressedRun, IsCheckedReportedAndExportedWithEveryOperation) {
+  const TemporaryFolder folder;
+  const fs::path home = testing::unpack_release("9e40eaa-compressed", folder.path());
+  ASSERT_FALSE(fs::exists(home / "store/latest/history.jsonl"));
+  for (const char* command : {"check", "report"}) {
+    const CommandResult result = testing::clew({command, "store/latest"}, home);
+    EXPECT_EQ(result.exit_code, 0) << command << ": " << result.out << result.err;
+  }
+  EXPECT_EQ(occurrences(testing::whole(home / "store/latest/report.html"), "</html>"), 1);
+  EXPECT_EQ(occurrences(testing::clew({"export", "store/latest", "--to", "edn"}, home).out,
+                        ":type :invoke"),
+            250);
+}
+
+TEST(ReleasedCampaign, IsVerifiedWithItsDigestUntilAFileChanges) {
+  const TemporaryFolder folder;
+  const fs::path campaign =
+      testing::unpack_release("9e40eaa-campaign", folder.path()) / "store/test-all/release";
+  const std::vector<std::string> verify{
+      "certify", "--verify", campaign,
+      "--digest=4e926ed86121669a20d9b094c466c22b76b6f6ca497bb912a570cba156660987"};
+  const CommandResult result = testing::clew(verify);
+  EXPECT_EQ(result.exit_code, 0) << result.out << result.err;
+  EXPECT_EQ(occurrences(result.out, "0 violated, 3 not tested and 4 held"), 1) << result.out;
+  fs::resize_file(campaign / "1-of-1/runs/003-partitions/20261231T045753.948Z/history.jsonl", 0);
+  EXPECT_EQ(testing::clew(verify).exit_code, 1);
+}
 
 using Names = std::vector<std::string>;
 
@@ -170,13 +199,14 @@ Names offers_of(const Value& manual) {
 }
 
 TEST(ReleasedOptions, NoCommandFlagOrChoiceDisappears) {
-  const Names released =
-      offers_of(parse_json(testing::whole(testing::released_data() / "54d633f-options.json")));
   const Names now = offers_of(parse_json(testing::clew({"manual", "--json"}).out));
-  ASSERT_GT(released.size(), 200U);
-  for (const std::string& offer : released)
-    EXPECT_TRUE(std::binary_search(now.begin(), now.end(), offer))
-        << "clew " << offer << " is gone";
+  for (const char* file : {"54d633f-options.json", "9e40eaa-options.json"}) {
+    const Names released = offers_of(parse_json(testing::whole(testing::released_data() / file)));
+    ASSERT_GT(released.size(), 200U);
+    for (const std::string& offer : released)
+      EXPECT_TRUE(std::binary_search(now.begin(), now.end(), offer))
+          << "clew " << offer << " is gone";
+  }
 }
 
 }  // namespace
