@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <tuple>
+#include <utility>
 
 #include "harness/util/text.h"
 
@@ -52,12 +53,17 @@ void RaftSafety::see(const RaftMessage& message) {
 
 void RaftSafety::check_term(const RaftMessage& message) {
   if (!is_current(message)) return;
-  Sent& newest = promises_[message.from].newest;
-  if (message.term > newest.term)
-    newest = {.term = message.term, .stream = message.stream, .seen = message.seen};
-  else if (message.term < newest.term && newest.precedes(message))
-    report(message, "term-regression", newest.seen,
-           "went back from term " + to_string(newest.term) + " to term " + to_string(message.term));
+  const auto check_against = [&](const Sent& earlier) {
+    if (message.term < earlier.term && earlier.precedes(message))
+      report(
+          message, "term-regression", earlier.seen,
+          "went back from term " + to_string(earlier.term) + " to term " + to_string(message.term));
+  };
+  Promises& promises = promises_[message.from];
+  const Sent sent{.term = message.term, .stream = message.stream, .seen = message.seen};
+  check_against(promises.newest);
+  if (sent.term > promises.newest.term) promises.newest = sent;
+  if (sent.stream != 0) check_against(std::exchange(promises.last_in_stream[message.to], sent));
 }
 
 void RaftSafety::check_log_end(const RaftMessage& message) {

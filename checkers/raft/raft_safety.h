@@ -59,6 +59,7 @@ class RaftSafety {
     Sent newest{};  // The first message with its highest term.
     Sent stored{};  // An ack; `index` is how much of it is known to be committed.
     Nanos since{};  // Older messages may be from an earlier member at its address.
+    std::map<RaftMember, Sent> last_in_stream{};  // By receiver.
   };
   struct Content {
     std::uint64_t index = 0, term = 0, hash = 0;

@@ -248,7 +248,9 @@ class RafthttpDecoder final : public ConnectionReader {
     return true;
   }
 
-  // Each stream has a new queue, which one thread fills with all that the server sends.
+  // Each stream has a new queue, which one thread fills batch by batch. A batch has no order: etcd
+  // 3.6 puts its acks and votes last, and 3.7.1 reverses it. Only the responses to appends follow
+  // each other as they were made, for the library keeps their order and etcd sends one in a batch.
   void emit_in_stream(RaftMessage message) {
     if (message.kind == RaftMessage::Kind::append)
       next_append_ = {
@@ -259,7 +261,7 @@ class RafthttpDecoder final : public ConnectionReader {
           .index = message.entries.empty() ? message.index : message.entries.back().index,
           .log_term = message.term};
     message.made_after = connection_.opened;
-    message.stream = connection_.id;
+    if (message.kind == RaftMessage::Kind::ack || message.log_end) message.stream = connection_.id;
     emit(std::move(message), false);
   }
 

@@ -170,6 +170,15 @@ TEST_F(RaftRules, ATermDoesNotFallUnlessTheMessageMayBeOld) {
   EXPECT_EQ(anomaly(), "term-regression");
 }
 
+TEST_F(RaftRules, ATermDoesNotFallOnAStreamThoughItWasFirstSeenElsewhere) {
+  send({.kind = other, .from = 2, .to = 3, .term = 7});
+  send({.kind = other, .from = 2, .to = 1, .term = 7, .stream = 1}, true);
+  send({.kind = other, .from = 2, .to = 1, .term = 2}, true);
+  EXPECT_EQ(anomaly(), "");
+  send({.kind = other, .from = 2, .to = 1, .term = 2, .stream = 1}, true);
+  EXPECT_EQ(anomaly(), "term-regression");
+}
+
 TEST_F(RaftRules, AnEntryKeepsItsContent) {
   propose({11, 2, 77});
   propose({11, 2, 77});

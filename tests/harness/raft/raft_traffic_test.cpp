@@ -10,6 +10,7 @@
 #include <protozero/pbf_writer.hpp>
 #include <sstream>
 
+#include "checkers/raft/raft_safety.h"
 #include "harness/error.h"
 #include "harness/rng.h"
 
@@ -193,8 +194,46 @@ TEST_F(RaftOnTheWire, EtcdsShortAppendsContinueTheLastWholeOne) {
   EXPECT_EQ(std::tie(it.kind, it.from, it.to, it.term, it.index, it.commit, it.from_node),
             std::tuple(Kind::append, 0xbU, 0xaU, 4U, 10U, 10U, "n2"));
   EXPECT_FALSE(it.entries.at(0).change->is_voter.at(7));
-  EXPECT_EQ(it.stream, seen_[0].stream);
-  EXPECT_NE(it.stream, 0U);
+}
+
+class EtcdStream : public RaftOnTheWire {
+ protected:
+  enum Type : std::uint8_t { append_response = 4, vote = 5, vote_response = 6, beat_response = 9 };
+
+  // Messages of one member, on a new stream.
+  void stream(const std::vector<std::pair<Type, std::uint64_t>>& types_and_terms) {
+    connect();
+    send(true, std::string("GET /raft/stream/message/a") + of_etcd + "\r\n");
+    send(false, endless);
+    for (const auto& [type, term] : types_and_terms)
+      send(false, chunk(sized(protobuf({{1, type}, {2, 0xa}, {3, 0xb}, {4, term}}))));
+  }
+  std::string anomaly() {
+    RaftSafety safety(false);
+    for (const RaftMessage& message : std::exchange(seen_, {})) safety.see(message);
+    return safety.violation().value_or(RaftViolation{}).anomaly;
+  }
+};
+
+TEST_F(EtcdStream, ABatchMayComeInAnyOrder) {
+  for (const Type newer : {append_response, vote, vote_response, beat_response})
+    for (const Type older : {append_response, vote, vote_response, beat_response}) {
+      if (newer == append_response && older == append_response) continue;
+      stream({{newer, 10}, {older, 9}});
+      ASSERT_EQ(seen_.size(), 2U);
+      EXPECT_EQ(anomaly(), "") << int{newer} << " before " << int{older};
+    }
+}
+
+TEST_F(EtcdStream, ResponsesToAppendsKeepTheirOrder) {
+  stream({{beat_response, 10}, {append_response, 10}, {append_response, 9}});
+  EXPECT_EQ(anomaly(), "term-regression");
+}
+
+TEST_F(EtcdStream, ANewStreamFollowsAllThatWasSeen) {
+  stream({{beat_response, 10}});
+  stream({{beat_response, 9}});
+  EXPECT_EQ(anomaly(), "term-regression");
 }
 
 TEST_F(RaftOnTheWire, EtcdsPostsHaveNoOrderAndItsPreVotesAreLeftOut) {
