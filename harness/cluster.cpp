@@ -50,7 +50,19 @@ Cluster::StartHook Cluster::before_each_start(StartHook::element_type call) {
 void Cluster::start(const Node& node, const Command& command) {
   for (const auto& each : start_hooks_)
     if (const StartHook hook = each.lock()) (*hook)(node);
+  const std::lock_guard lock(start_mutex(node));
   machine(node).start(node.service, command);
+}
+
+std::mutex& Cluster::start_mutex(const Node& node) {
+  const std::lock_guard lock(start_mutexes_mutex_);
+  return start_mutexes_[node.id];
+}
+
+void Cluster::signal_process(const Node& node, pid_t pid, int signal_number) {
+  const std::lock_guard lock(start_mutex(node));
+  const ProcessStatus now = status(node);
+  if (now.pid == pid && is_alive(now.life)) signal(node, signal_number);
 }
 
 void Cluster::signal(const Node& node, int signal_number) {

@@ -3,7 +3,9 @@
 #include <cstdint>
 #include <filesystem>
 #include <functional>
+#include <map>
 #include <memory>
+#include <mutex>
 #include <span>
 #include <string>
 #include <string_view>
@@ -59,6 +61,9 @@ class Cluster {
   // fault that needs it is refused then.
   virtual std::string why_not(Need need) const = 0;
 
+  // Whether somebody else runs it (--existing): see harness/footprint.h for what clew may do there.
+  virtual bool is_existing() const { return false; }
+
   virtual Machine& machine(const Node& node) = 0;
   const Machine& machine(const Node& node) const {
     return const_cast<Cluster*>(this)->machine(node);
@@ -79,6 +84,8 @@ class Cluster {
   // executed.
   void start(const Node& node, const Command& command);
   void signal(const Node& node, int signal_number);
+  // Only while `pid` is the server there: never the process that start() puts in its place.
+  void signal_process(const Node& node, pid_t pid, int signal_number);
   // Of several services: gone if one is, else stopped if one is.
   ProcessStatus status(const Node& node) const;
   // Waits until each has that status; false when the deadline came first.
@@ -95,7 +102,11 @@ class Cluster {
   [[nodiscard]] StartHook before_each_start(StartHook::element_type call);
 
  private:
+  std::mutex& start_mutex(const Node& node);
+
   std::vector<StartHook::weak_type> start_hooks_;
+  std::mutex start_mutexes_mutex_;
+  std::map<int, std::mutex> start_mutexes_;  // By node id: held while a server is replaced.
 };
 
 }  // namespace clew

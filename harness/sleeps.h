@@ -20,11 +20,16 @@ class Sleeps {
   // SIGSTOP. Returns the process' pid, for wake(). Throws EnvironmentError where no
   // server runs.
   pid_t put(Cluster& cluster, const Node& node, const std::string& id) {
-    const std::lock_guard lock(mutex_);
     const pid_t pid = cluster.status(node).pid;
-    cluster.signal(node, SIGSTOP);
-    holders_[{node.text(), pid}].insert(id);
+    put(cluster, node, pid, id);
     return pid;
+  }
+
+  // The same for that process only: wake() would not wake one that took its place.
+  void put(Cluster& cluster, const Node& node, pid_t pid, const std::string& id) {
+    const std::lock_guard lock(mutex_);
+    cluster.signal_process(node, pid, SIGSTOP);
+    holders_[{node.text(), pid}].insert(id);
   }
 
   // SIGCONT, where that process still is the node's and nobody else wants it stopped.
@@ -36,9 +41,7 @@ class Sleeps {
     ids.erase(id);
     if (!ids.empty()) return;
     holders_.erase(place);
-    if (frozen_) return;
-    const ProcessStatus status = cluster.status(node);
-    if (status.pid == pid && is_alive(status.life)) cluster.signal(node, SIGCONT);
+    if (!frozen_) cluster.signal_process(node, pid, SIGCONT);
   }
 
   // By anybody but `id`.

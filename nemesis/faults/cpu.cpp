@@ -103,7 +103,7 @@ class Cpu final : public Fault {
     const Nanos running(std::llround(static_cast<double>(every_.count()) * share_));
     Deadline next = Clock::now();
     while (!stop.stop_requested() && arena.cluster.status(victim.node).pid == victim.pid) {
-      arena.sleeps->put(arena.cluster, victim.node, id_);
+      arena.sleeps->put(arena.cluster, victim.node, victim.pid, id_);
       next = std::max(next + every_, Clock::now());
       sleep_until(next - running, stop);
       if (arena.cluster.status(victim.node).life == Life::stopped) ++victim.seen_stopped;

@@ -3,9 +3,11 @@
 #include <gtest/gtest.h>
 
 #include <array>
+#include <atomic>
 #include <csignal>
 #include <fstream>
 #include <functional>
+#include <future>
 #include <map>
 #include <sstream>
 #include <thread>
@@ -269,6 +271,58 @@ TEST_F(ProcessFaults, AServerThatTakesThePlaceOfASlowOneRuns) {
   EXPECT_EQ(share_stopped([&] { return kernel_state("n2"); }), 0);
   cpu->heal(arena_, soon());
   EXPECT_TRUE(cpu->verify_healed(arena_).holds) << cpu->verify_healed(arena_).text;
+}
+
+// Holds up one call that another thread makes to a machine, so that a test can act at that point.
+class InterleavedCluster final : public Cluster {
+ public:
+  InterleavedCluster(Cluster& real, int call) : real_(real), calls_left_(call) {}
+
+  std::span<const Node> nodes() const override { return real_.nodes(); }
+  std::string why_not(Need need) const override { return real_.why_not(need); }
+  Network* network() override { return nullptr; }
+  Fd dial(const Node& node, std::uint16_t port, Deadline deadline, std::string& why) override {
+    return real_.dial(node, port, deadline, why);
+  }
+  Machine& machine(const Node& node) override {
+    if (std::this_thread::get_id() != test_thread_ && calls_left_-- == 0) {
+      reached_.set_value();
+      // The test cannot finish while this thread holds a lock that it needs.
+      resumed_.get_future().wait_for(std::chrono::milliseconds(50));
+    }
+    return real_.machine(node);
+  }
+
+  void at_that_call(const std::function<void()>& action) {
+    ASSERT_EQ(reached_.get_future().wait_until(soon()), std::future_status::ready);
+    action();
+    resumed_.set_value();
+  }
+
+ private:
+  Cluster& real_;
+  const std::thread::id test_thread_ = std::this_thread::get_id();
+  std::atomic<int> calls_left_;
+  std::promise<void> reached_, resumed_;
+};
+
+TEST_F(ProcessFaults, ASlowServerMayBeReplacedAtAnyStepOfTheFault) {
+  constexpr int calls_of_a_period = 14;
+  for (int call = 0; call < calls_of_a_period; ++call) {
+    InterleavedCluster cluster(cluster_, call);
+    Arena arena{cluster, system_};
+    const auto cpu = make("cpu");
+    Rng rng(1);
+    cpu->inject(arena, {.id = "it#1", .target = "n2"}, rng, soon());
+    cluster.at_that_call([&] {
+      kill_by_hand("n2");
+      system_.start(cluster, cluster.node("n2"));
+    });
+    cpu->heal(arena, soon());
+    ASSERT_FALSE(cluster_.await(cluster_.node("n2"), Life::stopped,
+                                Clock::now() + std::chrono::milliseconds(20)))
+        << "replaced at call " << call;
+  }
 }
 
 TEST_F(ProcessFaults, AFileOfAStoppedServerGetsWrongBitsAndIsPutRightUnlessTheServerChangedIt) {
