@@ -28,7 +28,7 @@ class DiskFault final : public Fault {
  public:
   static constexpr std::string_view name = "disk";
   static constexpr std::string_view summary = "disks that are slow, full, broken, or lie";
-  static constexpr std::array<OptionSpec, 8> options{{
+  static constexpr std::array<OptionSpec, 9> options{{
       {"by", OptionSpec::Kind::duration, "300ms", "how much longer an fsync takes"},
       {"share", OptionSpec::Kind::text, "0.2", "the share of system calls, or of reads, that fail"},
       {"room", OptionSpec::Kind::number, "0",
@@ -41,6 +41,8 @@ class DiskFault final : public Fault {
       {"burst", OptionSpec::Kind::duration, "0",
        "with write-error: after an error, all writes to that file fail for this long"},
       {"files", OptionSpec::Kind::text, "", "with slow-fsync: only files whose path contains this"},
+      {"writeback", OptionSpec::Kind::duration, "",
+       "meanwhile, what is not fsynced is saved only this often"},
   }};
 
   static FaultEffects effects(const FaultRecord& record) {
@@ -54,6 +56,7 @@ class DiskFault final : public Fault {
   explicit DiskFault(const Options& given)
       : by_(given.duration("by")),
         burst_(given.duration("burst")),
+        writeback_(duration_or_zero(given, "writeback")),
         share_(share_of(given)),
         room_(given.number("room")),
         restarts_(given.flag("restart")),
@@ -148,6 +151,7 @@ class DiskFault final : public Fault {
                     .new_files_only = new_files_only_,
                     .error_burst = burst_,
                     .slow_files = files_};
+    if (writeback_ > Nanos{0}) rules.flush_every = writeback_;
     if (kind_ == "slow-fsync") rules.slow_fsync = by_;
     if (kind_ == "hanging-fsync") rules.hanging_fsync = true;
     if (kind_ == "lying-fsync") rules.lying_fsync = true;
@@ -170,7 +174,7 @@ class DiskFault final : public Fault {
     return {now.errors - then.errors, "calls failed: input/output error"};
   }
 
-  Nanos by_, burst_;
+  Nanos by_, burst_, writeback_;
   double share_;
   std::int64_t room_;
   bool restarts_, loses_power_, new_files_only_;

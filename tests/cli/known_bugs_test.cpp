@@ -103,8 +103,7 @@ TEST_F(KnownBugs, ARestartPurgesAWalFileThatAPowerLossMakesNecessaryAgain) {
   EXPECT_EQ(run(words), 0) << out_;
   EXPECT_TRUE(has("power-loss 1 of 1")) << out_;
   words.insert(words.end(), {"--known-bugs", "--fail-fast"});
-  // The disk's periodic flush can come between the kill and the power loss.
-  for (int attempt = 0; attempt < 4 && !has("wal: file not found"); ++attempt) run(words);
+  run(words);
   EXPECT_TRUE(has("wal: file not found")) << out_;
 }
 

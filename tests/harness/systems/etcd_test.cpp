@@ -207,27 +207,29 @@ TEST_F(EtcdCluster, WithoutAMajorityAWriteIsUnknownAndAReadFails) {
   system_->await_ready(*cluster_, in(seconds(60)));
 }
 
-// Nodes that stood still for a second, as on a machine that others use, may elect: once.
-TEST_F(EtcdCluster, AReadyClusterElectsNobodyAnewWhileItIsUnderLoad) {
-  bool same = false;
-  for (int tries = 0; tries < 5 && !same; ++tries) {
-    const Leadership before = agreed({1, 2, 3});
-    std::vector<std::jthread> load;
-    std::atomic<int> acknowledged = 0;
-    for (int id = 1; id <= 3; ++id)
-      load.emplace_back([&, id](const std::stop_token& stop) {
-        auto mine = client(id);
-        for (int value = 0; !stop.stop_requested(); ++value)
-          if (ask(*mine, "write", value, seconds(2), "k" + std::to_string(id)).kind == Kind::ok)
-            ++acknowledged;
-      });
-    std::this_thread::sleep_for(seconds(2));  // The load's length, nothing is awaited.
-    load.clear();
-    EXPECT_GT(acknowledged, 0);
-    const Leadership after = agreed({1, 2, 3});
-    same = after.leader == before.leader && after.term == before.term;
-  }
-  EXPECT_TRUE(same) << "each time another one leads";
+// An election timeout that a busy machine does not reach by itself.
+class PatientEtcdCluster : public EtcdCluster {
+ protected:
+  void SetUp() override { up(3, make_etcd({{"election", {"2s"}}})); }
+};
+
+TEST_F(PatientEtcdCluster, AReadyClusterElectsNobodyAnewWhileItIsUnderLoad) {
+  const Leadership before = agreed({1, 2, 3});
+  std::atomic<int> acknowledged = 0;
+  std::vector<std::jthread> load;
+  for (int id = 1; id <= 3; ++id)
+    load.emplace_back([&, id](const std::stop_token& stop) {
+      auto mine = client(id);
+      for (int value = 0; !stop.stop_requested(); ++value)
+        if (ask(*mine, "write", value, seconds(2), "k" + std::to_string(id)).kind == Kind::ok)
+          ++acknowledged;
+    });
+  std::this_thread::sleep_for(seconds(4));  // The longest that a follower waits for a heartbeat.
+  load.clear();
+  EXPECT_GT(acknowledged, 0);
+  const Leadership after = agreed({1, 2, 3});
+  EXPECT_EQ(after.leader, before.leader);
+  EXPECT_EQ(after.term, before.term);
 }
 
 // What an action throws, as text.

@@ -360,19 +360,17 @@ describe('size and speed', () => {
     test(`${name}: ${limit.megabytes} MB, ${timed ? `usable in ${limit.ready / 1000} s, moves in ${limit.frame} ms` : 'zooms and pans without errors'}`, async (t) => {
       const made = written()[name];
       assert.ok(made.bytes <= limit.megabytes * 1e6, `${made.bytes} bytes`);
+      const samples = [];
+      for (let i = 0; i < (timed ? 5 : 1); ++i) samples.push(await measure(name));
+      const median = (field) => samples.map((one) => one[field]).sort((a, b) => a - b)[samples.length >> 1];
+      const [ready, p50, p95] = ['ready', 'p50', 'p95'].map(median);
+      t.diagnostic(`${made.bytes} bytes, written in ${made.ms} ms, usable in ${ready} ms, frames p50 ${p50.toFixed(1)} ms, p95 ${p95.toFixed(1)} ms`);
+      assert.deepEqual(samples.flatMap((one) => one.bad), []);
+      if (!timed) return;
       // Five times the operations of `large`: writing takes as many times as long, or little more.
       if (name === 'huge') assert.ok(made.ms <= 12 * written().large.ms, `written in ${made.ms} ms, large in ${written().large.ms} ms`);
-      // What it can do: a machine that others use, too, takes its time now and then.
-      let best = null;
-      for (let attempt = 0; attempt < (timed ? 10 : 1) && !(best?.ready <= limit.ready && best.p95 <= limit.frame); ++attempt) {
-        const one = await measure(name);
-        best = { bad: [...(best?.bad ?? []), ...one.bad], ready: Math.min(one.ready, best?.ready ?? Infinity), p50: Math.min(one.p50, best?.p50 ?? Infinity), p95: Math.min(one.p95, best?.p95 ?? Infinity) };
-      }
-      t.diagnostic(`${made.bytes} bytes, written in ${made.ms} ms, usable in ${best.ready} ms, frames p50 ${best.p50.toFixed(1)} ms, p95 ${best.p95.toFixed(1)} ms`);
-      assert.deepEqual(best.bad, []);
-      if (!timed) return;
-      assert.ok(best.ready <= limit.ready, `usable in ${best.ready} ms`);
-      assert.ok(best.p95 <= limit.frame, `frames p95 ${best.p95} ms`);
+      assert.ok(ready <= limit.ready, `usable in ${ready} ms`);
+      assert.ok(p95 <= limit.frame, `frames p95 ${p95} ms`);
     });
 });
 
