@@ -180,6 +180,11 @@ TEST_F(Wrapper, WhatIsSkippedIsToldWithItsReasonAndFailsCiWhereItCouldBeHad) {
   EXPECT_EQ(mine.exit_code, 0) << mine.err;
   EXPECT_TRUE(has(mine.out, "1 fish is missing\n")) << mine.out;
   EXPECT_EQ(run({"self-test", "--ci"}).exit_code, 1);
+  for (const char* download : {"clew: cannot fetch consul 1.8.7: 404", "npm ci failed"}) {
+    skips(download);
+    EXPECT_EQ(run({"self-test"}).exit_code, 0) << download;
+    EXPECT_EQ(run({"self-test", "--ci"}).exit_code, 1) << download;
+  }
   skips("no recorded histories at here");
   EXPECT_EQ(run({"self-test", "--ci"}).exit_code, 0) << "nobody can install them";
   fs::create_directories(folder_.path() / "histories");
