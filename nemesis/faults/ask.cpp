@@ -29,7 +29,7 @@ class Ask final : public Fault {
   }};
 
   static FaultEffects effects(const FaultRecord& /*record*/) {
-    return {.clients_only = true, .observes_only = true};
+    return {.clients_only = true, .observes_only = true, .spares_servers = true};
   }
 
   explicit Ask(const Options& given)
@@ -50,27 +50,33 @@ class Ask final : public Fault {
     const std::vector<Node> nodes = pick_nodes(arena, order.target, rng, deadline);
     for (const Node& node : nodes)  // One that does not answer delays no other.
       asking_.emplace_back([this, asker = arena.asker, node, key](const std::stop_token& stop) {
-        for (std::int64_t i = 0; i < times_ && !stop.stop_requested(); ++i)
-          ++answers_[static_cast<std::size_t>(asker->ask(node, {.f = f_, .key = key}).kind)];
+        for (std::int64_t i = 0; i < times_ && !stop.stop_requested(); ++i) {
+          ++events_[static_cast<std::size_t>(Kind::invoke)];
+          ++events_[static_cast<std::size_t>(asker->ask(node, {.f = f_, .key = key}).kind)];
+        }
       });
     return hit_nodes(nodes);
   }
 
+  // The request is the effect: a schedule may hold back the response beyond this step.
   Evidence verify(Arena& /*arena*/) override {
-    const auto count = [&](Kind kind) { return answers_[static_cast<std::size_t>(kind)].load(); };
-    return {.holds = count(Kind::ok) + count(Kind::fail) + count(Kind::info) > 0,
-            .text = std::to_string(count(Kind::ok)) + " completed, " +
-                    std::to_string(count(Kind::fail)) + " refused, " +
-                    std::to_string(count(Kind::info)) + " without a response"};
+    return {.holds = count(Kind::invoke) > 0, .text = tally()};
   }
   void heal(Arena& /*arena*/, Deadline /*deadline*/) override { asking_.clear(); }
-  Evidence verify_healed(Arena& /*arena*/) override { return {.holds = true, .text = "asked"}; }
+  Evidence verify_healed(Arena& /*arena*/) override { return {.holds = true, .text = tally()}; }
 
  private:
+  int count(Kind kind) const { return events_[static_cast<std::size_t>(kind)]; }
+  std::string tally() const {
+    return std::to_string(count(Kind::invoke)) + " invoked, " + std::to_string(count(Kind::ok)) +
+           " completed, " + std::to_string(count(Kind::fail)) + " refused, " +
+           std::to_string(count(Kind::info)) + " without a response";
+  }
+
   std::string f_, key_;
   std::int64_t times_;
-  std::array<std::atomic<int>, 4> answers_{};  // By Kind.
-  std::vector<std::jthread> asking_;           // Last: they end before the rest goes.
+  std::array<std::atomic<int>, 4> events_{};  // By Kind.
+  std::vector<std::jthread> asking_;          // Last: they end before the rest goes.
 };
 
 const Register<Fault, Ask> ask_registered;
