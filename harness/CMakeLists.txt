@@ -13,6 +13,7 @@ clew_library(clew_harness HOT
     cause.cpp
     fault_record.cpp
     fault_effects.cpp
+    footprint.cpp
     generator.cpp
     history.cpp
     op.cpp

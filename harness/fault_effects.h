@@ -68,6 +68,9 @@ struct FaultEffects {
   // Its heal starts new processes on intact data, so it explains no later crash or silence.
   bool ends_with_restart = false;
   bool graceful = false;  // It asks servers to stop, which does not count as a crash.
+  // It changes no server, setting, member or data, and adds no load to speak of. No other fault is
+  // allowed on an existing cluster.
+  bool spares_servers = false;
 };
 
 // The effects that the fault of this record declares; none if no such fault is linked. The record

@@ -39,6 +39,8 @@ void each_workload_variant(const Visit& visit) {
   }
 }
 
+}  // namespace
+
 std::vector<std::string> client_operations(const Workload& workload) {
   if (const auto* translating = dynamic_cast<const TranslatesVerbs*>(&workload))
     return translating->client_operations();
@@ -46,8 +48,6 @@ std::vector<std::string> client_operations(const Workload& workload) {
   for (const Verb& verb : workload.verbs()) names.push_back(verb.name);
   return names;
 }
-
-}  // namespace
 
 std::vector<UnusedOperation> unused_operations(const System& system) {
   std::set<std::string> used;

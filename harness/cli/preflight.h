@@ -18,6 +18,7 @@ class PlannedCluster final : public Cluster {
 
   std::span<const Node> nodes() const override { return nodes_; }
   std::string why_not(Need need) const override;
+  bool is_existing() const override { return !test_.existing.empty(); }
   Machine& machine(const Node& node) override;
   Fd dial(const Node& node, std::uint16_t port, Deadline deadline, std::string& why) override;
   Network* network() override { return nullptr; }

@@ -4,6 +4,7 @@ clew_library(clew_run HOT JOINED
     batched_reads.cpp
     bounded_stream.cpp
     calibrator.cpp
+    clean_up.cpp
     cpu_wait_watch.cpp
     crash_state_check.cpp
     crash_trial.cpp

@@ -21,6 +21,8 @@ namespace {
 Untested why_unreached(const std::string& situation, const RunSpec& spec, const System& system,
                        const Situations& situations) {
   const auto in_toml = [&](const std::string& line) { return spec.described ? line : ""; };
+  if (spec.runs_already)
+    return {.why = "the system runs already", .enable = "a cluster that clew starts"};
   if (dynamic_cast<const HasPrimary*>(&system) == nullptr)
     return {.why = "the system names no leader", .enable = in_toml("[leader] request = \"...\"")};
   if (spec.scenarios.empty() || spec.names_scenarios)

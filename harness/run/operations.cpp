@@ -4,8 +4,10 @@
 
 #include "harness/edge_cases.h"
 #include "harness/error.h"
+#include "harness/footprint.h"
 #include "harness/util/text.h"
 #include "workloads/expiry_load.h"
+#include "workloads/fit.h"
 
 namespace clew {
 namespace {
@@ -24,7 +26,16 @@ bool is_default_run(const RunOptions& options, const System& system) {
          !system.promise(true).weaker();
 }
 
-Families supported_families(const System& system) {
+// Why this run must not have it; "" if it may.
+std::string why_harmful(const Family& family, const RunOptions& options) {
+  if (!options.runs_already) return {};
+  for (const std::string& operation : family.needs)
+    if (std::string why = why_not_on_existing(operation); !why.empty())
+      return "the system runs already, and " + why;
+  return {};
+}
+
+Families supported_families(const RunOptions& options, const System& system) {
   const std::vector<std::string> operations = system.speaks();
   const auto* accepting = dynamic_cast<const AcceptsEdgeCases*>(&system);
   const auto edge_cases =
@@ -33,7 +44,7 @@ Families supported_families(const System& system) {
   for (const Family& family : families())
     if (family.is_edge_case() ? std::ranges::count(edge_cases, family.name) > 0
                               : family.is_supported(operations))
-      supported.insert(family.name);
+      if (why_harmful(family, options).empty()) supported.insert(family.name);
   return supported;
 }
 
@@ -56,12 +67,13 @@ Families operations_of(const RunOptions& options, const System& system) {
   const std::string text = options.workload_options.text(operations_option);
   const bool by_default =
       text == "none" && !options.is_given(operations_option) && is_default_run(options, system);
-  return by_default || text == "all" ? supported_families(system) : parse_families(text);
+  return by_default || text == "all" ? supported_families(options, system) : parse_families(text);
 }
 
 void resolve_operations(RunSpec& spec, const RunOptions& options, const System& system) {
   if (!has_operations(options)) return;
-  const Families chosen = operations_of(options, system), supported = supported_families(system);
+  const Families chosen = operations_of(options, system),
+                 supported = supported_families(options, system);
   spec.workload_options.set(operations_option, {families_text(chosen)});
   if (!options.is_given(operations_option))
     spec.defaults[operations_option] = families_text(chosen);
@@ -70,6 +82,12 @@ void resolve_operations(RunSpec& spec, const RunOptions& options, const System& 
 
   std::vector<std::string> not_chosen;
   for (const Family& family : families()) {
+    if (const std::string why = why_harmful(family, options); !why.empty()) {
+      if (chosen.contains(family.name))
+        throw UsageError("--operations: " + why + "; leave out " + std::string(family.name));
+      spec.untested.push_back({std::string(family.what), why, "a cluster that clew starts"});
+      continue;
+    }
     const std::string toml = toml_for(family, options);
     if (family.is_edge_case() && chosen.contains(family.name) && !supported.contains(family.name))
       throw UsageError(
@@ -99,6 +117,13 @@ void resolve_operations(RunSpec& spec, const RunOptions& options, const System& 
     spec.untested.push_back(
         {"lease expiry", "the leases of this load end only when they are revoked",
          std::ranges::count(operations, "announce") > 0 ? "--workload discovery" : ""});
+}
+
+void need_harmless_workload(const std::string& name, const Options& given) {
+  for (const std::string& operation : client_operations(*make_workload(name, given)))
+    if (const std::string why = why_not_on_existing(operation); !why.empty())
+      throw UsageError("--workload " + name + ": the system runs already, and " + why +
+                       "; choose another workload");
 }
 
 }  // namespace clew

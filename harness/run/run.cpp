@@ -15,6 +15,7 @@
 #include "harness/nemesis.h"
 #include "harness/routine_values.h"
 #include "harness/run/bounded_stream.h"
+#include "harness/run/clean_up.h"
 #include "harness/run/cpu_wait_watch.h"
 #include "harness/run/crash_state_check.h"
 #include "harness/run/exit_watch.h"
@@ -106,6 +107,8 @@ class Run {
       raft_messages_.emplace(*lab);
     start_cluster();
     const RestartSettings settings(plan_, system_, folder_);
+    clean_up_.emplace(cluster_, system_, plan_.time_limit,
+                      [this](const std::string& text) { observer_.phase(text); });
     record();
     return std::move(out_);
   }
@@ -275,6 +278,8 @@ class Run {
     std::jthread raft_polling = raft_messages_ ? raft_messages_->poll(raft) : std::jthread{};
     if (!failed_trial_) play(conductor, steering, runner, recorder, replicas);
     raft_polling = {};
+    if (std::string rest = clean_up_->run(); !rest.empty())
+      out_.warnings.push_back(std::move(rest));
     const Nanos extra = std::min(plan_.time_limit / 12, time_for_crash_states);
     // After a slow recovery it has had that time already.
     crashes.finish(std::min(Clock::now(), zero + plan_.time_limit + extra) + extra,
@@ -503,6 +508,7 @@ class Run {
   NodeService service_{has_registers(verbs_) ? verbs_ : std::vector<Verb>{}};
   Gen load_{};  // Goes on where the run needs more of it.
   std::optional<RaftMessageCheck> raft_messages_{};
+  std::optional<CleanUp> clean_up_{};
   std::optional<PhaseJournal> phases_{};
   RunEnding ending_ = RunEnding::complete;
   Recorded out_;

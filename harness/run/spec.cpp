@@ -44,6 +44,7 @@ void resolve_load(RunSpec& spec, const RunOptions& options, const System& system
 
   spec.workload_options = options.workload_options;
   resolve_operations(spec, options, system);
+  if (options.runs_already) need_harmless_workload(options.workload, spec.workload_options);
   if (!options.workload_options.all().contains("largest-value") ||
       !names_a_fault(options, [](const FaultSpec& fault) {
         return effects_of({.fault = fault.fault}).needs_small_values;
@@ -126,6 +127,7 @@ RunSpec resolve_settings(const RunOptions& options, System& system, std::uint64_
                .time_limit = options.time_limit,
                .op_timeout = options.op_timeout,
                .fail_fast = options.fail_fast};
+  spec.runs_already = options.runs_already;
   resolve_load(spec, options, system);
   if (options.schedule.empty()) {
     spec.nemesis = spec.defaults["nemesis"] = nemesis_of(options, system);
@@ -134,8 +136,7 @@ RunSpec resolve_settings(const RunOptions& options, System& system, std::uint64_
   }
   if (options.attach)
     spec.warnings.emplace_back(
-        "it was running already, so only its responses were checked: no logs, leaders or replicas; "
-        "the keys of this run, clew-*, are still there");
+        "it was running already, so only its responses were checked: no logs, leaders or replicas");
   spec.server_settings = choose_server_settings(system, options, seed);
   // Typing even the declared default of a randomized setting makes a different test.
   RunOptions untyped = options;

@@ -26,7 +26,8 @@ struct RunOptions {
   Options system_options{}, workload_options{};
   std::vector<std::string> nodes{};
   bool over_ssh = false;
-  bool attach = false;  // --existing, of a system that clew could start.
+  bool attach = false;        // --existing, of a system that clew could start.
+  bool runs_already = false;  // That, or its TOML file says so.
   std::optional<int> concurrency{};
   std::optional<double> rate{};
   Nanos time_limit{}, op_timeout{};
@@ -72,6 +73,7 @@ struct RunSpec {
   bool calibrates_timeouts = false, calibrates_rate = false;
   bool lifts_read_timeout = false;  // The calibrated one replaces the client's, not just caps it.
   bool described = false;           // The system is defined by a TOML file.
+  bool runs_already = false;        // Somebody else runs it.
   std::optional<Calibration> calibration{};       // Given, and not measured.
   std::vector<ServerSetting> restart_settings{};  // Drawn again at each restart.
   bool scenarios_use_lossy_disks = false;         // Even if a short `schedule` has none that does.

@@ -6,6 +6,7 @@ clew_library(clew_system_tools
     existing_cluster.cpp
     go_alarms.cpp
     large_value.cpp
+    leftovers.cpp
     node_http.cpp
     read_modify_write.cpp
     readiness.cpp

@@ -7,12 +7,13 @@
 #include "harness/systems/client_connection.h"
 #include "harness/systems/described/has_description.h"
 #include "harness/systems/described/redacting_client.h"
+#include "harness/systems/leftovers.h"
 #include "harness/systems/readiness.h"
 
 namespace clew {
 namespace {
 
-class AttachedSystem final : public System {
+class AttachedSystem final : public System, public RemovesLeftovers {
  public:
   AttachedSystem(std::string name, std::unique_ptr<System> system)
       : name_(std::move(name)), system_(std::move(system)) {}
@@ -21,6 +22,7 @@ class AttachedSystem final : public System {
   std::string version() const override { return {}; }
   std::vector<std::string> speaks() const override { return system_->speaks(); }
   Promise promise(bool power_fails) const override { return system_->promise(power_fails); }
+  std::vector<Untested> untested() const override { return system_->untested(); }
   std::vector<Service> services(Cluster& /*cluster*/, const Node& /*node*/) override { return {}; }
 
   void await_ready(Cluster& cluster, Deadline deadline) override {
@@ -32,6 +34,12 @@ class AttachedSystem final : public System {
   std::unique_ptr<Client> connect(Cluster& cluster, const Node& node) override {
     return dynamic_cast<const ExistingCluster&>(cluster).with_fresh_keys(
         std::make_unique<RedactingClient>(system_->connect(cluster, node)));
+  }
+
+  std::string remove_leftovers(Cluster& cluster, const Node& via, Leftovers& leftovers) override {
+    if (auto* removing = dynamic_cast<RemovesLeftovers*>(system_.get()))
+      return removing->remove_leftovers(cluster, via, leftovers);
+    return leftovers.delete_keys(*connect(cluster, via), speaks());
   }
 
  private:
@@ -68,6 +76,9 @@ class AttachedSystem final : public System {
       if (!attached_ && why.empty()) need_write_access(cluster, node, soon);
       if (!why.empty()) return node.name + " serves no client: " + why;
     }
+    if (auto* adapting = dynamic_cast<AdaptsToExisting*>(system_.get());
+        adapting != nullptr && !attached_)
+      adapting->learn_release(cluster, Clock::now() + patience);
     attached_ = true;
     return {};
   }
@@ -85,6 +96,7 @@ std::unique_ptr<System> attached(const std::string& name, std::unique_ptr<System
         "--existing: clients of " + name +
         " need a cluster that clew has set up; leave it out, or describe yours: clew new my");
   if (auto* tunes = dynamic_cast<TunesOwnCluster*>(system.get())) tunes->keep_cluster_settings();
+  if (auto* adapting = dynamic_cast<AdaptsToExisting*>(system.get())) adapting->expect_existing();
   return std::make_unique<AttachedSystem>(name, std::move(system));
 }
 

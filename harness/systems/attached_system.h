@@ -16,6 +16,16 @@ class TunesOwnCluster {
   virtual void keep_cluster_settings() = 0;
 };
 
+// Optional interface of an Attachable system whose clients depend on the cluster being clew's own.
+class AdaptsToExisting {
+ public:
+  virtual ~AdaptsToExisting() = default;
+  // Called before any client exists. Throws UsageError for a mode that could harm the cluster.
+  virtual void expect_existing() = 0;
+  // In place of prepare(): called once, when every node serves.
+  virtual void learn_release(Cluster& cluster, Deadline deadline) = 0;
+};
+
 // `system` as somebody else runs it, on an ExistingCluster: its clients and its promise, and
 // nothing that fetches, starts or administers. Throws UsageError unless it is Attachable.
 std::unique_ptr<System> attached(const std::string& name, std::unique_ptr<System> system);

@@ -9,8 +9,10 @@
 #include <random>
 
 #include "harness/error.h"
+#include "harness/footprint.h"
 #include "harness/net/dial.h"
 #include "harness/net/resolve.h"
+#include "harness/systems/leftovers.h"
 
 namespace clew {
 namespace {
@@ -88,6 +90,27 @@ class FreshKeys final : public Client {
   const std::unique_ptr<Client> client_;
 };
 
+// Every operation for an existing cluster passes here, whichever workload or fault has made it.
+class GuestClient final : public Client {
+ public:
+  GuestClient(Leftovers& leftovers, std::unique_ptr<Client> client)
+      : leftovers_(leftovers), client_(leftovers.prefix(), std::move(client)) {}
+  Completion invoke(const Op& op, Deadline deadline) override {
+    if (const std::string why = why_not_on_existing(op.f); !why.empty())
+      return Completion::fail("not sent: " + why);
+    return leftovers_.track(client_, op, deadline);
+  }
+  void lift_read_timeout() override { client_.lift_read_timeout(); }
+  std::size_t largest_read_batch() const override { return client_.largest_read_batch(); }
+  std::vector<Completion> read_batch(const std::vector<Op>& reads, Deadline deadline) override {
+    return client_.read_batch(reads, deadline);
+  }
+
+ private:
+  Leftovers& leftovers_;
+  FreshKeys client_;
+};
+
 // Another one each time, also where a run is repeated with its seed.
 std::string drawn_prefix() {
   std::array<char, 16> digits{};
@@ -130,7 +153,9 @@ std::optional<ExistingNode> parse_existing_node(const std::string& text) {
 ExistingCluster::ExistingCluster(std::vector<ExistingNode> nodes,
                                  const std::filesystem::path& folder,
                                  std::unique_ptr<Cluster> behind)
-    : key_prefix_(drawn_prefix()), given_(std::move(nodes)), behind_(std::move(behind)) {
+    : leftovers_(std::make_unique<Leftovers>(drawn_prefix())),
+      given_(std::move(nodes)),
+      behind_(std::move(behind)) {
   for (ExistingNode& each : given_) {
     const int id = static_cast<int>(nodes_.size()) + 1;
     const Node* machine = behind_ ? &behind_->nodes()[nodes_.size()] : nullptr;
@@ -154,7 +179,12 @@ Machine& ExistingCluster::machine(const Node& node) {
 }
 
 std::unique_ptr<Client> ExistingCluster::with_fresh_keys(std::unique_ptr<Client> client) const {
-  return std::make_unique<FreshKeys>(key_prefix_, std::move(client));
+  return std::make_unique<GuestClient>(*leftovers_, std::move(client));
+}
+
+Leftovers* leftovers_of(Cluster& cluster) {
+  const auto* existing = dynamic_cast<const ExistingCluster*>(&cluster);
+  return existing == nullptr ? nullptr : &existing->leftovers();
 }
 
 std::string ExistingCluster::authority(const Node& node, std::uint16_t port) const {

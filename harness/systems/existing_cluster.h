@@ -13,6 +13,7 @@
 
 namespace clew {
 
+class Leftovers;
 struct NodeAccess;
 enum class UrlScheme : std::uint8_t { none, http, https };
 
@@ -40,11 +41,14 @@ class ExistingCluster final : public Cluster {
 
   std::span<const Node> nodes() const override { return nodes_; }
   std::string why_not(Need need) const override;
+  bool is_existing() const override { return true; }
   Machine& machine(const Node& node) override;
   Fd dial(const Node& node, std::uint16_t port, Deadline deadline, std::string& why) override;
   Network* network() override { return behind_ ? behind_->network() : nullptr; }
   // Puts "clew-1f0c92ab-" in front of all keys, so that no value of an earlier run is read.
+  // Sends no operation that could change other keys, and notes what the others create.
   std::unique_ptr<Client> with_fresh_keys(std::unique_ptr<Client> client) const;
+  Leftovers& leftovers() const { return *leftovers_; }
 
   NodeAccess* access(const Node& node) const { return given_.at(index_of(node)).access.get(); }
   // "a.example:2379". `port` counts if the node has none of its own; 0: the last one dialled.
@@ -63,7 +67,7 @@ class ExistingCluster final : public Cluster {
   static std::size_t index_of(const Node& node) { return static_cast<std::size_t>(node.id - 1); }
 
   std::deque<Route> routes_;
-  std::string key_prefix_;
+  std::unique_ptr<Leftovers> leftovers_;
   std::vector<ExistingNode> given_;
   std::vector<Node> nodes_;
   std::vector<std::unique_ptr<Machine>> machines_;  // By Node::id - 1.

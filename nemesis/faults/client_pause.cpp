@@ -19,7 +19,7 @@ class ClientPause final : public Fault {
   static constexpr std::array<OptionSpec, 0> options{};
 
   static FaultEffects effects(const FaultRecord& /*record*/) {
-    return {.clients_only = true, .pauses_clients = true};
+    return {.clients_only = true, .pauses_clients = true, .spares_servers = true};
   }
 
   explicit ClientPause(const Options& /*given*/) {}

@@ -33,7 +33,10 @@ class Connectivity final : public Fault {
   // A leader may send a whole batch with each probe for where a follower's log fits. With large
   // values or slow links that takes longer than a network is given.
   static FaultEffects effects(const FaultRecord& /*record*/) {
-    return {.partial_network = true, .needs_small_values = true, .needs_fast_links = true};
+    return {.partial_network = true,
+            .needs_small_values = true,
+            .needs_fast_links = true,
+            .spares_servers = true};
   }
 
   explicit Connectivity(const Options& /*given*/) {}

@@ -55,7 +55,7 @@ class Partition final : public Fault {
   }};
 
   static FaultEffects effects(const FaultRecord& record) {
-    return {.only_cuts_links = true, .cut = sides_of(record)};
+    return {.only_cuts_links = true, .cut = sides_of(record), .spares_servers = true};
   }
 
   explicit Partition(const Options& given)

@@ -23,7 +23,7 @@ class WritePause final : public Fault {
   }};
 
   static FaultEffects effects(const FaultRecord& /*record*/) {
-    return {.clients_only = true, .pauses_writes = true};
+    return {.clients_only = true, .pauses_writes = true, .spares_servers = true};
   }
 
   explicit WritePause(const Options& given) : until_read_(given.flag("until-read")) {}

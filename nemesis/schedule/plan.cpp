@@ -108,6 +108,8 @@ std::string why_impossible(const FaultRecord& entry, const Cluster& cluster, con
     if (const std::string why = cluster.why_not(need); !why.empty())
       return what + " cannot be used here: this cluster cannot " + std::string(to_string(need)) +
              ", " + why;
+  if (cluster.is_existing() && !effects_of(entry).spares_servers)
+    return what + " cannot be used here: the system runs already, and this fault could change it";
   if (const std::string why = fault->why_not(system, entry.kind); !why.empty())
     return what + " cannot be used with this system: " + why;
   if (const std::string why = fault->why_not_on(cluster.nodes().size()); !why.empty())

@@ -385,7 +385,7 @@ class Etcd(Case):
         self.start(*etcd)
         self.https(12379, "POST", "/v3/auth/authenticate", {"name": "root", "password": "root"})
         for protocol in ([], ["--gateway"]):
-            self.passes(*system, *protocol, CA, "--login-file=login")
+            self.assertNotIn("may still be there", self.passes(*system, *protocol, CA, "--login-file=login").stdout)
             self.refused(4, "authentication failed", *system, *protocol, CA, "--login-file=wrong-login")
             self.refused(4, "invalid auth token", *system, *protocol, CA, "--token-file=wrong-token")
 
@@ -426,7 +426,7 @@ class MariaDb(Case):
                    env={"LD_LIBRARY_PATH": ":".join(map(str, root.glob("**/lib/*-linux-gnu")))})
         self.await_true(lambda: "ready for connections" in (self.home / "log").read_text())
         system = "galera", "--existing", f"--nodes={ADDRESS}:13306", "--read-timeout=20s", "--rate=200"
-        self.passes(*system, CA, *CLIENT, "--login-file=login")
+        self.assertNotIn("may still be there", self.passes(*system, CA, *CLIENT, "--login-file=login").stdout)
         self.refused(4, "Access denied", *system, CA, *CLIENT, "--login-file=wrong-login")
         self.refused(4, "Access denied", *system, "--login-file=login")
         self.refused(4, "is not trusted", *system, "--tls-ca=other-ca.pem", *CLIENT, "--login-file=login")
@@ -453,8 +453,13 @@ class Kubernetes(Case):
         key = base64.b64encode((self.home / "client.key").read_bytes()).decode()
         self.passes(*self.kubeconfig(url, f"client-certificate: ../client.pem, client-key-data: {key}"), *load)
         system = self.kubeconfig(url, f"token: {SECRET}")
-        self.passes(*system, *load, "--workload=watch")
-        self.assertIn(b"clew-", self.https(16443, "GET", "/api/v1/namespaces/staging/configmaps"))
+        maps = "/api/v1/namespaces/staging/configmaps"
+        self.https(16443, "POST", maps, {"metadata": {"name": "clew-of-another-run"}})
+        for workload in ("watch", "lock", "bank"):
+            self.passes(*system, *load, f"--workload={workload}")
+        names = [item["metadata"]["name"] for item in json.loads(self.https(16443, "GET", maps))["items"]]
+        self.assertEqual(names, ["clew-of-another-run"])
+        self.assertNotIn(b"clew-", self.https(16443, "GET", "/apis/coordination.k8s.io/v1/leases"))
         self.assertNotIn(b"clew-", self.https(16443, "GET", "/api/v1/namespaces/default/configmaps"))
         self.refused(4, "no namespace 'gone'", *system, "--namespace=gone")
         self.refused(4, "denies access: Unauthorized", *system, "--token-file=wrong-token")

@@ -67,7 +67,7 @@ void cut_only_links(TestArguments& test, const OptionSet& command, const std::st
   if (command.given("--schedule")) return;  // What it has is refused when the cluster is there.
   if (!command.given("--nemesis")) test.nemesis = "none";
   for (const FaultSpec& spec : parse_nemesis(test.nemesis, test.nodes))
-    if (!effects_of({.fault = spec.fault}).only_cuts_links)
+    if (!effects_of({.fault = spec.fault}).spares_servers)
       throw UsageError("--nemesis: " + why + ", and clew only cuts its links: partition, not " +
                        spec.fault);
 }
@@ -79,6 +79,7 @@ void leave_alone_what_runs(TestArguments& test, const std::string& nodes,
   test.existing = existing_nodes(test.system);
   if (test.existing.empty() && !test.attach) return;
   test.attach = test.existing.empty();
+  test.runs_already = true;
   const std::string why =
       test.system + (test.attach ? "" : " describes a system that") + " runs already";
   if (test.attach) {

@@ -37,6 +37,7 @@ constexpr ServerTable consul_table{.system = "consul",
 
 class Consul final : public System,
                      public Attachable,
+                     public RemovesLeftovers,
                      public SupportsAccess,
                      public HasPrimary,
                      public HasVersions,
@@ -112,6 +113,10 @@ class Consul final : public System,
 
   void await_ready(Cluster& cluster, Deadline deadline) override {
     await_readiness(cluster, "Consul", deadline, [&] { return find_obstacle(cluster, deadline); });
+  }
+
+  std::string remove_leftovers(Cluster& cluster, const Node& via, Leftovers& leftovers) override {
+    return remove_consul_leftovers(cluster, via, leftovers);
   }
 
   std::unique_ptr<Client> connect(Cluster& cluster, const Node& node) override {

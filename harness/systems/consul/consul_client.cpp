@@ -17,6 +17,8 @@ namespace {
 using nlohmann::json;
 
 constexpr std::chrono::seconds session_lease{10};  // Consul allows no shorter one.
+// Consul may keep a session for twice its time, and a failed service for a minute and a half.
+constexpr Nanos longest_session = 3 * session_lease, longest_service = std::chrono::minutes(2);
 
 // Keys are made by workloads, of letters, digits and dashes: they need no escapes in a URL.
 std::string consul_key(const Op& op) { return "clew/" + op.key; }
@@ -272,6 +274,9 @@ std::string ConsulClient::begin_session(Deadline deadline) {
   if (!body.is_object() || !body.contains("ID") || !body["ID"].is_string())
     return not_understood(result);
   session_ = body["ID"].get<std::string>();
+  if (leftovers_ != nullptr)
+    leftovers_->note(Leftovers::Type::session,
+                     {.id = session_, .expires = Clock::now() + longest_session});
   return {};
 }
 
@@ -342,6 +347,9 @@ Completion ConsulClient::announce(const Op& op, Deadline deadline) {
     const json check{{"TTL", to_text(wanted.at(1)) + "s"},
                      {"DeregisterCriticalServiceAfter", "1m"}};
     const json service{{"Name", op.key}, {"ID", id}, {"Check", check}};
+    if (leftovers_ != nullptr)
+      leftovers_->note(Leftovers::Type::object,
+                       {.id = id, .node = node_, .expires = Clock::now() + longest_service});
     const HttpResult result = http_.send(
         {.method = "PUT", .path = "/v1/agent/service/register", .body = service.dump()}, deadline);
     if (result.status != 200) return Completion::fail("not registered: " + complaint_of(result));
@@ -356,6 +364,30 @@ Completion ConsulClient::withdraw(const Op& op, Deadline deadline) {
 
 Completion ConsulClient::discover(const Op& op, Deadline deadline) {
   return passing(op.key, options_.consistency, deadline);
+}
+
+std::string remove_consul_leftovers(Cluster& cluster, const Node& via, Leftovers& leftovers) {
+  std::map<std::string, NodeHttp> agents;
+  const auto send = [&](const std::string& node, const char* method, const std::string& path) {
+    NodeHttp& http =
+        agents.try_emplace(node, cluster, cluster.node(node), consul_http_port).first->second;
+    return http.send({.method = method, .path = path}, Leftovers::request_deadline());
+  };
+  const auto failure = [](const HttpResult& result) {
+    return result.status == 200 ? "" : complaint_of(result);
+  };
+  std::string why = leftovers.remove_each(Leftovers::Type::session, [&](const auto& session) {
+    return failure(send(via.name, "PUT", "/v1/session/destroy/" + session.id));
+  });
+  if (!why.empty()) return why;
+  const std::string keys = "/v1/kv/" + consul_key({.key = leftovers.prefix()}) + "?recurse";
+  if (why = failure(send(via.name, "DELETE", keys)); !why.empty()) return why;
+  // Releases differ in their response to the removal of a service that is gone.
+  return leftovers.remove_each(Leftovers::Type::object, [&](const auto& service) {
+    if (send(service.node, "GET", "/v1/agent/service/" + service.id).status == 404)
+      return std::string();
+    return failure(send(service.node, "PUT", "/v1/agent/service/deregister/" + service.id));
+  });
 }
 
 }  // namespace clew

@@ -8,6 +8,7 @@
 
 #include "harness/client.h"
 #include "harness/cluster.h"
+#include "harness/systems/leftovers.h"
 #include "harness/systems/node_http.h"
 #include "harness/systems/verb_table.h"
 
@@ -51,7 +52,10 @@ struct ConsulEntry {
 class ConsulClient final : public Client {
  public:
   ConsulClient(Cluster& cluster, const Node& node, ConsulClientOptions options)
-      : options_(std::move(options)), http_(cluster, node, consul_http_port) {}
+      : options_(std::move(options)),
+        leftovers_(leftovers_of(cluster)),
+        node_(node.name),
+        http_(cluster, node, consul_http_port) {}
 
   static std::vector<std::string> verbs() { return spoken().names(); }  // By name, as above.
 
@@ -95,10 +99,15 @@ class ConsulClient final : public Client {
   std::string begin_session(Deadline deadline);  // Why not; empty: it has begun.
 
   const ConsulClientOptions options_;
+  Leftovers* const leftovers_;
+  const std::string node_;
   NodeHttp http_;
   std::string instance_{};    // That it registered last.
   std::string session_{};     // Under which it locks; empty: none yet.
   Deadline session_asked_{};  // When it was asked for.
 };
+
+// Removes a run's sessions, keys and services from an existing cluster. "", or why not.
+std::string remove_consul_leftovers(Cluster& cluster, const Node& via, Leftovers& leftovers);
 
 }  // namespace clew

@@ -17,6 +17,7 @@
 #include "harness/routine_values.h"
 #include "harness/system.h"
 #include "harness/systems/access.h"
+#include "harness/systems/attached_system.h"
 #include "harness/systems/etcd/etcd_directory_client.h"
 #include "harness/systems/etcd/etcd_errors.h"
 #include "harness/systems/etcd/etcd_grpc_client.h"
@@ -25,6 +26,7 @@
 #include "harness/systems/etcd/etcd_settings.h"
 #include "harness/systems/etcd/etcd_upkeep.h"
 #include "harness/systems/etcd/etcd_versions.h"
+#include "harness/systems/leftovers.h"
 #include "harness/systems/node_http.h"
 #include "harness/systems/servers.h"
 #include "harness/util/text.h"
@@ -65,6 +67,8 @@ std::string decimal_id(const Member& member) {
 
 class Etcd final : public System,
                    public Attachable,
+                   public AdaptsToExisting,
+                   public RemovesLeftovers,
                    public AcceptsEdgeCases,
                    public SupportsAccess,
                    public HasPrimary,
@@ -158,12 +162,13 @@ class Etcd final : public System,
     return {"unusual-keys", "unusual-values", "empty-ranges", "repeated-values"};
   }
   std::vector<Untested> untested() const override {
-    std::vector<Untested> all = client_.avoided.untested();
+    std::vector<Untested> all = client_.avoided.untested(is_existing_);
     std::ranges::copy(limits_.untested(), std::back_inserter(all));
     if (!client_.guarded_writes)
-      all.push_back({"transactions that write and read a compacted revision",
-                     "releases before 3.7 apply them on some members only (etcd issue 18667)",
-                     "--guarded-writes"});
+      all.push_back(
+          {"transactions that write and read a compacted revision",
+           "releases before 3.7 apply them on some members only (etcd issue 18667)",
+           is_existing_ ? "--guarded-writes, on a cluster that clew starts" : "--guarded-writes"});
     return all;
   }
   // A swap carries two of them, and a request may have 1.5 MiB.
@@ -250,6 +255,34 @@ class Etcd final : public System,
       std::this_thread::sleep_for(ask_again_after);
     }
     give_up(cluster, obstacle);
+  }
+
+  void expect_existing() override {
+    if (client_.guarded_writes)
+      throw UsageError(
+          "--guarded-writes: it can make the members of an existing cluster diverge (etcd issue "
+          "18667); leave it out");
+    is_existing_ = true;
+  }
+  // If a node does not tell its release, all known bugs are avoided.
+  void learn_release(Cluster& cluster, Deadline deadline) override {
+    if (known_bugs_) return;
+    client_.avoided = {};
+    for (const Node& node : cluster.nodes())
+      client_.avoided.add_release(running_version(cluster, node, deadline).value_or(""));
+    client_.avoided.keep_those_of_existing_clusters();
+  }
+  std::string remove_leftovers(Cluster& cluster, const Node& via, Leftovers& leftovers) override {
+    EtcdClient gateway(cluster, via, client_);
+    const Op all_keys{.f = "delete-range", .key = leftovers.prefix(), .value = Value::object({})};
+    const auto revoke = [&](const Leftovers::Item& lease) {
+      return gateway.revoke_lease(lease.id, Leftovers::request_deadline());
+    };
+    if (auto why = leftovers.remove_each(Leftovers::Type::session, revoke); !why.empty())
+      return why;
+    if (gateway_) return gateway.delete_prefix(all_keys, Leftovers::request_deadline());
+    const Completion done = connect(cluster, via)->invoke(all_keys, Leftovers::request_deadline());
+    return done.kind == Kind::ok ? "" : "delete-range: " + done.error;
   }
 
   std::string given_access_option() const override {
@@ -557,6 +590,7 @@ class Etcd final : public System,
   const bool gateway_;
   const std::string login_file_;
   const bool known_bugs_;
+  bool is_existing_ = false;
   const std::vector<std::string> node_args_;
   std::vector<std::string> settings_{};
   EtcdFlags flags_{};

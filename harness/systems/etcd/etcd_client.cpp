@@ -382,10 +382,34 @@ std::string EtcdClient::grant_lease(std::int64_t seconds, std::string& why, Dead
   const HttpResult result =
       ask("/v3/lease/grant", json{{"TTL", std::to_string(seconds)}}.dump(), deadline);
   const json granted = success(result) ? parse_answer(result) : json(nullptr);
-  if (granted.is_object() && granted.contains("ID") && granted.at("ID").is_string())
-    return granted.at("ID").get<std::string>();
+  if (granted.is_object() && granted.contains("ID") && granted.at("ID").is_string()) {
+    std::string id = granted.at("ID").get<std::string>();
+    note_lease(id, seconds);
+    return id;
+  }
   why = "no lease: " + (success(result) ? result.body.substr(0, 200) : failed_read(result).error);
   return {};
+}
+
+// An election starts its time anew.
+void EtcdClient::note_lease(const std::string& id, std::int64_t seconds) {
+  if (leftovers_ != nullptr)
+    leftovers_->note(Leftovers::Type::session,
+                     {.id = id, .expires = Clock::now() + 2 * std::chrono::seconds(seconds)});
+}
+
+std::string EtcdClient::revoke_lease(const std::string& id, Deadline deadline) {
+  constexpr int not_found = 5;
+  const HttpResult result = ask("/v3/lease/revoke", json{{"ID", id}}.dump(), deadline);
+  return success(result) || refusal_of(result).code == not_found ? "" : failed_read(result).error;
+}
+
+std::string EtcdClient::delete_prefix(const Op& op, Deadline deadline) {
+  std::string end = etcd_key_of(op);
+  ++end.back();
+  const json range{{"key", etcd_key(op)}, {"range_end", base64_encode(end)}};
+  const HttpResult result = ask("/v3/kv/deleterange", range.dump(), deadline);
+  return success(result) ? "" : failed_read(result).error;
 }
 
 // Whoever announced himself here before keeps his lease alive.
@@ -393,6 +417,7 @@ Completion EtcdClient::announce(const Op& op, Deadline deadline) {
   const Value::List& wanted = op.value.as_list();
   const std::string key = base64_encode(etcd_key_of(op) + "/" + wanted.at(0).as_text());
   if (const auto lease = leases_.find(key); lease != leases_.end()) {
+    note_lease(lease->second, wanted.at(1).as_int());
     const HttpResult result =
         ask("/v3/lease/keepalive", json{{"ID", lease->second}}.dump(), deadline);
     if (!success(result)) return failed_mutation(result);

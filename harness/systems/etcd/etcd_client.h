@@ -10,6 +10,7 @@
 #include "harness/cluster.h"
 #include "harness/systems/etcd/etcd_auth.h"
 #include "harness/systems/etcd/etcd_known_bugs.h"
+#include "harness/systems/leftovers.h"
 #include "harness/systems/node_http.h"
 #include "harness/systems/verb_table.h"
 
@@ -51,6 +52,7 @@ class EtcdClient final : public Client {
  public:
   EtcdClient(Cluster& cluster, Node node, const EtcdClientOptions& options)
       : options_(options),
+        leftovers_(leftovers_of(cluster)),
         auth_(cluster, node),
         http_(cluster, std::move(node), etcd_client_port) {}
 
@@ -59,6 +61,10 @@ class EtcdClient final : public Client {
   Completion invoke(const Op& op, Deadline deadline) override {
     return spoken().invoke(*this, op, deadline);
   }
+
+  // For the clean-up of an existing cluster: "", or why not.
+  std::string revoke_lease(const std::string& id, Deadline deadline);
+  std::string delete_prefix(const Op& op, Deadline deadline);
 
  private:
   static const VerbTable<EtcdClient>& spoken();
@@ -73,6 +79,7 @@ class EtcdClient final : public Client {
   Completion cas(const Op& op, Deadline deadline);
   // Its number; empty: `why` there is none.
   std::string grant_lease(std::int64_t seconds, std::string& why, Deadline deadline);
+  void note_lease(const std::string& id, std::int64_t seconds);
   Completion acquire(const Op& op, Deadline deadline);
   Completion release(const Op& op, Deadline deadline);
   Completion watch(const Op& op, Deadline deadline);
@@ -84,6 +91,7 @@ class EtcdClient final : public Client {
   Completion optimistic_txn(const Op& op, Deadline deadline);
 
   const EtcdClientOptions options_;
+  Leftovers* const leftovers_;
   const EtcdAuth auth_;
   NodeHttp http_;
   std::string held_{};  // The key of the lock that it acquired, base64; empty: none.

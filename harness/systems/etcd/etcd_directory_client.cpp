@@ -12,6 +12,7 @@
 #include "harness/systems/etcd/etcd_protobuf.h"
 #include "harness/systems/etcd/etcd_query.h"
 #include "harness/systems/etcd/etcd_watch.h"
+#include "harness/systems/leftovers.h"
 #include "harness/systems/stored_value.h"
 
 namespace clew {
@@ -340,7 +341,10 @@ Completion EtcdDirectoryClient::expiry(const Op& op, Deadline deadline) {
 Completion EtcdDirectoryClient::grant_lease(const Op& op, Deadline deadline) {
   std::string request;
   protozero::pbf_writer out(request);
-  out.add_int64(rpc::grant_ttl, lease_seconds);
+  const Leftovers* leftovers = leftovers_of(cluster_);
+  out.add_int64(rpc::grant_ttl, leftovers == nullptr
+                                    ? lease_seconds
+                                    : leftovers->longest_use() / std::chrono::seconds(1));
   out.add_int64(rpc::grant_id, lease_id(op, op.value));
   const GrpcResult result = call_("/etcdserverpb.Lease/LeaseGrant", request, deadline);
   if (is_answer(result, "etcdserver: lease already exists")) return Completion::fail(result.error);

@@ -27,12 +27,16 @@ void EtcdKnownBugs::add_release(const std::string& version) {
   purge_before_sync = true;  // No fix is known.
 }
 
-std::vector<Untested> EtcdKnownBugs::untested() const {
+void EtcdKnownBugs::keep_those_of_existing_clusters() {
+  watch_across_snapshot = purge_before_sync = false;
+}
+
+std::vector<Untested> EtcdKnownBugs::untested(bool on_existing) const {
+  const char* in_lab = on_existing ? "--known-bugs, on a cluster that clew starts" : "--known-bugs";
   std::vector<Untested> all;
   if (compaction_at_delete)
     all.push_back({"compaction at the revision of a delete",
-                   "this release can lose the delete (etcd issues 17780, 18089, 19179)",
-                   "--known-bugs"});
+                   "this release can lose the delete (etcd issues 17780, 18089, 19179)", in_lab});
   if (watch_across_snapshot)
     all.push_back({"watches that are open while their member installs a snapshot",
                    "this release can send old events (etcd issues 15271, 20221)", "--known-bugs"});
@@ -47,10 +51,12 @@ std::vector<Untested> EtcdKnownBugs::untested() const {
   if (slow_log_repair)
     all.push_back({"values over 32 KB outside the fault large-values",
                    "with them, this release may never repair a follower's log (etcd PR 11964)",
-                   "--known-bugs"});
+                   in_lab});
   if (purge_before_sync)
-    all.push_back({"a power loss between a restart and its first fsync, with one WAL file kept",
-                   "etcd can have purged a WAL file that it still needs", "--known-bugs"});
+    all.push_back({"a power loss that undoes writes from before a server's restart",
+                   "under --max-wals=1, as in every default run, clew flushes the disk before each "
+                   "restart: etcd can purge a WAL file that it still needs",
+                   "--known-bugs"});
   return all;
 }
 

@@ -22,7 +22,9 @@ struct EtcdKnownBugs {
 
   // Adds those of one release, such as "3.4.23"; all of them if `version` is empty.
   void add_release(const std::string& version);
-  std::vector<Untested> untested() const;
+  // Drops those that clew avoids by means of a node's log or disk.
+  void keep_those_of_existing_clusters();
+  std::vector<Untested> untested(bool on_existing = false) const;
 };
 
 }  // namespace clew

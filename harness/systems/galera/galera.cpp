@@ -54,6 +54,7 @@ exec "$@" ${at:+"--wsrep-start-position=$at"}
 
 class Galera final : public System,
                      public Attachable,
+                     public RemovesLeftovers,
                      public SupportsAccess,
                      public TunesOwnCluster,
                      public HasManualRecovery,
@@ -159,6 +160,17 @@ class Galera final : public System,
   std::string attach(Cluster& cluster, const Node& via, Deadline deadline) override {
     return SqlNode(cluster, via, {.port = client_.port, .login = client_.login})
         .make_schema(deadline);
+  }
+  std::string remove_leftovers(Cluster& cluster, const Node& via, Leftovers& leftovers) override {
+    const auto delete_at = [&](const Node& node) {
+      return SqlNode(cluster, node, {.port = client_.port, .login = client_.login})
+          .delete_rows(leftovers);
+    };
+    if (std::string why = delete_at(via); !why.empty()) return why;
+    // It may not have applied the last rows that the others wrote. One that is down writes none.
+    for (const Node& node : cluster.nodes())
+      if (node.id != via.id) delete_at(node);
+    return {};
   }
   std::unique_ptr<Client> connect(Cluster& cluster, const Node& node) override {
     return std::make_unique<GaleraClient>(cluster, node, client_);

@@ -43,6 +43,7 @@ std::string new_signing_key() {
 
 class Kubernetes final : public System,
                          public Attachable,
+                         public RemovesLeftovers,
                          public SupportsAccess,
                          public HasPrimary,
                          public HasVersions,
@@ -129,6 +130,12 @@ class Kubernetes final : public System,
   std::string attach(Cluster& cluster, const Node& via, Deadline deadline) override {
     client_.name_space = chosen_namespace();
     return KubernetesClient(cluster, via, client_).try_create(deadline);
+  }
+  std::string remove_leftovers(Cluster& cluster, const Node& via, Leftovers& leftovers) override {
+    KubernetesClient client(cluster, via, client_);
+    return leftovers.remove_each(Leftovers::Type::object, [&](const Leftovers::Item& object) {
+      return client.delete_object(object.id, Leftovers::request_deadline());
+    });
   }
 
   std::unique_ptr<Client> connect(Cluster& cluster, const Node& node) override {

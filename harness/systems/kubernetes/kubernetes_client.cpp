@@ -109,6 +109,8 @@ class KubernetesEvents {
     const std::string type = member_text(event, "type");
     const std::string name = member_text(member_of(subject, "metadata"), "name");
     const auto object = object_in(subject);
+    // Other applications may share the namespace, and their data must not reach the history.
+    if (!prefix_.empty() && object && !name.starts_with(name_prefix)) return;
     if (type == "ERROR" || !object || !name.starts_with(name_prefix)) {
       trouble_ = line.substr(0, 300);
       forgotten_ = forgotten_ || member_of(subject, "code") == 410;
@@ -166,6 +168,15 @@ std::string KubernetesClient::try_create(Deadline deadline) {
   return is_done(result) || is_refused(result, "AlreadyExists") ? "" : status_of(result).text;
 }
 
+void KubernetesClient::note_object(const std::string& path) {
+  if (leftovers_ != nullptr) leftovers_->note(Leftovers::Type::object, {.id = path});
+}
+
+std::string KubernetesClient::delete_object(const std::string& path, Deadline deadline) {
+  const HttpResult result = ask("DELETE", path, "", deadline);
+  return is_done(result) || is_absent(result, path) ? "" : "DELETE: " + status_of(result).text;
+}
+
 const VerbTable<KubernetesClient>& KubernetesClient::spoken() {
   static const VerbTable<KubernetesClient> table("the client of Kubernetes",
                                                  {{"read", &KubernetesClient::read},
@@ -195,6 +206,7 @@ std::optional<KubernetesObject> KubernetesClient::look_up(const std::string& pat
 Completion KubernetesClient::leave(const std::string& path, const KubernetesObject& next,
                                    Deadline deadline) {
   const bool make = next.version.empty();
+  if (make) note_object(path);
   const HttpResult result =
       ask(make ? "POST" : "PUT", make ? path.substr(0, path.rfind('/')) : path,
           text_of_object(path, next), deadline);
@@ -243,6 +255,7 @@ Completion KubernetesClient::write(const Op& op, Deadline deadline) {
   }
   const std::string body =
       text_of_object(path, {.fields = {{register_entry, stored_bytes(op.value)}}});
+  note_object(path);
   HttpResult result;
   for (const char* method : {"PUT", "POST", "PUT"}) {
     const bool put = *method == 'P' && method[1] == 'U';

@@ -9,6 +9,7 @@
 
 #include "harness/client.h"
 #include "harness/cluster.h"
+#include "harness/systems/leftovers.h"
 #include "harness/systems/node_http.h"
 #include "harness/systems/verb_table.h"
 
@@ -54,6 +55,7 @@ class KubernetesClient final : public Client {
         maps_("/api/v1/namespaces/" + options.name_space + "/configmaps"),
         leases_path_("/apis/coordination.k8s.io/v1/namespaces/" + options.name_space + "/leases"),
         in_lab_(access_to(cluster, node) == nullptr),
+        leftovers_(leftovers_of(cluster)),
         http_(cluster, node, kubernetes_port, options.tls) {}
 
   static std::vector<std::string> verbs() { return spoken().names(); }  // By name, as above.
@@ -63,6 +65,7 @@ class KubernetesClient final : public Client {
   }
   // Creates a ConfigMap as a dry run, which needs the namespace and the right. "", or why not.
   std::string try_create(Deadline deadline);
+  std::string delete_object(const std::string& path, Deadline deadline);  // "", or why not.
 
  private:
   static const VerbTable<KubernetesClient>& spoken();
@@ -75,6 +78,7 @@ class KubernetesClient final : public Client {
                  Deadline deadline) {
     return http_.send(request(method, path, body), deadline);
   }
+  void note_object(const std::string& path);  // Before the request that may create it.
   // Nothing, and `why`, where the API server does not tell.
   std::optional<KubernetesObject> look_up(const std::string& path, bool any_version,
                                           std::string& why, Deadline deadline);
@@ -100,6 +104,7 @@ class KubernetesClient final : public Client {
   const KubernetesClientOptions options_;
   const std::string maps_, leases_path_;
   const bool in_lab_;
+  Leftovers* const leftovers_;
   NodeHttp http_;
   std::map<std::string, Seen> leases_{};  // Of others, by key: how long they have not changed.
   KubernetesObject held_{};               // The Lease that it has.

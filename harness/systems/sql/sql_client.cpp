@@ -132,6 +132,18 @@ std::string SqlNode::make_schema(Deadline deadline) {
   return {};
 }
 
+// In small transactions, which hold up no other application.
+std::string SqlNode::delete_rows(const Leftovers& leftovers) {
+  const std::string statement =
+      "DELETE FROM clew.registers WHERE k >= " + sql_bytes(leftovers.prefix()) + " AND k < " +
+      sql_bytes(leftovers.prefix() + '\xff') + " LIMIT 1000";
+  while (true) {
+    const SqlResult result = ask(statement, Leftovers::request_deadline());
+    if (!result.is_done()) return "DELETE: " + result.error;
+    if (result.rows == 0) return {};
+  }
+}
+
 std::string SqlNode::begin(Deadline deadline) {
   std::string why;
   Fd socket = cluster_.dial(node_, options_.port, deadline, why);

@@ -11,6 +11,7 @@
 #include "harness/client.h"
 #include "harness/cluster.h"
 #include "harness/options.h"
+#include "harness/systems/leftovers.h"
 #include "harness/systems/sql/mysql_connection.h"
 #include "harness/systems/verb_table.h"
 
@@ -45,7 +46,8 @@ class SqlNode {
   SqlResult ask(const std::string& statement, Deadline deadline);
   // Only where the last statement went: in the middle of a transaction.
   SqlResult ask_on(const std::string& statement, Deadline deadline);
-  std::string make_schema(Deadline deadline);  // See sql_schema(). "", or why not.
+  std::string make_schema(Deadline deadline);           // See sql_schema(). "", or why not.
+  std::string delete_rows(const Leftovers& leftovers);  // Those of that run. Likewise.
   // Ends the connection, and with it a transaction that was not committed.
   void hang_up() { connection_.reset(); }
 

@@ -39,6 +39,7 @@ constexpr ServerTable tidb_table{.system = "tidb", .sources = tidb_sources, .usu
 
 class Tidb final : public System,
                    public Attachable,
+                   public RemovesLeftovers,
                    public SupportsAccess,
                    public TunesOwnCluster,
                    public HasVersions,
@@ -95,6 +96,9 @@ class Tidb final : public System,
   bool speaks_http() const override { return false; }
   std::string attach(Cluster& cluster, const Node& via, Deadline deadline) override {
     return SqlNode(cluster, via, {.port = tidb_port, .login = login_}).make_schema(deadline);
+  }
+  std::string remove_leftovers(Cluster& cluster, const Node& via, Leftovers& leftovers) override {
+    return SqlNode(cluster, via, {.port = tidb_port, .login = login_}).delete_rows(leftovers);
   }
   std::unique_ptr<Client> connect(Cluster& cluster, const Node& node) override {
     // The embedded store lost money with one-phase and async commit, TiKV's defaults.

@@ -11,6 +11,7 @@
 #include "harness/net/dial.h"
 #include "harness/node/process.h"
 #include "harness/system.h"
+#include "harness/systems/leftovers.h"
 #include "harness/systems/readiness.h"
 #include "harness/systems/servers.h"
 #include "harness/systems/zookeeper/zookeeper_client.h"
@@ -45,6 +46,7 @@ constexpr std::array<std::pair<std::string_view, ZookeeperReads>, 4> zookeeper_r
 
 class Zookeeper final : public System,
                         public Attachable,
+                        public RemovesLeftovers,
                         public HasPrimary,
                         public HasVersions,
                         public RaisesAlarms,
@@ -163,6 +165,13 @@ class Zookeeper final : public System,
 
   std::string attach(Cluster& cluster, const Node& via, Deadline deadline) override {
     return ZookeeperClient(cluster, via, client_).make_root(deadline);
+  }
+  // The nodes of locks end with their sessions.
+  std::string remove_leftovers(Cluster& cluster, const Node& via, Leftovers& leftovers) override {
+    ZookeeperClient client(cluster, via, client_);
+    return leftovers.remove_each(Leftovers::Type::key, [&](const Leftovers::Item& key) {
+      return client.delete_key(leftovers.prefix() + key.id, Leftovers::request_deadline());
+    });
   }
   std::unique_ptr<Client> connect(Cluster& cluster, const Node& node) override {
     return std::make_unique<ZookeeperClient>(cluster, node, client_);

@@ -13,6 +13,7 @@ using Fate = ZookeeperResult::Fate;
 using Request = ZookeeperRequest;
 
 constexpr std::size_t most_copies = 64;
+constexpr auto close_patience = std::chrono::milliseconds(500);  // Else the session expires.
 
 std::string znode_path(const Op& op) { return std::string(zookeeper_root) + "/" + op.key; }
 
@@ -35,6 +36,18 @@ const VerbTable<ZookeeperClient>& ZookeeperClient::spoken() {
                                                  {acquire_fenced, &ZookeeperClient::acquire},
                                                  {"release", &ZookeeperClient::release}});
   return table;
+}
+
+ZookeeperClient::~ZookeeperClient() {
+  if (closes_session_ && session_)
+    session_->ask({Request::close_session()}, Clock::now() + close_patience);
+}
+
+std::string ZookeeperClient::delete_key(const std::string& key, Deadline deadline) {
+  const ZookeeperResult result = ask({Request::remove(znode_path({.key = key}))}, deadline);
+  if (result.fate != Fate::answered) return result.error;
+  const std::int32_t error = result.replies[0].error;
+  return error == 0 || error == zookeeper_error::no_node ? "" : zookeeper_error_name(error);
 }
 
 std::string ZookeeperClient::make_root(Deadline deadline) {

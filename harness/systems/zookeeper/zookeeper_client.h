@@ -42,6 +42,9 @@ class ZookeeperClient final : public Client {
  public:
   ZookeeperClient(Cluster& cluster, Node node, const ZookeeperClientOptions& options)
       : cluster_(cluster), node_(std::move(node)), options_(options) {}
+  ZookeeperClient(const ZookeeperClient&) = delete;
+  ZookeeperClient& operator=(const ZookeeperClient&) = delete;
+  ~ZookeeperClient() override;  // On an existing cluster it closes its session.
 
   static std::vector<std::string> verbs() { return spoken().names(); }  // By name, as above.
 
@@ -50,6 +53,7 @@ class ZookeeperClient final : public Client {
   }
   // Makes the node above all others, unless it is there. "", or why not.
   std::string make_root(Deadline deadline);
+  std::string delete_key(const std::string& key, Deadline deadline);  // Likewise.
 
  private:
   static const VerbTable<ZookeeperClient>& spoken();
@@ -75,6 +79,7 @@ class ZookeeperClient final : public Client {
   Cluster& cluster_;
   const Node node_;
   const ZookeeperClientOptions options_;
+  const bool closes_session_ = cluster_.is_existing();
   std::optional<ZookeeperSession> session_;
   std::map<std::string, Znode> copies_;  // By path: nodes that the session watches.
   std::int64_t seen_ = 0;                // The last change that this client knows of.

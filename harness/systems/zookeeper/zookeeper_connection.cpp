@@ -117,6 +117,8 @@ ZookeeperRequest ZookeeperRequest::sync(std::string_view path) {
   return {9, JuteWriter().text(path).take()};
 }
 
+ZookeeperRequest ZookeeperRequest::close_session() { return {-11, {}}; }
+
 std::optional<Znode> znode_got(const ZookeeperReply& reply) {
   JuteReader reader(reply.record);
   auto data = reader.buffer();

@@ -27,6 +27,7 @@ struct ZookeeperRequest {
                                  bool ephemeral);
   static ZookeeperRequest remove(std::string_view path);
   static ZookeeperRequest sync(std::string_view path);
+  static ZookeeperRequest close_session();
 };
 
 struct ZookeeperReply {

@@ -40,7 +40,7 @@ clew_test(clew_sql_client_tests UNIT
   SOURCES galera_test.cpp sql_client_test.cpp ${PROJECT_SOURCE_DIR}/tests/support/loopback_cluster.cpp
   LIBS clew_systems clew_base)
 clew_test(clew_existing_tests UNIT
-  SOURCES protocol_error_test.cpp sql_systems_test.cpp
+  SOURCES leftovers_test.cpp protocol_error_test.cpp sql_systems_test.cpp
     ${PROJECT_SOURCE_DIR}/tests/support/http_server.cpp
   LIBS clew_systems clew_described clew_base)
 clew_test(clew_declared_isolation_tests UNIT

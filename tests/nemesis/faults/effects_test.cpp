@@ -2,11 +2,14 @@
 
 #include <array>
 #include <map>
+#include <set>
 
 #include "checkers/oracles/server_health.h"
 #include "harness/error.h"
 #include "harness/nemesis.h"
+#include "nemesis/schedule/plan.h"
 #include "nemesis/schedule/scenarios.h"
+#include "tests/support/sleepers.h"
 
 namespace clew {
 namespace {
@@ -109,6 +112,32 @@ TEST(FaultEffects, OfTheShippedFaults) {
     EXPECT_TRUE(FaultRegistry::instance().entries().contains(name)) << name;
     EXPECT_EQ(flags_of({.fault = std::string(name)}), flags) << name;
   }
+}
+
+// Somebody else's, on which no fault lacks what it needs.
+class CapableExistingCluster final : public Cluster {
+ public:
+  std::span<const Node> nodes() const override { return nodes_; }
+  std::string why_not(Need /*need*/) const override { return {}; }
+  bool is_existing() const override { return true; }
+  Machine& machine(const Node& /*node*/) override { throw HarnessError("it has no machines"); }
+  Fd dial(const Node& /*node*/, std::uint16_t /*port*/, Deadline /*deadline*/,
+          std::string& /*why*/) override {
+    return {};
+  }
+  Network* network() override { return nullptr; }
+
+ private:
+  std::array<Node, 5> nodes_{};
+};
+
+TEST(FaultEffects, AnExistingClusterGetsOnlyFaultsThatDeclareToSpareIt) {
+  std::set<std::string_view> allowed;
+  for (const auto& [name, entry] : FaultRegistry::instance().entries())
+    if (why_impossible({.fault = std::string(name)}, CapableExistingCluster(), Sleepers()).empty())
+      allowed.insert(name);
+  EXPECT_EQ(allowed, (std::set<std::string_view>{"ask", "client-pause", "connectivity", "partition",
+                                                 "write-pause"}));
 }
 
 TEST(FaultEffects, DependOnKindParametersAndOutcome) {
