@@ -49,7 +49,7 @@ void System::start(Cluster& cluster, const Node& node) {
     Machine& machine = cluster.machine(node);
     if (is_alive(machine.status(service.name).life)) continue;
     put_files(machine, service);
-    machine.start(service.name, with_assertion_file(machine, service));
+    cluster.start(server, with_assertion_file(machine, service));
     await_service(cluster, server, service);
   }
 }

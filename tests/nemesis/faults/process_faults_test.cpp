@@ -273,6 +273,15 @@ TEST_F(ProcessFaults, AServerThatTakesThePlaceOfASlowOneRuns) {
   EXPECT_TRUE(cpu->verify_healed(arena_).holds) << cpu->verify_healed(arena_).text;
 }
 
+TEST_F(ProcessFaults, AHookSeesHowAServerEndedBeforeItsSystemRestartsIt) {
+  std::string ending;
+  const Cluster::StartHook hook =
+      cluster_.before_each_start([&](const Node& node) { ending = cluster_.status(node).ending; });
+  kill_by_hand("n2");
+  system_.start(cluster_, cluster_.node("n2"));
+  EXPECT_EQ(ending, "killed by SIGKILL");
+}
+
 // Holds up one call that another thread makes to a machine, so that a test can act at that point.
 class InterleavedCluster final : public Cluster {
  public:
