@@ -107,6 +107,9 @@ std::vector<Untested> coverage_gaps(const RunSpec& spec, const System& system,
     gaps.push_back({"a disk write that succeeds right after a failed one",
                     "write errors came in bursts", "--nemesis disk:write-error"});
   gaps.insert(gaps.end(), spec.unplayable_scenarios.begin(), spec.unplayable_scenarios.end());
+  for (Untested& gap : gaps)
+    if (spec.runs_already && gap.enable.starts_with("--nemesis"))
+      gap.enable = "a cluster that clew starts";
   return gaps;
 }
 
