@@ -11,7 +11,6 @@ import json
 import shutil
 import signal
 import socket
-import subprocess
 import sys
 import unittest
 from pathlib import Path
