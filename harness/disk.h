@@ -5,8 +5,15 @@
 #include <string>
 
 #include "harness/clock.h"
+#include "harness/error.h"
 
 namespace clew {
+
+// Which fsync makes a create, rename or unlink durable.
+enum class DiskModel : std::uint8_t {
+  ext4,   // That of any file or folder.
+  posix,  // Only that of its folder.
+};
 
 // How a node's disk treats its server, until told otherwise.
 struct DiskRules {
@@ -29,13 +36,16 @@ struct DiskRules {
   bool operator==(const DiskRules&) const = default;
 };
 
-// Counted since the disk was made, monotonic but for the last three.
+// Counted since the disk was made, monotonic up to `lost_names`.
 struct DiskCounts {
   std::uint64_t writes = 0, fsyncs = 0, lied = 0, slowed = 0, hung = 0;
   std::uint64_t errors = 0, refused = 0, rotten = 0;     // EIO, ENOSPC, wrong bits given.
   std::uint64_t lost_pages = 0, lost_names = 0;          // By lose().
   std::uint64_t unsynced_pages = 0, unsynced_names = 0;  // That lose() would lose now.
   std::uint64_t waiting_fsyncs = 0;                      // That go on now.
+  // In the page cache after a failed fsync: no later one saves them, unless they are written again.
+  std::uint64_t failed_pages = 0;
+  std::uint64_t synced_files = 0;  // Fsyncs of files that succeeded since the folder was emptied.
 };
 
 // The disk of one node: what its server writes reaches the page cache, and only what
@@ -60,6 +70,10 @@ class Disk {
   // The power fails: what was not fsynced is as before, but for a share `kept` of it,
   // drawn from `seed` (torn writes). The server must be dead. What was lost.
   virtual DiskCounts lose(double kept, std::uint64_t seed) = 0;
+  // Before any server starts. A new disk follows ext4.
+  virtual void follow(DiskModel model) {
+    if (model != DiskModel::ext4) throw EnvironmentError("these disks have only the ext4 model");
+  }
 };
 
 }  // namespace clew

@@ -36,6 +36,7 @@ struct FaultEffects {
   // Data and membership.
   bool corrupts_data = false;  // It may change or lose what was safely on disk.
   bool loses_unsynced_writes = false;
+  bool loses_failed_writes = false;  // What a failed fsync did not save is gone at a restart.
   bool compacts = false;
   bool changes_membership = false;  // If it fails halfway, there may be no majority left.
 

@@ -9,8 +9,11 @@ namespace clew {
 
 MajorityPowerLoss majority_power_loss(const std::vector<FaultRecord>& faults, std::size_t nodes) {
   std::vector<const FaultRecord*> losses;
-  for (const FaultRecord& fault : faults)
-    if (effects_of(fault).loses_unsynced_writes && fault.applied != never) losses.push_back(&fault);
+  for (const FaultRecord& fault : faults) {
+    const FaultEffects effects = effects_of(fault);
+    if ((effects.loses_unsynced_writes || effects.loses_failed_writes) && fault.applied != never)
+      losses.push_back(&fault);
+  }
   MajorityPowerLoss found;
   std::set<std::string> ever;
   for (const FaultRecord* loss : losses) {

@@ -63,8 +63,11 @@ Lab::Lab(int nodes, const fs::path& nodes_dir, const LabOptions& options)
     const fs::path bytes = options.lossy_disks ? setting.folder / "disk" : data;
     make_folder(bytes);
     if (options.data_on_tmpfs) mount_tmpfs(bytes, options.tmpfs_bytes_per_node);
-    if (options.lossy_disks)
-      setting.disk = std::make_unique<FuseDisk>(bytes, data, setting.folder / "disk.log");
+    if (options.lossy_disks) {
+      auto disk = std::make_unique<FuseDisk>(bytes, data, setting.folder / "disk.log");
+      setting.spawn = [&own = *disk](const SpawnOptions& server) { return own.spawn(server); };
+      setting.disk = std::move(disk);
+    }
     machines_.push_back(std::make_unique<LocalMachine>(std::move(setting)));
   }
   std::vector<int> plugs;

@@ -63,7 +63,8 @@ std::optional<CrashState> NodeCopy::choose() {
   std::string ok;
   Nanos::rep age = 0;
   CrashState state;
-  if (!(response >> ok >> age >> state.kept >> std::quoted(state.moment))) return std::nullopt;
+  if (!(response >> ok >> age >> state.kept >> state.synced_files >> std::quoted(state.moment)))
+    return std::nullopt;
   state.at = Clock::now() - Nanos(age);
   std::getline(response, state.features);
   return state;

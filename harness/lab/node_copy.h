@@ -14,9 +14,10 @@ namespace clew {
 // What a power loss would have left of a node's data.
 struct CrashState {
   Deadline at{};
-  double kept = 0;         // The share of the unsynced sectors that survives.
-  std::string moment{};    // "after an fsync of wal/0.wal"
-  std::string features{};  // See CrashPoints.
+  double kept = 0;                 // The share of the unsynced sectors that survives.
+  std::string moment{};            // "after an fsync of wal/0.wal"
+  std::string features{};          // See CrashPoints.
+  std::uint64_t synced_files = 0;  // See DiskCounts.
 };
 
 // A copy of a node of the lab, which starts from the crash states that the node's disk samples.

@@ -26,9 +26,12 @@ clew_library(clew_node HOT JOINED
     disk/crash_sampler.cpp
     disk/fuse_disk.cpp
     disk/served_disk.cpp
+    disk/sync_calls.cpp
     disk/tree_snapshots.cpp
     disk/undo_disk.cpp
     disk/undo_disk_image.cpp
+    disk/undo_disk_loss.cpp
+    disk/undo_disk_names.cpp
   USES clew_harness)
 add_subdirectory(links)
 

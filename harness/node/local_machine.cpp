@@ -15,6 +15,23 @@ namespace clew {
 
 namespace fs = std::filesystem;
 
+namespace {
+
+// Without sockets and FIFOs, which have no contents and on which fs::copy fails.
+void copy_files(const fs::path& from, const fs::path& to, std::error_code& error) {
+  const fs::file_status status = fs::symlink_status(from, error);
+  if (error || fs::is_other(status)) return;
+  if (!fs::is_directory(status)) return fs::copy(from, to, fs::copy_options::copy_symlinks, error);
+  fs::create_directory(to, from, error);
+  if (error) return;
+  for (fs::directory_iterator it(from, error), end; !error && it != end;) {
+    copy_files(it->path(), to / it->path().filename(), error);
+    if (!error) it.increment(error);
+  }
+}
+
+}  // namespace
+
 LocalMachine::~LocalMachine() {
   for (const Running& process : all())
     process->signal(SIGKILL);  // All at once, then wait for each.
@@ -48,7 +65,7 @@ std::uint64_t LocalMachine::size_of(const std::string& file) const {
 
 void LocalMachine::fetch(const std::string& file, const fs::path& to) const {
   std::error_code error;
-  fs::copy(at(file), to, fs::copy_options::recursive | fs::copy_options::copy_symlinks, error);
+  copy_files(at(file), to, error);
   if (error) throw EnvironmentError(at(file).string() + " could not be copied: " + error.message());
 }
 

@@ -21,6 +21,7 @@
 
 #include "harness/error.h"
 #include "harness/node/descriptors.h"
+#include "harness/node/disk/sync_calls.h"
 #include "harness/node/program_variables.h"
 #include "harness/util/fd.h"
 
@@ -74,7 +75,7 @@ std::string describe(const SetupError& error, const SpawnOptions& options) {
 struct ChildSetup : bp::extend::handler {
   char** env = nullptr;
   const char* cwd = nullptr;
-  int in = -1, out = -1, err = -1, netns = -1;
+  int in = -1, out = -1, err = -1, netns = -1, sync_calls_to = -1;
   int report = -1;  // Where a SetupError goes.
   pid_t parent = 0;
   bool die_with_thread = false;
@@ -101,6 +102,7 @@ struct ChildSetup : bp::extend::handler {
       if (::getppid() != parent) ::_exit(127);  // It died before prctl().
     }
     if (netns >= 0 && ::setns(netns, CLONE_NEWNET) != 0) give_up(SetupError::Step::netns);
+    if (sync_calls_to >= 0) hand_over_sync_calls(sync_calls_to);
     if (cwd != nullptr && ::chdir(cwd) != 0) give_up(SetupError::Step::cwd);
     if (::dup2(in, 0) < 0 || ::dup2(out, 1) < 0 || ::dup2(err, 2) < 0)
       give_up(SetupError::Step::stdio);
@@ -183,6 +185,7 @@ pid_t spawn(const SpawnOptions& options) {
   setup.out = options.out >= 0 ? options.out : sink.get();
   setup.err = options.err >= 0 ? options.err : sink.get();
   setup.netns = options.netns;
+  setup.sync_calls_to = options.sync_calls_to;
   setup.report = report_out.get();
   setup.parent = ::getpid();
   setup.die_with_thread = options.die_with_thread;

@@ -43,6 +43,7 @@ struct SpawnOptions {
   // throws, the child is killed and the exception passed on.
   AtExec at_exec{};
   std::vector<ProgramVariable> variables{};  // Set at that moment, too.
+  int sync_calls_to = -1;                    // Borrowed; a socket for hand_over_sync_calls().
 };
 
 // A child process and its process group. Its pid is not reaped before this

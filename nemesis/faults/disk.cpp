@@ -7,6 +7,9 @@
 //   full          what needs more room fails with ENOSPC
 //   bit-rot       in a `share` of the reads one bit is wrong
 //
+// As on Linux, no later fsync saves the pages of a failed one. A server that goes on without
+// writing them again is restarted by the heal, and finds them gone.
+//
 // A server may die of it, and should: healing starts it again. Only the first two and
 // those that fail loudly are drawn; no system survives lies or rot on a majority.
 // Of two on one node the later one counts.
@@ -50,6 +53,7 @@ class DiskFault final : public Fault {
             .may_crash_server = record.kind != "slow-fsync",
             .corrupts_data = record.kind == "bit-rot" || record.kind == "lying-fsync",
             .loses_unsynced_writes = has_flag(record, "power-loss"),
+            .loses_failed_writes = record.kind == "fsync-error",
             .ends_with_restart = has_flag(record, "restart") || has_flag(record, "power-loss")};
   }
 
@@ -112,6 +116,11 @@ class DiskFault final : public Fault {
     if (loses_power_) {  // First, or one healthy fsync would save everything.
       kill_and_await(arena, nodes_, deadline);
       for (const Node& node : nodes_) disk_of(arena, node).lose(0, 0);
+    }
+    for (const Node& node : nodes_) {
+      if (disk_of(arena, node).counts().failed_pages == 0) continue;
+      kill_and_await(arena, {node}, deadline);
+      disk_of(arena, node).lose(1, 0);  // Only those pages.
     }
     for (const Node& node : nodes_) disk_of(arena, node).set({});
     if (restarts_) kill_and_await(arena, nodes_, deadline);

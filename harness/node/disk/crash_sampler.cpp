@@ -60,7 +60,7 @@ void CrashSampler::offer(const std::string& moment, double kept,
     samples_.pop_back();
   }
   samples_.push_back({disk_.take_image(), std::move(features), moment.substr(0, longest_moment),
-                      now, kept, rng_.next()});
+                      now, kept, rng_.next(), disk_.counts().synced_files});
 } catch (const std::exception& e) { trouble_ = e.what(); }
 
 void CrashSampler::sort_by_worth() {
@@ -75,7 +75,7 @@ std::string CrashSampler::choose() {
   samples_.erase(samples_.begin());
   std::ostringstream out;
   out << "ok " << Nanos(Clock::now() - chosen_.at).count() << ' ' << chosen_.kept << ' '
-      << std::quoted(chosen_.moment);
+      << chosen_.synced_files << ' ' << std::quoted(chosen_.moment);
   for (const std::uint16_t feature : chosen_.features) out << ' ' << feature;
   return out.str();
 }

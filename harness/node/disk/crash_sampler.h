@@ -16,10 +16,9 @@ namespace clew {
 //
 //   sample SEED | stop     -> ok
 //   best                   -> ok WORTH WHY_ONE_WAS_LOST        (0: it has none)
-//   choose                 -> ok AGE_NS KEPT "MOMENT" FEATURE...   (only ok: it has none)
-//   tested FEATURE...      -> ok
-//   write "FOLDER"         -> ok, and begins to write the chosen one
-//   written                -> ok busy | ok done | ok ERROR
+//   choose                 -> ok AGE_NS KEPT SYNCED_FILES "MOMENT" FEATURE...   (only ok: it has
+//   none) tested FEATURE...      -> ok write "FOLDER"         -> ok, and begins to write the chosen
+//   one written                -> ok busy | ok done | ok ERROR
 class CrashSampler {
  public:
   explicit CrashSampler(UndoDisk& disk) : disk_(disk) {}
@@ -41,6 +40,7 @@ class CrashSampler {
     Deadline at{};
     double kept = 0;
     std::uint64_t seed = 0;
+    std::uint64_t synced_files = 0;  // See DiskCounts.
   };
 
   void offer(const std::string& moment, double kept, CrashPoints::Features features);

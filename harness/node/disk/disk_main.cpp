@@ -6,12 +6,15 @@
 //   set LIE SLOW_NS HANG FSYNC_ERR WRITE_ERR READ_ERR FULL
 //       ROT FLUSH_NS ROOM NEW_ONLY BURST_NS SLOW_FILES      -> ok
 //   flush                                                   -> ok
+//   evict                                                   -> ok
+//   model ext4 | model posix                                -> ok
 //   hold NS                                                 -> ok
 //   bell 1 | bell 0                                         -> ok
 //   counts                                                  -> ok N N N ...
 //   lose KEPT SEED                                          -> ok N N N ...
 //   crash ...                                               -> see CrashSampler
 //
+// A message that carries a descriptor gets no answer: see sync_calls.h.
 // Says "ready" once mounted. After "bell 1" each fsync is told over standard input,
 // another such socket, as "NUMBER PATH"; it goes on when "NUMBER" has come back.
 // Ends when the other end of the first socket is closed, and where it could not do
@@ -45,6 +48,7 @@
 
 #include "harness/node/disk/crash_sampler.h"
 #include "harness/node/disk/fsync_bell.h"
+#include "harness/node/disk/sync_calls.h"
 #include "harness/node/disk/undo_disk.h"
 #include "harness/node/disk/unlinked_files.h"
 
@@ -177,23 +181,26 @@ int do_write(const char* /*path*/, const char* bytes, std::size_t count, off_t a
   return static_cast<int>(written);
 }
 
-int announced_fsync(int fd, bool is_folder, bool data_only) {
+int announced_fsync(int fd, bool data_only) {
   const std::string path = path_of(fd);
   if (const int code = bell.ring(path, given_up); code != 0) return code;
   crashes->before_fsync(fd, path);
-  const int code =
-      is_folder ? disk->sync_folder(given_up) : disk->sync(fd, given_up, data_only, path);
+  const int code = disk->sync(fd, given_up, data_only, path);
   if (code == 0) crashes->after_fsync(path);
   if (code == -EIO) crashes->after_landmark("a failed fsync of " + path, true);
   return code;
 }
 
 int do_fsync(const char* /*path*/, int data_only, fuse_file_info* info) {
-  return announced_fsync(fd_of(info), false, data_only != 0);
+  return announced_fsync(fd_of(info), data_only != 0);
 }
 
 int do_fsyncdir(const char* /*path*/, int /*data_only*/, fuse_file_info* info) {
-  return announced_fsync(fd_of(info), true, false);
+  return announced_fsync(fd_of(info), false);
+}
+
+void announced_sync_all(const UndoDisk::GivenUp& is_gone) {
+  if (bell.ring("", is_gone) == 0 && disk->sync_all(is_gone) == 0) crashes->after_fsync("");
 }
 
 int do_release(const char* /*path*/, fuse_file_info* info) {
@@ -229,6 +236,9 @@ fuse_operations operations() {
   all.readlink = do_readlink;
   all.mkdir = [](const char* path, mode_t mode) {
     return landmark(disk->make_folder(relative(path), mode), "creating ", relative(path));
+  };
+  all.mknod = [](const char* path, mode_t mode, dev_t /*device*/) {
+    return disk->make_node(relative(path), mode);
   };
   all.unlink = [](const char* path) {
     return landmark(disk->remove(relative(path), false), "removing ", relative(path));
@@ -282,7 +292,7 @@ std::string told(DiskCounts c) {
   out << "ok " << c.writes << ' ' << c.fsyncs << ' ' << c.lied << ' ' << c.slowed << ' ' << c.hung
       << ' ' << c.errors << ' ' << c.refused << ' ' << c.rotten << ' ' << c.lost_pages << ' '
       << c.lost_names << ' ' << c.unsynced_pages << ' ' << c.unsynced_names << ' '
-      << c.waiting_fsyncs;
+      << c.waiting_fsyncs << ' ' << c.failed_pages << ' ' << c.synced_files;
   return out.str();
 }
 
@@ -293,6 +303,9 @@ std::string answer(const std::string& request) {
   if (verb == "counts") return told(disk->counts());
   if (verb == "crash") return crashes->respond(words);
   if (verb == "flush") return disk->flush(), "ok";
+  if (verb == "evict") return disk->evict_failed_pages(), "ok";
+  if (std::string model; verb == "model" && words >> model)
+    return disk->follow(model == "posix" ? DiskModel::posix : DiskModel::ext4), "ok";
   if (verb == "bell") {
     bool hung = false;
     if (words >> hung) return bell.hang(hung), "ok";
@@ -333,12 +346,17 @@ void keep_flushing() {
   }
 }
 
-void serve_requests() {
+void serve_requests(const std::string& mountpoint) {
   std::array<char, 8192> buffer{};
   while (true) {
-    const ssize_t got = ::recv(STDOUT_FILENO, buffer.data(), buffer.size(), 0);
+    Fd listener;
+    const ssize_t got = receive_with_listener(STDOUT_FILENO, buffer, listener);
     if (got < 0 && errno == EINTR) continue;
     if (got <= 0) ::_exit(0);  // Whoever asked is gone; the mount ends with us.
+    if (listener) {
+      std::thread(serve_sync_calls, std::move(listener), mountpoint, announced_sync_all).detach();
+      continue;
+    }
     try {
       const std::string reply = answer({buffer.data(), static_cast<std::size_t>(got)});
       ::send(STDOUT_FILENO, reply.data(), reply.size(), MSG_NOSIGNAL);
@@ -357,6 +375,7 @@ int serve(const char* behind, const char* mountpoint) {
     ::setrlimit(RLIMIT_NOFILE, &files);
   }
   ::umask(0);
+  const std::string mounted_at = std::filesystem::weakly_canonical(mountpoint);
   const fuse_operations all = operations();
   std::array<char*, 1> words{const_cast<char*>("clew-disk")};
   fuse_args arguments = FUSE_ARGS_INIT(1, words.data());
@@ -365,7 +384,7 @@ int serve(const char* behind, const char* mountpoint) {
   serve_fstat_of_unlinked_files(fuse_get_session(server));
   const std::string ready = "ready";
   ::send(STDOUT_FILENO, ready.data(), ready.size(), MSG_NOSIGNAL);
-  std::thread(serve_requests).detach();
+  std::thread(serve_requests, mounted_at).detach();
   std::thread(keep_flushing).detach();
   fuse_loop_config config{};
   config.max_idle_threads = 8;

@@ -109,6 +109,15 @@ std::string FuseDisk::ask(const std::string& request) {
   return answer;
 }
 
+std::shared_ptr<const Process> FuseDisk::spawn(SpawnOptions options) {
+  ask("evict");
+  std::unique_lock lock(mutex_);
+  const Fd control(::fcntl(control_.get(), F_DUPFD_CLOEXEC, 3));
+  lock.unlock();
+  options.sync_calls_to = control.get();
+  return std::make_shared<const Process>(options);
+}
+
 std::string FuseDisk::next_fsync() {
   pollfd entry{.fd = bell_.get(), .events = POLLIN, .revents = 0};
   if (::poll(&entry, 1, bell_poll_ms) != 1) return {};

@@ -25,6 +25,9 @@ class FuseDisk final : public ServedDisk {
   std::string next_fsync() override;
   void resume_fsync(const std::string& number) override;
 
+  // Starts a server that keeps its data here, so that the disk sees its sync() and syncfs().
+  std::shared_ptr<const Process> spawn(SpawnOptions options);
+
   pid_t pid() const { return server_->pid(); }  // Of the process that serves it.
 
   // Why there can be none here; "" if they can. Tries nothing but what is needed.

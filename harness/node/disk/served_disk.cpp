@@ -15,7 +15,7 @@ DiskCounts parse_counts(const std::string& answer) {
   DiskCounts c;
   if (!(words >> ok >> c.writes >> c.fsyncs >> c.lied >> c.slowed >> c.hung >> c.errors >>
         c.refused >> c.rotten >> c.lost_pages >> c.lost_names >> c.unsynced_pages >>
-        c.unsynced_names >> c.waiting_fsyncs))
+        c.unsynced_names >> c.waiting_fsyncs >> c.failed_pages >> c.synced_files))
     throw EnvironmentError("a disk responded '" + answer + "'");
   return c;
 }
@@ -35,6 +35,10 @@ void ServedDisk::set(const DiskRules& rules) {
 DiskCounts ServedDisk::counts() { return parse_counts(ask("counts")); }
 
 void ServedDisk::flush() { ask("flush"); }
+
+void ServedDisk::follow(DiskModel model) {
+  ask(model == DiskModel::posix ? "model posix" : "model ext4");
+}
 
 void ServedDisk::hold_fsyncs(Nanos at_most) { ask("hold " + std::to_string(at_most.count())); }
 

@@ -17,6 +17,7 @@ class ServedDisk : public Disk {
   void hold_fsyncs(Nanos at_most) final;
   void watch_fsyncs(OnFsync on_fsync) final;
   DiskCounts lose(double kept, std::uint64_t seed) final;
+  void follow(DiskModel model) final;
 
   virtual std::string ask(const std::string& request) = 0;
   // "NUMBER PATH" of an fsync that waits for resume_fsync(); "" if none came within a moment.

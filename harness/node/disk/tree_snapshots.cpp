@@ -130,6 +130,8 @@ void TreeSnapshots::write(const Snapshot& snapshot, const fs::path& to) const {
       fs::create_hard_link(first->second, path);
     } else if (entry.contents) {
       write_file(entry, path);
+    } else if (::mknod(path.c_str(), entry.mode, 0) != 0) {  // A FIFO or a socket.
+      throw EnvironmentError(errno_text("mknod()", errno));
     }
   }
 }

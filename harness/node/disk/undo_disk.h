@@ -2,6 +2,7 @@
 
 #include <sys/types.h>
 
+#include <compare>
 #include <condition_variable>
 #include <cstdint>
 #include <filesystem>
@@ -26,17 +27,21 @@ namespace clew {
 //
 // As ext4 does it: an fsync of any file or folder keeps all changes of names so far,
 // and the contents of that file only. An fdatasync of mere overwrites keeps no names.
+// DiskModel::posix is stricter. A truncation is kept or lost whole, in order with the names.
 // Paths are relative to the folder, without a leading slash; "" is the folder itself.
-// Functions return 0 or a count, or -errno. Thread-safe.
+// Functions return 0 or a count, or -errno. Thread-safe. The same calls at the same times
+// give the same results.
 class UndoDisk {
  public:
-  // Keeps its things in `behind`/tree and `behind`/removed.
-  explicit UndoDisk(const std::filesystem::path& behind);
+  // Keeps its things in `behind`/tree and `behind`/removed. `now` is its only clock.
+  explicit UndoDisk(const std::filesystem::path& behind,
+                    std::function<Deadline()> now = Clock::now);
 
   std::string real(const std::string& path) const;  // Where it is in the folder behind.
 
   int create(const std::string& path, int flags, mode_t mode);  // Returns a descriptor.
   int make_folder(const std::string& path, mode_t mode);
+  int make_node(const std::string& path, mode_t mode);  // A FIFO, a socket or an empty file.
   int remove(const std::string& path, bool folder);
   int rename(const std::string& from, const std::string& to, unsigned flags);
   int link(const std::string& from, const std::string& to);
@@ -49,12 +54,20 @@ class UndoDisk {
   // Each waits where the rules or a hold say so, in short steps: when `given_up` says
   // that who asked is being killed, nothing is kept and the answer is -EINTR.
   using GivenUp = std::function<bool()>;
+  // Of a file or a folder. As on Linux, a failure leaves the file's pages readable but clean, so a
+  // retry succeeds and saves none of them.
   int sync(int fd, const GivenUp& given_up, bool data_only = false, const std::string& path = "");
-  int sync_folder(const GivenUp& given_up);
+  int sync_folder(const GivenUp& given_up);  // Of every folder; sync() takes a particular one.
+  int sync_all(const GivenUp& given_up);     // sync() or syncfs(). No error is injected.
   // Everything is synced, where the rules say that it is time.
   void flush_if_due(Deadline now);
   void flush();
 
+  // The page cache forgets what failed fsyncs left in it. For each start of a server, which could
+  // not know that it reads what is not on disk. Throws as lose() does.
+  void evict_failed_pages();
+
+  void follow(DiskModel model);
   void set(const DiskRules& rules);
   DiskCounts counts() const;
   off_t unsynced_sector_writes(int fd) const;
@@ -73,45 +86,90 @@ class UndoDisk {
   static constexpr off_t page_size = 4096;
   static constexpr off_t sector_size = 512;  // What a disk writes whole or not at all.
 
+  // What is on disk, by where the page begins. Zeros follow the bytes of a short one.
+  using Pages = std::map<off_t, std::vector<char>>;
+  // A truncation below the synced size.
+  struct Cut {
+    off_t from = 0, to = 0;  // The synced size before and after it.
+    Pages pages{};
+  };
   // A file with something unsynced, by inode. Its descriptor pins the inode.
   struct Dirty {
     Fd fd{};
-    off_t synced_size = 0;
-    std::map<off_t, std::vector<char>> pages{};  // Old bytes, by where the page begins.
+    std::uint64_t serial = 0;  // Orders the files: inode numbers differ from run to run.
+    off_t synced_size = 0;     // If its cuts are kept.
+    Pages pages{};             // Overwritten ones.
+    Pages failed{};            // See DiskCounts::failed_pages.
+    std::vector<Cut> cuts{};   // One for each Change::cut of this file.
     off_t sector_writes = 0;
   };
-  enum class Change : std::uint8_t { made, made_folder, removed, removed_folder, renamed };
+  // A name in a folder, which may be renamed itself.
+  struct Place {
+    ino_t folder = 0;
+    std::string name{};
+    auto operator<=>(const Place&) const = default;
+  };
+  enum class Change : std::uint8_t { made, removed, renamed, exchanged, cut };
+  // An entry of the journal.
   struct Name {
     Change change = Change::made;
-    std::string path{}, to{};
-    std::string kept{};  // Where what was removed or replaced is kept; empty: nowhere.
+    ino_t inode = 0;
+    Place from{}, to{};  // The same, but for a rename or an exchange.
+    std::string kept{};  // What was removed or replaced has this name in `removed_`; or empty.
+    ino_t kept_inode = 0;
   };
+  using Folders = std::map<ino_t, Fd>;
 
+  // In undo_disk_names.cpp.
+  Place place_of(const std::string& path) const;
+  int note_made(int code, const std::string& path);
+  int keep_aside(const std::string& path, bool folder, Name& name);
+  void keep_names_if(const std::function<bool(const Name&)>& is_kept);
+  void keep_names();
+  void keep_names_in(ino_t folder);
+  Folders open_folders() const;
+  void undo(const Name& name, const Folders& folders);
+  void lose_names(double kept, Rng& rng, const Folders& folders);
+
+  // In undo_disk_loss.cpp.
+  void overwrite(const Dirty& file, off_t at, const char* bytes, off_t count);
+  void resize(const Dirty& file, off_t size);
+  void drop_failed_pages(Dirty& file);
+  void undo_cut(Dirty& file);
+  void lose_pages(Dirty& file, double kept, Rng& rng);
+  void lose_unsynced(double kept, Rng& rng, const Folders& folders);
+
+  static off_t size_of(const Dirty& file);
+  static off_t page_of(off_t at) { return at / page_size * page_size; }
+  static off_t end_without_failed_pages(const Dirty& file);
+  // Calls `take` with the start of each page that has data at or behind `from`.
+  static void each_data_page(const Dirty& file, off_t from, const std::function<void(off_t)>& take);
+  static std::vector<char> synced_part(const Dirty& file, off_t page);
   Dirty& dirty(int fd, bool fresh);
   void keep_pages(Dirty& file, off_t from, off_t to);
-  void keep_data_from(Dirty& file, off_t from);
-  std::string keep_aside(const std::string& path);
-  bool is_only_overwritten(ino_t inode, off_t size) const;
-  void keep_names();
+  void fail_pages(Dirty& file);
+  bool is_only_overwritten(ino_t inode) const;
+  void keep_contents(ino_t inode);
   void keep_all();
-  void undo(const Name& name);
-  void lose_names(double kept, Rng& rng);
-  static std::uint64_t lose_pages(Dirty& file, double kept, Rng& rng);
-  int refuse_fsync(const GivenUp& given_up, ino_t file = 0, const std::string& path = "");
+  bool fails_fsync(ino_t inode);
+  int await_fsync(std::unique_lock<std::mutex>& lock, const GivenUp& given_up,
+                  const std::string& path);
   bool chance(double share);
   bool fails_write(int fd);
 
   const std::filesystem::path tree_, removed_;
+  const std::function<Deadline()> now_;
   mutable std::mutex mutex_;  // Guards all below.
   std::condition_variable released_;
   Deadline held_until_{};
+  DiskModel model_ = DiskModel::ext4;
   DiskRules rules_;
   DiskCounts counts_;
   std::map<ino_t, Dirty> dirty_;
   std::map<ino_t, Deadline> failing_until_;
   std::vector<Name> names_;
-  std::uint64_t next_kept_ = 0;
-  Deadline flushed_ = Clock::now();
+  std::uint64_t next_kept_ = 0, next_serial_ = 0;
+  Deadline flushed_ = now_();
   Rng rng_{1};
   TreeSnapshots snapshots_;
 };

@@ -17,9 +17,10 @@ std::shared_ptr<const UndoDisk::Image> UndoDisk::take_image() {
   Image image{.files = snapshots_.take(tree_.parent_path()), .names = names_};
   std::size_t pages = 0;
   for (const auto& [inode, file] : dirty_) {
-    pages += file.pages.size();
+    pages += file.pages.size() + file.failed.size();
+    for (const Cut& cut : file.cuts) pages += cut.pages.size();
     if (pages > most_unsynced_pages) throw EnvironmentError("over 8 MB were not fsynced");
-    image.unsynced[inode] = {.synced_size = file.synced_size, .pages = file.pages};
+    image.unsynced[inode] = {{}, file.serial, file.synced_size, file.pages, file.failed, file.cuts};
   }
   return std::make_shared<const Image>(std::move(image));
 }
@@ -27,22 +28,25 @@ std::shared_ptr<const UndoDisk::Image> UndoDisk::take_image() {
 void UndoDisk::write_image(const Image& image, double kept, std::uint64_t seed,
                            const std::filesystem::path& to) const {
   snapshots_.write(image.files, to);
-  UndoDisk copy(to);
-  if (kept < 1) {
-    Rng rng(seed);
-    for (const TreeSnapshots::Entry& entry : image.files) {
-      const auto found = image.unsynced.find(entry.inode);
-      if (found == image.unsynced.end()) continue;
-      Dirty file{open_or_throw(to / entry.path, O_RDWR), found->second.synced_size,
-                 found->second.pages};
-      lose_pages(file, kept, rng);
-    }
-    copy.names_ = image.names;
-    for (Name& name : copy.names_)
-      if (!name.kept.empty())
-        name.kept = copy.removed_ / std::filesystem::path(name.kept).filename();
-    copy.lose_names(kept, rng);
+  // The copy knows its files by the inode numbers of the original.
+  UndoDisk copy(to, now_);
+  Folders folders;
+  for (const TreeSnapshots::Entry& entry : image.files) {
+    if (S_ISDIR(entry.mode) && !image.names.empty())
+      folders[entry.inode] = open_or_throw(to / entry.path, O_PATH);
+    const auto found = image.unsynced.find(entry.inode);
+    if (found == image.unsynced.end()) continue;
+    const Dirty& file = found->second;
+    copy.dirty_[entry.inode] = {open_or_throw(to / entry.path, O_RDWR),
+                                file.serial,
+                                file.synced_size,
+                                file.pages,
+                                file.failed,
+                                file.cuts};
   }
+  copy.names_ = image.names;
+  Rng rng(seed);
+  copy.lose_unsynced(kept, rng, folders);
   std::filesystem::remove_all(copy.removed_);
   std::filesystem::rename(copy.tree_, to / "data");
 }

@@ -109,7 +109,13 @@ Agent::Agent(fs::path folder, const std::string& connection)
       .name = "this machine", .folder = folder_, .spawn = [this](const SpawnOptions& asked) {
         SpawnOptions options = asked;
         options.die_with_thread = true;
-        return spawner_->run([&] { return std::make_shared<const Process>(options); });
+        std::unique_lock lock(mutex_);
+        FuseDisk* const mounted = disk_.get();
+        lock.unlock();
+        return spawner_->run([&] {
+          return mounted != nullptr ? mounted->spawn(options)
+                                    : std::make_shared<const Process>(options);
+        });
       }});
   answer_machine();
   answer_faults();

@@ -7,4 +7,4 @@ clew_test(clew_node_tests
 add_executable(clew_print_limits print_limits.cpp)
 target_compile_definitions(clew_node_tests PRIVATE CLEW_PRINT_LIMITS="$<TARGET_FILE:clew_print_limits>")
 add_dependencies(clew_node_tests clew_print_limits)
-clew_test(clew_undo_disk_tests UNIT SOURCES crash_images_test.cpp undo_disk_test.cpp LIBS clew_base)
+clew_test(clew_undo_disk_tests UNIT SOURCES crash_images_test.cpp disk_model_test.cpp undo_disk_test.cpp LIBS clew_base)

@@ -255,6 +255,7 @@ TEST_F(UndoDiskTest, AfterAnyCallsALossLeavesExactlyWhatWasDurable) {
     // A file's identity survives renames; its durable contents go with it.
     std::map<std::string, int> now, durable_names;
     std::map<int, std::string> contents, durable_contents;
+    std::map<int, std::size_t> cuts;  // Any fsync keeps these, like names.
     int next = 0;
     const auto name = [&] {
       return "f" + std::to_string(rng.below(4)) + "s" + std::to_string(seed);
@@ -281,11 +282,16 @@ TEST_F(UndoDiskTest, AfterAnyCallsALossLeavesExactlyWhatWasDurable) {
           if (!now.contains(a)) break;
           sync(a);
           durable_names = now;
+          for (const auto& [id, size] : cuts)
+            durable_contents[id] = durable_contents[id].substr(0, size);
+          cuts.clear();
           durable_contents[now[a]] = contents[now[a]];
           break;
         case 3:
           if (!now.contains(a)) break;
           contents[now[a]].resize(rng.below(9000), '\0');
+          cuts[now[a]] =
+              std::min(cuts.try_emplace(now[a], SIZE_MAX).first->second, contents[now[a]].size());
           EXPECT_EQ(disk_.truncate(open(a).get(), static_cast<off_t>(contents[now[a]].size())), 0);
           break;
         case 4:
@@ -301,6 +307,7 @@ TEST_F(UndoDiskTest, AfterAnyCallsALossLeavesExactlyWhatWasDurable) {
           if (rng.chance(0.7)) break;
           disk_.lose(0, seed);
           now = durable_names;
+          cuts.clear();
           for (auto& [id, whole] : contents) whole = durable_contents[id];
       }
     }

@@ -1,0 +1,116 @@
+#include "harness/node/disk/sync_calls.h"
+
+#include <linux/audit.h>
+#include <linux/filter.h>
+#include <linux/seccomp.h>
+#include <poll.h>
+#include <sys/ioctl.h>
+#include <sys/socket.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+#include <array>
+#include <cerrno>
+#include <cstddef>
+#include <cstring>
+#include <filesystem>
+
+namespace clew {
+namespace {
+
+#if defined(__aarch64__)
+constexpr std::uint32_t own_audit_arch = AUDIT_ARCH_AARCH64;
+#else
+constexpr std::uint32_t own_audit_arch = AUDIT_ARCH_X86_64;
+#endif
+// SECCOMP_FILTER_FLAG_WAIT_KILLABLE_RECV of Linux 5.19: like a real sync, only a kill interrupts
+// it.
+constexpr unsigned long wait_killable = 1UL << 5U;
+
+// A message with room for one descriptor.
+struct DescriptorMessage {
+  explicit DescriptorMessage(std::span<char> buffer) : part{buffer.data(), buffer.size()} {
+    header.msg_iov = &part;
+    header.msg_iovlen = 1;
+    header.msg_control = control.data();
+    header.msg_controllen = control.size();
+  }
+
+  iovec part;
+  msghdr header{};
+  alignas(cmsghdr) std::array<char, CMSG_SPACE(sizeof(int))> control{};
+};
+
+// By the path alone: a process that waits for its own mount can never exit.
+bool concerns_mount(const seccomp_notif& call, const std::string& mountpoint) {
+  if (call.data.nr == SYS_sync) return true;
+  const std::string link = "/proc/" + std::to_string(call.pid) + "/fd/" +
+                           std::to_string(static_cast<int>(call.data.args[0]));
+  std::error_code closed;
+  return (std::filesystem::read_symlink(link, closed).string() + "/").starts_with(mountpoint + "/");
+}
+
+}  // namespace
+
+void hand_over_sync_calls(int socket) {
+  std::array<sock_filter, 7> steps{{
+      BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(seccomp_data, arch)),
+      BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, own_audit_arch, 0, 3),
+      BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(seccomp_data, nr)),
+      BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_syncfs, 2, 0),
+      BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_sync, 1, 0),
+      BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW),
+      BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_USER_NOTIF),
+  }};
+  const sock_fprog program{static_cast<unsigned short>(steps.size()), steps.data()};
+  const auto install = [&](unsigned long more) {
+    // The filter is no sandbox, so the server need not be slowed down like one.
+    const unsigned long flags = SECCOMP_FILTER_FLAG_NEW_LISTENER | SECCOMP_FILTER_FLAG_SPEC_ALLOW;
+    return static_cast<int>(
+        ::syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, flags | more, &program));
+  };
+  int listener = install(wait_killable);
+  if (listener < 0) listener = install(0);
+  if (listener < 0) return;
+  std::array<char, 1> word{'s'};
+  DescriptorMessage message(word);
+  cmsghdr* rights = CMSG_FIRSTHDR(&message.header);
+  rights->cmsg_level = SOL_SOCKET;
+  rights->cmsg_type = SCM_RIGHTS;
+  rights->cmsg_len = CMSG_LEN(sizeof listener);
+  std::memcpy(CMSG_DATA(rights), &listener, sizeof listener);
+  ::sendmsg(socket, &message.header, MSG_NOSIGNAL);
+  ::close(listener);
+}
+
+ssize_t receive_with_listener(int socket, std::span<char> buffer, Fd& listener) {
+  DescriptorMessage message(buffer);
+  const ssize_t got = ::recvmsg(socket, &message.header, MSG_CMSG_CLOEXEC);
+  const cmsghdr* rights = got > 0 ? CMSG_FIRSTHDR(&message.header) : nullptr;
+  if (rights != nullptr && rights->cmsg_type == SCM_RIGHTS) {
+    int fd = -1;
+    std::memcpy(&fd, CMSG_DATA(rights), sizeof fd);
+    listener = Fd(fd);
+  }
+  return got;
+}
+
+void serve_sync_calls(const Fd& listener, const std::string& mountpoint, const SaveAll& save) {
+  while (true) {
+    pollfd waiting{.fd = listener.get(), .events = POLLIN, .revents = 0};
+    if (::poll(&waiting, 1, -1) < 0 && errno == EINTR) continue;
+    if ((waiting.revents & POLLIN) == 0) return;
+    seccomp_notif call{};
+    if (::ioctl(listener.get(), SECCOMP_IOCTL_NOTIF_RECV, &call) != 0) {
+      if (errno == ENOENT || errno == EINTR) continue;  // The caller was interrupted.
+      return;
+    }
+    if (concerns_mount(call, mountpoint))
+      save([&] { return ::ioctl(listener.get(), SECCOMP_IOCTL_NOTIF_ID_VALID, &call.id) != 0; });
+    seccomp_notif_resp response{
+        .id = call.id, .val = 0, .error = 0, .flags = SECCOMP_USER_NOTIF_FLAG_CONTINUE};
+    ::ioctl(listener.get(), SECCOMP_IOCTL_NOTIF_SEND, &response);
+  }
+}
+
+}  // namespace clew

@@ -1,0 +1,116 @@
+// What a power loss does to the contents of the files of an UndoDisk.
+
+#include <fcntl.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <set>
+
+#include "harness/error.h"
+#include "harness/node/disk/undo_disk.h"
+
+namespace clew {
+
+void UndoDisk::overwrite(const Dirty& file, off_t at, const char* bytes, off_t count) {
+  snapshots_.before_change(file.fd.get(), at, at + count);
+  if (::pwrite(file.fd.get(), bytes, static_cast<std::size_t>(count), at) != count)
+    throw EnvironmentError(errno_text("pwrite()", errno));
+}
+
+void UndoDisk::resize(const Dirty& file, off_t size) {
+  each_data_page(file, size, [&](off_t page) {
+    snapshots_.before_change(file.fd.get(), page, page + page_size);
+  });
+  if (::ftruncate(file.fd.get(), size) != 0)
+    throw EnvironmentError(errno_text("ftruncate()", errno));
+}
+
+void UndoDisk::drop_failed_pages(Dirty& file) {
+  if (file.failed.empty()) return;
+  const off_t end = end_without_failed_pages(file);
+  resize(file, end);
+  for (auto& [page, old] : file.failed) {
+    old.resize(page_size);
+    if (page < end) overwrite(file, page, old.data(), std::min(page_size, end - page));
+  }
+  counts_.lost_pages += file.failed.size();
+  file.failed.clear();
+}
+
+void UndoDisk::evict_failed_pages() {
+  const std::lock_guard lock(mutex_);
+  for (auto& [inode, file] : dirty_) drop_failed_pages(file);
+}
+
+// The file has its old blocks back: what was written behind the cut since went to new ones.
+void UndoDisk::undo_cut(Dirty& file) {
+  const Cut& cut = file.cuts.back();
+  resize(file, cut.to);
+  resize(file, cut.from);
+  for (const auto& [page, old] : cut.pages) {
+    const off_t skipped = std::max<off_t>(cut.to / sector_size * sector_size - page, 0);
+    if (skipped < std::ssize(old))
+      overwrite(file, page + skipped, old.data() + skipped, std::ssize(old) - skipped);
+  }
+  counts_.lost_pages += cut.pages.size();
+  file.synced_size = cut.from;
+  file.cuts.pop_back();
+}
+
+// Each sector on its own: those that reach the disk before the others are not the
+// first ones that were written.
+void UndoDisk::lose_pages(Dirty& file, double kept, Rng& rng) {
+  const auto survives = [&] { return kept > 0 && rng.chance(kept); };
+  std::set<off_t> lost;  // Pages of which something is lost.
+  for (const auto& [page, bytes] : file.pages) {
+    for (off_t at = 0; at < std::ssize(bytes); at += sector_size) {
+      if (survives()) continue;
+      lost.insert(page);
+      overwrite(file, page + at, bytes.data() + at, std::min(sector_size, std::ssize(bytes) - at));
+    }
+  }
+  const off_t size = size_of(file);
+  off_t end = file.synced_size;
+  std::vector<std::pair<off_t, off_t>> gaps;
+  for (off_t at = end, next = 0; at < size; at = next) {
+    next = std::min((at / sector_size + 1) * sector_size, size);
+    if (survives()) {
+      end = next;
+    } else {
+      lost.insert(page_of(at));
+      gaps.emplace_back(at, next - at);
+    }
+  }
+  resize(file, end);
+  for (const auto& [at, count] : gaps) {
+    if (at >= end) break;
+    snapshots_.before_change(file.fd.get(), at, at + count);
+    if (::fallocate(file.fd.get(), FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, at, count) != 0)
+      throw EnvironmentError(errno_text("fallocate()", errno));
+  }
+  counts_.lost_pages += lost.size();
+}
+
+void UndoDisk::lose_unsynced(double kept, Rng& rng, const Folders& folders) {
+  std::vector<Dirty*> files;
+  files.reserve(dirty_.size());
+  for (auto& [inode, file] : dirty_) files.push_back(&file);
+  std::ranges::sort(files, {}, &Dirty::serial);
+  for (Dirty* file : files) drop_failed_pages(*file);
+  if (kept >= 1) return;
+  lose_names(kept, rng, folders);
+  for (Dirty* file : files) lose_pages(*file, kept, rng);
+}
+
+DiskCounts UndoDisk::lose(double kept, std::uint64_t seed) {
+  const std::lock_guard lock(mutex_);
+  Rng rng = Rng::stream(seed, "power loss");
+  lose_unsynced(kept, rng, open_folders());
+  keep_all();
+  held_until_ = {};
+  released_.notify_all();
+  return counts_;
+}
+
+}  // namespace clew
