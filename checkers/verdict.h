@@ -170,6 +170,14 @@ struct Onset {
   std::string diagnosis{};  // Where the check itself can tell: "split-brain".
 };
 
+// One of the different things that a check without counterexamples found. Each is waived by itself.
+struct Symptom {
+  std::string anomaly{};
+  std::string text{};  // What the server said, as text_pattern() gives it.
+  std::string sentence{};
+  Onset onset{};
+};
+
 struct Verdict {
   std::string checker{};  // "linearizable", "stats"
   Outcome outcome = Outcome::valid;
@@ -195,6 +203,8 @@ struct Verdict {
   // Of transactions: the level that was checked, and the strongest levels that were not refuted.
   std::string isolation{};
   std::vector<std::string> not_refuted{};
+  // Of invalid, from a check that tells its findings apart. `reason` tells of all.
+  std::vector<Symptom> symptoms{};
 };
 
 }  // namespace clew

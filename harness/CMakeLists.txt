@@ -16,6 +16,7 @@ clew_library(clew_harness HOT
     footprint.cpp
     generator.cpp
     history.cpp
+    known_issue.cpp
     op.cpp
     system.cpp
     value.cpp

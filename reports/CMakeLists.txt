@@ -52,6 +52,7 @@ clew_library(clew_reports PLUGINS
     results/remarks.cpp
     results/results.cpp
     results/story.cpp
+    results/waivers.cpp
     results/wilson.cpp
   HOT_SOURCES
     results/latency_histogram.cpp

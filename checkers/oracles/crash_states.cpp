@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "checkers/oracles/scanning_oracle.h"
+#include "checkers/oracles/symptoms.h"
+#include "harness/known_issue.h"
 #include "harness/store/crash_states_file.h"
 
 namespace clew {
@@ -23,25 +25,51 @@ struct CrashStatesOracle final : EvidenceOracle {
     return static_cast<std::size_t>(std::ranges::count(trials, result, &CrashTrial::result));
   }
 
+  static Nanos last_start_before(const Onset& failure, const std::vector<CrashTrial>& trials) {
+    Nanos last{};
+    for (const CrashTrial& trial : trials)
+      if (trial.result == started && trial.node == failure.node &&
+          trial.time < failure.first_symptom)
+        last = std::max(last, trial.time);
+    return last;
+  }
+
+  static Symptom symptom_of(const CrashTrial& failure) {
+    std::string sentence = failure.node + " would not survive " + failure.crash + " at " +
+                           format_duration(failure.time) + ": " + failure.reason;
+    if (failure.diagnosis == empty_node_diagnosis)
+      sentence += ". It had acknowledged nothing yet, so no data is lost";
+    if (!failure.folder.empty()) sentence += ". Its data and log are in " + failure.folder;
+    return {
+        .anomaly = cannot_restart_anomaly,
+        .text = text_pattern(failure.reason),
+        .sentence = sentence,
+        .onset = {
+            .first_symptom = failure.time, .node = failure.node, .diagnosis = failure.diagnosis}};
+  }
+
   std::optional<Verdict> check(const History& /*history*/, const RunEvidence& run) const override {
     const std::vector<CrashTrial> trials = trials_of(run);
     const std::size_t starts = count(trials, started);
     if (starts == 0) return std::nullopt;  // The server may be unable to run as a copy.
     const std::string tally = "servers started from " + std::to_string(starts) + " of " +
                               std::to_string(trials.size()) + " crash states";
-    const auto first = std::ranges::find(trials, failed, &CrashTrial::result);
-    if (first == trials.end()) return Verdict{.reason = tally};
-    Nanos last_good{};
+    Verdict verdict;
     for (const CrashTrial& trial : trials)
-      if (trial.result == started && trial.node == first->node && trial.time < first->time)
-        last_good = std::max(last_good, trial.time);
-    return Verdict{
-        .outcome = Outcome::invalid,
-        .reason = first->node + " would not survive " + first->crash + " at " +
-                  format_duration(first->time) + ": " + first->reason +
-                  ". Its data and log are in " + crash_state_folder(first->node) + "; " + tally,
-        .anomaly = "cannot-restart",
-        .onset = Onset{.last_good = last_good, .first_symptom = first->time, .node = first->node}};
+      if (trial.result == failed) add_symptom(verdict.symptoms, symptom_of(trial));
+    // A node that loses data comes before an empty one.
+    std::ranges::stable_partition(verdict.symptoms,
+                                  [](const Symptom& it) { return it.onset.diagnosis.empty(); });
+    for (Symptom& symptom : verdict.symptoms) {
+      symptom.onset.last_good = last_start_before(symptom.onset, trials);
+      verdict.reason += symptom.sentence + "; ";
+    }
+    verdict.reason += tally;
+    if (verdict.symptoms.empty()) return verdict;
+    verdict.outcome = Outcome::invalid;
+    verdict.anomaly = cannot_restart_anomaly;
+    verdict.onset = verdict.symptoms.front().onset;
+    return verdict;
   }
 
   void cover(const RunEvidence& run, Coverage& coverage) const override {

@@ -6,7 +6,9 @@
 
 #include "checkers/oracles/excuses.h"
 #include "checkers/oracles/scanning_oracle.h"
+#include "checkers/oracles/symptoms.h"
 #include "harness/fault_effects.h"
+#include "harness/known_issue.h"
 
 namespace clew {
 
@@ -66,16 +68,26 @@ struct CrashOracle final : EvidenceOracle {
     for (const ServerExit& exit : crashes) worst = std::max(worst, outcome_of(exit, run.faults));
     if (worst == Outcome::valid) return std::nullopt;
     std::erase_if(crashes, [&](const auto& exit) { return outcome_of(exit, run.faults) != worst; });
-    const ServerExit& first = crashes.front();
-    return Verdict{
-        .outcome = worst,
-        .cause = worst == Outcome::invalid ? Cause{} : crash_after_fault(),
-        .reason =
-            first.node + (first.service.empty() ? "" : "/" + first.service) + " crashed after " +
-            format_duration(first.time) + ": " + first.ending +
-            (crashes.size() > 1 ? "; " + std::to_string(crashes.size()) + " crashes in all" : ""),
-        .anomaly = worst == Outcome::invalid ? "crashed" : "",
-        .onset = Onset{.first_symptom = first.time, .node = first.node}};
+    Verdict verdict{.outcome = worst};
+    for (const ServerExit& exit : crashes)
+      add_symptom(verdict.symptoms,
+                  {.anomaly = crashed_anomaly,
+                   .text = text_pattern(exit.ending),
+                   .sentence = exit.node + (exit.service.empty() ? "" : "/" + exit.service) +
+                               " crashed after " + format_duration(exit.time) + ": " + exit.ending,
+                   .onset = {.first_symptom = exit.time, .node = exit.node}});
+    for (const Symptom& symptom : verdict.symptoms)
+      verdict.reason += (verdict.reason.empty() ? "" : "; ") + symptom.sentence;
+    if (crashes.size() > 1)
+      verdict.reason += "; " + std::to_string(crashes.size()) + " crashes in all";
+    verdict.onset = verdict.symptoms.front().onset;
+    if (worst == Outcome::invalid) {
+      verdict.anomaly = crashed_anomaly;
+    } else {
+      verdict.cause = crash_after_fault();
+      verdict.symptoms.clear();
+    }
+    return verdict;
   }
   std::string_view headline(const Verdict& /*invalid*/) const override {
     return "A SERVER CRASHED";

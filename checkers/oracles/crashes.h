@@ -8,6 +8,8 @@
 
 namespace clew {
 
+inline constexpr const char* crashed_anomaly = "crashed";
+
 // Whether one of the faults up to then may end a correct server.
 bool is_explained(const ServerExit& exit, const std::vector<FaultRecord>& faults);
 

@@ -7,8 +7,10 @@
 #include "checkers/oracles/alarm_search.h"
 #include "checkers/oracles/excuses.h"
 #include "checkers/oracles/scanning_oracle.h"
+#include "checkers/oracles/symptoms.h"
 #include "harness/alarm_match.h"
 #include "harness/fault_effects.h"
+#include "harness/known_issue.h"
 #include "harness/util/nearest.h"
 
 namespace clew {
@@ -125,8 +127,38 @@ void ServerHealth::hear(const std::string& node, std::string_view text, Nanos ti
   heard.first_error = std::min(heard.first_error, time);
   if (++heard.times == 1) heard.words = heard.last_words;
   if (heard.runtime_error.empty() && is_runtime_error(text)) heard.runtime_error = heard.last_words;
-  if (time == never && !alarms_[i].of_data && panics_[node].size() < most_panics)
-    panics_[node].push_back({i, heard.last_words});
+  Symptom symptom{.anomaly = alarm->anomaly,
+                  .text = text_pattern(text),
+                  .sentence = node + " reported '" + heard.last_words + "'",
+                  .onset = {.first_symptom = time, .node = node}};
+  if (time == never && !alarms_[i].of_data && panics_[node].size() < most_panics) {
+    panics_[node].push_back({i, heard.last_words, std::move(symptom)});
+  } else {
+    add_symptom(heard.untimed, std::move(symptom));
+  }
+}
+
+void ServerHealth::add_symptoms(Verdict& verdict, std::size_t alarm, const std::string& node,
+                                const std::vector<FaultRecord>& faults, const AlarmTimes& times,
+                                bool despite_faults) const {
+  std::vector<Symptom> all = heard_.at({alarm, node}).untimed;
+  std::vector<Symptom> excused;
+  if (const auto lines = panics_.find(node); lines != panics_.end()) {
+    const auto at = times.find(node);
+    const bool is_timed = at != times.end() && at->second.size() == lines->second.size();
+    for (std::size_t i = 0; i < lines->second.size(); ++i) {
+      if (lines->second[i].alarm != alarm) continue;
+      const bool counts = despite_faults || !is_timed ||
+                          outcome_of_panic(node, at->second[i], faults) == Outcome::invalid;
+      Symptom& symptom = (counts ? all : excused).emplace_back(lines->second[i].symptom);
+      if (is_timed) symptom.onset.first_symptom = at->second[i];
+    }
+  }
+  if (despite_faults && std::ranges::any_of(all, is_runtime_error, &Symptom::sentence))
+    std::erase_if(all, [](const Symptom& it) { return !is_runtime_error(it.sentence); });
+  // A finding without a symptom would be waived with the others.
+  for (Symptom& symptom : all.empty() ? excused : all)
+    add_symptom(verdict.symptoms, std::move(symptom));
 }
 
 void ServerHealth::see(const ClientEvent& event) {
@@ -185,6 +217,7 @@ Verdict ServerHealth::verdict(
       findings +=
           (findings.empty() ? "" : "; ") + who.second + " reported '" + all.runtime_error + "'";
       if (verdict.anomaly.empty()) verdict.anomaly = alarm.anomaly;
+      add_symptoms(verdict, who.first, who.second, faults, times, true);
       if (!verdict.onset)
         verdict.onset = Onset{.first_symptom = time_of_panic(who.second, all.runtime_error, times),
                               .node = who.second};
@@ -210,6 +243,7 @@ Verdict ServerHealth::verdict(
              (reason == nullptr ? "" : ", after " + reason->id + " had hit it");
     if (reason != nullptr) continue;
     if (verdict.anomaly.empty()) verdict.anomaly = alarm.anomaly;
+    add_symptoms(verdict, who.first, who.second, faults, times, false);
     Nanos at = heard.first_error;
     // A panic has no timestamp in the log, so the run recorded one.
     if (const auto panics = times.find(who.second);

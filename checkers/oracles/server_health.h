@@ -41,12 +41,14 @@ class ServerHealth final : public EventScan {
     std::size_t times = 0;
     std::string words{};  // The first time.
     std::string last_words{};
-    std::string runtime_error{};  // The first, such as a nil dereference.
-    Nanos first_error = never;    // When a client first got it.
+    std::string runtime_error{};     // The first, such as a nil dereference.
+    Nanos first_error = never;       // When a client first got it.
+    std::vector<Symptom> untimed{};  // What is not in `panics_`.
   };
   struct Panic {
     std::size_t alarm = 0;
     std::string words{};
+    Symptom symptom{};
   };
   // What the node said that no fault explains, and when. Nothing if `times` does not have
   // one time for each of its panics, so that they cannot be told apart.
@@ -56,6 +58,11 @@ class ServerHealth final : public EventScan {
   // Likewise `never`.
   Nanos time_of_panic(const std::string& node, const std::string& words,
                       const AlarmTimes& times) const;
+  // The different things that the node said with this alarm, without the panics that a fault
+  // explains. `despite_faults`: only runtime errors, which none does.
+  void add_symptoms(Verdict& verdict, std::size_t alarm, const std::string& node,
+                    const std::vector<FaultRecord>& faults, const AlarmTimes& times,
+                    bool despite_faults) const;
 
   std::vector<Alarm> alarms_;
   std::map<std::string, std::vector<Panic>> panics_{};            // The first in each node's log.

@@ -11,6 +11,7 @@
 #include "harness/analysis/run_checker.h"
 #include "harness/analysis/run_end.h"
 #include "harness/analysis/run_evidence.h"
+#include "harness/analysis/waive.h"
 
 namespace clew {
 namespace {
@@ -50,6 +51,7 @@ void analyze(Results& results, const History& history, const Workload& workload,
       }))
     diagnose(results, history, elections(), limits.explaining > Nanos{0});
   conclude(results, !results.faults.empty());
+  apply_waivers(results, !results.faults.empty());
 }
 
 }  // namespace

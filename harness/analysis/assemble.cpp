@@ -14,6 +14,7 @@
 #include "reports/results/performance.h"
 #include "reports/results/recovery.h"
 #include "reports/results/story.h"
+#include "reports/results/waivers.h"
 #include "reports/wording.h"
 
 namespace clew {
@@ -400,8 +401,9 @@ void conclude(Results& results, bool faults_were_asked_for) {
 
 void interrupt(Results& results, int exit_code) {
   warn(results, "the run was interrupted");
-  if (results.outcome == Outcome::invalid) return;
+  if (results.outcome == Outcome::invalid && !is_waived(results)) return;
   results.exit_code = exit_code;
+  if (results.outcome == Outcome::invalid) return;
   if (is_incomplete(results)) {
     results.sentence = "Interrupted after " + format_duration(results.duration) +
                        ", so it neither passed nor failed. No violation was found until then: " +

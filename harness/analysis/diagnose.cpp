@@ -6,6 +6,7 @@
 #include <span>
 
 #include "harness/analysis/later_reads.h"
+#include "harness/analysis/waive.h"
 #include "reports/results/findings.h"
 
 namespace clew {
@@ -107,6 +108,7 @@ void diagnose(Results& results, const History& history, const std::vector<Cluste
       return last;
     };
   results.findings.clear();
+  lead_with_unwaived(results);
   for (Verdict& verdict : results.verdicts) {
     if (counted_outcome(results, verdict) != Outcome::invalid) continue;
     std::optional<LaterReads> reads;

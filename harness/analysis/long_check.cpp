@@ -8,6 +8,7 @@
 #include "harness/analysis/assemble.h"
 #include "harness/analysis/diagnose.h"
 #include "harness/analysis/part_checks.h"
+#include "harness/analysis/waive.h"
 #include "harness/error.h"
 #include "harness/verbs.h"
 #include "reports/wording.h"
@@ -251,6 +252,7 @@ void LongCheck::finish(const Limits& limits, const std::stop_token& stop,
       }))
     diagnose_by(failing, limits, elections());
   conclude(results_, !results_.faults.empty());
+  apply_waivers(results_, !results_.faults.empty());
 }
 
 }  // namespace clew

@@ -5,6 +5,7 @@
 #include "harness/error.h"
 #include "harness/store/coverage_file.h"
 #include "harness/store/history_file.h"
+#include "harness/store/known_issues_file.h"
 #include "harness/store/regular_file.h"
 #include "nemesis/schedule/journal.h"
 #include "reports/results/gates.h"
@@ -94,6 +95,7 @@ StoredRun open_stored_run(const fs::path& folder, const ReadLimits& limits,
   else if (fs::exists(folder / "schedule.jsonl", error))
     run.results.faults = read_journal(folder / "schedule.jsonl");
   recall_results(run);
+  run.results.known_issues = read_known_issues(folder);
   try {
     CoverageFile observed = read_coverage_file(folder);
     run.results.coverage = std::move(observed.coverage);

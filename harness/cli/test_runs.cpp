@@ -31,6 +31,7 @@
 #include "harness/store/atomic_file.h"
 #include "harness/store/compressed_run.h"
 #include "harness/store/coverage_file.h"
+#include "harness/store/known_issues_file.h"
 #include "harness/store/sparse_file.h"
 #include "harness/store/store.h"
 #include "harness/system.h"
@@ -119,6 +120,23 @@ RunInfo describe(const TestArguments& test, const System& system, const RunSpec&
   return info;
 }
 
+void choose_waivers(RunSpec& spec, const TestArguments& test, const RunInfo& info) {
+  const std::string today =
+      info.started.substr(0, 4) + "-" + info.started.substr(4, 2) + "-" + info.started.substr(6, 2);
+  spec.waivers = {.system = info.system, .workload = info.workload};
+  for (const auto& issues : {known_issues_of(test.system), test.known_issues}) {
+    for (const KnownIssue& issue : issues) {
+      if (!issue.is_for_options(info.compared_options.value_or(""))) continue;
+      if (issue.has_expired(today)) {
+        spec.warnings.push_back("the known issue " + issue.fingerprint + " (" + issue.reason +
+                                ") expired on " + issue.expires);
+      } else {
+        spec.waivers.issues.push_back(issue);
+      }
+    }
+  }
+}
+
 // Where the nodes are elsewhere, in this machine's own network. Signals are as before afterwards.
 int run_outside(const std::function<int()>& body) {
   sigset_t before{};
@@ -130,8 +148,9 @@ int run_outside(const std::function<int()>& body) {
 
 FinishedRun one_run(const TestArguments& test, const Voice& voice, System& system,
                     std::uint64_t seed, const std::vector<std::string>& argv) {
-  const RunSpec spec = resolve(test, system, PlannedCluster(test), seed);
+  RunSpec spec = resolve(test, system, PlannedCluster(test), seed);
   const RunInfo info = describe(test, system, spec, argv);
+  choose_waivers(spec, test, info);
   const std::string settings = shell_command(spec.server_settings);
   const RunDir dir = RunDir::create(test.store, info.name, info.started);
   const Fd in_progress = lock_run_shared(dir.path());
@@ -139,6 +158,7 @@ FinishedRun one_run(const TestArguments& test, const Voice& voice, System& syste
   if (const std::string kept = description_to_keep(test.system); !kept.empty())
     write_file_atomically(dir.file("system.toml"), kept);
   store_schedule(dir, spec);
+  write_known_issues(dir.path(), spec.waivers.issues);
   if (!voice.quiet)
     std::fprintf(stderr,
                  "clew %s: %s%s%s, %zu node%s, workload %s, nemesis %s, seed %llu%s\nclew: "

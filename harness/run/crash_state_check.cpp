@@ -6,7 +6,8 @@
 namespace clew {
 namespace {
 
-constexpr std::size_t most_crash_trials = 100'000, trials_without_a_start = 8;
+constexpr std::size_t most_crash_trials = 100'000, trials_without_a_start = 8,
+                      most_kept_states = 10;
 constexpr Nanos crash_state_poll = std::chrono::milliseconds(50);
 // Copying takes processor time from the cluster, so states like the tested ones are tried slowly.
 constexpr double worth_of_new_state = 0.3;
@@ -76,7 +77,8 @@ void CrashStateCheck::work(const std::stop_token& stop) try {
 }
 
 bool CrashStateCheck::is_over() const {
-  return is_broken_ || found_violation() ||
+  // The failure of an empty node must not hide a graver one.
+  return is_broken_ || (any_started_ && any_failed_with_data_) ||
          trials_ >= (any_started_ ? most_crash_trials : trials_without_a_start);
 }
 
@@ -117,12 +119,36 @@ void CrashStateCheck::test(const Choice& choice, const std::stop_token& stop) {
       try_crash_state({copy, choice.state, service, setting_.system, yields_}, log, stop);
   if (trial.result == CrashTrial::Result::undecided && stop.stop_requested()) return;
   trial.time = choice.state.at - setting_.zero;
-  record(trial);
-  const std::filesystem::path kept = setting_.folder / crash_state_folder(trial.node);
-  if (trial.result == CrashTrial::Result::failed && std::filesystem::create_directories(kept)) {
-    write_file_atomically(kept / "log", log);
-    copy.write_state(kept);
+  if (trial.result == CrashTrial::Result::failed) {
+    if (had_acknowledged_nothing(choice)) trial.diagnosis = empty_node_diagnosis;
+    trial.folder = folder_for(trial);
   }
+  record(trial);
+  if (trial.folder.empty()) return;
+  const std::filesystem::path kept = setting_.folder / trial.folder;
+  std::filesystem::create_directories(kept);
+  write_file_atomically(kept / "log", log);
+  copy.write_state(kept);
+}
+
+// A correct node needs an fsync to promise anything to its peers. A wrong one may still tell
+// clients.
+bool CrashStateCheck::had_acknowledged_nothing(const Choice& choice) const {
+  const std::string& node = choice.copy->node().name;
+  const Nanos time = choice.state.at - setting_.zero;
+  return choice.state.synced_files == 0 && setting_.test_faults([&](const auto& faults) {
+    return !setting_.acknowledgements.any_between(node, last_emptied(node, time, faults), time);
+  });
+}
+
+// Empty if a failure of its kind has one already.
+std::string CrashStateCheck::folder_for(const CrashTrial& failed) {
+  const std::lock_guard lock(mutex_);
+  if (kept_kinds_.size() == most_kept_states ||
+      !kept_kinds_.insert(failed.diagnosis + ":" + text_pattern(failed.reason)).second)
+    return {};
+  const std::size_t number = kept_kinds_.size();
+  return crash_state_folder(failed.node) + (number == 1 ? "" : "-" + std::to_string(number));
 }
 
 void CrashStateCheck::record(const CrashTrial& trial) {
@@ -132,8 +158,12 @@ void CrashStateCheck::record(const CrashTrial& trial) {
   } catch (const EnvironmentError&) { lost_record_ = std::current_exception(); }
   if (++trials_ == most_crash_trials) trouble_ = "a run tries 100,000 at most";
   any_started_ = any_started_ || trial.result == CrashTrial::Result::started;
-  any_failed_ = any_failed_ || trial.result == CrashTrial::Result::failed;
-  if (found_violation()) setting_.on_violation();
+  if (trial.result == CrashTrial::Result::failed &&
+      !setting_.waivers.waive(cannot_restart_anomaly, trial.reason, trial.diagnosis)) {
+    any_failed_ = true;
+    any_failed_with_data_ = any_failed_with_data_ || trial.diagnosis.empty();
+  }
+  if (any_started_ && any_failed_) setting_.on_violation();
 }
 
 }  // namespace clew

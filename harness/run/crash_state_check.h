@@ -11,6 +11,8 @@
 #include <thread>
 #include <vector>
 
+#include "harness/known_issue.h"
+#include "harness/run/acknowledgements.h"
 #include "harness/run/crash_trial.h"
 
 namespace clew {
@@ -28,6 +30,8 @@ class CrashStateCheck {
     Deadline zero{};
     std::function<bool(const FaultTest&)> test_faults{};
     std::function<void()> on_violation{};
+    Waivers waivers{};  // These end neither the run nor this check.
+    const Acknowledgements& acknowledgements;
   };
 
   explicit CrashStateCheck(Setting setting) : setting_(std::move(setting)) {}
@@ -49,11 +53,12 @@ class CrashStateCheck {
   };
 
   void work(const std::stop_token& stop);
-  bool found_violation() const { return any_started_ && any_failed_; }
   bool is_over() const;
   bool must_start(const Choice& choice) const;
   std::optional<Choice> choose();
   void test(const Choice& choice, const std::stop_token& stop);
+  bool had_acknowledged_nothing(const Choice& choice) const;
+  std::string folder_for(const CrashTrial& failed);
   void record(const CrashTrial& trial);
 
   const Setting setting_;
@@ -63,7 +68,9 @@ class CrashStateCheck {
   std::mutex mutex_;  // Guards all below but the workers.
   std::set<const NodeCopy*> busy_{};
   std::size_t trials_ = 0;
-  bool any_started_ = false, any_failed_ = false, is_broken_ = false, is_drained_ = false;
+  std::set<std::string> kept_kinds_{};  // Of the failed trials that have a folder.
+  bool any_failed_ = false, any_failed_with_data_ = false;  // Waived ones aside.
+  bool any_started_ = false, is_broken_ = false, is_drained_ = false;
   std::string trouble_{};
   std::exception_ptr lost_record_{};
   std::vector<std::jthread> workers_{};

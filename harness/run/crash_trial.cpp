@@ -102,6 +102,15 @@ bool must_start_from(const std::string& node, Nanos time, const std::vector<Faul
   return !is_replacing_some_node(faults) && std::ranges::none_of(faults, excuses);
 }
 
+Nanos last_emptied(const std::string& node, Nanos time, const std::vector<FaultRecord>& faults) {
+  Nanos last{};
+  for (const FaultRecord& fault : faults)
+    if (fault.applied <= time && contains(nodes_hit(fault.hit), node) &&
+        effects_of(fault).changes_membership)
+      last = std::max(last, fault.applied);
+  return last;
+}
+
 CrashTrial try_crash_state(CrashExperiment experiment, std::string& log,
                            const std::stop_token& stop) {
   CrashTrial trial = restore_and_start(experiment, log, stop);

@@ -15,6 +15,9 @@ bool is_replacing_some_node(const std::vector<FaultRecord>& faults);
 // Whether `node`, with its present command, must start from the data that it had at `time`.
 bool must_start_from(const std::string& node, Nanos time, const std::vector<FaultRecord>& faults);
 
+// When a fault last began that may have emptied the disk of `node`, up to `time`; 0 if none did.
+Nanos last_emptied(const std::string& node, Nanos time, const std::vector<FaultRecord>& faults);
+
 struct CrashExperiment {
   NodeCopy& copy;
   const CrashState& state;  // Its chosen one.

@@ -47,9 +47,10 @@ Replicas::Replicas(Setting setting)
       states_(setting_.arena.cluster, setting_.arena.system, setting_.now,
               setting_.folder / "members.jsonl",
               [this](const std::vector<SeenState>& seen) {
-                const auto diverges = [&seen](const auto& faults) {
+                const auto diverges = [&](const auto& faults) {
                   const auto verdict = judge_members(seen, faults);
-                  return verdict && verdict->outcome == Outcome::invalid;
+                  return verdict && verdict->outcome == Outcome::invalid &&
+                         !setting_.waivers.waive(verdict->anomaly);
                 };
                 if (setting_.test_faults(diverges)) setting_.on_divergence();
               },
@@ -167,7 +168,7 @@ void Replicas::record(const Examination& examination) {
   if (!append_examination(setting_.folder / replica_journal_file, examination))
     journal_failed_ = true;
   if (examination.keys > 0) examined_.insert(examination.node);
-  if (examination.divergence &&
+  if (examination.divergence && !setting_.waivers.waive("replica-diverged") &&
       setting_.test_faults([](const auto& faults) { return excuse_for_data(faults).empty(); }) &&
       setting_.arena.system.promise(true).level != Guaranteed::lost_writes)
     setting_.on_divergence();

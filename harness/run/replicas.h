@@ -12,6 +12,7 @@
 #include <thread>
 #include <vector>
 
+#include "harness/known_issue.h"
 #include "harness/nemesis.h"
 #include "harness/run/key_ledger.h"
 #include "harness/run/replica_reader.h"
@@ -32,6 +33,7 @@ class Replicas {
     std::function<Nanos()> now{};
     std::function<bool(const FaultTest&)> test_faults{};  // On those so far.
     std::function<void()> on_divergence{};                // From any thread, once it is certain.
+    Waivers waivers{};                                    // It is not called for these.
   };
 
   explicit Replicas(Setting setting);

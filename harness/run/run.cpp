@@ -41,6 +41,7 @@
 #include "harness/store/coverage_file.h"
 #include "harness/store/failed_trial.h"
 #include "harness/store/phases.h"
+#include "harness/store/raft_check_file.h"
 #include "harness/util/program_name.h"
 #include "harness/verbs.h"
 #include "nemesis/schedule/conductor.h"
@@ -117,6 +118,8 @@ class Run {
   void start_cluster() try {
     const bool runs_already = system_.services(cluster_, cluster_.nodes().front()).empty();
     observer_.phase(runs_already ? "connecting to the cluster" : "starting the cluster");
+    for (const Node& node : cluster_.nodes())
+      if (Disk* disk = cluster_.disk(node)) disk->follow(plan_.disk_model);
     for (const Node& node : cluster_.nodes()) system_.start(cluster_, node);
     system_.await_ready(cluster_, Clock::now() + start_patience);
     // What is tested is the load, not a power cut in the middle of an installation.
@@ -169,6 +172,7 @@ class Run {
       if (is_write) {
         situations.see_write(op);
         writes_.see(op);
+        if (op.kind == Kind::ok) acknowledgements_.see(op.node, op.time);
       }
       nemesis->events().told(op, is_write && op.kind == Kind::ok);
       if (Replicas* replicas = examiner) replicas->see(op);
@@ -214,7 +218,8 @@ class Run {
                        .folder = folder_,
                        .now = [&] { return recorder.now(); },
                        .test_faults = [&](const auto& test) { return conductor.inspect(test); },
-                       .on_divergence = [&] { fail_fast(conductor); }});
+                       .on_divergence = [&] { fail_fast(conductor); },
+                       .waivers = plan_.waivers});
     examiner = &replicas;
     // After an exception the conductor still heals, and reports it, when `replicas` is gone.
     const std::unique_ptr<std::atomic<Replicas*>, void (*)(std::atomic<Replicas*>*)> forget(
@@ -228,19 +233,21 @@ class Run {
           observer_.leader(span);
         });
     const CpuWaitWatch waits(folder_ / "cpu-wait.jsonl", [&] { return recorder.now(); });
-    const std::unique_ptr<LogWatch> logs =
-        watch_server_logs({.cluster = cluster_,
-                           .system = system_,
-                           .conductor = conductor,
-                           .situations = situations,
-                           .folder = folder_,
-                           .steered = is_steered(),
-                           .now = [&] { return recorder.now(); },
-                           .on_violation = plan_.fail_fast ? [&] { fail_fast(conductor); }
-                                                           : std::function<void()>{}});
+    const std::unique_ptr<LogWatch> logs = watch_server_logs(
+        {.cluster = cluster_,
+         .system = system_,
+         .conductor = conductor,
+         .situations = situations,
+         .folder = folder_,
+         .steered = is_steered(),
+         .now = [&] { return recorder.now(); },
+         .on_violation = plan_.fail_fast ? [&] { fail_fast(conductor); } : std::function<void()>{},
+         .waivers = plan_.waivers});
     const std::jthread exit_polling = exits.poll([&](const ServerExit& exit) {
       const auto explain = [&](const auto& faults) { return is_explained(exit, faults); };
-      if (is_crash(exit) && !conductor.inspect(explain)) fail_fast(conductor);
+      if (is_crash(exit) && !plan_.waivers.waive(crashed_anomaly, exit.ending) &&
+          !conductor.inspect(explain))
+        fail_fast(conductor);
     });
     std::optional<FsyncWatch> fsyncs;
     if (conductor.events().wants_fsyncs())
@@ -269,12 +276,14 @@ class Run {
          .seed = plan_.seed,
          .zero = zero,
          .test_faults = [&](const auto& test) { return conductor.inspect(test); },
-         .on_violation = [&] { fail_fast(conductor); }});
+         .on_violation = [&] { fail_fast(conductor); },
+         .waivers = plan_.waivers,
+         .acknowledgements = acknowledgements_});
     if (!failed_trial_ && plan_.checks_crash_states) crashes.start(is_calibrated());
     const RaftMessageCheck::Setting raft{.folder = folder_,
                                          .zero = zero,
                                          .faults = [&] { return conductor.records(); },
-                                         .on_violation = [&] { fail_fast(conductor); }};
+                                         .on_violation = [&] { raft_alarm(conductor); }};
     std::jthread raft_polling = raft_messages_ ? raft_messages_->poll(raft) : std::jthread{};
     if (!failed_trial_) play(conductor, steering, runner, recorder, replicas);
     raft_polling = {};
@@ -398,7 +407,13 @@ class Run {
   // On the judge's thread.
   void alarm(Conductor& conductor, const Stream::Violation& violation) {
     observer_.violation(violation);
-    fail_fast(conductor);
+    if (!plan_.waivers.may_waive_history()) fail_fast(conductor);
+  }
+
+  void raft_alarm(Conductor& conductor) {
+    const std::optional<RaftCheck> check = read_raft_check(folder_);
+    if (!check || !check->violation || !plan_.waivers.waive(check->violation->anomaly))
+      fail_fast(conductor);
   }
 
   // From any thread. Not after the load: nobody would wake the servers again.
@@ -504,6 +519,7 @@ class Run {
   bool load_over_ = false, frozen_ = false;
   std::atomic<bool> machine_lost_{false};
   WriteProgress writes_;
+  Acknowledgements acknowledgements_;
   // Only registers are sure to be read and written through every node all the time.
   NodeService service_{has_registers(verbs_) ? verbs_ : std::vector<Verb>{}};
   Gen load_{};  // Goes on where the run needs more of it.

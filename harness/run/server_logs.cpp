@@ -3,6 +3,7 @@
 #include "checkers/oracles/one_leader.h"
 #include "checkers/oracles/server_health.h"
 #include "harness/alarm_match.h"
+#include "harness/secrets/redact.h"
 #include "harness/store/alarm_times.h"
 
 namespace clew {
@@ -21,13 +22,16 @@ class LogDispatch {
   void operator()(const std::string& node, const std::string& line) {
     Events& events = to_.conductor.events();
     to_.situations.see_log(node, line);
-    if (is_panic(line) && panics_++ < most_alarm_times) {
+    const Alarm* alarm = alarm_in(line, alarms_);
+    if (alarm != nullptr && !alarm->of_data && panics_++ < most_alarm_times) {
       const Nanos now = to_.now();
       append_alarm_time(to_.folder, node, now);
       const auto is_finding = [&](const auto& faults) {
         return is_inexcusable_panic(node, now, faults);
       };
-      if (to_.on_violation && to_.conductor.inspect(is_finding)) to_.on_violation();
+      if (to_.on_violation && !to_.waivers.waive(alarm->anomaly, redacted(line)) &&
+          to_.conductor.inspect(is_finding))
+        to_.on_violation();
     }
     if (events.wants_logs()) events.log_line(node, line);
     const auto term = term_won(line, elected_);
@@ -40,15 +44,11 @@ class LogDispatch {
     leaders_.hear(node, line);
     const auto verdict =
         to_.conductor.inspect([&](const auto& faults) { return leaders_.verdict(faults); });
-    if (verdict && verdict->outcome == Outcome::invalid) to_.on_violation();
+    if (verdict && verdict->outcome == Outcome::invalid && !to_.waivers.waive(verdict->anomaly))
+      to_.on_violation();
   }
 
  private:
-  bool is_panic(const std::string& line) const {
-    const Alarm* alarm = alarm_in(line, alarms_);
-    return alarm != nullptr && !alarm->of_data;
-  }
-
   LogReaders to_;
   std::string elected_;
   OneLeader leaders_;

@@ -4,6 +4,7 @@
 #include <functional>
 #include <memory>
 
+#include "harness/known_issue.h"
 #include "nemesis/schedule/conductor.h"
 #include "nemesis/schedule/log_watch.h"
 #include "nemesis/schedule/situations.h"
@@ -20,6 +21,7 @@ struct LogReaders {
   bool steered = false;
   std::function<Nanos()> now{};
   std::function<void()> on_violation{};  // Two leaders in one term, or a panic. May be empty.
+  Waivers waivers{};                     // It is not called for these.
 };
 
 std::unique_ptr<LogWatch> watch_server_logs(const LogReaders& readers);

@@ -10,6 +10,7 @@
 #include "harness/calibration.h"
 #include "harness/cluster.h"
 #include "harness/fault_record.h"
+#include "harness/known_issue.h"
 #include "harness/options.h"
 #include "harness/system.h"
 
@@ -41,6 +42,8 @@ struct RunOptions {
   std::vector<std::string> given{};  // What was typed, as "--name=value" or "--flag".
   std::string crash_states = "auto", raft_messages = "auto";  // or on, or off
   bool simulated = false;                                     // --cluster sim
+  std::string disk_model = "ext4";                            // or posix
+  std::vector<KnownIssue> known_issues{};                     // Those of a matrix.
 
   std::string asked_system() const { return system + (versions ? "@" + *versions : ""); }
   bool is_given(std::string_view option) const;
@@ -81,6 +84,8 @@ struct RunSpec {
   std::vector<Untested> unplayable_scenarios{};
   std::vector<std::string> omitted_steps{};  // See optional_steps().
   bool sends_bursts = false;                 // The rate rises for a moment after each fault.
+  DiskModel disk_model = DiskModel::ext4;
+  Waivers waivers{};  // What they waive does not end the run.
 
   bool uses_lossy_disks() const;
   std::vector<std::string> chosen_scenarios(bool with_recovery_checks) const;

@@ -11,6 +11,7 @@ clew_library(clew_store HOT
     history_parts.cpp
     input.cpp
     json_lines.cpp
+    known_issues_file.cpp
     member_journal.cpp
     failed_trial.cpp
     member_lists_file.cpp

@@ -31,7 +31,9 @@ void append_crash_trial(const std::filesystem::path& run_folder, const CrashTria
                             {"node", trial.node},
                             {"crash", trial.crash},
                             {"result", crash_results.at(static_cast<std::size_t>(trial.result))},
-                            {"reason", trial.reason}}))
+                            {"reason", trial.reason},
+                            {"diagnosis", trial.diagnosis},
+                            {"folder", trial.folder}}))
       << '\n';
   if (!out.flush())
     throw EnvironmentError("cannot write " + file.string() +
@@ -49,6 +51,10 @@ std::vector<CrashTrial> read_crash_trials(const std::filesystem::path& run_folde
                       .crash = text("crash"),
                       .result = crash_result_named(text("result")),
                       .reason = text("reason")});
+    CrashTrial& trial = trials.back();
+    const bool is_older = line.find("folder") == nullptr;
+    trial.diagnosis = is_older ? "" : text("diagnosis");
+    trial.folder = is_older ? crash_state_folder(trial.node) : text("folder");
   });
   return trials;
 }

@@ -30,6 +30,10 @@ std::vector<ExistingNode> existing_nodes(const std::string& system) {
   return loaded_or_empty(system).existing;
 }
 
+std::vector<KnownIssue> known_issues_of(const std::string& system) {
+  return loaded_or_empty(system).known_issues;
+}
+
 std::string description_to_keep(const std::string& system) {
   return loaded_or_empty(system).to_keep;
 }

@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/known_issue.h"
 #include "harness/systems/existing_cluster.h"
 
 namespace clew {
@@ -14,6 +15,7 @@ class DescriptionFormat {
   struct Loaded {
     std::vector<ExistingNode> existing{};  // See existing_nodes().
     std::string to_keep{};                 // See description_to_keep().
+    std::vector<KnownIssue> known_issues{};
   };
 
   virtual ~DescriptionFormat() = default;

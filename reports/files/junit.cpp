@@ -4,6 +4,7 @@
 #include "reports/files/junit_suite.h"
 #include "reports/html/markup.h"
 #include "reports/reporter.h"
+#include "reports/results/waivers.h"
 
 namespace clew {
 namespace {
@@ -21,8 +22,12 @@ class Junit : public Reporter {
   std::string render(const Results& results) const override {
     Markup xml;
     xml.raw("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n").open("testsuites").raw("\n");
-    write_suite(xml,
-                {.name = junit_name(results), .exit_code = results.exit_code, .results = &results});
+    JunitRun run{.name = junit_name(results), .exit_code = results.exit_code, .results = &results};
+    if (run.exit_code == 0 && is_waived(results)) {  // Skipped, as in a matrix.
+      run.exit_code = 1;
+      run.excuse = "known issue: " + waiver_reasons(results);
+    }
+    write_suite(xml, run);
     xml.close().raw("\n");
     return xml.take();
   }

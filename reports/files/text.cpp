@@ -13,6 +13,7 @@
 #include "reports/results/recovery.h"
 #include "reports/results/remarks.h"
 #include "reports/results/story.h"
+#include "reports/results/waivers.h"
 #include "reports/wording.h"
 
 namespace clew {
@@ -289,6 +290,10 @@ std::string text_summary(const Results& results, const std::filesystem::path& ru
     out += story(*shown.front(), pen) + pen.shown(other_keys(results, *shown.front()));
   for (const std::string& line : other_finding_lines(results)) out += "  " + pen.shown(line) + "\n";
   for (const std::string& remark : remarks(results)) out += "  " + pen.shown(remark) + "\n";
+  if (const std::vector<std::string> toml = suggested_waivers(results); !toml.empty()) {
+    out += "  To waive what is known, add to the system's TOML file or to a matrix:\n";
+    for (const std::string& line : toml) out += "    " + pen.dim(line) + "\n";
+  }
   out += faults(results, pen);
   for (const std::string& line : coverage_lines(results)) out += "  " + pen.shown(line) + "\n";
   out += recovery(results, pen);

@@ -1,10 +1,12 @@
 #include <algorithm>
 #include <span>
 
+#include "harness/util/text.h"
 #include "reports/html/html.h"
 #include "reports/html/svg.h"
 #include "reports/results/findings.h"
 #include "reports/results/recording.h"
+#include "reports/results/waivers.h"
 #include "reports/wording.h"
 
 namespace clew {
@@ -98,6 +100,11 @@ void html_findings(Markup& page, const Results& results, const Recording& record
     page.open("p").element("strong", lost).close();
   for (std::size_t i = 0; i < findings.size(); ++i)
     finding_article(page, results, findings[i], recording.logs, i + 1);
+  if (const std::vector<std::string> toml = suggested_waivers(results); !toml.empty()) {
+    page.open("details", {{"class", "data"}});
+    page.element("summary", "To waive what is known, in the system's TOML file or a matrix");
+    page.element("pre", join(toml, "\n")).close();
+  }
   page.close();
 }
 

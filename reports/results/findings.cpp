@@ -195,6 +195,7 @@ const LeaderSpan* leader_at(const Results& results, const std::string& node, Nan
 
 std::string finding_name(const RunFinding& finding) {
   if (finding.diagnosis == "applied-twice") return "write applied twice";
+  if (finding.diagnosis == "empty-node") return "failed restart of an empty node";
   // An anomaly's name would claim what the later reads left open.
   if (finding.diagnosis.empty() && !finding.evidence.empty()) return "missed write";
   const std::string& name = finding.diagnosis.empty() ? finding.anomaly : finding.diagnosis;

@@ -1,24 +1,17 @@
 #include "reports/results/fingerprint.h"
 
 #include <algorithm>
+#include <iterator>
 #include <set>
 
 #include "checkers/oracles/oracle.h"
 #include "harness/fault_effects.h"
 #include "reports/results/gates.h"
 #include "reports/results/story.h"
+#include "reports/results/waivers.h"
 
 namespace clew {
 namespace {
-
-// A part of a fingerprint: letters, digits and what else cannot be mistaken for a separator.
-std::string part(std::string_view text) {
-  static constexpr std::string_view kept =
-      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-+._";
-  std::string out;
-  for (const char c : text.substr(0, 60)) out += kept.find(c) == std::string_view::npos ? '-' : c;
-  return out.empty() ? "-" : out;
-}
 
 std::string joined(const std::set<std::string>& names) {
   std::string out;
@@ -56,30 +49,24 @@ std::string class_of_unknown(const Cause& cause) {
   return "unknown-" + (cause.empty() ? "cause" : cause.code());
 }
 
+bool is_violated(const Results& results) {
+  return results.outcome == Outcome::invalid && !is_waived(results);
+}
+
 class Collector {
  public:
   explicit Collector(const Results& results) : results_(results) {}
 
-  void add(const std::string& model, const std::string& name, const std::string& faults) {
-    found_.insert(part(results_.system) + ":" + part(results_.workload) + ":" + part(model) + ":" +
-                  part(name) + ":" + part(faults));
+  void add(const std::string& name) {
+    found_.insert(fingerprint_of(results_.system, results_.workload, "", name, ""));
   }
   void add_violations(const Verdict& verdict) {
-    std::set<std::string> explained;
-    for (const Counterexample& shown : verdict.counterexamples) {
-      add(verdict.model, class_of(shown), faults_around(results_, shown));
-      explained.insert(shown.key);
-    }
-    if (explained.empty())
-      return add(verdict.model, verdict.anomaly.empty() ? verdict.checker : verdict.anomaly, "");
-    for (const KeyVerdict& key : verdict.keys)
-      if (key.outcome == Outcome::invalid && !explained.contains(key.key))
-        return add(verdict.model, "unclassified", "");
+    for (const Violation& violation : violations(results_, verdict))
+      found_.insert(violation.signature.fingerprint);
   }
   // A violation shows that something was tested: vacuous is then no fault of its own.
   void add_unknown(const Cause& cause) {
-    if (!cause.is(cause_code::vacuous) || results_.outcome != Outcome::invalid)
-      add("", class_of_unknown(cause), "");
+    if (!cause.is(cause_code::vacuous) || !is_violated(results_)) add(class_of_unknown(cause));
   }
   void add_undecided(const Verdict& verdict) {
     if (verdict.outcome == Outcome::unknown) add_unknown(verdict.cause);
@@ -95,11 +82,42 @@ class Collector {
 
 }  // namespace
 
+std::vector<Violation> violations(const Results& results, const Verdict& verdict) {
+  std::vector<Violation> all;
+  if (counted_outcome(results, verdict) != Outcome::invalid) return all;
+  const auto print = [&](const std::string& name, const std::string& faults = "") {
+    return fingerprint_of(results.system, results.workload, verdict.model, name, faults);
+  };
+  for (const Symptom& symptom : verdict.symptoms)
+    all.push_back(
+        {{print(symptom.anomaly), symptom.text, symptom.onset.diagnosis}, symptom.sentence + "."});
+  std::set<std::string> explained;
+  for (const Counterexample& shown : verdict.counterexamples) {
+    all.push_back({{print(class_of(shown), faults_around(results, shown))}, shown.sentence});
+    explained.insert(shown.key);
+  }
+  if (all.empty())
+    return {{{print(verdict.anomaly.empty() ? verdict.checker : verdict.anomaly)},
+             verdict.reason + "."}};
+  if (std::ranges::any_of(verdict.keys, [&](const KeyVerdict& key) {
+        return key.outcome == Outcome::invalid && !explained.contains(key.key);
+      }))
+    all.push_back({{print("unclassified")}, "More keys fail, and have no counterexample."});
+  return all;
+}
+
+std::vector<Violation> violations(const Results& results) {
+  std::vector<Violation> all;
+  for (const Verdict& verdict : results.verdicts)
+    std::ranges::move(violations(results, verdict), std::back_inserter(all));
+  return all;
+}
+
 std::vector<std::string> fingerprints(const Results& results) {
   Collector collector(results);
   // A violation or a signal often cuts the run short: that is no failure of its own.
   const bool cut_short =
-      results.outcome == Outcome::invalid || results.exit_code == 130 || results.exit_code == 143;
+      is_violated(results) || results.exit_code == 130 || results.exit_code == 143;
   bool passed_over = false;
   for (const Verdict& verdict : results.verdicts) {
     const Outcome outcome = counted_outcome(results, verdict);
@@ -114,11 +132,11 @@ std::vector<std::string> fingerprints(const Results& results) {
   }
   if (!results.vacuous.empty()) collector.add_unknown(Cause::from_code(cause_code::vacuous));
   for (const Gate& gate : results.gates)
-    if (failed(gate)) collector.add("", "gate-" + gate.name, "");
+    if (failed(gate)) collector.add("gate-" + gate.name);
   std::vector<std::string> found = collector.take();
   if (found.empty() && results.outcome != Outcome::valid && !passed_over)
-    found.push_back(part(results.system) + ":" + part(results.workload) +
-                    ":-:" + part(class_of_unknown(results.cause)) + ":-");
+    found.push_back(
+        fingerprint_of(results.system, results.workload, "", class_of_unknown(results.cause), ""));
   return found;
 }
 
@@ -139,26 +157,6 @@ bool fail_alike(const Results& a, const Results& b) {
   return (of_a.empty() && of_b.empty()) ||
          std::any_of(of_a.begin(), of_a.end(),
                      [&](const std::string& each) { return of_b.contains(each); });
-}
-
-bool fits(std::string_view pattern, std::string_view fingerprint) {
-  // Where the last '*' stands, and where in the text its stretch ends by now.
-  std::size_t p = 0, t = 0, star = std::string_view::npos, stretch = 0;
-  while (t < fingerprint.size()) {
-    if (p < pattern.size() && pattern[p] == '*') {
-      star = p++;
-      stretch = t;
-    } else if (p < pattern.size() && pattern[p] == fingerprint[t]) {
-      ++p;
-      ++t;
-    } else if (star != std::string_view::npos) {
-      p = star + 1;
-      t = ++stretch;
-    } else {
-      return false;
-    }
-  }
-  return pattern.find_first_not_of('*', p) == std::string_view::npos;
 }
 
 }  // namespace clew

@@ -1,7 +1,6 @@
 #pragma once
 
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "reports/results/results.h"
@@ -23,7 +22,12 @@ std::vector<std::string> fingerprints(const Results& results);
 // after its end. Two that pass are alike too.
 bool fail_alike(const Results& a, const Results& b);
 
-// Whether `pattern` fits all of it; '*' stands for anything, also nothing.
-bool fits(std::string_view pattern, std::string_view fingerprint);
+// What a known issue can waive: a counterexample, a symptom, or a verdict that has neither.
+struct Violation {
+  FindingSignature signature{};
+  std::string sentence{};
+};
+std::vector<Violation> violations(const Results& results, const Verdict& verdict);
+std::vector<Violation> violations(const Results& results);
 
 }  // namespace clew

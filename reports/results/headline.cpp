@@ -3,13 +3,16 @@
 #include <algorithm>
 
 #include "checkers/oracles/oracle.h"
+#include "reports/results/waivers.h"
 
 namespace clew {
 namespace {
 
 Standing standing(const Results* results, int exit_code) {
   // A violation is never masked, whatever went wrong afterwards.
-  if (results != nullptr && results->outcome == Outcome::invalid) return Standing::violation;
+  if (results != nullptr && results->outcome == Outcome::invalid &&
+      (exit_code == 1 || !is_waived(*results)))
+    return Standing::violation;
   switch (exit_code) {
     case 0: return results != nullptr ? Standing::pass : Standing::error;
     case 2: return Standing::unknown;
@@ -20,9 +23,14 @@ Standing standing(const Results* results, int exit_code) {
   }
 }
 
+// Behind a finding that is not waived, one that is does not name the run.
+bool is_passed_over(const Results& results, const Verdict& verdict) {
+  return is_waived(results, verdict) && !is_waived(results);
+}
+
 bool about_linearizability(const Results& results) {
   return std::any_of(results.verdicts.begin(), results.verdicts.end(), [&](const Verdict& verdict) {
-    return verdict.checker == "linearizable" &&
+    return verdict.checker == "linearizable" && !is_passed_over(results, verdict) &&
            counted_outcome(results, verdict) == results.outcome;
   });
 }
@@ -31,7 +39,8 @@ bool about_linearizability(const Results& results) {
 std::string violation_words(const Results& results) {
   if (about_linearizability(results)) return "NOT LINEARIZABLE";
   for (const Verdict& verdict : results.verdicts) {
-    if (counted_outcome(results, verdict) != Outcome::invalid) continue;
+    if (counted_outcome(results, verdict) != Outcome::invalid || is_passed_over(results, verdict))
+      continue;
     if (const auto oracle = oracle_named(verdict.checker))
       return std::string(oracle->headline(verdict));
     if (verdict.checker == "key-history") return "REVISIONS DISAGREE";
@@ -92,6 +101,10 @@ std::string_view Headline::name() const {
 
 Headline headline(const Results* results, int exit_code) {
   Headline out{.stands = standing(results, exit_code)};
+  if (out.stands == Standing::pass && is_waived(*results)) {
+    out.words = "KNOWN ISSUES ONLY";
+    return out;
+  }
   switch (out.stands) {
     case Standing::pass:
       out.words = std::any_of(results->verdicts.begin(), results->verdicts.end(),

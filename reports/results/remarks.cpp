@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "harness/clock.h"
+#include "reports/results/waivers.h"
 #include "reports/wording.h"
 
 namespace clew {
@@ -103,7 +104,7 @@ void wrong_failures(std::vector<std::string>& out, const Audit& audit) {
 }  // namespace
 
 std::vector<std::string> remarks(const Results& results) {
-  std::vector<std::string> out;
+  std::vector<std::string> out = waived_sentences(results);
   for (const Verdict& verdict : results.verdicts) {
     what_still_holds(out, verdict.guarantees);
     if (verdict.staleness && verdict.staleness->all.reads > 0)

@@ -11,6 +11,7 @@
 #include "harness/calibration.h"
 #include "harness/coverage.h"
 #include "harness/fault_record.h"
+#include "harness/known_issue.h"
 #include "harness/promise.h"
 #include "harness/verb.h"
 #include "reports/results/finding.h"
@@ -125,6 +126,7 @@ struct Results {
   std::optional<Calibration> calibration{};
   Performance performance{};
   Recovery recovery{};
+  std::vector<KnownIssue> known_issues{};  // In force for this run; see waivers.h.
   std::vector<Gate> gates{};
   std::map<std::string, std::string>
       files{};  // Name in the run's folder -> "sha256:...", where known.

@@ -6,6 +6,7 @@
 #include "checkers/linearizability/merged_verdict.h"
 #include "reports/results/fingerprint.h"
 #include "reports/results/results.h"
+#include "reports/results/waivers.h"
 
 namespace clew {
 
@@ -176,6 +177,25 @@ void fields(A& a, T& t) {
   a.nullable("still_holds", t.still_holds);
 }
 
+template <class A, Is<Symptom> T>
+void fields(A& a, T& t) {
+  a("anomaly", t.anomaly);
+  a("text", t.text);
+  a.nullable("diagnosis", t.onset.diagnosis);
+  a("sentence", t.sentence);
+  a("at_ns", t.onset.first_symptom);
+  a.nullable("node", t.onset.node);
+}
+
+template <class A, Is<KnownIssue> T>
+void fields(A& a, T& t) {
+  a("fingerprint", t.fingerprint);
+  a.nullable("text", t.text);
+  a.nullable("diagnosis", t.diagnosis);
+  a("reason", t.reason);
+  a.nullable("expires", t.expires);
+}
+
 template <class A, Is<Verdict> T>
 void fields(A& a, T& t) {
   a("name", t.checker);
@@ -188,6 +208,7 @@ void fields(A& a, T& t) {
   a("check_ns", t.check_time);
   a("dropped_calls", t.dropped_calls);
   a("anomalies", t.counterexamples);
+  a("symptoms", t.symptoms);
   a("still_holds", t.guarantees);
   a.optional("staleness", t.staleness);
   a.optional("rests_on", t.audit);
@@ -369,6 +390,8 @@ void fields(A& a, T& t) {
     keys.derived("unknown", [&] { return keys_with(t, Outcome::unknown); });
   });
   a("findings", t.findings);
+  a("known_issues", t.known_issues);
+  a.derived("waived", [&] { return is_waived(t); });
   a.optional("lost_writes", t.lost_writes);
   a("checkers", t.verdicts);
   a("faults", t.faults);

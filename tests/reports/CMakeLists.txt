@@ -8,7 +8,7 @@ target_link_libraries(clew_report_samples PUBLIC clew_analysis clew_described cl
 clew_test(clew_reports_tests UNIT
   SOURCES
     results/assemble_test.cpp results/batch_test.cpp files/ci_files_test.cpp results/diagnosis_test.cpp results/disturbances_test.cpp results/findings_test.cpp files/files_test.cpp results/fingerprint_test.cpp results/headline_test.cpp lanes_test.cpp results/node_logs_test.cpp html/operations_test.cpp results/recovery_test.cpp results/remarks_test.cpp results/results_test.cpp
-    files/text_test.cpp
+    files/text_test.cpp results/waivers_test.cpp
   LIBS clew_report_samples clew_serve clew_reports clew_workloads_all)
 
 # Writes every report of every sample, to be looked at.

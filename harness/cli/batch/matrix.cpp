@@ -1,7 +1,6 @@
 #include "harness/cli/batch/matrix.h"
 
 #include <algorithm>
-#include <array>
 #include <charconv>
 #include <map>
 #include <numeric>
@@ -15,9 +14,9 @@
 #include "harness/rng.h"
 #include "harness/secrets/toml_values.h"
 #include "harness/store/atomic_file.h"
+#include "harness/systems/described/known_issue_table.h"
 #include "harness/util/nearest.h"
 #include "nemesis/schedule/schedule.h"
-#include "reports/results/fingerprint.h"
 
 namespace clew {
 namespace {
@@ -287,27 +286,8 @@ class MatrixReader {
   }
 
   KnownIssue issue(const toml::table& entry) const {
-    check_keys(entry, "key of [[known_issue]]",
-               {"fingerprint", "reason", "owner", "options", "expires"});
-    KnownIssue out;
-    for (const auto& [key, to] :
-         {std::pair{"fingerprint", &out.fingerprint}, std::pair{"reason", &out.reason}}) {
-      const toml::node* node = entry.get(key);
-      if (node == nullptr) fail(entry, std::string("a known issue must have a ") + key);
-      *to = text(*node, key);
-      if (to->empty()) fail(*node, std::string(key) + " is empty");
-    }
-    if (const toml::node* owner = entry.get("owner"))
-      out.reason += " (" + text(*owner, "owner") + ")";
-    if (const toml::node* node = entry.get("options")) out.options = text(*node, "options");
-    const toml::node* node = entry.get("expires");
-    if (node == nullptr) fail(entry, "a known issue must have a day on which it expires");
-    const auto day = node->value_exact<toml::date>();
-    if (!day) fail(*node, "expires must be a day as 2026-12-31, without quotes");
-    std::array<char, 40> digits{};
-    std::snprintf(digits.data(), digits.size(), "%04d-%02d-%02d", int{day->year}, int{day->month},
-                  int{day->day});
-    out.expires = digits.data();
+    KnownIssue out = known_issue_in(entry, where_);
+    if (out.expires.empty()) fail(entry, "a known issue must have a day on which it expires");
     return out;
   }
 
@@ -373,11 +353,10 @@ const KnownIssue* issue_of(const std::vector<KnownIssue>& issues, std::string_vi
                            const std::string& options, std::string_view today) {
   const KnownIssue* expired = nullptr;
   for (const KnownIssue& issue : issues) {
-    const bool has_options =
-        issue.options.empty() ||
-        (" " + options + " ").find(" " + issue.options + " ") != std::string::npos;
-    if (!has_options || !fits(issue.fingerprint, fingerprint)) continue;
-    if (std::string_view(issue.expires) >= today) return &issue;
+    if (!issue.is_for_options(options) ||
+        issue_matching({issue}, {std::string(fingerprint)}) == nullptr)
+      continue;
+    if (!issue.has_expired(today)) return &issue;
     if (expired == nullptr) expired = &issue;
   }
   return expired;

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "harness/cli/options/test_arguments.h"
+#include "harness/known_issue.h"
 
 namespace clew {
 
@@ -23,14 +24,6 @@ struct PlannedRun {
 
   // About how long it takes, with its start, the healing and the judging.
   Nanos length() const { return arguments.time_limit + std::chrono::seconds(5); }
-};
-
-// A failure that somebody knows of, and until when that is an excuse.
-struct KnownIssue {
-  std::string fingerprint{};  // '*' stands for anything.
-  std::string reason{};
-  std::string options{};  // Excuses only runs that have them: "--serializable"; empty: all.
-  std::string expires{};  // The last day on which it counts: "2026-12-31".
 };
 
 struct Matrix {
@@ -75,8 +68,8 @@ ShardNumber parse_shard(const std::string& text);
 // runs whenever it is asked. Throws UsageError, also where there are more shards than runs.
 std::vector<PlannedRun> shard_of(std::vector<PlannedRun> runs, const std::string& text);
 
-// The first issue that fits one failure of a run with these options; an expired one only where no
-// other does. nullptr if none does. `today` is "2026-12-31".
+// The first issue that fits all failures of a run with this fingerprint and these options; an
+// expired one only where no other does. nullptr if none does. `today` is "2026-12-31".
 const KnownIssue* issue_of(const std::vector<KnownIssue>& issues, std::string_view fingerprint,
                            const std::string& options, std::string_view today);
 

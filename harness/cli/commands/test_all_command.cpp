@@ -27,6 +27,7 @@
 #include "harness/util/program_name.h"
 #include "harness/value.h"
 #include "reports/results/fingerprint.h"
+#include "reports/results/waivers.h"
 #include "reports/wording.h"
 
 namespace clew {
@@ -73,6 +74,17 @@ std::string job_of(const TestArguments& test) {
   results.workload = test.workload;
   results.nemesis = test.nemesis;
   return job_name(results);
+}
+
+// Of the violations with this fingerprint; null unless each is waived.
+const KnownIssue* waiver_of_all(const Results& results, const std::string& fingerprint) {
+  const KnownIssue* issue = nullptr;
+  for (const Violation& violation : violations(results)) {
+    if (violation.signature.fingerprint != fingerprint) continue;
+    issue = waiver_of(results, violation);
+    if (issue == nullptr) break;
+  }
+  return issue;
 }
 
 struct Ended {
@@ -265,6 +277,7 @@ class TestAll {
                                             std::to_string(whole_) + ")");
     TestArguments test = planned.arguments;
     test.notify.ci = "none";  // All of them are told together.
+    test.known_issues = matrix_.issues;
     Ended ended = run_one(test, voice_, planned.words);
     BatchRun run{.number = planned.number,
                  .repetition = planned.repetition,
@@ -277,6 +290,8 @@ class TestAll {
                  .results = std::move(ended.results)};
     if (!run.results) return run;
     run.job = job_name(*run.results);
+    // A batch lists it as a failure that is waived.
+    if (run.exit_code == 0 && is_waived(*run.results)) run.exit_code = 1;
     classify(run, planned.of_plan);
     if (run.exit_code == 1 && !run.excused() && arguments_.rerun_on_fail > 0 &&
         has_time_for(planned.length()))
@@ -291,14 +306,20 @@ class TestAll {
       Failure failure{.fingerprint = fingerprint,
                       .novelty = failure_history_.novelty(fs::path(run.folder).parent_path(),
                                                           *run.results, fingerprint, window)};
-      if (const KnownIssue* issue =
-              issue_of(matrix_.issues, fingerprint, run.results->options, today)) {
+      const KnownIssue* issue = issue_of(matrix_.issues, fingerprint, run.results->options, today);
+      if (issue != nullptr) used_.push_back(issue);
+      if (const KnownIssue* own = waiver_of_all(*run.results, fingerprint)) issue = own;
+      if (issue != nullptr) {
         failure.issue = issue->reason;
-        failure.expired = issue->expires < today;
-        used_.push_back(issue);
+        failure.expired = issue->has_expired(today);
       }
       run.failures.push_back(std::move(failure));
     }
+    for (const Violation& violation : violations(*run.results))
+      for (const KnownIssue& issue : matrix_.issues)
+        if (issue.is_for_options(run.results->options) &&
+            issue_matching({issue}, violation.signature) != nullptr)
+          used_.push_back(&issue);
   }
 
   // Same seed, same faults at the same events: a rate, and never a pardon.

@@ -14,6 +14,7 @@ clew_library(clew_described PLUGINS
     described_verb.cpp
     described_version.cpp
     description.cpp
+    known_issue_table.cpp
     led_system.cpp
     masked_description.cpp
     node_requests.cpp

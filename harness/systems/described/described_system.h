@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "harness/known_issue.h"
 #include "harness/systems/existing_cluster.h"
 
 namespace clew {
@@ -35,6 +36,9 @@ std::map<std::string, std::string> add_described_systems();
 
 // Its nodes, where its file says that it runs already; else none.
 std::vector<ExistingNode> existing_nodes(const std::string& system);
+
+// The [[known_issue]] tables of its file.
+std::vector<KnownIssue> known_issues_of(const std::string& system);
 
 // The description as a run keeps it: without credentials, and to be read from another folder; "" of
 // a system that has none.

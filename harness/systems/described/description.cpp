@@ -10,6 +10,7 @@
 #include "harness/systems/described/described_isolation.h"
 #include "harness/systems/described/described_verb.h"
 #include "harness/systems/described/described_version.h"
+#include "harness/systems/described/known_issue_table.h"
 #include "harness/systems/described/optional_sections.h"
 #include "harness/systems/described/toml_section.h"
 #include "harness/systems/runtime_alarms.h"
@@ -33,7 +34,7 @@ class DescriptionReader {
                       "client",        "leader",      "members",   "promises",      "state",
                       "log",           "settings",    "compact",   "snapshot",      "defragment",
                       "largest-value", "raised-load", "isolation", "single-server", "tls",
-                      "edge-cases",    "log-segment", "verified"});
+                      "edge-cases",    "log-segment", "verified",  "known_issue"});
     out_.summary = root_.text("summary", "defined by " + out_.file.string());
     if (const toml::node* folder = root_.find("folder")) {
       out_.folder = root_.text(*folder, "folder");
@@ -43,6 +44,8 @@ class DescriptionReader {
     for (const std::string& words : root_.texts("broken"))
       out_.alarms.push_back({.text = words, .anomaly = "says-broken"});
     if (root_.find("broken") == nullptr) out_.alarms = runtime_alarms();
+    for (const TomlSection& section : root_.sections("known_issue"))
+      out_.known_issues.push_back(known_issue_in(section.table(), out_.file.string()));
     options();
     lists();
     settings();

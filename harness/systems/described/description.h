@@ -10,6 +10,7 @@
 
 #include "harness/alarm.h"
 #include "harness/clock.h"
+#include "harness/known_issue.h"
 #include "harness/promise.h"
 #include "harness/system.h"
 #include "harness/systems/described/described_tls.h"
@@ -180,6 +181,7 @@ struct Description {
   std::optional<DescribedTls> tls{};
   std::vector<DescribedService> services{};
   std::vector<Alarm> alarms{};
+  std::vector<KnownIssue> known_issues{};
   std::vector<DescribedPromise> promises{};  // The weakest that applies counts.
   DescribedIsolation isolation{};
   bool single_server = false;

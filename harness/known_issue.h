@@ -1,0 +1,61 @@
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace clew {
+
+// A failure that somebody knows of, and until when it is waived: a [[known_issue]].
+struct KnownIssue {
+  std::string fingerprint{};  // '*' stands for anything.
+  std::string reason{};
+  std::string options{};  // Waives only runs that have them: "--serializable"; empty: all.
+  std::string expires{};  // The last day on which it counts: "2026-12-31"; empty: no end.
+  // These two narrow it to some of the findings that have its fingerprint; empty: they do not.
+  std::string text{};  // A part of what the server said.
+  std::string diagnosis{};
+
+  bool operator==(const KnownIssue&) const = default;
+  bool is_for_options(const std::string& of_run) const;
+  bool has_expired(std::string_view today) const { return !expires.empty() && expires < today; }
+};
+
+// All that a known issue can know of a finding.
+struct FindingSignature {
+  std::string fingerprint{};
+  std::string text{};  // What the server said, as text_pattern() gives it; or empty.
+  std::string diagnosis{};
+
+  bool operator==(const FindingSignature&) const = default;
+};
+
+// "etcd:register:cas-register:stale-read:partition". An empty part becomes "-".
+std::string fingerprint_of(std::string_view system, std::string_view workload,
+                           std::string_view model, std::string_view anomaly,
+                           std::string_view faults);
+
+// Whether `pattern` fits all of it; '*' stands for anything, also nothing.
+bool fits(std::string_view pattern, std::string_view fingerprint);
+
+// A server's words with '*' for what differs from run to run: numbers, ids and folders.
+// "12:00:01 open /n1/data/raft.db: page 7 is bad" is "open */raft.db: page * is bad".
+std::string text_pattern(std::string_view text);
+
+// The first issue that matches; null if none does. Options and expiry are not looked at.
+const KnownIssue* issue_matching(const std::vector<KnownIssue>& issues,
+                                 const FindingSignature& finding);
+
+// The known issues that are in force for a run, as its live checks ask them.
+struct Waivers {
+  std::string system{}, workload{};
+  std::vector<KnownIssue> issues{};
+
+  // Of a finding without a counterexample.
+  bool waive(std::string_view anomaly, std::string_view server_said = {},
+             std::string_view diagnosis = {}) const;
+  // Only the final check names the anomaly of a history, so a run cannot know more than this.
+  bool may_waive_history() const;
+};
+
+}  // namespace clew

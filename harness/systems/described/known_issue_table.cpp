@@ -1,0 +1,46 @@
+#include "harness/systems/described/known_issue_table.h"
+
+#include <sstream>
+#include <vector>
+
+#include "harness/error.h"
+#include "harness/util/nearest.h"
+
+namespace clew {
+
+KnownIssue known_issue_in(const toml::table& entry, const std::string& file) {
+  const auto mistake = [&](const toml::node& node, const std::string& what) {
+    return UsageError(file + ":" + std::to_string(node.source().begin.line) + ": " + what);
+  };
+  const std::vector<std::string> keys{"fingerprint", "text",    "diagnosis", "reason",
+                                      "owner",       "options", "expires"};
+  for (const auto& [key, node] : entry)
+    if (!contains(keys, key.str()))
+      throw mistake(node, unknown_name("key of [[known_issue]]", std::string(key.str()), keys));
+  const auto text = [&](const std::string& key, bool is_needed = false) -> std::string {
+    const toml::node* node = entry.get(key);
+    if (node == nullptr && is_needed) throw mistake(entry, "a known issue must have a " + key);
+    if (node == nullptr) return {};
+    const auto typed = node->value_exact<std::string>();
+    if (!typed) throw mistake(*node, key + " must be a string");
+    if (is_needed && typed->empty()) throw mistake(*node, key + " is empty");
+    return *typed;
+  };
+  KnownIssue issue{.fingerprint = text("fingerprint", true),
+                   .reason = text("reason", true),
+                   .options = text("options"),
+                   .text = text("text"),
+                   .diagnosis = text("diagnosis")};
+  if (entry.contains("owner")) issue.reason += " (" + text("owner") + ")";
+  if (const toml::node* node = entry.get("text");
+      node != nullptr && text_pattern(issue.text).empty())
+    throw mistake(*node, "text would match anything: it needs a word without digits");
+  if (const toml::node* node = entry.get("expires")) {
+    const auto day = node->value_exact<toml::date>();
+    if (!day) throw mistake(*node, "expires must be a day as 2026-12-31, without quotes");
+    issue.expires = (std::ostringstream() << *day).str();
+  }
+  return issue;
+}
+
+}  // namespace clew

@@ -1,0 +1,16 @@
+#pragma once
+
+#define TOML_EXCEPTIONS 1
+#define TOML_HEADER_ONLY 0
+#include <toml++/toml.h>
+
+#include <string>
+
+#include "harness/known_issue.h"
+
+namespace clew {
+
+// A [[known_issue]] of a matrix or of a system's file. Throws UsageError with `file` and the line.
+KnownIssue known_issue_in(const toml::table& entry, const std::string& file);
+
+}  // namespace clew

@@ -1,0 +1,110 @@
+#include "reports/results/waivers.h"
+
+#include <algorithm>
+#include <array>
+#include <ctime>
+
+#include "harness/util/nearest.h"
+#include "harness/util/text.h"
+#include "harness/value.h"
+#include "reports/wording.h"
+
+namespace clew {
+namespace {
+
+constexpr std::size_t most_listed_waivers = 10;
+
+// Empty if `started` is no UTC stamp.
+std::string suggested_expiry(const std::string& started) {
+  constexpr int days = 90;
+  std::tm day{};
+  if (::strptime(started.c_str(), "%Y%m%d", &day) == nullptr) return {};
+  day.tm_mday += days;
+  ::timegm(&day);  // Normalizes it.
+  std::array<char, 32> text{};
+  return {text.data(), std::strftime(text.data(), text.size(), "%Y-%m-%d", &day)};
+}
+
+std::string toml_assignment(const std::string& key, const std::string& text) {
+  std::string line = key + " = ";
+  append_json_string(line, text);
+  return line;
+}
+
+}  // namespace
+
+const KnownIssue* waiver_of(const Results& results, const Violation& violation) {
+  return issue_matching(results.known_issues, violation.signature);
+}
+
+bool is_waived(const Results& results, const Verdict& verdict) {
+  if (results.known_issues.empty()) return false;
+  const std::vector<Violation> all = violations(results, verdict);
+  return !all.empty() && std::ranges::all_of(all, [&](const Violation& violation) {
+    return waiver_of(results, violation) != nullptr;
+  });
+}
+
+bool is_waived(const Results& results) {
+  return results.outcome == Outcome::invalid && !results.known_issues.empty() &&
+         std::ranges::all_of(results.verdicts, [&](const Verdict& verdict) {
+           return counted_outcome(results, verdict) != Outcome::invalid ||
+                  is_waived(results, verdict);
+         });
+}
+
+std::string waiver_reasons(const Results& results) {
+  std::vector<std::string> reasons;
+  for (const Violation& violation : violations(results))
+    if (const KnownIssue* issue = waiver_of(results, violation);
+        issue != nullptr && !contains(reasons, issue->reason))
+      reasons.push_back(issue->reason);
+  return plain(join(reasons, ", "), 300);
+}
+
+std::vector<std::string> waived_sentences(const Results& results) {
+  std::vector<std::string> sentences;
+  std::vector<FindingSignature> listed;
+  for (const Violation& violation : violations(results)) {
+    const KnownIssue* issue = waiver_of(results, violation);
+    if (issue == nullptr || std::ranges::count(listed, violation.signature) > 0) continue;
+    listed.push_back(violation.signature);
+    if (listed.size() <= most_listed_waivers)
+      sentences.push_back("Waived as known (" + plain(issue->reason, 200) +
+                          "): " + plain(violation.sentence, 600));
+  }
+  if (listed.size() > most_listed_waivers)
+    sentences.push_back("results.json has " +
+                        counted(listed.size() - most_listed_waivers, "more waived finding") + ".");
+  return sentences;
+}
+
+std::vector<std::string> suggested_waivers(const Results& results) {
+  std::vector<std::string> lines;
+  if (results.system.empty()) return lines;  // A history from elsewhere has no file for them.
+  const std::string expires = suggested_expiry(results.started);
+  std::vector<FindingSignature> listed;
+  for (const Violation& violation : violations(results)) {
+    FindingSignature finding = violation.signature;
+    // The same bug shows under other faults, too.
+    if (std::string& print = finding.fingerprint; !print.ends_with(":-"))
+      print = print.substr(0, print.rfind(':')) + ":*";
+    if (waiver_of(results, violation) != nullptr || std::ranges::count(listed, finding) > 0)
+      continue;
+    listed.push_back(finding);
+    if (listed.size() > most_listed_waivers) continue;
+    lines.emplace_back("[[known_issue]]");
+    lines.push_back(toml_assignment("fingerprint", finding.fingerprint));
+    if (!finding.text.empty()) lines.push_back(toml_assignment("text", finding.text));
+    if (!finding.diagnosis.empty())
+      lines.push_back(toml_assignment("diagnosis", finding.diagnosis));
+    lines.push_back(toml_assignment("reason", "TODO"));
+    if (!expires.empty()) lines.push_back("expires = " + expires);
+  }
+  if (listed.size() > most_listed_waivers)
+    lines.push_back("# results.json has " +
+                    counted(listed.size() - most_listed_waivers, "more finding"));
+  return lines;
+}
+
+}  // namespace clew

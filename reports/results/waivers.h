@@ -1,0 +1,27 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "reports/results/fingerprint.h"
+#include "reports/results/results.h"
+
+namespace clew {
+
+// The known issue of the run that waives it; null if none does.
+const KnownIssue* waiver_of(const Results& results, const Violation& violation);
+
+// Whether it is invalid, and all that it found is waived.
+bool is_waived(const Results& results, const Verdict& verdict);
+// The same of the whole run. Its outcome stays invalid; its exit code is that of all the rest.
+bool is_waived(const Results& results);
+
+// The reasons of the known issues that waive something, each once: "DB-412, DB-7".
+std::string waiver_reasons(const Results& results);
+
+// A sentence for each waived violation.
+std::vector<std::string> waived_sentences(const Results& results);
+// For the other violations: the [[known_issue]] that would waive each, as lines of TOML.
+std::vector<std::string> suggested_waivers(const Results& results);
+
+}  // namespace clew

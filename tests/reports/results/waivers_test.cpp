@@ -1,0 +1,77 @@
+#include "reports/results/waivers.h"
+
+#include <gtest/gtest.h>
+
+#include "reports/results/headline.h"
+
+namespace clew {
+namespace {
+
+Results with_two_panics() {
+  Results results{.system = "my", .workload = "register", .started = "20261231T010203.000Z"};
+  results.outcome = Outcome::invalid;
+  results.verdicts.push_back({.checker = "server-health",
+                              .outcome = Outcome::invalid,
+                              .symptoms = {{"panicked", "panic: lease * is gone", "n1 said so"},
+                                           {"panicked", "panic: \"queue", "n2 said so"}}});
+  return results;
+}
+
+TEST(TextPattern, LeavesOutWhatDiffersFromRunToRun) {
+  const std::string pattern =
+      text_pattern("2026-01-02 12:00:01 open /tmp/abc/n1/raft.db: page 0x7f, 12 is bad\n");
+  EXPECT_EQ(pattern, "open */raft.db: page * is bad");
+  EXPECT_EQ(text_pattern(pattern), pattern);
+  EXPECT_EQ(text_pattern("404 *"), "");
+}
+
+TEST(Waivers, NarrowByTextAndDiagnosis) {
+  const Waivers waivers{"my",
+                        "register",
+                        {{.fingerprint = "my:*:cannot-restart:-",
+                          .text = "page 7 is bad",
+                          .diagnosis = "empty-node"}}};
+  EXPECT_TRUE(waivers.waive("cannot-restart", "panic: page 12 is bad!", "empty-node"));
+  EXPECT_FALSE(waivers.waive("cannot-restart", "panic: page 12 is bad!"));
+  EXPECT_FALSE(waivers.waive("cannot-restart", "panic: no log", "empty-node"));
+  EXPECT_FALSE(waivers.waive("panicked", "panic: page 12 is bad!", "empty-node"));
+}
+
+TEST(Waivers, KnowWhichCannotBeAboutTheHistory) {
+  const auto may = [](const char* fingerprint) {
+    return Waivers{"my", "register", {{fingerprint}}}.may_waive_history();
+  };
+  EXPECT_TRUE(may("*"));
+  EXPECT_TRUE(may("my:register:cas-register:stale-read:*"));
+  EXPECT_FALSE(may("my:lock:*"));
+  EXPECT_FALSE(may("my:register:-:crashed:-"));
+}
+
+TEST(Waivers, ARunIsWaivedOnlyWithAllItsFindings) {
+  Results results = with_two_panics();
+  results.known_issues.push_back({.fingerprint = "*", .reason = "DB-1", .text = "lease"});
+  EXPECT_FALSE(is_waived(results));
+  EXPECT_EQ(waived_sentences(results),
+            std::vector<std::string>{"Waived as known (DB-1): n1 said so."});
+  EXPECT_EQ(suggested_waivers(results),
+            (std::vector<std::string>{
+                "[[known_issue]]", R"(fingerprint = "my:register:-:panicked:-")",
+                R"(text = "panic: \"queue")", R"(reason = "TODO")", "expires = 2027-03-31"}));
+  results.known_issues.push_back({.fingerprint = "*", .reason = "DB-2", .text = "queue"});
+  results.exit_code = 0;
+  const Results stored = results_from_json(results_to_json(results));
+  EXPECT_TRUE(is_waived(stored));
+  EXPECT_EQ(headline(stored).words, "KNOWN ISSUES ONLY");
+}
+
+TEST(Waivers, HideNoCheckThatWasLeftUndecided) {
+  Results results = with_two_panics();
+  results.known_issues.push_back({.fingerprint = "*", .reason = "DB-1"});
+  results.vacuous = {"no write succeeded"};
+  EXPECT_EQ(fingerprints(results), (std::vector<std::string>{"my:register:-:panicked:-",
+                                                             "my:register:-:unknown-vacuous:-"}));
+  EXPECT_EQ(headline(results).stands, Standing::unknown);
+}
+
+}  // namespace
+}  // namespace clew
