@@ -106,6 +106,11 @@ std::vector<Untested> coverage_gaps(const RunSpec& spec, const System& system,
   if (std::ranges::any_of(faults, [](const auto& it) { return has_flag(it, "burst"); }))
     gaps.push_back({"a disk write that succeeds right after a failed one",
                     "write errors came in bursts", "--nemesis disk:write-error"});
+  if (std::ranges::any_of(faults, [](const FaultRecord& it) {
+        return it.verified && effects_of(it).loses_failed_writes;
+      }))
+    gaps.push_back({"a restart that reads what a failed fsync left in the page cache",
+                    "those pages were evicted before each start"});
   gaps.insert(gaps.end(), spec.unplayable_scenarios.begin(), spec.unplayable_scenarios.end());
   for (Untested& gap : gaps)
     if (spec.runs_already && gap.enable.starts_with("--nemesis"))

@@ -92,6 +92,18 @@ void resolve_lab_checks(RunSpec& spec, const RunOptions& options, const System& 
                         spec, options, system);
 }
 
+void resolve_disk_model(RunSpec& spec, const RunOptions& options) {
+  const bool is_strict = options.disk_model == "posix";
+  spec.disk_model = is_strict ? DiskModel::posix : DiskModel::ext4;
+  if (is_strict && !spec.uses_lossy_disks())
+    spec.warnings.emplace_back(
+        "--disk-model posix had no effect: the run had no faulty disks; add --nemesis power-loss");
+  if (!is_strict && spec.uses_lossy_disks())
+    spec.untested.push_back({"a missing fsync of a folder",
+                             "as on ext4, any fsync saved all creates, renames and unlinks",
+                             "--disk-model posix"});
+}
+
 }  // namespace
 
 bool RunOptions::is_given(std::string_view option) const {
@@ -152,6 +164,7 @@ RunSpec resolve(const RunOptions& options, System& system, const Cluster& cluste
   RunSpec spec = resolve_settings(options, system, seed);
   resolve_schedule(spec, options, system, cluster);
   resolve_lab_checks(spec, options, system, cluster);
+  resolve_disk_model(spec, options);
   return spec;
 }
 

@@ -86,6 +86,11 @@ class TestCommand final : public Subcommand, public TestArguments {
              "check the messages of etcd-io/raft or hashicorp/raft between the nodes against the "
              "rules of Raft; auto: as for --crash-states")
         .one_of({"auto", "on", "off"});
+    options
+        .add("--disk-model", &disk_model, "MODEL",
+             "which fsync saves a create, rename or unlink on the faulty disks. ext4: that of any "
+             "file. posix: only that of its folder")
+        .one_of({"ext4", "posix"});
     options.add_store(store);
     options.add("--name", &(TestArguments::name), "NAME",
                 "the job's folder in the store; default: SYSTEM-WORKLOAD");

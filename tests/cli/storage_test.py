@@ -1,0 +1,258 @@
+#!/usr/bin/env python3
+"""Runs of a small store with a choice of storage bugs: the disk model, and known issues.
+
+    CLEW_BINARY=build/release/clew tests/cli/storage_test.py [DiskModel] [KnownIssues]
+"""
+
+import json
+import os
+import re
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+CLEW = Path(os.environ["CLEW_BINARY"]).resolve()
+
+# n1 keeps the registers in a log. The other nodes pass requests on to it.
+SERVER = r'''
+import ctypes, http.client, http.server, json, os, socket, socketserver, sys, time
+data, address, node, quirks = sys.argv[1:]
+quirks = quirks.split(",")
+os.chdir(data)
+began = time.monotonic()
+
+def sync(fd):
+    if "syncfs" in quirks:
+        assert ctypes.CDLL(None).syncfs(fd) == 0
+        return
+    try:
+        os.fsync(fd)
+    except OSError:
+        if "retries" not in quirks:
+            os._exit(3)
+        os.fsync(fd)
+
+def sync_folder():
+    folder = os.open(".", os.O_RDONLY)
+    sync(folder)
+    os.close(folder)
+
+def save(name, text, flags=0):
+    fd = os.open(name, os.O_WRONLY | os.O_CREAT | flags)
+    os.write(fd, text)
+    sync(fd)
+    os.close(fd)
+
+for name in ("header", "index"):
+    if os.path.exists(name) and open(name, "rb").read() != b"x" * 4096:
+        sys.exit(f"{time.time()} {data}/{name}: the {name} is damaged")
+if "special-files" in quirks:
+    for name in set(os.listdir()) & {"socket", "fifo"}:
+        os.remove(name)
+    control = socket.socket(socket.AF_UNIX)
+    control.bind("socket")
+    control.listen()
+    socket.socket(socket.AF_UNIX).connect("socket")
+    os.mkfifo("fifo")
+keys = {}
+if os.path.exists("log"):
+    for line in open("log", "rb"):
+        if line.endswith(b"\n") and line.startswith(b"/") and len(line.split()) == 2:
+            keys.update([line.decode().split()])
+
+def store(key, value):
+    if "header" in quirks and not os.path.exists("header"):
+        save("header", b"x" * 4096)
+    if "index" in quirks and time.monotonic() > began + 2:
+        save("index", b"x" * 4096, os.O_TRUNC)
+    if "panics" in quirks and os.path.exists("log"):
+        print(f"panic: {'lease' if time.monotonic() < began + 1.5 else 'queue'} {len(keys)} is gone", flush=True)
+    keys[key] = value
+    if "renames" in quirks:
+        save("new", "".join(f"{k} {v}\n" for k, v in keys.items()).encode(), os.O_TRUNC)
+        os.rename("new", "log")
+        save("counter", b"x", os.O_APPEND)
+        if "syncs-folder" in quirks:
+            sync_folder()
+    else:
+        save("log", f"\n{key} {value}\n".encode(), os.O_APPEND)
+
+class Handler(http.server.BaseHTTPRequestHandler):
+    def handle_request(self):
+        body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+        if self.path == "/status":
+            return self.reply(200, json.dumps({"leader": "n1", "me": node, "term": 1}).encode())
+        if node != "n1":
+            leader = http.client.HTTPConnection(address.rsplit(".", 1)[0] + ".1", 8000, timeout=1)
+            leader.request(self.command, self.path, body)
+            response = leader.getresponse()
+            return self.reply(response.status, response.read())
+        if self.command != "GET":
+            *old, new = body.decode().split()
+            if old and old[0] != keys.get(self.path, "null"):
+                return self.reply(409, b"")
+            store(self.path, new)
+        self.reply(200 if self.path in keys else 404, keys.get(self.path, "").encode())
+    do_GET = do_PUT = do_POST = handle_request
+
+    def reply(self, status, body):
+        self.send_response(status)
+        self.send_header("Content-Length", str(len(body)))
+        self.end_headers()
+        self.wfile.write(body)
+
+    def log_message(self, *_):
+        pass
+
+socketserver.TCPServer.request_queue_size = 128
+socketserver.TCPServer.allow_reuse_address = True
+socketserver.TCPServer((address, 8000), Handler).serve_forever()
+'''
+
+SYSTEM = """
+broken = ["panic: "]
+[service]
+command = ["python3", "{here}/server.py", "{data}", "{address}", "{node}", "{quirks}"]
+[options]
+quirks = { default = "none", help = "how the server differs from a correct one" }
+[client]
+port = 8000
+read = { request = "GET /{key}", absent = 404 }
+write = { request = "PUT /{key}", body = "{value}" }
+cas = { request = "POST /{key}", body = "{old} {new}", refused = 409 }
+[leader]
+request = "GET /status"
+leader = "/leader"
+me = "/me"
+term = "/term"
+"""
+
+
+class Case(unittest.TestCase):
+    def setUp(self):
+        self.home = Path(self.enterContext(tempfile.TemporaryDirectory())).resolve()
+        (self.home / "server.py").write_text(SERVER)
+        (self.home / "my.toml").write_text(SYSTEM)
+
+    def clew(self, *words, code):
+        done = subprocess.run([CLEW, *words], cwd=self.home, capture_output=True, text=True, timeout=300, check=False)
+        if done.returncode == 4 and re.search("/dev/fuse|namespace", done.stderr):
+            self.skipTest(done.stderr.splitlines()[-1])
+        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        return done.stdout + done.stderr
+
+    def run_store(self, quirks, *words, code, seconds=None, nodes=1):
+        """A run that must fail has time to spare, since it ends at its finding."""
+        return self.clew("test", "my.toml", "-q", f"--nodes={nodes}", "--rate=150", "--fail-fast", f"--quirks={quirks}",
+                         f"--time-limit={seconds or (60 if code else 3)}", *words, code=code)
+
+    def stored(self, name):
+        return (self.home / "store/latest" / name).read_text()
+
+    def gaps(self):
+        return [gap["what"] for gap in json.loads(self.stored("results.json"))["coverage"]["not_tested"]]
+
+
+class DiskModel(Case):
+    ERRORS = ("--nemesis=disk:fsync-error", "--nemesis-interval=500ms")
+    POWER = ("--nemesis=power-loss", "--nemesis-interval=500ms")
+
+    def test_a_retried_fsync_loses_acknowledged_writes(self):
+        self.assertIn("NOT LINEARIZABLE", self.run_store("retries", *self.ERRORS, code=1))
+
+    def test_a_server_may_exit_at_a_failed_fsync(self):
+        self.run_store("none", *self.ERRORS, code=0)
+
+    def test_a_scenario_finds_the_retry(self):
+        scenario = ("--nemesis=scenario:retried-fsyncs", "--crash-states=off")
+        self.assertIn("NOT LINEARIZABLE", self.run_store("retries", *scenario, nodes=3, code=1))
+
+    def test_syncfs_saves_everything_and_special_files_work(self):
+        self.run_store("syncfs,special-files", *self.POWER, "--crash-states=on", code=0)
+        self.assertIn('"started"', self.stored("crash-states.jsonl"))
+
+    def test_only_the_posix_model_needs_an_fsync_of_the_folder(self):
+        self.run_store("renames", *self.POWER, code=0)
+        self.assertIn("a missing fsync of a folder", self.gaps())
+        self.run_store("renames,syncs-folder", *self.POWER, "--disk-model=posix", code=0)
+        self.assertNotIn("a missing fsync of a folder", self.gaps())
+        out = self.run_store("renames,special-files", *self.POWER, "--disk-model=posix", code=1)
+        self.assertIn("NOT LINEARIZABLE", out)
+        self.assertNotIn("could not be kept", out)
+
+
+class KnownIssues(Case):
+    CRASHES = ("--nemesis=none", "--crash-states=on")
+
+    @staticmethod
+    def suggested(out):
+        """The lines of TOML that a run has printed."""
+        lines = re.findall(r"^    (\[\[known_issue\]\]|\w+ = .*)$", out, re.MULTILINE)
+        return "\n".join(lines) + "\n"
+
+    def waive(self, toml):
+        with (self.home / "my.toml").open("a") as file:
+            file.write(toml)
+
+    def test_a_waived_crash_state_hides_no_other(self):
+        out = self.run_store("header", *self.CRASHES, code=1)
+        self.assertIn("It had acknowledged nothing", out)
+        self.assertIn('diagnosis = "empty-node"', self.suggested(out))
+        self.waive(self.suggested(out))
+
+        for out in self.run_store("header", *self.CRASHES, code=0), self.clew("check", "store/latest", code=0):
+            self.assertIn("KNOWN ISSUES ONLY", out)
+            self.assertRegex(out, r"Waived as known \(TODO\): .*the header is damaged")
+        self.assertIn("<skipped", self.stored("junit.xml"))
+
+        out = self.run_store("header,index", *self.CRASHES, code=1)
+        self.assertRegex(out, r"Waived as known \(TODO\): .*the header is damaged")
+        self.assertIn("the index is damaged", self.suggested(out))
+        self.assertNotRegex(self.suggested(out), "header|empty-node")
+        self.assertIn("the index is damaged", self.stored("nodes/n1/crash-state-2/log"))
+
+    def test_a_waived_panic_hides_no_other(self):
+        self.waive(self.suggested(self.run_store("panics", "--nemesis=none", code=1)))
+        out = self.run_store("panics", "--nemesis=none", code=1)
+        self.assertIn('text = "panic: queue * is gone"', self.suggested(out))
+        self.assertNotIn("lease", self.suggested(out))
+        self.waive(self.suggested(out))
+        self.run_store("panics", "--nemesis=none", code=0)
+
+    def test_a_waiver_in_a_matrix_outlasts_fail_fast(self):
+        matrix = """
+            options = { nodes = 1, rate = 150, time-limit = 3, fail-fast = true, quirks = "panics" }
+            [[matrix]]
+            system = "my.toml"
+            workload = "register"
+            nemesis = "none"
+            [[known_issue]]
+            fingerprint = "*:says-broken:*"
+            text = "%s"
+            reason = "DB-1"
+            expires = 2999-01-01
+        """
+        (self.home / "matrix.toml").write_text(matrix % "is gone")
+        out = self.clew("test-all", "matrix.toml", "-q", code=0)
+        self.assertIn("1 waived as known", out)
+        self.assertNotIn("is it fixed?", out)
+        self.assertNotIn("--fail-fast ended it", self.stored("results.json"))
+        (self.home / "matrix.toml").write_text(matrix % "lease 7 is gone")
+        self.clew("test-all", "matrix.toml", "-q", code=1)
+
+    def test_an_expired_issue_waives_nothing(self):
+        self.waive('[[known_issue]]\nfingerprint = "*"\nreason = "DB-1"\nexpires = 2020-01-01\n')
+        self.assertIn("expired on 2020-01-01", self.run_store("panics", "--nemesis=none", code=1))
+
+    def test_a_text_that_matches_anything_is_refused(self):
+        self.waive('[[known_issue]]\nfingerprint = "*"\nreason = "DB-1"\ntext = "404"\n')
+        self.assertRegex(self.run_store("none", code=254), r"my.toml:\d+: text would match anything")
+
+
+if __name__ == "__main__":
+    result = unittest.main(exit=False).result
+    for _, reason in result.skipped:
+        print("skipped:", reason)
+    sys.exit(1 if not result.wasSuccessful() else 77 if result.skipped else 0)
