@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "harness/error.h"
+#include "harness/store/crash_states_file.h"
 #include "harness/util/nearest.h"
 
 namespace clew {
@@ -35,6 +36,10 @@ KnownIssue known_issue_in(const toml::table& entry, const std::string& file) {
   if (const toml::node* node = entry.get("text");
       node != nullptr && text_pattern(issue.text).empty())
     throw mistake(*node, "text would match anything: it needs a word without digits");
+  if (const toml::node* node = entry.get("diagnosis");
+      node != nullptr && issue.diagnosis != empty_node_diagnosis)
+    throw mistake(*node, std::string("the only diagnosis that a known issue can name is ") +
+                             empty_node_diagnosis);
   if (const toml::node* node = entry.get("expires")) {
     const auto day = node->value_exact<toml::date>();
     if (!day) throw mistake(*node, "expires must be a day as 2026-12-31, without quotes");
