@@ -17,7 +17,7 @@ CLEW = Path(os.environ["CLEW_BINARY"]).resolve()
 
 # n1 keeps the registers in a log. The other nodes pass requests on to it.
 SERVER = r'''
-import ctypes, http.client, http.server, json, os, socket, socketserver, sys, time
+import contextlib, ctypes, http.client, http.server, json, os, socket, socketserver, sys, time
 data, address, node, quirks = sys.argv[1:]
 quirks = quirks.split(",")
 os.chdir(data)
@@ -27,12 +27,10 @@ def sync(fd):
     if "syncfs" in quirks:
         assert ctypes.CDLL(None).syncfs(fd) == 0
         return
-    try:
-        os.fsync(fd)
-    except OSError:
-        if "retries" not in quirks:
-            os._exit(3)
-        os.fsync(fd)
+    for _ in range(2 if "retries" in quirks else 1):
+        with contextlib.suppress(OSError):
+            return os.fsync(fd)
+    os._exit(3)
 
 def sync_folder():
     folder = os.open(".", os.O_RDONLY)
