@@ -61,13 +61,15 @@ if os.path.exists("log"):
             keys.update([line.decode().split()])
 
 def store(key, value):
+    keys[key] = value
+    if "rehearsal" in key:  # The disk stays empty until the run begins.
+        return
     if "header" in quirks and not os.path.exists("header"):
         save("header", b"x" * 4096)
     if "index" in quirks and time.monotonic() > began + 2:
         save("index", b"x" * 4096, os.O_TRUNC)
     if "panics" in quirks and os.path.exists("log"):
         print(f"panic: {'lease' if time.monotonic() < began + 1.5 else 'queue'} {len(keys)} is gone", flush=True)
-    keys[key] = value
     if "renames" in quirks:
         save("new", "".join(f"{k} {v}\n" for k, v in keys.items()).encode(), os.O_TRUNC)
         os.rename("new", "log")
