@@ -61,6 +61,7 @@ std::vector<Untested> coverage_gaps(const RunSpec& spec, const System& system,
     });
     if (same == gaps.end()) same = gaps.insert(same, std::move(gap));
     same->what += (same->what.empty() ? "" : ", ") + each.name;
+    same->code = gap_code::situations;
   }
   const auto* electing = dynamic_cast<const LogsElections*>(&system);
   if (spec.described && dynamic_cast<const HasPrimary*>(&system) != nullptr &&
@@ -101,8 +102,8 @@ std::vector<Untested> coverage_gaps(const RunSpec& spec, const System& system,
       if (!took_effect(kind) && fault->why_not(system, kind).empty())
         absent.push_back(plan.fault + ":" + kind);
   }
-  if (!absent.empty())
-    gaps.push_back({"the faults " + join(absent, ", "), "none took effect", "--nemesis all"});
+  for (const std::string& name : absent)
+    gaps.push_back(named_gap("fault", name, "none took effect", "--nemesis all"));
   if (std::ranges::any_of(faults, [](const auto& it) { return has_flag(it, "burst"); }))
     gaps.push_back({"a disk write that succeeds right after a failed one",
                     "write errors came in bursts", "--nemesis disk:write-error"});

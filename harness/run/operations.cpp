@@ -103,8 +103,8 @@ void resolve_operations(RunSpec& spec, const RunOptions& options, const System& 
       not_chosen.emplace_back(family.what);
   }
   if (!not_chosen.empty())
-    spec.untested.push_back(
-        {join(not_chosen, ", "), "they are not part of this load", "--operations all"});
+    spec.untested.push_back({join(not_chosen, ", "), "they are not part of this load",
+                             "--operations all", gap_code::operations});
   const std::vector<std::string> operations = system.speaks();
   if (chosen.contains("expiry") && options.time_limit <= ExpiryLoad::first_lease)
     spec.untested.push_back({"lease expiry",

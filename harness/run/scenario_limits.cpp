@@ -60,6 +60,7 @@ std::vector<Untested> ScenarioLimits::untested() const {
     auto same = std::ranges::find(gaps, obstacle->why, &Untested::why);
     if (same == gaps.end()) same = gaps.insert(same, *obstacle);
     same->what += (same->what.empty() ? "scenario " : ", ") + name;
+    same->code = gap_code::scenarios;
   }
   return gaps;
 }

@@ -322,12 +322,13 @@ std::vector<Untested> Steering::untested() const {
     gaps.push_back(
         {std::to_string(unplayed.size()) + " of " + std::to_string(all) + " scenarios",
          (ran_out ? "there was no time for " : "the run ended before ") + join(unplayed, ", "),
-         ran_out ? "--time-limit " + std::to_string(needed) : ""});
+         ran_out ? "--time-limit " + std::to_string(needed) : "", gap_code::scenarios});
   }
   if (const auto failed = planner_ ? planner_->never_completed() : std::vector<std::string>{};
       !failed.empty())
     gaps.push_back({"the last steps of " + join(failed, ", "),
-                    "an event did not occur, or a fault could not be applied; see the faults", ""});
+                    "an event did not occur, or a fault could not be applied; see the faults", "",
+                    gap_code::scenarios});
   if (!omitted_steps_.empty())
     gaps.push_back({"optional steps of scenarios",
                     "this system or cluster does not support " +
@@ -340,8 +341,8 @@ std::vector<Untested> Steering::untested() const {
     std::vector<std::string> spared = spec.chosen_scenarios(true);
     std::erase_if(spared, [&](const std::string& name) { return contains(scenarios, name); });
     if (!spared.empty())
-      gaps.push_back(
-          {"scenarios that demand a quick recovery", why + (": " + join(spared, ", ")), ""});
+      gaps.push_back({"scenarios that demand a quick recovery", why + (": " + join(spared, ", ")),
+                      "", gap_code::slow_recovery});
   }
   return gaps;
 }

@@ -38,8 +38,8 @@ void write_coverage_file(const std::filesystem::path& run_folder, const Coverage
                                         {"what", each.what},
                                         {"count", static_cast<std::int64_t>(each.count)}}));
   for (const Untested& each : file.coverage.untested)
-    untested.push_back(
-        Value::object({{"what", each.what}, {"why", each.why}, {"enable", each.enable}}));
+    untested.push_back(Value::object(
+        {{"what", each.what}, {"why", each.why}, {"enable", each.enable}, {"code", each.code}}));
   Value::Object all{{"situations", std::move(situations)}, {"untested", std::move(untested)}};
   if (const auto& measured = file.calibration)
     all.emplace_back("calibration",
@@ -64,8 +64,8 @@ CoverageFile read_coverage_file(const std::filesystem::path& run_folder) {
           {text(each, "name"), text(each, "what"),
            static_cast<std::uint64_t>(needed(each, "count", &Value::is_int).as_int())});
     for (const Value& each : needed(all, "untested", &Value::is_list).as_list())
-      file.coverage.untested.push_back(
-          {text(each, "what"), text(each, "why"), text(each, "enable")});
+      file.coverage.untested.push_back({text(each, "what"), text(each, "why"), text(each, "enable"),
+                                        each.find("code") == nullptr ? "" : text(each, "code")});
     if (const Value* measured = all.find("calibration"))
       file.calibration = calibration_in(*measured);
   });

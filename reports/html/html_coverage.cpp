@@ -11,7 +11,7 @@ void html_coverage(Markup& page, const Results& results) {
   if (results.calibration) page.element("p", calibration_text(*results.calibration) + ".");
   if (!results.coverage.untested.empty()) {
     open_table(page, "Not tested", {"not tested", "why", "enabled by"});
-    for (const Untested& gap : results.coverage.untested) {
+    for (const Untested& gap : joined_gaps(results.coverage.untested)) {
       page.open("tr");
       for (const std::string* text : {&gap.what, &gap.why, &gap.enable})
         cell(page, plain(*text, 1000), "wide");

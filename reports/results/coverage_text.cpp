@@ -1,5 +1,7 @@
 #include "reports/results/coverage_text.h"
 
+#include <algorithm>
+
 #include "harness/util/text.h"
 #include "reports/wording.h"
 
@@ -23,6 +25,24 @@ std::string abridged(const std::vector<std::string>& items, const std::string& s
 
 bool has_coverage(const Results& results) { return !results.coverage.situations.empty(); }
 
+std::vector<Untested> joined_gaps(const std::vector<Untested>& gaps) {
+  std::vector<Untested> joined;
+  for (const Untested& gap : gaps) {
+    const std::size_t colon = gap.code.find(':');
+    const auto alike = std::ranges::find_if(joined, [&](const Untested& other) {
+      return colon != std::string::npos && other.code.starts_with(gap.code.substr(0, colon + 1)) &&
+             other.why == gap.why && other.enable == gap.enable;
+    });
+    if (alike == joined.end()) {
+      joined.push_back(gap);
+      continue;
+    }
+    alike->code += ", " + gap.code.substr(colon + 1);
+    alike->what = "the " + gap.code.substr(0, colon) + "s " + alike->code.substr(colon + 1);
+  }
+  return joined;
+}
+
 std::vector<std::string> coverage_lines(const Results& results) {
   if (!has_coverage(results)) return {};
   std::vector<std::string> operations, reached, untested;
@@ -30,7 +50,7 @@ std::vector<std::string> coverage_lines(const Results& results) {
     operations.push_back(plain(f, 40) + " " + grouped(tally.ok));
   for (const Reached& each : results.coverage.situations)
     if (each.count > 0) reached.push_back(plain(each.name, 60) + " " + grouped(each.count));
-  for (const Untested& gap : results.coverage.untested)
+  for (const Untested& gap : joined_gaps(results.coverage.untested))
     untested.push_back(plain(gap.what, 90) +
                        (gap.enable.empty() ? "" : " (" + plain(gap.enable, 60) + ")"));
   std::vector<std::string> lines;

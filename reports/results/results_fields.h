@@ -289,6 +289,7 @@ void fields(A& a, T& t) {
   a("what", t.what);
   a("why", t.why);
   a("enable", t.enable);
+  a("code", t.code);
 }
 
 template <class A, Is<Calibration> T>
