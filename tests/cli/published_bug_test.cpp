@@ -65,12 +65,27 @@ TEST(PublishedBug, AFileFromWindowsReadsTheSame) {
             "One. Two. Three.");
 }
 
+TEST(PublishedBug, ItAffectsTheVersionsThatItNames) {
+  const PublishedBug bug = parse_bug(
+      changed_bug("system =",
+                  "versions = [\"..3.4.9\", \"3.5.2..3.5.10\", \"3.8\", \"4.1..\"]\nsystem ="),
+      "b.toml");
+  for (const char* version : {"3.3.30", "3.4.9", "3.5.2", "3.5.10", "3.8.0-rc.1", "3.8.44", "5.0"})
+    EXPECT_TRUE(bug.affects(version)) << version;
+  for (const char* version : {"3.4.10", "3.5.1", "3.5.11", "3.7.1", "3.80.0", "4.0.9"})
+    EXPECT_FALSE(bug.affects(version)) << version;
+  const PublishedBug released = parse_bug(changed_bug("\"etcd\"", "\"etcd@3.5.1\""), "b.toml");
+  EXPECT_TRUE(released.affects("3.5.1"));
+  EXPECT_FALSE(released.affects("3.5.16"));
+}
+
 TEST(PublishedBug, EachMistakeIsNamedWithItsLine) {
   const std::vector<std::pair<std::string, std::string>> mistakes{
       {"", "b.toml: the table [bug] is missing"},
       {changed_bug("title", "titel"), "b.toml:2: unknown key of [bug] 'titel'; did you mean"},
       {changed_bug("system =", "#"), "b.toml:1: [bug] needs the key system"},
       {changed_bug("\"etcd\"", "3"), "b.toml:7: system must be a string"},
+      {changed_bug("system =", "versions = [\"<3.5\"]\nsystem ="), "b.toml:7: write '<3.5' as"},
       {changed_bug("--nodes=1", "--nodes 1"), "b.toml:8: write '--nodes 1' as"},
       {changed_bug("findings = [", "findings = [] #"), "b.toml:9: findings must be a list"},
       {changed_bug("options = [\"--time", "#"), "b.toml:11: [bug.fixed] needs a system or options"},

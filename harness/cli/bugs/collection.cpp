@@ -34,6 +34,18 @@ std::filesystem::path unpack(const EmbeddedFile& file, const std::filesystem::pa
   return folder / file.name;
 }
 
+const EmbeddedFile& bug_file_named(const std::string& name) {
+  std::vector<std::string> known;
+  for (const EmbeddedFile& file : bug_files()) {
+    known.push_back(std::filesystem::path(file.name).stem().string());
+    if (known.back() == name) return file;
+  }
+  const std::string guess = nearest(name, known);
+  throw UsageError("unknown bug '" + name + "'; " +
+                   (guess.empty() ? "" : "did you mean '" + guess + "'? ") +
+                   "clew list bugs lists all");
+}
+
 }  // namespace
 
 std::vector<PublishedBug> published_bugs() {
@@ -43,18 +55,14 @@ std::vector<PublishedBug> published_bugs() {
   return bugs;
 }
 
+std::string published_bug_text(const std::string& name) {
+  return std::string(bug_file_named(name).text);
+}
+
 std::filesystem::path unpack_bug(const std::string& name, const std::filesystem::path& folder) {
-  std::vector<std::string> known;
-  for (const EmbeddedFile& file : bug_files()) {
-    known.push_back(std::filesystem::path(file.name).stem().string());
-    if (known.back() != name) continue;
-    for (const EmbeddedFile& description : description_files()) unpack(description, folder);
-    return unpack(file, folder);
-  }
-  const std::string guess = nearest(name, known);
-  throw UsageError("unknown bug '" + name + "'; " +
-                   (guess.empty() ? "" : "did you mean '" + guess + "'? ") +
-                   "clew list bugs lists all");
+  const EmbeddedFile& file = bug_file_named(name);
+  for (const EmbeddedFile& description : description_files()) unpack(description, folder);
+  return unpack(file, folder);
 }
 
 }  // namespace clew

@@ -9,6 +9,7 @@
 #include "harness/cli/options/chosen_system.h"
 #include "harness/error.h"
 #include "harness/systems/described/described_system.h"
+#include "harness/systems/servers.h"
 #include "harness/util/nearest.h"
 #include "harness/util/text.h"
 
@@ -16,6 +17,26 @@ namespace clew {
 namespace {
 
 std::string option_name(const std::string& word) { return word.substr(0, word.find('=')); }
+
+bool is_version_range(const std::string& range) {
+  const std::vector<std::string> bounds = split_by(range, "..");
+  const auto is_number = [](const std::string& part) {
+    return !part.empty() && part.find_first_not_of("0123456789") == std::string::npos;
+  };
+  return range != ".." && bounds.size() <= 2 &&
+         std::ranges::all_of(bounds, [&](const std::string& bound) {
+           return bound.empty() || std::ranges::all_of(split_by(bound, "."), is_number);
+         });
+}
+
+// A bound with fewer numbers stands for its whole series.
+bool is_in_range(const std::string& version, const std::string& range) {
+  const std::vector<std::string> bounds = split_by(range, "..");
+  std::vector<std::string> numbers = split_by(version, ".");
+  numbers.resize(std::min(numbers.size(), split_by(bounds.back(), ".").size()));
+  return !older(version, bounds.front()) &&
+         (bounds.back().empty() || !older(bounds.back(), join(numbers, ".")));
+}
 
 class BugTable {
  public:
@@ -64,6 +85,18 @@ class BugTable {
     return setup;
   }
 
+  // By default the version that `system` names, if any.
+  std::vector<std::string> versions() const {
+    std::vector<std::string> ranges = texts("versions");
+    for (const std::string& range : ranges)
+      if (!is_version_range(range))
+        fail(*table_->get("versions"),
+             "write '" + range + R"(' as "3.5.1", "3.5", "3.5.0..3.5.2" or "..3.6")");
+    if (const auto named = read_system(text("system")).versions; named && ranges.empty())
+      ranges = {*named};
+    return ranges;
+  }
+
  private:
   std::string text(const toml::node& node, const std::string& key) const {
     std::string found = node.value_exact<std::string>().value_or("");
@@ -98,6 +131,12 @@ std::string PublishedBug::cure_text() const {
          join(cure.options, " ");
 }
 
+bool PublishedBug::affects(const std::string& version) const {
+  return versions.empty() || std::ranges::any_of(versions, [&](const std::string& range) {
+           return is_in_range(version, range);
+         });
+}
+
 bool PublishedBug::shows_in(const Results& results) const {
   return results.outcome == Outcome::invalid &&
          std::ranges::any_of(results.findings, [&](const RunFinding& finding) {
@@ -112,7 +151,8 @@ PublishedBug parse_bug(const std::string& text, const std::filesystem::path& fil
   for (const auto& [key, node] : root)
     if (key != "bug" && key != "fault")
       bug.fail(node, unknown_name("table", key.str(), {"bug", "fault"}));
-  bug.need_keys({"title", "link", "explanation", "system", "findings"}, {"options", "fixed"});
+  bug.need_keys({"title", "link", "explanation", "system", "findings"},
+                {"options", "fixed", "versions", "claims"});
   const BugTable fixed(file.string(), bug.table(), "fixed", "[bug.fixed]");
   fixed.need_keys({}, {"system", "options"});
   if (fixed.table().empty()) fixed.fail(fixed.table(), "[bug.fixed] needs a system or options");
@@ -123,6 +163,8 @@ PublishedBug parse_bug(const std::string& text, const std::filesystem::path& fil
           .affected = bug.setup(),
           .cure = fixed.setup(),
           .findings = bug.texts("findings"),
+          .versions = bug.versions(),
+          .claims = bug.texts("claims"),
           .has_faults = root.contains("fault")};
 }
 

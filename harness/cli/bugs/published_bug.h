@@ -20,10 +20,13 @@ struct PublishedBug {
   Setup affected{};
   Setup cure{};                         // Only what differs.
   std::vector<std::string> findings{};  // Anomalies or diagnoses, any of which is this bug.
+  std::vector<std::string> versions{};  // That have it: "3.5.1", "3.5", "3.5.0..3.5.2", "..3.6".
+  std::vector<std::string> claims{};    // Of a dossier, that it breaks.
   bool has_faults = false;              // The file is a schedule too.
 
   Setup fixed() const;
   std::string cure_text() const;  // "etcd@3.5.16", "--sync=always"
+  bool affects(const std::string& version) const;
   bool shows_in(const Results& results) const;
 };
 
