@@ -32,14 +32,38 @@ Value json_of(const ClaimCount& count) {
 }
 
 Value json_of(const DossierClaim& claim) {
-  return Value::object({{"name", claim.name},
+  Value::Object members{{"name", claim.name},
                         {"statement", claim.statement},
                         {"status", std::string(to_string(claim.status))},
                         {"reasons", json_list(claim.reasons)},
                         {"counts", json_list(claim.counts)},
                         {"controls", json_list(claim.controls)},
                         {"evidence", json_list(claim.evidence)},
-                        {"violations", json_list(claim.violations)}});
+                        {"violations", json_list(claim.violations)}};
+  if (!claim.known_upstream.empty())
+    members.emplace_back("known_upstream", json_list(claim.known_upstream));
+  return Value::object(std::move(members));
+}
+
+Value json_of(const DossierBug& bug) {
+  return Value::object({{"name", bug.name},
+                        {"title", bug.title},
+                        {"link", bug.link},
+                        {"claims", json_list(bug.claims)},
+                        {"reproduced", bug.reproduced},
+                        {"waived", bug.waived},
+                        {"outcome", bug.outcome},
+                        {"runs", json_list(bug.runs)}});
+}
+
+Value json_of(const DossierWaiver& it) {
+  return Value::object(
+      {{"what", it.waiver.what}, {"reason", it.waiver.reason}, {"runs", json_list(it.runs)}});
+}
+
+Value json_of(const DossierShare& share) {
+  return Value::object(
+      {{"what", share.what}, {"count", json_of(share.count)}, {"of", json_of(share.of)}});
 }
 
 Value json_of(const DossierControl& control) {
@@ -52,12 +76,15 @@ Value json_of(const DossierControl& control) {
 }
 
 Value json_of(const DossierFailure& failure) {
-  return Value::object({{"anomalies", json_list(failure.anomalies)},
+  Value::Object members{{"anomalies", json_list(failure.anomalies)},
                         {"claims", json_list(failure.claims)},
                         {"runs", json_list(failure.runs)},
                         {"sentence", failure.sentence},
                         {"minimized", failure.minimized},
-                        {"schedule", failure.schedule}});
+                        {"schedule", failure.schedule}};
+  if (!failure.known_upstream.empty())
+    members.emplace_back("known_upstream", failure.known_upstream);
+  return Value::object(std::move(members));
 }
 
 Value json_of(const DossierRun& run) {
@@ -90,7 +117,11 @@ Value json_of(const Reached& reached) {
   return Value::object({{"name", reached.name}, {"count", json_of(reached.count)}});
 }
 
-Value json_of(const Untested& gap) { return Value::object({{"what", gap.what}, {"why", gap.why}}); }
+Value json_of(const Untested& gap) {
+  Value::Object members{{"what", gap.what}, {"why", gap.why}};
+  if (!gap.code.empty()) members.emplace_back("code", gap.code);
+  return Value::object(std::move(members));
+}
 
 template <class Item>
 Value json_list(const std::vector<Item>& items) {
@@ -107,13 +138,13 @@ std::string padded_to(std::string text, std::size_t columns) {
 }  // namespace
 
 std::string_view to_string(ClaimStatus status) {
-  static constexpr std::array names{"held", "violated", "not-tested", "not-applicable"};
+  static constexpr std::array names{"held", "violated", "not-tested", "not-applicable", "waived"};
   return names.at(static_cast<std::size_t>(status));
 }
 
 std::string_view to_string(RunStatus status) {
-  static constexpr std::array names{"valid",       "violation",   "unknown",       "no-verdict",
-                                    "no-evidence", "control-red", "control-failed"};
+  static constexpr std::array names{"valid",       "violation",   "unknown",        "no-verdict",
+                                    "no-evidence", "control-red", "control-failed", "waived"};
   return names.at(static_cast<std::size_t>(status));
 }
 
@@ -121,19 +152,33 @@ std::string status_words(std::string_view name) { return replace_all(std::string
 
 int Dossier::exit_code() const {
   if (claims_with(*this, ClaimStatus::violated) > 0) return 1;
-  const bool all_held =
-      claims_with(*this, ClaimStatus::not_tested) == 0 && claims_with(*this, ClaimStatus::held) > 0;
-  return all_held ? 0 : 2;
+  const std::uint64_t tested =
+      claims_with(*this, ClaimStatus::held) + claims_with(*this, ClaimStatus::waived);
+  return claims_with(*this, ClaimStatus::not_tested) == 0 && tested > 0 ? 0 : 2;
 }
 
 std::string Dossier::result() const {
   const std::uint64_t held = claims_with(*this, ClaimStatus::held);
   const std::uint64_t violated = claims_with(*this, ClaimStatus::violated);
   const std::uint64_t open = claims_with(*this, ClaimStatus::not_tested);
-  if (exit_code() == 0) return "All " + grouped(held) + " claims that apply held in these tests.";
-  return std::string(violated > 0 ? "Violated" : "Incomplete") + ": of " +
-         counted(held + violated + open, "claim") + ", " + grouped(violated) + " violated, " +
-         grouped(open) + " not tested and " + grouped(held) + " held.";
+  const std::uint64_t waived = claims_with(*this, ClaimStatus::waived);
+  if (exit_code() == 0 && waived == 0)
+    return "All " + grouped(held) + " claims that apply held in these tests" +
+           (waivers.empty() ? "." : ", with " + counted(waivers.size(), "waiver") + ".");
+  const std::string of_all = ": of " + counted(held + violated + open + waived, "claim") + ", ";
+  const std::string with_waiver = grouped(waived) + " violated but waived";
+  if (exit_code() == 0)
+    return "Passed with waivers" + of_all + with_waiver + " and " + grouped(held) + " held.";
+  return (violated > 0 ? "Violated" : "Incomplete") + of_all + grouped(violated) + " violated, " +
+         (waived > 0 ? with_waiver + ", " : "") + grouped(open) + " not tested and " +
+         grouped(held) + " held.";
+}
+
+std::string Dossier::budget_advice() const {
+  if (budget_needed == Nanos{0}) return {};
+  return "The budget was too short to test every claim. To go on, repeat the command with "
+         "--batch " +
+         batch + " --budget " + std::to_string(budget_needed / std::chrono::minutes(1)) + "m";
 }
 
 const std::vector<std::string>& dossier_limits() {
@@ -153,29 +198,45 @@ const std::vector<std::string>& dossier_limits() {
 std::string dossier_json(const Dossier& dossier) {
   static constexpr std::array results{ClaimStatus::held, ClaimStatus::violated,
                                       ClaimStatus::not_tested};
-  const ClaimStatus result = results.at(static_cast<std::size_t>(dossier.exit_code()));
-  return to_json(Value::object({{"schema", "clew.certification/1"},
-                                {"result", std::string(to_string(result))},
-                                {"exit", dossier.exit_code()},
-                                {"sentence", dossier.result()},
-                                {"batch", dossier.batch},
-                                {"system", dossier.system},
-                                {"system_version", dossier.version},
-                                {"options", dossier.options},
-                                {"tested_files", json_list(dossier.files)},
-                                {"clew_version", dossier.clew_version},
-                                {"seed", std::to_string(dossier.seed)},
-                                {"shards", json_list(dossier.shards)},
-                                {"claims", json_list(dossier.claims)},
-                                {"controls", json_list(dossier.controls)},
-                                {"failures", json_list(dossier.failures)},
-                                {"runs", json_list(dossier.runs)},
-                                {"situations", json_list(dossier.situations)},
-                                {"faults", json_list(dossier.faults)},
-                                {"not_tested", json_list(dossier.untested)},
-                                {"limits", json_list(dossier_limits())},
-                                {"checksums_sha256", dossier.checksums}})) +
-         "\n";
+  ClaimStatus result = results.at(static_cast<std::size_t>(dossier.exit_code()));
+  if (result == ClaimStatus::held && claims_with(dossier, ClaimStatus::waived) > 0)
+    result = ClaimStatus::waived;
+  Value::Object members{{"schema", "clew.certification/1"},
+                        {"result", std::string(to_string(result))},
+                        {"exit", dossier.exit_code()},
+                        {"sentence", dossier.result()},
+                        {"batch", dossier.batch},
+                        {"system", dossier.system},
+                        {"system_version", dossier.version},
+                        {"options", dossier.options},
+                        {"tested_files", json_list(dossier.files)},
+                        {"clew_version", dossier.clew_version},
+                        {"seed", std::to_string(dossier.seed)},
+                        {"shards", json_list(dossier.shards)},
+                        {"claims", json_list(dossier.claims)},
+                        {"controls", json_list(dossier.controls)},
+                        {"failures", json_list(dossier.failures)},
+                        {"runs", json_list(dossier.runs)},
+                        {"situations", json_list(dossier.situations)},
+                        {"faults", json_list(dossier.faults)},
+                        {"not_tested", json_list(dossier.untested)},
+                        {"limits", json_list(dossier_limits())},
+                        {"checksums_sha256", dossier.checksums}};
+  if (dossier.edition > first_dossier_edition)
+    members.insert(members.end(), {{"edition", dossier.edition},
+                                   {"published_bugs", json_list(dossier.bugs)},
+                                   {"waivers", json_list(dossier.waivers)},
+                                   {"shares", json_list(dossier.shares)},
+                                   {"budget_needed_ns", dossier.budget_needed.count()}});
+  return to_json(Value::object(std::move(members))) + "\n";
+}
+
+std::string shares_text(const Dossier& dossier) {
+  std::vector<std::string> shares;
+  shares.reserve(dossier.shares.size());
+  for (const DossierShare& share : dossier.shares)
+    shares.push_back(grouped(share.count) + " of " + grouped(share.of) + " " + share.what);
+  return join(shares, "; ");
 }
 
 std::string dossier_text(const Dossier& dossier) {
@@ -195,6 +256,17 @@ std::string dossier_text(const Dossier& dossier) {
     text += "  " + padded_to("control", 16) + padded_to(control.name, 17) +
             (dossier.shards.size() > 1 ? "shard " + control.shard + ": " : "") +
             plain(control.outcome, 160) + "\n";
+  for (const DossierBug& bug : dossier.bugs)
+    text +=
+        "  " + padded_to("published bug", 16) + padded_to(bug.name, 17) + plain(bug.outcome, 160) +
+        (bug.reproduced && !bug.waived ? "; to accept it: --waive " + bug.name + "=REASON" : "") +
+        "\n";
+  for (const DossierWaiver& it : dossier.waivers)
+    text += "  " + padded_to("waiver", 16) + padded_to(plain(it.waiver.what), 17) +
+            plain(it.waiver.reason, 160) + "\n";
+  if (!dossier.shares.empty())
+    text += "  " + padded_to("covered", 16) + shares_text(dossier) + "\n";
+  if (const std::string advice = dossier.budget_advice(); !advice.empty()) text += advice + "\n";
   return text;
 }
 

@@ -10,11 +10,16 @@
 
 namespace clew {
 
+// A signed dossier must follow from its runs byte for byte, so a campaign records the edition of
+// the rules that it ran under. Edition 1 knew no published bugs, scenarios, waivers or shares.
+inline constexpr int first_dossier_edition = 1, dossier_edition = 2;
+
 struct HashedFile {
   std::string path{}, sha256{};
 };
 
-enum class ClaimStatus : std::uint8_t { held, violated, not_tested, not_applicable };
+// `waived`: it is violated, and the user has waived each violation.
+enum class ClaimStatus : std::uint8_t { held, violated, not_tested, not_applicable, waived };
 std::string_view to_string(ClaimStatus status);  // "held", "violated", "not-tested" ...
 
 struct ClaimCount {
@@ -29,6 +34,31 @@ struct DossierClaim {
   std::vector<ClaimCount> counts{};    // From valid runs only.
   std::vector<std::string> controls{};
   std::vector<std::string> evidence{}, violations{};  // Ids of runs.
+  std::vector<std::string> known_upstream{};          // The published bugs that violate it.
+};
+
+// A published bug that applies to the tested version.
+struct DossierBug {
+  std::string name{}, title{}, link{};
+  std::vector<std::string> claims{}, runs{};
+  bool reproduced = false, waived = false;
+  std::string outcome{};
+};
+
+struct Waiver {
+  std::string what{};  // A published bug's name, or a fingerprint in which '*' stands for anything.
+  std::string reason{};
+};
+
+struct DossierWaiver {
+  Waiver waiver{};
+  std::vector<std::string> runs{};  // Whose violations it waives.
+};
+
+// "3 of 55 partial networks"
+struct DossierShare {
+  std::string what{};
+  std::uint64_t count = 0, of = 0;
 };
 
 struct DossierControl {
@@ -41,20 +71,22 @@ struct DossierControl {
 // Runs that failed in the same way.
 struct DossierFailure {
   std::vector<std::string> anomalies{}, claims{}, runs{};
-  std::string sentence{};   // Of the first run.
-  std::string minimized{};  // What minimizing gave; empty: there was no time for it.
-  std::string schedule{};   // The minimized schedule's path in the folder, if there is one.
+  std::string sentence{};        // Of the first run.
+  std::string minimized{};       // What minimizing gave; empty: there was no time for it.
+  std::string schedule{};        // The minimized schedule's path in the folder, if there is one.
+  std::string known_upstream{};  // The published bug that it is; empty: it is new.
 };
 
 // What a run counts as.
 enum class RunStatus : std::uint8_t {
-  valid,        // Complete and valid. Only these are evidence.
+  valid,        // Complete and valid.
   violation,    //
   unknown,      // A check could not decide, so it may hide a violation.
   no_verdict,   // It broke, was lost or was interrupted; a repetition may replace it.
   no_evidence,  // Nothing is wrong with it, but it shows nothing.
   control_red,
   control_failed,  // Green, or red for another reason than the intended one.
+  waived,          // Each of its violations is waived.
 };
 std::string_view to_string(RunStatus status);  // "valid", "no-verdict" ...
 
@@ -90,10 +122,16 @@ struct Dossier {
   std::vector<Reached> situations{}, faults{};
   std::vector<Untested> untested{};
   std::string checksums{};  // The SHA-256 of SHA256SUMS.
+  int edition = dossier_edition;
+  std::vector<DossierBug> bugs{};
+  std::vector<DossierWaiver> waivers{};
+  std::vector<DossierShare> shares{};
+  Nanos budget_needed{};  // For the evidence that is missing; zero: more time would not help.
 
-  // 1 if a claim is violated, else 2 if one that applies is not tested, else 0.
+  // 1 if a claim is violated without a waiver, else 2 if one that applies is not tested, else 0.
   int exit_code() const;
-  std::string result() const;  // In one sentence.
+  std::string result() const;         // In one sentence.
+  std::string budget_advice() const;  // Empty without a `budget_needed`.
 };
 
 // What a dossier cannot show, in sentences.
@@ -103,6 +141,7 @@ std::string dossier_json(const Dossier& dossier);  // "schema":"clew.certificati
 // `digest`: the SHA-256 of that JSON.
 std::string dossier_page(const Dossier& dossier, const std::string& digest);
 std::string dossier_text(const Dossier& dossier);
+std::string shares_text(const Dossier& dossier);
 
 // The name of a status as people read it: "not tested".
 std::string status_words(std::string_view name);

@@ -8,6 +8,7 @@
 #include "reports/certification/dossier_style.h"
 #include "reports/html/frame.h"
 #include "reports/html/markup.h"
+#include "reports/results/coverage_text.h"
 #include "reports/wording.h"
 
 namespace clew {
@@ -15,13 +16,13 @@ namespace {
 
 const char* css_class(ClaimStatus status) {
   if (status == ClaimStatus::held) return "good";
-  if (status == ClaimStatus::violated) return "bad";
+  if (status == ClaimStatus::violated || status == ClaimStatus::waived) return "bad";
   return status == ClaimStatus::not_tested ? "open" : "none";
 }
 
 const char* css_class(RunStatus status) {
   if (status == RunStatus::valid) return "good";
-  if (status == RunStatus::violation) return "bad";
+  if (status == RunStatus::violation || status == RunStatus::waived) return "bad";
   return status == RunStatus::control_red || status == RunStatus::no_evidence ? "none" : "open";
 }
 
@@ -50,6 +51,11 @@ class DossierPage {
     page_.element("title", title).open("style").raw(dossier_style()).close().close();
     page_.open("body").open("main").element("h1", title);
     summary();
+    if (!is_first_edition()) {  // Whatever qualifies the result stands above the signature.
+      published_bugs();
+      waivers();
+      not_tested();
+    }
     subject();
     signature();
     failures();
@@ -62,19 +68,82 @@ class DossierPage {
   }
 
  private:
+  bool is_first_edition() const { return dossier_.edition == first_dossier_edition; }
+
   void summary() {
     const int code = dossier_.exit_code();
-    const std::string style = code == 0 ? "good" : code == 1 ? "bad" : "open";
+    const bool is_clean = code == 0 && dossier_.waivers.empty();
+    const std::string style = is_clean ? "good" : code == 1 ? "bad" : "open";
     page_.element("p", dossier_.result(), {{"class", "result " + style}});
     page_.element("p", dossier_limits().front());
+    if (const std::string advice = dossier_.budget_advice(); !advice.empty())
+      page_.element("p", advice);
     table({"Claim", "Status"});
     for (const DossierClaim& claim : dossier_.claims) {
       page_.open("tr").open("td").element("a", claim.statement, {{"href", "#" + claim.name}});
+      if (!is_first_edition()) chief_reasons(claim);
       page_.close().element("td", status_words(to_string(claim.status)),
                             {{"class", css_class(claim.status)}});
       page_.close();
     }
     page_.close().close();
+  }
+
+  void chief_reasons(const DossierClaim& claim) {
+    const std::size_t most = claim.violations.empty() ? 1 : claim.known_upstream.size() + 2;
+    for (std::size_t i = 0; i < std::min(most, claim.reasons.size()); ++i) {
+      const std::size_t more = i + 1 == most ? claim.reasons.size() - most : 0;
+      page_.element("div", claim.reasons[i] + (more > 0 ? " (and " + grouped(more) + " more)" : ""),
+                    {{"class", "note"}});
+    }
+  }
+
+  void published_bugs() {
+    page_.element("h2", "Published bugs");
+    if (dossier_.bugs.empty()) {
+      page_.element("p", "clew has no published bug that breaks a claim in this version.");
+      return;
+    }
+    table({"Bug", "Breaks", "Outcome"});
+    for (const DossierBug& bug : dossier_.bugs) {
+      page_.open("tr").open("td").text(bug.name + ": " + bug.title);
+      page_.element("div", bug.link, {{"class", "note"}}).close();
+      page_.element("td", join(bug.claims, ", ")).open("td").text(bug.outcome);
+      run_links("Runs: ", bug.runs);
+      page_.close().close();
+    }
+    page_.close().close();
+  }
+
+  void waivers() {
+    page_.element("h2", "Waivers");
+    if (dossier_.waivers.empty()) {
+      page_.element("p", "None.");
+      return;
+    }
+    page_.element("p", "The signer accepts these failures. They do not count in the exit code.");
+    table({"Waived", "Reason", "Violations"});
+    for (const DossierWaiver& it : dossier_.waivers) {
+      page_.open("tr").open("td").element("code", it.waiver.what).close();
+      page_.element("td", it.waiver.reason).open("td").text(it.runs.empty() ? "none" : "");
+      run_links("Runs: ", it.runs);
+      page_.close().close();
+    }
+    page_.close().close();
+  }
+
+  void not_tested() {
+    page_.element("h2", "Not tested");
+    page_.element("p", "The runs that count as evidence covered " + shares_text(dossier_) +
+                           ". They say nothing about:");
+    gaps();
+  }
+
+  void gaps() {
+    std::vector<std::string> lines;
+    for (const Untested& gap : joined_gaps(dossier_.untested))
+      lines.push_back(gap.what + ": " + gap.why);
+    list(lines);
   }
 
   void subject() {
@@ -126,8 +195,10 @@ class DossierPage {
       page_.open("section").element("h3", join(failure.anomalies, ", "), {{"class", "bad"}});
       page_.element("p", failure.sentence).element("p", "Violates: " + join(failure.claims, ", "));
       run_links("Runs: ", failure.runs);
-      page_.open("p").text(failure.minimized.empty() ? "Not minimized."
-                                                     : "Minimizing: " + failure.minimized + ". ");
+      page_.open("p").text(!failure.known_upstream.empty()
+                               ? "Known upstream as " + failure.known_upstream + "."
+                           : failure.minimized.empty() ? "Not minimized."
+                                                       : "Minimizing: " + failure.minimized + ". ");
       if (!failure.schedule.empty())
         page_.element("a", "Schedule", {{"href", relative_link(failure.schedule)}});
       page_.close().close();
@@ -136,7 +207,11 @@ class DossierPage {
 
   void claims() {
     page_.element("h2", "Claims and evidence");
-    page_.element("p", "Only runs that were complete and valid are counted.", {{"class", "note"}});
+    page_.element("p",
+                  dossier_.waivers.empty()
+                      ? "Only runs that were complete and valid are counted."
+                      : "Only runs that were complete, and valid but for the waivers, are counted.",
+                  {{"class", "note"}});
     for (const DossierClaim& claim : dossier_.claims) {
       page_.open("section", {{"id", claim.name}}).open("h3").text(claim.name + ": ");
       page_.element("span", status_words(to_string(claim.status)),
@@ -184,7 +259,7 @@ class DossierPage {
 
   void coverage() {
     page_.element("h2", "Coverage").open("dl");
-    std::vector<std::string> faults, reached, missed, gaps;
+    std::vector<std::string> faults, reached, missed;
     faults.reserve(dossier_.faults.size());
     for (const Reached& each : dossier_.faults)
       faults.push_back(each.name + " " + grouped(each.count));
@@ -195,10 +270,10 @@ class DossierPage {
     term("Faults with effect", faults.empty() ? "none" : join(faults, ", "));
     term("Situations reached", reached.empty() ? "none" : join(reached, ", "));
     if (!missed.empty()) term("Not reached", join(missed, ", "));
-    page_.close().element("h3", "Not tested");
-    gaps.reserve(dossier_.untested.size());
-    for (const Untested& gap : dossier_.untested) gaps.push_back(gap.what + ": " + gap.why);
-    list(gaps);
+    page_.close();
+    if (!is_first_edition()) return;
+    page_.element("h3", "Not tested");
+    gaps();
   }
 
   void runs() {

@@ -3,12 +3,19 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <array>
 
 #include "harness/cli/batch/batch_folder.h"
+#include "harness/cli/bugs/collection.h"
+#include "harness/cli/certify/bug_recipes.h"
 #include "harness/cli/certify/claims.h"
 #include "harness/cli/certify/planner.h"
+#include "harness/cli/certify/scenario_evidence.h"
 #include "harness/error.h"
+#include "harness/util/nearest.h"
 #include "nemesis/networks.h"
+#include "nemesis/schedule/recovery_check.h"
+#include "nemesis/schedule/scenarios.h"
 
 namespace clew {
 namespace {
@@ -297,6 +304,178 @@ TEST(Claims, DamagedRunsAndContradictingCertificatesLeaveNothingHeld) {
   EXPECT_EQ(dossier_of(shard).exit_code(), 1);
 }
 
+TEST(Claims, ABrokenRuleOfRaftOrACrashStateCountsAgainstTheClaimThatItConcerns) {
+  for (const auto& [checker, anomaly, claim] : std::vector<std::array<const char*, 3>>{
+           {"raft-messages", "two-leaders", "one-leader"},
+           {"raft-messages", "double-vote", "one-leader"},
+           {"raft-messages", "lost-entries", "durability"},
+           {"raft-messages", "commit-without-majority", "durability"},
+           {"raft-messages", "log-mismatch", "convergence"},
+           {"crash-states", "cannot-restart", "durability"}}) {
+    Results results = violated(valid_run("pause", {"n1"}), {.checker = checker});
+    results.verdicts[0] = {.checker = checker, .outcome = Outcome::invalid, .anomaly = anomaly};
+    CampaignShard shard = full_shard();
+    add_run(shard, "default", results);
+    EXPECT_EQ(with_status(dossier_of(shard), ClaimStatus::violated), Names{claim}) << anomaly;
+  }
+}
+
+// ---- Published bugs and waivers ----
+
+CampaignShard shard_with_bug(std::vector<Waiver> waivers = {}) {
+  CampaignShard shard = full_shard();
+  shard.journal.subject.bugs = {{.name = "store-1",
+                                 .title = "Reads are stale",
+                                 .claims = {claim_name::linearizability},
+                                 .findings = {"stale-read"}}};
+  shard.journal.waivers = std::move(waivers);
+  return shard;
+}
+
+// Whether the page has `text` above the signature.
+bool is_signed_for(const Dossier& dossier, const std::string& text) {
+  const std::string page = dossier_page(dossier, "abc");
+  return page.find(text) < page.find("Digest to sign");
+}
+
+TEST(PublishedBugs, OneThatShowsViolatesItsClaimAndIsMarkedAsKnownUpstream) {
+  CampaignShard shard = shard_with_bug();
+  add_run(shard, "bug-store-1", stale_read());
+  const Dossier dossier = dossier_of(shard);
+  EXPECT_EQ(dossier.exit_code(), 1);
+  EXPECT_EQ(with_status(dossier, ClaimStatus::violated), Names{"linearizability"});
+  EXPECT_EQ(dossier.claims[0].known_upstream, std::vector<std::string>{"store-1"});
+  EXPECT_EQ(dossier.failures.at(0).known_upstream, "store-1");
+  EXPECT_TRUE(is_signed_for(dossier, "known upstream as store-1: Reads are stale"));
+}
+
+TEST(PublishedBugs, OneThatDoesNotShowLeavesItsClaimNotTestedAndIsNoEvidence) {
+  CampaignShard shard = shard_with_bug();
+  EXPECT_EQ(not_tested(shard), Names{"linearizability"});
+  add_run(shard, "bug-store-1", minority_run());
+  EXPECT_FALSE(shard.runs.back().is_evidence);
+  EXPECT_EQ(not_tested(shard), Names{"linearizability"});
+  EXPECT_TRUE(is_signed_for(dossier_of(shard), "store-1, which did not show in 1 run"));
+  shard.journal.waivers = {{"store-1", "our build has the fix"}};
+  EXPECT_EQ(with_status(dossier_of(shard), ClaimStatus::held), applicable);
+  EXPECT_NE(dossier_of(shard).result().find("with 1 waiver"), std::string::npos);
+}
+
+TEST(Waivers, AWaivedClaimPassesButIsNotHeld) {
+  CampaignShard shard = shard_with_bug({{"store-1", "<b>DB-412"}});
+  add_run(shard, "bug-store-1", stale_read());
+  const Dossier dossier = dossier_of(shard);
+  EXPECT_EQ(dossier.exit_code(), 0);
+  EXPECT_EQ(with_status(dossier, ClaimStatus::waived), Names{"linearizability"});
+  EXPECT_EQ(*parse_json(dossier_json(dossier)).find("result"), Value("waived"));
+  EXPECT_EQ(dossier.waivers.at(0).runs, std::vector<std::string>{"7"});
+  EXPECT_TRUE(is_signed_for(dossier, "&lt;b&gt;DB-412"));
+}
+
+TEST(Waivers, ThatOfABugHidesNoOtherViolation) {
+  CampaignShard shard = shard_with_bug({{"store-1", "accepted"}});
+  Results with_panic = stale_read();
+  with_panic.verdicts.back().outcome = Outcome::invalid;
+  add_run(shard, "bug-store-1", with_panic);
+  EXPECT_EQ(with_status(dossier_of(shard), ClaimStatus::violated), Names{"server-health"});
+  add_run(shard, "default", stale_read());  // The same anomaly, but not the bug's schedule.
+  const Dossier dossier = dossier_of(shard);
+  EXPECT_EQ(with_status(dossier, ClaimStatus::violated),
+            (Names{"linearizability", "server-health"}));
+  EXPECT_TRUE(dossier.claims[0].reasons.at(0).starts_with("run 8"));
+}
+
+TEST(Waivers, ARunWhoseFindingsAllMatchAFingerprintIsStillEvidence) {
+  Results results = valid_run("membership", {"n1"});
+  results.outcome = Outcome::invalid;
+  results.exit_code = 1;
+  results.verdicts.push_back(
+      {.checker = "crash-states", .outcome = Outcome::invalid, .anomaly = "cannot-restart"});
+  for (const auto& [pattern, code] :
+       {std::pair{"*:cannot-restart:*", 0}, std::pair{"*:stale-read:*", 1}}) {
+    CampaignShard shard = full_shard();
+    shard.runs.pop_back();
+    shard.journal.runs.pop_back();
+    shard.journal.waivers = {{pattern, "known"}};
+    add_run(shard, "membership", results);
+    EXPECT_EQ(dossier_of(shard).exit_code(), code) << pattern;
+    EXPECT_EQ(with_status(dossier_of(shard), ClaimStatus::waived),
+              code == 0 ? Names{"durability"} : Names{});
+  }
+}
+
+// ---- What was not tested ----
+
+Names gaps_of(const Dossier& dossier) {
+  Names gaps;
+  for (const Untested& gap : dossier.untested) gaps.insert(gap.what);
+  return gaps;
+}
+
+void add_round(Results& results, const std::string& scenario, bool complete = true) {
+  const std::string round = scenario + "#" + std::to_string(results.faults.size());
+  results.faults.push_back(fault_on(round + "/first", "partition", {}, 1s));
+  if (!complete) results.faults.push_back({.id = round + "/second", .fault = "kill"});
+}
+
+TEST(Gaps, WhatNoRunCoveredStandsAboveTheSignature) {
+  CampaignShard shard = full_shard();
+  CampaignSubject& subject = shard.journal.subject;
+  subject.faults = {"clock:jump", "cpu", "kill", "membership:remove", "membership:learner"};
+  subject.workloads = {"register", "set"};
+  subject.recipes = {"power-loss", "torn-writes"};
+  subject.network_sizes = {5};
+  Results first = valid_run("cpu", {"n1"}), second = minority_run();
+  first.workload = second.workload = "register";
+  first.coverage.untested = {named_gap("fault", "kill", "none took effect"),
+                             {"a write after a failed one", "errors came in bursts"},
+                             {"ranges", "not in this load", "", gap_code::operations},
+                             {"3 crash states", "skipped"}};
+  second.coverage.untested = {named_gap("fault", "cpu", "none took effect"),
+                              {"12 crash states", "skipped"}};
+  add_run(shard, "default", first);
+  add_run(shard, "default", second);
+  const Dossier dossier = dossier_of(shard);
+  EXPECT_EQ(gaps_of(dossier),
+            (Names{"the fault clock:jump", "the fault membership:learner", "the workload set",
+                   "the recipe torn-writes", "crash states", "Raft messages",
+                   "a write after a failed one", "3 crash states"}));
+  for (const char* text : {"the faults clock:jump, membership:learner", "3 of 5 kinds of fault",
+                           "3 of 55 partial networks", "errors came in bursts (in 1 of 6 runs)"})
+    EXPECT_TRUE(is_signed_for(dossier, text)) << text;
+}
+
+TEST(Scenarios, AClaimNeedsThoseThatAttackIt) {
+  CampaignShard shard = full_shard();
+  shard.journal.subject.scenarios = {campaign_scenario("contested-votes"),
+                                     campaign_scenario("even-split")};
+  EXPECT_TRUE(not_tested(shard).contains("one-leader"));
+  EXPECT_TRUE(gaps_of(dossier_of(shard)).contains("the scenario contested-votes"));
+  Results results = minority_run();
+  add_round(results, "contested-votes");
+  add_round(results, "even-split", false);
+  add_run(shard, "default", results);
+  EXPECT_TRUE(not_tested(shard).contains("membership"));
+  add_run(shard, "default", results);
+  add_run(shard, "default", results);
+  EXPECT_EQ(not_tested(shard), Names{});
+  EXPECT_TRUE(is_signed_for(dossier_of(shard), "even-split: some step was never applied"));
+}
+
+TEST(Scenarios, ASlowSystemIsSparedThoseThatNeedAQuickRecovery) {
+  CampaignShard shard = full_shard();
+  shard.journal.subject.scenarios = {campaign_scenario("stale-voter")};
+  EXPECT_EQ(scenarios_to_run(shard), std::vector<std::string>{});
+  CampaignShard quick = shard;
+  Results results = minority_run();
+  add_run(quick, "default", results);
+  EXPECT_EQ(scenarios_to_run(quick), std::vector<std::string>{"stale-voter"});
+  results.coverage.untested = {{.code = gap_code::slow_recovery}};
+  add_run(shard, "default", results);
+  EXPECT_EQ(not_tested(shard), Names{});
+  EXPECT_TRUE(is_signed_for(dossier_of(shard), "stale-voter: the system restarts too slowly"));
+}
+
 // ---- The planner ----
 
 // Plays a campaign whose runs take 4 s longer than their load. Returns the time that is left.
@@ -390,6 +569,100 @@ TEST(Planner, GroupsEqualFailuresAndMinimizesEachOnce) {
   EXPECT_EQ(std::ranges::count(shard.journal.runs, "done", &JournalRun::minimized), 2);
 }
 
+// etcd of that version, with clew's own scenarios and published bugs.
+struct EtcdCampaign {
+  explicit EtcdCampaign(const std::string& version) {
+    CampaignSubject& subject = shard.journal.subject;
+    subject.workloads = {"register", "set", "watch"};
+    for (const std::string& name : scenarios_to_play(scenario_names(), true))
+      subject.scenarios.push_back(campaign_scenario(name));
+    recipes = campaign_recipes(subject, subject.workloads);
+    TestArguments test;
+    test.system = "etcd";
+    for (const PublishedBug& published : published_bugs())
+      if (const auto bug = bug_for_campaign(published, test, version, subject)) {
+        subject.bugs.push_back(*bug);
+        recipes.push_back({.name = bug->recipe(),
+                           .sizes = {3},
+                           .shortest = 15s,
+                           .longest = 15s,
+                           .weight = 0,
+                           .bug = bug->name});
+      }
+  }
+
+  // Worse than measured: a round takes 2.5 s, a run 15 s beyond its load, every fifth scenario
+  // never has all its steps, and a bug shows at its second try.
+  Results outcome(const CampaignStep& step) const {
+    const CampaignSubject& subject = shard.journal.subject;
+    if (const CampaignBug* bug = subject.bug_of(step.recipe->name);
+        bug != nullptr && runs_of(shard, bug->recipe()) > 0)
+      return violated(valid_run("pause", {}), {.checker = "watch", .anomaly = bug->findings[0]});
+    Results results = of_correct_system(step.recipe->name);
+    Nanos time = 5s;
+    for (std::size_t i = 0; i < subject.scenarios.size(); ++i) {
+      const std::string& name = subject.scenarios[i].name;
+      if (step.recipe->name != "default" && !contains(step.scenarios, name)) continue;
+      time += 2500ms;
+      if (time <= step.time) add_round(results, name, i % 5 != 0);
+    }
+    return results;
+  }
+
+  Dossier run(Nanos budget) {
+    CampaignJournal& journal = shard.journal;
+    journal.budget = budget;
+    for (CampaignStep step;
+         step = plan_step(recipes, shard, budget - journal.spent), step.time > 0s;) {
+      const Results results = outcome(step);
+      journal.spent += step.time + 15s;
+      add_run(shard,
+              {.recipe = step.recipe->name,
+               .nodes = step.nodes,
+               .load = step.time,
+               .exit_code = results.exit_code,
+               .took = step.time + 15s},
+              {.results = &results, .replayed = {7}});
+    }
+    journal.budget_needed = budget_needed(recipes, shard);
+    return dossier_of(shard);
+  }
+
+  CampaignShard shard = new_shard();
+  std::vector<Recipe> recipes;
+};
+
+TEST(Planner, TwentyMinutesSufficeForEveryClaimOfACurrentEtcd) {
+  const Dossier dossier = EtcdCampaign("3.7.1").run(20min);
+  EXPECT_EQ(with_status(dossier, ClaimStatus::held), applicable);
+  EXPECT_TRUE(dossier.bugs.empty());
+  EXPECT_EQ(dossier.budget_needed, 0s);
+  EXPECT_GT(dossier.claims[0].counts.at(0).needed, 50U);
+}
+
+TEST(Planner, FiveMinutesSufficeToShowTheBugsOfAnOldEtcd) {
+  const Dossier dossier = EtcdCampaign("3.4.23").run(5min);
+  EXPECT_EQ(dossier.exit_code(), 1);
+  EXPECT_TRUE(contains(dossier.claims[0].known_upstream, "etcd-15220"));
+  EXPECT_EQ(std::ranges::count(dossier.bugs, "etcd-13766", &DossierBug::name), 0);
+}
+
+TEST(Planner, AShortCampaignHoldsNothingAndNamesABudgetThatSuffices) {
+  EtcdCampaign campaign("3.7.1");
+  const Dossier first = campaign.run(2min);
+  EXPECT_EQ(with_status(first, ClaimStatus::not_tested), applicable);
+  EXPECT_TRUE(is_signed_for(first, "--batch night --budget "));
+  EXPECT_LE(first.budget_needed, 20min);
+  EXPECT_EQ(campaign.run(first.budget_needed).exit_code(), 0);
+  EXPECT_EQ(EtcdCampaign("3.7.1").run(first.budget_needed).exit_code(), 0);
+}
+
+TEST(PublishedBugs, EachNamesOnlyClaimsThatExist) {
+  for (const PublishedBug& bug : published_bugs())
+    for (const std::string& claim : bug.claims)
+      EXPECT_TRUE(applicable.contains(claim)) << bug.name << ": " << claim;
+}
+
 // ---- Files ----
 
 TEST(Dossier, TextOfUsersAndServersStaysText) {
@@ -414,6 +687,9 @@ TEST(Dossier, TextOfUsersAndServersStaysText) {
 TEST(CampaignJournal, IsReadBackAndRefusedWithoutOneOfItsRuns) {
   CampaignJournal journal = full_shard().journal;
   journal.seed = UINT64_MAX;
+  journal.subject.bugs = shard_with_bug().journal.subject.bugs;
+  journal.subject.scenarios = {campaign_scenario("even-split")};
+  journal.waivers = {{"store-1", "accepted"}};
   const std::string text = campaign_journal_json(journal);
   EXPECT_EQ(campaign_journal_json(parse_campaign_journal(text, "file")), text);
   EXPECT_THROW(parse_campaign_journal(text.substr(0, 100), "file"), UsageError);

@@ -83,7 +83,7 @@ class Campaigns(InFolder):
         first = [*CERTIFY, "--batch=two", "--shard=1/2", "--store=a"]
 
         def is_past_the_controls(log):
-            return log.count("red, as intended") == 2 and any(self.folder.glob("a/**/*-partitions/2*/history.jsonl"))
+            return log.count("red, as intended") == 2 and any(self.folder.glob("a/**/*-scenarios/2*/history.jsonl"))
 
         end_campaign_when(self.folder, first, is_past_the_controls, signal.SIGKILL)
         self.assertIn("shard 1/2 is unfinished", self.expect(2, "collect", "a").stdout)

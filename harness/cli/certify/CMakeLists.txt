@@ -4,18 +4,23 @@ clew_library(clew_certify
   SOURCES
     # Pure functions.
     ${example_schedules}
+    bug_outcomes.cpp
+    bug_recipes.cpp
+    campaign_gaps.cpp
     claims.cpp
     journal.cpp
     planner.cpp
     recipe_schedules.cpp
     recipes.cpp
     run_summary.cpp
+    scenario_evidence.cpp
     # Files and processes.
     campaign.cpp
     campaign_folder.cpp
     checksums.cpp
     children.cpp
+    seal.cpp
     subject.cpp
     verify.cpp
-  USES clew_batch clew_certification
+  USES clew_batch clew_bugs clew_certification
   PRIVATE OpenSSL::Crypto)

@@ -11,6 +11,7 @@
 #include "harness/cli/batch/batch_folder.h"
 #include "harness/cli/batch/matrix.h"
 #include "harness/cli/batch/scheduler.h"
+#include "harness/cli/bugs/collection.h"
 #include "harness/cli/certify/campaign_folder.h"
 #include "harness/cli/certify/children.h"
 #include "harness/cli/certify/claims.h"
@@ -56,7 +57,8 @@ CampaignJournal journal_for(const CampaignArguments& arguments) {
   CampaignJournal journal{.batch = batch_name(arguments.batch, arguments.shard),
                           .started = utc_stamp(std::chrono::system_clock::now()),
                           .machine = this_machine(),
-                          .budget = arguments.budget};
+                          .budget = arguments.budget,
+                          .waivers = arguments.waivers};
   if (!arguments.shard.empty()) {
     const ShardNumber shard = parse_shard(shard_here(arguments.shard));
     if (shard.count > most_campaign_shards)
@@ -141,18 +143,22 @@ class Campaign {
   }
 
   void resume(bool has_seed) {
-    CampaignShard earlier = read_campaign_shard(folder_);
-    std::string difference = subject_difference(earlier.journal.subject, journal().subject);
-    if (has_seed && earlier.journal.seed != journal().seed) difference = "seed";
+    CampaignJournal earlier = read_campaign_journal(folder_);
+    earlier.subject.edition = dossier_edition;  // Its runs are evidence under today's rules too.
+    std::string difference = subject_difference(earlier.subject, journal().subject);
+    if (has_seed && earlier.seed != journal().seed) difference = "seed";
     if (!difference.empty())
       throw UsageError("--batch " + journal().batch + ": it had another " + difference +
                        " before; choose another name");
-    if (earlier.journal.machine.find(journal().machine) == std::string::npos)
-      earlier.journal.machine += "; " + journal().machine;
-    earlier.journal.budget = journal().budget;
-    earlier.journal.finished = false;
-    spent_before_ = earlier.journal.spent;
-    shard_ = std::move(earlier);
+    if (earlier.machine.find(journal().machine) == std::string::npos)
+      earlier.machine += "; " + journal().machine;
+    earlier.subject = journal().subject;
+    earlier.waivers = journal().waivers;
+    earlier.budget = journal().budget;
+    earlier.budget_needed = {};
+    earlier.finished = false;
+    spent_before_ = earlier.spent;
+    shard_ = read_campaign_shard(folder_, std::move(earlier));
   }
 
   void settle_lost_run() {
@@ -167,7 +173,9 @@ class Campaign {
       if (step.minimize > 0) {
         minimize_run(step);
       } else if (step.recipe == nullptr) {
+        save();
         journal().finished = true;
+        journal().budget_needed = budget_needed(target_.recipes(), shard_);
         return;
       } else {
         play(step);
@@ -194,6 +202,8 @@ class Campaign {
         format_duration(run.load) + " (" + step.why + ")");
     std::vector<std::string> words =
         target_.command(*step.recipe, run.nodes, run.load, folder_ / "schedules");
+    if (!step.scenarios.empty())
+      words.push_back("--nemesis=scenario:" + join(step.scenarios, ",scenario:"));
     words.insert(words.end(), {"--seed=" + std::to_string(run.seed), "--ci=none",
                                "--store=" + (folder_ / "runs").string(),
                                "--name=" + fs::path(run.folder()).filename().string()});
@@ -293,6 +303,19 @@ class Campaign {
 
 }  // namespace
 
+Waiver parse_waiver(const std::string& text) {
+  const std::size_t equals = text.find('=');
+  if (equals == 0 || equals == std::string::npos ||
+      text.find_first_not_of(' ', equals + 1) == std::string::npos)
+    throw UsageError("--waive " + plain(text) +
+                     ": write a published bug or a fingerprint, then = and the reason");
+  Waiver waiver{.what = text.substr(0, equals), .reason = plain(text.substr(equals + 1), 500)};
+  try {
+    if (waiver.what.find(':') == std::string::npos) (void)published_bug_text(waiver.what);
+  } catch (const UsageError& e) { throw UsageError(std::string("--waive: ") + e.what()); }
+  return waiver;
+}
+
 int run_campaign(const CampaignArguments& arguments, const Voice& voice) {
   return Campaign(arguments, voice).all();
 }
@@ -306,13 +329,23 @@ void print_campaign_plan(const CampaignArguments& arguments, bool as_json) {
     std::vector<std::string> sizes;
     for (const int nodes : std::set(recipe.sizes.begin(), recipe.sizes.end()))
       sizes.push_back(std::to_string(nodes));
-    const std::string what =
-        recipe.schedule != nullptr ? "a schedule" : shell_command(recipe.options);
+    const std::string what = recipe.name == scenarios_recipe
+                                 ? "those of " +
+                                       counted(target.subject().scenarios.size(), "scenario") +
+                                       " that no run has had"
+                             : recipe.schedule ? "a schedule"
+                                               : shell_command(recipe.options);
     text += recipe.name + ": " + join(sizes, ", ") + " nodes, up to " +
             format_duration(recipe.longest) + (what.empty() ? "" : ", " + what) + "\n";
     recipes.emplace_back(recipe.name);
   }
-  for (const Untested& gap : target.subject().left_out) {
+  std::vector<Untested> gaps = target.subject().left_out;
+  for (const CampaignBug& bug : target.subject().bugs) {
+    if (!bug.obstacle.empty()) gaps.push_back({bug.recipe(), bug.obstacle});
+    if (!bug.certain && bug.obstacle.empty())
+      text += "# " + bug.recipe() + " runs only if the server's version has it\n";
+  }
+  for (const Untested& gap : gaps) {
     text += "# left out: " + gap.what + ": " + gap.why + "\n";
     left_out.push_back(Value::object({{"what", gap.what}, {"why", gap.why}}));
   }

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "harness/cli/voice.h"
+#include "reports/certification/dossier.h"
 
 namespace clew {
 
@@ -15,7 +16,11 @@ struct CampaignArguments {
   Nanos budget{};
   std::string store = "store", batch{}, shard{};
   std::optional<std::uint64_t> seed{};
+  std::vector<Waiver> waivers{};
 };
+
+// "etcd-20418=REASON", as --waive takes it. Throws UsageError.
+Waiver parse_waiver(const std::string& text);
 
 // Runs or resumes one shard. If it is the only one, writes the dossier. Returns the exit code.
 int run_campaign(const CampaignArguments& arguments, const Voice& voice);

@@ -39,14 +39,6 @@ std::vector<fs::path> shard_folders(const fs::path& campaign) {
   return found;
 }
 
-CampaignJournal journal_in(const fs::path& shard) {
-  const fs::path file = shard / campaign_journal_file;
-  CampaignJournal journal = parse_campaign_journal(read_regular_file(file), file.string());
-  if (journal.folder() != shard.filename())
-    throw UsageError(file.string() + " is the journal of shard " + journal.folder());
-  return journal;
-}
-
 void need_one_campaign(const CampaignJournal& a, const CampaignJournal& b) {
   std::string difference = subject_difference(a.subject, b.subject);
   if (a.seed != b.seed || a.batch != b.batch) difference = "seed or name";
@@ -80,6 +72,15 @@ std::set<std::int64_t> replayed_invocations(const fs::path& history) {
       replayed.insert(open[to_json(*process)]);
   }
   return replayed;
+}
+
+// An upper bound, without parsing.
+std::uint64_t successes_in(const fs::path& history) {
+  std::uint64_t count = 0;
+  std::ifstream in(fs::is_regular_file(history) ? history : fs::path());
+  for (std::string line; std::getline(in, line);)
+    if (line.find(R"("type":"ok")") != std::string::npos) ++count;
+  return count;
 }
 
 }  // namespace
@@ -121,6 +122,9 @@ RunSummary read_campaign_run(const fs::path& shard, const CampaignJournal& journ
       if (run.recipe == control_name::replayed_read)
         files.replayed = replayed_invocations(folder / "history.jsonl");
       files.results = &*results;
+      // A certificate is about the history, and the evidence is counted from the results.
+      if (successes_in(folder / "history.jsonl") < results->ops.ok)
+        files.damage = "its history has fewer operations than its results";
     }
   } catch (const UsageError&) { files.damage = "its results or history cannot be read"; }
   if (run.ended && digest_of_run(folder) != run.digest)
@@ -134,8 +138,16 @@ RunSummary read_campaign_run(const fs::path& shard, const CampaignJournal& journ
   return summary;
 }
 
-CampaignShard read_campaign_shard(const fs::path& shard) {
-  CampaignShard read{.journal = journal_in(shard)};
+CampaignJournal read_campaign_journal(const fs::path& shard) {
+  const fs::path file = shard / campaign_journal_file;
+  CampaignJournal journal = parse_campaign_journal(read_regular_file(file), file.string());
+  if (journal.folder() != shard.filename())
+    throw UsageError(file.string() + " is the journal of shard " + journal.folder());
+  return journal;
+}
+
+CampaignShard read_campaign_shard(const fs::path& shard, CampaignJournal journal) {
+  CampaignShard read{.journal = std::move(journal)};
   std::set<fs::path> known;
   for (const JournalRun& run : read.journal.runs) {
     read.runs.push_back(read_campaign_run(shard, read.journal, run));
@@ -151,7 +163,7 @@ CampaignShard read_campaign_shard(const fs::path& shard) {
 std::vector<CampaignShard> read_campaign(const fs::path& campaign) {
   std::vector<CampaignShard> shards;
   for (const fs::path& folder : shard_folders(campaign)) {
-    shards.push_back(read_campaign_shard(folder));
+    shards.push_back(read_campaign_shard(folder, read_campaign_journal(folder)));
     need_one_campaign(shards.front().journal, shards.back().journal);
   }
   if (shards.empty()) throw UsageError(campaign.string() + " has no shard of a campaign");
@@ -206,12 +218,12 @@ fs::path gather_campaign(const std::vector<fs::path>& stores, const std::string&
   for (const fs::path& store : stores)
     for (const fs::path& shard : shard_folders(campaign_path(store, batch))) {
       const fs::path to = campaign / shard.filename();
-      const CampaignJournal theirs = journal_in(shard);
+      const CampaignJournal theirs = read_campaign_journal(shard);
       // Before anything is copied, which could not be told apart later.
       if (const auto here = shard_folders(campaign); !here.empty())
-        need_one_campaign(journal_in(here.front()), theirs);
+        need_one_campaign(read_campaign_journal(here.front()), theirs);
       if (fs::exists(to / campaign_journal_file)) {
-        const CampaignJournal ours = journal_in(to);
+        const CampaignJournal ours = read_campaign_journal(to);
         if (is_earlier_state(theirs, ours)) continue;
         if (!is_earlier_state(ours, theirs))
           throw UsageError("shard " + theirs.folder() + " was run twice, in " + to.string() +

@@ -27,7 +27,8 @@ RunSummary read_campaign_run(const std::filesystem::path& shard, const CampaignJ
                              const JournalRun& run);
 
 // These throw UsageError if a journal is damaged, or the shards are not of one campaign.
-CampaignShard read_campaign_shard(const std::filesystem::path& shard);
+CampaignJournal read_campaign_journal(const std::filesystem::path& shard);
+CampaignShard read_campaign_shard(const std::filesystem::path& shard, CampaignJournal journal);
 std::vector<CampaignShard> read_campaign(const std::filesystem::path& campaign);
 
 // Of all files but the dossier's three.

@@ -2,7 +2,12 @@
 
 #include <algorithm>
 #include <map>
+#include <utility>
 
+#include "harness/cli/certify/bug_outcomes.h"
+#include "harness/cli/certify/campaign_gaps.h"
+#include "harness/cli/certify/scenario_evidence.h"
+#include "harness/util/nearest.h"
 #include "reports/wording.h"
 
 namespace clew {
@@ -86,12 +91,24 @@ DossierControl control_in(const CampaignShard& shard, const std::string& name) {
   return control;
 }
 
-void add_counts(DossierClaim& claim, std::span<const CampaignShard> shards) {
-  std::set<std::string> networks;
+void add_counts(DossierClaim& claim, std::span<const CampaignShard> shards,
+                std::vector<ScenarioEvidence> attacks) {
+  std::erase_if(attacks, [&](const ScenarioEvidence& it) {
+    return it.is_spared || !contains(it.scenario.claims, claim.name);
+  });
+  if (!attacks.empty())
+    claim.counts.insert(
+        claim.counts.begin(),
+        {name_of::scenarios, "scenarios that attack it",
+         static_cast<std::uint64_t>(std::ranges::count_if(attacks, &ScenarioEvidence::suffices)),
+         attacks.size()});
+  decltype(RunSummary::networks) networks;
   for (const CampaignShard& shard : shards)
     for (const RunSummary& run : shard.runs) {
-      if (run.row.status != RunStatus::valid) continue;
-      bool counted_in = false;
+      if (!run.is_evidence) continue;
+      bool counted_in = std::ranges::any_of(attacks, [&](const ScenarioEvidence& it) {
+        return run.scenarios.contains(it.scenario.name);
+      });
       for (ClaimCount& count : claim.counts) {
         if (count.name == name_of::networks) {
           networks.insert(run.networks.begin(), run.networks.end());
@@ -110,6 +127,11 @@ void add_counts(DossierClaim& claim, std::span<const CampaignShard> shards) {
 std::vector<std::string> obstacles(const DossierClaim& claim,
                                    std::span<const CampaignShard> shards) {
   std::vector<std::string> reasons;
+  // A race that did not show is still there.
+  for (const CampaignBug& bug : shards.front().journal.subject.bugs)
+    if (const DossierBug it = bug_outcome(bug, shards);
+        bug.certain && contains(bug.claims, claim.name) && !it.reproduced && !it.waived)
+      reasons.push_back("this version has the published bug " + bug.name + ", which " + it.outcome);
   for (const CampaignShard& shard : shards) {
     for (const std::string& name : claim.controls)
       if (const DossierControl control = control_in(shard, name); !control.red)
@@ -120,7 +142,8 @@ std::vector<std::string> obstacles(const DossierClaim& claim,
       for (const auto& [name, why] : run.doubts)
         if (name == claim.name || name == claim_name::every)
           reasons.push_back("run " + run.row.id + " " + why);
-      if (!is_control(run.row.recipe) && awaits_repetition(shard, i))
+      if (!is_control(run.row.recipe) && shard.journal.subject.bug_of(run.row.recipe) == nullptr &&
+          awaits_repetition(shard, i))
         reasons.push_back("run " + run.row.id +
                           " has no verdict, and no repetition has one: " + run.row.detail);
     }
@@ -156,24 +179,52 @@ std::vector<std::string> list_shards(Dossier& dossier, std::span<const CampaignS
 
 void add_coverage(Dossier& dossier, std::span<const CampaignShard> shards) {
   std::map<std::string, std::uint64_t> situations, faults;
-  std::vector<Untested> in_every_run;
-  bool first = true;
   for (const CampaignShard& shard : shards)
     for (const RunSummary& run : shard.runs) {
-      if (run.row.status != RunStatus::valid) continue;
+      if (!run.is_evidence) continue;
       for (const auto& [name, count] : run.situations) situations[name] += count;
       for (const auto& [name, count] : run.faults) faults[name] += count;
-      if (std::exchange(first, false)) in_every_run = run.untested;
-      std::erase_if(in_every_run, [&](const Untested& gap) {
-        return std::ranges::count(run.untested, gap.what, &Untested::what) == 0;
-      });
     }
   for (const auto& [name, count] : situations) dossier.situations.push_back({name, "", count});
   for (const auto& [name, count] : faults) dossier.faults.push_back({name, "", count});
-  dossier.untested = std::move(in_every_run);
+  add_gaps(dossier, shards);
+}
+
+void add_waivers(Dossier& dossier, std::span<const CampaignShard> shards) {
   for (const CampaignShard& shard : shards)
-    for (const Untested& gap : shard.journal.subject.left_out)
-      if (std::ranges::count(dossier.untested, gap) == 0) dossier.untested.push_back(gap);
+    for (const Waiver& waiver : shard.journal.waivers) {
+      auto listed = std::ranges::find_if(dossier.waivers, [&](const DossierWaiver& it) {
+        return it.waiver.what == waiver.what && it.waiver.reason == waiver.reason;
+      });
+      if (listed == dossier.waivers.end()) listed = dossier.waivers.insert(listed, {waiver});
+      for (const RunSummary& run : shard.runs)
+        if (run.waivers.contains(waiver.what)) listed->runs.push_back(run.row.id);
+    }
+}
+
+// The reasons: the first new violation, the first waived one, and each published bug.
+void add_violations(DossierClaim& claim, std::span<const CampaignShard> shards) {
+  std::string first_new, first_waived;
+  for (const CampaignShard& shard : shards)
+    for (const RunSummary& run : shard.runs) {
+      const bool counts = run.violated.contains(claim.name);
+      if (!counts && !run.waived.contains(claim.name)) continue;
+      claim.violations.push_back(run.row.id);
+      if (counts) claim.status = ClaimStatus::violated;
+      const std::string mark = counts ? "" : "waived: ";
+      if (!run.known.contains(claim.name)) {
+        std::string& first = counts ? first_new : first_waived;
+        if (first.empty()) first = mark + "run " + run.row.id + ": " + run.row.detail;
+      } else if (const CampaignBug& bug = *shard.journal.subject.bug_of(run.row.recipe);
+                 !contains(claim.known_upstream, bug.name)) {
+        claim.known_upstream.push_back(bug.name);
+        claim.reasons.push_back(mark + "known upstream as " + bug.name + ": " + bug.title);
+      }
+    }
+  std::ranges::stable_partition(claim.reasons,
+                                [](const std::string& it) { return !it.starts_with("waived"); });
+  if (!first_new.empty()) claim.reasons.insert(claim.reasons.begin(), first_new);
+  if (!first_waived.empty()) claim.reasons.push_back(first_waived);
 }
 
 void add_new(std::vector<std::string>& list, const auto& more) {
@@ -185,21 +236,22 @@ void add_new(std::vector<std::string>& list, const auto& more) {
 
 std::vector<DossierClaim> assess_claims(std::span<const CampaignShard> shards) {
   std::vector<DossierClaim> claims = claims_to_test(shards.front().journal.subject);
+  const std::vector<ScenarioEvidence> scenarios = scenario_evidence(shards);
   for (DossierClaim& claim : claims) {
-    add_counts(claim, shards);
-    std::vector<std::string> sentences;
-    for (const CampaignShard& shard : shards)
-      for (const RunSummary& run : shard.runs) {
-        if (!run.violated.contains(claim.name)) continue;
-        claim.violations.push_back(run.row.id);
-        if (sentences.empty()) sentences.push_back("run " + run.row.id + ": " + run.row.detail);
-      }
-    if (!claim.violations.empty()) {
-      claim.status = ClaimStatus::violated;
-      claim.reasons = std::move(sentences);
-    } else if (claim.status != ClaimStatus::not_applicable) {
-      claim.reasons = obstacles(claim, shards);
-      claim.status = claim.reasons.empty() ? ClaimStatus::held : ClaimStatus::not_tested;
+    add_counts(claim, shards, scenarios);
+    const std::vector<std::string> why_not_applicable = std::exchange(claim.reasons, {});
+    add_violations(claim, shards);
+    if (claim.status == ClaimStatus::violated) continue;
+    const ClaimStatus if_tested =
+        claim.violations.empty() ? ClaimStatus::held : ClaimStatus::waived;
+    if (claim.status != ClaimStatus::not_applicable) {
+      const std::vector<std::string> open = obstacles(claim, shards);
+      claim.status = open.empty() ? if_tested : ClaimStatus::not_tested;
+      claim.reasons.insert(claim.reasons.begin(), open.begin(), open.end());
+    } else if (claim.violations.empty()) {
+      claim.reasons = why_not_applicable;
+    } else {
+      claim.status = ClaimStatus::waived;
     }
   }
   return claims;
@@ -211,11 +263,15 @@ std::vector<DossierFailure> group_failures(std::span<const CampaignShard> shards
     for (std::size_t i = 0; i < shard.runs.size(); ++i) {
       const RunSummary& run = shard.runs[i];
       if (run.row.status != RunStatus::violation) continue;
+      const bool is_known = !run.known.empty() && std::ranges::includes(run.known, run.violated);
+      const std::string bug = is_known ? shard.journal.subject.bug_of(run.row.recipe)->name : "";
       auto group = std::ranges::find_if(groups, [&](const DossierFailure& each) {
-        return std::ranges::any_of(each.anomalies,
+        return each.known_upstream == bug &&
+               std::ranges::any_of(each.anomalies,
                                    [&](const auto& name) { return run.anomalies.contains(name); });
       });
-      if (group == groups.end()) group = groups.insert(group, {.sentence = run.row.detail});
+      if (group == groups.end())
+        group = groups.insert(group, {.sentence = run.row.detail, .known_upstream = bug});
       add_new(group->anomalies, run.anomalies);
       add_new(group->claims, run.violated);
       group->runs.push_back(run.row.id);
@@ -238,7 +294,11 @@ Dossier make_dossier(std::span<const CampaignShard> shards) {
                   .seed = first.seed,
                   .files = first.subject.files,
                   .claims = assess_claims(shards),
-                  .failures = group_failures(shards)};
+                  .failures = group_failures(shards),
+                  .edition = first.subject.edition};
+  for (const CampaignBug& bug : first.subject.bugs)
+    dossier.bugs.push_back(bug_outcome(bug, shards));
+  add_waivers(dossier, shards);
   const std::vector<std::string> gaps = list_shards(dossier, shards);
   std::vector<std::string> controls;
   for (DossierClaim& claim : dossier.claims) {
@@ -251,6 +311,8 @@ Dossier make_dossier(std::span<const CampaignShard> shards) {
   for (const CampaignShard& shard : shards) {
     for (const std::string& name : controls) dossier.controls.push_back(control_in(shard, name));
     for (const RunSummary& run : shard.runs) dossier.runs.push_back(run.row);
+    if (std::ranges::count(dossier.claims, ClaimStatus::not_tested, &DossierClaim::status) > 0)
+      dossier.budget_needed = std::max(dossier.budget_needed, shard.journal.budget_needed);
   }
   add_coverage(dossier, shards);
   return dossier;

@@ -14,6 +14,7 @@ namespace clew {
 std::vector<DossierClaim> assess_claims(std::span<const CampaignShard> shards);
 
 // The runs with a violation, grouped: a run joins the first group with which it shares an anomaly.
+// Each published bug has a group of its own.
 std::vector<DossierFailure> group_failures(std::span<const CampaignShard> shards);
 
 // Of all shards that were found, in order, which must be of one campaign. Lacks only `checksums`.

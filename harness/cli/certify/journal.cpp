@@ -21,6 +21,28 @@ void journal_fields(Untested& it, const auto& field) {
   field("why", it.why);
 }
 
+void journal_fields(Waiver& it, const auto& field) {
+  field("what", it.what);
+  field("reason", it.reason);
+}
+
+void journal_fields(CampaignScenario& it, const auto& field) {
+  field("name", it.name);
+  field("claims", it.claims);
+  field("steered", it.steered);
+  field("needs_quick_recovery", it.needs_quick_recovery);
+}
+
+void journal_fields(CampaignBug& it, const auto& field) {
+  field("name", it.name);
+  field("title", it.title);
+  field("link", it.link);
+  field("claims", it.claims);
+  field("findings", it.findings);
+  field("certain", it.certain);
+  field("obstacle", it.obstacle);
+}
+
 void journal_fields(CampaignSubject& it, const auto& field) {
   field("system", it.system);
   field("version", it.version);
@@ -33,6 +55,14 @@ void journal_fields(CampaignSubject& it, const auto& field) {
   field("upgrades", it.upgrades);
   field("not_durable", it.not_durable);
   field("left_out", it.left_out);
+  field("edition", it.edition);
+  if (it.edition == first_dossier_edition) return;
+  field("published_bugs", it.bugs);
+  field("scenarios", it.scenarios);
+  field("faults", it.faults);
+  field("workloads", it.workloads);
+  field("recipes", it.recipes);
+  field("network_sizes", it.network_sizes);
 }
 
 void journal_fields(JournalRun& it, const auto& field) {
@@ -63,6 +93,9 @@ void journal_fields(CampaignJournal& it, const auto& field) {
   field("finished", it.finished);
   field("subject", it.subject);
   field("runs", it.runs);
+  if (it.subject.edition == first_dossier_edition) return;
+  field("waivers", it.waivers);
+  field("budget_needed_ns", it.budget_needed);
 }
 
 template <class T>
@@ -105,6 +138,7 @@ void read_journal_value(const Value& value, T& it) {
   } else {
     journal_fields(it, [&](const char* name, auto& field) {
       const Value* member = value.find(name);
+      if (member == nullptr && std::string_view(name) == "edition") return;  // It is the first.
       if (member == nullptr) throw UsageError(std::string("'") + name + "' is missing");
       read_journal_value(*member, field);
     });
@@ -121,11 +155,16 @@ std::string numbered_recipe(const JournalRun& run) {
 std::string subject_difference(const CampaignSubject& a, const CampaignSubject& b) {
   if (a.system != b.system || a.version != b.version) return "system or version";
   if (a.options != b.options) return "set of options";
-  if (a.clew_version != b.clew_version) return "version of clew";
+  if (a.clew_version != b.clew_version || a.edition != b.edition) return "version of clew";
   // Paths may differ between machines.
   if (!std::ranges::equal(a.files, b.files, {}, &HashedFile::sha256, &HashedFile::sha256))
     return "server program or description";
   return {};
+}
+
+const CampaignBug* CampaignSubject::bug_of(const std::string& recipe) const {
+  const auto found = std::ranges::find(bugs, recipe, &CampaignBug::recipe);
+  return found == bugs.end() ? nullptr : &*found;
 }
 
 std::string JournalRun::folder() const { return "runs/" + numbered_recipe(*this); }
@@ -151,8 +190,10 @@ CampaignJournal parse_campaign_journal(const std::string& text, const std::strin
   const Value* schema = value.find("schema");
   if (schema == nullptr || *schema != Value(journal_schema))
     throw UsageError(std::string("its schema is not ") + journal_schema);
-  CampaignJournal journal;
+  CampaignJournal journal{.subject = {.edition = first_dossier_edition}};
   read_journal_value(value, journal);
+  if (journal.subject.edition < first_dossier_edition || journal.subject.edition > dossier_edition)
+    throw UsageError("this clew does not know its edition; use the clew that wrote it");
   if (journal.shard < 1 || journal.shard > journal.shards || journal.shards > most_campaign_shards)
     throw UsageError("its shard number is out of range");
   int expected = 0;

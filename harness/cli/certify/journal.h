@@ -8,6 +8,24 @@
 
 namespace clew {
 
+// A scenario that the system and its cluster can run.
+struct CampaignScenario {
+  std::string name{};
+  std::vector<std::string> claims{};  // That it attacks.
+  bool steered = false;               // A run that names it calibrates itself.
+  bool needs_quick_recovery = false;  // A system that restarts slowly is spared it.
+};
+
+// A published bug that breaks a claim in the tested version.
+struct CampaignBug {
+  std::string name{}, title{}, link{};
+  std::vector<std::string> claims{}, findings{};
+  bool certain = true;     // Otherwise the version is not known, and may not have it.
+  std::string obstacle{};  // Why it cannot run; empty: it can.
+
+  std::string recipe() const { return "bug-" + name; }
+};
+
 // The system that a campaign tests, and which claims apply to it.
 struct CampaignSubject {
   std::string system{}, version{};
@@ -17,7 +35,16 @@ struct CampaignSubject {
   bool has_leader = false, has_membership = false, has_alarms = false;
   int upgrades = 0;                  // For each node, from the first version to the last.
   std::string not_durable{};         // Why it may lose acknowledged writes; empty: it may not.
-  std::vector<Untested> left_out{};  // Recipes that cannot run.
+  std::vector<Untested> left_out{};  // What no run will cover.
+  int edition = dossier_edition;
+  std::vector<CampaignBug> bugs{};
+  // All that the runs could cover.
+  std::vector<CampaignScenario> scenarios{};
+  std::vector<std::string> faults{};  // "kill", "disk:full"
+  std::vector<std::string> workloads{}, recipes{};
+  std::vector<int> network_sizes{};  // Of the clusters that get partial networks.
+
+  const CampaignBug* bug_of(const std::string& recipe) const;  // Null for any other recipe.
 };
 
 // What differs between two subjects whose runs must not be mixed; empty: nothing.
@@ -61,6 +88,8 @@ struct CampaignJournal {
   Nanos budget{}, spent{};
   bool finished = false;  // It used up its budget.
   std::vector<JournalRun> runs{};
+  std::vector<Waiver> waivers{};
+  Nanos budget_needed{};  // See Dossier::budget_needed.
 
   std::string folder() const;            // "2-of-5"
   std::string run_id(int number) const;  // "7", or "2.7" in one of several shards.

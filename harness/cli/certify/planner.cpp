@@ -2,17 +2,23 @@
 
 #include <algorithm>
 #include <optional>
+#include <set>
 
 #include "harness/cli/certify/claims.h"
+#include "harness/cli/certify/scenario_evidence.h"
 #include "harness/rng.h"
+#include "harness/util/nearest.h"
 
 namespace clew {
 namespace {
 
-constexpr std::size_t most_tries = 4, most_aimed_tries = 2;
+constexpr std::size_t most_tries = 4, most_aimed_tries = 2, most_bug_tries = 3;
 constexpr Nanos least_overhead = std::chrono::seconds(3), most_overhead = std::chrono::seconds(90);
 constexpr Nanos least_minimizing = std::chrono::minutes(1),
                 most_minimizing = std::chrono::minutes(5);
+// Until the shard has measured its own.
+constexpr Nanos usual_round = std::chrono::seconds(2), usual_overhead = std::chrono::seconds(10);
+constexpr Nanos calibration_time = std::chrono::seconds(6);
 
 class CampaignPlanner {
  public:
@@ -23,11 +29,32 @@ class CampaignPlanner {
   }
 
   CampaignStep next() const {
-    for (const auto choose : {&CampaignPlanner::control, &CampaignPlanner::repetition,
-                              &CampaignPlanner::missing_evidence, &CampaignPlanner::minimizing,
-                              &CampaignPlanner::search})
+    for (const auto choose : {&CampaignPlanner::control, &CampaignPlanner::published_bug,
+                              &CampaignPlanner::repetition, &CampaignPlanner::missing_evidence,
+                              &CampaignPlanner::minimizing, &CampaignPlanner::search})
       if (std::optional<CampaignStep> step = (this->*choose)()) return *std::move(step);
     return {};
+  }
+
+  // Generous, as a second estimate would cost the user a second wait.
+  Nanos time_still_needed() const {
+    const Nanos overhead = std::max(overhead_, usual_overhead);
+    std::set<const Recipe*> wanted;
+    for (const auto& [recipe, why] : lacks()) wanted.insert(recipe);
+    for (std::size_t i = 0; i < shard_.runs.size(); ++i)
+      if (const Recipe* recipe = to_repeat(i)) wanted.insert(recipe);
+    Nanos time{};
+    for (const Recipe& recipe : recipes_) {
+      if (recipe.name == scenarios_recipe && wanted.contains(&recipe)) {
+        const Nanos load = time_for(missing_scenarios(shard_).size()) * 3 / 2;
+        time += load + recipe.shortest + (load / recipe.longest + 2) * overhead;
+      } else if (wanted.contains(&recipe)) {
+        time += recipe.longest + recipe.shortest + 2 * overhead;
+      } else if ((is_control(recipe.name) && tries(recipe) == 0) || is_open_bug(recipe)) {
+        time += recipe.longest + overhead;
+      }
+    }
+    return time;
   }
 
  private:
@@ -41,7 +68,11 @@ class CampaignPlanner {
 
   // Nothing if it does not fit into the time that is left.
   std::optional<CampaignStep> step_of(const Recipe& recipe, const std::string& why) const {
-    const Nanos wanted = std::clamp(shard_.journal.budget / 12, recipe.shortest, recipe.longest);
+    std::vector<std::string> scenarios;
+    if (recipe.name == scenarios_recipe) scenarios = scenarios_to_run(shard_);
+    const Nanos wanted =
+        std::clamp(scenarios.empty() ? shard_.journal.budget / 12 : time_for(scenarios.size()),
+                   recipe.shortest, recipe.longest);
     const Nanos load =
         std::chrono::floor<std::chrono::seconds>(std::min(wanted, left_ - overhead_));
     if (load < recipe.shortest) return std::nullopt;
@@ -49,7 +80,21 @@ class CampaignPlanner {
     return CampaignStep{.recipe = &recipe,
                         .nodes = recipe.sizes[turn % recipe.sizes.size()],
                         .time = load,
-                        .why = why};
+                        .why = why,
+                        .scenarios = std::move(scenarios)};
+  }
+
+  // At the pace of the last run of scenarios.
+  Nanos time_for(std::size_t scenarios) const {
+    Nanos round = usual_round;
+    for (const RunSummary& run : shard_.runs) {
+      int played = 0;
+      for (const CampaignScenario& each : shard_.journal.subject.scenarios)
+        if (const auto it = run.scenarios.find(each.name); it != run.scenarios.end())
+          played += it->second.played;
+      if (run.row.recipe == scenarios_recipe && played > 0) round = run.row.load / played;
+    }
+    return calibration_time + round * static_cast<std::int64_t>(scenarios);
   }
 
   std::optional<CampaignStep> control() const {
@@ -59,12 +104,44 @@ class CampaignPlanner {
     return std::nullopt;
   }
 
+  // Most are races, which a run can miss.
+  bool is_open_bug(const Recipe& recipe) const {
+    const auto has_verdict = [&](const DossierRun& run) {
+      return run.recipe == recipe.name && run.status != RunStatus::no_verdict;
+    };
+    return !recipe.bug.empty() && count_runs(has_verdict) < most_bug_tries &&
+           failures(recipe) < most_tries &&
+           std::ranges::none_of(shard_.runs, [&](const RunSummary& run) {
+             return run.row.recipe == recipe.name && !run.known.empty();
+           });
+  }
+
+  // Each once before any twice, the shortest first.
+  std::optional<CampaignStep> published_bug() const {
+    const auto turn = [&](const Recipe& recipe) {
+      return std::pair(tries(recipe), recipe.longest);
+    };
+    std::optional<CampaignStep> best;
+    for (const Recipe& recipe : recipes_)
+      if (is_open_bug(recipe) && (!best || turn(recipe) < turn(*best->recipe)))
+        if (auto step = step_of(recipe, "a published bug of this version")) best = step;
+    return best;
+  }
+
+  // Null unless the run at `index` had no verdict and gets another try.
+  const Recipe* to_repeat(std::size_t index) const {
+    if (!awaits_repetition(shard_, index)) return nullptr;
+    const auto recipe = std::ranges::find(recipes_, shard_.runs[index].row.recipe, &Recipe::name);
+    return recipe == recipes_.end() || !recipe->bug.empty() || failures(*recipe) >= most_tries
+               ? nullptr
+               : &*recipe;
+  }
+
   std::optional<CampaignStep> repetition() const {
     for (std::size_t i = 0; i < shard_.runs.size(); ++i) {
-      if (!awaits_repetition(shard_, i)) continue;
+      const Recipe* recipe = to_repeat(i);
+      if (recipe == nullptr) continue;
       const DossierRun& failed = shard_.runs[i].row;
-      const auto recipe = std::ranges::find(recipes_, failed.recipe, &Recipe::name);
-      if (recipe == recipes_.end() || failures(*recipe) >= most_tries) continue;
       if (auto step = step_of(*recipe, "repeats run " + failed.id + ", which had no verdict")) {
         step->nodes = failed.nodes;
         return step;
@@ -85,18 +162,38 @@ class CampaignPlanner {
     return count;
   }
 
+  // A slow system needs many runs for its scenarios, so only those without progress count.
+  bool is_exhausted(const Recipe& recipe) const {
+    if (recipe.name != scenarios_recipe) return tries(recipe) >= most_tries;
+    return fruitless_scenario_runs(shard_) >= most_tries || failures(recipe) >= most_tries ||
+           scenarios_to_run(shard_).empty();
+  }
+
+  // The recipes that may supply what a claim lacks, each with the reason. A claim that only
+  // published bugs violate still needs its evidence: the user may waive them.
+  std::vector<std::pair<const Recipe*, std::string>> lacks() const {
+    std::vector<std::pair<const Recipe*, std::string>> found;
+    for (const DossierClaim& claim : assess_claims({&shard_, 1})) {
+      const auto breaks_it = [&](const RunSummary& run) {
+        return run.violated.contains(claim.name) && !run.known.contains(claim.name);
+      };
+      if (claim.status == ClaimStatus::not_applicable ||
+          std::ranges::any_of(shard_.runs, breaks_it))
+        continue;
+      for (const ClaimCount& count : claim.counts)
+        for (const Recipe& recipe : recipes_)
+          if (count.count < count.needed && contains(recipe.supplies, count.name) &&
+              !is_exhausted(recipe))
+            found.emplace_back(&recipe, claim.name + " lacks " + count.name);
+    }
+    return found;
+  }
+
   std::optional<CampaignStep> missing_evidence() const {
     std::optional<CampaignStep> best;
-    for (const DossierClaim& claim : assess_claims({&shard_, 1})) {
-      if (claim.status != ClaimStatus::not_tested) continue;
-      for (const ClaimCount& count : claim.counts)
-        for (const Recipe& recipe : recipes_) {
-          if (count.count >= count.needed || std::ranges::count(recipe.supplies, count.name) == 0 ||
-              tries(recipe) >= most_tries || (best && tries(*best->recipe) <= tries(recipe)))
-            continue;
-          if (auto step = step_of(recipe, claim.name + " lacks " + count.name)) best = step;
-        }
-    }
+    for (const auto& [recipe, why] : lacks())
+      if (!best || tries(*recipe) < tries(*best->recipe))
+        if (auto step = step_of(*recipe, why)) best = step;
     return best;
   }
 
@@ -105,7 +202,8 @@ class CampaignPlanner {
     if (time < least_minimizing) return std::nullopt;
     for (const DossierFailure& failure : group_failures({&shard_, 1}))
       for (const JournalRun& run : shard_.journal.runs)
-        if (failure.minimized.empty() && shard_.journal.run_id(run.number) == failure.runs.front())
+        if (failure.minimized.empty() && failure.known_upstream.empty() &&
+            shard_.journal.run_id(run.number) == failure.runs.front())
           return CampaignStep{.minimize = run.number, .time = time, .why = "a new failure"};
     return std::nullopt;
   }
@@ -159,6 +257,12 @@ class CampaignPlanner {
 
 CampaignStep plan_step(std::span<const Recipe> recipes, const CampaignShard& shard, Nanos left) {
   return CampaignPlanner(recipes, shard, left).next();
+}
+
+Nanos budget_needed(std::span<const Recipe> recipes, const CampaignShard& shard) {
+  const Nanos more = CampaignPlanner(recipes, shard, {}).time_still_needed();
+  return more == Nanos{0} ? more
+                          : std::chrono::ceil<std::chrono::minutes>(shard.journal.spent + more);
 }
 
 }  // namespace clew

@@ -77,12 +77,19 @@ void add_claim_recipes(std::vector<Recipe>& all, const CampaignSubject& subject)
                    .weight = 3,
                    .supplies = {of::rolling_upgrades},
                    .upgrades = true});
+  if (!subject.scenarios.empty())
+    all.push_back({.name = scenarios_recipe,
+                   .sizes = {5},
+                   .shortest = 25s,
+                   .longest = 90s,
+                   .weight = 0,
+                   .supplies = {of::scenarios}});
   all.push_back({.name = "default",
                  .sizes = {5, 3, 5, 4},
                  .shortest = 25s,
                  .longest = 90s,
                  .weight = 18,
-                 .supplies = {of::examinations, of::examined_runs}});
+                 .supplies = {of::examinations, of::examined_runs, of::scenarios}});
 }
 
 void add_search_recipes(std::vector<Recipe>& all, const CampaignSubject& subject,

@@ -4,7 +4,10 @@
 
 #include "checkers/oracles/oracle.h"
 #include "harness/fault_effects.h"
+#include "harness/util/nearest.h"
 #include "nemesis/networks.h"
+#include "nemesis/schedule/scenarios.h"
+#include "reports/results/fingerprint.h"
 #include "reports/results/results.h"
 #include "reports/wording.h"
 
@@ -18,7 +21,7 @@ bool has_checked(const Results& results, std::string_view checker) {
 // Every other check is of the responses that clients got.
 const char* claim_of_checker(const std::string& checker) {
   if (checker == "progress" || checker == "connectivity" || checker == "rejoin" ||
-      checker == "joins" || checker == "transfers")
+      checker == "joins" || checker == "transfers" || checker == "dead-keys")
     return claim_name::progress;
   if (checker == "leaders") return claim_name::one_leader;
   if (checker == "members" || checker == "replicas" || checker == "member-lists")
@@ -27,6 +30,22 @@ const char* claim_of_checker(const std::string& checker) {
       checker == "crash-states" || checker == "raft-messages")
     return claim_name::health;
   return claim_name::linearizability;
+}
+
+// The claim that a broken rule of Raft concerns.
+const char* claim_of_raft_rule(const std::string& anomaly) {
+  if (contains({"double-vote", "two-leaders", "election-without-majority", "term-regression"},
+               anomaly))
+    return claim_name::one_leader;
+  if (contains({"log-mismatch", "commit-beyond-ack"}, anomaly)) return claim_name::convergence;
+  return claim_name::durability;  // The others keep a committed entry from being lost.
+}
+
+const char* claim_of(const Verdict& verdict, int edition) {
+  if (edition == first_dossier_edition) return claim_of_checker(verdict.checker);
+  if (verdict.checker == "raft-messages") return claim_of_raft_rule(verdict.anomaly);
+  if (verdict.checker == "crash-states") return claim_name::durability;
+  return claim_of_checker(verdict.checker);
 }
 
 bool is_crash(const FaultEffects& effects) {
@@ -50,7 +69,25 @@ void count_network(RunSummary& summary, const Results& results, const FaultRecor
     return impact.id == fault.id && impact.progress_after != never;
   });
   if (index < all.size() && all[index].has_majority && served)
-    summary.networks.insert(std::to_string(index + 1) + " of " + std::to_string(all.size()));
+    summary.networks.emplace(nodes, index);
+}
+
+void count_scenarios(RunSummary& summary, const Results& results) {
+  struct Round {
+    bool took_effect = false, complete = true;
+  };
+  std::map<std::string, Round> rounds;
+  for (const FaultRecord& step : results.faults) {
+    Round& round = rounds[round_of(step)];
+    round.took_effect = round.took_effect || step.verified;
+    round.complete = round.complete && step.applied != never;
+  }
+  for (const auto& [id, round] : rounds) {
+    if (id.empty() || !round.took_effect) continue;
+    ScenarioRounds& count = summary.scenarios[id.substr(0, id.find('#'))];
+    ++count.played;
+    count.completed += round.complete ? 1 : 0;
+  }
 }
 
 void count_faults(RunSummary& summary, const Results& results, int upgrades_per_node) {
@@ -62,6 +99,7 @@ void count_faults(RunSummary& summary, const Results& results, int upgrades_per_
     const FaultEffects effects = effects_of(fault);
     if (!fault.verified || effects.clients_only || effects.observes_only) continue;
     ++summary.faults[fault.fault];
+    summary.fault_kinds.insert({fault.fault, fault.fault + ":" + fault.kind});
     const std::size_t hit = nodes_hit(fault.hit).size();
     if (effects.stops_nodes && hit != minority) only_largest_minorities = false;
     if (effects.stops_nodes && hit > 0 && hit <= minority)
@@ -82,7 +120,10 @@ void count_faults(RunSummary& summary, const Results& results, int upgrades_per_
 }
 
 void count_evidence(RunSummary& summary, const Results& results, int upgrades_per_node) {
+  summary.is_evidence = true;
+  summary.workload = results.workload;
   count_faults(summary, results, upgrades_per_node);
+  count_scenarios(summary, results);
   for (const Reached& each : results.coverage.situations)
     summary.situations[each.name] = each.count;
   summary.untested = results.coverage.untested;
@@ -112,8 +153,8 @@ void count_evidence(RunSummary& summary, const Results& results, int upgrades_pe
 
 // A claim about one kind of fault is violated by a finding with such a fault in its window. One
 // earlier in the run may or may not be the cause.
-void blame_faults(RunSummary& summary, const Results& results, const RunFinding& finding) {
-  const std::string claim = claim_of_checker(finding.checker);
+void blame_faults(RunSummary& summary, const Results& results, const RunFinding& finding,
+                  const std::string& claim) {
   const bool of_data = claim == claim_name::linearizability || claim == claim_name::convergence;
   const bool lost = finding.diagnosis == "lost-write";
   for (const FaultRecord& fault : results.faults) {
@@ -133,24 +174,76 @@ void blame_faults(RunSummary& summary, const Results& results, const RunFinding&
   }
 }
 
-void note_violations(RunSummary& summary, const Results& results) {
+// The violated claims, anomalies and doubts of one invalid verdict.
+RunSummary violation_of(const Verdict& verdict, const Results& results, int edition) {
+  const std::string claim = claim_of(verdict, edition);
+  RunSummary found{.violated = {claim}};
+  for (const Counterexample& shown : verdict.counterexamples) found.anomalies.insert(shown.anomaly);
+  if (verdict.counterexamples.empty())
+    found.anomalies.insert(verdict.anomaly.empty() ? verdict.checker : verdict.anomaly);
+  bool located = false;
+  for (const RunFinding& finding : results.findings) {
+    if (finding.checker != verdict.checker) continue;
+    located = true;
+    if (finding.diagnosis == "replica-divergence") found.violated.insert(claim_name::convergence);
+    blame_faults(found, results, finding, claim);
+  }
+  if (!located) blame_faults(found, results, {.checker = verdict.checker}, claim);
+  return found;
+}
+
+// An empty `checker` stands for any.
+bool has_finding_of(const CampaignBug& bug, const Results& results, const std::string& checker) {
+  return std::ranges::any_of(results.findings, [&](const RunFinding& finding) {
+    return (checker.empty() || finding.checker == checker) &&
+           (contains(bug.findings, finding.anomaly) || contains(bug.findings, finding.diagnosis));
+  });
+}
+
+// Once a bug has shown, other checks may see its consequences, but only within its claims.
+bool is_explained_by(const CampaignBug& bug, const Verdict& verdict, const Results& results,
+                     int edition) {
+  return has_finding_of(bug, results, verdict.checker) ||
+         (has_finding_of(bug, results, "") && contains(bug.claims, claim_of(verdict, edition)));
+}
+
+// The waivers that together match every fingerprint of a verdict; empty if one has none.
+std::set<std::string> waivers_of(const Verdict& verdict, Results results,
+                                 const std::vector<Waiver>& waivers) {
+  results.verdicts = {verdict};
+  results.gates.clear();
+  std::set<std::string> used;
+  for (const std::string& fingerprint : fingerprints(results)) {
+    const auto waiver =
+        std::ranges::find_if(waivers, [&](const Waiver& it) { return fits(it.what, fingerprint); });
+    if (waiver == waivers.end()) return {};
+    used.insert(waiver->what);
+  }
+  return used;
+}
+
+void note_violations(RunSummary& summary, const CampaignJournal& journal, const Results& results) {
+  const int edition = journal.subject.edition;
+  const CampaignBug* bug = journal.subject.bug_of(summary.row.recipe);
+  std::set<std::string> unexplained;
   for (const Verdict& verdict : results.verdicts) {
     if (counted_outcome(results, verdict) != Outcome::invalid) continue;
-    summary.violated.insert(claim_of_checker(verdict.checker));
-    for (const Counterexample& shown : verdict.counterexamples)
-      summary.anomalies.insert(shown.anomaly);
-    if (verdict.counterexamples.empty())
-      summary.anomalies.insert(verdict.anomaly.empty() ? verdict.checker : verdict.anomaly);
-    bool located = false;
-    for (const RunFinding& finding : results.findings) {
-      if (finding.checker != verdict.checker) continue;
-      located = true;
-      if (finding.diagnosis == "replica-divergence")
-        summary.violated.insert(claim_name::convergence);
-      blame_faults(summary, results, finding);
+    RunSummary found = violation_of(verdict, results, edition);
+    std::set<std::string> waivers = waivers_of(verdict, results, journal.waivers);
+    if (bug != nullptr && is_explained_by(*bug, verdict, results, edition)) {
+      found.violated.insert(bug->claims.begin(), bug->claims.end());
+      summary.known.insert(found.violated.begin(), found.violated.end());
+      if (std::ranges::count(journal.waivers, bug->name, &Waiver::what) > 0) waivers = {bug->name};
+    } else if (waivers.empty()) {
+      unexplained.insert(found.violated.begin(), found.violated.end());
+      summary.doubts.merge(found.doubts);  // Its cause is open.
     }
-    if (!located) blame_faults(summary, results, {.checker = verdict.checker});
+    (waivers.empty() ? summary.violated : summary.waived).merge(found.violated);
+    summary.waivers.merge(waivers);
+    summary.anomalies.merge(found.anomalies);
   }
+  std::erase_if(summary.known,
+                [&](const std::string& claim) { return unexplained.contains(claim); });
 }
 
 // Returns whether a check of the system could not decide.
@@ -167,7 +260,7 @@ bool note_undecided(RunSummary& summary, const Results& results) {
     found = true;
     const std::string why = "is undecided: " + plain(verdict.cause, 200);
     summary.doubts.emplace(claim_of_checker(verdict.checker), why);
-    blame_faults(summary, results, {.checker = verdict.checker});
+    blame_faults(summary, results, {.checker = verdict.checker}, claim_of_checker(verdict.checker));
   }
   return found;
 }
@@ -176,10 +269,17 @@ void classify_run(RunSummary& summary, const CampaignJournal& journal, const Jou
                   const Results& results) {
   DossierRun& row = summary.row;
   row.detail = plain(results.sentence, 400);
+  // Its schedule and settings are made for one bug, so it is no evidence for a claim.
+  const bool is_of_bug = journal.subject.bug_of(run.recipe) != nullptr;
   if (results.outcome == Outcome::invalid) {
-    row.status = RunStatus::violation;
-    note_violations(summary, results);
+    note_violations(summary, journal, results);
+    const bool is_waived = summary.violated.empty() && !summary.waived.empty();
+    row.status = is_waived ? RunStatus::waived : RunStatus::violation;
+    if (is_of_bug && !summary.known.empty()) return;  // It leaves other checks undecided.
     note_undecided(summary, results);
+    if (is_waived && !is_of_bug && run.trouble.empty() && results.vacuous.empty() &&
+        std::ranges::count(results.verdicts, Outcome::unknown, &Verdict::outcome) == 0)
+      count_evidence(summary, results, journal.subject.upgrades);
     return;
   }
   if (note_undecided(summary, results)) {
@@ -195,7 +295,7 @@ void classify_run(RunSummary& summary, const CampaignJournal& journal, const Jou
     row.status = all_valid ? RunStatus::valid : RunStatus::no_evidence;
     if (!all_valid) return;
     row.detail.clear();
-    count_evidence(summary, results, journal.subject.upgrades);
+    if (!is_of_bug) count_evidence(summary, results, journal.subject.upgrades);
   } else if (run.exit_code == 2 && all_valid &&
              results.vacuous == std::vector<std::string>{"no fault took effect"}) {
     row.status = RunStatus::no_evidence;
@@ -285,7 +385,8 @@ RunSummary summarize_run(const CampaignJournal& journal, const JournalRun& run,
     } else {
       classify_run(summary, journal, run, results);
       // Writes stalled with a minority down, or succeeded with a majority down.
-      if (!results.recovery.broken_claims.empty())
+      if (!results.recovery.broken_claims.empty() && summary.known.empty() &&
+          !summary.waived.contains(claim_name::progress))
         summary.doubts.emplace(claim_name::progress,
                                "casts doubt on it: " + results.recovery.broken_claims.front());
     }
@@ -293,7 +394,8 @@ RunSummary summarize_run(const CampaignJournal& journal, const JournalRun& run,
   }
   if (row.detail.empty() && row.status == RunStatus::no_verdict)
     row.detail = "it ended with exit code " + std::to_string(run.exit_code);
-  if (run.exit_code == 1 && !is_control(run.recipe) && summary.violated.empty()) {
+  if (run.exit_code == 1 && !is_control(run.recipe) && summary.violated.empty() &&
+      summary.waived.empty()) {
     // Losing its results does not undo a violation, but leaves open which claim it was of.
     damage = "it reported a violation, and " + (damage.empty() ? "its results have none" : damage);
     summary.violated = {claim_name::linearizability};
@@ -304,7 +406,7 @@ RunSummary summarize_run(const CampaignJournal& journal, const JournalRun& run,
                : summary.violated.empty() ? RunStatus::unknown
                                           : RunStatus::violation;
   row.detail = damage;
-  row.certified = false;
+  row.certified = summary.is_evidence = false;
   summary.doubts = {{claim_name::every, "cannot be trusted: " + damage}};
   return summary;
 }

@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "harness/cli/certify/journal.h"
@@ -28,7 +29,8 @@ inline constexpr const char *operations = "operations", *minority_failures = "mi
                             *largest_minority = "largest-minority", *networks = "networks",
                             *elections = "elections", *examinations = "examinations",
                             *examined_runs = "examined-runs", *member_changes = "changes",
-                            *rolling_upgrades = "rolling-upgrades", *healthy_runs = "runs";
+                            *rolling_upgrades = "rolling-upgrades", *healthy_runs = "runs",
+                            *scenarios = "scenarios";
 }  // namespace evidence_name
 
 namespace control_name {
@@ -36,15 +38,28 @@ inline constexpr const char *replayed_read = "control-replayed-read",
                             *lying_fsync = "control-lying-fsync";
 }  // namespace control_name
 
+// Rounds of a scenario in which a fault took effect, and those in which every step was applied.
+struct ScenarioRounds {
+  int played = 0, completed = 0;
+};
+
 // What a run means for a campaign.
 struct RunSummary {
   DossierRun row{};
-  // Of a valid run only.
+  // It is complete, valid but for waived violations, and no control or published bug.
+  bool is_evidence = false;
+  // Of such a run only.
+  std::string workload{};
+  std::set<std::string> fault_kinds{};  // "disk" and "disk:full".
+  std::map<std::string, ScenarioRounds> scenarios{};
   std::map<std::string, std::uint64_t> evidence{}, situations{}, faults{};
-  std::set<std::string> networks{};  // "17 of 90": writes succeeded with a connected majority.
+  // Cluster size and index of those in which writes succeeded with a connected majority.
+  std::set<std::pair<std::size_t, std::size_t>> networks{};
   std::vector<Untested> untested{};
 
-  std::set<std::string> violated{};             // Claims.
+  std::set<std::string> violated{}, waived{};   // Claims.
+  std::set<std::string> known{};                // Of those, what its published bug explains.
+  std::set<std::string> waivers{};              // Waiver::what of those that it needs.
   std::set<std::string> anomalies{};            // Of a violation.
   std::map<std::string, std::string> doubts{};  // By claim: why this run keeps it from being held.
   bool has_minimized_schedule = false;

@@ -6,11 +6,16 @@
 #include <cstdio>
 #include <set>
 
+#include "harness/cli/bugs/collection.h"
 #include "harness/cli/cache.h"
+#include "harness/cli/certify/bug_recipes.h"
+#include "harness/cli/certify/campaign_gaps.h"
 #include "harness/cli/certify/checksums.h"
 #include "harness/cli/certify/children.h"
+#include "harness/cli/certify/scenario_evidence.h"
 #include "harness/cli/options/chosen_system.h"
 #include "harness/cli/options/masked_options.h"
+#include "harness/cli/preflight.h"
 #include "harness/cli/shell.h"
 #include "harness/cli/test_runs.h"
 #include "harness/net/sha256.h"
@@ -19,9 +24,11 @@
 #include "harness/systems/described/described_system.h"
 #include "harness/systems/runtime_alarms.h"
 #include "harness/systems/servers.h"
+#include "harness/util/nearest.h"
 #include "harness/util/text.h"
 #include "reports/wording.h"
 #include "workloads/fit.h"
+#include "workloads/replayed_reads.h"
 
 namespace clew {
 namespace {
@@ -138,12 +145,64 @@ CampaignTarget::CampaignTarget(const std::string& system, const std::vector<std:
     subject_.not_durable = promise.words.empty() ? "it may lose writes" : promise.words;
     expects_promised_ = !made->promise(false).weaker();
   }
-  const std::vector<std::string> workloads = workloads_to_try(*made, subject_.left_out);
-  keep_possible(campaign_recipes(subject_, workloads));
+  subject_.workloads = workloads_to_try(*made, subject_.left_out);
+  std::erase(subject_.workloads, replayed_reads_workload);
+  list_faults(subject_, *made);
+  list_scenarios();
+  keep_possible(campaign_recipes(subject_, subject_.workloads));
+  list_recipes(subject_, recipes_);
+  choose_bugs(test_.versions.value_or(""));
+}
+
+// Those of a default run that is long enough for all.
+void CampaignTarget::list_scenarios() try {
+  std::vector<std::string> words = command({}, 5, std::chrono::minutes(10), {});
+  words.insert(words.begin(), "clew");
+  const TestArguments test = parse_test(words);
+  const auto system = make_system(test);
+  add_scenarios(subject_, resolve(test, *system, PlannedCluster(test), 0));
+} catch (const UsageError& e) {
+  subject_.left_out.push_back({"scenarios", plain(redacted(e.what()), 300)});
+}
+
+void CampaignTarget::choose_bugs(const std::string& version) {
+  std::erase_if(recipes_, [](const Recipe& recipe) { return !recipe.bug.empty(); });
+  std::erase_if(subject_.left_out,
+                [](const Untested& gap) { return gap.code.starts_with("published bug:"); });
+  subject_.bugs.clear();
+  for (const PublishedBug& published : published_bugs()) {
+    std::optional<CampaignBug> bug = bug_for_campaign(published, test_, version, subject_);
+    if (!bug) continue;
+    try {
+      Recipe recipe = recipe_of(published, test_);
+      bug->obstacle = obstacle_to(recipe);
+      if (bug->obstacle.empty()) recipes_.push_back(std::move(recipe));
+    } catch (const UsageError& e) { bug->obstacle = plain(redacted(e.what()), 300); }
+    subject_.bugs.push_back(*std::move(bug));
+  }
+}
+
+// Drops the sizes at which it cannot run. Returns the reason if none is left.
+std::string CampaignTarget::obstacle_to(Recipe& recipe) const {
+  const CampaignScratch scratch;
+  std::string why;
+  std::erase_if(recipe.sizes, [&](int nodes) {
+    std::vector<std::string> words = command(recipe, nodes, recipe.longest, scratch.path());
+    words.insert(words.begin(), "clew");
+    words.push_back("--store=" + scratch.path().string());
+    try {
+      check_tests(parse_test(words), 0);
+      return false;
+    } catch (const UsageError& e) { why = e.what(); } catch (const EnvironmentError& e) {
+      why = e.what();
+    }
+    return true;
+  });
+  if (!recipe.sizes.empty()) return {};
+  return plain(redacted(replace_all(why, scratch.path().string() + "/", "")), 300);
 }
 
 void CampaignTarget::keep_possible(std::vector<Recipe> recipes) {
-  const CampaignScratch scratch;
   for (Recipe& recipe : recipes) {
     const int given = static_cast<int>(test_.nodes.size());
     // That schedule names its four nodes.
@@ -152,20 +211,7 @@ void CampaignTarget::keep_possible(std::vector<Recipe> recipes) {
       continue;
     }
     if (fixed_nodes_) recipe.sizes = {given};
-    std::string why;
-    std::erase_if(recipe.sizes, [&](int nodes) {
-      std::vector<std::string> words = command(recipe, nodes, recipe.longest, scratch.path());
-      words.insert(words.begin(), "clew");
-      words.push_back("--store=" + scratch.path().string());
-      try {
-        check_tests(parse_test(words), 0);
-        return false;
-      } catch (const UsageError& e) { why = e.what(); } catch (const EnvironmentError& e) {
-        why = e.what();
-      }
-      return true;
-    });
-    why = plain(redacted(replace_all(why, scratch.path().string() + "/", "")), 300);
+    const std::string why = obstacle_to(recipe);
     if (!recipe.sizes.empty()) {
       recipes_.push_back(std::move(recipe));
     } else if (recipes_.empty()) {
@@ -179,12 +225,15 @@ void CampaignTarget::keep_possible(std::vector<Recipe> recipes) {
 std::vector<std::string> CampaignTarget::command(const Recipe& recipe, int nodes, Nanos load,
                                                  const fs::path& folder) const {
   std::vector<std::string> words{"test", recipe.upgrades ? test_.asked_system() : last_version_};
-  words.insert(words.end(), test_.given.begin(), test_.given.end());
+  const bool is_bug = !recipe.bug.empty();
+  const std::vector<std::string> given = is_bug ? options_beside(recipe, test_) : test_.given;
+  words.insert(words.end(), given.begin(), given.end());
   words.insert(words.end(), recipe.options.begin(), recipe.options.end());
-  if (!fixed_nodes_) words.push_back("--nodes=" + std::to_string(nodes));
-  if (expects_promised_) words.emplace_back("--expect=promised");
+  if (!fixed_nodes_ || (is_bug && has_own_nodes(test_)))
+    words.push_back("--nodes=" + std::to_string(nodes));
+  if (expects_promised_ && !is_bug) words.emplace_back("--expect=promised");
   words.push_back("--time-limit=" + std::to_string(load / std::chrono::seconds(1)));
-  if (recipe.schedule != nullptr) {
+  if (recipe.schedule) {
     const fs::path file = folder / (recipe.name + "-" + std::to_string(nodes) + ".toml");
     write_file_atomically(file, recipe.schedule(nodes));
     words.push_back("--schedule=" + file.string());
@@ -202,6 +251,9 @@ void CampaignTarget::prepare(bool quiet) {
   subject_.version = plain(redacted(system->version()));
   if (test_.existing.empty()) programs_ = server_programs(*system, test_.nodes.size());
   subject_.files = hashed_files();
+  const std::vector<Untested> avoided = system->untested();
+  subject_.left_out.insert(subject_.left_out.begin(), avoided.begin(), avoided.end());
+  choose_bugs(subject_.version);
 }
 
 std::vector<HashedFile> CampaignTarget::hashed_files() const {

@@ -15,7 +15,8 @@ class CampaignTarget {
   // `options`: of clew test, for every run. Fetches and starts nothing. Throws UsageError.
   CampaignTarget(const std::string& system, const std::vector<std::string>& options);
 
-  // Fetches the servers, and records their version and hashes. Throws EnvironmentError.
+  // Fetches the servers, records their version and hashes, and keeps the published bugs of that
+  // version. Throws EnvironmentError.
   void prepare(bool quiet);
   // Throws EnvironmentError if a server's program or the description has changed since.
   void need_unchanged() const;
@@ -29,6 +30,9 @@ class CampaignTarget {
 
  private:
   void keep_possible(std::vector<Recipe> recipes);
+  std::string obstacle_to(Recipe& recipe) const;
+  void list_scenarios();
+  void choose_bugs(const std::string& version);
   std::vector<HashedFile> hashed_files() const;
 
   TestArguments test_;

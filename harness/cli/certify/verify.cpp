@@ -1,7 +1,12 @@
 #include "harness/cli/certify/verify.h"
 
+#include <algorithm>
+
+#include "checkers/oracles/oracle.h"
+#include "harness/analysis/analysis.h"
 #include "harness/cli/certify/campaign_folder.h"
 #include "harness/cli/certify/children.h"
+#include "harness/cli/check/check_workload.h"
 #include "harness/error.h"
 #include "harness/net/sha256.h"
 #include "harness/store/regular_file.h"
@@ -28,6 +33,27 @@ void compare_checksums(DossierCheck& check, const Checksums& listed, const Check
   check.files = listed.size();
 }
 
+// Why a run's history does not give its results; empty: it does. As with a certificate, only the
+// workload's checkers count: a later clew may have other oracles.
+std::string recheck_history(const fs::path& folder) try {
+  const Results stated = results_from_json(read_regular_file(folder / "results.json"));
+  StoredRun run = open_stored_run(folder);
+  analyze_run(run, *recall_plugins(run, {}), Limits{});
+  if (run.results.ops.ok != stated.ops.ok || run.results.ops.total() != stated.ops.total())
+    return "its history has other operations than its results";
+  for (const Verdict& again : run.results.verdicts) {
+    if (oracle_named(again.checker)) continue;
+    const auto before = std::ranges::find(stated.verdicts, again.checker, &Verdict::checker);
+    if (before == stated.verdicts.end() ? again.outcome == Outcome::invalid
+                                        : again.outcome != before->outcome)
+      return "the check '" + again.checker + "' now finds its history " +
+             std::string(to_string(again.outcome)) + ", and its results say otherwise";
+  }
+  return {};
+} catch (const std::runtime_error& e) {
+  return std::string("it cannot be checked again: ") + e.what();
+}
+
 // The dossier was derived from the answers in the journal, so these must be the true ones.
 void check_certificates(DossierCheck& check, const fs::path& campaign, const CampaignShard& shard) {
   const fs::path folder = campaign / shard.journal.folder();
@@ -52,6 +78,12 @@ void check_certificates(DossierCheck& check, const fs::path& campaign, const Cam
                                (answer.exit_code < 0 ? "no certificate" : answer.text) +
                                "', and the dossier '" + run.verifier.text + "'");
     if (agrees && answer.exit_code == 0) ++check.certificates;
+    if (run.verifier.exit_code == 0 ||
+        (!summary.is_evidence && summary.row.status != RunStatus::control_red))
+      continue;
+    ++check.rechecked;
+    if (const std::string why = recheck_history(files); !why.empty())
+      check.problems.push_back(name + " has no certificate, and " + why);
   }
   for (const std::string& stray : shard.strays)
     check.problems.push_back(stray + " is a run that the journal does not have");
@@ -78,6 +110,7 @@ DossierCheck verify_dossier(const fs::path& campaign, const std::string& digest)
     for (const CampaignShard& shard : shards) check_certificates(check, campaign, shard);
     const DossierFiles derived = render_dossier(shards, checksums);
     check.result = derived.dossier.result();
+    check.edition = derived.dossier.edition;
     const std::string& version = derived.dossier.clew_version;
     const std::string differs =
         " is not what the runs and SHA256SUMS give" +

@@ -24,10 +24,13 @@ void print_dossier_check(const DossierCheck& check) {
   }
   std::printf(
       "intact: %s match their hashes, the dossier follows from the runs, and clew-verify confirms "
-      "the certificates of %zu of %s\nresult  %s\ndigest  %s\n"
+      "the certificates of %zu of %s; %s without one checked again\nresult  %s\ndigest  %s\n"
       "Hashes do not show who made this folder. Compare the digest with the one that was signed.\n",
       counted(check.files, "file").c_str(), check.certificates, counted(check.runs, "run").c_str(),
-      check.result.c_str(), check.digest.c_str());
+      counted(check.rechecked, "run").c_str(), check.result.c_str(), check.digest.c_str());
+  if (check.edition == first_dossier_edition)
+    std::puts(
+        "An earlier clew made this dossier: it ran no published bugs and needed no scenarios.");
 }
 
 std::string dossier_check_json(const DossierCheck& check) {
@@ -40,7 +43,9 @@ std::string dossier_check_json(const DossierCheck& check) {
                                 {"digest", check.digest},
                                 {"files", static_cast<std::int64_t>(check.files)},
                                 {"runs", static_cast<std::int64_t>(check.runs)},
-                                {"certificates", static_cast<std::int64_t>(check.certificates)}}));
+                                {"certificates", static_cast<std::int64_t>(check.certificates)},
+                                {"rechecked", static_cast<std::int64_t>(check.rechecked)},
+                                {"edition", check.edition}}));
 }
 
 class CertifyCommand final : public Subcommand {
@@ -65,6 +70,12 @@ class CertifyCommand final : public Subcommand {
                 "run shard I of N, or auto, as for clew test-all; clew collect merges them");
     options.add("--seed", &campaign_.seed, "NUMBER",
                 "the seed that all runs' seeds derive from; default: one made from the name");
+    options
+        .add(
+            "--waive", &waivers_, "WHAT=REASON",
+            "accept a published bug, or the violations that match a fingerprint; the dossier lists "
+            "it above the signature")
+        .repeated();
     options.add_store(campaign_.store);
     options.flag("--dry-run", dry_run_,
                  "print the kinds of run that it chooses from, and start none");
@@ -73,7 +84,8 @@ class CertifyCommand final : public Subcommand {
     options.add("--digest", &digest_, "SHA256", "with --verify: the digest that was signed");
     options.add_progress();
     options.footer(
-        "The exit code is 0 if every claim that applies was exercised and held, 1 if one was "
+        "The exit code is 0 if every claim that applies was exercised and held or is waived, 1 if "
+        "one was "
         "violated, and 2 if one was not tested. With --verify it is 0 if the folder is intact, and "
         "1 if not. See docs/certify.md.");
   }
@@ -85,6 +97,7 @@ class CertifyCommand final : public Subcommand {
     if (digest_ && !verify_) throw UsageError("--digest: applies to --verify only");
     if (digest_ && digest_->size() != 64)
       throw UsageError("--digest: give all 64 hexadecimal digits of the SHA-256");
+    for (const std::string& text : waivers_) campaign_.waivers.push_back(parse_waiver(text));
     std::vector<OptionRow> rows = options.rows();
     std::erase_if(rows, [](const OptionRow& row) {
       return row.name != "nodes" && !row.group.starts_with("Options of the system");
@@ -113,6 +126,7 @@ class CertifyCommand final : public Subcommand {
   CampaignArguments campaign_{};
   std::string budget_ = "20m", nodes_{};
   std::optional<std::string> verify_{}, digest_{};
+  std::vector<std::string> waivers_{};
   bool dry_run_ = false;
 };
 

@@ -5,6 +5,7 @@
 #include "checkers/models/initial_value.h"
 #include "harness/analysis/analysis.h"
 #include "harness/analysis/assemble.h"
+#include "harness/cli/certify/seal.h"
 #include "harness/cli/check/check_file.h"
 #include "harness/cli/check/check_steps.h"
 #include "harness/cli/check/check_workload.h"
@@ -52,7 +53,7 @@ int check_run(const CheckArguments& check, const Voice& voice, const RunDir& dir
   if (check.key) {
     print_results(results, dir.path(), voice);  // A part must not replace the whole.
   } else {
-    code = deliver(results, dir, voice);
+    code = deliver_unless_sealed(results, dir, voice);
   }
   return worse_exit_code(code, save_proofs(check, voice, results, recorded, reference));
 }

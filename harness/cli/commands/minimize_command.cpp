@@ -1,5 +1,6 @@
 #include <cstdio>
 
+#include "harness/cli/certify/seal.h"
 #include "harness/cli/interrupts.h"
 #include "harness/cli/minimize/trials.h"
 #include "harness/cli/options/quantities.h"
@@ -51,6 +52,8 @@ class MinimizeCommand final : public Subcommand {
     const RunDir dir = RunDir::open(store_, run_);
     Trials trials(dir.path());
     const Experiment whole = trials.whole();
+    if (output_.empty() && is_sealed_run(dir.path()))
+      throw UsageError(run_ + " belongs to a campaign, which must not change; add --output FILE");
     file_ = output_.empty() ? dir.file("minimized.toml") : std::filesystem::path(output_);
     if (std::filesystem::is_directory(file_) ||
         !std::filesystem::is_directory(std::filesystem::absolute(file_).parent_path()))

@@ -1,4 +1,4 @@
-#include "harness/cli/deliver.h"
+#include "harness/cli/certify/seal.h"
 #include "harness/cli/subcommand.h"
 #include "harness/store/regular_file.h"
 #include "harness/util/memory_guard.h"
@@ -29,7 +29,7 @@ class ReportCommand final : public Subcommand {
       throw UsageError(std::string(e.what()) + "; clew check " + dir.path().string() +
                        " makes it anew");
     }
-    return deliver(results, dir, call.voice);
+    return deliver_unless_sealed(results, dir, call.voice);
   }
 
  private:
