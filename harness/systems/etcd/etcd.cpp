@@ -97,8 +97,8 @@ class Etcd final : public System,
       {"serializable", OptionSpec::Kind::flag, "",
        "serializable reads, served by one node; expect stale reads"},
       {"guarded-writes", OptionSpec::Kind::flag, "",
-       "writes are transactions that also read a compacted revision: etcd must reject them "
-       "entirely"},
+       "half of the writes are transactions that also read a compacted revision: etcd must reject "
+       "them entirely"},
       {"gateway", OptionSpec::Kind::flag, "", "clients use only the JSON gateway, not gRPC"},
       {"known-bugs", OptionSpec::Kind::flag, "",
        "also test the cases that this release is known to get wrong"},

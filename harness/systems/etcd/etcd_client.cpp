@@ -296,7 +296,9 @@ Completion EtcdClient::write(const Op& op, Deadline deadline) {
   const json old_read{{"key", etcd_key(op)}, {"revision", 1}};
   const json guarded{{"success", {hold, {{"requestRange", old_read}}}}};
   const char* path = op.value.is_nil() ? "/v3/kv/deleterange" : "/v3/kv/put";
-  const HttpResult result = options_.guarded_writes
+  // A correct server rejects each guarded write, so the others must make the run mean something.
+  const bool is_odd = op.value.is_int() && op.value.as_int() % 2 != 0;
+  const HttpResult result = options_.guarded_writes && !is_odd
                                 ? ask("/v3/kv/txn", guarded.dump(), deadline)
                                 : ask(path, hold.begin().value().dump(), deadline);
   if (!success(result)) return failed_mutation(result);
