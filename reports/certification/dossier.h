@@ -1,5 +1,6 @@
 #pragma once
 
+#include <compare>
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -48,6 +49,8 @@ struct DossierBug {
 struct Waiver {
   std::string what{};  // A published bug's name, or a fingerprint in which '*' stands for anything.
   std::string reason{};
+
+  auto operator<=>(const Waiver&) const = default;
 };
 
 struct DossierWaiver {

@@ -404,6 +404,25 @@ TEST(Waivers, ARunWhoseFindingsAllMatchAFingerprintIsStillEvidence) {
   }
 }
 
+TEST(Waivers, AKnownIssueOfTheSystemIsOneAlthoughItsRunPassed) {
+  Results results = minority_run();
+  results.outcome = Outcome::invalid;
+  results.known_issues = {{.fingerprint = "*", .reason = "DB-7", .diagnosis = "empty-node"}};
+  results.verdicts.push_back(
+      {.checker = "crash-states", .outcome = Outcome::invalid, .anomaly = "cannot-restart"});
+  Symptom& symptom = results.verdicts.back().symptoms.emplace_back();
+  symptom.anomaly = "cannot-restart";
+  symptom.onset.diagnosis = "empty-node";
+  CampaignShard shard = full_shard();
+  add_run(shard, "default", results);
+  EXPECT_EQ(dossier_of(shard).exit_code(), 0);
+  EXPECT_EQ(with_status(dossier_of(shard), ClaimStatus::waived), Names{"server-health"});
+  EXPECT_TRUE(is_signed_for(dossier_of(shard), "DB-7"));
+  symptom.onset.diagnosis.clear();
+  add_run(shard, "default", results);
+  EXPECT_EQ(with_status(dossier_of(shard), ClaimStatus::violated), Names{"durability"});
+}
+
 // ---- What was not tested ----
 
 Names gaps_of(const Dossier& dossier) {

@@ -329,12 +329,10 @@ void print_campaign_plan(const CampaignArguments& arguments, bool as_json) {
     std::vector<std::string> sizes;
     for (const int nodes : std::set(recipe.sizes.begin(), recipe.sizes.end()))
       sizes.push_back(std::to_string(nodes));
-    const std::string what = recipe.name == scenarios_recipe
-                                 ? "those of " +
-                                       counted(target.subject().scenarios.size(), "scenario") +
-                                       " that no run has had"
-                             : recipe.schedule ? "a schedule"
-                                               : shell_command(recipe.options);
+    std::string what = recipe.schedule ? "a schedule" : shell_command(recipe.options);
+    if (recipe.name == scenarios_recipe)
+      what = "those of " + counted(target.subject().scenarios.size(), "scenario") +
+             " that a claim still needs";
     text += recipe.name + ": " + join(sizes, ", ") + " nodes, up to " +
             format_duration(recipe.longest) + (what.empty() ? "" : ", " + what) + "\n";
     recipes.emplace_back(recipe.name);

@@ -190,16 +190,15 @@ void add_coverage(Dossier& dossier, std::span<const CampaignShard> shards) {
   add_gaps(dossier, shards);
 }
 
+// All that were given, and the known issues of the system that waive something.
 void add_waivers(Dossier& dossier, std::span<const CampaignShard> shards) {
-  for (const CampaignShard& shard : shards)
-    for (const Waiver& waiver : shard.journal.waivers) {
-      auto listed = std::ranges::find_if(dossier.waivers, [&](const DossierWaiver& it) {
-        return it.waiver.what == waiver.what && it.waiver.reason == waiver.reason;
-      });
-      if (listed == dossier.waivers.end()) listed = dossier.waivers.insert(listed, {waiver});
-      for (const RunSummary& run : shard.runs)
-        if (run.waivers.contains(waiver.what)) listed->runs.push_back(run.row.id);
-    }
+  std::map<Waiver, std::vector<std::string>> runs;
+  for (const CampaignShard& shard : shards) {
+    for (const Waiver& waiver : shard.journal.waivers) runs.try_emplace(waiver);
+    for (const RunSummary& run : shard.runs)
+      for (const Waiver& waiver : run.waivers) runs[waiver].push_back(run.row.id);
+  }
+  for (auto& [waiver, ids] : runs) dossier.waivers.push_back({waiver, std::move(ids)});
 }
 
 // The reasons: the first new violation, the first waived one, and each published bug.

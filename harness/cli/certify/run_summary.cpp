@@ -4,11 +4,13 @@
 
 #include "checkers/oracles/oracle.h"
 #include "harness/fault_effects.h"
+#include "harness/store/crash_states_file.h"
 #include "harness/util/nearest.h"
 #include "nemesis/networks.h"
 #include "nemesis/schedule/scenarios.h"
 #include "reports/results/fingerprint.h"
 #include "reports/results/results.h"
+#include "reports/results/waivers.h"
 #include "reports/wording.h"
 
 namespace clew {
@@ -44,7 +46,13 @@ const char* claim_of_raft_rule(const std::string& anomaly) {
 const char* claim_of(const Verdict& verdict, int edition) {
   if (edition == first_dossier_edition) return claim_of_checker(verdict.checker);
   if (verdict.checker == "raft-messages") return claim_of_raft_rule(verdict.anomaly);
-  if (verdict.checker == "crash-states") return claim_name::durability;
+  // A node that had acknowledged nothing has lost nothing.
+  const auto is_of_empty_node = [](const Symptom& it) {
+    return it.onset.diagnosis == empty_node_diagnosis;
+  };
+  if (verdict.checker == "crash-states" &&
+      (verdict.symptoms.empty() || !std::ranges::all_of(verdict.symptoms, is_of_empty_node)))
+    return claim_name::durability;
   return claim_of_checker(verdict.checker);
 }
 
@@ -207,17 +215,24 @@ bool is_explained_by(const CampaignBug& bug, const Verdict& verdict, const Resul
          (has_finding_of(bug, results, "") && contains(bug.claims, claim_of(verdict, edition)));
 }
 
-// The waivers that together match every fingerprint of a verdict; empty if one has none.
-std::set<std::string> waivers_of(const Verdict& verdict, Results results,
-                                 const std::vector<Waiver>& waivers) {
-  results.verdicts = {verdict};
-  results.gates.clear();
-  std::set<std::string> used;
-  for (const std::string& fingerprint : fingerprints(results)) {
-    const auto waiver =
-        std::ranges::find_if(waivers, [&](const Waiver& it) { return fits(it.what, fingerprint); });
-    if (waiver == waivers.end()) return {};
-    used.insert(waiver->what);
+Waiver waiver_from(const KnownIssue& issue) {
+  const std::string narrowed = (issue.diagnosis.empty() ? "" : ", diagnosis " + issue.diagnosis) +
+                               (issue.text.empty() ? "" : ", text '" + issue.text + "'");
+  return {plain(issue.fingerprint + narrowed, 500),
+          plain(issue.reason, 500) + (issue.expires.empty() ? "" : "; until " + issue.expires)};
+}
+
+// The waivers of the campaign and the known issues of the system that together match every
+// violation of a verdict; empty if one has none.
+std::set<Waiver> waivers_of(const Verdict& verdict, const Results& results,
+                            const std::vector<Waiver>& waivers) {
+  std::set<Waiver> used;
+  for (const Violation& violation : violations(results, verdict)) {
+    const auto given = std::ranges::find_if(
+        waivers, [&](const Waiver& it) { return fits(it.what, violation.signature.fingerprint); });
+    const KnownIssue* issue = waiver_of(results, violation);
+    if (given == waivers.end() && issue == nullptr) return {};
+    used.insert(given != waivers.end() ? *given : waiver_from(*issue));
   }
   return used;
 }
@@ -229,11 +244,12 @@ void note_violations(RunSummary& summary, const CampaignJournal& journal, const 
   for (const Verdict& verdict : results.verdicts) {
     if (counted_outcome(results, verdict) != Outcome::invalid) continue;
     RunSummary found = violation_of(verdict, results, edition);
-    std::set<std::string> waivers = waivers_of(verdict, results, journal.waivers);
+    std::set<Waiver> waivers = waivers_of(verdict, results, journal.waivers);
     if (bug != nullptr && is_explained_by(*bug, verdict, results, edition)) {
       found.violated.insert(bug->claims.begin(), bug->claims.end());
       summary.known.insert(found.violated.begin(), found.violated.end());
-      if (std::ranges::count(journal.waivers, bug->name, &Waiver::what) > 0) waivers = {bug->name};
+      const auto named = std::ranges::find(journal.waivers, bug->name, &Waiver::what);
+      if (named != journal.waivers.end()) waivers = {*named};
     } else if (waivers.empty()) {
       unexplained.insert(found.violated.begin(), found.violated.end());
       summary.doubts.merge(found.doubts);  // Its cause is open.

@@ -59,7 +59,7 @@ struct RunSummary {
 
   std::set<std::string> violated{}, waived{};   // Claims.
   std::set<std::string> known{};                // Of those, what its published bug explains.
-  std::set<std::string> waivers{};              // Waiver::what of those that it needs.
+  std::set<Waiver> waivers{};                   // Those that it needs.
   std::set<std::string> anomalies{};            // Of a violation.
   std::map<std::string, std::string> doubts{};  // By claim: why this run keeps it from being held.
   bool has_minimized_schedule = false;
