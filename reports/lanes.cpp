@@ -1,6 +1,7 @@
 #include "reports/lanes.h"
 
 #include <algorithm>
+#include <numeric>
 #include <tuple>
 
 namespace clew {
@@ -12,17 +13,33 @@ struct Event {
   Nanos time{};
   bool returns = false;
   std::size_t call = 0;
+  std::size_t turn = 0;  // Among equal times.
 };
 
-// Equal times count as concurrent, so invocations come first.
+// Equal times count as concurrent, so invocations come first and returns last. But a process ends
+// one call before it begins the next, whatever the clock shows.
 std::vector<Event> events_of(std::span<const ShownCall> calls) {
+  constexpr std::size_t last_turn = SIZE_MAX;
+  std::vector<std::size_t> by_process(calls.size());
+  std::iota(by_process.begin(), by_process.end(), 0);
+  std::ranges::stable_sort(by_process, {}, [&](std::size_t i) {
+    return std::tuple(calls[i].process, calls[i].invoked, calls[i].returned);
+  });
   std::vector<Event> events;
-  for (std::size_t i = 0; i < calls.size(); ++i) {
-    events.push_back({calls[i].invoked, false, i});
-    if (calls[i].returned != open_ended) events.push_back({calls[i].returned, true, i});
+  std::size_t turn = 0;
+  for (auto i = by_process.begin(); i != by_process.end(); ++i) {
+    const ShownCall& call = calls[*i];
+    events.push_back({call.invoked, false, *i, turn});
+    const bool goes_on = i + 1 != by_process.end() && calls[i[1]].process == call.process &&
+                         calls[i[1]].invoked == call.returned;
+    if (call.returned != call.invoked) turn = 0;
+    if (call.returned != open_ended)
+      events.push_back({call.returned, true, *i, goes_on ? turn : last_turn});
+    turn = goes_on ? turn + 1 : 0;
   }
   std::stable_sort(events.begin(), events.end(), [](const Event& a, const Event& b) {
-    return std::tuple(a.time, a.returns) < std::tuple(b.time, b.returns);
+    return std::tuple(a.time, a.turn, a.returns, a.call) <
+           std::tuple(b.time, b.turn, b.returns, b.call);
   });
   return events;
 }

@@ -250,8 +250,9 @@ std::vector<Point> points_of_cycle(const Drawing& drawing) {
   std::vector<Point> points;
   for (std::size_t i = 0; i < drawing.calls.size(); ++i) {
     const Bar& bar = drawing.lanes.bars[i];
+    const std::size_t number = numbers[drawing.first + i];  // 0: it only proves an edge.
     points.push_back({gutter + (bar.left + bar.right) / 2, lane_y(drawing, i),
-                      std::to_string(numbers[drawing.first + i]), false});
+                      number == 0 ? "" : std::to_string(number), false});
   }
   return points;
 }
@@ -339,7 +340,8 @@ bool svg_counterexample(Markup& page, const Results& results, const Counterexamp
   for (std::size_t i = 0; i < drawing.calls.size(); ++i)
     draw_texts(page, drawing, i, drawing_width);
   for (const Point& point : points)
-    draw_point(page, point.x, point.y, point.text, point.stuck ? paint::bad : paint::point);
+    if (!point.text.empty())
+      draw_point(page, point.x, point.y, point.text, point.stuck ? paint::bad : paint::point);
   if (cyclic) draw_cycle(page, drawing, points);  // What it says must not lie under a bar.
   draw_axis(page, drawing, lanes_end);
   page.close();

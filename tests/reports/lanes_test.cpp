@@ -52,6 +52,17 @@ TEST(Lanes, EqualTimesAreConcurrent) {
   EXPECT_GT(lanes.bars[0].right, lanes.bars[1].left);
 }
 
+TEST(Lanes, CallsOfOneProcessFollowEachOtherEvenAtOneTime) {
+  std::vector<ShownCall> calls(5, {.returned = Nanos{0}});
+  calls[3].process = 1;
+  calls[4].returned = Nanos{7};
+  const Lanes lanes = by_order(calls, std::vector<double>(calls.size(), 5), 1);
+  for (const auto& [a, b] : {std::pair{0U, 1U}, {1U, 2U}, {2U, 4U}})
+    EXPECT_LT(lanes.bars[a].right, lanes.bars[b].left) << a;
+  EXPECT_LT(lanes.bars[3].left, lanes.bars[0].right);
+  EXPECT_GT(lanes.bars[3].right, lanes.bars[4].left) << "it is concurrent with all";
+}
+
 TEST(Lanes, StepsTakeEffectInsideOfTheirBarsAndInOrder) {
   for (const auto& [name, results] : samples::all()) {
     for (const Counterexample* shown : counterexamples(results)) {
