@@ -8,11 +8,13 @@ clew_library(clew_formats HOT
     import_jepsen_log.cpp
     import_jsonl.cpp
     import_keys.cpp
+    import_plume.cpp
     import_txn.cpp
     json_split.cpp
     last_value.cpp
     line_import.cpp
     lines.cpp
+    missing_processes.cpp
     processes.cpp
     quick_edn.cpp
     refusals.cpp

@@ -94,6 +94,7 @@ Format format_of(std::string_view text) {
   if (edn && !is_jepsen_log(rest.substr(0, rest.find_first_of("\r\n")))) return Format::edn;
   // Some logs begin their lines with "[INFO]" or "[2026-01-20 ...]".
   if (is_jepsen_log(text)) return Format::jepsen_log;
+  if (is_plume_text(rest)) return Format::plume;
   if (list && (first.empty() || std::isalpha(static_cast<unsigned char>(first[0])) == 0))
     return Format::edn;
   refuse_text(text, rest);

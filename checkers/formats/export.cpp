@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <set>
+#include <span>
 
 #include "checkers/formats/edn.h"
 #include "harness/error.h"
@@ -61,9 +62,28 @@ void append_event(std::string& out, const Op& op) {
   out += "}\n";
 }
 
+// EDN that has these is read by position, as Elle reads it, and no longer as concurrent.
+bool are_appends_at_one_time(const std::vector<Op>& ops) {
+  const auto appends = [](const Op& op) {
+    return op.f == "txn" && op.value.is_list() &&
+           std::ranges::any_of(op.value.as_list(), [](const Value& part) {
+             return part.is_list() && !part.as_list().empty() && part.as_list()[0] == "append";
+           });
+  };
+  return std::ranges::all_of(ops, [&](const Op& op) { return op.time == ops[0].time; }) &&
+         std::ranges::any_of(ops, appends);
+}
+
 Exported to_edn(const std::vector<Op>& ops) {
   Exported exported;
-  for (const Op& op : ops) append_event(exported.text, op);
+  std::span<const Op> rest = ops;
+  if (ops.size() > 1 && ops[0].time > Nanos::min() && are_appends_at_one_time(ops)) {
+    Op first = ops[0];
+    --first.time;  // Nothing ends before it either way.
+    append_event(exported.text, first);
+    rest = rest.subspan(1);
+  }
+  for (const Op& op : rest) append_event(exported.text, op);
   return exported;
 }
 
@@ -134,6 +154,7 @@ Exported export_history(const std::vector<Op>& ops, Format format) {
     case Format::jsonl: return to_jsonl(ops);
     case Format::edn: return to_edn(ops);
     case Format::porcupine: return Porcupine(ops).write();
+    case Format::plume: throw UsageError("Plume's format is only read; write jsonl or edn");
     case Format::jepsen_log: break;
   }
   throw UsageError("console logs of Jepsen are only read; write edn, which Jepsen reads");

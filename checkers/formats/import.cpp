@@ -18,6 +18,7 @@ std::string_view to_string(Format format) {
     case Format::edn: return "edn";
     case Format::porcupine: return "porcupine";
     case Format::jepsen_log: return "jepsen-log";
+    case Format::plume: return "plume";
   }
   return "";
 }
@@ -40,6 +41,11 @@ void tell_unknown(const std::map<std::string, std::size_t>& names, std::vector<s
   if (count > 0) lost.push_back("members that clew has no place for: " + told);
 }
 
+bool repeats_an_index(std::vector<std::int64_t> indexes) {
+  std::sort(indexes.begin(), indexes.end());
+  return std::adjacent_find(indexes.begin(), indexes.end()) != indexes.end();
+}
+
 Imported import_history(std::string& text, const ImportOptions& options) {
   const bool utf16 = is_utf16(text);
   if (utf16) text = utf16_to_utf8(std::move(text));
@@ -54,6 +60,8 @@ Imported import_history(std::string& text, const ImportOptions& options) {
   } else if (format == Format::jepsen_log) {
     imported =
         import_jepsen_log(text, options.fail_means.value_or(FailMeans::observed), options.limits);
+  } else if (format == Format::plume) {
+    imported = import_plume(text, options.limits);
   } else {
     imported = import_edn(text, options);
   }

@@ -20,7 +20,8 @@ namespace clew {
 //   porcupine   the same on paper: only `clew convert` writes it.
 //   jepsen_log  a console log ("INFO  jepsen.util - 0\t:invoke\t:read\tnil"), old or new, with
 //               tabs or spaces, or the lines of history.txt.
-enum class Format : std::uint8_t { jsonl, edn, porcupine, jepsen_log };
+//   plume       the transactions of Plume and PolySI: w(key,value,session,transaction).
+enum class Format : std::uint8_t { jsonl, edn, porcupine, jepsen_log, plume };
 
 std::string_view to_string(Format format);
 

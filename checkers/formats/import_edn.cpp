@@ -55,14 +55,15 @@ class EdnHistory {
     if (imported_.cut && swallows_events(text_.substr(start)))
       reader_.reject(start, "this event is never closed, and more follow; complete or delete it");
     comments_.report(imported_.lost);
+    imported_.indexed = all_indexed_;
+    place_in_time();
+    if (lacks_process_) supply_processes(imported_);
     const std::size_t twin = processes_.settle(imported_.ops);
     if (twin != Processes::none) reader_.reject(twin, std::string(process_in_two_ways));
     imported_.names = processes_.told();
     imported_.heirs = processes_.heirs();
     imported_.tuples = find_tuples(imported_.ops);
     if (keyed_) imported_.tuples = std::min(imported_.tuples, Tuples::possible);
-    imported_.indexed = all_indexed_;
-    place_in_time();
     tell_unknown(unknown_, imported_.lost);
     if (reordered_)
       imported_.lost.emplace_back(
@@ -152,9 +153,8 @@ class EdnHistory {
       std::vector<std::string> names;
       for (std::size_t i = 0; i < event.items.size(); i += 2) names.push_back(event.items[i].text);
       if (const std::string what = other_form_with(names); !what.empty()) reject(event, what);
+      reject(event, "this event has no :type");
     }
-    for (const auto& [name, member] : {std::pair{"type", found_.type}, {"process", found_.process}})
-      if (member == nullptr) reject(event, "this event has no :" + std::string(name));
   }
 
   // Whoever is no nemesis is a client, whatever it is called.
@@ -186,7 +186,8 @@ class EdnHistory {
     const auto kind = is_word(what) ? kind_named(what.text) : std::nullopt;
     if (!kind) reject(what, ":type must be :invoke, :ok, :fail or :info");
     op.kind = *kind;
-    op.process = client(*found_.process);
+    const bool has_process = found_.process != nullptr && found_.process->kind != Edn::Kind::nil;
+    op.process = has_process ? client(*found_.process) : missing_process;
     op.f = text_of(found_.f);
     if (op.process != nemesis_process) write_small(op.f);
     if (found_.key != nullptr) op.key = key_of(*found_.key), keyed_ = true;
@@ -197,6 +198,7 @@ class EdnHistory {
       op.value = to_value(*found_.value);
     }
     if (op.f.empty() && is_unnamed_transaction(op)) op.f = "txn";
+    if (!has_process) allow_missing_process(event, op);
     if (op.f.empty())
       reject(event, found_.f == nullptr ? "this event has no :f" : ":f must not be empty");
     if (found_.value == nullptr && needs_value(op)) reject(event, lacks_value(op, ":value", "nil"));
@@ -205,6 +207,13 @@ class EdnHistory {
     take_refusal(op, found_.error != nullptr);
     take_time();
     imported_.ops.push_back(std::move(op));
+  }
+
+  void allow_missing_process(const Edn& event, const Op& op) {
+    lacks_process_ = true;
+    if (may_lack_process(op)) return;
+    if (found_.process == nullptr) reject(event, "this event has no :process");
+    reject(*found_.process, ":process must be a number or a name");
   }
 
   void keep_apart(const Edn& form) {
@@ -257,10 +266,14 @@ class EdnHistory {
     const bool timed = all_timed_ && (all_indexed_ || ascending);
     imported_.timed = timed;
     reordered_ = any_timed_ && !timed;
-    if (!timed && all_indexed_ && first_back_)
-      reader_.reject(*first_back_,
-                     "this :index is not above that of the event before, and without :time the "
-                     "order of the file counts; sort the events, or leave the indexes out");
+    if (!timed && all_indexed_ && first_back_) {
+      if (!repeats_an_index(indices_))
+        reader_.reject(*first_back_,
+                       "this :index is not above that of the event before, and without :time the "
+                       "order of the file counts; sort the events, or leave the indexes out");
+      all_indexed_ = imported_.indexed = false;
+      imported_.notes.emplace_back(repeated_index_note);
+    }
     for (std::size_t i = 0; i < ops.size(); ++i) {
       ops[i].time = timed ? Nanos(times_[i]) : untimed(i);
       if (all_indexed_) ops[i].index = indices_[i];
@@ -282,6 +295,7 @@ class EdnHistory {
   std::unordered_map<std::string, Edn::Kind> keys_{};
   Imported imported_{.format = Format::edn};
   bool keyed_ = false;  // Some event has a :key, if it is nil.
+  bool lacks_process_ = false;
   bool all_indexed_ = true;
   bool all_timed_ = true;
   bool any_timed_ = false;

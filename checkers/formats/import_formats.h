@@ -20,6 +20,8 @@ Imported import_jsonl(std::string& text, const ReadLimits& limits);
 bool is_jepsen_log(std::string_view text);
 Imported import_jepsen_log(std::string_view text, FailMeans fail_means, const ReadLimits& limits);
 Imported import_edn(std::string_view text, const ImportOptions& options);
+bool is_plume_text(std::string_view text);
+Imported import_plume(std::string_view text, const ReadLimits& limits);
 
 inline constexpr const char* tuples_note =
     "values are taken as [key value] tuples, since the operations name their keys that way";
@@ -65,6 +67,21 @@ inline bool is_unnamed_transaction(const Op& op) {
   return is_transaction(op.value) ||
          (op.value.is_nil() && (op.kind == Kind::fail || op.kind == Kind::info));
 }
+
+// Op::process of a transaction's event that names none, until supply_processes().
+inline constexpr std::int64_t missing_process = INT64_MIN;
+inline bool may_lack_process(const Op& op) {
+  return is_unnamed_transaction(op) && (op.f == "txn" || op.f == "read" || op.f == "write");
+}
+// Of events that have their times, some with missing_process: gives each transaction a process of
+// its own. Throws UsageError if others name theirs, or a completion fits several invocations.
+void supply_processes(Imported& imported);
+
+// Indexes that repeat state no order, so they cannot contradict that of the lines.
+bool repeats_an_index(std::vector<std::int64_t> indexes);
+inline constexpr const char* repeated_index_note =
+    "an index occurs more than once, so the order of the lines counts and events are numbered by "
+    "their place";
 
 // Where a file tells no times, only an order: a millisecond an event, so that it can be drawn.
 inline Nanos untimed(std::size_t place) { return std::chrono::milliseconds(place); }

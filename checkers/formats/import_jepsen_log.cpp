@@ -155,9 +155,14 @@ class JepsenLog {
       reject(event->type, ":invoke, :ok, :fail or :info was expected, not " + excerpt(event->type));
     op.kind = *kind;
     op.f = event->f.substr(1);
-    op.process = client(event->process);
+    // Jepsen prints nil for a member that an event lacks.
+    const bool lacks_process = event->process == "nil" && same_word(op.f, "txn");
+    op.process = lacks_process ? missing_process : client(event->process);
     if (op.process != nemesis_process) write_small(op.f);
     take_value(op, event->rest);
+    if (lacks_process && !may_lack_process(op))
+      reject(event->rest, "a transaction is a list of [f key value]");
+    lacks_process_ = lacks_process_ || lacks_process;
     ops_.push_back(std::move(op));
     lines_.push_back(static_cast<std::uint32_t>(number));
   }
@@ -166,7 +171,10 @@ class JepsenLog {
 
   Imported finish() {
     Imported imported{.format = Format::jepsen_log, .timed = begin_.has_value()};
-    const std::size_t twin = processes_.settle(ops_);
+    imported.ops = std::move(ops_);
+    imported.lines = std::move(lines_);
+    if (lacks_process_) supply_processes(imported);
+    const std::size_t twin = processes_.settle(imported.ops);
     if (twin != Processes::none)
       throw UsageError("line " + std::to_string(twin) + ": " + std::string(process_in_two_ways));
     if (prose_ > 0)
@@ -177,13 +185,11 @@ class JepsenLog {
     imported.ambiguous_end = ambiguous_end_;
     if (ambiguous_end_)
       imported.notes.push_back(
-          "line " + std::to_string(lines_.back()) +
+          "line " + std::to_string(imported.lines.back()) +
           " has no newline, so its value may be cut short; it is taken as complete");
-    imported.tuples = find_tuples(ops_);
+    imported.tuples = find_tuples(imported.ops);
     imported.names = processes_.told();
     imported.heirs = processes_.heirs();
-    imported.ops = std::move(ops_);
-    imported.lines = std::move(lines_);
     return imported;
   }
 
@@ -271,8 +277,9 @@ class JepsenLog {
                     std::string_view behind) {
     const auto asked = asked_.find(op.process);
     const Value value = form ? to_value(*form) : Value();
-    const bool same =
-        form && (form->kind == Edn::Kind::nil || (asked != asked_.end() && asked->second == value));
+    const bool same = form && (form->kind == Edn::Kind::nil ||
+                               (asked != asked_.end() && asked->second == value) ||
+                               (op.process == missing_process && is_transaction(value)));
     if (same) op.value = value_of(*form, text);
     std::string_view error = trim(same ? behind : text);
     if (error.starts_with(':')) error.remove_prefix(1);
@@ -291,6 +298,7 @@ class JepsenLog {
   FailMeans fail_means_;
   bool comments_;
   bool cut_ = false;
+  bool lacks_process_ = false;
   bool ambiguous_end_ = false;
   std::vector<Op> ops_{};
   std::vector<std::uint32_t> lines_{};

@@ -59,6 +59,8 @@ class PlainEvent {
     op.error = any_text(found_.error);
     if (found_.value != nullptr) op.value = *found_.value;
     if (op.f.empty() && is_unnamed_transaction(op)) op.f = "txn";
+    if (op.process == missing_process && !may_lack_process(op))
+      reject("\"process\" is missing: which client was it? A number or a name");
     if (op.f.empty()) reject("\"f\" is missing: the operation's type, such as \"read\"");
     if (found_.value == nullptr && needs_value(op)) reject(lacks_value(op, "\"value\"", "null"));
     // To others the word may mean something else.
@@ -132,8 +134,7 @@ class PlainEvent {
   }
 
   std::int64_t client(Processes& processes) const {
-    if (!has(found_.process))
-      reject("\"process\" is missing: which client was it? A number or a name");
+    if (!has(found_.process)) return missing_process;
     const Value& who = *found_.process;
     std::int64_t number = 0;
     if (who.is_text() && Processes::is_nemesis(who.as_text())) return nemesis_process;
@@ -266,6 +267,7 @@ class JsonlHistory {
       if (!allowed) return imported_.ops.pop_back(), false;
       PlainEvent event(text, number_, at_ - line_start_);
       op = event.read(processes_, unknown_);
+      lacks_process_ = lacks_process_ || op.process == missing_process;
       if (event.odd_key()) ++odd_keys_[op.key];
       imported_.verbatim = imported_.verbatim && is_clews(text, op);
     } else if (op.process != nemesis_process && has_capitals(op.f)) {
@@ -317,6 +319,7 @@ class JsonlHistory {
       throw UsageError("the key " + key + " is written in two ways in this file, as " + key +
                        " and as \"" + key + "\"; write it in one");
     }
+    if (lacks_process_) supply_processes(imported_);
     const std::size_t twin = processes_.settle(imported_.ops);
     if (twin != Processes::none) reject(twin, std::string(process_in_two_ways));
     imported_.names = processes_.told();
@@ -341,10 +344,7 @@ class JsonlHistory {
     const auto has_time = [](const Op& op) { return op.time.count() != jepsen_no_time; };
     imported_.timed =
         first_untimed_ == 0 && (ops.empty() || std::any_of(ops.begin(), ops.end(), has_time));
-    if (!imported_.timed && first_back_ != 0)
-      reject(first_back_,
-             "its \"index\" is not above that of the event before, and without \"time\" the order "
-             "of lines counts; sort the lines, or leave the indexes out");
+    if (!imported_.timed && first_back_ != 0) forget_repeated_indexes();
     if (unnumbered_ != 0 && unnumbered_ != ops.size())
       imported_.lost.emplace_back("the indexes, which " + counted(unnumbered_, "event") +
                                   " lack: all are numbered by their place");
@@ -352,6 +352,18 @@ class JsonlHistory {
       if (!imported_.timed) ops[i].time = untimed(i);
       if (unnumbered_ != 0) ops[i].index = static_cast<std::int64_t>(i);
     }
+  }
+
+  void forget_repeated_indexes() {
+    std::vector<std::int64_t> indexes;
+    for (const Op& op : imported_.ops)
+      if (op.index != EventReader::no_index) indexes.push_back(op.index);
+    if (!repeats_an_index(std::move(indexes)))
+      reject(first_back_,
+             "its \"index\" is not above that of the event before, and without \"time\" the order "
+             "of lines counts; sort the lines, or leave the indexes out");
+    unnumbered_ = imported_.ops.size();
+    imported_.notes.emplace_back(repeated_index_note);
   }
 
   const ReadLimits& limits_;
@@ -371,6 +383,7 @@ class JsonlHistory {
   std::size_t line_start_ = 0;
   bool by_lines_ = true;  // So far each event had a line of its own.
   bool keyed_ = false;
+  bool lacks_process_ = false;
   std::size_t first_timed_ = 0;  // Lines; 0: none.
   std::size_t first_untimed_ = 0;
   std::size_t first_back_ = 0;  // Whose index is no larger than the one before.

@@ -12,14 +12,19 @@
 namespace clew {
 namespace {
 
-void need_usual(bool usual) {
-  if (!usual) throw NotStreamable("it needs the reader of whole files");
+constexpr const char* unusual_line = "not every line is one plain event in JSON or EDN";
+constexpr const char* keyless_event = "not every operation has a key";
+constexpr const char* mixed_notation = "its keys or values are of more than one type";
+constexpr const char* of_transactions = "it has transactions";
+
+void need_usual(bool usual, const char* otherwise) {
+  if (!usual) throw NotStreamable(otherwise);
 }
 
 template <class T>
-void need_same(std::optional<T>& first, T now) {
+void need_same(std::optional<T>& first, T now, const char* otherwise = mixed_notation) {
   if (!first) first = now;
-  need_usual(first == now);
+  need_usual(first == now, otherwise);
 }
 
 }  // namespace
@@ -29,22 +34,29 @@ void need_same(std::optional<T>& first, T now) {
   if (unterminated && line.starts_with('{') && line.find('}') == std::string_view::npos &&
       line.find('\r') == std::string_view::npos && is_json_)
     return false;
-  need_usual(line.ends_with('}') && (is_json_ ? read_json(line, op) : read_edn(line, op)));
+  need_usual(line.ends_with('}') && (is_json_ ? read_json(line, op) : read_edn(line, op)),
+             unusual_line);
   place(op);
   if (op.process == nemesis_process) return true;
-  const bool first = !tuples_;
-  need_same(tuples_, op.key.empty());
-  if (op.key.empty()) take_key(op);
-  if (op.value.is_list())
-    need_usual(!(first && is_transaction(op.value)) &&
-               !(is_cas(op) && op.value.as_list().size() == 3));
   const std::string_view f = op.f;
-  need_usual(f != "txn" && f != "drain" && !has_capitals(f));
+  need_usual(f != "txn", of_transactions);
+  const bool first = !tuples_;
+  need_same(tuples_, op.key.empty(), keyless_event);
+  if (op.key.empty()) take_key(op);
+  if (op.value.is_list()) {
+    need_usual(!(first && is_transaction(op.value)), of_transactions);
+    need_usual(!(is_cas(op) && op.value.as_list().size() == 3), "a CAS has its key in its value");
+  }
+  need_usual(f != "drain", "it has a drain");
+  need_usual(!has_capitals(f), "the name of an operation has capitals");
   return true;
 }
 
 bool LineImport::read_json(std::string_view line, Op& op) {
-  if (!json_->read(line, op)) return false;
+  if (!json_->read(line, op) || (json_->taken().no_value && needs_value(op))) return false;
+  // Then 7 and "7" cannot both occur.
+  if (!op.key.empty())
+    need_same(key_kind_, json_->taken().integer_key ? Edn::Kind::integer : Edn::Kind::text);
   has_key_ = !op.key.empty() || line.find("\"key\"") != std::string_view::npos;
   return true;
 }
@@ -80,23 +92,37 @@ void LineImport::place(Op& op) {
     timed_ = timed;
     indexed_ = indexed;
   }
-  need_usual(timed == timed_ && indexed == indexed_ && op.time.count() != jepsen_no_time);
-  if (indexed && !timed) need_usual(op.index > std::exchange(last_index_, op.index));
-  if (timed && !indexed && !is_json_) need_usual(op.time > std::exchange(last_time_, op.time));
+  need_usual(timed == timed_ && indexed == indexed_ && op.time.count() != jepsen_no_time,
+             "only some of its events have a time or an index");
+  if (indexed && !timed && !repeats_index_) follow_index(op.index);
+  if (timed && !indexed && !is_json_)
+    need_usual(op.time > std::exchange(last_time_, op.time), "its times do not ascend");
   if (!timed) op.time = untimed(events_);
-  if (!indexed) op.index = static_cast<std::int64_t>(events_);
+  if (!indexed || repeats_index_) op.index = static_cast<std::int64_t>(events_);
   ++events_;
+}
+
+void LineImport::follow_index(std::int64_t index) {
+  if (index <= last_index_) {
+    need_usual(index >= gapless_from_, "its indexes do not ascend");
+    repeats_index_ = true;
+    return;
+  }
+  if (index - 1 != last_index_) gapless_from_ = index;
+  last_index_ = index;
 }
 
 // Of jepsen.independent, as long as find_tuples() would be certain of it once somebody reads.
 void LineImport::take_key(Op& op) {
   need_usual(!has_key_ && op.value.is_list() && op.value.as_list().size() == 2 &&
-             !is_transaction(op.value));
+                 !is_transaction(op.value),
+             keyless_event);
   const std::string_view f = op.f;
-  need_usual(f != "get" && f != "put" && f != "delete");
+  need_usual(f != "get" && f != "put" && f != "delete", keyless_event);
   const Value& key = op.value.as_list()[0];
   need_same(text_in_tuples_, key.is_text());
-  need_usual(key.is_int() || (key.is_text() && !key.as_text().empty()));
+  need_usual(key.is_int() || (key.is_text() && !key.as_text().empty()),
+             "a key is neither an integer nor a text");
   if (key.is_text()) {
     op.key = key.as_text();
   } else {
@@ -106,7 +132,7 @@ void LineImport::take_key(Op& op) {
   }
   op.value = op.value.as_list()[1];
   if (op.kind != Kind::invoke || (f != "read" && f != "dequeue")) return;
-  need_usual(op.value.is_nil());
+  need_usual(op.value.is_nil(), "a read is invoked with a value");
   reads_ = true;
 }
 
@@ -117,9 +143,12 @@ std::vector<std::string> LineImport::lost() const {
 }
 
 std::vector<std::string> LineImport::notes() const {
-  if (!tuples_.value_or(false)) return {};
-  need_usual(reads_);
-  return {tuples_note};
+  std::vector<std::string> notes;
+  if (repeats_index_) notes.emplace_back(repeated_index_note);
+  if (!tuples_.value_or(false)) return notes;
+  need_usual(reads_, keyless_event);
+  notes.emplace_back(tuples_note);
+  return notes;
 }
 
 }  // namespace clew

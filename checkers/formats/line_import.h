@@ -17,11 +17,17 @@ namespace clew {
 // file can explain.
 class LineImport {
  public:
+  // `by_place`: an earlier pass found that an index repeats.
+  explicit LineImport(bool by_place = false) : by_place_(by_place), repeats_index_(by_place) {}
+
   // A LineParser.
   bool read(std::string_view line, bool unterminated, Op& op);
 
   // After the last line.
   bool is_timed() const { return timed_; }
+  bool repeats_index() const { return repeats_index_; }
+  // Whether events that came before an index repeated have kept theirs.
+  bool needs_another_pass() const { return repeats_index_ && !by_place_; }
   std::vector<std::string> lost() const;   // As in Imported.
   std::vector<std::string> notes() const;  // Likewise; throws NotStreamable too.
 
@@ -29,9 +35,11 @@ class LineImport {
   bool read_json(std::string_view line, Op& op);
   bool read_edn(std::string_view line, Op& op);
   void place(Op& op);
+  void follow_index(std::int64_t index);
   void take_key(Op& op);
 
-  std::unique_ptr<EventReader> json_ = std::make_unique<EventReader>();
+  std::unique_ptr<EventReader> json_ =
+      std::make_unique<EventReader>(EventReader::Liberties{.integer_key = true, .no_value = true});
   QuickEdn edn_;
   std::size_t events_ = 0;
   // What the first event that shows it has, all must have.
@@ -39,7 +47,8 @@ class LineImport {
   std::optional<bool> tuples_, text_in_tuples_;
   std::optional<Edn::Kind> key_kind_, word_kind_;
   bool has_key_ = false, reads_ = false;
-  std::int64_t last_index_ = -1;
+  bool by_place_, repeats_index_;
+  std::int64_t last_index_ = -1, gapless_from_ = 0;  // All indexes between these have occurred.
   Nanos last_time_ = Nanos::min();
 };
 

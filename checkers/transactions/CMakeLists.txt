@@ -13,9 +13,11 @@ clew_library(clew_transactions HOT
 
     bank.cpp
     builder.cpp
+    cores.cpp
     describe.cpp
     evidence.cpp
     from_ops.cpp
+    initial_state.cpp
     parsed_lines.cpp
     quick_reader.cpp
     transactions.cpp

@@ -144,12 +144,15 @@ class Decider {
   Cause why_undecided() const {
     if (facts_.written_twice != none) {
       const MicroOp& write = history_.steps[facts_.written_twice];
+      const bool initial = std::ranges::count(history_.writes_of_initial, facts_.written_twice) > 0;
       return {"value-written-twice",
               "op " + std::to_string(history_.txns[write.txn].index) + " writes " +
                   excerpt(history_.json(history_.elements[write.item].value), 40) + " to key " +
                   excerpt(history_.json(history_.keys[write.key].name), 40) +
-                  " a second time, so reads do not show whose write they saw; write each value "
-                  "once" +
+                  (initial ? ", the initial value" : " a second time") +
+                  ", so reads do not show whose write they saw; " +
+                  (initial ? "if the history sets up its keys, leave --initial out; else " : "") +
+                  "write each value once" +
                   (history_.lists() ? "" : ", or use --model multi-register")};
     }
     if (facts_.forked)

@@ -12,24 +12,16 @@ class Describer {
  public:
   explicit Describer(const TxnHistory& history) : history_(history) {}
 
-  Counterexample of_reads(const Finding& finding) const {
-    std::vector<Id> txns;
-    for (const Id read : finding.reads) txns.push_back(txn_of(read));
+  Counterexample of_reads(const Finding& finding, std::vector<Id> txns) const {
     const Id writer = writer_of(finding.element);
-    if (writer != none) txns.push_back(writer);
     Counterexample shown = with_calls(finding, txns);
     shown.sentence = finding.name + " on key " + key(finding.reads.front()) + ": " +
                      what_is_wrong(finding, writer) + ".";
     return shown;
   }
 
-  Counterexample of_cycle(const Finding& finding) const {
+  Counterexample of_cycle(const Finding& finding, std::vector<Id> txns) const {
     const std::vector<Link>& cycle = finding.cases[finding.shown].cycle;
-    std::vector<Id> txns;
-    for (const Link& link : cycle) {
-      txns.push_back(link.from);
-      if (link.step != none) txns.push_back(txn_of(link.step));
-    }
     Counterexample shown = with_calls(finding, txns);
     const auto call = [&](Id txn) {
       return static_cast<std::size_t>(std::find(txns.begin(), txns.end(), txn) - txns.begin());
@@ -53,8 +45,8 @@ class Describer {
  private:
   Id txn_of(Id step) const { return history_.steps[step].txn; }
   std::string op(Id txn) const { return "op " + std::to_string(history_.txns[txn].index); }
-  std::string text(Token token) const {
-    const std::string json = history_.json(token);
+  std::string text(Token token) const { return unquoted(history_.json(token)); }
+  static std::string unquoted(const std::string& json) {
     return excerpt(json.starts_with('"') ? json.substr(1, json.size() - 2) : json, 40);
   }
   std::string key(Id step) const { return text(history_.keys[history_.steps[step].key].name); }
@@ -70,6 +62,8 @@ class Describer {
       out.insert(0, text(history_.versions[version].value) + (i == 0 ? "" : " "));
       version = history_.versions[version].parent;
     }
+    if (!history_.initial.empty() && history_.versions[history_.steps[read].item].parent == none)
+      return unquoted(history_.initial);
     if (!history_.lists()) return out.empty() ? "nil" : out;
     return (history_.versions[version].parent == none ? "[" : "[... ") + out + "]";
   }
@@ -107,12 +101,11 @@ class Describer {
     return op(txn) + (history_.lists() ? "'s append of " : "'s write of ") + value(element);
   }
 
-  // Leaves `txns` as the calls are: each once, by invocation.
+  // Leaves `txns` as the calls are: by invocation.
   Counterexample with_calls(const Finding& finding, std::vector<Id>& txns) const {
     std::sort(txns.begin(), txns.end(), [&](Id a, Id b) {
       return std::pair(history_.txns[a].invoked, a) < std::pair(history_.txns[b].invoked, b);
     });
-    txns.erase(std::unique(txns.begin(), txns.end()), txns.end());
     Counterexample shown{.anomaly = finding.name, .calls_in_key = history_.txns.size()};
     for (const Id id : txns) {
       const Txn& txn = history_.txns[id];
@@ -207,9 +200,10 @@ class Describer {
 
 }  // namespace
 
-Counterexample describe(const TxnHistory& history, const Finding& finding) {
+Counterexample describe(const TxnHistory& history, const Finding& finding, std::vector<Id> core) {
   const Describer describer(history);
-  return finding.cases.empty() ? describer.of_reads(finding) : describer.of_cycle(finding);
+  return finding.cases.empty() ? describer.of_reads(finding, std::move(core))
+                               : describer.of_cycle(finding, std::move(core));
 }
 
 const char* kind_name(Dep kind) {

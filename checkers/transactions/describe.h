@@ -6,7 +6,8 @@
 namespace clew::txn {
 
 // The finding in words, with the transactions to draw.
-Counterexample describe(const TxnHistory& history, const Finding& finding);
+// `core`: the transactions to list, see Cores.
+Counterexample describe(const TxnHistory& history, const Finding& finding, std::vector<Id> core);
 
 // "ww", "wr", "rw", "process" or "realtime"
 const char* kind_name(Dep kind);

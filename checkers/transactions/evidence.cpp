@@ -51,7 +51,8 @@ std::string finding_json(const TxnHistory& history, const Finding& finding) {
 
 std::string evidence_json(const TxnHistory& history, const std::string& level,
                           const Decision& decision) {
-  const std::string head = R"("isolation":")" + level + "\",";
+  std::string head = R"("isolation":")" + level + "\",";
+  if (!history.initial.empty()) head += R"("initial":)" + history.initial + ",";
   if (decision.outcome == Outcome::unknown)
     return head + R"("unknown":)" + to_json(Value(std::string(decision.cause)));
   if (decision.outcome == Outcome::valid)

@@ -9,8 +9,22 @@
 namespace clew::txn {
 namespace {
 
-// Returns by key whether a value has two writers that may have committed.
+// A transaction of unknown outcome that nobody saw may as well have failed.
+void commit_what_was_read(const TxnHistory& history, const std::vector<char>& ambiguous,
+                          Facts& facts) {
+  for (Id element = 0; element < history.elements.size(); ++element) {
+    if (history.elements[element].version == none || facts.writer[element] == none) continue;
+    const MicroOp& write = history.steps[facts.writer[element]];
+    if (facts.committed[write.txn] == 0 && ambiguous[write.key] == 0 &&
+        history.txns[write.txn].outcome == Kind::info)
+      facts.committed[write.txn] = 1;
+  }
+}
+
+}  // namespace
+
 std::vector<char> find_writers(const TxnHistory& history, Facts& facts) {
+  assign_on_huge_pages(facts.writer, history.elements.size(), none);
   std::vector<char> ambiguous(history.keys.size(), 0);
   const auto failed = [&](Id step) {
     return history.txns[history.steps[step].txn].outcome == Kind::fail;
@@ -26,28 +40,18 @@ std::vector<char> find_writers(const TxnHistory& history, Facts& facts) {
       facts.written_twice = std::min(facts.written_twice, step);
     }
   }
+  for (const Id step : history.writes_of_initial) {
+    if (failed(step)) continue;
+    ambiguous[history.steps[step].key] = 1;
+    facts.written_twice = std::min(facts.written_twice, step);
+  }
   return ambiguous;
 }
-
-// A transaction of unknown outcome that nobody saw may as well have failed.
-void commit_what_was_read(const TxnHistory& history, const std::vector<char>& ambiguous,
-                          Facts& facts) {
-  for (Id element = 0; element < history.elements.size(); ++element) {
-    if (history.elements[element].version == none || facts.writer[element] == none) continue;
-    const MicroOp& write = history.steps[facts.writer[element]];
-    if (facts.committed[write.txn] == 0 && ambiguous[write.key] == 0 &&
-        history.txns[write.txn].outcome == Kind::info)
-      facts.committed[write.txn] = 1;
-  }
-}
-
-}  // namespace
 
 Facts infer(const TxnHistory& history, bool dirty_reads) {
   Facts facts;
   facts.committed.assign(history.txns.size(), 0);
   for (const Id txn : history.acknowledged) facts.committed[txn] = 1;
-  assign_on_huge_pages(facts.writer, history.elements.size(), none);
   assign_on_huge_pages(facts.place, history.elements.size(), none);
   assign_on_huge_pages(facts.source, history.steps.size(), none);
   assign_on_huge_pages(facts.length, history.steps.size(), none);

@@ -47,6 +47,10 @@ struct Facts {
   bool forked = false;      // Reads of a list disagree.
 };
 
+// Fills in `writer` and `written_twice`. Returns by key whether a value has two writers that may
+// have committed.
+std::vector<char> find_writers(const TxnHistory& history, Facts& facts);
+
 // `dirty_reads`: as read uncommitted sees it, where only ok transactions count.
 Facts infer(const TxnHistory& history, bool dirty_reads);
 

@@ -26,7 +26,9 @@ enum class Datatype : std::uint8_t { list_append, rw_register };
 // is strict-serializable.
 inline constexpr const char* isolation_option = "isolation";
 
-// In the library clew_transactions. Throws UsageError for an unknown level.
-std::unique_ptr<Checker> transaction_checker(Datatype datatype, const Options& workload_options);
+// In the library clew_transactions. Throws UsageError for an unknown level. Registers start with
+// `initial`; lists ignore it.
+std::unique_ptr<Checker> transaction_checker(Datatype datatype, const Options& workload_options,
+                                             const Value& initial = {});
 
 }  // namespace clew

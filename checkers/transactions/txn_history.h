@@ -63,6 +63,10 @@ struct TxnHistory {
   std::vector<Id> acknowledged{};    // The ok transactions, by time of completion.
   std::vector<std::string> names{};  // As JSON, from `first_name` on.
   std::vector<std::string> nodes{""};
+  // Of start_with(): what the empty key holds, as JSON, and the steps whose write a read of that
+  // may have seen instead.
+  std::string initial{};
+  std::vector<Id> writes_of_initial{};
 
   bool lists() const { return datatype == Datatype::list_append; }
   std::string json(Token token) const {

@@ -1,5 +1,6 @@
 #include "checkers/transactions/txn_verdict.h"
 
+#include "checkers/transactions/cores.h"
 #include "checkers/transactions/decide.h"
 #include "checkers/transactions/describe.h"
 #include "checkers/transactions/evidence.h"
@@ -16,6 +17,7 @@ std::string reason_of(const Verdict& verdict, const Decision& decision) {
   out += verdict.outcome == Outcome::valid     ? " holds"
          : verdict.outcome == Outcome::invalid ? " is violated by " + join(names, ", ")
                                                : " is not decided";
+  if (decision.cause.is(cause_code::vacuous)) return out;
   if (verdict.not_refuted.empty()) return out + ". Every level is refuted";
   if (verdict.outcome == Outcome::valid && level_named(verdict.isolation) == Level{}) return out;
   return out + ". Strongest not refuted: " + join(verdict.not_refuted, ", ");
@@ -28,7 +30,11 @@ Verdict verdict_of(const TxnHistory& history, const std::string& level, const Li
   const auto started = Clock::now();
   ReadLimits budget{.memory_bytes = limits.memory_bytes, .stop = stop};
   if (limits.time < std::chrono::hours(24 * 365)) budget.deadline = started + limits.time;
-  const Decision decision = decide(history, level_named(level), budget);
+  // Every level holds if nothing committed, which says nothing about the system.
+  const Decision decision =
+      history.acknowledged.empty()
+          ? Decision{.cause = {cause_code::vacuous, "vacuous: no transaction committed"}}
+          : decide(history, level_named(level), budget);
   Verdict verdict{.checker = "transactions",
                   .outcome = decision.outcome,
                   .cause = decision.cause,
@@ -36,9 +42,12 @@ Verdict verdict_of(const TxnHistory& history, const std::string& level, const Li
                   .isolation = level};
   for (const Level each : decision.not_refuted) verdict.not_refuted.push_back(name_of(each));
   verdict.reason = reason_of(verdict, decision);
-  for (const Finding& finding : decision.findings)
-    if (verdict.counterexamples.size() < limits.counterexamples)
-      verdict.counterexamples.push_back(describe(history, finding));
+  if (!decision.findings.empty()) {
+    Cores cores(history, stop);
+    for (const Finding& finding : decision.findings)
+      if (verdict.counterexamples.size() < limits.counterexamples)
+        verdict.counterexamples.push_back(describe(history, finding, cores.of(finding)));
+  }
   if (limits.proofs)
     verdict.proofs.push_back(
         {.outcome = decision.outcome, .evidence = evidence_json(history, level, decision)});

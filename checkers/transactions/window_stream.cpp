@@ -3,8 +3,8 @@
 #include <stop_token>
 #include <vector>
 
+#include "checkers/transactions/cores.h"
 #include "checkers/transactions/decide.h"
-#include "checkers/transactions/describe.h"
 #include "checkers/transactions/from_ops.h"
 
 namespace clew::txn {
@@ -56,8 +56,9 @@ class WindowStream final : public Stream {
     const Finding& first = findings.front();
     const Id step = first.cases.empty() ? first.reads.front() : first.cases[0].cycle[0].step;
     violation_ = {history.json(history.keys[history.steps[step].key].name), Nanos{}};
-    for (const ShownCall& call : describe(history, first).calls)
-      if (call.outcome == Kind::ok) violation_->at = std::max(violation_->at, call.returned);
+    for (const Id id : named_by(history, first))
+      if (const Txn& txn = history.txns[id]; txn.outcome == Kind::ok)
+        violation_->at = std::max(violation_->at, txn.completed);
   }
 
   Datatype datatype_;

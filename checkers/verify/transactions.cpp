@@ -39,7 +39,9 @@ void read_events(std::istream& in, const Json& certificate,
 
 class Reader {
  public:
-  explicit Reader(History& history) : history_(history) {}
+  // Registers start with `initial`.
+  Reader(History& history, const Json& initial)
+      : history_(history), initial_(number(history.lists ? Json() : initial)) {}
 
   void add(Element event) {
     const std::int64_t index = event["index"], process = event["process"], time = event["time"];
@@ -69,7 +71,8 @@ class Reader {
       for (const Step& step : txn.steps) {
         if (!step.write) continue;
         const Txn*& writer = history_.writers[{step.key, step.values[0]}];
-        if (writer != nullptr && !writer->failed && !txn.failed)
+        const bool was_there = step.values[0] == initial_ && read_as_initial_.contains(step.key);
+        if (!txn.failed && (was_there || (writer != nullptr && !writer->failed)))
           history_.written_twice[step.key] = true;
         if (writer == nullptr || writer->failed) writer = &txn;
       }
@@ -106,8 +109,10 @@ class Reader {
       if (!step.write && !with_reads) continue;
       if (history_.lists && !step.write && !value.is_null()) {
         for (const Element item : value.get_array()) step.values.push_back(number(json_of(item)));
-      } else if (!value.is_null()) {
-        step.values.push_back(number(json_of(value)));
+      } else if (const int held = number(json_of(value)); step.write || held != initial_) {
+        step.values.push_back(held);
+      } else {
+        read_as_initial_.insert(step.key);
       }
       steps.push_back(std::move(step));
     }
@@ -115,6 +120,8 @@ class Reader {
   }
 
   History& history_;
+  int initial_;
+  std::set<int> read_as_initial_{};  // Keys.
   std::unordered_map<std::int64_t, Process> processes_{};
 };
 
@@ -152,7 +159,7 @@ std::string check_transactions(std::istream& in, const Json& certificate) {
   const Json &model = certificate.at("model"), &proof = certificate.at("transactions");
   if (model != "list-append" && model != "rw-register") untold("the model is not known here");
   History history{.lists = model == "list-append"};
-  Reader reader(history);
+  Reader reader(history, proof.value("initial", Json()));
   read_events(in, certificate, [&](Element event) { reader.add(event); });
   reader.index_writers();
   const Level level = level_named(proof.at("isolation"));
@@ -199,7 +206,9 @@ Answer verify(std::istream& history, const std::string& certificate) {
                                                              : check_transactions(history, parsed);
     if (parsed.at("outcome") != outcome) wrong("its outcome is not what it shows");
     const std::string level = parsed["transactions"].value("isolation", "");
-    return {0, outcome + (level.empty() ? "" : " as " + level) + ": verified"};
+    const Json initial = parsed["transactions"].value("initial", Json());
+    const std::string from = initial.is_null() ? "" : " from the initial value " + initial.dump();
+    return {0, outcome + (level.empty() ? "" : " as " + level) + from + ": verified"};
   } catch (const Answer& answer) { return answer; } catch (const std::exception&) {
     return {254, "these are not a history.jsonl and its clew.certificate/1"};
   }

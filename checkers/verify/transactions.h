@@ -33,7 +33,7 @@ using List = std::vector<int>;
 struct Step {
   bool write = false;
   int key = 0;
-  List values{};  // One of a write. What a read returned: of a register one, or none for nil.
+  List values{};  // One of a write. What a read returned: of a register one, or none at first.
 };
 
 struct Txn {

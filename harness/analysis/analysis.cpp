@@ -86,8 +86,15 @@ History only_key(const History& history, const std::string& key) {
   std::vector<Op> kept;
   for (const Op& op : history.ops())
     if (op.key == key) kept.push_back(op);
-  if (kept.empty()) throw UsageError("--key: no operation has the key '" + key + "'");
-  return {std::move(kept), history};
+  if (!kept.empty()) return {std::move(kept), history};
+  const auto ops = history.ops();
+  if (std::ranges::any_of(ops, [](const Op& op) { return op.process >= 0 && !op.key.empty(); }))
+    throw UsageError("--key: no operation has the key '" + key + "'");
+  if (std::ranges::any_of(ops, [](const Op& op) { return op.f == "txn" || op.f == "transfer"; }))
+    throw UsageError("--key: does not apply to transactions, which span keys; leave it out");
+  throw UsageError(
+      "--key: this history is not split by key; leave it out, or if the values are [key value] "
+      "tuples, add --independent");
 }
 
 }  // namespace clew

@@ -53,6 +53,10 @@ void warn(Results& results, std::string text) {
 // what it covers: that it shows little is a note. An empty one is most likely a mistake.
 void forgive_vacuous(Results& results) {
   if (!results.system.empty() || results.ops.total() == 0) return;
+  // Nor does Elle pass transactions of which none committed.
+  if (results.ops.ok == 0 &&
+      (results.by_function.contains("txn") || results.by_function.contains("transfer")))
+    return;
   for (Verdict& verdict : results.verdicts) {
     if (!verdict.cause.is(cause_code::vacuous)) continue;
     if (results.vacuous.empty()) results.vacuous.push_back(verdict.reason);
@@ -208,8 +212,11 @@ std::string covered(const Results& results) {
   const auto verified = static_cast<std::uint64_t>(
       std::count_if(results.faults.begin(), results.faults.end(),
                     [](const FaultRecord& fault) { return fault.verified; }));
-  out +=
-      results.faults.empty() ? ", no faults" : ", " + counted(verified, "fault") + " took effect";
+  if (!results.faults.empty()) {
+    out += ", " + counted(verified, "fault") + " took effect";
+  } else if (!results.system.empty()) {  // A history alone does not show that there were none.
+    out += ", no faults";
+  }
   if (!results.leaders.empty())
     out += ", " + counted(static_cast<std::uint64_t>(results.leader_changes), "leader change");
   if (results.final_reads.unread > 0)

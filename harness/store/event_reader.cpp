@@ -280,12 +280,15 @@ struct EventReader::Parser {
   std::vector<std::string_view> unknown{};  // In the last event.
 };
 
-EventReader::EventReader() : parser_(std::make_unique<Parser>()) {}
+EventReader::EventReader(Liberties allowed)
+    : parser_(std::make_unique<Parser>()), allowed_(allowed) {}
+EventReader::EventReader() : EventReader(Liberties{}) {}
 EventReader::~EventReader() = default;
 
 std::size_t EventReader::padding() { return simdjson::SIMDJSON_PADDING; }
 
 bool EventReader::read(std::string_view line, Op& op) {
+  taken_ = {};
   if (read_recorded(line, op)) return true;
   // simdjson takes half a surrogate pair for a character; the plain reader does not.
   for (std::size_t at = line.find('\\'); at != std::string_view::npos; at = line.find('\\', at + 2))
@@ -297,11 +300,18 @@ bool EventReader::read(std::string_view line, Op& op) {
   op.index = no_index;
   op.time = no_time;
   parser_->unknown.clear();
-  for (const auto [name, element] : event)
-    if (!member_of(name, element, op, parser_->unknown)) return false;
-  for (const std::string_view needed : {"process", "type", "value"})
+  for (const auto [name, element] : event) {
+    if (allowed_.integer_key && name == "key" && element.type() == Type::INT64) {
+      op.key = std::to_string(element.get_int64().value_unsafe());
+      taken_.integer_key = true;
+    } else if (!member_of(name, element, op, parser_->unknown)) {
+      return false;
+    }
+  }
+  for (const std::string_view needed : {"process", "type"})
     if (event[needed].error() != simdjson::SUCCESS) return false;
-  if (op.f.empty()) return false;
+  taken_.no_value = event["value"].error() != simdjson::SUCCESS;
+  if (op.f.empty() || (taken_.no_value && !allowed_.no_value)) return false;
   for (const std::string_view name : parser_->unknown) ++unknown_[std::string(name)];
   return true;
 }

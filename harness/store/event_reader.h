@@ -20,6 +20,13 @@ class EventReader {
   static constexpr Nanos no_time{std::numeric_limits<std::int64_t>::min()};
   static constexpr std::int64_t no_index = -1;
 
+  // What other programs write and clew does not.
+  struct Liberties {
+    bool integer_key = false, no_value = false;
+  };
+
+  // It takes only the liberties that are `allowed`.
+  explicit EventReader(Liberties allowed);
   EventReader();
   ~EventReader();
   EventReader(const EventReader&) = delete;
@@ -31,12 +38,16 @@ class EventReader {
   // Fills `op`, which must be fresh. After `false` it may be half filled.
   bool read(std::string_view line, Op& op);
 
+  // Those of the last event that was read.
+  Liberties taken() const { return taken_; }
+
   // The members that were left out since no event has a place for them, and how often.
   const std::map<std::string, std::size_t>& unknown() const { return unknown_; }
 
  private:
   struct Parser;
   std::unique_ptr<Parser> parser_;
+  Liberties allowed_{}, taken_{};
   std::map<std::string, std::size_t> unknown_{};
 };
 

@@ -95,6 +95,11 @@ Gate parse_gate(const std::string& text) {
 void measure_gates(Results& results) {
   for (Gate& gate : results.gates) {
     gate.held = gate.skipped = false;
+    if ((gate.name == "recovery" || gate.name == "quorum") && results.system.empty() &&
+        results.faults.empty()) {
+      skip(gate, "a history alone does not show when faults took effect");
+      continue;
+    }
     if (gate.name == "recovery") measure_recovery_gate(gate, results);
     if (gate.name == "outage") measure_outage_gate(gate, results);
     if (gate.name == "p99") measure_p99_gate(gate, results);

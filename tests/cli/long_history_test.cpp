@@ -199,7 +199,9 @@ class LongHistory : public ::testing::Test {
   }
 
   std::optional<Results> streamed_file() const {
-    return check_long_file({.check = one_thread}, {.quiet = true}, file(), {}, 0, tiny);
+    try {
+      return check_long_file({.check = one_thread}, {.quiet = true}, file(), {}, 0, tiny);
+    } catch (const NotStreamable&) { return std::nullopt; }
   }
 
   TemporaryFolder folder_;

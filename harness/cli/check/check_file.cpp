@@ -6,6 +6,7 @@
 #include "checkers/drain.h"
 #include "checkers/formats/import.h"
 #include "checkers/formats/lines.h"
+#include "checkers/models/initial_value.h"
 #include "harness/analysis/analysis.h"
 #include "harness/cli/check/check_hints.h"
 #include "harness/cli/check/check_long_file.h"
@@ -52,6 +53,15 @@ void refuse_idle_options(const CheckArguments& check, const std::string& path,
       throw UsageError("--gate: " + path + " has no times, so " + gate + " cannot be measured");
 }
 
+// The reader has already made nil of the 0 that these keys start with.
+void fit_options_to_plume(CheckArguments& check) {
+  if (check.initial && parse_initial(*check.initial) != Value(0))
+    throw UsageError("--initial: in Plume's format keys always start at 0; leave it out");
+  check.initial.reset();
+  if (check.model == "multi-register-0") check.model = "multi-register";
+  if (check.model.empty() && check.workload.empty()) check.model = "rw-register";
+}
+
 }  // namespace
 
 int check_file(const CheckArguments& check, const Voice& voice, const std::string& path,
@@ -70,9 +80,23 @@ int check_file(CheckArguments check, const Voice& voice, const std::string& path
   const std::string command = check_command_for(check, path);
   std::string text;
   std::optional<Results> large = check_large_file(check, path, options.limits, voice.json);
-  if (!large) large = check_long_file(check, voice, path, options.limits);
+  std::string read_whole;  // A warning.
+  try {
+    if (!large) large = check_long_file(check, voice, path, options.limits);
+  } catch (const NotStreamable& why) {
+    read_whole = "this long history was read into memory: " + std::string(why.what());
+  }
+  // If reading it fails, there are no results to hold the warning.
+  const auto reading = [&](const auto& step) {
+    try {
+      return step();
+    } catch (const LimitReached&) {
+      if (!read_whole.empty()) std::fprintf(stderr, "clew: %s\n", read_whole.c_str());
+      throw;
+    }
+  };
   if (!large) {
-    text = read_input(path, options.limits);
+    text = reading([&] { return read_input(path, options.limits); });
     large = check_large_text(check, text, options.limits, voice.json);
   }
   if (large) {
@@ -81,9 +105,11 @@ int check_file(CheckArguments check, const Voice& voice, const std::string& path
     return use(*large, {});
   }
   std::string as_it_was = check.certificate.empty() ? std::string() : text;
-  Imported imported = of_file(path, [&] { return import_history(text, options); });
+  Imported imported =
+      reading([&] { return of_file(path, [&] { return import_history(text, options); }); });
   std::string().swap(text);
   refuse_idle_options(check, path, imported);
+  if (imported.format == Format::plume) fit_options_to_plume(check);
   const EventLines lines(imported);
   History history = of_file(path, [&] { return history_of(imported); });
   const std::int64_t doubtful = imported.ambiguous_end ? last_completed(history) : -1;
@@ -92,6 +118,7 @@ int check_file(CheckArguments check, const Voice& voice, const std::string& path
   std::string().swap(as_it_was);  // Judging may need the memory.
   FileWorkload chosen = file_workload(check, history);
   check.model = chosen.model;
+  refuse_uncertifiable_initial(check);
   if (check.key) history = only_key(history, *check.key);
   of_file(path, [&] { need_fitting_model(check, chosen, history); });
   Results results{};
@@ -108,6 +135,7 @@ int check_file(CheckArguments check, const Voice& voice, const std::string& path
   results.clew_version = CLEW_VERSION;
   use_gates(results, check);
   results.check_command = command;
+  if (!read_whole.empty()) results.warnings.push_back(read_whole);
   if (imported.cut) results.warnings.emplace_back(cut_file_warning);
   if (!imported.timed) results.warnings.emplace_back(untimed_warning);
   for (const std::string& lost : imported.lost) results.warnings.push_back("passed over: " + lost);

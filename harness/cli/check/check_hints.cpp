@@ -5,6 +5,8 @@
 
 #include "checkers/explain/type_note.h"
 #include "checkers/models/initial_value.h"
+#include "checkers/transactions/from_ops.h"
+#include "checkers/transactions/initial_state.h"
 #include "harness/cli/check/transaction_models.h"
 #include "harness/cli/shell.h"
 #include "harness/error.h"
@@ -34,10 +36,19 @@ std::int64_t last_completed(const History& history) {
   return -1;
 }
 
+void add_initial_hint(Results& results, const txn::TxnHistory& history) {
+  const std::string value = txn::likely_initial(history).value_or("");
+  if (value.empty() || excerpt(value) != value) return;
+  results.sentence +=
+      " If the keys start with " + value + ", add --initial " + shell_word(value) + ".";
+}
+
 void add_hints(Results& results, const History& history, const CheckArguments& check,
                FailMeans fail_means, Tuples tuples, const std::stop_token& stop) {
-  if (results.outcome != Outcome::invalid || is_transaction_model(results.verdicts.front().model))
-    return;
+  if (results.outcome != Outcome::invalid) return;
+  if (results.verdicts.front().model == "rw-register" && !check.initial)
+    add_initial_hint(results, txn::from_ops(history.ops(), Datatype::rw_register));
+  if (is_transaction_model(results.verdicts.front().model)) return;
   if (const Verdict& first = results.verdicts.front();
       first.model == "kv" && !first.counterexamples.empty())
     if (const std::string note = type_note(first.counterexamples.front(), history); !note.empty())

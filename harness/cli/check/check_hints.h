@@ -5,6 +5,7 @@
 
 #include "checkers/fail_means.h"
 #include "checkers/formats/import.h"
+#include "checkers/transactions/txn_history.h"
 #include "harness/cli/options/check_arguments.h"
 #include "harness/history.h"
 #include "reports/results/results.h"
@@ -23,6 +24,9 @@ void refuse_violation_by_last_line(const Results& results, std::int64_t invocati
 
 // The index of the invocation that the history's last event completes.
 std::int64_t last_completed(const History& history);
+
+// Of registers that returned a value which nobody wrote.
+void add_initial_hint(Results& results, const txn::TxnHistory& history);
 
 // Adds what else may explain a violation: a value's type, or an option that was not given.
 void add_hints(Results& results, const History& history, const CheckArguments& check,

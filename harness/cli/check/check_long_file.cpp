@@ -19,6 +19,7 @@ void parse_first_events(const EventFile& file) {
 }
 
 // Nothing if the rest of the file calls for another workload than `kinds` did; it has more then.
+// Likewise if its events must be numbered anew.
 std::optional<Results> check_with(const OperationKinds& kinds, const CheckArguments& check,
                                   const Voice& voice, const EventFile& file,
                                   const LineImport& import, const LongCheckSizes& sizes) {
@@ -27,7 +28,9 @@ std::optional<Results> check_with(const OperationKinds& kinds, const CheckArgume
   LongCheck long_check(file, results, *chosen.workload, sizes);
   const HistoryOutline& outline = long_check.read({}, check.key);
   const FileWorkload in_the_end = file_workload(check, kinds.history());
-  if (in_the_end.model != chosen.model || in_the_end.mixed != chosen.mixed) return std::nullopt;
+  if (in_the_end.model != chosen.model || in_the_end.mixed != chosen.mixed ||
+      import.needs_another_pass())
+    return std::nullopt;
   need_fitting_model(check, chosen, kinds.history());
   if (!import.is_timed() && !check.gates.empty()) throw NotStreamable("gates may need times");
   use_gates(results, check);
@@ -46,13 +49,13 @@ std::optional<Results> check_with(const OperationKinds& kinds, const CheckArgume
 std::optional<Results> check_long_file(const CheckArguments& check, const Voice& voice,
                                        const std::string& path, const ReadLimits& limits,
                                        std::uintmax_t long_from, const LongCheckSizes& sizes) {
-  if (path == "-" || history_text_bytes(path) < long_from || !check.certificate.empty() ||
-      !check.fail_means.empty() || check.independent)
-    return std::nullopt;
+  if (path == "-" || history_text_bytes(path) < long_from) return std::nullopt;
+  if (!check.certificate.empty() || !check.fail_means.empty() || check.independent)
+    throw NotStreamable("--certificate, --fail-means and --independent need all of it at once");
   LineImport import;
   OperationKinds kinds;  // The parser fills it, as its thread has time to spare.
   const auto parser = [&]() -> LineParser {
-    import = LineImport();
+    import = LineImport(import.repeats_index());
     return [&](std::string_view line, bool unterminated, Op& op) {
       if (!import.read(line, unterminated, op)) return false;
       kinds.add(op);
@@ -62,11 +65,12 @@ std::optional<Results> check_long_file(const CheckArguments& check, const Voice&
   const EventFile file{.path = path, .parser = parser, .limits = limits};
   try {
     parse_first_events(file);
-    std::optional<Results> results = check_with(kinds, check, voice, file, import, sizes);
-    return results ? std::move(results) : check_with(kinds, check, voice, file, import, sizes);
-  } catch (const NotStreamable&) { return std::nullopt; } catch (const UsageError&) {
-    return std::nullopt;
-  }  // The reader of whole files adds the line.
+    for (int pass = 0; pass < 2; ++pass)
+      if (auto results = check_with(kinds, check, voice, file, import, sizes)) return results;
+  } catch (const UsageError& e) {  // The reader of whole files adds the line.
+    throw NotStreamable(e.what());
+  }
+  throw NotStreamable("it changed while it was read");
 }
 
 }  // namespace clew

@@ -10,8 +10,8 @@
 
 namespace clew {
 
-// Checks a file of `long_from` bytes or more as a stream. Nothing if it is shorter, or if it or the
-// options need the whole history in memory. Throws LimitReached.
+// Checks a file of `long_from` bytes or more as a stream. Nothing if it is shorter. Throws
+// LimitReached, and NotStreamable if it or the options need the whole history in memory.
 std::optional<Results> check_long_file(const CheckArguments& check, const Voice& voice,
                                        const std::string& path, const ReadLimits& limits,
                                        std::uintmax_t long_from = long_history_bytes,

@@ -108,6 +108,11 @@ std::unique_ptr<Workload> asked_for(const CheckArguments& check) {
   if (check.initial) {
     if (check.workload.empty() || check.workload == "register")
       return model_alone(check, "cas-register");
+    if (check.workload == "rw-register") {
+      CheckArguments by_model = check;
+      by_model.model = check.workload;
+      return transaction_model(by_model);
+    }
     if (check.workload == "counter") return model_alone(check, "counter");
     throw UsageError("--initial: does not apply to the workload " + check.workload +
                      "; name a model with --model instead");

@@ -7,6 +7,8 @@
 
 #include "checkers/formats/edn.h"
 #include "checkers/formats/import_formats.h"
+#include "checkers/models/initial_value.h"
+#include "checkers/transactions/initial_state.h"
 #include "checkers/transactions/level.h"
 #include "checkers/transactions/quick_reader.h"
 #include "checkers/transactions/txn_verdict.h"
@@ -27,6 +29,7 @@ constexpr std::size_t piece_bytes = std::size_t{256} << 10;
 // Registers are not recognized without an option.
 bool is_wanted(const CheckArguments& check, std::optional<Datatype> datatype) {
   if (!datatype) return true;
+  if (check.initial && datatype == Datatype::list_append) return false;  // It is refused later.
   if (!check.model.empty()) return check.model == txn::model_name(*datatype);
   return datatype == Datatype::list_append || !check.isolation.empty();
 }
@@ -122,12 +125,13 @@ std::optional<Results> check_stream(const CheckArguments& check, std::istream& i
                                     bool with_latencies) {
   if (bytes < large || !(check.model.empty() || has_isolation_level(check.model)) ||
       !check.workload.empty() || !check.certificate.empty() || !check.gates.empty() || check.key ||
-      check.initial || check.independent)
+      check.independent)
     return std::nullopt;
   txn::QuickReader reader(bytes);
   if (!feed(reader, check, in, limits)) return std::nullopt;
-  const std::optional<txn::TxnHistory> history = reader.finish();
+  std::optional<txn::TxnHistory> history = reader.finish();
   if (!history) return std::nullopt;
+  if (check.initial) txn::start_with(*history, parse_initial(*check.initial));
 
   Results results{.workload = txn::model_name(history->datatype),
                   .verbs = {{.name = "txn", .shows = true, .changes = true}}};
@@ -141,6 +145,7 @@ std::optional<Results> check_stream(const CheckArguments& check, std::istream& i
   results.verdicts.push_back(txn::verdict_of(*history, chosen_isolation(check.isolation, false, {}),
                                              check.check, limits.stop));
   conclude(results, false);
+  if (results.outcome == Outcome::invalid && !check.initial) add_initial_hint(results, *history);
   return results;
 }
 

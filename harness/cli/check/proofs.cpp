@@ -4,7 +4,9 @@
 #include <cstdio>
 #include <vector>
 
+#include "checkers/models/initial_value.h"
 #include "harness/analysis/assemble.h"
+#include "harness/cli/check/transaction_models.h"
 #include "harness/cli/output.h"
 #include "harness/cli/shell.h"
 #include "harness/error.h"
@@ -58,6 +60,15 @@ void check_proof_options(const CheckArguments& check) {
                      ": give one history, not " + std::to_string(check.inputs.size()));
   if (check.key && !check.certificate.empty())
     throw UsageError("--certificate: certifies a whole history; leave --key out");
+}
+
+void refuse_uncertifiable_initial(const CheckArguments& check) {
+  if (check.initial && !check.certificate.empty() && !is_transaction_model(check.model) &&
+      !is_transaction_model(check.workload) && !parse_initial(*check.initial).is_nil())
+    throw UsageError(
+        "--certificate: clew-verify knows no --initial for this model; begin the history with a "
+        "write of that "
+        "value to each key instead");
 }
 
 HistoryReference refer_to(const std::filesystem::path& file, const std::string& text,

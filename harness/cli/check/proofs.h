@@ -15,6 +15,9 @@ namespace clew {
 // several inputs, or a part of one.
 void check_proof_options(const CheckArguments& check);
 
+// Throws UsageError if clew-verify could not start check.model with the value of --initial.
+void refuse_uncertifiable_initial(const CheckArguments& check);
+
 // What a certificate of `ops`, which were read from `text`, points at. Throws UsageError
 // unless the file is in clew's own format, with an index of its own for each event.
 HistoryReference refer_to(const std::filesystem::path& file, const std::string& text,

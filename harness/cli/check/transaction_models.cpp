@@ -27,6 +27,8 @@ class TransactionModel final : public Workload {
       : model_(check.model), level_(with_isolation({}, check.isolation)) {
     if (model_ == "bank") {
       bank_ = bank_rules(check);
+    } else if (check.initial && model_ == "rw-register") {
+      initial_ = parse_initial(*check.initial);
     } else if (check.initial) {
       throw UsageError("--initial: the keys of " + model_ +
                        " start empty; begin the history with a transaction that writes them");
@@ -44,7 +46,7 @@ class TransactionModel final : public Workload {
         model_ == "list-append" ? Datatype::list_append : Datatype::rw_register;
     std::vector<std::unique_ptr<Checker>> checkers;
     checkers.push_back(model_ == "bank" ? bank_checker(bank_)
-                                        : transaction_checker(datatype, level_));
+                                        : transaction_checker(datatype, level_, initial_));
     checkers.push_back(stats({}));
     return checkers;
   }
@@ -52,6 +54,7 @@ class TransactionModel final : public Workload {
  private:
   std::string model_;
   Options level_;
+  Value initial_{};
   BankRules bank_{};
 };
 

@@ -2,7 +2,6 @@
 #include <cstdio>
 
 #include "checkers/formats/import.h"
-#include "checkers/models/initial_value.h"
 #include "harness/analysis/analysis.h"
 #include "harness/analysis/assemble.h"
 #include "harness/cli/certify/seal.h"
@@ -128,8 +127,8 @@ class CheckCommand final : public Subcommand {
     options.alias("analyze");
     options
         .add("input", &check_.inputs, "RUN_OR_FILE",
-             "a run's folder, latest, a folder of a Jepsen store, or a history (JSON, EDN or a "
-             "Jepsen log, plain or gzipped); - is standard input")
+             "a run's folder, latest, a folder of a Jepsen store, or a history (JSON, EDN, a "
+             "Jepsen log or Plume's text, plain or gzipped); - is standard input")
         .required();
     options.add_store(check_.store);
     options.add("-w,--workload", &check_.workload, "WORKLOAD",
@@ -178,11 +177,7 @@ class CheckCommand final : public Subcommand {
     if (!check.model.empty()) need_known_model(check.model);  // Before any file is read.
     check_isolation_option(check.isolation, check.model.empty() ? check.workload : check.model);
     if (check.initial) asked_for(check)->checkers();
-    if (check.initial && !check.certificate.empty() && check.model != "bank" &&
-        !parse_initial(*check.initial).is_nil())
-      throw UsageError(
-          "--certificate: clew-verify knows no --initial; begin the history with a write of that "
-          "value to each key instead");
+    if (check.isolation.empty()) refuse_uncertifiable_initial(check);  // Else the file decides.
     check.check.threads = affordable_threads(check.check.threads);
     guard_input(check.inputs.front());
     Interrupts interrupts;

@@ -14,7 +14,7 @@ namespace clew {
 namespace {
 
 Format format_named(const std::string& name) {
-  for (const Format format : {Format::edn, Format::porcupine, Format::jepsen_log})
+  for (const Format format : {Format::edn, Format::porcupine, Format::jepsen_log, Format::plume})
     if (to_string(format) == name) return format;
   return Format::jsonl;
 }
@@ -43,7 +43,7 @@ class ConvertCommand final : public Subcommand {
         .required();
     options.add("-o,--output", &output_, "FILE", "the file to write; - is standard output");
     options.add("--from", &from_, "FORMAT", "the input format; detected by default")
-        .one_of({"jsonl", "edn", "porcupine", "jepsen-log"});
+        .one_of({"jsonl", "edn", "porcupine", "jepsen-log", "plume"});
     options.add("--to", &to_, "FORMAT", "the output format").one_of({"jsonl", "edn", "porcupine"});
     options.add_import(fail_means_, independent_);
   }

@@ -6,7 +6,9 @@ clew_test(clew_transactions_tests UNIT
   SOURCES
     anomalies_test.cpp
     bank_test.cpp
+    cores_test.cpp
     forged_certificates_test.cpp
+    initial_state_test.cpp
     published_test.cpp
     quick_reader_test.cpp
     random_histories_test.cpp

@@ -13,6 +13,8 @@ namespace clew::testing {
 namespace {
 
 std::string unverified(const Certified& certified, TxnFuzzCount& count) {
+  if (certified.verdict.cause.is(cause_code::vacuous))
+    return certified.history.find(R"("type":"ok")") == std::string::npos ? "" : certified.history;
   if (!certified.holds())
     return certified.verified() + "\n" + certified.certificate + certified.history;
   ++count.certificates;
