@@ -6,7 +6,7 @@
 
 #include <cerrno>
 #include <cstdio>
-#include <ranges>
+#include <iterator>
 #include <set>
 
 #include "harness/node/descriptors.h"
@@ -115,7 +115,8 @@ int UndoDisk::rename(const std::string& from, const std::string& to, unsigned fl
 // Asks for the latest entry first.
 void UndoDisk::keep_names_if(const std::function<bool(const Name&)>& is_kept) {
   std::vector<Name> rest;
-  for (Name& name : names_ | std::views::reverse) {
+  for (auto it = names_.rbegin(); it != names_.rend(); ++it) {
+    Name& name = *it;
     if (!is_kept(name)) {
       rest.push_back(std::move(name));
     } else if (!name.kept.empty()) {
