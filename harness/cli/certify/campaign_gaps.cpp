@@ -37,7 +37,7 @@ std::uint64_t add_uncovered(Dossier& dossier, const std::string& topic,
     if (std::ranges::any_of(runs, [&](const RunSummary* run) { return covers(*run, name); })) {
       ++covered;
     } else {
-      dossier.untested.push_back(named_gap(topic, name, "in no run that counts"));
+      dossier.untested.push_back(named_gap(topic, name, "covered by no run"));
     }
   }
   return covered;
@@ -52,7 +52,7 @@ void add_scenario_gaps(Dossier& dossier, const std::vector<ScenarioEvidence>& al
     }
     const char* why = it.rounds.played > 0 ? "some step was never applied"
                       : it.is_spared       ? "the system restarts too slowly"
-                                           : "in no run that counts";
+                                           : "covered by no run";
     dossier.untested.push_back(named_gap("scenario", it.scenario.name, why));
   }
   if (!all.empty()) dossier.shares.push_back(share);
