@@ -58,8 +58,8 @@ struct CrashStatesOracle final : EvidenceOracle {
     for (const CrashTrial& trial : trials)
       if (trial.result == failed) add_symptom(verdict.symptoms, symptom_of(trial));
     // A node that loses data comes before an empty one.
-    std::ranges::stable_partition(verdict.symptoms,
-                                  [](const Symptom& it) { return it.onset.diagnosis.empty(); });
+    std::stable_partition(verdict.symptoms.begin(), verdict.symptoms.end(),
+                          [](const Symptom& it) { return it.onset.diagnosis.empty(); });
     for (Symptom& symptom : verdict.symptoms) {
       symptom.onset.last_good = last_start_before(symptom.onset, trials);
       verdict.reason += symptom.sentence + "; ";

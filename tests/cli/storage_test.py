@@ -62,7 +62,7 @@ if os.path.exists("log"):
 
 def store(key, value):
     keys[key] = value
-    if "rehearsal" in key:  # The disk stays empty until the run begins.
+    if key.startswith("/clew-"):  # Requests before the load leave the disk empty.
         return
     if "header" in quirks and not os.path.exists("header"):
         save("header", b"x" * 4096)
