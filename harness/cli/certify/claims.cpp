@@ -220,8 +220,6 @@ void add_violations(DossierClaim& claim, std::span<const CampaignShard> shards) 
         claim.reasons.push_back(mark + "known upstream as " + bug.name + ": " + bug.title);
       }
     }
-  std::ranges::stable_partition(claim.reasons,
-                                [](const std::string& it) { return !it.starts_with("waived"); });
   if (!first_new.empty()) claim.reasons.insert(claim.reasons.begin(), first_new);
   if (!first_waived.empty()) claim.reasons.push_back(first_waived);
 }
