@@ -1,5 +1,6 @@
 clew_library(clew_oracles HOT JOINED PLUGINS
   SOURCES
+    activity.cpp
     assertions.cpp
     api_checks.cpp compacted_reads.cpp kept_revisions.cpp
     alarm_search.cpp
@@ -7,6 +8,7 @@ clew_library(clew_oracles HOT JOINED PLUGINS
     connectivity.cpp
     crash_states.cpp
     crashes.cpp
+    dead_keys.cpp
     equal_members.cpp
     excuses.cpp
     final_reads.cpp
@@ -14,6 +16,7 @@ clew_library(clew_oracles HOT JOINED PLUGINS
     majority_progress.cpp
     joins.cpp
     member_lists.cpp
+    node_stalls.cpp
     one_leader.cpp
     overload.cpp
     power_losses.cpp
@@ -23,6 +26,7 @@ clew_library(clew_oracles HOT JOINED PLUGINS
     rejoin.cpp
     replica_reads.cpp
     revisions.cpp
+    scanning_oracle.cpp
     server_health.cpp
     silences.cpp
     transfers.cpp

@@ -10,10 +10,8 @@
 namespace clew {
 namespace {
 
-class ApiCheckScan final : public VerdictScan {
+class ApiCheckScan final : public EventOracleScan {
  public:
-  explicit ApiCheckScan(const RunEvidence& run) : run_(run) {}
-
   void see(const ClientEvent& event) override {
     const Op& op = event.op;
     if (op.kind != Kind::ok || op.f != "check-api" || kind_of_key(op.key) != KeyKind::directory)
@@ -38,7 +36,7 @@ class ApiCheckScan final : public VerdictScan {
     }
   }
 
-  std::optional<Verdict> verdict(const History& /*outline*/) override {
+  std::optional<Verdict> verdict(const History& /*outline*/, const RunEvidence& run) override {
     if (checked_ == 0) return std::nullopt;
     for (const auto& [what, tries] : tries_)
       if (!finding_ && !tries.succeeded && tries.count >= enough_tries)
@@ -51,7 +49,7 @@ class ApiCheckScan final : public VerdictScan {
       return Verdict{.reason = std::to_string(checked_) +
                                " responses to rare and invalid requests were right"};
     return unless_data_was_corrupted(*finding_, {"wrong-response", "a response was wrong"},
-                                     run_.faults);
+                                     run.faults);
   }
 
  private:
@@ -73,21 +71,19 @@ class ApiCheckScan final : public VerdictScan {
     tries.succeeded = tries.succeeded || succeeded;
   }
 
-  const RunEvidence& run_;
   std::size_t checked_ = 0;
   std::map<std::string, Tries> tries_;
   std::optional<Verdict> finding_;
 };
 
-struct ApiChecksOracle final : ScanningOracle {
+struct ApiChecksOracle final : EventOracle {
   static constexpr std::string_view name = "api-checks";
   static constexpr std::string_view summary = "rare and invalid requests get the right response";
   static constexpr int rank = 7;
 
-  std::unique_ptr<VerdictScan> scan(const RunEvidence& run) const override {
-    return std::make_unique<ApiCheckScan>(run);
+  std::unique_ptr<EventOracleScan> scan_events() const override {
+    return std::make_unique<ApiCheckScan>();
   }
-  Needs needs() const override { return Needs::events; }
   std::string_view headline(const Verdict& invalid) const override {
     return invalid.anomaly == "missing-response" ? "A REQUEST NEVER GETS ITS RESPONSE"
                                                  : "A REQUEST GOT A WRONG RESPONSE";

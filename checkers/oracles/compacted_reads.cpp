@@ -12,10 +12,8 @@
 namespace clew {
 namespace {
 
-class CompactionScan final : public VerdictScan {
+class CompactionScan final : public EventOracleScan {
  public:
-  explicit CompactionScan(const RunEvidence& run) : run_(run) {}
-
   void see(const ClientEvent& event) override {
     const Op &op = event.op, &request = event.invocation;
     if (op.kind == Kind::invoke || finding_ || kind_of_key(op.key) != KeyKind::directory) return;
@@ -43,11 +41,11 @@ class CompactionScan final : public VerdictScan {
                                       .op = request.index}};
   }
 
-  std::optional<Verdict> verdict(const History& /*outline*/) override {
+  std::optional<Verdict> verdict(const History& /*outline*/, const RunEvidence& run) override {
     if (compactions_.empty()) return std::nullopt;
     if (!finding_) return Verdict{.reason = "no read was served from before a compaction"};
     return unless_data_was_corrupted(*finding_, {"lost-compaction", "a compaction was lost"},
-                                     run_.faults);
+                                     run.faults);
   }
 
  private:
@@ -64,20 +62,18 @@ class CompactionScan final : public VerdictScan {
     compactions_.resize(std::min(compactions_.size(), remembered));
   }
 
-  const RunEvidence& run_;
   std::deque<Compaction> compactions_;  // The latest first.
   std::optional<Verdict> finding_;
 };
 
-struct CompactedReadsOracle final : ScanningOracle {
+struct CompactedReadsOracle final : EventOracle {
   static constexpr std::string_view name = "compacted-reads";
   static constexpr std::string_view summary = "no read is served from before a compaction";
   static constexpr int rank = 7;
 
-  std::unique_ptr<VerdictScan> scan(const RunEvidence& run) const override {
-    return std::make_unique<CompactionScan>(run);
+  std::unique_ptr<EventOracleScan> scan_events() const override {
+    return std::make_unique<CompactionScan>();
   }
-  Needs needs() const override { return Needs::events; }
   std::string_view headline(const Verdict& /*invalid*/) const override {
     return "A COMPACTION WAS LOST";
   }

@@ -3,6 +3,7 @@
 #include <string>
 #include <unordered_map>
 
+#include "checkers/oracles/dead_keys.h"
 #include "checkers/oracles/final_reads.h"
 #include "checkers/scan.h"
 
@@ -27,6 +28,7 @@ class FinalReadScan final : public EventScan {
 
   Nanos earliest_;
   std::unordered_map<std::string, Use> keys_;
+  DeadKeyScan dead_keys_;
   bool reads_without_key_ = false;
 };
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "checkers/oracles/final_read_scan.h"
+#include "checkers/oracles/keys_used.h"
 #include "checkers/oracles/scanning_oracle.h"
 
 namespace clew {
@@ -15,19 +16,11 @@ bool reads_whole_key(const Op& response) {
   return response.f != "dequeue" || response.value.is_nil();
 }
 
-// The key of `op`. Of a transaction without one, the keys that its steps write, or read.
-template <class Use>
-void each_key_used_by(const Op& op, bool writes, const Use& use) {
-  if (!op.key.empty() || op.f != "txn" || !op.value.is_list()) return use(op.key);
-  for (const Value& step : op.value.as_list())
-    if (step.is_list() && step.as_list().size() == 3 && (step.as_list()[0] != Value("r")) == writes)
-      use(to_json(step.as_list()[1]));
-}
-
 }  // namespace
 
 void FinalReadScan::see(const ClientEvent& event) {
   if (event.op.kind != Kind::invoke) take(event);
+  dead_keys_.see(event);
 }
 
 void FinalReadScan::take(const ClientEvent& event) {
@@ -49,9 +42,10 @@ void FinalReadScan::take(const ClientEvent& event) {
 }
 
 FinalReadCoverage FinalReadScan::coverage(Nanos from) const {
+  FinalReadCoverage coverage{.dead = dead_keys_.found(from)};
   // Reads without a key, such as watches, cover all keys at once: their checker knows how well.
-  if (reads_without_key_ && !(keys_.contains("") && keys_.at("").first_write < from)) return {};
-  FinalReadCoverage coverage;
+  if (reads_without_key_ && !(keys_.contains("") && keys_.at("").first_write < from))
+    return coverage;
   for (const auto& [key, use] : keys_) {
     if (use.first_write >= from) continue;
     ++coverage.keys;

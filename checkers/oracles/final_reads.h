@@ -14,10 +14,20 @@ namespace clew {
 
 inline constexpr std::string_view final_reads_checker = "final-reads";
 
+// A key that no node served in the final reads, while others were served.
+struct DeadKey {
+  std::string key{};
+  Nanos first_failure{};             // No read has succeeded since.
+  Nanos since{}, until{};            // The part of the final reads in which it was tried.
+  std::vector<std::string> nodes{};  // That served other keys.
+  std::string error{};               // The last one.
+};
+
 // A lost write shows only if its key is read afterwards.
 struct FinalReadCoverage {
   std::size_t keys = 0;               // That may have been written.
   std::vector<std::string> unread{};  // Of these.
+  std::vector<DeadKey> dead{};        // Written or not.
 };
 
 // Counts the keys with a successful read invoked at `from` or later. No keys at all where the

@@ -132,7 +132,7 @@ struct JoinsOracle final : ScanningOracle {
   std::unique_ptr<VerdictScan> scan(const RunEvidence& run) const override {
     return std::make_unique<JoinScan>(run);
   }
-  Needs needs() const override { return Needs::events; }
+  Needs needs() const override { return Needs::evidence_and_outcomes; }
   std::string_view headline(const Verdict& invalid) const override {
     return invalid.anomaly == change_unanswered ? "MEMBERSHIP CHANGES HANG"
                                                 : "A NEW MEMBER DOES NOT JOIN";

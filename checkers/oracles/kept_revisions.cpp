@@ -10,7 +10,7 @@
 namespace clew {
 namespace {
 
-class KeptRevisionScan final : public VerdictScan {
+class KeptRevisionScan final : public EventOracleScan {
  public:
   void see(const ClientEvent& event) override {
     const Op &op = event.op, &request = event.invocation;
@@ -28,7 +28,9 @@ class KeptRevisionScan final : public VerdictScan {
       confirm(*refused_);
   }
 
-  std::optional<Verdict> verdict(const History& /*outline*/) override { return finding_; }
+  std::optional<Verdict> verdict(const History& /*outline*/, const RunEvidence& /*run*/) override {
+    return finding_;
+  }
 
  private:
   // Another compaction may go further by just one revision, but not again and again.
@@ -61,16 +63,15 @@ class KeptRevisionScan final : public VerdictScan {
   std::optional<Verdict> finding_;
 };
 
-struct KeptRevisionsOracle final : ScanningOracle {
+struct KeptRevisionsOracle final : EventOracle {
   static constexpr std::string_view name = "kept-revisions";
   static constexpr std::string_view summary =
       "the revision of a compaction can be read and watched";
   static constexpr int rank = 7;
 
-  std::unique_ptr<VerdictScan> scan(const RunEvidence& /*run*/) const override {
+  std::unique_ptr<EventOracleScan> scan_events() const override {
     return std::make_unique<KeptRevisionScan>();
   }
-  Needs needs() const override { return Needs::events; }
   std::string_view headline(const Verdict& /*invalid*/) const override {
     return "A COMPACTION WENT TOO FAR";
   }

@@ -19,10 +19,8 @@
 namespace clew {
 namespace {
 
-class ExpiryScan final : public VerdictScan {
+class ExpiryScan final : public EventOracleScan {
  public:
-  explicit ExpiryScan(const RunEvidence& run) : run_(run) {}
-
   void see(const ClientEvent& event) override {
     const Op &op = event.op, &request = event.invocation;
     if (op.kind == Kind::invoke || early_ || !tests_expiry(op.f) ||
@@ -39,17 +37,17 @@ class ExpiryScan final : public VerdictScan {
         .latest_end = op.time + time};
   }
 
-  std::optional<Verdict> verdict(const History& /*outline*/) override {
+  std::optional<Verdict> verdict(const History& /*outline*/, const RunEvidence& run) override {
     if (ended_ == 0 && leases_.empty()) return std::nullopt;
-    if (!why_unchecked(run_).empty()) return std::nullopt;
+    if (!why_unchecked(run).empty()) return std::nullopt;
     if (early_) return early_;
     Nanos calm = term_since_;
-    for (const FaultRecord& fault : run_.faults)
+    for (const FaultRecord& fault : run.faults)
       if (fault.applied != never) calm = std::max(calm, fault.healed);
     for (const auto& [number, lease] : leases_) {
       const Nanos since = std::max(calm, lease.latest_end);
       if (lease.last_seen - expiry_limit < since ||
-          was_overloaded(since, lease.last_seen, run_.cpu_waits))
+          was_overloaded(since, lease.last_seen, run.cpu_waits))
         continue;
       return Verdict{.outcome = Outcome::invalid,
                      .reason = "Lease " + std::to_string(number) + " was due at " +
@@ -131,7 +129,6 @@ class ExpiryScan final : public VerdictScan {
     });
   }
 
-  const RunEvidence& run_;
   std::map<std::int64_t, Lease> leases_;  // Those that no list has lacked.
   std::size_t ended_ = 0;
   std::int64_t term_ = 0;
@@ -139,15 +136,14 @@ class ExpiryScan final : public VerdictScan {
   std::optional<Verdict> early_;
 };
 
-struct LeaseExpiryOracle final : ScanningOracle {
+struct LeaseExpiryOracle final : EventOracle {
   static constexpr std::string_view name = "lease-expiry";
   static constexpr std::string_view summary = "a lease lasts for its time, and then expires";
   static constexpr int rank = 7;
 
-  std::unique_ptr<VerdictScan> scan(const RunEvidence& run) const override {
-    return std::make_unique<ExpiryScan>(run);
+  std::unique_ptr<EventOracleScan> scan_events() const override {
+    return std::make_unique<ExpiryScan>();
   }
-  Needs needs() const override { return Needs::events; }
   void cover(const RunEvidence& run, Coverage& coverage) const override {
     const std::string why = ExpiryScan::why_unchecked(run);
     if (!why.empty() && std::ranges::count(run.verbs, "hold-lease", &Verb::name) > 0)

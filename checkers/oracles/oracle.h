@@ -37,7 +37,9 @@ struct RunEvidence {
   std::string elected_words{};   // See LogsElections.
   std::string why_incomplete{};  // Empty: the run went to its end.
   FinalReadCoverage final_reads{};
-  std::string folder{};  // Of the run; empty where only one key is checked.
+  std::string folder{};          // Of the run; empty where only one key is checked.
+  Nanos time_limit{};            // Of the load.
+  bool knows_all_faults = true;  // False where others run the cluster, and may break it.
 
   // Tells whether an operation is a write.
   std::function<bool(const std::string& f)> is_write() const {

@@ -37,6 +37,10 @@ struct RaftMessagesOracle final : EvidenceOracle {
       coverage.situations.push_back({"checked-election",
                                      "an election and its term are checked message by message",
                                      check->elections});
+    if (check->library == "hashicorp/raft")
+      coverage.untested.push_back({"a Raft quorum of exactly half of the voters",
+                                   "hashicorp/raft may be using a removal that it has not sent "
+                                   "yet, so half counts as a majority"});
     if (!check->why_incomplete.empty())
       coverage.untested.push_back(
           {check->messages > 0 ? "later Raft messages" : "Raft messages", check->why_incomplete});

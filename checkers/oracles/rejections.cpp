@@ -12,10 +12,8 @@
 namespace clew {
 namespace {
 
-class RejectionScan final : public VerdictScan {
+class RejectionScan final : public EventOracleScan {
  public:
-  explicit RejectionScan(const RunEvidence& run) : run_(run) {}
-
   void see(const ClientEvent& event) override {
     const Op& op = event.op;
     if (op.kind == Kind::invoke) return;
@@ -28,7 +26,7 @@ class RejectionScan final : public VerdictScan {
       // Some servers say "not the leader" like this. Only a rule of the description makes a
       // write's HTTP error definite.
       const bool is_declared =
-          op.error.starts_with("HTTP") && op.kind == Kind::fail && changes(run_.verbs, op.f);
+          op.error.starts_with("HTTP") && op.kind == Kind::fail && event.changes;
       seen.is_routine = seen.is_routine || is_plain || is_declared;
       if (++seen.count > 1) continue;
       seen.first = {.first_symptom = op.time, .node = op.node, .op = event.invocation.index};
@@ -37,7 +35,7 @@ class RejectionScan final : public VerdictScan {
     }
   }
 
-  std::optional<Verdict> verdict(const History& /*outline*/) override {
+  std::optional<Verdict> verdict(const History& /*outline*/, const RunEvidence& run) override {
     const auto* found = std::ranges::find_if(rejections_, [&](const Rejections& seen) {
       return !seen.is_routine && std::min(seen.count, plain_successes_) >= enough_rejections;
     });
@@ -48,7 +46,7 @@ class RejectionScan final : public VerdictScan {
                    " valid requests got such an error, and no request on a register did",
          .anomaly = "valid-request-rejected",
          .onset = found->first},
-        {"valid-request-rejected", "valid requests were rejected"}, run_.faults);
+        {"valid-request-rejected", "valid requests were rejected"}, run.faults);
   }
 
  private:
@@ -62,20 +60,18 @@ class RejectionScan final : public VerdictScan {
     std::string example{};
   };
 
-  const RunEvidence& run_;
   std::size_t plain_successes_ = 0;
   std::array<Rejections, blaming_errors.size()> rejections_{};
 };
 
-struct RejectionsOracle final : ScanningOracle {
+struct RejectionsOracle final : EventOracle {
   static constexpr std::string_view name = "rejections";
   static constexpr std::string_view summary = "valid requests are not rejected as invalid";
   static constexpr int rank = 7;
 
-  std::unique_ptr<VerdictScan> scan(const RunEvidence& run) const override {
-    return std::make_unique<RejectionScan>(run);
+  std::unique_ptr<EventOracleScan> scan_events() const override {
+    return std::make_unique<RejectionScan>();
   }
-  Needs needs() const override { return Needs::events; }
   std::string_view headline(const Verdict& /*invalid*/) const override {
     return "VALID REQUESTS ARE REJECTED";
   }

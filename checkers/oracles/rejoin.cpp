@@ -3,30 +3,21 @@
 #include <algorithm>
 #include <map>
 
-#include "checkers/oracles/excuses.h"
+#include "checkers/oracles/node_stalls.h"
 #include "checkers/oracles/overload.h"
 #include "checkers/oracles/replica_reads.h"
 #include "checkers/oracles/scanning_oracle.h"
+#include "checkers/oracles/stall_limit.h"
 #include "harness/fault_effects.h"
 
 namespace clew {
 namespace {
-
-// A run waits this long for every node to be ready before its final reads.
-constexpr Nanos rejoin_limit = std::chrono::seconds(35);
 
 struct RequestsAtNode {
   Nanos first_success = never, last_success{}, last_failure{};
   std::size_t failures = 0;  // Since the last success.
   std::string last_error{};
 };
-
-bool may_stay_away(const std::string& node, const std::vector<FaultRecord>& faults) {
-  return std::ranges::any_of(faults, [&](const FaultRecord& fault) {
-    const bool may_be_no_member = effects_of(fault).changes_membership && !fault.verified_healed;
-    return may_be_no_member ? may_end_server(fault, node) : may_end_server_later(fault, node);
-  });
-}
 
 // No verdict unless it is violated: most runs do not wait long enough to fail it.
 // No node has anything to rejoin before `resumed`.
@@ -51,11 +42,10 @@ std::optional<Verdict> check_rejoin(const std::map<std::string, RequestsAtNode>&
   for (const auto& [node, service] : nodes) {
     const Nanos since = std::max({last_heal, resumed, service.last_success});
     const auto still_serves = [&](const auto& it) {
-      return it.second.last_success > since + rejoin_limit;
+      return it.second.last_success > since + stall_limit;
     };
-    if (service.last_failure < since + rejoin_limit || std::ranges::none_of(nodes, still_serves) ||
-        service.failures < least_failures || may_stay_away(node, run.faults) ||
-        is_excused_from_serving(node, run.faults, run.nodes.size()) ||
+    if (service.last_failure < since + stall_limit || std::ranges::none_of(nodes, still_serves) ||
+        service.failures < least_failures || may_stop_serving(node, run.faults, run.nodes.size()) ||
         was_overloaded(since, service.last_failure, run.cpu_waits))
       continue;
     return Verdict{
@@ -74,7 +64,7 @@ std::optional<Verdict> check_rejoin(const std::map<std::string, RequestsAtNode>&
 
 class RejoinScan final : public VerdictScan {
  public:
-  explicit RejoinScan(const RunEvidence& run) : run_(run) {
+  explicit RejoinScan(const RunEvidence& run) : run_(run), stalls_(run) {
     for (const FaultRecord& fault : run.faults) {
       if (fault.applied == never) continue;
       last_heal_ = std::max(last_heal_, fault.healed);
@@ -85,6 +75,7 @@ class RejoinScan final : public VerdictScan {
   void see(const ClientEvent& event) override {
     const Op& op = event.op;
     if (op.kind == Kind::invoke) return;
+    stalls_.see(event);
     // The next write may cure the node.
     for (; !pauses_.empty() && pauses_.begin()->first <= op.time; pauses_.erase(pauses_.begin()))
       if (!while_idle_)
@@ -95,11 +86,12 @@ class RejoinScan final : public VerdictScan {
     if (!by_kind_ || !(event.changes || event.shows) || op.error == compare_failed) return;
     count(op, (event.changes ? writes_ : reads_)[op.node]);
   }
-  std::optional<Verdict> verdict(const History& /*outline*/) override {
+  std::optional<Verdict> verdict(const History& outline) override {
     if (while_idle_) return while_idle_;
     if (auto found = check_rejoin(nodes_, "request", 1, run_, resumed_)) return found;
     if (auto found = check_rejoin(reads_, "read", no_chance, run_, resumed_)) return found;
-    return check_rejoin(writes_, "write", no_chance, run_, resumed_);
+    if (auto found = check_rejoin(writes_, "write", no_chance, run_, resumed_)) return found;
+    return stalls_.verdict(outline);
   }
 
  private:
@@ -118,6 +110,7 @@ class RejoinScan final : public VerdictScan {
   }
 
   const RunEvidence& run_;
+  NodeStalls stalls_;
   // Elsewhere a write may fail for good reasons, such as a lock that another client holds.
   const bool by_kind_ = has_registers(run_.verbs);
   std::map<std::string, RequestsAtNode> nodes_, reads_, writes_;
@@ -128,15 +121,21 @@ class RejoinScan final : public VerdictScan {
 
 struct RejoinOracle final : ScanningOracle {
   static constexpr std::string_view name = "rejoin";
-  static constexpr std::string_view summary = "liveness: every node serves after the last heal";
+  static constexpr std::string_view summary =
+      "liveness: every node serves while no fault is active";
   static constexpr int rank = 6;
 
   std::unique_ptr<VerdictScan> scan(const RunEvidence& run) const override {
     return std::make_unique<RejoinScan>(run);
   }
   Needs needs() const override { return Needs::evidence_and_outcomes; }
-  std::string_view headline(const Verdict& /*invalid*/) const override {
-    return "A NODE DOES NOT REJOIN";
+  void cover(const RunEvidence& run, Coverage& coverage) const override {
+    if (!run.knows_all_faults && run.nodes.size() > 1)
+      coverage.untested.push_back(
+          {"stalls of single nodes", "others run this cluster, and may have injected faults"});
+  }
+  std::string_view headline(const Verdict& invalid) const override {
+    return invalid.anomaly == node_stall_anomaly ? "A NODE STALLS" : "A NODE DOES NOT REJOIN";
   }
   bool fails_if_writes_are_lost() const override { return true; }
 };

@@ -40,10 +40,8 @@ bool made_a_revision(const Op& request, const Op& response) {
 }
 
 // Takes the events in the order of time, and ends at the first that does not fit.
-class RevisionOrder final : public VerdictScan {
+class RevisionOrder final : public EventOracleScan {
  public:
-  explicit RevisionOrder(const std::vector<FaultRecord>& faults) : faults_(faults) {}
-
   void see(const ClientEvent& event) override {
     if (earlier_) return;
     const Op& op = event.op;
@@ -61,7 +59,7 @@ class RevisionOrder final : public VerdictScan {
     if (op.kind == Kind::info) known_.erase(op.process);
     if (op.kind == Kind::ok && op.revision != 0) take(event, before);
   }
-  std::optional<Verdict> verdict(const History& outline) override;
+  std::optional<Verdict> verdict(const History& outline, const RunEvidence& run) override;
 
  private:
   using Response = std::shared_ptr<const Op>;
@@ -123,7 +121,6 @@ class RevisionOrder final : public VerdictScan {
 
   static constexpr std::size_t few_changes = 64;
 
-  const std::vector<FaultRecord>& faults_;
   Response highest_;                                  // Of all answers so far.
   std::unordered_map<std::int64_t, Response> known_;  // By process: that at its open invocation.
   std::size_t uninformed_ = 0;  // Open operations that were invoked before there was any.
@@ -134,7 +131,7 @@ class RevisionOrder final : public VerdictScan {
   Onset onset_{};
 };
 
-std::optional<Verdict> RevisionOrder::verdict(const History& outline) {
+std::optional<Verdict> RevisionOrder::verdict(const History& outline, const RunEvidence& run) {
   if (told_ == 0) return std::nullopt;
   Verdict verdict{.checker = "revisions"};
   if (anomaly_.empty()) {
@@ -143,7 +140,7 @@ std::optional<Verdict> RevisionOrder::verdict(const History& outline) {
   }
   verdict.reason = finding(outline);
   verdict.onset = onset_;
-  const Cause excuse = excuse_for_data(faults_);
+  const Cause excuse = excuse_for_data(run.faults);
   verdict.outcome = excuse.empty() ? Outcome::invalid : Outcome::unknown;
   if (excuse.empty())
     verdict.anomaly = anomaly_;
@@ -153,16 +150,15 @@ std::optional<Verdict> RevisionOrder::verdict(const History& outline) {
   return verdict;
 }
 
-struct RevisionsOracle final : ScanningOracle {
+struct RevisionsOracle final : EventOracle {
   static constexpr std::string_view name = "revisions";
   static constexpr std::string_view summary =
       "the revisions in responses fit one order, which agrees with real time";
   static constexpr int rank = 3;
 
-  std::unique_ptr<VerdictScan> scan(const RunEvidence& run) const override {
-    return std::make_unique<RevisionOrder>(run.faults);
+  std::unique_ptr<EventOracleScan> scan_events() const override {
+    return std::make_unique<RevisionOrder>();
   }
-  Needs needs() const override { return Needs::events; }
   std::string_view headline(const Verdict& /*invalid*/) const override {
     return "REVISIONS FIT NO ORDER";
   }
@@ -176,9 +172,9 @@ const Register<Oracle, RevisionsOracle> revisions_oracle_registered;
 std::optional<Verdict> judge_revisions(const History& history,
                                        const std::vector<FaultRecord>& faults,
                                        const std::function<bool(const std::string&)>& changes) {
-  RevisionOrder order(faults);
+  RevisionOrder order;
   Scans(changes, order).see_all(history);
-  return order.verdict(history);
+  return order.verdict(history, {.faults = faults});
 }
 
 }  // namespace clew

@@ -8,7 +8,7 @@
 
 namespace clew {
 
-// A long run is checked without its history in memory only if every oracle is one of these two.
+// A long run is checked without its history in memory only if every oracle is one of these.
 
 // Reads the history once, in order.
 class ScanningOracle : public Oracle {
@@ -16,20 +16,33 @@ class ScanningOracle : public Oracle {
   // `run` outlives the scan. Its `why_incomplete` and `final_reads` are set only by verdict().
   virtual std::unique_ptr<VerdictScan> scan(const RunEvidence& run) const = 0;
 
-  // What the scan reads before verdict(). Unless one needs `everything`, a long history is read
-  // while it is recorded.
+  // What the scan reads before verdict(). A long history is read while it is recorded if each
+  // oracle is an EventOracle or needs only `evidence_and_outcomes`.
   enum class Needs : std::uint8_t {
     everything,
-    events,                 // Nothing of `run`.
-    evidence_and_outcomes,  // Of an event only its time, kind, node, error and invocation's time.
+    events,  // Nothing of `run`. Only an EventOracle is trusted with that.
+    // Of an event it gets only its time, kind, node, error and invocation's time.
+    evidence_and_outcomes,
   };
   virtual Needs needs() const { return Needs::everything; }
 
-  std::optional<Verdict> check(const History& history, const RunEvidence& run) const final {
-    const std::unique_ptr<VerdictScan> scanning = scan(run);
-    Scans(run.verbs, {scanning.get()}).see_all(history);
-    return scanning->verdict(history);
-  }
+  std::optional<Verdict> check(const History& history, const RunEvidence& run) const final;
+};
+
+// A scan that may begin while the run goes on, before there is any evidence.
+class EventOracleScan : public EventScan {
+ public:
+  // As VerdictScan::verdict().
+  virtual std::optional<Verdict> verdict(const History& outline, const RunEvidence& run) = 0;
+};
+
+// Reads whole events, and gets the evidence only for its verdict.
+class EventOracle : public ScanningOracle {
+ public:
+  virtual std::unique_ptr<EventOracleScan> scan_events() const = 0;
+
+  std::unique_ptr<VerdictScan> scan(const RunEvidence& run) const final;
+  Needs needs() const final { return Needs::events; }
 };
 
 // Needs nothing of the history but the time of its last event.

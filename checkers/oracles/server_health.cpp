@@ -86,20 +86,24 @@ const FaultRecord* reason_for(const Alarm& alarm, const std::string& node,
   return it == faults.end() ? nullptr : &*it;
 }
 
+constexpr Nanos torn_restart_time = std::chrono::seconds(3);
+
+bool tears_writes(const FaultRecord& fault) {
+  return effects_of(fault).loses_unsynced_writes &&
+         std::strtod(parameter_of(fault, "kept").c_str(), nullptr) > 0;
+}
+
 // A server must notice a torn file when it restarts, and may say so. One that cannot do without the
 // file fails other checks.
 bool is_about_torn_file(Nanos time, std::size_t times, const std::string& node,
                         const std::vector<FaultRecord>& faults) {
-  constexpr Nanos restart = std::chrono::seconds(3);
   bool follows_one = false;
   std::size_t torn = 0;
   for (const FaultRecord& fault : faults) {
-    if (!effects_of(fault).loses_unsynced_writes ||
-        std::strtod(parameter_of(fault, "kept").c_str(), nullptr) <= 0 ||
-        !contains(nodes_hit(fault.hit), node))
-      continue;
+    if (!tears_writes(fault) || !contains(nodes_hit(fault.hit), node)) continue;
     ++torn;
-    follows_one = follows_one || (fault.applied <= time && time - restart <= fault.healed);
+    follows_one =
+        follows_one || (fault.applied <= time && time - torn_restart_time <= fault.healed);
   }
   return follows_one && times <= 2 * torn;  // It may read the file twice.
 }
@@ -312,6 +316,22 @@ struct ServerHealthOracle final : ScanningOracle {
     return std::make_unique<HealthScan>(run);
   }
   Needs needs() const override { return Needs::evidence_and_outcomes; }
+  void cover(const RunEvidence& run, Coverage& coverage) const override {
+    bool has_torn = false, has_excused_panics = false;
+    for (const FaultRecord& fault : run.faults) {
+      if (fault.applied == never) continue;
+      has_torn = has_torn || tears_writes(fault);
+      has_excused_panics = has_excused_panics || effects_of(fault).may_crash_server;
+    }
+    if (has_torn && std::ranges::any_of(run.alarms, &Alarm::of_data))
+      coverage.untested.push_back({"reports of corruption within " +
+                                       format_duration(torn_restart_time) +
+                                       " of a restart after torn writes",
+                                   "a correct server may report the torn file"});
+    if (has_excused_panics)
+      coverage.untested.push_back({"panics during a disk or memory fault, a shutdown or a removal",
+                                   "a correct server may give up then; only runtime errors count"});
+  }
   std::string_view headline(const Verdict& /*invalid*/) const override {
     return "SERVERS CALL THEMSELVES BROKEN";
   }

@@ -6,6 +6,7 @@
 #include <string_view>
 #include <utility>
 
+#include "checkers/oracles/activity.h"
 #include "checkers/oracles/oracle.h"
 #include "harness/analysis/tally_scan.h"
 #include "harness/util/text.h"
@@ -177,6 +178,8 @@ std::string advice(const Results& results, bool only_faults_missing) {
     return "no violation was found in what it recorded; run it again to the end";
   if (cause.is(cause_code::no_final_reads))
     return "see the errors of the last operations; if this machine was busy, run it again";
+  for (const Verdict& verdict : results.verdicts)
+    if (verdict.checker == activity_checker && verdict.cause == cause) return nearly_empty_remedy;
   if (only_faults_missing)
     return "see the faults' evidence, and run longer or with a shorter --nemesis-interval";
   if (cause.is(cause_code::vacuous))

@@ -38,9 +38,11 @@ OracleTask start_oracle(std::string_view name, const RunEvidence& evidence) {
 bool waits_for_evidence(std::string_view name) {
   const std::unique_ptr<Oracle> oracle = oracle_named(name);
   const auto* scanning = dynamic_cast<const ScanningOracle*>(oracle.get());
-  if (scanning != nullptr && scanning->needs() == ScanningOracle::Needs::everything)
+  // Only an EventOracle cannot look at the evidence, which is still empty, before its verdict.
+  if (scanning == nullptr || dynamic_cast<const EventOracle*>(scanning) != nullptr) return false;
+  if (scanning->needs() != ScanningOracle::Needs::evidence_and_outcomes)
     throw NotStreamable("the oracle '" + std::string(name) + "' needs the whole run");
-  return scanning != nullptr && scanning->needs() != ScanningOracle::Needs::events;
+  return true;
 }
 
 // What an oracle says of the events before `end`, by another pass.

@@ -29,19 +29,30 @@ std::unique_ptr<System> system_of(const StoredRun& run) {
   return entry == systems.end() ? nullptr : entry->second.make(defaults_of(entry->second.options));
 }
 
-void read_logs(const StoredRun& run, const RunEvidence::LogReader& read) {
+// With the node of each.
+std::vector<std::pair<std::string, fs::path>> server_logs_of(const StoredRun& run) {
+  std::vector<std::pair<std::string, fs::path>> logs;
   std::error_code error;
   for (const std::string& node : run.info.nodes)
     for (const auto& entry : fs::directory_iterator(run.folder / "nodes" / node, error)) {
       const fs::path file = entry.path().filename();
       if (!entry.is_regular_file(error) || (file != "log" && file.extension() != ".log")) continue;
-      std::ifstream log(entry.path(), std::ios::binary);
-      for (std::string line; std::getline(log, line);) read(node, line);
+      logs.emplace_back(node, entry.path());
     }
+  return logs;
+}
+
+void read_logs(const StoredRun& run, const RunEvidence::LogReader& read) {
+  for (const auto& [node, path] : server_logs_of(run)) {
+    std::ifstream log(path, std::ios::binary);
+    for (std::string line; std::getline(log, line);) read(node, line);
+  }
 }
 
 void add_system_evidence(RunEvidence& evidence, const StoredRun& run) {
   evidence.folder = run.folder.string();
+  // Each server that clew starts has a log.
+  evidence.knows_all_faults = !server_logs_of(run).empty();
   evidence.cpu_waits = read_cpu_waits(run.folder / "cpu-wait.jsonl");
   evidence.members = read_member_journal(run.folder / "members.jsonl");
   evidence.read_logs = [&run](const RunEvidence::LogReader& read) { read_logs(run, read); };
@@ -65,7 +76,8 @@ RunEvidence gather_evidence(StoredRun& run, bool of_the_system) {
   RunEvidence evidence{.nodes = results.nodes,
                        .verbs = results.verbs,
                        .faults = results.faults,
-                       .leaders = results.leaders};
+                       .leaders = results.leaders,
+                       .time_limit = results.time_limit};
   if (!of_the_system) return evidence;
   add_system_evidence(evidence, run);
   if (!results.coverage.situations.empty())  // Older runs recorded none.

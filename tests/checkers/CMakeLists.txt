@@ -38,6 +38,7 @@ clew_test(clew_checkers_tests UNIT
     promised_test.cpp
     oracles/equal_members_test.cpp
     oracles/final_reads_test.cpp
+    oracles/liveness_test.cpp
     oracles/majority_progress_test.cpp
     oracles/one_leader_test.cpp
     oracles/progress_test.cpp

@@ -256,6 +256,54 @@ TEST_F(LongHistory, ARunThatIsReadWhileItGrowsGetsTheSameResults) {
   }
 }
 
+// Returns the results of a run whose history was read before its faults were known.
+Results read_while_growing(StoredRun run) {
+  const auto workload = registers();
+  EventFile file = run.long_history.value_or(EventFile());
+  file.await_more = [] { return false; };
+  run.first_pass = read_growing_run(file, *workload, tiny);
+  analyze_run(run, *workload, one_thread, {});
+  return run.results;
+}
+
+// A write each second for 40 s, after all other events.
+void append_writes(SimulatedRun& simulated, const std::string& key, const std::string& error) {
+  Op write{.time = simulated.ops.back().time,
+           .process = simulated.ops.back().process,
+           .f = "write",
+           .key = key,
+           .node = "n1"};
+  for (int i = 0; i < 40; ++i) {
+    write.time += seconds(1);
+    write.value = -1 - i;
+    Op done = simulated.ops.emplace_back(write);
+    done.kind = error.empty() ? Kind::ok : Kind::fail;
+    done.error = error;
+    simulated.ops.push_back(done);
+  }
+}
+
+TEST_F(LongHistory, AHungMembershipChangeIsFoundInAHistoryThatWasReadWhileItGrew) {
+  SimulatedRun simulated(1, run_operations);
+  FaultRecord repeat{.id = "membership#1", .fault = "membership", .kind = "repeat"};
+  repeat.applied = simulated.ops.back().time;
+  append_writes(simulated, "late", "");
+  repeat.healing = repeat.healed = simulated.ops.back().time;
+  repeat.heal_code = "change-unanswered";
+  StoredRun run = store(simulated);
+  run.results.faults = {repeat};
+  EXPECT_EQ(in_memory(run).exit_code, 1);
+  expect_same(read_while_growing(run), in_memory(run));
+}
+
+TEST_F(LongHistory, ADeclaredRefusalIsNoViolationInAHistoryThatWasReadWhileItGrew) {
+  SimulatedRun simulated(1, run_operations);
+  append_writes(simulated, "count1", "HTTP 400: not the leader");
+  const StoredRun run = store(simulated);
+  EXPECT_EQ(in_memory(run).exit_code, 0);
+  expect_same(read_while_growing(run), in_memory(run));
+}
+
 TEST_F(LongHistory, AFollowerReadsToTheEndAndLeavesShortOrDamagedHistoriesAlone) {
   SimulatedRun simulated(1, run_operations);
   plant_lost_write(simulated.ops, 1);

@@ -1,0 +1,248 @@
+// Stalled nodes, dead keys and nearly empty runs.
+
+#include <gtest/gtest.h>
+
+#include <functional>
+
+#include "checkers/oracles/overload.h"
+#include "checkers/oracles/scanning_oracle.h"
+#include "harness/store/server_exits.h"
+#include "tests/support/temporary_folder.h"
+
+namespace clew {
+namespace {
+
+using std::chrono::seconds;
+
+class LivenessRun : public ::testing::Test {
+ protected:
+  // The error of a request at a second of the run; "" if it succeeds.
+  using Store = std::function<std::string(const Op& request, int second)>;
+
+  // The nodes take turns, and so do reads and writes, and five keys.
+  void load(int from, int to, const Store& store, int per_second = 20) {
+    for (int i = from * per_second; i < to * per_second; ++i) {
+      Op op{.index = std::ssize(ops_),
+            .time = Nanos(seconds(i)) / per_second,
+            .process = i,
+            .f = i % 2 == 0 || is_final(i / per_second) ? "read" : "write",
+            .key = "k" + std::to_string(i % 5),
+            .node = run_.nodes[static_cast<std::size_t>(i) % run_.nodes.size()]};
+      ops_.push_back(op);
+      ++op.index;
+      op.error = store(op, i / per_second);
+      op.kind = op.error.empty() ? Kind::ok : Kind::fail;
+      ops_.push_back(op);
+    }
+  }
+
+  // Its anomaly, "unknown" or "".
+  std::string verdict_of(const char* oracle) {
+    const History history(std::exchange(ops_, {}));
+    run_.final_reads = final_read_coverage(history, run_.verbs, run_.time_limit);
+    last_ = oracle_named(oracle)->check(history, run_).value_or(Verdict{.outcome = Outcome::valid});
+    return last_.outcome == Outcome::unknown ? "unknown" : last_.anomaly;
+  }
+
+  FaultRecord& add_fault(const char* fault, int from, int to) {
+    FaultRecord& added = run_.faults.emplace_back(FaultRecord{.id = "a#1", .fault = fault});
+    added.planned = added.due = added.applied = seconds(from);
+    added.healing = added.healed = seconds(to);
+    added.hit = Value::object({{"nodes", Value::List{"n2"}}});
+    return added;
+  }
+
+  bool says(const std::string& part) const { return last_.reason.find(part) != std::string::npos; }
+
+  RunEvidence run_{.nodes = {"n1", "n2", "n3"},
+                   .verbs = {{.name = "read", .shows = true},
+                             {.name = "write", .changes = true},
+                             {.name = "cas", .shows = true, .changes = true}},
+                   .time_limit = seconds(60)};
+  Verdict last_;
+
+ private:
+  bool is_final(int second) const { return seconds(second) >= run_.time_limit; }
+
+  std::vector<Op> ops_;
+};
+
+class NodeStall : public LivenessRun {
+ protected:
+  std::string with_n2_silent(int from, int to, const std::string& f = "") {
+    load(0, 60, [&](const Op& op, int second) {
+      const bool fails = op.node == "n2" && from <= second && second < to;
+      return fails && (f.empty() || f == op.f) ? "timeout" : "";
+    });
+    return verdict_of("rejoin");
+  }
+};
+
+TEST_F(NodeStall, PastTheLimitItIsAViolationCuredOrNot) {
+  EXPECT_EQ(with_n2_silent(10, 52), "node-stall");
+  EXPECT_TRUE(says("n2 served no ") && says("served again at 52")) << last_.reason;
+  EXPECT_EQ(with_n2_silent(10, 99), "node-stall");
+  EXPECT_EQ(with_n2_silent(10, 52, "write"), "node-stall");
+  EXPECT_EQ(with_n2_silent(10, 52, "read"), "node-stall");
+  EXPECT_EQ(with_n2_silent(10, 43), "") << "a keepalive takes 30 s";
+}
+
+TEST_F(NodeStall, OnlyTheTimeWithoutFaultsCounts) {
+  add_fault("kill", 5, 10);
+  add_fault("kill", 55, 56);
+  EXPECT_EQ(with_n2_silent(5, 52), "node-stall");
+  EXPECT_EQ(with_n2_silent(5, 44), "");
+  add_fault("partition", 30, 31);
+  EXPECT_EQ(with_n2_silent(5, 52), "");
+}
+
+TEST_F(NodeStall, OnlyAnEarlierFaultExcusesIt) {
+  FaultRecord& damage = add_fault("damage", 55, 56);
+  EXPECT_EQ(with_n2_silent(10, 52), "node-stall");
+  damage.due = damage.applied = damage.healed = seconds(5);
+  EXPECT_EQ(with_n2_silent(10, 52), "");
+}
+
+TEST_F(NodeStall, NotWhereSomethingElseMayBeTheCause) {
+  run_.cpu_waits = {{seconds(10), seconds(45), overload_wait}};
+  EXPECT_EQ(with_n2_silent(10, 52), "");
+  run_.cpu_waits.clear();
+  run_.knows_all_faults = false;
+  EXPECT_EQ(with_n2_silent(10, 52), "");
+  run_.knows_all_faults = true;
+  const TemporaryFolder folder;
+  run_.folder = folder.path();
+  ASSERT_TRUE(append_server_exit(folder.path(), {seconds(10), "n2", "", "exited with 1"}));
+  EXPECT_EQ(with_n2_silent(10, 52), "") << "nobody restarted it";
+}
+
+TEST_F(NodeStall, AFormerLeaderNeedNotServe) {
+  load(0, 60, [](const Op& op, int second) {
+    return op.node == (second < 3 ? "n1" : second < 6 ? "n2" : "n3") ? "" : "not the leader";
+  });
+  EXPECT_EQ(verdict_of("rejoin"), "");
+}
+
+TEST_F(NodeStall, AnOutageOfTheClusterIsNotThatOfTheLastNodeToReturn) {
+  load(0, 60, [](const Op& op, int second) {
+    return second >= 10 && second < (op.node == "n2" ? 55 : 30) ? "no leader" : "";
+  });
+  EXPECT_EQ(verdict_of("rejoin"), "");
+}
+
+class DeadKeys : public LivenessRun {
+ protected:
+  std::string with_final_reads(int length, const std::function<bool(const Op&, int)>& fails) {
+    load(0, 60 + length, [&](const Op& op, int second) { return fails(op, second) ? "gone" : ""; });
+    return verdict_of("dead-keys");
+  }
+  static bool k3_fails(const Op& op, int /*second*/) { return op.key == "k3"; }
+};
+
+TEST_F(DeadKeys, AKeyThatNoNodeServesIsAViolationEvenIfItWasNeverWritten) {
+  EXPECT_EQ(with_final_reads(37, k3_fails), "dead-key");
+  EXPECT_TRUE(says("key k3") && says("which served other keys")) << last_.reason;
+  EXPECT_EQ(with_final_reads(30, k3_fails), "") << "it was not given 35 s";
+}
+
+TEST_F(DeadKeys, OneNodeThatServesItIsEnough) {
+  EXPECT_EQ(
+      with_final_reads(37, [](const Op& op, int) { return op.key == "k3" && op.node != "n1"; }),
+      "");
+  EXPECT_EQ(with_final_reads(40, [](const Op& op, int at) { return op.key == "k3" && at < 98; }),
+            "");
+}
+
+TEST_F(DeadKeys, ADeadNodeHidesNoneAndADeadClusterHasNone) {
+  EXPECT_EQ(
+      with_final_reads(37, [](const Op& op, int) { return op.key == "k3" || op.node == "n1"; }),
+      "dead-key");
+  EXPECT_EQ(with_final_reads(60, [](const Op&, int second) { return second > 61; }), "");
+}
+
+TEST_F(DeadKeys, AfterCorruptedDataTheRunIsUnknown) {
+  add_fault("damage", 5, 6);
+  EXPECT_EQ(with_final_reads(37, k3_fails), "unknown");
+}
+
+class NearlyEmpty : public LivenessRun {
+ protected:
+  std::string with_outage(int from, int to, int per_second = 20) {
+    const auto end = static_cast<int>(run_.time_limit / seconds(1));
+    load(
+        0, end, [&](const Op&, int at) { return from <= at && at < to ? "down" : ""; }, per_second);
+    return verdict_of("activity");
+  }
+  std::string with_one_success_in(int writes, const std::string& error = "conflict") {
+    int count = 0;
+    load(
+        0, 60,
+        [&](const Op& op, int) { return op.f == "read" || count++ % writes == 0 ? "" : error; },
+        200);
+    return verdict_of("activity");
+  }
+};
+
+TEST_F(NearlyEmpty, AClusterThatIsDownForNineTenthsOfTheRunIsUnknown) {
+  EXPECT_EQ(with_outage(2, 60), "unknown");
+  EXPECT_TRUE(last_.cause.is(cause_code::vacuous));
+  EXPECT_TRUE(says(" s of 60.0 s, more than 90 %")) << last_.reason;
+  EXPECT_EQ(with_outage(1, 57), "unknown");
+  EXPECT_EQ(with_outage(8, 60), "");
+}
+
+TEST_F(NearlyEmpty, ManyOutagesAddUp) {
+  load(0, 60, [](const Op&, int second) { return second % 15 == 0 ? "" : "down"; });
+  EXPECT_EQ(verdict_of("activity"), "unknown");
+}
+
+TEST_F(NearlyEmpty, SoIsARunInWhichFewWritesSucceed) {
+  EXPECT_EQ(with_one_success_in(50), "unknown");
+  EXPECT_TRUE(says("only 120 of 6000 writes succeeded, fewer than 5 %")) << last_.reason;
+  EXPECT_EQ(with_one_success_in(9), "") << "only the leader of nine nodes takes writes";
+  EXPECT_EQ(with_one_success_in(50, std::string(compare_failed)), "");
+}
+
+TEST_F(NearlyEmpty, ALightLoadAShortRunAndMinutesOfServiceAreNot) {
+  EXPECT_EQ(with_outage(0, 0, 1), "");
+  run_.time_limit = seconds(8);
+  EXPECT_EQ(with_outage(1, 8), "");
+  run_.time_limit = seconds(3000);
+  EXPECT_EQ(with_outage(120, 3000), "");
+}
+
+TEST_F(LivenessRun, AScanOfOutcomesSeesNoMoreInAShortHistoryThanInALongOne) {
+  struct KeyScan final : VerdictScan {
+    void see(const ClientEvent& event) override { seen = event.op.node + event.op.key; }
+    std::optional<Verdict> verdict(const History& /*outline*/) override {
+      return Verdict{.reason = seen};
+    }
+    std::string seen;
+  };
+  struct OfOutcomes final : ScanningOracle {
+    std::unique_ptr<VerdictScan> scan(const RunEvidence& /*run*/) const override {
+      return std::make_unique<KeyScan>();
+    }
+    Needs needs() const override { return Needs::evidence_and_outcomes; }
+  };
+  const History history({{.f = "read", .key = "k", .node = "n1"}});
+  EXPECT_EQ(OfOutcomes().check(history, run_).value_or(Verdict()).reason, "n1");
+}
+
+TEST_F(LivenessRun, ExcusedPanicsAndReportsOfTornFilesAreListedAsNotTested) {
+  const auto gaps = [&] {
+    Coverage coverage;
+    oracle_named("server-health")->cover(run_, coverage);
+    return coverage.untested.size();
+  };
+  run_.alarms.emplace_back().of_data = true;
+  add_fault("power-loss", 1, 2);
+  EXPECT_EQ(gaps(), 0U);
+  run_.faults.back().parameters = {{"kept", "0.5"}};
+  EXPECT_EQ(gaps(), 1U);
+  add_fault("disk", 3, 4).kind = "write-error";
+  EXPECT_EQ(gaps(), 2U);
+}
+
+}  // namespace
+}  // namespace clew
