@@ -1,10 +1,13 @@
 # One run as a library call: the command line and the tests make the same.
 clew_library(clew_run HOT JOINED
   SOURCES
+    baseline.cpp
+    baseline_requests.cpp
     batched_reads.cpp
     bounded_stream.cpp
     calibrator.cpp
     clean_up.cpp
+    concessions.cpp
     cpu_wait_watch.cpp
     crash_state_check.cpp
     crash_trial.cpp
@@ -13,6 +16,7 @@ clew_library(clew_run HOT JOINED
     final_read_phase.cpp
     keepalive_stalls.cpp
     key_ledger.cpp
+    key_retries.cpp
     gaps.cpp
     live_judge.cpp
     load_end.cpp
@@ -29,6 +33,7 @@ clew_library(clew_run HOT JOINED
     recorder.cpp
     replica_reader.cpp
     replicas.cpp
+    replication_readiness.cpp
     run.cpp
     run_schedule.cpp
     scenario_limits.cpp

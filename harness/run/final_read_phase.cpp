@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "checkers/oracles/stall_limit.h"
 #include "harness/run/batched_reads.h"
+#include "harness/run/key_retries.h"
 #include "harness/run/read_retries.h"
 
 namespace clew {
@@ -11,6 +13,7 @@ namespace {
 
 // Plus a quarter of the load's time: a longer run has more keys.
 constexpr auto final_reads_limit = std::chrono::seconds(60);
+constexpr Nanos key_retry_timeout = std::chrono::seconds(4);
 constexpr std::size_t keys_worth_batches = 3000;  // Fewer take a second or less one by one.
 
 }  // namespace
@@ -24,9 +27,12 @@ void run_final_reads(Gen reads, const Workload& workload, const RunSpec& spec, R
                                 std::move(reads));
   reads = with_retries({.first_timeout = std::max<Nanos>(spec.op_timeout, std::chrono::seconds(1))},
                        std::move(reads));
-  reads = time_limit(end, std::move(reads));
+  KeyRetries unread(std::max(spec.op_timeout, key_retry_timeout));
+  reads = unread.watching(time_limit(end, std::move(reads)));
   runner.lift_timeouts();
   runner.run(*reads, stop);
+  if (unread.is_needed())
+    runner.run(*time_limit(recorder.now() + stall_limit + final_reads_limit, borrow(unread)), stop);
 }
 
 }  // namespace clew

@@ -26,8 +26,12 @@ class RetriedReads final : public Generator {
     const auto failed = failed_at_.find(context.node);
     if (failed != failed_at_.end() && context.now < failed->second + 2 * retry_poll)
       return Wait{failed->second + 2 * retry_poll};
-    std::optional<Op> retry = take_retry();
+    // Half of the workers at most, or keys that hang would keep all others from being read.
+    const auto retries = std::ranges::count_if(is_retry_, [](const auto& it) { return it.second; });
+    std::optional<Op> retry = 2 * retries < context.workers ? take_retry() : std::nullopt;
     Next next = retry ? Next(*retry) : reads_->next(context);
+    if (std::holds_alternative<Done>(next)) retry = take_retry();
+    if (retry) next = *retry;
     if (const Op* op = std::get_if<Op>(&next)) {
       is_retry_[context.process] = retry.has_value();
       const auto timeout = timeouts_.find(op->key);

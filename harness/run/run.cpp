@@ -14,8 +14,10 @@
 #include "harness/error.h"
 #include "harness/nemesis.h"
 #include "harness/routine_values.h"
+#include "harness/run/baseline.h"
 #include "harness/run/bounded_stream.h"
 #include "harness/run/clean_up.h"
+#include "harness/run/concessions.h"
 #include "harness/run/cpu_wait_watch.h"
 #include "harness/run/crash_state_check.h"
 #include "harness/run/exit_watch.h"
@@ -49,6 +51,7 @@
 #include "nemesis/schedule/journal.h"
 #include "nemesis/schedule/leader_watch.h"
 #include "nemesis/schedule/plan.h"
+#include "workloads/families.h"
 
 namespace clew {
 namespace {
@@ -122,6 +125,12 @@ class Run {
       if (Disk* disk = cluster_.disk(node)) disk->follow(plan_.disk_model);
     for (const Node& node : cluster_.nodes()) system_.start(cluster_, node);
     system_.await_ready(cluster_, Clock::now() + start_patience);
+    await_baseline({.cluster = cluster_,
+                    .system = system_,
+                    .operations = client_operations(),
+                    .concurrency = plan_.concurrency,
+                    .op_timeout = plan_.op_timeout},
+                   stop_);
     // What is tested is the load, not a power cut in the middle of an installation.
     for (const Node& node : cluster_.nodes())
       if (Disk* disk = cluster_.disk(node)) disk->flush();
@@ -129,6 +138,15 @@ class Run {
     failed_trial_ = true;
     ending_ = RunEnding::fail_fast;
     write_failed_trial(folder_, redacted(trial.what()));
+  }
+
+  std::vector<std::string> client_operations() const {
+    if (const auto* translating = dynamic_cast<const TranslatesVerbs*>(&workload_))
+      return translating->client_operations();
+    std::vector<std::string> names;
+    names.reserve(verbs_.size());
+    for (const Verb& verb : verbs_) names.push_back(verb.name);
+    return names;
   }
 
   bool is_steered() const { return !plan_.scenarios.empty(); }
@@ -142,7 +160,8 @@ class Run {
                                  const CrashStateCheck& crashes) const {
     std::vector<Untested> all = is_steered() ? steering.untested() : std::vector<Untested>{};
     for (const auto& more : {plan_.untested, coverage_gaps(plan_, system_, situations, out_.faults),
-                             system_.untested(), crashes.untested()})
+                             system_.untested(), crashes.untested(),
+                             concession_gaps(plan_, out_.faults, shortens_keepalives_)})
       all.insert(all.end(), more.begin(), more.end());
     return all;
   }
@@ -327,6 +346,7 @@ class Run {
     std::jthread keepalives;
     if (is_calibrated())
       keepalives = shorten_keepalive_stalls(cluster_, service_, [&] { return recorder.now(); });
+    shortens_keepalives_ = keepalives.joinable();
     load_ = workload_.load();
     LoadPhase load({.spec = plan_,
                     .load = *load_,
@@ -514,6 +534,7 @@ class Run {
   Calibrator calibrator_;
   LoadRelief relief_;
   bool large_values_ = false, coverage_lost_ = false, failed_trial_ = false;
+  bool shortens_keepalives_ = false;
   std::stop_source end_load_;
   std::mutex freezing_;  // Guards the next two.
   bool load_over_ = false, frozen_ = false;

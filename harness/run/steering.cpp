@@ -149,6 +149,9 @@ void Steering::restart_late_majority(const Calibration& calibration, const std::
   };
   if (late.empty() || responds(late.front())) return;
   restarted_late_majority_ = true;
+  problems_.push_back(join(late, ", ") + " served nothing for over " + format_duration(usual) +
+                      " after a restart, and were restarted again at " + format_duration(now) +
+                      " (late-start); that may have cured a bug");
   play({{.id = "late-start#1/restart",
          .fault = "kill",
          .target = join(late, "+"),
@@ -239,6 +242,10 @@ void Steering::check_recovery(const std::vector<FaultRecord>& round, const std::
 
 Calibration Steering::measure(const std::stop_token& stop) {
   Calibrator& calibrator = setting_.calibrator;
+  // The workload's own writes must succeed too, and their cold start is no measure.
+  calibrator.await_write_after(Nanos{0});
+  while (!calibrator.known() && !calibrator.write_acknowledged())
+    if (!sleep_for(status_interval, stop)) return {};
   sleep_for(warm_up, stop);
   calibrator.take_sample(setting_.now());
   sleep_for(sample_time, stop);
@@ -329,6 +336,9 @@ std::vector<Untested> Steering::untested() const {
     gaps.push_back({"the last steps of " + join(failed, ", "),
                     "an event did not occur, or a fault could not be applied; see the faults", "",
                     gap_code::scenarios});
+  if (restarted_late_majority_)
+    gaps.push_back({"whether a majority that hangs after a restart recovers by itself",
+                    "it was restarted again (late-start)", "--nemesis kill:majority"});
   if (!omitted_steps_.empty())
     gaps.push_back({"optional steps of scenarios",
                     "this system or cluster does not support " +

@@ -34,7 +34,7 @@ class DescriptionReader {
                       "client",        "leader",      "members",   "promises",      "state",
                       "log",           "settings",    "compact",   "snapshot",      "defragment",
                       "largest-value", "raised-load", "isolation", "single-server", "tls",
-                      "edge-cases",    "log-segment", "verified",  "known_issue"});
+                      "edge-cases",    "log-segment", "verified",  "known_issue",   "witnesses"});
     out_.summary = root_.text("summary", "defined by " + out_.file.string());
     if (const toml::node* folder = root_.find("folder")) {
       out_.folder = root_.text(*folder, "folder");

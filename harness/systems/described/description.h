@@ -198,6 +198,7 @@ struct Description {
   LogPatterns log_patterns{};
   std::vector<ServerSetting> settings{};  // The first value of each is its default.
   std::size_t largest_value = 0, log_segment = 0;
+  std::size_t witnesses = 0;  // Nodes that never serve a client.
   bool raised_load = false;
   bool verified = false;  // A wrong result of a trial request is no mistake in the file.
   std::vector<std::string> edge_cases{};

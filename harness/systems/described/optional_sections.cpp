@@ -115,6 +115,14 @@ void sizes_in(Description& out, const TomlSection& root) {
     root.fail(*root.find("log-segment"), "large values fill the log: add largest-value = BYTES");
 }
 
+std::size_t witnesses_in(const TomlSection& root) {
+  const toml::node* node = root.find("witnesses");
+  if (node == nullptr) return 0;
+  const auto number = node->value_exact<std::int64_t>();
+  if (!number || *number < 0) root.fail(*node, "witnesses must be a number of nodes, such as 1");
+  return static_cast<std::size_t>(*number);
+}
+
 void edge_cases_in(Description& out, const TomlSection& root) {
   const std::vector<std::string> known(edge_case_names.begin(), edge_case_names.end());
   out.edge_cases = root.texts("edge-cases");
@@ -163,6 +171,7 @@ void read_optional_sections(Description& out, const TomlSection& root,
                             const std::vector<std::string>& options) {
   need_settings_used(out, root);
   sizes_in(out, root);
+  out.witnesses = witnesses_in(root);
   out.raised_load = root.flag("raised-load");
   out.verified = root.flag("verified");
   edge_cases_in(out, root);

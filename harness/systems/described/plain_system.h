@@ -15,6 +15,7 @@
 #include "harness/systems/described/rehearsal.h"
 #include "harness/systems/described/setting_values.h"
 #include "harness/systems/external/external_client.h"
+#include "harness/witnesses.h"
 
 namespace clew {
 
@@ -28,6 +29,7 @@ class PlainSystem : public System,
                     public ReadsLocally,
                     public HasUpkeep,
                     public HasSettings,
+                    public HasWitnesses,
                     public RotatesLog,
                     public LogsElections,
                     public LogsReplication {
@@ -43,6 +45,7 @@ class PlainSystem : public System,
   std::vector<Alarm> alarms() const override { return what_.alarms; }
   std::size_t largest_value() const override { return what_.largest_value; }
   std::size_t log_segment() const override { return what_.log_segment; }
+  std::size_t witnesses() const override { return what_.witnesses; }
   bool batches_requests() const override { return what_.raised_load; }
   std::vector<std::string> edge_cases() const override { return what_.edge_cases; }
   std::vector<Untested> untested() const override { return what_.unusable; }

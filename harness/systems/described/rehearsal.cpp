@@ -152,6 +152,13 @@ std::string mismatch_text(const Step& step, const Completion& got) {
   return what;
 }
 
+// HTTP says so by its status, unless the file declares that status as a refusal.
+bool may_blame_request(const Completion& got) {
+  return blames_request(got.error) ||
+         (got.kind != Kind::fail &&
+          (got.error.starts_with("HTTP 4") || got.error.starts_with("HTTP 501")));
+}
+
 // What is wrong with the revisions in a response; "" if nothing. `latest`: the highest before it.
 std::string revision_problem(const Description& system, const Step& step, const Completion& got,
                              std::int64_t latest) {
@@ -196,6 +203,7 @@ std::string Rehearsal::play(Client& client, Deadline deadline, bool blames_syste
   if (!system_.speaks.contains("write") || !system_.speaks.contains("read")) return {};
   const std::string key = "clew-rehearsal-" + std::to_string(++played_);
   std::int64_t latest = 0;
+  bool has_written = false;
   for (const Step& step : steps_of(system_)) {
     const Completion got = run_step(client, step, key, deadline);
     const std::string place = system_.place(system_.speaks.at(step.verb)) + ": a ";
@@ -206,11 +214,15 @@ std::string Rehearsal::play(Client& client, Deadline deadline, bool blames_syste
         throw FailedTrial("a " + step.verb + " " + problem.substr(0, problem.find(';')));
       if (!problem.empty()) throw UsageError(place + step.verb + " " + problem);
       latest = std::max(latest, got.revision);
+      has_written = has_written || step.verb == "write";
       continue;
     }
     std::string what = mismatch_text(step, got);
     // An error may be one of a store that is just electing.
     const bool answered = got.kind == Kind::ok || got.error == compare_failed;
+    // A store that is still starting takes no write yet: it gets as long as for its first read.
+    if (!answered && !has_written && !may_blame_request(got))
+      return what + " (" + system_.place(system_.speaks.at(step.verb)) + ")";
     if (!wrong_since_) wrong_since_ = Clock::now();
     if (!answered && Clock::now() - *wrong_since_ < error_patience) return what;
     if (is_finding && (answered || blames_request(got.error))) throw FailedTrial("a " + what);

@@ -2,6 +2,8 @@
 clew_test(clew_live_judge_tests UNIT SOURCES live_judge_test.cpp LIBS clew_run clew_checker_fuzzing)
 clew_test(clew_state_watch_tests UNIT
   SOURCES batched_reads_test.cpp calibrator_test.cpp manual_recovery_test.cpp read_retries_test.cpp replicas_test.cpp
+    baseline_test.cpp
+    key_retries_test.cpp
     leader_agreement_test.cpp
     load_end_test.cpp
     load_phase_test.cpp

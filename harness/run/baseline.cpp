@@ -1,0 +1,161 @@
+#include "harness/run/baseline.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <thread>
+
+#include "harness/error.h"
+#include "harness/run/baseline_requests.h"
+#include "harness/run/replication_readiness.h"
+#include "harness/secrets/redact.h"
+#include "harness/systems/readiness.h"
+#include "harness/witnesses.h"
+
+namespace clew {
+namespace {
+
+// The first request of a client includes its connection and login.
+constexpr Nanos shortest_baseline_timeout = std::chrono::seconds(2);
+
+// Stands in for a client of the run. If that is a program, the run takes it over, started.
+struct BaselineClient {
+  const Node* node = nullptr;
+  std::unique_ptr<Client> client{};
+  bool has_served = false, serves = false, has_written = false;  // `serves`: in this round.
+  std::string error{}, write_error{};
+};
+
+class BaselineWait {
+ public:
+  BaselineWait(const BaselineSetting& setting, const std::stop_token& stop)
+      : setting_(setting),
+        stop_(stop),
+        nodes_(setting.cluster.nodes().size()),
+        requests_(setting.operations, setting.system.speaks()),
+        replication_(setting.cluster, setting.system),
+        clients_(std::max(nodes_, static_cast<std::size_t>(setting.concurrency))) {
+    for (std::size_t i = 0; i < clients_.size(); ++i)
+      clients_[i].node = &setting.cluster.nodes()[i % nodes_];
+  }
+
+  void start_clients() {
+    for_all_at_once([this](std::size_t i) { connect(clients_[i]); });
+    // Programs that start together may have starved each other.
+    for (std::size_t i = 0; i < clients_.size() && !stop_.stop_requested(); ++i)
+      if (!connect(clients_[i]))
+        throw EnvironmentError(name_of(i) + " does not start: " + clients_[i].error);
+  }
+
+  // One round of requests. "" if the cluster is healthy.
+  std::string obstacle() {
+    if (stop_.stop_requested()) return {};
+    const bool needs_write = requests_.can_write() && !first_write_;
+    for_all_at_once([&](std::size_t i) { probe(i, needs_write); });
+    ++round_;
+    if (needs_write && std::ranges::none_of(clients_, &BaselineClient::has_written))
+      return "no write succeeds; " + clients_[0].node->name + ": " + clients_[0].write_error;
+    if (!first_write_) first_write_ = Clock::now();
+    const std::string found = requests_.can_write() || requests_.can_read() ? idle_node() : "";
+    return found.empty() ? replication_.obstacle() : found;
+  }
+
+ private:
+  template <class Task>
+  void for_all_at_once(const Task& task) {
+    std::vector<std::jthread> threads;
+    threads.reserve(clients_.size());
+    for (std::size_t i = 0; i < clients_.size(); ++i) threads.emplace_back([&task, i] { task(i); });
+  }
+
+  std::string name_of(std::size_t client) const {
+    return "client " + std::to_string(client) + " on " + clients_[client].node->name;
+  }
+
+  bool connect(BaselineClient& it) const try {
+    if (it.client) return true;
+    it.client = setting_.system.connect(setting_.cluster, *it.node);
+    if (it.client) it.client->lift_read_timeout();
+    return it.client != nullptr;
+  } catch (const std::exception& e) {
+    it.error = e.what();
+    return false;
+  }
+
+  bool succeeds(BaselineClient& it, const Op& op) const {
+    if (!connect(it)) return false;
+    const Nanos timeout = std::max(setting_.op_timeout, shortest_baseline_timeout);
+    Completion done;
+    try {
+      done = it.client->invoke(op, Clock::now() + timeout);
+    } catch (const std::exception& e) { done = Completion::info(e.what()); }
+    if (done.kind == Kind::info) it.client.reset();
+    if (done.kind != Kind::ok) it.error = done.error;
+    return done.kind == Kind::ok;
+  }
+
+  // The first client of each node tests it in every round, since the leader may change.
+  void probe(std::size_t index, bool needs_write) {
+    BaselineClient& it = clients_[index];
+    const bool is_first = index < nodes_;
+    if (!is_first && it.has_served) return;
+    it.serves = requests_.can_read() && succeeds(it, requests_.read(round_));
+    if (requests_.can_write() && (!it.serves || (is_first && needs_write))) {
+      const auto number = round_ * std::ssize(clients_) + static_cast<std::int64_t>(index);
+      const bool wrote = std::ranges::all_of(requests_.write(number),
+                                             [&](const Op& op) { return succeeds(it, op); });
+      if (!wrote) it.write_error = it.error;
+      it.has_written = it.has_written || wrote;
+      it.serves = it.serves || wrote;
+    }
+    it.has_served = it.has_served || it.serves;
+  }
+
+  // If two nodes serve, it is not only the leader that does, and so all must.
+  std::string idle_node() const {
+    std::vector<std::size_t> idle;
+    for (std::size_t i = 0; i < nodes_; ++i)
+      if (!clients_[i].serves) idle.push_back(i);
+    const auto* voting = dynamic_cast<const HasWitnesses*>(&setting_.system);
+    const std::size_t witnesses = voting == nullptr ? 0 : voting->witnesses();
+    const std::size_t serving = nodes_ - idle.size();
+    const bool only_leader_serves =
+        serving == 1 && Clock::now() >= *first_write_ + setting_.wait_for_second_node;
+    if (serving == 0 || (idle.size() > witnesses && !only_leader_serves)) {
+      const BaselineClient& first = clients_[idle.front()];
+      return first.node->name + " serves no request: " + first.error +
+             (voting != nullptr && serving > 1
+                  ? "; if it never serves clients, write witnesses = " +
+                        std::to_string(idle.size()) + " in the TOML file"
+                  : "");
+    }
+    for (std::size_t i = nodes_; i < clients_.size(); ++i)
+      if (clients_[i % nodes_].serves && !clients_[i].has_served)
+        return name_of(i) + " gets no response: " + clients_[i].error;
+    return {};
+  }
+
+  const BaselineSetting& setting_;
+  const std::stop_token stop_;
+  const std::size_t nodes_;
+  const BaselineRequests requests_;
+  ReplicationReadiness replication_;
+  std::vector<BaselineClient> clients_;  // The first `nodes_` are one of each node.
+  std::int64_t round_ = 0;
+  std::optional<Deadline> first_write_{};
+};
+
+}  // namespace
+
+void await_baseline(const BaselineSetting& setting, const std::stop_token& stop) try {
+  if (stop.stop_requested()) return;
+  BaselineWait wait(setting, stop);
+  wait.start_clients();
+  await_readiness(setting.cluster, "the cluster", Clock::now() + setting.patience,
+                  [&] { return wait.obstacle(); });
+} catch (const EnvironmentError& e) {
+  throw EnvironmentError("no healthy baseline, so the test did not begin: " + redacted(e.what()));
+}
+
+}  // namespace clew

@@ -1,0 +1,28 @@
+#pragma once
+
+#include <stop_token>
+#include <string>
+#include <vector>
+
+#include "harness/cluster.h"
+#include "harness/system.h"
+
+namespace clew {
+
+struct BaselineSetting {
+  Cluster& cluster;
+  System& system;
+  std::vector<std::string> operations{};  // Those that the workload sends.
+  int concurrency = 1;
+  Nanos op_timeout{};
+  Nanos patience = std::chrono::seconds(60);
+  // If one node alone serves for this long, only the leader does in this system.
+  Nanos wait_for_second_node = std::chrono::seconds(2);
+};
+
+// Waits until the run's clients have started, each node is ready and a write has succeeded. A fault
+// before that would be blamed for a cold start. Its requests use keys of their own, outside the
+// history. Returns at once on a stop; throws EnvironmentError with what is missing.
+void await_baseline(const BaselineSetting& setting, const std::stop_token& stop);
+
+}  // namespace clew
