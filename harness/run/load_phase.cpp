@@ -12,6 +12,16 @@ constexpr Nanos notable_outage = std::chrono::seconds(5);  // The cluster may be
 constexpr Nanos outage_poll = std::chrono::milliseconds(200);
 constexpr double probing_rate = 50;  // More would fill the history with errors.
 
+// A load ends when its last client does, and faults are healed only then. So a pause that waits for
+// an event which never comes must end with the load's time.
+std::jthread wake_clients_at(Nanos end, const LoadPhase::Setting& setting) {
+  return std::jthread([end, &setting](const std::stop_token& stop) {
+    for (Nanos pause = end - setting.now(); sleep_for(pause, stop); pause = outage_poll)
+      for (std::size_t worker = 0; worker < setting.runner.workers(); ++worker)
+        setting.runner.pause(worker, false);
+  });
+}
+
 }  // namespace
 
 void LoadPhase::run(Gen paced_load, const std::stop_token& stop) {
@@ -23,6 +33,7 @@ void LoadPhase::run(Gen paced_load, const std::stop_token& stop) {
           end_.update(setting_.now(), setting_.writes.last_acknowledgement(), faults);
         });
     });
+  const std::jthread waking = wake_clients_at(setting_.spec.time_limit, setting_);
   setting_.runner.run(*end_.apply_to(std::move(paced_load)), stop);
 }
 
@@ -53,6 +64,7 @@ void LoadPhase::send_slowly_while(const std::function<bool()>& condition, Nanos 
   const Gen more =
       time_limit(setting_.now() + limit, until([&](const Op& /*any*/) { return !condition(); },
                                                stagger(probing_rate, borrow(setting_.load))));
+  const std::jthread waking = wake_clients_at(setting_.now() + limit, setting_);
   setting_.runner.run(*more, stop);
 }
 

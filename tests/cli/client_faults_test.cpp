@@ -48,6 +48,17 @@ TEST_F(ClientFaults, OnlyTheClientsOfTheNamedNodeStandStill) {
   EXPECT_LT(asked["n2"], asked["n1"] / 4) << "they wake a moment before the history tells so";
 }
 
+TEST_F(ClientFaults, APauseWhoseEndNeverComesEndsWithTheLoad) {
+  if (const std::string why = testing::missing_for_clusters(); !why.empty()) GTEST_SKIP() << why;
+  std::ofstream(folder_.path() / "faults.toml") << R"(fault = [
+{fault = "client-pause", target = "n1", at = "1s", until = {log = "no server logs this"}}])";
+  const CommandResult result =
+      testing::clew({"test", "etcd", "-q", "--nodes=1", "--time-limit=2", "--schedule=faults.toml"},
+                    folder_.path());
+  EXPECT_EQ(result.exit_code, 0) << result.out << result.err;
+  EXPECT_NE(result.out.find("client-pause 1 of 1"), std::string::npos) << result.out;
+}
+
 TEST_F(ClientFaults, NodesMayBeNamedByTheirRoles) {
   if (const std::string why = testing::missing_for_clusters(); !why.empty()) GTEST_SKIP() << why;
   const CommandResult result = run("client-pause", "leader+follower");
