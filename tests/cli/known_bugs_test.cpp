@@ -102,6 +102,7 @@ TEST_F(KnownBugs, ARestartPurgesAWalFileThatAPowerLossMakesNecessaryAgain) {
       "wal.SegmentSizeBytes=65536"};
   EXPECT_EQ(run(words), 0) << out_;
   EXPECT_TRUE(has("power-loss 1 of 1")) << out_;
+  words.at(1) = "--time-limit=20";  // It ends at the finding.
   words.insert(words.end(), {"--known-bugs", "--fail-fast"});
   run(words);
   EXPECT_TRUE(has("wal: file not found")) << out_;
