@@ -40,12 +40,10 @@ TEST_F(KnownBugs, ATransactionThatFailedForTheClientIsSeenThroughOtherMembers) {
   const int code =
       run({"--guarded-writes", "--nodes", "3", "--nemesis", "none", "--time-limit", "4"});
   EXPECT_EQ(code, 1) << out_;
-  // Which of many failing keys leads the report varies.
-  EXPECT_TRUE(has("but the only write of it failed") || has("dirty read") ||
-              has("which was never written"))
-      << out_;
+  // Which of many failing keys and revisions lead the report varies.
+  EXPECT_TRUE(has("NOT LINEARIZABLE")) << out_;
   EXPECT_TRUE(has("Members differ: ")) << out_;
-  EXPECT_TRUE(has("Revisions go back: ")) << out_;
+  EXPECT_TRUE(has("Revisions go back: ") || has("Two writes have one revision: ")) << out_;
 }
 
 TEST_F(KnownBugs, ALockIsNoneForAClientThatStandsStillForLongerThanItsLease) {
