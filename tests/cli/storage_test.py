@@ -65,8 +65,11 @@ def store(key, value):
     if key.startswith("/clew-"):  # Requests before the load leave the disk empty.
         return
     if "header" in quirks and not os.path.exists("header"):
+        open("header", "w").close()
+        sync_folder()
         save("header", b"x" * 4096)
-    if "index" in quirks and time.monotonic() > began + 2:
+    trials = "../../../crash-states.jsonl"  # The second bug waits for the first to be found.
+    if "index" in quirks and os.path.exists(trials) and '"failed"' in open(trials).read():
         save("index", b"x" * 4096, os.O_TRUNC)
     if "panics" in quirks and os.path.exists("log"):
         print(f"panic: {'lease' if time.monotonic() < began + 1.5 else 'queue'} {len(keys)} is gone", flush=True)
@@ -202,7 +205,8 @@ class KnownIssues(Case):
         self.assertIn('diagnosis = "empty-node"', self.suggested(out))
         self.waive(self.suggested(out))
 
-        for out in self.run_store("header", *self.CRASHES, code=0), self.clew("check", "store/latest", code=0):
+        waived = self.run_store("header", *self.CRASHES, code=0, seconds=8)
+        for out in waived, self.clew("check", "store/latest", code=0):
             self.assertIn("KNOWN ISSUES ONLY", out)
             self.assertRegex(out, r"Waived as known \(TODO\): .*the header is damaged")
         self.assertIn("<skipped", self.stored("junit.xml"))
