@@ -412,7 +412,7 @@ class Consul(Case):
 
 class MariaDb(Case):
     def test_client_certificate_and_password(self):
-        program = self.server("galera", "mariadb-galera/usr/sbin/mariadbd")
+        program = self.server("galera", "galera-10.11/usr/sbin/mariadbd")
         root = program.parents[2]
         shutil.copytree(root / "empty", self.home / "data")
         (self.home / "init.sql").write_text(f"CREATE USER tester IDENTIFIED BY '{SECRET}' REQUIRE X509;\n"
