@@ -3,12 +3,12 @@
 #include <fcntl.h>
 #include <sched.h>
 #include <sys/mount.h>
-#include <sys/syscall.h>
 
 #include <algorithm>
 #include <array>
 #include <fstream>
 
+#include "harness/lab/mounts.h"
 #include "harness/lab/open_watch.h"
 #include "harness/node/descriptors.h"
 #include "harness/node/process.h"
@@ -25,15 +25,6 @@ constexpr int idle_polls_before_recovery = 100;
 
 void need_success(long result, const char* call) {
   if (result != 0) throw EnvironmentError(errno_text(call, errno));
-}
-
-// struct mount_attr, which older C libraries lack.
-void set_read_only(const fs::path& mount, bool read_only) {
-  constexpr unsigned recursive = 0x8000;
-  const std::array<std::uint64_t, 4> set_and_clear{read_only ? 1U : 0U, read_only ? 0U : 1U};
-  need_success(::syscall(SYS_mount_setattr, AT_FDCWD, mount.c_str(), recursive,
-                         set_and_clear.data(), sizeof set_and_clear),
-               "mount_setattr()");
 }
 
 // For the calling thread and its next child.

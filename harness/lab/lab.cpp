@@ -1,18 +1,16 @@
 #include "harness/lab/lab.h"
 
-#include <sys/mount.h>
-
-#include <cctype>
 #include <cerrno>
 #include <csignal>
-#include <cstring>
 
 #include "harness/error.h"
 #include "harness/lab/keepalive_probes.h"
+#include "harness/lab/mounts.h"
 #include "harness/lab/sandbox.h"
 #include "harness/net/dial.h"
 #include "harness/node/clock/clock_look.h"
 #include "harness/node/disk/fuse_disk.h"
+#include "harness/simulated_faults.h"
 #include "harness/util/check.h"
 #include "harness/util/program_name.h"
 
@@ -28,21 +26,7 @@ void make_folder(const fs::path& path) {
   if (error) throw EnvironmentError(errno_text("mkdir(" + path.string() + ")", error.value()));
 }
 
-// "connection refused"
-std::string lower_case(int error) {
-  const char* known = ::strerrordesc_np(error);
-  std::string text = known != nullptr ? known : "error " + std::to_string(error);
-  text[0] = static_cast<char>(std::tolower(static_cast<unsigned char>(text[0])));
-  return text;
-}
-
 }  // namespace
-
-void mount_tmpfs(const fs::path& at, std::uint64_t bytes) {
-  const std::string how = "mode=0755,size=" + std::to_string(bytes);
-  if (::mount("tmpfs", at.c_str(), "tmpfs", MS_NOSUID | MS_NODEV, how.c_str()) != 0)
-    throw EnvironmentError(errno_text("mount(tmpfs, " + at.string() + ")", errno));
-}
 
 Lab::Lab(int nodes, const fs::path& nodes_dir, const LabOptions& options)
     : nodes_dir_(fs::absolute(nodes_dir)),
@@ -97,6 +81,7 @@ std::string Lab::why_not(Need need) const {
   if (need == Need::lossy_disks && machines_.front()->disk() == nullptr)
     return "its disks are ordinary ones";
   if (need == Need::pipe_logs && !pipe_logs_) return "they go into files";
+  if (need == Need::stall_threads || need == Need::single_connections) return only_simulated;
   if (need != Need::bend_clocks) return {};
   const std::string why = why_clocks_cannot_be_bent();
   return why.empty() ? why
@@ -110,7 +95,7 @@ void Lab::send_keepalives() {
 Fd Lab::dial(const Node& node, std::uint16_t port, Deadline deadline, std::string& why) {
   int error = 0;
   Fd socket = dial_tcp(node.address, port, deadline, error);
-  if (!socket) why = lower_case(error);
+  if (!socket) why = dial_error_text(error);
   return socket;
 }
 

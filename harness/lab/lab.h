@@ -28,8 +28,6 @@ struct LabOptions {
   Capture* capture = nullptr;           // Gets every frame; must outlive the lab.
 };
 
-void mount_tmpfs(const std::filesystem::path& at, std::uint64_t bytes);  // Throws EnvironmentError.
-
 // The embedded cluster: each node a real process in a network namespace of its
 // own, all of them on one Switch. Nodes are n1 (10.88.0.1), n2, ...; this process
 // is the clients' side. Everything it makes ends with it or, should it crash,

@@ -8,6 +8,7 @@
 #include <thread>
 
 #include "harness/error.h"
+#include "harness/lab/mounts.h"
 #include "harness/service_files.h"
 
 namespace clew {

@@ -3,6 +3,7 @@
 #include <cstdint>
 
 #include "harness/error.h"
+#include "harness/node/clock/clock_course.h"
 
 namespace clew {
 namespace {
@@ -19,13 +20,7 @@ ClockBender::ClockBender(const ClockCourse& course) : course_(course), since_(Cl
 ClockBender::~ClockBender() { stop_changing(); }
 
 ClockOffsets ClockBender::offsets_now() const {
-  const Nanos passed = Clock::now() - since_;
-  Nanos offset = course_.by;
-  if (course_.kind == ClockCourse::Kind::strobe && (passed / course_.every) % 2 == 1)
-    offset = Nanos{0};
-  if (course_.kind == ClockCourse::Kind::drift)
-    offset = Nanos(static_cast<std::int64_t>(static_cast<double>(passed.count()) * course_.rate));
-  return {offset, course_.monotonic ? offset : Nanos{0}};
+  return offsets_after(course_, Clock::now() - since_);
 }
 
 void ClockBender::bend(pid_t pid, Deadline deadline) {
