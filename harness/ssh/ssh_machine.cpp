@@ -8,6 +8,7 @@
 
 #include "harness/error.h"
 #include "harness/node/disk/fuse_disk.h"
+#include "harness/simulated_faults.h"
 #include "harness/util/text.h"
 
 namespace clew {
@@ -71,6 +72,7 @@ std::string why_not(Need need, const AgentInfo& info) {
   if (need == Need::pipe_logs) return "servers of other machines print into files";
   if (need == Need::reset_connections || need == Need::unused_addresses)
     return "that needs the local lab's switch";
+  if (need == Need::stall_threads || need == Need::single_connections) return only_simulated;
   const bool shapes = need == Need::hold_links || need == Need::shape_links;
   const std::string why = need == Need::cut_links     ? info.no_cuts
                           : need == Need::bend_clocks ? info.no_clocks

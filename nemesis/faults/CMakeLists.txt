@@ -5,6 +5,7 @@ clew_library(clew_faults PLUGINS
     client_pause.cpp
     clock.cpp
     compact.cpp
+    connection.cpp
     connectivity.cpp
     cpu.cpp
     damage.cpp
@@ -26,6 +27,7 @@ clew_library(clew_faults PLUGINS
     power_loss.cpp
     quorum.cpp
     sever.cpp shutdown.cpp
+    stall.cpp
     upgrade.cpp
     wipe.cpp
     erase.cpp

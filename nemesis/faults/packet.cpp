@@ -15,6 +15,7 @@
 #include <cmath>
 
 #include "harness/error.h"
+#include "harness/needs_by_kind.h"
 #include "harness/nemesis.h"
 #include "nemesis/parameters.h"
 #include "nemesis/targets.h"
@@ -23,7 +24,7 @@
 namespace clew {
 namespace {
 
-class Packet final : public Fault {
+class Packet final : public Fault, public HasNeedsByKind {
  public:
   static constexpr std::string_view name = "packet";
   static constexpr std::string_view summary =
@@ -50,6 +51,11 @@ class Packet final : public Fault {
     return {"delay", "loss", "duplicate", "reorder", "corrupt", "rate"};
   }
   std::vector<Need> needs() const override { return {Need::shape_links}; }
+  std::vector<Need> needs_of(const std::string& kind) const override {
+    if (kind == "duplicate" || kind == "reorder" || kind == "corrupt")
+      return {Need::mangle_packets};
+    return {};
+  }
   std::vector<std::string> targets() const override { return link_targets(); }
 
   Parameters draw(const std::string& kind, double strength, Rng& rng) const override {

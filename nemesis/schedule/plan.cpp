@@ -4,6 +4,7 @@
 
 #include "harness/defaults.h"
 #include "harness/error.h"
+#include "harness/needs_by_kind.h"
 #include "harness/util/nearest.h"
 #include "nemesis/schedule/situations.h"
 #include "nemesis/targets.h"
@@ -104,7 +105,10 @@ void check_entry(const FaultRecord& entry, const std::vector<FaultRecord>& sched
 std::string why_impossible(const FaultRecord& entry, const Cluster& cluster, const System& system) {
   const std::unique_ptr<Fault> fault = make_fault(entry);
   const std::string what = entry.fault + (entry.kind.empty() ? "" : ":" + entry.kind);
-  for (const Need need : fault->needs())
+  std::vector<Need> needs = fault->needs();
+  if (const auto* by_kind = dynamic_cast<const HasNeedsByKind*>(fault.get()))
+    for (const Need need : by_kind->needs_of(entry.kind)) needs.push_back(need);
+  for (const Need need : needs)
     if (const std::string why = cluster.why_not(need); !why.empty())
       return what + " cannot be used here: this cluster cannot " + std::string(to_string(need)) +
              ", " + why;

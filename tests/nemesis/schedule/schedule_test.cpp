@@ -215,11 +215,12 @@ TEST(Schedule, AnUnknownFaultOrTargetIsToldWithTheNearestName) {
       error_of("pasue"),
       "--nemesis: unknown fault 'pasue'; did you mean 'pause'? known: absent-learner, ask, churn, "
       "client-pause, "
-      "clock, compact, connectivity, cpu, damage, defragment, disk, elect, erase, fill-log, flood, "
+      "clock, compact, connection, connectivity, cpu, damage, defragment, disk, elect, erase, "
+      "fill-log, flood, "
       "hold, "
       "kill, large-values, "
       "log-pipe, membership, memory, overtake, packet, partition, pause, power-loss, quorum, "
-      "sever, shutdown, upgrade, wipe, "
+      "sever, shutdown, stall, upgrade, wipe, "
       "write-pause");
   EXPECT_EQ(error_of("kill:leadr"),
             "--nemesis: unknown target of kill 'leadr'; did you mean 'leader'? known: one, "
