@@ -58,4 +58,16 @@ class TcpStreams {
   Nanos next_sweep_{};
 };
 
+// For a Cluster that has the streams between its nodes, and no frames.
+class TapsStreams {
+ public:
+  using OnGap = std::function<void(const std::string& why)>;
+
+  virtual ~TapsStreams() = default;
+  // Before the servers start. Times are those of Clock. `on_gap` is called once if bytes were
+  // missed or a reader has thrown, and the readers get no more then.
+  virtual void tap_streams(TcpStreams::Open open, OnGap on_gap) = 0;
+  virtual void drain_streams() = 0;  // Returns when the readers have all that was sent so far.
+};
+
 }  // namespace clew

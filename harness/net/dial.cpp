@@ -6,8 +6,10 @@
 #include <poll.h>
 #include <sys/socket.h>
 
+#include <cctype>
 #include <cerrno>
 #include <cstddef>
+#include <cstring>
 
 #include "harness/error.h"
 
@@ -57,6 +59,13 @@ Fd dial_tcp(const std::string& address, std::uint16_t port, Deadline deadline, i
     error = errno == EINPROGRESS ? finish_connect(socket, deadline) : errno;
   if (error != 0) return {};
   return socket;
+}
+
+std::string dial_error_text(int error) {
+  const char* known = ::strerrordesc_np(error);
+  std::string text = known != nullptr ? known : "error " + std::to_string(error);
+  text[0] = static_cast<char>(std::tolower(static_cast<unsigned char>(text[0])));
+  return text;
 }
 
 std::string url_host(const std::string& address) {

@@ -12,6 +12,7 @@ namespace clew {
 // non-blocking, TCP_NODELAY. An empty Fd and `error`, an errno, when it was
 // refused or not made in time (ETIMEDOUT): then nothing was sent.
 Fd dial_tcp(const std::string& address, std::uint16_t port, Deadline deadline, int& error);
+std::string dial_error_text(int error);  // "connection refused"
 
 // An address as it stands in a URL, or before a port: an IPv6 one in brackets.
 std::string url_host(const std::string& address);

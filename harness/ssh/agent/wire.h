@@ -36,6 +36,11 @@ inline constexpr bool is_duration = false;
 template <class Rep, class Period>
 inline constexpr bool is_duration<std::chrono::duration<Rep, Period>> = true;
 
+template <class First, class Second>
+auto members(std::pair<First, Second>& pair) {
+  return std::tie(pair.first, pair.second);
+}
+
 class WireWriter {
  public:
   template <class T>

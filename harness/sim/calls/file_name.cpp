@@ -1,0 +1,194 @@
+// Opening, creating, renaming and removing files. On a NodeDisk its model does that.
+
+#include <sys/mman.h>
+#include <sys/syscall.h>
+
+#include <charconv>
+
+#include "harness/sim/file_view.h"
+#include "harness/sim/kernel/call_table.h"
+#include "harness/sim/kernel/kernel.h"
+#include "harness/sim/kernel/proc_files.h"
+
+namespace clew::sim {
+namespace {
+
+UndoDisk& disk_model(const Call& call) { return call.kernel.node(call.process.node).disk->model(); }
+
+// Nothing unless the path leads onto the caller's NodeDisk.
+std::optional<std::string> on_disk(const Call& call, int folder, const std::string& path,
+                                   bool follows_link = false) {
+  const NodeDisk* disk = call.kernel.node(call.process.node).disk.get();
+  if (disk == nullptr || call.process.is_harness || path.empty()) return std::nullopt;
+  return disk->relative(path_for_supervisor(call, folder, path), follows_link);
+}
+
+Answer give_descriptor(Call& call, const Fd& file, int flags) {
+  if (!file) return -errno;
+  return call.kernel.interceptor.add_descriptor(call.thread.id, file.get(), -1,
+                                                (flags & O_CLOEXEC) != 0);
+}
+
+Answer open_on_disk(Call& call, const std::string& path, int flags, mode_t mode) {
+  UndoDisk& disk = disk_model(call);
+  struct stat found {};
+  if (::lstat(disk.real(path).c_str(), &found) == 0) {
+    const bool is_refused = (flags & O_CREAT) != 0 && (flags & O_EXCL) != 0;
+    if ((flags & O_TRUNC) == 0 || is_refused || !S_ISREG(found.st_mode)) return pass_on;
+    const Fd file(::open(disk.real(path).c_str(), O_RDWR | O_CLOEXEC));
+    const int error = file ? disk.truncate(file.get(), 0) : -errno;
+    return error != 0 ? Answer(error) : pass_on;
+  }
+  if ((flags & O_CREAT) == 0) return pass_on;
+  const int created = disk.create(path, flags, mode & ~call.process.umask);
+  if (created < 0) return created;
+  ::close(created);
+  const std::string seen = node_folder(call.process.node) / "data" / path;
+  return give_descriptor(
+      call, Fd(::open(seen.c_str(), (flags & ~(O_CREAT | O_EXCL | O_TRUNC)) | O_CLOEXEC)), flags);
+}
+
+// /proc describes the real machine, so guests get only what is the same in each run.
+Answer open_in_proc(Call& call, const std::string& path, int flags) {
+  const std::string own = "/proc/" + std::to_string(call.thread.id) + "/";
+  if (int fd = 0; path.starts_with(own + "fd/") &&
+                  std::from_chars(path.data() + own.size() + 3, path.data() + path.size(), fd).ec ==
+                      std::errc{} &&
+                  emulated_file(call, fd) != nullptr)
+    return add_descriptor(call, call.file, (flags & O_CLOEXEC) != 0);
+  const bool is_own = path.starts_with(own);
+  if (is_own && is_steady_process_file(path.substr(own.size()))) return pass_on;
+  const std::optional<std::string> text =
+      proc_file_text(is_own ? "/proc/self/" + path.substr(own.size()) : path, call.kernel.world);
+  if (!text) return -ENOENT;
+  const Fd file(::memfd_create("proc", MFD_CLOEXEC));
+  if (::pwrite(file.get(), text->data(), text->size(), 0) < 0) return -errno;
+  return give_descriptor(call, file, flags);
+}
+
+Answer sys_openat(Call& call, int folder, Address name, int flags, mode_t mode) {
+  if (call.process.is_harness) return pass_on;
+  const std::string path = call.get_path(name);
+  const std::string whole = path_for_supervisor(call, folder, path);
+  if (path.starts_with('/') && whole.starts_with("/proc/")) return open_in_proc(call, whole, flags);
+  if ((flags & (O_CREAT | O_TRUNC)) == 0) {
+    if ((flags & (O_ACCMODE | O_DIRECTORY)) == O_RDONLY) call.kernel.host_files.note_input(whole);
+    return pass_on;
+  }
+  const auto file = on_disk(call, folder, path, (flags & O_NOFOLLOW) == 0);
+  return file && !path.ends_with('/') ? open_on_disk(call, *file, flags, mode) : pass_on;
+}
+
+Answer sys_open(Call& call, Address name, int flags, mode_t mode) {
+  return sys_openat(call, AT_FDCWD, name, flags, mode);
+}
+
+Answer sys_creat(Call& call, Address name, mode_t mode) {
+  return sys_open(call, name, O_CREAT | O_WRONLY | O_TRUNC, mode);
+}
+
+Answer sys_truncate(Call& call, Address name, off_t size) {
+  const auto path = on_disk(call, AT_FDCWD, call.get_path(name), true);
+  if (!path || size < 0) return pass_on;
+  const Fd file(::open(disk_model(call).real(*path).c_str(), O_RDWR | O_CLOEXEC));
+  return file ? disk_model(call).truncate(file.get(), size) : -errno;
+}
+
+Answer sys_mkdirat(Call& call, int folder, Address name, mode_t mode) {
+  const auto path = on_disk(call, folder, call.get_path(name));
+  return path ? Answer(disk_model(call).make_folder(*path, mode & ~call.process.umask)) : pass_on;
+}
+
+Answer sys_mkdir(Call& call, Address name, mode_t mode) {
+  return sys_mkdirat(call, AT_FDCWD, name, mode);
+}
+
+Answer sys_mknodat(Call& /*call*/, int /*folder*/, Address /*name*/, mode_t mode) {
+  if (S_ISFIFO(mode)) throw Unsupported("makes a named pipe");
+  return -EPERM;
+}
+
+Answer sys_mknod(Call& call, Address name, mode_t mode) {
+  return sys_mknodat(call, AT_FDCWD, name, mode);
+}
+
+Answer sys_unlinkat(Call& call, int folder, Address name, int flags) {
+  const auto path = on_disk(call, folder, call.get_path(name));
+  return path ? Answer(disk_model(call).remove(*path, (flags & AT_REMOVEDIR) != 0)) : pass_on;
+}
+
+Answer sys_unlink(Call& call, Address name) { return sys_unlinkat(call, AT_FDCWD, name, 0); }
+
+Answer sys_rmdir(Call& call, Address name) {
+  return sys_unlinkat(call, AT_FDCWD, name, AT_REMOVEDIR);
+}
+
+Answer sys_renameat2(Call& call, int from_folder, Address from, int to_folder, Address to,
+                     unsigned flags) {
+  const auto old_path = on_disk(call, from_folder, call.get_path(from));
+  const auto new_path = on_disk(call, to_folder, call.get_path(to));
+  if (!old_path || !new_path) return pass_on;
+  return disk_model(call).rename(*old_path, *new_path, flags);
+}
+
+Answer sys_renameat(Call& call, int from_folder, Address from, int to_folder, Address to) {
+  return sys_renameat2(call, from_folder, from, to_folder, to, 0);
+}
+
+Answer sys_rename(Call& call, Address from, Address to) {
+  return sys_renameat(call, AT_FDCWD, from, AT_FDCWD, to);
+}
+
+Answer sys_linkat(Call& call, int from_folder, Address from, int to_folder, Address to, int flags) {
+  const auto old_path =
+      on_disk(call, from_folder, call.get_path(from), (flags & AT_SYMLINK_FOLLOW) != 0);
+  const auto new_path = on_disk(call, to_folder, call.get_path(to));
+  return old_path && new_path ? Answer(disk_model(call).link(*old_path, *new_path)) : pass_on;
+}
+
+Answer sys_link(Call& call, Address from, Address to) {
+  return sys_linkat(call, AT_FDCWD, from, AT_FDCWD, to, 0);
+}
+
+Answer sys_symlinkat(Call& call, Address target, int folder, Address name) {
+  const auto path = on_disk(call, folder, call.get_path(name));
+  return path ? Answer(disk_model(call).symlink(call.get_path(target), *path)) : pass_on;
+}
+
+Answer sys_symlink(Call& call, Address target, Address name) {
+  return sys_symlinkat(call, target, AT_FDCWD, name);
+}
+
+Answer sys_umask(Call& call, mode_t mask) {
+  call.process.umask = mask & ACCESSPERMS;
+  return pass_on;
+}
+
+}  // namespace
+
+void add_file_name_calls(CallTable& table) {
+  table.emulate<sys_open>(SYS_open, Scope::local);
+  table.emulate<sys_openat>(SYS_openat, Scope::local);
+  table.emulate<sys_creat>(SYS_creat, Scope::local);
+  table.emulate<sys_truncate>(SYS_truncate, Scope::local);
+  table.emulate<sys_mkdir>(SYS_mkdir, Scope::local);
+  table.emulate<sys_mkdirat>(SYS_mkdirat, Scope::local);
+  table.emulate<sys_mknod>(SYS_mknod, Scope::local);
+  table.emulate<sys_mknodat>(SYS_mknodat, Scope::local);
+  table.emulate<sys_unlink>(SYS_unlink, Scope::local);
+  table.emulate<sys_unlinkat>(SYS_unlinkat, Scope::local);
+  table.emulate<sys_rmdir>(SYS_rmdir, Scope::local);
+  table.emulate<sys_rename>(SYS_rename, Scope::local);
+  table.emulate<sys_renameat>(SYS_renameat, Scope::local);
+  table.emulate<sys_renameat2>(SYS_renameat2, Scope::local);
+  table.emulate<sys_link>(SYS_link, Scope::local);
+  table.emulate<sys_linkat>(SYS_linkat, Scope::local);
+  table.emulate<sys_symlink>(SYS_symlink, Scope::local);
+  table.emulate<sys_symlinkat>(SYS_symlinkat, Scope::local);
+  table.emulate<sys_umask>(SYS_umask, Scope::local);
+  table.refuse<ENOSYS>({SYS_openat2});
+  table.leave_native({SYS_getdents, SYS_getdents64, SYS_getcwd, SYS_chdir, SYS_fchdir, SYS_readlink,
+                      SYS_readlinkat});
+}
+
+}  // namespace clew::sim

@@ -1,0 +1,113 @@
+// stat and its kin, whose real results depend on the wall clock and on the host.
+
+#include <sys/statfs.h>
+#include <sys/syscall.h>
+#include <sys/time.h>
+
+#include "harness/sim/kernel/call_table.h"
+#include "harness/sim/kernel/kernel.h"
+
+namespace clew::sim {
+namespace {
+
+// The simulator's name for the file; with an empty name, for `folder` itself.
+std::string status_path(const Call& call, int folder, const std::string& name) {
+  if (folder != AT_FDCWD && !name.starts_with('/') && !is_open(call.thread.id, folder))
+    throw CallError{EBADF};
+  return path_for_supervisor(call, folder, name);
+}
+
+Answer put_status(Call& call, int folder, const std::string& name, Address to, bool follows_link) {
+  struct stat status {};
+  if (const OpenFile* file = name.empty() ? emulated_file(call, folder) : nullptr) {
+    status.st_mode = file->type() | (file->type() == S_IFSOCK ? ACCESSPERMS : S_IRUSR | S_IWUSR);
+    status.st_nlink = 1;
+    status.st_blksize = 4096;
+  } else if (call.process.is_harness) {
+    return pass_on;
+  } else {
+    if (::fstatat(AT_FDCWD, status_path(call, folder, name).c_str(), &status,
+                  follows_link || name.empty() ? 0 : AT_SYMLINK_NOFOLLOW) != 0)
+      return -errno;
+    call.kernel.host_files.normalize(status, call.kernel.read_clock(call.process, CLOCK_REALTIME));
+  }
+  call.put(to, status);
+  return 0;
+}
+
+Answer sys_newfstatat(Call& call, int folder, Address name, Address to, int flags) {
+  const bool may_be_empty = (flags & AT_EMPTY_PATH) != 0;
+  const std::string path = may_be_empty && name == 0 ? "" : call.get_path(name);
+  if (path.empty() && !may_be_empty) return -ENOENT;
+  return put_status(call, folder, path, to, (flags & AT_SYMLINK_NOFOLLOW) == 0);
+}
+
+Answer sys_stat(Call& call, Address name, Address to) {
+  return sys_newfstatat(call, AT_FDCWD, name, to, 0);
+}
+
+Answer sys_lstat(Call& call, Address name, Address to) {
+  return sys_newfstatat(call, AT_FDCWD, name, to, AT_SYMLINK_NOFOLLOW);
+}
+
+Answer sys_fstat(Call& call, int fd, Address to) {
+  return fd < 0 ? -EBADF : put_status(call, fd, "", to, true);
+}
+
+// Every file system is a large, half empty ext4.
+Answer put_file_system(Call& call, const std::string& path, Address to) {
+  constexpr long ext4_magic = 0xef53, blocks = 1L << 24;
+  if (::access(path.c_str(), F_OK) != 0) return -errno;
+  struct statfs status {};
+  status.f_type = ext4_magic;
+  status.f_bsize = status.f_frsize = 4096;
+  status.f_blocks = status.f_files = blocks;
+  status.f_bfree = status.f_bavail = status.f_ffree = blocks / 2;
+  status.f_namelen = 255;
+  call.put(to, status);
+  return 0;
+}
+
+Answer sys_statfs(Call& call, Address name, Address to) {
+  return put_file_system(call, status_path(call, AT_FDCWD, call.get_path(name)), to);
+}
+
+Answer sys_fstatfs(Call& call, int fd, Address to) {
+  return put_file_system(call, status_path(call, fd, ""), to);
+}
+
+Answer sys_utimensat(Call& call, int folder, Address name, Address times, int flags) {
+  if (call.process.is_harness) return pass_on;
+  const timespec modified =
+      times == 0 ? timespec{0, UTIME_NOW} : call.get<std::array<timespec, 2>>(times)[1];
+  const std::string path = status_path(call, folder, name == 0 ? "" : call.get_path(name));
+  if (struct stat status{};
+      modified.tv_nsec != UTIME_OMIT && ::fstatat(AT_FDCWD, path.c_str(), &status, flags) == 0)
+    call.kernel.host_files.set_modified(
+        status.st_dev, status.st_ino,
+        modified.tv_nsec == UTIME_NOW
+            ? call.kernel.read_clock(call.process, CLOCK_REALTIME)
+            : std::chrono::seconds(modified.tv_sec) + Nanos(modified.tv_nsec));
+  return pass_on;
+}
+
+}  // namespace
+
+void add_file_status_calls(CallTable& table) {
+  table.emulate<sys_stat>(SYS_stat, Scope::local);
+  table.emulate<sys_lstat>(SYS_lstat, Scope::local);
+  table.emulate<sys_fstat>(SYS_fstat, Scope::local);
+  table.emulate<sys_newfstatat>(SYS_newfstatat, Scope::local);
+  table.emulate<sys_statfs>(SYS_statfs, Scope::local);
+  table.emulate<sys_fstatfs>(SYS_fstatfs, Scope::local);
+  table.emulate<sys_utimensat>(SYS_utimensat, Scope::local);
+  constexpr long fchmodat2 = 452;
+  table.refuse<ENOSYS>({SYS_statx, fchmodat2});
+  table.leave_native({SYS_access, SYS_faccessat, SYS_faccessat2, SYS_chmod, SYS_fchmod,
+                      SYS_fchmodat, SYS_chown, SYS_fchown, SYS_lchown, SYS_fchownat, SYS_getxattr,
+                      SYS_lgetxattr, SYS_fgetxattr, SYS_listxattr, SYS_llistxattr, SYS_flistxattr});
+  table.refuse<EOPNOTSUPP>({SYS_setxattr, SYS_lsetxattr, SYS_fsetxattr, SYS_removexattr,
+                            SYS_lremovexattr, SYS_fremovexattr});
+}
+
+}  // namespace clew::sim

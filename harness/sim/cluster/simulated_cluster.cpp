@@ -1,0 +1,102 @@
+#include "harness/sim/cluster/simulated_cluster.h"
+
+#include <thread>
+
+#include "harness/log_announcements.h"
+#include "harness/net/dial.h"
+#include "harness/sim/cluster/bell.h"
+#include "harness/sim/cluster/simulated_machine.h"
+#include "harness/sim/cluster/simulated_network.h"
+#include "harness/sim/cluster/stream_tap.h"
+#include "harness/sim/kernel/kernel.h"
+#include "harness/sim/remote_call.h"
+#include "harness/util/check.h"
+
+namespace clew::sim {
+namespace {
+
+constexpr Nanos interrupt_poll = std::chrono::milliseconds(500);
+
+Node simulated_node(int id) {
+  return {id, "n" + std::to_string(id), "10.88.0." + std::to_string(id)};
+}
+
+// The moment is recorded, so that a replay is interrupted at the same one.
+bool is_interrupted() {
+  return in_supervisor([](Call& call) {
+    Kernel& kernel = call.kernel;
+    if (!kernel.interrupt_at && kernel.wants_interrupt()) kernel.interrupt_at = kernel.timers.now();
+    return kernel.timers.now() >= kernel.interrupt_at.value_or(forever);
+  });
+}
+
+class ClusterInSimulation final : public SimulatedCluster, public AnnouncesLogs {
+ public:
+  ClusterInSimulation(int nodes, bool lossy_disks) : network_(nodes) {
+    CLEW_CHECK(nodes <= most_nodes);
+    for (int id = 1; id <= nodes; ++id) {
+      nodes_.push_back(simulated_node(id));
+      machines_.push_back(std::make_unique<SimulatedMachine>(nodes_.back(), lossy_disks));
+    }
+    interrupt_watch_ = std::jthread([this](const std::stop_token& stop) {
+      while (sleep_for(interrupt_poll, stop))
+        if (is_interrupted()) return void(interrupts_.request_stop());
+    });
+  }
+
+  std::span<const Node> nodes() const override { return nodes_; }
+  Network* network() override { return &network_; }
+  std::stop_token interrupts() const override { return interrupts_.get_token(); }
+
+  Machine& machine(const Node& node) override {
+    return *machines_.at(static_cast<std::size_t>(node.id - 1));
+  }
+
+  std::string why_not(Need need) const override {
+    if (need == Need::lossy_disks && machines_.front()->disk() == nullptr)
+      return "its disks are ordinary ones";
+    return why_not_simulated(need);
+  }
+
+  Fd dial(const Node& node, std::uint16_t port, Deadline deadline, std::string& why) override {
+    int error = 0;
+    Fd socket = dial_tcp(node.address, port, deadline, error);
+    if (!socket) why = dial_error_text(error);
+    return socket;
+  }
+
+  std::optional<Node> absent_node(Rng& rng) const override {
+    if (std::ssize(nodes_) == most_nodes) return std::nullopt;
+    return simulated_node(static_cast<int>(rng.between(std::ssize(nodes_) + 1, most_nodes)));
+  }
+
+  void tap_streams(TcpStreams::Open open, OnGap on_gap) override {
+    tap_.emplace(std::move(open), std::move(on_gap));
+  }
+  void drain_streams() override {
+    if (tap_) tap_->drain();
+  }
+
+  std::jthread on_log_output(std::function<void()> call_back) override {
+    in_supervisor([](Call& call, int bell) { call.kernel.log_bell = Bell::at(call, bell); },
+                  log_bell_.descriptor());
+    return log_bell_.listen(std::move(call_back));
+  }
+
+ private:
+  const Bell log_bell_{};
+  std::vector<Node> nodes_{};
+  SimulatedNetwork network_;
+  std::vector<std::unique_ptr<SimulatedMachine>> machines_{};
+  std::optional<StreamTap> tap_{};
+  std::stop_source interrupts_{};
+  std::jthread interrupt_watch_{};
+};
+
+}  // namespace
+
+std::unique_ptr<SimulatedCluster> SimulatedCluster::make(int nodes, bool lossy_disks) {
+  return std::make_unique<ClusterInSimulation>(nodes, lossy_disks);
+}
+
+}  // namespace clew::sim

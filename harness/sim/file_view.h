@@ -1,0 +1,32 @@
+#pragma once
+
+#include <sys/types.h>
+
+#include <filesystem>
+#include <string>
+#include <vector>
+
+// The files that guests see. The host's are read-only, and /tmp, /dev and /sys are the simulator's.
+// Paths end up in logs and memory, so those of the run are the same each time.
+namespace clew::sim {
+
+inline constexpr const char* simulated_root = "/tmp/.clew";
+
+inline std::filesystem::path run_folder() { return std::filesystem::path(simulated_root) / "run"; }
+inline std::filesystem::path node_folder(int node) {
+  return std::filesystem::path(simulated_root) / ("n" + std::to_string(node));
+}
+// What is behind a node's "data", as UndoDisk has it.
+inline std::filesystem::path disk_folder(int node) {
+  return std::filesystem::path(simulated_root) / "disks" / std::to_string(node);
+}
+
+// In a mount namespace of our own. `folder` becomes run_folder(). Of the host's /tmp, guests see
+// the entries that one of `mentions` names. Throws EnvironmentError.
+void enter_file_view(const std::filesystem::path& folder, int nodes,
+                     const std::vector<std::string>& mentions);
+
+// Whether it is one of the file systems that enter_file_view() has made.
+bool is_simulated_device(dev_t device);
+
+}  // namespace clew::sim

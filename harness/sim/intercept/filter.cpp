@@ -1,0 +1,61 @@
+#include "harness/sim/intercept/filter.h"
+
+#include <linux/audit.h>
+#include <linux/filter.h>
+#include <linux/seccomp.h>
+#include <sys/prctl.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <csignal>
+#include <cstddef>
+#include <cstdint>
+
+namespace clew::sim {
+namespace {
+
+// Otherwise a signal cancels a call that the supervisor has already begun. Linux 5.19.
+constexpr unsigned long wait_killable_after_receive = 1UL << 5;
+
+sock_filter load_field(std::size_t offset) {
+  return {BPF_LD | BPF_W | BPF_ABS, 0, 0, static_cast<std::uint32_t>(offset)};
+}
+sock_filter skip_unless(long value, std::uint8_t instructions) {
+  return {BPF_JMP | BPF_JEQ | BPF_K, 0, instructions, static_cast<std::uint32_t>(value)};
+}
+sock_filter decide(std::uint32_t action) { return {BPF_RET | BPF_K, 0, 0, action}; }
+
+}  // namespace
+
+int install_filter(const std::vector<long>& native_calls) {
+  std::vector<sock_filter> program{load_field(offsetof(seccomp_data, arch)),
+                                   {BPF_JMP | BPF_JEQ | BPF_K, 1, 0, AUDIT_ARCH_X86_64},
+                                   decide(SECCOMP_RET_USER_NOTIF),
+                                   load_field(offsetof(seccomp_data, nr)),
+                                   // TrappedInstructions must know the handler of SIGSEGV.
+                                   skip_unless(SYS_rt_sigaction, 4),
+                                   load_field(offsetof(seccomp_data, args)),
+                                   skip_unless(SIGSEGV, 1),
+                                   decide(SECCOMP_RET_TRACE),
+                                   decide(SECCOMP_RET_ALLOW)};
+  const auto add = [&](const std::vector<long>& calls, std::uint32_t action) {
+    for (const long number : calls)
+      program.insert(program.end(), {skip_unless(number, 1), decide(action)});
+  };
+  add({SYS_futex, SYS_epoll_pwait, SYS_nanosleep, SYS_read, SYS_write}, SECCOMP_RET_USER_NOTIF);
+  add({SYS_clone, SYS_fork, SYS_vfork}, SECCOMP_RET_TRACE);
+  add({SYS_shmat, SYS_arch_prctl}, SECCOMP_RET_ALLOW);  // The interceptor injects these.
+  add(native_calls, SECCOMP_RET_ALLOW);
+  program.push_back(decide(SECCOMP_RET_USER_NOTIF));
+
+  const sock_fprog filter{static_cast<unsigned short>(program.size()), program.data()};
+  // Without SPEC_ALLOW some kernels flush the branch predictor at each switch.
+  const unsigned long flags = SECCOMP_FILTER_FLAG_NEW_LISTENER | SECCOMP_FILTER_FLAG_SPEC_ALLOW |
+                              wait_killable_after_receive;
+  if (::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0) return -errno;
+  const long listener = ::syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, flags, &filter);
+  return listener < 0 ? -errno : static_cast<int>(listener);
+}
+
+}  // namespace clew::sim

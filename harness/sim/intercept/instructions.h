@@ -1,0 +1,35 @@
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <utility>
+
+#include "harness/sim/intercept/interceptor.h"
+
+namespace clew::sim {
+
+// The argument of rt_sigaction.
+using SignalAction = std::array<std::uint64_t, 4>;
+
+// Emulates the instructions whose results differ between runs. The processor raises SIGSEGV for
+// them: always for rdtsc, and for cpuid if it can. cpuid then denies that there is an rdrand.
+class TrappedInstructions {
+ public:
+  static bool can_trap_cpuid();
+  static void trap_cpuid(Tid thread);  // After each exec.
+
+  // For a thread that is about to get a SIGSEGV. False if the signal is a real one.
+  // `handler`: the one that its process has installed.
+  bool emulate(Tid thread, GuestClock& clock, const std::optional<SignalAction>& handler);
+
+ private:
+  using Leaf = std::array<unsigned, 4>;  // eax, ebx, ecx, edx
+
+  const Leaf& cpuid(unsigned leaf, unsigned subleaf);
+
+  std::map<std::pair<unsigned, unsigned>, Leaf> leaves_{};
+};
+
+}  // namespace clew::sim

@@ -1,0 +1,106 @@
+#pragma once
+
+#include <signal.h>
+#include <sys/types.h>
+#include <sys/uio.h>
+
+#include <array>
+#include <cstdint>
+#include <filesystem>
+#include <functional>
+#include <memory>
+#include <span>
+#include <stdexcept>
+#include <vector>
+
+#include "harness/util/fd.h"
+
+namespace clew::sim {
+
+using Address = std::uint64_t;  // In a guest's memory.
+using Tid = pid_t;
+
+struct SystemCall {
+  long number = 0;
+  std::array<std::uint64_t, 6> args{};
+};
+
+// What a guest does that cannot be simulated, as a predicate: "calls ptrace". It ends the run.
+struct Unsupported : std::runtime_error {
+  using std::runtime_error::runtime_error;
+};
+
+// Why a guest thread has stopped running.
+struct Stop {
+  enum class Kind : std::uint8_t {
+    call,
+    exec,        // It runs a new program, and is the only thread of its process.
+    spin,        // It loops until another thread changes its memory.
+    preemption,  // It computes on and on, and was stopped at a point that no replay finds again.
+    death        // A signal has ended its process.
+  };
+  Kind kind = Kind::call;
+  SystemCall call{};
+  int signal = 0;  // Of a death.
+};
+
+// Signal n is bit n - 1.
+struct SignalSets {
+  std::uint64_t pending = 0, blocked = 0, ignored = 0, caught = 0;
+};
+
+// The clocks of the running guest, in nanoseconds. It reads them without a stop, and each reading
+// advances `now`.
+struct GuestClock {
+  std::int64_t now = 0, readings = 0, monotonic_offset = 0, realtime_offset = 0;
+};
+
+// Runs guest threads, one at a time, from one system call to the next. The emulation uses guests
+// through this interface alone. Failures are EnvironmentErrors.
+class Interceptor {
+ public:
+  virtual ~Interceptor() = default;
+
+  virtual GuestClock& clock() = 0;
+
+  // A fork of this process that will run `body`. It may compute and block for as long as it likes.
+  virtual Tid start(const std::function<int()>& body) = 0;
+
+  // ---- Each runs the thread until its next stop.
+
+  virtual Stop resume(Tid thread) = 0;  // One that is not in a call.
+  virtual Stop finish_call(Tid thread, long result) = 0;
+  virtual Stop pass_call_on(Tid thread) = 0;  // To the real kernel, where it must not block.
+
+  // ---- For a thread that is stopped in a call.
+
+  // False if the guest's memory is not all there.
+  virtual bool read(Tid thread, std::span<const iovec> from, std::span<char> to) = 0;
+  virtual bool write(Tid thread, std::span<const iovec> to, std::span<const char> from) = 0;
+
+  // Gives the guest a copy of our `fd` at `number`, or at its lowest free one if that is negative.
+  // Returns the number, or -errno.
+  virtual int add_descriptor(Tid thread, int fd, int number, bool close_on_exec) = 0;
+  virtual Fd copy_descriptor(Tid thread, int number) = 0;  // Empty if it has none.
+
+  // Performs its clone, fork or vfork, and returns the stopped child or -errno. Either way the
+  // caller goes on by resume(). The real kernel never reports a child to a guest.
+  virtual Tid clone(Tid thread, std::uint64_t flags) = 0;
+  virtual void end_thread(Tid thread) = 0;  // Performs its exit, which is not the last one.
+
+  // ---- For stopped threads and processes.
+
+  virtual void end_process(pid_t process) = 0;
+  virtual SignalSets signals_of(Tid thread) = 0;
+  // It is delivered when the thread next runs. `thread` 0: any thread that unblocks it.
+  virtual void send_signal(pid_t process, Tid thread, const siginfo_t& signal) = 0;
+  // The process cannot run afterwards.
+  virtual void write_core(pid_t process, const std::filesystem::path& file) = 0;
+};
+
+// By seccomp notifications and ptrace. There is one at most in a process, which must have no other
+// threads or children. `native_calls` reach the real kernel without a stop.
+std::unique_ptr<Interceptor> make_ptrace_interceptor(const std::vector<long>& native_calls,
+                                                     std::uint64_t seed);
+
+}  // namespace clew::sim

@@ -1,0 +1,386 @@
+// Frequent calls arrive as seccomp notifications, which cost the least. ptrace is for what they
+// cannot do: new threads, exec, signals and trapped instructions.
+
+#include <elf.h>
+#include <sched.h>
+#include <sys/personality.h>
+#include <sys/prctl.h>
+#include <sys/ptrace.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstring>
+#include <map>
+#include <optional>
+#include <thread>
+#include <unordered_map>
+
+#include "harness/node/descriptors.h"
+#include "harness/rng.h"
+#include "harness/sim/intercept/clock_page.h"
+#include "harness/sim/intercept/core_file.h"
+#include "harness/sim/intercept/filter.h"
+#include "harness/sim/intercept/instructions.h"
+#include "harness/sim/intercept/interceptor.h"
+#include "harness/sim/intercept/listener.h"
+#include "harness/sim/intercept/spin_probe.h"
+#include "harness/sim/intercept/tracee.h"
+#include "harness/sim/intercept/watchdog.h"
+
+namespace clew::sim {
+namespace {
+
+constexpr int trace_options = PTRACE_O_EXITKILL | PTRACE_O_TRACESECCOMP | PTRACE_O_TRACECLONE |
+                              PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK | PTRACE_O_TRACEEXEC |
+                              PTRACE_O_TRACESYSGOOD;
+constexpr int syscall_stop = SIGTRAP | 0x80;
+
+int ptrace_event(int status) { return status >> 16; }
+
+Address auxiliary_value(Tid thread, std::uint64_t type) {
+  const std::string vector = tracee::proc_file(thread, "auxv");
+  std::array<std::uint64_t, 2> entry{};
+  for (std::size_t at = 0; at + sizeof entry <= vector.size(); at += sizeof entry) {
+    std::memcpy(entry.data(), vector.data() + at, sizeof entry);
+    if (entry[0] == type) return entry[1];
+  }
+  throw Unsupported("starts a program that is not for x86-64 Linux");
+}
+
+// For the real kernel's work on a thread that we have woken. It takes microseconds.
+template <class Condition>
+void await_state(Tid thread, const Condition& is_reached) {
+  const Deadline deadline = Clock::now() + std::chrono::minutes(1);
+  while (!is_reached(tracee::state(thread))) {
+    if (Clock::now() > deadline) throw EnvironmentError("a simulated thread got no processor");
+    std::this_thread::sleep_for(std::chrono::microseconds(5));
+  }
+}
+
+[[noreturn]] void become_first_guest(const Fd& is_traced, const std::vector<long>& native_calls,
+                                     const std::function<int()>& body) noexcept {
+  if (char go = 0; ::read(is_traced.get(), &go, 1) != 1) ::_exit(255);
+  ::personality(ADDR_NO_RANDOMIZE);
+  ::prctl(PR_SET_TSC, PR_TSC_SIGSEGV, 0, 0, 0);
+  const long listener = install_filter(native_calls);
+  asm volatile("int3" : : "a"(listener) : "memory");  // The supervisor reads it from rax.
+  ::close(static_cast<int>(listener));
+  ::_exit(body());
+}
+
+class PtraceInterceptor final : public Interceptor {
+ public:
+  PtraceInterceptor(std::vector<long> native_calls, std::uint64_t seed)
+      : native_calls_(std::move(native_calls)), rng_(Rng::stream(seed, "AT_RANDOM")) {}
+
+  GuestClock& clock() override { return clock_page_.clock(); }
+
+  Tid start(const std::function<int()>& body) override {
+    const Pipe is_traced = make_pipe();
+    first_guest_ = ::fork();
+    if (first_guest_ < 0) throw EnvironmentError(errno_text("fork()", errno));
+    if (first_guest_ == 0) become_first_guest(is_traced.reads, native_calls_, body);
+    tracee::request(PTRACE_SEIZE, first_guest_, 0, trace_options);
+    add_thread(first_guest_, first_guest_);
+    if (::write(is_traced.writes.get(), "", 1) != 1 || tracee::await(first_guest_) >> 8 != SIGTRAP)
+      throw EnvironmentError("the first simulated process did not start");
+    const auto number = static_cast<int>(tracee::registers(first_guest_).rax);
+    if (number < 0) throw EnvironmentError(errno_text("seccomp()", -number));
+    Fd listener = copy_descriptor(first_guest_, number);
+    if (!listener) throw EnvironmentError(errno_text("pidfd_getfd()", errno));
+    listener_.emplace(std::move(listener));
+    clock_page_.install(first_guest_, auxiliary_value(first_guest_, AT_SYSINFO_EHDR));
+    return first_guest_;
+  }
+
+  Stop resume(Tid thread) override {
+    bool& is_parked = threads_.at(thread).is_parked;
+    is_parked = is_parked && !has_signal(thread) && park_if_spinning(thread);
+    if (is_parked) return {.kind = Stop::Kind::spin};
+    tracee::request(PTRACE_CONT, thread);
+    return run(thread);
+  }
+
+  Stop finish_call(Tid thread, long result) override {
+    listener_->reply(take_notification(thread), result);
+    return run(thread);
+  }
+
+  Stop pass_call_on(Tid thread) override {
+    listener_->pass_on(take_notification(thread));
+    return run(thread);
+  }
+
+  bool read(Tid thread, std::span<const iovec> from, std::span<char> to) override {
+    const iovec ours{to.data(), to.size()};
+    return to.empty() ||
+           ::process_vm_readv(thread, &ours, 1, from.data(), from.size(), 0) == std::ssize(to);
+  }
+
+  bool write(Tid thread, std::span<const iovec> to, std::span<const char> from) override {
+    const iovec ours{const_cast<char*>(from.data()), from.size()};
+    return from.empty() ||
+           ::process_vm_writev(thread, &ours, 1, to.data(), to.size(), 0) == std::ssize(from);
+  }
+
+  int add_descriptor(Tid thread, int fd, int number, bool close_on_exec) override {
+    return listener_->add_descriptor(*threads_.at(thread).notification, fd, number, close_on_exec);
+  }
+
+  Fd copy_descriptor(Tid thread, int number) override {
+    const pid_t pid = threads_.at(thread).process;
+    Fd& handle = processes_.at(pid).handle;
+    if (!handle) handle = Fd(static_cast<int>(::syscall(SYS_pidfd_open, pid, 0)));
+    return Fd(static_cast<int>(::syscall(SYS_pidfd_getfd, handle.get(), number, 0)));
+  }
+
+  // CLONE_PARENT makes each process a child of ours.
+  Tid clone(Tid thread, std::uint64_t flags) override {
+    const bool is_thread = (flags & CLONE_THREAD) != 0;
+    const tracee::Registers asked = tracee::registers(thread);
+    if (!is_thread) {
+      tracee::Registers changed = asked;
+      if (asked.orig_rax != SYS_clone) changed.rsi = 0;  // No stack of its own.
+      changed.orig_rax = SYS_clone;
+      changed.rdi = flags | CLONE_PARENT;
+      tracee::set_registers(thread, changed);
+    }
+    const auto restore_arguments = [&](Tid of) {
+      if (is_thread) return;
+      tracee::Registers now = tracee::registers(of);
+      std::tie(now.rdi, now.rsi) = std::tie(asked.rdi, asked.rsi);
+      tracee::set_registers(of, now);
+    };
+    tracee::request(PTRACE_SYSCALL, thread);
+    const int status = tracee::await(thread);
+    if (status >> 8 == syscall_stop) {
+      restore_arguments(thread);
+      return static_cast<Tid>(tracee::registers(thread).rax);
+    }
+    unsigned long created = 0;
+    tracee::request(PTRACE_GETEVENTMSG, thread, 0, &created);
+    const auto child = static_cast<Tid>(created);
+    tracee::await(child);
+    restore_arguments(thread);
+    restore_arguments(child);
+    const pid_t parent = threads_.at(thread).process;
+    add_thread(child, is_thread ? parent : child);
+    if (!is_thread) processes_.at(child).segv_handler = processes_.at(parent).segv_handler;
+    return child;
+  }
+
+  // Returns when the kernel has cleared the word that pthread_join() waits on.
+  void end_thread(Tid thread) override {
+    listener_->pass_on(take_notification(thread));
+    const pid_t process = threads_.at(thread).process;
+    if (thread == process) {  // A leader is reported only after all other threads.
+      await_state(thread, [](char state) { return state == 'Z'; });
+    } else {
+      while (WIFSTOPPED(tracee::await(thread))) tracee::request(PTRACE_CONT, thread);
+    }
+    forget_thread(thread);
+  }
+
+  void end_process(pid_t process) override {
+    ::kill(process, SIGKILL);
+    reap(process);
+  }
+
+  SignalSets signals_of(Tid thread) override { return tracee::signals(thread); }
+
+  void send_signal(pid_t process, Tid thread, const siginfo_t& signal) override {
+    processes_.at(process).senders[signal.si_signo] = signal;
+    if (thread == 0) return void(::kill(process, signal.si_signo));
+    ::syscall(SYS_tgkill, process, thread, signal.si_signo);
+    // Older kernels restart a call whose reply comes before its thread has gone back to sleep.
+    if (threads_.at(thread).notification)
+      await_state(thread, [](char state) { return state != 'R'; });
+  }
+
+  void write_core(pid_t process, const std::filesystem::path& file) override {
+    const std::vector<Tid>& threads = processes_.at(process).threads;
+    for (const Tid thread : threads) {
+      if (!threads_.at(thread).notification) continue;
+      tracee::request(PTRACE_INTERRUPT, thread);
+      await_state(thread, [](char state) { return state != 'R'; });
+      listener_->reply(take_notification(thread), -EINTR);
+      tracee::await(thread);
+    }
+    write_core_file(process, threads, file);
+  }
+
+ private:
+  struct TracedThread {
+    pid_t process = 0;
+    std::optional<std::uint64_t> notification{};  // That it waits in. Otherwise ptrace holds it.
+    bool is_parked = false;
+    bool is_overdue = false;  // The next interrupt preempts it.
+    Nanos computed{};         // See Watchdog.
+  };
+  struct TracedProcess {
+    std::vector<Tid> threads{};
+    Fd handle{};
+    std::optional<SignalAction> segv_handler{};
+    std::map<int, siginfo_t> senders{};  // What a handler is to see in place of our kill().
+  };
+
+  void add_thread(Tid thread, pid_t process) {
+    threads_[thread] = {.process = process};
+    processes_[process].threads.push_back(thread);
+  }
+
+  void forget_thread(Tid thread) {
+    std::erase(processes_.at(threads_.at(thread).process).threads, thread);
+    threads_.erase(thread);
+  }
+
+  std::uint64_t take_notification(Tid thread) {
+    return std::exchange(threads_.at(thread).notification, std::nullopt).value();
+  }
+
+  static bool has_signal(Tid thread) {
+    const SignalSets sets = tracee::signals(thread);
+    return (sets.pending & ~sets.blocked) != 0;
+  }
+
+  // A dying process, but for a thread that was waited for already. The leader comes last.
+  void reap(pid_t process, Tid reaped = 0) {
+    const auto await_end = [reaped](Tid thread) {
+      while (thread != reaped && WIFSTOPPED(tracee::await(thread))) {}
+    };
+    for (const Tid thread : processes_.at(process).threads) {
+      if (thread != process) await_end(thread);
+      threads_.erase(thread);
+    }
+    await_end(process);
+    processes_.erase(process);
+  }
+
+  Stop run(Tid thread) {
+    const pid_t process = threads_.at(thread).process;
+    threads_.at(thread).is_overdue = false;
+    Watchdog watchdog(process, thread, process == first_guest_,
+                      std::exchange(threads_.at(thread).computed, Nanos{0}));
+    while (true) {
+      if (const auto notification = listener_->receive()) {
+        if (notification->thread != thread) throw HarnessError("two simulated threads ran at once");
+        threads_.at(thread).notification = notification->id;
+        return {.call = notification->call};
+      }
+      if (Listener::take_child_change()) {
+        int status = 0;
+        for (Tid who = 0; (who = next_change(thread, status)) > 0;)
+          if (const std::optional<Stop> stop = handle_change(thread, process, who, status)) {
+            if (stop->kind == Stop::Kind::preemption)
+              threads_.at(thread).computed = watchdog.computed();
+            return *stop;
+          }
+      }
+      if (!Listener::take_tick()) continue;
+      if (const Watchdog::Advice advice = watchdog.at_tick(); advice != Watchdog::Advice::wait) {
+        threads_.at(thread).is_overdue = advice == Watchdog::Advice::preempt;
+        tracee::request(PTRACE_INTERRUPT, thread);
+      }
+    }
+  }
+
+  static Tid next_change(Tid likely, int& status) {
+    const Tid who = ::waitpid(likely, &status, __WALL | WNOHANG);
+    return who > 0 ? who : ::waitpid(-1, &status, __WALL | WNOHANG);
+  }
+
+  // Nothing if `running` goes on.
+  std::optional<Stop> handle_change(Tid running, pid_t process, Tid who, int status) {
+    const auto known = threads_.find(who);
+    if (who != process && (known == threads_.end() || known->second.process != process))
+      throw EnvironmentError("a simulated process was killed from outside, perhaps for memory");
+    if (WIFEXITED(status)) return forget_thread(who), std::nullopt;  // Another thread calls exec.
+    if (WIFSIGNALED(status)) {
+      if (WTERMSIG(status) == SIGKILL)
+        throw EnvironmentError("a simulated process was killed from outside, perhaps for memory");
+      reap(process, who);
+      return Stop{.kind = Stop::Kind::death, .signal = WTERMSIG(status)};
+    }
+    int signal = 0;
+    switch (ptrace_event(status)) {
+      case PTRACE_EVENT_EXEC: prepare_program(process); return Stop{.kind = Stop::Kind::exec};
+      case PTRACE_EVENT_SECCOMP:
+        if (const SystemCall call = traced_call(running); call.number != SYS_rt_sigaction)
+          return Stop{.call = call};
+        else if (call.args[1] != 0)
+          note_segv_handler(running, call.args[1]);
+        break;
+      case PTRACE_EVENT_STOP:
+        if (threads_.at(running).is_overdue) return Stop{.kind = Stop::Kind::preemption};
+        if (!has_signal(running) && park_if_spinning(running)) {
+          threads_.at(running).is_parked = true;
+          return Stop{.kind = Stop::Kind::spin};
+        }
+        break;
+      default: signal = signal_to_deliver(running, WSTOPSIG(status));
+    }
+    tracee::request(PTRACE_CONT, running, 0, static_cast<std::uintptr_t>(signal));
+    return std::nullopt;
+  }
+
+  static SystemCall traced_call(Tid thread) {
+    const tracee::Registers r = tracee::registers(thread);
+    return {static_cast<long>(r.orig_rax), {r.rdi, r.rsi, r.rdx, r.r10, r.r8, r.r9}};
+  }
+
+  void note_segv_handler(Tid thread, Address action) {
+    constexpr std::uint64_t ignore = 1;  // SIG_DFL is 0.
+    SignalAction handler{};
+    if (!tracee::read(thread, action, &handler, sizeof handler)) return;
+    processes_.at(threads_.at(thread).process).segv_handler =
+        handler[0] > ignore ? std::optional(handler) : std::nullopt;
+  }
+
+  int signal_to_deliver(Tid thread, int signal) {
+    TracedProcess& process = processes_.at(threads_.at(thread).process);
+    siginfo_t info{};
+    tracee::request(PTRACE_GETSIGINFO, thread, 0, &info);
+    if (signal == SIGSEGV && info.si_code == SI_KERNEL &&
+        instructions_.emulate(thread, clock(), process.segv_handler))
+      return 0;
+    const bool is_ours = info.si_code == SI_USER || info.si_code == SI_TKILL;
+    if (const auto sent = process.senders.find(signal); is_ours && sent != process.senders.end())
+      tracee::request(PTRACE_SETSIGINFO, thread, 0, &sent->second);
+    return signal;
+  }
+
+  // The thread that called exec now has the number of its process.
+  void prepare_program(pid_t process) {
+    TracedProcess& traced = processes_.at(process);
+    for (const Tid thread : std::exchange(traced.threads, {})) threads_.erase(thread);
+    traced.segv_handler.reset();
+    if (process == first_guest_) first_guest_ = 0;
+    add_thread(process, process);
+    do tracee::request(PTRACE_SYSCALL, process);
+    while (tracee::await(process) >> 8 != syscall_stop);
+    const std::array random{rng_.next(), rng_.next()};
+    tracee::write(process, auxiliary_value(process, AT_RANDOM), &random, sizeof random);
+    clock_page_.install(process, auxiliary_value(process, AT_SYSINFO_EHDR));
+    TrappedInstructions::trap_cpuid(process);
+  }
+
+  const std::vector<long> native_calls_;
+  Rng rng_;
+  ClockPage clock_page_;
+  TrappedInstructions instructions_;
+  std::optional<Listener> listener_;
+  pid_t first_guest_ = 0;  // As long as it runs our own code.
+  std::unordered_map<Tid, TracedThread> threads_;
+  std::unordered_map<pid_t, TracedProcess> processes_;
+};
+
+}  // namespace
+
+std::unique_ptr<Interceptor> make_ptrace_interceptor(const std::vector<long>& native_calls,
+                                                     std::uint64_t seed) {
+  return std::make_unique<PtraceInterceptor>(native_calls, seed);
+}
+
+}  // namespace clew::sim

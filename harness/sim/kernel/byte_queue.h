@@ -1,0 +1,46 @@
+#pragma once
+
+#include <algorithm>
+#include <deque>
+#include <string>
+
+namespace clew::sim {
+
+// Bytes in the order of their arrival, which remember the pieces that they came in.
+class ByteQueue {
+ public:
+  bool empty() const { return pieces_.empty(); }
+  std::size_t size() const { return size_; }
+  std::size_t first_piece_size() const { return pieces_.front().size() - taken_; }
+
+  void push(std::string piece) {
+    size_ += piece.size();
+    pieces_.push_back(std::move(piece));
+  }
+
+  std::string peek(std::size_t most) const {
+    std::string bytes;
+    for (auto piece = pieces_.begin(); piece != pieces_.end() && bytes.size() < most; ++piece)
+      bytes.append(*piece, piece == pieces_.begin() ? taken_ : 0, most - bytes.size());
+    return bytes;
+  }
+
+  void drop_first_piece() {
+    size_ -= first_piece_size();
+    taken_ = 0;
+    pieces_.pop_front();
+  }
+
+  void drop(std::size_t count) {
+    for (; count > 0 && count >= first_piece_size(); drop_first_piece())
+      count -= first_piece_size();
+    taken_ += count;
+    size_ -= count;
+  }
+
+ private:
+  std::deque<std::string> pieces_{};
+  std::size_t taken_ = 0, size_ = 0;  // `taken_` is of the first piece.
+};
+
+}  // namespace clew::sim

@@ -1,0 +1,88 @@
+#include "harness/sim/kernel/host_files.h"
+
+#include <fcntl.h>
+
+#include <filesystem>
+
+#include "harness/sim/file_view.h"
+#include "harness/sim/kernel/process.h"
+
+namespace clew::sim {
+namespace {
+
+constexpr std::size_t most_known_files = 100'000, most_inputs = 10'000;
+
+Nanos time_of(const timespec& time) {
+  return std::chrono::seconds(time.tv_sec) + Nanos(time.tv_nsec);
+}
+
+}  // namespace
+
+std::string path_for_supervisor(const Call& call, int folder, const std::string& path) {
+  const std::string self = "/proc/" + std::to_string(call.thread.id);
+  if (!path.starts_with('/')) {
+    const std::string base =
+        folder == AT_FDCWD ? self + "/cwd" : descriptor_path(call.thread.id, folder);
+    return path.empty() ? base : base + "/" + path;
+  }
+  for (const auto& [alias, meaning] : {std::pair<std::string_view, const char*>{"/proc/self", ""},
+                                       {"/proc/thread-self", ""},
+                                       {"/dev/fd", "/fd"},
+                                       {"/dev/stdin", "/fd/0"},
+                                       {"/dev/stdout", "/fd/1"},
+                                       {"/dev/stderr", "/fd/2"}})
+    if (path.starts_with(alias) && (path.size() == alias.size() || path[alias.size()] == '/'))
+      return self + meaning + path.substr(alias.size());
+  return path;
+}
+
+HostFiles::HostFiles() {
+  struct stat found {};
+  if (::stat(simulated_root, &found) == 0) start_ = time_of(found.st_mtim);
+  if (::stat("/proc", &found) == 0) proc_device_ = found.st_dev;
+}
+
+void HostFiles::normalize(struct stat& status, Nanos now) {
+  const FileId id(status.st_dev, status.st_ino);
+  if (status.st_dev == proc_device_) {
+    status.st_ino = status.st_nlink = 1;
+    status.st_mtim = to_timespec(boot_date);
+  } else if (is_from_this_run(status) || changes_.contains(id)) {
+    if (changes_.size() >= most_known_files) changes_.clear();
+    Change& change = changes_.try_emplace(id, Change{now}).first->second;
+    // That is how a folder's change shows, and one by the harness.
+    if (change.size >= 0 && change.size != status.st_size) change.time = now;
+    change.size = status.st_size;
+    status.st_mtim = to_timespec(change.time);
+    if (!is_simulated_device(status.st_dev)) {  // A server's log.
+      status.st_ino = inodes_.try_emplace(id, inodes_.size() + 1).first->second;
+      status.st_blocks = (status.st_size + 511) / 512;
+      status.st_blksize = 4096;
+    }
+  }
+  status.st_dev = devices_.try_emplace(status.st_dev, devices_.size() + 1).first->second;
+  status.st_atim = status.st_ctim = status.st_mtim;
+}
+
+void HostFiles::set_modified(dev_t device, ino_t inode, Nanos time) {
+  if (changes_.size() >= most_known_files) changes_.clear();
+  changes_[{device, inode}] = {time};
+}
+
+void HostFiles::note_input(const std::string& path) {
+  struct stat found {};
+  if (inputs_.size() >= most_inputs || inputs_.contains(path) ||
+      ::stat(path.c_str(), &found) != 0 || !S_ISREG(found.st_mode) ||
+      found.st_dev == proc_device_ || is_from_this_run(found))
+    return;
+  std::error_code gone;
+  inputs_.insert(path.starts_with("/proc/") ? std::filesystem::canonical(path, gone).string()
+                                            : path);
+}
+
+bool HostFiles::is_from_this_run(const struct stat& status) const {
+  return is_simulated_device(status.st_dev) ||
+         (S_ISREG(status.st_mode) && time_of(status.st_ctim) >= start_);
+}
+
+}  // namespace clew::sim

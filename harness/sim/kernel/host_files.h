@@ -1,0 +1,48 @@
+#pragma once
+
+#include <sys/stat.h>
+
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "harness/sim/kernel/call.h"
+
+namespace clew::sim {
+
+// A path of the calling guest as the supervisor, which has the same mounts, can use it.
+// `folder`: a descriptor or AT_FDCWD.
+std::string path_for_supervisor(const Call& call, int folder, const std::string& path);
+
+// What guests learn of real files, made the same in each run.
+class HostFiles {
+ public:
+  HostFiles();
+
+  // Replaces what depends on the wall clock or on the host's other files. `now`: since 1970.
+  void normalize(struct stat& status, Nanos now);
+  void set_modified(dev_t device, ino_t inode, Nanos time);
+
+  // Programs, libraries and other files of the host that guests have read.
+  void note_input(const std::string& path);
+  const std::set<std::string>& inputs() const { return inputs_; }
+
+ private:
+  using FileId = std::pair<dev_t, ino_t>;
+  struct Change {
+    Nanos time{};
+    off_t size = -1;  // When it was last seen; -1 if not since that time.
+  };
+
+  bool is_from_this_run(const struct stat& status) const;
+
+  Nanos start_{};  // By the wall clock.
+  dev_t proc_device_ = 0;
+  std::map<dev_t, dev_t> devices_{};
+  std::map<FileId, ino_t> inodes_{};
+  std::map<FileId, Change> changes_{};
+  std::set<std::string> inputs_{};
+};
+
+}  // namespace clew::sim

@@ -1,0 +1,195 @@
+#include "harness/sim/kernel/kernel.h"
+
+#include <sys/syscall.h>
+
+#include <cinttypes>
+#include <cstring>
+
+#include "harness/error.h"
+#include "harness/node/clock/clock_course.h"
+#include "harness/sim/intercept/call_names.h"
+#include "harness/sim/kernel/call_table.h"
+
+namespace clew::sim {
+namespace {
+
+constexpr Nanos call_time = std::chrono::microseconds(1);
+constexpr Nanos first_uptime = std::chrono::seconds(1), node_uptime = std::chrono::days(30);
+
+}  // namespace
+
+const CallTable& CallTable::instance() {
+  static const CallTable table = [] {
+    CallTable all;
+    for (const auto add :
+         {add_descriptor_calls, add_file_content_calls, add_file_name_calls, add_file_status_calls,
+          add_futex_calls, add_machine_calls, add_poll_calls, add_process_calls, add_remote_calls,
+          add_signal_calls, add_socket_calls, add_time_calls})
+      add(all);
+    return all;
+  }();
+  return table;
+}
+
+ClockOffsets Host::clock_offsets(Nanos now) const {
+  return clock_course ? offsets_after(*clock_course, now - course_start) : ClockOffsets{};
+}
+
+Kernel::Kernel(Interceptor& of, std::uint64_t seed, int nodes)
+    : interceptor(of),
+      world(World::draw(seed)),
+      timers(of.clock()),
+      trace(nodes),
+      scheduler(timers, Rng::stream(seed, "thread schedule"), world.switch_chance),
+      net(timers, trace, nodes, world.link_latency, Rng::stream(seed, "links")),
+      harness_rng_(Rng::stream(seed, "random bytes of the harness")) {
+  for (int id = 0; id <= nodes; ++id)
+    hosts_.push_back(
+        {Rng::stream(seed, "node " + std::to_string(id)), id == 0 ? Nanos{0} : node_uptime});
+  timers.advance(first_uptime);
+}
+
+std::optional<int> Kernel::run(const std::function<int()>& first_guest, Nanos stop_at) {
+  processes.add_harness(interceptor.start(first_guest));
+  timers.at(stop_at, [] {});
+  while (!ending_ && timers.now() < stop_at) {
+    trace.advance_to(timers.now());
+    timers.fire_due();
+    Thread* thread = scheduler.choose();
+    processes.collect_garbage();
+    if (thread == nullptr) {
+      if (!timers.skip_to_next() || timers.now() == forever)
+        throw EnvironmentError("the simulation is deadlocked: every thread waits for ever");
+      continue;
+    }
+    const Process& process = *thread->process;
+    try {
+      step(*thread);
+    } catch (const Unsupported& what) {
+      throw EnvironmentError("cannot simulate " + process.program +
+                             (process.node == 0 ? "" : " on node " + std::to_string(process.node)) +
+                             ": it " + what.what() + "; test it without --cluster sim");
+    }
+  }
+  return ending_;
+}
+
+// From one shared call of the thread to its next one.
+void Kernel::step(Thread& thread) {
+  Answer answer = Answer::Kind::done;
+  if (thread.call) {
+    if (stalls.hold(thread)) return;
+    answer = attempt(*thread.call);
+    if (answer.kind == Answer::Kind::wait) return scheduler.sleep(thread, thread.call->deadline);
+    record(*thread.call, answer);
+  }
+  while (!thread.has_ended) {
+    thread.call.reset();
+    if (answer.kind == Answer::Kind::done && thread.is_waiting) return;  // In vfork.
+    see(thread, run_guest(thread, answer));
+    if (thread.has_ended || !thread.call) return;
+    if (!is_local(*thread.call)) break;
+    answer = attempt(*thread.call);
+  }
+}
+
+Answer Kernel::attempt(Call& call) try {
+  const auto handler = CallTable::instance().find(call.raw.number).handler;
+  if (handler == nullptr) throw Unsupported("calls " + call_name(call.raw.number));
+  const Answer answer = handler(call);
+  call.is_first_attempt = false;
+  return answer;
+} catch (const CallError& error) { return -error.number; }
+
+bool Kernel::is_local(const Call& call) const {
+  if (!call.process.is_harness) return false;
+  const Scope scope = CallTable::instance().find(call.raw.number).scope;
+  return scope == Scope::local ||
+         (scope == Scope::by_descriptor &&
+          !call.process.descriptors.emulated(static_cast<int>(call.raw.args[0])));
+}
+
+// The harness is a fork, so its addresses and descriptors differ between runs.
+void Kernel::record(const Call& call, const Answer& answer) {
+  const auto& [number, args] = call.raw;
+  const bool is_harness = call.process.is_harness;
+  const std::array<std::uint64_t, 5> facts{
+      static_cast<std::uint64_t>(timers.now().count()), static_cast<std::uint64_t>(call.thread.id),
+      static_cast<std::uint64_t>(number), is_harness ? 0 : args[0],
+      is_harness ? 0 : static_cast<std::uint64_t>(answer.value)};
+  for (const std::uint64_t fact : facts) trace.add(call.process.node, fact);
+  if (call_log != nullptr)
+    std::fprintf(call_log, "%" PRIu64 " n%d %d %s(%" PRIx64 ") = %ld\n", facts[0],
+                 call.process.node, call.thread.id, call_name(number).c_str(), facts[3],
+                 static_cast<long>(facts[4]));
+  ++calls;
+  timers.advance(call_time);
+  call.process.processor_time += call_time;
+  if (number != SYS_sched_yield) call.thread.idle_rounds = 0;
+}
+
+Stop Kernel::run_guest(Thread& thread, const Answer& answer) {
+  const Host& host = node(thread.process->node);
+  const ClockOffsets offsets = host.clock_offsets(timers.now());
+  interceptor.clock().monotonic_offset = (host.uptime + offsets.monotonic).count();
+  interceptor.clock().realtime_offset = (boot_date + offsets.realtime).count();
+  if (answer.kind == Answer::Kind::result) return interceptor.finish_call(thread.id, answer.value);
+  return answer.kind == pass_on ? interceptor.pass_call_on(thread.id)
+                                : interceptor.resume(thread.id);
+}
+
+void Kernel::see(Thread& thread, const Stop& stop) {
+  switch (stop.kind) {
+    case Stop::Kind::call: thread.call.emplace(*this, thread, stop.call); break;
+    case Stop::Kind::exec: processes.after_exec(*thread.process); break;
+    case Stop::Kind::spin: scheduler.sleep(thread, timers.now() + idle_pause(thread)); break;
+    case Stop::Kind::preemption:
+      if (!inexact_from) inexact_from = timers.now();
+      scheduler.sleep(thread, timers.now() + 8 * idle_pause(thread));  // Each try costs a tick.
+      break;
+    case Stop::Kind::death: processes.bury(*thread.process, stop.signal); break;
+  }
+}
+
+std::string Kernel::random_bytes(const Process& process, std::size_t size) {
+  Rng& rng = process.is_harness ? harness_rng_ : node(process.node).rng;
+  std::string bytes(size, '\0');
+  for (std::size_t at = 0; at < size; at += sizeof(std::uint64_t)) {
+    const std::uint64_t word = rng.next();
+    std::memcpy(bytes.data() + at, &word, std::min(sizeof word, size - at));
+  }
+  return bytes;
+}
+
+Nanos Kernel::read_clock(const Process& process, clockid_t clock) {
+  const Nanos now = timers.now();
+  const ClockOffsets offsets = node(process.node).clock_offsets(now);
+  switch (clock) {
+    case CLOCK_REALTIME:
+    case CLOCK_REALTIME_COARSE:
+    case CLOCK_TAI: return boot_date + now + offsets.realtime;
+    case CLOCK_MONOTONIC:
+    case CLOCK_MONOTONIC_RAW:
+    case CLOCK_MONOTONIC_COARSE:
+    case CLOCK_BOOTTIME: return node(process.node).uptime + now + offsets.monotonic;
+    case CLOCK_PROCESS_CPUTIME_ID:
+    case CLOCK_THREAD_CPUTIME_ID: return process.processor_time;
+    default:
+      if (clock >= 0) throw CallError{EINVAL};
+      return process.processor_time;  // That of a particular process or thread.
+  }
+}
+
+// Sleeps that end together need fewer switches. The harness keeps exact time.
+Nanos Kernel::with_slack(const Process& process, Nanos span) const {
+  if (process.is_harness || span == forever || span <= Nanos{0}) return span;
+  return span + world.timer_slack - (timers.now() + span) % world.timer_slack;
+}
+
+Nanos Kernel::idle_pause(Thread& thread) {
+  constexpr int most_doublings = 10;
+  thread.idle_rounds = std::min(thread.idle_rounds + 1, most_doublings);
+  return std::chrono::microseconds(5 << thread.idle_rounds);
+}
+
+}  // namespace clew::sim

@@ -1,0 +1,140 @@
+#include "harness/sim/kernel/node_disk.h"
+
+#include "harness/error.h"
+#include "harness/sim/file_view.h"
+#include "harness/sim/kernel/kernel.h"
+
+namespace clew::sim {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr Nanos longest_announcement = std::chrono::seconds(2);
+constexpr Nanos flush_check_interval = std::chrono::milliseconds(100);
+
+}  // namespace
+
+Nanos fsync_time(Kernel& kernel, int node) {
+  const std::int64_t least = kernel.world.fsync_latency.count();
+  return Nanos(kernel.node(node).rng.between(least, 2 * least));
+}
+
+NodeDisk::NodeDisk(Kernel& kernel, int node)
+    : kernel_(kernel),
+      folder_(node_folder(node) / "data"),
+      model_(disk_folder(node), [&timers = kernel.timers] { return Deadline(timers.now()); }),
+      flusher_(kernel.timers, [this] { flush_if_due(); }) {
+  struct stat found {};
+  if (::stat(folder_.c_str(), &found) != 0) throw EnvironmentError(errno_text("stat()", errno));
+  device_ = found.st_dev;
+  flusher_.start(kernel.timers.now(), flush_check_interval);
+}
+
+std::optional<std::string> NodeDisk::relative(const std::string& path, bool follows_link) const {
+  const fs::path whole = path.substr(0, path.find_last_not_of('/') + 1);
+  std::error_code error;
+  fs::path real = follows_link ? fs::canonical(whole, error) : fs::path();
+  if (real.empty()) real = fs::canonical(whole.parent_path(), error) / whole.filename();
+  const std::string prefix = folder_.string() + "/";
+  if (error || !real.string().starts_with(prefix)) return std::nullopt;
+  return real.string().substr(prefix.size());
+}
+
+std::string NodeDisk::path_of(int fd) const {
+  return relative("/proc/self/fd/" + std::to_string(fd), true).value_or("");
+}
+
+Answer NodeDisk::sync(Call& call, int fd, bool data_only) {
+  const auto [it, is_new] = fsyncs_.try_emplace(call.thread.id);
+  if (is_new) it->second = begin_fsync(call, fd);
+  call.deadline = end_of(call, it->second);
+  if (kernel_.timers.now() < call.deadline) {
+    call.wake_on(waiters_);
+    return Answer::Kind::wait;
+  }
+  const std::string path = std::move(fsyncs_.extract(it).mapped().path);
+  return fd < 0 ? model_.sync_all({}) : model_.sync(fd, {}, data_only, path);
+}
+
+NodeDisk::Fsync NodeDisk::begin_fsync(const Call& call, int fd) {
+  Fsync fsync;
+  if (fd >= 0 && (bell_ || !rules_.slow_files.empty())) fsync.path = path_of(fd);
+  if (bell_) {
+    fsync.announced_until = kernel_.timers.now() + longest_announcement;
+    announcements_.push_back({call.thread.id, fsync.path});
+    bell_->add(1);
+  }
+  return fsync;
+}
+
+Nanos NodeDisk::end_of(const Call& call, Fsync& fsync) {
+  const Nanos now = kernel_.timers.now();
+  if (now < fsync.announced_until) return fsync.announced_until;
+  if (!fsync.end) {
+    const bool is_slow =
+        rules_.slow_fsync > Nanos{0} && fsync.path.find(rules_.slow_files) != std::string::npos;
+    fsync.end = now + fsync_time(kernel_, call.process.node) + rules_.slow_fsync * is_slow;
+    slowed_ += is_slow ? 1 : 0;
+    hung_ += rules_.hanging_fsync ? 1 : 0;
+  }
+  return rules_.hanging_fsync ? forever : std::max(*fsync.end, held_until_);
+}
+
+void NodeDisk::flush_if_due() {
+  const Nanos now = kernel_.timers.now();
+  if (rules_.flush_every == Nanos{0} || now < flushed_ + rules_.flush_every || now < held_until_ ||
+      rules_.hanging_fsync)
+    return;
+  flushed_ = now;
+  model_.flush();
+}
+
+void NodeDisk::set(const DiskRules& rules) {
+  DiskRules without_waits = rules_ = rules;
+  without_waits.slow_fsync = {};
+  without_waits.hanging_fsync = false;
+  model_.set(without_waits);
+  waiters_.wake_all();
+}
+
+DiskCounts NodeDisk::counts() {
+  std::erase_if(fsyncs_, [&](const auto& it) { return !kernel_.scheduler.find(it.first); });
+  DiskCounts counts = model_.counts();
+  counts.slowed = slowed_;
+  counts.hung = hung_;
+  counts.waiting_fsyncs = fsyncs_.size();
+  return counts;
+}
+
+void NodeDisk::hold_fsyncs(Nanos at_most) {
+  held_until_ = kernel_.timers.now() + at_most;
+  waiters_.wake_all();
+}
+
+DiskCounts NodeDisk::lose(double kept, std::uint64_t seed) {
+  model_.lose(kept, seed);
+  hold_fsyncs({});
+  return counts();
+}
+
+void NodeDisk::announce_to(std::shared_ptr<EventCounter> bell) {
+  bell_ = std::move(bell);
+  announcements_.clear();
+  for (auto& [thread, fsync] : fsyncs_) fsync.announced_until = {};
+  waiters_.wake_all();
+}
+
+std::optional<NodeDisk::Announcement> NodeDisk::take_announcement() {
+  if (announcements_.empty()) return std::nullopt;
+  Announcement first = std::move(announcements_.front());
+  announcements_.erase(announcements_.begin());
+  return first;
+}
+
+void NodeDisk::resume(Tid thread) {
+  if (const auto fsync = fsyncs_.find(thread); fsync != fsyncs_.end())
+    fsync->second.announced_until = {};
+  waiters_.wake_all();
+}
+
+}  // namespace clew::sim

@@ -1,0 +1,74 @@
+#pragma once
+
+#include <filesystem>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "harness/node/disk/undo_disk.h"
+#include "harness/sim/kernel/counters.h"
+
+namespace clew::sim {
+
+// The lab's disk model under a node's data folder. The model itself never waits here: an fsync
+// waits in virtual time, and reaches the model when it ends.
+class NodeDisk {
+ public:
+  // An fsync that waits for resume().
+  struct Announcement {
+    Tid thread = 0;
+    std::string path{};
+  };
+
+  NodeDisk(Kernel& kernel, int node);
+
+  UndoDisk& model() { return model_; }
+  dev_t device() const { return device_; }
+  // In the data folder; nothing if it is elsewhere. The last part of `path` may be missing.
+  std::optional<std::string> relative(const std::string& path, bool follows_link) const;
+
+  // Of `fd`, or of the whole disk if that is negative. It uses Call::deadline.
+  Answer sync(Call& call, int fd, bool data_only);
+
+  // ---- For Disk.
+
+  void set(const DiskRules& rules);
+  DiskCounts counts();
+  void hold_fsyncs(Nanos at_most);
+  DiskCounts lose(double kept, std::uint64_t seed);
+  void announce_to(std::shared_ptr<EventCounter> bell);  // Null: to nobody.
+  std::optional<Announcement> take_announcement();
+  void resume(Tid thread);
+
+ private:
+  struct Fsync {
+    std::string path{};
+    Nanos announced_until{};
+    std::optional<Nanos> end{};
+  };
+
+  std::string path_of(int fd) const;
+  Fsync begin_fsync(const Call& call, int fd);
+  Nanos end_of(const Call& call, Fsync& fsync);
+  void flush_if_due();
+
+  Kernel& kernel_;
+  const std::filesystem::path folder_;
+  UndoDisk model_;
+  dev_t device_ = 0;
+  DiskRules rules_{};
+  Nanos held_until_{}, flushed_{};
+  std::uint64_t slowed_ = 0, hung_ = 0;
+  std::map<Tid, Fsync> fsyncs_{};  // Under way, or of threads that were killed in one.
+  WaitQueue waiters_{};
+  std::shared_ptr<EventCounter> bell_{};
+  std::vector<Announcement> announcements_{};
+  IntervalTimer flusher_;
+};
+
+// How long an fsync takes on a healthy disk.
+Nanos fsync_time(Kernel& kernel, int node);
+
+}  // namespace clew::sim

@@ -1,0 +1,66 @@
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "harness/machine.h"
+#include "harness/sim/kernel/call.h"
+#include "harness/sim/kernel/counters.h"
+#include "harness/sim/kernel/descriptors.h"
+#include "harness/sim/kernel/timers.h"
+
+namespace clew::sim {
+
+// How the harness wants a server started.
+struct Placement {
+  int node = 0;
+  std::vector<ProgramVariable> variables{};
+};
+
+struct Thread {
+  Tid id = 0;
+  Process* process = nullptr;
+  std::optional<Call> call{};  // That it is stopped in.
+
+  // For the Scheduler.
+  bool is_waiting = false, is_stalled = false, is_listed = false, has_ended = false;
+  std::optional<Timers::Id> alarm{};
+
+  bool may_have_signal = false;       // One was sent, and may not have been handled yet.
+  std::uint64_t awaited_signals = 0;  // In sigtimedwait.
+  Address clear_on_exit = 0;
+  int idle_rounds = 0;  // How often it has yielded or spun since it last did something else.
+
+  // For the harness.
+  std::optional<Placement> next_child{};
+  std::string remote_response{};  // That was too long for its buffer.
+};
+
+// The simulator keeps the family tree itself, so the real kernel sends a guest no SIGCHLD.
+struct Process {
+  pid_t id = 0;
+  pid_t parent = 0, group = 0, session = 0;  // Parent 0: nobody will wait for it.
+  int node = 0;                              // 0: the clients' side.
+  bool is_harness = false;                   // Or a fork of it that has not called exec yet.
+  std::string program{};
+  std::vector<Thread*> threads{};
+  Descriptors descriptors{};
+  mode_t umask = 022;
+  Nanos processor_time{};
+
+  bool is_stopped = false;
+  std::optional<int> ending{};      // As from wait(). It is a zombie then.
+  std::optional<int> unreported{};  // A stop or a continuation, likewise.
+  WaitQueue child_waiters{};
+  std::vector<std::weak_ptr<OpenFile>> handles{};  // Its pidfds.
+
+  Tid creator = 0;
+  bool suspends_creator = false;  // After vfork, until it calls exec or ends.
+  int parent_death_signal = 0;
+  std::vector<ProgramVariable> variables{};  // To be set at its exec.
+  std::unique_ptr<IntervalTimer> alarm{};
+};
+
+}  // namespace clew::sim

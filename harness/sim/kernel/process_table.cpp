@@ -1,0 +1,133 @@
+#include "harness/sim/kernel/process_table.h"
+
+#include <sys/wait.h>
+
+#include <filesystem>
+
+#include "harness/node/program_variables.h"
+#include "harness/sim/kernel/kernel.h"
+
+namespace clew::sim {
+
+siginfo_t child_news(const Process& child, int status) {
+  siginfo_t news = signal_from(child, SIGCHLD);
+  std::tie(news.si_code, news.si_status) =
+      WIFEXITED(status)     ? std::pair<int, int>(CLD_EXITED, WEXITSTATUS(status))
+      : WIFSIGNALED(status) ? std::pair<int, int>(CLD_KILLED, WTERMSIG(status))
+      : WIFSTOPPED(status)  ? std::pair<int, int>(CLD_STOPPED, WSTOPSIG(status))
+                            : std::pair<int, int>(CLD_CONTINUED, SIGCONT);
+  return news;
+}
+
+Process& ProcessTable::add(pid_t id) {
+  if (const Process* zombie = find(id)) release(*zombie);  // The numbers have wrapped around.
+  Process& process = *(processes_[id] = std::make_unique<Process>());
+  process.id = process.group = process.session = id;
+  kernel_.scheduler.add(id, process);
+  return process;
+}
+
+Process& ProcessTable::add_harness(pid_t id) {
+  Process& harness = add(id);
+  harness.is_harness = true;
+  harness.program = "clew";
+  return harness;
+}
+
+Process& ProcessTable::add_child(Thread& creator, pid_t id) {
+  const Process& parent = *creator.process;
+  Process& child = add(id);
+  child.parent = parent.id;
+  child.creator = creator.id;
+  child.group = parent.group;
+  child.session = parent.session;
+  child.node = parent.node;
+  child.is_harness = parent.is_harness;
+  child.program = parent.program;
+  child.descriptors = parent.descriptors;
+  child.umask = parent.umask;
+  if (std::optional<Placement> placement = std::exchange(creator.next_child, std::nullopt)) {
+    child.node = placement->node;
+    child.variables = std::move(placement->variables);
+  }
+  return child;
+}
+
+void ProcessTable::after_exec(Process& process) {
+  while (!process.threads.empty()) remove_thread(*process.threads.back());
+  kernel_.scheduler.add(process.id, process).may_have_signal = true;
+  process.is_harness = false;
+  std::erase_if(process.descriptors.entries,
+                [&](const auto& entry) { return !is_open(process.id, entry.first); });
+  process.program = std::filesystem::read_symlink("/proc/" + std::to_string(process.id) + "/exe");
+  kernel_.host_files.note_input(process.program);
+  set_program_variables(process.id, std::exchange(process.variables, {}));
+  resume_creator(process);
+}
+
+void ProcessTable::end_thread(Thread& thread, int status) {
+  Process& process = *thread.process;
+  if (process.threads.size() == 1) return end(process, status);
+  kernel_.interceptor.end_thread(thread.id);
+  remove_thread(thread);
+  if (thread.clear_on_exit != 0) kernel_.futexes.wake({process.id, 0, thread.clear_on_exit}, 1);
+}
+
+void ProcessTable::end(Process& process, int status) {
+  kernel_.interceptor.end_process(process.id);
+  bury(process, status);
+}
+
+void ProcessTable::bury(Process& process, int status) {
+  process.ending = status;
+  process.is_stopped = false;
+  while (!process.threads.empty()) remove_thread(*process.threads.back());
+  process.descriptors = {};
+  process.alarm.reset();
+  kernel_.trace.add(process.node, static_cast<std::uint64_t>(status));
+  resume_creator(process);
+  for (Process* orphan : all_that([&](const Process& it) { return it.parent == process.id; })) {
+    orphan->parent = 0;
+    if (orphan->ending) release(*orphan);
+  }
+  for (const auto& handle : process.handles)
+    if (const auto file = handle.lock()) file->notify(EPOLLIN);
+  if (process.creator == 0) kernel_.finish(status);
+  tell_parent(process, status);
+}
+
+void ProcessTable::tell_parent(Process& process, int status) {
+  Process* parent = find(process.parent);
+  const bool is_awaited = parent != nullptr && !ignores_children(kernel_, *parent);
+  if (!process.ending) process.unreported = status;
+  if (process.ending && !is_awaited) release(process);
+  if (parent == nullptr) return;
+  parent->child_waiters.wake_all();
+  if (!parent->is_harness) signal_process(kernel_, *parent, child_news(process, status));
+}
+
+void ProcessTable::release(const Process& zombie) {
+  if (auto entry = processes_.extract(zombie.id)) released_.push_back(std::move(entry.mapped()));
+}
+
+Process* ProcessTable::find(pid_t id) {
+  const auto found = processes_.find(id);
+  return found == processes_.end() ? nullptr : found->second.get();
+}
+
+void ProcessTable::remove_thread(Thread& thread) {
+  kernel_.futexes.cancel(thread);
+  kernel_.scheduler.remove(thread);
+  const auto dies_with_it = [&](const Process& it) {
+    return it.creator == thread.id && it.parent_death_signal != 0;
+  };
+  for (Process* child : all_that(dies_with_it))
+    signal_process(kernel_, *child, signal_from(*thread.process, child->parent_death_signal));
+}
+
+void ProcessTable::resume_creator(Process& process) {
+  if (!std::exchange(process.suspends_creator, false)) return;
+  if (Thread* creator = kernel_.scheduler.find(process.creator)) kernel_.scheduler.wake(*creator);
+}
+
+}  // namespace clew::sim

@@ -1,0 +1,78 @@
+#include "harness/sim/kernel/scheduler.h"
+
+#include <algorithm>
+
+namespace clew::sim {
+
+void WaitQueue::add(Scheduler& scheduler, Tid thread) {
+  scheduler_ = &scheduler;
+  if (std::ranges::find(threads_, thread) == threads_.end()) threads_.push_back(thread);
+}
+
+void WaitQueue::wake_all() {
+  for (const Tid id : threads_)
+    if (Thread* thread = scheduler_->find(id); thread != nullptr && thread->call)
+      scheduler_->wake(*thread);
+  threads_.clear();
+}
+
+Thread& Scheduler::add(Tid id, Process& process) {
+  Thread& thread = *(threads_[id] = std::make_unique<Thread>());
+  thread.id = id;
+  thread.process = &process;
+  process.threads.push_back(&thread);
+  update(thread);
+  return thread;
+}
+
+void Scheduler::remove(Thread& thread) {
+  thread.has_ended = true;
+  cancel_alarm(thread);
+  update(thread);
+  if (last_ == &thread) last_ = nullptr;
+  std::erase(thread.process->threads, &thread);
+  ended_.push_back(std::move(threads_.extract(thread.id).mapped()));
+}
+
+Thread* Scheduler::find(Tid id) {
+  const auto found = threads_.find(id);
+  return found == threads_.end() ? nullptr : found->second.get();
+}
+
+void Scheduler::sleep(Thread& thread, Nanos until) {
+  thread.is_waiting = true;
+  if (until != forever) thread.alarm = timers_.at(until, [this, &thread] { wake(thread); });
+  update(thread);
+}
+
+void Scheduler::wake(Thread& thread) {
+  thread.is_waiting = false;
+  cancel_alarm(thread);
+  update(thread);
+}
+
+void Scheduler::update(Thread& thread) {
+  const bool is_ready =
+      !thread.has_ended && !thread.is_waiting && !thread.is_stalled && !thread.process->is_stopped;
+  if (std::exchange(thread.is_listed, is_ready) == is_ready) return;
+  if (is_ready) {
+    ready_.push_back(&thread);
+  } else {
+    std::erase(ready_, &thread);
+  }
+}
+
+Thread* Scheduler::choose() {
+  ended_.clear();
+  if (ready_.empty()) return nullptr;
+  if (ready_.size() == 1) return last_ = ready_.front();
+  if (last_ != nullptr && last_->is_listed && !rng_.chance(switch_chance_)) return last_;
+  return last_ = rng_.pick(ready_);
+}
+
+void Scheduler::cancel_alarm(Thread& thread) {
+  if (thread.alarm) timers_.cancel(*thread.alarm);
+  thread.alarm.reset();
+}
+
+}  // namespace clew::sim

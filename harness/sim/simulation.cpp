@@ -1,0 +1,134 @@
+#include "harness/sim/simulation.h"
+
+#include <poll.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+
+#include <array>
+#include <csignal>
+#include <cstdio>
+#include <cstdlib>
+
+#include "harness/lab/sandbox.h"
+#include "harness/node/descriptors.h"
+#include "harness/sim/supervisor.h"
+#include "harness/ssh/agent/wire.h"
+
+namespace clew::sim {
+namespace {
+
+void write_whole(const Fd& pipe, std::string_view bytes) {
+  while (!bytes.empty()) {
+    const ssize_t written = ::write(pipe.get(), bytes.data(), bytes.size());
+    if (written < 0 && errno != EINTR) return;  // Nobody listens, so we are about to be killed.
+    if (written > 0) bytes.remove_prefix(static_cast<std::size_t>(written));
+  }
+}
+
+template <class T>
+std::string wire_bytes(const T& value) {
+  WireWriter out;
+  out.put(value);
+  return out.take();
+}
+
+void read_some(Fd& pipe, std::string& to) {
+  std::array<char, 65536> bytes;
+  const ssize_t got = ::read(pipe.get(), bytes.data(), bytes.size());
+  if (got > 0) to.append(bytes.data(), static_cast<std::size_t>(got));
+  if (got == 0 || (got < 0 && errno != EINTR)) pipe.reset();
+}
+
+void pass_whole_messages_on(std::string& bytes, const Send& on_message) {
+  constexpr std::size_t header = sizeof(std::uint64_t);
+  std::string_view rest = bytes;
+  while (rest.size() >= header) {
+    const auto size = WireReader(rest).get<std::size_t>();
+    if (rest.size() - header < size) break;
+    on_message(rest.substr(header, size));
+    rest.remove_prefix(header + size);
+  }
+  bytes.erase(0, bytes.size() - rest.size());
+}
+
+[[noreturn]] void become_simulation(const Setting& setting,
+                                    const std::function<int(const Send&)>& first_guest,
+                                    const Fd& start, const Fd& messages, const Fd& report) {
+  // Only the parent hears the terminal. The sandbox takes over what it sends before that.
+  ::setpgid(0, 0);
+  if (char go = 0; ::read(start.get(), &go, 1) != 1) ::_exit(0);
+  // The harness's threads run one at a time, and a write to a real pipe switches to none.
+  const Send send = [&](std::string_view message) { write_whole(messages, wire_bytes(message)); };
+  std::FILE* call_log =
+      setting.call_log.empty() ? nullptr : std::fopen(setting.call_log.c_str(), "wxe");
+  try {
+    ::_exit(run_in_sandbox({}, [&] {
+      write_whole(report, wire_bytes(supervise(
+                              setting, [&] { return first_guest(send); }, call_log)));
+      return 0;
+    }));
+  } catch (const std::exception& e) { write_whole(report, wire_bytes(Report{.error = e.what()})); }
+  ::_exit(0);
+}
+
+}  // namespace
+
+Simulation::Simulation(const Setting& setting, const std::function<int(const Send&)>& first_guest) {
+  Pipe start = make_pipe(), messages = make_pipe(), report = make_pipe();
+  sigset_t interrupts{}, before{};
+  sigemptyset(&interrupts);
+  sigaddset(&interrupts, SIGINT);
+  sigaddset(&interrupts, SIGTERM);
+  std::fflush(nullptr);
+  ::pthread_sigmask(SIG_BLOCK, &interrupts, &before);
+  const pid_t parent = ::getpid();
+  child_ = ::fork();
+  if (child_ == 0) {
+    ::prctl(PR_SET_PDEATHSIG, SIGKILL);
+    if (::getppid() != parent) ::_exit(0);
+    become_simulation(setting, first_guest, start.reads, messages.writes, report.writes);
+  }
+  const int error = errno;
+  ::pthread_sigmask(SIG_SETMASK, &before, nullptr);
+  if (child_ < 0) throw EnvironmentError(errno_text("fork()", error));
+  start_ = std::move(start.writes);
+  messages_ = std::move(messages.reads);
+  report_ = std::move(report.reads);
+}
+
+Simulation::~Simulation() {
+  ::kill(child_, SIGKILL);
+  while (::waitpid(child_, nullptr, 0) < 0 && errno == EINTR) {}
+}
+
+Report Simulation::run(const Send& on_message, const std::stop_token& stop) {
+  write_whole(start_, "!");
+  const std::stop_callback interrupt(stop, [this] { ::kill(child_, SIGINT); });
+  std::string messages, report;
+  while (messages_ || report_) {
+    std::array<pollfd, 2> pipes{{{messages_.get(), POLLIN, 0}, {report_.get(), POLLIN, 0}}};
+    if (::poll(pipes.data(), pipes.size(), -1) <= 0) continue;
+    if (pipes[0].revents != 0) read_some(messages_, messages);
+    if (pipes[1].revents != 0) read_some(report_, report);
+    pass_whole_messages_on(messages, on_message);
+    // Waking for each message would take the processor from the simulation.
+    if (report.empty()) ::poll(&pipes[1], 1, 10);
+  }
+  try {
+    return WireReader(report).get<Report>();
+  } catch (const WireError&) { throw EnvironmentError("the simulator ended without a result"); }
+}
+
+std::string why_no_simulation() try {
+  std::string folder = std::filesystem::temp_directory_path() / "clew-sim-XXXXXX";
+  if (::mkdtemp(folder.data()) == nullptr) return errno_text("mkdtemp(" + folder + ")", errno);
+  const Report report = Simulation({.folder = folder}, [](const Send&) {
+                          return 0;
+                        }).run([](std::string_view) {}, {});
+  ::rmdir(folder.c_str());
+  return report.error.empty()
+             ? ""
+             : report.error + "; the simulator needs Linux 5.19 or later, ptrace and seccomp";
+} catch (const std::exception& e) { return e.what(); }
+
+}  // namespace clew::sim

@@ -1,0 +1,72 @@
+#pragma once
+
+#include <sys/types.h>
+
+#include <cstdint>
+#include <filesystem>
+#include <functional>
+#include <optional>
+#include <stop_token>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "harness/clock.h"
+#include "harness/util/fd.h"
+
+namespace clew::sim {
+
+// Why this machine cannot simulate, with the remedy; empty if it can. It tries.
+std::string why_no_simulation();
+// Why some programs may not repeat exactly on this machine; empty if there is no reason.
+std::string why_not_always_repeatable();
+
+// Times are virtual, and count from the start of the simulation.
+struct Setting {
+  std::uint64_t seed = 0;
+  int nodes = 1;
+  std::filesystem::path folder{};       // Guests see it at run_folder(), and write nowhere else.
+  std::vector<std::string> mentions{};  // See enter_file_view().
+  std::optional<Nanos> interrupt_at{};  // To repeat a run that was interrupted.
+  std::optional<Nanos> stop_at{};       // Leaves data and core files in `folder`/nodes.
+  std::filesystem::path call_log{};     // A new file that gets a line for each system call.
+};
+
+struct Report {
+  std::string error{};       // Why the simulator gave up; empty if it did not.
+  bool is_our_bug = false;   // Otherwise the environment is to blame for the error.
+  bool has_stopped = false;  // At Setting::stop_at.
+  int status = 0;            // Of the first guest, as from wait().
+  Nanos virtual_time{}, wall_time{};
+  std::uint64_t calls = 0;
+  int processors = 0;
+  std::optional<Nanos> interrupted_at{};
+  std::optional<Nanos> inexact_from{};  // See Kernel.
+  // See Trace.
+  std::string digest{};
+  Nanos checkpoint_interval{};
+  std::vector<std::string> checkpoints{};
+  std::vector<std::string> inputs{};  // Files of this machine that guests have read.
+};
+
+// Sends a message out of the simulation, without any effect on it. Thread-safe.
+using Send = std::function<void(std::string_view message)>;
+
+// Runs `first_guest` and all that it starts in virtual time, in a sandbox of their own.
+class Simulation {
+ public:
+  // Forks, so call it while this process has one thread. The fork waits for run().
+  Simulation(const Setting& setting, const std::function<int(const Send&)>& first_guest);
+  ~Simulation();  // Ends all of it.
+  Simulation(const Simulation&) = delete;
+  Simulation& operator=(const Simulation&) = delete;
+
+  // Once. A stop makes SimulatedCluster::interrupts() true. Throws EnvironmentError.
+  Report run(const Send& on_message, const std::stop_token& stop);
+
+ private:
+  pid_t child_ = -1;
+  Fd start_, messages_, report_;
+};
+
+}  // namespace clew::sim
