@@ -64,9 +64,11 @@ class RaftTraffic::Recognizer final : public ConnectionReader {
 RaftTraffic::RaftTraffic(std::span<const Node> nodes, Listener listener)
     : nodes_(nodes.begin(), nodes.end()),
       listener_(std::move(listener)),
-      streams_([this](const Flow& flow, Nanos now) {
-        return std::make_unique<Recognizer>(*this, flow, now);
-      }) {}
+      streams_([this](const Flow& flow, Nanos now) { return open(flow, now); }) {}
+
+std::unique_ptr<ConnectionReader> RaftTraffic::open(const Flow& flow, Nanos now) {
+  return std::make_unique<Recognizer>(*this, flow, now);
+}
 
 void RaftTraffic::see(int from, int to, std::span<const char> frame, Nanos now) {
   streams_.see(from, to, frame, now);

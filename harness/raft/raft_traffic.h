@@ -25,6 +25,8 @@ class RaftTraffic {
   // `from` and `to` are the ids of nodes. Throws if it may have missed a message, or if the nodes
   // have several Raft groups, whose messages it cannot tell apart.
   void see(int from, int to, std::span<const char> frame, Nanos now);
+  // The same for a connection whose bytes are known: its reader throws.
+  std::unique_ptr<ConnectionReader> open(const Flow& flow, Nanos now);
 
  private:
   class Recognizer;

@@ -6,6 +6,7 @@
 
 #include "harness/calibration.h"
 #include "harness/generator.h"
+#include "harness/run/load_bursts.h"
 #include "harness/verb.h"
 
 namespace clew {
@@ -26,6 +27,7 @@ class Calibrator {
 
   // `load`, at the calibrated rate and with the calibrated read timeout. This must outlive it.
   Gen pace(Gen load, std::vector<Verb> verbs);
+  LoadBursts& bursts() { return bursts_; }
 
   // Latency and throughput since the previous call.
   Measured take_sample(Nanos now);
@@ -41,6 +43,7 @@ class Calibrator {
 
   const double rate_;
   const bool sets_read_timeout_;
+  LoadBursts bursts_{};
   mutable std::mutex mutex_;  // Guards all below.
   std::optional<Calibration> known_;
   std::vector<Nanos> latencies_{};

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "harness/store/cpu_wait.h"
+#include "harness/util/polling.h"
 
 namespace clew {
 namespace {
@@ -15,9 +16,9 @@ constexpr Nanos probe_stretch = std::chrono::seconds(1);
 CpuWait measure_cpu_wait(const std::function<Nanos()>& now, const std::stop_token& stop) {
   const Nanos from = now();
   std::int64_t sleeps = 0;
-  do { ++sleeps; } while (sleep_for(probe_sleep, stop) && now() < from + probe_stretch);
+  do { ++sleeps; } while (sleep_for(routine(probe_sleep), stop) && now() < from + probe_stretch);
   const Nanos to = now();
-  return {.from = from, .to = to, .mean = (to - from) / sleeps - probe_sleep};
+  return {.from = from, .to = to, .mean = (to - from) / sleeps - routine(probe_sleep)};
 }
 
 }  // namespace

@@ -7,8 +7,10 @@
 #include "checkers/oracles/excuses.h"
 #include "checkers/raft/raft_safety.h"
 #include "harness/error.h"
+#include "harness/lab/lab.h"
 #include "harness/raft/raft_traffic.h"
 #include "harness/store/raft_check_file.h"
+#include "harness/util/polling.h"
 
 namespace clew {
 
@@ -26,15 +28,34 @@ struct RaftMessageCheck::Shared {
           if (safety->is_full()) result.why_incomplete = "too many terms passed without a commit";
         }) {}
 
-  void see(int from, int to, std::span<const char> frame) {
+  // False if the check wants nothing more.
+  template <class Decode>
+  bool see(const Decode& decode) {
     const std::lock_guard lock(mutex);
-    if (is_finished || result.violation || !result.why_incomplete.empty()) return;
+    if (is_finished || result.violation || !result.why_incomplete.empty()) return false;
     try {
-      traffic.see(from, to, frame, Clock::now() - start);
+      return decode();
     } catch (const std::exception& e) {
       result.why_incomplete = std::string("they could not be decoded: ") + e.what();
+      return false;
     }
   }
+
+  // Passes the bytes of one connection on to its decoder.
+  struct Reader final : ConnectionReader {
+    Reader(std::shared_ptr<Shared> of, const Flow& flow, Nanos opened)
+        : shared(std::move(of)), decoder(shared->traffic.open(flow, shared->since_start(opened))) {}
+
+    bool read(bool from_client, std::string_view bytes, Nanos now) override {
+      return shared->see(
+          [&] { return decoder->read(from_client, bytes, shared->since_start(now)); });
+    }
+
+    const std::shared_ptr<Shared> shared;
+    const std::unique_ptr<ConnectionReader> decoder;
+  };
+
+  Nanos since_start(Nanos time) const { return Deadline(time) - start; }
 
   const Deadline start = Clock::now();
   std::mutex mutex;  // Guards all below.
@@ -44,10 +65,29 @@ struct RaftMessageCheck::Shared {
   bool is_finished = false;
 };
 
-RaftMessageCheck::RaftMessageCheck(Lab& lab) : shared_(std::make_shared<Shared>(lab.nodes())) {
-  lab.tap([shared = shared_](int from, int to, std::span<const char> frame) {
-    shared->see(from, to, frame);
-  });
+bool RaftMessageCheck::can_watch(Cluster& cluster) {
+  return dynamic_cast<Lab*>(&cluster) != nullptr || dynamic_cast<TapsStreams*>(&cluster) != nullptr;
+}
+
+RaftMessageCheck::RaftMessageCheck(Cluster& cluster)
+    : shared_(std::make_shared<Shared>(cluster.nodes())),
+      streams_(dynamic_cast<TapsStreams*>(&cluster)) {
+  if (streams_ != nullptr) {
+    streams_->tap_streams(
+        [shared = shared_](const Flow& flow, Nanos opened) {
+          return std::make_unique<Shared::Reader>(shared, flow, opened);
+        },
+        [shared = shared_](const std::string& why) {
+          shared->see([&]() -> bool { throw HarnessError(why); });
+        });
+    return;
+  }
+  dynamic_cast<Lab&>(cluster).tap(
+      [shared = shared_](int from, int to, std::span<const char> frame) {
+        shared->see([&] {
+          return shared->traffic.see(from, to, frame, Clock::now() - shared->start), true;
+        });
+      });
 }
 
 std::jthread RaftMessageCheck::poll(Setting setting) {
@@ -57,7 +97,7 @@ std::jthread RaftMessageCheck::poll(Setting setting) {
       return shared_->result.violation.has_value();
     };
     while (!has_found())
-      if (!sleep_for(std::chrono::milliseconds(20), stop)) return;
+      if (!sleep_for(routine(std::chrono::milliseconds(20)), stop)) return;
     try {
       if (save(setting)) setting.on_violation();
     } catch (const EnvironmentError&) {}  // finish() tries again, and reports it.
@@ -65,6 +105,7 @@ std::jthread RaftMessageCheck::poll(Setting setting) {
 }
 
 void RaftMessageCheck::finish(const Setting& setting) {
+  if (streams_ != nullptr) streams_->drain_streams();
   {
     const std::lock_guard lock(shared_->mutex);
     shared_->is_finished = true;

@@ -6,12 +6,13 @@
 #include <thread>
 #include <vector>
 
+#include "harness/cluster.h"
 #include "harness/fault_record.h"
-#include "harness/lab/lab.h"
+#include "harness/lab/tcp_streams.h"
 
 namespace clew {
 
-// Checks the Raft messages that cross the lab's switch. It must exist before the servers start.
+// Checks the Raft messages between the nodes. It must exist before the servers start.
 class RaftMessageCheck {
  public:
   struct Setting {
@@ -21,7 +22,8 @@ class RaftMessageCheck {
     std::function<void()> on_violation{};
   };
 
-  explicit RaftMessageCheck(Lab& lab);
+  static bool can_watch(Cluster& cluster);
+  explicit RaftMessageCheck(Cluster& cluster);
 
   // Until the thread is stopped, saves a violation and reports it at once.
   std::jthread poll(Setting setting);
@@ -29,11 +31,12 @@ class RaftMessageCheck {
   void finish(const Setting& setting);
 
  private:
-  struct Shared;  // With the switch, whose thread decodes and checks.
+  struct Shared;  // With the cluster, whose thread decodes and checks.
 
   bool save(const Setting& setting) const;  // True if there is a violation.
 
   const std::shared_ptr<Shared> shared_;
+  TapsStreams* const streams_;  // Null if the cluster has frames.
 };
 
 }  // namespace clew

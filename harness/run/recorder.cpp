@@ -9,6 +9,7 @@
 
 #include "harness/error.h"
 #include "harness/store/history_file.h"
+#include "harness/util/polling.h"
 
 namespace clew {
 namespace {
@@ -88,7 +89,7 @@ void Recorder::write_loop() {
   for (bool last = false; !last;) {
     {
       std::unique_lock lock(mutex_);
-      filled_.wait_for(lock, write_at_latest,
+      filled_.wait_for(lock, routine(write_at_latest),
                        [&] { return closing_ || queued_.size() >= write_at_bytes; });
       last = closing_;
       writing.clear();

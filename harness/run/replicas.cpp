@@ -10,6 +10,7 @@
 #include "harness/coordinator.h"
 #include "harness/error.h"
 #include "harness/secrets/redact.h"
+#include "harness/util/polling.h"
 #include "nemesis/election.h"
 #include "nemesis/targets.h"
 
@@ -140,11 +141,11 @@ std::optional<std::string> Replicas::take_request() {
 
 void Replicas::watch(const std::stop_token& stop) {
   const Cluster& cluster = setting_.arena.cluster;
-  Deadline routine = Clock::now() + routine_interval;
-  for (std::size_t turn = 0; sleep_for(request_poll, stop);) {
-    if (reader_.reads_locally() && Clock::now() >= routine) {
+  Deadline next_turn = Clock::now() + routine(routine_interval);
+  for (std::size_t turn = 0; sleep_for(routine(request_poll), stop);) {
+    if (reader_.reads_locally() && Clock::now() >= next_turn) {
       request(cluster.nodes()[turn++ % cluster.nodes().size()].name, Nanos{0});
-      routine = Clock::now() + routine_interval;
+      next_turn = Clock::now() + routine(routine_interval);
     }
     // An examination writes a marker, which could cure what only an idle cluster shows.
     if (has_fault(keeps_cluster_idle)) continue;

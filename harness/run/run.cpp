@@ -107,8 +107,8 @@ class Run {
         limiting != nullptr && writing != nullptr)
       writing->limit_routine_values(limiting->largest_routine_value());
     out_.warnings = plan_.warnings;
-    if (auto* lab = dynamic_cast<Lab*>(&cluster_); lab != nullptr && plan_.checks_raft_messages)
-      raft_messages_.emplace(*lab);
+    if (plan_.checks_raft_messages && RaftMessageCheck::can_watch(cluster_))
+      raft_messages_.emplace(cluster_);
     start_cluster();
     const RestartSettings settings(plan_, system_, folder_);
     clean_up_.emplace(cluster_, system_, plan_.time_limit,
@@ -225,6 +225,8 @@ class Run {
           record_fault(recorder, fault);
           situations.see(fault);
           relief_.see(fault);
+          if (plan_.sends_bursts && fault.healed != never)
+            calibrator_.bursts().see_change(fault.healed);
           service_.see(fault);
           if (is_calibration(fault)) calibrator_.await_write_after(fault.applied);
           if (Replicas* replicas = examiner) replicas->see(fault);
@@ -249,6 +251,7 @@ class Run {
           conductor.events().leader(span);
           situations.see(span);
           replicas.see(span);
+          if (plan_.sends_bursts) calibrator_.bursts().see_change(span.from);
           observer_.leader(span);
         });
     const CpuWaitWatch waits(folder_ / "cpu-wait.jsonl", [&] { return recorder.now(); });
@@ -489,7 +492,8 @@ class Run {
   }
 
   Gen paced(Gen load) {
-    if (is_calibrated()) return relief_.apply_to(calibrator_.pace(std::move(load), verbs_));
+    if (is_calibrated() || plan_.sends_bursts)
+      return relief_.apply_to(calibrator_.pace(std::move(load), verbs_));
     return plan_.rate > 0 ? stagger(plan_.rate, std::move(load)) : std::move(load);
   }
 

@@ -6,6 +6,7 @@
 #include "harness/fault_effects.h"
 #include "harness/run/scenario_limits.h"
 #include "harness/run/server_settings.h"
+#include "harness/simulated_faults.h"
 #include "harness/systems/servers.h"
 #include "harness/util/nearest.h"
 #include "harness/util/text.h"
@@ -89,6 +90,33 @@ void warn_of_unplanned(RunSpec& spec, std::vector<std::string> named) {
     spec.warnings.push_back("scenario " + name + " was not tested: it needs a longer --time-limit");
 }
 
+// Unless a kind was named, only those are drawn that this cluster can inject. `all` and `swarm`
+// leave out what it cannot, and gain what only a simulated one can.
+std::vector<FaultSpec> fit_to_simulator(std::vector<FaultSpec> specs, const RunOptions& options,
+                                        const Cluster& cluster, const System& system) {
+  if (!specs.empty() && specs.front().of_all)
+    for (FaultSpec added : parse_nemesis(simulated_nemesis, options.nodes)) {
+      added.of_all = true;
+      added.swarm = specs.front().swarm;
+      specs.push_back(std::move(added));
+    }
+  std::vector<FaultSpec> fitted;
+  for (const FaultSpec& spec : specs) {
+    const auto is_impossible = [&](const std::string& kind) {
+      return !why_impossible({.fault = spec.fault, .kind = kind}, cluster, system).empty();
+    };
+    std::vector<std::string> kinds{spec.kind};
+    if (spec.fault != scenario_class) {
+      const std::vector<std::string> drawn = make_fault({.fault = spec.fault})->drawn_kinds();
+      if (spec.kind.empty() && !drawn.empty()) kinds = drawn;
+      if (std::erase_if(kinds, is_impossible) == 0) kinds = {spec.kind};
+    }
+    if (kinds.empty() && !spec.of_all) kinds = {spec.kind};  // It is refused by name later.
+    for (const std::string& kind : kinds) fitted.emplace_back(spec).kind = kind;
+  }
+  return fitted;
+}
+
 // For a run that calibrates itself, and for its replay.
 void close_loop(RunSpec& spec, const RunOptions& options, const System& system) {
   spec.nemesis_interval = options.nemesis_interval;
@@ -128,6 +156,7 @@ void resolve_schedule(RunSpec& spec, const RunOptions& options, const System& sy
   }
   std::vector<FaultSpec> specs = parse_nemesis(spec.nemesis, options.nodes);
   leave_out_impossible(specs, system);
+  if (options.simulated) specs = fit_to_simulator(std::move(specs), options, cluster, system);
   const std::vector<FaultRecord> turns = draw_upgrades(specs, upgrades, spec);
 
   const auto workload = make_workload(options.workload, spec.workload_options);

@@ -6,6 +6,7 @@
 #include "harness/run/operations.h"
 #include "harness/run/run_schedule.h"
 #include "harness/run/server_settings.h"
+#include "harness/simulated_faults.h"
 #include "nemesis/schedule/schedule.h"
 #include "workloads/mixed_load.h"
 
@@ -25,16 +26,25 @@ bool names_a_fault(const RunOptions& options, const Fits& fits) {
 std::string nemesis_of(const RunOptions& options, const System& system) {
   static constexpr std::string_view scenarios = "scenario,";
   if (options.nodes.size() == 1 && options.nemesis == usual_nemesis) return "kill,pause";
-  return options.nemesis.starts_with(scenarios) &&
-                 dynamic_cast<const HasPrimary*>(&system) == nullptr
-             ? options.nemesis.substr(scenarios.size())
-             : options.nemesis;
+  std::string nemesis = options.nemesis;
+  if (options.simulated && nemesis == usual_nemesis && !options.is_given("nemesis"))
+    nemesis += std::string(",") + simulated_nemesis;
+  return nemesis.starts_with(scenarios) && dynamic_cast<const HasPrimary*>(&system) == nullptr
+             ? nemesis.substr(scenarios.size())
+             : nemesis;
+}
+
+// Each operation costs the simulator real time, and waiting costs it none. A schedule's triggers
+// count on the usual load.
+bool is_lightly_loaded(const RunOptions& options) {
+  return options.simulated && options.schedule.empty();
 }
 
 void resolve_load(RunSpec& spec, const RunOptions& options, const System& system) {
   const Load usual = default_load(options, system);
   spec.concurrency = options.concurrency.value_or(usual.concurrency);
   spec.rate = options.rate.value_or(usual.rate);
+  spec.sends_bursts = is_lightly_loaded(options) && !options.is_given("rate");
   // A replay has values that nobody typed.
   const int clients = options.is_given("concurrency") ? usual.concurrency : spec.concurrency;
   if (clients != usual_clients_per_node * static_cast<int>(options.nodes.size()))
@@ -81,7 +91,7 @@ bool resolve_lab_check(const LabCheck& check, RunSpec& spec, const RunOptions& o
 void resolve_lab_checks(RunSpec& spec, const RunOptions& options, const System& system,
                         const Cluster& cluster) {
   const bool in_lab = !options.over_ssh && !options.attach;
-  const bool has_disks = in_lab && cluster.why_not(Need::lossy_disks).empty();
+  const bool has_disks = in_lab && !options.simulated && cluster.why_not(Need::lossy_disks).empty();
   spec.checks_crash_states =
       resolve_lab_check({"crash states", "--crash-states", options.crash_states,
                          has_disks ? "" : "they need the lab's faulty disks"},
@@ -121,9 +131,10 @@ bool RunOptions::plays_scenarios_in_lab() const {
 // would all be waiting then. Only registers are checked as quickly with many clients as with few.
 Load default_load(const RunOptions& options, const System& system) {
   constexpr int raised_clients = 75, most_per_node = 15, raised_rate = 3000, added_rate = 500;
+  constexpr int light_rate = 40;
   const int nodes = static_cast<int>(options.nodes.size());
-  const bool raised = system.batches_requests() && options.plays_scenarios_in_lab() &&
-                      options.workload == "register";
+  const bool raised = !options.simulated && system.batches_requests() &&
+                      options.plays_scenarios_in_lab() && options.workload == "register";
   int per_node = raised ? std::clamp(raised_clients / nodes, usual_clients_per_node, most_per_node)
                         : usual_clients_per_node;
   int rate = raised ? raised_rate : usual_rate;
@@ -131,6 +142,7 @@ Load default_load(const RunOptions& options, const System& system) {
     per_node += MixedLoad::added_clients(per_node);
     rate += added_rate;
   }
+  if (is_lightly_loaded(options)) rate = light_rate;
   return {nodes * per_node, static_cast<double>(rate)};
 }
 

@@ -5,6 +5,8 @@
 #include <future>
 #include <utility>
 
+#include "harness/util/polling.h"
+
 namespace clew {
 namespace {
 
@@ -89,10 +91,10 @@ void StateWatch::stop() {
 
 void StateWatch::watch(const std::stop_token& stop) {
   Deadline last = Clock::now();
-  for (std::size_t round = 0; sleep_for(state_poll, stop) && writable_;) {
+  for (std::size_t round = 0; sleep_for(routine(state_poll), stop) && writable_;) {
     const Nanos cost = quickest_.value_or(Nanos{0});
     const Nanos pause = awaits_recovery() ? std::max(recovery_interval, recovery_share * cost)
-                                          : std::max(look_every, share * cost);
+                                          : std::max(routine(look_every), share * cost);
     if (Clock::now() < last + pause) continue;
     // By the quickest answer: a member that was paused must not close this eye for a minute.
     quickest_.reset();

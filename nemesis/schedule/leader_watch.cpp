@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <optional>
 
+#include "harness/util/polling.h"
+
 namespace clew {
 namespace {
 
@@ -35,6 +37,7 @@ LeaderWatch::LeaderWatch(Cluster& cluster, System& system, std::function<Nanos()
 void LeaderWatch::watch(HasPrimary& primary, const Node& node, const std::stop_token& stop) {
   std::optional<Place> current;
   std::optional<std::int64_t> told;  // The term on_change_ heard of last.
+  std::optional<Leadership> previous;
   while (!stop.stop_requested()) {
     const Nanos asked = now_();
     const auto claim = ask(primary, cluster_, node);
@@ -59,7 +62,11 @@ void LeaderWatch::watch(HasPrimary& primary, const Node& node, const std::stop_t
     }
     // Of many nodes the followers are asked more rarely, or that would be most of their load.
     const auto crowd = static_cast<std::int64_t>(cluster_.nodes().size() / many_nodes);
-    sleep_for(current ? ask_every : ask_every * (1 + crowd), stop);
+    const Nanos pause = current ? ask_every : ask_every * (1 + crowd);
+    const bool is_settled = claim && previous && !claim->leader.empty() &&
+                            claim->leader == previous->leader && claim->term == previous->term;
+    previous = claim;
+    sleep_for(is_settled ? std::max(pause, routine(ask_every)) : pause, stop);
   }
 }
 

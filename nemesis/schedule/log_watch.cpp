@@ -9,6 +9,8 @@
 #include <vector>
 
 #include "harness/clock.h"
+#include "harness/log_announcements.h"
+#include "harness/util/polling.h"
 #include "harness/util/priority.h"
 
 namespace clew {
@@ -73,6 +75,12 @@ class CatchUp {
     changed_.wait_for(lock, longest_catch_up, [&] { return done_ >= mine; });
   }
 
+  void request() {
+    const std::lock_guard lock(mutex_);
+    ++requested_;
+    changed_.notify_all();
+  }
+
   // For the watch: one turn of `read`, which says whether there is more, and then a pause.
   template <class Read>
   void serve(const Read& read, Nanos pause, const std::stop_token& stop) {
@@ -99,9 +107,15 @@ LogWatch::LogWatch(Cluster& cluster, OnLine on_line, bool urgent) {
   std::vector<Tail> tails;
   for (const Node& node : cluster.nodes()) tails.emplace_back(cluster, node);
   const auto catch_up = std::make_shared<CatchUp>();
-  thread_ = std::jthread([tails = std::move(tails), urgent, catch_up,
+  auto* announcing = urgent ? dynamic_cast<AnnouncesLogs*>(&cluster) : nullptr;
+  thread_ = std::jthread([tails = std::move(tails), urgent, announcing, catch_up,
                           on_line = std::move(on_line)](const std::stop_token& stop) mutable {
     if (urgent) raise_thread_priority();
+    std::jthread announcements;
+    if (announcing != nullptr)
+      announcements = announcing->on_log_output([&] { catch_up->request(); });
+    const Nanos pause =
+        urgent && announcing == nullptr ? read_logs_every : routine(skim_logs_every);
     const auto read_all = [&] {
       bool has_more = false;
       for (Tail& tail : tails) {
@@ -111,9 +125,7 @@ LogWatch::LogWatch(Cluster& cluster, OnLine on_line, bool urgent) {
       }
       return has_more;
     };
-    do {
-      catch_up->serve(read_all, urgent ? read_logs_every : skim_logs_every, stop);
-    } while (!stop.stop_requested());
+    do { catch_up->serve(read_all, pause, stop); } while (!stop.stop_requested());
   });
   hook_ = cluster.before_each_start([catch_up](const Node& /*server*/) { catch_up->await(); });
 }

@@ -11,6 +11,7 @@
 #include "harness/error.h"
 #include "harness/net/dial.h"
 #include "harness/node/process.h"
+#include "harness/stock_timers.h"
 #include "harness/system.h"
 #include "harness/systems/access.h"
 #include "harness/systems/consul/consul_client.h"
@@ -38,6 +39,7 @@ constexpr ServerTable consul_table{.system = "consul",
 class Consul final : public System,
                      public Attachable,
                      public RemovesLeftovers,
+                     public HasStockTimers,
                      public SupportsAccess,
                      public HasPrimary,
                      public HasVersions,
@@ -75,6 +77,9 @@ class Consul final : public System,
   }
 
   void prepare(const std::filesystem::path& cache) override { servers_.prepare(cache); }
+  std::map<std::string, std::string> stock_timers() const override {
+    return {{"raft-multiplier", "5"}};
+  }
   std::string version() const override { return servers_.text(); }
   std::vector<std::string> speaks() const override { return ConsulClient::verbs(); }
   // Its own limit is 512 KiB.

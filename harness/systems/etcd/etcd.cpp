@@ -15,6 +15,7 @@
 #include "harness/log_retention.h"
 #include "harness/net/base64.h"
 #include "harness/routine_values.h"
+#include "harness/stock_timers.h"
 #include "harness/system.h"
 #include "harness/systems/access.h"
 #include "harness/systems/attached_system.h"
@@ -69,6 +70,7 @@ class Etcd final : public System,
                    public Attachable,
                    public AdaptsToExisting,
                    public RemovesLeftovers,
+                   public HasStockTimers,
                    public AcceptsEdgeCases,
                    public SupportsAccess,
                    public HasPrimary,
@@ -148,6 +150,9 @@ class Etcd final : public System,
     for (const std::string& part : split_by(servers_.text(), ","))
       for (const std::string& step : split_by(part.substr(part.find('=') + 1), ".."))
         client_.avoided.add_release(step);
+  }
+  std::map<std::string, std::string> stock_timers() const override {
+    return {{"heartbeat", "100ms"}, {"election", "1s"}};
   }
   std::string version() const override { return servers_.text(); }
   std::vector<std::string> speaks() const override {

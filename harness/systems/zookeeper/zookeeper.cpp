@@ -10,6 +10,7 @@
 #include "harness/error.h"
 #include "harness/net/dial.h"
 #include "harness/node/process.h"
+#include "harness/stock_timers.h"
 #include "harness/system.h"
 #include "harness/systems/leftovers.h"
 #include "harness/systems/readiness.h"
@@ -47,6 +48,7 @@ constexpr std::array<std::pair<std::string_view, ZookeeperReads>, 4> zookeeper_r
 class Zookeeper final : public System,
                         public Attachable,
                         public RemovesLeftovers,
+                        public HasStockTimers,
                         public HasPrimary,
                         public HasVersions,
                         public RaisesAlarms,
@@ -100,6 +102,7 @@ class Zookeeper final : public System,
     servers_.prepare(cache);
   }
   // Of a release of the user's own its jar has the version in its name.
+  std::map<std::string, std::string> stock_timers() const override { return {{"tick", "2s"}}; }
   std::string version() const override {
     static constexpr std::string_view before = "zookeeper-";
     std::error_code error;

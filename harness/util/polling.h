@@ -1,0 +1,13 @@
+#pragma once
+
+#include "harness/clock.h"
+
+// In the simulator waiting is free, but each look at the cluster costs real time, and the load is
+// light. So there the routine looks of the harness are further apart.
+namespace clew {
+
+inline int routine_slowdown = 1;  // Set before the process has threads.
+
+inline Nanos routine(Nanos interval) { return interval * routine_slowdown; }
+
+}  // namespace clew
