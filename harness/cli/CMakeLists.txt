@@ -33,6 +33,10 @@ clew_library(clew_cli
     status/progress.cpp
     redacted_run.cpp
     shell.cpp
+    simulated/input_hashes.cpp
+    simulated/observer_link.cpp
+    simulated/simulated_options.cpp
+    simulated/simulated_run.cpp
     test_run.cpp
     test_runs.cpp
     status/violation_news.cpp
@@ -52,9 +56,10 @@ clew_library(clew_cli
     check/proofs.cpp
     check/quick_checks.cpp
     reproduction.cpp
+    simulated/exact_replay.cpp
     ssh_doctor.cpp
     check/transaction_models.cpp
-  USES clew_analysis clew_run tomlplusplus)
+  USES clew_analysis clew_run clew_sim tomlplusplus)
 target_link_libraries(clew_cli_all
   PUBLIC clew_described clew_models clew_reports_all clew_ssh clew_transactions
   PRIVATE LibArchive::LibArchive)

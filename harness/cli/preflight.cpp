@@ -14,6 +14,8 @@
 #include "harness/node/clock/clock_look.h"
 #include "harness/node/disk/fuse_disk.h"
 #include "harness/run/run.h"
+#include "harness/sim/cluster/simulated_cluster.h"
+#include "harness/simulated_faults.h"
 #include "harness/systems/described/has_description.h"
 #include "harness/systems/servers.h"
 #include "harness/util/program_name.h"
@@ -78,6 +80,8 @@ std::string PlannedCluster::why_not(Need need) const {
     const std::string why = remote_access(test_.ssh)->why_never(need);
     return why.empty() ? why : nodes_.front().name + ": " + why;
   }
+  if (test_.simulated) return sim::why_not_simulated(need);
+  if (need == Need::stall_threads || need == Need::single_connections) return only_simulated;
   if (need == Need::lossy_disks) return FuseDisk::why_not();
   const std::string why = need == Need::bend_clocks ? why_clocks_cannot_be_bent() : "";
   return why.empty() ? why
@@ -122,7 +126,7 @@ void need_local_programs(const TestArguments& test, const System& system) {
 }
 
 void need_possible_faults(const TestArguments& test, const System& system, const RunSpec& spec) {
-  const bool in_lab = !test.ssh.is_used() && test.existing.empty();
+  const bool in_lab = !test.ssh.is_used() && test.existing.empty() && !test.simulated;
   if (in_lab && spec.uses_lossy_disks())
     if (const std::string why = FuseDisk::why_not(); !why.empty())
       throw EnvironmentError("no disk can lose anything here: " + why + "; " +

@@ -14,6 +14,7 @@
 #include "harness/cli/interrupts.h"
 #include "harness/cli/remote_access.h"
 #include "harness/cli/shell.h"
+#include "harness/cli/simulated/simulated_run.h"
 #include "harness/cli/status/leader_labels.h"
 #include "harness/cli/status/live_file.h"
 #include "harness/cli/status/progress.h"
@@ -30,6 +31,7 @@
 #include "nemesis/schedule/plan.h"
 #include "nemesis/schedule/schedule_file.h"
 #include "reports/results/gates.h"
+#include "reports/results/remarks.h"
 #include "reports/results/story.h"
 
 namespace clew {
@@ -45,6 +47,7 @@ class Display final : public Observer {
         logs_(logs),
         limit_(test.time_limit),
         judges_(judges),
+        tells_events_(!test.simulated || voice.progress == ProgressStyle::json),
         progress_(voice.progress, voice.progress_interval, title, [this] { return look(); }),
         live_(dir.file("live.json"), [this] { return live(); }) {}
 
@@ -65,7 +68,7 @@ class Display final : public Observer {
       const std::lock_guard lock(mutex_);
       text = leader_ = leader_labels_.of(span);
     }
-    progress_.event("leader " + text);
+    if (tells_events_) progress_.event("leader " + text);
   }
   void fault(const FaultRecord& fault) override {
     const bool in_force = fault.applied != never && fault.healed == never;
@@ -77,6 +80,7 @@ class Display final : public Observer {
         in_force_.erase(fault.id);
       }
     }
+    if (!tells_events_) return;
     if (!fault.error.empty()) {
       progress_.event(fault.id + ": " + fault.error);
     } else if (fault.healed != never || (in_force && !fault.verified)) {
@@ -144,6 +148,7 @@ class Display final : public Observer {
   LogTrimmer& logs_;
   const Nanos limit_;
   const bool judges_;               // Otherwise a weaker promise does, when all is over.
+  const bool tells_events_;         // Simulated ones come too fast to read.
   std::atomic<bool> begun_{false};  // There is an operation.
   std::string trouble_;
   mutable std::mutex mutex_;  // Guards all up to the display.
@@ -190,6 +195,16 @@ std::string save_capture(const Capture& capture, const RunDir& dir, Nanos zero) 
          format_duration(std::max(from - zero, Nanos{0})) + " to " + format_duration(to - zero);
 } catch (const EnvironmentError& e) { return e.what(); }
 
+// In run.json too, so that it is said whenever the run is checked again.
+void note_simulation(const std::string& text, const RunDir& dir, RunInfo info, Results& results) {
+  for (auto& [name, fact] : info.environment)
+    if (name == simulation_fact) fact = text;
+  results.environment = info.environment;
+  write_file_atomically(dir.file("run.json"), run_info_to_json(info));
+}
+
+}  // namespace
+
 LogTrimming trimming_for(const TestArguments& test, const System& system) {
   LogTrimming trimming{.limit = static_cast<std::uint64_t>(test.max_log_mb) * 1'000'000};
   if (const auto* electing = dynamic_cast<const LogsElections*>(&system))
@@ -199,8 +214,6 @@ LogTrimming trimming_for(const TestArguments& test, const System& system) {
   return trimming;
 }
 
-}  // namespace
-
 void store_schedule(const RunDir& dir, const RunSpec& spec) {
   if (!spec.schedule.empty())
     write_file_atomically(dir.file("schedule.toml"), schedule_to_toml(spec.schedule));
@@ -208,16 +221,24 @@ void store_schedule(const RunDir& dir, const RunSpec& spec) {
 
 int test_run(const TestArguments& test, const Voice& voice, System& system, const RunDir& dir,
              const RunInfo& info, RunSpec spec) {
+  std::optional<SimulatedRun> simulated, repeated;  // They fork, so before any thread.
+  const std::filesystem::path second_run = dir.file("second-run");
+  if (test.simulated) simulated.emplace(test, system, spec, dir.path());
+  if (test.simulated && !test.is_replay) repeated.emplace(test, system, spec, second_run);
   Interrupts interrupts;  // Before any other thread.
   const auto workload = make_workload(test.workload, spec.workload_options);
   Capture capture;
-  LogTrimmer logs(dir.file("nodes"), trimming_for(test, system));
+  LogTrimmer logs(dir.file("nodes"), simulated ? LogTrimming{} : trimming_for(test, system));
   Display display(test, voice, dir, info.system + " x " + info.nemesis,
                   !(info.expects_promised && info.promise.weaker()), capture, logs);
   HistoryFollower follower({.path = dir.file("history.jsonl"), .concurrency = info.concurrency},
                            make_workload(test.workload, spec.workload_options), spec.time_limit);
   Recorded recorded;
-  {
+  SimulatedRun::Outcome simulation;
+  if (simulated) {
+    simulation = simulated->run(display, interrupts.load());
+    recorded = std::move(simulation.ending.recorded);
+  } else {
     const LeanHeap heap;
     const auto cluster = make_cluster(test, dir, spec, display, capture);
     if (test.over_ssh && test.schedule.empty()) {  // Only now is it known what they can do.
@@ -226,14 +247,15 @@ int test_run(const TestArguments& test, const Voice& voice, System& system, cons
     }
     recorded = run(spec, *cluster, system, *workload, dir.path(), display, interrupts.load());
   }
-  const std::string trimmed = logs.finish();
+  const std::string trimmed = simulated ? simulation.ending.trimmed_logs : logs.finish();
   try {
     redact_files(dir.file("nodes"));    // A verdict may quote a log.
   } catch (const EnvironmentError&) {}  // redact_run() tries again, and warns.
 
   display.phase("judging");
   StoredRun stored =
-      open_stored_run(dir.path(), {}, long_history_bytes, std::move(recorded.faults));
+      open_stored_run(dir.path(), {}, long_history_bytes,
+                      simulated ? std::nullopt : std::optional(std::move(recorded.faults)));
   stored.first_pass = follower.finish();
   Results& results = stored.results;
   results.zero = recorded.zero;
@@ -259,6 +281,14 @@ int test_run(const TestArguments& test, const Voice& voice, System& system, cons
         dir.file("history.jsonl").string());
   if (test.capture && results.outcome == Outcome::invalid)
     results.warnings.push_back(save_capture(capture, dir, results.zero));
+  if (simulated) {
+    std::string note = describe_speed(simulation.record) + ".";
+    if (repeated && results.outcome == Outcome::invalid && interrupts.exit_code() == 0) {
+      display.phase("running the failure again");
+      note += " " + confirm_failure(simulation.record, *repeated, second_run, interrupts.judging());
+    }
+    note_simulation(note, dir, info, results);
+  }
   if (interrupts.exit_code() != 0) interrupt(results, interrupts.exit_code());
   display.finish();
   return deliver(results, dir, voice);

@@ -6,7 +6,6 @@
 #include <algorithm>
 #include <cstdio>
 #include <cstdlib>
-#include <fstream>
 #include <optional>
 #include <random>
 #include <thread>
@@ -28,6 +27,7 @@
 #include "harness/net/base64.h"
 #include "harness/net/sha256.h"
 #include "harness/secrets/redact.h"
+#include "harness/sim/simulation.h"
 #include "harness/store/atomic_file.h"
 #include "harness/store/compressed_run.h"
 #include "harness/store/coverage_file.h"
@@ -37,21 +37,15 @@
 #include "harness/system.h"
 #include "harness/systems/described/described_system.h"
 #include "harness/systems/servers.h"
+#include "harness/util/cpu_model.h"
 #include "nemesis/schedule/plan.h"
 #include "nemesis/schedule/schedule_file.h"
+#include "reports/results/remarks.h"
 
 namespace clew {
 namespace {
 
 namespace fs = std::filesystem;
-
-std::string cpu_model() {
-  std::ifstream in("/proc/cpuinfo");
-  for (std::string line; std::getline(in, line);)
-    if (line.rfind("model name", 0) == 0)
-      return line.substr(std::min(line.size(), line.find(':') + 2));
-  return "unknown";
-}
 
 std::vector<std::pair<std::string, std::string>> environment(const TestArguments& test) {
   utsname name{};
@@ -111,6 +105,7 @@ RunInfo describe(const TestArguments& test, const System& system, const RunSpec&
                .promise = system.promise(spec.uses_lossy_disks()),
                .expects_promised = test.expect == "promised",
                .server_settings = spec.server_settings};
+  if (test.simulated) info.environment.emplace_back(simulation_fact, "times are virtual.");
   if (!spec.server_settings.empty())
     info.environment.emplace_back("server settings", shell_command(spec.server_settings));
   std::vector<OptionRow> rows = with_defaults_of(spec, test.rows);
@@ -178,7 +173,8 @@ FinishedRun one_run(const TestArguments& test, const Voice& voice, System& syste
     }
   };
   const bool elsewhere = test.ssh.is_used() || !test.existing.empty();
-  const int code = elsewhere ? run_outside(body) : run_in_sandbox({}, body);
+  // The simulator makes a sandbox of its own.
+  const int code = elsewhere || test.simulated ? run_outside(body) : run_in_sandbox({}, body);
   redact_run(dir, voice.report_max_mb * 1'000'000);
   make_sparse(dir.file("nodes"));
   if (code <= 3)  // Of "1.34.3 on etcd 3.5.16" its own.
@@ -233,6 +229,12 @@ std::unique_ptr<System> checked_system(const TestArguments& test) {
 
 }  // namespace
 
+std::unique_ptr<System> prepared_system(const TestArguments& test, const Voice& voice) {
+  auto system = checked_system(test);
+  redacting_errors([&] { prepare(*system, test, voice); });
+  return system;
+}
+
 void check_tests(const TestArguments& test, std::uint64_t seed) {
   const auto system = checked_system(test);
   (void)nodes_with_access(test);
@@ -250,6 +252,8 @@ std::vector<FinishedRun> run_tests(TestArguments test, const Voice& voice,
   const auto system = checked_system(test);
   test.existing = nodes_with_access(test);
   redacting_errors([&] { prepare(*system, test, voice); });
+  if (const std::string why = test.simulated ? sim::why_no_simulation() : ""; !why.empty())
+    throw EnvironmentError("cannot simulate here: " + why);
   const std::uint64_t seed = test.seed.value_or(random_seed());
   std::vector<FinishedRun> runs;
   for (int run = 0; run < test.test_count; ++run) {

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <filesystem>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -18,6 +19,9 @@ struct FinishedRun {
 // interrupted. Throws UsageError and EnvironmentError before the first one starts.
 std::vector<FinishedRun> run_tests(TestArguments test, const Voice& voice,
                                    std::vector<std::string> argv);
+
+// The system of `test`, with its servers fetched.
+std::unique_ptr<System> prepared_system(const TestArguments& test, const Voice& voice);
 
 // Prints the schedule of the first of them, and starts nothing.
 void print_dry_run(TestArguments test, std::vector<std::string> argv);

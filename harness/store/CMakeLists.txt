@@ -19,6 +19,7 @@ clew_library(clew_store HOT
     crash_states_file.cpp
     raft_check_file.cpp
     server_exits.cpp
+    simulation_file.cpp
     ordered_events.cpp
     phases.cpp
     read_limits.cpp

@@ -21,13 +21,13 @@ constexpr auto silence_of_dead_run = std::chrono::minutes(10);
 constexpr int deepest_referrer = 3;
 
 constexpr std::array run_file_names{
-    "alarms.jsonl",      "coverage.json",   "cpu-wait.jsonl",     "history.jsonl",
-    "junit.xml",         "live.json",       "members.jsonl",      "metrics.prom",
-    "minimized.toml",    "phases.jsonl",    "replicas.jsonl",     "report.html",
-    "results.json",      "run.json",        "schedule.jsonl",     "schedule.toml",
-    "summary.md",        "system.toml",     "member-lists.jsonl", "exits.jsonl",
-    "failed-trial.txt",  "transfers.jsonl", "crash-states.jsonl", "raft-messages.jsonl",
-    "known-issues.jsonl"};
+    "alarms.jsonl",       "coverage.json",   "cpu-wait.jsonl",     "history.jsonl",
+    "junit.xml",          "live.json",       "members.jsonl",      "metrics.prom",
+    "minimized.toml",     "phases.jsonl",    "replicas.jsonl",     "report.html",
+    "results.json",       "run.json",        "schedule.jsonl",     "schedule.toml",
+    "summary.md",         "system.toml",     "member-lists.jsonl", "exits.jsonl",
+    "failed-trial.txt",   "transfers.jsonl", "crash-states.jsonl", "raft-messages.jsonl",
+    "known-issues.jsonl", "simulation.json"};
 
 bool only_digits(std::string_view text) {
   return text.find_first_not_of("0123456789") == std::string_view::npos;
@@ -85,7 +85,9 @@ bool is_in_use(const fs::path& folder) {
 bool is_own_file(const fs::directory_entry& entry) {
   std::string name = entry.path().filename();
   const fs::file_status status = entry.symlink_status();
-  if (fs::is_directory(status)) return name == "nodes" || is_archive_name(name);
+  if (fs::is_directory(status))
+    return name == "nodes" || name == "second-run" || name.starts_with("stop-at-") ||
+           is_archive_name(name);
   if (!fs::is_regular_file(status)) return false;
   if (is_archive_name(name)) return true;
   // A run that was killed may leave "results.json.tmp123".

@@ -114,6 +114,9 @@ std::vector<std::string> remarks(const Results& results) {
         verdict.checker == "transactions" || verdict.checker == "bank")
       out.push_back(plain(verdict.reason, 500) + ".");
   }
+  for (const auto& [name, text] : results.environment)
+    if (name == simulation_fact)
+      out.push_back("This run was simulated, so its " + plain(text, 1000));
   return out;
 }
 

@@ -7,6 +7,9 @@
 
 namespace clew {
 
+// In Results::environment: what a simulated run says of itself.
+inline constexpr const char* simulation_fact = "simulation";
+
 // What is to be said beside the verdict, one sentence each. Of an invalid one on registers: what
 // still holds and what shows that the rest does not, how stale reads were, and which answers the
 // verdict rests on. Of a valid one: which partial networks were seen. Safe to show; empty where

@@ -5,6 +5,7 @@
 #include "harness/lab/capabilities.h"
 #include "harness/node/clock/clock_look.h"
 #include "harness/node/disk/fuse_disk.h"
+#include "harness/sim/simulation.h"
 #include "harness/value.h"
 
 namespace clew {
@@ -31,6 +32,17 @@ Capability disk_program() {
       .mend = "copy clew-disk from the build folder next to clew, or name it in CLEW_DISK"};
 }
 
+Capability simulator() {
+  const std::string why = sim::why_no_simulation(), caveat = sim::why_not_always_repeatable();
+  return {.name = "simulator",
+          .available = why.empty(),
+          .found = !why.empty()     ? why
+                   : caveat.empty() ? "a process ran in virtual time"
+                                    : "a process ran in virtual time, but " + caveat,
+          .cost = "no --cluster sim",
+          .mend = "x86-64, Linux 5.19 or later, namespaces, ptrace and seccomp notifications"};
+}
+
 class DoctorCommand final : public Subcommand {
  public:
   static constexpr std::string_view name = "doctor";
@@ -54,6 +66,7 @@ class DoctorCommand final : public Subcommand {
     auto capabilities = probe_capabilities();
     capabilities.push_back(clocks());
     capabilities.push_back(disk_program());
+    capabilities.push_back(simulator());
     bool able = true;
     for (const Capability& each : capabilities) able = able && (each.available || !each.required);
     if (call.voice.json) {

@@ -3,7 +3,9 @@
 #include <map>
 
 #include "harness/cli/deliver.h"
+#include "harness/cli/options/quantities.h"
 #include "harness/cli/reproduction.h"
+#include "harness/cli/simulated/exact_replay.h"
 #include "harness/cli/subcommand.h"
 #include "harness/cli/test_runs.h"
 #include "harness/error.h"
@@ -127,16 +129,19 @@ std::optional<Results> results_in(const std::filesystem::path& folder) {
 
 // Behind the results of the runs: whether it came back, and how the runs agree. As JSON one line,
 // {"schema":"clew.replay/1","runs":3,"reproduced":true,...,"faults":[...]}
-void print_outcome(const Replays& replays, const Schedule& schedule, bool json) {
+void print_outcome(const Replays& replays, const Schedule& schedule, const std::string& trace,
+                   bool json) {
   const std::size_t runs = replays.runs.size();
   if (!json) {
     const std::string text = reproduction_text(replays);
     std::printf("\n%s", utf8_locale() ? text.c_str() : to_ascii(text).c_str());
-    if (runs > 1) print_spread(schedule, runs);
+    if (!trace.empty()) std::printf("trace: %s\n", plain(trace, 2000).c_str());
+    if (runs > 1 && trace.empty()) print_spread(schedule, runs);
     return;
   }
   Value::Object document{{"schema", "clew.replay/1"}, {"runs", static_cast<std::int64_t>(runs)}};
   for (auto& member : reproduction_members(replays)) document.push_back(std::move(member));
+  if (!trace.empty()) document.emplace_back("trace", trace);
   document.emplace_back("faults", spread_value(schedule));
   std::printf("%s\n", to_json(Value::object(std::move(document))).c_str());
 }
@@ -155,6 +160,10 @@ class ReplayCommand final : public Subcommand {
         .add("--test-count", &count_, "COUNT",
              "number of replays; with several, clew reports how their faults differed")
         .between(1, 100'000);
+    options
+        .add("--stop-at", &stop_at_, "DURATION",
+             "of a simulated run: stop at this time, and keep each server's data and a core file")
+        .excludes("--test-count");
     options.add_report_size();
     options.add_progress();
   }
@@ -163,18 +172,20 @@ class ReplayCommand final : public Subcommand {
     const RunDir dir = RunDir::open(store_, run_);
     const RunInfo info = read_run_info(dir.path());
     TestArguments again = arguments_of(info, dir.path());
-    repeat_run(again, info, dir.path());
+    (again.simulated ? repeat_simulated_run : repeat_run)(again, info, dir.path());
+    if (!stop_at_.empty())
+      return replay_until(again, dir.path(), need_duration("--stop-at", stop_at_), call.voice);
     again.test_count = count_;
     again.store = store_;
     Replays replays{.recorded = results_in(dir.path())};
     const std::vector<FinishedRun> runs = run_tests(again, call.voice, info.argv);
     for (const FinishedRun& each : runs) replays.runs.push_back(results_in(each.folder));
-    print_outcome(replays, spread_of(runs), call.voice.json);
+    print_outcome(replays, spread_of(runs), compare_replays(dir.path(), runs), call.voice.json);
     return worst_exit_code(runs);
   }
 
  private:
-  std::string run_{}, store_ = "store";
+  std::string run_{}, stop_at_{}, store_ = "store";
   int count_ = 1;
 };
 

@@ -4,6 +4,7 @@
 #include "harness/cli/bugs/collection.h"
 #include "harness/cli/cache.h"
 #include "harness/cli/options/manual.h"
+#include "harness/cli/options/quantities.h"
 #include "harness/cli/shell.h"
 #include "harness/cli/subcommand.h"
 #include "harness/cli/test_runs.h"
@@ -33,6 +34,18 @@ Attempts count_attempts(const PublishedBug& bug, const std::vector<FinishedRun>&
   return attempts;
 }
 
+// A seed fails each time, but only with the same binaries, so a bug's file cannot name one.
+std::vector<FinishedRun> search_seeds(const PublishedBug& bug, TestArguments test,
+                                      const Voice& voice, const std::vector<std::string>& words) {
+  constexpr std::uint64_t last_seed = 20;
+  std::vector<FinishedRun> runs;
+  for (test.seed = 1; test.seed <= last_seed; ++*test.seed) {
+    runs.push_back(run_tests(test, voice, words).front());
+    if (runs.back().exit_code > 3 || count_attempts(bug, {runs.back()}).reproduced > 0) break;
+  }
+  return runs;
+}
+
 class ReproduceCommand final : public Subcommand {
  public:
   static constexpr std::string_view name = "reproduce";
@@ -45,10 +58,21 @@ class ReproduceCommand final : public Subcommand {
     options.flag("--fixed", fixed_, "run the release or setting that cures it, which must pass");
     options.add("--test-count", &count_, "COUNT", "the number of runs, each with its own seed")
         .between(1, 100'000);
+    options
+        .add("--cluster", &cluster_, "PLACE",
+             "sim: in virtual time; without --seed or --test-count, it tries the seeds 1 to 20 "
+             "until the bug shows")
+        .one_of({"lab", "sim"});
+    options.add("--seed", &seed_, "NUMBER", "the seed of the first run; random by default");
     options.flag("--dry-run", dry_run_, "print the equivalent clew test command and start nothing");
     options.add_store(store_);
     options.add_report_size();
     options.add_progress();
+  }
+
+  void understand(const OptionSet& options) override {
+    if (!seed_.empty()) (void)need_seed("--seed", seed_);
+    searches_ = cluster_ == "sim" && !fixed_ && seed_.empty() && !options.given("--test-count");
   }
 
   int run(const Invocation& call) override {
@@ -58,6 +82,8 @@ class ReproduceCommand final : public Subcommand {
         parse_bug(read_regular_file(std::filesystem::weakly_canonical(file), largest_file), file);
     std::vector<std::string> words = test_words(bug, fixed_, file);
     words.insert(words.begin(), program_word(call.words));
+    if (cluster_ == "sim") words.emplace_back("--cluster=sim");
+    if (!seed_.empty()) words.push_back("--seed=" + seed_);
     TestArguments test = parse_options(words, file);
     if (dry_run_) {
       check_tests(test, 0);
@@ -66,7 +92,8 @@ class ReproduceCommand final : public Subcommand {
     }
     test.test_count = count_;
     test.store = store_;
-    const std::vector<FinishedRun> runs = run_tests(test, call.voice, words);
+    const std::vector<FinishedRun> runs =
+        searches_ ? search_seeds(bug, test, call.voice, words) : run_tests(test, call.voice, words);
     const Attempts attempts = count_attempts(bug, runs);
     call.voice.json ? print_json(bug, attempts) : print_text(bug, attempts);
     const int worst = worst_exit_code(runs);
@@ -134,9 +161,9 @@ class ReproduceCommand final : public Subcommand {
     std::printf("%s\n", to_json(document).c_str());
   }
 
-  std::string bug_{}, store_ = "store";
+  std::string bug_{}, cluster_ = "lab", seed_{}, store_ = "store";
   int count_ = 1;
-  bool fixed_ = false, dry_run_ = false;
+  bool fixed_ = false, dry_run_ = false, searches_ = false;
 };
 
 const Register<Subcommand, ReproduceCommand> reproduce_registered;

@@ -7,6 +7,7 @@
 #include "harness/cli/options/tested_options.h"
 #include "harness/cli/remote_access.h"
 #include "harness/cli/shell.h"
+#include "harness/cli/simulated/simulated_options.h"
 #include "harness/cli/subcommand.h"
 #include "harness/cli/test_runs.h"
 #include "harness/run/server_settings.h"
@@ -132,6 +133,8 @@ class TestCommand final : public Subcommand, public TestArguments {
 
   void understand(const OptionSet& options) override {
     over_ssh = ssh.is_used();
+    simulated = ssh.cluster == "sim";
+    if (simulated) need_simulated_options(*this);
     if (over_ssh) {
       (void)remote_access(ssh);
       nodes = understand_ssh(ssh, nodes_, nodes_file_, options);
@@ -167,6 +170,7 @@ class TestCommand final : public Subcommand, public TestArguments {
     if (!options.given("--nodes") && !options.given("--nodes-file"))  // The system may fix them.
       rows = with_defaults_of({.defaults = {{"nodes", std::to_string(nodes.size())}}}, rows);
     given = words_of(rows);
+    if (simulated) use_stock_timers(*this);
     const auto made = make_system(*this);
     if (!initial_settings_.empty()) recorded_settings = parse_settings(initial_settings_, *made);
     if (fail_fast && expect == "promised" && made->promise(true).weaker())

@@ -88,9 +88,9 @@ void add_ssh_options(OptionSet& options, SshOptions& ssh) {
   options.group("Machines over SSH");
   options
       .add("--cluster", &ssh.cluster, "PLACE",
-           "where the nodes run: in the lab on this machine, or on machines reached by SSH; the "
-           "options below need ssh, see docs/ssh.md")
-      .one_of({"lab", "ssh"});
+           "where the nodes run: in the lab on this machine, in virtual time (docs/simulator.md), "
+           "or on machines reached by SSH (docs/ssh.md), which the options below are for")
+      .one_of({"lab", "sim", "ssh"});
   options.add("--username", &ssh.access.user, "USER", "login name; default: from ~/.ssh/config");
   options.add("--private-key", &ssh.private_key, "FILE",
               "a key to try before those of ssh-agent and ~/.ssh");

@@ -38,6 +38,9 @@ struct TestArguments : RunOptions {
   Notify notify{};
   KeepOptions keep{};
   std::vector<OptionRow> rows{};  // Every option, with its default and what was given.
+  // Of a simulated run that is repeated.
+  bool is_replay = false;
+  std::optional<Nanos> interrupt_at{};
 };
 
 // Parses a `clew test` command line, without a configuration file. Throws UsageError.

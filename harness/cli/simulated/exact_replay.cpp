@@ -1,0 +1,98 @@
+#include "harness/cli/simulated/exact_replay.h"
+
+#include <algorithm>
+#include <cstdio>
+
+#include "harness/cli/preflight.h"
+#include "harness/cli/shell.h"
+#include "harness/cli/simulated/simulated_run.h"
+#include "harness/error.h"
+#include "harness/store/sparse_file.h"
+
+namespace clew {
+namespace {
+
+namespace fs = std::filesystem;
+
+std::vector<std::string> core_files_in(const fs::path& nodes) {
+  std::vector<std::string> cores;
+  for (const fs::directory_entry& node : fs::directory_iterator(nodes))
+    for (const fs::directory_entry& file : fs::directory_iterator(node))
+      if (file.path().filename().string().starts_with("core.")) cores.push_back(file.path());
+  std::ranges::sort(cores);
+  return cores;
+}
+
+// A core file is core.PROGRAM.PID.
+std::string program_of(const fs::path& core, const SimulationRecord& record) {
+  const std::string name = core.stem().string().substr(std::string_view("core.").size());
+  for (const auto& [path, sum] : record.inputs)
+    if (fs::path(path).filename() == name) return path;
+  return name;
+}
+
+void print_stop(const fs::path& folder, Nanos time, const std::string& comparison,
+                const SimulationRecord& record, bool json) {
+  const std::vector<std::string> cores = core_files_in(folder / "nodes");
+  if (json) {
+    const Value document = Value::object({{"schema", "clew.stop/1"},
+                                          {"time_ns", time.count()},
+                                          {"trace", comparison},
+                                          {"folder", folder.string()},
+                                          {"cores", Value::List(cores.begin(), cores.end())}});
+    std::printf("%s\n", to_json(document).c_str());
+    return;
+  }
+  std::printf("stopped at %s of virtual time\ntrace   %s\ndata    %s\n",
+              format_duration(time).c_str(), comparison.c_str(),
+              (folder / "nodes/*/data-at-stop").c_str());
+  for (const std::string& core : cores)
+    std::printf("debug   %s\n", shell_command({"gdb", program_of(core, record), core}).c_str());
+}
+
+}  // namespace
+
+void repeat_simulated_run(TestArguments& test, const RunInfo& run, const fs::path& folder) {
+  test.seed = run.seed;
+  test.same_seed = test.is_replay = true;
+  test.keep = {};  // It could delete the run that is replayed.
+  test.notify.on_finish.clear();
+  if (!test.schedule.empty() && fs::exists(folder / "schedule.toml"))
+    test.schedule = fs::absolute(folder / "schedule.toml").string();
+  if (const auto record = read_simulation_file(folder)) test.interrupt_at = record->interrupted_at;
+}
+
+std::string compare_replays(const fs::path& folder, const std::vector<FinishedRun>& replays) {
+  const std::optional<SimulationRecord> first = read_simulation_file(folder);
+  if (!first || replays.empty()) return {};
+  for (const FinishedRun& replay : replays) {
+    const std::optional<SimulationRecord> again = read_simulation_file(replay.folder);
+    if (!again) return "not compared: the replay did not finish";
+    if (std::string difference = describe_difference(*first, *again); !difference.empty())
+      return difference;
+  }
+  return "identical";
+}
+
+int replay_until(const TestArguments& test, const fs::path& folder, Nanos time,
+                 const Voice& voice) {
+  const std::optional<SimulationRecord> first = read_simulation_file(folder);
+  if (!first) throw UsageError("--stop-at: only a finished run with --cluster sim can be stopped");
+  if (time >= first->end - first->zero)
+    throw UsageError("--stop-at: the run ends at " + format_duration(first->end - first->zero) +
+                     "; give an earlier time");
+  const std::unique_ptr<System> system = prepared_system(test, voice);
+  const RunSpec spec = resolve(test, *system, PlannedCluster(test), *test.seed);
+  const fs::path stopped = folder / ("stop-at-" + std::to_string(time.count() / 1000) + "us");
+  fs::remove_all(stopped);
+  Observer nobody;
+  const auto outcome =
+      SimulatedRun(test, *system, spec, stopped, first->zero + time).run(nobody, {});
+  const std::string difference = describe_difference(*first, outcome.record, outcome.has_stopped);
+  make_sparse(stopped / "nodes");
+  print_stop(stopped, time, difference.empty() ? "identical so far" : difference, outcome.record,
+             voice.json);
+  return difference.empty() ? 0 : 2;
+}
+
+}  // namespace clew

@@ -1,0 +1,138 @@
+#include "harness/cli/simulated/simulated_run.h"
+
+#include <sys/wait.h>
+
+#include <array>
+#include <cstdio>
+#include <cstdlib>
+
+#include "harness/cli/cache.h"
+#include "harness/cli/simulated/input_hashes.h"
+#include "harness/cli/test_run.h"
+#include "harness/error.h"
+#include "harness/run/log_trimmer.h"
+#include "harness/secrets/redact.h"
+#include "harness/sim/cluster/simulated_cluster.h"
+#include "harness/sim/file_view.h"
+#include "harness/sim/kernel/world.h"
+#include "harness/systems/described/described_system.h"
+#include "harness/util/polling.h"
+
+extern char** environ;
+
+namespace clew {
+namespace {
+
+namespace fs = std::filesystem;
+
+// All that may name a server, a client program or one of their files.
+std::vector<std::string> mentions_of(const TestArguments& test) {
+  std::vector<std::string> texts = test.given;
+  texts.insert(texts.end(), {test.asked_system(), cache_dir(), description_to_keep(test.system)});
+  if (std::error_code error; fs::is_regular_file(test.system, error))
+    texts.push_back(fs::canonical(test.system, error).parent_path());
+  for (char** entry = environ; *entry != nullptr; ++entry) texts.emplace_back(*entry);
+  return texts;
+}
+
+fs::path wanted_call_log() {
+  const char* path = std::getenv("CLEW_SIM_CALLS");
+  return path == nullptr ? "" : path;
+}
+
+SimulatedEnding play_in_simulation(const TestArguments& test, System& system, const RunSpec& spec,
+                                   const sim::Send& send) try {
+  routine_slowdown = 8;
+  const auto workload = make_workload(test.workload, spec.workload_options);
+  LogTrimmer logs(sim::run_folder() / "nodes", trimming_for(test, system));
+  ObserverSender observer(send, [&] { logs.keep_recent(); });
+  SimulatedEnding ending;
+  {
+    const auto cluster =
+        sim::SimulatedCluster::make(static_cast<int>(test.nodes.size()), spec.uses_lossy_disks());
+    ending.recorded =
+        run(spec, *cluster, system, *workload, sim::run_folder(), observer, cluster->interrupts());
+  }
+  ending.trimmed_logs = logs.finish();
+  return ending;
+} catch (const std::exception&) { return {.error = error_exit()}; }
+
+[[noreturn]] void throw_again(const ErrorExit& error, const fs::path& folder) {
+  std::string message = error.message;
+  const std::string inside = sim::run_folder(), internal = "internal error: ";
+  for (std::size_t at = 0; (at = message.find(inside, at)) != std::string::npos;
+       at += folder.string().size())
+    message.replace(at, inside.size(), folder);
+  if (error.code == 254) throw UsageError(message);
+  if (error.code != 255) throw EnvironmentError(message);
+  throw HarnessError(message.starts_with(internal) ? message.substr(internal.size()) : message);
+}
+
+}  // namespace
+
+SimulatedRun::SimulatedRun(const TestArguments& test, System& system, const RunSpec& spec,
+                           const fs::path& folder, std::optional<Nanos> stop_at)
+    : folder_(folder),
+      simulation_({.seed = spec.seed,
+                   .nodes = static_cast<int>(test.nodes.size()),
+                   .folder = folder,
+                   .mentions = mentions_of(test),
+                   .interrupt_at = test.interrupt_at,
+                   .stop_at = stop_at,
+                   .call_log = wanted_call_log()},
+                  [&](const sim::Send& send) {
+                    ObserverSender(send, {}).end(play_in_simulation(test, system, spec, send));
+                    return 0;
+                  }) {}
+
+SimulatedRun::Outcome SimulatedRun::run(Observer& observer, const std::stop_token& stop) {
+  fs::create_directories(folder_);
+  ObserverReceiver receiver(observer);
+  sim::Report report =
+      simulation_.run([&](std::string_view message) { receiver.receive(message); }, stop);
+  if (!report.error.empty()) throw_again({report.is_our_bug ? 255 : 4, report.error}, folder_);
+  if (!receiver.ending() && !report.has_stopped)
+    throw HarnessError("the simulated harness ended with the wait status " +
+                       std::to_string(report.status));
+  Outcome outcome{.ending = receiver.ending().value_or(SimulatedEnding{}),
+                  .has_stopped = report.has_stopped};
+  if (outcome.ending.error) throw_again(*outcome.ending.error, folder_);
+  outcome.record = {.zero = std::max(outcome.ending.recorded.zero - sim::boot_date, Nanos{0}),
+                    .end = report.virtual_time,
+                    .wall_time = report.wall_time,
+                    .calls = report.calls,
+                    .processors = report.processors,
+                    .interrupted_at = report.interrupted_at,
+                    .inexact_from = report.inexact_from,
+                    .trace = report.digest,
+                    .checkpoint_interval = report.checkpoint_interval,
+                    .checkpoints = std::move(report.checkpoints)};
+  add_input_hashes(outcome.record, report.inputs);
+  write_simulation_file(folder_, outcome.record);
+  return outcome;
+}
+
+std::string describe_speed(const SimulationRecord& record) {
+  std::array<char, 32> speed{};
+  std::snprintf(speed.data(), speed.size(), "%.1f",
+                std::chrono::duration<double>(record.end) / std::max(record.wall_time, Nanos{1}));
+  return "times are virtual: " + format_duration(record.end) + " took " +
+         format_duration(record.wall_time) + ", " + speed.data() + " times the speed of real time";
+}
+
+std::string confirm_failure(const SimulationRecord& first, SimulatedRun& again,
+                            const fs::path& its_folder, const std::stop_token& stop) {
+  std::string difference;
+  try {
+    Observer nobody;
+    const SimulationRecord second = again.run(nobody, stop).record;
+    if (!stop.stop_requested()) difference = describe_difference(first, second);
+  } catch (const std::runtime_error& e) { difference = redacted(e.what()); }
+  if (!difference.empty())
+    return "The failure is not repeatable: in a second run, " + difference + ".";
+  std::error_code ignored;
+  fs::remove_all(its_folder, ignored);
+  return stop.stop_requested() ? "" : "The failure is repeatable: a second run was identical.";
+}
+
+}  // namespace clew

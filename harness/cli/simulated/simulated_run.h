@@ -1,0 +1,45 @@
+#pragma once
+
+#include <filesystem>
+#include <optional>
+#include <stop_token>
+#include <string>
+
+#include "harness/cli/options/test_arguments.h"
+#include "harness/cli/simulated/observer_link.h"
+#include "harness/sim/simulation.h"
+#include "harness/store/simulation_file.h"
+
+namespace clew {
+
+// One run under --cluster sim. The harness itself is the first guest, so workloads, faults and live
+// checks are in virtual time as they are.
+class SimulatedRun {
+ public:
+  struct Outcome {
+    SimulatedEnding ending{};  // Empty if it was stopped.
+    SimulationRecord record{};
+    bool has_stopped = false;
+  };
+
+  // Forks, so call it while this process has one thread. `stop_at`: see sim::Setting.
+  SimulatedRun(const TestArguments& test, System& system, const RunSpec& spec,
+               const std::filesystem::path& folder, std::optional<Nanos> stop_at = {});
+
+  // Once. Makes the folder, and writes simulation.json into it. Throws what the run has thrown.
+  Outcome run(Observer& observer, const std::stop_token& stop);
+
+ private:
+  const std::filesystem::path folder_;
+  sim::Simulation simulation_;
+};
+
+// "times are virtual: 600 s took 41 s, 14.6 times the speed of real time"
+std::string describe_speed(const SimulationRecord& record);
+
+// Runs `again` to see whether the failure of `first` repeats, and says so in a sentence. Its folder
+// is kept only if it differs.
+std::string confirm_failure(const SimulationRecord& first, SimulatedRun& again,
+                            const std::filesystem::path& its_folder, const std::stop_token& stop);
+
+}  // namespace clew

@@ -1,0 +1,43 @@
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "harness/clock.h"
+
+namespace clew {
+
+inline constexpr const char* simulation_file = "simulation.json";
+
+// What tells one simulated run from another: "schema":"clew.simulation/1". Times are virtual, and
+// count from the start of the simulation.
+struct SimulationRecord {
+  Nanos zero{};  // When the history's time was 0.
+  Nanos end{}, wall_time{};
+  std::uint64_t calls = 0;
+  int processors = 0;
+  std::optional<Nanos> interrupted_at{};
+  std::optional<Nanos> inexact_from{};  // A thread had to be stopped between two system calls.
+  std::string trace{};  // A hash of all system calls, and of all bytes that were sent.
+  // The same at each multiple of the interval: four hexadecimal digits a node, the clients first.
+  Nanos checkpoint_interval{};
+  std::vector<std::string> checkpoints{};
+  std::map<std::string, std::string> inputs{};  // By path: SHA-256 of a file that was read.
+  std::string clew{};                           // Likewise, of the program that ran it.
+  std::string machine{};                        // Its processor and kernel.
+};
+
+void write_simulation_file(const std::filesystem::path& run_folder, const SimulationRecord& record);
+// Nothing if the run was not simulated. Throws UsageError for a damaged file.
+std::optional<SimulationRecord> read_simulation_file(const std::filesystem::path& run_folder);
+
+// Where `again` first differs from `first`, and why; empty if they are identical.
+// `is_partial`: `again` was stopped early on purpose.
+std::string describe_difference(const SimulationRecord& first, const SimulationRecord& again,
+                                bool is_partial = false);
+
+}  // namespace clew
