@@ -24,7 +24,7 @@ function(clew_test name)
   gtest_discover_tests(${name} PROPERTIES TIMEOUT 600 ${how} DISCOVERY_TIMEOUT 60)
 endfunction()
 
-foreach(folder subjects harness checkers nemesis workloads reports cli library docs package bench)
+foreach(folder subjects harness sim checkers nemesis workloads reports cli library docs package bench)
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${folder}/CMakeLists.txt)
     add_subdirectory(${folder})
   endif()

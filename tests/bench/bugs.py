@@ -1,11 +1,13 @@
 #!/usr/bin/env python3
 """Runs each published bug and its cure, one at a time, and prints a row of the table in docs/measurements.md.
 
-Exits with 1 unless each shows often enough within 90 s, and each cure passes twice.
+Exits with 1 unless each shows often enough within 90 s, and each cure passes twice. With --cluster sim a
+bug must show for one of the seeds that clew tries, a second run must be identical, and the cure must pass that seed.
 """
 
 import argparse
 import json
+import re
 import subprocess
 import sys
 import tempfile
@@ -37,17 +39,36 @@ def measure(clew, bug, needed):
     return sum(seconds <= LONGEST for seconds in times) >= needed and passed == CURES
 
 
+def simulate(clew, bug, _needed):
+    with tempfile.TemporaryDirectory() as store:
+        command = [clew, "reproduce", bug["name"], "--cluster=sim", "--quiet", "--store", store]
+        began = time.monotonic()
+        done = subprocess.run(command, capture_output=True, text=True, timeout=7200, check=False)
+        took = time.monotonic() - began
+    if done.returncode != 1:
+        print(f"| {bug['name']} | exit {done.returncode} {done.stderr.strip()} |", flush=True)
+        return False
+    seed = re.findall(r"--seed=(\d+)", done.stdout)[-1]
+    repeats = "The failure is repeatable" in done.stdout.rsplit("This run was simulated")[-1]
+    cured = attempt(clew, bug["name"], "--fixed", "--cluster=sim", f"--seed={seed}")[0] == 0
+    cells = [bug["name"], seed, f"{took:.0f} s", *("yes" if it else "no" for it in (repeats, cured))]
+    print(f"| {' | '.join(cells)} |", flush=True)
+    return repeats and cured
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--clew", default=Path(__file__).resolve().parents[2] / "build/release/clew")
     parser.add_argument("--at-least", type=int, default=4, help=f"how many of {RUNS} runs must show a bug")
+    parser.add_argument("--cluster", choices=["lab", "sim"], default="lab")
     parser.add_argument("names", nargs="*", help="default: all")
     arguments = parser.parse_args()
     bugs = json.loads(subprocess.check_output([arguments.clew, "list", "bugs", "--json"], timeout=60))
     if unknown := set(arguments.names) - {bug["name"] for bug in bugs}:
         parser.error(f"unknown bugs: {', '.join(sorted(unknown))}")
     chosen = [bug for bug in bugs if bug["name"] in arguments.names or not arguments.names]
-    held = [measure(arguments.clew, bug, arguments.at_least) for bug in chosen]
+    method = simulate if arguments.cluster == "sim" else measure
+    held = [method(arguments.clew, bug, arguments.at_least) for bug in chosen]
     return 0 if all(held) else 1
 
 

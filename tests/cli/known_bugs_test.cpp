@@ -46,14 +46,6 @@ TEST_F(KnownBugs, ATransactionThatFailedForTheClientIsSeenThroughOtherMembers) {
   EXPECT_TRUE(has("Revisions go back: ") || has("Two writes have one revision: ")) << out_;
 }
 
-TEST_F(KnownBugs, ALockIsNoneForAClientThatStandsStillForLongerThanItsLease) {
-  const std::string schedule =
-      std::string(CLEW_SOURCE_DIR) + "/nemesis/schedules/lock-expires.toml";
-  const int code = run({"--workload", "lock", "--schedule", schedule, "--time-limit", "14"});
-  EXPECT_EQ(code, 1) << out_;
-  EXPECT_TRUE(has("Two holders on key lock")) << out_;
-}
-
 TEST_F(KnownBugs, AWatchOnAMemberThatCatchesUpByASnapshotGoesBackInTime) {
   if (!version_.starts_with("etcd Version: 3.4.")) GTEST_SKIP() << "fixed in " << version_;
   const std::string schedule =
@@ -63,32 +55,6 @@ TEST_F(KnownBugs, AWatchOnAMemberThatCatchesUpByASnapshotGoesBackInTime) {
                         "--node-arg=--snapshot-count=100", "--schedule", schedule});
   EXPECT_EQ(code, 1) << out_;
   EXPECT_TRUE(has("Watch goes back in time")) << out_;
-}
-
-TEST_F(KnownBugs, ACompactionAtADeleteDropsItsWatchEvent) {
-  if (!version_.starts_with("etcd Version: 3.4.23")) GTEST_SKIP() << "not known of " << version_;
-  const int code = run({"--known-bugs", "--operations", "deletes,watches,compaction", "--nodes",
-                        "1", "--nemesis", "none", "--time-limit", "19", "--fail-fast"});
-  EXPECT_EQ(code, 1) << out_;
-  EXPECT_TRUE(has("but a watch has no event for it")) << out_;
-}
-
-TEST_F(KnownBugs, AProgressNotificationOvertakesEvents) {
-  if (!version_.starts_with("etcd Version: 3.4.23")) GTEST_SKIP() << "not known of " << version_;
-  const int code = run({"--known-bugs", "--operations", "progress", "--nodes", "1", "--nemesis",
-                        "none", "--time-limit", "19", "--fail-fast"});
-  EXPECT_EQ(code, 1) << out_;
-  EXPECT_TRUE(has("after a progress notification of")) << out_;
-}
-
-TEST_F(KnownBugs, ACrashInACompactionAtADeleteMakesTheRevisionGoBack) {
-  if (!version_.starts_with("etcd Version: 3.4.23")) GTEST_SKIP() << "not known of " << version_;
-  const std::string schedule = std::string(CLEW_SOURCE_DIR) + "/nemesis/bugs/etcd-17780.toml";
-  const int code = run({"--known-bugs", "--nodes", "1", "--keys", "1", "--rate", "20",
-                        "--time-limit", "5", "--node-arg=--experimental-compaction-batch-limit=1",
-                        "--node-arg=--backend-batch-interval=1m", "--schedule", schedule});
-  EXPECT_EQ(code, 1) << out_;
-  EXPECT_TRUE(has("Revisions go back: ")) << out_;
 }
 
 TEST_F(KnownBugs, ARestartPurgesAWalFileThatAPowerLossMakesNecessaryAgain) {

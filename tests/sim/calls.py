@@ -1,0 +1,526 @@
+#!/usr/bin/env python3
+"""calls.py GROUP: makes system calls and prints their results. simulator_test.py runs it on the real
+kernel and in the simulator, and the two outputs must be equal. It prints nothing that may differ
+between two correct kernels, such as port numbers, buffer sizes or exact times."""
+
+import ctypes
+import errno
+import fcntl
+import mmap
+import os
+import resource
+import select
+import signal
+import socket
+import stat
+import struct
+import subprocess
+import sys
+import termios
+import threading
+import time
+
+libc = ctypes.CDLL(None, use_errno=True)
+GROUPS = {}
+HOME = "127.0.0.1"
+EVERYTHING = select.POLLIN | select.POLLOUT | select.POLLRDHUP
+
+
+def group(function):
+    GROUPS[function.__name__] = function
+
+
+def show(label, call, *arguments):
+    try:
+        result = call(*arguments)
+    except OSError as error:
+        result = errno.errorcode.get(error.errno, type(error).__name__)
+    print(f"{label}: {result!r}", flush=True)
+
+
+def raw(number, *arguments):
+    result = libc.syscall(number, *(ctypes.c_long(a) if isinstance(a, int) else a for a in arguments))
+    if result < 0:
+        raise OSError(ctypes.get_errno(), "")
+    return result
+
+
+def events(file, wanted=0):
+    """What poll says of it, once one of `wanted` has come."""
+    if wanted:
+        waiting = select.poll()
+        waiting.register(file, wanted)
+        waiting.poll(10_000)
+    poll = select.poll()
+    poll.register(file, EVERYTHING)
+    found = sum(mask for _, mask in poll.poll(0))
+    names = ("IN", "OUT", "ERR", "HUP", "RDHUP", "NVAL")
+    return [name for name in names if found & getattr(select, "POLL" + name)]
+
+
+def later(call, *arguments):
+    thread = threading.Timer(0.05, call, arguments)
+    thread.start()
+    return thread
+
+
+def lasts(seconds, call, *arguments):
+    begin = time.monotonic()
+    try:
+        result = call(*arguments)
+    except OSError as error:
+        result = errno.errorcode[error.errno]
+    return result, time.monotonic() - begin >= seconds
+
+
+def unread(file):
+    return struct.unpack("i", fcntl.ioctl(file, termios.FIONREAD, b"0000"))[0]
+
+
+def tcp_pair():
+    with socket.create_server((HOME, 0)) as listener:
+        client = socket.create_connection(listener.getsockname())
+        return client, listener.accept()[0]
+
+
+def fill(send):
+    try:
+        while True:
+            send(b"x" * 4096)
+    except BlockingIOError:
+        return "full"
+
+
+@group
+def pipes():
+    reads, writes = os.pipe()
+    show("empty", lambda: (events(reads), events(writes)))
+    show("write", os.write, writes, b"abcdef")
+    show("filled", lambda: (events(reads), unread(reads)))
+    show("short read", os.read, reads, 2)
+    buffers = [bytearray(1), bytearray(9)]
+    show("readv", lambda: (os.readv(reads, buffers), buffers))
+    show("wrong ends", os.read, writes, 1)
+    show("wrong ends", os.write, reads, b"x")
+    show("seek", os.lseek, reads, 0, 0)
+    show("pread", os.pread, reads, 1, 0)
+    show("fsync", os.fsync, writes)
+    show("type", lambda: stat.S_ISFIFO(os.fstat(reads).st_mode))
+    later(os.writev, writes, [b"la", b"te"])
+    show("blocking read", os.read, reads, 9)
+    os.set_blocking(writes, False)
+    show("partial write", os.write, writes, bytes(100_000))
+    show("full", lambda: (events(writes), fill(lambda data: os.write(writes, data))))
+    os.close(writes)
+    show("closed with data", events, reads)
+    show("rest", lambda: len(os.read(reads, 100_000)))
+    show("end", lambda: (os.read(reads, 1), events(reads)))
+    reads, writes = os.pipe()
+    writer = threading.Thread(target=show, args=("long write", os.write, writes, bytes(300_000)))
+    writer.start()
+    total = 0
+    while total < 300_000:
+        total += len(os.read(reads, 70_000))
+    writer.join()
+    os.close(reads)
+    show("no reader", events, writes)
+    show("no reader", os.write, writes, b"x")
+
+
+@group
+def descriptors():
+    reads, writes = os.pipe()
+    show("lowest numbers", lambda: (writes - reads, os.dup(reads) - reads))
+    show("dup2", os.dup2, writes, 50)
+    show("from 50", fcntl.fcntl, writes, fcntl.F_DUPFD, 50)
+    show("close on exec", lambda: [fcntl.fcntl(fd, fcntl.F_GETFD) for fd in (writes, 50, 51)])
+    os.set_blocking(50, False)
+    show("shared flags", lambda: fcntl.fcntl(writes, fcntl.F_GETFL) & (os.O_NONBLOCK | os.O_ACCMODE))
+    os.close(writes)
+    os.close(51)
+    show("a copy keeps it open", events, reads)
+    os.dup2(os.open("/dev/null", os.O_WRONLY), 50)
+    show("replaced by a file", lambda: (events(reads), os.write(50, b"x")))
+    os.closerange(50, 60)
+    show("closed", os.write, 50, b"x")
+    show("closed", events, 50)
+    show("closed", select.select, [50], [], [], 0)
+    show("not a socket", raw, 51, reads, ctypes.create_string_buffer(16), ctypes.pointer(ctypes.c_int(16)))
+    show("no terminal", os.isatty, reads)
+    counter = os.eventfd(2, os.EFD_NONBLOCK | os.EFD_SEMAPHORE)
+    for _ in range(3):
+        show("semaphore", os.eventfd_read, counter)
+    counter = os.eventfd(0)
+    later(os.eventfd_write, counter, 7)
+    show("eventfd", lambda: (os.eventfd_read(counter), events(counter)))
+    show("too short", os.read, counter, 4)
+    show("bad address", raw, 1, counter, 8, 8)
+
+
+@group
+def tcp():
+    fresh = socket.socket()
+    show("fresh", lambda: (events(fresh), fresh.getsockname()))
+    show("fresh", fresh.getpeername)
+    show("fresh", fresh.recv, 1)
+    show("fresh", fresh.send, b"x")
+    show("fresh", fresh.shutdown, socket.SHUT_RDWR)
+    show("fresh", fresh.accept)
+    client, server = tcp_pair()
+    show("names", lambda: client.getpeername() == server.getsockname() != server.getpeername())
+    show("again", client.connect, client.getpeername())
+    show("sendmsg", client.sendmsg, [b"ab", b"cd"])
+    show("arrived", lambda: (events(server, select.POLLIN), unread(server)))
+    show("peek", server.recv, 3, socket.MSG_PEEK)
+    later(client.send, b"ef")
+    show("wait for all", server.recv, 6, socket.MSG_WAITALL)
+    show("do not wait", server.recv, 1, socket.MSG_DONTWAIT)
+    server.setsockopt(socket.SOL_SOCKET, socket.SO_RCVTIMEO, struct.pack("ll", 0, 60_000))
+    show("timeout", lasts, 0.05, server.recv, 1)
+    client.shutdown(socket.SHUT_WR)
+    show("half closed", lambda: (events(server, select.POLLIN), server.recv(1), server.send(b"y")))
+    show("half closed", lambda: (events(client, select.POLLIN), client.recv(1)))
+    show("half closed", client.send, b"x")
+    server.shutdown(socket.SHUT_WR)
+    show("both closed", events, client, select.POLLIN)
+
+    client, server = tcp_pair()
+    client.setblocking(False)
+    show("flow control", lambda: (fill(client.send), select.select([], [client], [], 0)[1]))
+    server.close()
+    show("closed with unread data", events, client, select.POLLIN)
+    for _ in range(2):
+        show("reset", client.recv, 1)
+    show("reset", client.send, b"x")
+    show("reset", client.getpeername)
+
+    client, server = tcp_pair()
+    server.close()
+    show("after a close", lambda: (events(client, select.POLLIN), client.send(b"x")))
+    show("after a close", events, client, select.POLLERR)
+    show("after a close", client.send, b"x")
+
+    client, server = tcp_pair()
+    server.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+    server.send(b"last")
+    server.close()
+    events(client, select.POLLERR)
+    show("abort", client.recv, 9)
+    show("abort", client.recv, 9)
+
+
+@group
+def connecting():
+    listener = socket.create_server((HOME, 0))
+    address = listener.getsockname()
+    show("in use", socket.create_server, address)
+    show("not ours", socket.socket().bind, ("192.0.2.1", 0))
+    names = (socket.SO_TYPE, socket.SO_ACCEPTCONN, socket.SO_DOMAIN, socket.SO_PROTOCOL, socket.SO_REUSEADDR)
+    show("options", lambda: [listener.getsockopt(socket.SOL_SOCKET, name) for name in names])
+    listener.setblocking(False)
+    show("nobody", lambda: (events(listener), listener.accept()))
+    client = socket.socket()
+    client.setblocking(False)
+    show("connect", client.connect, address)
+    show("connected", lambda: (events(client, select.POLLOUT), events(listener, select.POLLIN)))
+    show("connected", client.connect, address)
+    show("connected", client.connect, address)
+    client.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+    show("option", client.getsockopt, socket.IPPROTO_TCP, socket.TCP_NODELAY)
+    listener.close()
+    show("never accepted", events, client, select.POLLIN)
+    show("refused", socket.create_connection, address)
+    client = socket.socket()
+    client.setblocking(False)
+    client.connect_ex(address)
+    show("refused", events, client, select.POLLOUT)
+    for _ in range(2):
+        show("error", client.getsockopt, socket.SOL_SOCKET, socket.SO_ERROR)
+    listener = socket.create_server((HOME, 0))
+    later(listener.shutdown, socket.SHUT_RDWR)
+    show("shutdown ends accept", listener.accept)
+
+
+@group
+def udp():
+    one, other = (socket.socket(type=socket.SOCK_DGRAM) for _ in range(2))
+    one.bind((HOME, 0))
+    address = one.getsockname()
+    show("no address", other.send, b"x")
+    show("too long", other.sendto, bytes(70_000), address)
+    for datagram in (b"first", b"", b"third"):
+        show("sendto", other.sendto, datagram, address)
+    show("next size", lambda: (events(one, select.POLLIN), unread(one)))
+    show("truncated", lambda: one.recvmsg(2)[:3])
+    show("empty", one.recv, 9)
+    show("sender", lambda: one.recvfrom(9) == (b"third", (HOME, other.getsockname()[1])))
+    other.connect(address)
+    show("connected", lambda: (other.getsockname()[0], other.getpeername() == address))
+    one.close()
+    other.send(b"x")
+    show("refused", events, other, select.POLLERR)
+    show("refused", other.recv, 1)
+
+
+@group
+def unix():
+    show("missing", socket.socket(socket.AF_UNIX).connect, "s")
+    listener = socket.socket(socket.AF_UNIX)
+    listener.bind("s")
+    show("file", lambda: (stat.S_ISSOCK(os.stat("s").st_mode), listener.getsockname()))
+    show("in use", socket.socket(socket.AF_UNIX).bind, "s")
+    show("not listening", socket.socket(socket.AF_UNIX).connect, "s")
+    listener.listen()
+    client = socket.socket(socket.AF_UNIX)
+    client.connect(os.path.abspath("s"))
+    client.send(b"early")
+    server, name = listener.accept()
+    show("accepted", lambda: (name, client.getpeername(), server.recv(9)))
+    server.close()
+    show("closed", lambda: (events(client), client.recv(1)))
+    show("closed", client.send, b"x")
+    listener.close()
+    show("stale file", socket.socket(socket.AF_UNIX).connect, "s")
+    one, other = (socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) for _ in range(2))
+    one.bind("d")
+    other.bind("")
+    show("datagram", lambda: (other.sendto(b"abc", "d"), one.recvfrom(2) == (b"ab", other.getsockname())))
+    show("unconnected", other.send, b"x")
+    show("wrong type", socket.socket(socket.AF_UNIX).connect, "d")
+    one.close()
+    show("nobody", other.connect, "d")
+    one, other = socket.socketpair(type=socket.SOCK_SEQPACKET)
+    one.send(b"abc")
+    one.send(b"def")
+    show("packets", lambda: (other.recvmsg(2)[:3], other.recv(9)))
+
+
+@group
+def epoll():
+    reads, writes = os.pipe()
+    with select.epoll() as poll, open("file", "w") as file:
+
+        def ready():
+            return [mask for _, mask in poll.poll(0)]
+
+        show("a file", poll.register, file)
+        show("missing", poll.modify, reads, select.EPOLLIN)
+        show("itself", poll.register, poll)
+        poll.register(reads, select.EPOLLIN)
+        show("twice", poll.register, reads)
+        show("timeout", lasts, 0.05, poll.poll, 0.05)
+        later(os.write, writes, b"x")
+        show("level", lambda: (len(poll.poll(10)), ready(), events(poll)))
+        poll.modify(reads, select.EPOLLIN | select.EPOLLET)
+        show("edge", lambda: (ready(), ready(), os.write(writes, b"x"), ready()))
+        poll.modify(reads, select.EPOLLIN | select.EPOLLONESHOT)
+        show("one shot", lambda: (ready(), os.write(writes, b"x"), ready()))
+        poll.modify(reads, select.EPOLLIN)
+        copy = os.dup(reads)
+        os.close(reads)
+        show("a copy keeps the watch", ready)
+        os.close(copy)
+        show("the last close ends it", ready)
+        client, server = tcp_pair()
+        poll.register(client, select.EPOLLIN | select.EPOLLOUT | select.EPOLLRDHUP | select.EPOLLET)
+        show("socket", lambda: (ready(), ready()))
+        server.close()
+        show("socket", lambda: poll.poll(10)[0][1])
+        show("select", lambda: [len(each) for each in select.select([client, file], [client], [client])])
+        show("select", lasts, 0.05, select.select, [], [], [], 0.05)
+
+
+@group
+def futex():
+    word, other = ctypes.c_int(1), ctypes.c_int(0)
+    at, wait, wake, requeue, wait_bits, wake_bits, private = ctypes.byref(word), 0, 1, 4, 9, 10, 128
+    show("changed", raw, 202, at, wait | private, 0, 0)
+    show("timeout", lasts, 0.05, raw, 202, at, wait, 1, struct.pack("ll", 0, 50_000_000))
+    show("bad timeout", raw, 202, at, wait, 1, struct.pack("ll", 0, -1))
+    show("past deadline", raw, 202, at, wait_bits, 1, struct.pack("ll", 1, 0), 0, -1)
+    show("no bits", raw, 202, at, wait_bits, 1, 0, 0, 0)
+    show("unaligned", raw, 202, ctypes.byref(word, 1), wake, 1)
+    show("nobody", raw, 202, at, wake, 1)
+
+    def until_one(*arguments):
+        while (count := raw(202, *arguments)) == 0:
+            time.sleep(0.01)
+        return count
+
+    waiter = threading.Thread(target=raw, args=(202, at, wait_bits, 1, 0, 0, 2))
+    waiter.start()
+    show("requeue", until_one, at, requeue, 0, 1, ctypes.byref(other), 1)
+    show("other bits", raw, 202, ctypes.byref(other), wake_bits, 1, 0, 0, 1)
+    show("its bits", raw, 202, ctypes.byref(other), wake_bits, 1, 0, 0, 2)
+    waiter.join()
+    shared = ctypes.byref(ctypes.c_int.from_buffer(mmap.mmap(-1, 4096)))
+    if (child := os.fork()) == 0:
+        os._exit(raw(202, shared, wait, 0, 0))
+    show("between processes", lambda: (until_one(shared, wake, 1), os.waitpid(child, 0)[1]))
+
+
+@group
+def clocks():
+    for name in ("REALTIME", "MONOTONIC", "MONOTONIC_RAW", "BOOTTIME"):
+        clock = getattr(time, "CLOCK_" + name)
+        begin, bytes_read = time.clock_gettime(clock), ctypes.create_string_buffer(16)
+        time.sleep(0.02)
+        raw(228, clock, bytes_read)
+        seconds, nanoseconds = struct.unpack("ll", bytes_read)
+        print(name, begin + 0.019 < seconds + nanoseconds / 1e9 <= time.clock_gettime(clock) + 1e-6)
+    show("no such clock", time.clock_gettime, 99)
+    show("time", lambda: abs(raw(201, 0) - time.time()) < 2)
+    show("nanosleep", lasts, 0.03, raw, 35, struct.pack("ll", 0, 30_000_000), 0)
+    show("nanosleep", raw, 35, struct.pack("ll", -1, 0), 0)
+    begin = time.process_time()
+    time.sleep(0.3)
+    show("sleep takes no processor", lambda: time.process_time() - begin < 0.2)
+    timer = raw(283, time.CLOCK_MONOTONIC, 0)
+    raw(286, timer, 0, struct.pack("llll", 0, 10_000_000, 0, 30_000_000), 0)
+    show("timerfd", lambda: lasts(0.02, os.read, timer, 8)[1])
+    time.sleep(0.05)
+    show("it repeats", lambda: struct.unpack("Q", os.read(timer, 8))[0] >= 4)
+    raw(286, timer, 0, bytes(32), 0)
+    show("stopped", events, timer)
+    show("alarm", lambda: (signal.alarm(100), signal.alarm(0), signal.getitimer(signal.ITIMER_REAL)))
+    show("random", lambda: len({os.urandom(8), os.getrandom(8), open("/dev/urandom", "rb").read(8)}))
+    show("usage", lambda: resource.getrusage(resource.RUSAGE_SELF).ru_utime > 0)
+
+
+@group
+def signals():
+    seen = []
+    for number in (signal.SIGUSR1, signal.SIGALRM, signal.SIGPIPE):
+        signal.signal(number, lambda number, _: seen.append(signal.Signals(number).name))
+    reads, writes = os.pipe()
+    byte, main = ctypes.create_string_buffer(1), threading.get_ident()
+    signal.setitimer(signal.ITIMER_REAL, 0.2)
+    show("interrupted read", raw, 0, reads, byte, 1)
+    signal.siginterrupt(signal.SIGUSR1, False)
+
+    def signal_and_write():
+        signal.pthread_kill(main, signal.SIGUSR1)
+        time.sleep(0.05)
+        os.write(writes, b"x")
+
+    later(signal_and_write)
+    show("restarted read", raw, 0, reads, byte, 1)
+    rest = ctypes.create_string_buffer(16)
+    signal.setitimer(signal.ITIMER_REAL, 0.2)
+    show("interrupted sleep", raw, 35, struct.pack("ll", 100, 0), rest)
+    show("its rest", lambda: 50 < struct.unpack("ll", rest)[0] < 100)
+    signal.setitimer(signal.ITIMER_REAL, 0.2)
+    show("pause", raw, 34)
+    os.close(reads)
+    show("broken pipe", os.write, writes, b"x")
+    for thread in threading.enumerate()[1:]:
+        thread.join()
+    signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGUSR1])
+    show("none", lasts, 0.03, signal.sigtimedwait, [signal.SIGUSR1], 0.03)
+    later(os.kill, os.getpid(), signal.SIGUSR1)
+    show("sigwait", lambda: signal.sigwait([signal.SIGUSR1]).name)
+    for label, call in (("sigsuspend", (130, bytes(8), 8)), ("ppoll", (271, 0, 0, 0, bytes(8), 8))):
+        os.kill(os.getpid(), signal.SIGUSR1)
+        show("pending", lambda: [each.name for each in signal.sigpending()])
+        show(label, raw, *call)
+    show("no such signal", os.kill, os.getpid(), 99)
+    print(seen)
+
+
+@group
+def processes():
+    def child(body):
+        if (pid := os.fork()) == 0:
+            os._exit(body() or 0)
+        return pid
+
+    show("no child", os.wait)
+    parent = os.getpid()
+    show("exit", lambda: os.waitpid(child(lambda: 3 * (os.getppid() == parent)), 0)[1])
+    show("abort", lambda: os.WTERMSIG(os.waitpid(child(os.abort), 0)[1]))
+    pid = child(lambda: time.sleep(100))
+    os.setpgid(pid, 0)
+    handle = os.pidfd_open(pid)
+    show("running", lambda: (os.waitpid(pid, os.WNOHANG), os.getpgid(pid) == pid, events(handle)))
+    os.kill(pid, signal.SIGSTOP)
+    show("stopped", lambda: os.waitpid(pid, os.WUNTRACED)[1])
+    os.kill(pid, signal.SIGCONT)
+    show("continued", lambda: os.waitpid(pid, os.WCONTINUED)[1])
+    os.killpg(pid, signal.SIGTERM)
+    show("ended", lambda: "IN" in events(handle, select.POLLIN))
+    show("not reaped", lambda: tuple(os.waitid(os.P_PID, pid, os.WEXITED | os.WNOWAIT))[2:])
+    show("a zombie", os.kill, pid, 0)
+    show("reaped", lambda: os.waitpid(-pid, 0)[1])
+    show("gone", os.kill, pid, 0)
+    show("session", lambda: os.waitpid(child(lambda: os.setsid() or os.getsid(0) == os.getpid()), 0)[1])
+    signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGCHLD])
+    pid = child(lambda: 0)
+    show("SIGCHLD", lambda: (signal.sigwait([signal.SIGCHLD]).name, os.waitpid(pid, 0)[1]))
+    signal.pthread_sigmask(signal.SIG_UNBLOCK, [signal.SIGCHLD])
+    script = "tr a b | sort -r; echo to stderr >/dev/stderr; (sleep 0.01; exit 5) & wait $!"
+    done = subprocess.run(script, shell=True, input=b"a\nc\n", capture_output=True, check=False)
+    print(done.returncode, done.stdout, done.stderr)
+    show("no program", subprocess.run, ["/no/program"])
+
+    def exec_in_thread():
+        threading.Thread(target=os.execv, args=("/bin/sh", ["sh", "-c", "exit 6"])).start()
+        time.sleep(100)
+
+    show("exec in a thread", lambda: os.waitpid(child(exec_in_thread), 0)[1])
+
+
+@group
+def files():
+    os.umask(0o027)
+    fd = os.open("a", os.O_RDWR | os.O_CREAT | os.O_EXCL, 0o666)
+    show("created", lambda: oct(os.fstat(fd).st_mode))
+    show("exists", os.open, "a", os.O_CREAT | os.O_EXCL)
+    show("no folder", os.open, "no/a", os.O_CREAT)
+    show("write", lambda: (os.write(fd, b"hello"), os.pwrite(fd, b"J", 0), os.lseek(fd, 0, os.SEEK_CUR)))
+    show("pwritev", os.pwritev, fd, [b"w", b"orld"], 7)
+    show("read", lambda: (os.read(fd, 4), os.pread(fd, 99, 0), os.read(fd, 99), os.read(fd, 1)))
+    appending = os.open("a", os.O_WRONLY | os.O_APPEND | os.O_DSYNC)
+    show("append", lambda: (os.write(appending, b"!"), os.pread(fd, 9, 10)))
+    show("write only", os.read, appending, 1)
+    show("read only", os.write, os.open("a", os.O_RDONLY), b"x")
+    show("sync", lambda: (os.fsync(fd), os.fdatasync(fd), os.fsync(os.open(".", os.O_RDONLY)), raw(306, fd)))
+    show("shrink", lambda: (os.ftruncate(fd, 3), os.stat("a").st_size))
+    show("allocate", lambda: (os.posix_fallocate(fd, 0, 8192), os.stat("a").st_size, os.pread(fd, 5, 0)))
+    with mmap.mmap(fd, 4096) as mapped:
+        mapped[:2] = b"Ce"
+        show("map", lambda: (mapped.flush(), os.pwrite(fd, b"n", 2), mapped[:3], os.pread(fd, 3, 0)))
+    show("truncate", lambda: (os.truncate("a", 2), open("a").read(), open("a", "w").tell(), os.stat("a").st_size))
+    reads, writes = os.pipe()
+    os.pwrite(fd, b"sent", 0)
+    show("sendfile", lambda: (os.sendfile(writes, fd, 1, 9), os.read(reads, 9), os.sendfile(writes, fd, 4, 9)))
+    os.utime("a", (5, 7))
+    show("times", lambda: (os.stat("a").st_mtime, os.write(fd, b"x"), abs(os.stat("a").st_mtime - time.time()) < 9))
+    os.mkdir("d")
+    folder = os.open("d", os.O_RDONLY)
+    show("mkdir", os.mkdir, "d")
+    os.link("a", "b", dst_dir_fd=folder)
+    os.symlink("b", "c", dir_fd=folder)
+    show("links", lambda: (os.stat("d/c").st_nlink, os.path.samefile("a", "d/c"), os.path.islink("d/c")))
+    show("rmdir", os.rmdir, "d")
+    show("rmdir", os.rmdir, "a")
+    show("unlink", os.unlink, "d")
+    show("rename", os.rename, "a", "d")
+    show("rename", os.rename, "d", "a")
+    show("rename", os.rename, "none", "a")
+    show("rename", lambda: (os.rename("d/", "e"), os.unlink("a"), sorted(os.listdir("e")), os.listdir()))
+    show("removed but open", os.pwrite, fd, b"x", 0)
+    show("free room", lambda: os.statvfs(".").f_bavail > 0)
+    fcntl.flock(fd, fcntl.LOCK_EX)
+    show("locked", fcntl.flock, appending, fcntl.LOCK_EX | fcntl.LOCK_NB)
+    later(fcntl.flock, fd, fcntl.LOCK_UN)
+    show("awaits the lock", fcntl.flock, appending, fcntl.LOCK_EX)
+    fcntl.lockf(fd, fcntl.LOCK_EX)
+    if (child := os.fork()) == 0:
+        fcntl.lockf(fd, fcntl.LOCK_EX)
+        os._exit(0)
+    time.sleep(0.05)
+    show("awaits the range", lambda: (os.waitpid(child, os.WNOHANG), os.close(fd), os.waitpid(child, 0)[1]))
+
+
+if __name__ == "__main__":
+    GROUPS[sys.argv[1]]()

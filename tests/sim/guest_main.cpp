@@ -1,0 +1,52 @@
+// clew-guest WHAT: does what no Python script can, for simulator_test.py.
+
+#include <sys/ptrace.h>
+#include <unistd.h>
+#include <x86intrin.h>
+
+#include <atomic>
+#include <csignal>
+#include <cstdio>
+#include <random>
+#include <string_view>
+#include <thread>
+
+namespace {
+
+// Waits without a system call for a thread that sleeps first.
+template <class Step>
+void spin(Step step) {
+  std::atomic<bool> is_set = false;
+  const std::jthread setter([&] {
+    ::usleep(50'000);
+    is_set = true;
+  });
+  while (!is_set) step();
+  std::puts("woken");
+}
+
+void read_counter_with_segv_blocked() {
+  ::signal(SIGSEGV, [](int) { ::_exit(7); });
+  sigset_t segv{}, now{};
+  sigemptyset(&segv);
+  sigaddset(&segv, SIGSEGV);
+  ::sigprocmask(SIG_BLOCK, &segv, nullptr);
+  (void)__rdtsc();
+  ::sigprocmask(SIG_UNBLOCK, &segv, &now);
+  if (sigismember(&now, SIGSEGV) == 1) ::raise(SIGSEGV);
+}
+
+}  // namespace
+
+int main(int argc, char** argv) {
+  const std::string_view what = argc > 1 ? argv[1] : "";
+  if (what == "spin") spin([] { _mm_pause(); });
+  if (what == "count") spin([count = 0L]() mutable { asm volatile("inc %0" : "+r"(count)); });
+  if (what == "forever")
+    for (long count = 0;;) asm volatile("inc %0" : "+r"(count));
+  if (what == "clock") spin([] { (void)std::chrono::steady_clock::now(); });
+  if (what == "segv") read_counter_with_segv_blocked();
+  if (what == "ptrace") ::ptrace(PTRACE_TRACEME, 0, nullptr, nullptr);
+  if (what == "counter") std::printf("%llu %p\n", __rdtsc(), static_cast<const void*>(&what));
+  if (what == "rdrand") std::printf("%u\n", std::random_device()());
+}

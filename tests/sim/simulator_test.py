@@ -1,0 +1,342 @@
+#!/usr/bin/env python3
+"""Tests of the simulator, with single programs and with whole runs.
+
+    CLEW_BINARY=build/release/clew tests/sim/simulator_test.py [Calls] [Guests] [Replay] ...
+"""
+
+import contextlib
+import json
+import os
+import re
+import shutil
+import signal
+import socket
+import subprocess
+import sys
+import tempfile
+import time
+import unittest
+from pathlib import Path
+
+import calls
+
+HERE = Path(__file__).resolve().parent
+CLEW = Path(os.environ["CLEW_BINARY"]).resolve()
+GUEST = CLEW.with_name("clew-guest")
+PYTHON = os.path.realpath(sys.executable)
+SIM = ["--cluster=sim", "--nodes=3"]
+
+
+def run(*words, **more):
+    return subprocess.run(words, capture_output=True, text=True, timeout=600, check=False, **more)
+
+
+def simulate(*words, seed=1):
+    return run(CLEW.with_name("clew-simulate"), str(seed), *words)
+
+
+def simulator_found():
+    return next(each for each in json.loads(run(CLEW, "doctor", "--json").stdout) if each["name"] == "simulator")
+
+
+def setUpModule():
+    if not (simulator := simulator_found())["available"]:
+        raise unittest.SkipTest(simulator["found"])
+
+
+@contextlib.contextmanager
+def busy_machine():
+    loops = [subprocess.Popen(["sh", "-c", "while :; do :; done"]) for _ in range(2)]
+    try:
+        yield
+    finally:
+        for loop in loops:
+            loop.kill()
+            loop.wait()
+
+
+class Case(unittest.TestCase):
+    maxDiff = None
+
+    def setUp(self):
+        self.home = Path(self.enterContext(tempfile.TemporaryDirectory())).resolve()
+
+    def clew(self, *words, code=0):
+        done = run(CLEW, *words, cwd=self.home)
+        self.assertEqual(done.returncode, code, done.stderr[-2000:] + done.stdout[:4000])
+        return done.stdout + done.stderr
+
+    def latest(self):
+        return (self.home / "store/latest").resolve()
+
+    def recorded(self, name="simulation.json"):
+        return json.loads((self.latest() / name).read_text())
+
+    def faults(self):
+        lines = map(json.loads, (self.latest() / "schedule.jsonl").read_text().splitlines())
+        return list({line["id"]: line for line in lines}.values())
+
+
+class Calls(Case):
+    def test_each_group_gives_what_the_real_kernel_gives(self):
+        for group in calls.GROUPS:
+            with self.subTest(group), tempfile.TemporaryDirectory() as folder:
+                real = run(PYTHON, HERE / "calls.py", group, cwd=folder)
+                self.assertEqual((real.returncode, real.stderr), (0, ""))
+                self.assertGreater(real.stdout.count("\n"), 5)
+                simulated = simulate(PYTHON, HERE / "calls.py", group)
+                self.assertEqual(simulated.stdout, real.stdout)
+                self.assertEqual(simulated.returncode, 0, simulated.stderr)
+
+
+class Guests(Case):
+    def outcome(self, *words, seed):
+        done = simulate(*words, seed=seed)
+        self.assertEqual(done.returncode, 0, done.stderr)
+        return done.stdout, re.search(r"trace \w+", done.stderr)[0]
+
+    def test_a_seed_decides_randomness_addresses_and_the_order_of_threads(self):
+        script = """if True:
+            import os, threading, time
+            def say(name):
+                for _ in range(20):
+                    os.write(1, name)
+            threads = [threading.Thread(target=say, args=(name,)) for name in (b"a", b"b", b"c")]
+            [thread.start() for thread in threads], [thread.join() for thread in threads]
+            print(os.urandom(8), hash("x"), id(say), os.getpid(), time.time(), os.stat("."))"""
+        first = self.outcome(PYTHON, "-c", script, seed=1)
+        self.assertEqual(self.outcome(PYTHON, "-c", script, seed=1), first)
+        orders = {self.outcome(PYTHON, "-c", script, seed=seed)[0][:60] for seed in range(2, 8)}
+        self.assertGreater(len(orders), 1)
+
+    def test_instructions_give_the_same_in_each_run(self):
+        for what in ["counter"] + (["rdrand"] if "rdrand" not in simulator_found()["found"] else []):
+            self.assertEqual(self.outcome(GUEST, what, seed=1), self.outcome(GUEST, what, seed=1))
+
+    def test_sleep_is_skipped(self):
+        done = simulate("/bin/sh", "-c", "date -u +%FT%R; sleep 10h; date -u +%FT%R")
+        self.assertEqual(done.stdout, "2027-01-15T08:00\n2027-01-15T18:00\n")
+
+    def test_a_loop_that_waits_for_another_thread_ends_alike_in_each_run(self):
+        for what in ("spin", "clock"):
+            first = self.outcome(GUEST, what, seed=1)
+            self.assertEqual(first[0], "woken\n")
+            self.assertEqual(self.outcome(GUEST, what, seed=1), first)
+
+    def test_a_loop_that_counts_while_it_waits_is_preempted(self):
+        self.assertEqual(self.outcome(GUEST, "count", seed=1)[0], "woken\n")
+
+    def test_a_loop_without_an_end_is_named(self):
+        done = simulate(GUEST, "forever")
+        self.assertEqual(done.returncode, 4)
+        self.assertRegex(done.stderr, r"without a system call, at \S*clew-guest\+0x")
+
+    def test_an_unknown_call_is_named(self):
+        done = simulate(GUEST, "ptrace")
+        self.assertEqual(done.returncode, 4)
+        self.assertIn("clew-guest on node 1: it calls ptrace", done.stderr)
+
+    def test_a_trapped_instruction_keeps_the_handler_and_mask_of_sigsegv(self):
+        self.assertEqual((run(GUEST, "segv").returncode, simulate(GUEST, "segv").returncode), (7, 7))
+
+
+class Isolation(Case):
+    def test_a_guest_writes_nowhere_outside_its_run(self):
+        outside = Path(self.enterContext(tempfile.TemporaryDirectory(dir="/var/tmp")))
+        private = f"/tmp/{self.home.name}-private"
+        for folder in (self.home, outside):
+            (folder / "old").write_text("kept\n")
+            done = simulate("/bin/sh", "-c", f"cd {folder}; cat old; echo x >old; echo x >new; echo x >{private}")
+            self.assertEqual((done.stdout.count("Read-only file system"), done.returncode), (2, 0), done.stdout)
+            self.assertEqual([(file.name, file.read_text()) for file in folder.iterdir()], [("old", "kept\n")])
+        self.assertFalse(os.path.exists(private))
+
+    def test_a_guest_reaches_no_real_socket(self):
+        tcp = self.enterContext(socket.create_server(("127.0.0.1", 0)))
+        unix = self.enterContext(socket.create_server(str(self.home / "s"), family=socket.AF_UNIX))
+        script = f"""if True:
+            import errno, socket
+            for family, to in ((socket.AF_INET, {tcp.getsockname()}), (socket.AF_UNIX, "{unix.getsockname()}")):
+                print(errno.errorcode.get(socket.socket(family).connect_ex(to)))"""
+        self.assertEqual(run(PYTHON, "-c", script).stdout, "None\nNone\n")
+        self.assertEqual(simulate(PYTHON, "-c", script).stdout, "ECONNREFUSED\nECONNREFUSED\n")
+
+
+class Replay(Case):
+    def files(self):
+        paths = [self.latest() / "history.jsonl", *sorted(self.latest().glob("nodes/*/log"))]
+        self.assertEqual(len(paths), 4)
+        return [path.read_bytes() for path in paths]
+
+    def test_a_seed_gives_the_same_history_and_logs_on_a_busy_machine(self):
+        words = ["test", "etcd", *SIM, "--time-limit=25"]
+        said = self.clew(*words, "--seed=1")
+        self.assertRegex(said, r"simulated, so its times are virtual: .* times the speed of real time")
+        first = self.files()
+        self.assertIn(b"election 1s", first[1].replace(b'"election-timeout":"', b"election "))
+        self.assertGreater(self.recorded("raft-messages.jsonl")["messages"], 500)
+        with busy_machine():
+            self.assertIn("trace: identical", self.clew("replay", "latest", "--progress=json"))
+        self.assertTrue(self.files() == first)
+        self.assertIn("times are virtual", self.clew("check", "latest"))
+
+    def test_a_failure_is_run_twice_and_can_be_stopped_in_a_debugger(self):
+        said = self.clew("test", "etcd", *SIM, "--serializable", "--nemesis=partition", "--fail-fast", code=1)
+        self.assertIn("The failure is repeatable", said)
+        self.assertFalse((self.latest() / "second-run").exists())
+        self.assertIn("give an earlier time", self.clew("replay", "latest", "--stop-at=1h", code=254))
+        stop = json.loads(run(CLEW, "replay", "latest", "--stop-at=20ms", "--json", cwd=self.home).stdout)
+        self.assertEqual((stop["trace"], len(stop["cores"])), ("identical so far", 3))
+        self.assertTrue((self.home / stop["folder"] / "nodes/n1/data-at-stop/etcd/member/wal").is_dir())
+        if not shutil.which("gdb"):
+            self.skipTest("there is no gdb")
+        etcd = next(path for path in self.recorded()["inputs"] if path.endswith("/etcd"))
+        stacks = run("gdb", "-batch", "-ex", "thread apply all bt", "-ex", "x/s *(char**)$rsp", etcd,
+                     stop["cores"][0], cwd=self.home).stdout
+        self.assertIn("Core was generated by", stacks)
+        self.assertGreater(stacks.count("\n#0 "), 3)
+
+    def test_a_replay_says_where_and_why_it_differs(self):
+        self.clew("new", "my")
+        self.clew("test", "my.toml", *SIM, "--time-limit=5", "--nemesis=none")
+        with open(self.home / "my-store.py", "r+") as server:
+            lines = server.readlines()
+            server.seek(0)
+            server.writelines([lines[0], "import threading; threading.Timer(3, print, ['late']).start()\n", *lines[1:]])
+        self.assertRegex(self.clew("replay", "latest"),
+                         r"trace: it first differs while the cluster starts, on .*n1.*changed: \S+/my-store.py")
+
+
+class Faults(Case):
+    def test_each_fault_takes_effect_and_is_healed(self):
+        faults = [
+            ("partition", "", "leader"), ("hold", "", "one"), ("packet", "delay", "one"), ("packet", "loss", "one"),
+            ("packet", "rate", "one"), ("overtake", "", "all"), ("sever", "", "all"), ("connection", "hold", "all"),
+            ("connection", "delay", "all"), ("connection", "reset", "all"), ("kill", "", "leader"),
+            ("shutdown", "", "one"), ("pause", "", "one"), ("cpu", "", "one"), ("stall", "", "leader"),
+            ("clock", "jump", "one"), ("clock", "drift", "one"), ("power-loss", "", "leader"),
+            ("disk", "slow-fsync", "one"), ("disk", "hanging-fsync", "follower"), ("disk", "write-error", "follower"),
+            ("membership", "replace", "follower"),
+        ]
+        extras = {"sever": "bytes = 10", "power-loss": "kept = 0.5", "write-error": "share = 1"}
+        (self.home / "each.toml").write_text("".join(
+            f'[[fault]]\nfault = "{fault}"\n{f"kind = {kind!r}" if kind else ""}\ntarget = "{target}"\n'
+            f'at = "{2 + 4 * turn + 8 * (fault == "membership")}s"\nlasts = "2s"\n{extras.get(kind or fault, "")}\n'
+            for turn, (fault, kind, target) in enumerate(faults)))
+        self.clew("test", "etcd", *SIM, "--schedule=each.toml", f"--time-limit={4 * len(faults) + 20}", "--rate=20")
+        self.assertEqual([(it["id"], it["evidence"], it["error"]) for it in self.faults()
+                          if not (it["verified"] and it["verified_healed"])], [])
+        self.assertEqual(len(self.faults()), len(faults))
+
+    def test_a_power_loss_takes_what_was_not_synced(self):
+        said = self.clew("test", "etcd", *SIM, "--node-arg=--unsafe-no-fsync", "--nemesis=power-loss:all",
+                         "--fail-fast", code=1)
+        self.assertIn("The failure is repeatable", said)
+        self.assertRegex(" ".join(it["evidence"] for it in self.faults()), r"[1-9]\d* pages")
+
+    def test_what_has_no_meaning_is_refused_by_name(self):
+        for fault in ("packet:corrupt", "memory", "log-pipe"):
+            self.assertIn(f"{fault} cannot be used here", self.clew("test", "etcd", *SIM, "--nemesis", fault, code=4))
+        for fault in ("stall", "connection"):
+            self.assertIn("add --cluster sim", self.clew("test", "etcd", "--nemesis", fault, code=4))
+        for option in ("--capture", "--existing", "--data=disk", "--crash-states=on"):
+            self.assertIn("does not go with --cluster sim", self.clew("test", "etcd", *SIM, option, code=254))
+
+    def test_all_has_the_faults_that_the_simulator_can_inject(self):
+        plan = self.clew("test", "etcd", *SIM, "--nemesis=all", "--time-limit=1h", "--dry-run")
+        named = set(re.findall(r'(?:fault|kind) = "(.*)"', plan))
+        self.assertLessEqual({"stall", "connection", "loss", "power-loss"}, named)
+        self.assertEqual(named & {"memory", "log-pipe", "corrupt", "reorder", "duplicate"}, set())
+
+
+class Bugs(Case):
+    """Published bugs that wait for a lease or depend on a race. Here they show each time."""
+
+    def shows(self, bug, sentence):
+        said = self.clew("reproduce", bug, "--cluster=sim", code=1)
+        self.assertIn(sentence, said)
+        self.assertIn("The failure is repeatable", said)
+
+    def test_a_client_that_pauses_outlasts_the_lease_of_its_lock(self):
+        self.shows("etcd-11456", "Two holders on key lock")
+
+    def test_a_compaction_at_a_delete_drops_its_watch_event(self):
+        self.shows("etcd-18089", "but a watch has no event for it")
+
+    def test_a_progress_notification_overtakes_events(self):
+        self.shows("etcd-15220", "after a progress notification of")
+
+    def test_a_crash_in_a_compaction_makes_the_revision_go_back(self):
+        self.shows("etcd-17780", "Revisions go back: ")
+
+
+class Systems(Case):
+    def passes_twice_alike(self, system, *words):
+        self.clew("test", system, *SIM, "--time-limit=20", *words)
+        self.assertIn("trace: identical", self.clew("replay", "latest"))
+
+    def test_a_toml_system_with_a_client_program(self):
+        self.clew("new", "my")
+        text = (self.home / "my.toml").read_text()
+        text = re.sub(r"\n\[client\.read\].*?(?=# ---- Who leads)", "\n", text, flags=re.DOTALL)
+        (self.home / "my.toml").write_text(text.replace("port = 8080", 'port = 8080\ncommand = ["python3", "{here}/my-client.py"]'))
+        self.passes_twice_alike("my.toml", "--concurrency=3")
+        self.assertIn(str(self.home / "my-client.py"), self.recorded()["inputs"])
+
+    def test_zookeeper_on_the_jvm(self):
+        self.passes_twice_alike("zookeeper", "--nemesis=pause", "--rate=10")
+
+    def test_consul_with_its_udp(self):
+        self.passes_twice_alike("consul", "--nemesis=kill", "--rate=10", "--raft-multiplier=1")
+
+    def test_a_server_that_cannot_be_simulated_ends_the_run(self):
+        self.clew("new", "my")
+        text = (self.home / "my.toml").read_text()
+        (self.home / "my.toml").write_text(text.replace('["python3", "{here}/my-store.py",', f'["{GUEST}", "ptrace",'))
+        self.assertIn("it calls ptrace; test it without --cluster sim", self.clew("test", "my.toml", *SIM, code=4))
+
+
+class Ending(Case):
+    def start(self):
+        clew = subprocess.Popen([CLEW, "test", "etcd", *SIM, "--time-limit=10h", "-q"], cwd=self.home,
+                                stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+        self.addCleanup(lambda: (clew.kill(), clew.communicate()))
+        self.await_that(lambda: (self.latest() / "history.jsonl").exists())
+        return clew
+
+    def await_that(self, condition):
+        deadline = time.monotonic() + 300
+        while not condition():
+            self.assertLess(time.monotonic(), deadline)
+            time.sleep(0.05)
+
+    def descendants(self, pid):
+        children = [int(child) for file in Path(f"/proc/{pid}/task").glob("*/children") for child in file.read_text().split()]
+        return children + [more for child in children for more in self.descendants(child)]
+
+    def test_nothing_outlives_kill_9(self):
+        clew = self.start()
+        started = self.descendants(clew.pid)
+        self.assertGreaterEqual(len(started), 7)
+        clew.kill()
+
+        def is_gone(pid):
+            with contextlib.suppress(OSError):
+                return ") Z " in Path(f"/proc/{pid}/stat").read_text()
+            return True
+
+        self.await_that(lambda: all(map(is_gone, started)))
+
+    def test_an_interrupted_run_is_checked_and_replayed_exactly(self):
+        clew = self.start()
+        clew.send_signal(signal.SIGINT)
+        self.assertEqual(clew.wait(300), 130)
+        self.assertIn("interrupted_ns", self.recorded())
+        self.assertIn("trace: identical", self.clew("replay", "latest", code=2))
+
+
+if __name__ == "__main__":
+    result = unittest.main(exit=False).result
+    for _, reason in result.skipped:
+        print("skipped:", reason)
+    sys.exit(1 if not result.wasSuccessful() else 77 if result.skipped else 0)
