@@ -25,7 +25,7 @@ std::vector<std::string> core_files_in(const fs::path& nodes) {
 
 // A core file is core.PROGRAM.PID.
 std::string program_of(const fs::path& core, const SimulationRecord& record) {
-  const std::string name = core.stem().string().substr(std::string_view("core.").size());
+  std::string name = core.stem().string().substr(std::string_view("core.").size());
   for (const auto& [path, sum] : record.inputs)
     if (fs::path(path).filename() == name) return path;
   return name;

@@ -27,7 +27,7 @@ std::string raw_bytes(const T& value) {
 std::string core_note(std::uint32_t type, std::string body) {
   const Elf64_Nhdr header{sizeof "CORE", static_cast<std::uint32_t>(body.size()), type};
   body.resize((body.size() + 3) / 4 * 4);
-  return raw_bytes(header) + std::string("CORE\0\0\0", 8) + body;
+  return raw_bytes(header) + "CORE" + std::string(4, '\0') + body;
 }
 
 std::string thread_notes(Tid thread) {
