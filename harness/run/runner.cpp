@@ -45,14 +45,18 @@ void Runner::run(Generator& generator, std::stop_token stop) {
   Shared shared{.generator = generator,
                 .stop = stop,
                 .rng = Rng::stream(settings_.seed, "generator " + std::to_string(runs_++))};
+  // Closed when the last worker has ended: closing may release a lock that another still asks for.
+  std::vector<std::unique_ptr<Client>> clients(seats_.size());
   std::vector<std::jthread> workers;
   workers.reserve(seats_.size());
   for (std::size_t w = 0; w < seats_.size(); ++w)
-    workers.emplace_back([this, w, &shared] { work(w, shared); });
+    workers.emplace_back([&, w] { work(w, clients[w], shared); });
+  workers.clear();
+  for (std::unique_ptr<Client>& client : clients)  // Each may wait for a server that is cut off.
+    if (client) workers.emplace_back([&client] { client.reset(); });
 }
 
-void Runner::work(std::size_t worker, Shared& shared) {
-  std::unique_ptr<Client> client;
+void Runner::work(std::size_t worker, std::unique_ptr<Client>& client, Shared& shared) {
   const auto start = Clock::now() - recorder_.now();
   Nanos backoff = first_backoff;
   while (!shared.stop.stop_requested() && !recorder_.failed()) {

@@ -83,7 +83,7 @@ class Runner {
 
  private:
   struct Shared;
-  void work(std::size_t worker, Shared& shared);
+  void work(std::size_t worker, std::unique_ptr<Client>& client, Shared& shared);
   void back_off(Deadline invoked, Nanos backoff, const std::stop_token& stop);
   bool await_wake(std::size_t worker, const std::stop_token& stop);
   Op record(Op& op, const Seat& seat, std::unique_ptr<Client>& client, Nanos patience);

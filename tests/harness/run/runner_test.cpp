@@ -74,6 +74,26 @@ TEST_F(RunnerTest, AnUnknownOutcomeRetiresTheProcessAndItsConnection) {
   EXPECT_EQ(connects_, 10);
 }
 
+// Closing a session releases its locks, and no event of the history would explain that.
+TEST_F(RunnerTest, NoClientIsClosedWhileAnotherWaitsForAResponse) {
+  std::atomic<int> closed = 0, closed_meanwhile = -1;
+  Recorder recorder(folder_ / "history.jsonl", Clock::now());
+  const auto seat = [&](Nanos latency) {
+    return Seat{.node = "n1", .connect = [&, latency] {
+                  const std::shared_ptr<void> session(nullptr, [&](void*) { ++closed; });
+                  return std::make_unique<Scripted>([&, session, latency](const Op&) {
+                    sleep_for(latency, {});
+                    closed_meanwhile = closed.load();
+                    return Completion::ok(1);
+                  });
+                }};
+  };
+  Runner runner({seat({}), seat(std::chrono::milliseconds(100))}, recorder, {});
+  runner.run(*each_worker([](int) { return reads(1); }), {});
+  EXPECT_EQ(closed_meanwhile, 0);
+  EXPECT_EQ(closed, 2);
+}
+
 TEST_F(RunnerTest, AClientThatThrowsIsAnUnknownOutcomeNeverAFailure) {
   const auto ops =
       record(1, reads(1), [](const Op&) -> Completion { throw std::runtime_error("boom"); });
