@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "harness/store/atomic_file.h"
 #include "tests/cli/command.h"
 #include "tests/support/temporary_folder.h"
 
@@ -27,6 +28,18 @@ TEST(TransactionRuns, ConsulIsStrictSerializable) {
 
 TEST(TransactionRuns, LockRowsMakeMariadbStrictSerializable) {
   expect_transactions({"galera", "--nodes=1", "--workload=rw-register", "--time-limit=2"}, 0);
+}
+
+// A server that loads its tables before it joins can miss the state that it then waits for.
+TEST(TransactionRuns, TheFirstGaleraServerJoinsBeforeItLoadsItsTables) {
+  if (const std::string why = testing::missing_for_clusters(); !why.empty()) GTEST_SKIP() << why;
+  const TemporaryFolder folder;
+  const CommandResult result = testing::clew(
+      {"test", "galera", "-q", "--nemesis=none", "--nodes=1", "--time-limit=1"}, folder.path());
+  if (result.err.find("cannot fetch ") != std::string::npos) GTEST_SKIP() << result.err;
+  ASSERT_EQ(result.exit_code, 0) << result.out << result.err;
+  EXPECT_NE(read_file(folder.path() / "store/latest/nodes/n1/log").find("joiner -> initializing"),
+            std::string::npos);
 }
 
 // It ends at the first violation, which takes a few dozen transactions.

@@ -32,6 +32,9 @@ constexpr auto look_patience = std::chrono::milliseconds(300);
 // server's words.
 constexpr const char* start_script = R"sh(store=$1 empty=$2 PATH=$3:$PATH begins=$4
 shift 4
+# With mysqldump as its method, a server that needs no transfer can miss its own state "joiner", and
+# then never accepts a client. So the one that begins gets that method only when it has started.
+begin="--wsrep-new-cluster --wsrep-sst-method=rsync"
 if [ -d "$store" ]; then
   # Where it came to a stop: else it is sent all there is, and not only what it missed.
   position=$("$@" --wsrep-recover --disable-log-error 2>&1 |
@@ -40,16 +43,16 @@ if [ -d "$store" ]; then
   case $begins in
     position) [ -n "$position" ] && echo "$position" >"$store/position"; exit ;;
     again) sed -i 's/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/' "$store/grastate.dat"
-      set -- "$@" --wsrep-new-cluster ;;
+      set -- "$@" $begin ;;
   esac
 else
   rm -rf "$store.new"
   cp -r "$empty" "$store.new" && mv "$store.new" "$store" || exit
   # Once: later it would begin a second cluster. Who comes back finds the others, and when all
   # were down they remember who belonged to the last majority.
-  [ "$begins" != first ] || set -- "$@" --wsrep-new-cluster
+  [ "$begins" != first ] || set -- "$@" $begin
 fi
-exec "$@" ${at:+"--wsrep-start-position=$at"}
+exec "$@" --init-file="${0%/*}/init.sql" ${at:+"--wsrep-start-position=$at"}
 )sh";
 
 class Galera final : public System,
@@ -254,7 +257,9 @@ class Galera final : public System,
         .env = {files.libraries},
         .installation = files.fetched_root};
     command.argv.insert(command.argv.end(), node_args_.begin(), node_args_.end());
-    return {.command = std::move(command), .files = {{.path = "start.sh", .text = start_script}}};
+    return {.command = std::move(command),
+            .files = {{.path = "start.sh", .text = start_script},
+                      {.path = "init.sql", .text = "SET GLOBAL wsrep_sst_method = mysqldump;\n"}}};
   }
 
   // The name of the node that began: it has all that was acknowledged, whatever the others lack.
