@@ -2,6 +2,7 @@
 
 #include <exception>
 
+#include "harness/util/polling.h"
 #include "nemesis/traffic.h"
 
 namespace clew {
@@ -56,6 +57,8 @@ void LiveJudge::loop() {
       const std::lock_guard lock(mutex_);
       give_up(error.what());
     }
+    // In the simulator, waking up for each event costs more than checking it.
+    if (routine_slowdown > 1) std::this_thread::sleep_for(std::chrono::milliseconds(100));
   }
 }
 

@@ -85,12 +85,13 @@ void Recorder::queue(Op& op, const std::string& rest, bool stamp) {
 }
 
 void Recorder::write_loop() {
+  // A simulated run that is killed can be repeated, so little depends on its last events.
+  const Nanos pause = routine_slowdown > 1 ? std::chrono::milliseconds(250) : write_at_latest;
   std::string writing;
   for (bool last = false; !last;) {
     {
       std::unique_lock lock(mutex_);
-      filled_.wait_for(lock, routine(write_at_latest),
-                       [&] { return closing_ || queued_.size() >= write_at_bytes; });
+      filled_.wait_for(lock, pause, [&] { return closing_ || queued_.size() >= write_at_bytes; });
       last = closing_;
       writing.clear();
       std::swap(writing, queued_);

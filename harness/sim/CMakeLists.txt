@@ -17,6 +17,8 @@ if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|amd64|AMD64)$")
     intercept/listener.cpp
     intercept/memory_map.cpp
     intercept/ptrace_interceptor.cpp
+    intercept/shared_code.cpp
+    intercept/shortcuts.cpp
     intercept/spin_probe.cpp
     intercept/tracee.cpp
     intercept/watchdog.cpp

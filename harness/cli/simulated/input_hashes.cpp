@@ -1,20 +1,53 @@
 #include "harness/cli/simulated/input_hashes.h"
 
+#include <sys/stat.h>
 #include <sys/utsname.h>
 
 #include <fstream>
 
+#include "harness/cli/cache.h"
 #include "harness/net/sha256.h"
+#include "harness/store/atomic_file.h"
 #include "harness/util/cpu_model.h"
+#include "harness/util/text.h"
 
 namespace clew {
 namespace {
+
+std::string sha256_of(const std::filesystem::path& path, std::uintmax_t size) {
+  std::string bytes(size, '\0');
+  std::ifstream(path, std::ios::binary).read(bytes.data(), std::ssize(bytes));
+  return to_hex(sha256(bytes));
+}
+
+// A server's hash takes as long as a short run. No write to a file leaves its ctime as it was.
+std::string remembered_sha256(const std::filesystem::path& path, std::uintmax_t size) {
+  constexpr std::size_t slots = 256, digits = 64;
+  struct stat file {};
+  if (::stat(path.c_str(), &file) != 0) return "unreadable";
+  const std::string version =
+      std::to_string(file.st_dev) + " " + std::to_string(file.st_ino) + " " + std::to_string(size) +
+      " " + std::to_string(file.st_ctim.tv_sec) + "." + std::to_string(file.st_ctim.tv_nsec) + " ";
+  std::string sum;
+  try {
+    const auto note = cache_dir() / "hashes" / std::to_string(file.st_ino % slots);
+    std::string known;
+    std::getline(std::ifstream(note), known);
+    if (known.starts_with(version) && known.size() == version.size() + digits)
+      return known.substr(version.size());
+    sum = sha256_of(path, size);
+    std::filesystem::create_directories(note.parent_path());
+    write_file_atomically(note, version + sum);
+  } catch (const std::runtime_error&) {}  // Without a cache it is only slower.
+  return sum.empty() ? sha256_of(path, size) : sum;
+}
 
 // The hash of a short file could reveal a password in it, so files that only their owner may read
 // are known by their size.
 std::string hash_of_input(const std::filesystem::path& path) {
   namespace fs = std::filesystem;
-  constexpr std::uintmax_t largest_secret = 4096, largest_hashed = 1U << 30U;
+  constexpr std::uintmax_t largest_secret = 4096, smallest_remembered = 1U << 20U,
+                           largest_hashed = 1U << 30U;
   std::error_code error;
   const std::uintmax_t size = fs::file_size(path, error);
   if (error) return "unreadable";
@@ -22,12 +55,7 @@ std::string hash_of_input(const std::filesystem::path& path) {
       (fs::status(path, error).permissions() & fs::perms::others_read) == fs::perms::none;
   if (size > largest_hashed || (is_private && size <= largest_secret))
     return std::to_string(size) + " bytes";
-  std::string bytes(size, '\0'), digits;
-  std::ifstream(path, std::ios::binary).read(bytes.data(), std::ssize(bytes));
-  for (const char byte : sha256(bytes))
-    for (const unsigned shift : {4U, 0U})
-      digits += "0123456789abcdef"[static_cast<unsigned char>(byte) >> shift & 15U];
-  return digits;
+  return size < smallest_remembered ? sha256_of(path, size) : remembered_sha256(path, size);
 }
 
 }  // namespace

@@ -77,7 +77,12 @@ Answer write_any(Call& call, int fd, const Buffers& from, off_t at, bool must_sy
 }
 
 Answer sys_read(Call& call, int fd, Address to, std::size_t size) {
-  return read_any(call, fd, one_buffer(to, size), at_offset);
+  const Answer answer = read_any(call, fd, one_buffer(to, size), at_offset);
+  if (call.file && !call.process.is_harness && (answer.value > 0 || answer.value == -EAGAIN)) {
+    call.process.idle_files.see_read(fd, call.file);
+    if (answer.is_error()) call.kernel.interceptor.add_shortcut(call.thread.id);
+  }
+  return answer;
 }
 Answer sys_readv(Call& call, int fd, Address buffers, std::size_t count) {
   return read_any(call, fd, call.get_buffers(buffers, count), at_offset);

@@ -157,7 +157,10 @@ Answer take_epoll_events(Call& call, int fd, Address to, int most, Address mask)
   if (most <= 0) return -EINVAL;
   Epoll& epoll = epoll_at(call, fd);
   const std::vector<epoll_event> events = epoll.take_events(static_cast<std::size_t>(most));
+  call.process.idle_files.see_poll(fd, call.file);
   if (events.empty()) {
+    if (call.is_first_attempt && call.time_left() == Nanos{0})
+      call.kernel.interceptor.add_shortcut(call.thread.id);
     call.wake_on(epoll.waiters);
     return wait_for_events(call, mask);
   }

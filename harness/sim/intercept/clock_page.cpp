@@ -1,10 +1,6 @@
 #include "harness/sim/intercept/clock_page.h"
 
-#include <sys/shm.h>
-#include <sys/syscall.h>
-
 #include <algorithm>
-#include <cerrno>
 #include <new>
 
 #include "harness/error.h"
@@ -98,32 +94,9 @@ extern "C" const char clew_vdso_begin[], clew_vdso_clock_gettime[], clew_vdso_ge
     clew_vdso_time[], clew_vdso_getcpu[], clew_vdso_getrandom[], clew_vdso_end[];
 
 namespace clew::sim {
-namespace {
 
-constexpr std::size_t code_size = 4096, segment_size = 2 * code_size;
-
-// Within reach of a jump of five bytes, which fits into any function of the vDSO.
-Address attach_near(Tid thread, int segment, Address vdso) {
-  constexpr Address step = Address{16} << 20U;
-  for (Address distance = step; distance < 100 * step; distance += step)
-    for (const Address at : {vdso + distance, vdso - distance})
-      if (tracee::inject(thread, SYS_shmat, {static_cast<Address>(segment), at, SHM_EXEC}) ==
-          static_cast<long>(at))
-        return at;
-  throw EnvironmentError("the virtual clock cannot be mapped into a simulated process");
-}
-
-}  // namespace
-
-ClockPage::ClockPage() : segment_(::shmget(IPC_PRIVATE, segment_size, IPC_CREAT | 0700)) {
-  void* const memory = segment_ < 0 ? nullptr : ::shmat(segment_, nullptr, 0);
-  if (segment_ < 0 || reinterpret_cast<std::intptr_t>(memory) == -1)
-    throw EnvironmentError(errno_text("shmget()", errno));
-  ::shmctl(segment_, IPC_RMID, nullptr);  // It lives on until its last user is gone.
-  memory_ = static_cast<char*>(memory);
-  std::copy(clew_vdso_begin, clew_vdso_end, memory_);
-  clock_ = new (memory_ + code_size) GuestClock;
-
+ClockPage::ClockPage() : clock_(new (memory_.data()) GuestClock) {
+  std::copy(clew_vdso_begin, clew_vdso_end, memory_.code());
   const Vdso vdso = Vdso::of(::getpid(), ProcessMemory(::getpid()));
   for (const auto& [name, code] : {std::pair{"__vdso_clock_gettime", clew_vdso_clock_gettime},
                                    {"__vdso_gettimeofday", clew_vdso_gettimeofday},
@@ -134,13 +107,12 @@ ClockPage::ClockPage() : segment_(::shmget(IPC_PRIVATE, segment_size, IPC_CREAT 
       jumps_.emplace_back(found->second.at, code - clew_vdso_begin);
 }
 
-ClockPage::~ClockPage() { ::shmdt(memory_); }
-
 void ClockPage::install(Tid thread, Address vdso) const {
   constexpr std::uint64_t jump = 0xe9, jump_size = 5, five_bytes = 0xff'ffff'ffff;
-  const Address page = attach_near(thread, segment_, vdso);
+  const std::optional<Address> page = memory_.attach_near(thread, vdso);
+  if (!page) throw EnvironmentError("the virtual clock cannot be mapped into a simulated process");
   for (const auto& [from, to] : jumps_) {
-    const std::uint64_t distance = page + to - (vdso + from + jump_size);
+    const std::uint64_t distance = *page + to - (vdso + from + jump_size);
     tracee::patch(thread, vdso + from, jump | distance << 8U, five_bytes);
   }
 }

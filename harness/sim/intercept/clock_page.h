@@ -3,7 +3,7 @@
 #include <utility>
 #include <vector>
 
-#include "harness/sim/intercept/interceptor.h"
+#include "harness/sim/intercept/shared_code.h"
 
 namespace clew::sim {
 
@@ -11,18 +11,14 @@ namespace clew::sim {
 class ClockPage {
  public:
   ClockPage();
-  ~ClockPage();
-  ClockPage(const ClockPage&) = delete;
-  ClockPage& operator=(const ClockPage&) = delete;
 
   GuestClock& clock() const { return *clock_; }
   // In a stopped guest, whose vDSO is at `vdso`.
   void install(Tid thread, Address vdso) const;
 
  private:
-  int segment_ = -1;  // System V memory, which a guest can map without a descriptor.
-  char* memory_ = nullptr;
-  GuestClock* clock_ = nullptr;
+  const SharedCode memory_{};
+  GuestClock* const clock_;
   std::vector<std::pair<Address, Address>> jumps_{};  // Offsets: from the vDSO, into the page.
 };
 

@@ -55,6 +55,14 @@ struct GuestClock {
   std::int64_t now = 0, readings = 0, monotonic_offset = 0, realtime_offset = 0;
 };
 
+// Descriptors of the running guest that have nothing to report; -1: none. Nothing changes while it
+// runs, so up to `answers` calls that would only find that out need no stop.
+struct IdleFiles {
+  int answers = 0;
+  int epoll = -1;   // A wait without a timeout returns 0.
+  int stream = -1;  // A read fails with EAGAIN.
+};
+
 // Runs guest threads, one at a time, from one system call to the next. The emulation uses guests
 // through this interface alone. Failures are EnvironmentErrors.
 class Interceptor {
@@ -62,6 +70,7 @@ class Interceptor {
   virtual ~Interceptor() = default;
 
   virtual GuestClock& clock() = 0;
+  virtual IdleFiles& idle_files() = 0;
 
   // A fork of this process that will run `body`. It may compute and block for as long as it likes.
   virtual Tid start(const std::function<int()>& body) = 0;
@@ -77,6 +86,9 @@ class Interceptor {
   // False if the guest's memory is not all there.
   virtual bool read(Tid thread, std::span<const iovec> from, std::span<char> to) = 0;
   virtual bool write(Tid thread, std::span<const iovec> to, std::span<const char> from) = 0;
+
+  // From now on, the code that made this call should look at idle_files() first. It may not.
+  virtual void add_shortcut(Tid thread) = 0;
 
   // Gives the guest a copy of our `fd` at `number`, or at its lowest free one if that is negative.
   // Returns the number, or -errno.

@@ -73,6 +73,7 @@ std::optional<Listener::Notification> Listener::receive() {
   if (data.arch != AUDIT_ARCH_X86_64) throw Unsupported("makes a 32-bit system call");
   Notification found{next_notification.id, static_cast<Tid>(next_notification.pid), {data.nr}};
   std::ranges::copy(data.args, found.call.args.begin());
+  found.returns_to = data.instruction_pointer;
   return found;
 }
 

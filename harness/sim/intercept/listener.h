@@ -15,6 +15,7 @@ class Listener {
     std::uint64_t id = 0;
     Tid thread = 0;
     SystemCall call{};
+    Address returns_to = 0;
   };
 
   explicit Listener(Fd fd);

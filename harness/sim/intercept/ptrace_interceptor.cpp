@@ -25,6 +25,7 @@
 #include "harness/sim/intercept/instructions.h"
 #include "harness/sim/intercept/interceptor.h"
 #include "harness/sim/intercept/listener.h"
+#include "harness/sim/intercept/shortcuts.h"
 #include "harness/sim/intercept/spin_probe.h"
 #include "harness/sim/intercept/tracee.h"
 #include "harness/sim/intercept/watchdog.h"
@@ -76,6 +77,7 @@ class PtraceInterceptor final : public Interceptor {
       : native_calls_(std::move(native_calls)), rng_(Rng::stream(seed, "AT_RANDOM")) {}
 
   GuestClock& clock() override { return clock_page_.clock(); }
+  IdleFiles& idle_files() override { return shortcuts_.idle_files(); }
 
   Tid start(const std::function<int()>& body) override {
     const Pipe is_traced = make_pipe();
@@ -104,11 +106,20 @@ class PtraceInterceptor final : public Interceptor {
   }
 
   Stop finish_call(Tid thread, long result) override {
-    listener_->reply(take_notification(thread), result);
+    TracedThread& traced = threads_.at(thread);
+    if (std::exchange(traced.wants_shortcut, false)) {
+      reply_and_stop(thread, result);
+      shortcuts_.add(processes_.at(traced.process).patches, thread, traced.call_number,
+                     traced.returns_to);
+      tracee::request(PTRACE_CONT, thread);
+    } else {
+      listener_->reply(take_notification(thread), result);
+    }
     return run(thread);
   }
 
   Stop pass_call_on(Tid thread) override {
+    threads_.at(thread).wants_shortcut = false;
     listener_->pass_on(take_notification(thread));
     return run(thread);
   }
@@ -123,6 +134,13 @@ class PtraceInterceptor final : public Interceptor {
     const iovec ours{const_cast<char*>(from.data()), from.size()};
     return from.empty() ||
            ::process_vm_writev(thread, &ours, 1, to.data(), to.size(), 0) == std::ssize(from);
+  }
+
+  // A preempted thread may be between the instructions that would be replaced.
+  void add_shortcut(Tid thread) override {
+    TracedThread& traced = threads_.at(thread);
+    traced.wants_shortcut =
+        !has_preempted_ && !processes_.at(traced.process).patches.tried.contains(traced.returns_to);
   }
 
   int add_descriptor(Tid thread, int fd, int number, bool close_on_exec) override {
@@ -167,7 +185,9 @@ class PtraceInterceptor final : public Interceptor {
     restore_arguments(child);
     const pid_t parent = threads_.at(thread).process;
     add_thread(child, is_thread ? parent : child);
-    if (!is_thread) processes_.at(child).segv_handler = processes_.at(parent).segv_handler;
+    if (is_thread) return child;
+    processes_.at(child).segv_handler = processes_.at(parent).segv_handler;
+    processes_.at(child).patches = processes_.at(parent).patches;
     return child;
   }
 
@@ -201,13 +221,8 @@ class PtraceInterceptor final : public Interceptor {
 
   void write_core(pid_t process, const std::filesystem::path& file) override {
     const std::vector<Tid>& threads = processes_.at(process).threads;
-    for (const Tid thread : threads) {
-      if (!threads_.at(thread).notification) continue;
-      tracee::request(PTRACE_INTERRUPT, thread);
-      await_state(thread, [](char state) { return state != 'R'; });
-      listener_->reply(take_notification(thread), -EINTR);
-      tracee::await(thread);
-    }
+    for (const Tid thread : threads)
+      if (threads_.at(thread).notification) reply_and_stop(thread, -EINTR);
     write_core_file(process, threads, file);
   }
 
@@ -215,7 +230,9 @@ class PtraceInterceptor final : public Interceptor {
   struct TracedThread {
     pid_t process = 0;
     std::optional<std::uint64_t> notification{};  // That it waits in. Otherwise ptrace holds it.
-    bool is_parked = false;
+    long call_number = 0;                         // Of that notification, as is the next.
+    Address returns_to = 0;
+    bool wants_shortcut = false, is_parked = false;
     bool is_overdue = false;  // The next interrupt preempts it.
     Nanos computed{};         // See Watchdog.
   };
@@ -223,6 +240,7 @@ class PtraceInterceptor final : public Interceptor {
     std::vector<Tid> threads{};
     Fd handle{};
     std::optional<SignalAction> segv_handler{};
+    Shortcuts::Patches patches{};
     std::map<int, siginfo_t> senders{};  // What a handler is to see in place of our kill().
   };
 
@@ -238,6 +256,14 @@ class PtraceInterceptor final : public Interceptor {
 
   std::uint64_t take_notification(Tid thread) {
     return std::exchange(threads_.at(thread).notification, std::nullopt).value();
+  }
+
+  // ptrace holds the thread afterwards.
+  void reply_and_stop(Tid thread, long result) {
+    tracee::request(PTRACE_INTERRUPT, thread);
+    await_state(thread, [](char state) { return state != 'R'; });
+    listener_->reply(take_notification(thread), result);
+    tracee::await(thread);
   }
 
   static bool has_signal(Tid thread) {
@@ -259,22 +285,27 @@ class PtraceInterceptor final : public Interceptor {
   }
 
   Stop run(Tid thread) {
-    const pid_t process = threads_.at(thread).process;
-    threads_.at(thread).is_overdue = false;
+    TracedThread& traced = threads_.at(thread);  // It is gone after an exec or a death.
+    const pid_t process = traced.process;
+    traced.is_overdue = false;
     Watchdog watchdog(process, thread, process == first_guest_,
-                      std::exchange(threads_.at(thread).computed, Nanos{0}));
+                      std::exchange(traced.computed, Nanos{0}));
     while (true) {
       if (const auto notification = listener_->receive()) {
         if (notification->thread != thread) throw HarnessError("two simulated threads ran at once");
-        threads_.at(thread).notification = notification->id;
+        traced.notification = notification->id;
+        traced.call_number = notification->call.number;
+        traced.returns_to = notification->returns_to;
         return {.call = notification->call};
       }
       if (Listener::take_child_change()) {
         int status = 0;
         for (Tid who = 0; (who = next_change(thread, status)) > 0;)
           if (const std::optional<Stop> stop = handle_change(thread, process, who, status)) {
-            if (stop->kind == Stop::Kind::preemption)
-              threads_.at(thread).computed = watchdog.computed();
+            if (stop->kind == Stop::Kind::preemption) {
+              traced.computed = watchdog.computed();
+              has_preempted_ = true;
+            }
             return *stop;
           }
       }
@@ -362,13 +393,17 @@ class PtraceInterceptor final : public Interceptor {
     while (tracee::await(process) >> 8 != syscall_stop);
     const std::array random{rng_.next(), rng_.next()};
     tracee::write(process, auxiliary_value(process, AT_RANDOM), &random, sizeof random);
-    clock_page_.install(process, auxiliary_value(process, AT_SYSINFO_EHDR));
+    const Address vdso = auxiliary_value(process, AT_SYSINFO_EHDR);  // Libraries will be near it.
+    clock_page_.install(process, vdso);
+    traced.patches = shortcuts_.install(process, {auxiliary_value(process, AT_PHDR), vdso});
     TrappedInstructions::trap_cpuid(process);
   }
 
   const std::vector<long> native_calls_;
   Rng rng_;
   ClockPage clock_page_;
+  Shortcuts shortcuts_;
+  bool has_preempted_ = false;
   TrappedInstructions instructions_;
   std::optional<Listener> listener_;
   pid_t first_guest_ = 0;  // As long as it runs our own code.

@@ -133,6 +133,7 @@ Stop Kernel::run_guest(Thread& thread, const Answer& answer) {
   const ClockOffsets offsets = host.clock_offsets(timers.now());
   interceptor.clock().monotonic_offset = (host.uptime + offsets.monotonic).count();
   interceptor.clock().realtime_offset = (boot_date + offsets.realtime).count();
+  interceptor.idle_files() = thread.process->idle_files.find(thread.process->descriptors);
   if (answer.kind == Answer::Kind::result) return interceptor.finish_call(thread.id, answer.value);
   return answer.kind == pass_on ? interceptor.pass_call_on(thread.id)
                                 : interceptor.resume(thread.id);

@@ -9,6 +9,7 @@
 #include "harness/sim/kernel/call.h"
 #include "harness/sim/kernel/counters.h"
 #include "harness/sim/kernel/descriptors.h"
+#include "harness/sim/kernel/idle_file_watch.h"
 #include "harness/sim/kernel/timers.h"
 
 namespace clew::sim {
@@ -47,6 +48,7 @@ struct Process {
   std::string program{};
   std::vector<Thread*> threads{};
   Descriptors descriptors{};
+  IdleFileWatch idle_files{};
   mode_t umask = 022;
   Nanos processor_time{};
 
