@@ -67,6 +67,8 @@ class TapsStreams {
   // Before the servers start. Times are those of Clock. `on_gap` is called once if bytes were
   // missed or a reader has thrown, and the readers get no more then.
   virtual void tap_streams(TcpStreams::Open open, OnGap on_gap) = 0;
+  // While it is on, readers get each write before it arrives. That is slower.
+  virtual void tap_promptly(bool is_prompt) = 0;
   virtual void drain_streams() = 0;  // Returns when the readers have all that was sent so far.
 };
 

@@ -19,6 +19,7 @@ clew_library(clew_run HOT JOINED
     key_retries.cpp
     gaps.cpp
     live_judge.cpp
+    load_bursts.cpp
     load_end.cpp
     load_phase.cpp
     load_relief.cpp
@@ -26,6 +27,7 @@ clew_library(clew_run HOT JOINED
     manual_recovery.cpp
     leader_agreement.cpp
     member_agreement.cpp
+    message_watch.cpp
     node_service.cpp
     operations.cpp
     raft_message_check.cpp

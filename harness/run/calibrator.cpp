@@ -51,11 +51,12 @@ class Calibrator::Paced final : public Generator {
 
   Next next(const Context& context) override {
     const std::optional<Calibration> known = calibrator_.known();
-    const double rate =
-        (known ? known->rate : calibrator_.rate_) * calibrator_.bursts_.factor(context.now);
+    const double rate = known ? known->rate : calibrator_.rate_;
     if (!paced_ || std::exchange(rate_, rate) != rate)
       paced_ = rate > 0 ? stagger(rate, borrow(*load_)) : borrow(*load_);
-    Next next = paced_->next(context);
+    Next next = rate > 0 && calibrator_.bursts_.is_on()
+                    ? calibrator_.bursts_.next(*load_, rate, context)
+                    : paced_->next(context);
     const Op* op = std::get_if<Op>(&next);
     if (op == nullptr) return next;
     const bool limited = calibrator_.sets_read_timeout_ && op->f == "read";
@@ -89,8 +90,9 @@ class Calibrator::Paced final : public Generator {
   Gen paced_{};  // load_ at rate_.
 };
 
-Calibrator::Calibrator(double rate, bool sets_read_timeout, std::optional<Calibration> known)
-    : rate_(rate), sets_read_timeout_(sets_read_timeout), known_(known) {}
+Calibrator::Calibrator(double rate, bool sets_read_timeout, std::optional<Calibration> known,
+                       std::optional<Nanos> burst_gap)
+    : rate_(rate), sets_read_timeout_(sets_read_timeout), bursts_(burst_gap), known_(known) {}
 
 Gen Calibrator::pace(Gen load, std::vector<Verb> verbs) {
   return std::make_unique<Paced>(*this, std::move(load), std::move(verbs));

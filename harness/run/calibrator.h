@@ -23,7 +23,8 @@ Calibration calibrate(const Measured& measured, double rate, bool may_lower_rate
 // Measures a load, and once the calibration is known makes the load follow it. Thread-safe.
 class Calibrator {
  public:
-  Calibrator(double rate, bool sets_read_timeout, std::optional<Calibration> known);
+  Calibrator(double rate, bool sets_read_timeout, std::optional<Calibration> known,
+             std::optional<Nanos> burst_gap = {});
 
   // `load`, at the calibrated rate and with the calibrated read timeout. This must outlive it.
   Gen pace(Gen load, std::vector<Verb> verbs);
@@ -43,7 +44,7 @@ class Calibrator {
 
   const double rate_;
   const bool sets_read_timeout_;
-  LoadBursts bursts_{};
+  LoadBursts bursts_;
   mutable std::mutex mutex_;  // Guards all below.
   std::optional<Calibration> known_;
   std::vector<Nanos> latencies_{};

@@ -1,32 +1,37 @@
 #pragma once
 
+#include <map>
 #include <mutex>
+#include <optional>
 
-#include "harness/clock.h"
+#include "harness/generator.h"
 
 namespace clew {
 
-// Raises a light load for a moment after something has changed, when mistakes are most likely to
-// show. Bursts are far enough apart that the load stays light. Thread-safe.
+// Paces a light load, and lets each client send a few requests at once after something has changed,
+// when bugs are most likely to show. Thread-safe.
 class LoadBursts {
  public:
-  void see_change(Nanos now) {
-    const std::lock_guard lock(mutex_);
-    if (now >= start_ + least_gap) start_ = now;
-  }
+  // Without a `least_gap` between two bursts there are none.
+  explicit LoadBursts(std::optional<Nanos> least_gap) : least_gap_(least_gap) {}
 
-  double factor(Nanos now) const {
-    const std::lock_guard lock(mutex_);
-    return now < start_ + length ? height : 1;
-  }
+  bool is_on() const { return least_gap_.has_value(); }
+  // True if a burst begins. Workers that wait should then ask again.
+  bool see_change(Nanos now);
+  // The next step of `load`, or a Wait. Unlike stagger(), it draws no operation ahead of its time.
+  Next next(Generator& load, double rate, const Context& context);
 
  private:
-  static constexpr Nanos length = std::chrono::milliseconds(250);
-  static constexpr Nanos least_gap = std::chrono::seconds(4);
-  static constexpr double height = 8;
+  struct Turn {
+    std::optional<Nanos> due{};
+    int burst_left = 0;
+  };
 
-  mutable std::mutex mutex_;
-  Nanos start_ = -least_gap;
+  const std::optional<Nanos> least_gap_;
+  std::mutex mutex_;  // Guards all below.
+  std::optional<Nanos> last_burst_{};
+  Nanos free_slot_{};
+  std::map<int, Turn> turns_{};  // By worker.
 };
 
 }  // namespace clew

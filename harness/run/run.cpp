@@ -29,6 +29,7 @@
 #include "harness/run/load_phase.h"
 #include "harness/run/load_relief.h"
 #include "harness/run/manual_recovery.h"
+#include "harness/run/message_watch.h"
 #include "harness/run/raft_message_check.h"
 #include "harness/run/recorder.h"
 #include "harness/run/recovery.h"
@@ -94,7 +95,7 @@ class Run {
         folder_(folder),
         observer_(observer),
         stop_(stop),
-        calibrator_(plan.rate, plan.calibrates_timeouts, plan.calibration) {
+        calibrator_(plan.rate, plan.calibrates_timeouts, plan.calibration, plan.burst_gap) {
     if (plan.calibration && plan.calibration->rate < plan.rate) relief_.enable();
   }
 
@@ -109,6 +110,7 @@ class Run {
     out_.warnings = plan_.warnings;
     if (plan_.checks_raft_messages && RaftMessageCheck::can_watch(cluster_))
       raft_messages_.emplace(cluster_);
+    if (std::ranges::any_of(plan_.schedule, waits_for_message)) messages_.emplace(cluster_);
     start_cluster();
     const RestartSettings settings(plan_, system_, folder_);
     clean_up_.emplace(cluster_, system_, plan_.time_limit,
@@ -212,6 +214,9 @@ class Run {
     // However this ends: it may be asked by a thread of the observer's own.
     const std::unique_ptr<Observer, void (*)(Observer*)> end_recording(
         &observer_, [](Observer* observer) { observer->recording({}); });
+    const auto burst = [&] {
+      if (calibrator_.bursts().see_change(recorder.now())) runner.end_waits();
+    };
     Journal journal(folder_ / "schedule.jsonl");
     ExitWatch exits(cluster_, folder_, [&] { return recorder.now(); });
     Conductor conductor(
@@ -225,8 +230,7 @@ class Run {
           record_fault(recorder, fault);
           situations.see(fault);
           relief_.see(fault);
-          if (plan_.sends_bursts && fault.healed != never)
-            calibrator_.bursts().see_change(fault.healed);
+          if (fault.applied != never) burst();
           service_.see(fault);
           if (is_calibration(fault)) calibrator_.await_write_after(fault.applied);
           if (Replicas* replicas = examiner) replicas->see(fault);
@@ -251,7 +255,7 @@ class Run {
           conductor.events().leader(span);
           situations.see(span);
           replicas.see(span);
-          if (plan_.sends_bursts) calibrator_.bursts().see_change(span.from);
+          burst();
           observer_.leader(span);
         });
     const CpuWaitWatch waits(folder_ / "cpu-wait.jsonl", [&] { return recorder.now(); });
@@ -271,6 +275,7 @@ class Run {
           !conductor.inspect(explain))
         fail_fast(conductor);
     });
+    const auto sends = messages_ ? messages_->report_to(conductor.events(), zero) : nullptr;
     std::optional<FsyncWatch> fsyncs;
     if (conductor.events().wants_fsyncs())
       fsyncs.emplace(cluster_, [&](const std::string& node, const std::string& path) {
@@ -492,7 +497,7 @@ class Run {
   }
 
   Gen paced(Gen load) {
-    if (is_calibrated() || plan_.sends_bursts)
+    if (is_calibrated() || plan_.burst_gap)
       return relief_.apply_to(calibrator_.pace(std::move(load), verbs_));
     return plan_.rate > 0 ? stagger(plan_.rate, std::move(load)) : std::move(load);
   }
@@ -549,6 +554,7 @@ class Run {
   NodeService service_{has_registers(verbs_) ? verbs_ : std::vector<Verb>{}};
   Gen load_{};  // Goes on where the run needs more of it.
   std::optional<RaftMessageCheck> raft_messages_{};
+  std::optional<MessageWatch> messages_{};
   std::optional<CleanUp> clean_up_{};
   std::optional<PhaseJournal> phases_{};
   RunEnding ending_ = RunEnding::complete;

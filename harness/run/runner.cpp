@@ -62,6 +62,7 @@ void Runner::work(std::size_t worker, std::unique_ptr<Client>& client, Shared& s
   while (!shared.stop.stop_requested() && !recorder_.failed()) {
     Next next = Done{};
     const bool was_large = large_[worker];
+    const std::uint64_t waits_ended = waits_ended_;
     Nanos patience = timeouts_lifted_ ? Nanos::max() : settings_.op_timeout;
     {
       const std::lock_guard lock(shared.mutex);
@@ -81,7 +82,9 @@ void Runner::work(std::size_t worker, std::unique_ptr<Client>& client, Shared& s
     }
     if (std::holds_alternative<Done>(next)) return;
     if (const Wait* wait = std::get_if<Wait>(&next)) {
-      if (!sleep_until(start + wait->until, shared.stop)) return;
+      std::unique_lock lock(wait_mutex_);
+      news_.wait_until(lock, shared.stop, start + wait->until,
+                       [&] { return waits_ended_ != waits_ended; });
       continue;
     }
     Op& op = std::get<Op>(next);
@@ -103,6 +106,12 @@ void Runner::back_off(Deadline invoked, Nanos backoff, const std::stop_token& st
   std::unique_lock lock(pause_mutex_);
   const Nanos pause = std::clamp<Nanos>((invoked - backoff_ended_) / 4, shortest_backoff, backoff);
   woken_.wait_until(lock, stop, invoked + pause, [&] { return backoff_ended_ > invoked; });
+}
+
+void Runner::end_waits() {
+  const std::lock_guard lock(wait_mutex_);
+  ++waits_ended_;
+  news_.notify_all();
 }
 
 void Runner::end_backoff() {

@@ -73,6 +73,8 @@ class Runner {
   // Something has changed for the better: workers that back off after failures ask again at once,
   // and soon again. From any thread.
   void end_backoff();
+  // Workers that the generator has told to wait ask it again. From any thread.
+  void end_waits();
 
   // Whether each node at which an operation ever succeeded has had one since. From any thread.
   bool all_answered_since(Nanos time) const;
@@ -100,6 +102,9 @@ class Runner {
   std::vector<bool> still_;                // By worker.
   Deadline backoff_ended_{};
   std::condition_variable_any woken_;
+  std::mutex wait_mutex_;  // Guards changes of the next.
+  std::atomic<std::uint64_t> waits_ended_{0};
+  std::condition_variable_any news_;
   std::atomic<std::int64_t> asked_{0};
   std::vector<std::atomic<Nanos>> last_ok_;  // By worker; 0: never.
   std::vector<std::atomic<bool>> large_;     // By worker.

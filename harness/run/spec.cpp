@@ -44,7 +44,9 @@ void resolve_load(RunSpec& spec, const RunOptions& options, const System& system
   const Load usual = default_load(options, system);
   spec.concurrency = options.concurrency.value_or(usual.concurrency);
   spec.rate = options.rate.value_or(usual.rate);
-  spec.sends_bursts = is_lightly_loaded(options) && !options.is_given("rate");
+  spec.burst_gap = options.burst_gap;
+  if (!spec.burst_gap && is_lightly_loaded(options) && !options.is_given("rate"))
+    spec.burst_gap = std::chrono::seconds(2);
   // A replay has values that nobody typed.
   const int clients = options.is_given("concurrency") ? usual.concurrency : spec.concurrency;
   if (clients != usual_clients_per_node * static_cast<int>(options.nodes.size()))

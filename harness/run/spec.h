@@ -43,6 +43,7 @@ struct RunOptions {
   std::string crash_states = "auto", raft_messages = "auto";  // or on, or off
   bool simulated = false;                                     // --cluster sim
   std::string disk_model = "ext4";                            // or posix
+  std::optional<Nanos> burst_gap{};                           // --bursts
   std::vector<KnownIssue> known_issues{};                     // Those of a matrix.
 
   std::string asked_system() const { return system + (versions ? "@" + *versions : ""); }
@@ -83,7 +84,7 @@ struct RunSpec {
   bool checks_crash_states = false, checks_raft_messages = false;
   std::vector<Untested> unplayable_scenarios{};
   std::vector<std::string> omitted_steps{};  // See optional_steps().
-  bool sends_bursts = false;                 // The rate rises for a moment after each fault.
+  std::optional<Nanos> burst_gap{};          // See LoadBursts.
   DiskModel disk_model = DiskModel::ext4;
   Waivers waivers{};  // What they waive does not end the run.
 

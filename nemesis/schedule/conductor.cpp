@@ -254,7 +254,7 @@ bool Conductor::await_turn(std::size_t index, const std::stop_token& stop) {
   }
   const Nanos due = std::max(event->time + plan.on.delay, plan.planned);
   entry(index).key = event->key;
-  if (event->kind == "leader") entry(index).elected = event->node;
+  entry(index).node = event->node;
   update(index, "", [&](FaultRecord& changed) {
     changed.due = due;
     changed.cause = event->text;
@@ -362,9 +362,10 @@ void Conductor::play_one(std::size_t index, const std::stop_token& stop) {
 }
 
 Order Conductor::order_of(std::size_t index, const FaultRecord& plan) const {
-  Order order{.id = plan.id, .kind = plan.kind, .target = plan.target};
+  Order order{
+      .id = plan.id, .kind = plan.kind, .target = target_at(plan.target, entry(index).node)};
   // Who was just elected is hit before all others know of it.
-  const std::string& elected = entry(index).elected;
+  const std::string elected = plan.on.event == "leader" ? entry(index).node : "";
   if (plan.target == "leader" && is_target(entry(index).fault->targets(), elected, {}))
     order.target = elected;
   const auto target = parse_hit_target(plan.target);

@@ -96,7 +96,7 @@ class Conductor {
   struct Entry {
     std::unique_ptr<Fault> fault{};
     std::string key{};      // Of the operation that set it off.
-    std::string elected{};  // The leader that set it off.
+    std::string node{};     // Of the event that set it off.
     bool unhealed = false;  // heal() failed.
     bool hurried = false;   // The next fault was due before the heal could show.
     std::atomic<bool> over{false};

@@ -39,6 +39,7 @@ void Events::expect(const FaultRecord& fault, const Trigger& trigger, Edge edge)
     (trigger.event == "log" ? wants_logs_ : wants_fsyncs_) = true;
     expectation.line.emplace(trigger.match, "fault " + fault.id);
   }
+  if (edge == Edge::on) expectation.latest = fault.latest;
   if (trigger.event == "ack") ++acks_awaited_;
   if (trigger.event == "leader") wants_leaders_ = true;
   if (trigger.event == "reached") wants_situations_ = true;
@@ -115,6 +116,21 @@ void Events::reached(const std::string& situation, const std::string& node) {
         .time = now_()});
 }
 
+void Events::sent(const std::string& node, const std::string& message, Nanos time) {
+  tell({.kind = "send",
+        .subject = message,
+        .node = node,
+        .text = node + " sent " + (message == "any" ? "data" : "a Raft message: " + message),
+        .time = time});
+}
+
+bool Events::awaits_message() const {
+  const std::lock_guard lock(mutex_);
+  return std::ranges::any_of(expectations_, [&](const Expectation& it) {
+    return it.trigger.event == "send" && !it.fired && is_armed(it) && now_() < it.latest;
+  });
+}
+
 void Events::applied(const FaultRecord& fault) {
   {
     const std::lock_guard lock(mutex_);
@@ -125,6 +141,7 @@ void Events::applied(const FaultRecord& fault) {
         .subject = fault.id,
         .text = fault.id + " applied",
         .time = fault.applied});
+  on_arming_();
 }
 
 void Events::healed(const FaultRecord& fault) {
@@ -178,9 +195,21 @@ bool Events::matches(const Expectation& expectation, const Event& event) const {
   if (!trigger.node.empty() && !is_at(trigger.node, event.node)) return false;
   if (trigger.event == "log" || trigger.event == "fsync")
     return expectation.line->search(event.subject).has_value();
+  // Older messages are reported late.
+  if (trigger.event == "send")
+    return trigger.match == event.subject && event.time >= armed_at(expectation);
   if (trigger.event == "ack" && was_in_flight(expectation, event)) return false;
   if (trigger.match == "change" && event.changes) return true;
   return trigger.match == "any" || trigger.match == event.subject;
+}
+
+Nanos Events::armed_at(const Expectation& expectation) const {
+  const auto applied_at = [&](const std::string& id) {
+    const auto found = applied_.find(id);
+    return found == applied_.end() ? Nanos{0} : found->second;
+  };
+  return std::max(applied_at(expectation.trigger.after),
+                  expectation.edge == Edge::until ? applied_at(expectation.owner) : Nanos{0});
 }
 
 // What ends a fault counts from when it was applied. A step of a round is healed only once, so a

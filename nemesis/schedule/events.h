@@ -47,6 +47,8 @@ class Events {
   void log_line(const std::string& node, const std::string& line);
   void leader(const LeaderSpan& span);  // May be told twice, and counts once.
   void reached(const std::string& situation, const std::string& node);
+  // `message`: one of message_kinds(), of a write from `node` to another server.
+  void sent(const std::string& node, const std::string& message, Nanos time);
   void applied(const FaultRecord& fault);
   void healed(const FaultRecord& fault);
   // A node begins an fsync of that file. Returns when all that this set off has been
@@ -63,6 +65,10 @@ class Events {
   // `listener` hears of each heal and each new leader at once. Before anything is told.
   void on_recovery(std::function<void()> listener) { on_recovery_ = std::move(listener); }
 
+  // `listener` is called when awaits_message() may have become true. Before anything is told.
+  void on_arming(std::function<void()> listener) { on_arming_ = std::move(listener); }
+  bool awaits_message() const;
+
   // Which nodes that fault hit; empty before it was applied.
   std::vector<std::string> hit_by(const std::string& id) const;
   std::string leader_now() const;  // As last heard; empty: nobody yet.
@@ -77,6 +83,7 @@ class Events {
     std::string owner{};  // The fault that waits.
     Edge edge = Edge::on;
     std::optional<Regex> line{};  // Or path.
+    Nanos latest = never;         // Nobody waits for it afterwards.
     int seen = 0;
     std::optional<Event> fired{};
     bool settled = false;
@@ -87,11 +94,12 @@ class Events {
   bool matches(const Expectation& expectation, const Event& event) const;
   Nanos track_request(const Op& op);
   bool was_in_flight(const Expectation& expectation, const Event& ack) const;
+  Nanos armed_at(const Expectation& expectation) const;
   bool is_armed(const Expectation& expectation) const;
   bool is_at(const std::string& where, const std::string& node) const;
 
   std::function<Nanos()> now_;
-  std::function<void()> on_recovery_ = [] {};
+  std::function<void()> on_recovery_ = [] {}, on_arming_ = [] {};
   std::atomic<bool> wants_leaders_ = false, wants_logs_ = false, wants_fsyncs_ = false;
   std::atomic<bool> wants_situations_ = false;
   std::atomic<int> acks_awaited_{0};

@@ -6,6 +6,7 @@
 #include "harness/error.h"
 #include "harness/needs_by_kind.h"
 #include "harness/util/nearest.h"
+#include "harness/util/text.h"
 #include "nemesis/schedule/situations.h"
 #include "nemesis/targets.h"
 
@@ -37,7 +38,13 @@ void check_target(const Fault& fault, const FaultRecord& entry,
   Names known = fault.targets();
   const bool hits_nodes = contains(known, "one");
   if (hits_nodes && names_hit(entry.target, schedule)) return;
-  if (is_target(known, entry.target, nodes)) return;
+  const std::string example = target_at(entry.target, nodes.empty() ? "n1" : nodes.front());
+  if (example != entry.target &&
+      !contains(Names{"ack", "log", "fsync", "leader", "send"}, entry.on.event))
+    throw UsageError(
+        "the target 'trigger' is the node of an event; give on with ack, log, fsync, "
+        "leader or send");
+  if (is_target(known, example, nodes)) return;
   if (hits_nodes) known.insert(known.end(), nodes.begin(), nodes.end());
   throw UsageError(unknown_name("target of " + entry.fault, entry.target, known));
 }
@@ -50,6 +57,8 @@ void check_trigger(const Trigger& trigger, const std::vector<FaultRecord>& sched
   if (trigger.event == "applied" || trigger.event == "healed") need_id(trigger.match, schedule);
   if (trigger.event == "reached" && !contains(situation_events(), trigger.match))
     throw UsageError(unknown_name("situation", trigger.match, situation_events()));
+  if (trigger.event == "send" && !contains(message_kinds(), trigger.match))
+    throw UsageError(unknown_name("message", trigger.match, message_kinds()));
   if (!trigger.after.empty()) need_id(trigger.after, schedule);
   if (!trigger.node.empty() && !names_hit(trigger.node, schedule) &&
       !are_nodes(trigger.node, nodes))
@@ -112,6 +121,9 @@ std::string why_impossible(const FaultRecord& entry, const Cluster& cluster, con
     if (const std::string why = cluster.why_not(need); !why.empty())
       return what + " cannot be used here: this cluster cannot " + std::string(to_string(need)) +
              ", " + why;
+  if (const std::string why = cluster.why_not(Need::single_connections);
+      waits_for_message(entry) && !why.empty())
+    return what + " cannot wait for a message here: " + why;
   if (cluster.is_existing() && !effects_of(entry).spares_servers)
     return what + " cannot be used here: the system runs already, and this fault could change it";
   if (const std::string why = fault->why_not(system, entry.kind); !why.empty())
@@ -155,8 +167,22 @@ void give_up_impossible_parameters(std::vector<FaultRecord>& schedule, const Clu
 }
 
 const std::vector<std::string>& trigger_events() {
-  static const Names events{"ack", "log", "fsync", "leader", "applied", "healed", "reached"};
+  static const Names events{"ack",     "log",    "fsync",   "leader",
+                            "applied", "healed", "reached", "send"};
   return events;
+}
+
+const std::vector<std::string>& message_kinds() {
+  static const Names kinds{"any", "vote-request", "vote", "append", "heartbeat", "append-ack"};
+  return kinds;
+}
+
+bool waits_for_message(const FaultRecord& entry) {
+  return entry.on.event == "send" || entry.until.event == "send";
+}
+
+std::string target_at(const std::string& target, const std::string& node) {
+  return parse_hit_target(target) ? target : replace_all(target, trigger_node, node);
 }
 
 std::string sentence_of(const Trigger& trigger) {
@@ -168,6 +194,8 @@ std::string sentence_of(const Trigger& trigger) {
   if (trigger.event == "fsync")
     text = "the " + which + "fsync of a file like '" + trigger.match + "'";
   if (trigger.event == "log") text = "the " + which + "log line like '" + trigger.match + "'";
+  if (trigger.event == "send")
+    text = "the " + which + (trigger.match == "any" ? "write" : trigger.match) + " to a peer";
   if (trigger.event == "leader") text = "the " + which + "new leader";
   if (trigger.event == "reached") text = "the " + which + "situation " + trigger.match;
   if (trigger.event == "applied") text = trigger.match + " being applied";

@@ -44,6 +44,14 @@ void give_up_impossible_parameters(std::vector<FaultRecord>& schedule, const Clu
 // What a Trigger may wait for: the names of Trigger::event.
 const std::vector<std::string>& trigger_events();
 
+// What a `send` trigger may wait for: any write to another server, or a kind of Raft message.
+const std::vector<std::string>& message_kinds();
+bool waits_for_message(const FaultRecord& entry);
+
+// In a target, the node of the event that set the fault off: "trigger", "others->trigger".
+inline constexpr const char* trigger_node = "trigger";
+std::string target_at(const std::string& target, const std::string& node);
+
 // "the 100th acknowledged write at n2 after cut was applied, 5 ms later"
 std::string sentence_of(const Trigger& trigger);
 

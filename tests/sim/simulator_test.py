@@ -113,6 +113,20 @@ class Guests(Case):
         for what in ["counter"] + (["rdrand"] if "rdrand" not in simulator_found()["found"] else []):
             self.assertEqual(self.outcome(GUEST, what, seed=1), self.outcome(GUEST, what, seed=1))
 
+    def test_polls_that_find_nothing_mostly_need_no_stop(self):
+        script = """if True:
+            import os, select
+            reads, writes = os.pipe()
+            poll = select.epoll()
+            poll.register(reads, select.EPOLLIN)
+            for _ in range(1000):
+                idle = [poll.poll(0) for _ in range(10)]
+                os.write(writes, b"x")
+                assert not any(idle) and poll.poll(0) and os.read(reads, 1)"""
+        done = simulate(PYTHON, "-c", script)
+        self.assertEqual(done.returncode, 0, done.stdout)
+        self.assertLess(int(re.search(r"(\d+) calls", done.stderr)[1]), 8000)  # Of over 13,000.
+
     def test_sleep_is_skipped(self):
         done = simulate("/bin/sh", "-c", "date -u +%FT%R; sleep 10h; date -u +%FT%R")
         self.assertEqual(done.stdout, "2027-01-15T08:00\n2027-01-15T18:00\n")
@@ -227,6 +241,29 @@ class Faults(Case):
         self.assertEqual([(it["id"], it["evidence"], it["error"]) for it in self.faults()
                           if not (it["verified"] and it["verified_healed"])], [])
         self.assertEqual(len(self.faults()), len(faults))
+
+    def test_a_fault_strikes_at_a_message(self):
+        (self.home / "vote.toml").write_text("""
+            [[fault]]
+            id = "death"
+            fault = "kill"
+            target = "leader"
+            at = "1s"
+            lasts = "6s"
+            [[fault]]
+            fault = "hold"
+            target = "trigger->others"
+            on = { send = "vote", after = "death" }
+            lasts = "2s"
+            """)
+        words = ["test", "etcd", "--schedule=vote.toml", "--time-limit=8", "--rate=10"]
+        self.clew(*words, *SIM)
+        death, hold = sorted(self.faults(), key=lambda it: it["id"])
+        self.assertEqual(hold["cause"], f"{hold['hit']['nodes'][0]} sent a Raft message: vote")
+        self.assertLess(death["applied"], hold["due"])
+        elected = [span["from"] for span in self.recorded("results.json")["leaders"] if span["from"] > death["applied"]]
+        self.assertGreater(min(elected), hold["healing"], "the vote has arrived")
+        self.assertIn("cannot wait for a message here", self.clew(*words, code=4))
 
     def test_a_power_loss_takes_what_was_not_synced(self):
         said = self.clew("test", "etcd", *SIM, "--node-arg=--unsafe-no-fsync", "--nemesis=power-loss:all",

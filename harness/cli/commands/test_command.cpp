@@ -92,6 +92,9 @@ class TestCommand final : public Subcommand, public TestArguments {
              "which fsync saves a create, rename or unlink on the faulty disks. ext4: that of any "
              "file. posix: only that of its folder")
         .one_of({"ext4", "posix"});
+    options.add("--bursts", &bursts_, "DURATION",
+                "after a fault, a heal or an election each client sends two requests at once, at "
+                "most this often; default: none, or 2s with the simulator's default load");
     options.add_store(store);
     options.add("--name", &(TestArguments::name), "NAME",
                 "the job's folder in the store; default: SYSTEM-WORKLOAD");
@@ -156,6 +159,7 @@ class TestCommand final : public Subcommand, public TestArguments {
       concurrency = parse_concurrency(concurrency_, static_cast<int>(nodes.size()));
     time_limit = need_duration("--time-limit", time_limit_);
     if (options.given("--rate")) rate = need_rate("--rate", rate_);
+    if (!bursts_.empty()) burst_gap = need_duration("--bursts", bursts_);
     nemesis_interval = need_duration("--nemesis-interval", nemesis_interval_);
     op_timeout = need_duration("--op-timeout", op_timeout_);
     if (!seed_.empty()) seed = need_seed("--seed", seed_);
@@ -216,7 +220,7 @@ class TestCommand final : public Subcommand, public TestArguments {
 
   // Converted after parsing, so that each has one clear error.
   std::string nodes_ = "5", nodes_file_{}, time_limit_ = "60", nemesis_interval_ = "5s",
-              op_timeout_ = "2s", seed_{}, initial_settings_{};
+              op_timeout_ = "2s", seed_{}, initial_settings_{}, bursts_{};
   std::string concurrency_ = std::to_string(usual_clients_per_node) + "n";
   std::string rate_ = std::to_string(usual_rate);
   bool dry_run_ = false;

@@ -71,8 +71,11 @@ class ClusterInSimulation final : public SimulatedCluster, public AnnouncesLogs 
   }
 
   void tap_streams(TcpStreams::Open open, OnGap on_gap) override {
-    tap_.emplace(std::move(open), std::move(on_gap));
+    if (!tap_) tap_.emplace();
+    tap_->add(std::move(open), std::move(on_gap));
   }
+
+  void tap_promptly(bool is_prompt) override { tap_.value().set_prompt(is_prompt); }
   void drain_streams() override {
     if (tap_) tap_->drain();
   }

@@ -4,27 +4,38 @@
 #include <memory>
 #include <mutex>
 #include <thread>
+#include <vector>
 
 #include "harness/lab/tcp_streams.h"
+#include "harness/sim/cluster/bell.h"
 
 namespace clew::sim {
 
-// Feeds what the supervisor's Tap has kept to a reader for each connection.
+// Feeds what the supervisor's Tap has kept to readers for each connection. Its methods are those of
+// TapsStreams.
 class StreamTap {
  public:
-  StreamTap(TcpStreams::Open open, TapsStreams::OnGap on_gap);
+  StreamTap();
 
+  void add(TcpStreams::Open open, TapsStreams::OnGap on_gap);
+  void set_prompt(bool is_prompt);
   void drain();
 
  private:
-  void feed(std::string_view records);
+  struct Consumer {
+    TcpStreams::Open open{};
+    TapsStreams::OnGap on_gap{};
+    std::map<std::uint64_t, std::unique_ptr<ConnectionReader>>
+        readers{};  // Null: it wants no more.
+    bool has_gap = false;
 
-  const TcpStreams::Open open_;
-  const TapsStreams::OnGap on_gap_;
-  std::mutex mutex_;                                                      // Guards the next two.
-  std::map<std::uint64_t, std::unique_ptr<ConnectionReader>> readers_{};  // Null: it wants no more.
-  bool has_gap_ = false;
-  std::jthread thread_{};
+    void feed(std::string_view records);
+  };
+
+  const Bell bell_{};
+  std::mutex mutex_;  // Guards the next.
+  std::vector<Consumer> consumers_{};
+  std::jthread routine_{}, prompt_{};
 };
 
 }  // namespace clew::sim

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <string_view>
 
@@ -22,6 +23,7 @@ class Tap {
   };
 
   void start() { is_on_ = true; }
+  void on_each_record(std::function<void()> call_back) { on_record_ = std::move(call_back); }
   bool has_overflowed() const { return has_overflowed_; }
   std::string take() { return std::exchange(records_, {}); }
 
@@ -36,11 +38,13 @@ class Tap {
         sender == client_side};
     records_.append(reinterpret_cast<const char*>(&record), sizeof record).append(bytes);
     has_overflowed_ = records_.size() > most_bytes;
+    if (on_record_) on_record_();
   }
 
  private:
   bool is_on_ = false, has_overflowed_ = false;
   std::string records_{};
+  std::function<void()> on_record_{};
 };
 
 }  // namespace clew::sim
