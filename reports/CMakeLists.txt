@@ -70,3 +70,4 @@ clew_library(clew_reports PLUGINS
 set_source_files_properties(html/html_timeline.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)  # Its private names are common words.
 add_subdirectory(serve)
 add_subdirectory(certification)
+add_subdirectory(exploration)

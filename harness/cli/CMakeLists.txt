@@ -65,7 +65,7 @@ target_link_libraries(clew_cli_all
   PRIVATE LibArchive::LibArchive)
 clew_library(clew_ssh_access PLUGINS SOURCES ssh_access.cpp USES clew_ssh)
 
-foreach(folder batch bugs certify minimize serve commands)
+foreach(folder batch bugs certify explore minimize serve commands)
   add_subdirectory(${folder})
 endforeach()
 

@@ -56,11 +56,6 @@ std::vector<std::pair<std::string, std::string>> environment(const TestArguments
           {"data", test.ssh.is_used() ? "behind SSH" : test.data}};
 }
 
-std::uint64_t random_seed() {
-  std::random_device device;
-  return (std::uint64_t{device()} << 32 | device()) % 1'000'000'000'000;  // Short enough to type.
-}
-
 // Of several runs each has its own seed, and a run alone has the seed that was given.
 std::uint64_t seed_of_run(std::uint64_t seed, int run) {
   return run == 0 ? seed
@@ -80,10 +75,6 @@ std::string repeat_command(const TestArguments& test, std::uint64_t seed,
 std::string mark_of(const std::vector<FaultRecord>& schedule) {
   const std::string sum = sha256(schedule_to_toml(schedule));
   return base64_encode(sum).substr(0, 12);
-}
-
-std::string job_folder(const TestArguments& test) {
-  return test.name.empty() ? title_of(test.system) + "-" + test.workload : test.name;
 }
 
 RunInfo describe(const TestArguments& test, const System& system, const RunSpec& spec,
@@ -228,6 +219,15 @@ std::unique_ptr<System> checked_system(const TestArguments& test) {
 }
 
 }  // namespace
+
+std::uint64_t random_seed() {
+  std::random_device device;
+  return (std::uint64_t{device()} << 32 | device()) % 1'000'000'000'000;  // Short enough to type.
+}
+
+std::string job_folder(const TestArguments& test) {
+  return test.name.empty() ? title_of(test.system) + "-" + test.workload : test.name;
+}
 
 std::unique_ptr<System> prepared_system(const TestArguments& test, const Voice& voice) {
   auto system = checked_system(test);

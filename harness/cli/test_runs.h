@@ -33,6 +33,9 @@ void repeat_run(TestArguments& test, const RunInfo& run, const std::filesystem::
 // anything.
 void check_tests(const TestArguments& test, std::uint64_t seed);
 
+std::uint64_t random_seed();
+std::string job_folder(const TestArguments& test);  // Its name in the store.
+
 // Of several runs the worst one counts.
 int worst_exit_code(const std::vector<FinishedRun>& runs);
 

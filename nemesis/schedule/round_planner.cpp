@@ -49,6 +49,8 @@ Nanos multiplied(Nanos time, double factor) {
   return std::chrono::round<std::chrono::milliseconds>(time * factor);
 }
 
+}  // namespace
+
 void scale_times(FaultRecord& fault, Nanos start, double factor) {
   const auto scaled = [factor](Nanos time) {
     return time == never || time < shortest_scaled ? time : multiplied(time, factor);
@@ -57,8 +59,6 @@ void scale_times(FaultRecord& fault, Nanos start, double factor) {
     if (*time != never) *time = start + scaled(*time - start);
   for (Nanos* time : {&fault.lasts, &fault.on.delay, &fault.until.delay}) *time = scaled(*time);
 }
-
-}  // namespace
 
 RoundPlanner::RoundPlanner(Setting setting)
     : setting_(std::move(setting)), rng_(Rng::stream(setting_.seed, "round planner")) {

@@ -14,6 +14,9 @@
 
 namespace clew {
 
+// Stretches the times of a scenario's step that are about the election timeout.
+void scale_times(FaultRecord& fault, Nanos start, double factor);
+
 // Chooses each round of a run from what the earlier ones have reached. It uses no clock.
 class RoundPlanner {
  public:

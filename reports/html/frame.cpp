@@ -77,19 +77,7 @@ const std::string& style() {
   return text;
 }
 
-}  // namespace
-
-const std::string& serve_policy() {
-  static const std::string policy =
-      "default-src 'none'; script-src 'sha256-" + base64_encode(sha256(own_script)) +
-      "'; style-src 'sha256-" + base64_encode(sha256(style())) +
-      "'; connect-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'";
-  return policy;
-}
-
-std::string framed(std::string_view title, const std::function<void(Markup&)>& main,
-                   bool refreshes) {
-  Markup page;
+void open_body(Markup& page, std::string_view title, bool refreshes) {
   page.raw("<!DOCTYPE html>\n");
   page.open("html", {{"lang", "en"}});
   page.open("head");
@@ -103,6 +91,29 @@ std::string framed(std::string_view title, const std::function<void(Markup&)>& m
   page.open("style").raw(style()).close();
   page.close();
   page.open("body");
+}
+
+}  // namespace
+
+const std::string& serve_policy() {
+  static const std::string policy =
+      "default-src 'none'; script-src 'sha256-" + base64_encode(sha256(own_script)) +
+      "'; style-src 'sha256-" + base64_encode(sha256(style())) +
+      "'; connect-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'";
+  return policy;
+}
+
+std::string standalone_page(std::string_view title, const std::function<void(Markup&)>& main) {
+  Markup page;
+  open_body(page, title, false);
+  main(page.open("main"));
+  return page.close().close().close().take();
+}
+
+std::string framed(std::string_view title, const std::function<void(Markup&)>& main,
+                   bool refreshes) {
+  Markup page;
+  open_body(page, title, refreshes);
   page.open("nav", {{"aria-label", "clew"}});
   page.element("strong", "clew").element("a", "All runs", {{"href", "/"}}).close();
   page.open("main");

@@ -9,6 +9,9 @@
 
 namespace clew {
 
+// A page with the same style that stands alone, as a file.
+std::string standalone_page(std::string_view title, const std::function<void(Markup&)>& main);
+
 // A whole page of clew serve: head, style, navigation and what `main` writes. One that refreshes
 // does so by its script, and without scripts by itself.
 std::string framed(std::string_view title, const std::function<void(Markup&)>& main,

@@ -53,7 +53,8 @@ clew_test(clew_transactions_command_tests SOURCES transactions_test.cpp LIBS cle
 target_compile_definitions(clew_transactions_command_tests PRIVATE
   CLEW_BINARY="$<TARGET_FILE:clew>" CLEW_VERIFY_BINARY="$<TARGET_FILE:clew-verify>")
 add_dependencies(clew_transactions_command_tests clew clew-verify)
-clew_test(clew_minimize_search_tests UNIT SOURCES minimize_search_test.cpp LIBS clew_faults clew_minimize)
+clew_test(clew_minimize_search_tests UNIT SOURCES explore_plans_test.cpp minimize_search_test.cpp
+  LIBS clew_explore clew_faults clew_minimize)
 clew_test(clew_published_bug_tests SOURCES published_bug_test.cpp LIBS clew_base clew_bugs)
 target_compile_definitions(clew_published_bug_tests PRIVATE CLEW_BINARY="$<TARGET_FILE:clew>")
 add_dependencies(clew_published_bug_tests clew)

@@ -25,7 +25,7 @@ std::string last_line_of(std::string text) {
 }  // namespace
 
 CampaignScratch::CampaignScratch() {
-  std::string name = (fs::temp_directory_path() / "clew-certify-XXXXXX").string();
+  std::string name = (fs::temp_directory_path() / "clew-campaign-XXXXXX").string();
   if (::mkdtemp(name.data()) == nullptr)
     throw EnvironmentError("cannot create " + name + "; set TMPDIR to a folder that is writable");
   path_ = name;

@@ -8,6 +8,7 @@ clew_library(clew_commands PLUGINS
     completion_command.cpp
     convert_command.cpp
     doctor_command.cpp
+    explore_command.cpp
     export_command.cpp
     list_command.cpp
     manual_command.cpp
@@ -19,5 +20,6 @@ clew_library(clew_commands PLUGINS
     reproduce_command.cpp
     serve_command.cpp
     test_all_command.cpp
+    trial_command.cpp
   USES clew_cli)
-target_link_libraries(clew_commands_all_objects PUBLIC clew_batch clew_bugs clew_certify clew_minimize clew_site)
+target_link_libraries(clew_commands_all_objects PUBLIC clew_batch clew_bugs clew_certify clew_explore clew_minimize clew_site)

@@ -71,6 +71,7 @@ OptionSet& OptionSet::shown_default(const char* text) {
   return *this;
 }
 
+void OptionSet::allow_others() { command_.allow_extras(); }
 void OptionSet::alias(const char* name) { command_.alias(name); }
 void OptionSet::footer(const char* text) { command_.footer(text); }
 

@@ -35,6 +35,8 @@ class OptionSet {
 
   // The heading in --help of the options that follow.
   void group(const char* heading = "Options") { group_ = heading; }
+  // Words that it does not know are no error: the command parses Invocation::words again.
+  void allow_others();
   void alias(const char* name);
   void footer(const char* text);
 

@@ -154,8 +154,10 @@ const std::vector<Digest>& StoreView::runs() {
     for (const Listed& entry : list(folder)) {
       if (!entry.name.ends_with('/')) continue;
       const std::string stamp = entry.name.substr(0, entry.name.size() - 1);
-      // What clew test-all says of a matrix is no run.
-      if (!open({name, stamp, "batch.jsonl"}, is_folder)) runs_.push_back(read(name, stamp));
+      // The summaries of clew test-all and clew explore are no runs.
+      if (!open({name, stamp, "batch.jsonl"}, is_folder) &&
+          !open({name, stamp, "exploration.json"}, is_folder))
+        runs_.push_back(read(name, stamp));
     }
   }
   return runs_;

@@ -1,0 +1,27 @@
+#include "harness/cli/options/test_arguments.h"
+#include "harness/cli/subcommand.h"
+#include "harness/cli/test_runs.h"
+
+namespace clew {
+namespace {
+
+// A run of clew explore. The search repeats a failure itself, once it has minimized it.
+class TrialCommand final : public Subcommand {
+ public:
+  static constexpr std::string_view name = "__trial";
+  static constexpr std::string_view summary = "clew test, without the second run of a failure";
+
+  int run(const Invocation& call) override {
+    std::vector<std::string> words = call.words;
+    words.at(1) = "test";
+    std::erase(words, "--config=none");  // parse_test() adds it.
+    TestArguments test = parse_test(words);
+    test.is_replay = true;
+    return worst_exit_code(run_tests(test, {.quiet = true, .report_max_mb = 1}, words));
+  }
+};
+
+const Register<Subcommand, TrialCommand> trial_registered;
+
+}  // namespace
+}  // namespace clew

@@ -1,0 +1,3 @@
+clew_library(clew_explore
+  SOURCES chains.cpp confirm.cpp palette.cpp search.cpp shrinker.cpp subject.cpp tally.cpp trial.cpp
+  USES clew_certify clew_exploration)

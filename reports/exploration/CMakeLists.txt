@@ -1,0 +1,4 @@
+# The reports of `clew explore`.
+clew_library(clew_exploration
+  SOURCES exploration.cpp exploration_files.cpp exploration_page.cpp
+  USES clew_reports_all)

@@ -1,0 +1,115 @@
+#include "reports/exploration/exploration.h"
+
+#include <algorithm>
+
+#include "reports/wording.h"
+
+namespace clew {
+namespace {
+
+std::string coverage_count(const Exploration& exploration) {
+  return std::to_string(exploration.reached_after.size()) + " of " +
+         counted(exploration.situations.size(), "situation");
+}
+
+std::string whole_seconds(Nanos time) {
+  const auto seconds = std::chrono::round<std::chrono::seconds>(time).count();
+  if (seconds < 120) return std::to_string(seconds) + " s";
+  if (seconds < 7200) return std::to_string((seconds + 30) / 60) + " min";
+  return decimal(static_cast<double>(seconds) / 3600, 1) + " h";
+}
+
+std::string labelled(const std::string& label, const std::string& text) {
+  constexpr std::size_t width = 10;
+  return "  " + label + std::string(width - std::min(width - 1, label.size()), ' ') +
+         plain(text, 4000) + "\n";
+}
+
+}  // namespace
+
+// A pass needs a verdict from most runs: the others may have failed unseen.
+int Exploration::exit_code() const {
+  if (failed > 0 || !findings.empty()) return 1;
+  if (interrupt != 0) return interrupt;
+  if (std::ranges::count(troubles, 255, &ExploredTrouble::exit_code) > 0) return 255;
+  return is_finished && passed > inconclusive ? 0 : 2;
+}
+
+Headline exploration_headline(const Exploration& exploration) {
+  const std::size_t count = exploration.findings.size();
+  switch (exploration.exit_code()) {
+    case 0: return {Standing::pass, "NO FINDING"};
+    case 1:
+      return {Standing::violation, std::to_string(count) + (count == 1 ? " FINDING" : " FINDINGS")};
+    case 2:
+      return {Standing::unknown, exploration.is_finished ? "TOO FEW VERDICTS" : "NOT FINISHED"};
+    case 255: return {Standing::error, "INTERNAL ERROR"};
+    default: return {Standing::interrupted, "INTERRUPTED"};
+  }
+}
+
+std::string exploration_title(const Exploration& it) {
+  return it.system + (it.system_version.empty() ? "" : " " + it.system_version) + " " + it.workload;
+}
+
+std::string exploration_totals(const Exploration& it) {
+  return counted(it.run_count(), "simulated run") + " in " + whole_seconds(it.took) + ": " +
+         whole_seconds(it.virtual_time) + " of virtual time, " +
+         counted(it.operations, "operation") + ", " + counted(it.elections, "election") + ", " +
+         coverage_count(it) + ".";
+}
+
+std::vector<std::pair<std::string, std::string>> finding_facts(const Exploration& exploration,
+                                                               const ExploredFinding& finding) {
+  std::vector<std::pair<std::string, std::string>> facts{
+      {"seen", "in " + counted(finding.runs, "run") + ", first after " +
+                   whole_seconds(finding.found_after)},
+      {"faults", std::to_string(finding.faults) +
+                     (finding.faults == finding.faults_at_first
+                          ? ", not minimized"
+                          : ", minimized from " + std::to_string(finding.faults_at_first))}};
+  if (finding.in_lab.tries > 0)
+    facts.emplace_back("lab", "failed in the same way in " + rate_text(finding.in_lab));
+  else if (!finding.why_not_in_lab.empty())
+    facts.emplace_back("lab", "not tried: " + finding.why_not_in_lab);
+  if (finding.repeats == false) facts.emplace_back("warning", "it did not fail in a second run");
+  const bool is_plain = finding.folder.string().find_first_of(" \t\n\"'$&;|<>()*?`\\") ==
+                        std::string::npos;  // Then a shell takes it as it is.
+  facts.emplace_back("repeat", finding.repeats == true && is_plain
+                                   ? exploration.program + " replay " + finding.folder.string()
+                                   : finding.command);
+  return facts;
+}
+
+std::string exploration_progress(const Exploration& it) {
+  return (it.took < it.budget ? whole_seconds(it.budget - it.took) + " left" : "finishing") + "  " +
+         counted(it.run_count(), "run") + "  " + whole_seconds(it.virtual_time) + " virtual  " +
+         counted(it.elections, "election") + "  " + std::to_string(it.reached_after.size()) + "/" +
+         std::to_string(it.situations.size()) + " situations  " +
+         std::to_string(it.findings.size()) + " found";
+}
+
+std::string exploration_text(const Exploration& it, const std::filesystem::path& folder) {
+  const Headline top = exploration_headline(it);
+  std::string text = std::string(top.mark()) + " " + top.words + "  " +
+                     plain(exploration_title(it)) + "  seed " + std::to_string(it.seed) + "\n  " +
+                     exploration_totals(it) + "\n";
+  for (const auto& [reason, runs] : it.waived)
+    text += labelled("waived", counted(runs, "run") + ": " + reason);
+  if (it.inconclusive > 0)
+    text += labelled("unknown", counted(it.inconclusive, "run") + ", such as: " +
+                                    plain(std::ranges::max(it.troubles, {}, [](const auto& each) {
+                                            return std::pair(each.exit_code, each.runs);
+                                          }).text));
+  text += labelled("report", (folder / "report.html").string());
+  for (const ExploredFinding& finding : it.findings) {
+    text += "\n" + headline(finding.results).words + "  " + plain(finding.cause) + "\n  " +
+            plain(finding.results.sentence, 600) + "\n";
+    for (const auto& [label, fact] : finding_facts(it, finding)) text += labelled(label, fact);
+    if (!finding.folder.empty())
+      text += labelled("report", (finding.folder / "report.html").string());
+  }
+  return text;
+}
+
+}  // namespace clew

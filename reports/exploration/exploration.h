@@ -1,0 +1,89 @@
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "reports/results/headline.h"
+#include "reports/results/results.h"
+#include "reports/results/wilson.h"
+
+namespace clew {
+
+inline constexpr const char* explorations_folder = "explore";  // In the store.
+
+// The runs of a search that have failed for one cause.
+struct ExploredFinding {
+  std::string cause{};  // "stale-read"
+  Results results{};    // Of the stored run; until there is one, of the first.
+  Nanos found_after{};
+  std::uint64_t runs = 1;
+  std::size_t faults_at_first = 0, faults = 0;
+  std::string command{};  // Runs the smallest plan so far.
+  std::filesystem::path folder{};
+  std::optional<bool> repeats{};  // Whether that command failed again; nothing if it has not run.
+  Rate in_lab{};
+  std::string why_not_in_lab{};
+};
+
+// The runs that have ended without a verdict for one reason.
+struct ExploredTrouble {
+  std::string pattern{};  // What they have in common.
+  std::string text{};     // Of the first, as is the rest.
+  int exit_code = 2;
+  std::uint64_t runs = 0;
+  std::string command{};
+};
+
+// What `clew explore` has done. Runs that calibrate or minimize are not counted.
+struct Exploration {
+  struct Run {
+    std::uint64_t seed = 0;
+    int exit_code = 0;
+  };
+
+  std::string system{}, system_version{}, workload{};
+  std::uint64_t seed = 0;
+  std::string started{}, program{};
+  Nanos budget{}, took{};  // In real time.
+  Nanos election{}, virtual_time{};
+  bool is_finished = false;
+  int interrupt = 0;  // The exit code of a signal.
+
+  std::uint64_t passed = 0, failed = 0, inconclusive = 0, operations = 0, elections = 0;
+  std::vector<Run> runs{};  // The first 100,000.
+  std::vector<ExploredFinding> findings{};
+  std::vector<ExploredTrouble> troubles{};
+  std::map<std::string, std::uint64_t> waived{};  // Runs, by the reason of the known issue.
+
+  std::vector<Reached> situations{};
+  std::vector<Nanos> reached_after{};             // For each that was reached, in order.
+  std::map<std::string, std::uint64_t> faults{};  // How often each took effect.
+  std::optional<std::vector<Untested>> untested{};
+
+  std::uint64_t run_count() const { return passed + failed + inconclusive; }
+  int exit_code() const;
+};
+
+// ---- Wording
+
+Headline exploration_headline(const Exploration& exploration);
+std::string exploration_title(const Exploration& exploration);   // "etcd 3.7.5 register"
+std::string exploration_totals(const Exploration& exploration);  // "412 simulated runs, ..."
+// Label and text of each line under a finding.
+std::vector<std::pair<std::string, std::string>> finding_facts(const Exploration& exploration,
+                                                               const ExploredFinding& finding);
+
+// ---- Renderings. `folder` is that of the search.
+
+std::string exploration_progress(const Exploration& exploration);
+std::string exploration_text(const Exploration& exploration, const std::filesystem::path& folder);
+std::string exploration_page(const Exploration& exploration, const std::filesystem::path& folder);
+std::string exploration_json(const Exploration& exploration);  // "schema":"clew.exploration/1"
+std::string exploration_progress_json(const Exploration& exploration);
+std::string exploration_junit(const Exploration& exploration);
+
+}  // namespace clew

@@ -1,0 +1,118 @@
+// A search as JSON and as JUnit's XML.
+
+#include "harness/value.h"
+#include "reports/exploration/exploration.h"
+#include "reports/files/junit_suite.h"
+#include "reports/results/fingerprint.h"
+
+namespace clew {
+namespace {
+
+Value count_value(std::uint64_t count) { return Value::whole(std::to_string(count)); }
+
+template <class Items, class Convert>
+Value list_of(const Items& items, const Convert& convert) {
+  Value::List list;
+  for (const auto& item : items) list.push_back(convert(item));
+  return list;
+}
+
+Value counts_by_name(const std::map<std::string, std::uint64_t>& counts) {
+  Value::Object object;
+  for (const auto& [name, count] : counts) object.emplace_back(name, count_value(count));
+  return Value::object(std::move(object));
+}
+
+Value finding_value(const ExploredFinding& it) {
+  return Value::object(
+      {{"cause", it.cause},
+       {"sentence", it.results.sentence},
+       {"fingerprints", list_of(fingerprints(it.results), [](auto& each) { return Value(each); })},
+       {"found_after_ns", it.found_after.count()},
+       {"runs", count_value(it.runs)},
+       {"faults_at_first", count_value(it.faults_at_first)},
+       {"faults", count_value(it.faults)},
+       {"command", it.command},
+       {"folder", it.folder.empty() ? Value() : Value(it.folder.string())},
+       {"repeats", it.repeats ? Value(*it.repeats) : Value()},
+       {"lab_failures", count_value(it.in_lab.hits)},
+       {"lab_runs", count_value(it.in_lab.tries)},
+       {"why_not_in_lab", it.why_not_in_lab}});
+}
+
+Value trouble_value(const ExploredTrouble& it) {
+  return Value::object({{"text", it.text},
+                        {"exit_code", it.exit_code},
+                        {"runs", count_value(it.runs)},
+                        {"command", it.command}});
+}
+
+Value::Object totals_of(const Exploration& it, const char* schema) {
+  return {{"schema", schema},
+          {"budget_ns", it.budget.count()},
+          {"took_ns", it.took.count()},
+          {"virtual_time_ns", it.virtual_time.count()},
+          {"passed", count_value(it.passed)},
+          {"failed", count_value(it.failed)},
+          {"inconclusive", count_value(it.inconclusive)},
+          {"operations", count_value(it.operations)},
+          {"elections", count_value(it.elections)},
+          {"situations_reached", count_value(it.reached_after.size())},
+          {"finding_count", count_value(it.findings.size())}};
+}
+
+}  // namespace
+
+std::string exploration_progress_json(const Exploration& exploration) {
+  return to_json(Value::object(totals_of(exploration, "clew.exploration-progress/1")));
+}
+
+std::string exploration_json(const Exploration& it) {
+  std::map<std::string, std::uint64_t> situations;
+  for (const Reached& each : it.situations) situations[each.name] = each.count;
+  const auto gap_value = [](const Untested& gap) {
+    return Value::object({{"what", gap.what}, {"why", gap.why}, {"enable", gap.enable}});
+  };
+  const auto run_value = [](const Exploration::Run& run) {
+    return Value::object({{"seed", count_value(run.seed)}, {"exit_code", run.exit_code}});
+  };
+  Value::Object document = totals_of(it, "clew.exploration/1");
+  document.insert(
+      document.end(),
+      {{"system", it.system},
+       {"system_version", it.system_version},
+       {"workload", it.workload},
+       {"seed", count_value(it.seed)},
+       {"started", it.started},
+       {"finished", it.is_finished},
+       {"exit_code", it.exit_code()},
+       {"election_ns", it.election.count()},
+       {"findings", list_of(it.findings, finding_value)},
+       {"troubles", list_of(it.troubles, trouble_value)},
+       {"waived", counts_by_name(it.waived)},
+       {"situations", counts_by_name(situations)},
+       {"reached_after_ns", list_of(it.reached_after, [](Nanos at) { return Value(at.count()); })},
+       {"faults", counts_by_name(it.faults)},
+       {"not_tested", list_of(it.untested.value_or(std::vector<Untested>{}), gap_value)},
+       {"runs", list_of(it.runs, run_value)}});
+  return to_json(Value::object(std::move(document))) + "\n";
+}
+
+// A test for each finding, or else one for the whole search.
+std::string exploration_junit(const Exploration& it) {
+  const std::string name = it.system + " " + it.workload + " explored";
+  Markup xml;
+  xml.raw("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n").open("testsuites").raw("\n");
+  for (const ExploredFinding& finding : it.findings)
+    write_suite(xml, {.name = name + ": " + finding.cause,
+                      .exit_code = 1,
+                      .results = &finding.results,
+                      .attachment = finding.folder.empty() ? "" : finding.folder / "report.html"});
+  if (it.findings.empty())
+    write_suite(xml, {.name = name,
+                      .exit_code = it.exit_code(),
+                      .trouble = it.exit_code() == 0 ? "" : exploration_headline(it).words});
+  return xml.close().raw("\n").take();
+}
+
+}  // namespace clew

@@ -1,0 +1,106 @@
+#include <algorithm>
+
+#include "harness/util/text.h"
+#include "reports/exploration/exploration.h"
+#include "reports/html/frame.h"
+#include "reports/html/spark.h"
+#include "reports/wording.h"
+
+namespace clew {
+namespace {
+
+namespace fs = std::filesystem;
+
+void write_rows(Markup& page, const std::vector<std::string>& heads,
+                const std::vector<std::vector<std::string>>& rows) {
+  page.open("div", {{"class", "scroll"}}).open("table").open("thead").open("tr");
+  for (const std::string& head : heads) page.element("th", head);
+  page.close().close().open("tbody");
+  for (const auto& row : rows) {
+    page.open("tr");
+    for (const std::string& cell : row) page.element("td", cell);
+    page.close();
+  }
+  page.close().close().close();
+}
+
+// Relative, so that the store can be moved.
+std::string link_to_report(const fs::path& run, const fs::path& from) {
+  std::string link;
+  for (const fs::path& part : run.lexically_relative(from))
+    link += percent_encoded(part.string()) + "/";
+  return link + "report.html";
+}
+
+void write_finding(Markup& page, const Exploration& exploration, const ExploredFinding& finding,
+                   const fs::path& folder) {
+  page.element("h2", headline(finding.results).words + ": " + finding.cause);
+  page.element("p", finding.results.sentence).open("ul");
+  for (const auto& [label, fact] : finding_facts(exploration, finding))
+    page.open("li").text(label + ": ").element(label == "repeat" ? "code" : "span", fact).close();
+  page.close();
+  if (finding.folder.empty()) return;
+  page.open("p");
+  page.element("a", "The report of this run", {{"href", link_to_report(finding.folder, folder)}});
+  page.close();
+}
+
+void write_troubles(Markup& page, const Exploration& it) {
+  if (it.inconclusive == 0) return;
+  page.element("h2", counted(it.inconclusive, "run") + " without a verdict");
+  for (const ExploredTrouble& trouble : it.troubles)
+    page.open("details")
+        .element("summary", counted(trouble.runs, "run") + ", such as: " + trouble.text)
+        .element("code", trouble.command)
+        .close();
+}
+
+void write_coverage(Markup& page, const Exploration& it) {
+  constexpr int points = 40;
+  std::vector<std::optional<double>> growth;
+  for (int point = 0; point <= points; ++point)
+    growth.emplace_back(
+        std::ranges::upper_bound(it.reached_after, it.took / points * point + Nanos(points)) -
+        it.reached_after.begin());
+  page.element("h2", "Coverage over time");
+  sparkline(page, growth, "The number of situations reached, from the start to the end");
+  if (!it.reached_after.empty())
+    page.element("p", "The last new situation came after " +
+                          format_duration(it.reached_after.back()) + " of " +
+                          format_duration(it.took) + ".");
+
+  std::vector<std::vector<std::string>> reached, missed;
+  for (const Reached& each : it.situations)
+    (each.count == 0 ? missed : reached)
+        .push_back({each.name, each.count == 0 ? each.what : grouped(each.count)});
+  for (const auto& [fault, count] : it.faults)
+    (count == 0 ? missed : reached)
+        .push_back({"the fault " + fault, count == 0 ? "it never took effect" : grouped(count)});
+  for (const Untested& gap : it.untested.value_or(std::vector<Untested>{}))
+    missed.push_back({gap.what, gap.why + (gap.enable.empty() ? "" : "; try " + gap.enable)});
+  page.element("h2", "Never reached");
+  write_rows(page, {"what", "details"}, missed);
+  page.element("h2", "Reached");
+  write_rows(page, {"what", "times"}, reached);
+}
+
+}  // namespace
+
+std::string exploration_page(const Exploration& it, const fs::path& folder) {
+  const Headline top = exploration_headline(it);
+  return standalone_page(top.words + " " + exploration_title(it), [&](Markup& page) {
+    page.open("h1");
+    page.element("span", std::string(top.mark()) + " " + top.words,
+                 {{"class", "v-" + std::string(top.name())}});
+    page.text(" " + exploration_title(it)).close();
+    page.element("p", exploration_totals(it) + " Seed " + std::to_string(it.seed) +
+                          ". An election took " + format_duration(it.election) + ".");
+    for (const auto& [reason, runs] : it.waived)
+      page.element("p", "Waived in " + counted(runs, "run") + ": " + reason);
+    for (const ExploredFinding& finding : it.findings) write_finding(page, it, finding, folder);
+    write_troubles(page, it);
+    write_coverage(page, it);
+  });
+}
+
+}  // namespace clew

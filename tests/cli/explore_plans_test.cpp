@@ -1,0 +1,113 @@
+// The schedules that clew explore draws, and how it minimizes them.
+
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <set>
+
+#include "harness/cli/explore/chains.h"
+#include "harness/cli/explore/shrinker.h"
+#include "nemesis/schedule/scenarios.h"
+#include "nemesis/schedule/schedule_file.h"
+
+namespace clew::explore {
+namespace {
+
+using std::chrono::milliseconds;
+constexpr Nanos election = std::chrono::seconds(1), length = 20 * election;
+
+Palette full_palette() {
+  Palette palette{.nodes = {"n1", "n2", "n3"}, .has_leader = true, .may_pause_clients = true};
+  for (const FaultSpec& spec : parse_nemesis(
+           "partition,hold,pause,kill,power-loss,connection,stall,packet,membership,write-pause"))
+    palette.faults.push_back({{spec}});
+  for (const std::string& name : scenario_names()) palette.scenarios.push_back({name});
+  return palette;
+}
+
+// As if each fault had struck n2, one after the other.
+Failure played(const RunPlan& plan) {
+  Failure failure{plan, plan.schedule};
+  Nanos time{};
+  for (FaultRecord& fault : failure.played) {
+    fault.applied = time = std::max(time + milliseconds(10), fault.planned);
+    fault.healing = fault.healed = time + milliseconds(5);
+    fault.leader = "n1";
+    fault.hit = Value::object({{"nodes", Value::List{"n2"}}});
+  }
+  return failure;
+}
+
+// Reading checks targets, events and ids.
+void expect_playable(const std::vector<FaultRecord>& schedule, const Palette& palette) {
+  if (schedule.empty()) return;
+  const std::string text = schedule_to_toml(schedule);
+  EXPECT_NO_THROW(parse_schedule(text, "drawn", palette.nodes)) << text;
+}
+
+TEST(ExplorePlans, EachSeedDrawsAScheduleOfItsOwnThatCanBePlayed) {
+  const Palette palette = full_palette();
+  std::set<std::string> texts, events;
+  for (std::uint64_t seed = 0; seed < 100; ++seed) {
+    const std::vector<FaultRecord> schedule = draw_chains(palette, election, length, seed);
+    expect_playable(schedule, palette);
+    texts.insert(schedule_to_toml(schedule));
+    EXPECT_TRUE(texts.contains(schedule_to_toml(draw_chains(palette, election, length, seed))));
+    for (const FaultRecord& fault : schedule) events.insert(fault.on.event);
+  }
+  EXPECT_EQ(texts.size(), 100U);
+  for (const char* event : {"", "ack", "applied", "fsync", "healed", "leader", "send"})
+    EXPECT_TRUE(events.contains(event)) << event;
+}
+
+TEST(ExplorePlans, ASystemWithoutALeaderGetsNoFaultThatNeedsOne) {
+  Palette palette = full_palette();
+  palette.has_leader = false;
+  palette.scenarios.clear();
+  for (std::uint64_t seed = 0; seed < 50; ++seed) {
+    const std::string text = schedule_to_toml(draw_chains(palette, election, length, seed));
+    EXPECT_EQ(text.find("leader"), std::string::npos) << text;
+  }
+}
+
+TEST(ExplorePlans, MinimizingEndsAtTheFaultsThatTheFailureNeeds) {
+  const Palette palette = full_palette();
+  for (std::uint64_t seed = 0; seed < 20; ++seed) {
+    const RunPlan whole{seed, {}, draw_chains(palette, election, length, seed), length};
+    Rng rng(seed);
+    const std::set<std::string> needed{rng.pick(whole.schedule).id, rng.pick(whole.schedule).id};
+    Shrinker shrinker(played(whole), election);
+    while (const std::optional<RunPlan> plan = shrinker.next()) {
+      expect_playable(plan->schedule, palette);
+      const auto is_needed = [&](const FaultRecord& fault) { return needed.contains(fault.id); };
+      if (std::ranges::count_if(plan->schedule, is_needed) == std::ssize(needed))
+        shrinker.see(played(*plan));
+    }
+    EXPECT_EQ(shrinker.best().schedule.size(), needed.size()) << seed;
+  }
+}
+
+TEST(ExplorePlans, AFaultThatWaitedForADroppedOneKeepsItsTimeAndRole) {
+  const RunPlan plan{.schedule = parse_schedule(R"(
+    [[fault]]
+    id = "cut#1a"
+    fault = "partition"
+    at = "1s"
+    lasts = "2s"
+    [[fault]]
+    id = "kill#1b"
+    fault = "kill"
+    target = "hit:cut#1a"
+    on = { applied = "cut#1a" }
+    until = { healed = "cut#1a" })",
+                                                "test", {}),
+                     .time_limit = length};
+  const RunPlan smaller = keeping(played(plan), {"kill#1b"}, election);
+  EXPECT_EQ(schedule_to_toml(smaller.schedule),
+            "[[fault]]\nid = \"kill#1b\"\nfault = \"kill\"\ntarget = \"follower\"\n"
+            "at = \"1010ms\"\nlasts = \"5ms\"\n");
+  EXPECT_LT(smaller.time_limit, 5 * election);
+}
+
+}  // namespace
+}  // namespace clew::explore
