@@ -32,6 +32,10 @@ void RaftSafety::see(const RaftMessage& message) {
   if (violation_ || is_full()) return;
   nodes_.try_emplace(message.from, message.from_node);
   nodes_.try_emplace(message.to, message.to_node);
+  // A sole voter commits without a message, so the next one that it sends may be a vote request.
+  if (message.kind == RaftMessage::Kind::vote_request && committable_ != 0 &&
+      voters_.may_be_majority({message.from}))
+    committable_ = std::max(committable_, message.index);
   voters_.see(message);
   check_term(message);
   check_log_end(message);

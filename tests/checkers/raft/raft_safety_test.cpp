@@ -239,6 +239,17 @@ TEST_F(RaftRules, RemovalsLowerTheMajorityAndRefusedAdditionsDoNotRaiseIt) {
   EXPECT_EQ(anomaly(), "");
 }
 
+TEST_F(RaftRules, ASoleVoterCommitsUnseenAndCampaignsOnceItHasAPeer) {
+  for (RaftMember member = 5; member > 1; --member)
+    change(16 - member, {.is_voter = {{member, false}}});
+  send({vote_request, 1, 6, 3, 20, 2});
+  send({vote, 6, 1, 3});
+  commit(1, 3, 18);
+  EXPECT_EQ(anomaly(), "");
+  send({.kind = append, .from = 1, .to = 6, .term = 3, .commit = 21});
+  EXPECT_EQ(anomaly(), "commit-without-majority");
+}
+
 TEST_F(RaftRules, AMemberKeepsItsPromisesUntilItsRemovalIsCommitted) {
   for (const bool committed : {true, false}) {
     start(false);
