@@ -230,14 +230,17 @@ class Run {
           record_fault(recorder, fault);
           situations.see(fault);
           relief_.see(fault);
-          if (fault.applied != never) burst();
+          if (fault.applied != never && fault.healed == never) burst();
           service_.see(fault);
           if (is_calibration(fault)) calibrator_.await_write_after(fault.applied);
           if (Replicas* replicas = examiner) replicas->see(fault);
           observer_.fault(fault);
         });
     nemesis = &conductor;
-    conductor.events().on_recovery([&] { runner.end_backoff(); });
+    conductor.events().on_recovery([&] {
+      runner.end_backoff();
+      burst();
+    });
     Replicas replicas({.arena = {.cluster = cluster_, .system = system_, .asker = &asker},
                        .verbs = verbs_,
                        .folder = folder_,
@@ -255,7 +258,6 @@ class Run {
           conductor.events().leader(span);
           situations.see(span);
           replicas.see(span);
-          burst();
           observer_.leader(span);
         });
     const CpuWaitWatch waits(folder_ / "cpu-wait.jsonl", [&] { return recorder.now(); });
@@ -265,7 +267,7 @@ class Run {
          .conductor = conductor,
          .situations = situations,
          .folder = folder_,
-         .steered = is_steered(),
+         .hears_elections = is_steered() || plan_.burst_gap,
          .now = [&] { return recorder.now(); },
          .on_violation = plan_.fail_fast ? [&] { fail_fast(conductor); } : std::function<void()>{},
          .waivers = plan_.waivers});

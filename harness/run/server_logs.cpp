@@ -61,11 +61,12 @@ class LogDispatch {
 std::unique_ptr<LogWatch> watch_server_logs(const LogReaders& readers) {
   const Events& events = readers.conductor.events();
   const auto* electing = dynamic_cast<const LogsElections*>(&readers.system);
-  const std::string elected = electing != nullptr && (readers.steered || events.wants_leaders())
-                                  ? electing->elected_words()
-                                  : "";
-  const bool urgent =
-      readers.steered || events.wants_logs() || events.wants_situations() || !elected.empty();
+  const std::string elected =
+      electing != nullptr && (readers.hears_elections || events.wants_leaders())
+          ? electing->elected_words()
+          : "";
+  const bool urgent = readers.hears_elections || events.wants_logs() || events.wants_situations() ||
+                      !elected.empty();
   return std::make_unique<LogWatch>(readers.cluster, LogDispatch(readers, elected), urgent);
 }
 

@@ -18,7 +18,7 @@ struct LogReaders {
   Conductor& conductor;
   Situations& situations;
   std::filesystem::path folder{};  // Of the run: the times of panics are stored there.
-  bool steered = false;
+  bool hears_elections = false;
   std::function<Nanos()> now{};
   std::function<void()> on_violation{};  // Two leaders in one term, or a panic. May be empty.
   Waivers waivers{};                     // It is not called for these.

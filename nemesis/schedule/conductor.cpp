@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "harness/error.h"
+#include "harness/util/polling.h"
 #include "harness/util/priority.h"
 #include "nemesis/schedule/failed_steps.h"
 #include "nemesis/schedule/plan.h"
@@ -27,6 +28,11 @@ constexpr Nanos heal_evidence_patience = std::chrono::seconds(5);
 constexpr Nanos look_every = std::chrono::milliseconds(10);
 constexpr int heal_tries = 3;
 constexpr std::size_t most_round_threads = 64;
+
+// In the simulator, where each look costs real time, a long wait has fewer of them.
+Nanos next_look(Nanos began, Nanos now) {
+  return now + std::clamp((now - began) / 4, look_every, routine(look_every));
+}
 
 // What a fault cannot tell is no evidence, and no reason not to heal it.
 template <class Look>
@@ -427,7 +433,8 @@ void Conductor::watch(std::size_t index, const std::stop_token& stop) {
     });
     seen = seen || evidence.holds;
   };
-  do { look(false); } while (!seen && !await_heal(index, now_() + look_every, stop));
+  const Nanos began = now_();
+  do { look(false); } while (!seen && !await_heal(index, next_look(began, now_()), stop));
   if (seen) await_heal(index, never, stop);
   await_done(*entry(index).fault, stop);
   // What lasts until another fault is healed shares that one's overtime.
@@ -501,7 +508,7 @@ void Conductor::heal(std::size_t index) {
 
 // Not cut short by a stop: the last faults of a run are healed only then.
 Evidence Conductor::await_healed(std::size_t index) {
-  const Nanos full_wait = now_() + heal_evidence_patience;
+  const Nanos began = now_(), full_wait = began + heal_evidence_patience;
   Nanos give_up = full_wait;
   {
     const std::lock_guard lock(mutex_);
@@ -517,7 +524,7 @@ Evidence Conductor::await_healed(std::size_t index) {
         look_safely([&] { return entry(index).fault->verify_healed(arena_); });
     entry(index).hurried = !evidence.holds && give_up < full_wait;
     if (evidence.holds || now_() >= give_up) return evidence;
-    sleep_until(now_() + look_every, nobody.get_token());
+    sleep_until(next_look(began, now_()), nobody.get_token());
   }
 }
 

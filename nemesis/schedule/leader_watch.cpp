@@ -63,10 +63,13 @@ void LeaderWatch::watch(HasPrimary& primary, const Node& node, const std::stop_t
     // Of many nodes the followers are asked more rarely, or that would be most of their load.
     const auto crowd = static_cast<std::int64_t>(cluster_.nodes().size() / many_nodes);
     const Nanos pause = current ? ask_every : ask_every * (1 + crowd);
-    const bool is_settled = claim && previous && !claim->leader.empty() &&
-                            claim->leader == previous->leader && claim->term == previous->term;
+    const bool is_unchanged =
+        claim ? previous && claim->leader == previous->leader && claim->term == previous->term
+              : !previous;
+    const bool is_settled = is_unchanged && claim && !claim->leader.empty();
     previous = claim;
-    sleep_for(is_settled ? std::max(pause, routine(ask_every)) : pause, stop);
+    sleep_for(is_unchanged ? std::max(pause, routine(ask_every) / (is_settled ? 1 : 4)) : pause,
+              stop);
   }
 }
 

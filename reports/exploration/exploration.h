@@ -43,6 +43,7 @@ struct Exploration {
   struct Run {
     std::uint64_t seed = 0;
     int exit_code = 0;
+    Nanos took{};
   };
 
   std::string system{}, system_version{}, workload{};

@@ -74,7 +74,9 @@ std::string exploration_json(const Exploration& it) {
     return Value::object({{"what", gap.what}, {"why", gap.why}, {"enable", gap.enable}});
   };
   const auto run_value = [](const Exploration::Run& run) {
-    return Value::object({{"seed", count_value(run.seed)}, {"exit_code", run.exit_code}});
+    return Value::object({{"seed", count_value(run.seed)},
+                          {"exit_code", run.exit_code},
+                          {"took_ns", run.took.count()}});
   };
   Value::Object document = totals_of(it, "clew.exploration/1");
   document.insert(

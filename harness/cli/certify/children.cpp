@@ -14,7 +14,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr Nanos child_poll = std::chrono::milliseconds(50), time_to_save = std::chrono::seconds(12);
+constexpr Nanos child_poll = std::chrono::milliseconds(50);
 
 std::string last_line_of(std::string text) {
   while (text.ends_with('\n')) text.pop_back();
@@ -36,8 +36,8 @@ CampaignScratch::~CampaignScratch() {
   fs::remove_all(path_, ignored);
 }
 
-ChildEnding run_clew(std::vector<std::string> words, Deadline deadline,
-                     const std::stop_token& stop) {
+ChildEnding run_clew(std::vector<std::string> words, Deadline deadline, const std::stop_token& stop,
+                     Nanos time_to_save) {
   const CampaignScratch scratch;
   const fs::path log = scratch.path() / "log";
   words.insert(words.begin(), fs::read_symlink("/proc/self/exe").string());

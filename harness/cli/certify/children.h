@@ -31,10 +31,10 @@ struct ChildEnding {
   std::string last_line{};  // Of its output; how it ended if it was killed.
 };
 
-// Runs this program with `words`. At the deadline or a stop it gets SIGINT and some seconds to save
+// Runs this program with `words`. At the deadline or a stop it gets SIGINT and `time_to_save`
 // what it has, and is then killed.
-ChildEnding run_clew(std::vector<std::string> words, Deadline deadline,
-                     const std::stop_token& stop);
+ChildEnding run_clew(std::vector<std::string> words, Deadline deadline, const std::stop_token& stop,
+                     Nanos time_to_save = std::chrono::seconds(12));
 
 inline constexpr const char* certificate_file = "certificate.json";
 

@@ -23,7 +23,8 @@ Nanos to_microseconds(Nanos time) { return std::chrono::ceil<std::chrono::micros
 std::string role_of(const FaultRecord& played) {
   const std::vector<std::string> nodes = nodes_hit(played.hit);
   if (nodes.size() != 1 || played.leader.empty()) return nodes.empty() ? "one" : join(nodes, "+");
-  return nodes.front() == played.leader ? "leader" : "follower";
+  const std::string role = nodes.front() == played.leader ? "leader" : "follower";
+  return is_target(make_fault(played)->targets(), role, {}) ? role : nodes.front();
 }
 
 void detach(FaultRecord& fault, const FaultRecord& played, const std::vector<std::string>& kept) {

@@ -54,7 +54,7 @@ void count_run(Exploration& exploration, const RunPlan& plan, const TrialResult&
      : trial.exit_code == 1 ? exploration.failed
                             : exploration.inconclusive);
   if (exploration.runs.size() < most_listed_runs)
-    exploration.runs.push_back({plan.seed, trial.exit_code});
+    exploration.runs.push_back({plan.seed, trial.exit_code, trial.took});
   if (trial.exit_code > 1) add_trouble(exploration, trial, command);
   if (!trial.results) return;
   const Results& results = *trial.results;

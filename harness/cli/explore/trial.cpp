@@ -22,13 +22,15 @@ constexpr Nanos longest_trial = std::chrono::minutes(5);
 
 TrialResult run_child(std::vector<std::string> words, const fs::path& latest, Deadline deadline,
                       const std::stop_token& stop) {
-  const Deadline overdue = Clock::now() + longest_trial;
+  const Deadline start = Clock::now(), overdue = start + longest_trial;
   words.emplace_back("--ci=none");
-  const ChildEnding ending = run_clew(std::move(words), std::min(deadline, overdue), stop);
+  const ChildEnding ending =
+      run_clew(std::move(words), std::min(deadline, overdue), stop, Nanos{0});
   if (ending.cut_short && Clock::now() >= overdue)
     return {.exit_code = 2, .error = "it took more than " + format_duration(longest_trial)};
   if (ending.cut_short || stop.stop_requested()) return {.was_stopped = true};
   TrialResult result{.exit_code = ending.exit_code < 0 ? 255 : ending.exit_code,
+                     .took = Clock::now() - start,
                      .error = ending.last_line};
   if (result.exit_code <= 3 && fs::exists(latest / "results.json"))
     result.results = results_from_json(read_regular_file(fs::canonical(latest) / "results.json"));

@@ -16,6 +16,7 @@ struct TrialResult {
   bool was_stopped = false;  // By the deadline or the user, so it says nothing.
   int exit_code = 255;
   std::optional<Results> results{};
+  Nanos took{};
   std::string error{};  // Where there are none.
 };
 
