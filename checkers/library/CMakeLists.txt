@@ -34,7 +34,7 @@ endif()
 include(CMakePackageConfigHelpers)
 include(GNUInstallDirs)
 set(package_dir ${CMAKE_INSTALL_LIBDIR}/cmake/clew)
-write_basic_package_version_file(clew-config-version.cmake COMPATIBILITY SameMinorVersion)
+write_basic_package_version_file(clew-config-version.cmake COMPATIBILITY SameMajorVersion)
 install(TARGETS clew_public EXPORT clew-targets
   ARCHIVE COMPONENT library
   INCLUDES DESTINATION ${CMAKE_INSTALL_INCLUDEDIR})

@@ -115,9 +115,10 @@ bool is_inexcusable_panic(const std::string& node, Nanos now,
   return std::ranges::none_of(faults, [&](const FaultRecord& fault) {
     const FaultEffects effects = effects_of(fault);
     if (fault.due == never) return false;
-    // Whom it hits may not be known yet.
+    // Whom it hits may not be known yet, nor whether a membership change will fail.
     if (now - lag_after(fault) <= fault.healed)
-      return effects.may_crash_server || effects.corrupts_data || effects.bends_timers;
+      return effects.may_crash_server || effects.corrupts_data || effects.bends_timers ||
+             effects.changes_membership;
     return may_explain_panic(fault, node, now);
   });
 }

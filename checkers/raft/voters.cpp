@@ -43,6 +43,10 @@ Voters::Members Voters::commit(std::uint64_t index, const IsInLog& is_in_log) {
   while (!proposed_.empty() && proposed_.begin()->first.first <= index) {
     const auto change = proposed_.extract(proposed_.begin());
     if (!is_in_log(change.key().first, change.key().second)) continue;
+    // The servers refuse an id that they have retired. etcd makes the same one within a second.
+    if (std::ranges::any_of(change.mapped().is_voter,
+                            [&](const auto& listed) { return retired_.contains(listed.first); }))
+      continue;
     committed_.push_back(changed(committed_.back(), change.mapped()));
     while (committed_.size() > (changes_on_append_ ? 1 : applied_configurations))
       committed_.pop_front();
@@ -50,6 +54,7 @@ Voters::Members Voters::commit(std::uint64_t index, const IsInLog& is_in_log) {
     for (const auto& [member, is_voter] : change.mapped().is_voter)
       if (!is_voter) retired.insert(member);
   }
+  retired_.insert(retired.begin(), retired.end());
   return retired;
 }
 

@@ -37,7 +37,7 @@ class Voters {
   Members voters_of(const Configuration& configuration) const;
   bool is_majority(const Members& members, const Configuration& configuration) const;
 
-  Members seen_{}, founders_{}, newcomers_{};
+  Members seen_{}, founders_{}, newcomers_{}, retired_{};
   std::deque<Configuration> committed_{Configuration{}};  // The newest is last.
   std::map<std::pair<std::uint64_t, std::uint64_t>, VoterChange> proposed_{};  // By index and term.
   std::uint64_t settled_ = 0;

@@ -11,6 +11,7 @@
 #include "checkers/oracles/crashes.h"
 #include "checkers/oracles/progress.h"
 #include "checkers/oracles/replica_reads.h"
+#include "checkers/oracles/server_health.h"
 #include "harness/error.h"
 #include "harness/nemesis.h"
 #include "harness/routine_values.h"
@@ -272,7 +273,9 @@ class Run {
          .on_violation = plan_.fail_fast ? [&] { fail_fast(conductor); } : std::function<void()>{},
          .waivers = plan_.waivers});
     const std::jthread exit_polling = exits.poll([&](const ServerExit& exit) {
-      const auto explain = [&](const auto& faults) { return is_explained(exit, faults); };
+      const auto explain = [&](const auto& faults) {
+        return is_explained(exit, faults) || !is_inexcusable_panic(exit.node, exit.time, faults);
+      };
       if (is_crash(exit) && !plan_.waivers.waive(crashed_anomaly, exit.ending) &&
           !conductor.inspect(explain))
         fail_fast(conductor);

@@ -186,6 +186,8 @@ TEST(ServerHealth, ARunStopsOnlyAtAPanicThatNoFaultCanExcuseLater) {
 
   FaultRecord removal{.fault = "membership", .kind = "remove", .due = Nanos{1}};
   EXPECT_FALSE(is_inexcusable_panic("n1", now, {removal})) << "it may yet name this node";
+  EXPECT_FALSE(is_inexcusable_panic("n1", now, {{.fault = "wipe", .due = Nanos{1}}}))
+      << "it excuses one if it fails";
   removal.applied = removal.due;
   removal.healed = now / 2;
   removal.hit = error.hit;

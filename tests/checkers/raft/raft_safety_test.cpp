@@ -239,6 +239,13 @@ TEST_F(RaftRules, RemovalsLowerTheMajorityAndRefusedAdditionsDoNotRaiseIt) {
   EXPECT_EQ(anomaly(), "");
 }
 
+TEST_F(RaftRules, AnIdThatWasRemovedCannotBeAddedAgain) {
+  change(11, {.is_voter = {{4, false}}});
+  change(12, {.is_voter = {{5, false}}});
+  for (std::uint64_t i = 13; i < 18; ++i) change(i, {.is_voter = {{5, true}}}, {2});
+  EXPECT_EQ(anomaly(), "");
+}
+
 TEST_F(RaftRules, ASoleVoterCommitsUnseenAndCampaignsOnceItHasAPeer) {
   for (RaftMember member = 5; member > 1; --member)
     change(16 - member, {.is_voter = {{member, false}}});
