@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <fstream>
 #include <map>
 #include <mutex>
 
@@ -33,6 +34,7 @@
 #include "reports/results/gates.h"
 #include "reports/results/remarks.h"
 #include "reports/results/story.h"
+#include "reports/wording.h"
 
 namespace clew {
 namespace {
@@ -47,7 +49,9 @@ class Display final : public Observer {
         logs_(logs),
         limit_(test.time_limit),
         judges_(judges),
-        tells_events_(!test.simulated || voice.progress == ProgressStyle::json),
+        shows_details_(voice.verbose || voice.progress == ProgressStyle::json ||
+                       (voice.progress == ProgressStyle::terminal && !test.simulated)),
+        log_(dir.file("clew.log")),
         progress_(voice.progress, voice.progress_interval, title, [this] { return look(); }),
         live_(dir.file("live.json"), [this] { return live(); }) {}
 
@@ -56,7 +60,7 @@ class Display final : public Observer {
       const std::lock_guard lock(mutex_);
       phase_ = name;
     }
-    progress_.event(name);
+    event(name);
   }
   void operation(const Op& op) override {
     if (!begun_.exchange(true)) lead_to_this_run();  // One that had nothing yet hides no other.
@@ -68,7 +72,7 @@ class Display final : public Observer {
       const std::lock_guard lock(mutex_);
       text = leader_ = leader_labels_.of(span);
     }
-    if (tells_events_) progress_.event("leader " + text);
+    detail("leader " + text);
   }
   void fault(const FaultRecord& fault) override {
     const bool in_force = fault.applied != never && fault.healed == never;
@@ -80,11 +84,10 @@ class Display final : public Observer {
         in_force_.erase(fault.id);
       }
     }
-    if (!tells_events_) return;
     if (!fault.error.empty()) {
-      progress_.event(fault.id + ": " + fault.error);
+      detail(fault.id + ": " + fault.error);
     } else if (fault.healed != never || (in_force && !fault.verified)) {
-      progress_.event(fault.id + (in_force ? " applied: " : " healed: ") + fault_label(fault));
+      detail(fault.id + (in_force ? " applied: " : " healed: ") + fault_label(fault));
     }
   }
   void violation(const Stream::Violation& violation) override {
@@ -95,8 +98,8 @@ class Display final : public Observer {
       const std::lock_guard lock(mutex_);
       violation_ = true;
     }
-    progress_.event("VIOLATION" + (violation.key.empty() ? "" : " on key " + violation.key) +
-                    ": no order explains the responses up to " + format_duration(violation.at));
+    event("VIOLATION" + (violation.key.empty() ? "" : " on key " + violation.key) +
+          ": no order explains the responses up to " + format_duration(violation.at));
   }
   void recording(std::function<RunState()> state) override {
     if (read_failed_trial(dir_.path())) lead_to_this_run();
@@ -105,11 +108,26 @@ class Display final : public Observer {
     state_ = std::move(state);
   }
 
-  void event(const std::string& text) { progress_.event(text); }
+  void event(const std::string& text) {
+    note(text);
+    progress_.event(text);
+  }
   void finish() { progress_.finish(); }
   const std::string& trouble() const { return trouble_; }
 
  private:
+  void detail(const std::string& text) {
+    note(text);
+    if (shows_details_) progress_.event(text);
+  }
+
+  // A failure to write it is no reason to end a run.
+  void note(const std::string& text) {
+    const std::string line = at_second(look().elapsed) + "  " + plain(redacted(text), 2000) + "\n";
+    const std::lock_guard lock(mutex_);
+    log_ << line << std::flush;
+  }
+
   // The link may be somebody else's: no reason to end a run.
   void lead_to_this_run() try { dir_.make_latest(); } catch (const EnvironmentError& e) {
     trouble_ = "'latest' does not lead to this run: " + std::string(e.what());
@@ -148,10 +166,11 @@ class Display final : public Observer {
   LogTrimmer& logs_;
   const Nanos limit_;
   const bool judges_;               // Otherwise a weaker promise does, when all is over.
-  const bool tells_events_;         // Simulated ones come too fast to read.
+  const bool shows_details_;        // A log has too many, and simulated ones come too fast to read.
   std::atomic<bool> begun_{false};  // There is an operation.
   std::string trouble_;
   mutable std::mutex mutex_;  // Guards all up to the display.
+  std::ofstream log_;
   std::string phase_, leader_;
   LeaderLabels leader_labels_;
   std::map<std::string, std::string> in_force_;  // Faults, by id.

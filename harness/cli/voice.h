@@ -12,8 +12,9 @@ enum class ProgressStyle : std::uint8_t { terminal, lines, json, none };
 
 // The output options, which all commands share.
 struct Voice {
-  bool json = false;   // stdout carries one JSON document instead of text.
-  bool quiet = false;  // No progress.
+  bool json = false;     // stdout carries one JSON document instead of text.
+  bool quiet = false;    // No progress.
+  bool verbose = false;  // Lines of progress include each fault and leader.
   When colour = When::automatic;
   ProgressStyle progress = ProgressStyle::none;  // What --progress comes to.
   Nanos progress_interval{};                     // Of lines.

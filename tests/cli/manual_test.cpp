@@ -19,7 +19,7 @@ namespace fs = std::filesystem;
 const std::vector<std::string> commands = {
     "test",    "check",    "test-all",  "replay", "convert",    "export",       "report",
     "list",    "doctor",   "serve",     "manual", "completion", "client-check", "new",
-    "collect", "minimize", "reproduce", "prune",  "certify"};
+    "collect", "minimize", "reproduce", "prune",  "certify",    "explore"};
 
 CommandResult run(const std::vector<std::string>& words, const fs::path& folder) {
   return run_command(words, Clock::now() + std::chrono::seconds(60), folder);
@@ -30,7 +30,7 @@ bool have(const char* program) { return fs::exists(std::string("/usr/bin/") + pr
 TEST(Manual, HelpOfEachCommandNamesEachOptionOfTheManualAndFitsEightyColumns) {
   const std::string manual = testing::clew({"manual"}).out;
   for (const std::string& command : commands) {
-    const CommandResult help = testing::clew({command, "--help"});
+    const CommandResult help = testing::clew({command, "--help-all"});
     EXPECT_EQ(help.exit_code, 0) << help.err;
     const std::size_t start =
         manual.find(".SS clew " + std::regex_replace(command, std::regex("-"), "\\-"));
@@ -81,7 +81,10 @@ TEST(Manual, HelpBeginsWithExamplesAndHasTheCommonOptionsFirst) {
                     test = testing::clew({"test", "--help"}).out;
   EXPECT_LT(all.find("clew test etcd"), all.find("Usage:")) << all;
   EXPECT_LT(test.find("clew test etcd"), test.find("Usage:")) << test;
-  EXPECT_LT(test.find("\n  --time-limit"), test.find("\n  --username")) << test;
+  EXPECT_LE(std::ranges::count(test, '\n'), 70) << test;
+  EXPECT_NE(test.find("\n  --time-limit"), std::string::npos) << test;
+  EXPECT_EQ(test.find("\n  --username"), std::string::npos) << test;
+  EXPECT_NE(testing::clew({"test", "--help-all"}).out.find("\n  --username"), std::string::npos);
 }
 
 TEST(Manual, TheManualPageIsCleanUnderManWarnings) {

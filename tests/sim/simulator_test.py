@@ -186,6 +186,8 @@ class Replay(Case):
         words = ["test", "etcd", *SIM, "--time-limit=25"]
         said = self.clew(*words, "--seed=1")
         self.assertRegex(said, r"simulated, so its times are virtual: .* times the speed of real time")
+        self.assertNotIn(" applied: ", said)
+        self.assertIn(" applied: ", (self.latest() / "clew.log").read_text())
         first = self.files()
         self.assertIn(b"election 1s", first[1].replace(b'"election-timeout":"', b"election "))
         self.assertGreater(self.recorded("raft-messages.jsonl")["messages"], 500)
@@ -257,7 +259,7 @@ class Faults(Case):
             lasts = "2s"
             """)
         words = ["test", "etcd", "--schedule=vote.toml", "--time-limit=8", "--rate=10"]
-        self.clew(*words, *SIM)
+        self.assertIn("death applied: ", self.clew(*words, *SIM, "--verbose"))
         death, hold = sorted(self.faults(), key=lambda it: it["id"])
         self.assertEqual(hold["cause"], f"{hold['hit']['nodes'][0]} sent a Raft message: vote")
         self.assertLess(death["applied"], hold["due"])

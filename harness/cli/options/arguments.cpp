@@ -13,7 +13,7 @@ namespace clew {
 namespace {
 
 std::string help_of(const CLI::App* app, const std::string& /*name*/, CLI::AppFormatMode /*mode*/) {
-  return app->get_parent() == nullptr ? help_text(table_of(*app)) : help_text(row_of(*app));
+  return app->get_parent() == nullptr ? help_text(table_of(*app)) : short_help_text(row_of(*app));
 }
 
 // All commands with their options and those of the chosen plug-ins.
@@ -69,6 +69,7 @@ std::optional<Arguments> parse_arguments(const std::vector<std::string>& words) 
   // `clew help [COMMAND]` is `clew [COMMAND] --help`.
   if (words.at(1) == "help")
     return parse_arguments({words[0], words.size() > 2 ? words[2] : "--help", "--help"});
+  if (words[1] == "--help-all") return parse_arguments({words[0], "--help"});
   if (words[1].starts_with("__"))
     return Arguments{SubcommandRegistry::instance().find("command", words[1]).make({}), {words}};
   Config config = Config::find(words);
@@ -77,6 +78,10 @@ std::optional<Arguments> parse_arguments(const std::vector<std::string>& words) 
   const std::string_view only = is_named ? std::string_view(words[1]) : std::string_view();
   CommandLine line(chosen_plugins(table_of(CommandLine({}, only).app), words, config),
                    config.file().empty() ? only : std::string_view());
+  if (is_named && std::ranges::count(words, "--help-all") > 0) {
+    std::fputs(help_text(row_of(*line.app.get_subcommand(words[1]))).c_str(), stdout);
+    return std::nullopt;
+  }
   config.attach(line.app);
   if (!parse(line.app, words)) return std::nullopt;
   const std::string name = line.app.get_subcommands().front()->get_name();

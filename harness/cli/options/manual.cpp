@@ -56,12 +56,19 @@ constexpr std::array examples{
          "choose the cluster size, the duration and the faults"},
     Fact{"clew test etcd@3.5.16 --workload lock", "choose the version and the workload"},
     Fact{"clew test my.toml", "test your own system; clew new my writes that file"},
+    Fact{"clew explore etcd --budget 10m", "search short simulated runs for bugs"},
     Fact{"clew check history.edn", "check a history that Jepsen recorded"},
     Fact{"clew check latest --key 17", "check one key of the newest run again"},
     Fact{"clew replay latest --test-count 5", "repeat the newest run five times"},
     Fact{"clew test-all nightly.toml --shard 2/5", "run the second of five shards of a matrix"},
     Fact{"clew prune --keep 20,30d,5GB", "compress older runs and delete those beyond the limits"},
 };
+
+// Of `clew test`, whose --help leaves the others to --help-all.
+constexpr std::array<std::string_view, 15> common_options{
+    "nodes",      "cluster", "concurrency", "time-limit", "rate",
+    "workload",   "nemesis", "schedule",    "dry-run",    "seed",
+    "test-count", "store",   "fail-fast",   "json",       "quiet"};
 
 // These follow all other groups of options.
 constexpr std::array<std::string_view, 7> rare_groups{
@@ -276,6 +283,23 @@ std::string help_text(const CommandTable& table) {
   return out +
          "\nclew help COMMAND shows a command's options, and clew list the systems, workloads\n"
          "and faults. For the whole reference: clew manual | man -l -\n";
+}
+
+std::string short_help_text(CommandRow command) {
+  if (command.name != "test") return help_text(command);
+  const auto is_of = [](const OptionRow& row, const std::string& owner) {
+    return row.group.starts_with("Options of the " + owner);
+  };
+  const bool names_plugin = std::ranges::any_of(command.options, [&](const OptionRow& row) {
+    return is_of(row, "system") || (is_of(row, "workload") && !is_of(row, "workload register"));
+  });
+  std::erase_if(command.options, [&](const OptionRow& row) {
+    return is_of(row, "") ? !names_plugin : std::ranges::count(common_options, row.name) == 0;
+  });
+  for (OptionRow& row : command.options)
+    if (!is_of(row, "")) row.group = "Common options";
+  command.footer = "--help-all shows all options. " + command.footer;
+  return help_text(command);
 }
 
 std::string help_text(const CommandRow& command) {

@@ -12,6 +12,7 @@ std::string two_columns(const std::string& title, const std::string& text, std::
 // `clew --help` and `clew COMMAND --help`, at most 80 columns.
 std::string help_text(const CommandTable& table);
 std::string help_text(const CommandRow& command);
+std::string short_help_text(CommandRow command);  // Only the common options, if it has many.
 
 // The manual page clew(1), roff with the man macros.
 std::string man_page(const CommandTable& table);

@@ -103,8 +103,9 @@ void OptionSet::add_progress() {
       "progress on stderr: terminal redraws a few lines, lines is for logs, json for programs; "
       "auto picks terminal on a terminal outside CI, else lines")
       .one_of({"auto", "terminal", "lines", "json", "none"});
-  add("--progress-interval", &progress_interval_, "DURATION",
-      "time between progress lines while nothing happens");
+  add("--progress-interval", &progress_interval_, "DURATION", "time between progress lines");
+  flag("--verbose", voice_.verbose,
+       "progress lines also name each fault and leader, as clew.log in the run's folder does");
 }
 
 void OptionSet::add_common() {

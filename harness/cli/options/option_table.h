@@ -1,6 +1,8 @@
 #pragma once
 
+#include <array>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace CLI {
@@ -8,6 +10,9 @@ class App;
 }  // namespace CLI
 
 namespace clew {
+
+// Of `clew test`. They came after the first release, so a system's own option of that name wins.
+inline constexpr std::array<std::string_view, 3> younger_options{"bursts", "disk-model", "verbose"};
 
 // Groups of options that change nothing about what a run tests. They are younger than the first
 // release, so a plug-in may have an option of the same name, which then hides clew's own.

@@ -27,7 +27,9 @@ void PluginOptions::declare(CLI::App& command, const std::string& owner,
     const auto [it, fresh] = declared_.try_emplace(name, Declared{.kind = spec.kind});
     Declared& declared = it->second;
     if (CLI::Option* own = fresh ? command.get_option_no_throw("--" + name) : nullptr;
-        own != nullptr && (own->get_group() == retention_group || own->get_group() == access_group))
+        own != nullptr &&
+        (own->get_group() == retention_group || own->get_group() == access_group ||
+         std::ranges::count(younger_options, name) > 0))
       command.remove_option(own);
     if (fresh && command.get_option_no_throw("--" + name) != nullptr)
       throw UsageError("--" + name + " is an option of clew " + command.get_name() +

@@ -18,6 +18,8 @@ constexpr std::string_view other_options =
     "print-config "
     "progress progress-interval quiet report-max-mb seed store test-count time-limit workload ";
 
+bool is_verbosity(const OptionRow& row) { return row.name == "verbose" && row.group == "Output"; }
+
 bool is_tested(const std::string& name) {
   return other_options.find(" " + name + " ") == std::string_view::npos;
 }
@@ -34,7 +36,7 @@ std::vector<OptionRow> with_defaults_of(const RunSpec& spec, std::vector<OptionR
 void record_options(RunInfo& run, const std::vector<OptionRow>& rows) {
   std::vector<std::string> unusual;
   for (const OptionRow& row : rows) {
-    if (row.flags.empty() || !is_tested(row.name)) continue;
+    if (row.flags.empty() || !is_tested(row.name) || is_verbosity(row)) continue;
     if (row.group == retention_group || row.group == access_group) continue;
     const std::string text = row.values.empty() ? row.fallback : join(row.values, " ");
     run.options.emplace_back(row.name, text);
@@ -69,7 +71,7 @@ std::vector<std::string> words_of(const std::vector<OptionRow>& rows) {
   std::vector<std::string> words;
   for (const OptionRow& row : rows) {
     if (row.values.empty() || row.flags.empty() || left_out.contains(row.name)) continue;
-    if (row.group == retention_group) continue;
+    if (row.group == retention_group || is_verbosity(row)) continue;
     if (row.placeholder.empty()) {
       words.push_back("--" + row.name);
     } else {
