@@ -25,6 +25,11 @@ void spin(Step step) {
   std::puts("woken");
 }
 
+// Its registers are the same at each call, and only the stack tells them apart.
+[[gnu::noinline]] void relax() {
+  for (int i = 0; i < 8; ++i) _mm_pause();
+}
+
 void read_counter_with_segv_blocked() {
   ::signal(SIGSEGV, [](int) { ::_exit(7); });
   sigset_t segv{}, now{};
@@ -41,6 +46,8 @@ void read_counter_with_segv_blocked() {
 int main(int argc, char** argv) {
   const std::string_view what = argc > 1 ? argv[1] : "";
   if (what == "spin") spin([] { _mm_pause(); });
+  if (what == "calls")
+    spin([] { relax(), relax(), relax(), relax(), relax(), relax(), relax(), relax(); });
   if (what == "count") spin([count = 0L]() mutable { asm volatile("inc %0" : "+r"(count)); });
   if (what == "forever")
     for (long count = 0;;) asm volatile("inc %0" : "+r"(count));

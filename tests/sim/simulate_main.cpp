@@ -46,7 +46,7 @@ int main(int argc, char** argv) try {
     std::cout << log.rdbuf() << std::flush;
   std::cerr << (report.error.empty() ? ending : report.error) << "; trace " << report.digest << ", "
             << report.calls << " calls, " << format_duration(report.virtual_time) << " in "
-            << format_duration(report.wall_time) << '\n';
+            << format_duration(report.wall_time) << (report.inexact_from ? ", inexact\n" : "\n");
   if (!report.error.empty()) return 4;
   const std::string_view exited = "exited with ";
   return ending.starts_with(exited) ? std::stoi(ending.substr(exited.size())) : 128;

@@ -132,7 +132,8 @@ class Guests(Case):
         self.assertEqual(done.stdout, "2027-01-15T08:00\n2027-01-15T18:00\n")
 
     def test_a_loop_that_waits_for_another_thread_ends_alike_in_each_run(self):
-        for what in ("spin", "clock"):
+        for what in ("spin", "clock", "calls"):
+            self.assertNotIn("inexact", simulate(GUEST, what).stderr)
             first = self.outcome(GUEST, what, seed=1)
             self.assertEqual(first[0], "woken\n")
             self.assertEqual(self.outcome(GUEST, what, seed=1), first)

@@ -89,7 +89,7 @@ void add_ssh_options(OptionSet& options, SshOptions& ssh) {
   options
       .add("--cluster", &ssh.cluster, "PLACE",
            "where the nodes run: in the lab on this machine, in virtual time (docs/simulator.md), "
-           "or on machines reached by SSH (docs/ssh.md), which the options below are for")
+           "or on machines reached by SSH (docs/ssh.md)")
       .one_of({"lab", "sim", "ssh"});
   options.add("--username", &ssh.access.user, "USER", "login name; default: from ~/.ssh/config");
   options.add("--private-key", &ssh.private_key, "FILE",

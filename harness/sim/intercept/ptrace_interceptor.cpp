@@ -99,7 +99,7 @@ class PtraceInterceptor final : public Interceptor {
 
   Stop resume(Tid thread) override {
     bool& is_parked = threads_.at(thread).is_parked;
-    is_parked = is_parked && !has_signal(thread) && park_if_spinning(thread);
+    is_parked = is_parked && !has_signal(thread) && still_spins(thread);
     if (is_parked) return {.kind = Stop::Kind::spin};
     tracee::request(PTRACE_CONT, thread);
     return run(thread);

@@ -8,6 +8,7 @@
 #include <cstring>
 #include <optional>
 #include <set>
+#include <string_view>
 
 #include "harness/error.h"
 #include "harness/sim/intercept/tracee.h"
@@ -15,9 +16,10 @@
 namespace clew::sim {
 namespace {
 
-constexpr std::size_t longest_cycle = 600;  // Instructions.
+constexpr std::size_t longest_cycle = 2000;  // Instructions.
 
-using LoopState = std::array<std::uint64_t, 17>;
+// The registers, and a hash of the top of the stack: a loop may call one function several times.
+using LoopState = std::array<std::uint64_t, 18>;
 
 // Nothing in or before a system call, which must not be stepped over.
 std::optional<LoopState> loop_state(Tid thread) {
@@ -27,8 +29,11 @@ std::optional<LoopState> loop_state(Tid thread) {
   if (static_cast<long>(r.orig_rax) >= 0 || !tracee::read(thread, r.rip, &next, sizeof next) ||
       next == syscall_instruction)
     return std::nullopt;
+  std::array<char, 512> stack{};
+  tracee::read(thread, r.rsp - 128, stack.data(), stack.size());
+  const std::size_t hash = std::hash<std::string_view>{}({stack.data(), stack.size()});
   return LoopState{r.rip, r.rsp, r.rax, r.rbx, r.rcx, r.rdx, r.rsi, r.rdi, r.rbp,
-                   r.r8,  r.r9,  r.r10, r.r11, r.r12, r.r13, r.r14, r.r15};
+                   r.r8,  r.r9,  r.r10, r.r11, r.r12, r.r13, r.r14, r.r15, hash};
 }
 
 std::optional<LoopState> single_step(Tid thread) {
@@ -40,12 +45,22 @@ std::optional<LoopState> single_step(Tid thread) {
 }
 
 // Where else a loop may keep its progress.
-std::array<char, 1024> vectors_and_stack(Tid thread) {
-  std::array<char, 1024> bytes{};
-  static_assert(sizeof(user_fpregs_struct) == 512);
+std::array<char, sizeof(user_fpregs_struct)> vector_registers(Tid thread) {
+  std::array<char, sizeof(user_fpregs_struct)> bytes{};
   tracee::request(PTRACE_GETFPREGS, thread, 0, bytes.data());
-  tracee::read(thread, tracee::registers(thread).rsp - 128, bytes.data() + 512, 512);
   return bytes;
+}
+
+// Returns the least state on the way, if it gets there.
+std::optional<LoopState> step_to(Tid thread, const LoopState& goal) {
+  LoopState least = goal;
+  for (std::size_t steps = 0; steps < longest_cycle; ++steps) {
+    const std::optional<LoopState> state = single_step(thread);
+    if (!state) break;
+    if (*state == goal) return least;
+    least = std::min(least, *state);
+  }
+  return std::nullopt;
 }
 
 }  // namespace
@@ -57,17 +72,14 @@ bool park_if_spinning(Tid thread) {
     state = single_step(thread);
   if (!state || !seen.contains(*state)) return false;
 
-  const LoopState first = *state;
-  const auto before = vectors_and_stack(thread);
-  LoopState least = first;
-  const auto go_to = [&](const LoopState& goal) {
-    for (std::size_t steps = 0; steps < longest_cycle && (state = single_step(thread)); ++steps) {
-      if (*state == goal) return true;
-      least = std::min(least, *state);
-    }
-    return false;
-  };
-  return go_to(first) && vectors_and_stack(thread) == before && go_to(LoopState(least));
+  const auto before = vector_registers(thread);
+  const std::optional<LoopState> least = step_to(thread, *state);
+  return least && vector_registers(thread) == before && step_to(thread, *least);
+}
+
+bool still_spins(Tid thread) {
+  const std::optional<LoopState> state = loop_state(thread);
+  return state && step_to(thread, *state);
 }
 
 }  // namespace clew::sim

@@ -143,7 +143,9 @@ void Kernel::see(Thread& thread, const Stop& stop) {
   switch (stop.kind) {
     case Stop::Kind::call: thread.call.emplace(*this, thread, stop.call); break;
     case Stop::Kind::exec: processes.after_exec(*thread.process); break;
-    case Stop::Kind::spin: scheduler.sleep(thread, timers.now() + idle_pause(thread)); break;
+    case Stop::Kind::spin:  // Each look at it costs as much as a hundred calls.
+      scheduler.sleep(thread, timers.now() + 16 * idle_pause(thread));
+      break;
     case Stop::Kind::preemption:
       if (!inexact_from) inexact_from = timers.now();
       scheduler.sleep(thread, timers.now() + 8 * idle_pause(thread));  // Each try costs a tick.
