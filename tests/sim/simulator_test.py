@@ -264,7 +264,8 @@ class Faults(Case):
         death, hold = sorted(self.faults(), key=lambda it: it["id"])
         self.assertEqual(hold["cause"], f"{hold['hit']['nodes'][0]} sent a Raft message: vote")
         self.assertLess(death["applied"], hold["due"])
-        elected = [span["from"] for span in self.recorded("results.json")["leaders"] if span["from"] > death["applied"]]
+        began = [span["from_ns"] for span in self.recorded("results.json")["leaders"]]
+        elected = [time for time in began if time > death["applied"]]
         self.assertGreater(min(elected), hold["healing"], "the vote has arrived")
         self.assertIn("cannot wait for a message here", self.clew(*words, code=4))
 
