@@ -1,4 +1,5 @@
 # The reports of `clew explore`.
 clew_library(clew_exploration
-  SOURCES exploration.cpp exploration_files.cpp exploration_page.cpp
+  SOURCES exploration.cpp exploration_files.cpp exploration_merge.cpp exploration_page.cpp
+    exploration_reader.cpp
   USES clew_reports_all)

@@ -32,6 +32,7 @@ int Exploration::exit_code() const {
   if (failed > 0 || !findings.empty()) return 1;
   if (interrupt != 0) return interrupt;
   if (std::ranges::count(troubles, 255, &ExploredTrouble::exit_code) > 0) return 255;
+  if (!missing.empty()) return 4;
   return is_finished && passed > inconclusive ? 0 : 2;
 }
 
@@ -43,6 +44,7 @@ Headline exploration_headline(const Exploration& exploration) {
       return {Standing::violation, std::to_string(count) + (count == 1 ? " FINDING" : " FINDINGS")};
     case 2:
       return {Standing::unknown, exploration.is_finished ? "TOO FEW VERDICTS" : "NOT FINISHED"};
+    case 4: return {Standing::error, "SHARDS ARE MISSING"};
     case 255: return {Standing::error, "INTERNAL ERROR"};
     default: return {Standing::interrupted, "INTERRUPTED"};
   }
@@ -57,6 +59,12 @@ std::string exploration_totals(const Exploration& it) {
          whole_seconds(it.virtual_time) + " of virtual time, " +
          counted(it.operations, "operation") + ", " + counted(it.elections, "election") + ", " +
          coverage_count(it) + ".";
+}
+
+std::string exploration_origin(const Exploration& it) {
+  const std::string seed = "seed " + std::to_string(it.seed);
+  if (it.batch.empty()) return seed;
+  return it.shard.empty() ? "batch " + it.batch : seed + ", shard " + it.shard + " of " + it.batch;
 }
 
 std::vector<std::pair<std::string, std::string>> finding_facts(const Exploration& exploration,
@@ -92,11 +100,12 @@ std::string exploration_progress(const Exploration& it) {
 std::string exploration_text(const Exploration& it, const std::filesystem::path& folder) {
   const Headline top = exploration_headline(it);
   std::string text = std::string(top.mark()) + " " + top.words + "  " +
-                     plain(exploration_title(it)) + "  seed " + std::to_string(it.seed) + "\n  " +
+                     plain(exploration_title(it)) + "  " + plain(exploration_origin(it)) + "\n  " +
                      exploration_totals(it) + "\n";
+  for (const std::string& shard : it.missing) text += labelled("missing", shard);
   for (const auto& [reason, runs] : it.waived)
     text += labelled("waived", counted(runs, "run") + ": " + reason);
-  if (it.inconclusive > 0)
+  if (!it.troubles.empty())
     text += labelled("unknown", counted(it.inconclusive, "run") + ", such as: " +
                                     plain(std::ranges::max(it.troubles, {}, [](const auto& each) {
                                             return std::pair(each.exit_code, each.runs);

@@ -40,6 +40,8 @@ struct ExploredTrouble {
 
 // What `clew explore` has done. Runs that calibrate or minimize are not counted.
 struct Exploration {
+  static constexpr std::size_t most_listed_runs = 100'000;
+
   struct Run {
     std::uint64_t seed = 0;
     int exit_code = 0;
@@ -49,19 +51,21 @@ struct Exploration {
   std::string system{}, system_version{}, workload{};
   std::uint64_t seed = 0;
   std::string started{}, program{};
-  Nanos budget{}, took{};  // In real time.
+  std::string batch{}, shard{};        // "nightly-42" and "2/5". Merged shards have no `shard`.
+  std::vector<std::string> missing{};  // A sentence for each shard that is not complete.
+  Nanos budget{}, took{};              // In real time.
   Nanos election{}, virtual_time{};
   bool is_finished = false;
   int interrupt = 0;  // The exit code of a signal.
 
   std::uint64_t passed = 0, failed = 0, inconclusive = 0, operations = 0, elections = 0;
-  std::vector<Run> runs{};  // The first 100,000.
+  std::vector<Run> runs{};
   std::vector<ExploredFinding> findings{};
   std::vector<ExploredTrouble> troubles{};
   std::map<std::string, std::uint64_t> waived{};  // Runs, by the reason of the known issue.
 
   std::vector<Reached> situations{};
-  std::vector<Nanos> reached_after{};             // For each that was reached, in order.
+  std::map<std::string, Nanos> reached_after{};   // Of those that were reached, by name.
   std::map<std::string, std::uint64_t> faults{};  // How often each took effect.
   std::optional<std::vector<Untested>> untested{};
 
@@ -69,11 +73,15 @@ struct Exploration {
   int exit_code() const;
 };
 
+// Adds the counts, coverage and findings of a search that ran beside it.
+void merge(Exploration& all, const Exploration& part);
+
 // ---- Wording
 
 Headline exploration_headline(const Exploration& exploration);
 std::string exploration_title(const Exploration& exploration);   // "etcd 3.7.5 register"
 std::string exploration_totals(const Exploration& exploration);  // "412 simulated runs, ..."
+std::string exploration_origin(const Exploration& exploration);  // "seed 7"
 // Label and text of each line under a finding.
 std::vector<std::pair<std::string, std::string>> finding_facts(const Exploration& exploration,
                                                                const ExploredFinding& finding);
@@ -86,5 +94,8 @@ std::string exploration_page(const Exploration& exploration, const std::filesyst
 std::string exploration_json(const Exploration& exploration);  // "schema":"clew.exploration/1"
 std::string exploration_progress_json(const Exploration& exploration);
 std::string exploration_junit(const Exploration& exploration);
+
+// The reverse of exploration_json(), without the findings' results. Throws UsageError.
+Exploration exploration_from_json(const std::string& text);
 
 }  // namespace clew

@@ -42,6 +42,7 @@ Value finding_value(const ExploredFinding& it) {
 
 Value trouble_value(const ExploredTrouble& it) {
   return Value::object({{"text", it.text},
+                        {"pattern", it.pattern},
                         {"exit_code", it.exit_code},
                         {"runs", count_value(it.runs)},
                         {"command", it.command}});
@@ -68,8 +69,15 @@ std::string exploration_progress_json(const Exploration& exploration) {
 }
 
 std::string exploration_json(const Exploration& it) {
-  std::map<std::string, std::uint64_t> situations;
-  for (const Reached& each : it.situations) situations[each.name] = each.count;
+  const auto situation_value = [&](const Reached& each) {
+    const auto first = it.reached_after.find(each.name);
+    return Value::object(
+        {{"name", each.name},
+         {"what", each.what},
+         {"count", count_value(each.count)},
+         {"first_after_ns",
+          first == it.reached_after.end() ? Value() : Value(first->second.count())}});
+  };
   const auto gap_value = [](const Untested& gap) {
     return Value::object({{"what", gap.what}, {"why", gap.why}, {"enable", gap.enable}});
   };
@@ -79,24 +87,26 @@ std::string exploration_json(const Exploration& it) {
                           {"took_ns", run.took.count()}});
   };
   Value::Object document = totals_of(it, "clew.exploration/1");
-  document.insert(
-      document.end(),
-      {{"system", it.system},
-       {"system_version", it.system_version},
-       {"workload", it.workload},
-       {"seed", count_value(it.seed)},
-       {"started", it.started},
-       {"finished", it.is_finished},
-       {"exit_code", it.exit_code()},
-       {"election_ns", it.election.count()},
-       {"findings", list_of(it.findings, finding_value)},
-       {"troubles", list_of(it.troubles, trouble_value)},
-       {"waived", counts_by_name(it.waived)},
-       {"situations", counts_by_name(situations)},
-       {"reached_after_ns", list_of(it.reached_after, [](Nanos at) { return Value(at.count()); })},
-       {"faults", counts_by_name(it.faults)},
-       {"not_tested", list_of(it.untested.value_or(std::vector<Untested>{}), gap_value)},
-       {"runs", list_of(it.runs, run_value)}});
+  document.insert(document.end(),
+                  {{"system", it.system},
+                   {"system_version", it.system_version},
+                   {"workload", it.workload},
+                   {"seed", count_value(it.seed)},
+                   {"started", it.started},
+                   {"batch", it.batch},
+                   {"shard", it.shard},
+                   {"missing", list_of(it.missing, [](auto& each) { return Value(each); })},
+                   {"finished", it.is_finished},
+                   {"interrupt", it.interrupt},
+                   {"exit_code", it.exit_code()},
+                   {"election_ns", it.election.count()},
+                   {"findings", list_of(it.findings, finding_value)},
+                   {"troubles", list_of(it.troubles, trouble_value)},
+                   {"waived", counts_by_name(it.waived)},
+                   {"situations", list_of(it.situations, situation_value)},
+                   {"faults", counts_by_name(it.faults)},
+                   {"not_tested", it.untested ? list_of(*it.untested, gap_value) : Value()},
+                   {"runs", list_of(it.runs, run_value)}});
   return to_json(Value::object(std::move(document))) + "\n";
 }
 
@@ -110,7 +120,11 @@ std::string exploration_junit(const Exploration& it) {
                       .exit_code = 1,
                       .results = &finding.results,
                       .attachment = finding.folder.empty() ? "" : finding.folder / "report.html"});
-  if (it.findings.empty())
+  for (const std::string& shard : it.missing)
+    write_suite(
+        xml,
+        {.name = name + ": " + shard.substr(0, shard.find(';')), .exit_code = 4, .trouble = shard});
+  if (it.findings.empty() && it.missing.empty())
     write_suite(xml, {.name = name,
                       .exit_code = it.exit_code(),
                       .trouble = it.exit_code() == 0 ? "" : exploration_headline(it).words});

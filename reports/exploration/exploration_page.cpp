@@ -27,7 +27,8 @@ void write_rows(Markup& page, const std::vector<std::string>& heads,
 // Relative, so that the store can be moved.
 std::string link_to_report(const fs::path& run, const fs::path& from) {
   std::string link;
-  for (const fs::path& part : run.lexically_relative(from))
+  for (const fs::path& part : fs::weakly_canonical(fs::absolute(run))
+                                  .lexically_relative(fs::weakly_canonical(fs::absolute(from))))
     link += percent_encoded(part.string()) + "/";
   return link + "report.html";
 }
@@ -57,17 +58,19 @@ void write_troubles(Markup& page, const Exploration& it) {
 
 void write_coverage(Markup& page, const Exploration& it) {
   constexpr int points = 40;
+  std::vector<Nanos> firsts;
+  firsts.reserve(it.reached_after.size());
+  for (const auto& [name, time] : it.reached_after) firsts.push_back(time);
+  std::ranges::sort(firsts);
   std::vector<std::optional<double>> growth;
   for (int point = 0; point <= points; ++point)
-    growth.emplace_back(
-        std::ranges::upper_bound(it.reached_after, it.took / points * point + Nanos(points)) -
-        it.reached_after.begin());
+    growth.emplace_back(std::ranges::upper_bound(firsts, it.took / points * point + Nanos(points)) -
+                        firsts.begin());
   page.element("h2", "Coverage over time");
   sparkline(page, growth, "The number of situations reached, from the start to the end");
-  if (!it.reached_after.empty())
-    page.element("p", "The last new situation came after " +
-                          format_duration(it.reached_after.back()) + " of " +
-                          format_duration(it.took) + ".");
+  if (!firsts.empty())
+    page.element("p", "The last new situation came after " + format_duration(firsts.back()) +
+                          " of " + format_duration(it.took) + ".");
 
   std::vector<std::vector<std::string>> reached, missed;
   for (const Reached& each : it.situations)
@@ -93,8 +96,10 @@ std::string exploration_page(const Exploration& it, const fs::path& folder) {
     page.element("span", std::string(top.mark()) + " " + top.words,
                  {{"class", "v-" + std::string(top.name())}});
     page.text(" " + exploration_title(it)).close();
-    page.element("p", exploration_totals(it) + " Seed " + std::to_string(it.seed) +
-                          ". An election took " + format_duration(it.election) + ".");
+    page.element(
+        "p", exploration_totals(it) + " An election took " + format_duration(it.election) + ".");
+    page.element("p", exploration_origin(it));
+    for (const std::string& shard : it.missing) page.element("p", shard);
     for (const auto& [reason, runs] : it.waived)
       page.element("p", "Waived in " + counted(runs, "run") + ": " + reason);
     for (const ExploredFinding& finding : it.findings) write_finding(page, it, finding, folder);

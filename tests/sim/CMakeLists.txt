@@ -14,7 +14,7 @@ foreach(suite Calls Guests Isolation Replay Faults Bugs Systems Ending)
   set_tests_properties(Simulator.${suite} PROPERTIES
     TIMEOUT 900 SKIP_RETURN_CODE 77 LABELS whole ENVIRONMENT CLEW_BINARY=${PROJECT_BINARY_DIR}/clew)
 endforeach()
-foreach(suite Findings Options)
+foreach(suite Findings Shards Options)
   add_test(NAME Explore.${suite}
     COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/explore_test.py ${suite})
   set_tests_properties(Explore.${suite} PROPERTIES

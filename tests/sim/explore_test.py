@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Tests of clew explore, on clew's own Raft.
 
-    CLEW_BINARY=build/release/clew tests/sim/explore_test.py [Findings] [Options]
+    CLEW_BINARY=build/release/clew tests/sim/explore_test.py [Findings] [Shards] [Options]
 """
 
 import json
@@ -73,11 +73,44 @@ class Findings(Search):
         self.assertEqual([path.name for path in (self.home / "store").iterdir()], ["explore"])
 
 
+class Shards(Search):
+    def collect(self, *words, code):
+        said = self.subjects("collect", *words, code=code)
+        return said, json.loads((self.home / words[0] / "explore/latest/exploration.json").read_text())
+
+    def test_shards_are_merged_and_none_is_counted_twice(self):
+        for shard in (1, 2):
+            self.subjects("explore", "raft", "--bug=M4", "--nemesis=partition", "--fail-fast", "--jobs=1", "--budget=4m",
+                          "--minimize-for=0", "--seed=1", f"--shard={shard}/3", "--batch=night", code=1)
+            (self.home / "store").rename(self.home / f"s{shard}")
+        parts = [json.loads((self.home / f"s{shard}/explore/latest/exploration.json").read_text()) for shard in (1, 2)]
+        for _ in range(2):
+            said, merged = self.collect("s1", "s2", "s2", code=1)
+            self.assertIn("shard 3/3 is not there", said)
+            self.assertEqual(len({each["seed"] for each in merged["runs"]}), sum(len(it["runs"]) for it in parts))
+            self.assertEqual(merged["operations"], sum(it["operations"] for it in parts))
+            self.assertEqual(sum(it["runs"] for it in merged["findings"]), 2)
+            self.assertEqual(len(merged["findings"]), len({it["findings"][0]["cause"] for it in parts}))
+        folder = self.home / "s1/explore/batch-night"
+        self.assertTrue((folder / ElementTree.parse(folder / "report.html").find(".//a").get("href")).is_file())
+        file = self.home / "s2/explore/latest/exploration.json"
+        file.write_text(file.read_text().replace('"passed"', '"past"'))
+        self.assertIn("exploration.json: 'passed' is missing", self.subjects("collect", "s1", "s2", code=254))
+
+    def test_a_missing_shard_is_no_pass(self):
+        self.subjects("explore", "raft", "--budget=1ms", "--shard=1/2", "--batch=night", code=2)
+        self.assertIn("SHARDS ARE MISSING", self.collect("store", code=4)[0])
+        self.subjects("explore", "raft", "--budget=1ms", "--shard=2/2", "--batch=night", code=2)
+        self.assertIn("TOO FEW VERDICTS", self.collect("store", code=2)[0])
+        self.subjects("explore", "raft", "--budget=1ms", "--shard=2/3", "--batch=night", code=2)
+        self.assertIn("two different searches", self.subjects("collect", code=254))
+
+
 class Options(Search):
     def test_what_a_search_cannot_do_is_refused(self):
         for word, text in (("--test-count=2", "--test-count is for clew test"), ("--cluster=lab", "always simulated"),
                            ("--nemesis=none", "a search needs faults"), ("--budget=soon", "--budget"),
-                           ("--nodse=3", "--nodes"), ("--existing", "--existing")):
+                           ("--nodse=3", "--nodes"), ("--existing", "--existing"), ("--shard=1/2", "--batch")):
             self.assertIn(text, self.subjects("explore", "raft", word, code=254))
         self.assertFalse((self.home / "store").exists())
 

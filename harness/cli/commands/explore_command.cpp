@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <cstdio>
 
-#include "harness/cli/deliver.h"
+#include "harness/cli/batch/matrix.h"
+#include "harness/cli/batch/scheduler.h"
 #include "harness/cli/explore/search.h"
+#include "harness/cli/explore/search_folder.h"
 #include "harness/cli/interrupts.h"
 #include "harness/cli/options/chosen_system.h"
 #include "harness/cli/options/quantities.h"
@@ -12,7 +14,6 @@
 #include "harness/cli/subcommand.h"
 #include "harness/cli/test_runs.h"
 #include "harness/error.h"
-#include "harness/store/atomic_file.h"
 #include "harness/store/store.h"
 #include "harness/systems/described/described_system.h"
 #include "reports/wording.h"
@@ -27,12 +28,6 @@ unsigned usable_cores() {
              : 1;
 }
 
-void write_exploration(const Exploration& exploration, const RunDir& dir) {
-  write_file_atomically(dir.file("exploration.json"), exploration_json(exploration));
-  write_file_atomically(dir.file("junit.xml"), exploration_junit(exploration));
-  write_file_atomically(dir.file("report.html"), exploration_page(exploration, dir.path()));
-}
-
 // Shows a search on stderr, and keeps its files up to date.
 class SearchDisplay {
  public:
@@ -43,7 +38,7 @@ class SearchDisplay {
     if (has_news || now.took >= saved_ + save_interval) {
       saved_ = now.took;
       try {
-        write_exploration(now, dir_);
+        explore::write_search_files(now, dir_.path());
       } catch (const EnvironmentError&) {}  // The last try reports it.
     }
     const bool is_new = announced_ < now.findings.size();
@@ -97,6 +92,10 @@ class ExploreCommand final : public Subcommand {
     options.flag("--fail-fast", fail_fast_, "end the search at its first finding");
     options.flag("--confirm", confirm_,
                  "after the search, run each finding five times in the lab and report its rate");
+    options.add("--shard", &shard_, "I/N",
+                "be shard I of N, or auto, as for clew test-all; each has the whole budget, and "
+                "clew collect merges them");
+    options.add("--batch", &batch_, "NAME", "the name that all shards share");
     options.add_store(store_);
     options.add_progress();
     options.allow_others();
@@ -111,6 +110,12 @@ class ExploreCommand final : public Subcommand {
                     : minimize_text_ == "0" ? Nanos{0}
                                             : need_duration("--minimize-for", minimize_text_);
     if (!seed_.empty()) (void)need_seed("--seed", seed_);
+    batch_ = batch_name(batch_, shard_);
+    if (batch_.empty() && !shard_.empty())
+      throw UsageError("--shard: add --batch NAME, with one name for all shards");
+    if (batch_.empty()) return;
+    const ShardNumber shard = parse_shard(shard_.empty() ? "1/1" : shard_here(shard_));
+    shard_ = std::to_string(shard.index) + "/" + std::to_string(shard.count);
   }
 
   int run(const Invocation& call) override {
@@ -122,6 +127,8 @@ class ExploreCommand final : public Subcommand {
                             .seed = test.seed.value_or(random_seed()),
                             .started = utc_stamp(std::chrono::system_clock::now()),
                             .program = program_word(call.words),
+                            .batch = batch_,
+                            .shard = shard_,
                             .budget = budget_};
     const RunDir dir = RunDir::create(test.store, explorations_folder, exploration.started);
     if (!call.voice.quiet && call.voice.progress != ProgressStyle::json)
@@ -150,19 +157,14 @@ class ExploreCommand final : public Subcommand {
     display.finish();
     exploration.interrupt = interrupts.exit_code();
     exploration.is_finished = true;
-    const std::string text =
-        call.voice.json ? exploration_json(exploration) : exploration_text(exploration, dir.path());
-    std::fputs((call.voice.json || utf8_locale() ? text : to_ascii(text)).c_str(), stdout);
-    write_exploration(exploration, dir);
-    relink_atomically(dir.path().parent_path() / "latest", dir.path().filename());
-    return exploration.exit_code();
+    return explore::publish_search(exploration, dir.path(), call.voice.json);
   }
 
  private:
   // The same command line for clew test.
   static std::vector<std::string> test_words(const std::vector<std::string>& typed) {
     static const std::vector<std::string> flags{"--fail-fast", "--confirm"},
-        with_value{"--budget", "--jobs", "--minimize-for", "--config"};
+        with_value{"--budget", "--jobs", "--minimize-for", "--shard", "--batch", "--config"};
     std::vector<std::string> words{typed.at(0), "test"};
     for (std::size_t i = 2; i < typed.size(); ++i) {
       const std::string option = typed[i].substr(0, typed[i].find('='));
@@ -175,6 +177,7 @@ class ExploreCommand final : public Subcommand {
   }
 
   std::string system_{}, budget_text_ = "10m", minimize_text_{}, seed_{}, store_ = "store";
+  std::string shard_{}, batch_{};
   unsigned jobs_ = 0;
   bool fail_fast_ = false, confirm_ = false;
   Nanos budget_{}, minimize_for_{};

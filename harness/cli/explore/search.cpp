@@ -87,7 +87,9 @@ class Search {
   bool is_over() const { return error_ || setting_.stop.stop_requested() || Clock::now() >= end_; }
 
   std::uint64_t next_seed() {
-    return Rng::stream(out_.seed, "run " + std::to_string(drawn_++)).next() % 1'000'000'000'000;
+    const std::string name =
+        "run " + std::to_string(drawn_++) + (out_.shard.empty() ? "" : " of " + out_.shard);
+    return Rng::stream(out_.seed, name).next() % 1'000'000'000'000;
   }
 
   TrialResult try_unlocked(const RunPlan& plan, Deadline end, const std::stop_token& stop,

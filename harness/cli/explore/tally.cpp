@@ -8,15 +8,14 @@
 namespace clew::explore {
 namespace {
 
-constexpr std::size_t most_listed_runs = 100'000, most_troubles = 20;
+constexpr std::size_t most_troubles = 20;
 
 void add_coverage(Exploration& exploration, const Results& results) {
   for (const Reached& reached : results.coverage.situations) {
     auto same = std::ranges::find(exploration.situations, reached.name, &Reached::name);
     if (same == exploration.situations.end())
       same = exploration.situations.insert(same, {reached.name, reached.what});
-    if (same->count == 0 && reached.count > 0)
-      exploration.reached_after.push_back(exploration.took);
+    if (reached.count > 0) exploration.reached_after.try_emplace(reached.name, exploration.took);
     same->count += reached.count;
   }
   for (const FaultRecord& fault : results.faults)
@@ -53,7 +52,7 @@ void count_run(Exploration& exploration, const RunPlan& plan, const TrialResult&
   ++(trial.exit_code == 0   ? exploration.passed
      : trial.exit_code == 1 ? exploration.failed
                             : exploration.inconclusive);
-  if (exploration.runs.size() < most_listed_runs)
+  if (exploration.runs.size() < Exploration::most_listed_runs)
     exploration.runs.push_back({plan.seed, trial.exit_code, trial.took});
   if (trial.exit_code > 1) add_trouble(exploration, trial, command);
   if (!trial.results) return;

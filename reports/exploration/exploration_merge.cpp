@@ -1,0 +1,69 @@
+#include <algorithm>
+
+#include "reports/exploration/exploration.h"
+
+namespace clew {
+namespace {
+
+// Whether `a` is the better example of a cause.
+bool is_better(const ExploredFinding& a, const ExploredFinding& b) {
+  return std::pair(a.repeats != true, a.faults) < std::pair(b.repeats != true, b.faults);
+}
+
+void merge_finding(std::vector<ExploredFinding>& all, const ExploredFinding& finding) {
+  const auto same = std::ranges::find(all, finding.cause, &ExploredFinding::cause);
+  if (same == all.end()) return all.push_back(finding);
+  const std::uint64_t runs = same->runs + finding.runs;
+  const Nanos first = std::min(same->found_after, finding.found_after);
+  if (is_better(finding, *same)) *same = finding;
+  same->runs = runs;
+  same->found_after = first;
+}
+
+void merge_coverage(Exploration& all, const Exploration& part) {
+  for (const Reached& reached : part.situations) {
+    const auto same = std::ranges::find(all.situations, reached.name, &Reached::name);
+    if (same == all.situations.end())
+      all.situations.push_back(reached);
+    else
+      same->count += reached.count;
+  }
+  for (const auto& [name, time] : part.reached_after) {
+    Nanos& first = all.reached_after.try_emplace(name, time).first->second;
+    first = std::min(first, time);
+  }
+  for (const auto& [fault, count] : part.faults) all.faults[fault] += count;
+  if (!part.untested) return;
+  if (!all.untested) all.untested = part.untested;
+  std::erase_if(*all.untested, [&](const Untested& gap) {
+    return std::ranges::count(*part.untested, gap.what, &Untested::what) == 0;
+  });
+}
+
+}  // namespace
+
+void merge(Exploration& all, const Exploration& part) {
+  all.budget = std::max(all.budget, part.budget);
+  all.took = std::max(all.took, part.took);
+  all.election = std::max(all.election, part.election);
+  all.virtual_time += part.virtual_time;
+  all.passed += part.passed;
+  all.failed += part.failed;
+  all.inconclusive += part.inconclusive;
+  all.operations += part.operations;
+  all.elections += part.elections;
+  for (const Exploration::Run& run : part.runs)
+    if (all.runs.size() < Exploration::most_listed_runs) all.runs.push_back(run);
+  for (const ExploredFinding& finding : part.findings) merge_finding(all.findings, finding);
+  for (const ExploredTrouble& trouble : part.troubles) {
+    const auto same = std::ranges::find(all.troubles, trouble.pattern, &ExploredTrouble::pattern);
+    if (same == all.troubles.end())
+      all.troubles.push_back(trouble);
+    else
+      same->runs += trouble.runs;
+  }
+  for (const auto& [reason, runs] : part.waived) all.waived[reason] += runs;
+  merge_coverage(all, part);
+}
+
+}  // namespace clew

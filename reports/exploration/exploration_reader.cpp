@@ -1,0 +1,124 @@
+#include "harness/error.h"
+#include "harness/value.h"
+#include "reports/exploration/exploration.h"
+
+namespace clew {
+namespace {
+
+// The members of one JSON object. Each function throws UsageError if its member is of no use.
+class Members {
+ public:
+  explicit Members(const Value& object) : object_(object) {}
+
+  bool has(const char* name) const {
+    const Value* value = object_.find(name);
+    return value != nullptr && !value->is_nil();
+  }
+  bool flag(const char* name) const { return need(name, &Value::is_bool).as_bool(); }
+  const std::string& text(const char* name) const { return need(name, &Value::is_text).as_text(); }
+  const Value::List& list(const char* name) const { return need(name, &Value::is_list).as_list(); }
+  Nanos time(const char* name) const { return Nanos(static_cast<std::int64_t>(count(name))); }
+  int code(const char* name) const { return static_cast<int>(count(name)); }
+
+  std::uint64_t count(const char* name) const {
+    const std::int64_t number = need(name, &Value::is_int).as_int();
+    if (number < 0) throw UsageError("'" + std::string(name) + "' is negative");
+    return static_cast<std::uint64_t>(number);
+  }
+
+  std::map<std::string, std::uint64_t> counts(const char* name) const {
+    const Value& all = need(name, &Value::is_object);
+    std::map<std::string, std::uint64_t> out;
+    for (const auto& [key, value] : all.as_object()) out[key] = Members(all).count(key.c_str());
+    return out;
+  }
+
+  template <class Convert>
+  auto objects(const char* name, const Convert& convert) const {
+    std::vector<decltype(convert(*this))> out;
+    for (const Value& item : list(name)) out.push_back(convert(Members(item)));
+    return out;
+  }
+
+ private:
+  const Value& need(const char* name, bool (Value::*is_right)() const) const {
+    const Value* value = object_.find(name);
+    if (value == nullptr || !(value->*is_right)())
+      throw UsageError("'" + std::string(name) + "' is missing or has the wrong type");
+    return *value;
+  }
+
+  const Value& object_;
+};
+
+ExploredFinding finding_from(const Members& it) {
+  return {.cause = it.text("cause"),
+          .found_after = it.time("found_after_ns"),
+          .runs = it.count("runs"),
+          .faults_at_first = it.count("faults_at_first"),
+          .faults = it.count("faults"),
+          .command = it.text("command"),
+          .folder = it.has("folder") ? it.text("folder") : "",
+          .repeats = it.has("repeats") ? std::optional(it.flag("repeats")) : std::nullopt,
+          .in_lab = {it.count("lab_failures"), it.count("lab_runs")},
+          .why_not_in_lab = it.text("why_not_in_lab")};
+}
+
+void read_coverage(const Members& all, Exploration& out) {
+  out.situations = all.objects("situations", [&](const Members& it) {
+    if (it.has("first_after_ns")) out.reached_after[it.text("name")] = it.time("first_after_ns");
+    return Reached{it.text("name"), it.text("what"), it.count("count")};
+  });
+  out.faults = all.counts("faults");
+  if (all.has("not_tested"))
+    out.untested = all.objects("not_tested", [](const Members& it) {
+      return Untested{it.text("what"), it.text("why"), it.text("enable")};
+    });
+}
+
+// A seed may be too large for a signed integer.
+std::uint64_t seed_in(const Value& document) {
+  const Value* seed = document.find("seed");
+  return seed != nullptr && seed->is_large() ? std::strtoull(seed->as_digits().c_str(), nullptr, 10)
+                                             : Members(document).count("seed");
+}
+
+}  // namespace
+
+Exploration exploration_from_json(const std::string& text) {
+  const Value document = parse_json(text);
+  const Members all(document);
+  if (all.text("schema") != "clew.exploration/1")
+    throw UsageError("its schema is not clew.exploration/1; a newer clew may read it");
+  Exploration out{.system = all.text("system"),
+                  .system_version = all.text("system_version"),
+                  .workload = all.text("workload"),
+                  .seed = seed_in(document),
+                  .started = all.text("started"),
+                  .batch = all.text("batch"),
+                  .shard = all.text("shard"),
+                  .budget = all.time("budget_ns"),
+                  .took = all.time("took_ns"),
+                  .election = all.time("election_ns"),
+                  .virtual_time = all.time("virtual_time_ns"),
+                  .is_finished = all.flag("finished"),
+                  .interrupt = all.code("interrupt"),
+                  .passed = all.count("passed"),
+                  .failed = all.count("failed"),
+                  .inconclusive = all.count("inconclusive"),
+                  .operations = all.count("operations"),
+                  .elections = all.count("elections")};
+  out.runs = all.objects("runs", [](const Members& it) {
+    return Exploration::Run{it.count("seed"), it.code("exit_code"), it.time("took_ns")};
+  });
+  out.findings = all.objects("findings", finding_from);
+  out.troubles = all.objects("troubles", [](const Members& it) {
+    return ExploredTrouble{it.text("pattern"), it.text("text"), it.code("exit_code"),
+                           it.count("runs"), it.text("command")};
+  });
+  out.waived = all.counts("waived");
+  read_coverage(all, out);
+  return out;
+}
+
+}  // namespace clew
