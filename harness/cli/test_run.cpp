@@ -72,7 +72,7 @@ class Display final : public Observer {
       const std::lock_guard lock(mutex_);
       text = leader_ = leader_labels_.of(span);
     }
-    detail("leader " + text);
+    detail(span.from, "leader " + text);
   }
   void fault(const FaultRecord& fault) override {
     const bool in_force = fault.applied != never && fault.healed == never;
@@ -85,9 +85,10 @@ class Display final : public Observer {
       }
     }
     if (!fault.error.empty()) {
-      detail(fault.id + ": " + fault.error);
+      detail(look().elapsed, fault.id + ": " + fault.error);
     } else if (fault.healed != never || (in_force && !fault.verified)) {
-      detail(fault.id + (in_force ? " applied: " : " healed: ") + fault_label(fault));
+      detail(in_force ? fault.applied : fault.healed,
+             fault.id + (in_force ? " applied: " : " healed: ") + fault_label(fault));
     }
   }
   void violation(const Stream::Violation& violation) override {
@@ -109,23 +110,24 @@ class Display final : public Observer {
   }
 
   void event(const std::string& text) {
-    note(text);
+    note(look().elapsed, text);
     progress_.event(text);
   }
   void finish() { progress_.finish(); }
   const std::string& trouble() const { return trouble_; }
 
  private:
-  void detail(const std::string& text) {
-    note(text);
+  void detail(Nanos time, const std::string& text) {
+    note(time, text);
     if (shows_details_) progress_.event(text);
   }
 
-  // A failure to write it is no reason to end a run.
-  void note(const std::string& text) {
-    const std::string line = at_second(look().elapsed) + "  " + plain(redacted(text), 2000) + "\n";
+  // A failure to write it is no reason to end a run. In a simulation look() lags behind.
+  void note(Nanos time, const std::string& text) {
+    const std::string line = plain(redacted(text), 2000);
     const std::lock_guard lock(mutex_);
-    log_ << line << std::flush;
+    noted_ = std::max(noted_, time);
+    log_ << at_second(noted_) << "  " << line << '\n' << std::flush;
   }
 
   // The link may be somebody else's: no reason to end a run.
@@ -171,6 +173,7 @@ class Display final : public Observer {
   std::string trouble_;
   mutable std::mutex mutex_;  // Guards all up to the display.
   std::ofstream log_;
+  Nanos noted_{};
   std::string phase_, leader_;
   LeaderLabels leader_labels_;
   std::map<std::string, std::string> in_force_;  // Faults, by id.

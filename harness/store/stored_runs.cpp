@@ -21,13 +21,15 @@ constexpr auto silence_of_dead_run = std::chrono::minutes(10);
 constexpr int deepest_referrer = 3;
 
 constexpr std::array run_file_names{
-    "alarms.jsonl",       "coverage.json",   "cpu-wait.jsonl",     "history.jsonl",
-    "junit.xml",          "live.json",       "members.jsonl",      "metrics.prom",
-    "minimized.toml",     "phases.jsonl",    "replicas.jsonl",     "report.html",
-    "results.json",       "run.json",        "schedule.jsonl",     "schedule.toml",
-    "summary.md",         "system.toml",     "member-lists.jsonl", "exits.jsonl",
-    "failed-trial.txt",   "transfers.jsonl", "crash-states.jsonl", "raft-messages.jsonl",
-    "known-issues.jsonl", "simulation.json"};
+    "alarms.jsonl",       "coverage.json",      "cpu-wait.jsonl",
+    "history.jsonl",      "junit.xml",          "live.json",
+    "members.jsonl",      "metrics.prom",       "minimized.toml",
+    "phases.jsonl",       "replicas.jsonl",     "report.html",
+    "results.json",       "run.json",           "schedule.jsonl",
+    "schedule.toml",      "summary.md",         "system.toml",
+    "member-lists.jsonl", "exits.jsonl",        "failed-trial.txt",
+    "transfers.jsonl",    "crash-states.jsonl", "raft-messages.jsonl",
+    "known-issues.jsonl", "simulation.json",    "clew.log"};
 
 bool only_digits(std::string_view text) {
   return text.find_first_not_of("0123456789") == std::string_view::npos;
