@@ -16,7 +16,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 TOP = Path(__file__).resolve().parent.parent
-BATCH_SIZE = 16
+BATCH_SIZE = 64
 # A tenth of the static analyzer's default: the rest is spent on a few long functions.
 SHALLOW = ["-Xclang", "-analyzer-config", "-Xclang", "max-nodes=20000"]
 PARSE_ONLY = "--checks=-*,misc-unused-alias-decls"  # clang-tidy refuses to run without any check.
@@ -50,8 +50,8 @@ def run_tidy(main: Path, flags: Flags, report: list[Path], *options: str) -> sub
     return subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
 
 
-def lint(files: list[Path], flags: Flags) -> str:
-    """What clang-tidy objects to; empty if nothing."""
+def lint(files: list[Path], flags: Flags) -> tuple[str, list[Path]]:
+    """What clang-tidy objects to, and the files left for another batch because their private names collide."""
     if len(files) == 1:
         done = run_tidy(files[0], flags, files)
     else:
@@ -59,13 +59,23 @@ def lint(files: list[Path], flags: Flags) -> str:
             # By this name the analyzer knows to treat the included sources as main files.
             main = Path(folder, "UnifiedSource.cpp")
             main.write_text("".join(f'#include "{file}"  // NOLINT\n' for file in files))
-            if run_tidy(main, flags, files, PARSE_ONLY).returncode != 0:  # Private names may collide.
-                half = len(files) // 2
-                return lint(files[:half], flags) + lint(files[half:], flags)
+            parsed = run_tidy(main, (*flags, "-ferror-limit=0"), files, PARSE_ONLY)
+            if parsed.returncode != 0:
+                blamed = re.findall(r"^(.+?):\d+:\d+: error: ", parsed.stdout, re.MULTILINE)
+                # The first file always stays, so that each batch lints at least one.
+                apart = [file for file in files[1:] if str(file) in blamed] or files[len(files) // 2 :]
+                objections, left = lint([file for file in files if file not in apart], flags)
+                return objections, left + apart
             done = run_tidy(main, flags, files)
     if done.returncode == 0:
-        return ""
-    return done.stdout or f"clang-tidy exited with {done.returncode} on {files[0]}\n"
+        return "", []
+    return done.stdout or f"clang-tidy exited with {done.returncode} on {files[0]}\n", []
+
+
+def split(files: list[Path], size: int) -> list[list[Path]]:
+    """As few batches as `size` allows, about equally large."""
+    count = -(-len(files) // size)
+    return [files[len(files) * at // count : len(files) * (at + 1) // count] for at in range(count)]
 
 
 def main() -> int:
@@ -80,9 +90,15 @@ def main() -> int:
         flags = flags_of(file, known) + (() if arguments.thorough else tuple(SHALLOW))
         groups.setdefault(flags, []).append(file)
     size = 1 if arguments.thorough else BATCH_SIZE
-    batches = [(files[at : at + size], flags) for flags, files in groups.items() for at in range(0, len(files), size)]
+    objections = ""
     with ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
-        objections = "".join(pool.map(lambda batch: lint(*batch), batches))
+        while groups:
+            batches = [(batch, flags) for flags, files in groups.items() for batch in split(files, size)]
+            groups = {}
+            for (_, flags), (said, left) in zip(batches, pool.map(lambda batch: lint(*batch), batches), strict=True):
+                objections += said
+                if left:
+                    groups.setdefault(flags, []).extend(left)
     sys.stdout.write(objections)
     return 1 if objections else 0
 

@@ -82,10 +82,10 @@ struct RunSpec {
   std::vector<ServerSetting> restart_settings{};  // Drawn again at each restart.
   bool scenarios_use_lossy_disks = false;         // Even if a short `schedule` has none that does.
   bool checks_crash_states = false, checks_raft_messages = false;
+  DiskModel disk_model = DiskModel::ext4;
   std::vector<Untested> unplayable_scenarios{};
   std::vector<std::string> omitted_steps{};  // See optional_steps().
   std::optional<Nanos> burst_gap{};          // See LoadBursts.
-  DiskModel disk_model = DiskModel::ext4;
   Waivers waivers{};  // What they waive does not end the run.
 
   bool uses_lossy_disks() const;

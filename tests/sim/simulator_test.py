@@ -264,7 +264,7 @@ class Faults(Case):
         death, hold = sorted(self.faults(), key=lambda it: it["id"])
         self.assertEqual(hold["cause"], f"{hold['hit']['nodes'][0]} sent a Raft message: vote")
         self.assertLess(death["applied"], hold["due"])
-        self.assertRegex((self.home / "store/latest/clew.log").read_text(), r"\n1\.0\d\d s  death applied")
+        self.assertRegex((self.latest() / "clew.log").read_text(), r"\n1\.0\d\d s  death applied")
         began = [span["from_ns"] for span in self.recorded("results.json")["leaders"]]
         elected = [time for time in began if time > death["applied"]]
         self.assertGreater(min(elected), hold["healing"], "the vote has arrived")

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cmath>
-#include <ranges>
 
 #include "harness/cli/explore/tuning.h"
 #include "harness/util/text.h"
@@ -199,7 +198,8 @@ class ChainDraw {
     std::vector<FaultRecord> crashes;
     std::ranges::copy_if(schedule_, std::back_inserter(crashes), is_crash);
     rng_.shuffle(crashes);
-    for (const FaultRecord& crash : crashes | std::views::take(tuning::second_restarts)) {
+    crashes.resize(std::min(crashes.size(), tuning::second_restarts));
+    for (const FaultRecord& crash : crashes) {
       const Nanos lasts = elections(tuning::shortest_fault);
       schedule_.push_back({.id = "restart#" + std::to_string(++chain_),
                            .fault = "kill",
