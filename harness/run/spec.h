@@ -86,7 +86,7 @@ struct RunSpec {
   std::vector<Untested> unplayable_scenarios{};
   std::vector<std::string> omitted_steps{};  // See optional_steps().
   std::optional<Nanos> burst_gap{};          // See LoadBursts.
-  Waivers waivers{};  // What they waive does not end the run.
+  Waivers waivers{};                         // What they waive does not end the run.
 
   bool uses_lossy_disks() const;
   std::vector<std::string> chosen_scenarios(bool with_recovery_checks) const;
