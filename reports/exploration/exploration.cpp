@@ -62,7 +62,7 @@ std::string exploration_totals(const Exploration& it) {
 }
 
 std::string exploration_origin(const Exploration& it) {
-  const std::string seed = "seed " + std::to_string(it.seed);
+  std::string seed = "seed " + std::to_string(it.seed);
   if (it.batch.empty()) return seed;
   return it.shard.empty() ? "batch " + it.batch : seed + ", shard " + it.shard + " of " + it.batch;
 }

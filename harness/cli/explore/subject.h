@@ -9,6 +9,7 @@
 #include "harness/cli/explore/palette.h"
 #include "harness/cli/explore/run_plan.h"
 #include "harness/cli/voice.h"
+#include "harness/rng.h"
 
 namespace clew::explore {
 
