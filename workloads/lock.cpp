@@ -74,6 +74,7 @@ class LockWorkload final : public Workload {
     return {{.name = acquire(), .shows = true, .changes = true},
             {.name = "release", .changes = true}};
   }
+  bool needs_sessions() const override { return true; }
   Gen load() override {
     return each_worker([this](int) { return std::make_unique<Turns>(acquire(), locks_, hold_); });
   }

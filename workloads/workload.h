@@ -36,6 +36,9 @@ class Workload {
   // send these in batches beforehand, and then leaves them out of final_reads().
   virtual std::vector<Op> reads_of_all_keys() const { return {}; }
   virtual std::vector<std::unique_ptr<Checker>> checkers() const = 0;
+  // Whether closing a client gives up what it holds, such as a lock. It then stays open between
+  // the phases of a run.
+  virtual bool needs_sessions() const { return false; }
 };
 
 using WorkloadRegistry = Registry<Workload>;

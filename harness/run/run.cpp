@@ -200,9 +200,11 @@ class Run {
       if (Replicas* replicas = examiner) replicas->see(op);
       observer_.operation(op);
     });
-    Runner runner(
-        seats(), recorder,
-        {.seed = plan_.seed, .op_timeout = plan_.op_timeout, .asks = faults_ask_clients()});
+    Runner runner(seats(), recorder,
+                  {.seed = plan_.seed,
+                   .op_timeout = plan_.op_timeout,
+                   .asks = faults_ask_clients(),
+                   .keeps_clients = workload_.needs_sessions()});
     SeatAsker asker(runner, system_, cluster_, writes_, service_, zero);
     observer_.recording([&] {
       const RunCounts& counts = runner.counts();
@@ -318,6 +320,7 @@ class Run {
                                          .on_violation = [&] { raft_alarm(conductor); }};
     std::jthread raft_polling = raft_messages_ ? raft_messages_->poll(raft) : std::jthread{};
     if (!failed_trial_) play(conductor, steering, runner, recorder, replicas);
+    runner.close_clients();
     raft_polling = {};
     if (std::string rest = clean_up_->run(); !rest.empty())
       out_.warnings.push_back(std::move(rest));

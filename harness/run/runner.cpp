@@ -34,6 +34,7 @@ Runner::Runner(std::vector<Seat> seats, Recorder& recorder, const Settings& sett
     : seats_(std::move(seats)),
       recorder_(recorder),
       settings_(settings),
+      clients_(seats_.size()),
       paused_(seats_.size()),
       still_(seats_.size()),
       last_ok_(seats_.size()),
@@ -45,15 +46,20 @@ void Runner::run(Generator& generator, std::stop_token stop) {
   Shared shared{.generator = generator,
                 .stop = stop,
                 .rng = Rng::stream(settings_.seed, "generator " + std::to_string(runs_++))};
-  // Closed when the last worker has ended: closing may release a lock that another still asks for.
-  std::vector<std::unique_ptr<Client>> clients(seats_.size());
   std::vector<std::jthread> workers;
   workers.reserve(seats_.size());
   for (std::size_t w = 0; w < seats_.size(); ++w)
-    workers.emplace_back([&, w] { work(w, clients[w], shared); });
+    workers.emplace_back([&, w] { work(w, clients_[w], shared); });
+  // First all end: closing may release a lock that another still asks for.
   workers.clear();
-  for (std::unique_ptr<Client>& client : clients)  // Each may wait for a server that is cut off.
-    if (client) workers.emplace_back([&client] { client.reset(); });
+  if (!settings_.keeps_clients) close_clients();
+}
+
+// All at once, as each may wait for a server that is cut off.
+void Runner::close_clients() {
+  std::vector<std::jthread> closers;
+  for (std::unique_ptr<Client>& client : clients_)
+    if (client) closers.emplace_back([&client] { client.reset(); });
 }
 
 void Runner::work(std::size_t worker, std::unique_ptr<Client>& client, Shared& shared) {

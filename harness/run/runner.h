@@ -39,7 +39,8 @@ class Runner {
   struct Settings {
     std::uint64_t seed = 0;
     Nanos op_timeout = std::chrono::seconds(2);
-    bool asks = false;  // Whether ask() will be used: it takes process numbers of its own.
+    bool asks = false;           // Whether ask() will be used: it takes process numbers of its own.
+    bool keeps_clients = false;  // From one run() to the next, until close_clients().
   };
 
   Runner(std::vector<Seat> seats, Recorder& recorder, const Settings& settings);
@@ -48,6 +49,7 @@ class Runner {
   // waits for what is in flight (at most the op timeout). May be called again
   // with another generator: process numbers go on.
   void run(Generator& generator, std::stop_token stop);
+  void close_clients();
 
   // For the runs that follow: the generator alone sets each timeout, for reads too.
   void lift_timeouts() { timeouts_lifted_ = true; }
@@ -97,9 +99,10 @@ class Runner {
   Recorder& recorder_;
   Settings settings_;
   std::vector<std::int64_t> process_;
-  mutable std::mutex pause_mutex_;         // Guards changes of the next three.
-  std::vector<std::atomic<bool>> paused_;  // By worker.
-  std::vector<bool> still_;                // By worker.
+  std::vector<std::unique_ptr<Client>> clients_;  // By worker.
+  mutable std::mutex pause_mutex_;                // Guards changes of the next three.
+  std::vector<std::atomic<bool>> paused_;         // By worker.
+  std::vector<bool> still_;                       // By worker.
   Deadline backoff_ended_{};
   std::condition_variable_any woken_;
   std::mutex wait_mutex_;  // Guards changes of the next.

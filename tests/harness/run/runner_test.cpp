@@ -94,6 +94,24 @@ TEST_F(RunnerTest, NoClientIsClosedWhileAnotherWaitsForAResponse) {
   EXPECT_EQ(closed, 2);
 }
 
+TEST_F(RunnerTest, ASessionLastsFromOnePhaseToTheNext) {
+  int opened = 0, closed = 0;
+  Recorder recorder(folder_ / "history.jsonl", Clock::now());
+  const Seat seat{
+      .node = "n1", .connect = [&] {
+        ++opened;
+        const std::shared_ptr<void> session(nullptr, [&](void*) { ++closed; });
+        return std::make_unique<Scripted>([session](const Op&) { return Completion::ok(1); });
+      }};
+  Runner runner({seat}, recorder, {.keeps_clients = true});
+  runner.run(*reads(1), {});
+  runner.run(*reads(1), {});
+  EXPECT_EQ(opened, 1);
+  EXPECT_EQ(closed, 0);
+  runner.close_clients();
+  EXPECT_EQ(closed, 1);
+}
+
 TEST_F(RunnerTest, AClientThatThrowsIsAnUnknownOutcomeNeverAFailure) {
   const auto ops =
       record(1, reads(1), [](const Op&) -> Completion { throw std::runtime_error("boom"); });
