@@ -19,4 +19,4 @@ clew_library(clew_formats HOT
     quick_edn.cpp
     refusals.cpp
     utf16.cpp
-  USES clew_store)
+  USES clew_io)

@@ -6,7 +6,7 @@
 
 #include "checkers/formats/edn.h"
 #include "harness/error.h"
-#include "harness/store/history_file.h"
+#include "harness/io/history_file.h"
 #include "harness/util/excerpt.h"
 
 namespace clew {

@@ -8,7 +8,7 @@
 
 #include "checkers/fail_means.h"
 #include "harness/history.h"
-#include "harness/store/read_limits.h"
+#include "harness/io/read_limits.h"
 
 namespace clew {
 

@@ -7,7 +7,7 @@
 #include "checkers/formats/quick_edn.h"
 #include "checkers/formats/words.h"
 #include "harness/error.h"
-#include "harness/store/event_reader.h"
+#include "harness/io/event_reader.h"
 
 namespace clew {
 namespace {

@@ -7,8 +7,8 @@
 #include "checkers/formats/processes.h"
 #include "checkers/formats/words.h"
 #include "harness/error.h"
-#include "harness/store/event_reader.h"
-#include "harness/store/history_file.h"
+#include "harness/io/event_reader.h"
+#include "harness/io/history_file.h"
 #include "harness/util/huge_pages.h"
 
 namespace clew {

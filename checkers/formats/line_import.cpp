@@ -6,7 +6,7 @@
 #include "checkers/formats/import_formats.h"
 #include "checkers/formats/words.h"
 #include "harness/error.h"
-#include "harness/store/ordered_events.h"
+#include "harness/io/ordered_events.h"
 #include "harness/util/short_text.h"
 
 namespace clew {

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "checkers/formats/quick_edn.h"
-#include "harness/store/event_reader.h"
+#include "harness/io/event_reader.h"
 
 namespace clew {
 

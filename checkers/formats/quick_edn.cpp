@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "checkers/formats/words.h"
-#include "harness/store/event_reader.h"
+#include "harness/io/event_reader.h"
 #include "harness/util/digits.h"
 #include "harness/util/short_text.h"
 

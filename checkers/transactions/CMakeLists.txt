@@ -23,6 +23,6 @@ clew_library(clew_transactions HOT
     transactions.cpp
     txn_verdict.cpp
     window_stream.cpp
-  USES clew_checkers clew_store)
+  USES clew_checkers clew_io)
 # In a large unit the compiler stops inlining, which these need most.
 set_source_files_properties(builder.cpp graph.cpp parsed_lines.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

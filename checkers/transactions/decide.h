@@ -4,7 +4,7 @@
 
 #include "checkers/transactions/finding.h"
 #include "checkers/verdict.h"
-#include "harness/store/read_limits.h"
+#include "harness/io/read_limits.h"
 
 namespace clew::txn {
 

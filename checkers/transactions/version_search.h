@@ -5,7 +5,7 @@
 
 #include "checkers/transactions/graph.h"
 #include "checkers/verdict.h"
-#include "harness/store/read_limits.h"
+#include "harness/io/read_limits.h"
 
 namespace clew::txn {
 

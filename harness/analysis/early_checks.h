@@ -11,7 +11,7 @@
 #include "checkers/checker.h"
 #include "checkers/linearizability/merged_verdict.h"
 #include "checkers/scan.h"
-#include "harness/store/history_parts.h"
+#include "harness/io/history_parts.h"
 
 namespace clew {
 

@@ -1,6 +1,6 @@
 #include "harness/analysis/operation_kinds.h"
 
-#include "harness/store/ordered_events.h"
+#include "harness/io/ordered_events.h"
 #include "harness/util/short_text.h"
 
 namespace clew {

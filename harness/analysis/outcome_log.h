@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "checkers/scan.h"
-#include "harness/store/spill_file.h"
+#include "harness/io/spill_file.h"
 
 namespace clew {
 

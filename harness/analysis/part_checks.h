@@ -6,7 +6,7 @@
 
 #include "checkers/checker.h"
 #include "harness/analysis/early_checks.h"
-#include "harness/store/history_parts.h"
+#include "harness/io/history_parts.h"
 #include "reports/results/results.h"
 
 namespace clew {

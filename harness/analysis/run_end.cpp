@@ -7,8 +7,8 @@
 #include "checkers/oracles/final_reads.h"
 #include "harness/analysis/assemble.h"
 #include "harness/error.h"
+#include "harness/io/regular_file.h"
 #include "harness/store/phases.h"
-#include "harness/store/regular_file.h"
 
 namespace clew {
 namespace {

@@ -3,10 +3,10 @@
 #include <limits>
 
 #include "harness/error.h"
+#include "harness/io/history_file.h"
+#include "harness/io/regular_file.h"
 #include "harness/store/coverage_file.h"
-#include "harness/store/history_file.h"
 #include "harness/store/known_issues_file.h"
-#include "harness/store/regular_file.h"
 #include "nemesis/schedule/journal.h"
 #include "reports/results/gates.h"
 

@@ -5,9 +5,9 @@
 #include <optional>
 #include <vector>
 
+#include "harness/io/ordered_events.h"
+#include "harness/io/read_limits.h"
 #include "harness/op.h"
-#include "harness/store/ordered_events.h"
-#include "harness/store/read_limits.h"
 #include "harness/store/store.h"
 #include "reports/results/results.h"
 

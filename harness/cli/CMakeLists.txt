@@ -65,16 +65,4 @@ target_link_libraries(clew_cli_all
   PRIVATE LibArchive::LibArchive)
 clew_library(clew_ssh_access PLUGINS SOURCES ssh_access.cpp USES clew_ssh)
 
-foreach(folder batch bugs certify explore minimize serve commands)
-  add_subdirectory(${folder})
-endforeach()
-
-add_library(clew_plugins INTERFACE)
-target_link_libraries(clew_plugins INTERFACE
-  clew_commands_all clew_described clew_faults clew_oracles_all clew_ssh_access clew_systems clew_workloads_all)
-clew_program(clew SOURCES main.cpp USES clew_plugins)
-add_dependencies(clew clew-agent clew-disk clew-verify)
-
-# The same program with only the plug-ins of `./clew test etcd`: a fresh clone has it in a third of the time.
-clew_program(clew-etcd SOURCES main.cpp USES clew_commands clew_etcd clew_faults clew_workloads)
-add_dependencies(clew-etcd clew-disk)
+add_subdirectory(serve)

@@ -9,8 +9,8 @@
 
 #include "harness/analysis/assemble.h"
 #include "harness/error.h"
-#include "harness/store/atomic_file.h"
-#include "harness/store/ordered_events.h"
+#include "harness/io/atomic_file.h"
+#include "harness/io/ordered_events.h"
 #include "harness/util/heap.h"
 #include "harness/util/memory_guard.h"
 #include "reports/reporter.h"

@@ -15,7 +15,7 @@
 #include <thread>
 
 #include "harness/error.h"
-#include "harness/store/atomic_file.h"
+#include "harness/io/atomic_file.h"
 #include "harness/util/fd.h"
 #include "harness/util/text.h"
 

@@ -4,8 +4,8 @@
 #include <filesystem>
 
 #include "harness/cli/deliver.h"
+#include "harness/io/atomic_file.h"
 #include "harness/secrets/redact.h"
-#include "harness/store/atomic_file.h"
 
 namespace clew {
 

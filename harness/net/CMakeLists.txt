@@ -1,11 +1,9 @@
 clew_library(clew_net HOT
   SOURCES
-    base64.cpp
     byte_stream.cpp
     dial.cpp
     grpc.cpp
     http.cpp
-    sha256.cpp
     wire.cpp
     resolve.cpp
     tls_context.cpp
@@ -14,6 +12,6 @@ clew_library(clew_net HOT
     redis_connection.cpp
     relay.cpp
     scram.cpp
-  USES clew_harness
+  USES clew_io
   PRIVATE OpenSSL::SSL OpenSSL::Crypto nghttp2)
 set_source_files_properties(redis_connection.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)  # Its `Broken` is not that of http.cpp.

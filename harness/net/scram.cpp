@@ -8,8 +8,8 @@
 #include <charconv>
 
 #include "harness/error.h"
-#include "harness/net/base64.h"
-#include "harness/net/sha256.h"
+#include "harness/io/base64.h"
+#include "harness/io/sha256.h"
 
 namespace clew {
 namespace {

@@ -1,7 +1,7 @@
 #include "harness/run/crash_state_check.h"
 
 #include "harness/error.h"
-#include "harness/store/atomic_file.h"
+#include "harness/io/atomic_file.h"
 
 namespace clew {
 namespace {

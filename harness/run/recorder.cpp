@@ -8,7 +8,7 @@
 #include <charconv>
 
 #include "harness/error.h"
-#include "harness/store/history_file.h"
+#include "harness/io/history_file.h"
 #include "harness/util/polling.h"
 
 namespace clew {

@@ -5,10 +5,10 @@
 
 #include "checkers/oracles/excuses.h"
 #include "harness/error.h"
+#include "harness/io/atomic_file.h"
 #include "harness/log_retention.h"
 #include "harness/run/leader_agreement.h"
 #include "harness/run/member_agreement.h"
-#include "harness/store/atomic_file.h"
 #include "harness/util/nearest.h"
 #include "harness/util/text.h"
 #include "nemesis/progress_wait.h"

@@ -4,7 +4,7 @@
 #include <cctype>
 #include <vector>
 
-#include "harness/net/base64.h"
+#include "harness/io/base64.h"
 #include "harness/secrets/redact.h"
 #include "harness/secrets/references.h"
 #include "harness/util/text.h"

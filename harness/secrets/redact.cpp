@@ -14,8 +14,8 @@
 #include <vector>
 
 #include "harness/error.h"
-#include "harness/net/base64.h"
-#include "harness/store/atomic_file.h"
+#include "harness/io/atomic_file.h"
+#include "harness/io/base64.h"
 #include "harness/util/fd.h"
 #include "harness/util/text.h"
 

@@ -6,9 +6,9 @@
 #include <set>
 
 #include "harness/error.h"
-#include "harness/net/base64.h"
+#include "harness/io/base64.h"
+#include "harness/io/regular_file.h"
 #include "harness/secrets/redact.h"
-#include "harness/store/regular_file.h"
 
 namespace clew {
 namespace {

@@ -12,8 +12,8 @@
 #include <sstream>
 
 #include "harness/error.h"
-#include "harness/net/base64.h"
-#include "harness/net/sha256.h"
+#include "harness/io/base64.h"
+#include "harness/io/sha256.h"
 #include "harness/ssh/ssh_patterns.h"
 #include "harness/util/fd.h"
 #include "harness/util/text.h"

@@ -15,10 +15,10 @@
 #include <thread>
 
 #include "harness/error.h"
-#include "harness/net/sha256.h"
+#include "harness/io/atomic_file.h"
+#include "harness/io/sha256.h"
 #include "harness/ssh/agent/calls.h"
 #include "harness/ssh/ssh_login.h"
-#include "harness/store/atomic_file.h"
 #include "harness/util/text.h"
 
 namespace clew {

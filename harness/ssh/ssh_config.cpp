@@ -11,7 +11,7 @@
 #include <fstream>
 
 #include "harness/error.h"
-#include "harness/net/sha256.h"
+#include "harness/io/sha256.h"
 #include "harness/node/process.h"
 #include "harness/ssh/ssh_patterns.h"
 #include "harness/util/text.h"

@@ -16,7 +16,7 @@
 
 #include "harness/clock.h"
 #include "harness/error.h"
-#include "harness/store/atomic_file.h"
+#include "harness/io/atomic_file.h"
 #include "harness/store/sparse_file.h"
 #include "harness/store/tar_file.h"
 

@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "harness/error.h"
-#include "harness/store/atomic_file.h"
+#include "harness/io/atomic_file.h"
 #include "harness/store/json_lines.h"
 
 namespace clew {

@@ -1,6 +1,6 @@
 #include "harness/store/failed_trial.h"
 
-#include "harness/store/atomic_file.h"
+#include "harness/io/atomic_file.h"
 
 namespace clew {
 namespace {

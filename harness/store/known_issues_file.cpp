@@ -1,6 +1,6 @@
 #include "harness/store/known_issues_file.h"
 
-#include "harness/store/atomic_file.h"
+#include "harness/io/atomic_file.h"
 #include "harness/store/json_lines.h"
 
 namespace clew {

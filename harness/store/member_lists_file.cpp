@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "harness/store/atomic_file.h"
+#include "harness/io/atomic_file.h"
 #include "harness/store/json_lines.h"
 
 namespace clew {

@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "harness/error.h"
-#include "harness/store/atomic_file.h"
-#include "harness/store/regular_file.h"
+#include "harness/io/atomic_file.h"
+#include "harness/io/regular_file.h"
 #include "harness/util/text.h"
 #include "harness/value.h"
 

@@ -1,9 +1,9 @@
 #include "harness/store/store.h"
 
 #include "harness/error.h"
-#include "harness/store/atomic_file.h"
+#include "harness/io/atomic_file.h"
+#include "harness/io/regular_file.h"
 #include "harness/store/compressed_run.h"
-#include "harness/store/regular_file.h"
 #include "harness/value.h"
 
 namespace clew {

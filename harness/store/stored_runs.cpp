@@ -5,8 +5,8 @@
 #include <map>
 
 #include "harness/error.h"
+#include "harness/io/regular_file.h"
 #include "harness/store/compressed_run.h"
-#include "harness/store/regular_file.h"
 #include "harness/store/store.h"
 #include "harness/value.h"
 

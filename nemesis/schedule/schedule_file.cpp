@@ -9,7 +9,7 @@
 #include <set>
 
 #include "harness/error.h"
-#include "harness/store/atomic_file.h"
+#include "harness/io/atomic_file.h"
 #include "harness/util/nearest.h"
 #include "harness/util/text.h"
 #include "nemesis/schedule/plan.h"

@@ -1,8 +1,8 @@
 #include <algorithm>
 #include <map>
 
-#include "harness/net/base64.h"
-#include "harness/net/sha256.h"
+#include "harness/io/base64.h"
+#include "harness/io/sha256.h"
 #include "harness/util/text.h"
 #include "reports/certification/dossier.h"
 #include "reports/certification/dossier_style.h"

@@ -3,7 +3,7 @@
 #include <stdexcept>
 
 #include "harness/error.h"
-#include "harness/store/regular_file.h"
+#include "harness/io/regular_file.h"
 #include "harness/value.h"
 #include "reports/files/junit_suite.h"
 #include "reports/files/markdown_text.h"

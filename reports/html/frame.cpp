@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <cctype>
 
-#include "harness/net/base64.h"
-#include "harness/net/sha256.h"
+#include "harness/io/base64.h"
+#include "harness/io/sha256.h"
 #include "harness/util/text.h"
 #include "reports/html/page_template.h"
 #include "reports/html/query.h"

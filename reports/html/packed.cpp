@@ -2,7 +2,7 @@
 
 #include <zlib.h>
 
-#include "harness/net/base64.h"
+#include "harness/io/base64.h"
 #include "harness/util/check.h"
 
 namespace clew {

@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "harness/error.h"
-#include "harness/store/regular_file.h"
+#include "harness/io/regular_file.h"
 
 namespace clew {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <cstddef>
 
-#include "harness/store/ordered_events.h"
+#include "harness/io/ordered_events.h"
 #include "reports/results/recording.h"
 
 namespace clew {

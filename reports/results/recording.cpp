@@ -1,6 +1,6 @@
 #include "reports/results/recording.h"
 
-#include "harness/store/history_file.h"
+#include "harness/io/history_file.h"
 #include "reports/html/trend.h"
 #include "reports/results/earlier_runs.h"
 #include "reports/results/fixtures.h"

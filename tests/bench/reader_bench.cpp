@@ -5,9 +5,9 @@
 #include <filesystem>
 
 #include "harness/history.h"
+#include "harness/io/atomic_file.h"
+#include "harness/io/history_file.h"
 #include "harness/rng.h"
-#include "harness/store/atomic_file.h"
-#include "harness/store/history_file.h"
 #include "tests/support/temporary_folder.h"
 
 namespace clew {

@@ -10,8 +10,8 @@
 #include "checkers/engines/wgl.h"
 #include "checkers/linearizability/program_order.h"
 #include "checkers/linearizability/stream_judge.h"
+#include "harness/io/history_file.h"
 #include "harness/rng.h"
-#include "harness/store/history_file.h"
 
 namespace clew::testing {
 

@@ -7,7 +7,7 @@
 #include "checkers/models/cas_register.h"
 #include "checkers/models/rw_register.h"
 #include "checkers/registers/lazy.h"
-#include "harness/store/history_file.h"
+#include "harness/io/history_file.h"
 #include "tests/checkers/agreement.h"
 #include "tests/support/brute_force.h"
 #include "tests/support/random_history.h"

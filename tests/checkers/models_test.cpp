@@ -8,7 +8,7 @@
 #include "checkers/models/cas_register.h"
 #include "checkers/models/rw_register.h"
 #include "harness/error.h"
-#include "harness/store/atomic_file.h"
+#include "harness/io/atomic_file.h"
 #include "tests/checkers/models/high_water.h"
 #include "tests/support/calls.h"
 #include "tests/support/timeline.h"

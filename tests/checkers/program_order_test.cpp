@@ -7,7 +7,7 @@
 #include "checkers/linearizable.h"
 #include "checkers/models/cas_register.h"
 #include "checkers/stream.h"
-#include "harness/store/history_file.h"
+#include "harness/io/history_file.h"
 #include "tests/support/random_history.h"
 #include "tests/support/verifier.h"
 

@@ -9,7 +9,7 @@
 
 #include "checkers/formats/import.h"
 #include "checkers/models/models.h"
-#include "harness/store/atomic_file.h"
+#include "harness/io/atomic_file.h"
 
 namespace clew {
 namespace {

@@ -4,7 +4,7 @@
 
 #include "checkers/certificate.h"
 #include "checkers/models/models.h"
-#include "harness/store/history_file.h"
+#include "harness/io/history_file.h"
 #include "tests/support/verifier.h"
 
 namespace clew {

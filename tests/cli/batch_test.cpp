@@ -8,8 +8,8 @@
 #include <fstream>
 #include <thread>
 
-#include "harness/cli/batch/scheduler.h"
-#include "harness/store/atomic_file.h"
+#include "harness/campaigns/batch/scheduler.h"
+#include "harness/io/atomic_file.h"
 #include "tests/cli/command.h"
 #include "tests/support/temporary_folder.h"
 

@@ -5,12 +5,12 @@
 #include <algorithm>
 #include <array>
 
-#include "harness/cli/batch/batch_folder.h"
-#include "harness/cli/bugs/collection.h"
-#include "harness/cli/certify/bug_recipes.h"
-#include "harness/cli/certify/claims.h"
-#include "harness/cli/certify/planner.h"
-#include "harness/cli/certify/scenario_evidence.h"
+#include "harness/campaigns/batch/batch_folder.h"
+#include "harness/campaigns/bugs/collection.h"
+#include "harness/campaigns/certify/bug_recipes.h"
+#include "harness/campaigns/certify/claims.h"
+#include "harness/campaigns/certify/planner.h"
+#include "harness/campaigns/certify/scenario_evidence.h"
 #include "harness/error.h"
 #include "harness/util/nearest.h"
 #include "nemesis/networks.h"

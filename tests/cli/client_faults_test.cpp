@@ -5,8 +5,8 @@
 #include <fstream>
 #include <map>
 
-#include "harness/store/history_file.h"
-#include "harness/store/regular_file.h"
+#include "harness/io/history_file.h"
+#include "harness/io/regular_file.h"
 #include "harness/systems/large_value.h"
 #include "tests/cli/command.h"
 #include "tests/support/temporary_folder.h"

@@ -4,9 +4,9 @@
 
 #include <fstream>
 
+#include "harness/io/atomic_file.h"
 #include "harness/node/disk/fuse_disk.h"
 #include "harness/run/crash_trial.h"
-#include "harness/store/atomic_file.h"
 #include "tests/cli/command.h"
 #include "tests/support/temporary_folder.h"
 

@@ -4,7 +4,7 @@
 
 #include <fstream>
 
-#include "harness/store/atomic_file.h"
+#include "harness/io/atomic_file.h"
 #include "tests/cli/command.h"
 #include "tests/support/temporary_folder.h"
 

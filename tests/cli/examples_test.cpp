@@ -8,7 +8,7 @@
 #include <set>
 #include <sstream>
 
-#include "harness/store/atomic_file.h"
+#include "harness/io/atomic_file.h"
 #include "tests/cli/command.h"
 #include "tests/support/temporary_folder.h"
 #include "tests/support/well_formed.h"

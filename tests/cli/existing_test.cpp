@@ -9,8 +9,8 @@
 #include <set>
 #include <vector>
 
+#include "harness/io/history_file.h"
 #include "harness/node/process.h"
-#include "harness/store/history_file.h"
 #include "tests/cli/command.h"
 #include "tests/support/temporary_folder.h"
 

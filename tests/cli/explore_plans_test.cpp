@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <set>
 
-#include "harness/cli/explore/chains.h"
-#include "harness/cli/explore/shrinker.h"
+#include "harness/campaigns/explore/chains.h"
+#include "harness/campaigns/explore/shrinker.h"
 #include "nemesis/schedule/scenarios.h"
 #include "nemesis/schedule/schedule_file.h"
 

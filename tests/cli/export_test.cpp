@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <fstream>
 
-#include "harness/store/atomic_file.h"
+#include "harness/io/atomic_file.h"
 #include "harness/value.h"
 #include "tests/cli/command.h"
 #include "tests/support/temporary_folder.h"

@@ -1,6 +1,6 @@
 // Whether a failure is new, known or returned, against the runs of a store.
 
-#include "harness/cli/batch/failure_history.h"
+#include "harness/campaigns/batch/failure_history.h"
 
 #include <gtest/gtest.h>
 

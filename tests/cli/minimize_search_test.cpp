@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <set>
 
-#include "harness/cli/minimize/search.h"
+#include "harness/campaigns/minimize/search.h"
 #include "harness/rng.h"
 #include "nemesis/schedule/scenarios.h"
 #include "nemesis/schedule/schedule_file.h"

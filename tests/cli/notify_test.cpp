@@ -9,7 +9,7 @@
 #include <thread>
 
 #include "harness/cli/status/ci.h"
-#include "harness/store/atomic_file.h"
+#include "harness/io/atomic_file.h"
 #include "harness/store/store.h"
 #include "harness/value.h"
 #include "tests/cli/command.h"

@@ -12,7 +12,7 @@
 
 #include "harness/cli/output.h"
 #include "harness/cli/status/ci.h"
-#include "harness/store/atomic_file.h"
+#include "harness/io/atomic_file.h"
 #include "harness/util/fd.h"
 #include "tests/cli/command.h"
 #include "tests/support/temporary_folder.h"

@@ -1,12 +1,12 @@
-#include "harness/cli/bugs/published_bug.h"
+#include "harness/campaigns/bugs/published_bug.h"
 
 #include <gtest/gtest.h>
 
 #include <regex>
 
-#include "harness/cli/bugs/collection.h"
+#include "harness/campaigns/bugs/collection.h"
 #include "harness/error.h"
-#include "harness/store/atomic_file.h"
+#include "harness/io/atomic_file.h"
 #include "harness/util/text.h"
 #include "tests/cli/command.h"
 #include "tests/support/temporary_folder.h"

@@ -5,7 +5,7 @@
 #include <fstream>
 #include <regex>
 
-#include "harness/store/history_file.h"
+#include "harness/io/history_file.h"
 #include "harness/store/store.h"
 #include "tests/cli/command.h"
 #include "tests/support/damaged_runs.h"

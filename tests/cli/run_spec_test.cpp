@@ -7,7 +7,7 @@
 #include "harness/cli/options/chosen_system.h"
 #include "harness/cli/options/tested_options.h"
 #include "harness/cli/preflight.h"
-#include "harness/store/atomic_file.h"
+#include "harness/io/atomic_file.h"
 #include "tests/cli/command.h"
 #include "tests/support/temporary_folder.h"
 

@@ -13,8 +13,8 @@
 #include <sstream>
 #include <thread>
 
+#include "harness/io/atomic_file.h"
 #include "harness/node/disk/fuse_disk.h"
-#include "harness/store/atomic_file.h"
 #include "harness/value.h"
 #include "tests/cli/command.h"
 #include "tests/support/temporary_folder.h"

@@ -5,7 +5,7 @@
 #include <cstdlib>
 #include <fstream>
 
-#include "harness/net/base64.h"
+#include "harness/io/base64.h"
 #include "harness/secrets/masker.h"
 #include "harness/secrets/redact.h"
 #include "harness/secrets/references.h"

@@ -13,8 +13,8 @@
 #include <memory>
 #include <thread>
 
+#include "harness/io/sha256.h"
 #include "harness/net/dial.h"
-#include "harness/net/sha256.h"
 #include "tests/cli/command.h"
 #include "tests/support/damaged_runs.h"
 #include "tests/support/sample_results.h"

@@ -10,7 +10,7 @@
 #include <sstream>
 #include <thread>
 
-#include "harness/store/atomic_file.h"
+#include "harness/io/atomic_file.h"
 #include "harness/value.h"
 #include "tests/cli/command.h"
 #include "tests/support/temporary_folder.h"

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "harness/store/atomic_file.h"
+#include "harness/io/atomic_file.h"
 #include "tests/cli/command.h"
 #include "tests/support/temporary_folder.h"
 

@@ -7,8 +7,8 @@
 #include <cstdlib>
 #include <fstream>
 
+#include "harness/io/atomic_file.h"
 #include "harness/node/process.h"
-#include "harness/store/atomic_file.h"
 #include "tests/support/temporary_folder.h"
 
 namespace clew {

@@ -8,7 +8,7 @@
 #include "checkers/formats/export.h"
 #include "checkers/formats/import.h"
 #include "harness/error.h"
-#include "harness/store/input.h"
+#include "harness/io/input.h"
 
 namespace {
 

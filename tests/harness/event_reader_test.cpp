@@ -1,10 +1,10 @@
-#include "harness/store/event_reader.h"
+#include "harness/io/event_reader.h"
 
 #include <gtest/gtest.h>
 
 #include "harness/error.h"
+#include "harness/io/history_file.h"
 #include "harness/rng.h"
-#include "harness/store/history_file.h"
 
 namespace clew {
 namespace {

@@ -1,10 +1,10 @@
-#include "harness/store/history_parts.h"
+#include "harness/io/history_parts.h"
 
 #include <gtest/gtest.h>
 
 #include <random>
 
-#include "harness/store/history_file.h"
+#include "harness/io/history_file.h"
 
 namespace clew {
 namespace {

@@ -6,7 +6,7 @@
 #include <fstream>
 
 #include "harness/error.h"
-#include "harness/store/history_file.h"
+#include "harness/io/history_file.h"
 
 namespace clew {
 namespace {

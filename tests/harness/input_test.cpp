@@ -1,4 +1,4 @@
-#include "harness/store/input.h"
+#include "harness/io/input.h"
 
 #include <gtest/gtest.h>
 #include <zlib.h>

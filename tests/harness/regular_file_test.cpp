@@ -1,4 +1,4 @@
-#include "harness/store/regular_file.h"
+#include "harness/io/regular_file.h"
 
 #include <gtest/gtest.h>
 #include <sys/stat.h>

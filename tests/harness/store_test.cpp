@@ -5,7 +5,7 @@
 #include <filesystem>
 
 #include "harness/error.h"
-#include "harness/store/atomic_file.h"
+#include "harness/io/atomic_file.h"
 
 namespace clew {
 namespace {

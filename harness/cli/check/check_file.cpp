@@ -17,7 +17,7 @@
 #include "harness/cli/deliver.h"
 #include "harness/cli/shell.h"
 #include "harness/error.h"
-#include "harness/store/input.h"
+#include "harness/io/input.h"
 #include "harness/util/excerpt.h"
 #include "harness/util/memory_guard.h"
 #include "reports/results/gates.h"

@@ -7,7 +7,7 @@
 #include "harness/cli/check/check_steps.h"
 #include "harness/cli/check/check_workload.h"
 #include "harness/error.h"
-#include "harness/store/event_batches.h"
+#include "harness/io/event_batches.h"
 
 namespace clew {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "harness/cli/options/check_arguments.h"
 #include "harness/cli/voice.h"
-#include "harness/store/read_limits.h"
+#include "harness/io/read_limits.h"
 #include "reports/results/results.h"
 
 namespace clew {

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "harness/cli/options/check_arguments.h"
-#include "harness/store/read_limits.h"
+#include "harness/io/read_limits.h"
 #include "reports/results/results.h"
 
 namespace clew {

@@ -11,7 +11,7 @@
 #include "harness/cli/options/masked_options.h"
 #include "harness/cli/options/toml_text.h"
 #include "harness/error.h"
-#include "harness/store/atomic_file.h"
+#include "harness/io/atomic_file.h"
 #include "harness/util/nearest.h"
 
 namespace clew {

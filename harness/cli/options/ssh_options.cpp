@@ -8,7 +8,7 @@
 
 #include "harness/cli/options/quantities.h"
 #include "harness/error.h"
-#include "harness/store/atomic_file.h"
+#include "harness/io/atomic_file.h"
 
 namespace clew {
 namespace {

@@ -9,8 +9,8 @@
 #include <memory>
 
 #include "harness/error.h"
+#include "harness/io/regular_file.h"
 #include "harness/store/compressed_run.h"
-#include "harness/store/regular_file.h"
 #include "harness/store/store.h"
 
 namespace clew {

@@ -6,8 +6,8 @@
 #include <fstream>
 
 #include "harness/cli/cache.h"
-#include "harness/net/sha256.h"
-#include "harness/store/atomic_file.h"
+#include "harness/io/atomic_file.h"
+#include "harness/io/sha256.h"
 #include "harness/util/cpu_model.h"
 #include "harness/util/text.h"
 

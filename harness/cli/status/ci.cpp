@@ -8,7 +8,7 @@
 #include "harness/cli/output.h"
 #include "harness/cli/status/hook.h"
 #include "harness/error.h"
-#include "harness/store/regular_file.h"
+#include "harness/io/regular_file.h"
 #include "harness/util/nearest.h"
 #include "reports/files/annotations.h"
 #include "reports/wording.h"

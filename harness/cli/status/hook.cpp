@@ -7,8 +7,8 @@
 #include <cstdio>
 
 #include "harness/error.h"
+#include "harness/io/atomic_file.h"
 #include "harness/node/process.h"
-#include "harness/store/atomic_file.h"
 #include "harness/util/fd.h"
 #include "reports/results/results.h"
 

@@ -4,7 +4,7 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
-#include "harness/net/base64.h"
+#include "harness/io/base64.h"
 #include "harness/systems/consul/consul_errors.h"
 #include "harness/systems/read_modify_write.h"
 #include "harness/systems/stored_value.h"

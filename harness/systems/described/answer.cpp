@@ -4,7 +4,7 @@
 #include <charconv>
 
 #include "harness/error.h"
-#include "harness/net/base64.h"
+#include "harness/io/base64.h"
 #include "harness/secrets/redact.h"
 
 namespace clew {

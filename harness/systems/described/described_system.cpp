@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "harness/error.h"
+#include "harness/io/regular_file.h"
 #include "harness/secrets/credentials.h"
-#include "harness/store/regular_file.h"
 #include "harness/systems/described/description.h"
 #include "harness/systems/described/guarded_system.h"
 #include "harness/systems/described/led_system.h"

@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <charconv>
 
+#include "harness/io/atomic_file.h"
 #include "harness/net/dial.h"
-#include "harness/store/atomic_file.h"
 #include "harness/systems/described/described_isolation.h"
 #include "harness/systems/described/described_verb.h"
 #include "harness/systems/described/described_version.h"

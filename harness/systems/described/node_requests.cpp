@@ -1,6 +1,6 @@
 #include "harness/systems/described/node_requests.h"
 
-#include "harness/net/sha256.h"
+#include "harness/io/sha256.h"
 #include "harness/secrets/redact.h"
 
 namespace clew {

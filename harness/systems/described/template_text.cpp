@@ -1,7 +1,7 @@
 #include "harness/systems/described/template_text.h"
 
 #include "harness/error.h"
-#include "harness/net/base64.h"
+#include "harness/io/base64.h"
 #include "harness/net/dial.h"
 #include "harness/secrets/references.h"
 

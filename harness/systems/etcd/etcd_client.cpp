@@ -5,7 +5,7 @@
 #include <set>
 #include <utility>
 
-#include "harness/net/base64.h"
+#include "harness/io/base64.h"
 #include "harness/systems/access.h"
 #include "harness/systems/etcd/etcd_errors.h"
 #include "harness/systems/read_modify_write.h"

@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "harness/net/base64.h"
+#include "harness/io/base64.h"
 #include "harness/systems/etcd/etcd_client.h"
 #include "harness/systems/node_http.h"
 

@@ -5,9 +5,9 @@
 #include <array>
 
 #include "harness/error.h"
-#include "harness/net/sha256.h"
+#include "harness/io/atomic_file.h"
+#include "harness/io/sha256.h"
 #include "harness/node/process.h"
-#include "harness/store/atomic_file.h"
 #include "harness/systems/sql/sql_client.h"
 #include "harness/util/text.h"
 

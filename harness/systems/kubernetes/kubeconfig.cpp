@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "harness/error.h"
-#include "harness/net/base64.h"
+#include "harness/io/base64.h"
 #include "harness/util/text.h"
 
 namespace clew {

@@ -3,7 +3,7 @@
 #include <string_view>
 #include <utility>
 
-#include "harness/net/sha256.h"
+#include "harness/io/sha256.h"
 #include "harness/net/tls_context.h"
 #include "harness/util/text.h"
 

@@ -11,8 +11,8 @@
 #include "checkers/formats/export.h"
 #include "checkers/formats/import.h"
 #include "harness/error.h"
-#include "harness/store/atomic_file.h"
-#include "harness/store/history_file.h"
+#include "harness/io/atomic_file.h"
+#include "harness/io/history_file.h"
 #include "tests/support/random_history.h"
 
 namespace clew {

@@ -21,7 +21,7 @@
 #include "checkers/models/set.h"
 #include "checkers/models/unordered_queue.h"
 #include "checkers/models/versioned_register.h"
-#include "harness/store/history_file.h"
+#include "harness/io/history_file.h"
 #include "tests/checkers/agreement.h"
 #include "tests/checkers/models/programs.h"
 #include "tests/support/random_history.h"

@@ -2,7 +2,7 @@
 #include <filesystem>
 
 #include "checkers/formats/import.h"
-#include "harness/store/atomic_file.h"
+#include "harness/io/atomic_file.h"
 #include "tests/checkers/models/judged.h"
 
 namespace clew::testing {

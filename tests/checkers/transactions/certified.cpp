@@ -6,7 +6,7 @@
 #include "checkers/formats/edn.h"
 #include "checkers/formats/import.h"
 #include "checkers/verify/transactions.h"
-#include "harness/store/history_file.h"
+#include "harness/io/history_file.h"
 
 namespace clew::testing {
 

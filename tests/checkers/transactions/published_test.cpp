@@ -11,7 +11,7 @@
 
 #include "checkers/transactions/bank.h"
 #include "checkers/transactions/level.h"
-#include "harness/store/input.h"
+#include "harness/io/input.h"
 #include "harness/util/nearest.h"
 #include "tests/checkers/transactions/certified.h"
 

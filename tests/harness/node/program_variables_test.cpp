@@ -5,10 +5,10 @@
 #include <fstream>
 
 #include "harness/error.h"
+#include "harness/io/atomic_file.h"
 #include "harness/node/elf_file.h"
 #include "harness/node/local_machine.h"
 #include "harness/node/process.h"
-#include "harness/store/atomic_file.h"
 #include "tests/support/temporary_folder.h"
 
 namespace clew {

@@ -5,9 +5,9 @@
 #include <map>
 
 #include "harness/history.h"
+#include "harness/io/history_file.h"
+#include "harness/io/ordered_events.h"
 #include "harness/run/final_read_phase.h"
-#include "harness/store/history_file.h"
-#include "harness/store/ordered_events.h"
 #include "tests/support/temporary_folder.h"
 
 namespace clew {

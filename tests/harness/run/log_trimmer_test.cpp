@@ -5,7 +5,7 @@
 
 #include <fstream>
 
-#include "harness/store/atomic_file.h"
+#include "harness/io/atomic_file.h"
 #include "harness/util/text.h"
 #include "tests/support/temporary_folder.h"
 

@@ -10,7 +10,7 @@
 
 #include "harness/error.h"
 #include "harness/history.h"
-#include "harness/store/history_file.h"
+#include "harness/io/history_file.h"
 
 namespace clew {
 namespace {

@@ -8,7 +8,7 @@
 #include <thread>
 
 #include "harness/history.h"
-#include "harness/store/history_file.h"
+#include "harness/io/history_file.h"
 
 namespace clew {
 namespace {

@@ -5,7 +5,7 @@
 #include <map>
 
 #include "harness/error.h"
-#include "harness/store/history_file.h"
+#include "harness/io/history_file.h"
 #include "tests/support/temporary_folder.h"
 
 namespace clew {

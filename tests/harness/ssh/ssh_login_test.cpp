@@ -8,7 +8,7 @@
 #include <fstream>
 #include <sstream>
 
-#include "harness/store/atomic_file.h"
+#include "harness/io/atomic_file.h"
 #include "tests/harness/ssh/site.h"
 
 namespace clew {

@@ -1,4 +1,4 @@
-#include "harness/net/base64.h"
+#include "harness/io/base64.h"
 
 #include <gtest/gtest.h>
 

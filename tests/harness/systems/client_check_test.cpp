@@ -9,8 +9,8 @@
 #include <memory>
 #include <thread>
 
+#include "harness/io/atomic_file.h"
 #include "harness/node/process.h"
-#include "harness/store/atomic_file.h"
 #include "tests/support/small_store.h"
 #include "tests/support/temporary_folder.h"
 

@@ -6,7 +6,7 @@
 #include <gtest/gtest.h>
 
 #include "harness/error.h"
-#include "harness/net/base64.h"
+#include "harness/io/base64.h"
 #include "harness/systems/consul/consul_errors.h"
 #include "tests/support/http_server.h"
 #include "tests/support/one_server.h"

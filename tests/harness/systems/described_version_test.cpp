@@ -5,7 +5,7 @@
 #include <fstream>
 
 #include "harness/error.h"
-#include "harness/store/atomic_file.h"
+#include "harness/io/atomic_file.h"
 #include "harness/systems/described/versioned_system.h"
 #include "tests/support/temporary_folder.h"
 

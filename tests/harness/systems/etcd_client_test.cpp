@@ -8,7 +8,7 @@
 #include <thread>
 
 #include "harness/error.h"
-#include "harness/net/base64.h"
+#include "harness/io/base64.h"
 #include "harness/systems/etcd/etcd_errors.h"
 #include "tests/support/http_server.h"
 #include "tests/support/one_server.h"

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "harness/net/base64.h"
+#include "harness/io/base64.h"
 #include "reports/html/packed.h"
 #include "tests/support/sample_results.h"
 

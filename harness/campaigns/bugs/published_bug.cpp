@@ -1,0 +1,185 @@
+#include "harness/campaigns/bugs/published_bug.h"
+
+#define TOML_EXCEPTIONS 1
+#define TOML_HEADER_ONLY 0
+#include <toml++/toml.h>
+
+#include <algorithm>
+
+#include "harness/cli/options/chosen_system.h"
+#include "harness/error.h"
+#include "harness/systems/described/described_system.h"
+#include "harness/systems/servers.h"
+#include "harness/util/nearest.h"
+#include "harness/util/text.h"
+
+namespace clew {
+namespace {
+
+std::string option_name(const std::string& word) { return word.substr(0, word.find('=')); }
+
+bool is_version_range(const std::string& range) {
+  const std::vector<std::string> bounds = split_by(range, "..");
+  const auto is_number = [](const std::string& part) {
+    return !part.empty() && part.find_first_not_of("0123456789") == std::string::npos;
+  };
+  return range != ".." && bounds.size() <= 2 &&
+         std::ranges::all_of(bounds, [&](const std::string& bound) {
+           return bound.empty() || std::ranges::all_of(split_by(bound, "."), is_number);
+         });
+}
+
+// A bound with fewer numbers stands for its whole series.
+bool is_in_range(const std::string& version, const std::string& range) {
+  const std::vector<std::string> bounds = split_by(range, "..");
+  std::vector<std::string> numbers = split_by(version, ".");
+  numbers.resize(std::min(numbers.size(), split_by(bounds.back(), ".").size()));
+  return !older(version, bounds.front()) &&
+         (bounds.back().empty() || !older(bounds.back(), join(numbers, ".")));
+}
+
+class BugTable {
+ public:
+  BugTable(const std::string& file, const toml::table& parent, const std::string& key,
+           const std::string& name)
+      : file_(file), name_(name), table_(parent[key].as_table()) {
+    if (table_ == nullptr)
+      throw UsageError(file + ": the table " + name + " is missing; see docs/bugs.md");
+  }
+
+  const toml::table& table() const { return *table_; }
+
+  [[noreturn]] void fail(const toml::node& node, const std::string& what) const {
+    throw UsageError(file_ + ":" + std::to_string(node.source().begin.line) + ": " + what);
+  }
+
+  void need_keys(const std::vector<std::string>& needed, std::vector<std::string> known) const {
+    known.insert(known.begin(), needed.begin(), needed.end());
+    for (const auto& [key, node] : *table_)
+      if (!contains(known, key.str()))
+        fail(node, unknown_name("key of " + name_, key.str(), known));
+    for (const std::string& key : needed)
+      if (!table_->contains(key)) fail(*table_, name_ + " needs the key " + key);
+  }
+
+  std::string text(const std::string& key) const {
+    const toml::node* node = table_->get(key);
+    return node == nullptr ? "" : text(*node, key);
+  }
+
+  std::vector<std::string> texts(const std::string& key) const {
+    const toml::node* node = table_->get(key);
+    if (node == nullptr) return {};
+    if (!node->is_array() || node->as_array()->empty())
+      fail(*node, key + " must be a list of one or more strings");
+    std::vector<std::string> all;
+    for (const toml::node& each : *node->as_array()) all.push_back(text(each, "each of " + key));
+    return all;
+  }
+
+  PublishedBug::Setup setup() const {
+    PublishedBug::Setup setup{.system = text("system"), .options = texts("options")};
+    for (const std::string& word : setup.options)
+      if (!word.starts_with("--") || option_name(word).find(' ') != std::string::npos)
+        fail(*table_->get("options"), "write '" + word + "' as \"--name=value\"");
+    return setup;
+  }
+
+  // By default the version that `system` names, if any.
+  std::vector<std::string> versions() const {
+    std::vector<std::string> ranges = texts("versions");
+    for (const std::string& range : ranges)
+      if (!is_version_range(range))
+        fail(*table_->get("versions"),
+             "write '" + range + R"(' as "3.5.1", "3.5", "3.5.0..3.5.2" or "..3.6")");
+    if (const auto named = read_system(text("system")).versions; named && ranges.empty())
+      ranges = {*named};
+    return ranges;
+  }
+
+ private:
+  std::string text(const toml::node& node, const std::string& key) const {
+    std::string found = node.value_exact<std::string>().value_or("");
+    if (found.empty()) fail(node, key + " must be a string that is not empty");
+    return found;
+  }
+
+  std::string file_, name_;
+  const toml::table* table_;
+};
+
+toml::table parse_bug_toml(const std::string& text, const std::string& file) try {
+  return toml::parse(text, file);
+} catch (const toml::parse_error& e) {
+  throw UsageError(file + ":" + std::to_string(e.source().begin.line) + ": " +
+                   std::string(e.description()));
+}
+
+}  // namespace
+
+PublishedBug::Setup PublishedBug::fixed() const {
+  Setup setup{.system = cure.system.empty() ? affected.system : cure.system};
+  for (const std::string& word : affected.options)
+    if (std::ranges::count(cure.options, option_name(word), option_name) == 0)
+      setup.options.push_back(word);
+  setup.options.insert(setup.options.end(), cure.options.begin(), cure.options.end());
+  return setup;
+}
+
+std::string PublishedBug::cure_text() const {
+  return cure.system + (cure.system.empty() || cure.options.empty() ? "" : " ") +
+         join(cure.options, " ");
+}
+
+bool PublishedBug::affects(const std::string& version) const {
+  return versions.empty() || std::ranges::any_of(versions, [&](const std::string& range) {
+           return is_in_range(version, range);
+         });
+}
+
+bool PublishedBug::shows_in(const Results& results) const {
+  return results.outcome == Outcome::invalid &&
+         std::ranges::any_of(results.findings, [&](const RunFinding& finding) {
+           return contains(findings, finding.anomaly) || contains(findings, finding.diagnosis);
+         });
+}
+
+PublishedBug parse_bug(const std::string& text, const std::filesystem::path& file) {
+  const toml::table root = parse_bug_toml(text, file.string());
+  const BugTable bug(file.string(), root, "bug", "[bug]");
+  // A misspelt [[fault]] must not turn into a run without faults.
+  for (const auto& [key, node] : root)
+    if (key != "bug" && key != "fault")
+      bug.fail(node, unknown_name("table", key.str(), {"bug", "fault"}));
+  bug.need_keys({"title", "link", "explanation", "system", "findings"},
+                {"options", "fixed", "versions", "claims"});
+  const BugTable fixed(file.string(), bug.table(), "fixed", "[bug.fixed]");
+  fixed.need_keys({}, {"system", "options"});
+  if (fixed.table().empty()) fixed.fail(fixed.table(), "[bug.fixed] needs a system or options");
+  return {.name = file.stem().string(),
+          .title = bug.text("title"),
+          .link = bug.text("link"),
+          .explanation = replace_all(replace_all(bug.text("explanation"), "\r", ""), "\n", " "),
+          .affected = bug.setup(),
+          .cure = fixed.setup(),
+          .findings = bug.texts("findings"),
+          .versions = bug.versions(),
+          .claims = bug.texts("claims"),
+          .has_faults = root.contains("fault")};
+}
+
+std::vector<std::string> test_words(const PublishedBug& bug, bool fixed,
+                                    const std::filesystem::path& file) {
+  const PublishedBug::Setup setup = fixed ? bug.fixed() : bug.affected;
+  const bool beside = is_described(read_system(setup.system).name);
+  std::vector<std::string> words{
+      "test", beside ? (file.parent_path() / setup.system).string() : setup.system};
+  words.insert(words.end(), setup.options.begin(), setup.options.end());
+  if (bug.has_faults)
+    words.push_back("--schedule=" + file.string());
+  else if (std::ranges::count(setup.options, "--nemesis", option_name) == 0)
+    words.emplace_back("--nemesis=none");
+  return words;
+}
+
+}  // namespace clew

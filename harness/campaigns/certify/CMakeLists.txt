@@ -1,0 +1,26 @@
+clew_embed(example_schedules harness/campaigns/certify/example_schedules.h
+  two_removals_schedule=${PROJECT_SOURCE_DIR}/nemesis/schedules/two-removals.toml)
+clew_library(clew_certify
+  SOURCES
+    # Pure functions.
+    ${example_schedules}
+    bug_outcomes.cpp
+    bug_recipes.cpp
+    campaign_gaps.cpp
+    children.cpp
+    claims.cpp
+    journal.cpp
+    planner.cpp
+    recipe_schedules.cpp
+    recipes.cpp
+    run_summary.cpp
+    scenario_evidence.cpp
+    # Files and processes.
+    campaign.cpp
+    campaign_folder.cpp
+    checksums.cpp
+    seal.cpp
+    subject.cpp
+    verify.cpp
+  USES clew_batch clew_bugs clew_certification
+  PRIVATE OpenSSL::Crypto)

@@ -1,0 +1,358 @@
+#include "harness/campaigns/certify/campaign.h"
+
+#include <sys/utsname.h>
+
+#include <algorithm>
+#include <cstdio>
+#include <fstream>
+#include <thread>
+
+#include "harness/analysis/assemble.h"
+#include "harness/campaigns/batch/batch_folder.h"
+#include "harness/campaigns/batch/matrix.h"
+#include "harness/campaigns/batch/scheduler.h"
+#include "harness/campaigns/bugs/collection.h"
+#include "harness/campaigns/certify/campaign_folder.h"
+#include "harness/campaigns/certify/children.h"
+#include "harness/campaigns/certify/claims.h"
+#include "harness/campaigns/certify/planner.h"
+#include "harness/campaigns/certify/subject.h"
+#include "harness/cli/deliver.h"
+#include "harness/cli/error_exit.h"
+#include "harness/cli/interrupts.h"
+#include "harness/cli/shell.h"
+#include "harness/error.h"
+#include "harness/io/atomic_file.h"
+#include "harness/rng.h"
+#include "harness/util/program_name.h"
+#include "harness/util/text.h"
+#include "reports/wording.h"
+
+namespace clew {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr std::uint64_t seed_range = 1'000'000'000'000;  // Short enough to type.
+constexpr int most_errors_in_a_row = 3;
+// Far beyond the waits of a run whose cluster has died.
+constexpr Nanos longest_overrun = std::chrono::minutes(15);
+constexpr Nanos time_to_check = std::chrono::seconds(10);
+
+std::string this_machine() {
+  utsname name{};
+  ::uname(&name);
+  std::string cpu = "unknown";
+  std::ifstream in("/proc/cpuinfo");
+  for (std::string line; std::getline(in, line);)
+    if (line.starts_with("model name"))
+      cpu = line.substr(std::min(line.size(), line.find(':') + 2));
+  return plain(std::string(name.nodename) + ", " + name.sysname + " " + name.release + " " +
+               name.machine + ", " + std::to_string(std::thread::hardware_concurrency()) + " x " +
+               cpu);
+}
+
+// A new journal, but for its subject.
+CampaignJournal journal_for(const CampaignArguments& arguments) {
+  CampaignJournal journal{.batch = batch_name(arguments.batch, arguments.shard),
+                          .started = utc_stamp(std::chrono::system_clock::now()),
+                          .machine = this_machine(),
+                          .budget = arguments.budget,
+                          .waivers = arguments.waivers};
+  if (!arguments.shard.empty()) {
+    const ShardNumber shard = parse_shard(shard_here(arguments.shard));
+    if (shard.count > most_campaign_shards)
+      throw UsageError("--shard: a campaign has at most " + grouped(most_campaign_shards) +
+                       " shards");
+    journal.shard = static_cast<int>(shard.index);
+    journal.shards = static_cast<int>(shard.count);
+  }
+  if (journal.batch.empty() && journal.shards > 1)
+    throw UsageError("--shard: give all shards of a campaign the same --batch NAME");
+  if (journal.batch.empty()) journal.batch = "certify-" + journal.started;
+  journal.seed = arguments.seed.value_or(Rng::stream(0, journal.batch).next() % seed_range);
+  return journal;
+}
+
+class Campaign {
+ public:
+  Campaign(const CampaignArguments& arguments, const Voice& voice)
+      : voice_(voice),
+        shard_{.journal = journal_for(arguments)},
+        target_(arguments.system, arguments.options),
+        campaign_(campaign_path(arguments.store, journal().batch)),
+        folder_(campaign_ / journal().folder()) {
+    (void)verifier_program();
+    target_.prepare(voice.quiet);
+    journal().subject = target_.subject();
+    need_own_folder();
+    lock_ = lock_shard(folder_);
+    if (fs::exists(folder_ / campaign_journal_file)) resume(arguments.seed.has_value());
+    end_ = began_ + journal().budget - spent_before_;
+    // The last run may be late, but the campaign ends within a twentieth of its budget.
+    hard_end_ = end_ + std::max<Nanos>(journal().budget / 40, time_to_check);
+    fs::create_directories(folder_ / "schedules");
+    mark_as_batch(campaign_, journal().batch);
+    // A dossier of an earlier state must not outlive a kill.
+    for (const char* name : {dossier_json_file, dossier_page_file, checksums_file})
+      fs::remove(campaign_ / name);
+    save();
+  }
+
+  int all() {
+    const Interrupts interrupts;
+    stop_ = interrupts.load();
+    say("campaign " + journal().batch + ", " + format_duration(left(end_)) + " to go, in " +
+        folder_.string());
+    int code = 0;
+    try {
+      settle_lost_run();
+      use_budget();
+    } catch (const std::exception&) { code = report_error(); }
+    save();
+    if (!journal().finished)
+      std::fprintf(stderr, "clew: to resume, repeat the command with --batch %s\n",
+                   journal().batch.c_str());
+    code = worse_exit_code(code, interrupts.exit_code());
+    return worse_exit_code(
+        code, journal().shards == 1 ? publish_dossier(campaign_, voice_.json) : report_shard());
+  }
+
+ private:
+  CampaignJournal& journal() { return shard_.journal; }
+
+  void say(const std::string& text) const {
+    if (!voice_.quiet)
+      std::fprintf(stderr, "clew: %s\n", (utf8_locale() ? text : to_ascii(text)).c_str());
+  }
+
+  void save() {
+    journal().spent = spent_before_ + (Clock::now() - began_);
+    write_file_atomically(folder_ / campaign_journal_file, campaign_journal_json(journal()));
+  }
+
+  void need_own_folder() {
+    std::error_code error;
+    const std::string suffix = "-of-" + std::to_string(journal().shards);
+    for (const fs::directory_entry& entry : fs::directory_iterator(campaign_, error))
+      if (fs::exists(entry.path() / "shard.json", error) ||
+          (fs::exists(entry.path() / campaign_journal_file, error) &&
+           !entry.path().string().ends_with(suffix)))
+        throw UsageError("--batch " + journal().batch +
+                         ": it is a matrix, or has another number of shards; choose another name");
+  }
+
+  void resume(bool has_seed) {
+    CampaignJournal earlier = read_campaign_journal(folder_);
+    earlier.subject.edition = dossier_edition;  // Its runs are evidence under today's rules too.
+    std::string difference = subject_difference(earlier.subject, journal().subject);
+    if (has_seed && earlier.seed != journal().seed) difference = "seed";
+    if (!difference.empty())
+      throw UsageError("--batch " + journal().batch + ": it had another " + difference +
+                       " before; choose another name");
+    if (earlier.machine.find(journal().machine) == std::string::npos)
+      earlier.machine += "; " + journal().machine;
+    earlier.subject = journal().subject;
+    earlier.waivers = journal().waivers;
+    earlier.budget = journal().budget;
+    earlier.budget_needed = {};
+    earlier.finished = false;
+    spent_before_ = earlier.spent;
+    shard_ = read_campaign_shard(folder_, std::move(earlier));
+  }
+
+  void settle_lost_run() {
+    if (journal().runs.empty() || journal().runs.back().ended) return;
+    journal().runs.back().trouble = "it was lost when the campaign was killed";
+    settle();
+  }
+
+  void use_budget() {
+    for (int errors = 0; !stop_.stop_requested();) {
+      const CampaignStep step = plan_step(target_.recipes(), shard_, left(end_));
+      if (step.minimize > 0) {
+        minimize_run(step);
+      } else if (step.recipe == nullptr) {
+        save();
+        journal().finished = true;
+        journal().budget_needed = budget_needed(target_.recipes(), shard_);
+        return;
+      } else {
+        play(step);
+        const JournalRun& run = journal().runs.back();
+        errors = run.exit_code == 4 || run.exit_code >= 254 ? errors + 1 : 0;
+        if (errors == most_errors_in_a_row)
+          throw EnvironmentError(std::to_string(errors) + " runs in a row failed: " + run.trouble);
+      }
+    }
+  }
+
+  void play(const CampaignStep& step) {
+    const int number = static_cast<int>(journal().runs.size()) + 1;
+    const std::string id = journal().run_id(number);
+    JournalRun& run = journal().runs.emplace_back(
+        JournalRun{.number = number,
+                   .recipe = step.recipe->name,
+                   .nodes = step.nodes,
+                   .seed = Rng::stream(journal().seed, "run " + id).next() % seed_range,
+                   .load = step.time});
+    shard_.runs.emplace_back();
+    save();
+    say("run " + id + ": " + run.recipe + ", " + std::to_string(run.nodes) + " nodes, " +
+        format_duration(run.load) + " (" + step.why + ")");
+    std::vector<std::string> words =
+        target_.command(*step.recipe, run.nodes, run.load, folder_ / "schedules");
+    if (!step.scenarios.empty())
+      words.push_back("--nemesis=scenario:" + join(step.scenarios, ",scenario:"));
+    words.insert(words.end(), {"--seed=" + std::to_string(run.seed), "--ci=none",
+                               "--store=" + (folder_ / "runs").string(),
+                               "--name=" + fs::path(run.folder()).filename().string()});
+    const Deadline start = Clock::now();
+    const ChildEnding ending =
+        run_clew(words, std::min(hard_end_, start + run.load + longest_overrun), stop_);
+    target_.need_unchanged();
+    run.exit_code = ending.exit_code;
+    if (ending.cut_short) {
+      run.trouble = stop_.stop_requested()
+                        ? "it was interrupted"
+                        : "it was stopped " + format_duration(Clock::now() - start) +
+                              " after its start; the cluster may have hung";
+    } else if (run.exit_code < 0 || run.exit_code > 3) {
+      run.trouble = ending.last_line;
+    }
+    settle(start);
+  }
+
+  // Ends the last run in the journal, with its certificate and its digest.
+  void settle(std::optional<Deadline> start = {}) {
+    JournalRun& run = journal().runs.back();
+    const fs::path files = folder_of_run(folder_, run);
+    fs::remove(folder_ / "runs" / "latest");
+    fs::remove(folder_ / run.folder() / "latest");
+    if (!files.empty() && fs::exists(files / "history.jsonl")) {
+      const auto deadline = [&] { return std::max(hard_end_, Clock::now() + time_to_check); };
+      // What a run recorded before it died may hold a violation.
+      if (!fs::exists(files / "results.json")) run_clew({"check", files.string()}, deadline(), {});
+      if (!stop_.stop_requested() && Clock::now() < std::max(hard_end_, began_ + time_to_check))
+        add_certificate(files, deadline(), stop_);
+      run.verifier = verify_certificate(files, deadline());
+    }
+    run.digest = digest_of_run(files);
+    run.ended = true;
+    if (start && !stop_.stop_requested()) run.took = Clock::now() - *start;
+    save();
+    shard_.runs.back() = read_campaign_run(folder_, journal(), run);
+    const DossierRun& row = shard_.runs.back().row;
+    say("run " + row.id + ": " + status_words(to_string(row.status)) + ", " +
+        counted(row.operations, "operation") + (row.detail.empty() ? "" : "; " + row.detail));
+  }
+
+  void minimize_run(const CampaignStep& step) {
+    JournalRun& run = journal().runs.at(static_cast<std::size_t>(step.minimize - 1));
+    const std::string id = journal().run_id(run.number);
+    say("minimizing run " + id + " for at most " + format_duration(step.time));
+    const ChildEnding ending =
+        run_clew({"minimize", folder_of_run(folder_, run).string(), "--json",
+                  "--budget=" + std::to_string(step.time / std::chrono::seconds(1)),
+                  "--output=" + (folder_ / run.minimized_schedule()).string()},
+                 hard_end_, stop_);
+    if (stop_.stop_requested()) return;
+    run.minimized =
+        ending.exit_code == 2 ? "the failure did not come back" : "no result: " + ending.last_line;
+    if (ending.exit_code == 0) {
+      // Its third line has the size and the failure rate.
+      const auto lines = split_by(read_file(folder_ / run.minimized_schedule()), "\n");
+      run.minimized = lines.size() > 2 && lines[2].size() > 2 ? lines[2].substr(2) : "done";
+    }
+    save();
+    say("minimizing run " + id + ": " + run.minimized);
+  }
+
+  // One of several shards is judged as if it were alone, and writes no dossier.
+  int report_shard() {
+    Dossier part{.system = journal().subject.system,
+                 .version = journal().subject.version,
+                 .claims = assess_claims({&shard_, 1})};
+    for (const RunSummary& run : shard_.runs) part.runs.push_back(run.row);
+    const int code = worse_exit_code(part.exit_code(), journal().finished ? 0 : 2);
+    const std::string collect =
+        shell_command({std::string(program_name()), "collect", "--batch=" + journal().batch});
+    const std::string text =
+        voice_.json
+            ? to_json(Value::object({{"schema", "clew.campaign-shard/1"},
+                                     {"folder", folder_.string()},
+                                     {"finished", journal().finished},
+                                     {"exit", code},
+                                     {"collect", collect}}))
+            : "Shard " + journal().folder() + (journal().finished ? "" : ", unfinished,") +
+                  " alone: " + dossier_text(part) + "for the dossier of all shards: " + collect;
+    std::printf("%s\n", (utf8_locale() || voice_.json ? text : to_ascii(text)).c_str());
+    return code;
+  }
+
+  const Deadline began_ = Clock::now();  // First: fetching the servers is part of the budget.
+  const Voice& voice_;
+  CampaignShard shard_;
+  CampaignTarget target_;
+  const fs::path campaign_, folder_;
+  Fd lock_{};
+  Nanos spent_before_{};
+  Deadline end_{}, hard_end_{};
+  std::stop_token stop_{};
+};
+
+}  // namespace
+
+Waiver parse_waiver(const std::string& text) {
+  const std::size_t equals = text.find('=');
+  if (equals == 0 || equals == std::string::npos ||
+      text.find_first_not_of(' ', equals + 1) == std::string::npos)
+    throw UsageError("--waive " + plain(text) +
+                     ": write a published bug or a fingerprint, then = and the reason");
+  Waiver waiver{.what = text.substr(0, equals), .reason = plain(text.substr(equals + 1), 500)};
+  try {
+    if (waiver.what.find(':') == std::string::npos) (void)published_bug_text(waiver.what);
+  } catch (const UsageError& e) { throw UsageError(std::string("--waive: ") + e.what()); }
+  return waiver;
+}
+
+int run_campaign(const CampaignArguments& arguments, const Voice& voice) {
+  return Campaign(arguments, voice).all();
+}
+
+void print_campaign_plan(const CampaignArguments& arguments, bool as_json) {
+  (void)journal_for(arguments);
+  const CampaignTarget target(arguments.system, arguments.options);
+  Value::List recipes, left_out;
+  std::string text;
+  for (const Recipe& recipe : target.recipes()) {
+    std::vector<std::string> sizes;
+    for (const int nodes : std::set(recipe.sizes.begin(), recipe.sizes.end()))
+      sizes.push_back(std::to_string(nodes));
+    std::string what = recipe.schedule ? "a schedule" : shell_command(recipe.options);
+    if (recipe.name == scenarios_recipe)
+      what = "those of " + counted(target.subject().scenarios.size(), "scenario") +
+             " that a claim still needs";
+    text += recipe.name + ": " + join(sizes, ", ") + " nodes, up to " +
+            format_duration(recipe.longest) + (what.empty() ? "" : ", " + what) + "\n";
+    recipes.emplace_back(recipe.name);
+  }
+  std::vector<Untested> gaps = target.subject().left_out;
+  for (const CampaignBug& bug : target.subject().bugs) {
+    if (!bug.obstacle.empty()) gaps.push_back({bug.recipe(), bug.obstacle});
+    if (!bug.certain && bug.obstacle.empty())
+      text += "# " + bug.recipe() + " runs only if the server's version has it\n";
+  }
+  for (const Untested& gap : gaps) {
+    text += "# left out: " + gap.what + ": " + gap.why + "\n";
+    left_out.push_back(Value::object({{"what", gap.what}, {"why", gap.why}}));
+  }
+  if (as_json)
+    text = to_json(Value::object({{"schema", "clew.campaign-plan/1"},
+                                  {"recipes", std::move(recipes)},
+                                  {"left_out", std::move(left_out)}})) +
+           "\n";
+  std::fputs(text.c_str(), stdout);
+}
+
+}  // namespace clew

@@ -1,0 +1,318 @@
+#include "harness/campaigns/certify/claims.h"
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "harness/campaigns/certify/bug_outcomes.h"
+#include "harness/campaigns/certify/campaign_gaps.h"
+#include "harness/campaigns/certify/scenario_evidence.h"
+#include "harness/util/nearest.h"
+#include "reports/wording.h"
+
+namespace clew {
+namespace {
+
+namespace name_of = evidence_name;
+
+// With the least evidence that each needs, and no counts yet.
+std::vector<DossierClaim> claims_to_test(const CampaignSubject& subject) {
+  std::vector<DossierClaim> claims;
+  const auto add = [&](const char* name, const char* statement, std::vector<ClaimCount> counts,
+                       std::vector<std::string> controls, const std::string& why_not_applicable) {
+    claims.push_back({.name = name,
+                      .statement = statement,
+                      .counts = std::move(counts),
+                      .controls = std::move(controls)});
+    if (why_not_applicable.empty()) return;
+    claims.back().status = ClaimStatus::not_applicable;
+    claims.back().reasons = {why_not_applicable};
+  };
+  add(claim_name::linearizability,
+      "Operations are linearizable under partitions and failures of a minority.",
+      {{name_of::operations, "successful operations checked in runs with such faults", 0, 1000},
+       {name_of::minority_failures, "crashes or pauses of a minority", 0, 3},
+       {name_of::partitions, "partitions", 0, 3}},
+      {control_name::replayed_read}, "");
+  add(claim_name::durability, "Acknowledged writes survive crashes and power loss.",
+      {{name_of::crashes, "crashes and power losses", 0, 3},
+       {name_of::blackouts, "power losses of a majority at once", 0, 2},
+       {name_of::writes, "acknowledged writes in runs with such a power loss", 0, 300},
+       {name_of::final_reads, "keys read back at the end of those runs", 0, 20}},
+      {control_name::lying_fsync},
+      subject.not_durable.empty() ? "" : "the system does not promise it: " + subject.not_durable);
+  add(claim_name::progress,
+      "Writes succeed with any connected majority, so with up to (n−1)/2 nodes down.",
+      {{name_of::largest_minority, "periods with (n−1)/2 nodes down in which writes succeeded", 0,
+        2},
+       {name_of::networks, "different partial networks with a majority in which they did", 0, 3}},
+      {}, "");
+  add(claim_name::one_leader, "There is at most one leader in each term.",
+      {{name_of::elections, "leader changes in runs whose terms were checked", 0, 3}}, {},
+      subject.has_leader ? "" : "clew knows of no leader in this system");
+  add(claim_name::convergence, "Replicas that are up to date hold the same data.",
+      {{name_of::examinations, "examinations of a replica's data", 0, 10},
+       {name_of::examined_runs, "runs in which every replica was examined", 0, 1}},
+      {}, "");
+  add(claim_name::membership, "The system stays consistent while members are removed and added.",
+      {{name_of::member_changes, "members removed and added again under load", 0, 2}},
+      {control_name::replayed_read},
+      subject.has_membership ? "" : "clew knows no way to change the members of this system");
+  add(claim_name::upgrades, "The system stays consistent and available in a rolling upgrade.",
+      {{name_of::rolling_upgrades, "runs in which every node reached the last version", 0, 1}},
+      {control_name::replayed_read}, subject.upgrades > 0 ? "" : "only one version was given");
+  add(claim_name::health, "No server reports corruption, a panic or a failed assertion.",
+      {{name_of::healthy_runs, "runs whose server logs were checked", 0, 1}}, {},
+      subject.has_alarms ? "" : "clew knows no such messages of this system");
+  return claims;
+}
+
+// The first attempt with a verdict decides, so a control cannot be repeated until it is red.
+DossierControl control_in(const CampaignShard& shard, const std::string& name) {
+  DossierControl control{
+      .name = name,
+      .what = name == control_name::lying_fsync
+                  ? "Every disk acknowledges fsync without writing, then all nodes lose power. "
+                    "Acknowledged writes must be reported as lost."
+                  : "clew replaces the response to a read by an older one. That read must be part "
+                    "of a counterexample.",
+      .shard = std::to_string(shard.journal.shard) + "/" + std::to_string(shard.journal.shards),
+      .outcome = "did not run"};
+  for (const Untested& gap : shard.journal.subject.left_out)
+    if (gap.what == name) control.outcome = "could not run: " + gap.why;
+  for (const RunSummary& run : shard.runs) {
+    if (run.row.recipe != name) continue;
+    const bool decided = run.row.status != RunStatus::no_verdict;
+    control.run = run.row.id;
+    control.red = run.row.status == RunStatus::control_red;
+    control.outcome = (decided ? "" : "could not run: ") + run.row.detail;
+    if (decided) break;
+  }
+  return control;
+}
+
+void add_counts(DossierClaim& claim, std::span<const CampaignShard> shards,
+                std::vector<ScenarioEvidence> attacks) {
+  std::erase_if(attacks, [&](const ScenarioEvidence& it) {
+    return it.is_spared || !contains(it.scenario.claims, claim.name);
+  });
+  if (!attacks.empty())
+    claim.counts.insert(
+        claim.counts.begin(),
+        {name_of::scenarios, "scenarios that attack it",
+         static_cast<std::uint64_t>(std::ranges::count_if(attacks, &ScenarioEvidence::suffices)),
+         attacks.size()});
+  decltype(RunSummary::networks) networks;
+  for (const CampaignShard& shard : shards)
+    for (const RunSummary& run : shard.runs) {
+      if (!run.is_evidence) continue;
+      bool counted_in = std::ranges::any_of(attacks, [&](const ScenarioEvidence& it) {
+        return run.scenarios.contains(it.scenario.name);
+      });
+      for (ClaimCount& count : claim.counts) {
+        if (count.name == name_of::networks) {
+          networks.insert(run.networks.begin(), run.networks.end());
+          count.count = networks.size();
+          counted_in = counted_in || !run.networks.empty();
+        } else if (const auto it = run.evidence.find(count.name); it != run.evidence.end()) {
+          count.count += it->second;
+          counted_in = counted_in || it->second > 0;
+        }
+      }
+      if (counted_in) claim.evidence.push_back(run.row.id);
+    }
+}
+
+// All that keeps a claim without a violation from being held.
+std::vector<std::string> obstacles(const DossierClaim& claim,
+                                   std::span<const CampaignShard> shards) {
+  std::vector<std::string> reasons;
+  // A race that did not show is still there.
+  for (const CampaignBug& bug : shards.front().journal.subject.bugs)
+    if (const DossierBug it = bug_outcome(bug, shards);
+        bug.certain && contains(bug.claims, claim.name) && !it.reproduced && !it.waived)
+      reasons.push_back("this version has the published bug " + bug.name + ", which " + it.outcome);
+  for (const CampaignShard& shard : shards) {
+    for (const std::string& name : claim.controls)
+      if (const DossierControl control = control_in(shard, name); !control.red)
+        reasons.push_back(name + (shard.journal.shards > 1 ? " of shard " + control.shard : "") +
+                          ": " + control.outcome);
+    for (std::size_t i = 0; i < shard.runs.size(); ++i) {
+      const RunSummary& run = shard.runs[i];
+      for (const auto& [name, why] : run.doubts)
+        if (name == claim.name || name == claim_name::every)
+          reasons.push_back("run " + run.row.id + " " + why);
+      if (!is_control(run.row.recipe) && shard.journal.subject.bug_of(run.row.recipe) == nullptr &&
+          awaits_repetition(shard, i))
+        reasons.push_back("run " + run.row.id +
+                          " has no verdict, and no repetition has one: " + run.row.detail);
+    }
+    for (const std::string& stray : shard.strays)
+      reasons.push_back(stray + " is a run that the journal does not have");
+  }
+  for (const ClaimCount& count : claim.counts)
+    if (count.count < count.needed)
+      reasons.push_back("too little evidence: " + grouped(count.count) + " of " +
+                        grouped(count.needed) + " " + count.what);
+  return reasons;
+}
+
+// Returns why the campaign is incomplete, a sentence for each shard.
+std::vector<std::string> list_shards(Dossier& dossier, std::span<const CampaignShard> shards) {
+  std::vector<std::string> gaps;
+  const int count = shards.front().journal.shards;
+  for (int number = 1; number <= count; ++number) {
+    const std::string name = std::to_string(number) + "/" + std::to_string(count);
+    DossierShard row{.name = name, .state = "missing"};
+    for (const CampaignShard& shard : shards)
+      if (const CampaignJournal& it = shard.journal; it.shard == number)
+        row = {name,    it.finished ? "finished" : "unfinished", it.started, it.machine, it.budget,
+               it.spent};
+    if (row.state != "finished")
+      gaps.push_back((count > 1 ? "shard " + name : "the campaign") + " is " + row.state +
+                     "; repeat its command with --batch " + dossier.batch +
+                     (count > 1 ? " --shard " + name : ""));
+    dossier.shards.push_back(std::move(row));
+  }
+  return gaps;
+}
+
+void add_coverage(Dossier& dossier, std::span<const CampaignShard> shards) {
+  std::map<std::string, std::uint64_t> situations, faults;
+  for (const CampaignShard& shard : shards)
+    for (const RunSummary& run : shard.runs) {
+      if (!run.is_evidence) continue;
+      for (const auto& [name, count] : run.situations) situations[name] += count;
+      for (const auto& [name, count] : run.faults) faults[name] += count;
+    }
+  for (const auto& [name, count] : situations) dossier.situations.push_back({name, "", count});
+  for (const auto& [name, count] : faults) dossier.faults.push_back({name, "", count});
+  add_gaps(dossier, shards);
+}
+
+// All that were given, and the known issues of the system that waive something.
+void add_waivers(Dossier& dossier, std::span<const CampaignShard> shards) {
+  std::map<Waiver, std::vector<std::string>> runs;
+  for (const CampaignShard& shard : shards) {
+    for (const Waiver& waiver : shard.journal.waivers) runs.try_emplace(waiver);
+    for (const RunSummary& run : shard.runs)
+      for (const Waiver& waiver : run.waivers) runs[waiver].push_back(run.row.id);
+  }
+  for (auto& [waiver, ids] : runs) dossier.waivers.push_back({waiver, std::move(ids)});
+}
+
+// The reasons: the first new violation, the first waived one, and each published bug.
+void add_violations(DossierClaim& claim, std::span<const CampaignShard> shards) {
+  std::string first_new, first_waived;
+  for (const CampaignShard& shard : shards)
+    for (const RunSummary& run : shard.runs) {
+      const bool counts = run.violated.contains(claim.name);
+      if (!counts && !run.waived.contains(claim.name)) continue;
+      claim.violations.push_back(run.row.id);
+      if (counts) claim.status = ClaimStatus::violated;
+      const std::string mark = counts ? "" : "waived: ";
+      if (!run.known.contains(claim.name)) {
+        std::string& first = counts ? first_new : first_waived;
+        if (first.empty()) first = mark + "run " + run.row.id + ": " + run.row.detail;
+      } else if (const CampaignBug& bug = *shard.journal.subject.bug_of(run.row.recipe);
+                 !contains(claim.known_upstream, bug.name)) {
+        claim.known_upstream.push_back(bug.name);
+        claim.reasons.push_back(mark + "known upstream as " + bug.name + ": " + bug.title);
+      }
+    }
+  if (!first_new.empty()) claim.reasons.insert(claim.reasons.begin(), first_new);
+  if (!first_waived.empty()) claim.reasons.push_back(first_waived);
+}
+
+void add_new(std::vector<std::string>& list, const auto& more) {
+  for (const std::string& item : more)
+    if (std::ranges::count(list, item) == 0) list.push_back(item);
+}
+
+}  // namespace
+
+std::vector<DossierClaim> assess_claims(std::span<const CampaignShard> shards) {
+  std::vector<DossierClaim> claims = claims_to_test(shards.front().journal.subject);
+  const std::vector<ScenarioEvidence> scenarios = scenario_evidence(shards);
+  for (DossierClaim& claim : claims) {
+    add_counts(claim, shards, scenarios);
+    const std::vector<std::string> why_not_applicable = std::exchange(claim.reasons, {});
+    add_violations(claim, shards);
+    if (claim.status == ClaimStatus::violated) continue;
+    const ClaimStatus if_tested =
+        claim.violations.empty() ? ClaimStatus::held : ClaimStatus::waived;
+    if (claim.status != ClaimStatus::not_applicable) {
+      const std::vector<std::string> open = obstacles(claim, shards);
+      claim.status = open.empty() ? if_tested : ClaimStatus::not_tested;
+      claim.reasons.insert(claim.reasons.begin(), open.begin(), open.end());
+    } else if (claim.violations.empty()) {
+      claim.reasons = why_not_applicable;
+    } else {
+      claim.status = ClaimStatus::waived;
+    }
+  }
+  return claims;
+}
+
+std::vector<DossierFailure> group_failures(std::span<const CampaignShard> shards) {
+  std::vector<DossierFailure> groups;
+  for (const CampaignShard& shard : shards)
+    for (std::size_t i = 0; i < shard.runs.size(); ++i) {
+      const RunSummary& run = shard.runs[i];
+      if (run.row.status != RunStatus::violation) continue;
+      const bool is_known = !run.known.empty() && std::ranges::includes(run.known, run.violated);
+      const std::string bug = is_known ? shard.journal.subject.bug_of(run.row.recipe)->name : "";
+      auto group = std::ranges::find_if(groups, [&](const DossierFailure& each) {
+        return each.known_upstream == bug &&
+               std::ranges::any_of(each.anomalies,
+                                   [&](const auto& name) { return run.anomalies.contains(name); });
+      });
+      if (group == groups.end())
+        group = groups.insert(group, {.sentence = run.row.detail, .known_upstream = bug});
+      add_new(group->anomalies, run.anomalies);
+      add_new(group->claims, run.violated);
+      group->runs.push_back(run.row.id);
+      const JournalRun& entry = shard.journal.runs[i];
+      if (entry.minimized.empty() || !group->schedule.empty()) continue;
+      group->minimized = entry.minimized;
+      if (run.has_minimized_schedule)
+        group->schedule = shard.journal.folder() + "/" + entry.minimized_schedule();
+    }
+  return groups;
+}
+
+Dossier make_dossier(std::span<const CampaignShard> shards) {
+  const CampaignJournal& first = shards.front().journal;
+  Dossier dossier{.batch = first.batch,
+                  .system = first.subject.system,
+                  .version = first.subject.version,
+                  .options = first.subject.options,
+                  .clew_version = first.subject.clew_version,
+                  .seed = first.seed,
+                  .files = first.subject.files,
+                  .claims = assess_claims(shards),
+                  .failures = group_failures(shards),
+                  .edition = first.subject.edition};
+  for (const CampaignBug& bug : first.subject.bugs)
+    dossier.bugs.push_back(bug_outcome(bug, shards));
+  add_waivers(dossier, shards);
+  const std::vector<std::string> gaps = list_shards(dossier, shards);
+  std::vector<std::string> controls;
+  for (DossierClaim& claim : dossier.claims) {
+    if (claim.status == ClaimStatus::not_applicable) continue;
+    add_new(controls, claim.controls);
+    if (claim.status == ClaimStatus::violated || gaps.empty()) continue;
+    claim.status = ClaimStatus::not_tested;
+    claim.reasons.insert(claim.reasons.begin(), gaps.begin(), gaps.end());
+  }
+  for (const CampaignShard& shard : shards) {
+    for (const std::string& name : controls) dossier.controls.push_back(control_in(shard, name));
+    for (const RunSummary& run : shard.runs) dossier.runs.push_back(run.row);
+    if (std::ranges::count(dossier.claims, ClaimStatus::not_tested, &DossierClaim::status) > 0)
+      dossier.budget_needed = std::max(dossier.budget_needed, shard.journal.budget_needed);
+  }
+  add_coverage(dossier, shards);
+  return dossier;
+}
+
+}  // namespace clew

@@ -1,0 +1,440 @@
+#include "harness/campaigns/certify/run_summary.h"
+
+#include <algorithm>
+
+#include "checkers/oracles/oracle.h"
+#include "harness/fault_effects.h"
+#include "harness/store/crash_states_file.h"
+#include "harness/util/nearest.h"
+#include "nemesis/networks.h"
+#include "nemesis/schedule/scenarios.h"
+#include "reports/results/fingerprint.h"
+#include "reports/results/results.h"
+#include "reports/results/waivers.h"
+#include "reports/wording.h"
+
+namespace clew {
+namespace {
+
+bool has_checked(const Results& results, std::string_view checker) {
+  return std::ranges::count(results.verdicts, checker, &Verdict::checker) > 0;
+}
+
+// Every other check is of the responses that clients got.
+const char* claim_of_checker(const std::string& checker) {
+  if (checker == "progress" || checker == "connectivity" || checker == "rejoin" ||
+      checker == "joins" || checker == "transfers" || checker == "dead-keys")
+    return claim_name::progress;
+  if (checker == "leaders") return claim_name::one_leader;
+  if (checker == "members" || checker == "replicas" || checker == "member-lists")
+    return claim_name::convergence;
+  if (checker == "server-health" || checker == "assertions" || checker == "crashes" ||
+      checker == "crash-states" || checker == "raft-messages")
+    return claim_name::health;
+  return claim_name::linearizability;
+}
+
+// The claim that a broken rule of Raft concerns.
+const char* claim_of_raft_rule(const std::string& anomaly) {
+  if (contains({"double-vote", "two-leaders", "election-without-majority", "term-regression"},
+               anomaly))
+    return claim_name::one_leader;
+  if (contains({"log-mismatch", "commit-beyond-ack"}, anomaly)) return claim_name::convergence;
+  return claim_name::durability;  // The others keep a committed entry from being lost.
+}
+
+const char* claim_of(const Verdict& verdict, int edition) {
+  if (edition == first_dossier_edition) return claim_of_checker(verdict.checker);
+  if (verdict.checker == "raft-messages") return claim_of_raft_rule(verdict.anomaly);
+  // A node that had acknowledged nothing has lost nothing.
+  const auto is_of_empty_node = [](const Symptom& it) {
+    return it.onset.diagnosis == empty_node_diagnosis;
+  };
+  if (verdict.checker == "crash-states" &&
+      (verdict.symptoms.empty() || !std::ranges::all_of(verdict.symptoms, is_of_empty_node)))
+    return claim_name::durability;
+  return claim_of_checker(verdict.checker);
+}
+
+bool is_crash(const FaultEffects& effects) {
+  return effects.stops_nodes && !effects.freezes && !effects.graceful &&
+         !effects.changes_membership;
+}
+
+// ---- Evidence ----
+
+// A partial network with a connected majority stays until a write succeeds or the load ends.
+void count_network(RunSummary& summary, const Results& results, const FaultRecord& fault) {
+  const Value* number = fault.hit.find("network");
+  const std::size_t nodes = results.nodes.size();
+  const bool in_scenario = fault.id.find('/') != std::string::npos;
+  if (number == nullptr || !number->is_int() || in_scenario || nodes < fewest_networked ||
+      nodes > most_networked || fault.healing >= results.time_limit)
+    return;
+  const auto& all = partial_networks(nodes);
+  const auto index = static_cast<std::size_t>(number->as_int() - 1);
+  const bool served = std::ranges::any_of(results.recovery.faults, [&](const FaultImpact& impact) {
+    return impact.id == fault.id && impact.progress_after != never;
+  });
+  if (index < all.size() && all[index].has_majority && served)
+    summary.networks.emplace(nodes, index);
+}
+
+void count_scenarios(RunSummary& summary, const Results& results) {
+  struct Round {
+    bool took_effect = false, complete = true;
+  };
+  std::map<std::string, Round> rounds;
+  for (const FaultRecord& step : results.faults) {
+    Round& round = rounds[round_of(step)];
+    round.took_effect = round.took_effect || step.verified;
+    round.complete = round.complete && step.applied != never;
+  }
+  for (const auto& [id, round] : rounds) {
+    if (id.empty() || !round.took_effect) continue;
+    ScenarioRounds& count = summary.scenarios[id.substr(0, id.find('#'))];
+    ++count.played;
+    count.completed += round.complete ? 1 : 0;
+  }
+}
+
+void count_faults(RunSummary& summary, const Results& results, int upgrades_per_node) {
+  auto& count = summary.evidence;
+  const std::size_t nodes = results.nodes.size(), minority = nodes == 0 ? 0 : (nodes - 1) / 2;
+  std::size_t upgrades = 0;
+  bool only_largest_minorities = true;
+  for (const FaultRecord& fault : results.faults) {
+    const FaultEffects effects = effects_of(fault);
+    if (!fault.verified || effects.clients_only || effects.observes_only) continue;
+    ++summary.faults[fault.fault];
+    summary.fault_kinds.insert({fault.fault, fault.fault + ":" + fault.kind});
+    const std::size_t hit = nodes_hit(fault.hit).size();
+    if (effects.stops_nodes && hit != minority) only_largest_minorities = false;
+    if (effects.stops_nodes && hit > 0 && hit <= minority)
+      ++count[evidence_name::minority_failures];
+    if (effects.only_cuts_links || effects.partial_network) ++count[evidence_name::partitions];
+    if (is_crash(effects)) ++count[evidence_name::crashes];
+    if (effects.loses_unsynced_writes && hit > nodes / 2) ++count[evidence_name::blackouts];
+    // A `shrink` that was refused has changed nothing.
+    if (effects.changes_membership && fault.verified_healed && fault.kind != "shrink")
+      ++count[evidence_name::member_changes];
+    if (effects.upgrades) ++upgrades;
+    if (effects.partial_network) count_network(summary, results, fault);
+  }
+  if (only_largest_minorities && results.recovery.broken_claims.empty())
+    count[evidence_name::largest_minority] = results.recovery.minority_down;
+  if (upgrades > 0 && upgrades >= nodes * static_cast<std::size_t>(upgrades_per_node))
+    count[evidence_name::rolling_upgrades] = 1;
+}
+
+void count_evidence(RunSummary& summary, const Results& results, int upgrades_per_node) {
+  summary.is_evidence = true;
+  summary.workload = results.workload;
+  count_faults(summary, results, upgrades_per_node);
+  count_scenarios(summary, results);
+  for (const Reached& each : results.coverage.situations)
+    summary.situations[each.name] = each.count;
+  summary.untested = results.coverage.untested;
+  auto& count = summary.evidence;
+  if (count[evidence_name::minority_failures] + count[evidence_name::partitions] > 0)
+    count[evidence_name::operations] = results.ops.ok;
+  if (count[evidence_name::blackouts] > 0) {
+    count[evidence_name::final_reads] = results.final_reads.keys - results.final_reads.unread;
+    for (const auto& [f, tally] : results.by_function)
+      if (changes(results.verbs, f)) count[evidence_name::writes] += tally.ok;
+  }
+  if (has_checked(results, "leaders"))
+    count[evidence_name::elections] = static_cast<std::uint64_t>(results.leader_changes);
+  if (has_checked(results, "members") || has_checked(results, "replicas")) {
+    count[evidence_name::examinations] = summary.situations["replica-examined"];
+    count[evidence_name::examined_runs] =
+        std::ranges::none_of(
+            summary.untested,
+            [](const Untested& gap) { return gap.what.starts_with("the data on"); })
+            ? 1
+            : 0;
+  }
+  if (has_checked(results, "server-health")) count[evidence_name::healthy_runs] = 1;
+}
+
+// ---- Violations ----
+
+// A claim about one kind of fault is violated by a finding with such a fault in its window. One
+// earlier in the run may or may not be the cause.
+void blame_faults(RunSummary& summary, const Results& results, const RunFinding& finding,
+                  const std::string& claim) {
+  const bool of_data = claim == claim_name::linearizability || claim == claim_name::convergence;
+  const bool lost = finding.diagnosis == "lost-write";
+  for (const FaultRecord& fault : results.faults) {
+    if (fault.applied == never || fault.applied > finding.at) continue;
+    const FaultEffects effects = effects_of(fault);
+    const bool in_window = std::ranges::count(finding.window.faults, fault.id) > 0;
+    const auto blame = [&](const char* name, bool certain, const char* what) {
+      if (certain) summary.violated.insert(name);
+      summary.doubts.emplace(name, std::string("has a violation after ") + what);
+    };
+    if (is_crash(effects) && of_data && finding.diagnosis != "stale-read")
+      blame(claim_name::durability, lost && in_window, "a crash, which may be its cause");
+    if (effects.changes_membership)
+      blame(claim_name::membership, in_window && (of_data || claim == claim_name::one_leader),
+            "a membership change, which may be its cause");
+    if (effects.upgrades) blame(claim_name::upgrades, true, "an upgrade");
+  }
+}
+
+// The violated claims, anomalies and doubts of one invalid verdict.
+RunSummary violation_of(const Verdict& verdict, const Results& results, int edition) {
+  const std::string claim = claim_of(verdict, edition);
+  RunSummary found{.violated = {claim}};
+  for (const Counterexample& shown : verdict.counterexamples) found.anomalies.insert(shown.anomaly);
+  if (verdict.counterexamples.empty())
+    found.anomalies.insert(verdict.anomaly.empty() ? verdict.checker : verdict.anomaly);
+  bool located = false;
+  for (const RunFinding& finding : results.findings) {
+    if (finding.checker != verdict.checker) continue;
+    located = true;
+    if (finding.diagnosis == "replica-divergence") found.violated.insert(claim_name::convergence);
+    blame_faults(found, results, finding, claim);
+  }
+  if (!located) blame_faults(found, results, {.checker = verdict.checker}, claim);
+  return found;
+}
+
+// An empty `checker` stands for any.
+bool has_finding_of(const CampaignBug& bug, const Results& results, const std::string& checker) {
+  return std::ranges::any_of(results.findings, [&](const RunFinding& finding) {
+    return (checker.empty() || finding.checker == checker) &&
+           (contains(bug.findings, finding.anomaly) || contains(bug.findings, finding.diagnosis));
+  });
+}
+
+// Once a bug has shown, other checks may see its consequences, but only within its claims.
+bool is_explained_by(const CampaignBug& bug, const Verdict& verdict, const Results& results,
+                     int edition) {
+  return has_finding_of(bug, results, verdict.checker) ||
+         (has_finding_of(bug, results, "") && contains(bug.claims, claim_of(verdict, edition)));
+}
+
+Waiver waiver_from(const KnownIssue& issue) {
+  const std::string narrowed = (issue.diagnosis.empty() ? "" : ", diagnosis " + issue.diagnosis) +
+                               (issue.text.empty() ? "" : ", text '" + issue.text + "'");
+  return {plain(issue.fingerprint + narrowed, 500),
+          plain(issue.reason, 500) + (issue.expires.empty() ? "" : "; until " + issue.expires)};
+}
+
+// The waivers of the campaign and the known issues of the system that together match every
+// violation of a verdict; empty if one has none.
+std::set<Waiver> waivers_of(const Verdict& verdict, const Results& results,
+                            const std::vector<Waiver>& waivers) {
+  std::set<Waiver> used;
+  for (const Violation& violation : violations(results, verdict)) {
+    const auto given = std::ranges::find_if(
+        waivers, [&](const Waiver& it) { return fits(it.what, violation.signature.fingerprint); });
+    const KnownIssue* issue = waiver_of(results, violation);
+    if (given == waivers.end() && issue == nullptr) return {};
+    used.insert(given != waivers.end() ? *given : waiver_from(*issue));
+  }
+  return used;
+}
+
+void note_violations(RunSummary& summary, const CampaignJournal& journal, const Results& results) {
+  const int edition = journal.subject.edition;
+  const CampaignBug* bug = journal.subject.bug_of(summary.row.recipe);
+  std::set<std::string> unexplained;
+  for (const Verdict& verdict : results.verdicts) {
+    if (counted_outcome(results, verdict) != Outcome::invalid) continue;
+    RunSummary found = violation_of(verdict, results, edition);
+    std::set<Waiver> waivers = waivers_of(verdict, results, journal.waivers);
+    if (bug != nullptr && is_explained_by(*bug, verdict, results, edition)) {
+      found.violated.insert(bug->claims.begin(), bug->claims.end());
+      summary.known.insert(found.violated.begin(), found.violated.end());
+      const auto named = std::ranges::find(journal.waivers, bug->name, &Waiver::what);
+      if (named != journal.waivers.end()) waivers = {*named};
+    } else if (waivers.empty()) {
+      unexplained.insert(found.violated.begin(), found.violated.end());
+      summary.doubts.merge(found.doubts);  // Its cause is open.
+    }
+    (waivers.empty() ? summary.violated : summary.waived).merge(found.violated);
+    summary.waivers.merge(waivers);
+    summary.anomalies.merge(found.anomalies);
+  }
+  std::erase_if(summary.known,
+                [&](const std::string& claim) { return unexplained.contains(claim); });
+}
+
+// Returns whether a check of the system could not decide.
+bool note_undecided(RunSummary& summary, const Results& results) {
+  bool found = false;
+  for (const Verdict& verdict : results.verdicts) {
+    if (counted_outcome(results, verdict) != Outcome::unknown ||
+        verdict.checker == completion_checker || verdict.cause.is(cause_code::vacuous) ||
+        verdict.cause.is(cause_code::interrupted))
+      continue;
+    // A run that was cut short has no final reads.
+    if (verdict.checker == final_reads_checker && has_checked(results, completion_checker))
+      continue;
+    found = true;
+    const std::string why = "is undecided: " + plain(verdict.cause, 200);
+    summary.doubts.emplace(claim_of_checker(verdict.checker), why);
+    blame_faults(summary, results, {.checker = verdict.checker}, claim_of_checker(verdict.checker));
+  }
+  return found;
+}
+
+void classify_run(RunSummary& summary, const CampaignJournal& journal, const JournalRun& run,
+                  const Results& results) {
+  DossierRun& row = summary.row;
+  row.detail = plain(results.sentence, 400);
+  // Its schedule and settings are made for one bug, so it is no evidence for a claim.
+  const bool is_of_bug = journal.subject.bug_of(run.recipe) != nullptr;
+  if (results.outcome == Outcome::invalid) {
+    note_violations(summary, journal, results);
+    const bool is_waived = summary.violated.empty() && !summary.waived.empty();
+    row.status = is_waived ? RunStatus::waived : RunStatus::violation;
+    if (is_of_bug && !summary.known.empty()) return;  // It leaves other checks undecided.
+    note_undecided(summary, results);
+    if (is_waived && !is_of_bug && run.trouble.empty() && results.vacuous.empty() &&
+        std::ranges::count(results.verdicts, Outcome::unknown, &Verdict::outcome) == 0)
+      count_evidence(summary, results, journal.subject.upgrades);
+    return;
+  }
+  if (note_undecided(summary, results)) {
+    row.status = RunStatus::unknown;
+    summary.violated.clear();
+    for (auto& [claim, why] : summary.doubts) why = "is undecided: " + plain(results.cause, 200);
+    return;
+  }
+  const auto is_valid = [](const Verdict& verdict) { return verdict.outcome == Outcome::valid; };
+  const bool all_valid = std::ranges::all_of(results.verdicts, is_valid);
+  if (run.exit_code == 0 && results.exit_code == 0 && results.outcome == Outcome::valid) {
+    // Otherwise it lost writes, as the system allows itself.
+    row.status = all_valid ? RunStatus::valid : RunStatus::no_evidence;
+    if (!all_valid) return;
+    row.detail.clear();
+    if (!is_of_bug) count_evidence(summary, results, journal.subject.upgrades);
+  } else if (run.exit_code == 2 && all_valid &&
+             results.vacuous == std::vector<std::string>{"no fault took effect"}) {
+    row.status = RunStatus::no_evidence;
+  } else if (!run.trouble.empty()) {
+    row.detail = run.trouble;
+  }
+}
+
+// ---- Controls ----
+
+bool found_replayed_read(const Results& results, const std::set<std::int64_t>& replayed) {
+  for (const Verdict& verdict : results.verdicts)
+    for (const Counterexample& shown : verdict.counterexamples)
+      for (const ShownCall& call : shown.calls)
+        if (verdict.outcome == Outcome::invalid && replayed.contains(call.index)) return true;
+  return false;
+}
+
+void classify_control(DossierRun& row, const JournalRun& run, const RunFiles& files) {
+  const Results& results = *files.results;
+  bool acted = !files.replayed.empty(), intended = found_replayed_read(results, files.replayed);
+  std::string found = "the checker found the replayed response";
+  if (run.recipe == control_name::lying_fsync) {
+    acted =
+        results.faults.size() >= 2 && std::ranges::all_of(results.faults, &FaultRecord::verified);
+    Nanos power_lost{};
+    for (const FaultRecord& fault : results.faults) power_lost = std::max(power_lost, fault.due);
+    const std::uint64_t lost = results.lost_writes ? results.lost_writes->lost : 0;
+    intended = lost > 0 && std::ranges::none_of(results.findings, [&](const RunFinding& finding) {
+                 return finding.at < power_lost;
+               });
+    found = "at least " + counted(lost, "acknowledged write") + " lost";
+  }
+  if (!run.trouble.empty() && !(acted && intended)) return;  // It was cut short.
+  if (results.outcome == Outcome::invalid) {
+    row.status = acted && intended ? RunStatus::control_red : RunStatus::control_failed;
+    row.detail = acted && intended ? "red, as intended: " + found
+                                   : "red for another reason: " + plain(results.sentence, 300);
+  } else if (acted && run.exit_code == 0) {
+    row.status = RunStatus::control_failed;
+    row.detail = "stayed green: the test did not notice the fault";
+  } else {
+    row.detail = acted ? plain(results.sentence, 300) : "its fault did not take effect";
+  }
+}
+
+}  // namespace
+
+bool is_control(const std::string& recipe) { return recipe.starts_with("control-"); }
+
+std::string certificate_conflict(const VerifierAnswer& answer, const Results& results) {
+  if (answer.exit_code == 1) return "clew-verify rejects its certificate: " + answer.text;
+  if (answer.exit_code != 0) return {};
+  // The certificate is that of the workload's first checker.
+  const Outcome proven = answer.text.starts_with("valid") ? Outcome::valid : Outcome::invalid;
+  const Outcome stated = results.verdicts.empty() ? Outcome::unknown : results.verdicts[0].outcome;
+  const bool hidden = proven == Outcome::invalid && results.outcome != Outcome::invalid &&
+                      !judged_by_weaker(results);
+  if (!hidden && (stated == proven || (stated == Outcome::unknown && proven == Outcome::valid)))
+    return {};
+  return "its certificate proves the history " + std::string(to_string(proven)) +
+         ", and its results say otherwise";
+}
+
+RunSummary summarize_run(const CampaignJournal& journal, const JournalRun& run,
+                         const RunFiles& files) {
+  RunSummary summary{.row = {.id = journal.run_id(run.number),
+                             .recipe = run.recipe,
+                             .detail = run.ended ? run.trouble : "it has not ended",
+                             .nodes = run.nodes,
+                             .seed = run.seed,
+                             .load = run.load,
+                             .certified = run.verifier.exit_code == 0,
+                             .certificate = run.verifier.text}};
+  DossierRun& row = summary.row;
+  std::string damage = files.damage;
+  if (files.results != nullptr && damage.empty()) {
+    const Results& results = *files.results;
+    row.operations = results.ops.total();
+    row.faults = static_cast<std::uint64_t>(
+        std::ranges::count(results.faults, true, &FaultRecord::verified));
+    row.repeat = results.repeat_command;
+    for (const auto& [name, text] : results.environment)
+      if (name == "server settings") row.settings = text;
+    if (is_control(run.recipe)) {
+      classify_control(row, run, files);
+    } else {
+      classify_run(summary, journal, run, results);
+      // Writes stalled with a minority down, or succeeded with a majority down.
+      if (!results.recovery.broken_claims.empty() && summary.known.empty() &&
+          !summary.waived.contains(claim_name::progress))
+        summary.doubts.emplace(claim_name::progress,
+                               "casts doubt on it: " + results.recovery.broken_claims.front());
+    }
+    damage = certificate_conflict(run.verifier, results);
+  }
+  if (row.detail.empty() && row.status == RunStatus::no_verdict)
+    row.detail = "it ended with exit code " + std::to_string(run.exit_code);
+  if (run.exit_code == 1 && !is_control(run.recipe) && summary.violated.empty() &&
+      summary.waived.empty()) {
+    // Losing its results does not undo a violation, but leaves open which claim it was of.
+    damage = "it reported a violation, and " + (damage.empty() ? "its results have none" : damage);
+    summary.violated = {claim_name::linearizability};
+    summary.anomalies = {"unknown"};
+  }
+  if (damage.empty()) return summary;
+  row.status = is_control(run.recipe)     ? RunStatus::control_failed
+               : summary.violated.empty() ? RunStatus::unknown
+                                          : RunStatus::violation;
+  row.detail = damage;
+  row.certified = summary.is_evidence = false;
+  summary.doubts = {{claim_name::every, "cannot be trusted: " + damage}};
+  return summary;
+}
+
+bool awaits_repetition(const CampaignShard& shard, std::size_t index) {
+  const DossierRun& run = shard.runs[index].row;
+  return run.status == RunStatus::no_verdict &&
+         std::none_of(shard.runs.begin() + static_cast<std::ptrdiff_t>(index), shard.runs.end(),
+                      [&](const RunSummary& later) {
+                        return later.row.recipe == run.recipe && later.row.nodes == run.nodes &&
+                               later.row.status != RunStatus::no_verdict;
+                      });
+}
+
+}  // namespace clew

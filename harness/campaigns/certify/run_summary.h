@@ -1,0 +1,92 @@
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "harness/campaigns/certify/journal.h"
+
+namespace clew {
+
+struct Results;
+
+namespace claim_name {
+inline constexpr const char *linearizability = "linearizability", *durability = "durability",
+                            *progress = "progress", *one_leader = "one-leader",
+                            *convergence = "convergence", *membership = "membership",
+                            *upgrades = "upgrades", *health = "server-health";
+inline constexpr const char* every = "*";
+}  // namespace claim_name
+
+// What is counted as evidence; claims.cpp says what each means.
+namespace evidence_name {
+inline constexpr const char *operations = "operations", *minority_failures = "minority-failures",
+                            *partitions = "partitions", *writes = "writes", *crashes = "crashes",
+                            *blackouts = "majority-power-losses", *final_reads = "final-reads",
+                            *largest_minority = "largest-minority", *networks = "networks",
+                            *elections = "elections", *examinations = "examinations",
+                            *examined_runs = "examined-runs", *member_changes = "changes",
+                            *rolling_upgrades = "rolling-upgrades", *healthy_runs = "runs",
+                            *scenarios = "scenarios";
+}  // namespace evidence_name
+
+namespace control_name {
+inline constexpr const char *replayed_read = "control-replayed-read",
+                            *lying_fsync = "control-lying-fsync";
+}  // namespace control_name
+
+// Rounds of a scenario in which a fault took effect, and those in which every step was applied.
+struct ScenarioRounds {
+  int played = 0, completed = 0;
+};
+
+// What a run means for a campaign.
+struct RunSummary {
+  DossierRun row{};
+  // It is complete, valid but for waived violations, and no control or published bug.
+  bool is_evidence = false;
+  // Of such a run only.
+  std::string workload{};
+  std::set<std::string> fault_kinds{};  // "disk" and "disk:full".
+  std::map<std::string, ScenarioRounds> scenarios{};
+  std::map<std::string, std::uint64_t> evidence{}, situations{}, faults{};
+  // Cluster size and index of those in which writes succeeded with a connected majority.
+  std::set<std::pair<std::size_t, std::size_t>> networks{};
+  std::vector<Untested> untested{};
+
+  std::set<std::string> violated{}, waived{};   // Claims.
+  std::set<std::string> known{};                // Of those, what its published bug explains.
+  std::set<Waiver> waivers{};                   // Those that it needs.
+  std::set<std::string> anomalies{};            // Of a violation.
+  std::map<std::string, std::string> doubts{};  // By claim: why this run keeps it from being held.
+  bool has_minimized_schedule = false;
+};
+
+// What a run's folder holds.
+struct RunFiles {
+  const Results* results = nullptr;
+  std::string damage{};               // Why they cannot be trusted; empty: they can.
+  std::set<std::int64_t> replayed{};  // Invocations whose response clew replaced.
+};
+
+RunSummary summarize_run(const CampaignJournal& journal, const JournalRun& run,
+                         const RunFiles& files);
+
+// Why the answer of clew-verify contradicts the results; empty: it does not.
+std::string certificate_conflict(const VerifierAnswer& answer, const Results& results);
+
+// A shard, with one summary for each run of its journal.
+struct CampaignShard {
+  CampaignJournal journal{};
+  std::vector<RunSummary> runs{};
+  std::vector<std::string> strays{};  // Folders of runs that the journal does not have.
+};
+
+bool is_control(const std::string& recipe);
+// Whether the run at `index` has no verdict, and no later run has taken its place.
+bool awaits_repetition(const CampaignShard& shard, std::size_t index);
+
+}  // namespace clew

@@ -1,0 +1,258 @@
+#include "harness/campaigns/explore/search.h"
+
+#include <algorithm>
+#include <condition_variable>
+#include <deque>
+#include <mutex>
+#include <thread>
+
+#include "harness/campaigns/explore/chains.h"
+#include "harness/campaigns/explore/confirm.h"
+#include "harness/campaigns/explore/shrinker.h"
+#include "harness/campaigns/explore/tally.h"
+#include "harness/error.h"
+#include "harness/io/atomic_file.h"
+#include "nemesis/schedule/schedule_file.h"
+
+namespace clew::explore {
+namespace {
+
+namespace fs = std::filesystem;
+using Lock = std::unique_lock<std::mutex>;
+
+constexpr std::size_t most_findings = 50;
+constexpr Nanos progress_poll = std::chrono::milliseconds(250);
+constexpr Nanos shortest_election = std::chrono::milliseconds(200);
+constexpr Nanos first_calibration = std::chrono::seconds(4),
+                last_calibration = std::chrono::seconds(64);
+
+Failure failure_of(const RunPlan& plan, const Results& results) {
+  Nanos symptom = never;
+  for (const RunFinding& finding : results.findings) symptom = std::min(symptom, finding.at);
+  return {plan, results.faults, symptom};
+}
+
+// The work on one of Exploration::findings.
+struct FindingWork {
+  Shrinker shrinker;
+  std::vector<std::string> causes{};  // All that its first run had.
+  std::optional<Deadline> end{};      // Of its minimizing, once that has begun.
+  int trials = 0;                     // Under way.
+  bool is_minimized = false;
+};
+
+class Search {
+ public:
+  Search(Subject& subject, const SearchSetting& setting, Exploration& exploration)
+      : subject_(subject), setting_(setting), out_(exploration), end_(start_ + out_.budget) {}
+
+  void run() {
+    in_threads(1, [this](Lock& lock) { calibrate(lock); });
+    in_threads(setting_.jobs, [this](Lock& lock) {
+      while (!is_over() && (store_one(lock) || minimize(lock) || explore(lock) || pause(lock))) {}
+    });
+    in_threads(1, [this](Lock& lock) {
+      for (FindingWork& work : work_) work.is_minimized = true;
+      while (store_one(lock)) {}
+      if (setting_.confirm) confirm(lock);
+    });
+  }
+
+ private:
+  // Reports the progress meanwhile, and passes on the first exception.
+  void in_threads(unsigned count, const std::function<void(Lock&)>& body) {
+    std::vector<std::jthread> threads;
+    unsigned running = count;
+    for (unsigned i = 0; i < count; ++i)
+      threads.emplace_back([&] {
+        Lock lock(mutex_);
+        try {
+          body(lock);
+        } catch (...) {
+          if (!lock) lock.lock();
+          if (!error_) error_ = std::current_exception();
+        }
+        --running;
+        changed_.notify_all();
+      });
+    Lock lock(mutex_);
+    do {
+      changed_.wait_for(lock, progress_poll, [&] { return running == 0; });
+      out_.took = Clock::now() - start_;
+      setting_.on_progress(out_, std::exchange(has_news_, false));
+    } while (running > 0);
+    if (error_) std::rethrow_exception(error_);
+  }
+
+  bool is_over() const { return error_ || setting_.stop.stop_requested() || Clock::now() >= end_; }
+
+  std::uint64_t next_seed() {
+    const std::string name =
+        "run " + std::to_string(drawn_++) + (out_.shard.empty() ? "" : " of " + out_.shard);
+    return Rng::stream(out_.seed, name).next() % 1'000'000'000'000;
+  }
+
+  TrialResult try_unlocked(const RunPlan& plan, Deadline end, const std::stop_token& stop,
+                           Lock& lock) {
+    lock.unlock();
+    TrialResult trial = run_trial(subject_, plan, end, stop);
+    lock.lock();
+    out_.took = Clock::now() - start_;
+    return trial;
+  }
+
+  void calibrate(Lock& lock) {
+    out_.election = std::chrono::seconds(1);  // If no write succeeds without the leader.
+    for (Nanos limit = first_calibration; limit <= last_calibration; limit *= 4) {
+      const RunPlan plan = subject_.calibration(limit, next_seed());
+      const TrialResult trial = try_unlocked(plan, end_, setting_.stop, lock);
+      if (trial.was_stopped) return;
+      if (!trial.results && trial.exit_code == 254) throw UsageError(trial.error);
+      if (!trial.results) throw EnvironmentError(trial.error);
+      const Nanos outage = trial.results->performance.longest_outage;
+      const bool is_measured = trial.exit_code != 1 && outage < limit * 9 / 10;
+      if (is_measured) out_.election = std::max(shortest_election, in_elections(1, outage));
+      if (trial.exit_code == 1) see(plan, trial);
+      if (is_measured || trial.exit_code == 1) return;
+    }
+  }
+
+  // Each of the next four returns whether it had something to do.
+
+  bool explore(Lock& lock) {
+    if (searching_.stop_requested()) return false;
+    const RunPlan plan = subject_.draw(out_.election, next_seed());
+    const std::stop_callback stopped(setting_.stop, [this] { searching_.request_stop(); });
+    const TrialResult trial = try_unlocked(plan, end_, searching_.get_token(), lock);
+    if (!trial.was_stopped) see(plan, trial);
+    return true;
+  }
+
+  bool minimize(Lock& lock) {
+    const auto work = std::ranges::find(work_, false, &FindingWork::is_minimized);
+    if (work == work_.end()) return false;
+    const auto index = static_cast<std::size_t>(work - work_.begin());
+    if (!work->end) work->end = std::min(end_, Clock::now() + setting_.minimize_for);
+    const std::optional<RunPlan> plan =
+        Clock::now() < *work->end ? work->shrinker.next() : std::nullopt;
+    if (!plan) return work->is_minimized = work->trials == 0;
+    ++work->trials;
+    const TrialResult trial = try_unlocked(*plan, *work->end, setting_.stop, lock);
+    --work_[index].trials;
+    if (trial.results &&
+        std::ranges::count(causes_of(*trial.results), out_.findings[index].cause) > 0) {
+      work_[index].shrinker.see(failure_of(*plan, *trial.results));
+      keep_schedule(index);
+    } else if (trial.exit_code == 1 && trial.results && !finding_with(causes_of(*trial.results))) {
+      add_finding(*plan, *trial.results);
+    }
+    return true;
+  }
+
+  // One at a time, for a run is found by the link to the latest.
+  bool store_one(Lock& lock) {
+    if (is_storing_ || stored_ == work_.size() || !work_[stored_].is_minimized) return false;
+    const std::size_t index = stored_++;
+    const RunPlan plan = work_[index].shrinker.best();
+    fs::path folder;
+    is_storing_ = true;
+    lock.unlock();
+    const TrialResult run =
+        run_and_store(subject_, plan, schedule_of(index), setting_.abandon, folder);
+    lock.lock();
+    is_storing_ = false;
+    ExploredFinding& finding = out_.findings[index];
+    finding.folder = folder;
+    finding.repeats = run.results && std::ranges::count(causes_of(*run.results), finding.cause) > 0;
+    if (*finding.repeats) finding.results = *run.results;
+    if (run.was_stopped) finding.repeats.reset();
+    return has_news_ = true;
+  }
+
+  // Another thread's trial may yet bring more to do.
+  bool pause(Lock& lock) {
+    if (stored_ == work_.size()) return false;
+    changed_.wait_for(lock, progress_poll);
+    return true;
+  }
+
+  void see(const RunPlan& plan, const TrialResult& trial) {
+    count_run(out_, plan, trial, [&] {
+      return save(plan, setting_.folder / ("run-" + std::to_string(plan.seed) + ".toml"));
+    });
+    if (trial.exit_code != 1 || !trial.results) return;
+    if (setting_.fail_fast) searching_.request_stop();
+    const std::vector<std::string> causes = causes_of(*trial.results);
+    if (const auto index = finding_with(causes))
+      ++out_.findings[*index].runs;
+    else
+      add_finding(plan, *trial.results);
+  }
+
+  // What follows the first symptom may be its consequence, so only that can be new.
+  std::optional<std::size_t> finding_with(const std::vector<std::string>& causes) const {
+    for (std::size_t index = 0; index < work_.size() && !causes.empty(); ++index)
+      if (std::ranges::count(work_[index].causes, causes.front()) > 0) return index;
+    return std::nullopt;
+  }
+
+  void add_finding(const RunPlan& plan, const Results& results) {
+    const std::vector<std::string> causes = causes_of(results);
+    if (causes.empty() || (setting_.fail_fast && !work_.empty())) return;
+    if (work_.size() == most_findings) return void(searching_.request_stop());
+    work_.push_back({Shrinker(failure_of(plan, results), out_.election), causes});
+    out_.findings.push_back({.cause = causes.front(),
+                             .results = results,
+                             .found_after = out_.took,
+                             .faults_at_first = plan.schedule.size()});
+    keep_schedule(work_.size() - 1);
+  }
+
+  fs::path schedule_of(std::size_t index) const {
+    return setting_.folder / ("finding-" + std::to_string(index + 1) + ".toml");
+  }
+
+  // At once, so that nothing is lost if the search is killed.
+  void keep_schedule(std::size_t index) {
+    const RunPlan& best = work_[index].shrinker.best();
+    out_.findings[index].faults = best.schedule.size();
+    out_.findings[index].command = save(best, schedule_of(index));
+    has_news_ = true;
+  }
+
+  // Returns the command that runs it.
+  std::string save(const RunPlan& plan, const fs::path& file) const {
+    if (!plan.schedule.empty()) write_file_atomically(file, schedule_to_toml(plan.schedule));
+    return subject_.command(plan, file);
+  }
+
+  void confirm(Lock& lock) {
+    for (std::size_t index = 0; index < work_.size(); ++index) {
+      ExploredFinding finding = out_.findings[index];
+      lock.unlock();
+      confirm_in_lab(subject_, work_[index].shrinker.best(), finding, setting_.stop);
+      lock.lock();
+      out_.findings[index] = std::move(finding);
+    }
+  }
+
+  Subject& subject_;
+  const SearchSetting& setting_;
+  std::mutex mutex_;  // Guards all below, and the drawing of plans.
+  std::condition_variable changed_;
+  Exploration& out_;
+  const Deadline start_ = Clock::now(), end_;
+  std::stop_source searching_;
+  std::deque<FindingWork> work_{};
+  std::size_t drawn_ = 0, stored_ = 0;
+  bool is_storing_ = false, has_news_ = false;
+  std::exception_ptr error_{};
+};
+
+}  // namespace
+
+void search(Subject& subject, const SearchSetting& setting, Exploration& exploration) {
+  Search(subject, setting, exploration).run();
+}
+
+}  // namespace clew::explore

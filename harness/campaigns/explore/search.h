@@ -1,0 +1,27 @@
+#pragma once
+
+#include <filesystem>
+#include <functional>
+#include <stop_token>
+
+#include "harness/campaigns/explore/subject.h"
+#include "reports/exploration/exploration.h"
+
+namespace clew::explore {
+
+struct SearchSetting {
+  std::filesystem::path folder{};  // It exists, and gets the schedules that are kept.
+  unsigned jobs = 1;
+  Nanos minimize_for{};  // Each finding.
+  bool fail_fast = false, confirm = false;
+  // `stop` ends the search, and what it has found is stored. `abandon` ends that too.
+  std::stop_token stop{}, abandon{};
+  // From the calling thread, a few times a second. `has_news`: a finding is new or has changed.
+  std::function<void(const Exploration&, bool has_news)> on_progress{};
+};
+
+// Fills in `exploration`, whose seed and budget are set. Throws UsageError or EnvironmentError if
+// the first run cannot be made.
+void search(Subject& subject, const SearchSetting& setting, Exploration& exploration);
+
+}  // namespace clew::explore

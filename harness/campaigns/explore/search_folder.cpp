@@ -1,0 +1,163 @@
+#include "harness/campaigns/explore/search_folder.h"
+
+#include <algorithm>
+#include <cstdio>
+
+#include "harness/campaigns/batch/matrix.h"
+#include "harness/campaigns/batch/scheduler.h"
+#include "harness/cli/deliver.h"
+#include "harness/error.h"
+#include "harness/io/atomic_file.h"
+#include "harness/io/regular_file.h"
+#include "reports/wording.h"
+
+namespace clew::explore {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr const char* search_file = "exploration.json";
+constexpr const char* shard_file = "shard";  // Has the batch, so that other searches are not read.
+
+fs::path results_file(const fs::path& folder, std::size_t finding) {
+  return folder / ("finding-" + std::to_string(finding + 1) + ".json");
+}
+
+template <class Parse>
+auto parse_file(const fs::path& file, const Parse& parse) {
+  const std::string text = read_regular_file(file);
+  try {
+    return parse(text);
+  } catch (const UsageError& error) {
+    throw UsageError(file.string() + ": " + error.what() +
+                     "; copy this shard again, or remove its folder");
+  }
+}
+
+std::multimap<std::string, fs::path> shard_folders(const std::vector<fs::path>& stores) {
+  std::multimap<std::string, fs::path> by_batch;
+  for (const fs::path& store : stores) {
+    std::error_code error;
+    for (const auto& entry : fs::directory_iterator(store / explorations_folder, error))
+      if (!entry.is_symlink(error) && fs::exists(entry.path() / shard_file, error))
+        by_batch.emplace(parse_file(entry.path() / shard_file,
+                                    [](const std::string& name) { return batch_name(name, ""); }),
+                         entry.path());
+  }
+  return by_batch;
+}
+
+Exploration read_shard(const fs::path& folder) {
+  Exploration shard = parse_file(folder / search_file, exploration_from_json);
+  for (std::size_t index = 0; index < shard.findings.size(); ++index) {
+    ExploredFinding& finding = shard.findings[index];
+    finding.results = parse_file(results_file(folder, index), results_from_json);
+    if (finding.folder.empty()) continue;
+    // The store has been moved here.
+    finding.folder = folder.parent_path().parent_path() / finding.folder.parent_path().filename() /
+                     finding.folder.filename();
+    if (!fs::exists(finding.folder)) finding.folder.clear();
+  }
+  return shard;
+}
+
+// Attempts at a shard with the same seed make the same runs, so only the furthest counts.
+std::vector<Exploration> read_attempts(const std::vector<fs::path>& stores,
+                                       const std::string& batch) {
+  const auto progress = [](const Exploration& it) {
+    return std::tuple(it.findings.size(), it.is_finished && it.interrupt == 0, it.run_count());
+  };
+  std::vector<Exploration> attempts;
+  for (const auto& [name, folder] : shard_folders(stores)) {
+    if (name != batch) continue;
+    Exploration read = read_shard(folder);
+    const auto same = std::ranges::find_if(attempts, [&](const Exploration& it) {
+      return it.shard == read.shard && it.seed == read.seed &&
+             exploration_title(it) == exploration_title(read);
+    });
+    if (same == attempts.end())
+      attempts.push_back(std::move(read));
+    else if (progress(read) > progress(*same))
+      *same = std::move(read);
+  }
+  std::ranges::sort(attempts, {}, &Exploration::started);
+  return attempts;
+}
+
+std::string outline(const Exploration& shard) {
+  return exploration_title(shard) + " in " + counted(parse_shard(shard.shard).count, "shard");
+}
+
+std::vector<std::string> missing_shards(const std::vector<Exploration>& attempts) {
+  constexpr std::size_t most_named = 100;
+  const Exploration& first = attempts.front();
+  const std::size_t count = parse_shard(first.shard).count;
+  std::map<std::size_t, bool> is_complete;
+  for (const Exploration& it : attempts)
+    is_complete[parse_shard(it.shard).index] |= it.is_finished && it.interrupt == 0;
+  std::vector<std::string> missing;
+  for (std::size_t index = 1; index <= count && missing.size() < most_named; ++index) {
+    const auto known = is_complete.find(index);
+    if (known != is_complete.end() && known->second) continue;
+    const std::string shard = std::to_string(index) + "/" + std::to_string(count);
+    missing.push_back("shard " + shard +
+                      (known == is_complete.end() ? " is not there" : " did not finish") +
+                      "; run clew explore again with --shard " + shard + " --batch " + first.batch);
+  }
+  return missing;
+}
+
+}  // namespace
+
+void write_search_files(const Exploration& exploration, const fs::path& folder) {
+  for (std::size_t index = 0; index < exploration.findings.size(); ++index)
+    write_file_atomically(results_file(folder, index),
+                          results_to_json(exploration.findings[index].results));
+  write_file_atomically(folder / search_file, exploration_json(exploration));
+  if (!exploration.shard.empty()) write_file_atomically(folder / shard_file, exploration.batch);
+  write_file_atomically(folder / "junit.xml", exploration_junit(exploration));
+  write_file_atomically(folder / "report.html", exploration_page(exploration, folder));
+}
+
+int publish_search(const Exploration& exploration, const fs::path& folder, bool as_json) {
+  const std::string text =
+      as_json ? exploration_json(exploration) : exploration_text(exploration, folder);
+  std::fputs((as_json || utf8_locale() ? text : to_ascii(text)).c_str(), stdout);
+  write_search_files(exploration, folder);
+  relink_atomically(folder.parent_path() / "latest", folder.filename());
+  return exploration.exit_code();
+}
+
+std::set<std::string> batches_in(const std::vector<fs::path>& stores) {
+  std::set<std::string> names;
+  for (const auto& [name, folder] : shard_folders(stores)) names.insert(name);
+  return names;
+}
+
+int collect_search(const std::vector<fs::path>& stores, const std::string& batch,
+                   const std::string& program, bool as_json) {
+  const std::vector<Exploration> attempts = read_attempts(stores, batch);
+  const Exploration& first = attempts.at(0);
+  Exploration all{.system = first.system,
+                  .system_version = first.system_version,
+                  .workload = first.workload,
+                  .started = first.started,
+                  .program = program,
+                  .batch = batch,
+                  .is_finished = true};
+  for (const Exploration& attempt : attempts) {
+    if (outline(attempt) != outline(first))
+      throw UsageError("the batch '" + batch + "' has two different searches, " + outline(first) +
+                       " and " + outline(attempt) + "; give each its own --batch or --store");
+    merge(all, attempt);
+  }
+  all.missing = missing_shards(attempts);
+  const fs::path folder = stores.front() / explorations_folder / ("batch-" + batch);
+  std::error_code error;
+  fs::create_directories(folder, error);
+  if (error)
+    throw EnvironmentError("cannot make the folder " + folder.string() + ": " + error.message());
+  return publish_search(all, folder, as_json);
+}
+
+}  // namespace clew::explore

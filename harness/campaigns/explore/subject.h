@@ -1,0 +1,48 @@
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "harness/campaigns/explore/palette.h"
+#include "harness/campaigns/explore/run_plan.h"
+#include "harness/cli/voice.h"
+#include "harness/rng.h"
+
+namespace clew::explore {
+
+// The system that is searched, with the options that the user gave. They hold in every run, and
+// the seed draws the rest.
+class Subject {
+ public:
+  // `words`: a command line of clew test. Fetches the servers. Throws UsageError and
+  // EnvironmentError.
+  Subject(std::vector<std::string> words, const Voice& voice);
+
+  const TestArguments& test() const { return test_; }
+  std::string version() const { return system_->version(); }
+
+  // A run whose longest outage is an election, if one ends within `limit`.
+  RunPlan calibration(Nanos limit, std::uint64_t seed) const;
+  RunPlan draw(Nanos election, std::uint64_t seed);
+
+  // What follows `clew test`. `schedule`: the file that has the plan's, if it has one.
+  std::vector<std::string> words(const RunPlan& plan, const std::filesystem::path& schedule) const;
+  // The whole command as it is shown, without credentials.
+  std::string command(const RunPlan& plan, const std::filesystem::path& schedule) const;
+
+ private:
+  bool is_open(const std::string& option) const;
+  void set(RunPlan& plan, const std::string& option, std::string value) const;
+  RunPlan begin_plan(const Palette& palette, std::uint64_t seed) const;
+  void draw_load(RunPlan& plan, const Palette& palette, Nanos election, Rng& rng) const;
+
+  const std::string program_;
+  TestArguments test_;
+  std::unique_ptr<System> system_{};
+  std::vector<Palette> palettes_{};  // The first is for the usual number of nodes.
+};
+
+}  // namespace clew::explore

@@ -1,0 +1,67 @@
+#include "harness/campaigns/explore/tally.h"
+
+#include <algorithm>
+
+#include "harness/known_issue.h"
+#include "reports/results/waivers.h"
+
+namespace clew::explore {
+namespace {
+
+constexpr std::size_t most_troubles = 20;
+
+void add_coverage(Exploration& exploration, const Results& results) {
+  for (const Reached& reached : results.coverage.situations) {
+    auto same = std::ranges::find(exploration.situations, reached.name, &Reached::name);
+    if (same == exploration.situations.end())
+      same = exploration.situations.insert(same, {reached.name, reached.what});
+    if (reached.count > 0) exploration.reached_after.try_emplace(reached.name, exploration.took);
+    same->count += reached.count;
+  }
+  for (const FaultRecord& fault : results.faults)
+    exploration.faults[fault.fault + (fault.kind.empty() ? "" : ":" + fault.kind)] +=
+        fault.verified ? 1 : 0;
+
+  // Situations and faults are listed above. Of the other gaps, those stay that each run had.
+  std::vector<Untested> gaps = results.coverage.untested;
+  std::erase_if(gaps, [](const Untested& gap) {
+    return gap.code == gap_code::situations || gap.code.starts_with("fault:");
+  });
+  if (!exploration.untested) exploration.untested = gaps;
+  std::erase_if(*exploration.untested, [&](const Untested& gap) {
+    return std::ranges::count(gaps, gap.what, &Untested::what) == 0;
+  });
+}
+
+void add_trouble(Exploration& exploration, const TrialResult& trial,
+                 const std::function<std::string()>& command) {
+  const std::string text = trial.results ? trial.results->sentence : trial.error;
+  const std::string pattern = text_pattern(trial.results ? trial.results->cause.code() : text);
+  auto& troubles = exploration.troubles;
+  auto same = std::ranges::find(troubles, pattern, &ExploredTrouble::pattern);
+  if (same == troubles.end() && troubles.size() == most_troubles) return;
+  if (same == troubles.end())
+    same = troubles.insert(same, {pattern, text, trial.exit_code, 0, command()});
+  ++same->runs;
+}
+
+}  // namespace
+
+void count_run(Exploration& exploration, const RunPlan& plan, const TrialResult& trial,
+               const std::function<std::string()>& command) {
+  ++(trial.exit_code == 0   ? exploration.passed
+     : trial.exit_code == 1 ? exploration.failed
+                            : exploration.inconclusive);
+  if (exploration.runs.size() < Exploration::most_listed_runs)
+    exploration.runs.push_back({plan.seed, trial.exit_code, trial.took});
+  if (trial.exit_code > 1) add_trouble(exploration, trial, command);
+  if (!trial.results) return;
+  const Results& results = *trial.results;
+  exploration.virtual_time += results.duration;
+  exploration.operations += results.ops.total();
+  exploration.elections += static_cast<std::uint64_t>(results.leader_changes);
+  if (is_waived(results)) ++exploration.waived[waiver_reasons(results)];
+  add_coverage(exploration, results);
+}
+
+}  // namespace clew::explore

@@ -1,0 +1,13 @@
+#pragma once
+
+#include "harness/campaigns/explore/trial.h"
+#include "reports/exploration/exploration.h"
+
+namespace clew::explore {
+
+// Adds a run of the search to its counts and its coverage. `command` is called if this is the first
+// that ends so without a verdict, and returns one that repeats it.
+void count_run(Exploration& exploration, const RunPlan& plan, const TrialResult& trial,
+               const std::function<std::string()>& command);
+
+}  // namespace clew::explore

@@ -1,0 +1,87 @@
+#include "harness/campaigns/explore/trial.h"
+
+#include <algorithm>
+
+#include "harness/campaigns/certify/children.h"
+#include "harness/cli/test_runs.h"
+#include "harness/error.h"
+#include "harness/io/atomic_file.h"
+#include "harness/io/regular_file.h"
+#include "harness/util/text.h"
+#include "nemesis/schedule/schedule_file.h"
+#include "reports/results/fingerprint.h"
+#include "reports/results/waivers.h"
+
+namespace clew::explore {
+namespace {
+
+namespace fs = std::filesystem;
+
+// In real time. Most runs take seconds.
+constexpr Nanos longest_trial = std::chrono::minutes(5);
+
+TrialResult run_child(std::vector<std::string> words, const fs::path& latest, Deadline deadline,
+                      const std::stop_token& stop) {
+  const Deadline start = Clock::now(), overdue = start + longest_trial;
+  words.emplace_back("--ci=none");
+  const ChildEnding ending =
+      run_clew(std::move(words), std::min(deadline, overdue), stop, Nanos{0});
+  if (ending.cut_short && Clock::now() >= overdue)
+    return {.exit_code = 2, .error = "it took more than " + format_duration(longest_trial)};
+  if (ending.cut_short || stop.stop_requested()) return {.was_stopped = true};
+  TrialResult result{.exit_code = ending.exit_code < 0 ? 255 : ending.exit_code,
+                     .took = Clock::now() - start,
+                     .error = ending.last_line};
+  if (result.exit_code <= 3 && fs::exists(latest / "results.json"))
+    result.results = results_from_json(read_regular_file(fs::canonical(latest) / "results.json"));
+  return result;
+}
+
+}  // namespace
+
+TrialResult run_trial(const Subject& subject, const RunPlan& plan, Deadline deadline,
+                      const std::stop_token& stop) {
+  const CampaignScratch scratch;
+  const fs::path schedule = scratch.path() / "schedule.toml", store = scratch.path() / "store";
+  write_file_atomically(schedule, schedule_to_toml(plan.schedule));
+  std::vector<std::string> words = subject.words(plan, schedule);
+  words.insert(words.begin(), "__trial");
+  words.push_back("--store=" + store.string());
+  return run_child(std::move(words), store / "latest", deadline, stop);
+}
+
+TrialResult run_and_store(const Subject& subject, const RunPlan& plan, const fs::path& schedule,
+                          const std::stop_token& stop, fs::path& folder) {
+  const TestArguments& test = subject.test();
+  const std::string job = job_folder(test);
+  std::vector<std::string> words = subject.words(plan, schedule);
+  words.insert(words.begin(), "test");
+  words.insert(words.end(), {"--store=" + test.store, "--name=" + job});
+  const fs::path latest = fs::path(test.store) / job / "latest";
+  TrialResult result = run_child(std::move(words), latest, Deadline::max(), stop);
+  if (result.results) folder = latest.parent_path() / fs::canonical(latest).filename();
+  return result;
+}
+
+std::vector<std::string> causes_of(const Results& results) {
+  std::vector<std::pair<Nanos, std::string>> dated;
+  for (const Violation& violation : violations(results)) {
+    if (waiver_of(results, violation) != nullptr) continue;
+    const std::vector<std::string> parts = split_by(violation.signature.fingerprint, ":");
+    const std::string& anomaly = parts.at(parts.size() - 2);
+    const auto finding = std::ranges::find(results.findings, anomaly, &RunFinding::anomaly);
+    const bool is_known = finding != results.findings.end();
+    const std::string& said = violation.signature.text;
+    dated.emplace_back(is_known ? finding->at : never, !said.empty() ? anomaly + ": " + said
+                                                       : is_known && !finding->diagnosis.empty()
+                                                           ? finding->diagnosis
+                                                           : anomaly);
+  }
+  std::ranges::stable_sort(dated, {}, &std::pair<Nanos, std::string>::first);
+  std::vector<std::string> causes;
+  for (auto& [time, cause] : dated)
+    if (std::ranges::count(causes, cause) == 0) causes.push_back(std::move(cause));
+  return causes;
+}
+
+}  // namespace clew::explore

@@ -1,0 +1,184 @@
+#include "harness/campaigns/minimize/trials.h"
+
+#include <algorithm>
+#include <cmath>
+#include <csignal>
+#include <cstdlib>
+#include <set>
+
+#include "harness/cli/options/masked_options.h"
+#include "harness/cli/shell.h"
+#include "harness/error.h"
+#include "harness/io/atomic_file.h"
+#include "harness/io/regular_file.h"
+#include "harness/node/process.h"
+#include "harness/store/crash_states_file.h"
+#include "harness/store/raft_check_file.h"
+#include "harness/util/text.h"
+#include "nemesis/schedule/schedule_file.h"
+#include "reports/results/fingerprint.h"
+
+namespace clew {
+namespace {
+
+namespace fs = std::filesystem;
+using std::chrono::milliseconds;
+
+constexpr Nanos first_lead_in = std::chrono::seconds(2), first_tail = std::chrono::seconds(2);
+constexpr Nanos trial_poll = milliseconds(50);
+constexpr Nanos time_to_finish = std::chrono::seconds(8), time_to_stop = std::chrono::seconds(10);
+
+std::string in_milliseconds(Nanos time) {
+  return std::to_string(std::chrono::ceil<milliseconds>(time).count()) + "ms";
+}
+
+Results results_of_failed_run(const fs::path& folder) {
+  if (!fs::exists(folder / "results.json"))
+    throw UsageError(folder.string() + " has no results.json; clew check writes it");
+  Results results = results_from_json(read_regular_file(folder / "results.json"));
+  if (results.exit_code != 1)
+    throw UsageError(folder.string() + " shows no violation (exit code " +
+                     std::to_string(results.exit_code) + "); name a run that exited with 1");
+  return results;
+}
+
+// One bug shows as several anomalies, such as a lost write as a stale read or a failed CAS.
+bool fails_in_the_same_way(const Results& recorded, const Results& trial) {
+  if (trial.outcome != Outcome::invalid) return false;
+  return fail_alike(recorded, trial) ||
+         std::ranges::any_of(recorded.findings, [&](const RunFinding& then) {
+           return !then.diagnosis.empty() &&
+                  std::ranges::count(trial.findings, then.diagnosis, &RunFinding::diagnosis) > 0;
+         });
+}
+
+bool had_settings_redrawn(const fs::path& folder, const RunInfo& run) {
+  return std::ranges::any_of(run.nodes, [&](const std::string& node) {
+    return fs::exists(folder / "nodes" / node / "settings.txt");
+  });
+}
+
+// Twice, so that it neither finishes its load nor checks it, but still removes what it has set up.
+void interrupt(const Process& trial) {
+  for (int signals = 0; signals < 2 && !trial.await(Life::gone, Clock::now() + trial_poll);
+       ++signals)
+    ::kill(trial.pid(), SIGINT);
+  trial.await(Life::gone, Clock::now() + time_to_stop);
+}
+
+}  // namespace
+
+Trials::Trials(const fs::path& folder)
+    : folder_(folder),
+      info_(read_run_info(folder)),
+      recorded_(results_of_failed_run(folder)),
+      test_(arguments_of(info_, folder)) {
+  OptionMasker(shell_command(info_.argv)).mask_recorded(test_);
+  std::string name = (fs::temp_directory_path() / "clew-minimize-XXXXXX").string();
+  if (::mkdtemp(name.data()) == nullptr)
+    throw EnvironmentError("cannot create " + name + "; set TMPDIR to a folder that is writable");
+  scratch_ = name;
+}
+
+Trials::~Trials() {
+  std::error_code ignored;
+  fs::remove_all(scratch_, ignored);
+}
+
+Experiment Trials::whole() const {
+  Nanos symptom = never;
+  for (const RunFinding& finding : recorded_.findings) symptom = std::min(symptom, finding.at);
+  const fs::path file = folder_ / "schedule.toml";
+  const auto planned =
+      fs::exists(file) ? read_schedule(file, test_.nodes) : std::vector<FaultRecord>{};
+  Experiment whole{.episodes = episodes_of(planned, recorded_.faults, symptom),
+                   .lead_in = first_lead_in,
+                   .tail = first_tail,
+                   .clients = info_.concurrency,
+                   .nodes = static_cast<int>(info_.nodes.size())};
+  if (whole.episodes.empty())  // Then time alone brought it about.
+    whole.tail = std::max<Nanos>(
+        first_tail, std::chrono::ceil<std::chrono::seconds>(std::min(symptom, info_.time_limit)));
+  return whole;
+}
+
+std::vector<std::string> Trials::command(const Experiment& experiment,
+                                         const fs::path& schedule) const {
+  std::vector<std::string> words{program_word(info_.argv), "test", test_.asked_system()};
+  std::set<std::string> replaced{"nemesis", "nemesis-interval", "schedule", "fail-fast",
+                                 "gate",    "capture"};
+  std::vector<std::string> own;
+  const auto set = [&](const std::string& option, const std::string& value) {
+    replaced.insert(option);
+    own.push_back("--" + option + "=" + value);
+  };
+  if (experiment.nodes != std::ssize(info_.nodes)) set("nodes", std::to_string(experiment.nodes));
+  set("concurrency", std::to_string(experiment.clients));
+  set("time-limit", in_milliseconds(experiment.time_limit()));
+  // The defaults of these depend on --nemesis, or come from the calibration.
+  for (const auto& [option, value] : info_.options) {
+    const auto& calibration = recorded_.calibration;
+    if (option == "rate" && calibration) {
+      set(option, std::to_string(std::llround(calibration->rate)));
+    } else if (option == "read-timeout" && calibration && !test_.is_given(option)) {
+      set(option, in_milliseconds(calibration->read_timeout));
+    } else if (option == "rate" || option == "operations") {
+      set(option, value);
+    }
+  }
+  if (!info_.server_settings.empty()) set("initial-settings", join(info_.server_settings, " "));
+  if (!had_settings_redrawn(folder_, info_)) set("server-settings", "default");
+  if (std::ranges::count(recorded_.findings, crash_states_checker, &RunFinding::checker) > 0)
+    set("crash-states", "on");
+  if (std::ranges::count(recorded_.findings, raft_messages_checker, &RunFinding::checker) > 0)
+    set("raft-messages", "on");
+  set(schedule.empty() ? "nemesis" : "schedule", schedule.empty() ? "none" : schedule.string());
+  set("seed", std::to_string(info_.seed));
+  for (const std::string& word : test_.given)
+    if (!replaced.contains(word.substr(2, word.find('=') - 2))) words.push_back(word);
+  words.insert(words.end(), own.begin(), own.end());
+  return words;
+}
+
+Trial Trials::run(const Experiment& experiment, Deadline deadline, const std::stop_token& stop) {
+  const Deadline start = Clock::now();
+  if (stop.stop_requested() || start + experiment.time_limit() > deadline) return Trial::stopped;
+  // Machines and running servers are as many as they are.
+  if (experiment.nodes != std::ssize(info_.nodes) && (test_.over_ssh || !test_.existing.empty()))
+    return Trial::impossible;
+  const fs::path store = scratch_ / "store", log = scratch_ / "log";
+  const fs::path schedule = experiment.episodes.empty() ? "" : scratch_ / "schedule.toml";
+  fs::remove_all(store);
+  fs::remove(log);
+  if (!schedule.empty()) write_file_atomically(schedule, schedule_to_toml(experiment.schedule()));
+  std::vector<std::string> argv = command(experiment, schedule);
+  argv.front() = fs::read_symlink("/proc/self/exe").string();
+  argv.insert(argv.end(), {"--store=" + store.string(), "--quiet", "--config=none", "--ci=none"});
+  const Process trial(
+      {.argv = argv, .env = environment_with({}), .log = log, .die_with_thread = true});
+  // A cluster that has died gets a minute to recover. That is lost time, unless it is the failure.
+  const Nanos longest = experiment.time_limit() + time_to_finish +
+                        std::max(Nanos{0}, recorded_.duration - info_.time_limit);
+  std::optional<Deadline> cut_short;
+  while (!trial.await(Life::gone, Clock::now() + trial_poll)) {
+    if (!cut_short && fs::exists(store / "latest")) cut_short = Clock::now() + longest;
+    if (cut_short && Clock::now() > *cut_short) {
+      ::kill(trial.pid(), SIGINT);  // It still checks what it has recorded.
+      cut_short = Deadline::max();
+    }
+    if (!stop.stop_requested() && Clock::now() < deadline) continue;
+    interrupt(trial);
+    return Trial::stopped;
+  }
+  overhead_ = std::max(Nanos{0}, Clock::now() - start - experiment.time_limit());
+  const fs::path results = store / "latest" / "results.json";
+  if (!fs::exists(results)) {
+    const std::string said = read_file(log);
+    last_error_ = said.substr(0, said.find('\n'));
+    return Trial::impossible;
+  }
+  return fails_in_the_same_way(recorded_, results_from_json(read_file(results))) ? Trial::failed
+                                                                                 : Trial::passed;
+}
+
+}  // namespace clew

@@ -1,0 +1,46 @@
+#pragma once
+
+#include <filesystem>
+#include <stop_token>
+#include <string>
+#include <vector>
+
+#include "harness/campaigns/minimize/search.h"
+#include "harness/cli/options/test_arguments.h"
+#include "reports/results/results.h"
+
+namespace clew {
+
+// Runs experiments with the system, workload and server settings of a failed run. Each is a
+// `clew test` of its own, with the options that the user gets in the end.
+class Trials {
+ public:
+  // Throws UsageError if the run in `folder` did not fail, or cannot be repeated.
+  explicit Trials(const std::filesystem::path& folder);
+  ~Trials();
+  Trials(const Trials&) = delete;
+  Trials& operator=(const Trials&) = delete;
+
+  const Results& recorded() const { return recorded_; }
+  // The run itself, up to its first symptom.
+  Experiment whole() const;
+  std::vector<std::string> command(const Experiment& experiment,
+                                   const std::filesystem::path& schedule) const;
+
+  Trial run(const Experiment& experiment, Deadline deadline, const std::stop_token& stop);
+  // Why the last impossible one was.
+  const std::string& last_error() const { return last_error_; }
+  // What the last run took beyond its load.
+  Nanos overhead() const { return overhead_; }
+
+ private:
+  const std::filesystem::path folder_;
+  const RunInfo info_;
+  const Results recorded_;
+  TestArguments test_;
+  std::filesystem::path scratch_{};
+  std::string last_error_{};
+  Nanos overhead_{};
+};
+
+}  // namespace clew

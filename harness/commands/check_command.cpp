@@ -1,0 +1,216 @@
+#include <algorithm>
+#include <cstdio>
+
+#include "checkers/formats/import.h"
+#include "harness/analysis/analysis.h"
+#include "harness/analysis/assemble.h"
+#include "harness/campaigns/certify/seal.h"
+#include "harness/cli/check/check_file.h"
+#include "harness/cli/check/check_steps.h"
+#include "harness/cli/check/check_workload.h"
+#include "harness/cli/check/proofs.h"
+#include "harness/cli/check/quick_checks.h"
+#include "harness/cli/deliver.h"
+#include "harness/cli/interrupts.h"
+#include "harness/cli/options/chosen_plugins.h"
+#include "harness/cli/options/isolation_option.h"
+#include "harness/cli/options/limit_options.h"
+#include "harness/cli/options/tested_options.h"
+#include "harness/cli/subcommand.h"
+#include "harness/error.h"
+#include "harness/io/atomic_file.h"
+#include "harness/io/input.h"
+#include "harness/io/read_limits.h"
+#include "harness/store/history_folder.h"
+#include "harness/util/memory_guard.h"
+#include "harness/util/nearest.h"
+#include "reports/results/gates.h"
+
+namespace clew {
+namespace {
+
+namespace fs = std::filesystem;
+
+// A run's folder: everything that was saved about it goes into the results.
+int check_run(const CheckArguments& check, const Voice& voice, const RunDir& dir,
+              const std::stop_token& stop) {
+  StoredRun run = open_stored_run(dir.path(), read_limits_of(check.check, stop));
+  if (!check.certificate.empty() || check.fail_means == "absent") load_history(run);
+  Results& results = run.results;
+  results.options = compared_options(run.info);
+  if (check.fail_means == "absent") forget_refusals(run.ops);
+  if (!check.expect.empty()) results.expects_promised = check.expect == "promised";
+  const auto workload = recall_plugins(run, check);
+  use_gates(results, check);
+  results.check_command = check_command_for(check, dir.path().string());
+  const fs::path recorded = dir.file("history.jsonl");
+  HistoryReference reference;
+  if (!check.certificate.empty()) reference = refer_to(recorded, read_file(recorded), run.ops);
+  judge_aloud(results, check.check, voice,
+              [&](const Limits& limits) { analyze_run(run, *workload, limits, stop, check.key); });
+  int code = results.exit_code;
+  if (check.key) {
+    print_results(results, dir.path(), voice);  // A part must not replace the whole.
+  } else {
+    code = deliver_unless_sealed(results, dir, voice);
+  }
+  return worse_exit_code(code, save_proofs(check, voice, results, recorded, reference));
+}
+
+// What it means that the history was not read to its end; the exit code.
+int tell_limit(const std::string& input, const LimitReached& limit) {
+  const Cause cause = limit.cause();
+  const bool memory = cause.is(cause_code::memory_limit);
+  const std::string option = cause.is(cause_code::time_limit) ? "; --check-timeout raises it"
+                             : memory                         ? "; --check-memory raises it"
+                                                              : "";
+  const bool capped = memory && usable_part_of_memory() < 1;
+  std::fprintf(stderr, "clew: %s: not checked: %s while it was read%s%s\n", input.c_str(),
+               cause.c_str(), option.c_str(), capped ? ", up to the limit of the cgroup" : "");
+  return 2;
+}
+
+// What is neither a file nor a run was most likely meant to be a file.
+[[noreturn]] void miss(const CheckArguments& check, const std::string& input) {
+  const fs::path folder = fs::path(input).parent_path();
+  std::vector<std::string> there;
+  std::error_code error;
+  for (const auto& entry : fs::directory_iterator(folder.empty() ? "." : folder, error))
+    there.push_back(entry.path().filename());
+  const std::string guess = nearest(fs::path(input).filename().string(), there);
+  throw UsageError(input + ": there is no such file" +
+                   (guess.empty() ? ", and no such run in " + check.store
+                                  : "; did you mean '" + (folder / guess).string() + "'?"));
+}
+
+// Options that do not apply to an input are dropped if they come from a file, else refused.
+int check_input(const Invocation& call, CheckArguments check, const std::string& input,
+                const std::optional<QuickChecks::Checked>& known, const std::stop_token& stop) {
+  const auto typed = [&](const char* option) { return !call.from_file(option); };
+  if (const auto file = history_file_named(input, check.store)) {
+    guard_input(input == "-" ? std::string(standard_input) : file->string());
+    if (check.expect == "promised" && typed("expect"))
+      throw UsageError("--expect promised: " + input +
+                       " is a history, and only a run knows what its system promises");
+    if (call.voice.report_max_mb != Voice().report_max_mb && typed("report-max-mb") &&
+        check.inputs.size() == 1)
+      throw UsageError("--report-max-mb: " + input + " is a history, and only a run gets a report");
+    if (check.expect == "promised") check.expect.clear();
+    if (!known || *file != input) return check_file(check, call.voice, *file, stop);
+    std::fwrite(known->output.data(), 1, known->output.size(), stdout);
+    std::fflush(stdout);
+    return known->exit_code;
+  }
+  std::error_code error;
+  if (!fs::exists(input, error) && !fs::exists(fs::path(check.store) / input, error) &&
+      input != "latest")
+    miss(check, input);
+  const RunDir dir = RunDir::open(check.store, input);
+  guard_input(dir.path().string());
+  if (check.independent && typed("independent"))
+    throw UsageError("--independent: applies to history files; a run has its keys already");
+  if (check.initial && typed("initial"))
+    throw UsageError("--initial: the keys of a run start empty; to check it otherwise, give " +
+                     dir.file("history.jsonl").string());
+  check.independent = false;
+  check.initial.reset();
+  return check_run(check, call.voice, dir, stop);
+}
+
+class CheckCommand final : public Subcommand {
+ public:
+  static constexpr std::string_view name = "check";
+  static constexpr std::string_view summary = "check recorded histories or runs; needs no cluster";
+  static constexpr int rank = 2;
+
+  void declare(OptionSet& options) override {
+    options.alias("analyze");
+    options
+        .add("input", &check_.inputs, "RUN_OR_FILE",
+             "a run's folder, latest, a folder of a Jepsen store, or a history (JSON, EDN, a "
+             "Jepsen log or Plume's text, plain or gzipped); - is standard input")
+        .required();
+    options.add_store(check_.store);
+    options.add("-w,--workload", &check_.workload, "WORKLOAD",
+                "use this workload's checkers; default: the run's own, or register");
+    options.add("--model", &check_.model, "MODEL", "check against this model; see clew list models")
+        .excludes("--workload");
+    options.add("--isolation", &check_.isolation, "LEVEL",
+                "check transactions against this level, such as snapshot-isolation; default: the "
+                "run's own, or strict-serializable");
+    options.flag("--allow-negative-balances", check_.negative_balances,
+                 "with --model bank: an account may be overdrawn");
+    options.add_import(check_.fail_means, check_.independent);
+    options.add("--initial", &initial_, "VALUE",
+                "the initial value of each register, kv key or counter, in JSON or EDN, such as 0; "
+                "default: nil. Of a bank: its total");
+    options.add("--key", &key_, "KEY", "check only this key");
+    options.add("--certificate", &check_.certificate, "FILE",
+                "write a proof of the verdict, which clew-verify can check");
+    options.add("--gate", &check_.gates, "GATE", "as for clew test; default: the run's own gates")
+        .repeated();
+    options
+        .add("--expect", &check_.expect, "PROMISE",
+             "as for clew test; default: as the run was started")
+        .one_of({"linearizable", "promised"});
+    options.add("--svg", &check_.svg, "FILE", "draw the counterexample into this file");
+    limits_.declare(options);
+    options.add_report_size();
+  }
+
+  void understand(const OptionSet& options) override {
+    if (options.given("--key")) check_.key = key_;
+    if (options.given("--initial")) check_.initial = initial_;
+    check_.check = limits_.limits();
+    (void)parse_gates(check_.gates);
+    check_proof_options(check_);
+    if (check_.negative_balances && check_.model != "bank")
+      throw UsageError("--allow-negative-balances: applies to --model bank only");
+    check_.check.proofs = !check_.certificate.empty();
+    if (!check_.workload.empty())
+      check_.workload_options = options.plugins.of(workload_owner(check_.workload));
+  }
+
+  int run(const Invocation& call) override {
+    guard_memory();
+    CheckArguments& check = check_;
+    if (!check.model.empty()) need_known_model(check.model);  // Before any file is read.
+    check_isolation_option(check.isolation, check.model.empty() ? check.workload : check.model);
+    if (check.initial) asked_for(check)->checkers();
+    if (check.isolation.empty()) refuse_uncertifiable_initial(check);  // Else the file decides.
+    check.check.threads = affordable_threads(check.check.threads);
+    guard_input(check.inputs.front());
+    Interrupts interrupts;
+    interrupts.only_judging();
+    int code = 0;
+    QuickChecks quick(check, call.voice, interrupts.judging());
+    for (std::size_t i = 0; i < check.inputs.size(); ++i) {
+      const std::string& input = check.inputs[i];
+      try {
+        code = worse_exit_code(
+            code, check_input(call, check, input, quick.take(i), interrupts.judging()));
+      } catch (const LimitReached& limit) {
+        code = worse_exit_code(code, tell_limit(input, limit));
+      } catch (const std::bad_alloc&) {
+        std::fprintf(stderr, "clew: %s\n", out_of_memory_message());
+        code = worse_exit_code(code, 2);
+      } catch (const UsageError& e) {
+        if (check.inputs.size() == 1) throw;
+        std::fprintf(stderr, "clew: %s\n", e.what());  // It must not hide what the others show.
+        code = worse_exit_code(code, 254);
+      }
+      if (interrupts.exit_code() != 0) return code == 1 ? 1 : interrupts.exit_code();
+    }
+    return code;
+  }
+
+ private:
+  CheckArguments check_{};
+  std::string initial_{}, key_{};
+  LimitOptions limits_{};
+};
+
+const Register<Subcommand, CheckCommand> check_registered;
+
+}  // namespace
+}  // namespace clew

@@ -1,0 +1,72 @@
+#include <algorithm>
+
+#include "harness/campaigns/batch/batch_folder.h"
+#include "harness/campaigns/certify/campaign_folder.h"
+#include "harness/campaigns/explore/search_folder.h"
+#include "harness/cli/shell.h"
+#include "harness/cli/status/ci.h"
+#include "harness/cli/subcommand.h"
+#include "harness/error.h"
+
+namespace clew {
+namespace {
+
+class CollectCommand final : public Subcommand {
+ public:
+  static constexpr std::string_view name = "collect";
+  static constexpr std::string_view summary =
+      "merge the shards of a matrix, a campaign or a search into one result";
+  static constexpr int rank = 4;
+
+  void declare(OptionSet& options) override {
+    options.add("stores", &stores_, "STORE", "the stores that the shards wrote to")
+        .shown_default("store");
+    options.add("--batch", &batch_, "NAME", "the batch to collect; needed if there are several");
+    options.footer(
+        "Writes summary.md, junit.xml and batch.jsonl to test-all/NAME in the first store. It "
+        "names each missing or unfinished shard, with the command that resumes it. The exit code "
+        "is that of the worst run, and at least 4 if a shard is missing. For clew certify it "
+        "copies the shards there and writes the dossier, with the exit codes of that command. For "
+        "clew explore it writes one report to explore/batch-NAME.");
+  }
+
+  int run(const Invocation& call) override {
+    const std::vector<std::filesystem::path> stores(stores_.begin(), stores_.end());
+    const std::set<std::string> campaigns = campaigns_in(stores);
+    const std::set<std::string> searches = explore::batches_in(stores);
+    std::set<std::string> names = campaigns;
+    names.insert(searches.begin(), searches.end());
+    const std::string chosen = batch_.empty() ? only_batch(stores, names) : batch_;
+    if (searches.contains(chosen)) {
+      const auto has_matrix = [&](const auto& store) {
+        return exists(store / "test-all" / chosen);
+      };
+      if (campaigns.contains(chosen) || std::ranges::any_of(stores, has_matrix))
+        throw UsageError(
+            "the batch '" + chosen +
+            "' is both a search and a matrix or campaign; give each its own --batch or --store");
+      return explore::collect_search(stores, chosen, program_word(call.words), call.voice.json);
+    }
+    if (campaigns.contains(chosen))
+      return publish_dossier(gather_campaign(stores, chosen), call.voice.json);
+    const Batch batch = collected_batch(stores, chosen);
+    const std::filesystem::path folder = stores.front() / "test-all" / batch.name;
+    std::error_code error;
+    std::filesystem::create_directories(folder, error);
+    if (error)
+      throw EnvironmentError("cannot make the folder " + folder.string() + ": " + error.message());
+    write_batch_files(folder, batch);
+    tell_batch(batch, folder, call.voice.json);
+    Ci("auto").summary(folder / "summary.md", batch.exit_code != 0);
+    return batch.exit_code;
+  }
+
+ private:
+  std::vector<std::string> stores_{"store"};
+  std::string batch_{};
+};
+
+const Register<Subcommand, CollectCommand> collect_registered;
+
+}  // namespace
+}  // namespace clew

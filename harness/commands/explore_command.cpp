@@ -1,0 +1,189 @@
+#include <sched.h>
+
+#include <algorithm>
+#include <cstdio>
+
+#include "harness/campaigns/batch/matrix.h"
+#include "harness/campaigns/batch/scheduler.h"
+#include "harness/campaigns/explore/search.h"
+#include "harness/campaigns/explore/search_folder.h"
+#include "harness/cli/interrupts.h"
+#include "harness/cli/options/chosen_system.h"
+#include "harness/cli/options/quantities.h"
+#include "harness/cli/shell.h"
+#include "harness/cli/subcommand.h"
+#include "harness/cli/test_runs.h"
+#include "harness/error.h"
+#include "harness/store/store.h"
+#include "harness/systems/described/described_system.h"
+#include "reports/wording.h"
+
+namespace clew {
+namespace {
+
+unsigned usable_cores() {
+  cpu_set_t cores{};
+  return ::sched_getaffinity(0, sizeof cores, &cores) == 0
+             ? static_cast<unsigned>(CPU_COUNT(&cores))
+             : 1;
+}
+
+// Shows a search on stderr, and keeps its files up to date.
+class SearchDisplay {
+ public:
+  SearchDisplay(const Voice& voice, const RunDir& dir) : voice_(voice), dir_(dir) {}
+
+  void update(const Exploration& now, bool has_news) {
+    constexpr Nanos save_interval = std::chrono::seconds(30);
+    if (has_news || now.took >= saved_ + save_interval) {
+      saved_ = now.took;
+      try {
+        explore::write_search_files(now, dir_.path());
+      } catch (const EnvironmentError&) {}  // The last try reports it.
+    }
+    const bool is_new = announced_ < now.findings.size();
+    for (; announced_ < now.findings.size(); ++announced_)
+      if (voice_.progress != ProgressStyle::json)
+        print("found " + plain(now.findings[announced_].cause) + "\n");
+    if (voice_.progress == ProgressStyle::terminal) return print(exploration_progress(now));
+    if (!is_new && now.took < printed_ + voice_.progress_interval) return;
+    printed_ = now.took;
+    print((voice_.progress == ProgressStyle::json ? exploration_progress_json(now)
+                                                  : exploration_progress(now)) +
+          "\n");
+  }
+
+  void finish() const {
+    if (voice_.progress == ProgressStyle::terminal) print("");
+  }
+
+ private:
+  void print(const std::string& text) const {
+    if (voice_.quiet) return;
+    std::fprintf(stderr, "%s%s",
+                 voice_.progress == ProgressStyle::terminal ? "\r\033[K"
+                 : voice_.progress == ProgressStyle::lines  ? "clew: "
+                                                            : "",
+                 text.c_str());
+  }
+
+  const Voice& voice_;
+  const RunDir& dir_;
+  Nanos saved_{}, printed_{};
+  std::size_t announced_ = 0;
+};
+
+class ExploreCommand final : public Subcommand {
+ public:
+  static constexpr std::string_view name = "explore";
+  static constexpr std::string_view summary =
+      "search many short simulated runs for bugs, and minimize each finding";
+  static constexpr int rank = 2;
+
+  void declare(OptionSet& options) override {
+    options.add("system", &system_, "SYSTEM", "the system under test, as for clew test").required();
+    options.add("--budget", &budget_text_, "DURATION", "how long to search, in real time");
+    options.add("--jobs", &jobs_, "COUNT", "simulations at a time; 0: one per core")
+        .between(0, 1024);
+    options.add("--seed", &seed_, "NUMBER", "draws every run of the search; random by default");
+    options.add("--minimize-for", &minimize_text_, "DURATION",
+                "time to minimize each finding, 0 for none; default: a quarter of the budget, at "
+                "most 2m");
+    options.flag("--fail-fast", fail_fast_, "end the search at its first finding");
+    options.flag("--confirm", confirm_,
+                 "after the search, run each finding five times in the lab and report its rate");
+    options.add("--shard", &shard_, "I/N",
+                "be shard I of N, or auto, as for clew test-all; each has the whole budget, and "
+                "clew collect merges them");
+    options.add("--batch", &batch_, "NAME", "the name that all shards share");
+    options.add_store(store_);
+    options.add_progress();
+    options.allow_others();
+    options.footer(
+        "It also takes the options of clew test, such as --nodes, --workload and --nemesis. What "
+        "they fix is not randomized.");
+  }
+
+  void understand(const OptionSet& /*options*/) override {
+    budget_ = need_duration("--budget", budget_text_);
+    minimize_for_ = minimize_text_.empty()  ? std::min<Nanos>(budget_ / 4, std::chrono::minutes(2))
+                    : minimize_text_ == "0" ? Nanos{0}
+                                            : need_duration("--minimize-for", minimize_text_);
+    if (!seed_.empty()) (void)need_seed("--seed", seed_);
+    batch_ = batch_name(batch_, shard_);
+    if (batch_.empty() && !shard_.empty())
+      throw UsageError("--shard: add --batch NAME, with one name for all shards");
+    if (batch_.empty()) return;
+    const ShardNumber shard = parse_shard(shard_.empty() ? "1/1" : shard_here(shard_));
+    shard_ = std::to_string(shard.index) + "/" + std::to_string(shard.count);
+  }
+
+  int run(const Invocation& call) override {
+    explore::Subject subject(test_words(call.words), call.voice);
+    const TestArguments& test = subject.test();
+    Exploration exploration{.system = title_of(test.system),
+                            .system_version = subject.version(),
+                            .workload = test.workload,
+                            .seed = test.seed.value_or(random_seed()),
+                            .started = utc_stamp(std::chrono::system_clock::now()),
+                            .program = program_word(call.words),
+                            .batch = batch_,
+                            .shard = shard_,
+                            .budget = budget_};
+    const RunDir dir = RunDir::create(test.store, explorations_folder, exploration.started);
+    if (!call.voice.quiet && call.voice.progress != ProgressStyle::json)
+      std::fprintf(stderr, "clew: exploring %s with seed %s, recording in %s\n",
+                   test.asked_system().c_str(), std::to_string(exploration.seed).c_str(),
+                   dir.path().c_str());
+    const Interrupts interrupts;
+    SearchDisplay display(call.voice, dir);
+    try {
+      explore::search(subject,
+                      {.folder = dir.path(),
+                       .jobs = jobs_ == 0 ? usable_cores() : jobs_,
+                       .minimize_for = minimize_for_,
+                       .fail_fast = fail_fast_,
+                       .confirm = confirm_,
+                       .stop = interrupts.load(),
+                       .abandon = interrupts.judging(),
+                       .on_progress = std::bind_front(&SearchDisplay::update, &display)},
+                      exploration);
+    } catch (const std::exception&) {
+      display.finish();
+      std::error_code ignored;
+      std::filesystem::remove(dir.path(), ignored);  // If it is empty.
+      throw;
+    }
+    display.finish();
+    exploration.interrupt = interrupts.exit_code();
+    exploration.is_finished = true;
+    return explore::publish_search(exploration, dir.path(), call.voice.json);
+  }
+
+ private:
+  // The same command line for clew test.
+  static std::vector<std::string> test_words(const std::vector<std::string>& typed) {
+    static const std::vector<std::string> flags{"--fail-fast", "--confirm"},
+        with_value{"--budget", "--jobs", "--minimize-for", "--shard", "--batch", "--config"};
+    std::vector<std::string> words{typed.at(0), "test"};
+    for (std::size_t i = 2; i < typed.size(); ++i) {
+      const std::string option = typed[i].substr(0, typed[i].find('='));
+      if (std::ranges::count(with_value, option) > 0)
+        i += option == typed[i] ? 1U : 0U;
+      else if (std::ranges::count(flags, option) == 0)
+        words.push_back(typed[i]);
+    }
+    return words;
+  }
+
+  std::string system_{}, budget_text_ = "10m", minimize_text_{}, seed_{}, store_ = "store";
+  std::string shard_{}, batch_{};
+  unsigned jobs_ = 0;
+  bool fail_fast_ = false, confirm_ = false;
+  Nanos budget_{}, minimize_for_{};
+};
+
+const Register<Subcommand, ExploreCommand> explore_registered;
+
+}  // namespace
+}  // namespace clew

@@ -1,0 +1,469 @@
+#include <fcntl.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cstdio>
+#include <set>
+
+#include "harness/analysis/assemble.h"
+#include "harness/campaigns/batch/batch_folder.h"
+#include "harness/campaigns/batch/failure_history.h"
+#include "harness/campaigns/batch/matrix.h"
+#include "harness/campaigns/batch/publisher.h"
+#include "harness/campaigns/batch/scheduler.h"
+#include "harness/cli/deliver.h"
+#include "harness/cli/error_exit.h"
+#include "harness/cli/options/quantities.h"
+#include "harness/cli/preflight.h"
+#include "harness/cli/shell.h"
+#include "harness/cli/status/ci.h"
+#include "harness/cli/status/hook.h"
+#include "harness/cli/subcommand.h"
+#include "harness/cli/test_runs.h"
+#include "harness/error.h"
+#include "harness/io/atomic_file.h"
+#include "harness/systems/described/described_system.h"
+#include "harness/util/fd.h"
+#include "harness/util/program_name.h"
+#include "harness/value.h"
+#include "reports/results/fingerprint.h"
+#include "reports/results/waivers.h"
+#include "reports/wording.h"
+
+namespace clew {
+namespace {
+
+namespace fs = std::filesystem;
+
+struct TestAllArguments {
+  std::string file{}, shard{}, batch{}, publish{};
+  bool keep_going = true, dry_run = false;
+  int rerun_on_fail = 0;
+  std::optional<std::string> store{};
+  std::optional<std::uint64_t> seed{};
+  std::optional<Nanos> budget{};
+  Notify notify{};
+};
+
+bool interrupted(int code) { return code == 130 || code == 143; }
+
+// While it lives, what a run prints goes nowhere: it is told in another form.
+class SilentStdout {
+ public:
+  SilentStdout() : kept_(::fcntl(STDOUT_FILENO, F_DUPFD_CLOEXEC, 3)) {
+    std::fflush(stdout);
+    const Fd null(::open("/dev/null", O_WRONLY | O_CLOEXEC));
+    if (!kept_ || !null || ::dup2(null.get(), STDOUT_FILENO) < 0)
+      throw EnvironmentError(errno_text("dup2(/dev/null)", errno));
+  }
+  ~SilentStdout() {
+    std::fflush(stdout);
+    ::dup2(kept_.get(), STDOUT_FILENO);
+  }
+  SilentStdout(const SilentStdout&) = delete;
+  SilentStdout& operator=(const SilentStdout&) = delete;
+
+ private:
+  Fd kept_;
+};
+
+// As its results will name it, if it comes so far.
+std::string job_of(const TestArguments& test) {
+  Results results;
+  results.system = title_of(test.system);
+  results.workload = test.workload;
+  results.nemesis = test.nemesis;
+  return job_name(results);
+}
+
+// Of the violations with this fingerprint; null unless each is waived.
+const KnownIssue* waiver_of_all(const Results& results, const std::string& fingerprint) {
+  const KnownIssue* issue = nullptr;
+  for (const Violation& violation : violations(results)) {
+    if (violation.signature.fingerprint != fingerprint) continue;
+    issue = waiver_of(results, violation);
+    if (issue == nullptr) break;
+  }
+  return issue;
+}
+
+struct Ended {
+  int exit_code = 0;
+  std::string trouble{};
+  fs::path folder{};
+  std::optional<Results> results{};
+};
+
+// Starts one run as `clew test` does. Whatever goes wrong with it is its result.
+Ended run_one(const TestArguments& test, Voice voice, const std::vector<std::string>& words) {
+  Ended ended;
+  try {
+    const SilentStdout silent;
+    voice.json = false;
+    const std::vector<FinishedRun> runs = run_tests(test, voice, words);
+    ended.exit_code = worst_exit_code(runs);
+    ended.folder = runs.back().folder;
+  } catch (const std::exception&) {
+    const ErrorExit error = error_exit();
+    ended = {.exit_code = error.code, .trouble = error.message};
+  }
+  std::error_code error;
+  if (!ended.folder.empty() && fs::exists(ended.folder / "results.json", error)) {
+    try {
+      ended.results = results_from_json(read_file(ended.folder / "results.json"));
+    } catch (const UsageError& e) {
+      ended.trouble = e.what();
+      ended.exit_code = worse_exit_code(ended.exit_code, 255);
+    }
+  } else if (ended.trouble.empty()) {
+    ended.trouble = "it ended with exit code " + std::to_string(ended.exit_code) +
+                    " before it had results; see stderr";
+    if (ended.exit_code == 0) ended.exit_code = 255;
+  }
+  return ended;
+}
+
+class TestAll {
+ public:
+  // `batch`: the name of one that several machines share, or empty.
+  TestAll(const TestAllArguments& arguments, const Voice& voice, Matrix matrix,
+          const std::string& batch)
+      : arguments_(arguments),
+        voice_(voice),
+        matrix_(std::move(matrix)),
+        whole_(matrix_.runs.size()),
+        started_(utc_stamp(std::chrono::system_clock::now())),
+        failure_history_(started_),
+        ci_(arguments.notify.ci),
+        utf8_(utf8_locale()),
+        publisher_(arguments.publish, arguments.notify.limit()) {
+    batch_.name = batch;
+    batch_.file = arguments.file;
+    batch_.shard = shard_here(arguments.shard);
+    matrix_.runs = shard_of(std::move(matrix_.runs), batch_.shard);
+    if (arguments.budget)  // Every combination gets a run before any gets a second.
+      std::ranges::stable_sort(matrix_.runs, {}, &PlannedRun::repetition);
+    batch_.started = started_;
+    batch_.seed = matrix_.seed;
+    batch_.planned = matrix_.runs.size();
+  }
+
+  // What all() would do, and the call that does exactly that.
+  int list() const {
+    std::vector<std::string> same{std::string(program_name()), "test-all", arguments_.file,
+                                  "--seed=" + std::to_string(matrix_.seed)};
+    if (!batch_.shard.empty()) same.push_back("--shard=" + batch_.shard);
+    if (arguments_.budget)
+      same.push_back(
+          "--budget=" + std::to_string(*arguments_.budget / std::chrono::milliseconds(1)) + "ms");
+    if (arguments_.store) same.push_back("--store=" + *arguments_.store);
+    Nanos length{};
+    for (const PlannedRun& run : matrix_.runs) length += run.length();
+    if (!batch_.name.empty()) BatchFolder::need_same_plan(matrix_.store, batch_);
+    need_writable_store(fs::path(matrix_.store) / "test-all");
+    const int code = check_runs();
+    if (voice_.json) return worse_exit_code(list_json(shell_command(same), length), code);
+    for (const PlannedRun& run : matrix_.runs)
+      std::printf("[%zu/%zu] %s\n", run.number, whole_, shell_command(run.words).c_str());
+    std::printf("# %s, about %s in all; these very runs: %s\n",
+                counted(matrix_.runs.size(), "run").c_str(), format_duration(length).c_str(),
+                shell_command(same).c_str());
+    return code;
+  }
+
+  int all() {
+    BatchFolder folder = make_folder();
+    folder_ = folder.path();
+    const Nanos limit = arguments_.notify.limit();
+    if (!voice_.quiet) {
+      std::fprintf(stderr, "clew: %zu runs of %s, seeds derived from %llu\n", matrix_.runs.size(),
+                   arguments_.file.c_str(), static_cast<unsigned long long>(matrix_.seed));
+      if (!folder.done().empty())
+        std::fprintf(stderr, "clew: %s of them are done; going on with the others\n",
+                     grouped(folder.done().size()).c_str());
+    }
+    for (const BatchRun& run : folder.done()) count_in(run);
+    BeyondBudget beyond;
+    for (const PlannedRun& planned : matrix_.runs) {
+      if (is_done(planned)) continue;
+      if (!has_time_for(planned.length())) {
+        ++beyond.runs;
+        beyond.titles.insert(planned.title);
+        continue;
+      }
+      BatchRun run = play(planned);
+      tell(run);
+      folder.add(run);
+      if (!run.folder.empty()) publisher_.publish(run.folder);
+      count_in(run);
+      if (stop_ || interrupted(run.exit_code)) break;
+      if (run.counted_exit_code() != 0 && !arguments_.keep_going) break;
+    }
+    if (beyond.runs > 0) folder.end_at_budget(batch_, beyond);
+    note_budget(batch_, std::move(beyond));
+    finish();
+    publisher_.publish(folder_);
+    for (const std::string& left : publisher_.left())
+      std::fprintf(stderr, "clew: warning: %s is not published\n", left.c_str());
+    if (!arguments_.notify.on_finish.empty())
+      run_on_finish(arguments_.notify.on_finish, finish_of_batch(), limit);
+    return batch_.exit_code;
+  }
+
+ private:
+  // Reports each plan that would be refused, once. Returns the exit code that all() would have.
+  int check_runs() const {
+    int code = 0;
+    std::set<std::string> reported;
+    for (const PlannedRun& run : matrix_.runs) {
+      try {
+        check_tests(run.arguments, run.seed);
+      } catch (const std::exception&) {
+        const ErrorExit error = error_exit();
+        code = worse_exit_code(code, error.code);
+        if (reported.insert(run.title + error.message).second)
+          std::fprintf(stderr, "clew: [%zu/%zu] %s: %s\n", run.number, whole_, run.title.c_str(),
+                       error.message.c_str());
+      }
+    }
+    return code;
+  }
+
+  int list_json(const std::string& same, Nanos length) const {
+    Value::List runs;
+    for (const PlannedRun& run : matrix_.runs)
+      runs.push_back(Value::object({{"number", static_cast<std::int64_t>(run.number)},
+                                    {"title", run.title},
+                                    {"seed", std::to_string(run.seed)},
+                                    {"command", shell_command(run.words)}}));
+    const Value plan = Value::object({{"schema", "clew.plan/1"},
+                                      {"seed", std::to_string(matrix_.seed)},
+                                      {"length_ns", std::int64_t{length.count()}},
+                                      {"command", same},
+                                      {"runs", std::move(runs)}});
+    std::printf("%s\n", to_json(plan).c_str());
+    return 0;
+  }
+
+  BatchFolder make_folder() {
+    const bool shared = !batch_.name.empty();
+    BatchFolder folder = shared ? BatchFolder::of_shard(matrix_.store, batch_)
+                                : BatchFolder::of_time(matrix_.store, started_);
+    write_file_atomically(folder.path() / "matrix.toml", matrix_.text);
+    if (shared) return folder;
+    try {
+      relink_atomically(folder.path().parent_path() / "latest", folder.path().filename());
+    } catch (const EnvironmentError& e) { batch_.warnings.emplace_back(e.what()); }
+    return folder;
+  }
+
+  bool has_time_for(Nanos length) const {
+    return !arguments_.budget || Clock::now() - began_ + length <= *arguments_.budget;
+  }
+
+  bool is_done(const PlannedRun& planned) const {
+    return std::any_of(batch_.runs.begin(), batch_.runs.end(),
+                       [&](const BatchRun& run) { return run.number == planned.number; });
+  }
+
+  void count_in(const BatchRun& run) {
+    batch_.exit_code = worse_exit_code(batch_.exit_code, run.counted_exit_code());
+    batch_.runs.push_back(run);
+  }
+
+  BatchRun play(const PlannedRun& planned) {
+    const CiSection section(ci_.host(), "clew " + planned.title + " (" +
+                                            std::to_string(planned.number) + " of " +
+                                            std::to_string(whole_) + ")");
+    TestArguments test = planned.arguments;
+    test.notify.ci = "none";  // All of them are told together.
+    test.known_issues = matrix_.issues;
+    Ended ended = run_one(test, voice_, planned.words);
+    BatchRun run{.number = planned.number,
+                 .repetition = planned.repetition,
+                 .title = planned.title,
+                 .job = job_of(planned.arguments),
+                 .seed = planned.seed,
+                 .exit_code = ended.exit_code,
+                 .trouble = std::move(ended.trouble),
+                 .folder = ended.folder.string(),
+                 .results = std::move(ended.results)};
+    if (!run.results) return run;
+    run.job = job_name(*run.results);
+    // A batch lists it as a failure that is waived.
+    if (run.exit_code == 0 && is_waived(*run.results)) run.exit_code = 1;
+    classify(run, planned.of_plan);
+    if (run.exit_code == 1 && !run.excused() && arguments_.rerun_on_fail > 0 &&
+        has_time_for(planned.length()))
+      run.reproduction = reproduce(run, test, planned);
+    return run;
+  }
+
+  void classify(BatchRun& run, std::size_t window) {
+    const std::string today =
+        started_.substr(0, 4) + "-" + started_.substr(4, 2) + "-" + started_.substr(6, 2);
+    for (const std::string& fingerprint : fingerprints(*run.results)) {
+      Failure failure{.fingerprint = fingerprint,
+                      .novelty = failure_history_.novelty(fs::path(run.folder).parent_path(),
+                                                          *run.results, fingerprint, window)};
+      const KnownIssue* issue = issue_of(matrix_.issues, fingerprint, run.results->options, today);
+      if (issue != nullptr) used_.push_back(issue);
+      if (const KnownIssue* own = waiver_of_all(*run.results, fingerprint)) issue = own;
+      if (issue != nullptr) {
+        failure.issue = issue->reason;
+        failure.expired = issue->has_expired(today);
+      }
+      run.failures.push_back(std::move(failure));
+    }
+    for (const Violation& violation : violations(*run.results))
+      for (const KnownIssue& issue : matrix_.issues)
+        if (issue.is_for_options(run.results->options) &&
+            issue_matching({issue}, violation.signature) != nullptr)
+          used_.push_back(&issue);
+  }
+
+  // Same seed, same faults at the same events: a rate, and never a pardon.
+  Reproduction reproduce(const BatchRun& run, TestArguments test, const PlannedRun& planned) {
+    repeat_run(test, read_run_info(run.folder), run.folder);
+    if (!test.schedule.empty()) {
+      // Its own command to repeat it, which also keeps it out of the history of the plan.
+      std::erase_if(test.given,
+                    [](const std::string& word) { return word.starts_with("--nemesis="); });
+      test.given.push_back("--schedule=" + (fs::path(run.folder) / "schedule.toml").string());
+    }
+    Reproduction again;
+    for (int i = 0; i < arguments_.rerun_on_fail && has_time_for(planned.length()); ++i) {
+      if (!voice_.quiet)
+        std::fprintf(stderr, "clew: again, %d of %d\n", i + 1, arguments_.rerun_on_fail);
+      const Ended ended = run_one(test, voice_, planned.words);
+      if (interrupted(ended.exit_code)) {
+        batch_.exit_code = worse_exit_code(batch_.exit_code, ended.exit_code);
+        stop_ = true;
+        break;
+      }
+      again.add(*run.results, ended.results ? &*ended.results : nullptr);
+    }
+    return again;
+  }
+
+  void tell(const BatchRun& run) {
+    const std::string json = batch_run_json(run);
+    const std::string text = voice_.json ? json : batch_run_text(run, whole_, utf8_);
+    std::fputs(text.c_str(), stdout);
+    std::fflush(stdout);
+    if (run.results && !run.excused()) ci_.annotate(*run.results);
+  }
+
+  // Only who ran all of the matrix can say so.
+  void warn_of_unused_issues() {
+    if (batch_.runs.size() < whole_) return;
+    for (const KnownIssue& issue : matrix_.issues)
+      if (std::find(used_.begin(), used_.end(), &issue) == used_.end())
+        batch_.warnings.push_back("no run failed as the known issue " + issue.fingerprint + " (" +
+                                  issue.reason + "): is it fixed?");
+  }
+
+  void warn_of_left_out_runs() {
+    const std::vector<std::string>& left_out = failure_history_.left_out();
+    const std::size_t named = std::min<std::size_t>(left_out.size(), 5);
+    batch_.warnings.insert(batch_.warnings.end(), left_out.begin(),
+                           left_out.begin() + static_cast<std::ptrdiff_t>(named));
+    if (named < left_out.size())
+      batch_.warnings.push_back("and " + counted(left_out.size() - named, "run") + " more");
+  }
+
+  void finish() {
+    warn_of_unused_issues();
+    warn_of_left_out_runs();
+    write_batch_files(folder_, batch_);
+    tell_batch(batch_, folder_, voice_.json);
+    ci_.summary(folder_ / "summary.md", batch_.exit_code != 0);
+  }
+
+  Finish finish_of_batch() const {
+    Finish finish{.run = folder_, .verdict = "error", .exit_code = batch_.exit_code};
+    if (batch_.exit_code == 0 || batch_.exit_code == 3) finish.verdict = "valid";
+    if (batch_.exit_code == 1) finish.verdict = "invalid";
+    if (batch_.exit_code == 2) finish.verdict = "unknown";
+    if (interrupted(batch_.exit_code)) finish.verdict = "interrupted";
+    finish.report = folder_ / "summary.md";
+    finish.results = folder_ / "batch.jsonl";
+    return finish;
+  }
+
+  const TestAllArguments& arguments_;
+  const Voice& voice_;
+  Matrix matrix_;
+  std::size_t whole_;
+  std::string started_;
+  FailureHistory failure_history_;
+  Ci ci_;
+  bool utf8_;
+  Publisher publisher_;
+  fs::path folder_{};
+  std::vector<const KnownIssue*> used_{};
+  Deadline began_ = Clock::now();
+  bool stop_ = false;
+  Batch batch_{};
+};
+
+class TestAllCommand final : public Subcommand {
+ public:
+  static constexpr std::string_view name = "test-all";
+  static constexpr std::string_view summary =
+      "run a matrix of systems, workloads, faults and seeds";
+  static constexpr int rank = 3;
+
+  void declare(OptionSet& options) override {
+    options.add("file", &all_.file, "FILE", "the matrix, a TOML file; see docs/ci.md").required();
+    options.add("--shard", &all_.shard, "I/N",
+                "run shard I of N, such as 2/5; the split is deterministic. auto takes both "
+                "numbers from the scheduler, auto/5 only the first");
+    options.add("--batch", &all_.batch, "NAME",
+                "a name that all shards share: seeds derive from it, and a restarted shard "
+                "resumes. With --shard auto it defaults to the scheduler's job ID");
+    options.add("--publish", &all_.publish, "COMMAND",
+                "a shell command that copies each finished run elsewhere, with CLEW_RUN (its "
+                "folder) and CLEW_PLACE (its path in the store) set; tried three times");
+    options.flag("--keep-going,!--no-keep-going", all_.keep_going, "continue after a failed run")
+        .shown_default("true");
+    options
+        .add("--rerun-on-fail", &all_.rerun_on_fail, "COUNT",
+             "replay each violation this many times and report how often it recurs")
+        .between(0, 10'000);
+    options.add("--budget", &budget_, "DURATION",
+                "start no run that would end later than this; every combination runs once before "
+                "any runs twice, and one that never ran makes the exit code 2");
+    options.flag("--dry-run", all_.dry_run, "print the runs and start none");
+    options.add("--store", &all_.store, "FOLDER", "the folder for the runs; overrides the matrix");
+    options.add("--seed", &all_.seed, "NUMBER",
+                "the seed that all runs' seeds derive from; overrides the matrix, and is random if "
+                "neither has one");
+    add_notify(options, all_.notify);
+    options.add_report_size();
+    options.add_progress();
+    options.footer(
+        "The exit code is that of the worst run, in this order: 1, interrupted, 255, 4, 2, 3, 0. A "
+        "failure that matches a [[known_issue]] does not count. One that passes on a rerun does, "
+        "since such bugs are rare events.");
+  }
+
+  void understand(const OptionSet& /*options*/) override {
+    if (budget_) all_.budget = need_duration("--budget", *budget_);
+  }
+
+  int run(const Invocation& call) override {
+    const std::string batch = batch_name(all_.batch, all_.shard);
+    TestAll test(all_, call.voice, read_matrix(all_.file, all_.seed, all_.store, batch), batch);
+    return all_.dry_run ? test.list() : test.all();
+  }
+
+ private:
+  TestAllArguments all_{};
+  std::optional<std::string> budget_{};
+};
+
+const Register<Subcommand, TestAllCommand> test_all_registered;
+
+}  // namespace
+}  // namespace clew

@@ -1,0 +1,19 @@
+# Files, encodings and histories on disk. Nothing here knows a run folder.
+clew_library(clew_io HOT
+  SOURCES
+    atomic_file.cpp
+    base64.cpp
+    event_batches.cpp
+    event_reader.cpp
+    history_file.cpp
+    history_parts.cpp
+    input.cpp
+    ordered_events.cpp
+    packed_events.cpp
+    read_limits.cpp
+    regular_file.cpp
+    sha256.cpp
+    spill_file.cpp
+  USES clew_harness
+  PRIVATE LibArchive::LibArchive OpenSSL::Crypto simdjson::simdjson ZLIB::ZLIB)
+set_source_files_properties(event_reader.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)  # Its private names are common words.
