@@ -1,5 +1,6 @@
 # clew every night in GitHub Actions: .github/workflows/clew.yml
-# Four machines share the matrix. A failure is an annotation, and a line in the job's summary.
+# Four machines share the matrix, and each then searches the simulator.
+# A failure of the matrix is an annotation, and a line in the job's summary.
 # Put matrix.toml into your repository, and set the repository variables CLEW_URL (where you keep
 # clew-VERSION-ARCH.tar.gz) and CLEW_SHA256 (its checksum).
 name: clew
@@ -73,4 +74,14 @@ jobs:
             store/*/20*/run.json
             store/*/20*/history.jsonl
             store/*/20*/schedule.toml
+          retention-days: 30
+      - name: Search the simulator
+        if: ${{ !cancelled() }}
+        run: clew explore etcd --budget 20m --store search
+      - name: Keep the search
+        if: always()
+        uses: actions/upload-artifact@v4
+        with:
+          name: clew-search-${{ matrix.shard }}
+          path: search/
           retention-days: 30

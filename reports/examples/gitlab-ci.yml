@@ -46,3 +46,14 @@ clew:
       - store/*/20*/schedule.toml
     reports:
       junit: junit.xml
+
+clew-explore:
+  extends: clew
+  cache: []
+  script:
+    - clew explore etcd --budget 20m --store search
+  after_script:
+    - cp search/explore/latest/junit.xml .
+  artifacts:
+    paths:
+      - search/

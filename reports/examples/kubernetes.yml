@@ -38,6 +38,8 @@ spec:
                 # A violation is a result, no reason to start the pod again.
                 - >-
                   clew test-all matrix.toml --shard auto/12 --batch "$JOB" --store /store
+                  || [ $? -le 3 ] || exit 1;
+                  clew explore etcd --budget 20m --shard auto/12 --batch "$JOB-search" --store /store
                   || [ $? -le 3 ]
               volumeMounts:
                 - name: store
@@ -46,4 +48,4 @@ spec:
             - name: store
               persistentVolumeClaim:
                 claimName: clew-store
-# One summary of all pods: clew collect /store --batch JOB
+# One summary of all pods: clew collect /store --batch JOB, and the same with --batch JOB-search

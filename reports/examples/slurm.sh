@@ -13,8 +13,12 @@
 #SBATCH --output=clew-%A-%a.log
 store=${CLEW_STORE:-$PWD/store}
 clew test-all "${1:-matrix.toml}" --shard auto --rerun-on-fail 5 --store "$store"
+matrix=$?
+clew explore etcd --budget 20m --shard auto --batch "search-$SLURM_ARRAY_JOB_ID" --store "$store"
+search=$?
+exit $((matrix == 0 || search == 1 ? search : matrix)) # Nothing masks a violation.
 
 # To repeat job 5 of the array JOB, name its shard; --shard auto needs the complete array:
 #   sbatch --wrap="clew test-all matrix.toml --shard 5/12 --batch slurm-JOB --rerun-on-fail 5"
 # One summary of all jobs, when the last has ended:
-#   sbatch --dependency=afterany:JOB --wrap="clew collect store --batch slurm-JOB"
+#   sbatch --dependency=afterany:JOB --wrap="clew collect store --batch slurm-JOB; clew collect store --batch search-JOB"
