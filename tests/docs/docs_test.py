@@ -164,6 +164,15 @@ class Commands(unittest.TestCase):
                         self.check(line, folder)
         self.assertGreater(count, 40)
 
+    def test_each_example_job_explores(self):
+        jobs = [file for file in files_in("reports/examples") if file.suffix != ".toml"]
+        self.assertTrue(jobs)
+        for job in jobs:
+            with tempfile.TemporaryDirectory() as name, self.subTest(job.name):
+                (line,) = re.findall(r"clew explore etcd [^'\n]*", read(job))
+                # The scheduler supplies the shard and the variables.
+                self.check(re.sub(r"auto\S*", "1/12", line).replace("$", ""), Path(name))
+
     def test_wrong_commands_are_noticed(self):
         wrong = ["clew tset", "clew serve --prot 1", "clew test etcd --nemesis kil", "clew check gone.jsonl"]
         for line in [*wrong, "clew list  # exit 1"]:
