@@ -21,6 +21,7 @@ clew_library(clew_harness HOT
     system.cpp
     value.cpp
     value_json.cpp
+    system_facts.cpp
   USES clew_util
   PRIVATE nlohmann_json::nlohmann_json)
 

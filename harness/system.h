@@ -18,6 +18,7 @@
 #include "harness/options.h"
 #include "harness/promise.h"
 #include "harness/registry.h"
+#include "harness/system_facts.h"
 
 namespace clew {
 
@@ -67,6 +68,10 @@ class System {
 
   // What its clients leave out because this release is known to get it wrong. After prepare().
   virtual std::vector<Untested> untested() const { return {}; }
+
+  // Also asked before prepare(), and from any thread. By default, what it says through the older
+  // interfaces that state one fact each, such as RaisesAlarms.
+  virtual SystemFacts facts() const;
 
   // What `node` runs, in the order in which it is started: who needs another comes later.
   virtual std::vector<Service> services(Cluster& cluster, const Node& node) = 0;
@@ -217,14 +222,6 @@ class ReadsLocally {
   virtual bool reads_locally() const { return true; }
   // A client whose `read` involves no other node, and may be stale.
   virtual std::unique_ptr<Client> connect_locally(Cluster& cluster, const Node& node) = 0;
-};
-
-// Regular expressions for lines of a server's log; empty: it logs no such line.
-struct LogPatterns {
-  std::string snapshot_taken{};
-  std::string snapshot_installed{};  // One that another node sent.
-  std::string log_truncated{};       // Uncommitted entries give way to a new leader's.
-  std::string snapshot_transfer{};   // It begins to receive one.
 };
 
 // Optional interface: systems whose servers log what happens to their replicated log.

@@ -63,10 +63,9 @@ void add_system_evidence(RunEvidence& evidence, const StoredRun& run) {
     return first;
   };
   const std::unique_ptr<System> system = system_of(run);
-  if (const auto* alarming = dynamic_cast<const RaisesAlarms*>(system.get()))
-    evidence.alarms = alarming->alarms();
-  if (const auto* electing = dynamic_cast<const LogsElections*>(system.get()))
-    evidence.elected_words = electing->elected_words();
+  SystemFacts facts = system ? system->facts() : SystemFacts{};
+  evidence.alarms = std::move(facts.alarms);
+  evidence.elected_words = std::move(facts.elected_words);
 }
 
 }  // namespace

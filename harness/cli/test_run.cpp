@@ -229,10 +229,9 @@ void note_simulation(const std::string& text, const RunDir& dir, RunInfo info, R
 
 LogTrimming trimming_for(const TestArguments& test, const System& system) {
   LogTrimming trimming{.limit = static_cast<std::uint64_t>(test.max_log_mb) * 1'000'000};
-  if (const auto* electing = dynamic_cast<const LogsElections*>(&system))
-    trimming.elected = electing->elected_words();
-  if (const auto* alarming = dynamic_cast<const RaisesAlarms*>(&system))
-    for (const Alarm& alarm : alarming->alarms()) trimming.alarms.push_back(alarm.text);
+  const SystemFacts facts = system.facts();
+  trimming.elected = facts.elected_words;
+  for (const Alarm& alarm : facts.alarms) trimming.alarms.push_back(alarm.text);
   return trimming;
 }
 

@@ -11,7 +11,6 @@
 #include "harness/run/replication_readiness.h"
 #include "harness/secrets/redact.h"
 #include "harness/systems/readiness.h"
-#include "harness/witnesses.h"
 
 namespace clew {
 namespace {
@@ -117,8 +116,7 @@ class BaselineWait {
     std::vector<std::size_t> idle;
     for (std::size_t i = 0; i < nodes_; ++i)
       if (!clients_[i].serves) idle.push_back(i);
-    const auto* voting = dynamic_cast<const HasWitnesses*>(&setting_.system);
-    const std::size_t witnesses = voting == nullptr ? 0 : voting->witnesses();
+    const std::size_t witnesses = setting_.system.facts().witnesses;
     const std::size_t serving = nodes_ - idle.size();
     const bool only_leader_serves =
         serving == 1 && Clock::now() >= *first_write_ + setting_.wait_for_second_node;

@@ -28,8 +28,7 @@ std::string describe_crash(const CrashState& state) {
 
 // Empty if there is none. A server may report a damaged file, and then repair it.
 std::string panic_in(const std::vector<std::string>& lines, const System& system) {
-  const auto* alarming = dynamic_cast<const RaisesAlarms*>(&system);
-  const std::vector<Alarm> alarms = alarming == nullptr ? std::vector<Alarm>{} : alarming->alarms();
+  const std::vector<Alarm> alarms = system.facts().alarms;
   for (const std::string& line : lines)
     if (const Alarm* alarm = alarm_in(line, alarms); alarm != nullptr && !alarm->of_data)
       return line;

@@ -42,7 +42,7 @@ void FinalChecks::compare_replicas() const {
 }
 
 void FinalChecks::check_transfers() const try {
-  if (!calibration || cluster.nodes().size() < 2 || !promises_transfers(system)) return;
+  if (!calibration || cluster.nodes().size() < 2 || !system.facts().promises_transfers) return;
   observer.phase("transferring the leadership");
   const Nanos timeout = std::max<Nanos>(std::chrono::seconds(2), 4 * calibration->election);
   auto attempts = try_transfers({.cluster = cluster, .system = system}, timeout, now, stop);

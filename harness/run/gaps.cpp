@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "harness/fault_effects.h"
-#include "harness/log_retention.h"
 #include "harness/nemesis.h"
 #include "harness/run/transfer_check.h"
 #include "harness/systems/runtime_alarms.h"
@@ -63,9 +62,9 @@ std::vector<Untested> coverage_gaps(const RunSpec& spec, const System& system,
     same->what += (same->what.empty() ? "" : ", ") + each.name;
     same->code = gap_code::situations;
   }
-  const auto* electing = dynamic_cast<const LogsElections*>(&system);
+  const SystemFacts facts = system.facts();
   if (spec.described && dynamic_cast<const HasPrimary*>(&system) != nullptr &&
-      (electing == nullptr || electing->elected_words().empty()))
+      facts.elected_words.empty())
     gaps.push_back({"one leader in each term", "elections are not read from the logs",
                     "[log] elected = \"the text before the term\""});
   if (spec.described && !has_own_alarms(system))
@@ -75,12 +74,11 @@ std::vector<Untested> coverage_gaps(const RunSpec& spec, const System& system,
     gaps.push_back({"other server settings", "none was randomized", "[settings] name = [...]"});
   if (spec.described && system.largest_value() == 0)
     gaps.push_back({"large values", "the largest value is not known", "largest-value = 1000000"});
-  if (spec.described && !spec.scenarios.empty() && !promises_transfers(system) &&
+  if (spec.described && !spec.scenarios.empty() && !facts.promises_transfers &&
       why_no_change(system, MemberChange::transfer).empty())
     gaps.push_back({"whether leadership transfers work", "a failure could be a mistake in the file",
                     "verified = true, and {id} in transfer"});
-  const auto* rotating = dynamic_cast<const RotatesLog*>(&system);
-  if (!spec.scenarios.empty() && (rotating == nullptr || rotating->log_segment() == 0))
+  if (!spec.scenarios.empty() && facts.log_segment == 0)
     gaps.push_back({"log rotation", "the size of a log file is not known",
                     spec.described ? "log-segment = BYTES" : ""});
   std::vector<std::string> absent;

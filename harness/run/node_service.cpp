@@ -25,8 +25,10 @@ void NodeService::see(const FaultRecord& fault) {
   had_fault_ = true;
   if (fault.healing == never || !effects_of(fault).restarts_servers) return;
   for (const std::string& server : nodes_hit(fault.hit))
-    if (const auto node = nodes_.find(server.substr(0, server.find('/'))); node != nodes_.end())
+    if (const auto node = nodes_.find(server); node != nodes_.end()) {
       node->second.restarted = fault.healing;
+      node->second.start_due = fault.healing + slowest_start_;
+    }
 }
 
 bool NodeService::lacks(const Served& served, std::size_t kind, Nanos since) const {
@@ -47,12 +49,6 @@ std::vector<std::string> NodeService::silent_since(Nanos time) const {
   for (const auto& [node, served] : nodes_)
     if (lacks(served, 0, time) || lacks(served, 1, time)) silent.push_back(node);
   return silent;
-}
-
-bool NodeService::Served::is_starting(Nanos now) const {
-  // A healthy etcd takes over five seconds for some of its starts.
-  constexpr Nanos longest_usual_start = std::chrono::milliseconds(6500);
-  return std::ranges::max(last) < restarted && now < restarted + longest_usual_start;
 }
 
 bool NodeService::is_starting(const std::string& node, Nanos now) const {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <map>
 #include <mutex>
@@ -15,7 +16,8 @@ namespace clew {
 // When each node last served a read and a write. For any thread.
 class NodeService {
  public:
-  explicit NodeService(std::vector<Verb> verbs) : verbs_(std::move(verbs)) {}
+  NodeService(std::vector<Verb> verbs, Nanos slowest_start)
+      : verbs_(std::move(verbs)), slowest_start_(slowest_start) {}
 
   void see(const Op& op);
   void see(const FaultRecord& fault);
@@ -34,14 +36,17 @@ class NodeService {
   struct Served {
     std::array<Nanos, 2> last{};  // Of reads and of writes.
     std::array<bool, 2> at_first{};
-    Nanos restarted{};
+    Nanos restarted{}, start_due{};
 
-    bool is_starting(Nanos now) const;
+    bool is_starting(Nanos now) const {
+      return std::ranges::max(last) < restarted && now < start_due;
+    }
   };
 
   bool lacks(const Served& served, std::size_t kind, Nanos since) const;
 
   const std::vector<Verb> verbs_;
+  const Nanos slowest_start_;
   mutable std::mutex mutex_;
   std::map<std::string, Served> nodes_;
   bool had_fault_ = false;

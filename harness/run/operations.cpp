@@ -37,9 +37,7 @@ std::string why_harmful(const Family& family, const RunOptions& options) {
 
 Families supported_families(const RunOptions& options, const System& system) {
   const std::vector<std::string> operations = system.speaks();
-  const auto* accepting = dynamic_cast<const AcceptsEdgeCases*>(&system);
-  const auto edge_cases =
-      accepting == nullptr ? std::vector<std::string>{} : accepting->edge_cases();
+  const std::vector<std::string> edge_cases = system.facts().edge_cases;
   Families supported;
   for (const Family& family : families())
     if (family.is_edge_case() ? std::ranges::count(edge_cases, family.name) > 0

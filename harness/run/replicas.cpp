@@ -7,7 +7,6 @@
 #include "checkers/oracles/equal_members.h"
 #include "checkers/oracles/excuses.h"
 #include "checkers/oracles/replica_reads.h"
-#include "harness/coordinator.h"
 #include "harness/error.h"
 #include "harness/secrets/redact.h"
 #include "harness/util/polling.h"
@@ -67,9 +66,9 @@ bool Replicas::can_read_keys() const {
       !has_registers(setting_.verbs))
     return false;
   // A read that may be stale says nothing about the leader's replica.
-  return reader_.reads_locally() || (dynamic_cast<HasPrimary*>(&arena.system) != nullptr &&
-                                     dynamic_cast<LeaderHoldsNoData*>(&arena.system) == nullptr &&
-                                     !arena.system.promise(false).weaker());
+  return reader_.reads_locally() ||
+         (dynamic_cast<HasPrimary*>(&arena.system) != nullptr &&
+          !arena.system.facts().leader_holds_no_data && !arena.system.promise(false).weaker());
 }
 
 bool Replicas::has_fault(bool (*fits)(const FaultRecord&)) const {

@@ -9,8 +9,7 @@ namespace clew {
 
 ReplicationReadiness::ReplicationReadiness(Cluster& cluster, System& system)
     : cluster_(cluster), primary_(dynamic_cast<HasPrimary*>(&system)) {
-  const auto* logging = dynamic_cast<const LogsReplication*>(&system);
-  const LogPatterns patterns = logging == nullptr ? LogPatterns{} : logging->log_patterns();
+  const LogPatterns patterns = system.facts().log_patterns;
   if (patterns.snapshot_transfer.empty() || patterns.snapshot_installed.empty()) return;
   transfer_.emplace(patterns.snapshot_transfer, "the log pattern snapshot-transfer");
   installed_.emplace(patterns.snapshot_installed, "the log pattern snapshot-installed");

@@ -104,10 +104,10 @@ class Run {
     if (const std::string why = why_impossible(plan_, cluster_, system_); !why.empty())
       throw EnvironmentError(why);
     large_values_ = workload_.allow_large(system_.largest_value());
-    const auto* limiting = dynamic_cast<const LimitsRoutineValues*>(&system_);
+    const std::size_t routine_value = system_.facts().largest_routine_value;
     if (auto* writing = dynamic_cast<WritesRoutineValues*>(&workload_);
-        limiting != nullptr && writing != nullptr)
-      writing->limit_routine_values(limiting->largest_routine_value());
+        writing != nullptr && routine_value > 0)
+      writing->limit_routine_values(routine_value);
     out_.warnings = plan_.warnings;
     if (plan_.checks_raft_messages && RaftMessageCheck::can_watch(cluster_))
       raft_messages_.emplace(cluster_);
@@ -180,10 +180,8 @@ class Run {
     const Deadline zero = Clock::now();
     std::vector<std::string> names;
     for (const Node& node : cluster_.nodes()) names.push_back(node.name);
-    const auto* logging = dynamic_cast<const LogsReplication*>(&system_);
     Situations situations(
-        names, logging == nullptr ? LogPatterns{} : logging->log_patterns(),
-        [zero] { return Clock::now() - zero; },
+        names, system_.facts().log_patterns, [zero] { return Clock::now() - zero; },
         [&](const std::string& name, const std::string& node) {
           nemesis->events().reached(name, node);
         });
@@ -559,7 +557,8 @@ class Run {
   WriteProgress writes_;
   Acknowledgements acknowledgements_;
   // Only registers are sure to be read and written through every node all the time.
-  NodeService service_{has_registers(verbs_) ? verbs_ : std::vector<Verb>{}};
+  NodeService service_{has_registers(verbs_) ? verbs_ : std::vector<Verb>{},
+                       system_.facts().slowest_start};
   Gen load_{};  // Goes on where the run needs more of it.
   std::optional<RaftMessageCheck> raft_messages_{};
   std::optional<MessageWatch> messages_{};

@@ -15,8 +15,7 @@ class LogDispatch {
  public:
   LogDispatch(LogReaders readers, const std::string& elected)
       : to_(std::move(readers)), elected_(elected), leaders_(elected) {
-    if (const auto* alarming = dynamic_cast<const RaisesAlarms*>(&to_.system))
-      alarms_ = alarming->alarms();
+    alarms_ = to_.system.facts().alarms;
   }
 
   void operator()(const std::string& node, const std::string& line) {
@@ -60,11 +59,9 @@ class LogDispatch {
 
 std::unique_ptr<LogWatch> watch_server_logs(const LogReaders& readers) {
   const Events& events = readers.conductor.events();
-  const auto* electing = dynamic_cast<const LogsElections*>(&readers.system);
-  const std::string elected =
-      electing != nullptr && (readers.hears_elections || events.wants_leaders())
-          ? electing->elected_words()
-          : "";
+  const std::string elected = (readers.hears_elections || events.wants_leaders())
+                                  ? readers.system.facts().elected_words
+                                  : "";
   const bool urgent = readers.hears_elections || events.wants_logs() || events.wants_situations() ||
                       !elected.empty();
   return std::make_unique<LogWatch>(readers.cluster, LogDispatch(readers, elected), urgent);

@@ -5,7 +5,6 @@
 
 #include "harness/error.h"
 #include "harness/rng.h"
-#include "harness/stock_timers.h"
 #include "harness/util/text.h"
 
 namespace clew {
@@ -46,8 +45,8 @@ std::vector<ServerSetting> randomized_settings(const System& system, const RunOp
         return !setting.in_scenarios.empty() && !setting.option.empty() && is_given(setting, test);
       });
   std::erase_if(settings, [&](const ServerSetting& setting) { return is_given(setting, test); });
-  if (const auto* stock = dynamic_cast<const HasStockTimers*>(&system); stock && test.simulated)
-    std::erase_if(settings, [timers = stock->stock_timers()](const ServerSetting& setting) {
+  if (test.simulated)
+    std::erase_if(settings, [timers = system.facts().stock_timers](const ServerSetting& setting) {
       return timers.contains(setting.option);
     });
   for (ServerSetting& setting : settings)

@@ -6,7 +6,6 @@
 #include "checkers/oracles/excuses.h"
 #include "harness/error.h"
 #include "harness/io/atomic_file.h"
-#include "harness/log_retention.h"
 #include "harness/run/leader_agreement.h"
 #include "harness/run/member_agreement.h"
 #include "harness/util/nearest.h"
@@ -89,7 +88,6 @@ void Steering::steer(const std::stop_token& stop) {
   checks_recovery_ = spec.checks_recovery && calibration.restart < slowest_checked_restart;
   if (checks_recovery_)  // Then await_service() waits for each node that has started.
     setting_.conductor.limit_straggler_wait(std::max(quick_start, 3 * calibration.restart));
-  const auto* dropping = dynamic_cast<const DropsLogOnRestart*>(&setting_.system);
   planner_.emplace(RoundPlanner::Setting{
       .scenarios = spec.chosen_scenarios(checks_recovery_),
       .schedule = spec.schedule,
@@ -99,7 +97,8 @@ void Steering::steer(const std::stop_token& stop) {
       .election = calibration.election,
       .restart = calibration.restart,
       .tears_writes = setting_.system.promise(true).level != Guaranteed::lost_writes,
-      .restart_shortens_log = dropping != nullptr && situations.is_observable("snapshot-taken"),
+      .restart_shortens_log = setting_.system.facts().drops_log_on_restart &&
+                              situations.is_observable("snapshot-taken"),
       .times_reached = [&](const std::string& name) { return situations.count(name); },
       .is_observable = [&](const std::string& name) { return situations.is_observable(name); },
       .has_silent_node = [this] { return setting_.service.is_any_starting(setting_.now()); }});
@@ -135,10 +134,11 @@ void Steering::steer(const std::stop_token& stop) {
   }
 }
 
-// An etcd member whose first proposal is overwritten replicates, but serves nobody for five
-// seconds. Another start is quicker. Only once in a run, as it could also cure a bug.
+// Only once in a run, as it could also cure a bug.
 void Steering::restart_late_majority(const Calibration& calibration, const std::stop_token& stop) {
-  if (!checks_recovery_ || restarted_late_majority_) return;
+  if (!checks_recovery_ || restarted_late_majority_ ||
+      !setting_.system.facts().restart_cures_late_start)
+    return;
   const Nanos now = whole_milliseconds(setting_.now());
   const Nanos usual = std::max<Nanos>(std::chrono::seconds(1), 2 * calibration.restart);
   const std::vector<std::string> late = setting_.service.late_majority(now, usual);

@@ -36,11 +36,6 @@ std::optional<Node> undisputed_leader(const Arena& arena, Nanos timeout,
 
 }  // namespace
 
-bool promises_transfers(const System& system) {
-  const auto* promising = dynamic_cast<const PromisesTransfers*>(&system);
-  return promising != nullptr && promising->promises_transfers();
-}
-
 std::vector<TransferAttempt> try_transfers(const Arena& arena, Nanos timeout,
                                            const std::function<Nanos()>& now,
                                            const std::stop_token& stop) {

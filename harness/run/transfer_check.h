@@ -9,8 +9,6 @@
 
 namespace clew {
 
-bool promises_transfers(const System& system);
-
 // Passes the leadership from node to node until outcome_of_transfers() is known, for at most 40
 // attempts. Each step of one has `timeout`. All nodes, at least two, must be voters, and have
 // recovered.

@@ -22,9 +22,9 @@ std::vector<Alarm> runtime_alarms() {
 }
 
 bool has_own_alarms(const System& system) {
-  const auto* alarming = dynamic_cast<const RaisesAlarms*>(&system);
-  return alarming != nullptr && !alarming->alarms().empty() &&
-         !std::ranges::equal(alarming->alarms(), runtime_alarms(), {}, &Alarm::text, &Alarm::text);
+  const std::vector<Alarm> alarms = system.facts().alarms;
+  return !alarms.empty() &&
+         !std::ranges::equal(alarms, runtime_alarms(), {}, &Alarm::text, &Alarm::text);
 }
 
 }  // namespace clew

@@ -32,8 +32,7 @@ class AbsentLearner final : public Fault {
   std::vector<std::string> targets() const override { return {"one", "leader", "follower"}; }
   bool in_all() const override { return false; }
   std::string why_not(const System& system, const std::string& /*kind*/) const override {
-    const auto* tolerant = dynamic_cast<const ToleratesAbsentLearner*>(&system);
-    return tolerant != nullptr && tolerant->tolerates_absent_learner()
+    return system.facts().tolerates_absent_learner
                ? ""
                : "it needs learners, and in a TOML file verified = true";
   }

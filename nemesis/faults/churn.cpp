@@ -9,7 +9,6 @@
 
 #include "harness/error.h"
 #include "harness/flood_keys.h"
-#include "harness/log_retention.h"
 #include "harness/nemesis.h"
 #include "harness/util/nearest.h"
 #include "nemesis/targets.h"
@@ -71,8 +70,7 @@ class Churn final : public Fault {
 
   // Each leaves two versions.
   static std::int64_t keys_for(const System& system) {
-    const auto* batching = dynamic_cast<const BatchesVersions*>(&system);
-    return batching == nullptr ? 5500 : batching->largest_version_batch() * 11 / 20 + 1;
+    return system.facts().version_batch * 11 / 20 + 1;
   }
 
   static Op transaction(std::int64_t from, std::int64_t to, bool puts) {

@@ -8,7 +8,6 @@
 #include <thread>
 
 #include "harness/flood_keys.h"
-#include "harness/log_retention.h"
 #include "harness/nemesis.h"
 #include "harness/systems/large_value.h"
 #include "harness/util/nearest.h"
@@ -57,10 +56,7 @@ class FillLog final : public Fault {
   static constexpr std::size_t writers = 8, value_size = 64'000;
   static constexpr Nanos time_limit = std::chrono::seconds(5), timeout = std::chrono::seconds(1);
 
-  static std::size_t segment_of(const System& system) {
-    const auto* rotating = dynamic_cast<const RotatesLog*>(&system);
-    return rotating == nullptr ? 0 : rotating->log_segment();
-  }
+  static std::size_t segment_of(const System& system) { return system.facts().log_segment; }
 
   void write(const Arena& arena, const Node& node, Deadline deadline) try {
     const std::size_t size = std::min(value_size, arena.system.largest_value());

@@ -8,7 +8,6 @@
 #include <array>
 #include <thread>
 
-#include "harness/coordinator.h"
 #include "harness/error.h"
 #include "harness/nemesis.h"
 #include "nemesis/election.h"
@@ -57,9 +56,7 @@ class Quorum final : public Fault {
     if (dynamic_cast<const HasPrimary*>(&system) == nullptr) return "it has no leader";
     if (of_voters_ && dynamic_cast<const HasMembership*>(&system) == nullptr)
       return "it does not list its members";
-    return dynamic_cast<const LeaderHoldsNoData*>(&system) != nullptr
-               ? "its data has other quorums than its leader"
-               : "";
+    return system.facts().leader_holds_no_data ? "its data has other quorums than its leader" : "";
   }
   std::string why_not_on(std::size_t nodes) const override {
     const std::size_t least = of_voters_ ? 5 : 3;

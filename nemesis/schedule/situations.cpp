@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "harness/fault_effects.h"
+#include "harness/systems/common_log_patterns.h"
 #include "harness/util/text.h"
 
 namespace clew {
@@ -79,18 +80,15 @@ Situations::Situations(std::vector<std::string> nodes, const LogPatterns& patter
     : now_(std::move(now)), listener_(std::move(listener)) {
   for (std::string& node : nodes) nodes_.try_emplace(std::move(node));
   if (nodes_.size() % 2 == 0) counts_["even-size"] = 1;
-  // The lines of etcd-io/raft and etcd, of hashicorp/raft, and of ZooKeeper.
-  add_pattern("snapshot-taken", patterns.snapshot_taken,
-              "saved snapshot|snapshot complete up to|Snapshot taken in");
-  add_pattern("snapshot-installed", patterns.snapshot_installed,
-              "starts to restore snapshot|copied to local snapshot|Getting a snapshot from leader");
-  add_pattern("snapshot-transfer", patterns.snapshot_transfer, "receiving database snapshot");
-  add_pattern("log-truncated", patterns.log_truncated,
-              "found conflict at index|clearing log suffix|Truncating log to get in sync");
+  const LogPatterns usual = common_log_patterns();
+  add_pattern("snapshot-taken", patterns.snapshot_taken, usual.snapshot_taken);
+  add_pattern("snapshot-installed", patterns.snapshot_installed, usual.snapshot_installed);
+  add_pattern("snapshot-transfer", patterns.snapshot_transfer, usual.snapshot_transfer);
+  add_pattern("log-truncated", patterns.log_truncated, usual.log_truncated);
 }
 
 void Situations::add_pattern(const std::string& situation, const std::string& declared,
-                             const char* usual) {
+                             const std::string& usual) {
   Pattern pattern{.situation = situation, .declared = !declared.empty()};
   const std::string text = declared.empty() ? usual : declared;
   if (text.find_first_of("\\^$.?*+()[]{}") == std::string::npos) {

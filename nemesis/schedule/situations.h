@@ -61,7 +61,8 @@ class Situations {
     std::set<std::string> owed{};           // Situations that it reaches by serving as leader.
   };
 
-  void add_pattern(const std::string& situation, const std::string& declared, const char* usual);
+  void add_pattern(const std::string& situation, const std::string& declared,
+                   const std::string& usual);
   void happen(const std::string& situation, const std::string& node);
   void happen_everywhere(const std::string& situation);
   void need_voter(Nanos time);

@@ -10,7 +10,6 @@
 #include "harness/error.h"
 #include "harness/run/server_settings.h"
 #include "harness/sim/simulation.h"
-#include "harness/stock_timers.h"
 #include "harness/util/text.h"
 #include "reports/wording.h"
 
@@ -71,11 +70,9 @@ void Subject::set(RunPlan& plan, const std::string& option, std::string value) c
 RunPlan Subject::begin_plan(const Palette& palette, std::uint64_t seed) const {
   RunPlan plan{.seed = seed};
   if (is_open("nodes-file")) set(plan, "nodes", std::to_string(palette.nodes.size()));
-  if (const auto* stock = dynamic_cast<const HasStockTimers*>(system_.get())) {
-    const auto timers = stock->stock_timers();
-    if (std::ranges::all_of(timers, [&](const auto& timer) { return is_open(timer.first); }))
-      plan.options.insert(timers.begin(), timers.end());
-  }
+  const auto timers = system_->facts().stock_timers;
+  if (std::ranges::all_of(timers, [&](const auto& timer) { return is_open(timer.first); }))
+    plan.options.insert(timers.begin(), timers.end());
   if (system_->promise(true).level != Guaranteed::lost_writes) set(plan, "raft-messages", "on");
   return plan;
 }

@@ -5,7 +5,6 @@
 #include "harness/cli/options/chosen_system.h"
 #include "harness/cli/options/tested_options.h"
 #include "harness/error.h"
-#include "harness/stock_timers.h"
 
 namespace clew {
 
@@ -21,10 +20,8 @@ void need_simulated_options(const TestArguments& test) {
 }
 
 void use_stock_timers(TestArguments& test) {
-  const std::unique_ptr<System> system = make_system(test);
-  const auto* stock = dynamic_cast<const HasStockTimers*>(system.get());
-  if (stock == nullptr || !test.schedule.empty()) return;
-  const auto timers = stock->stock_timers();
+  const auto timers = make_system(test)->facts().stock_timers;
+  if (timers.empty() || !test.schedule.empty()) return;
   if (std::ranges::any_of(timers, [&](const auto& it) { return test.is_given(it.first); })) return;
   for (const auto& [option, value] : timers) test.system_options.set(option, {value});
   test.rows = with_defaults_of({.defaults = timers}, test.rows);

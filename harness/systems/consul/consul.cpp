@@ -11,7 +11,6 @@
 #include "harness/error.h"
 #include "harness/net/dial.h"
 #include "harness/node/process.h"
-#include "harness/stock_timers.h"
 #include "harness/system.h"
 #include "harness/systems/access.h"
 #include "harness/systems/consul/consul_client.h"
@@ -39,11 +38,9 @@ constexpr ServerTable consul_table{.system = "consul",
 class Consul final : public System,
                      public Attachable,
                      public RemovesLeftovers,
-                     public HasStockTimers,
                      public SupportsAccess,
                      public HasPrimary,
                      public HasVersions,
-                     public RaisesAlarms,
                      public ReadsLocally {
  public:
   static constexpr std::string_view name = "consul";
@@ -77,9 +74,6 @@ class Consul final : public System,
   }
 
   void prepare(const std::filesystem::path& cache) override { servers_.prepare(cache); }
-  std::map<std::string, std::string> stock_timers() const override {
-    return {{"raft-multiplier", "5"}};
-  }
   std::string version() const override { return servers_.text(); }
   std::vector<std::string> speaks() const override { return ConsulClient::verbs(); }
   // Its own limit is 512 KiB.
@@ -154,7 +148,9 @@ class Consul final : public System,
     return version.empty() ? std::nullopt : std::optional(version);
   }
 
-  std::vector<Alarm> alarms() const override { return consul_alarms(); }
+  SystemFacts facts() const override {
+    return {.alarms = consul_alarms(), .stock_timers = {{"raft-multiplier", "5"}}};
+  }
 
  private:
   // What it says of itself; no object where it does not answer.

@@ -34,7 +34,8 @@ class DescriptionReader {
                       "client",        "leader",      "members",   "promises",      "state",
                       "log",           "settings",    "compact",   "snapshot",      "defragment",
                       "largest-value", "raised-load", "isolation", "single-server", "tls",
-                      "edge-cases",    "log-segment", "verified",  "known_issue",   "witnesses"});
+                      "edge-cases",    "log-segment", "verified",  "known_issue",   "witnesses",
+                      "facts"});
     out_.summary = root_.text("summary", "defined by " + out_.file.string());
     if (const toml::node* folder = root_.find("folder")) {
       out_.folder = root_.text(*folder, "folder");
@@ -42,8 +43,8 @@ class DescriptionReader {
       out_.says_folder = true;
     }
     for (const std::string& words : root_.texts("broken"))
-      out_.alarms.push_back({.text = words, .anomaly = "says-broken"});
-    if (root_.find("broken") == nullptr) out_.alarms = runtime_alarms();
+      out_.facts.alarms.push_back({.text = words, .anomaly = "says-broken"});
+    if (root_.find("broken") == nullptr) out_.facts.alarms = runtime_alarms();
     for (const TomlSection& section : root_.sections("known_issue"))
       out_.known_issues.push_back(known_issue_in(section.table(), out_.file.string()));
     options();

@@ -180,7 +180,7 @@ struct Description {
   std::vector<ExistingNode> existing{};  // It runs already; else there are services.
   std::optional<DescribedTls> tls{};
   std::vector<DescribedService> services{};
-  std::vector<Alarm> alarms{};
+  SystemFacts facts{};
   std::vector<KnownIssue> known_issues{};
   std::vector<DescribedPromise> promises{};  // The weakest that applies counts.
   DescribedIsolation isolation{};
@@ -194,14 +194,10 @@ struct Description {
   std::optional<MembersQuestion> members{};  // Only with a leader.
   std::optional<StateRequest> state{};
   std::optional<RequestTemplate> compact{}, defragment{};
-  std::string elected_words{};
-  LogPatterns log_patterns{};
   std::vector<ServerSetting> settings{};  // The first value of each is its default.
-  std::size_t largest_value = 0, log_segment = 0;
-  std::size_t witnesses = 0;  // Nodes that never serve a client.
+  std::size_t largest_value = 0;
   bool raised_load = false;
-  bool verified = false;  // A wrong result of a trial request is no mistake in the file.
-  std::vector<std::string> edge_cases{};
+  bool verified = false;             // A wrong result of a trial request is no mistake in the file.
   std::vector<Untested> unusable{};  // Operations whose tables lack what a workload needs.
 
   // Where a node listens for clients: "10.88.0.1:8080", without a port where the file has none.

@@ -72,13 +72,13 @@ std::optional<Leadership> LedSystem::leadership(Cluster& cluster, const Node& no
 }
 
 // A request without the member only makes the leader step down.
-bool MemberedSystem::promises_transfers() const {
-  return what().verified && can(MemberChange::transfer) &&
-         what().members->changes.at("transfer").uses("id");
-}
-
-bool MemberedSystem::tolerates_absent_learner() const {
-  return what().verified && can(MemberChange::learner) && !what().members->learner_at.empty();
+SystemFacts MemberedSystem::facts() const {
+  SystemFacts facts = what().facts;
+  facts.promises_transfers &=
+      can(MemberChange::transfer) && what().members->changes.at("transfer").uses("id");
+  facts.tolerates_absent_learner &=
+      can(MemberChange::learner) && !what().members->learner_at.empty();
+  return facts;
 }
 
 bool MemberedSystem::can(MemberChange change) const {

@@ -6,8 +6,6 @@
 #include <string>
 #include <vector>
 
-#include "harness/absent_learner.h"
-#include "harness/leadership_transfer.h"
 #include "harness/systems/described/described_connection.h"
 #include "harness/systems/described/plain_system.h"
 
@@ -32,15 +30,11 @@ class LedSystem : public PlainSystem, public HasPrimary {
 };
 
 // One whose members change while it runs, too.
-class MemberedSystem : public LedSystem,
-                       public HasMembership,
-                       public PromisesTransfers,
-                       public ToleratesAbsentLearner {
+class MemberedSystem : public LedSystem, public HasMembership {
  public:
   using LedSystem::LedSystem;
 
-  bool promises_transfers() const override;
-  bool tolerates_absent_learner() const override;
+  SystemFacts facts() const override;
   bool can(MemberChange change) const override;
   std::optional<std::vector<Member>> members(Cluster& cluster, const Node& via,
                                              Deadline deadline) override;

@@ -81,11 +81,11 @@ void log_in(Description& out, const TomlSection& section) {
       (void)Regex(text, out.place(static_cast<int>(section.find(key)->source().begin.line)));
     return text;
   };
-  out.elected_words = section.text("elected");
-  out.log_patterns = {.snapshot_taken = pattern("snapshot-taken"),
-                      .snapshot_installed = pattern("snapshot-installed"),
-                      .log_truncated = pattern("log-truncated"),
-                      .snapshot_transfer = pattern("snapshot-transfer")};
+  out.facts.elected_words = section.text("elected");
+  out.facts.log_patterns = {.snapshot_taken = pattern("snapshot-taken"),
+                            .snapshot_installed = pattern("snapshot-installed"),
+                            .log_truncated = pattern("log-truncated"),
+                            .snapshot_transfer = pattern("snapshot-transfer")};
 }
 
 RequestTemplate upkeep_in(const Description& out, const TomlSection& section,
@@ -110,27 +110,61 @@ std::size_t bytes_in(const TomlSection& root, const std::string& key, std::size_
 void sizes_in(Description& out, const TomlSection& root) {
   // In base64 it still fits an HTTP response.
   out.largest_value = bytes_in(root, "largest-value", 3'000'000);
-  out.log_segment = bytes_in(root, "log-segment", std::size_t{128} << 20);
-  if (out.log_segment > 0 && out.largest_value == 0)
+  out.facts.log_segment = bytes_in(root, "log-segment", std::size_t{128} << 20);
+  if (out.facts.log_segment > 0 && out.largest_value == 0)
     root.fail(*root.find("log-segment"), "large values fill the log: add largest-value = BYTES");
 }
 
-std::size_t witnesses_in(const TomlSection& root) {
-  const toml::node* node = root.find("witnesses");
-  if (node == nullptr) return 0;
-  const auto number = node->value_exact<std::int64_t>();
-  if (!number || *number < 0) root.fail(*node, "witnesses must be a number of nodes, such as 1");
-  return static_cast<std::size_t>(*number);
+std::int64_t count_in(const TomlSection& section, const std::string& key, std::int64_t fallback,
+                      const std::string& of) {
+  const toml::node* node = section.find(key);
+  if (node == nullptr) return fallback;
+  const std::int64_t number = node->value_exact<std::int64_t>().value_or(-1);
+  if (number < 0 || number > 1'000'000) section.fail(*node, key + " must be a number of " + of);
+  return number;
+}
+
+void facts_in(Description& out, const TomlSection& section) {
+  SystemFacts& facts = out.facts;
+  std::vector<std::string> known{"corrupt", "stock-timers", "slowest-start", "version-batch",
+                                 "largest-routine-value"};
+  for (const auto& [key, flag] : {std::pair{"leader-holds-no-data", &facts.leader_holds_no_data},
+                                  {"promises-transfers", &facts.promises_transfers},
+                                  {"tolerates-absent-learner", &facts.tolerates_absent_learner},
+                                  {"restart-cures-late-start", &facts.restart_cures_late_start},
+                                  {"drops-log-on-restart", &facts.drops_log_on_restart}}) {
+    known.emplace_back(key);
+    if (section.find(key) != nullptr) *flag = section.flag(key);
+  }
+  section.need_known(known);
+  for (const std::string& words : section.texts("corrupt")) {
+    if (words.empty())
+      section.fail(*section.find("corrupt"), "corrupt has an empty text, which matches every line");
+    facts.alarms.push_back({.text = words, .anomaly = "says-corrupt", .of_data = true});
+  }
+  for (const auto& [option, node] : section.members("stock-timers")) {
+    if (std::ranges::count(out.options, option, &DescribedOption::name) == 0)
+      section.fail(*node, "stock-timers: '" + option + "' is not an option of this file");
+    facts.stock_timers[option] = section.text(*node, option);
+  }
+  if (const toml::node* node = section.find("slowest-start")) {
+    const std::optional<Nanos> time = parse_duration(section.text("slowest-start"));
+    if (!time) section.fail(*node, "slowest-start must be a duration, such as \"5s\"");
+    facts.slowest_start = *time;
+  }
+  facts.version_batch =
+      count_in(section, "version-batch", facts.version_batch, "versions, up to a million");
+  facts.largest_routine_value = bytes_in(section, "largest-routine-value", 3'000'000);
 }
 
 void edge_cases_in(Description& out, const TomlSection& root) {
   const std::vector<std::string> known(edge_case_names.begin(), edge_case_names.end());
-  out.edge_cases = root.texts("edge-cases");
-  for (const std::string& name : out.edge_cases)
+  out.facts.edge_cases = root.texts("edge-cases");
+  for (const std::string& name : out.facts.edge_cases)
     if (!contains(known, name))
       root.fail(*root.find("edge-cases"), unknown_name("edge case", name, known));
   for (auto& [name, verb] : out.verbs)
-    verb.keeps_empty_text = contains(out.edge_cases, "unusual-values");
+    verb.keeps_empty_text = contains(out.facts.edge_cases, "unusual-values");
 }
 
 }  // namespace
@@ -171,10 +205,15 @@ void read_optional_sections(Description& out, const TomlSection& root,
                             const std::vector<std::string>& options) {
   need_settings_used(out, root);
   sizes_in(out, root);
-  out.witnesses = witnesses_in(root);
+  out.facts.witnesses =
+      static_cast<std::size_t>(count_in(root, "witnesses", 0, "nodes, such as 1"));
   out.raised_load = root.flag("raised-load");
   out.verified = root.flag("verified");
   edge_cases_in(out, root);
+  out.facts.promises_transfers = out.facts.tolerates_absent_learner = out.verified;
+  for (const TomlSection& section : root.sections("facts")) facts_in(out, section);
+  if (root.find("members") == nullptr)
+    out.facts.promises_transfers = out.facts.tolerates_absent_learner = false;
   std::vector<std::string> variables{"node", "address", "revision"};
   variables.insert(variables.end(), options.begin(), options.end());
   for (const TomlSection& section : root.sections("state"))

@@ -321,7 +321,7 @@ std::string PlainSystem::find_obstacle(Cluster& cluster, Deadline deadline) {
                                complaint_of(cluster, node);
       if (failed_trial_.empty()) throw EnvironmentError(exit);
       const std::string both = "a " + failed_trial_ + "; then " + exit;
-      if (has_crashed(cluster, node, what_.alarms)) throw FailedTrial(both);
+      if (has_crashed(cluster, node, what_.facts.alarms)) throw FailedTrial(both);
       throw EnvironmentError(both);
     }
     const std::unique_ptr<Client> client = plain_client(cluster, node);

@@ -7,32 +7,23 @@
 #include <string>
 #include <vector>
 
-#include "harness/edge_cases.h"
-#include "harness/log_retention.h"
 #include "harness/system.h"
 #include "harness/systems/access.h"
 #include "harness/systems/described/description.h"
 #include "harness/systems/described/rehearsal.h"
 #include "harness/systems/described/setting_values.h"
 #include "harness/systems/external/external_client.h"
-#include "harness/witnesses.h"
 
 namespace clew {
 
 // A system that does what a description says, as far as it has no leader.
 class PlainSystem : public System,
                     public Attachable,
-                    public AcceptsEdgeCases,
                     public SupportsAccess,
-                    public RaisesAlarms,
                     public TellsState,
                     public ReadsLocally,
                     public HasUpkeep,
-                    public HasSettings,
-                    public HasWitnesses,
-                    public RotatesLog,
-                    public LogsElections,
-                    public LogsReplication {
+                    public HasSettings {
  public:
   PlainSystem(const Description& what, const Options& given);  // `what` outlives it.
 
@@ -42,15 +33,10 @@ class PlainSystem : public System,
   Promise promise(bool power_fails) const override;
   std::vector<std::string> other_modes() const override;
   bool alone() const override { return what_.single_server; }
-  std::vector<Alarm> alarms() const override { return what_.alarms; }
+  SystemFacts facts() const override { return what_.facts; }
   std::size_t largest_value() const override { return what_.largest_value; }
-  std::size_t log_segment() const override { return what_.log_segment; }
-  std::size_t witnesses() const override { return what_.witnesses; }
   bool batches_requests() const override { return what_.raised_load; }
-  std::vector<std::string> edge_cases() const override { return what_.edge_cases; }
   std::vector<Untested> untested() const override { return what_.unusable; }
-  std::string elected_words() const override { return what_.elected_words; }
-  LogPatterns log_patterns() const override { return what_.log_patterns; }
 
   std::vector<Service> services(Cluster& cluster, const Node& node) override;
   void start(Cluster& cluster, const Node& node) override;

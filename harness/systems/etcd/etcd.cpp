@@ -8,14 +8,8 @@
 #include <set>
 #include <thread>
 
-#include "harness/absent_learner.h"
-#include "harness/edge_cases.h"
 #include "harness/error.h"
 #include "harness/io/base64.h"
-#include "harness/leadership_transfer.h"
-#include "harness/log_retention.h"
-#include "harness/routine_values.h"
-#include "harness/stock_timers.h"
 #include "harness/system.h"
 #include "harness/systems/access.h"
 #include "harness/systems/attached_system.h"
@@ -70,25 +64,13 @@ class Etcd final : public System,
                    public Attachable,
                    public AdaptsToExisting,
                    public RemovesLeftovers,
-                   public HasStockTimers,
-                   public AcceptsEdgeCases,
                    public SupportsAccess,
                    public HasPrimary,
                    public HasMembership,
-                   public PromisesTransfers,
-                   public ToleratesAbsentLearner,
                    public HasVersions,
                    public HasUpkeep,
-                   public RaisesAlarms,
-                   public LogsElections,
-                   public LogsReplication,
                    public TellsState,
-                   public HasSettings,
-                   public LimitsRoutineValues,
-                   public RotatesLog,
-                   public BatchesVersions,
-                   // It keeps 5,000 entries, and all of them for 30 s after it sent a snapshot.
-                   public DropsLogOnRestart {
+                   public HasSettings {
  public:
   static constexpr std::string_view name = "etcd";
   static constexpr std::string_view summary = "the key-value store under Kubernetes, 3.4 to 3.7";
@@ -151,20 +133,12 @@ class Etcd final : public System,
       for (const std::string& step : split_by(part.substr(part.find('=') + 1), ".."))
         client_.avoided.add_release(step);
   }
-  std::map<std::string, std::string> stock_timers() const override {
-    return {{"heartbeat", "100ms"}, {"election", "1s"}};
-  }
   std::string version() const override { return servers_.text(); }
   std::vector<std::string> speaks() const override {
     std::vector<std::string> all = EtcdClient::verbs();
     if (!gateway_) std::ranges::copy(EtcdDirectoryClient::verbs(), std::back_inserter(all));
     std::ranges::sort(all);
     return all;
-  }
-  // It rejects a transaction that writes a key twice.
-  std::vector<std::string> edge_cases() const override {
-    if (gateway_) return {};
-    return {"unusual-keys", "unusual-values", "empty-ranges", "repeated-values"};
   }
   std::vector<Untested> untested() const override {
     std::vector<Untested> all = client_.avoided.untested(is_existing_);
@@ -178,11 +152,6 @@ class Etcd final : public System,
   }
   // A swap carries two of them, and a request may have 1.5 MiB.
   std::size_t largest_value() const override { return 750'000; }
-  std::size_t largest_routine_value() const override {
-    return client_.avoided.slow_log_repair ? 32'000 : largest_value();
-  }
-  std::size_t log_segment() const override { return limits_.wal_segment(settings_); }
-  std::int64_t largest_version_batch() const override { return limits_.version_batch(settings_); }
   bool batches_requests() const override { return true; }
   Promise promise(bool power_fails) const override {
     for (const std::string& argument : node_args_)
@@ -323,14 +292,29 @@ class Etcd final : public System,
     return claim;
   }
 
-  std::vector<Alarm> alarms() const override { return etcd_alarms(); }
-  std::string elected_words() const override { return " became leader at term "; }
-
-  LogPatterns log_patterns() const override {
-    return {.snapshot_taken = "saved snapshot",
-            .snapshot_installed = "applying snapshot",
-            .log_truncated = "found conflict at index",
-            .snapshot_transfer = "receiving database snapshot"};
+  SystemFacts facts() const override {
+    SystemFacts facts{
+        .alarms = etcd_alarms(),
+        .elected_words = " became leader at term ",
+        .log_patterns = {.snapshot_taken = "saved snapshot",
+                         .snapshot_installed = "applying snapshot",
+                         .log_truncated = "found conflict at index",
+                         .snapshot_transfer = "receiving database snapshot"},
+        .promises_transfers = true,
+        .tolerates_absent_learner = true,
+        .stock_timers = {{"heartbeat", "100ms"}, {"election", "1s"}},
+        // A member whose first proposal is overwritten serves nobody for five seconds.
+        .slowest_start = std::chrono::milliseconds(6500),
+        .restart_cures_late_start = true,
+        // It keeps 5,000 entries, and all of them for 30 s after it sent a snapshot.
+        .drops_log_on_restart = true,
+        .log_segment = limits_.wal_segment(settings_),
+        .version_batch = limits_.version_batch(settings_),
+        .largest_routine_value = client_.avoided.slow_log_repair ? 32'000 : largest_value()};
+    // It rejects a transaction that writes a key twice.
+    if (!gateway_)
+      facts.edge_cases = {"unusual-keys", "unusual-values", "empty-ranges", "repeated-values"};
+    return facts;
   }
 
   // As members ask each other when they look for corruption. The gateway tells no more than the
@@ -431,8 +415,6 @@ class Etcd final : public System,
                  deadline);
   }
 
-  bool tolerates_absent_learner() const override { return true; }
-  bool promises_transfers() const override { return true; }
   std::string move_leader(Cluster& cluster, const Node& leader, const Member& to,
                           Deadline deadline) override {
     return order(cluster, leader, "/v3/maintenance/transfer-leadership",

@@ -62,7 +62,6 @@ class Galera final : public System,
                      public TunesOwnCluster,
                      public HasManualRecovery,
                      public HasVersions,
-                     public RaisesAlarms,
                      public ReadsLocally {
  public:
   static constexpr std::string_view name = "galera";
@@ -209,11 +208,12 @@ class Galera final : public System,
     return "all were stopped, and " + restart(cluster) + ", which had got farthest, began again";
   }
 
-  std::vector<Alarm> alarms() const override {
-    return {// sql/signal_handler.cc handle_fatal_signal: a signal or an assertion.
-            {.text = " got signal ", .anomaly = "panicked"},
-            // galera/src/replicator_smm.cpp: what it holds is not what the others hold.
-            {.text = "Inconsistency detected", .anomaly = "says-corrupt", .of_data = true}};
+  SystemFacts facts() const override {
+    return {.alarms = {
+                // sql/signal_handler.cc handle_fatal_signal: a signal or an assertion.
+                {.text = " got signal ", .anomaly = "panicked"},
+                // galera/src/replicator_smm.cpp: what it holds is not what the others hold.
+                {.text = "Inconsistency detected", .anomaly = "says-corrupt", .of_data = true}}};
   }
 
  private:

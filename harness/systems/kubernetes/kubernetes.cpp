@@ -47,8 +47,6 @@ class Kubernetes final : public System,
                          public SupportsAccess,
                          public HasPrimary,
                          public HasVersions,
-                         public RaisesAlarms,
-                         public LogsElections,
                          public TellsState {
  public:
   static constexpr std::string_view name = "kubernetes";
@@ -188,8 +186,12 @@ class Kubernetes final : public System,
   }
 
   // An API server logs as panics what it survives, too: etcd's words are told apart by its JSON.
-  std::vector<Alarm> alarms() const override { return etcd_alarms(); }
-  std::string elected_words() const override { return " became leader at term "; }
+  SystemFacts facts() const override {
+    return {.alarms = etcd_alarms(),
+            .elected_words = " became leader at term ",
+            .slowest_start = std::chrono::milliseconds(6500),
+            .restart_cures_late_start = true};
+  }
 
  private:
   static constexpr std::uint16_t peer_port = 2380;

@@ -28,7 +28,6 @@ constexpr std::array<std::pair<std::string_view, NatsReads>, 3> nats_reads{
 class Nats final : public System,
                    public HasPrimary,
                    public HasVersions,
-                   public RaisesAlarms,
                    public TransfersLeadership {
  public:
   static constexpr std::string_view name = "nats";
@@ -134,7 +133,7 @@ class Nats final : public System,
     return told.value("version", "");
   }
 
-  std::vector<Alarm> alarms() const override { return go_alarms(); }
+  SystemFacts facts() const override { return {.alarms = go_alarms()}; }
 
  private:
   std::string configuration(Cluster& cluster, const Node& node) const {

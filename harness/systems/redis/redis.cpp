@@ -33,11 +33,7 @@ constexpr ServerTable redis_table{.system = "redis",
                                   .sources = redis_sources,
                                   .usual = "7.0.15"};
 
-class Redis final : public System,
-                    public HasPrimary,
-                    public HasVersions,
-                    public RaisesAlarms,
-                    public ReadsLocally {
+class Redis final : public System, public HasPrimary, public HasVersions, public ReadsLocally {
  public:
   static constexpr std::string_view name = "redis";
   static constexpr std::string_view summary =
@@ -122,7 +118,7 @@ class Redis final : public System,
     return std::nullopt;
   }
 
-  std::vector<Alarm> alarms() const override { return redis_alarms(); }
+  SystemFacts facts() const override { return {.alarms = redis_alarms()}; }
 
  private:
   // Those that were fetched with it, as Command::env.

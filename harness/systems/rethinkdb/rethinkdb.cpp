@@ -21,10 +21,7 @@ namespace {
 constexpr ServerTable rethinkdb_table{
     .system = "rethinkdb", .label = "rethinkdb ", .oldest = "2.4", .newest = "2.4"};
 
-class RethinkDb final : public System,
-                        public HasPrimary,
-                        public TransfersLeadership,
-                        public RaisesAlarms {
+class RethinkDb final : public System, public HasPrimary, public TransfersLeadership {
  public:
   static constexpr std::string_view name = "rethinkdb";
   static constexpr std::string_view summary =
@@ -132,9 +129,9 @@ class RethinkDb final : public System,
     return leader.name + ": " + (done.is_good() ? to_json(done.atom_value()) : done.error);
   }
 
-  std::vector<Alarm> alarms() const override {
+  SystemFacts facts() const override {
     // errors.cc report_fatal_error: an assertion did not hold, or a file is not what was written.
-    return {{.text = "Error in thread ", .anomaly = "panicked"}};
+    return {.alarms = {{.text = "Error in thread ", .anomaly = "panicked"}}};
   }
 
  private:

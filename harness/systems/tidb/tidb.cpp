@@ -42,8 +42,7 @@ class Tidb final : public System,
                    public RemovesLeftovers,
                    public SupportsAccess,
                    public TunesOwnCluster,
-                   public HasVersions,
-                   public RaisesAlarms {
+                   public HasVersions {
  public:
   static constexpr std::string_view name = "tidb";
   static constexpr std::string_view summary =
@@ -117,7 +116,7 @@ class Tidb final : public System,
     return std::nullopt;
   }
 
-  std::vector<Alarm> alarms() const override { return go_alarms(); }
+  SystemFacts facts() const override { return {.alarms = go_alarms()}; }
 
  private:
   Servers servers_;

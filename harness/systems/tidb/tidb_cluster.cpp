@@ -8,7 +8,6 @@
 #include <mutex>
 #include <set>
 
-#include "harness/coordinator.h"
 #include "harness/error.h"
 #include "harness/net/dial.h"
 #include "harness/system.h"
@@ -49,10 +48,7 @@ max-open-files = 256
 constexpr const char* retry_script =
     R"(while "$@"; status=$?; [ $status = 1 ]; do sleep 1; done; exit $status)";
 
-class TidbCluster final : public System,
-                          public HasPrimary,
-                          public LeaderHoldsNoData,
-                          public RaisesAlarms {
+class TidbCluster final : public System, public HasPrimary {
  public:
   static constexpr std::string_view name = "tidb-cluster";
   static constexpr std::string_view summary =
@@ -180,10 +176,11 @@ class TidbCluster final : public System,
     return Leadership{.leader = members->leader == node.name ? "" : members->leader, .term = *term};
   }
 
-  std::vector<Alarm> alarms() const override {
-    std::vector<Alarm> all = go_alarms();
-    all.push_back({.text = "[FATAL] [lib.rs:", .anomaly = "panicked"});  // TiKV's panic hook.
-    return all;
+  SystemFacts facts() const override {
+    SystemFacts facts{.alarms = go_alarms(), .leader_holds_no_data = true};
+    facts.alarms.push_back(
+        {.text = "[FATAL] [lib.rs:", .anomaly = "panicked"});  // TiKV's panic hook.
+    return facts;
   }
 
  private:

@@ -10,7 +10,6 @@
 #include "harness/error.h"
 #include "harness/net/dial.h"
 #include "harness/node/process.h"
-#include "harness/stock_timers.h"
 #include "harness/system.h"
 #include "harness/systems/leftovers.h"
 #include "harness/systems/readiness.h"
@@ -48,10 +47,8 @@ constexpr std::array<std::pair<std::string_view, ZookeeperReads>, 4> zookeeper_r
 class Zookeeper final : public System,
                         public Attachable,
                         public RemovesLeftovers,
-                        public HasStockTimers,
                         public HasPrimary,
                         public HasVersions,
-                        public RaisesAlarms,
                         public ReadsLocally {
  public:
   static constexpr std::string_view name = "zookeeper";
@@ -102,7 +99,6 @@ class Zookeeper final : public System,
     servers_.prepare(cache);
   }
   // Of a release of the user's own its jar has the version in its name.
-  std::map<std::string, std::string> stock_timers() const override { return {{"tick", "2s"}}; }
   std::string version() const override {
     static constexpr std::string_view before = "zookeeper-";
     std::error_code error;
@@ -212,7 +208,9 @@ class Zookeeper final : public System,
     return version.substr(0, version.find('-'));
   }
 
-  std::vector<Alarm> alarms() const override { return zookeeper_alarms(); }
+  SystemFacts facts() const override {
+    return {.alarms = zookeeper_alarms(), .stock_timers = {{"tick", "2s"}}};
+  }
 
  private:
   // Of a release, by its bin/zkServer.sh.

@@ -7,7 +7,6 @@
 
 #include "harness/run/baseline_requests.h"
 #include "harness/run/concessions.h"
-#include "harness/witnesses.h"
 #include "tests/support/loopback_cluster.h"
 #include "tests/support/sleepers.h"
 #include "tests/support/temporary_folder.h"
@@ -15,7 +14,7 @@
 namespace clew {
 namespace {
 
-class StartingStore final : public Sleepers, public HasWitnesses, public LogsReplication {
+class StartingStore final : public Sleepers {
  public:
   // The error of a request; "" if it succeeds.
   std::function<std::string(const std::string& node, const Op& op)> error_of =
@@ -24,9 +23,9 @@ class StartingStore final : public Sleepers, public HasWitnesses, public LogsRep
   std::size_t silent_nodes = 0;
 
   std::vector<std::string> speaks() const override { return {"read", "write"}; }
-  std::size_t witnesses() const override { return silent_nodes; }
-  LogPatterns log_patterns() const override {
-    return {.snapshot_installed = "sync done", .snapshot_transfer = "sync begins"};
+  SystemFacts facts() const override {
+    return {.log_patterns = {.snapshot_installed = "sync done", .snapshot_transfer = "sync begins"},
+            .witnesses = silent_nodes};
   }
   std::unique_ptr<Client> connect(Cluster& /*cluster*/, const Node& node) override {
     if (clients_that_start-- <= 0) throw EnvironmentError("out of memory");

@@ -21,7 +21,8 @@ class NodeServiceTest : public ::testing::Test {
   }
 
   NodeService service_{
-      {{.name = "read", .shows = true}, {.name = "write", .changes = true}, {.name = "watch"}}};
+      {{.name = "read", .shows = true}, {.name = "write", .changes = true}, {.name = "watch"}},
+      std::chrono::milliseconds(6500)};
 };
 
 TEST_F(NodeServiceTest, ANodeIsSilentUntilItHasServedAReadAndAWrite) {

@@ -1,0 +1,51 @@
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "harness/alarm.h"
+#include "harness/clock.h"
+
+namespace clew {
+
+// Regular expressions for lines of a server's log; empty: it logs no such line.
+struct LogPatterns {
+  std::string snapshot_taken{};
+  std::string snapshot_installed{};  // One that another node sent.
+  std::string log_truncated{};       // Uncommitted entries give way to a new leader's.
+  std::string snapshot_transfer{};   // It begins to receive one.
+};
+
+// What a run must know of a system and cannot find out. A TOML file can set every member.
+struct SystemFacts {
+  // Its logs.
+  std::vector<Alarm> alarms{};  // The first that matches counts.
+  std::string elected_words{};  // What precedes the term that a server has won, and nothing else.
+  LogPatterns log_patterns{};
+
+  // Its members.
+  std::size_t witnesses = 0;              // Nodes that only vote, and never serve a client.
+  bool leader_holds_no_data = false;      // It only coordinates, so its reads show no replica.
+  bool promises_transfers = false;        // In a healthy cluster, the target of a transfer leads.
+  bool tolerates_absent_learner = false;  // It serves as usual while a learner never starts.
+
+  // Its timing.
+  std::map<std::string, std::string> stock_timers{};  // By option, where clew's default is shorter.
+  Nanos slowest_start = std::chrono::seconds(3);      // Until a healthy server responds.
+  bool restart_cures_late_start = false;              // A second start is then the quicker way.
+
+  // Its storage.
+  // A leader keeps entries from before its snapshot in memory only, so that a follower needs a
+  // snapshot much sooner from one that has restarted.
+  bool drops_log_on_restart = false;
+  std::size_t log_segment = 0;          // The bytes of one file of its log; 0: not known.
+  std::int64_t version_batch = 10'000;  // It restores or copies this many old versions at once.
+
+  // Its API.
+  std::vector<std::string> edge_cases{};  // Those of edge_case_names that it accepts.
+  std::size_t largest_routine_value = 0;  // Outside the fault large-values; 0: no lower limit.
+};
+
+}  // namespace clew
