@@ -25,6 +25,6 @@ clew_library(clew_harness HOT
   USES clew_util
   PRIVATE nlohmann_json::nlohmann_json)
 
-foreach(folder util io store net node lab sim raft ssh secrets systems run analysis cli campaigns commands)
+foreach(folder util io store net node lab sim raft ssh secrets systems checks run analysis cli campaigns commands)
   add_subdirectory(${folder})
 endforeach()

@@ -58,4 +58,7 @@ struct Waivers {
   bool may_waive_history() const;
 };
 
+// The diagnosis of a node that had acknowledged nothing, and so loses nothing if it is emptied.
+inline constexpr const char* empty_node_diagnosis = "empty-node";
+
 }  // namespace clew

@@ -14,4 +14,11 @@ bool changes(const std::vector<Verb>& verbs, const std::string& f) {
                      [&](const Verb& verb) { return verb.name == f && verb.changes; });
 }
 
+bool has_registers(const std::vector<Verb>& verbs) {
+  const auto has = [&](std::string_view name) {
+    return std::ranges::any_of(verbs, [&](const Verb& verb) { return verb.name == name; });
+  };
+  return has("read") && has("write") && has("cas");
+}
+
 }  // namespace clew

@@ -11,5 +11,7 @@ namespace clew {
 // neither shows nor changes anything.
 bool shows(const std::vector<Verb>& verbs, const std::string& f);
 bool changes(const std::vector<Verb>& verbs, const std::string& f);
+// Whether a workload has registers, by which replicas can be compared with the history.
+bool has_registers(const std::vector<Verb>& verbs);
 
 }  // namespace clew

@@ -1,6 +1,7 @@
 clew_library(clew_nemesis
   SOURCES
     election.cpp
+    leader_agreement.cpp
     leader_claims.cpp
     members.cpp
     networks.cpp
@@ -14,3 +15,4 @@ clew_library(clew_nemesis
   USES clew_harness)
 add_subdirectory(faults)
 add_subdirectory(schedule)
+add_subdirectory(executor)

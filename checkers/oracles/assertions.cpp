@@ -2,8 +2,7 @@
 // names: one JSON object for each declaration, and for the first pass and failure in each process.
 
 #include <algorithm>
-#include <filesystem>
-#include <fstream>
+#include <istream>
 #include <iterator>
 #include <map>
 #include <set>
@@ -46,15 +45,11 @@ class JsonNesting {
 class SdkAssertions {
  public:
   explicit SdkAssertions(const RunEvidence& run) {
-    if (run.folder.empty()) return;
-    for (const std::string& node : run.nodes) {
-      std::error_code error;
-      const auto folder = std::filesystem::path(run.folder) / "nodes" / node;
-      for (const auto& entry : std::filesystem::directory_iterator(folder, error))
-        if (entry.path().filename().string().starts_with("assertions-") &&
-            entry.path().extension() == ".jsonl" && entry.is_regular_file(error))
-          read_file(node, entry.path());
-    }
+    run.read_node_files("assertions-",
+                        [&](const std::string& node, const std::string& name, std::istream& in) {
+                          if (name.ends_with(".jsonl"))
+                            read_file(node, "nodes/" + node + "/" + name, in);
+                        });
   }
 
   const std::map<std::string, SdkAssertion>& by_id() const { return by_id_; }
@@ -66,9 +61,7 @@ class SdkAssertions {
   static constexpr std::size_t longest_text = 300, most_assertions = 20'000;
 
   // A kill may cut the last record short; that one is ignored.
-  void read_file(const std::string& node, const std::filesystem::path& path) {
-    const std::string name = "nodes/" + node + "/" + path.filename().string();
-    std::ifstream in(path, std::ios::binary);
+  void read_file(const std::string& node, const std::string& name, std::istream& in) {
     if (!in) skip(name + " cannot be opened");
     std::string record;
     JsonNesting nesting;
@@ -188,6 +181,7 @@ struct AssertionsOracle final : EvidenceOracle {
   std::string_view headline(const Verdict& /*invalid*/) const override {
     return "AN ASSERTION FAILED";
   }
+  const char* claim() const override { return claim_name::health; }
 };
 
 const Register<Oracle, AssertionsOracle> assertions_oracle_registered;

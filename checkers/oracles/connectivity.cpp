@@ -8,6 +8,7 @@
 #include "checkers/oracles/scanning_oracle.h"
 #include "harness/fault_effects.h"
 #include "harness/fault_index.h"
+#include "harness/round_step.h"
 #include "harness/util/nearest.h"
 
 namespace clew {
@@ -37,8 +38,8 @@ struct Stay {
   }
   // No scenario means to disturb its own bare majority.
   bool is_stuck_in_scenario() const {
-    return number == 0 && fault->id.find('/') != std::string::npos && done == 0 &&
-           asked >= enough_asked && to() - from() >= limit();
+    return number == 0 && !round_of(*fault).empty() && done == 0 && asked >= enough_asked &&
+           to() - from() >= limit();
   }
 };
 
@@ -153,8 +154,7 @@ std::string coverage(const std::vector<Stay>& stays) {
 // A change that the scenario held in force throughout the stall. If its heal then fails, that is no
 // cause of the stall.
 bool is_held_through(const FaultRecord& change, const FaultRecord& network) {
-  const std::size_t slash = network.id.find('/');
-  return slash != std::string::npos && change.id.starts_with(network.id.substr(0, slash + 1)) &&
+  return !round_of(network).empty() && round_of(change) == round_of(network) &&
          effects_of(change).changes_membership && change.verified &&
          change.until.event == "healed" && change.healing >= network.healing;
 }
@@ -237,6 +237,7 @@ struct ConnectivityOracle final : ScanningOracle {
   std::string_view headline(const Verdict& /*invalid*/) const override {
     return "MAKES NO PROGRESS";
   }
+  const char* claim() const override { return claim_name::progress; }
 };
 
 const Register<Oracle, ConnectivityOracle> connectivity_oracle_registered;

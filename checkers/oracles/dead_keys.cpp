@@ -102,6 +102,7 @@ struct DeadKeysOracle final : EvidenceOracle {
     return "A KEY IS NEVER SERVED AGAIN";
   }
   bool fails_if_writes_are_lost() const override { return true; }
+  const char* claim() const override { return claim_name::progress; }
 };
 
 const Register<Oracle, DeadKeysOracle> dead_keys_oracle_registered;

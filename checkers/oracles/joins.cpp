@@ -2,7 +2,6 @@
 // The other liveness checks excuse a cluster whose change was never finished.
 
 #include <algorithm>
-#include <filesystem>
 #include <map>
 #include <set>
 
@@ -11,6 +10,7 @@
 #include "checkers/oracles/scanning_oracle.h"
 #include "harness/fault_effects.h"
 #include "harness/heal_codes.h"
+#include "harness/round_step.h"
 
 namespace clew {
 namespace {
@@ -24,20 +24,16 @@ bool is_unhealed(const FaultRecord& fault) {
 
 // The requests in a user's description may be wrong, unless they have worked.
 bool has_proven_requests(const FaultRecord& change, const RunEvidence& run) {
-  std::error_code error;
-  return !std::filesystem::exists(std::filesystem::path(run.folder) / "system.toml", error) ||
-         std::ranges::any_of(run.faults, [&](const FaultRecord& other) {
-           return other.fault == change.fault && other.kind == change.kind && other.verified_healed;
-         });
+  return !run.is_toml_system || std::ranges::any_of(run.faults, [&](const FaultRecord& other) {
+    return other.fault == change.fault && other.kind == change.kind && other.verified_healed;
+  });
 }
 
 // By the faults outside its round.
 bool was_undisturbed(const FaultRecord& change, const RunEvidence& run) {
-  const std::size_t slash = change.id.find('/');
   std::vector<FaultRecord> others = run.faults;
-  std::erase_if(others, [&](const FaultRecord& other) {
-    return other.id.starts_with(change.id.substr(0, slash + 1));
-  });
+  std::erase_if(others,
+                [&](const FaultRecord& other) { return round_of(other) == round_of(change); });
   return excuse_for_data(run.faults).empty() &&
          excuse_for_silence(others, run.nodes.size()).empty() &&
          std::ranges::none_of(others, [&](const FaultRecord& other) {
@@ -76,7 +72,7 @@ class JoinScan final : public VerdictScan {
     for (const FaultRecord& change : run_.faults) {
       // Only a scenario is sure to keep other faults from disturbing a member that joins.
       if (!is_unhealed(change) || !effects_of(change).changes_membership ||
-          change.id.find('/') == std::string::npos || !run_.why_incomplete.empty())
+          round_of(change).empty() || !run_.why_incomplete.empty())
         continue;
       Verdict failed = failed_join(change);
       if (failed.outcome == Outcome::invalid) return failed;
@@ -138,6 +134,7 @@ struct JoinsOracle final : ScanningOracle {
                                                 : "A NEW MEMBER DOES NOT JOIN";
   }
   bool fails_if_writes_are_lost() const override { return true; }
+  const char* claim() const override { return claim_name::progress; }
 };
 
 const Register<Oracle, JoinsOracle> joins_oracle_registered;

@@ -4,10 +4,9 @@
 
 #include "checkers/oracles/excuses.h"
 #include "checkers/oracles/overload.h"
-#include "checkers/oracles/replica_reads.h"
 #include "checkers/oracles/stall_limit.h"
 #include "harness/fault_effects.h"
-#include "harness/store/server_exits.h"
+#include "harness/server_exit.h"
 
 namespace clew {
 namespace {
@@ -117,7 +116,7 @@ bool NodeStalls::has_excuse(const Op& failure, Nanos since) const {
   };
   return may_stop_serving(failure.node, earlier, run_.nodes.size()) ||
          was_overloaded(since, failure.time, run_.cpu_waits) ||
-         (!run_.folder.empty() && std::ranges::any_of(read_server_exits(run_.folder), has_exited));
+         std::ranges::any_of(run_.records.all<ServerExit>(), has_exited);
 }
 
 std::optional<Verdict> NodeStalls::verdict(const History& /*outline*/) { return found_; }

@@ -1,20 +1,23 @@
 #pragma once
 
 #include <functional>
+#include <iosfwd>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "checkers/oracles/claims.h"
 #include "checkers/oracles/final_reads.h"
 #include "checkers/verdict.h"
 #include "harness/alarm.h"
 #include "harness/coverage.h"
+#include "harness/cpu_wait.h"
 #include "harness/fault_record.h"
 #include "harness/history.h"
 #include "harness/member_state.h"
+#include "harness/records.h"
 #include "harness/registry.h"
-#include "harness/store/cpu_wait.h"
 #include "harness/verbs.h"
 
 namespace clew {
@@ -22,6 +25,8 @@ namespace clew {
 // What a run recorded beside its history.
 struct RunEvidence {
   using LogReader = std::function<void(const std::string& node, const std::string& line)>;
+  using FileReader =
+      std::function<void(const std::string& node, const std::string& name, std::istream& text)>;
 
   std::vector<std::string> nodes{};
   std::vector<Verb> verbs{};
@@ -33,13 +38,19 @@ struct RunEvidence {
   // When a node first logged this line, on the run's clock; `never` if that is not known.
   std::function<Nanos(const std::string& node, const std::string& line)> logged_at =
       [](const std::string& /*node*/, const std::string& /*line*/) { return never; };
-  std::vector<Alarm> alarms{};   // See RaisesAlarms.
-  std::string elected_words{};   // See LogsElections.
+  std::vector<Alarm> alarms{};   // See SystemFacts.
+  std::string elected_words{};   // Likewise.
   std::string why_incomplete{};  // Empty: the run went to its end.
   FinalReadCoverage final_reads{};
-  std::string folder{};          // Of the run; empty where only one key is checked.
-  Nanos time_limit{};            // Of the load.
+  std::string folder{};  // For plug-ins written for 0.2. The evidence is in the other members.
+  Nanos time_limit{};    // Of the load.
   bool knows_all_faults = true;  // False where others run the cluster, and may break it.
+  Records records{};
+  // Files that servers and clients wrote beside the logs: those whose name begins with `prefix`.
+  std::function<void(std::string_view prefix, const FileReader&)> read_node_files =
+      [](std::string_view /*prefix*/, const FileReader& /*none*/) {};
+  std::optional<std::string> failed_trial{};  // See FailedTrial.
+  bool is_toml_system = false;
 
   // Tells whether an operation is a write.
   std::function<bool(const std::string& f)> is_write() const {
@@ -48,6 +59,7 @@ struct RunEvidence {
 };
 
 // A check of every run, whatever its workload: one file here that ends with a Register<Oracle, X>.
+// One that also acts during the run has a folder in harness/checks.
 class Oracle {
  public:
   virtual ~Oracle() = default;
@@ -62,6 +74,9 @@ class Oracle {
   virtual bool checks_system() const { return true; }
   // True if a system that is allowed to lose acknowledged writes may fail it.
   virtual bool fails_if_writes_are_lost() const { return false; }
+  // The claim of `clew certify` that it checks, and the one that this violation refutes.
+  virtual const char* claim() const { return claim_name::linearizability; }
+  virtual const char* refuted_claim(const Verdict& /*invalid*/) const { return claim(); }
 };
 
 using OracleRegistry = Registry<Oracle>;

@@ -5,7 +5,7 @@
 
 #include "checkers/oracles/silences.h"
 #include "checkers/verdict.h"
-#include "harness/store/cpu_wait.h"
+#include "harness/cpu_wait.h"
 
 namespace clew {
 

@@ -111,6 +111,7 @@ struct ProgressOracle final : ScanningOracle {
   std::string_view headline(const Verdict& invalid) const override {
     return invalid.anomaly == "no-progress" ? "MAKES NO PROGRESS" : "DOES NOT RECOVER";
   }
+  const char* claim() const override { return claim_name::progress; }
 };
 
 const Register<Oracle, ProgressOracle> progress_oracle_registered;

@@ -5,7 +5,6 @@
 
 #include "checkers/oracles/node_stalls.h"
 #include "checkers/oracles/overload.h"
-#include "checkers/oracles/replica_reads.h"
 #include "checkers/oracles/scanning_oracle.h"
 #include "checkers/oracles/stall_limit.h"
 #include "harness/fault_effects.h"
@@ -138,6 +137,7 @@ struct RejoinOracle final : ScanningOracle {
     return invalid.anomaly == node_stall_anomaly ? "A NODE STALLS" : "A NODE DOES NOT REJOIN";
   }
   bool fails_if_writes_are_lost() const override { return true; }
+  const char* claim() const override { return claim_name::progress; }
 };
 
 const Register<Oracle, RejoinOracle> rejoin_oracle_registered;

@@ -2,8 +2,6 @@
 // must be unique, and above all that had been received when it was requested, whoever issued them.
 
 #include <algorithm>
-#include <filesystem>
-#include <fstream>
 #include <map>
 #include <sstream>
 
@@ -27,18 +25,19 @@ struct TimestampLog {
 
 TimestampLog read_timestamp_log(const RunEvidence& run) {
   TimestampLog log;
-  if (run.folder.empty()) return log;
-  for (const std::string& node : run.nodes) {
-    std::ifstream file(std::filesystem::path(run.folder) / "nodes" / node / timestamp_log_file);
-    // A last line without a line break was cut short, and so may its timestamp be.
-    for (std::string line; std::getline(file, line) && !file.eof();) {
-      IssuedTimestamp each{.node = node};
-      if (std::istringstream(line) >> each.sent >> each.received >> each.value)
-        log.issued.push_back(each);
-      else
-        log.damaged = node;
-    }
-  }
+  run.read_node_files(timestamp_log_file,
+                      [&](const std::string& node, const std::string& name, std::istream& file) {
+                        if (name != timestamp_log_file) return;
+                        // A last line without a line break was cut short, and so may its timestamp
+                        // be.
+                        for (std::string line; std::getline(file, line) && !file.eof();) {
+                          IssuedTimestamp each{.node = node};
+                          if (std::istringstream(line) >> each.sent >> each.received >> each.value)
+                            log.issued.push_back(each);
+                          else
+                            log.damaged = node;
+                        }
+                      });
   std::ranges::stable_sort(log.issued, {}, &IssuedTimestamp::received);
   return log;
 }

@@ -1,7 +1,6 @@
 // Trial requests come before the history, so their failure is kept in a file of its own.
 
 #include "checkers/oracles/scanning_oracle.h"
-#include "harness/store/failed_trial.h"
 
 namespace clew {
 namespace {
@@ -13,10 +12,9 @@ struct TrialRequestsOracle final : EvidenceOracle {
   static constexpr int rank = 0;
 
   std::optional<Verdict> check(const History& /*history*/, const RunEvidence& run) const override {
-    const auto message = run.folder.empty() ? std::nullopt : read_failed_trial(run.folder);
-    if (!message) return std::nullopt;
+    if (!run.failed_trial) return std::nullopt;
     return Verdict{.outcome = Outcome::invalid,
-                   .reason = "Before the load, " + *message,
+                   .reason = "Before the load, " + *run.failed_trial,
                    .anomaly = "failed-trial",
                    .onset = Onset{.first_symptom = Nanos{0}}};
   }

@@ -9,6 +9,7 @@
 #include "checkers/oracles/activity.h"
 #include "checkers/oracles/oracle.h"
 #include "harness/analysis/tally_scan.h"
+#include "harness/round_step.h"
 #include "harness/util/text.h"
 #include "harness/verbs.h"
 #include "reports/results/gates.h"
@@ -73,8 +74,7 @@ void forgive_vacuous(Results& results) {
 std::map<std::string, bool> scenarios_played(const Results& results) {
   std::map<std::string, bool> played;
   for (const FaultRecord& fault : results.faults)
-    if (fault.id.find('/') != std::string::npos)
-      played[fault.id.substr(0, fault.id.find('#'))] |= fault.verified;
+    if (!round_of(fault).empty()) played[step_of(fault).scenario] |= fault.verified;
   return played;
 }
 
@@ -83,8 +83,8 @@ void warn_of_scenarios(Results& results, const std::map<std::string, bool>& play
   std::size_t missed = 0;
   for (const auto& [name, took_effect] : played) {
     if (took_effect) continue;
-    const auto was_applied = [round = name + "#"](const FaultRecord& fault) {
-      return fault.id.starts_with(round) && fault.applied != never;
+    const auto was_applied = [&scenario = name](const FaultRecord& fault) {
+      return step_of(fault).scenario == scenario && fault.applied != never;
     };
     if (std::ranges::any_of(results.faults, was_applied))
       warn(results,

@@ -171,7 +171,7 @@ std::shared_ptr<LongRunPass> read_growing_run(EventFile file, const Workload& wo
 void analyze_long_run(StoredRun& run, RunEvidence& evidence, const Workload& workload,
                       const Limits& limits, const std::stop_token& stop,
                       const std::optional<std::string>& key, const LongCheckSizes& sizes) {
-  const std::optional<RunPhases> phases = read_phases(run.folder / phases_file);
+  const std::optional<RunPhases> phases = read_phases(run.folder);
   if (!phases || !run.long_history) throw NotStreamable("an older version recorded it");
   std::shared_ptr<LongRunPass> pass = std::exchange(run.first_pass, nullptr);
   const bool is_read = pass && !key;

@@ -80,7 +80,7 @@ void note_incomplete(RunEvidence& evidence, const std::string& why, const Histor
 
 void add_run_end(RunEvidence& evidence, Results& results, const History& history,
                  const std::filesystem::path& run_dir) {
-  const std::optional<RunPhases> phases = read_phases(run_dir / phases_file);
+  const std::optional<RunPhases> phases = read_phases(run_dir);
   if (!phases)
     return note_incomplete(evidence,
                            why_older_run_incomplete(history, results, run_dir / "results.json"),

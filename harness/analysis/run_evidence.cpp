@@ -3,9 +3,11 @@
 #include <algorithm>
 #include <fstream>
 
-#include "checkers/oracles/one_leader.h"
+#include "harness/alarm_match.h"
 #include "harness/defaults.h"
-#include "harness/store/member_journal.h"
+#include "harness/store/failed_trial.h"
+#include "harness/store/node_files.h"
+#include "harness/store/run_journals.h"
 #include "harness/system.h"
 #include "harness/systems/described/described_system.h"
 #include "reports/results/node_logs.h"
@@ -53,8 +55,12 @@ void add_system_evidence(RunEvidence& evidence, const StoredRun& run) {
   evidence.folder = run.folder.string();
   // Each server that clew starts has a log.
   evidence.knows_all_faults = !server_logs_of(run).empty();
-  evidence.cpu_waits = read_cpu_waits(run.folder / "cpu-wait.jsonl");
-  evidence.members = read_member_journal(run.folder / "members.jsonl");
+  evidence.cpu_waits = cpu_wait_journal.read(run.folder);
+  evidence.members = member_journal.read(run.folder);
+  for (const auto& [file, read] : probe_journals()) read(run.folder, evidence.records);
+  evidence.failed_trial = read_failed_trial(run.folder);
+  evidence.is_toml_system = fs::exists(run.folder / "system.toml");
+  evidence.read_node_files = node_files_in(run.folder, evidence.nodes);
   evidence.read_logs = [&run](const RunEvidence::LogReader& read) { read_logs(run, read); };
   evidence.logged_at = [&run](const std::string& node, const std::string& words) {
     Nanos first = never;

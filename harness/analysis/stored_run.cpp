@@ -6,8 +6,8 @@
 #include "harness/io/history_file.h"
 #include "harness/io/regular_file.h"
 #include "harness/store/coverage_file.h"
-#include "harness/store/known_issues_file.h"
-#include "nemesis/schedule/journal.h"
+#include "harness/store/run_journals.h"
+#include "nemesis/executor/journal.h"
 #include "reports/results/gates.h"
 
 namespace clew {
@@ -95,7 +95,7 @@ StoredRun open_stored_run(const fs::path& folder, const ReadLimits& limits,
   else if (fs::exists(folder / "schedule.jsonl", error))
     run.results.faults = read_journal(folder / "schedule.jsonl");
   recall_results(run);
-  run.results.known_issues = read_known_issues(folder);
+  run.results.known_issues = known_issue_journal.read(folder);
   try {
     CoverageFile observed = read_coverage_file(folder);
     run.results.coverage = std::move(observed.coverage);

@@ -31,7 +31,7 @@
 #include "harness/sim/simulation.h"
 #include "harness/store/compressed_run.h"
 #include "harness/store/coverage_file.h"
-#include "harness/store/known_issues_file.h"
+#include "harness/store/run_journals.h"
 #include "harness/store/sparse_file.h"
 #include "harness/store/store.h"
 #include "harness/system.h"
@@ -144,7 +144,7 @@ FinishedRun one_run(const TestArguments& test, const Voice& voice, System& syste
   if (const std::string kept = description_to_keep(test.system); !kept.empty())
     write_file_atomically(dir.file("system.toml"), kept);
   store_schedule(dir, spec);
-  write_known_issues(dir.path(), spec.waivers.issues);
+  for (const KnownIssue& issue : spec.waivers.issues) known_issue_journal.append(dir.path(), issue);
   if (!voice.quiet)
     std::fprintf(stderr,
                  "clew %s: %s%s%s, %zu node%s, workload %s, nemesis %s, seed %llu%s\nclew: "

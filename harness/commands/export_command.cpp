@@ -13,7 +13,7 @@
 #include "harness/store/history_folder.h"
 #include "harness/store/store.h"
 #include "harness/util/memory_guard.h"
-#include "nemesis/schedule/journal.h"
+#include "nemesis/executor/journal.h"
 #include "reports/files/spreadsheet.h"
 #include "reports/files/trace.h"
 #include "reports/results/results.h"

@@ -11,7 +11,7 @@
 #include "harness/error.h"
 #include "harness/io/regular_file.h"
 #include "harness/store/store.h"
-#include "nemesis/schedule/journal.h"
+#include "nemesis/executor/journal.h"
 #include "reports/wording.h"
 
 namespace clew {

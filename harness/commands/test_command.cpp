@@ -1,3 +1,4 @@
+#include "harness/checks/check.h"
 #include "harness/cli/options/chosen_plugins.h"
 #include "harness/cli/options/chosen_system.h"
 #include "harness/cli/options/existing_system.h"
@@ -78,17 +79,9 @@ class TestCommand final : public Subcommand, public TestArguments {
     options.add("--initial-settings", &initial_settings_, "SETTINGS",
                 "start the servers with these settings, as a run prints them. Restarts randomize "
                 "some, unless --server-settings is default");
-    options
-        .add(
-            "--crash-states", &crash_states, "WHEN",
-            "start isolated copies of the servers from what a crash would have left on disk; auto: "
-            "in steered runs of a system that promises durability")
-        .one_of({"auto", "on", "off"});
-    options
-        .add("--raft-messages", &raft_messages, "WHEN",
-             "check the messages of etcd-io/raft or hashicorp/raft between the nodes against the "
-             "rules of Raft; auto: as for --crash-states")
-        .one_of({"auto", "on", "off"});
+    for (const auto& [checker, option] : check_options())
+      options.add(("--" + checker).c_str(), &(checks[checker] = "auto"), "WHEN", option.help)
+          .one_of({"auto", "on", "off"});
     options
         .add("--disk-model", &disk_model, "MODEL",
              "which fsync saves a create, rename or unlink on the faulty disks. ext4: that of any "

@@ -14,6 +14,7 @@ clew_library(clew_io HOT
     regular_file.cpp
     sha256.cpp
     spill_file.cpp
+    json_lines.cpp
   USES clew_harness
   PRIVATE LibArchive::LibArchive OpenSSL::Crypto simdjson::simdjson ZLIB::ZLIB)
 set_source_files_properties(event_reader.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)  # Its private names are common words.

@@ -9,13 +9,10 @@ clew_library(clew_run HOT JOINED
     clean_up.cpp
     concessions.cpp
     cpu_wait_watch.cpp
-    crash_state_check.cpp
-    crash_trial.cpp
     exit_watch.cpp
-    final_checks.cpp
+    feedback.cpp
     final_read_phase.cpp
     keepalive_stalls.cpp
-    key_ledger.cpp
     key_retries.cpp
     gaps.cpp
     live_judge.cpp
@@ -25,27 +22,20 @@ clew_library(clew_run HOT JOINED
     load_relief.cpp
     log_trimmer.cpp
     manual_recovery.cpp
-    leader_agreement.cpp
-    member_agreement.cpp
     message_watch.cpp
     node_service.cpp
     operations.cpp
-    raft_message_check.cpp
     read_retries.cpp
     recorder.cpp
-    replica_reader.cpp
-    replicas.cpp
     replication_readiness.cpp
     run.cpp
     run_schedule.cpp
     scenario_limits.cpp
     runner.cpp
-    server_logs.cpp
     server_settings.cpp
     setup.cpp
     spec.cpp
     steering.cpp
-    state_watch.cpp
-    transfer_check.cpp
     recovery.cpp
-  USES clew_lab clew_oracles clew_raft_safety clew_raft_traffic clew_schedule clew_secrets clew_system_tools clew_workloads)
+    watchers.cpp
+  USES clew_checks clew_lab clew_raft_traffic clew_executor clew_secrets clew_system_tools clew_workloads)

@@ -13,7 +13,7 @@ std::vector<Untested> concession_gaps(const RunSpec& spec, const std::vector<Fau
   const auto lost_power = [](const FaultRecord& fault) {
     return fault.applied != never && effects_of(fault).loses_unsynced_writes;
   };
-  if (spec.checks_crash_states || std::ranges::any_of(faults, lost_power)) {
+  if (spec.checks_use_lossy_disks || std::ranges::any_of(faults, lost_power)) {
     gaps.push_back({"missing fsyncs at the first start",
                     "the disks were flushed once the cluster was ready", ""});
     const std::string period = format_duration(DiskRules{}.flush_every);

@@ -1,10 +1,8 @@
 #include "harness/run/cpu_wait_watch.h"
 
 #include <cstdint>
-#include <fstream>
 #include <utility>
 
-#include "harness/store/cpu_wait.h"
 #include "harness/util/polling.h"
 
 namespace clew {
@@ -23,14 +21,14 @@ CpuWait measure_cpu_wait(const std::function<Nanos()>& now, const std::stop_toke
 
 }  // namespace
 
-CpuWaitWatch::CpuWaitWatch(const std::filesystem::path& file, std::function<Nanos()> now)
-    : thread_([file, now = std::move(now)](const std::stop_token& stop) {
-        std::ofstream out(file, std::ios::binary | std::ios::app);
-        while (out) {
-          const CpuWait wait = measure_cpu_wait(now, stop);
-          if (stop.stop_requested()) return;
-          out << cpu_wait_line(wait) << std::flush;
-        }
-      }) {}
+std::jthread watch_cpu_waits(std::function<Nanos()> now,
+                             std::function<void(const CpuWait&)> report) {
+  return std::jthread(
+      [now = std::move(now), report = std::move(report)](const std::stop_token& stop) {
+        while (!stop.stop_requested())
+          if (const CpuWait wait = measure_cpu_wait(now, stop); !stop.stop_requested())
+            report(wait);
+      });
+}
 
 }  // namespace clew

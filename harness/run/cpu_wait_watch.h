@@ -1,21 +1,14 @@
 #pragma once
 
-#include <filesystem>
 #include <functional>
 #include <thread>
 
-#include "harness/clock.h"
+#include "harness/cpu_wait.h"
 
 namespace clew {
 
-// While it lives, measures how late a thread wakes, and appends a CpuWait a second to `file`. `now`
-// is the clock of the run. What cannot be written is not known later, and excuses nothing.
-class CpuWaitWatch {
- public:
-  CpuWaitWatch(const std::filesystem::path& file, std::function<Nanos()> now);
-
- private:
-  std::jthread thread_;
-};
+// Measures how late a thread wakes, and reports that once a second. `now` is the clock of the run.
+[[nodiscard]] std::jthread watch_cpu_waits(std::function<Nanos()> now,
+                                           std::function<void(const CpuWait&)> report);
 
 }  // namespace clew

@@ -6,7 +6,6 @@
 
 #include "harness/fault_effects.h"
 #include "harness/nemesis.h"
-#include "harness/run/transfer_check.h"
 #include "harness/systems/runtime_alarms.h"
 #include "harness/util/text.h"
 #include "nemesis/members.h"

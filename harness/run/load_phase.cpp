@@ -29,7 +29,7 @@ void LoadPhase::run(Gen paced_load, const std::stop_token& stop) {
   if (setting_.outlasts_outages)
     outages = std::jthread([this](const std::stop_token& own) {
       while (sleep_for(outage_poll, own))
-        setting_.conductor.inspect([this](const auto& faults) {
+        setting_.faults.inspect([this](const auto& faults) {
           end_.update(setting_.now(), setting_.writes.last_acknowledgement(), faults);
         });
     });
@@ -70,7 +70,7 @@ void LoadPhase::send_slowly_while(const std::function<bool()>& condition, Nanos 
 
 Nanos LoadPhase::last_heal() const {
   Nanos last{};
-  for (const FaultRecord& fault : setting_.conductor.records())
+  for (const FaultRecord& fault : setting_.faults.records())
     if (fault.applied != never && fault.healed != never) last = std::max(last, fault.healed);
   return last;
 }

@@ -8,7 +8,7 @@
 #include "harness/run/runner.h"
 #include "harness/run/spec.h"
 #include "harness/run/write_progress.h"
-#include "nemesis/schedule/conductor.h"
+#include "nemesis/executor/executor.h"
 
 namespace clew {
 
@@ -20,7 +20,7 @@ class LoadPhase {
     const RunSpec& spec;
     Generator& load;
     Runner& runner;
-    const Conductor& conductor;
+    const FaultExecutor& faults;
     const WriteProgress& writes;
     std::function<Nanos()> now{};
     bool outlasts_outages = false;  // See LoadEnd.

@@ -3,7 +3,7 @@
 #include <memory>
 
 #include "harness/cluster.h"
-#include "nemesis/schedule/events.h"
+#include "nemesis/executor/events.h"
 
 namespace clew {
 

@@ -8,21 +8,15 @@
 #include <optional>
 #include <utility>
 
-#include "checkers/oracles/crashes.h"
-#include "checkers/oracles/progress.h"
-#include "checkers/oracles/replica_reads.h"
-#include "checkers/oracles/server_health.h"
+#include "harness/checks/check.h"
 #include "harness/error.h"
+#include "harness/io/atomic_file.h"
 #include "harness/nemesis.h"
 #include "harness/routine_values.h"
 #include "harness/run/baseline.h"
 #include "harness/run/bounded_stream.h"
 #include "harness/run/clean_up.h"
 #include "harness/run/concessions.h"
-#include "harness/run/cpu_wait_watch.h"
-#include "harness/run/crash_state_check.h"
-#include "harness/run/exit_watch.h"
-#include "harness/run/final_checks.h"
 #include "harness/run/final_read_phase.h"
 #include "harness/run/gaps.h"
 #include "harness/run/keepalive_stalls.h"
@@ -31,27 +25,22 @@
 #include "harness/run/load_relief.h"
 #include "harness/run/manual_recovery.h"
 #include "harness/run/message_watch.h"
-#include "harness/run/raft_message_check.h"
 #include "harness/run/recorder.h"
 #include "harness/run/recovery.h"
-#include "harness/run/replicas.h"
+#include "harness/run/run_stream.h"
 #include "harness/run/runner.h"
 #include "harness/run/seat_asker.h"
-#include "harness/run/server_logs.h"
 #include "harness/run/server_settings.h"
 #include "harness/run/setup.h"
 #include "harness/run/steering.h"
+#include "harness/run/watchers.h"
 #include "harness/secrets/redact.h"
 #include "harness/store/coverage_file.h"
 #include "harness/store/failed_trial.h"
-#include "harness/store/phases.h"
-#include "harness/store/raft_check_file.h"
 #include "harness/util/program_name.h"
+#include "harness/util/text.h"
 #include "harness/verbs.h"
-#include "nemesis/schedule/conductor.h"
-#include "nemesis/schedule/fsync_watch.h"
-#include "nemesis/schedule/journal.h"
-#include "nemesis/schedule/leader_watch.h"
+#include "nemesis/executor/timeline.h"
 #include "nemesis/schedule/plan.h"
 #include "workloads/families.h"
 
@@ -60,7 +49,6 @@ namespace {
 
 constexpr auto start_patience = std::chrono::seconds(60);  // Five Javas on a busy machine.
 constexpr auto setup_patience = std::chrono::seconds(20);
-constexpr Nanos time_for_crash_states = std::chrono::seconds(5);
 
 // "applied", "healed" ...; empty of one that is planned only: nothing happened yet.
 std::string state_of(const FaultRecord& fault) {
@@ -83,24 +71,40 @@ void record_fault(Recorder& recorder, const FaultRecord& fault) {
   recorder.complete(op);
 }
 
-// One run, and its steps in the order in which they are taken.
-class Run {
+// One run: it advances through the phases, and publishes what happens.
+class Run final : LiveRun, Subscriber {
  public:
   Run(const RunSpec& plan, Cluster& cluster, System& system, Workload& workload,
       const std::filesystem::path& folder, Observer& observer, const std::stop_token& stop)
-      : plan_(plan),
-        cluster_(cluster),
-        system_(system),
+      : LiveRun({cluster, system, workload.verbs(), folder, plan.seed, plan.time_limit,
+                 plan.waivers, plan.is_steered(), plan.fail_fast, stop}),
+        plan_(plan),
         workload_(workload),
-        verbs_(workload.verbs()),
-        folder_(folder),
-        observer_(observer),
-        stop_(stop),
-        calibrator_(plan.rate, plan.calibrates_timeouts, plan.calibration, plan.burst_gap) {
-    if (plan.calibration && plan.calibration->rate < plan.rate) relief_.enable();
+        observer_(observer) {}
+
+  // After an exception too, the faults are healed before their subscribers go.
+  ~Run() override {
+    if (asker_) observer_.recording({});
+    end_fail_fast();
+    if (judge_) judge_->finish();
+    if (pacer_) pacer_->stop();
+    if (needs_healing_) faults_->heal_all();
+    stream_.close();
   }
 
   Recorded all() {
+    prepare();
+    start_cluster();
+    start_recording();
+    if (!failed_trial_) play();
+    finish();
+    return std::move(out_);
+  }
+
+ private:
+  // ---- Phases ----
+
+  void prepare() {
     if (const std::string why = why_impossible(plan_, cluster_, system_); !why.empty())
       throw EnvironmentError(why);
     large_values_ = workload_.allow_large(system_.largest_value());
@@ -108,19 +112,17 @@ class Run {
     if (auto* writing = dynamic_cast<WritesRoutineValues*>(&workload_);
         writing != nullptr && routine_value > 0)
       writing->limit_routine_values(routine_value);
-    out_.warnings = plan_.warnings;
-    if (plan_.checks_raft_messages && RaftMessageCheck::can_watch(cluster_))
-      raft_messages_.emplace(cluster_);
+    for (const std::string& warning : plan_.warnings) warn(warning);
+    stream_.subscribe(*this);
+    stream_.subscribe(feedback_);
+    each_check([&](const std::string& name, const Check& check) {
+      if (check.option() && !contains(plan_.optional_checks, name)) return;
+      if (auto probe = check.probe(*this))
+        stream_.subscribe(*probes_.emplace_back(std::move(probe)));
+    });
     if (std::ranges::any_of(plan_.schedule, waits_for_message)) messages_.emplace(cluster_);
-    start_cluster();
-    const RestartSettings settings(plan_, system_, folder_);
-    clean_up_.emplace(cluster_, system_, plan_.time_limit,
-                      [this](const std::string& text) { observer_.phase(text); });
-    record();
-    return std::move(out_);
   }
 
- private:
   void start_cluster() try {
     const bool runs_already = system_.services(cluster_, cluster_.nodes().front()).empty();
     observer_.phase(runs_already ? "connecting to the cluster" : "starting the cluster");
@@ -152,264 +154,226 @@ class Run {
     return names;
   }
 
-  bool is_steered() const { return !plan_.scenarios.empty(); }
-  bool is_calibrated() const { return is_steered() || plan_.calibration; }  // Also its replay.
-
-  void save_coverage(const Situations& situations, std::vector<Untested> untested) try {
-    write_coverage_file(folder_, {{situations.all(), std::move(untested)}, calibrator_.known()});
-  } catch (const EnvironmentError&) { coverage_lost_ = true; }
-
-  std::vector<Untested> untested(const Steering& steering, const Situations& situations,
-                                 const CrashStateCheck& crashes) const {
-    std::vector<Untested> all = is_steered() ? steering.untested() : std::vector<Untested>{};
-    for (const auto& more : {plan_.untested, coverage_gaps(plan_, system_, situations, out_.faults),
-                             system_.untested(), crashes.untested(),
-                             concession_gaps(plan_, out_.faults, shortens_keepalives_)})
-      all.insert(all.end(), more.begin(), more.end());
-    return all;
-  }
-
-  void record() {
+  void start_recording() {
+    restart_settings_.emplace(plan_, system_, folder_);
+    clean_up_.emplace(cluster_, system_, plan_.time_limit,
+                      std::bind_front(&Observer::phase, &observer_));
     // Before the history, which would pass for that of an older version without it.
-    phases_.emplace(folder_ / phases_file);
-    Conductor* nemesis = nullptr;
-    std::atomic<Replicas*> examiner = nullptr;
-    LiveJudge judge(streams(),
-                    [&](const Stream::Violation& violation) { alarm(*nemesis, violation); });
+    write_file_atomically(folder_ / phase_journal.file, "");
+    judge_.emplace(streams(), [this](const Stream::Violation& violation) {
+      observer_.violation(violation);
+      if (!plan_.waivers.may_waive_history()) found_violation();
+    });
     out_.zero = std::chrono::system_clock::now().time_since_epoch();
-    const Deadline zero = Clock::now();
-    std::vector<std::string> names;
-    for (const Node& node : cluster_.nodes()) names.push_back(node.name);
-    Situations situations(
-        names, system_.facts().log_patterns, [zero] { return Clock::now() - zero; },
-        [&](const std::string& name, const std::string& node) {
-          nemesis->events().reached(name, node);
-        });
-    Recorder recorder(folder_ / "history.jsonl", zero, [&](const Op& op) {
-      judge.see(op);
-      if (is_steered() || !plan_.schedule.empty()) service_.see(op);
-      const bool is_write = op.process >= 0 && changes(verbs_, op.f);
-      if (is_write) {
-        situations.see_write(op);
-        writes_.see(op);
-        if (op.kind == Kind::ok) acknowledgements_.see(op.node, op.time);
-      }
-      nemesis->events().told(op, is_write && op.kind == Kind::ok);
-      if (Replicas* replicas = examiner) replicas->see(op);
-      observer_.operation(op);
+    zero_ = Clock::now();
+    recorder_.emplace(folder_ / "history.jsonl", zero_, [this](const Op& op) {
+      publish(OperationEvent{op, op.process >= 0 && changes(verbs_, op.f)});
     });
-    Runner runner(seats(), recorder,
-                  {.seed = plan_.seed,
-                   .op_timeout = plan_.op_timeout,
-                   .asks = faults_ask_clients(),
-                   .keeps_clients = workload_.needs_sessions()});
-    SeatAsker asker(runner, system_, cluster_, writes_, service_, zero);
-    observer_.recording([&] {
-      const RunCounts& counts = runner.counts();
-      return RunState{.elapsed = recorder.now(),
-                      .ok = counts.ok,
-                      .fail = counts.fail,
-                      .info = counts.info,
-                      .judged = judge.sentence()};
+    runner_.emplace(seats(), *recorder_,
+                    Settings{.seed = plan_.seed,
+                             .op_timeout = plan_.op_timeout,
+                             .asks = faults_ask_clients(),
+                             .keeps_clients = workload_.needs_sessions()});
+    asker_.emplace(*runner_, system_, cluster_, feedback_.writes, feedback_.service, zero_);
+    observer_.recording([this] {
+      const RunCounts& counts = runner_->counts();
+      return RunState{now(), counts.ok, counts.fail, counts.info, judge_->sentence()};
     });
-    // However this ends: it may be asked by a thread of the observer's own.
-    const std::unique_ptr<Observer, void (*)(Observer*)> end_recording(
-        &observer_, [](Observer* observer) { observer->recording({}); });
-    const auto burst = [&] {
-      if (calibrator_.bursts().see_change(recorder.now())) runner.end_waits();
-    };
-    Journal journal(folder_ / "schedule.jsonl");
-    ExitWatch exits(cluster_, folder_, [&] { return recorder.now(); });
-    Conductor conductor(
-        {.cluster = cluster_,
-         .system = system_,
-         .asker = &asker,
-         .on_join = [&](const Node& node) { relief_.see_start(node.name, recorder.now()); }},
-        is_steered() ? std::vector<FaultRecord>{} : plan_.schedule, journal,
-        [&] { return recorder.now(); }, plan_.seed,
-        [&](const FaultRecord& fault) {
-          record_fault(recorder, fault);
-          situations.see(fault);
-          relief_.see(fault);
-          if (fault.applied != never && fault.healed == never) burst();
-          service_.see(fault);
-          if (is_calibration(fault)) calibrator_.await_write_after(fault.applied);
-          if (Replicas* replicas = examiner) replicas->see(fault);
-          observer_.fault(fault);
-        });
-    nemesis = &conductor;
-    conductor.events().on_recovery([&] {
-      runner.end_backoff();
-      burst();
-    });
-    Replicas replicas({.arena = {.cluster = cluster_, .system = system_, .asker = &asker},
-                       .verbs = verbs_,
-                       .folder = folder_,
-                       .now = [&] { return recorder.now(); },
-                       .test_faults = [&](const auto& test) { return conductor.inspect(test); },
-                       .on_divergence = [&] { fail_fast(conductor); },
-                       .waivers = plan_.waivers});
-    examiner = &replicas;
-    // After an exception the conductor still heals, and reports it, when `replicas` is gone.
-    const std::unique_ptr<std::atomic<Replicas*>, void (*)(std::atomic<Replicas*>*)> forget(
-        &examiner, [](std::atomic<Replicas*>* pointer) { *pointer = nullptr; });
-    LeaderWatch leaders(
-        cluster_, system_, [&] { return recorder.now(); },
-        [&](const LeaderSpan& span) {
-          conductor.events().leader(span);
-          situations.see(span);
-          replicas.see(span);
-          observer_.leader(span);
-        });
-    const CpuWaitWatch waits(folder_ / "cpu-wait.jsonl", [&] { return recorder.now(); });
-    const std::unique_ptr<LogWatch> logs = watch_server_logs(
-        {.cluster = cluster_,
-         .system = system_,
-         .conductor = conductor,
-         .situations = situations,
-         .folder = folder_,
-         .hears_elections = is_steered() || plan_.burst_gap,
-         .now = [&] { return recorder.now(); },
-         .on_violation = plan_.fail_fast ? [&] { fail_fast(conductor); } : std::function<void()>{},
-         .waivers = plan_.waivers});
-    const std::jthread exit_polling = exits.poll([&](const ServerExit& exit) {
-      const auto explain = [&](const auto& faults) {
-        return is_explained(exit, faults) || !is_inexcusable_panic(exit.node, exit.time, faults);
-      };
-      if (is_crash(exit) && !plan_.waivers.waive(crashed_anomaly, exit.ending) &&
-          !conductor.inspect(explain))
-        fail_fast(conductor);
-    });
-    const auto sends = messages_ ? messages_->report_to(conductor.events(), zero) : nullptr;
-    std::optional<FsyncWatch> fsyncs;
-    if (conductor.events().wants_fsyncs())
-      fsyncs.emplace(cluster_, [&](const std::string& node, const std::string& path) {
-        conductor.events().fsync(node, path);
-      });
-    // The judge's alarm needs the conductor: it is silenced before that is gone.
-    const std::unique_ptr<LiveJudge, void (*)(LiveJudge*)> mute(
-        &judge, [](LiveJudge* judging) { judging->finish(); });
-    Steering steering({.spec = plan_,
-                       .cluster = cluster_,
-                       .system = system_,
-                       .conductor = conductor,
-                       .situations = situations,
-                       .calibrator = calibrator_,
-                       .relief = relief_,
-                       .service = service_,
-                       .now = [&] { return recorder.now(); },
-                       .folder = folder_,
-                       .large_values = large_values_,
-                       .after_round = [&] { save_coverage(situations, {}); }});
-    CrashStateCheck crashes(
-        {.cluster = cluster_,
-         .system = system_,
-         .folder = folder_,
-         .seed = plan_.seed,
-         .zero = zero,
-         .test_faults = [&](const auto& test) { return conductor.inspect(test); },
-         .on_violation = [&] { fail_fast(conductor); },
-         .waivers = plan_.waivers,
-         .acknowledgements = acknowledgements_});
-    if (!failed_trial_ && plan_.checks_crash_states) crashes.start(is_calibrated());
-    const RaftMessageCheck::Setting raft{.folder = folder_,
-                                         .zero = zero,
-                                         .faults = [&] { return conductor.records(); },
-                                         .on_violation = [&] { raft_alarm(conductor); }};
-    std::jthread raft_polling = raft_messages_ ? raft_messages_->poll(raft) : std::jthread{};
-    if (!failed_trial_) play(conductor, steering, runner, recorder, replicas);
-    runner.close_clients();
-    raft_polling = {};
-    if (std::string rest = clean_up_->run(); !rest.empty())
-      out_.warnings.push_back(std::move(rest));
-    const Nanos extra = std::min(plan_.time_limit / 12, time_for_crash_states);
-    // After a slow recovery it has had that time already.
-    crashes.finish(std::min(Clock::now(), zero + plan_.time_limit + extra) + extra,
-                   ended_early() ? end_load_.get_token() : stop_);
-    out_.leaders = leaders.stop();
-    out_.faults = conductor.records();
-    for (std::string& exit : exits.warnings(out_.faults)) out_.warnings.push_back(std::move(exit));
-    coverage_lost_ = false;
-    save_coverage(situations, untested(steering, situations, crashes));
-    if (coverage_lost_) out_.warnings.emplace_back("coverage.json could not be written");
-    recorder.finish();
-    need_machines();
-    exits.need_all_recorded();
-    crashes.need_all_recorded();
-    if (raft_messages_) raft_messages_->finish(raft);
-    judge.finish();
-    if (!judge.trouble().empty())
-      out_.warnings.push_back("the live check ended early: " + judge.trouble());
-    out_.violation = judge.violation().has_value() || frozen_ || failed_trial_;
-    for (std::string& warning : out_.warnings) warning = redacted(warning);  // Some quote logs.
-    phases_->end({.ending = ending_, .events = recorder.events(), .warnings = out_.warnings},
-                 recorder.now());
+    prepare_faults();
+    for (const auto& probe : probes_) probe->start();
+    watchers_.emplace(live(), faults_->events(), plan_.is_steered() || plan_.burst_gap);
   }
 
-  // Set-up, load with faults, healing, final reads.
-  void play(Conductor& conductor, Steering& steering, Runner& runner, Recorder& recorder,
-            Replicas& replicas) {
+  void prepare_faults() {
+    const auto on_join = [this](const Node& node) { feedback_.relief.see_start(node.name, now()); };
+    faults_.emplace(
+        Arena{.cluster = cluster_, .system = system_, .asker = clients(), .on_join = on_join},
+        journal_.emplace(folder_ / "schedule.jsonl"), clock(), plan_.seed,
+        [this](const FaultRecord& fault) { publish(FaultEvent{fault}); });
+    feedback_.connect(*runner_, faults_->events());
+    const auto after_round = [this](const auto& round, const std::stop_token& stop) {
+      for (const auto& probe : probes_) probe->after_round(round, stop);
+      save_coverage({});
+    };
+    if (plan_.is_steered())
+      pacer_ = std::make_unique<Steering>(live(), plan_, *faults_, feedback_, large_values_,
+                                          after_round);
+    else
+      pacer_ = std::make_unique<TimelinePacer>(*faults_, plan_.schedule);
+    if (messages_) sends_ = messages_->report_to(faults_->events(), zero_);
+  }
+
+  // Set-up, load with faults, healing, final reads, and the probes' last look.
+  void play() {
     if (Gen setup = workload_.setup()) {
-      observer_.phase("set-up");
-      set_up(runner, recorder, std::move(setup), setup_patience, stop_);
+      announce("set-up");
+      set_up(*runner_, *recorder_, std::move(setup), setup_patience, stop_);
     }
-    observer_.phase("load");
-    phases_->begin(RunPhase::load, recorder.now());
-    conductor.start();
-    if (is_steered()) steering.start();
+    announce("load");
+    record(phase_journal, {now(), RunPhase::load});
+    needs_healing_ = true;
+    pacer_->start();
     std::jthread keepalives;
-    if (is_calibrated())
-      keepalives = shorten_keepalive_stalls(cluster_, service_, [&] { return recorder.now(); });
+    if (plan_.is_steered())
+      keepalives = shorten_keepalive_stalls(cluster_, feedback_.service, clock());
     shortens_keepalives_ = keepalives.joinable();
     load_ = workload_.load();
     LoadPhase load({.spec = plan_,
                     .load = *load_,
-                    .runner = runner,
-                    .conductor = conductor,
-                    .writes = writes_,
-                    .now = [&] { return recorder.now(); },
-                    .outlasts_outages =
-                        is_calibrated() && dynamic_cast<HasManualRecovery*>(&system_) == nullptr});
-    run_load(load, [&] { return conductor.is_in_overtime() || steering.awaits_node(); });
-    {
-      const std::lock_guard lock(freezing_);
-      load_over_ = true;
-    }
-    replicas.stop();
-    if (ended_early() && !machine_lost_) keep_data();
-    observer_.phase("healing");
-    // Not after a failed write: the last phase says where the history ends.
-    if (!recorder.failed()) phases_->begin(RunPhase::healing, recorder.now());
-    for (const std::string& problem : steering.stop()) out_.warnings.push_back(problem);
-    const std::vector<std::string> repairs = conductor.stop_and_heal();
-    out_.warnings.insert(out_.warnings.end(), repairs.begin(), repairs.end());
+                    .runner = *runner_,
+                    .faults = *faults_,
+                    .writes = feedback_.writes,
+                    .now = clock(),
+                    .outlasts_outages = plan_.is_steered() &&
+                                        dynamic_cast<HasManualRecovery*>(&system_) == nullptr});
+    run_load(load, [&] { return faults_->is_in_overtime() || pacer_->awaits_node(); });
+    const bool was_repaired = heal();
     if (ended_early()) ending_ = RunEnding::fail_fast;
-    if (recorder.failed() || ended_early()) return;
+    if (recorder_->failed() || ended_early()) return;
     ManualRecovery person(cluster_, system_);
     bool alive = stop_.stop_requested() || !load.needs_write();
     if (!alive) {
-      observer_.phase("waiting for a change to succeed");
-      alive = load.await_write(!repairs.empty(), stop_);
+      announce("waiting for a change to succeed");
+      alive = load.await_write(was_repaired, stop_);
     }
-    const bool recovered = alive && !stop_.stop_requested() && recovers(conductor);
-    for (std::string& help : person.stop()) out_.warnings.push_back(std::move(help));
-    final_reads(runner, recorder, alive);
+    const bool recovered = alive && !stop_.stop_requested() && recovers();
+    for (const std::string& help : person.stop()) warn(help);
+    final_reads(alive);
     if (recovered)
-      FinalChecks{.cluster = cluster_,
-                  .system = system_,
-                  .conductor = conductor,
-                  .replicas = replicas,
-                  .observer = observer_,
-                  .phases = *phases_,
-                  .folder = folder_,
-                  .calibration = calibrator_.known(),
-                  .now = [&] { return recorder.now(); },
-                  .recovers = [&] { return recovers(conductor); },
-                  .stop = stop_,
-                  .warnings = out_.warnings}
-          .run();
+      for (const auto& probe : probes_) probe->examine();
     if (stop_.stop_requested()) ending_ = RunEnding::interrupted;
   }
+
+  // True if that took more than ending the faults.
+  bool heal() {
+    end_fail_fast();
+    for (const auto& probe : probes_) probe->end_load();
+    if (ended_early() && !machine_lost_) keep_data();
+    announce("healing");
+    // Not after a failed write: the last phase says where the history ends.
+    if (!recorder_->failed()) record(phase_journal, {now(), RunPhase::healing});
+    pacer_->stop();
+    const std::vector<std::string> repairs = faults_->heal_all();
+    needs_healing_ = false;
+    for (const std::string& repair : repairs) warn(repair);
+    return !repairs.empty();
+  }
+
+  // What survived. Where one node has not recovered the others can still serve the reads; of a dead
+  // cluster only the phase is recorded, so that its keys count as unread.
+  void final_reads(bool alive) {
+    if (stop_.stop_requested()) return;
+    Gen reads = workload_.final_reads();
+    if (!reads) return;
+    record(phase_journal, {now(), RunPhase::final_reads});
+    if (!alive) return;
+    announce("final reads");
+    run_final_reads(std::move(reads), workload_, plan_, *runner_, *recorder_, stop_);
+  }
+
+  void finish() {
+    end_fail_fast();
+    if (failed_trial_) end_load_.request_stop();
+    pacer_->stop();
+    runner_->close_clients();
+    if (const std::string rest = clean_up_->run(); !rest.empty()) warn(rest);
+    out_.faults = faults_->records();
+    for (const auto& gaps :
+         {plan_.untested, coverage_gaps(plan_, system_, feedback_.situations, out_.faults),
+          system_.untested()})
+      for (const Untested& gap : gaps) not_tested(gap);
+    watchers_->exits.stop();
+    for (const auto& probe : probes_) probe->finish(ended_early() ? end_load_.get_token() : stop_);
+    watchers_->exits.stop();  // A probe may have taken seconds.
+    out_.leaders = watchers_->leaders.stop();
+    stream_.close();
+    for (const Untested& gap : concession_gaps(plan_, out_.faults, shortens_keepalives_))
+      not_tested(gap);
+    if (!save_coverage(gaps_)) warn("coverage.json could not be written");
+    recorder_->finish();
+    need_machines();
+    if (!lost_record_.empty())
+      throw EnvironmentError("an event could not be recorded: " + lost_record_ +
+                             "; free some space and repeat the run");
+    judge_->finish();
+    if (!judge_->trouble().empty()) warn("the live check ended early: " + judge_->trouble());
+    out_.violation = judge_->violation().has_value() || frozen_ || failed_trial_;
+    phase_journal.append(folder_,
+                         {.time = now(), .end = {{ending_, recorder_->events(), out_.warnings}}});
+  }
+
+  // ---- The run's files, its live check and its observer, as a subscriber ----
+
+  void on(const OperationEvent& event) override {
+    judge_->see(event.op);
+    observer_.operation(event.op);
+  }
+  void on(const FaultEvent& event) override {
+    record_fault(*recorder_, event.fault);
+    observer_.fault(event.fault);
+  }
+  void on(const LeaderEvent& event) override {
+    if (!event.is_from_log) observer_.leader(event.span);
+  }
+  void on(const RecordEvent& event) override try {
+    append_json_line(folder_ / event.journal, event.line);
+  } catch (const EnvironmentError& e) {
+    const std::lock_guard lock(noting_);
+    lost_record_ = e.what();
+  }
+
+  // ---- LiveRun ----
+
+  LiveRun& live() { return *this; }
+  Deadline zero() const override { return zero_; }
+  Asker* clients() override { return &*asker_; }
+  std::optional<Calibration> calibration() const override { return feedback_.calibrator.known(); }
+  bool test_faults(const FaultTest& test) const override { return faults_->inspect(test); }
+  void publish(const RunEvent& event) override { stream_.publish(event); }
+  void announce(const std::string& activity) override { observer_.phase(activity); }
+
+  void warn(const std::string& text) override {
+    const std::lock_guard lock(noting_);
+    out_.warnings.push_back(redacted(text));  // Some quote logs.
+  }
+  void not_tested(Untested gap) override {
+    const std::lock_guard lock(noting_);
+    gaps_.push_back(std::move(gap));
+  }
+
+  void found_violation() override {
+    const std::lock_guard lock(freezing_);
+    if (!plan_.fail_fast || load_over_ || std::exchange(frozen_, true)) return;
+    faults_->freeze();
+    for (const Node& node : cluster_.nodes()) {
+      try {
+        cluster_.signal(node, SIGSTOP);
+      } catch (const EnvironmentError&) {}  // It is down: nothing there to freeze.
+    }
+    end_load_.request_stop();
+  }
+
+  // One that does not recover is a finding of its own, and no reason to judge less of what was
+  // recorded.
+  bool recovers() override {
+    const std::string why = await_recovery(cluster_, system_, faults_->records(), stop_);
+    if (!why.empty()) warn("the cluster did not recover after everything was healed: " + why);
+    return why.empty();
+  }
+
+  // ---- Parts of the phases ----
+
+  // After the load, nobody would wake the servers again.
+  void end_fail_fast() {
+    const std::lock_guard lock(freezing_);
+    load_over_ = true;
+  }
+
+  bool save_coverage(std::vector<Untested> untested) try {
+    write_coverage_file(folder_,
+                        {{feedback_.situations.all(), std::move(untested)}, calibration()});
+    return true;
+  } catch (const EnvironmentError&) { return false; }
 
   // A server whose machine or disk went away failed by our doing, not by that of a fault.
   void need_machines() const try {
@@ -438,31 +402,6 @@ class Run {
                        [](const FaultRecord& entry) { return make_fault(entry)->asks_clients(); });
   }
 
-  // On the judge's thread.
-  void alarm(Conductor& conductor, const Stream::Violation& violation) {
-    observer_.violation(violation);
-    if (!plan_.waivers.may_waive_history()) fail_fast(conductor);
-  }
-
-  void raft_alarm(Conductor& conductor) {
-    const std::optional<RaftCheck> check = read_raft_check(folder_);
-    if (!check || !check->violation || !plan_.waivers.waive(check->violation->anomaly))
-      fail_fast(conductor);
-  }
-
-  // From any thread. Not after the load: nobody would wake the servers again.
-  void fail_fast(Conductor& conductor) {
-    const std::lock_guard lock(freezing_);
-    if (!plan_.fail_fast || load_over_ || std::exchange(frozen_, true)) return;
-    conductor.freeze();
-    for (const Node& node : cluster_.nodes()) {
-      try {
-        cluster_.signal(node, SIGSTOP);
-      } catch (const EnvironmentError&) {}  // It is down: nothing there to freeze.
-    }
-    end_load_.request_stop();
-  }
-
   bool ended_early() const { return end_load_.stop_requested() && !stop_.stop_requested(); }
 
   // The servers are stopped where they were: their files are as the violation left them.
@@ -473,10 +412,10 @@ class Run {
       try {
         cluster_.machine(node).fetch("data", to);
       } catch (const EnvironmentError& e) {
-        out_.warnings.push_back("the data of " + node.name + " could not be kept: " + e.what());
+        warn("the data of " + node.name + " could not be kept: " + e.what());
       }
     }
-    out_.warnings.emplace_back(
+    warn(
         "ended at the first violation (--fail-fast): the servers were stopped at once; their data "
         "is in nodes/*/data-at-violation");
   }
@@ -503,8 +442,8 @@ class Run {
   }
 
   Gen paced(Gen load) {
-    if (is_calibrated() || plan_.burst_gap)
-      return relief_.apply_to(calibrator_.pace(std::move(load), verbs_));
+    if (plan_.is_steered() || plan_.burst_gap)
+      return feedback_.relief.apply_to(feedback_.calibrator.pace(std::move(load), verbs_));
     return plan_.rate > 0 ? stagger(plan_.rate, std::move(load)) : std::move(load);
   }
 
@@ -517,55 +456,44 @@ class Run {
     end_load_.request_stop();
   }
 
-  // One that does not recover is a finding of its own, and no reason to judge less of what was
-  // recorded.
-  bool recovers(const Conductor& conductor) {
-    const std::string why = await_recovery(cluster_, system_, conductor.records(), stop_);
-    if (!why.empty())
-      out_.warnings.push_back("the cluster did not recover after everything was healed: " + why);
-    return why.empty();
-  }
-
-  // What survived. Where one node has not recovered the others can still serve the reads; of a dead
-  // cluster only the phase is recorded, so that its keys count as unread.
-  void final_reads(Runner& runner, Recorder& recorder, bool alive) {
-    if (stop_.stop_requested()) return;
-    Gen reads = workload_.final_reads();
-    if (!reads) return;
-    phases_->begin(RunPhase::final_reads, recorder.now());
-    if (!alive) return;
-    observer_.phase("final reads");
-    run_final_reads(std::move(reads), workload_, plan_, runner, recorder, stop_);
-  }
-
   const RunSpec& plan_;
-  Cluster& cluster_;
-  System& system_;
   Workload& workload_;
-  const std::vector<Verb> verbs_;
-  const std::filesystem::path folder_;
   Observer& observer_;
-  const std::stop_token stop_;
-  Calibrator calibrator_;
-  LoadRelief relief_;
-  bool large_values_ = false, coverage_lost_ = false, failed_trial_ = false;
-  bool shortens_keepalives_ = false;
+  Cluster& cluster_ = setting.cluster;
+  System& system_ = setting.system;
+  const std::vector<Verb>& verbs_ = setting.verbs;
+  const std::filesystem::path& folder_ = setting.folder;
+  const std::stop_token& stop_ = setting.stop;
+  Deadline zero_{};
+  RunEnding ending_ = RunEnding::complete;
+  bool large_values_ = false, failed_trial_ = false, shortens_keepalives_ = false,
+       needs_healing_ = false;
   std::stop_source end_load_;
+  std::atomic<bool> machine_lost_{false};
   std::mutex freezing_;  // Guards the next two.
   bool load_over_ = false, frozen_ = false;
-  std::atomic<bool> machine_lost_{false};
-  WriteProgress writes_;
-  Acknowledgements acknowledgements_;
-  // Only registers are sure to be read and written through every node all the time.
-  NodeService service_{has_registers(verbs_) ? verbs_ : std::vector<Verb>{},
-                       system_.facts().slowest_start};
-  Gen load_{};  // Goes on where the run needs more of it.
-  std::optional<RaftMessageCheck> raft_messages_{};
-  std::optional<MessageWatch> messages_{};
-  std::optional<CleanUp> clean_up_{};
-  std::optional<PhaseJournal> phases_{};
-  RunEnding ending_ = RunEnding::complete;
+  std::mutex noting_;  // Guards the next three.
   Recorded out_;
+  std::vector<Untested> gaps_{};
+  std::string lost_record_{};
+
+  // Each of these uses some of those above it.
+  RunStream stream_;
+  Feedback feedback_{*this, plan_};
+  Gen load_{};  // Goes on where the run needs more of it.
+  std::optional<MessageWatch> messages_{};
+  std::optional<RestartSettings> restart_settings_{};
+  std::optional<CleanUp> clean_up_{};
+  std::optional<LiveJudge> judge_{};
+  std::optional<Recorder> recorder_{};
+  std::optional<Runner> runner_{};
+  std::optional<SeatAsker> asker_{};
+  std::optional<FaultJournal> journal_{};
+  std::optional<FaultExecutor> faults_{};
+  std::vector<std::unique_ptr<Probe>> probes_{};
+  std::optional<Watchers> watchers_{};
+  std::shared_ptr<void> sends_{};
+  std::unique_ptr<Pacer> pacer_{};
 };
 
 }  // namespace

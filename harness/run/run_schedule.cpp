@@ -84,8 +84,7 @@ bool needs_steering(const std::string& scenario) {
 }
 
 void warn_of_unplanned(RunSpec& spec, std::vector<std::string> named) {
-  for (const FaultRecord& entry : spec.schedule)
-    std::erase(named, entry.id.substr(0, entry.id.find('#')));
+  for (const FaultRecord& entry : spec.schedule) std::erase(named, step_of(entry).scenario);
   for (const std::string& name : named)
     spec.warnings.push_back("scenario " + name + " was not tested: it needs a longer --time-limit");
 }
@@ -131,7 +130,7 @@ void close_loop(RunSpec& spec, const RunOptions& options, const System& system) 
 }  // namespace
 
 bool RunSpec::uses_lossy_disks() const {
-  return scenarios_use_lossy_disks || checks_crash_states ||
+  return scenarios_use_lossy_disks || checks_use_lossy_disks ||
          std::ranges::any_of(schedule, needs_lossy_disks);
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "harness/checks/check.h"
 #include "harness/fault_effects.h"
 #include "harness/run/operations.h"
 #include "harness/run/run_schedule.h"
@@ -66,42 +67,33 @@ void resolve_load(RunSpec& spec, const RunOptions& options, const System& system
   if (!options.is_given("largest-value")) spec.workload_options.set("largest-value", {"1"});
 }
 
-// A check that only the lab can make. A steered run has it, unless the system may lose writes.
-struct LabCheck {
-  std::string subject, option, choice;
-  std::string why_not{};  // Of this cluster.
-};
-
-bool resolve_lab_check(const LabCheck& check, RunSpec& spec, const RunOptions& options,
-                       const System& system) {
-  const std::string enable = check.option + " on";
-  if (check.choice == "on" && (options.over_ssh || options.attach))
-    throw UsageError(enable + " needs the local lab; leave it out");
-  if (check.choice == "on") return true;
-  if (spec.scenarios.empty() && !spec.calibration) return false;
-  if (!check.why_not.empty())
-    spec.untested.push_back({check.subject, check.why_not});
-  else if (check.choice == "off")
-    spec.untested.push_back({check.subject, "they were turned off", enable});
-  else if (system.promise(true).level == Guaranteed::lost_writes)
-    spec.untested.push_back({check.subject, "the system does not promise durability", enable});
-  else
-    return true;
-  return false;
-}
-
-void resolve_lab_checks(RunSpec& spec, const RunOptions& options, const System& system,
-                        const Cluster& cluster) {
-  const bool in_lab = !options.over_ssh && !options.attach;
-  const bool has_disks = in_lab && !options.simulated && cluster.why_not(Need::lossy_disks).empty();
-  spec.checks_crash_states =
-      resolve_lab_check({"crash states", "--crash-states", options.crash_states,
-                         has_disks ? "" : "they need the lab's faulty disks"},
-                        spec, options, system);
-  spec.checks_raft_messages =
-      resolve_lab_check({"the messages between the nodes", "--raft-messages", options.raft_messages,
-                         in_lab ? "" : "clew sees them only in the local lab"},
-                        spec, options, system);
+void resolve_checks(RunSpec& spec, const RunOptions& options, const System& system,
+                    const Cluster& cluster) {
+  const bool is_local = !options.over_ssh && !options.attach;
+  const bool has_disks =
+      is_local && !options.simulated && cluster.why_not(Need::lossy_disks).empty();
+  const auto why_not = [&](const CheckOption& check, bool is_off,
+                           const std::string& enable) -> std::optional<Untested> {
+    if (check.needs_lab_disks && !has_disks)
+      return {{check.subject, "they need the lab's faulty disks"}};
+    if (!is_local) return {{check.subject, "clew sees them only in the local lab"}};
+    if (is_off) return {{check.subject, "they were turned off", enable}};
+    if (system.promise(true).level != Guaranteed::lost_writes) return std::nullopt;
+    return {{check.subject, "the system does not promise durability", enable}};
+  };
+  for (const auto& [name, check] : check_options()) {
+    const std::string choice = options.checks.contains(name) ? options.checks.at(name) : "auto";
+    const std::string enable = "--" + name + " on";
+    if (choice == "on" && !is_local)
+      throw UsageError(enable + " needs the local lab; leave it out");
+    if (choice != "on" && !spec.is_steered()) continue;
+    if (const auto gap = why_not(check, choice == "off", enable); gap && choice != "on") {
+      spec.untested.push_back(*gap);
+    } else {
+      spec.optional_checks.push_back(name);
+      spec.checks_use_lossy_disks |= check.needs_lab_disks;
+    }
+  }
 }
 
 void resolve_disk_model(RunSpec& spec, const RunOptions& options) {
@@ -177,7 +169,7 @@ RunSpec resolve(const RunOptions& options, System& system, const Cluster& cluste
                 std::uint64_t seed) {
   RunSpec spec = resolve_settings(options, system, seed);
   resolve_schedule(spec, options, system, cluster);
-  resolve_lab_checks(spec, options, system, cluster);
+  resolve_checks(spec, options, system, cluster);
   resolve_disk_model(spec, options);
   return spec;
 }

@@ -39,12 +39,12 @@ struct RunOptions {
   std::string server_settings = "drawn";                        // or default
   std::optional<std::vector<std::string>> recorded_settings{};  // Of the run that is replayed.
   std::optional<Calibration> recorded_calibration{};            // Likewise.
-  std::vector<std::string> given{};  // What was typed, as "--name=value" or "--flag".
-  std::string crash_states = "auto", raft_messages = "auto";  // or on, or off
-  bool simulated = false;                                     // --cluster sim
-  std::string disk_model = "ext4";                            // or posix
-  std::optional<Nanos> burst_gap{};                           // --bursts
-  std::vector<KnownIssue> known_issues{};                     // Those of a matrix.
+  std::vector<std::string> given{};             // What was typed, as "--name=value" or "--flag".
+  std::map<std::string, std::string> checks{};  // See CheckOption: auto, on or off.
+  bool simulated = false;                       // --cluster sim
+  std::string disk_model = "ext4";              // or posix
+  std::optional<Nanos> burst_gap{};             // --bursts
+  std::vector<KnownIssue> known_issues{};       // Those of a matrix.
 
   std::string asked_system() const { return system + (versions ? "@" + *versions : ""); }
   bool is_given(std::string_view option) const;
@@ -81,13 +81,15 @@ struct RunSpec {
   std::optional<Calibration> calibration{};       // Given, and not measured.
   std::vector<ServerSetting> restart_settings{};  // Drawn again at each restart.
   bool scenarios_use_lossy_disks = false;         // Even if a short `schedule` has none that does.
-  bool checks_crash_states = false, checks_raft_messages = false;
+  std::vector<std::string> optional_checks{};     // Those with a CheckOption that take part.
+  bool checks_use_lossy_disks = false;
   DiskModel disk_model = DiskModel::ext4;
   std::vector<Untested> unplayable_scenarios{};
   std::vector<std::string> omitted_steps{};  // See optional_steps().
   std::optional<Nanos> burst_gap{};          // See LoadBursts.
   Waivers waivers{};                         // What they waive does not end the run.
 
+  bool is_steered() const { return !scenarios.empty() || calibration; }  // Or replays such a run.
   bool uses_lossy_disks() const;
   std::vector<std::string> chosen_scenarios(bool with_recovery_checks) const;
 };

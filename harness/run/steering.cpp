@@ -6,12 +6,11 @@
 #include "checkers/oracles/excuses.h"
 #include "harness/error.h"
 #include "harness/io/atomic_file.h"
-#include "harness/run/leader_agreement.h"
-#include "harness/run/member_agreement.h"
 #include "harness/util/nearest.h"
 #include "harness/util/text.h"
+#include "nemesis/executor/fsync_watch.h"
+#include "nemesis/leader_agreement.h"
 #include "nemesis/progress_wait.h"
-#include "nemesis/schedule/fsync_watch.h"
 #include "nemesis/schedule/optional_steps.h"
 #include "nemesis/schedule/plan.h"
 #include "nemesis/schedule/recovery_check.h"
@@ -39,10 +38,10 @@ constexpr Nanos harmless_check = std::chrono::milliseconds(200);
 constexpr Nanos quick_start = std::chrono::milliseconds(400);
 constexpr Nanos notable_wait = std::chrono::seconds(10);
 constexpr int pause_in_percent = 4;  // Of --nemesis-interval, between rounds.
-constexpr std::string_view calibration_round = "calibration#";
 
 FaultRecord kill_of_leader(int number, Nanos start) {
-  const std::string id = std::string(calibration_round) + std::to_string(number) + "/leader";
+  const std::string id =
+      std::string(calibration_scenario) + "#" + std::to_string(number) + "/leader";
   return {.id = id,
           .fault = "kill",
           .target = "leader",
@@ -55,75 +54,90 @@ Nanos whole_milliseconds(Nanos time) { return std::chrono::ceil<std::chrono::mil
 
 }  // namespace
 
+Steering::Steering(LiveRun& run, const RunSpec& spec, FaultExecutor& faults, Feedback& feedback,
+                   bool large_values, AfterRound after_round)
+    : run_(run),
+      spec_(spec),
+      faults_(faults),
+      feedback_(feedback),
+      large_values_(large_values),
+      after_round_(std::move(after_round)) {
+  if (spec.scenarios.empty()) faults.add(spec.schedule);
+}
+
 void Steering::start() {
   thread_ = std::jthread([this](const std::stop_token& stop) {
     try {
-      steer(stop);
+      spec_.scenarios.empty() ? replay(stop) : steer(stop);
     } catch (const std::exception& e) {
-      problems_.push_back(std::string("no more faults were injected: ") + e.what());
+      run_.warn(std::string("no more faults were injected: ") + e.what());
     }
   });
 }
 
-std::vector<std::string> Steering::stop() {
-  if (!thread_.joinable()) return {};
+void Steering::stop() try {
   thread_ = {};
-  try {
-    if (!played_.empty()) write_file_atomically(setting_.folder / "schedule.toml", played_);
-  } catch (const std::exception& e) { problems_.emplace_back(e.what()); }
-  return problems_;
+  player_.join();
+  if (std::exchange(has_stopped_, true) || spec_.scenarios.empty()) return;
+  report_gaps();
+  if (!played_.empty()) write_file_atomically(run_.setting.folder / "schedule.toml", played_);
+} catch (const std::exception& e) { run_.warn(e.what()); }
+
+void Steering::adapt_to(const Calibration& calibration, bool may_check_recovery) {
+  checks_recovery_ = may_check_recovery && calibration.restart < slowest_checked_restart;
+  // Then await_service() waits for each node that has started.
+  if (checks_recovery_) calm_.limit_straggler_wait(std::max(quick_start, 3 * calibration.restart));
 }
 
-bool is_calibration(const FaultRecord& fault) {
-  return fault.id.starts_with(calibration_round) && fault.applied != never && !fault.verified &&
-         fault.healing == never;
+// A round comes at its recorded time, or once the cluster has settled.
+void Steering::replay(const std::stop_token& stop) {
+  adapt_to(spec_.calibration.value(), std::ranges::any_of(spec_.schedule, is_recovery_check));
+  std::size_t first = 0;
+  for (std::vector<FaultRecord>& round : split_into_rounds(spec_.schedule)) {
+    const bool is_check = is_recovery_check(round.front());
+    if (!is_check) feedback_.relief.end_recovery();
+    const Nanos late = std::max(run_.now() - round.front().planned, Nanos{0});
+    const std::vector<FaultRecord> played = play_from(first, std::move(round), late, stop);
+    first += played.size();
+    if (stop.stop_requested() || (!is_check && !settle(played, stop))) return;
+    after_round_(played, stop);
+  }
 }
 
 void Steering::steer(const std::stop_token& stop) {
-  const RunSpec& spec = setting_.spec;
   const Calibration calibration = measure(stop);
   if (stop.stop_requested()) return;
-  setting_.calibrator.set(calibration);
-  const Situations& situations = setting_.situations;
-  checks_recovery_ = spec.checks_recovery && calibration.restart < slowest_checked_restart;
-  if (checks_recovery_)  // Then await_service() waits for each node that has started.
-    setting_.conductor.limit_straggler_wait(std::max(quick_start, 3 * calibration.restart));
+  feedback_.calibrator.set(calibration);
+  adapt_to(calibration, spec_.checks_recovery);
+  const Situations& situations = feedback_.situations;
   planner_.emplace(RoundPlanner::Setting{
-      .scenarios = spec.chosen_scenarios(checks_recovery_),
-      .schedule = spec.schedule,
-      .seed = spec.seed,
-      .nodes = setting_.cluster.nodes().size(),
+      .scenarios = spec_.chosen_scenarios(checks_recovery_),
+      .schedule = spec_.schedule,
+      .seed = spec_.seed,
+      .nodes = cluster_.nodes().size(),
       .time_scale = calibration.time_scale,
       .election = calibration.election,
       .restart = calibration.restart,
-      .tears_writes = setting_.system.promise(true).level != Guaranteed::lost_writes,
-      .restart_shortens_log = setting_.system.facts().drops_log_on_restart &&
-                              situations.is_observable("snapshot-taken"),
+      .tears_writes = system_.promise(true).level != Guaranteed::lost_writes,
+      .restart_shortens_log =
+          system_.facts().drops_log_on_restart && situations.is_observable("snapshot-taken"),
       .times_reached = [&](const std::string& name) { return situations.count(name); },
       .is_observable = [&](const std::string& name) { return situations.is_observable(name); },
-      .has_silent_node = [this] { return setting_.service.is_any_starting(setting_.now()); }});
+      .has_silent_node = [this] { return feedback_.service.is_any_starting(run_.now()); }});
   const std::vector<std::string> omitted = optional_steps([&](const FaultRecord& step) {
-    return contains(spec.omitted_steps, step.id) || (!checks_recovery_ && demands_recovery(step));
+    return contains(spec_.omitted_steps, step.id) || (!checks_recovery_ && demands_recovery(step));
   });
   // The nodes that the calibration restarted must recover like any other.
-  std::vector<FaultRecord> last_round = setting_.conductor.records();
-  Nanos round_end = setting_.now();
-  while (pause_after(last_round, stop)) {
-    if (!await_service(round_end, stop)) return;
-    // A node that its leader ignores may have served by redirecting to the previous one.
-    if (checks_after(last_round) && !follow_one_leader(stop) &&
-        !await_service(setting_.now(), stop))
-      return;
+  std::vector<FaultRecord> last_round = faults_.records();
+  while (settle(last_round, stop)) {
     check_recovery(last_round, stop);
-    await_member_lists(last_round, stop);
-    setting_.after_round();
-    sleep_for(setting_.relief.end_recovery(), stop);
+    after_round_(last_round, stop);
+    sleep_for(feedback_.relief.end_recovery(), stop);
     std::vector<FaultRecord> round =
-        planner_->next(whole_milliseconds(setting_.now()), spec.time_limit - quiet_at_end);
+        planner_->next(whole_milliseconds(run_.now()), spec_.time_limit - quiet_at_end);
     if (round.empty()) return;
     omitted_steps_.merge(omit_steps(round, omitted));
     last_round = play(std::move(round), stop);
-    round_end = setting_.now();
     planner_->learn(last_round);
     if (stop.stop_requested()) return;
     // More faults could take the majority from a cluster that lacks a member.
@@ -136,22 +150,21 @@ void Steering::steer(const std::stop_token& stop) {
 
 // Only once in a run, as it could also cure a bug.
 void Steering::restart_late_majority(const Calibration& calibration, const std::stop_token& stop) {
-  if (!checks_recovery_ || restarted_late_majority_ ||
-      !setting_.system.facts().restart_cures_late_start)
+  if (!checks_recovery_ || restarted_late_majority_ || !system_.facts().restart_cures_late_start)
     return;
-  const Nanos now = whole_milliseconds(setting_.now());
+  const Nanos now = whole_milliseconds(run_.now());
   const Nanos usual = std::max<Nanos>(std::chrono::seconds(1), 2 * calibration.restart);
-  const std::vector<std::string> late = setting_.service.late_majority(now, usual);
+  const std::vector<std::string> late = feedback_.service.late_majority(now, usual);
   const auto responds = [&](const std::string& name) {
-    return dynamic_cast<HasPrimary&>(setting_.system)
-        .leadership(setting_.cluster, setting_.cluster.node(name), Clock::now() + survey_timeout)
+    return dynamic_cast<HasPrimary&>(system_)
+        .leadership(cluster_, cluster_.node(name), Clock::now() + survey_timeout)
         .has_value();
   };
   if (late.empty() || responds(late.front())) return;
   restarted_late_majority_ = true;
-  problems_.push_back(join(late, ", ") + " served nothing for over " + format_duration(usual) +
-                      " after a restart, and were restarted again at " + format_duration(now) +
-                      " (late-start); that may have cured a bug");
+  run_.warn(join(late, ", ") + " served nothing for over " + format_duration(usual) +
+            " after a restart, and were restarted again at " + format_duration(now) +
+            " (late-start); that may have cured a bug");
   play({{.id = "late-start#1/restart",
          .fault = "kill",
          .target = join(late, "+"),
@@ -164,38 +177,45 @@ bool Steering::checks_after(const std::vector<FaultRecord>& round) const {
   return checks_recovery_ && !has_stalled_ && needs_recovery_check(round);
 }
 
-// A recovery check proves progress itself, and counts as part of the pause.
-bool Steering::pause_after(const std::vector<FaultRecord>& round, const std::stop_token& stop) {
-  if (checks_after(round)) setting_.relief.begin_recovery(setting_.now());
-  const Nanos pause = setting_.spec.nemesis_interval * pause_in_percent / 100;
-  return checks_after(round) ? setting_.conductor.await_calm(pause - harmless_check, stop, {})
-                             : setting_.conductor.await_calm(pause, stop);
+// The pause after a round. False after a stop or a freeze.
+bool Steering::settle(const std::vector<FaultRecord>& round, const std::stop_token& stop) {
+  const Nanos end = run_.now(), pause = spec_.nemesis_interval * pause_in_percent / 100;
+  if (!checks_after(round)) return await_calm(pause, stop) && await_service(end, stop);
+  // The recovery check proves progress itself, and counts as part of the pause.
+  feedback_.relief.begin_recovery(end);
+  if (!await_calm(pause - harmless_check, stop, {}) || !await_service(end, stop)) return false;
+  // A node that its leader ignores may have served by redirecting to the previous one.
+  return follow_one_leader(stop) || await_service(run_.now(), stop);
+}
+
+bool Steering::await_calm(Nanos pause, const std::stop_token& stop, Nanos quiet) {
+  if (faults_.sleep_until(faults_.last_heal() + pause, stop)) calm_.await("", quiet, stop);
+  calm_.excuse_stragglers();
+  return !stop.stop_requested() && !faults_.frozen().stop_requested();
 }
 
 // The next restart or election would cure a node that is deadlocked or ignores its leader. Left
 // alone, it fails the rejoin check at the end. False if it stayed so until then.
 bool Steering::await_service(Nanos since, const std::stop_token& stop) {
   if (!checks_recovery_) return true;
-  Cluster& cluster = setting_.cluster;
-  auto& primary = dynamic_cast<HasPrimary&>(setting_.system);
-  for (const std::string& name : setting_.service.silent_since(since)) {
-    const Node& node = cluster.node(name);
-    if (setting_.service.is_starting(name, setting_.now()) &&
-        !primary.leadership(cluster, node, Clock::now() + survey_timeout))
+  auto& primary = dynamic_cast<HasPrimary&>(system_);
+  for (const std::string& name : feedback_.service.silent_since(since)) {
+    const Node& node = cluster_.node(name);
+    if (feedback_.service.is_starting(name, run_.now()) &&
+        !primary.leadership(cluster_, node, Clock::now() + survey_timeout))
       continue;
     const auto is_excused = [&](const auto& faults) {
-      return is_excused_from_serving(name, faults, cluster.nodes().size());
+      return is_excused_from_serving(name, faults, cluster_.nodes().size());
     };
-    if (setting_.conductor.inspect(is_excused)) continue;
-    const Nanos begin = setting_.now();
+    if (faults_.inspect(is_excused)) continue;
+    const Nanos begin = run_.now();
     awaits_node_ = true;
-    while (contains(setting_.service.silent_since(since), name) &&
-           cluster.status(node).life != Life::gone && sleep_for(status_interval, stop)) {}
+    while (contains(feedback_.service.silent_since(since), name) &&
+           cluster_.status(node).life != Life::gone && sleep_for(status_interval, stop)) {}
     awaits_node_ = false;
-    if (const Nanos waited = setting_.now() - begin; waited >= notable_wait)
-      problems_.push_back(name + " served no reads or no writes for " + format_duration(waited) +
-                          " from " + format_duration(begin) +
-                          " on; no faults were injected meanwhile");
+    if (const Nanos waited = run_.now() - begin; waited >= notable_wait)
+      run_.warn(name + " served no reads or no writes for " + format_duration(waited) + " from " +
+                format_duration(begin) + " on; no faults were injected meanwhile");
   }
   return !stop.stop_requested();
 }
@@ -203,62 +223,44 @@ bool Steering::await_service(Nanos since, const std::stop_token& stop) {
 // In some systems followers never name their leader, so it gives up after a few times.
 bool Steering::follow_one_leader(const std::stop_token& stop) {
   if (leader_disputes_ >= 2) return true;
-  const bool agree = await_same_leader(setting_.cluster, dynamic_cast<HasPrimary&>(setting_.system),
-                                       survey_timeout, Clock::now() + quick_failover, stop);
+  const bool agree = await_same_leader(cluster_, dynamic_cast<HasPrimary&>(system_), survey_timeout,
+                                       Clock::now() + quick_failover, stop);
   leader_disputes_ = agree ? 0 : leader_disputes_ + 1;
   return agree;
-}
-
-// The next change or restart would cure a wrong list. Left alone, it fails the check at the end.
-void Steering::await_member_lists(const std::vector<FaultRecord>& round,
-                                  const std::stop_token& stop) {
-  const std::size_t nodes = setting_.cluster.nodes().size();
-  const auto must_agree = [nodes](const auto& faults) {
-    return must_agree_on_members(faults, nodes);
-  };
-  if (!must_agree(round) || !setting_.conductor.inspect(must_agree)) return;
-  const Nanos begin = setting_.now();
-  await_equal_member_lists(setting_.cluster, setting_.system, survey_timeout,
-                           Clock::now() + (setting_.spec.time_limit - begin), stop);
-  if (const Nanos waited = setting_.now() - begin; waited >= notable_wait)
-    problems_.push_back("the nodes listed different members for " + format_duration(waited) +
-                        " from " + format_duration(begin) +
-                        " on; no faults were injected meanwhile");
 }
 
 void Steering::check_recovery(const std::vector<FaultRecord>& round, const std::stop_token& stop) {
   if (!checks_after(round)) return;
   ++recovery_checks_;
   for (const bool is_second : {false, true}) {
-    const Nanos start = whole_milliseconds(setting_.now());
+    const Nanos start = whole_milliseconds(run_.now());
     const FaultRecord check =
         play({recovery_check(recovery_checks_, is_second, start)}, stop).front();
-    has_stalled_ = setting_.now() >= start + ProgressWait::in_bare_majority;
+    has_stalled_ = run_.now() >= start + ProgressWait::in_bare_majority;
     // The nodes that were left out for so long have begun an election.
-    if (setting_.now() > start + harmless_check && !setting_.conductor.await_calm({}, stop)) return;
+    if (run_.now() > start + harmless_check && !await_calm({}, stop)) return;
     if (check.applied == never || has_stalled_ || stop.stop_requested()) return;
   }
 }
 
 Calibration Steering::measure(const std::stop_token& stop) {
-  Calibrator& calibrator = setting_.calibrator;
+  Calibrator& calibrator = feedback_.calibrator;
   // The workload's own writes must succeed too, and their cold start is no measure.
   calibrator.await_write_after(Nanos{0});
   while (!calibrator.known() && !calibrator.write_acknowledged())
     if (!sleep_for(status_interval, stop)) return {};
   sleep_for(warm_up, stop);
-  calibrator.take_sample(setting_.now());
+  calibrator.take_sample(run_.now());
   sleep_for(sample_time, stop);
-  Measured measured = calibrator.take_sample(setting_.now());
-  if (calibrate(measured, setting_.spec.rate, setting_.spec.calibrates_rate).rate <
-      setting_.spec.rate)
-    setting_.relief.enable();
+  Measured measured = calibrator.take_sample(run_.now());
+  if (calibrate(measured, spec_.rate, spec_.calibrates_rate).rate < spec_.rate)
+    feedback_.relief.enable();
   int samples = 0;
   for (int number = 1; number <= 2 && measured.election + measured.restart < quick_failover;
        ++number) {
-    if (!setting_.conductor.await_calm({}, stop)) break;
+    if (!await_calm({}, stop)) break;
     const FaultRecord kill =
-        play({kill_of_leader(number, whole_milliseconds(setting_.now()))}, stop).front();
+        play({kill_of_leader(number, whole_milliseconds(run_.now()))}, stop).front();
     const std::optional<Nanos> acknowledged = calibrator.write_acknowledged();
     if (kill.applied == never || !acknowledged) break;  // Some clusters need every node.
     measured.election += *acknowledged - kill.applied;
@@ -268,17 +270,17 @@ Calibration Steering::measure(const std::stop_token& stop) {
   }
   measured.election /= std::max(samples, 1);
   measured.restart /= std::max(samples, 1);
-  return calibrate(measured, setting_.spec.rate, setting_.spec.calibrates_rate);
+  return calibrate(measured, spec_.rate, spec_.calibrates_rate);
 }
 
 // Zero if the node never reports: then it says nothing about the system's speed.
 Nanos Steering::await_restart(const FaultRecord& kill, const std::stop_token& stop) const {
-  auto& primary = dynamic_cast<HasPrimary&>(setting_.system);
+  auto& primary = dynamic_cast<HasPrimary&>(system_);
   const std::string server = nodes_hit(kill.hit).at(0);
-  const Node& node = setting_.cluster.node(server.substr(0, server.find('/')));
-  while (kill.healing != never && setting_.now() < kill.healing + longest_restart) {
-    if (primary.leadership(setting_.cluster, node, Clock::now() + status_timeout))
-      return setting_.now() - kill.healing;
+  const Node& node = cluster_.node(server.substr(0, server.find('/')));
+  while (kill.healing != never && run_.now() < kill.healing + longest_restart) {
+    if (primary.leadership(cluster_, node, Clock::now() + status_timeout))
+      return run_.now() - kill.healing;
     if (!sleep_for(status_interval, stop)) break;
   }
   return {};
@@ -286,75 +288,76 @@ Nanos Steering::await_restart(const FaultRecord& kill, const std::stop_token& st
 
 std::vector<FaultRecord> Steering::play(std::vector<FaultRecord> round,
                                         const std::stop_token& stop) {
-  Cluster& cluster = setting_.cluster;
-  const bool lossy_disks = cluster.disk(cluster.nodes().front()) != nullptr;
-  if (!lossy_disks) spare_disks(round);
-  if (!setting_.large_values) spare_large_values(round);
-  give_up_impossible_parameters(round, cluster, setting_.system);
+  if (cluster_.disk(cluster_.nodes().front()) == nullptr) spare_disks(round);
+  if (!large_values_) spare_large_values(round);
+  give_up_impossible_parameters(round, cluster_, system_);
   played_ += (played_.empty() ? "" : "\n") + schedule_to_toml(round);
   // So that a run that is killed can be replayed. Ever more rarely, as the file grows.
-  if (const Nanos now = setting_.now(); now >= next_save_) {
-    write_file_atomically(setting_.folder / "schedule.toml", played_);
+  if (const Nanos now = run_.now(); now >= next_save_) {
+    write_file_atomically(run_.setting.folder / "schedule.toml", played_);
     next_save_ = now + now / 20;
   }
+  const std::size_t first = faults_.add(round);
+  return play_from(first, std::move(round), {}, stop);
+}
+
+std::vector<FaultRecord> Steering::play_from(std::size_t first, std::vector<FaultRecord> round,
+                                             Nanos late, const std::stop_token& stop) {
   // It slows every fsync down, so it is used only in the rounds that wait for one.
   std::optional<FsyncWatch> fsyncs;
-  const bool finds_snapshots = !setting_.situations.logs_snapshots();
+  const bool finds_snapshots = !feedback_.situations.logs_snapshots();
   const bool waits = std::ranges::any_of(round, [&](const FaultRecord& step) {
     return step.on.event == "fsync" || (finds_snapshots && step.on.match == "snapshot-taken");
   });
-  if (lossy_disks && waits)
-    fsyncs.emplace(cluster,
+  if (waits && cluster_.disk(cluster_.nodes().front()) != nullptr)
+    fsyncs.emplace(cluster_,
                    [this, finds_snapshots](const std::string& node, const std::string& path) {
-                     if (finds_snapshots) setting_.situations.see_fsync(node, path);
-                     setting_.conductor.events().fsync(node, path);
+                     if (finds_snapshots) feedback_.situations.see_fsync(node, path);
+                     faults_.events().fsync(node, path);
                    });
-  return setting_.conductor.play_round(std::move(round), stop);
+  return player_.play(std::move(round), first, late, stop);
 }
 
-std::vector<Untested> Steering::untested() const {
-  const RunSpec& spec = setting_.spec;
-  std::vector<Untested> gaps;
+void Steering::report_gaps() const {
   const std::vector<std::string> scenarios =
-      spec.chosen_scenarios(planner_ ? checks_recovery_ : spec.checks_recovery);
+      spec_.chosen_scenarios(planner_ ? checks_recovery_ : spec_.checks_recovery);
   const std::vector<std::string> unplayed = planner_ ? planner_->unplayed() : scenarios;
   if (!unplayed.empty()) {
     const std::size_t all = scenarios.size();
     const auto seconds = static_cast<std::size_t>(
-        std::chrono::ceil<std::chrono::seconds>(std::min(spec.time_limit, setting_.now())).count());
+        std::chrono::ceil<std::chrono::seconds>(std::min(spec_.time_limit, run_.now())).count());
     // With a tenth to spare, rounded up to ten seconds.
     const std::size_t needed =
         (seconds * all * 11 / 10 / std::max<std::size_t>(all - unplayed.size(), 1) + 9) / 10 * 10;
-    const bool ran_out = setting_.now() >= spec.time_limit;
-    gaps.push_back(
+    const bool ran_out = run_.now() >= spec_.time_limit;
+    run_.not_tested(
         {std::to_string(unplayed.size()) + " of " + std::to_string(all) + " scenarios",
          (ran_out ? "there was no time for " : "the run ended before ") + join(unplayed, ", "),
          ran_out ? "--time-limit " + std::to_string(needed) : "", gap_code::scenarios});
   }
   if (const auto failed = planner_ ? planner_->never_completed() : std::vector<std::string>{};
       !failed.empty())
-    gaps.push_back({"the last steps of " + join(failed, ", "),
-                    "an event did not occur, or a fault could not be applied; see the faults", "",
-                    gap_code::scenarios});
+    run_.not_tested({"the last steps of " + join(failed, ", "),
+                     "an event did not occur, or a fault could not be applied; see the faults", "",
+                     gap_code::scenarios});
   if (restarted_late_majority_)
-    gaps.push_back({"whether a majority that hangs after a restart recovers by itself",
-                    "it was restarted again (late-start)", "--nemesis kill:majority"});
+    run_.not_tested({"whether a majority that hangs after a restart recovers by itself",
+                     "it was restarted again (late-start)", "--nemesis kill:majority"});
   if (!omitted_steps_.empty())
-    gaps.push_back({"optional steps of scenarios",
-                    "this system or cluster does not support " +
-                        join(std::vector(omitted_steps_.begin(), omitted_steps_.end()), ", "),
-                    ""});
+    run_.not_tested({"optional steps of scenarios",
+                     "this system or cluster does not support " +
+                         join(std::vector(omitted_steps_.begin(), omitted_steps_.end()), ", "),
+                     ""});
   if (planner_ && !checks_recovery_) {
     const char* why =
-        spec.checks_recovery ? "the system restarts too slowly" : why_no_recovery_check;
-    gaps.push_back({"whether each node can form a quorum after a restart", why, ""});
-    std::vector<std::string> spared = spec.chosen_scenarios(true);
+        spec_.checks_recovery ? "the system restarts too slowly" : why_no_recovery_check;
+    run_.not_tested({"whether each node can form a quorum after a restart", why, ""});
+    std::vector<std::string> spared = spec_.chosen_scenarios(true);
     std::erase_if(spared, [&](const std::string& name) { return contains(scenarios, name); });
     if (!spared.empty())
-      gaps.push_back({"scenarios that demand a quick recovery", why + (": " + join(spared, ", ")),
-                      "", gap_code::slow_recovery});
+      run_.not_tested({"scenarios that demand a quick recovery", why + (": " + join(spared, ", ")),
+                       "", gap_code::slow_recovery});
   }
-  return gaps;
 }
 
 }  // namespace clew

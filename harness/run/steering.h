@@ -1,7 +1,6 @@
 #pragma once
 
 #include <atomic>
-#include <filesystem>
 #include <functional>
 #include <optional>
 #include <set>
@@ -10,62 +9,57 @@
 #include <thread>
 #include <vector>
 
-#include "harness/run/calibrator.h"
-#include "harness/run/load_relief.h"
-#include "harness/run/node_service.h"
-#include "harness/run/spec.h"
-#include "nemesis/schedule/conductor.h"
+#include "harness/run/feedback.h"
+#include "nemesis/executor/calm.h"
+#include "nemesis/executor/round_player.h"
 #include "nemesis/schedule/round_planner.h"
-#include "nemesis/schedule/situations.h"
 
 namespace clew {
 
-// Whether this is the moment at which the calibration has killed the leader.
-bool is_calibration(const FaultRecord& fault);
-
-// The closed loop of a run with scenarios: calibrates, then plays one round after the other, each
-// chosen by what is still missing. It keeps schedule.toml equal to what it has played.
-class Steering {
+// The pacer of a run with scenarios: calibrates, then runs one round after the other, each chosen
+// by what is still missing. It keeps schedule.toml equal to those rounds. A replay takes the
+// calibration and the rounds from there, and waits between them in the same way.
+class Steering final : public Pacer {
  public:
-  struct Setting {
-    const RunSpec& spec;
-    Cluster& cluster;
-    System& system;
-    Conductor& conductor;
-    Situations& situations;
-    Calibrator& calibrator;
-    LoadRelief& relief;
-    const NodeService& service;
-    std::function<Nanos()> now{};
-    std::filesystem::path folder{};
-    bool large_values = false;            // The workload has them.
-    std::function<void()> after_round{};  // On its own thread.
-  };
+  using AfterRound =
+      std::function<void(const std::vector<FaultRecord>& round, const std::stop_token& stop)>;
 
-  explicit Steering(Setting setting) : setting_(std::move(setting)) {}
+  // `large_values`: the workload has them.
+  Steering(LiveRun& run, const RunSpec& spec, FaultExecutor& faults, Feedback& feedback,
+           bool large_values, AfterRound after_round);
 
-  void start();
-  // Ends the current round, which heals it. What went wrong, a line each.
-  std::vector<std::string> stop();
-  // Whether it waits for a node that does not serve.
-  bool awaits_node() const { return awaits_node_; }
-  // After stop().
-  std::vector<Untested> untested() const;
+  void start() override;
+  void stop() override;
+  bool awaits_node() const override { return awaits_node_; }
 
  private:
   void steer(const std::stop_token& stop);
+  void replay(const std::stop_token& stop);
+  void adapt_to(const Calibration& calibration, bool may_check_recovery);
+  bool settle(const std::vector<FaultRecord>& round, const std::stop_token& stop);
+  bool await_calm(Nanos pause, const std::stop_token& stop, Nanos quiet = Calm::usual_quiet);
+  void report_gaps() const;
   void restart_late_majority(const Calibration& calibration, const std::stop_token& stop);
   bool checks_after(const std::vector<FaultRecord>& round) const;
-  bool pause_after(const std::vector<FaultRecord>& round, const std::stop_token& stop);
   bool follow_one_leader(const std::stop_token& stop);
   bool await_service(Nanos since, const std::stop_token& stop);
-  void await_member_lists(const std::vector<FaultRecord>& round, const std::stop_token& stop);
   void check_recovery(const std::vector<FaultRecord>& round, const std::stop_token& stop);
   Calibration measure(const std::stop_token& stop);
   Nanos await_restart(const FaultRecord& kill, const std::stop_token& stop) const;
   std::vector<FaultRecord> play(std::vector<FaultRecord> round, const std::stop_token& stop);
+  std::vector<FaultRecord> play_from(std::size_t first, std::vector<FaultRecord> round, Nanos late,
+                                     const std::stop_token& stop);
 
-  Setting setting_;
+  LiveRun& run_;
+  const RunSpec& spec_;
+  FaultExecutor& faults_;
+  Feedback& feedback_;
+  const bool large_values_;
+  const AfterRound after_round_;
+  Cluster& cluster_ = run_.setting.cluster;
+  System& system_ = run_.setting.system;
+  Calm calm_{faults_};
+  RoundPlayer player_{faults_};
   std::optional<RoundPlanner> planner_{};
   std::string played_{};  // As schedule.toml has it.
   Nanos next_save_{};
@@ -74,8 +68,7 @@ class Steering {
   std::atomic<bool> awaits_node_{false};
   int leader_disputes_ = 0;  // In a row.
   int recovery_checks_ = 0;
-  bool restarted_late_majority_ = false;
-  std::vector<std::string> problems_{};
+  bool restarted_late_majority_ = false, has_stopped_ = false;
   std::set<std::string> omitted_steps_{};
   std::jthread thread_;  // Last: it ends before the rest goes.
 };

@@ -2,19 +2,14 @@
 
 #include <cstdint>
 #include <filesystem>
-#include <fstream>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "harness/clock.h"
-#include "harness/value.h"
+#include "harness/store/journal.h"
 
 namespace clew {
-
-// phases.jsonl: how far a run got. A line as each phase begins, and one at the end; a run that was
-// killed or lost its disk has no end line.
-inline constexpr const char* phases_file = "phases.jsonl";
 
 enum class RunPhase : std::uint8_t { set_up, load, healing, final_reads, comparison };
 enum class RunEnding : std::uint8_t { complete, interrupted, fail_fast };
@@ -34,23 +29,17 @@ struct RunPhases {
 // "the final reads"
 std::string phase_words(RunPhase phase);
 
-// Throws EnvironmentError where the file cannot be written.
-class PhaseJournal {
- public:
-  explicit PhaseJournal(const std::filesystem::path& path);
-  // A failure is reported by end(): the faults must be healed first.
-  void begin(RunPhase phase, Nanos time);
-  void end(const RunEnd& end, Nanos time);
-
- private:
-  void write(Value::Object members, Nanos time);
-  void need_file() const;
-
-  std::filesystem::path path_;
-  std::ofstream file_;
+// How far a run got: a line as each phase begins, and one at the end. A run that was killed or lost
+// its disk has no end line.
+struct PhaseChange {
+  Nanos time{};
+  RunPhase phase = RunPhase::set_up;
+  std::optional<RunEnd> end{};  // In place of a phase.
 };
+void fields(JsonFields& json, PhaseChange& it);
+inline constexpr Journal<PhaseChange> phase_journal{"phases.jsonl"};
 
 // None if there is no such file, as in runs of older versions. Throws UsageError if it is damaged.
-std::optional<RunPhases> read_phases(const std::filesystem::path& path);
+std::optional<RunPhases> read_phases(const std::filesystem::path& run_folder);
 
 }  // namespace clew

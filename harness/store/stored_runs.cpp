@@ -7,6 +7,7 @@
 #include "harness/error.h"
 #include "harness/io/regular_file.h"
 #include "harness/store/compressed_run.h"
+#include "harness/store/journal.h"
 #include "harness/store/store.h"
 #include "harness/value.h"
 
@@ -21,15 +22,10 @@ constexpr auto silence_of_dead_run = std::chrono::minutes(10);
 constexpr int deepest_referrer = 3;
 
 constexpr std::array run_file_names{
-    "alarms.jsonl",       "coverage.json",      "cpu-wait.jsonl",
-    "history.jsonl",      "junit.xml",          "live.json",
-    "members.jsonl",      "metrics.prom",       "minimized.toml",
-    "phases.jsonl",       "replicas.jsonl",     "report.html",
-    "results.json",       "run.json",           "schedule.jsonl",
-    "schedule.toml",      "summary.md",         "system.toml",
-    "member-lists.jsonl", "exits.jsonl",        "failed-trial.txt",
-    "transfers.jsonl",    "crash-states.jsonl", "raft-messages.jsonl",
-    "known-issues.jsonl", "simulation.json",    "clew.log"};
+    "coverage.json", "cpu-wait.jsonl",   "history.jsonl",      "junit.xml",       "live.json",
+    "members.jsonl", "metrics.prom",     "minimized.toml",     "phases.jsonl",    "report.html",
+    "results.json",  "run.json",         "schedule.jsonl",     "schedule.toml",   "summary.md",
+    "system.toml",   "failed-trial.txt", "known-issues.jsonl", "simulation.json", "clew.log"};
 
 bool only_digits(std::string_view text) {
   return text.find_first_not_of("0123456789") == std::string_view::npos;
@@ -96,7 +92,8 @@ bool is_own_file(const fs::directory_entry& entry) {
   if (const std::size_t at = name.rfind(".tmp");
       at != name.npos && only_digits(name.substr(at + 4)))
     name.resize(at);
-  return std::find(run_file_names.begin(), run_file_names.end(), name) != run_file_names.end();
+  return probe_journals().contains(name) ||
+         std::find(run_file_names.begin(), run_file_names.end(), name) != run_file_names.end();
 }
 
 std::string why_not_only_clews(const fs::path& folder) {

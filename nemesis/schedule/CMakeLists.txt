@@ -1,12 +1,6 @@
 clew_library(clew_schedule
   SOURCES
-    conductor.cpp
-    events.cpp failed_steps.cpp
     fault_deck.cpp
-    fsync_watch.cpp
-    journal.cpp
-    leader_watch.cpp
-    log_watch.cpp
     optional_steps.cpp
     plan.cpp
     recovery_check.cpp

@@ -8,8 +8,6 @@
 namespace clew {
 namespace {
 
-std::string step_name(const FaultRecord& step) { return step.id.substr(step.id.find('/') + 1); }
-
 void bypass(Trigger& trigger, const FaultRecord& omitted) {
   if (trigger.after == omitted.id)
     trigger.after = omitted.on.after.empty() ? omitted.on.match : omitted.on.after;
@@ -39,7 +37,7 @@ std::vector<std::string> optional_steps(const std::function<bool(const FaultReco
     const std::vector<std::string> optional = scenario_traits(scenario).optional;
     if (optional.empty()) continue;
     for (const FaultRecord& step : scenario_at(scenario, scenario, {}))
-      if (contains(optional, step_name(step)) && is_chosen(step)) ids.push_back(step.id);
+      if (contains(optional, step_of(step).step) && is_chosen(step)) ids.push_back(step.id);
   }
   return ids;
 }
@@ -48,7 +46,7 @@ std::set<std::string> omit_steps(std::vector<FaultRecord>& schedule,
                                  const std::vector<std::string>& steps) {
   std::set<std::string> found;
   omit_if(schedule, [&](const FaultRecord& step) {
-    const std::string name = step.id.substr(0, step.id.find('#')) + "/" + step_name(step);
+    const std::string name = step_of(step).scenario + "/" + step_of(step).step;
     if (contains(steps, name)) found.insert(name);
     return found.contains(name);
   });
@@ -58,7 +56,7 @@ std::set<std::string> omit_steps(std::vector<FaultRecord>& schedule,
 std::vector<FaultRecord> required_steps(const std::string& scenario) {
   const std::vector<std::string> optional = scenario_traits(scenario).optional;
   std::vector<FaultRecord> steps = scenario_at(scenario, scenario, {});
-  omit_if(steps, [&](const FaultRecord& step) { return contains(optional, step_name(step)); });
+  omit_if(steps, [&](const FaultRecord& step) { return contains(optional, step_of(step).step); });
   return steps;
 }
 

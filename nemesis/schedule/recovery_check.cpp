@@ -15,6 +15,10 @@ bool demands_recovery(const FaultRecord& step) {
          (effects.partial_network && (effects.observes_only || effects.needs_voter));
 }
 
+bool is_recovery_check(const FaultRecord& step) {
+  return step_of(step).scenario == "recovery-check";
+}
+
 FaultRecord recovery_check(int number, bool is_second, Nanos start) {
   const std::string round = "recovery-check#" + std::to_string(number);
   return {.id = round + (is_second ? "/others" : "/some"),

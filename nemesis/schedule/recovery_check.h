@@ -10,6 +10,7 @@ namespace clew {
 // One of two bare majorities, which together need every node. They find a node that has not
 // recovered from the round before, which the next election or restart would cure unseen.
 FaultRecord recovery_check(int number, bool is_second, Nanos start);
+bool is_recovery_check(const FaultRecord& step);
 
 inline constexpr const char* why_no_recovery_check =
     "the fault quorum cannot be used here, or the system may lose acknowledged writes";

@@ -22,7 +22,7 @@ using Names = std::vector<std::string>;
 constexpr int least_quiet = 6;
 constexpr int most_quiet = 12;
 // A quick scenario is over after this long, and the next round may come. If not, that one waits
-// (see conductor.h).
+// (see timeline.h).
 constexpr milliseconds usual_length{1320};
 
 // How many rounds are played on slow links: what takes long to arrive is overtaken by more.

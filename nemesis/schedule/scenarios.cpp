@@ -81,9 +81,4 @@ std::vector<FaultRecord> scenario_at(const std::string& name, const std::string&
   return faults;
 }
 
-std::string round_of(const FaultRecord& entry) {
-  const std::size_t slash = entry.id.find('/');
-  return slash == std::string::npos ? "" : entry.id.substr(0, slash);
-}
-
 }  // namespace clew

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "harness/fault_record.h"
+#include "harness/round_step.h"
 #include "nemesis/schedule/schedule_file.h"
 
 namespace clew {
@@ -19,8 +20,5 @@ ScenarioTraits scenario_traits(const std::string& name);
 // Throws UsageError with the nearest name for an unknown one.
 std::vector<FaultRecord> scenario_at(const std::string& name, const std::string& round,
                                      Nanos start);
-
-// The round that an entry belongs to, "lone#2"; "" if it stands alone.
-std::string round_of(const FaultRecord& entry);
 
 }  // namespace clew

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "checkers/linearizability/merged_verdict.h"
+#include "harness/round_step.h"
 #include "harness/util/text.h"
 #include "reports/html/html.h"
 #include "reports/html/svg.h"
@@ -148,8 +149,8 @@ std::vector<FaultGroup> fault_groups(const Results& results) {
   std::vector<FaultGroup> groups;
   std::map<std::string, std::size_t> places;
   for (const FaultRecord& fault : results.faults) {
-    const std::size_t slash = fault.id.find('/');
-    const std::string name = slash == std::string::npos ? fault.fault : fault.id.substr(0, slash);
+    const std::string round = round_of(fault);
+    const std::string name = round.empty() ? fault.fault : round;
     const auto [place, is_new] = places.emplace(name, groups.size());
     if (is_new) groups.push_back({name});
     FaultGroup* group = &groups[place->second];

@@ -4,9 +4,9 @@
 
 #include <fstream>
 
+#include "harness/checks/crash_states/crash_trial.h"
 #include "harness/io/atomic_file.h"
 #include "harness/node/disk/fuse_disk.h"
-#include "harness/run/crash_trial.h"
 #include "tests/cli/command.h"
 #include "tests/support/temporary_folder.h"
 

@@ -2,9 +2,9 @@
 
 #include <gtest/gtest.h>
 
+#include "harness/checks/raft_messages/record.h"
 #include "harness/io/atomic_file.h"
 #include "harness/node/disk/fuse_disk.h"
-#include "harness/store/raft_check_file.h"
 #include "tests/cli/command.h"
 #include "tests/support/temporary_folder.h"
 

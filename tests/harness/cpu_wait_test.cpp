@@ -1,4 +1,4 @@
-#include "harness/store/cpu_wait.h"
+#include "harness/cpu_wait.h"
 
 #include <gtest/gtest.h>
 

@@ -4,7 +4,6 @@
 
 #include "checkers/oracles/oracle.h"
 #include "harness/fault_effects.h"
-#include "harness/store/crash_states_file.h"
 #include "harness/util/nearest.h"
 #include "nemesis/networks.h"
 #include "nemesis/schedule/scenarios.h"
@@ -20,40 +19,10 @@ bool has_checked(const Results& results, std::string_view checker) {
   return std::ranges::count(results.verdicts, checker, &Verdict::checker) > 0;
 }
 
-// Every other check is of the responses that clients got.
-const char* claim_of_checker(const std::string& checker) {
-  if (checker == "progress" || checker == "connectivity" || checker == "rejoin" ||
-      checker == "joins" || checker == "transfers" || checker == "dead-keys")
-    return claim_name::progress;
-  if (checker == "leaders") return claim_name::one_leader;
-  if (checker == "members" || checker == "replicas" || checker == "member-lists")
-    return claim_name::convergence;
-  if (checker == "server-health" || checker == "assertions" || checker == "crashes" ||
-      checker == "crash-states" || checker == "raft-messages")
-    return claim_name::health;
-  return claim_name::linearizability;
-}
-
-// The claim that a broken rule of Raft concerns.
-const char* claim_of_raft_rule(const std::string& anomaly) {
-  if (contains({"double-vote", "two-leaders", "election-without-majority", "term-regression"},
-               anomaly))
-    return claim_name::one_leader;
-  if (contains({"log-mismatch", "commit-beyond-ack"}, anomaly)) return claim_name::convergence;
-  return claim_name::durability;  // The others keep a committed entry from being lost.
-}
-
 const char* claim_of(const Verdict& verdict, int edition) {
-  if (edition == first_dossier_edition) return claim_of_checker(verdict.checker);
-  if (verdict.checker == "raft-messages") return claim_of_raft_rule(verdict.anomaly);
-  // A node that had acknowledged nothing has lost nothing.
-  const auto is_of_empty_node = [](const Symptom& it) {
-    return it.onset.diagnosis == empty_node_diagnosis;
-  };
-  if (verdict.checker == "crash-states" &&
-      (verdict.symptoms.empty() || !std::ranges::all_of(verdict.symptoms, is_of_empty_node)))
-    return claim_name::durability;
-  return claim_of_checker(verdict.checker);
+  const std::unique_ptr<Oracle> oracle = oracle_named(verdict.checker);
+  if (!oracle) return claim_name::linearizability;  // A checker of the responses that clients got.
+  return edition == first_dossier_edition ? oracle->claim() : oracle->refuted_claim(verdict);
 }
 
 bool is_crash(const FaultEffects& effects) {
@@ -67,7 +36,7 @@ bool is_crash(const FaultEffects& effects) {
 void count_network(RunSummary& summary, const Results& results, const FaultRecord& fault) {
   const Value* number = fault.hit.find("network");
   const std::size_t nodes = results.nodes.size();
-  const bool in_scenario = fault.id.find('/') != std::string::npos;
+  const bool in_scenario = !round_of(fault).empty();
   if (number == nullptr || !number->is_int() || in_scenario || nodes < fewest_networked ||
       nodes > most_networked || fault.healing >= results.time_limit)
     return;

@@ -7,19 +7,12 @@
 #include <utility>
 #include <vector>
 
+#include "checkers/oracles/claims.h"
 #include "harness/campaigns/certify/journal.h"
 
 namespace clew {
 
 struct Results;
-
-namespace claim_name {
-inline constexpr const char *linearizability = "linearizability", *durability = "durability",
-                            *progress = "progress", *one_leader = "one-leader",
-                            *convergence = "convergence", *membership = "membership",
-                            *upgrades = "upgrades", *health = "server-health";
-inline constexpr const char* every = "*";
-}  // namespace claim_name
 
 // What is counted as evidence; claims.cpp says what each means.
 namespace evidence_name {

@@ -79,8 +79,8 @@ void add_scenarios(CampaignSubject& subject, const RunSpec& spec) {
   std::vector<std::string> others = is_steered ? spec.chosen_scenarios(true) : scenario_names();
   if (!is_steered)
     for (const FaultRecord& step : spec.schedule)
-      if (const std::string name = step.id.substr(0, step.id.find('#'));
-          contains(others, name) && !round_of(step).empty() && !contains(names, name))
+      if (const std::string name = step_of(step).scenario;
+          contains(others, name) && !contains(names, name))
         names.push_back(name);
   std::ranges::sort(names);
   for (const std::string& name : names) {

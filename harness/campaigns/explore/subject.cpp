@@ -4,6 +4,7 @@
 
 #include "harness/campaigns/explore/chains.h"
 #include "harness/campaigns/explore/tuning.h"
+#include "harness/checks/check.h"
 #include "harness/cli/options/masked_options.h"
 #include "harness/cli/shell.h"
 #include "harness/cli/test_runs.h"
@@ -73,7 +74,9 @@ RunPlan Subject::begin_plan(const Palette& palette, std::uint64_t seed) const {
   const auto timers = system_->facts().stock_timers;
   if (std::ranges::all_of(timers, [&](const auto& timer) { return is_open(timer.first); }))
     plan.options.insert(timers.begin(), timers.end());
-  if (system_->promise(true).level != Guaranteed::lost_writes) set(plan, "raft-messages", "on");
+  if (system_->promise(true).level != Guaranteed::lost_writes)
+    for (const auto& [name, option] : check_options())
+      if (!option.needs_lab_disks) set(plan, name, "on");
   return plan;
 }
 

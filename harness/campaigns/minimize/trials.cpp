@@ -6,14 +6,13 @@
 #include <cstdlib>
 #include <set>
 
+#include "harness/checks/check.h"
 #include "harness/cli/options/masked_options.h"
 #include "harness/cli/shell.h"
 #include "harness/error.h"
 #include "harness/io/atomic_file.h"
 #include "harness/io/regular_file.h"
 #include "harness/node/process.h"
-#include "harness/store/crash_states_file.h"
-#include "harness/store/raft_check_file.h"
 #include "harness/util/text.h"
 #include "nemesis/schedule/schedule_file.h"
 #include "reports/results/fingerprint.h"
@@ -128,10 +127,8 @@ std::vector<std::string> Trials::command(const Experiment& experiment,
   }
   if (!info_.server_settings.empty()) set("initial-settings", join(info_.server_settings, " "));
   if (!had_settings_redrawn(folder_, info_)) set("server-settings", "default");
-  if (std::ranges::count(recorded_.findings, crash_states_checker, &RunFinding::checker) > 0)
-    set("crash-states", "on");
-  if (std::ranges::count(recorded_.findings, raft_messages_checker, &RunFinding::checker) > 0)
-    set("raft-messages", "on");
+  for (const auto& [name, option] : check_options())
+    if (std::ranges::count(recorded_.findings, name, &RunFinding::checker) > 0) set(name, "on");
   set(schedule.empty() ? "nemesis" : "schedule", schedule.empty() ? "none" : schedule.string());
   set("seed", std::to_string(info_.seed));
   for (const std::string& word : test_.given)

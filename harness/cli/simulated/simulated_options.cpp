@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "harness/checks/check.h"
 #include "harness/cli/options/chosen_system.h"
 #include "harness/cli/options/tested_options.h"
 #include "harness/error.h"
@@ -16,7 +17,9 @@ void need_simulated_options(const TestArguments& test) {
   refuse_if(test.attach, "--existing", "the simulator must start the servers");
   refuse_if(test.capture, "--capture", "the simulator has TCP's streams, not its frames");
   refuse_if(test.data == "disk", "--data disk", "simulated disks are in memory");
-  refuse_if(test.crash_states == "on", "--crash-states on", "they need the lab's faulty disks");
+  for (const auto& [name, choice] : test.checks)
+    refuse_if(choice == "on" && check_options().at(name).needs_lab_disks, "--" + name + " on",
+              "they need the lab's faulty disks");
 }
 
 void use_stock_timers(TestArguments& test) {

@@ -7,7 +7,7 @@
 
 #include "harness/alarm_match.h"
 #include "harness/secrets/redact.h"
-#include "harness/store/server_exits.h"
+#include "harness/server_exit.h"
 
 namespace clew {
 namespace {

@@ -4,7 +4,6 @@
 #include <vector>
 
 #include "harness/error.h"
-#include "harness/store/crash_states_file.h"
 #include "harness/util/nearest.h"
 
 namespace clew {

@@ -1,4 +1,4 @@
-#include "checkers/oracles/crashes.h"
+#include "harness/checks/crashes/crashes.h"
 
 #include <gtest/gtest.h>
 

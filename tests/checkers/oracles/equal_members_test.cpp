@@ -1,4 +1,4 @@
-#include "checkers/oracles/equal_members.h"
+#include "harness/checks/replicas/equal_members.h"
 
 #include <gtest/gtest.h>
 

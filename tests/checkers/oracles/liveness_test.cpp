@@ -6,7 +6,7 @@
 
 #include "checkers/oracles/overload.h"
 #include "checkers/oracles/scanning_oracle.h"
-#include "harness/store/server_exits.h"
+#include "harness/server_exit.h"
 #include "tests/support/temporary_folder.h"
 
 namespace clew {

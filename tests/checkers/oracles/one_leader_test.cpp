@@ -1,4 +1,4 @@
-#include "checkers/oracles/one_leader.h"
+#include "harness/checks/leaders/one_leader.h"
 
 #include <gtest/gtest.h>
 

@@ -1,8 +1,8 @@
-#include "checkers/oracles/server_health.h"
+#include "harness/checks/server_health/server_health.h"
 
 #include <gtest/gtest.h>
 
-#include "checkers/oracles/alarm_search.h"
+#include "harness/checks/server_health/alarm_search.h"
 
 namespace clew {
 namespace {

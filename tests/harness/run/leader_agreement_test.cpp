@@ -1,4 +1,4 @@
-#include "harness/run/leader_agreement.h"
+#include "nemesis/leader_agreement.h"
 
 #include <gtest/gtest.h>
 

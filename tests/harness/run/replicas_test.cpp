@@ -1,11 +1,11 @@
-#include "harness/run/replicas.h"
+#include "harness/checks/replicas/replicas.h"
 
 #include <gtest/gtest.h>
 
 #include <atomic>
 
-#include "checkers/oracles/equal_members.h"
 #include "checkers/oracles/oracle.h"
+#include "harness/checks/replicas/equal_members.h"
 #include "tests/support/loopback_cluster.h"
 #include "tests/support/sleepers.h"
 #include "tests/support/temporary_folder.h"

@@ -1,10 +1,10 @@
-#include "harness/run/state_watch.h"
+#include "harness/checks/replicas/state_watch.h"
 
 #include <gtest/gtest.h>
 
 #include <atomic>
 
-#include "checkers/oracles/equal_members.h"
+#include "harness/checks/replicas/equal_members.h"
 #include "tests/support/loopback_cluster.h"
 #include "tests/support/running_time.h"
 #include "tests/support/sleepers.h"

@@ -6,9 +6,9 @@
 #include <thread>
 
 #include "checkers/oracles/oracle.h"
+#include "harness/checks/member_lists/probe.h"
 #include "harness/error.h"
 #include "harness/nemesis.h"
-#include "harness/run/member_agreement.h"
 #include "nemesis/members.h"
 #include "nemesis/schedule/plan.h"
 #include "tests/support/loopback_cluster.h"

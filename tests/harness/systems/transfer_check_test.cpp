@@ -1,8 +1,7 @@
-#include "harness/run/transfer_check.h"
-
 #include <gtest/gtest.h>
 
 #include "checkers/oracles/oracle.h"
+#include "harness/checks/transfers/probe.h"
 #include "harness/leadership_transfer.h"
 #include "tests/support/loopback_cluster.h"
 #include "tests/support/sleepers.h"

@@ -4,7 +4,7 @@
 #include <map>
 #include <set>
 
-#include "checkers/oracles/server_health.h"
+#include "harness/checks/server_health/server_health.h"
 #include "harness/error.h"
 #include "harness/nemesis.h"
 #include "nemesis/schedule/plan.h"

@@ -10,7 +10,7 @@
 #include "harness/error.h"
 #include "harness/lab/lab.h"
 #include "harness/nemesis.h"
-#include "nemesis/schedule/conductor.h"
+#include "nemesis/executor/executor.h"
 #include "nemesis/schedule/plan.h"
 #include "tests/nemesis/chatting_lab.h"
 #include "tests/support/running_time.h"

@@ -14,7 +14,7 @@
 
 #include "harness/error.h"
 #include "harness/nemesis.h"
-#include "nemesis/schedule/conductor.h"
+#include "nemesis/executor/executor.h"
 #include "nemesis/schedule/plan.h"
 #include "tests/support/loopback_cluster.h"
 #include "tests/support/sleepers.h"

@@ -8,7 +8,7 @@
 #include <map>
 #include <thread>
 
-#include "nemesis/schedule/conductor.h"
+#include "nemesis/executor/executor.h"
 #include "tests/support/loopback_cluster.h"
 #include "tests/support/running_time.h"
 #include "tests/support/sleepers.h"

@@ -1,4 +1,4 @@
-#include "nemesis/schedule/events.h"
+#include "nemesis/executor/events.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "nemesis/schedule/journal.h"
+#include "nemesis/executor/journal.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "nemesis/schedule/leader_watch.h"
+#include "nemesis/executor/leader_watch.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "nemesis/schedule/log_watch.h"
+#include "nemesis/executor/log_watch.h"
 
 #include <gtest/gtest.h>
 

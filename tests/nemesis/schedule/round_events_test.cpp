@@ -1,6 +1,6 @@
 #include <gtest/gtest.h>
 
-#include "nemesis/schedule/events.h"
+#include "nemesis/executor/events.h"
 
 namespace clew {
 namespace {

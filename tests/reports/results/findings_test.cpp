@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 
-#include "checkers/oracles/equal_members.h"
 #include "checkers/oracles/oracle.h"
+#include "harness/checks/replicas/equal_members.h"
 #include "reports/html/svg.h"
 #include "reports/reporter.h"
 #include "tests/support/sample_results.h"

@@ -1,0 +1,14 @@
+#pragma once
+
+namespace clew {
+
+// What `clew certify` may claim of a system.
+namespace claim_name {
+inline constexpr const char *linearizability = "linearizability", *durability = "durability",
+                            *progress = "progress", *one_leader = "one-leader",
+                            *convergence = "convergence", *membership = "membership",
+                            *upgrades = "upgrades", *health = "server-health";
+inline constexpr const char* every = "*";
+}  // namespace claim_name
+
+}  // namespace clew

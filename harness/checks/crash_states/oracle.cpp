@@ -1,0 +1,118 @@
+// Crash consistency: a server must start from whatever a crash can leave on its disk.
+
+#include <algorithm>
+
+#include "checkers/oracles/symptoms.h"
+#include "harness/checks/check.h"
+#include "harness/checks/crash_states/probe.h"
+#include "harness/checks/crash_states/record.h"
+#include "harness/known_issue.h"
+
+namespace clew {
+namespace {
+
+struct CrashStatesOracle final : EvidenceOracle, Check {
+  using enum CrashTrial::Result;
+
+  static constexpr std::string_view name = "crash-states";
+  static constexpr std::string_view summary =
+      "a server starts from what a crash would have left on its disk";
+  static constexpr int rank = 12;
+
+  static std::size_t count(const std::vector<CrashTrial>& trials, CrashTrial::Result result) {
+    return static_cast<std::size_t>(std::ranges::count(trials, result, &CrashTrial::result));
+  }
+
+  static Nanos last_start_before(const Onset& failure, const std::vector<CrashTrial>& trials) {
+    Nanos last{};
+    for (const CrashTrial& trial : trials)
+      if (trial.result == started && trial.node == failure.node &&
+          trial.time < failure.first_symptom)
+        last = std::max(last, trial.time);
+    return last;
+  }
+
+  static Symptom symptom_of(const CrashTrial& failure) {
+    std::string sentence = failure.node + " would not survive " + failure.crash + " at " +
+                           format_duration(failure.time) + ": " + failure.reason;
+    if (failure.diagnosis == empty_node_diagnosis)
+      sentence += ". It had acknowledged nothing yet, so no data is lost";
+    if (!failure.folder.empty()) sentence += ". Its data and log are in " + failure.folder;
+    return {
+        .anomaly = cannot_restart_anomaly,
+        .text = text_pattern(failure.reason),
+        .sentence = sentence,
+        .onset = {
+            .first_symptom = failure.time, .node = failure.node, .diagnosis = failure.diagnosis}};
+  }
+
+  std::optional<Verdict> check(const History& /*history*/, const RunEvidence& run) const override {
+    const auto& trials = run.records.all<CrashTrial>();
+    const std::size_t starts = count(trials, started);
+    if (starts == 0) return std::nullopt;  // The server may be unable to run as a copy.
+    const std::string tally = "servers started from " + std::to_string(starts) + " of " +
+                              std::to_string(trials.size()) + " crash states";
+    Verdict verdict;
+    for (const CrashTrial& trial : trials)
+      if (trial.result == failed) add_symptom(verdict.symptoms, symptom_of(trial));
+    // A node that loses data comes before an empty one.
+    std::stable_partition(verdict.symptoms.begin(), verdict.symptoms.end(),
+                          [](const Symptom& it) { return it.onset.diagnosis.empty(); });
+    for (Symptom& symptom : verdict.symptoms) {
+      symptom.onset.last_good = last_start_before(symptom.onset, trials);
+      verdict.reason += symptom.sentence + "; ";
+    }
+    verdict.reason += tally;
+    if (verdict.symptoms.empty()) return verdict;
+    verdict.outcome = Outcome::invalid;
+    verdict.anomaly = cannot_restart_anomaly;
+    verdict.onset = verdict.symptoms.front().onset;
+    return verdict;
+  }
+
+  void cover(const RunEvidence& run, Coverage& coverage) const override {
+    const auto& trials = run.records.all<CrashTrial>();
+    if (trials.empty()) return;
+    const std::size_t starts = count(trials, started);
+    coverage.situations.insert(
+        coverage.situations.begin(),
+        {"crash-state", "a copy of a server starts from what a crash would have left", starts});
+    if (starts == 0) {
+      coverage.untested.push_back(
+          {"crash states", "no isolated copy of a server started: " + trials.front().reason});
+    } else if (const std::size_t open = count(trials, undecided); open > 0) {
+      coverage.untested.push_back(
+          {std::to_string(open) + " of " + std::to_string(trials.size()) + " crash states",
+           "the first: " + std::ranges::find(trials, undecided, &CrashTrial::result)->reason});
+    }
+  }
+
+  std::string_view headline(const Verdict& /*invalid*/) const override {
+    return "A SERVER CANNOT RESTART AFTER A CRASH";
+  }
+  bool fails_if_writes_are_lost() const override { return true; }
+  const char* claim() const override { return claim_name::health; }
+  // A node that had acknowledged nothing has lost nothing.
+  const char* refuted_claim(const Verdict& invalid) const override {
+    const auto is_of_empty_node = [](const Symptom& it) {
+      return it.onset.diagnosis == empty_node_diagnosis;
+    };
+    return !invalid.symptoms.empty() && std::ranges::all_of(invalid.symptoms, is_of_empty_node)
+               ? claim()
+               : claim_name::durability;
+  }
+  std::optional<CheckOption> option() const override {
+    return {{.help = "start isolated copies of the servers from what a crash would have left on "
+                     "disk; auto: in steered runs of a system that promises durability",
+             .subject = "crash states",
+             .needs_lab_disks = true}};
+  }
+  std::unique_ptr<Probe> probe(LiveRun& run) const override {
+    return std::make_unique<CrashStateCheck>(run);
+  }
+};
+
+const Register<Oracle, CrashStatesOracle> crash_states_oracle_registered;
+
+}  // namespace
+}  // namespace clew

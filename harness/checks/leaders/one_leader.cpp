@@ -1,0 +1,140 @@
+#include "harness/checks/leaders/one_leader.h"
+
+#include <algorithm>
+
+#include "checkers/oracles/excuses.h"
+#include "harness/alarm_match.h"
+#include "harness/checks/check.h"
+#include "harness/checks/probe.h"
+
+namespace clew {
+
+void OneLeader::hear(const std::string& node, std::string_view log_line) {
+  const auto term = term_won(log_line, elected_);
+  if (!term) return;
+  Reign& reign = terms_[*term][node];
+  if (++reign.elections <= 2) reign.lines.emplace_back(log_line);
+  if (reign.source.empty()) reign.source = "according to its log";
+}
+
+void OneLeader::hear(const std::vector<LeaderSpan>& claims) {
+  for (const LeaderSpan& claim : claims) {
+    if (!claim.certain) continue;
+    std::string& source = terms_[claim.term][claim.node].source;
+    if (source.empty()) source = "it reported that after " + format_duration(claim.from);
+  }
+}
+
+std::optional<Verdict> OneLeader::verdict(const std::vector<FaultRecord>& faults) const {
+  if (terms_.empty()) return std::nullopt;
+  Verdict verdict{.checker = "leaders",
+                  .reason = "each of " + std::to_string(terms_.size()) + " terms had one leader"};
+  if (terms_.size() == 1) verdict.reason = "the only term had one leader";
+  for (const auto& [term, leaders] : terms_) {
+    std::string who;
+    for (const auto& [node, reign] : leaders)
+      who += (who.empty() ? "" : " and ") + node + " (" + reign.source +
+             (reign.elections > 1 ? ", " + std::to_string(reign.elections) + " times" : "") + ")";
+    if (leaders.size() < 2 && leaders.begin()->second.elections < 2) continue;
+    verdict.reason =
+        (leaders.size() < 2 ? "One term was won twice: term " : "Two leaders in one term: term ") +
+        std::to_string(term) + " was won by " + who;
+    const Cause excuse = excuse_for_data(faults);
+    verdict.outcome = excuse.empty() ? Outcome::invalid : Outcome::unknown;
+    if (excuse.empty())
+      verdict.anomaly = "two-leaders";
+    else
+      verdict.cause = {"two-leaders-in-one-term,-but-" + excuse.code(),
+                       "two leaders in one term, but " + excuse};
+    break;
+  }
+  return verdict;
+}
+
+std::optional<Onset> OneLeader::onset(
+    const std::vector<LeaderSpan>& claims,
+    const std::function<Nanos(const std::string&, const std::string&)>& logged_at) const {
+  const auto contested = std::ranges::find_if(terms_, [](const auto& term) {
+    return term.second.size() > 1 || term.second.begin()->second.elections > 1;
+  });
+  if (contested == terms_.end()) return std::nullopt;
+  const std::int64_t term = contested->first;
+  std::vector<std::pair<Nanos, std::string>> wins;
+  for (const auto& [node, reign] : contested->second) {
+    Nanos polled = never;
+    for (const LeaderSpan& claim : claims)
+      if (claim.node == node && claim.term == term) polled = std::min(polled, claim.from);
+    wins.emplace_back(
+        reign.lines.empty() ? polled : std::min(polled, logged_at(node, reign.lines[0])), node);
+    if (reign.lines.size() > 1 && reign.lines[1] != reign.lines[0])
+      wins.emplace_back(logged_at(node, reign.lines[1]), node);
+  }
+  wins.resize(std::max<std::size_t>(wins.size(), 2), {never, wins.front().second});
+  std::ranges::sort(wins);
+  Onset onset{.last_good = Nanos{0}, .first_symptom = wins[1].first, .node = wins[1].second};
+  if (contested->second.size() > 1) onset.diagnosis = "split-brain";
+  // The next term bounds an election without a time, unless terms were forgotten.
+  const bool bounded =
+      wins[1].first == never && std::ranges::is_sorted(claims, {}, &LeaderSpan::term);
+  for (const LeaderSpan& claim : claims)
+    if (bounded && claim.term > term)
+      onset.first_symptom = std::min(onset.first_symptom, claim.from);
+  for (const LeaderSpan& claim : claims) {
+    if (claim.term < term)
+      onset.last_good = std::max(onset.last_good, std::min(claim.to, wins[0].first));
+    if (claim.term > term && claim.from < wins[1].first && wins[1].first != never)
+      onset.last_good = std::max(onset.last_good, claim.from);
+  }
+  return onset;
+}
+
+namespace {
+
+// Only for --fail-fast: the logs are the record.
+class LeadersProbe final : public Probe {
+ public:
+  using Probe::Probe;
+
+  void on(const LogEvent& log) override {
+    if (!term_won(log.line, elected_)) return;
+    leaders_.hear(log.node, log.line);
+    const auto is_split = [&](const auto& faults) {
+      const auto verdict = leaders_.verdict(faults);
+      return verdict && verdict->outcome == Outcome::invalid &&
+             !run_.setting.waivers.waive(verdict->anomaly);
+    };
+    if (run_.test_faults(is_split)) run_.found_violation();
+  }
+
+ private:
+  const std::string elected_ = run_.setting.system.facts().elected_words;
+  OneLeader leaders_{elected_};
+};
+
+struct LeadersOracle final : EvidenceOracle, Check {
+  static constexpr std::string_view name = "leaders";
+  static constexpr std::string_view summary = "no split brain: at most one leader in each term";
+  static constexpr int rank = 5;
+
+  std::optional<Verdict> check(const History& /*history*/, const RunEvidence& run) const override {
+    OneLeader leaders(run.elected_words);
+    leaders.hear(run.leaders);
+    if (!run.elected_words.empty())
+      run.read_logs([&](const auto& node, const auto& line) { leaders.hear(node, line); });
+    std::optional<Verdict> verdict = leaders.verdict(run.faults);
+    if (verdict) verdict->onset = leaders.onset(run.leaders, run.logged_at);
+    return verdict;
+  }
+  std::string_view headline(const Verdict& /*invalid*/) const override {
+    return "TWO LEADERS IN ONE TERM";
+  }
+  const char* claim() const override { return claim_name::one_leader; }
+  std::unique_ptr<Probe> probe(LiveRun& run) const override {
+    return run.setting.fails_fast ? std::make_unique<LeadersProbe>(run) : nullptr;
+  }
+};
+
+const Register<Oracle, LeadersOracle> one_leader_oracle_registered;
+
+}  // namespace
+}  // namespace clew

@@ -1,0 +1,84 @@
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <stop_token>
+#include <string>
+#include <vector>
+
+#include "harness/calibration.h"
+#include "harness/known_issue.h"
+#include "harness/nemesis.h"
+#include "harness/run_event.h"
+#include "harness/store/phases.h"
+
+namespace clew {
+
+// What a run offers its probes. Thread-safe. The functions work from Probe::start() on.
+class LiveRun {
+ public:
+  using FaultTest = std::function<bool(const std::vector<FaultRecord>&)>;
+  struct Setting {
+    Cluster& cluster;
+    System& system;
+    std::vector<Verb> verbs{};
+    std::filesystem::path folder{};
+    std::uint64_t seed = 0;
+    Nanos time_limit{};
+    Waivers waivers{};
+    bool is_steered = false;  // Or the replay of such a run.
+    bool fails_fast = false;
+    std::stop_token stop{};  // Ctrl-C.
+  };
+
+  explicit LiveRun(Setting given) : setting(std::move(given)) {}
+  virtual ~LiveRun() = default;
+
+  virtual Deadline zero() const = 0;
+  Nanos now() const { return Clock::now() - zero(); }
+  std::function<Nanos()> clock() const {
+    return [this] { return now(); };
+  }
+  virtual Asker* clients() = 0;
+  virtual std::optional<Calibration> calibration() const = 0;
+  // On the faults so far, without a copy. `test` must not call this object.
+  virtual bool test_faults(const FaultTest& test) const = 0;
+
+  virtual void publish(const RunEvent& event) = 0;
+  // If it cannot be written, the run ends without a verdict.
+  template <class Record>
+  void record(const Journal<Record>& journal, const Record& it) {
+    publish(RecordEvent{journal.file, JsonFields::encode(it)});
+  }
+  // There is a violation that is not waived. With --fail-fast, this ends the run.
+  virtual void found_violation() = 0;
+  virtual void warn(const std::string& text) = 0;
+  virtual void not_tested(Untested gap) = 0;
+  virtual void announce(const std::string& activity) = 0;
+  // Waits for the cluster, after a probe has disturbed it.
+  virtual bool recovers() = 0;
+
+  const Setting setting;
+};
+
+// The part of a check that acts during a run. It is made before the servers start, gets events from
+// start() on, and records what its oracle will need. Probes are called in the order of their ranks.
+class Probe : public Subscriber {
+ public:
+  explicit Probe(LiveRun& run) : run_(run) {}
+
+  virtual void start() {}
+  // In a steered run. The next round waits for it.
+  virtual void after_round(const std::vector<FaultRecord>& /*round*/,
+                           const std::stop_token& /*stop*/) {}
+  virtual void end_load() {}
+  // After the final reads, and only if the cluster has recovered.
+  virtual void examine() {}
+  // The last call. After `hurry`, it starts no more work.
+  virtual void finish(const std::stop_token& /*hurry*/) {}
+
+ protected:
+  LiveRun& run_;
+};
+
+}  // namespace clew

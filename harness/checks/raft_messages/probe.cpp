@@ -1,0 +1,144 @@
+#include "harness/checks/raft_messages/probe.h"
+
+#include <algorithm>
+#include <mutex>
+#include <optional>
+
+#include "checkers/oracles/excuses.h"
+#include "checkers/raft/raft_safety.h"
+#include "harness/checks/raft_messages/record.h"
+#include "harness/cluster.h"
+#include "harness/error.h"
+#include "harness/fault_record.h"
+#include "harness/lab/lab.h"
+#include "harness/lab/tcp_streams.h"
+#include "harness/raft/raft_traffic.h"
+#include "harness/util/polling.h"
+
+namespace clew {
+
+struct RaftMessageCheck::Shared {
+  explicit Shared(std::span<const Node> nodes)
+      : traffic(nodes, [this](const RaftProtocol& protocol, const RaftMessage& message) {
+          if (!safety) {
+            safety.emplace(protocol.changes_on_append);
+            result.library = protocol.name;
+          }
+          safety->see(message);
+          ++result.messages;
+          result.elections = safety->elections();
+          if (safety->violation()) result.violation = safety->violation();
+          if (safety->is_full()) result.why_incomplete = "too many terms passed without a commit";
+        }) {}
+
+  // False if the check wants nothing more.
+  template <class Decode>
+  bool see(const Decode& decode) {
+    const std::lock_guard lock(mutex);
+    if (is_finished || result.violation || !result.why_incomplete.empty()) return false;
+    try {
+      return decode();
+    } catch (const std::exception& e) {
+      result.why_incomplete = std::string("they could not be decoded: ") + e.what();
+      return false;
+    }
+  }
+
+  // Passes the bytes of one connection on to its decoder.
+  struct Reader final : ConnectionReader {
+    Reader(std::shared_ptr<Shared> of, const Flow& flow, Nanos opened)
+        : shared(std::move(of)), decoder(shared->traffic.open(flow, shared->since_start(opened))) {}
+
+    bool read(bool from_client, std::string_view bytes, Nanos now) override {
+      return shared->see(
+          [&] { return decoder->read(from_client, bytes, shared->since_start(now)); });
+    }
+
+    const std::shared_ptr<Shared> shared;
+    const std::unique_ptr<ConnectionReader> decoder;
+  };
+
+  Nanos since_start(Nanos time) const { return Deadline(time) - start; }
+
+  const Deadline start = Clock::now();
+  std::mutex mutex;  // Guards all below.
+  RaftTraffic traffic;
+  std::optional<RaftSafety> safety{};
+  RaftCheck result{};  // Its times count from `start`.
+  bool is_finished = false;
+};
+
+bool RaftMessageCheck::can_watch(Cluster& cluster) {
+  return dynamic_cast<Lab*>(&cluster) != nullptr || dynamic_cast<TapsStreams*>(&cluster) != nullptr;
+}
+
+RaftMessageCheck::RaftMessageCheck(LiveRun& run)
+    : Probe(run), shared_(std::make_shared<Shared>(run.setting.cluster.nodes())) {
+  Cluster& cluster = run.setting.cluster;
+  if (auto* streams = dynamic_cast<TapsStreams*>(&cluster)) {
+    streams->tap_streams(
+        [shared = shared_](const Flow& flow, Nanos opened) {
+          return std::make_unique<Shared::Reader>(shared, flow, opened);
+        },
+        [shared = shared_](const std::string& why) {
+          shared->see([&]() -> bool { throw HarnessError(why); });
+        });
+    return;
+  }
+  dynamic_cast<Lab&>(cluster).tap(
+      [shared = shared_](int from, int to, std::span<const char> frame) {
+        shared->see([&] {
+          return shared->traffic.see(from, to, frame, Clock::now() - shared->start), true;
+        });
+      });
+}
+
+void RaftMessageCheck::start() {
+  polling_ = std::jthread([this](const std::stop_token& stop) {
+    const auto has_found = [this] {
+      const std::lock_guard lock(shared_->mutex);
+      return shared_->result.violation.has_value();
+    };
+    while (!has_found())
+      if (!sleep_for(routine(std::chrono::milliseconds(20)), stop)) return;
+    save();
+  });
+}
+
+void RaftMessageCheck::finish(const std::stop_token& /*hurry*/) {
+  polling_ = {};
+  if (auto* streams = dynamic_cast<TapsStreams*>(&run_.setting.cluster)) streams->drain_streams();
+  {
+    const std::lock_guard lock(shared_->mutex);
+    shared_->is_finished = true;
+  }
+  save();
+}
+
+void RaftMessageCheck::save() {
+  std::unique_lock lock(shared_->mutex);
+  RaftCheck result = shared_->result;
+  lock.unlock();
+  if (result.violation) {
+    for (Nanos* time : {&result.violation->time, &result.violation->earlier})
+      *time = std::max(Nanos{0}, shared_->start + *time - run_.zero());
+    // Raft assumes that a disk keeps what it has synced.
+    Cause excuse;
+    const auto is_excused = [&](std::vector<FaultRecord> faults) {
+      std::erase_if(faults, [&](const FaultRecord& it) { return it.due > result.violation->time; });
+      excuse = excuse_for_data(faults);
+      return !excuse.empty();
+    };
+    if (run_.test_faults(is_excused)) {
+      result.why_incomplete = result.violation->text + ", but " + excuse;
+      result.violation.reset();
+    }
+  }
+  const bool has_violation = result.violation.has_value();
+  if (std::exchange(saved_violation_, has_violation) != has_violation)
+    run_.record(raft_journal, result);
+  if (has_violation && !run_.setting.waivers.waive(result.violation->anomaly))
+    run_.found_violation();
+}
+
+}  // namespace clew

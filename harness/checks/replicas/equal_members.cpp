@@ -1,0 +1,186 @@
+#include "harness/checks/replicas/equal_members.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "checkers/oracles/excuses.h"
+#include "checkers/oracles/scanning_oracle.h"
+
+namespace clew {
+namespace {
+
+// What one member told of one revision.
+struct Told {
+  std::string digest{};
+  int times = 0;  // In a row.
+  bool settled = false;
+  Nanos first{};  // Of these.
+  bool certain() const { return times > 1 || settled; }
+};
+
+using Revision = std::pair<std::int64_t, std::int64_t>;  // Revision, and where history begins.
+using ToldBy = std::map<std::string, Told>;              // By node.
+
+struct DriftFound {
+  std::string text{};
+  Nanos since{};
+};
+
+// "n1 and n2 hold one thing, n3 another"
+std::string told_apart(const std::map<std::string, std::vector<std::string>>& camps) {
+  std::vector<std::vector<std::string>> by_size;
+  for (const auto& [what, nodes] : camps) by_size.push_back(nodes);
+  std::stable_sort(by_size.begin(), by_size.end(),
+                   [](const auto& a, const auto& b) { return a.size() > b.size(); });
+  std::string text;
+  for (std::size_t i = 0; i < by_size.size(); ++i)
+    text += (i == 0 ? "" : ", ") + names_listed(by_size[i]) +
+            (i > 0                    ? " another"
+             : by_size[i].size() == 1 ? " holds one thing"
+                                      : " hold one thing");
+  return text;
+}
+
+bool all_agree(const ToldBy& told) {
+  return std::all_of(told.begin(), told.end(), [&](const auto& each) {
+    return each.second.digest == told.begin()->second.digest;
+  });
+}
+
+std::optional<DriftFound> difference_at(const Revision& moment, const ToldBy& told) {
+  std::map<std::string, std::vector<std::string>> camps;
+  DriftFound found;
+  for (const auto& [node, what] : told) {
+    if (!what.certain()) continue;
+    camps[what.digest].push_back(node);
+    found.since = std::max(found.since, what.first);
+  }
+  if (camps.size() < 2) return std::nullopt;
+  found.text =
+      (moment.first == 0 ? "after the same writes"
+                         : "after the same write, revision " + std::to_string(moment.first)) +
+      ", " + told_apart(camps);
+  return found;
+}
+
+// Once all was quiet, nobody may be behind.
+std::optional<DriftFound> difference_at_the_end(const std::vector<SeenState>& seen) {
+  std::map<std::string, std::vector<std::string>> camps;
+  std::string places;
+  DriftFound found;
+  for (const SeenState& each : seen) {
+    if (!each.settled || !each.state.error.empty()) continue;
+    const std::string revision = std::to_string(each.state.revision);
+    camps[revision].push_back(each.node);
+    found.since = std::max(found.since, each.time);
+  }
+  if (camps.size() < 2) return std::nullopt;
+  for (const auto& [revision, nodes] : camps)
+    places += (places.empty() ? "" : ", ") + names_listed(nodes) + " at " + revision;
+  found.text =
+      "all had caught up and nothing changed any more, and yet they stand at different "
+      "revisions: " +
+      places;
+  return found;
+}
+
+// "; n3 was not compared at the end: it did not answer"
+std::string left_out(const std::vector<SeenState>& seen) {
+  std::string text;
+  std::set<std::int64_t> begins;  // Where the history of each began.
+  for (const SeenState& each : seen) {
+    if (!each.settled) continue;
+    if (each.state.error.empty())
+      begins.insert(each.state.compacted);
+    else
+      text += "; " + each.node + " was not compared at the end: " + each.state.error;
+  }
+  if (begins.empty()) text += "; they were not compared once everything was healed";
+  if (begins.size() > 1) text += "; at the end they had different compaction revisions";
+  return text;
+}
+
+}  // namespace
+
+std::optional<Verdict> judge_members(const std::vector<SeenState>& seen,
+                                     const std::vector<FaultRecord>& faults) {
+  std::map<Revision, ToldBy> moments;
+  std::set<std::string> members;
+  for (const SeenState& each : seen) {
+    if (!each.state.error.empty()) continue;
+    Told& told = moments[{each.state.revision, each.state.compacted}][each.node];
+    if (told.times == 0 || told.digest != each.state.digest)
+      told = {.digest = each.state.digest, .first = each.time};
+    ++told.times;
+    members.insert(each.node);
+    told.settled = told.settled || each.settled;
+  }
+  std::size_t compared = 0;
+  std::set<Nanos> agreements;  // When all of them did.
+  std::optional<DriftFound> first = difference_at_the_end(seen);
+  for (const auto& [moment, told] : moments) {
+    if (told.size() < 2) continue;
+    ++compared;
+    const auto found = difference_at(moment, told);
+    if (found && (!first || found->since < first->since)) first = found;
+    if (told.size() == members.size() && all_agree(told))
+      agreements.insert(told.begin()->second.first);
+  }
+  if (compared == 0 && !first) return std::nullopt;
+  Verdict verdict{.checker = "members"};
+  if (!first) {
+    verdict.reason = std::to_string(members.size()) + " members held the same at " +
+                     std::to_string(compared) + (compared == 1 ? " moment" : " moments") +
+                     left_out(seen);
+    return verdict;
+  }
+  verdict.reason =
+      "Members differ: " + first->text + "; seen after " + format_duration(first->since);
+  const auto later = agreements.lower_bound(first->since);
+  const Nanos agreed = later == agreements.begin() ? Nanos{} : *std::prev(later);
+  if (agreed > Nanos{} && later == agreements.end())
+    verdict.reason += "; all agreed after " + format_duration(agreed);
+  verdict.onset = Onset{.last_good = agreed, .first_symptom = first->since};
+  const Cause excuse = excuse_for_data(faults);
+  if (excuse.empty()) {
+    verdict.outcome = Outcome::invalid;
+    verdict.anomaly = "members-differ";
+  } else {
+    verdict.outcome = Outcome::unknown;
+    verdict.cause = {"members-differ,-but-" + excuse.code(), "members differ, but " + excuse};
+  }
+  return verdict;
+}
+
+std::map<std::string, std::uint64_t> count_comparisons(const std::vector<SeenState>& seen) {
+  std::map<Revision, std::set<std::string>> nodes_at;
+  for (const SeenState& each : seen)
+    if (each.state.error.empty())
+      nodes_at[{each.state.revision, each.state.compacted}].insert(each.node);
+  std::map<std::string, std::uint64_t> counts;
+  for (const auto& [revision, nodes] : nodes_at)
+    if (nodes.size() > 1)
+      for (const std::string& node : nodes) ++counts[node];
+  return counts;
+}
+
+namespace {
+
+struct MembersOracle final : EvidenceOracle {
+  static constexpr std::string_view name = "members";
+  static constexpr std::string_view summary =
+      "no replica divergence: members at one revision hold the same data";
+  static constexpr int rank = 4;
+
+  std::optional<Verdict> check(const History& /*history*/, const RunEvidence& run) const override {
+    return judge_members(run.members, run.faults);
+  }
+  std::string_view headline(const Verdict& /*invalid*/) const override { return "MEMBERS DIFFER"; }
+  const char* claim() const override { return claim_name::convergence; }
+};
+
+const Register<Oracle, MembersOracle> equal_members_oracle_registered;
+
+}  // namespace
+}  // namespace clew

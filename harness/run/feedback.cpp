@@ -1,0 +1,74 @@
+#include "harness/run/feedback.h"
+
+#include "harness/verbs.h"
+
+namespace clew {
+namespace {
+
+std::vector<std::string> names_of_nodes(const Cluster& cluster) {
+  std::vector<std::string> names;
+  for (const Node& node : cluster.nodes()) names.push_back(node.name);
+  return names;
+}
+
+}  // namespace
+
+Feedback::Feedback(const LiveRun& run, const RunSpec& spec)
+    : calibrator(spec.rate, spec.calibrates_timeouts, spec.calibration, spec.burst_gap),
+      // Only registers are sure to be read and written through every node all the time.
+      service(has_registers(run.setting.verbs) ? run.setting.verbs : std::vector<Verb>{},
+              run.setting.system.facts().slowest_start),
+      situations(names_of_nodes(run.setting.cluster), run.setting.system.facts().log_patterns,
+                 run.clock(),
+                 [this](const std::string& name, const std::string& node) {
+                   triggers_->reached(name, node);
+                 }),
+      run_(run),
+      has_faults_(spec.is_steered() || !spec.schedule.empty()) {
+  if (spec.calibration && spec.calibration->rate < spec.rate) relief.enable();
+}
+
+void Feedback::connect(Runner& clients, Events& triggers) {
+  clients_ = &clients;
+  triggers_ = &triggers;
+  triggers.on_recovery([this] {
+    clients_->end_backoff();
+    burst();
+  });
+}
+
+void Feedback::burst() {
+  if (calibrator.bursts().see_change(run_.now())) clients_->end_waits();
+}
+
+void Feedback::on(const OperationEvent& event) {
+  if (has_faults_) service.see(event.op);
+  if (event.is_write) {
+    situations.see_write(event.op);
+    writes.see(event.op);
+  }
+  triggers_->told(event.op, event.is_write && event.op.kind == Kind::ok);
+}
+
+void Feedback::on(const FaultEvent& event) {
+  const FaultRecord& fault = event.fault;
+  situations.see(fault);
+  relief.see(fault);
+  service.see(fault);
+  if (fault.applied == never || fault.healed != never) return;
+  burst();
+  if (event.place.scenario == calibration_scenario && !fault.verified && fault.healing == never)
+    calibrator.await_write_after(fault.applied);
+}
+
+void Feedback::on(const LeaderEvent& event) {
+  situations.see(event.span);
+  triggers_->leader(event.span);
+}
+
+void Feedback::on(const LogEvent& event) {
+  situations.see_log(event.node, event.line);
+  if (triggers_->wants_logs()) triggers_->log_line(event.node, event.line);
+}
+
+}  // namespace clew

@@ -1,0 +1,44 @@
+#pragma once
+
+#include "harness/checks/probe.h"
+#include "harness/run/calibrator.h"
+#include "harness/run/load_relief.h"
+#include "harness/run/node_service.h"
+#include "harness/run/runner.h"
+#include "harness/run/spec.h"
+#include "harness/run/write_progress.h"
+#include "nemesis/executor/events.h"
+#include "nemesis/schedule/situations.h"
+
+namespace clew {
+
+inline constexpr const char* calibration_scenario = "calibration";
+
+// What the events so far say of the cluster. The load, the faults and their planner adapt to it.
+class Feedback final : public Subscriber {
+ public:
+  Feedback(const LiveRun& run, const RunSpec& spec);
+  // Before the first event.
+  void connect(Runner& clients, Events& triggers);
+
+  void on(const OperationEvent& event) override;
+  void on(const FaultEvent& event) override;
+  void on(const LeaderEvent& event) override;
+  void on(const LogEvent& event) override;
+
+  Calibrator calibrator;
+  LoadRelief relief{};
+  WriteProgress writes{};
+  NodeService service;
+  Situations situations;
+
+ private:
+  void burst();
+
+  const LiveRun& run_;
+  const bool has_faults_;
+  Runner* clients_ = nullptr;
+  Events* triggers_ = nullptr;
+};
+
+}  // namespace clew

@@ -1,0 +1,27 @@
+#pragma once
+
+#include <optional>
+#include <thread>
+
+#include "harness/checks/probe.h"
+#include "harness/run/exit_watch.h"
+#include "nemesis/executor/events.h"
+#include "nemesis/executor/fsync_watch.h"
+#include "nemesis/executor/leader_watch.h"
+#include "nemesis/executor/log_watch.h"
+
+namespace clew {
+
+// The threads that look at the cluster, and publish what they see.
+struct Watchers {
+  // `hears_elections`: from the logs, even if no fault in `triggers` waits for a leader.
+  Watchers(LiveRun& run, Events& triggers, bool hears_elections);
+
+  ExitWatch exits;
+  LeaderWatch leaders;
+  std::jthread cpu_waits;
+  std::optional<LogWatch> logs{};
+  std::optional<FsyncWatch> fsyncs{};
+};
+
+}  // namespace clew

@@ -1,0 +1,27 @@
+#pragma once
+
+#include <algorithm>
+#include <array>
+#include <string>
+
+#include "harness/clock.h"
+
+namespace clew {
+
+// A line of exits.jsonl: a server ended, and not by SIGKILL.
+struct ServerExit {
+  Nanos time{};  // When it was noticed.
+  std::string node{}, service{};
+  std::string ending{};  // As in ProcessStatus.
+};
+
+// Such as by SIGSEGV or SIGABRT. A plain exit may be how a correct server asks for a restart.
+inline bool is_crash(const ServerExit& exit) {
+  constexpr std::array endings{"killed by SIGSEGV", "killed by SIGABRT", "killed by SIGBUS",
+                               "killed by SIGILL", "killed by SIGFPE", "killed by SIGTRAP",
+                               // How a shell script passes on SIGABRT and SIGSEGV.
+                               "exited with 134", "exited with 139"};
+  return std::ranges::any_of(endings, [&](const char* it) { return exit.ending.starts_with(it); });
+}
+
+}  // namespace clew

@@ -1,0 +1,33 @@
+#pragma once
+
+#include "harness/cpu_wait.h"
+#include "harness/known_issue.h"
+#include "harness/member_state.h"
+#include "harness/store/journal.h"
+
+namespace clew {
+
+// The journals that belong to no one check.
+
+inline void fields(JsonFields& json, CpuWait& it) {
+  json("from", it.from)("to", it.to)("mean", it.mean);
+}
+inline constexpr Journal<CpuWait> cpu_wait_journal{"cpu-wait.jsonl"};
+
+inline void fields(JsonFields& json, SeenState& it) {
+  MemberState& state = it.state;
+  json("time", it.time)("node", it.node)("settled", it.settled)
+      .optional("error", state.error, !state.error.empty());
+  if (state.error.empty())
+    json("revision", state.revision)("compacted", state.compacted)("digest", state.digest);
+}
+inline constexpr Journal<SeenState> member_journal{"members.jsonl"};
+
+// Those in force when a run began, so that a later check waives the same.
+inline void fields(JsonFields& json, KnownIssue& it) {
+  json("fingerprint", it.fingerprint)("text", it.text)("diagnosis", it.diagnosis);
+  json("reason", it.reason)("expires", it.expires);
+}
+inline constexpr Journal<KnownIssue> known_issue_journal{"known-issues.jsonl"};
+
+}  // namespace clew

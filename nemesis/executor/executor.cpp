@@ -1,0 +1,411 @@
+#include "nemesis/executor/executor.h"
+
+#include <signal.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "harness/error.h"
+#include "harness/round_step.h"
+#include "harness/util/polling.h"
+#include "harness/util/text.h"
+#include "nemesis/schedule/plan.h"
+#include "nemesis/targets.h"
+
+namespace clew {
+namespace {
+
+constexpr auto inject_patience = std::chrono::seconds(5);
+constexpr Nanos leader_patience = std::chrono::seconds(3);  // For one to be elected.
+constexpr Nanos step_patience = std::chrono::milliseconds(500);
+constexpr auto heal_patience = std::chrono::seconds(10);
+constexpr Nanos heal_evidence_patience = std::chrono::seconds(5);
+constexpr int heal_tries = 3;
+
+// In the simulator, where each look costs real time, a long wait has fewer of them.
+Nanos next_look(Nanos began, Nanos now) {
+  return now + std::clamp((now - began) / 4, look_every, routine(look_every));
+}
+
+// What a fault cannot tell is no evidence, and no reason not to heal it.
+template <class Look>
+Evidence look_safely(const Look& look) {
+  try {
+    return look();
+  } catch (const std::exception& e) {
+    return {.text = std::string("cannot be determined: ") + e.what()};
+  }
+}
+
+// "" when it went well.
+template <class Step>
+std::string failure_of(const Step& step) {
+  try {
+    step();
+    return {};
+  } catch (const std::exception& e) { return *e.what() != '\0' ? e.what() : "unknown error"; }
+}
+
+bool aims_at_leader(const FaultRecord& plan) {
+  return !parse_hit_target(plan.target) && (plan.target.find("leader") != std::string::npos ||
+                                            plan.target.find("follower") != std::string::npos);
+}
+
+// Until when inject() may take. What needs a leader waits for one, rather than being lost; nor is a
+// short step of a scenario lost, and all that waits for it, because the machine is busy.
+Nanos latest_start(const FaultRecord& plan, const Fault& fault) {
+  if (plan.planned_heal == never) return never;
+  const double time = static_cast<double>((plan.planned_heal - plan.due).count());
+  return plan.due + Nanos(static_cast<std::int64_t>(time * fault.inject_share())) +
+         (aims_at_leader(plan) ? leader_patience : Nanos{0}) +
+         (round_of(plan).empty() ? Nanos{0} : step_patience);
+}
+
+}  // namespace
+
+std::vector<std::string> heal_everything(Arena& arena, const std::vector<std::string>& killed) {
+  std::vector<std::string> problems;
+  const auto note = [&](const std::string& what, const std::string& error) {
+    if (!error.empty()) problems.push_back(what + ": " + error);
+  };
+  if (Network* network = arena.cluster.network())
+    note("links could not be healed", failure_of([&] { network->remove_all(); }));
+  for (const Node& node : arena.cluster.nodes()) {
+    note("the disk of " + node.name + " could not be healed", failure_of([&] {
+           if (Disk* disk = arena.cluster.disk(node)) disk->set({});
+         }));
+    note(node.name + " could not be woken",
+         failure_of([&] { arena.cluster.signal(node, SIGCONT); }));
+    for (const Node& server : arena.cluster.servers(node)) {
+      ProcessStatus found;
+      note(server.text() + " could not be started again", failure_of([&] {
+             found = arena.cluster.status(server);
+             if (found.life == Life::gone) arena.system.start(arena.cluster, server);
+           }));
+      // The faults have put back what they took down: this is a crash, or a heal that failed.
+      if (found.life == Life::gone &&
+          !(found.ending == "killed by SIGKILL" && contains(killed, node.name)))
+        note(server.text() + " was found dead", found.ending);
+    }
+  }
+  return problems;
+}
+
+FaultExecutor::FaultExecutor(Arena arena, FaultJournal& journal, std::function<Nanos()> now,
+                             std::uint64_t seed, std::function<void(const FaultRecord&)> observer)
+    : arena_(std::move(arena)),
+      journal_(journal),
+      now_(std::move(now)),
+      seed_(seed),
+      observer_(std::move(observer)),
+      events_({}, now_) {}
+
+std::size_t FaultExecutor::add(const std::vector<FaultRecord>& faults) {
+  std::unique_lock lock(mutex_);
+  const std::size_t first = records_.size();
+  for (const FaultRecord& fault : faults) {
+    std::unique_ptr<Fault> made = make_fault(fault);
+    entries_.emplace_back().fault = std::move(made);
+    records_.push_back(fault);
+  }
+  lock.unlock();
+  for (const FaultRecord& fault : faults) journal_.write(fault, "planned", now_());
+  return first;
+}
+
+void FaultExecutor::make_due(std::size_t index, Nanos late) {
+  update(index, "", [&](FaultRecord& changed) {
+    changed.due = changed.planned + late;
+    if (changed.planned_heal != never) changed.planned_heal += late;
+  });
+}
+
+bool FaultExecutor::await_event(std::size_t index, const std::atomic<Nanos>& delay,
+                                const std::stop_token& stop,
+                                const std::function<bool()>& is_obsolete) {
+  const FaultRecord plan = record(index);
+  std::optional<Event> event;
+  Nanos late{};
+  do {
+    late = delay;
+    const Nanos latest = plan.latest == never ? never : plan.latest + late;
+    event = events_.await(index, Events::Edge::on, latest, stop);
+  } while (!event && !stop.stop_requested() && late != delay.load());
+  if (!event || (is_obsolete && is_obsolete())) {
+    // No news where the run ends before its round.
+    update(index, stop.stop_requested() && !round_of(plan).empty() ? "" : "failed",
+           [&](FaultRecord& failed) {
+             failed.error = "could not be applied: the event that it waited for did not occur: " +
+                            sentence_of(plan.on);
+           });
+    return false;
+  }
+  const Nanos due = std::max(event->time + plan.on.delay, plan.planned);
+  entry(index).key = event->key;
+  entry(index).node = event->node;
+  update(index, "", [&](FaultRecord& changed) {
+    changed.due = due;
+    changed.cause = event->text;
+    if (plan.lasts != never) changed.planned_heal = due + plan.lasts;
+  });
+  return sleep_until(due, stop);
+}
+
+void FaultExecutor::leave_out(std::size_t index, const std::string& why) {
+  update(index, "failed", [&](FaultRecord& out) { out.error = "left out: " + why; });
+}
+
+void FaultExecutor::execute(std::size_t index, const std::stop_token& stop,
+                            std::function<Nanos()> next_due) {
+  if (frozen_) return;
+  if (now_() >= latest_start(record(index), *entry(index).fault))
+    return leave_out(index, "the one before it had taken too long");
+  // It would hide what the other one has more time for.
+  if (overtime_ > 0) return leave_out(index, "another one was not done yet");
+  entry(index).next_due = std::move(next_due);
+  const bool applied = inject(index);
+  events_.settled(index, Events::Edge::on);
+  if (applied) watch(index, stop);
+  if (!frozen_) heal(index);  // Also what got half way.
+  events_.settled(index, Events::Edge::until);
+  entry(index).next_due = nullptr;
+}
+
+Order FaultExecutor::order_of(std::size_t index, const FaultRecord& plan) const {
+  Order order{
+      .id = plan.id, .kind = plan.kind, .target = target_at(plan.target, entry(index).node)};
+  // Who was just elected is hit before all others know of it.
+  const std::string elected = plan.on.event == "leader" ? entry(index).node : "";
+  if (plan.target == "leader" && is_target(entry(index).fault->targets(), elected, {}))
+    order.target = elected;
+  const auto target = parse_hit_target(plan.target);
+  if (!target) return order;
+  const std::vector<std::string> hit = events_.hit_by(target->id);
+  if (hit.empty()) throw HarnessError(target->id + " has hit no node");
+  order.target.clear();
+  for (const Node& node : arena_.cluster.nodes())
+    if (target->others != (std::find(hit.begin(), hit.end(), node.name) != hit.end()))
+      order.target += (order.target.empty() ? "" : "+") + node.name;
+  return order;
+}
+
+bool FaultExecutor::inject(std::size_t index) {
+  const FaultRecord plan = record(index);
+  const Deadline deadline =
+      Clock::now() + std::clamp<Nanos>(latest_start(plan, *entry(index).fault) - now_(), Nanos{0},
+                                       inject_patience);
+  // A stream for each: what one fault met does not change what the next one draws.
+  Rng rng = Rng::stream(seed_, "fault " + plan.id);
+  Value hit;
+  const std::string leader = events_.leader_now();
+  const std::string error = failure_of([&] {
+    Order order = order_of(index, plan);
+    order.key = entry(index).key;
+    hit = entry(index).fault->inject(arena_, order, rng, deadline);
+  });
+  const Nanos applied = now_();
+  if (!error.empty()) {
+    hit = entry(index).fault->partly_hit();  // Not in update(), which holds the mutex.
+    update(index, "failed", [&](FaultRecord& failed) {
+      failed.error = "could not be applied: " + error;
+      failed.hit = std::move(hit);
+    });
+    return false;
+  }
+  update(index, "applied", [&](FaultRecord& changed) {
+    changed.applied = applied;
+    // It lasts as long as planned, however long it waited for a leader.
+    if (aims_at_leader(plan) && plan.planned_heal != never)
+      changed.planned_heal += applied - plan.due;
+    changed.leader = leader;
+    changed.hit = std::move(hit);
+  });
+  events_.applied(record(index));
+  return true;
+}
+
+// Until it is time to heal. The evidence is looked at once more right before:
+// by then it tells the whole story ("1,204 frames dropped").
+void FaultExecutor::watch(std::size_t index, const std::stop_token& stop) {
+  bool seen = false;
+  const auto look = [&](bool last) {
+    const Evidence evidence = look_safely([&] { return entry(index).fault->verify(arena_); });
+    if (!evidence.holds && (seen || !last)) return;
+    update(index, evidence.holds && !seen ? "verified" : "", [&](FaultRecord& changed) {
+      changed.verified = evidence.holds;
+      changed.evidence = evidence.text;
+    });
+    seen = seen || evidence.holds;
+  };
+  const Nanos began = now_();
+  do { look(false); } while (!seen && !await_heal(index, next_look(began, now_()), stop));
+  if (seen) await_heal(index, never, stop);
+  await_done(*entry(index).fault, stop);
+  // What lasts until another fault is healed shares that one's overtime.
+  const auto is_awaited = [&] { return !events_.await(index, Events::Edge::until, now_(), stop); };
+  if (record(index).until.event == "healed")
+    while (overtime_ > 0 && is_awaited() && sleep_until(now_() + look_every, stop)) {}
+  look(true);
+}
+
+void FaultExecutor::await_done(Fault& fault, const std::stop_token& stop) {
+  const Nanos latest = now_() + fault.overtime();
+  const auto done = [&] {
+    try {
+      return fault.is_done(arena_);
+    } catch (const std::exception&) { return false; }
+  };
+  if (done()) return;
+  ++overtime_;
+  while (now_() < latest && !done() && sleep_until(now_() + look_every, stop)) {}
+  --overtime_;
+}
+
+// True when it is time to heal: the clock says so, or what was to end it, or a
+// stop. False when `latest` came first.
+bool FaultExecutor::await_heal(std::size_t index, Nanos latest, const std::stop_token& stop) {
+  const FaultRecord plan = record(index);
+  const Nanos until = std::min(latest, plan.planned_heal);
+  if (plan.until.event.empty()) {
+    if (!sleep_until(until, stop)) return true;
+  } else if (const auto event = events_.await(index, Events::Edge::until, until, stop)) {
+    sleep_until(std::min(plan.planned_heal, event->time + plan.until.delay), stop);
+    return true;
+  }
+  return stop.stop_requested() || now_() >= plan.planned_heal;
+}
+
+void FaultExecutor::heal(std::size_t index) {
+  if (record(index).applied != never) last_heal_ = now_();
+  update(index, "", [now = now_()](FaultRecord& changed) { changed.healing = now; });
+  std::string error;
+  const bool was_frozen = frozen_;
+  for (int tries = 0; tries < heal_tries; ++tries) {
+    error = failure_of([&] { entry(index).fault->heal(arena_, Clock::now() + heal_patience); });
+    if (error.empty() || (frozen_ && !was_frozen)) break;  // Frozen servers cannot help.
+  }
+  const Nanos healed = now_();
+  if (record(index).applied != never) last_heal_ = healed;
+  entry(index).unhealed = !error.empty();
+  if (!error.empty()) {
+    update(index, "failed", [&](FaultRecord& failed) {
+      failed.error += (failed.error.empty() ? "" : "; ") + ("could not be healed: " + error);
+    });
+    return;
+  }
+  if (record(index).applied == never) {  // It failed, so nothing is in force.
+    update(index, "", [&](FaultRecord& changed) { changed.healed = healed; });
+    return;
+  }
+  FaultRecord told = record(index);
+  told.healed = healed;
+  events_.healed(told);
+  entry(index).healed = true;
+  const Evidence evidence = await_healed(index);
+  update(index, "healed", [&](FaultRecord& changed) {
+    changed.healed = healed;
+    changed.verified_healed = evidence.holds;
+    changed.heal_evidence = evidence.text;
+    changed.heal_code = evidence.code;
+  });
+}
+
+// Not cut short by a stop: the last faults of a run are healed only then.
+Evidence FaultExecutor::await_healed(std::size_t index) {
+  const Nanos began = now_(), full_wait = began + heal_evidence_patience;
+  const auto& next_due = entry(index).next_due;
+  const Nanos give_up = next_due ? std::min(full_wait, next_due()) : full_wait;
+  const std::stop_source nobody;
+  while (true) {
+    const Evidence evidence =
+        look_safely([&] { return entry(index).fault->verify_healed(arena_); });
+    entry(index).hurried = !evidence.holds && give_up < full_wait;
+    if (evidence.holds || now_() >= give_up) return evidence;
+    sleep_until(next_look(began, now_()), nobody.get_token());
+  }
+}
+
+// A second look, before heal_everything() could hide a heal that failed.
+void FaultExecutor::verify_hurried_heals() {
+  for (std::size_t i = 0; i < entries_.size(); ++i) {
+    if (!std::exchange(entry(i).hurried, false)) continue;
+    const Evidence evidence = look_safely([&] { return entry(i).fault->verify_healed(arena_); });
+    if (!evidence.holds) continue;
+    update(i, "", [&](FaultRecord& changed) {
+      changed.verified_healed = true;
+      changed.heal_evidence = "at the end of the load: " + evidence.text;
+      changed.heal_code = evidence.code;
+    });
+    // The observer has heard of this heal already.
+    const std::string error = failure_of([&] { journal_.write(record(i), "healed", now_()); });
+    const std::lock_guard lock(mutex_);
+    if (!error.empty()) problems_.push_back(records_[i].id + " healed: " + error);
+  }
+}
+
+bool FaultExecutor::sleep_until(Nanos when, const std::stop_token& stop) const {
+  if (when == never) return clew::sleep_until(Deadline::max(), stop);
+  for (Nanos now = now_(); now < when && !stop.stop_requested(); now = now_())
+    sleep_for(when - now, stop);
+  return !stop.stop_requested();
+}
+
+FaultExecutor::Entry& FaultExecutor::entry(std::size_t index) const {
+  const std::lock_guard lock(mutex_);
+  return entries_[index];
+}
+
+FaultRecord FaultExecutor::record(std::size_t index) const {
+  const std::lock_guard lock(mutex_);
+  return records_[index];
+}
+
+// No event: only remembered. A full disk or an observer that throws must not
+// keep a fault from being healed in time: it is a problem to tell at the end.
+void FaultExecutor::update(std::size_t index, std::string_view event,
+                           const std::function<void(FaultRecord&)>& change) {
+  FaultRecord copy;
+  {
+    const std::lock_guard lock(mutex_);
+    change(records_[index]);
+    copy = records_[index];
+  }
+  if (event.empty()) return;
+  for (const std::string& error : {failure_of([&] { journal_.write(copy, event, now_()); }),
+                                   failure_of([&] { observer_(copy); })}) {
+    if (error.empty()) continue;
+    const std::lock_guard lock(mutex_);
+    problems_.push_back(copy.id + " " + std::string(event) + ": " + error);
+  }
+}
+
+void FaultExecutor::freeze() {
+  frozen_ = true;
+  freezing_.request_stop();
+  arena_.downs->freeze();  // Also for what a fault does by itself while it is in force.
+  arena_.sleeps->freeze();
+}
+
+std::vector<std::string> FaultExecutor::heal_all() {
+  verify_hurried_heals();
+  std::vector<std::string> killed;  // By faults that a freeze has left in force.
+  for (const FaultRecord& fault : records())
+    if (fault.due != never && fault.healed == never && effects_of(fault).restarts_servers &&
+        frozen_)
+      std::ranges::copy(nodes_hit(fault.hit), std::back_inserter(killed));
+  std::vector<std::string> problems = heal_everything(arena_, killed);
+  // What could not be healed while others were in force may be now.
+  for (std::size_t i = 0; i < entries_.size(); ++i)
+    if (entry(i).unhealed || (record(i).applied != never && record(i).healed == never)) heal(i);
+  const std::lock_guard lock(mutex_);
+  problems.insert(problems.end(), problems_.begin(), problems_.end());
+  problems_.clear();
+  return problems;
+}
+
+std::vector<FaultRecord> FaultExecutor::records() const {
+  const std::lock_guard lock(mutex_);
+  return records_;
+}
+
+}  // namespace clew

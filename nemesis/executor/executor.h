@@ -1,0 +1,135 @@
+#pragma once
+
+#include <algorithm>
+#include <atomic>
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <memory>
+#include <mutex>
+#include <string>
+#include <thread>
+#include <vector>
+
+#include "harness/fault_record.h"
+#include "harness/nemesis.h"
+#include "nemesis/executor/events.h"
+#include "nemesis/executor/journal.h"
+
+namespace clew {
+
+// Puts back whatever any fault can have broken, from any state: links, stopped
+// and dead processes. Returns what could not be put back, and who was found dead
+// and how it had ended, a line a node; not those that a fault has `killed`. Idempotent.
+std::vector<std::string> heal_everything(Arena& arena, const std::vector<std::string>& killed = {});
+
+inline constexpr Nanos look_every = std::chrono::milliseconds(10);
+
+// Decides when each fault is due, and has a FaultExecutor execute it.
+class Pacer {
+ public:
+  virtual ~Pacer() = default;
+  virtual void start() = 0;
+  // Returns when each fault in force has been healed, or the executor is frozen. Idempotent.
+  virtual void stop() = 0;
+  // Whether the load must go on past its time limit, to show a stall.
+  virtual bool awaits_node() const { return false; }
+};
+
+// Takes a fault through its life: inject, verify, heal, verify the heal. Thread-safe; each fault
+// belongs to one thread of a Pacer.
+//
+// A fault that cannot be injected is recorded as such, and the run goes on. The
+// injection may take up to half of the time the fault was planned to last; one
+// whose turn comes too late for the other half is left out, and says so. What
+// was injected is healed at the planned time, whatever went wrong in between.
+class FaultExecutor {
+ public:
+  // `now` is the clock of the run. `observer` sees each record after it changed, on the fault's
+  // thread.
+  FaultExecutor(Arena arena, FaultJournal& journal, std::function<Nanos()> now, std::uint64_t seed,
+                std::function<void(const FaultRecord&)> observer);
+
+  // Records them as planned, and returns the index of the first. Throws UsageError for an unknown
+  // fault or parameter, and EnvironmentError if the journal cannot be written.
+  std::size_t add(const std::vector<FaultRecord>& faults);
+  // Of a fault on the clock, which comes so much later than planned.
+  void make_due(std::size_t index, Nanos late);
+  // Of one with a trigger; `delay` postpones its deadline. False if it will not be applied.
+  bool await_event(std::size_t index, const std::atomic<Nanos>& delay, const std::stop_token& stop,
+                   const std::function<bool()>& is_obsolete = {});
+  // A stop heals it at once. The wait for evidence of the heal ends when the next fault is due.
+  void execute(std::size_t index, const std::stop_token& stop,
+               std::function<Nanos()> next_due = {});
+  void leave_out(std::size_t index, const std::string& why);
+
+  // From now on nothing is injected or healed: what is in force stays so until heal_all().
+  void freeze();
+  std::stop_token frozen() const { return freezing_.get_token(); }
+  // After the pacer has stopped. Returns what went wrong beyond what the records tell: what could
+  // not be put back, a server that had died by itself, a journal that could not be written.
+  // Idempotent.
+  std::vector<std::string> heal_all();
+
+  // Whether a fault stays beyond its time, because it is not done.
+  bool is_in_overtime() const { return overtime_ > 0; }
+  bool is_healed(std::size_t index) const { return entry(index).healed; }  // Perhaps unverified.
+  Nanos last_heal() const { return last_heal_; }
+  // What goes on in the run is told here, for the faults that wait for it.
+  Events& events() { return events_; }
+  const Arena& arena() const { return arena_; }
+  Nanos now() const { return now_(); }
+  bool sleep_until(Nanos when, const std::stop_token& stop) const;
+
+  FaultRecord record(std::size_t index) const;
+  std::vector<FaultRecord> records() const;
+  // What `look` says of the records, without a copy: a long run has thousands. Faults wait for it,
+  // and it must not call the executor.
+  template <class Look>
+  auto inspect(const Look& look) const {
+    const std::lock_guard lock(mutex_);
+    return look(records_);
+  }
+
+ private:
+  struct Entry {
+    std::unique_ptr<Fault> fault{};
+    std::string key{};      // Of the operation that set it off.
+    std::string node{};     // Of the event that set it off.
+    bool unhealed = false;  // heal() failed.
+    bool hurried = false;   // The next fault was due before the heal could show.
+    std::atomic<bool> healed{false};
+    std::function<Nanos()> next_due{};
+  };
+
+  bool inject(std::size_t index);
+  Order order_of(std::size_t index, const FaultRecord& plan) const;
+  void watch(std::size_t index, const std::stop_token& stop);
+  void await_done(Fault& fault, const std::stop_token& stop);
+  bool await_heal(std::size_t index, Nanos latest, const std::stop_token& stop);
+  void heal(std::size_t index);
+  Evidence await_healed(std::size_t index);
+  void verify_hurried_heals();
+  Entry& entry(std::size_t index) const;
+  void update(std::size_t index, std::string_view event,
+              const std::function<void(FaultRecord&)>& change);
+
+  Arena arena_;
+  FaultJournal& journal_;
+  std::function<Nanos()> now_;
+  std::uint64_t seed_;
+  std::function<void(const FaultRecord&)> observer_;
+
+  Events events_;
+
+  mutable std::mutex mutex_;           // Guards the next three.
+  mutable std::deque<Entry> entries_;  // By place of the record; each is its thread's own.
+  std::vector<FaultRecord> records_;
+  std::vector<std::string> problems_;
+  std::stop_source freezing_;
+  std::atomic<bool> frozen_{false};
+  std::atomic<int> overtime_{0};  // Faults that go on because they are not done.
+  std::atomic<Nanos> last_heal_{Nanos{0}};
+};
+
+}  // namespace clew

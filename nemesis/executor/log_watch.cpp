@@ -1,0 +1,133 @@
+#include "nemesis/executor/log_watch.h"
+
+#include <condition_variable>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <utility>
+#include <vector>
+
+#include "harness/clock.h"
+#include "harness/log_announcements.h"
+#include "harness/util/polling.h"
+#include "harness/util/priority.h"
+
+namespace clew {
+namespace {
+
+constexpr Nanos read_logs_every = std::chrono::milliseconds(2);
+constexpr Nanos skim_logs_every = std::chrono::milliseconds(100);
+constexpr Nanos longest_catch_up = std::chrono::seconds(1);
+constexpr std::size_t longest_line = 64 << 10;
+constexpr std::size_t piece = 64 << 10;
+
+using OnLine = std::function<void(const std::string&, const std::string&)>;
+
+// The logs of one node, from now on.
+class Tail {
+ public:
+  Tail(const Cluster& cluster, const Node& node)
+      : name_(node.name), machine_(cluster.machine(node)) {
+    for (const std::string& service : machine_.services()) {
+      const std::string file = Machine::log_of(service);
+      logs_[file].at = machine_.size_of(file);
+    }
+  }
+
+  // True if there may be more.
+  bool read_on(const OnLine& on_line) {
+    bool has_more = false;
+    for (const std::string& service : machine_.services()) {
+      const std::string file = Machine::log_of(service);
+      Log& log = logs_[file];
+      if (machine_.size_of(file) <= log.at) continue;
+      const std::string text = machine_.read(file, log.at, piece);
+      log.at += text.size();
+      has_more = has_more || text.size() == piece;
+      for (const char c : text) {
+        if (c != '\n') log.line += c;
+        if (c != '\n' && log.line.size() < longest_line) continue;
+        on_line(name_, std::exchange(log.line, {}));
+      }
+    }
+    return has_more;
+  }
+
+ private:
+  struct Log {
+    std::uint64_t at = 0;
+    std::string line{};  // Not whole yet.
+  };
+
+  std::string name_;
+  const Machine& machine_;
+  std::map<std::string, Log> logs_;
+};
+
+// Lets other threads wait until the watch has read what is in the logs now.
+class CatchUp {
+ public:
+  void await() {
+    std::unique_lock lock(mutex_);
+    const std::uint64_t mine = ++requested_;
+    changed_.notify_all();
+    changed_.wait_for(lock, longest_catch_up, [&] { return done_ >= mine; });
+  }
+
+  void request() {
+    const std::lock_guard lock(mutex_);
+    ++requested_;
+    changed_.notify_all();
+  }
+
+  // For the watch: one turn of `read`, which says whether there is more, and then a pause.
+  template <class Read>
+  void serve(const Read& read, Nanos pause, const std::stop_token& stop) {
+    std::unique_lock lock(mutex_);
+    const std::uint64_t requested = requested_;
+    const bool is_awaited = requested > done_;
+    lock.unlock();
+    const bool has_more = read();
+    lock.lock();
+    if (!has_more) done_ = requested;
+    if (is_awaited) changed_.notify_all();
+    changed_.wait_for(lock, stop, pause, [&] { return requested_ > done_; });
+  }
+
+ private:
+  std::mutex mutex_;
+  std::condition_variable_any changed_;
+  std::uint64_t requested_ = 0, done_ = 0;
+};
+
+}  // namespace
+
+LogWatch::LogWatch(Cluster& cluster, OnLine on_line, bool urgent) {
+  std::vector<Tail> tails;
+  for (const Node& node : cluster.nodes()) tails.emplace_back(cluster, node);
+  const auto catch_up = std::make_shared<CatchUp>();
+  auto* announcing = urgent ? dynamic_cast<AnnouncesLogs*>(&cluster) : nullptr;
+  thread_ = std::jthread([tails = std::move(tails), urgent, announcing, catch_up,
+                          on_line = std::move(on_line)](const std::stop_token& stop) mutable {
+    if (urgent) raise_thread_priority();
+    std::jthread announcements;
+    if (announcing != nullptr)
+      announcements = announcing->on_log_output([&] { catch_up->request(); });
+    const Nanos pause =
+        urgent && announcing == nullptr ? read_logs_every : routine(skim_logs_every);
+    const auto read_all = [&] {
+      bool has_more = false;
+      for (Tail& tail : tails) {
+        try {
+          has_more = tail.read_on(on_line) || has_more;
+        } catch (const std::exception&) { continue; }  // A lost machine is reported by the run.
+      }
+      return has_more;
+    };
+    do { catch_up->serve(read_all, pause, stop); } while (!stop.stop_requested());
+  });
+  hook_ = cluster.before_each_start([catch_up](const Node& /*server*/) { catch_up->await(); });
+}
+
+}  // namespace clew
