@@ -3,83 +3,80 @@
 #include <algorithm>
 #include <iterator>
 
-#include "checkers/oracles/oracle.h"
 #include "harness/analysis/assemble.h"
 #include "harness/analysis/diagnose.h"
-#include "harness/analysis/long_run.h"
 #include "harness/analysis/power_promise.h"
 #include "harness/analysis/run_checker.h"
-#include "harness/analysis/run_end.h"
 #include "harness/analysis/run_evidence.h"
-#include "harness/analysis/waive.h"
+#include "harness/analysis/run_pass.h"
 
 namespace clew {
 namespace {
 
-std::vector<Verdict> run_oracles(const History& history, const RunEvidence& evidence,
-                                 const Results& results, bool of_the_system) {
-  std::vector<Verdict> verdicts;
-  for (const std::string_view name : OracleRegistry::instance().ranked()) {
-    const auto oracle = OracleRegistry::instance().find("oracle", name).make({});
-    if (oracle->checks_system() && !of_the_system) continue;
-    std::optional<Verdict> verdict = oracle->check(history, evidence);
-    if (!verdict) continue;
-    verdict->checker = name;
-    if (verdict->outcome == Outcome::invalid && oracle->fails_if_writes_are_lost() &&
-        results.promise.level == Guaranteed::lost_writes)
-      verdict->by_promise =
-          limit_to_majority_power_loss({}, results, history, [&](const History& part) {
-            const auto strict = oracle->check(part, evidence);
-            return strict ? strict->outcome : Outcome::valid;
-          });
-    verdicts.push_back(*std::move(verdict));
-  }
-  return verdicts;
-}
+class MemorySource final : public HistorySource {
+ public:
+  // The checkers get `checked`, which is `history` or a part of it.
+  MemorySource(const History& history, const History& checked, const Workload& workload)
+      : history_(history), checked_(checked), workload_(workload) {}
 
-void analyze(Results& results, const History& history, const Workload& workload,
-             const Limits& limits, const std::stop_token& stop, std::vector<Verdict> of_oracles,
-             const std::function<std::vector<ClusterEvent>()>& elections) {
-  results.verbs = workload.verbs();
-  results.verdicts.clear();
-  for (const auto& checker : workload.checkers())
-    results.verdicts.push_back(run_checker(*checker, history, results, limits, stop));
-  std::move(of_oracles.begin(), of_oracles.end(), std::back_inserter(results.verdicts));
-  summarise(results, history, results.faults, results.leaders);
-  if (std::ranges::any_of(results.verdicts, [&](const Verdict& verdict) {
-        return counted_outcome(results, verdict) == Outcome::invalid;
-      }))
-    diagnose(results, history, elections(), limits.explaining > Nanos{0});
-  conclude(results, !results.faults.empty());
-  apply_waivers(results, !results.faults.empty());
-}
+  Outline read(const std::vector<EventScan*>& scans, const Results* /*known*/) override {
+    Scans(workload_.verbs(), scans).see_all(history_);
+    return {&history_, history_.ops().size()};
+  }
+  History read_before(Nanos end, Scans& scans) const override {
+    History part = events_before(end, history_);
+    scans.see_all(part);
+    return part;
+  }
+  bool is_whole() const override { return true; }
+
+ private:
+  void check(Results& results, const Limits& limits, const std::stop_token& stop) override {
+    results.verbs = workload_.verbs();
+    for (const auto& checker : workload_.checkers())
+      results.verdicts.push_back(run_checker(*checker, checked_, results, limits, stop));
+    summarise(results, checked_, results.faults, results.leaders);
+  }
+  void diagnose_failure(Results& results, const std::vector<ClusterEvent>& elections,
+                        bool explains) override {
+    diagnose(results, checked_, elections, explains);
+  }
+
+  const History &history_, &checked_;
+  const Workload& workload_;
+};
 
 }  // namespace
 
 void analyze_run(StoredRun& run, const Workload& workload, const Limits& limits,
                  const std::stop_token& stop, const std::optional<std::string>& key) {
-  Results& results = run.results;
-  results.verbs = workload.verbs();
+  run.results.verbs = workload.verbs();
   RunEvidence evidence = gather_evidence(run, !key);
   if (run.long_history) {
+    std::vector<std::string> warnings = run.results.warnings;
     try {
-      return analyze_long_run(run, evidence, workload, limits, stop, key);
+      std::shared_ptr<RunPass> pass = std::exchange(run.first_pass, nullptr);
+      if (!pass || key)
+        pass = std::make_shared<RunPass>(
+            std::make_unique<LongCheck>(*run.long_history, workload, LongCheckSizes{}, key,
+                                        run.folder),
+            !key);
+      return pass->finish(run, evidence, limits, stop);
     } catch (const NotStreamable& why) {
-      results.warnings.push_back("this long history was read into memory: " +
-                                 std::string(why.what()));
+      warnings.push_back("this long history was read into memory: " + std::string(why.what()));
     }
+    run.results.warnings = std::move(warnings);
     load_history(run);
   }
-  History history(std::move(run.ops), run.info.concurrency);
-  add_run_end(evidence, results, history, run.folder);
-  if (key) history = only_key(history, *key);
-  analyze(results, history, workload, limits, stop, run_oracles(history, evidence, results, !key),
-          [&] { return logged_elections(run, evidence.elected_words); });
+  const History history(std::move(run.ops), run.info.concurrency);
+  const History of_key = key ? only_key(history, *key) : History();
+  RunPass(std::make_unique<MemorySource>(history, key ? of_key : history, workload), !key)
+      .finish(run, evidence, limits, stop);
 }
 
 void analyze_history(Results& results, const History& history, const Workload& workload,
                      const Limits& limits, const std::stop_token& stop) {
-  analyze(results, history, workload, limits, stop, {}, [] { return std::vector<ClusterEvent>{}; });
+  MemorySource(history, history, workload).finish(results, limits, stop);
 }
 
 History only_key(const History& history, const std::string& key) {

@@ -35,13 +35,13 @@ void HistoryFollower::follow(EventFile file, Nanos time_limit, std::uintmax_t lo
     return !std::exchange(is_last, !sleep_for(follow_interval, ended));
   };
   pass_ = read_growing_run(
-      std::move(file), *workload_,
+      file, *workload_,
       {.expected_bytes = long_from * static_cast<std::uintmax_t>(time_limit / passed + 1)});
 } catch (const std::exception&) {
   pass_ = nullptr;
 }  // The analysis meets it again, and reports it.
 
-std::shared_ptr<LongRunPass> HistoryFollower::finish() {
+std::shared_ptr<RunPass> HistoryFollower::finish() {
   thread_ = {};
   return std::move(pass_);
 }

@@ -5,7 +5,7 @@
 #include <stop_token>
 #include <thread>
 
-#include "harness/analysis/long_run.h"
+#include "harness/analysis/run_pass.h"
 
 namespace clew {
 
@@ -18,14 +18,14 @@ class HistoryFollower {
 
   // When the history is complete: for StoredRun::first_pass, while the follower lives. Null if the
   // history is short or could not be followed; the analysis then reads it by itself.
-  std::shared_ptr<LongRunPass> finish();
+  std::shared_ptr<RunPass> finish();
 
  private:
   void follow(EventFile file, Nanos time_limit, std::uintmax_t long_from,
               const std::stop_token& ended);
 
   const std::unique_ptr<Workload> workload_;
-  std::shared_ptr<LongRunPass> pass_;
+  std::shared_ptr<RunPass> pass_;
   std::jthread thread_;  // Last: it ends before the rest goes.
 };
 

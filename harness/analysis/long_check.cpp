@@ -8,7 +8,6 @@
 #include "harness/analysis/assemble.h"
 #include "harness/analysis/diagnose.h"
 #include "harness/analysis/part_checks.h"
-#include "harness/analysis/waive.h"
 #include "harness/error.h"
 #include "harness/verbs.h"
 #include "reports/wording.h"
@@ -114,10 +113,11 @@ void take_explanation(Verdict& whole, Verdict some, bool has_all_failing_keys) {
 
 }  // namespace
 
-LongCheck::LongCheck(const EventFile& file, Results& results, const Workload& workload,
-                     const LongCheckSizes& sizes, const std::filesystem::path& temporary_folder)
+LongCheck::LongCheck(const EventFile& file, const Workload& workload, const LongCheckSizes& sizes,
+                     std::optional<std::string> key, const std::filesystem::path& temporary_folder)
     : file_(file),
-      results_(results),
+      verbs_(workload.verbs()),
+      key_(std::move(key)),
       sizes_(sizes),
       checkers_(workload.checkers()),
       scans_(scans_of(checkers_)),
@@ -126,7 +126,6 @@ LongCheck::LongCheck(const EventFile& file, Results& results, const Workload& wo
                  1, most_parts),
              temporary_folder),
       outcomes_(file.await_more ? std::make_unique<OutcomeLog>(temporary_folder) : nullptr) {
-  results.verbs = workload.verbs();
   if (file.await_more)
     early_ = std::make_unique<EarlyChecks>(checkers_by_key(), parts_, sizes.idle);
 }
@@ -138,42 +137,58 @@ std::vector<const Checker*> LongCheck::checkers_by_key() const {
   return by_key;
 }
 
-std::vector<EventScan*> LongCheck::start_fault_scans() {
-  recovery_ = std::make_unique<RecoveryScan>(results_.faults, results_.nodes.size());
-  performance_ = scan_performance(results_.faults);
+std::vector<EventScan*> LongCheck::start_fault_scans(const Results& known) {
+  recovery_ = std::make_unique<RecoveryScan>(known.faults, known.nodes.size());
+  performance_ = scan_performance(known.faults);
   return {recovery_.get(), performance_.get()};
 }
 
-const HistoryOutline& LongCheck::read(const std::vector<EventScan*>& others,
-                                      const std::optional<std::string>& key) {
+HistorySource::Outline LongCheck::read(const std::vector<EventScan*>& others,
+                                       const Results* known) {
   Splitter splitter(parts_, last_written_);
-  Scans own(results_.verbs,
-            outcomes_ ? std::vector<EventScan*>{outcomes_.get()} : start_fault_scans());
+  Scans own(verbs_, known == nullptr ? std::vector<EventScan*>{outcomes_.get()}
+                                     : start_fault_scans(*known));
   own.add(splitter);
   if (early_) own.add(*early_);
   own.add(tallies_);
   for (const auto& scan : scans_)
     if (scan) own.add(*scan);
-  Scans of_all_keys(results_.verbs);
-  for (EventScan* scan : others) (key ? of_all_keys : own).add(*scan);
+  Scans of_all_keys(verbs_);
+  for (EventScan* scan : others) (key_ ? of_all_keys : own).add(*scan);
   outline_ = read_in_time_order(file_, [&](const Op& op, const Op& invocation) {
-    if (key) of_all_keys.see(op, invocation);
-    if (!key || op.key == *key) own.see(op, invocation);
+    if (key_) of_all_keys.see(op, invocation);
+    if (!key_ || op.key == *key_) own.see(op, invocation);
   });
   for (const Op& invocation : outline_.unanswered) {
     of_all_keys.see_unanswered(invocation);
-    if (!key || invocation.key == *key) own.see_unanswered(invocation);
+    if (!key_ || invocation.key == *key_) own.see_unanswered(invocation);
   }
-  tallies_.fill(results_);
-  if (key && results_.ops.total() == 0)
-    throw UsageError("--key: no operation has the key '" + *key + "'");
-  return outline_;
+  // Later passes explain a violation, which must not get lost.
+  file_.limits = {};
+  file_.await_more = nullptr;
+  return {&outline_.history, outline_.events, outline_.cut};
 }
 
-void LongCheck::replay_outcomes(std::vector<EventScan*> others) {
-  for (EventScan* scan : start_fault_scans()) others.push_back(scan);
-  outcomes_->replay(others);
-  tallies_.fill(results_);
+void LongCheck::replay_outcomes(const std::vector<EventScan*>& others, const Results& known) {
+  std::vector<EventScan*> scans = start_fault_scans(known);
+  scans.insert(scans.end(), others.begin(), others.end());
+  outcomes_->replay(scans);
+}
+
+History LongCheck::read_before(Nanos end, Scans& scans) const {
+  Op last{.process = nemesis_process, .kind = Kind::info};
+  std::vector<Op> open = outline_.unanswered;
+  read_in_time_order(file_, [&](const Op& op, const Op& invocation) {
+    if (op.time < end) {
+      scans.see(op, invocation);
+      last.time = op.time;
+    } else if (invocation.time < end) {
+      open.push_back(invocation);
+    }
+  });
+  for (const Op& invocation : open)
+    if (invocation.time < end) scans.see_unanswered(invocation);
+  return {{last}, outline_.history};
 }
 
 Nanos LongCheck::last_success_before(const RunFinding& finding) const {
@@ -181,9 +196,7 @@ Nanos LongCheck::last_success_before(const RunFinding& finding) const {
   if (outcomes_) {
     outcomes_->replay({&scan});
   } else {
-    EventFile again = file_;
-    again.limits = {};  // The violation must not get lost.
-    read_in_time_order(again, [&](const Op& op, const Op& invocation) {
+    read_in_time_order(file_, [&](const Op& op, const Op& invocation) {
       scan.see({op, invocation});
     });
   }
@@ -191,8 +204,8 @@ Nanos LongCheck::last_success_before(const RunFinding& finding) const {
 }
 
 // Returns the history of the keys that it looked at.
-History LongCheck::explain(const Checker& checker, Verdict& verdict, Limits limits,
-                           const std::stop_token& stop) {
+History LongCheck::explain(const Checker& checker, Verdict& verdict, Results& results,
+                           Limits limits, const std::stop_token& stop) {
   HistoryParts::Keys keys = keys_to_explain(verdict, sizes_.explained_operations);
   const std::size_t failing = count_keys(verdict, Outcome::invalid), explained = keys.size();
   explained_all_ = explained == failing && count_keys(verdict, Outcome::unknown) == 0;
@@ -202,7 +215,7 @@ History LongCheck::explain(const Checker& checker, Verdict& verdict, Limits limi
   verdict.check_time += some.check_time;
   if (count_keys(some, Outcome::invalid) == explained)
     take_explanation(verdict, std::move(some), explained_all_);
-  results_.warnings.push_back(
+  results.warnings.push_back(
       "long history: counterexamples, diagnoses and counts of stale reads and lost writes come "
       "from " +
       grouped(explained) + " of " + counted(failing, "failing key") + ", and from no valid key");
@@ -210,29 +223,29 @@ History LongCheck::explain(const Checker& checker, Verdict& verdict, Limits limi
   return {parts_.events_of(keys), outline_.history};
 }
 
-void LongCheck::diagnose_by(const History& failing, const Limits& limits,
-                            const std::vector<ClusterEvent>& elections) {
-  diagnose(results_, failing, elections, limits.explaining > Nanos{0},
+void LongCheck::diagnose_failure(Results& results, const std::vector<ClusterEvent>& elections,
+                                 bool explains) {
+  diagnose(results, failing_, elections, explains,
            [&](const RunFinding& finding) { return last_success_before(finding); });
-  std::optional<LostWrites>& lost = results_.lost_writes;
+  std::optional<LostWrites>& lost = results.lost_writes;
   if (lost && lost->lost == 0 && !explained_all_) lost.reset();
   if (!lost) return;
   lost->acknowledged = 0;
-  for (const auto& [f, tally] : results_.by_function)
-    if (changes(results_.verbs, f)) lost->acknowledged += tally.ok;
+  for (const auto& [f, tally] : results.by_function)
+    if (changes(results.verbs, f)) lost->acknowledged += tally.ok;
 }
 
-void LongCheck::finish(const Limits& limits, const std::stop_token& stop,
-                       std::vector<Verdict> of_oracles,
-                       const std::function<std::vector<ClusterEvent>()>& elections) {
-  results_.warnings.emplace_back(
+void LongCheck::check(Results& results, const Limits& limits, const std::stop_token& stop) {
+  results.verbs = verbs_;
+  tallies_.fill(results);
+  if (key_ && results.ops.total() == 0)
+    throw UsageError("--key: no operation has the key '" + *key_ + "'");
+  results.warnings.emplace_back(
       "long history: every operation was checked, but latency percentiles are rounded up by less "
       "than 1 %");
-  results_.verdicts.clear();
   std::vector<Verdict> of_parts =
-      check_parts(checkers_by_key(), parts_, early_.get(), outline_.history, results_, limits, stop,
+      check_parts(checkers_by_key(), parts_, early_.get(), outline_.history, results, limits, stop,
                   sizes_.listed_keys);
-  History failing;
   for (std::size_t i = 0, taken = 0; i < checkers_.size(); ++i) {
     Verdict verdict =
         scans_[i]
@@ -240,19 +253,12 @@ void LongCheck::finish(const Limits& limits, const std::stop_token& stop,
             : std::move(of_parts.at(taken++));
     if (verdict.checker == "linearizable" && verdict.outcome == Outcome::invalid &&
         limits.explaining > Nanos{0})
-      failing = explain(*checkers_[i], verdict, limits, stop);
-    results_.verdicts.push_back(std::move(verdict));
+      failing_ = explain(*checkers_[i], verdict, results, limits, stop);
+    results.verdicts.push_back(std::move(verdict));
   }
-  std::ranges::move(of_oracles, std::back_inserter(results_.verdicts));
-  results_.leader_changes = count_leader_changes(results_.leaders);
-  results_.performance = performance_->result();
-  results_.recovery = recovery_->result();
-  if (std::ranges::any_of(results_.verdicts, [&](const Verdict& verdict) {
-        return counted_outcome(results_, verdict) == Outcome::invalid;
-      }))
-    diagnose_by(failing, limits, elections());
-  conclude(results_, !results_.faults.empty());
-  apply_waivers(results_, !results_.faults.empty());
+  results.leader_changes = count_leader_changes(results.leaders);
+  results.performance = performance_->result();
+  results.recovery = recovery_->result();
 }
 
 }  // namespace clew

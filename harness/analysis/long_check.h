@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "checkers/scan.h"
 #include "harness/analysis/early_checks.h"
+#include "harness/analysis/history_source.h"
 #include "harness/analysis/outcome_log.h"
 #include "harness/analysis/tally_scan.h"
 #include "harness/io/history_parts.h"
@@ -32,34 +32,29 @@ struct LongCheckSizes {
 // Checks a history that is too long for memory. One pass feeds the statistics and splits the events
 // by key into a temporary file. The workload's checkers then get a few whole keys at a time, so it
 // does not matter when a key is used. Any step may throw NotStreamable.
-class LongCheck {
+class LongCheck final : public HistorySource {
  public:
-  // `results` holds what is known of the run. It and `file` must outlive the check.
-  LongCheck(const EventFile& file, Results& results, const Workload& workload,
-            const LongCheckSizes& sizes, const std::filesystem::path& temporary_folder = {});
+  // With a `key`, the checkers get only its events.
+  LongCheck(const EventFile& file, const Workload& workload, const LongCheckSizes& sizes,
+            std::optional<std::string> key, const std::filesystem::path& temporary_folder = {});
 
-  // `others` see all events; with a `key`, the check sees only those of that key.
-  const HistoryOutline& read(const std::vector<EventScan*>& others,
-                             const std::optional<std::string>& key);
-
-  // After read() of a file that grew, once `results` has the faults. `others` see an OutcomeLog.
-  void replay_outcomes(std::vector<EventScan*> others);
-
-  // Completes the results, as analyze_run() does.
-  void finish(const Limits& limits, const std::stop_token& stop, std::vector<Verdict> of_oracles,
-              const std::function<std::vector<ClusterEvent>()>& elections);
+  Outline read(const std::vector<EventScan*>& others, const Results* known) override;
+  void replay_outcomes(const std::vector<EventScan*>& others, const Results& known) override;
+  History read_before(Nanos end, Scans& scans) const override;
 
  private:
+  void check(Results& results, const Limits& limits, const std::stop_token& stop) override;
+  void diagnose_failure(Results& results, const std::vector<ClusterEvent>& elections,
+                        bool explains) override;
   std::vector<const Checker*> checkers_by_key() const;
-  std::vector<EventScan*> start_fault_scans();
+  std::vector<EventScan*> start_fault_scans(const Results& known);
   Nanos last_success_before(const RunFinding& finding) const;
-  History explain(const Checker& checker, Verdict& verdict, Limits limits,
+  History explain(const Checker& checker, Verdict& verdict, Results& results, Limits limits,
                   const std::stop_token& stop);
-  void diagnose_by(const History& failing, const Limits& limits,
-                   const std::vector<ClusterEvent>& elections);
 
-  const EventFile& file_;
-  Results& results_;
+  EventFile file_;
+  const std::vector<Verb> verbs_;
+  const std::optional<std::string> key_;
   const LongCheckSizes sizes_;
   const std::vector<std::unique_ptr<Checker>> checkers_;
   const std::vector<std::unique_ptr<VerdictScan>> scans_;  // By checker; null: it checks by key.
@@ -70,6 +65,7 @@ class LongCheck {
   std::unique_ptr<RecoveryScan> recovery_;
   std::unique_ptr<PerformanceScan> performance_;
   HistoryOutline outline_;
+  History failing_;           // Of the keys that were explained.
   std::string last_written_;  // A key.
   bool explained_all_ = true;
 };

@@ -9,14 +9,6 @@
 namespace clew {
 namespace {
 
-// Operations in flight at `end` stay open, which means an unknown outcome.
-History events_before(Nanos end, const History& history) {
-  std::vector<Op> kept;
-  std::copy_if(history.ops().begin(), history.ops().end(), std::back_inserter(kept),
-               [end](const Op& op) { return op.time < end; });
-  return {std::move(kept), history};
-}
-
 std::string why_no_excuse(const MajorityPowerLoss& loss, std::size_t nodes) {
   if (loss.in_turn != never)
     return "the violation came before a majority had lost power, at " +
@@ -55,6 +47,13 @@ ByPromise limit_to_majority_power_loss(const ByPromise& allowed, const Results& 
             "a majority of the nodes had lost power one after another, but not at the same time",
             "a-majority-of-the-nodes-had-lost-power-one-after-another"};
   return loss.in_turn == never ? ByPromise{} : allowed;
+}
+
+History events_before(Nanos end, const History& history) {
+  std::vector<Op> kept;
+  std::copy_if(history.ops().begin(), history.ops().end(), std::back_inserter(kept),
+               [end](const Op& op) { return op.time < end; });
+  return {std::move(kept), history};
 }
 
 }  // namespace clew

@@ -21,4 +21,7 @@ ByPromise limit_to_majority_power_loss(const ByPromise& allowed, const Results& 
 ByPromise limit_to_majority_power_loss(const ByPromise& allowed, const Results& results,
                                        const std::function<Outcome(Nanos end)>& check_until);
 
+// Operations in flight at `end` stay open, which means an unknown outcome.
+History events_before(Nanos end, const History& history);
+
 }  // namespace clew

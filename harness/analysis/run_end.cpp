@@ -78,27 +78,19 @@ void note_incomplete(RunEvidence& evidence, const std::string& why, const Histor
 
 }  // namespace
 
-void add_run_end(RunEvidence& evidence, Results& results, const History& history,
-                 const std::filesystem::path& run_dir) {
-  const std::optional<RunPhases> phases = read_phases(run_dir);
+void add_run_end(RunEvidence& evidence, StoredRun& run, const std::optional<RunPhases>& phases,
+                 const History& outline, std::uint64_t events, const FinalReadScan& final_reads) {
+  Results& results = run.results;
   if (!phases)
     return note_incomplete(evidence,
-                           why_older_run_incomplete(history, results, run_dir / "results.json"),
-                           history, results);
-  add_run_end(evidence, results, *phases, history, history.ops().size(), [&] {
-    return final_read_coverage(history, results.verbs, phases->final_reads.value_or(never));
-  });
-}
-
-void add_run_end(RunEvidence& evidence, Results& results, const RunPhases& phases,
-                 const History& outline, std::uint64_t events,
-                 const std::function<FinalReadCoverage()>& final_reads) {
-  if (phases.end)
-    results.warnings.insert(results.warnings.begin(), phases.end->warnings.begin(),
-                            phases.end->warnings.end());
-  note_incomplete(evidence, why_incomplete(phases, events), outline, results);
-  if (!evidence.why_incomplete.empty() || !phases.final_reads) return;
-  evidence.final_reads = final_reads();
+                           why_older_run_incomplete(outline, results, run.folder / "results.json"),
+                           outline, results);
+  if (phases->end)
+    results.warnings.insert(results.warnings.begin(), phases->end->warnings.begin(),
+                            phases->end->warnings.end());
+  note_incomplete(evidence, why_incomplete(*phases, events), outline, results);
+  if (!evidence.why_incomplete.empty() || !phases->final_reads) return;
+  evidence.final_reads = final_reads.coverage(*phases->final_reads);
   results.final_reads = {evidence.final_reads.keys, evidence.final_reads.unread.size()};
 }
 

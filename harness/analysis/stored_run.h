@@ -13,7 +13,7 @@
 
 namespace clew {
 
-class LongRunPass;
+class RunPass;
 
 // A run's folder, read for analysis.
 struct StoredRun {
@@ -24,7 +24,7 @@ struct StoredRun {
   Results results{};
   // Of a long run, in place of `ops`: analyze_run() reads it as a stream if it can.
   std::optional<EventFile> long_history{};
-  std::shared_ptr<LongRunPass> first_pass{};  // If that history was read during the run.
+  std::shared_ptr<RunPass> first_pass{};  // If that history was read during the run.
 };
 
 // Throws UsageError for a missing or damaged file, and LimitReached.

@@ -12,8 +12,8 @@
 #include "checkers/models/cas_register.h"
 #include "harness/analysis/analysis.h"
 #include "harness/analysis/history_follower.h"
-#include "harness/analysis/long_run.h"
 #include "harness/analysis/run_evidence.h"
+#include "harness/analysis/run_pass.h"
 #include "harness/cli/check/check_long_file.h"
 #include "harness/cli/check/check_workload.h"
 #include "harness/io/atomic_file.h"
@@ -171,10 +171,9 @@ class LongHistory : public ::testing::Test {
       append_history_line(text, op);
     }
     std::ofstream(file()) << text;
-    std::filesystem::remove(folder_.path() / phases_file);
-    PhaseJournal phases(folder_.path() / phases_file);
-    phases.begin(RunPhase::final_reads, simulated.final_reads);
-    phases.end({.events = simulated.ops.size()}, simulated.final_reads);
+    std::filesystem::remove(folder_.path() / phase_journal.file);
+    phase_journal.append(folder_.path(), {simulated.final_reads, RunPhase::final_reads});
+    phase_journal.append(folder_.path(), {.end = RunEnd{.events = simulated.ops.size()}});
     return {.folder = folder_.path(),
             .info = {.concurrency = SimulatedRun::clients},
             .results = {.system = "store",
@@ -187,9 +186,12 @@ class LongHistory : public ::testing::Test {
 
   static Results streamed(StoredRun run, const LongCheckSizes& sizes = tiny,
                           const std::optional<std::string>& key = {}) {
+    const auto workload = registers();
     RunEvidence evidence = gather_evidence(run, !key);
-    analyze_long_run(run, evidence, *registers(), {.threads = 2, .explaining = seconds(600)}, {},
-                     key, sizes);
+    if (!run.first_pass)
+      run.first_pass = std::make_shared<RunPass>(
+          std::make_unique<LongCheck>(run.long_history.value(), *workload, sizes, key), !key);
+    run.first_pass->finish(run, evidence, {.threads = 2, .explaining = seconds(600)}, {});
     return run.results;
   }
   static Results in_memory(StoredRun run, const std::optional<std::string>& key = {}) {

@@ -25,8 +25,8 @@ std::optional<Results> check_with(const OperationKinds& kinds, const CheckArgume
                                   const LineImport& import, const LongCheckSizes& sizes) {
   const FileWorkload chosen = file_workload(check, kinds.history());
   Results results{.workload = chosen.name};
-  LongCheck long_check(file, results, *chosen.workload, sizes);
-  const HistoryOutline& outline = long_check.read({}, check.key);
+  LongCheck long_check(file, *chosen.workload, sizes, check.key);
+  const auto outline = long_check.read({}, &results);
   const FileWorkload in_the_end = file_workload(check, kinds.history());
   if (in_the_end.model != chosen.model || in_the_end.mixed != chosen.mixed ||
       import.needs_another_pass())
@@ -38,9 +38,8 @@ std::optional<Results> check_with(const OperationKinds& kinds, const CheckArgume
   if (!import.is_timed()) results.warnings.emplace_back(untimed_warning);
   for (const std::string& lost : import.lost()) results.warnings.push_back("passed over: " + lost);
   for (const std::string& note : import.notes()) results.warnings.push_back(note);
-  judge_aloud(results, check.check, voice, [&](const Limits& limits) {
-    long_check.finish(limits, file.limits.stop, {}, [] { return std::vector<ClusterEvent>{}; });
-  });
+  judge_aloud(results, check.check, voice,
+              [&](const Limits& limits) { long_check.finish(results, limits, file.limits.stop); });
   return results;
 }
 

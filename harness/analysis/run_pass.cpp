@@ -1,0 +1,102 @@
+#include "harness/analysis/run_pass.h"
+
+#include "harness/analysis/power_promise.h"
+#include "harness/analysis/run_end.h"
+#include "harness/analysis/run_evidence.h"
+
+namespace clew {
+namespace {
+
+std::unique_ptr<VerdictScan> scan_of(const Oracle& oracle, const RunEvidence& evidence) {
+  const auto* scanning = dynamic_cast<const ScanningOracle*>(&oracle);
+  return scanning == nullptr ? nullptr : scanning->scan(evidence);
+}
+
+}  // namespace
+
+RunPass::RunPass(std::unique_ptr<HistorySource> source, bool of_the_system)
+    : source_(std::move(source)) {
+  for (const std::string_view name : OracleRegistry::instance().ranked()) {
+    Task task{.name = name, .oracle = oracle_named(name)};
+    const Oracle* oracle = task.oracle.get();
+    if (oracle->checks_system() && !of_the_system) continue;
+    if (const auto* of_events = dynamic_cast<const EventOracle*>(oracle))
+      task.of_events = of_events->scan_events();
+    if (!source_->is_whole() && dynamic_cast<const ScanningOracle*>(oracle) == nullptr &&
+        dynamic_cast<const EvidenceOracle*>(oracle) == nullptr)
+      throw NotStreamable("the oracle '" + std::string(name) + "' needs all of it at once");
+    tasks_.push_back(std::move(task));
+  }
+}
+
+void RunPass::follow() {
+  for (const Task& task : tasks_)
+    if (const auto* scanning = dynamic_cast<const ScanningOracle*>(task.oracle.get());
+        scanning != nullptr && !task.of_events &&
+        scanning->needs() != ScanningOracle::Needs::evidence_and_outcomes)
+      throw NotStreamable("the oracle '" + std::string(task.name) + "' needs the whole run");
+  read({}, nullptr, Nanos{0});
+}
+
+void RunPass::read(std::vector<EventScan*> scans, const Results* known, Nanos earliest_final_read) {
+  scans.push_back(&final_reads_.emplace(earliest_final_read));
+  for (const Task& task : tasks_)
+    if (task.of_events) scans.push_back(task.of_events.get());
+  outline_ = source_->read(scans, known);
+}
+
+void RunPass::finish(StoredRun& run, RunEvidence& evidence, const Limits& limits,
+                     const std::stop_token& stop) {
+  Results& results = run.results;
+  const std::optional<RunPhases> phases = read_phases(run.folder);
+  if (!phases && !source_->is_whole()) throw NotStreamable("an older version recorded it");
+  std::vector<EventScan*> scans;
+  for (Task& task : tasks_) {
+    if (!task.of_events) task.with_evidence = scan_of(*task.oracle, evidence);
+    if (task.with_evidence) scans.push_back(task.with_evidence.get());
+  }
+  if (outline_.history != nullptr)
+    source_->replay_outcomes(scans, results);
+  else
+    read(scans, &results, phases ? phases->final_reads.value_or(never) : never);
+  if (outline_.cut) results.warnings.emplace_back(cut_run_warning);
+  add_run_end(evidence, run, phases, *outline_.history, outline_.events, *final_reads_);
+  std::vector<Verdict> verdicts;
+  for (const Task& task : tasks_)
+    if (auto verdict = verdict_of(task, evidence, results)) verdicts.push_back(*std::move(verdict));
+  source_->finish(results, limits, stop, std::move(verdicts),
+                  [&] { return logged_elections(run, evidence.elected_words); });
+}
+
+std::optional<Verdict> RunPass::verdict_of(const Task& task, const RunEvidence& evidence,
+                                           const Results& results) const {
+  const auto ask = [&](VerdictScan* scan, const History& outline) {
+    return scan != nullptr ? scan->verdict(outline) : task.oracle->check(outline, evidence);
+  };
+  std::optional<Verdict> verdict = task.of_events
+                                       ? task.of_events->verdict(*outline_.history, evidence)
+                                       : ask(task.with_evidence.get(), *outline_.history);
+  if (!verdict) return verdict;
+  verdict->checker = task.name;
+  if (verdict->outcome == Outcome::invalid && task.oracle->fails_if_writes_are_lost() &&
+      results.promise.level == Guaranteed::lost_writes)
+    verdict->by_promise = limit_to_majority_power_loss({}, results, [&](Nanos end) {
+      if (end == never) return Outcome::invalid;
+      const std::unique_ptr<VerdictScan> scan = scan_of(*task.oracle, evidence);
+      Scans scans(evidence.verbs);
+      if (scan) scans.add(*scan);
+      return ask(scan.get(), source_->read_before(end, scans)).value_or(Verdict{}).outcome;
+    });
+  return verdict;
+}
+
+std::shared_ptr<RunPass> read_growing_run(const EventFile& file, const Workload& workload,
+                                          const LongCheckSizes& sizes) {
+  auto pass = std::make_shared<RunPass>(
+      std::make_unique<LongCheck>(file, workload, sizes, std::nullopt, file.path.parent_path()),
+      true);
+  pass->follow();
+  return pass;
+}
+
+}  // namespace clew
