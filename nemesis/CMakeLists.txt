@@ -16,3 +16,4 @@ clew_library(clew_nemesis
 add_subdirectory(faults)
 add_subdirectory(schedule)
 add_subdirectory(executor)
+add_subdirectory(planner)

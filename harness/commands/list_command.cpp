@@ -7,6 +7,8 @@
 #include "harness/error.h"
 #include "harness/util/text.h"
 #include "harness/value.h"
+#include "nemesis/planner/tuning.h"
+#include "nemesis/schedule/scenarios.h"
 
 namespace clew {
 
@@ -46,6 +48,24 @@ std::vector<Item> bug_items() {
   return items;
 }
 
+std::vector<Item> scenario_items() {
+  std::vector<Item> items;
+  for (const std::string& name : scenario_names()) {
+    const ScenarioTraits traits = scenario_traits(name);
+    const auto* rule =
+        std::ranges::find(planning::rules, traits.tests, &planning::ProtocolRule::name);
+    const char* runs = contains(open_loop_scenarios(), name) ? "any" : "steered";
+    items.push_back(
+        {.name = name,
+         .summary = scenario_summary(name),
+         .details = {{"rule", std::string(rule == planning::rules.end() ? "" : rule->text)},
+                     {"situations", join(traits.aims, ", ")},
+                     {"replaces", traits.replaces},
+                     {"runs", is_regression(name) ? "regression" : runs}}});
+  }
+  return items;
+}
+
 class ListCommand final : public Subcommand {
  public:
   static constexpr std::string_view name = "list";
@@ -55,8 +75,10 @@ class ListCommand final : public Subcommand {
 
   void declare(OptionSet& options) override {
     std::vector<std::string> lists = catalogues();
-    lists.insert(lists.end(), {"versions", "bugs"});
-    options.add("what", &what_, "WHAT", "what to list; default: everything but versions and bugs")
+    lists.insert(lists.end(), {"versions", "bugs", "scenarios"});
+    options
+        .add("what", &what_, "WHAT",
+             "what to list; default: everything but versions, bugs and scenarios")
         .one_of(lists);
     options.add("system", &system_, "SYSTEM", "list only this system's versions");
   }
@@ -65,8 +87,10 @@ class ListCommand final : public Subcommand {
     if (!system_.empty() && what_ != "versions")
       throw UsageError("'" + system_ + "' was not expected; only versions are listed " +
                        "by system: clew list versions " + system_);
-    if (what_ == "versions" || what_ == "bugs") {
-      const std::vector<Item> items = what_ == "bugs" ? bug_items() : versions(system_);
+    if (what_ == "versions" || what_ == "bugs" || what_ == "scenarios") {
+      const std::vector<Item> items = what_ == "bugs"        ? bug_items()
+                                      : what_ == "scenarios" ? scenario_items()
+                                                             : versions(system_);
       if (call.voice.json) {
         std::printf("%s\n", to_json(to_value(items)).c_str());
       } else {

@@ -38,4 +38,4 @@ clew_library(clew_run HOT JOINED
     steering.cpp
     recovery.cpp
     watchers.cpp
-  USES clew_checks clew_lab clew_raft_traffic clew_executor clew_secrets clew_system_tools clew_workloads)
+  USES clew_checks clew_lab clew_raft_traffic clew_executor clew_planner clew_secrets clew_system_tools clew_workloads)

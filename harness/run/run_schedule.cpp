@@ -135,7 +135,10 @@ bool RunSpec::uses_lossy_disks() const {
 }
 
 std::vector<std::string> RunSpec::chosen_scenarios(bool with_recovery_checks) const {
-  return names_scenarios ? scenarios : scenarios_to_play(scenarios, with_recovery_checks);
+  if (names_scenarios) return scenarios;
+  std::vector<std::string> general = scenarios;
+  std::erase_if(general, is_regression);
+  return scenarios_to_play(general, with_recovery_checks);
 }
 
 void resolve_schedule(RunSpec& spec, const RunOptions& options, const System& system,
@@ -195,6 +198,9 @@ void resolve_schedule(RunSpec& spec, const RunOptions& options, const System& sy
                   [](const FaultRecord& entry) { return !round_of(entry).empty(); })) {
     spec.scenarios = limits.playable();
     spec.unplayable_scenarios = limits.untested();
+    if (std::ranges::any_of(spec.scenarios, is_regression))
+      spec.untested.push_back({"regression scenarios", "each was written for a single bug",
+                               "--nemesis scenario:NAME, or clew certify", gap_code::scenarios});
   } else if (can_steer && std::ranges::any_of(named, needs_steering) &&
              std::ranges::all_of(named, can_play)) {
     spec.scenarios = named;

@@ -12,7 +12,7 @@
 #include "harness/run/feedback.h"
 #include "nemesis/executor/calm.h"
 #include "nemesis/executor/round_player.h"
-#include "nemesis/schedule/round_planner.h"
+#include "nemesis/planner/round_planner.h"
 
 namespace clew {
 

@@ -4,15 +4,14 @@ clew_library(clew_schedule
     optional_steps.cpp
     plan.cpp
     recovery_check.cpp
-    round_planner.cpp
     rounds.cpp
-    scenario_profile.cpp
     scenarios.cpp
     schedule.cpp
     schedule_file.cpp
     situations.cpp
-    snapshot_absence.cpp
   USES clew_nemesis clew_store
   PRIVATE tomlplusplus)
 
 clew_embed_texts(clew_schedule scenario_files ${PROJECT_SOURCE_DIR}/nemesis/scenarios/*.toml)
+clew_embed_texts(clew_schedule regression_files ${PROJECT_SOURCE_DIR}/nemesis/scenarios/regressions/*.toml)
+clew_embed_texts(clew_schedule part_files ${PROJECT_SOURCE_DIR}/nemesis/scenarios/parts/parts.toml)

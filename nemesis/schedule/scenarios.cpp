@@ -17,7 +17,12 @@ constexpr Nanos latest_event = std::chrono::milliseconds(2500);
 
 // The files of ../scenarios, by file name.
 const std::map<std::string, std::string_view> scenario_files{
+#include "regression_files.inc"
 #include "scenario_files.inc"
+};
+const std::map<std::string, std::string_view> regression_files{
+#include "harness/util/text.h"
+#include "regression_files.inc"
 };
 
 std::string scenario_text(const std::string& name) {
@@ -59,6 +64,17 @@ std::vector<std::string> open_loop_scenarios() {
     return all;
   }();
   return names;
+}
+
+bool is_regression(const std::string& name) { return regression_files.contains(name + ".toml"); }
+
+std::string scenario_summary(const std::string& name) {
+  std::vector<std::string> lines;
+  for (const std::string& line : split_by(scenario_text(name), "\n")) {
+    if (!line.starts_with("# ")) break;
+    lines.push_back(line.substr(2));
+  }
+  return join(lines, " ");
 }
 
 ScenarioTraits scenario_traits(const std::string& name) {

@@ -13,6 +13,9 @@ namespace clew {
 // file of nemesis/scenarios.
 std::vector<std::string> scenario_names();
 std::vector<std::string> open_loop_scenarios();  // Those without aims that are not `steered`.
+// It was written for a single bug, so a run has it only by name.
+bool is_regression(const std::string& name);
+std::string scenario_summary(const std::string& name);  // The first paragraph of its file.
 ScenarioTraits scenario_traits(const std::string& name);
 
 // Its faults as part of a schedule, from `start` on, their ids behind that of the round:

@@ -94,14 +94,25 @@ std::string target_text(const std::string& where, const toml::node& node) {
   return text;
 }
 
+const toml::table& part_named(const std::string& name) {
+  static const std::map<std::string, std::string_view> files{
+#include "part_files.inc"
+  };
+  static const toml::table parts = toml::parse(files.at("parts.toml"));
+  if (const toml::table* part = parts[name].as_table()) return *part;
+  std::vector<std::string> known;
+  for (const auto& [other, part] : parts) known.emplace_back(other.str());
+  throw UsageError(unknown_name("part", name, known));
+}
+
 class EntryReader {
  public:
   EntryReader(std::string where, const toml::table& table)
       : where_(std::move(where)), table_(table) {}
 
   FaultRecord read() {
-    for (const auto& [name_view, value] : table_) {
-      const std::string name(name_view.str());
+    for (const auto& [name, node] : keys()) {
+      const toml::node& value = *node;
       if (name == "at")
         at_ = need_duration(where_, value, name);
       else if (name == "lasts")
@@ -123,11 +134,24 @@ class EntryReader {
       else
         entry_.parameters.emplace_back(name, parameter_text(where_, value, name));
     }
+    for (Trigger* trigger : {&entry_.on, &entry_.until})
+      if (trigger->node == "{target}") trigger->node = entry_.target;
     time();
     return entry_;
   }
 
  private:
+  // Its own, and the others of its part.
+  std::map<std::string, const toml::node*> keys() const {
+    std::map<std::string, const toml::node*> all;
+    for (const auto& [name, value] : table_) all.emplace(name.str(), &value);
+    if (const auto part = all.extract("part"))
+      for (const auto& [name, value] : part_named(need_text(where_, *part.mapped(), "part")))
+        if (name != "latest" || all.contains("on") || !all.contains("at"))
+          all.emplace(name.str(), &value);
+    return all;
+  }
+
   void time() {
     if (entry_.fault.empty()) fail(where_, table_, "names no fault");
     const bool waits = !entry_.on.event.empty();
@@ -176,13 +200,14 @@ toml::table parse_table(const std::string& text, const std::string& where) try {
 // Refuses all other keys beside the faults.
 ScenarioTraits read_traits(const std::string& where, const toml::table& root) {
   ScenarioTraits traits;
+  bool ignored = false;  // Copies of the scenarios of 0.2 have these keys.
   const std::map<std::string_view, bool*> flags{
       {"repeat_first", &traits.repeat_first},
-      {"quick", &traits.quick},
-      {"essential", &traits.essential},
+      {"quick", &ignored},
+      {"essential", &ignored},
       {"tight", &traits.tight},
-      {"costly", &traits.costly},
-      {"overlaps", &traits.overlaps},
+      {"costly", &ignored},
+      {"overlaps", &ignored},
       {"needs_snapshot", &traits.needs_snapshot},
       {"needs_two_spare_nodes", &traits.needs_two_spare_nodes},
       {"steered", &traits.steered}};
@@ -194,6 +219,8 @@ ScenarioTraits read_traits(const std::string& where, const toml::table& root) {
     } else if (name == "replaces") {
       if (!value.is_string()) fail(where, value, "replaces must be the name of a scenario");
       traits.replaces = value.value_or(std::string());
+    } else if (name == "tests") {
+      traits.tests = need_text(where, value, "tests");
     } else if (name == "optional") {
       if (!value.is_array() || !value.is_homogeneous<std::string>())
         fail(where, value, "optional must list the ids of faults");

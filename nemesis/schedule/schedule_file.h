@@ -31,21 +31,18 @@ std::vector<FaultRecord> parse_schedule(const std::string& text, const std::stri
 // What a scenario says about itself, in keys before its first [[fault]]. They mean nothing where
 // the file is the whole schedule of a run.
 struct ScenarioTraits {
-  bool repeat_first = false;  // Once every scenario has run, it is among the first to run again.
+  bool repeat_first = false;  // It must win a race, so one round of it proves little.
   // The situations that it is for. Such a scenario needs feedback, so no open-loop schedule has it
   // unless it is named.
   std::vector<std::string> aims{};
   bool steered = false;  // No open-loop schedule has it either: a seed must keep its schedule.
-  bool needs_snapshot = false;  // Its first step lasts until the node that it hit needs one.
+  bool needs_snapshot = false;  // Its step "away" lasts until the node that it hit needs one.
   std::string replaces{};  // A simpler scenario, which a run that can play this one leaves out.
-  bool quick = false;      // It is over after one election, so every steered run has time for it.
-  bool overlaps = false;   // Others reach most of what it does, so a steered run plays them first.
-  bool costly = false;     // It takes the time of several others, which therefore come first.
   bool tight = false;  // Its times are for elections of 200 ms, and leave no room for slower ones.
   bool needs_two_spare_nodes = false;  // Writes must go on while two nodes are away.
   // The ids of steps that it can do without. Each follows another step, and picks no node for one.
   std::vector<std::string> optional{};
-  bool essential = false;  // It tests a basic rule of the protocol, and no other stands in for it.
+  std::string tests{};  // One of the rules in planner/tuning.h; or empty.
 };
 ScenarioTraits parse_traits(const std::string& text, const std::string& where);
 

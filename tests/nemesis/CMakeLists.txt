@@ -17,7 +17,7 @@ clew_test(clew_nemesis_tests UNIT
     shapes_test.cpp
     targets_test.cpp
     ${PROJECT_SOURCE_DIR}/tests/support/loopback_cluster.cpp
-  LIBS clew_faults clew_executor clew_base)
+  LIBS clew_faults clew_executor clew_planner clew_base)
 target_compile_definitions(clew_nemesis_tests
   PRIVATE CLEW_SCHEDULES="${PROJECT_SOURCE_DIR}/nemesis/schedules")
 

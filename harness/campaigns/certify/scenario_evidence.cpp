@@ -75,8 +75,9 @@ CampaignScenario campaign_scenario(const std::string& name) {
 
 void add_scenarios(CampaignSubject& subject, const RunSpec& spec) {
   const bool is_steered = !spec.scenarios.empty();
-  std::vector<std::string> names = spec.chosen_scenarios(spec.checks_recovery);
-  std::vector<std::string> others = is_steered ? spec.chosen_scenarios(true) : scenario_names();
+  std::vector<std::string> names = scenarios_to_play(spec.scenarios, spec.checks_recovery);
+  std::vector<std::string> others =
+      is_steered ? scenarios_to_play(spec.scenarios, true) : scenario_names();
   if (!is_steered)
     for (const FaultRecord& step : spec.schedule)
       if (const std::string name = step_of(step).scenario;

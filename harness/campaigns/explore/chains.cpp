@@ -5,11 +5,11 @@
 
 #include "harness/campaigns/explore/tuning.h"
 #include "harness/util/text.h"
+#include "nemesis/planner/adaptation.h"
+#include "nemesis/planner/scenario_profile.h"
 #include "nemesis/schedule/fault_deck.h"
 #include "nemesis/schedule/optional_steps.h"
 #include "nemesis/schedule/plan.h"
-#include "nemesis/schedule/round_planner.h"
-#include "nemesis/schedule/scenario_profile.h"
 #include "nemesis/schedule/scenarios.h"
 #include "nemesis/targets.h"
 
@@ -95,7 +95,7 @@ class ChainDraw {
       schedule_.push_back(std::move(step));
     }
     const ScenarioProfile profile = scenario_profile(name);
-    return start + elections(1 + profile.cost + profile.restarts / 2.0);
+    return start + elections(1 + profile.length_in_elections() + profile.restarts / 2.0);
   }
 
   Nanos add_chain(Nanos start) {

@@ -1,4 +1,4 @@
-#include "nemesis/schedule/round_planner.h"
+#include "nemesis/planner/round_planner.h"
 
 #include <gtest/gtest.h>
 
@@ -6,6 +6,9 @@
 #include <set>
 
 #include "harness/fault_effects.h"
+#include "harness/util/text.h"
+#include "nemesis/executor/round_player.h"
+#include "nemesis/planner/tuning.h"
 #include "nemesis/schedule/optional_steps.h"
 #include "nemesis/schedule/recovery_check.h"
 #include "nemesis/schedule/scenarios.h"
@@ -34,8 +37,8 @@ class RoundPlannerTest : public testing::Test {
   }
 
   // Plays a round in which every step succeeds, or only the first.
-  static std::vector<FaultRecord> play(RoundPlanner& planner, bool succeeds = true) {
-    std::vector<FaultRecord> round = planner.next(seconds(10), seconds(1000));
+  std::vector<FaultRecord> play(RoundPlanner& planner, bool succeeds = true) {
+    std::vector<FaultRecord> round = planner.next(now_ += seconds(2), seconds(100'000));
     for (FaultRecord& step : round)
       if (succeeds || step.on.event.empty()) step.due = step.applied = seconds(10);
     planner.learn(round);
@@ -45,7 +48,7 @@ class RoundPlannerTest : public testing::Test {
     return round.front().id.substr(0, round.front().id.find('#'));
   }
 
-  Nanos election_{}, restart_{};
+  Nanos now_{}, election_{}, restart_{};
   std::set<std::string> reached_{};
   bool observable_ = true, durable_ = true, restart_shortens_log_ = false, has_silent_node_ = false;
 };
@@ -62,7 +65,7 @@ TEST_F(RoundPlannerTest, ASoleCandidateGetsTheTimeThatARestartTakes) {
 TEST_F(RoundPlannerTest, PlaysEveryScenarioAndEachRoundCanBeReplayedFromItsFile) {
   for (std::uint64_t seed = 0; seed < 3; ++seed) {
     RoundPlanner rounds = planner(scenario_names(), seed, 2.5);
-    for (int i = 0; i < 80; ++i) {
+    for (int i = 0; i < 140; ++i) {
       const std::string text = schedule_to_toml(play(rounds));
       EXPECT_EQ(schedule_to_toml(parse_schedule(text, "a round", {})), text);
     }
@@ -85,51 +88,6 @@ TEST_F(RoundPlannerTest, SomePowerLossesTearWritesIfTheSystemPromisesDurability)
   EXPECT_EQ(torn(), 0);
 }
 
-TEST_F(RoundPlannerTest, AMissingSituationComesBeforeOneThatWasReached) {
-  reached_ = {"log-truncated+crash+lead"};
-  for (std::uint64_t seed = 0; seed < 20; ++seed) {
-    RoundPlanner rounds = planner({"truncated-crash", "compaction-crash"}, seed);
-    EXPECT_EQ(name_of(play(rounds)), "compaction-crash");
-    EXPECT_EQ(name_of(play(rounds)), "compaction-crash") << "it missed its aim";
-    const std::set<std::string> later{name_of(play(rounds)), name_of(play(rounds))};
-    EXPECT_EQ(later.size(), 2U) << "three tries are enough";
-  }
-}
-
-TEST_F(RoundPlannerTest, LongScenariosDoNotCrowdOutQuickOnes) {
-  observable_ = false;
-  for (std::uint64_t seed = 0; seed < 5; ++seed) {
-    RoundPlanner rounds = planner(scenario_names(), seed);
-    for (std::size_t i = 0; i < scenario_names().size() / 2; ++i) play(rounds);
-    for (const char* name : {"lone-leader", "sleeping-leader", "late-answers"})
-      EXPECT_EQ(std::ranges::count(rounds.unplayed(), name), 0) << name << ", seed " << seed;
-  }
-}
-
-TEST_F(RoundPlannerTest, AScenarioThatOverlapsOthersWaitsForThem) {
-  for (std::uint64_t seed = 0; seed < 20; ++seed) {
-    RoundPlanner rounds = planner({"left-behind", "old-entries"}, seed);
-    play(rounds);
-    EXPECT_EQ(rounds.unplayed(), std::vector<std::string>{"left-behind"});
-  }
-}
-
-TEST_F(RoundPlannerTest, ACostlyScenarioWaitsForTheOthers) {
-  for (std::uint64_t seed = 0; seed < 20; ++seed) {
-    RoundPlanner rounds = planner({"rotation-crash", "old-entries"}, seed);
-    EXPECT_EQ(name_of(play(rounds)), "old-entries");
-  }
-}
-
-TEST_F(RoundPlannerTest, AScenarioThatPlayedAllItsStepsIsRetriedOnlyAfterTheOthers) {
-  for (std::uint64_t seed = 0; seed < 20; ++seed) {
-    RoundPlanner rounds = planner({"elected-crash", "old-entries", "left-behind"}, seed);
-    const std::string first = name_of(play(rounds));
-    EXPECT_NE(name_of(play(rounds)), first);
-    EXPECT_EQ(name_of(play(rounds)), "elected-crash") << "its situation is still missing";
-  }
-}
-
 TEST_F(RoundPlannerTest, RivalCandidatesAreHeldForLongerThanAnElectionTakes) {
   for (const int election : {150, 450, 1800}) {
     election_ = milliseconds(election);
@@ -138,20 +96,12 @@ TEST_F(RoundPlannerTest, RivalCandidatesAreHeldForLongerThanAnElectionTakes) {
   }
 }
 
-TEST_F(RoundPlannerTest, ARaceIsTriedTwiceBeforeAnOverlappingScenario) {
-  for (std::uint64_t seed = 0; seed < 20; ++seed) {
-    RoundPlanner rounds = planner({"left-behind", "votes-forgotten"}, seed);
-    for (const char* next : {"votes-forgotten", "votes-forgotten", "left-behind"})
-      EXPECT_EQ(name_of(play(rounds)), next);
-  }
-}
-
 TEST_F(RoundPlannerTest, AnIdleNodeThatStalledIsTriedOnceMoreAtOnce) {
   for (const int stall : {0, 2}) {
     RoundPlanner rounds = planner({"idle-follower", "old-entries"}, 1);
     int tries = 0;
     for (; tries < 5; ++tries) {
-      std::vector<FaultRecord> round = rounds.next(seconds(10), seconds(1000));
+      std::vector<FaultRecord> round = rounds.next(now_ += seconds(2), seconds(1000));
       if (name_of(round) != "idle-follower") break;
       for (FaultRecord& step : round) {
         step.applied = step.planned_heal = seconds(10);
@@ -160,15 +110,6 @@ TEST_F(RoundPlannerTest, AnIdleNodeThatStalledIsTriedOnceMoreAtOnce) {
       rounds.learn(round);
     }
     EXPECT_EQ(tries, stall > 0 ? 2 : 1);
-  }
-}
-
-TEST_F(RoundPlannerTest, ASlowSystemGetsEveryScenarioBeforeASecondTry) {
-  for (std::uint64_t seed = 0; seed < 20; ++seed) {
-    RoundPlanner rounds = planner({"installed-crash", "lone-leader"}, seed, 2);
-    play(rounds, false);
-    play(rounds, false);
-    EXPECT_EQ(rounds.unplayed(), std::vector<std::string>{});
   }
 }
 
@@ -260,52 +201,12 @@ TEST_F(RoundPlannerTest, ASlowSystemGetsLongerStepsAndFewerRounds) {
   EXPECT_EQ(restart.lasts, milliseconds(50));
 }
 
-TEST_F(RoundPlannerTest, TheFirstRoundsOfASlowSystemCoverAllAreas) {
-  for (std::uint64_t seed = 0; seed < 10; ++seed) {
-    RoundPlanner rounds = planner(scenario_names(), seed, 3);
-    std::set<ScenarioProfile::Area> areas;
-    for (int i = 0; i < 4; ++i)
-      areas.insert(scenario_profile(name_of(rounds.next(seconds(5 * i), seconds(60)))).area);
-    EXPECT_EQ(areas.size(), 4U) << seed;
-  }
-}
-
-TEST(ScenarioProfile, FollowsFromTheSteps) {
-  using Area = ScenarioProfile::Area;
-  EXPECT_EQ(scenario_profile("lone-leader").area, Area::network);
-  EXPECT_EQ(scenario_profile("idle-restart").area, Area::crashes);
-  EXPECT_EQ(scenario_profile("switching-crash").area, Area::snapshots);
-  EXPECT_EQ(scenario_profile("added-crash").area, Area::membership);
-  EXPECT_LT(scenario_profile("recovering-crash").cost, scenario_profile("two-leaders-die").cost);
-}
-
 TEST_F(RoundPlannerTest, AScenarioThatWouldWaitForAStartingNodeComesLater) {
   RoundPlanner rounds = planner({"idle-follower", "lone-leader", "sleeping-leader"}, 1);
   has_silent_node_ = true;
   EXPECT_NE(name_of(play(rounds)), "idle-follower");
   has_silent_node_ = false;
   EXPECT_EQ(name_of(play(rounds)), "idle-follower");
-}
-
-TEST_F(RoundPlannerTest, TheEssentialScenariosComeBeforeMostOthers) {
-  observable_ = false;
-  for (std::uint64_t seed = 0; seed < 10; ++seed) {
-    RoundPlanner rounds = planner(scenario_names(), seed);
-    while (rounds.unplayed().size() > scenario_names().size() / 3) play(rounds);
-    for (const std::string& name : rounds.unplayed())
-      EXPECT_FALSE(scenario_traits(name).essential) << name << ", seed " << seed;
-  }
-}
-
-TEST_F(RoundPlannerTest, EssentialScenariosLeadAndShortOnesMostlyFollow) {
-  int short_first = 0;
-  for (std::uint64_t seed = 0; seed < 100; ++seed) {
-    RoundPlanner rounds = planner({"installing-crash", "full-disk", "power-fails"}, seed);
-    EXPECT_EQ(name_of(play(rounds)), "power-fails");
-    short_first += name_of(play(rounds)) == "full-disk" ? 1 : 0;
-  }
-  EXPECT_GT(short_first, 65);
-  EXPECT_LT(short_first, 100);
 }
 
 TEST_F(RoundPlannerTest, TheRoundThatNeedsAnIdleLogComesFirst) {
@@ -325,6 +226,85 @@ TEST_F(RoundPlannerTest, ALeaderRestartsAfterItsMembershipChangeUnlessThatIsOmit
   EXPECT_EQ(awaited(), "pair-installed#1/missed");
   omit_steps(round, {"pair-installed/missed"});
   EXPECT_EQ(awaited(), "pair-installed#1/flood");
+}
+
+TEST_F(RoundPlannerTest, AMissingSituationComesBeforeOneThatWasReached) {
+  for (const auto& [reached, first] : {std::pair{"log-truncated+crash+lead", "elected-crash"},
+                                       {"election+crash+lead", "truncated-crash"}}) {
+    reached_ = {reached};
+    int times = 0;
+    for (std::uint64_t seed = 0; seed < 40; ++seed) {
+      RoundPlanner rounds = planner({"truncated-crash", "elected-crash"}, seed);
+      times += name_of(play(rounds)) == first ? 1 : 0;
+    }
+    EXPECT_GT(times, 30) << first;
+  }
+}
+
+TEST_F(RoundPlannerTest, ARaceIsTriedAgainBeforeAScenarioWithoutARule) {
+  for (std::uint64_t seed = 0; seed < 20; ++seed) {
+    RoundPlanner race = planner({"all-restart", "votes-forgotten"}, seed),
+                 sure = planner({"all-restart", "power-fails"}, seed);
+    for (const char* next : {"votes-forgotten", "votes-forgotten"})
+      EXPECT_EQ(name_of(play(race)), next);
+    for (const char* next : {"power-fails", "all-restart"}) EXPECT_EQ(name_of(play(sure)), next);
+  }
+}
+
+TEST_F(RoundPlannerTest, AScenarioThatTurnsOutSlowGetsFewerRounds) {
+  for (const std::string slow : {"late-entries", "late-messages"}) {
+    RoundPlanner rounds = planner({"late-entries", "late-messages"}, 1);
+    int times = 0;
+    for (int i = 0; i < 100; ++i)
+      if (name_of(play(rounds)) == slow) ++times, now_ += seconds(30);
+    EXPECT_LT(times, 45) << slow;
+    EXPECT_GT(times, 10) << slow;
+  }
+}
+
+TEST_F(RoundPlannerTest, ASystemWithSlowElectionsGetsTheScenariosOnElectionSafety) {
+  election_ = milliseconds(1500);
+  restart_ = milliseconds(300);
+  observable_ = false;
+  for (std::uint64_t seed = 0; seed < 20; ++seed) {
+    RoundPlanner rounds = planner(scenarios_to_play(scenario_names(), true), seed, 2.5);
+    for (int i = 0; i < 10; ++i, now_ += seconds(3)) play(rounds);
+    for (const char* name : {"contested-votes", "votes-forgotten"})
+      EXPECT_EQ(std::ranges::count(rounds.unplayed(), name), 0) << name << ", seed " << seed;
+  }
+}
+
+TEST(ProtocolRules, AreThoseThatTheGeneralScenariosTest) {
+  std::set<std::string> tested, known{""};
+  for (const std::string& name : scenario_names())
+    if (!is_regression(name)) tested.insert(scenario_traits(name).tests);
+  for (const planning::ProtocolRule& rule : planning::rules) known.emplace(rule.name);
+  EXPECT_EQ(tested, known);
+}
+
+TEST(ScenarioParts, GiveAStepTheKeysThatItDoesNotSet) {
+  const auto step = [](const std::string& part) {
+    return parse_schedule("[[fault]]\nat = '1s'\nlasts = '7s'\ntarget = 'n2'\npart = " + part,
+                          "text", {})
+        .at(0);
+  };
+  EXPECT_EQ(step("'must-lead'").fault, "elect");
+  EXPECT_EQ(step("'must-lead'").until.node, "n2");
+  EXPECT_EQ(step("'must-lead'").planned_heal, seconds(8));
+  EXPECT_THROW(step("'must-laed'"), UsageError);
+}
+
+TEST_F(RoundPlannerTest, AReplayFindsTheRoundsInTheirFile) {
+  RoundPlanner rounds = planner(scenario_names(), 1);
+  std::vector<std::string> played, found;
+  for (int i = 1; i < 70; ++i) {
+    played.push_back(schedule_to_toml(play(rounds)));
+    for (const bool is_second : {false, true})
+      played.push_back(schedule_to_toml({recovery_check(i, is_second, now_ += milliseconds(10))}));
+  }
+  for (const auto& round : split_into_rounds(parse_schedule(join(played, "\n"), "a run", {})))
+    found.push_back(schedule_to_toml(round));
+  EXPECT_EQ(found, played);
 }
 
 }  // namespace

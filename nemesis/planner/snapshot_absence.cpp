@@ -1,15 +1,18 @@
-#include "nemesis/schedule/snapshot_absence.h"
+#include "nemesis/planner/snapshot_absence.h"
 
 #include <algorithm>
 
+#include "harness/error.h"
 #include "harness/fault_effects.h"
+#include "harness/round_step.h"
 
 namespace clew {
 namespace {
 
-// A membership change may prepare the absence.
 FaultRecord& absence_in(std::vector<FaultRecord>& faults) {
-  return faults.at(effects_of(faults.front()).changes_membership ? 1 : 0);
+  for (FaultRecord& step : faults)
+    if (step_of(step).step == "away") return step;
+  throw HarnessError("a scenario with needs_snapshot has no step \"away\"");
 }
 
 }  // namespace

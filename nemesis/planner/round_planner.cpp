@@ -1,0 +1,125 @@
+#include "nemesis/planner/round_planner.h"
+
+#include <algorithm>
+#include <cmath>
+
+#include "harness/fault_effects.h"
+#include "nemesis/planner/tuning.h"
+
+namespace clew {
+
+RoundPlanner::RoundPlanner(Setting setting)
+    : setting_(std::move(setting)), rng_(Rng::stream(setting_.seed, "round planner")) {
+  for (const std::string& name : setting_.scenarios)
+    candidates_.push_back({{name, scenario_traits(name)}, scenario_profile(name)});
+  std::erase_if(setting_.schedule, [](const auto& fault) { return !round_of(fault).empty(); });
+  candidates_.push_back({{}, {.timers = planning::ordinary_round}});
+}
+
+std::vector<std::string> RoundPlanner::missing_situations(const Candidate& candidate) const {
+  std::vector<std::string> aims = candidate.traits.aims;
+  std::erase_if(aims, [&](const std::string& aim) {
+    return !setting_.is_observable(aim) || setting_.times_reached(aim) > 0;
+  });
+  return aims;
+}
+
+std::map<std::string, double> RoundPlanner::goals(const Candidate& candidate) const {
+  std::map<std::string, double> all{{"scenario " + candidate.name, 1}};
+  for (const std::string& fault : candidate.profile.faults)
+    all["fault " + fault] = planning::new_fault;
+  for (const std::string& aim : missing_situations(candidate))
+    all["situation " + aim] = planning::new_situation;
+  for (const planning::ProtocolRule& rule : planning::rules)
+    if (rule.name == candidate.traits.tests) all["rule " + candidate.traits.tests] = rule.worth;
+  return all;
+}
+
+double RoundPlanner::score(const Candidate& candidate) {
+  const ScenarioProfile& profile = candidate.profile;
+  if (profile.awaits_all_nodes && setting_.has_silent_node && setting_.has_silent_node()) return 0;
+  double gain = 0;
+  for (const auto& [goal, worth] : goals(candidate))
+    gain += worth * std::pow(1 + rounds_[goal], -planning::decay);
+  std::chrono::duration<double> cost = planning::pause + profile.elections * setting_.election +
+                                       profile.restarts * setting_.restart +
+                                       profile.timers * candidate.time_scale(setting_);
+  if (candidate.measured) cost = std::max<Nanos>(*candidate.measured, planning::pause);
+  return gain / cost.count() * std::pow(planning::noise, rng_.unit());
+}
+
+bool RoundPlanner::can_start(const Candidate& candidate, Nanos time_left) const {
+  if (candidate.name.empty() && schedule_used_ == setting_.schedule.size()) return false;
+  // A scenario without an election is short on a slow system too.
+  return time_left >= planning::shortest_round *
+                          (candidate.profile.length_in_elections() < 1 ? 1 : setting_.time_scale);
+}
+
+std::vector<FaultRecord> RoundPlanner::next(Nanos start, Nanos end) {
+  if (current_ != nullptr) current_->measured = start - current_start_;
+  current_ = nullptr;
+  current_start_ = start;
+  double best = -1;
+  for (Candidate& candidate : candidates_) {
+    if (!can_start(candidate, end - start)) continue;
+    if (const double its = score(candidate); its > best) current_ = &candidate, best = its;
+  }
+  if (current_ == nullptr) return {};
+  ++current_->plays;
+  std::vector<FaultRecord> steps = current_->name.empty()
+                                       ? ordinary_faults(start)
+                                       : current_->round(setting_, start, absence_, rng_);
+  for (FaultRecord& step : steps) scale_times(step, start, current_->time_scale(setting_));
+  return steps;
+}
+
+void RoundPlanner::learn(const std::vector<FaultRecord>& records) {
+  Candidate& played = *current_;
+  bool is_complete = true, has_stalled = false, had_no_snapshot = false;
+  for (const FaultRecord& step : records) {
+    is_complete &= step.applied != never;
+    has_stalled |= effects_of(step).pauses_writes && step.healing != never &&
+                   step.healing - step.planned_heal > planning::notable_stall * setting_.time_scale;
+    had_no_snapshot |= step.on.match == "snapshot-installed" && step.due == never;
+  }
+  played.completed += is_complete ? 1 : 0;
+  if (had_no_snapshot)
+    absence_ = std::min(absence_ * planning::absence_step, planning::longest_absence);
+  if (has_stalled && played.plays == 1) return;
+  // Each round of ordinary faults has other ones.
+  const bool is_doubtful = !is_complete || played.traits.repeat_first || played.name.empty() ||
+                           !missing_situations(played).empty();
+  for (const auto& [goal, worth] : goals(played))
+    rounds_[goal] += is_doubtful ? planning::doubtful_round : 1;
+}
+
+// Those that overlap in the open-loop schedule.
+std::vector<FaultRecord> RoundPlanner::ordinary_faults(Nanos start) {
+  std::vector<FaultRecord> faults;
+  const Nanos shift = start - setting_.schedule[schedule_used_].planned;
+  Nanos over = start;
+  while (schedule_used_ < setting_.schedule.size() &&
+         setting_.schedule[schedule_used_].planned + shift <= over) {
+    FaultRecord& fault = faults.emplace_back(setting_.schedule[schedule_used_++]);
+    fault.planned += shift;
+    fault.planned_heal += shift;
+    over = std::max(over, fault.planned_heal);
+  }
+  return faults;
+}
+
+std::vector<std::string> RoundPlanner::unplayed() const {
+  std::vector<std::string> names;
+  for (const Candidate& each : candidates_)
+    if (each.plays == 0 && !each.name.empty()) names.push_back(each.name);
+  return names;
+}
+
+std::vector<std::string> RoundPlanner::never_completed() const {
+  std::vector<std::string> names;
+  for (const Candidate& each : candidates_)
+    if (each.plays > 0 && each.completed == 0 && !each.name.empty()) names.push_back(each.name);
+  return names;
+}
+
+}  // namespace clew

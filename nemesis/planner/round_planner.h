@@ -1,0 +1,49 @@
+#pragma once
+
+#include <map>
+#include <optional>
+
+#include "nemesis/planner/adaptation.h"
+#include "nemesis/planner/scenario_profile.h"
+
+namespace clew {
+
+// Chooses each round of a run: the one that adds most missing coverage for each second that it
+// takes on this system. It uses no clock. Its constants are in tuning.h.
+class RoundPlanner {
+ public:
+  using Setting = PlannerSetting;
+  explicit RoundPlanner(Setting setting);
+
+  // The next round, beginning at `start`; empty if nothing fits before `end`.
+  std::vector<FaultRecord> next(Nanos start, Nanos end);
+  // What became of the last one.
+  void learn(const std::vector<FaultRecord>& records);
+
+  std::vector<std::string> unplayed() const;
+  // Scenarios in which some step failed each time.
+  std::vector<std::string> never_completed() const;
+
+ private:
+  struct Candidate : ScenarioState {  // Without a name: faults outside scenarios.
+    ScenarioProfile profile{};
+    std::optional<Nanos> measured{};  // How long its last round took.
+  };
+
+  std::vector<std::string> missing_situations(const Candidate& candidate) const;
+  std::map<std::string, double> goals(const Candidate& candidate) const;  // With their worth.
+  double score(const Candidate& candidate);
+  bool can_start(const Candidate& candidate, Nanos time_left) const;
+  std::vector<FaultRecord> ordinary_faults(Nanos start);
+
+  Setting setting_;
+  Rng rng_;
+  std::vector<Candidate> candidates_{};
+  std::map<std::string, double> rounds_{};  // By goal: how many have covered it.
+  Candidate* current_ = nullptr;
+  Nanos current_start_{};
+  std::size_t schedule_used_ = 0;
+  int absence_ = 1;  // How many times longer than written a node must be away to need a snapshot.
+};
+
+}  // namespace clew

@@ -1,0 +1,29 @@
+#include "nemesis/planner/scenario_profile.h"
+
+#include "harness/fault_effects.h"
+#include "nemesis/planner/tuning.h"
+#include "nemesis/schedule/scenarios.h"
+
+namespace clew {
+
+double ScenarioProfile::length_in_elections() const {
+  return elections + timers / (1.0 * planning::usual_election);
+}
+
+ScenarioProfile scenario_profile(const std::string& name) {
+  ScenarioProfile profile;
+  for (const FaultRecord& step : scenario_at(name, name, {})) {
+    const FaultEffects effects = effects_of(step);
+    const bool hits_leader = step.target.starts_with("leader") || step.target == "all";
+    const bool disrupts = !effects.clients_only && !effects.floods && !effects.compacts;
+    const Nanos lasts = step.on.event.empty() ? step.planned_heal - step.planned : step.lasts;
+    profile.faults.insert(step.fault + ":" + step.kind);
+    profile.elections += (hits_leader && disrupts) || effects.needs_voter ? 1 : 0;
+    profile.restarts += effects.restarts_servers ? 1 : 0;
+    profile.timers += step.on.delay + (step.until.event.empty() ? lasts : step.until.delay);
+    profile.awaits_all_nodes |= has_flag(step, "until-read");
+  }
+  return profile;
+}
+
+}  // namespace clew
