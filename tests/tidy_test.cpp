@@ -20,86 +20,46 @@ namespace fs = std::filesystem;
 
 const fs::path root = CLEW_SOURCE_DIR;
 
-// Who may include whom. Arrows point one way; there is no other table.
-// harness/cli is where everything is put together.
-const std::map<std::string, std::set<std::string>> may_include{
-    {"harness", {"harness"}},
-    {"harness/run", {"harness", "harness/run", "checkers", "nemesis", "workloads"}},
-    {"checkers", {"checkers", "harness"}},
-    {"nemesis", {"nemesis", "harness"}},
-    {"workloads", {"workloads", "checkers", "harness"}},
-    {"reports", {"reports", "checkers", "harness"}},
-    {"harness/analysis",
-     {"harness", "harness/analysis", "checkers", "nemesis", "workloads", "reports"}},
-    {"harness/cli",
-     {"harness", "harness/run", "harness/analysis", "harness/cli", "checkers", "nemesis",
-      "workloads", "reports"}},
-    {"tests",
-     {"tests", "harness", "harness/run", "harness/analysis", "harness/cli", "checkers", "nemesis",
-      "workloads", "reports"}},
+// The layers, from the ground up. A file may include its own layer, and all that this one stands
+// on.
+struct Layer {
+  std::vector<std::string> folders;  // The first is its name.
+  std::vector<std::string> stands_on{};
+};
+const std::vector<Layer> layers{
+    {{"harness", "harness/util"}},
+    {{"harness/io"}, {"harness"}},
+    // No socket, process or run folder is behind a verdict.
+    {{"checkers"}, {"harness/io"}},
+    {{"reports"}, {"checkers"}},
+    {{"harness/store"}, {"harness/io"}},
+    {{"harness/net", "harness/secrets", "harness/node"}, {"harness/store"}},
+    {{"harness/lab", "harness/ssh", "harness/sim", "harness/raft"}, {"harness/net"}},
+    {{"harness/systems"}, {"harness/lab"}},
+    {{"nemesis"}, {"harness/systems"}},
+    {{"workloads"}, {"harness/systems", "checkers"}},
+    {{"harness/checks"}, {"nemesis", "checkers"}},
+    {{"harness/run"}, {"harness/checks", "workloads"}},
+    {{"harness/analysis"}, {"nemesis", "workloads", "reports"}},
+    {{"harness/cli"}, {"harness/run", "harness/analysis"}},
+    {{"harness/campaigns"}, {"harness/cli"}},
+    {{"harness/commands"}, {"harness/campaigns"}},
+    {{"tests"}, {"harness/commands"}},
 };
 
-// Judging must not depend on running: no thread, clock or socket behind a verdict.
-const std::set<std::string> pure{"value",
-                                 "heal_codes",
-                                 "op",
-                                 "history",
-                                 "history_file",
-                                 "error",
-                                 "check",
-                                 "options",
-                                 "registry",
-                                 "nearest",
-                                 "clock",
-                                 "rng",
-                                 "fault_record",
-                                 "fault_index",
-                                 "known_issue",
-                                 "flood_keys",
-                                 "huge_pages",
-                                 "short_text",
-                                 "digits",
-                                 "base64",
-                                 "verb",
-                                 "verbs",
-                                 "alarm",
-                                 "alarm_match",
-                                 "client",
-                                 "member_lists_file",
-                                 "failed_trial",
-                                 "rejection",
-                                 "revision",
-                                 "transfers_file",
-                                 "crash_states_file",
-                                 "raft_check_file",
-                                 "raft_message",
-                                 "regular_file",
-                                 "event_reader",
-                                 "history_error",
-                                 "read_limits",
-                                 "cpu_wait",
-                                 "member_state",
-                                 "promise",
-                                 "excerpt",
-                                 "cause",
-                                 "sha256",
-                                 "fault_effects",
-                                 "program_name",
-                                 "text",
-                                 "coverage",
-                                 "alarm_times",
-                                 "server_exits",
-                                 "key_kinds",
-                                 "replica_journal",
-                                 "calibration",
-                                 "timestamp_log",
-                                 "ordered_events"};
+const Layer& layer_of(const std::string& path) {
+  std::size_t end = path.find('/');
+  if (path.starts_with("harness/") && path.find('/', end + 1) != path.npos)
+    end = path.find('/', end + 1);
+  for (const Layer& layer : layers)
+    if (std::ranges::count(layer.folders, path.substr(0, end)) > 0) return layer;
+  throw std::runtime_error(path + " is in no layer");
+}
 
-std::string room_of(const fs::path& file) {
-  const std::string name = fs::relative(file, root).generic_string();
-  for (const char* room : {"harness/cli", "harness/run", "harness/analysis"})
-    if (name.rfind(std::string(room) + "/", 0) == 0) return room;
-  return name.substr(0, name.find('/'));
+bool may_include(const Layer& upper, const Layer& lower) {
+  return &upper == &lower || std::ranges::any_of(upper.stands_on, [&](const std::string& next) {
+    return may_include(layer_of(next + "/"), lower);
+  });
 }
 
 std::vector<fs::path> sources() {
@@ -141,18 +101,17 @@ TEST(Tidy, NoTwoHeadersDefineTypesOfOneName) {
 }
 
 TEST(Tidy, IncludesPointOneWay) {
-  static const std::regex include(R"re(^#include "(([a-z]+)/(?:.*/)?([a-z_0-9]+)\.h)")re");
+  static const std::regex include(R"re(^#include "([a-z]+/.*\.h)")re");
+  static const std::regex of_one_check("harness/checks/.*/.*");
   for (const fs::path& file : sources()) {
-    const std::string room = room_of(file);
-    const auto lines = lines_of(file);
-    for (std::size_t i = 0; i < lines.size(); ++i) {
+    const std::string name = fs::relative(file, root).generic_string();
+    for (const std::string& line : lines_of(file)) {
       std::smatch match;
-      if (!std::regex_search(lines[i], match, include)) continue;
-      const std::string where = file.string() + ":" + std::to_string(i + 1) + ": " + lines[i];
-      EXPECT_TRUE(may_include.at(room).contains(room_of(root / match.str(1)))) << where;
-      if ((room == "checkers" || room == "reports") && match.str(2) == "harness") {
-        EXPECT_TRUE(pure.contains(match.str(3))) << where;
-      }
+      if (!std::regex_search(line, match, include)) continue;
+      EXPECT_TRUE(may_include(layer_of(name), layer_of(match.str(1)))) << name << ": " << line;
+      EXPECT_TRUE(!std::regex_match(match.str(1), of_one_check) ||
+                  std::regex_match(name, of_one_check) || name.starts_with("tests/"))
+          << name << " names a check: " << line;
     }
   }
 }

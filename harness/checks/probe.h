@@ -11,6 +11,7 @@
 #include "harness/nemesis.h"
 #include "harness/run_event.h"
 #include "harness/store/phases.h"
+#include "harness/verb.h"
 
 namespace clew {
 

@@ -155,8 +155,10 @@ std::vector<Item> catalogue(const std::string& what) {
         {"transactions", "transactions show no anomaly that their isolation level forbids"},
         {"stats", "each kind of operation succeeded at least once; if not, it is unknown"}};
     for (const std::string_view name : OracleRegistry::instance().ranked())
-      items.push_back(
-          {std::string(name), std::string(OracleRegistry::instance().entries().at(name).summary)});
+      items.push_back({std::string(name),
+                       std::string(OracleRegistry::instance().entries().at(name).summary),
+                       {},
+                       {{"claim", oracle_named(name)->claim()}}});
     return items;
   }
   throw UsageError("there is no list of '" + what + "'");

@@ -170,10 +170,10 @@ class Run final : LiveRun, Subscriber {
       publish(OperationEvent{op, op.process >= 0 && changes(verbs_, op.f)});
     });
     runner_.emplace(seats(), *recorder_,
-                    Settings{.seed = plan_.seed,
-                             .op_timeout = plan_.op_timeout,
-                             .asks = faults_ask_clients(),
-                             .keeps_clients = workload_.needs_sessions()});
+                    Runner::Settings{.seed = plan_.seed,
+                                     .op_timeout = plan_.op_timeout,
+                                     .asks = faults_ask_clients(),
+                                     .keeps_clients = workload_.needs_sessions()});
     asker_.emplace(*runner_, system_, cluster_, feedback_.writes, feedback_.service, zero_);
     observer_.recording([this] {
       const RunCounts& counts = runner_->counts();

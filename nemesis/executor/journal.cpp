@@ -5,7 +5,8 @@
 #include <fstream>
 #include <map>
 
-#include "harness/store/journal.h"
+#include "harness/io/json_fields.h"
+#include "harness/io/json_lines.h"
 #include "harness/util/fd.h"
 #include "nemesis/schedule/plan.h"
 

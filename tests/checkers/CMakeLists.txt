@@ -36,16 +36,12 @@ clew_test(clew_checkers_tests UNIT
     program_order_test.cpp
     oracles/connectivity_test.cpp
     promised_test.cpp
-    oracles/equal_members_test.cpp
     oracles/final_reads_test.cpp
     oracles/liveness_test.cpp
     oracles/majority_progress_test.cpp
-    oracles/one_leader_test.cpp
     oracles/progress_test.cpp
-    oracles/crashes_test.cpp
     oracles/rejoin_test.cpp
     oracles/revisions_test.cpp
-    oracles/server_health_test.cpp
     stats_test.cpp
     verifier_models_test.cpp
     watch_order_test.cpp

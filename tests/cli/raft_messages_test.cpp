@@ -21,7 +21,7 @@ class RaftMessages : public ::testing::Test {
     words.insert(words.begin(), {"test", "etcd", "-q", "--nodes=3", "--raft-messages=on"});
     return testing::clew(words, folder_.path());
   }
-  RaftCheck recorded() const { return read_raft_check(folder_.path() / "store/latest").value(); }
+  RaftCheck recorded() const { return raft_journal.read(folder_.path() / "store/latest").at(0); }
 
   TemporaryFolder folder_;
 };

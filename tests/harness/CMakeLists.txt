@@ -17,6 +17,7 @@ clew_test(clew_harness_tests UNIT
     value_test.cpp
   LIBS clew_base clew_run)
 
+add_subdirectory(checks)
 add_subdirectory(lab)
 add_subdirectory(node)
 add_subdirectory(raft)

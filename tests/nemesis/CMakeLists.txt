@@ -22,7 +22,7 @@ target_compile_definitions(clew_nemesis_tests
   PRIVATE CLEW_SCHEDULES="${PROJECT_SOURCE_DIR}/nemesis/schedules")
 
 # It registers faults of its own, which the tests above must not see.
-clew_test(clew_fault_effects_tests UNIT SOURCES faults/effects_test.cpp LIBS clew_faults clew_oracles clew_executor)
+clew_test(clew_fault_effects_tests UNIT SOURCES faults/effects_test.cpp LIBS clew_faults clew_checks clew_executor)
 
 # The conductor's own logic, with faults that do as the test says.
 clew_test(clew_conductor_tests UNIT

@@ -3,6 +3,7 @@
 #include <fstream>
 
 #include "checkers/oracles/oracle.h"
+#include "harness/store/node_files.h"
 #include "tests/support/temporary_folder.h"
 
 namespace clew {
@@ -34,7 +35,8 @@ class SdkAssertionFiles : public ::testing::Test {
   }
 
   TemporaryFolder folder_;
-  RunEvidence run_{.nodes = {"n1", "n2"}, .folder = folder_.path().string()};
+  RunEvidence run_{.nodes = {"n1", "n2"},
+                   .read_node_files = node_files_in(folder_.path(), {"n1", "n2"})};
 };
 
 TEST_F(SdkAssertionFiles, WithoutAssertionsThereIsNoVerdict) {

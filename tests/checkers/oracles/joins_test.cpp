@@ -45,9 +45,7 @@ TEST_F(Joins, NotIfAnotherFaultCameBetween) {
 }
 
 TEST_F(Joins, ADescribedSystemIsBlamedOnlyIfItsRequestsHaveWorked) {
-  const TemporaryFolder folder;
-  run_.folder = folder.path();
-  std::ofstream(folder.path() / "system.toml") << "summary = 'mine'";
+  run_.is_toml_system = true;
   EXPECT_EQ(with_last_read_at(91), "unknown");
   run_.faults.push_back({.fault = "membership", .kind = "learner", .verified_healed = true});
   EXPECT_EQ(with_last_read_at(91), "no-join");

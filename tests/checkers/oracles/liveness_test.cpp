@@ -110,9 +110,7 @@ TEST_F(NodeStall, NotWhereSomethingElseMayBeTheCause) {
   run_.knows_all_faults = false;
   EXPECT_EQ(with_n2_silent(10, 52), "");
   run_.knows_all_faults = true;
-  const TemporaryFolder folder;
-  run_.folder = folder.path();
-  ASSERT_TRUE(append_server_exit(folder.path(), {seconds(10), "n2", "", "exited with 1"}));
+  run_.records.set<ServerExit>({{seconds(10), "n2", "", "exited with 1"}});
   EXPECT_EQ(with_n2_silent(10, 52), "") << "nobody restarted it";
 }
 

@@ -25,7 +25,7 @@ class LoadPhaseTest : public testing::Test {
     return LoadPhase({.spec = spec_,
                       .load = *load_,
                       .runner = runner_,
-                      .conductor = conductor_,
+                      .faults = faults_,
                       .writes = writes_,
                       .now = [] { return 100s; },
                       .outlasts_outages = true});
@@ -43,9 +43,9 @@ class LoadPhaseTest : public testing::Test {
   Runner runner_{{{.node = "n1", .connect = [] { return std::make_unique<AcceptingClient>(); }}},
                  recorder_,
                  {}};
-  Journal journal_{folder_.path() / "schedule.jsonl"};
-  Conductor conductor_{{cluster_, system_}, {}, journal_,
-                       [] { return 100s; }, 1,  [](const FaultRecord& /*fault*/) {}};
+  FaultJournal journal_{folder_.path() / "schedule.jsonl"};
+  FaultExecutor faults_{
+      {cluster_, system_}, journal_, [] { return 100s; }, 1, [](const FaultRecord& /*fault*/) {}};
 };
 
 TEST_F(LoadPhaseTest, OnlyAnOutageNeedsAnotherWrite) {

@@ -102,6 +102,30 @@ TEST_F(DescribedFeatures, AnEmptyStringIsAValueOnlyWithUnusualValues) {
   EXPECT_PRED2(has_text, mistake("", R"(edge-cases = ["unusual-value"])"), "my.toml:1: ");
 }
 
+TEST_F(DescribedFeatures, AFileStatesFacts) {
+  describe(R"([options]
+tick = { default = "50ms" }
+[facts]
+slowest-start = "9s"
+drops-log-on-restart = true
+promises-transfers = true
+version-batch = 64
+corrupt = ["bad page"]
+stock-timers = { tick = "2s" }
+)");
+  const SystemFacts facts = system_->facts();
+  EXPECT_EQ(facts.slowest_start, std::chrono::seconds(9));
+  EXPECT_TRUE(facts.drops_log_on_restart);
+  EXPECT_FALSE(facts.restart_cures_late_start);
+  EXPECT_FALSE(facts.promises_transfers) << "it has no request for one";
+  EXPECT_EQ(facts.version_batch, 64);
+  EXPECT_TRUE(facts.alarms.back().of_data);
+  EXPECT_EQ(facts.stock_timers.at("tick"), "2s");
+  for (const std::string bad : {"slowest-start = 'soon'", "version-batch = -1", "corrupt = ['']",
+                                "stock-timers = { tock = '2s' }", "slow-start = '1s'"})
+    EXPECT_PRED2(has_text, mistake("[facts]\n" + bad), "my.toml:9: ");
+}
+
 TEST_F(DescribedFeatures, OlderFilesKeepTheirMeaning) {
   describe(R"(range = { request = "GET /{key}" }
 delete-range = { request = "DELETE /{key}?{from}&{to}" }

@@ -176,9 +176,13 @@ TEST_F(RejoiningMember, AListMayLagButNotStayWrong) {
   const auto verdict = [&](Deadline deadline) {
     system_.stale_lists = 2;
     const Nanos timeout = std::chrono::seconds(1);
-    write_member_lists(folder_.path(), {.lists = await_equal_member_lists(cluster_, system_,
-                                                                          timeout, deadline, {})});
-    return oracle_named("member-lists")->check({}, {.folder = folder_.path()}).value_or(Verdict());
+    std::vector<FinalMemberList> lists;
+    for (const auto& [node, members] :
+         await_equal_member_lists(cluster_, system_, timeout, deadline, {}))
+      lists.push_back({.node = node, .members = members});
+    RunEvidence run;
+    run.records.set(lists);
+    return oracle_named("member-lists")->check({}, run).value_or(Verdict());
   };
   EXPECT_EQ(verdict(soon()).reason, "3 nodes list the same members");
   const Verdict wrong = verdict(Clock::now());

@@ -8,6 +8,7 @@
 
 #include "checkers/oracles/oracle.h"
 #include "harness/error.h"
+#include "harness/store/node_files.h"
 #include "harness/systems/described/described_isolation.h"
 #include "harness/systems/described/plain_system.h"
 #include "harness/systems/tidb/tiup.h"
@@ -112,7 +113,9 @@ Verdict check_timestamps(const std::string& first, const std::string& second,
     std::ofstream(folder.path() / "nodes" / node / timestamp_log_file) << text;
   }
   return oracle_named("timestamps")
-      ->check({}, {.nodes = {"n1", "n2"}, .faults = faults, .folder = folder.path().string()})
+      ->check({}, {.nodes = {"n1", "n2"},
+                   .faults = faults,
+                   .read_node_files = node_files_in(folder.path(), {"n1", "n2"})})
       .value_or(Verdict{.reason = "no verdict"});
 }
 

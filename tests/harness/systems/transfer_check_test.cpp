@@ -39,9 +39,10 @@ Verdict verdict_of_transfers(const std::string& script) {
   ScriptedTransfers system(script);
   system.start_all(cluster);
   system.elect(cluster, "n1");
-  write_transfers(folder.path(), try_transfers({cluster, system}, std::chrono::milliseconds(50),
-                                               [] { return Nanos{}; }, {}));
-  return oracle_named("transfers")->check({}, {.folder = folder.path()}).value_or(Verdict());
+  RunEvidence run;
+  run.records.set(
+      try_transfers({cluster, system}, std::chrono::milliseconds(50), [] { return Nanos{}; }, {}));
+  return oracle_named("transfers")->check({}, run).value_or(Verdict());
 }
 
 TEST(TransferCheck, AcceptsALostRaceAndALostResponse) {

@@ -13,7 +13,6 @@
 #include "harness/error.h"
 #include "harness/lab/lab.h"
 #include "harness/nemesis.h"
-#include "nemesis/executor/executor.h"
 #include "nemesis/executor/leader_watch.h"
 #include "nemesis/executor/log_watch.h"
 #include "nemesis/members.h"
@@ -21,6 +20,7 @@
 #include "nemesis/schedule/schedule.h"
 #include "nemesis/targets.h"
 #include "tests/nemesis/etcd_stage.h"
+#include "tests/support/conductor.h"
 
 namespace clew {
 namespace {
@@ -226,7 +226,7 @@ TEST(Etcd, ALogLineOfANodeSetsAFaultOff) {
     FaultRecord pause{.id = "pause", .fault = "pause", .target = "n1", .planned_heal = never};
     pause.on = {.event = "log", .match = "became leader at term", .after = "cut"};
     pause.until = {.event = "applied", .match = "pause", .delay = milliseconds(300)};
-    Journal journal(stage.folder / "schedule.jsonl");
+    FaultJournal journal(stage.folder / "schedule.jsonl");
     Conductor conductor(stage.arena, {cut, pause}, journal, now, 1, [](const FaultRecord&) {});
     LogWatch logs(stage.lab, [&](const std::string& node, const std::string& line) {
       conductor.events().log_line(node, line);
@@ -272,7 +272,7 @@ TEST(Etcd, AWholeScheduleIsPlayedWithProofAndLeadersChange) {
   with_etcd([](EtcdStage& stage) {
     const Nanos limit = seconds(20);
     auto schedule = draw_schedule(parse_nemesis("partition,kill,pause"), 4, limit, seconds(3));
-    Journal journal(stage.folder / "schedule.jsonl");
+    FaultJournal journal(stage.folder / "schedule.jsonl");
     const Deadline start = Clock::now();
     const auto now = [start] { return Nanos(Clock::now() - start); };
     LeaderWatch leaders(stage.lab, stage.system, now, [](const LeaderSpan&) {});

@@ -10,9 +10,9 @@
 #include "harness/error.h"
 #include "harness/lab/lab.h"
 #include "harness/nemesis.h"
-#include "nemesis/executor/executor.h"
 #include "nemesis/schedule/plan.h"
 #include "tests/nemesis/chatting_lab.h"
+#include "tests/support/conductor.h"
 #include "tests/support/running_time.h"
 
 namespace clew {
@@ -151,7 +151,7 @@ TEST(Partition, AScheduleOfOverlappingFaultsIsPlayedVerifiedAndHealed) {
                          .planned = milliseconds(from),
                          .planned_heal = milliseconds(to)};
     };
-    Journal journal(stage.folder / "schedule.jsonl");
+    FaultJournal journal(stage.folder / "schedule.jsonl");
     const RunningTime clock;
     Conductor conductor(
         stage.arena,

@@ -8,7 +8,7 @@
 #include <map>
 #include <thread>
 
-#include "nemesis/executor/executor.h"
+#include "tests/support/conductor.h"
 #include "tests/support/loopback_cluster.h"
 #include "tests/support/running_time.h"
 #include "tests/support/sleepers.h"
@@ -105,7 +105,7 @@ class ConductorPlays : public ::testing::Test {
   };
 
   Playing start(std::vector<FaultRecord> schedule) {
-    journal_ = std::make_unique<Journal>(folder_.path() / "schedule.jsonl");
+    journal_ = std::make_unique<FaultJournal>(folder_.path() / "schedule.jsonl");
     start_ = clock_.now();
     conductor_ = std::make_unique<Conductor>(
         arena_, std::move(schedule), *journal_, [this] { return now(); }, 1,
@@ -133,7 +133,7 @@ class ConductorPlays : public ::testing::Test {
   LoopbackCluster cluster_{3, folder_.path()};
   Sleepers system_;
   Arena arena_{cluster_, system_};
-  std::unique_ptr<Journal> journal_;
+  std::unique_ptr<FaultJournal> journal_;
   RunningTime clock_;
   Nanos start_{};
   std::unique_ptr<Conductor> conductor_;

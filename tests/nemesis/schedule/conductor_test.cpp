@@ -131,6 +131,15 @@ TEST_F(ConductorPlays, AStepIsHealedOnceTheOneThatWouldEndItHasFailed) {
   EXPECT_LT(round.at(1).healing, round.at(1).planned_heal);
 }
 
+TEST_F(ConductorPlays, ALateRoundKeepsItsPlanAndItsLength) {
+  const auto playing = start({});
+  const FaultRecord step =
+      conductor_->play_round({planned("quick", 1, 10, 410)}, {}, milliseconds(300)).at(0);
+  EXPECT_EQ(step.planned, milliseconds(10));
+  EXPECT_GE(step.applied, milliseconds(310));
+  EXPECT_GE(step.healing, milliseconds(710));
+}
+
 TEST_F(ConductorPlays, InjectionHasHalfOfTheFaultsTime) {
   std::atomic<std::int64_t> patience = 0;
   behaviours()["quick"].inject = [&](Arena&, Deadline deadline) {
@@ -367,7 +376,7 @@ TEST_F(ConductorPlays, AServerThatDiedByItselfIsToldAndStartedAgain) {
 }
 
 TEST_F(ConductorPlays, AnUnknownFaultIsRefusedAtOnce) {
-  Journal journal(folder_.path() / "other.jsonl");
+  FaultJournal journal(folder_.path() / "other.jsonl");
   EXPECT_THROW(Conductor(
                    arena_, {planned("nobody", 1, 1, 2)}, journal, [this] { return now(); }, 1,
                    [](const FaultRecord&) {}),

@@ -51,7 +51,7 @@ TEST(Journal, ReadsBackTheLastWordOnEachFault) {
   FaultRecord kill = kill_record();
   FaultRecord pause{.id = "pause#1", .fault = "pause", .target = "one", .planned = Nanos(2)};
   {
-    Journal journal(path);
+    FaultJournal journal(path);
     journal.write(kill, "planned", Nanos(0));
     journal.write(pause, "planned", Nanos(0));
     kill.applied = Nanos(1'500'000'123);
@@ -74,7 +74,7 @@ TEST(Journal, ReadsBackTheLastWordOnEachFault) {
 TEST(Journal, ALineTellsEventAndTimeAndIsThereAtOnce) {
   const TemporaryFolder folder;
   const fs::path path = folder.path() / "schedule.jsonl";
-  Journal journal(path);
+  FaultJournal journal(path);
   journal.write(kill_record(), "planned", Nanos(12));
   const std::string text = slurp(path);
   ASSERT_EQ(std::count(text.begin(), text.end(), '\n'), 1);
@@ -91,7 +91,7 @@ TEST(Journal, ALastLineThatWasCutIsLeftOutWhereverItWasCut) {
   const fs::path whole = folder.path() / "whole", cut = folder.path() / "cut";
   FaultRecord kill = kill_record();
   {
-    Journal journal(whole);
+    FaultJournal journal(whole);
     journal.write(kill, "planned", Nanos(0));
     kill.applied = Nanos(1);
     journal.write(kill, "applied", Nanos(1));
@@ -111,7 +111,7 @@ TEST(Journal, ABrokenLineIsNamed) {
   const TemporaryFolder folder;
   const fs::path path = folder.path() / "schedule.jsonl";
   const std::string good = [&] {
-    Journal(folder.path() / "good").write(kill_record(), "planned", Nanos(0));
+    FaultJournal(folder.path() / "good").write(kill_record(), "planned", Nanos(0));
     return slurp(folder.path() / "good");
   }();
   for (const std::string& bad : {std::string("{\"id\":1}\n"), std::string("[]\n"),
@@ -130,14 +130,14 @@ TEST(Journal, ABrokenLineIsNamed) {
 
 TEST(Journal, NeverOverwritesAnother) {
   const TemporaryFolder folder;
-  const Journal first(folder.path() / "schedule.jsonl");
-  EXPECT_THROW(Journal(folder.path() / "schedule.jsonl"), EnvironmentError);
+  const FaultJournal first(folder.path() / "schedule.jsonl");
+  EXPECT_THROW(FaultJournal(folder.path() / "schedule.jsonl"), EnvironmentError);
 }
 
 TEST(Journal, LinesOfSeveralThreadsDoNotMix) {
   const TemporaryFolder folder;
   const fs::path path = folder.path() / "schedule.jsonl";
-  Journal journal(path);
+  FaultJournal journal(path);
   {
     std::vector<std::jthread> threads;
     for (int t = 0; t < 4; ++t)

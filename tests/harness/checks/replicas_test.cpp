@@ -6,6 +6,8 @@
 
 #include "checkers/oracles/oracle.h"
 #include "harness/checks/replicas/equal_members.h"
+#include "harness/store/run_journals.h"
+#include "tests/support/fake_run.h"
 #include "tests/support/loopback_cluster.h"
 #include "tests/support/sleepers.h"
 #include "tests/support/temporary_folder.h"
@@ -152,13 +154,8 @@ class ReplicaCheck : public ::testing::Test {
     system_.has_local_reads = local_reads;
     system_.start_all(cluster_);
     system_.make_leader("n1");
-    replicas_ = std::make_unique<Replicas>(Replicas::Setting{
-        .arena = {.cluster = cluster_, .system = system_},
-        .verbs = run_.verbs,
-        .folder = folder_.path(),
-        .now = [] { return Nanos(std::chrono::seconds(7)); },
-        .test_faults = [this](const Replicas::FaultTest& test) { return test(run_.faults); },
-        .on_divergence = [this] { diverged_ = true; }});
+    replicas_ = std::make_unique<Replicas>(live_);
+    replicas_->start();
     write("k0", 1);
     write("c3", 2);
   }
@@ -166,20 +163,22 @@ class ReplicaCheck : public ::testing::Test {
     system_.put(key, value);
     for (const Kind kind : {Kind::invoke, Kind::ok}) {
       ops_.push_back(key_event(0, kind, key, value));
-      replicas_->see(ops_.back());
+      replicas_->on(OperationEvent{ops_.back()});
     }
   }
   std::vector<std::string> finish() {
-    return replicas_->examine_at_end([] { return true; }, {});
+    replicas_->end_load();
+    replicas_->examine();
+    return live_.warnings;
   }
   Verdict verdict() const {
     return oracle_named("replicas")
-        ->check(History(ops_), run_)
+        ->check(History(ops_), live_.evidence())
         .value_or(Verdict{.outcome = Outcome::unknown, .reason = "none"});
   }
   Coverage coverage() const {
     Coverage coverage;
-    oracle_named("replicas")->cover(run_, coverage);
+    oracle_named("replicas")->cover(live_.evidence(), coverage);
     return coverage;
   }
 
@@ -192,10 +191,9 @@ class ReplicaCheck : public ::testing::Test {
                                .fault = "kill",
                                .applied = Nanos{1},
                                .healed = Nanos{2},
-                               .hit = Value::object({{"nodes", Value::List{"n3"}}})}},
-                   .folder = folder_.path().string()};
+                               .hit = Value::object({{"nodes", Value::List{"n3"}}})}}};
   std::vector<Op> ops_;
-  std::atomic<bool> diverged_ = false;
+  FakeRun live_{cluster_, system_, folder_.path(), run_};
   std::unique_ptr<Replicas> replicas_;
 };
 
@@ -205,16 +203,16 @@ TEST_F(ReplicaCheck, LocalReadsPassCorrectReplicas) {
   EXPECT_EQ(verdict().outcome, Outcome::valid);
   EXPECT_GE(coverage().situations.at(0).count, 3U);
   EXPECT_TRUE(coverage().untested.empty());
-  EXPECT_FALSE(diverged_);
+  EXPECT_FALSE(live_.has_violation);
 }
 
 TEST_F(ReplicaCheck, NoReplicaIsExaminedWhileWritesArePaused) {
   run_.faults.push_back({.fault = "write-pause", .applied = Nanos{1}});
   start(true);
   system_.corrupt("n3", "k0", 9);
-  replicas_->see(run_.faults[0]);
+  replicas_->on(FaultEvent{run_.faults[0]});
   std::this_thread::sleep_for(std::chrono::seconds(1));
-  EXPECT_FALSE(diverged_);
+  EXPECT_FALSE(live_.has_violation);
   finish();
   EXPECT_EQ(verdict().anomaly, "replica-diverged");
 }
@@ -222,22 +220,22 @@ TEST_F(ReplicaCheck, NoReplicaIsExaminedWhileWritesArePaused) {
 TEST_F(ReplicaCheck, LocalReadsFindAWrongValueAfterARecovery) {
   start(true);
   system_.corrupt("n3", "k0", 9);
-  replicas_->see(run_.faults[0]);
-  ASSERT_TRUE(becomes_true([&] { return diverged_.load(); }));
+  replicas_->on(FaultEvent{run_.faults[0]});
+  ASSERT_TRUE(becomes_true([&] { return live_.has_violation.load(); }));
   finish();
   EXPECT_EQ(verdict().anomaly, "replica-diverged");
   EXPECT_NE(verdict().reason.find("n3, though up to date, holds 9 for k0, expected 1"),
             std::string::npos)
       << verdict().reason;
   // A history that ends earlier does not have this finding.
-  EXPECT_FALSE(oracle_named("replicas")->check(History(), run_));
+  EXPECT_FALSE(oracle_named("replicas")->check(History(), live_.evidence()));
   run_.faults[0].fault = "damage";
   EXPECT_EQ(verdict().outcome, Outcome::unknown);
 }
 
 TEST_F(ReplicaCheck, ALaggingReplicaIsUntestedAndNotDiverged) {
   start(true);
-  replicas_->stop();
+  replicas_->end_load();
   system_.stop_replicating_to("n3");
   write("k0", 3);
   EXPECT_EQ(finish().size(), 1U);
@@ -266,14 +264,15 @@ TEST_F(ReplicaCheck, ANewLeaderIsReadDuringTheRun) {
   start(false);
   system_.corrupt("n2", "k0", 9);
   system_.make_leader("n2");
-  replicas_->see(LeaderSpan{.node = "n2"});
-  EXPECT_TRUE(becomes_true([&] { return diverged_.load(); }));
+  replicas_->on(LeaderEvent{{.node = "n2"}});
+  EXPECT_TRUE(becomes_true([&] { return live_.has_violation.load(); }));
 }
 
 TEST_F(ReplicaCheck, ARunWithoutFaultsHoldsNoElections) {
   run_.faults.clear();
   start(false);
-  EXPECT_FALSE(replicas_->examines());
+  finish();
+  EXPECT_EQ(verdict().reason, "none");
   EXPECT_EQ(coverage().untested.at(0).what, "the data on each replica");
 }
 
@@ -297,15 +296,15 @@ class PausedComparison : public ::testing::TestWithParam<Outcome> {};
 
 TEST_P(PausedComparison, ComparesPresentStatesAndResumesTheLoad) {
   const TemporaryFolder folder;
-  const auto file = folder.path() / "members.jsonl";
   LoopbackCluster cluster(3, folder.path());
   MovingStates system;
   if (GetParam() == Outcome::invalid) system.wrong_node = "n2";
   StateWatch watch(
-      cluster, system, [] { return Nanos{1}; }, file, {},
+      cluster, system, [] { return Nanos{1}; },
+      [&](const SeenState& seen) { member_journal.append(folder.path(), seen); }, {},
       {.is_allowed = [] { return true; }, .set = [&](bool paused) { system.paused = paused; }});
   EXPECT_TRUE(becomes_true([&] {
-    const auto seen = read_member_journal(file);
+    const auto seen = member_journal.read(folder.path());
     const auto verdict = judge_members(seen, {});
     return verdict && verdict->outcome == GetParam() && count_comparisons(seen).size() == 3;
   }));

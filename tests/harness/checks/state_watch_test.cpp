@@ -5,6 +5,7 @@
 #include <atomic>
 
 #include "harness/checks/replicas/equal_members.h"
+#include "harness/store/run_journals.h"
 #include "tests/support/loopback_cluster.h"
 #include "tests/support/running_time.h"
 #include "tests/support/sleepers.h"
@@ -44,14 +45,16 @@ class Holders final : public Sleepers, public TellsState {
 
 class Members : public ::testing::Test {
  protected:
-  std::optional<Verdict> verdict() const { return judge_members(read_member_journal(file_), {}); }
+  std::optional<Verdict> verdict() const {
+    return judge_members(member_journal.read(folder_.path()), {});
+  }
 
   TemporaryFolder folder_;
-  const std::filesystem::path file_ = folder_.path() / "members.jsonl";
   LoopbackCluster cluster_{3, folder_.path()};
   Holders system_;
   RunningTime clock_;
-  StateWatch watch_{cluster_, system_, [this] { return clock_.now(); }, file_};
+  StateWatch watch_{cluster_, system_, [this] { return clock_.now(); },
+                    [this](const SeenState& seen) { member_journal.append(folder_.path(), seen); }};
 };
 
 TEST_F(Members, ThatHoldTheSameAreComparedAtTheEnd) {
