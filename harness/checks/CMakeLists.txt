@@ -1,13 +1,14 @@
 # A line for each check.
-clew_library(clew_checks HOT PLUGINS
+clew_library(clew_checks PLUGINS
   SOURCES
+    crash_states/crash_trial.cpp crash_states/oracle.cpp crash_states/probe.cpp
     crashes/crashes.cpp
     leaders/one_leader.cpp
     member_lists/oracle.cpp member_lists/probe.cpp
-    server_health/alarm_search.cpp server_health/server_health.cpp
-    crash_states/crash_trial.cpp crash_states/oracle.cpp crash_states/probe.cpp
     raft_messages/oracle.cpp raft_messages/probe.cpp
-    replicas/equal_members.cpp replicas/key_ledger.cpp replicas/replica_reader.cpp replicas/replica_reads.cpp
-      replicas/replicas.cpp replicas/state_watch.cpp
+    replicas/equal_members.cpp replicas/replica_reader.cpp replicas/replica_reads.cpp replicas/replicas.cpp replicas/state_watch.cpp
     transfers/oracle.cpp transfers/probe.cpp
+  HOT_SOURCES
+    replicas/key_ledger.cpp
+    server_health/alarm_search.cpp server_health/server_health.cpp
   USES clew_lab clew_oracles clew_raft_safety clew_raft_traffic clew_schedule clew_secrets clew_system_tools)

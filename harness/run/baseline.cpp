@@ -123,7 +123,7 @@ class BaselineWait {
     if (serving == 0 || (idle.size() > witnesses && !only_leader_serves)) {
       const BaselineClient& first = clients_[idle.front()];
       return first.node->name + " serves no request: " + first.error +
-             (voting != nullptr && serving > 1
+             (setting_.is_toml_system && serving > 1
                   ? "; if it never serves clients, write witnesses = " +
                         std::to_string(idle.size()) + " in the TOML file"
                   : "");

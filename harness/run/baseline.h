@@ -18,6 +18,7 @@ struct BaselineSetting {
   Nanos patience = std::chrono::seconds(60);
   // If one node alone serves for this long, only the leader does in this system.
   Nanos wait_for_second_node = std::chrono::seconds(2);
+  bool is_toml_system = false;
 };
 
 // Waits until the run's clients have started, each node is ready and a write has succeeded. A fault

@@ -134,7 +134,8 @@ class Run final : LiveRun, Subscriber {
                     .system = system_,
                     .operations = client_operations(),
                     .concurrency = plan_.concurrency,
-                    .op_timeout = plan_.op_timeout},
+                    .op_timeout = plan_.op_timeout,
+                    .is_toml_system = plan_.described},
                    stop_);
     // What is tested is the load, not a power cut in the middle of an installation.
     for (const Node& node : cluster_.nodes())
