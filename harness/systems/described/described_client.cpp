@@ -5,6 +5,7 @@
 #include "harness/error.h"
 #include "harness/revision.h"
 #include "harness/systems/described/answer.h"
+#include "harness/systems/described/node_named.h"
 
 namespace clew {
 namespace {
@@ -65,6 +66,19 @@ bool serves_at(const Description& system, const Cluster& cluster, Node node,
   return false;
 }
 
+// The node that a definite refusal names as the leader; empty if it names none of the cluster.
+std::string hinted_leader(const DescribedReply& reply, const DescribedVerb& verb,
+                          const Cluster& cluster) {
+  for (const AnswerRule& rule : verb.fail) {
+    if (rule.leader.empty() || !reply.answer || !reply.answer->fits(std::vector{rule})) continue;
+    if (rule.leader.starts_with('/'))
+      return node_named(reply.answer->at(rule.leader).value_or(Value()), cluster);
+    if (reply.headers.contains(rule.leader))
+      return node_named(reply.headers.at(rule.leader), cluster);
+  }
+  return {};
+}
+
 }  // namespace
 
 DescribedClient::DescribedClient(const Description& system, Variables options, Cluster& cluster,
@@ -98,6 +112,11 @@ DescribedReply DescribedClient::ask(const Op& op, const DescribedVerb& verb, Dea
     if (connection == nullptr)
       return {.error = "sent to " + to.address + ", where no node of this cluster serves clients"};
     DescribedReply reply = connection->ask(verb.request, own, others_, deadline, to);
+    if (const std::string leader = hinted_leader(reply, verb, cluster_);
+        !leader.empty() && op.f != local_read && hops < most_hops) {
+      to = {.address = system_.client_address(cluster_.node(leader))};
+      continue;
+    }
     if (!reply.redirect || op.f == local_read || explained(*reply.answer)) return reply;
     to = *std::move(reply.redirect);
   }

@@ -108,7 +108,8 @@ DescribedReply DescribedConnection::ask_http(const HttpRequest& request,
     auto redirect = redirect_in(result, address());
     return {.answer = StoreAnswer(result.status, std::move(result.body)),
             .redirect = std::move(redirect),
-            .sent = true};
+            .sent = true,
+            .headers = std::move(result.headers)};
   }
   return {.sent = result.fate == Fate::lost, .error = result.error};
 }

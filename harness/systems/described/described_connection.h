@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 
@@ -18,6 +19,7 @@ struct DescribedReply {
   std::optional<Redirect> redirect{};  // What the answer says, where it names another node.
   bool sent = false;
   std::string error{};
+  std::map<std::string, std::string> headers{};
 };
 
 // The connection to one node, in the protocol of what is sent.

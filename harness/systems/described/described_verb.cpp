@@ -47,13 +47,24 @@ AnswerRule rule_in(const TomlSection& section, const toml::node& node, const std
     } else if (name.str() == "at" || name.str() == "missing") {
       rule.at = pointer_in(section, value, std::string(name.str()));
       rule.missing = name.str() == "missing";
+    } else if (name.str() == "leader") {
+      rule.leader = section.text(value, "leader");
+      if (!rule.leader.starts_with('/')) rule.leader = ascii_lower(rule.leader);
+      if (key != "fail" || rule.leader.empty())
+        section.fail(value,
+                     "leader belongs in a fail rule, and is a place in the body, such as "
+                     "\"/leader\", or the name of a header");
     } else if (name.str() == "is") {
       rule.is = value_in(section, value);
     } else {
       section.fail(value, unknown_name("part of " + key, std::string(name.str()),
-                                       {"status", "text", "at", "is", "missing"}));
+                                       {"status", "text", "at", "is", "missing", "leader"}));
     }
   }
+  // It would match a success, and the write would be sent again.
+  if (!rule.leader.empty() && rule.status == 0 && rule.text.empty() && rule.at.empty())
+    section.fail(
+        node, "a rule with leader must also say which responses it matches, such as status = 503");
   if (rule.is && (rule.at.empty() || rule.missing))
     section.fail(node, key + ": 'is' needs 'at', the place in the response that it is about");
   return rule;

@@ -37,6 +37,9 @@ struct AnswerRule {
   bool something = false;     // It is not nil.
   std::optional<Value> is{};  // What is there; nothing: whatever it is.
   Reach reach = Reach::success;
+  // Of a `fail` rule: where the response names the leader. A JSON pointer, or a header in lower
+  // case.
+  std::string leader{};
 
   // Whether it identifies a response by a message or a code, not just by its shape.
   bool names_error() const { return !text.empty() || (is && !is->is_bool()); }

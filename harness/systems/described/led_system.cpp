@@ -3,30 +3,13 @@
 #include <algorithm>
 #include <cctype>
 
+#include "harness/systems/described/node_named.h"
+
 namespace clew {
 namespace {
 
 std::string plain_text(const Value& value) {
   return value.is_text() ? value.as_text() : to_json(value);
-}
-
-// The node whose name, address or number an answer has, perhaps within more; "" where there is
-// none, or several have that address: nobody knows which is meant.
-std::string node_named(const Value& claim, const Cluster& cluster) {
-  const std::string text = plain_text(claim);
-  const auto names = [&](const std::string& name) {
-    const std::size_t at = text.find(name);
-    const auto ends = [](char c) { return std::isalnum(static_cast<unsigned char>(c)) == 0; };
-    return at != text.npos && (at == 0 || ends(text[at - 1])) &&
-           (at + name.size() == text.size() || ends(text[at + name.size()]));
-  };
-  std::string named;
-  for (const Node& node : cluster.nodes()) {
-    if (!names(node.name) && !names(node.address) && text != std::to_string(node.id)) continue;
-    if (!named.empty()) return {};
-    named = node.name;
-  }
-  return named;
 }
 
 // What is there says so: not nil, false, 0 or an empty text, as servers leave out or write no.

@@ -311,7 +311,7 @@ std::string PlainSystem::unanswered(const Node& node, const Client& client,
 
 // "" when there is none.
 std::string PlainSystem::find_obstacle(Cluster& cluster, Deadline deadline) {
-  const Node* serving = nullptr;
+  std::vector<const Node*> serving;
   std::string refusal;
   for (const Node& node : cluster.nodes()) {
     const ProcessStatus status = cluster.status(node);
@@ -332,16 +332,17 @@ std::string PlainSystem::find_obstacle(Cluster& cluster, Deadline deadline) {
     if (read.kind != Kind::ok && !rehearsed_ && supports_tls() && !refuses(cluster, node, *client))
       throw_if_access_denied(cluster, node, read.error);
     if (read.kind == Kind::ok)
-      serving = &node;
+      serving.insert(serving.begin(), &node);
     else if (!refuses(cluster, node, *client))
       return unanswered(node, *client, read.error) + complaint_of(cluster, node);
     else
       refusal = node.name + ": " + read.error;
   }
   unexplained_since_.reset();
-  if (serving == nullptr) return "no node reads; " + refusal;
+  if (serving.empty()) return "no node reads; " + refusal;
   if (rehearsed_) return {};
-  std::string obstacle = rehearse(cluster, *serving, deadline);
+  // Each node in turn, as only the leader may take writes.
+  std::string obstacle = rehearse(cluster, *serving[rehearsals_++ % serving.size()], deadline);
   rehearsed_ = obstacle.empty();
   return obstacle;
 }

@@ -104,6 +104,7 @@ class PlainSystem : public System,
   std::string version_{};
   ExternalClients programs_{};
   Rehearsal rehearsal_{what_};
+  std::size_t rehearsals_ = 0;
   bool rehearsed_ = false;
   std::string failed_trial_;                     // The request at which the last rehearsal stopped.
   std::optional<Deadline> unexplained_since_{};  // An answer that the description does not know.
