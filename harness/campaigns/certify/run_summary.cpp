@@ -19,10 +19,16 @@ bool has_checked(const Results& results, std::string_view checker) {
   return std::ranges::count(results.verdicts, checker, &Verdict::checker) > 0;
 }
 
+// What is no oracle checks the responses that clients got.
+const char* claim_of_checker(const std::string& checker) {
+  const std::unique_ptr<Oracle> oracle = oracle_named(checker);
+  return oracle ? oracle->claim() : claim_name::linearizability;
+}
+
 const char* claim_of(const Verdict& verdict, int edition) {
   const std::unique_ptr<Oracle> oracle = oracle_named(verdict.checker);
-  if (!oracle) return claim_name::linearizability;  // A checker of the responses that clients got.
-  return edition == first_dossier_edition ? oracle->claim() : oracle->refuted_claim(verdict);
+  return oracle && edition != first_dossier_edition ? oracle->refuted_claim(verdict)
+                                                    : claim_of_checker(verdict.checker);
 }
 
 bool is_crash(const FaultEffects& effects) {
