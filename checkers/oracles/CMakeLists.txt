@@ -9,6 +9,7 @@ clew_library(clew_oracles HOT PLUGINS
     excuses.cpp
     final_reads.cpp
     lease_expiry.cpp
+    log_quote.cpp
     majority_progress.cpp
     joins.cpp
     node_stalls.cpp

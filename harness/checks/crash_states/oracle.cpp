@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "checkers/oracles/log_quote.h"
 #include "checkers/oracles/symptoms.h"
 #include "harness/checks/check.h"
 #include "harness/checks/crash_states/probe.h"
@@ -34,7 +35,7 @@ struct CrashStatesOracle final : EvidenceOracle, Check {
 
   static Symptom symptom_of(const CrashTrial& failure) {
     std::string sentence = failure.node + " would not survive " + failure.crash + " at " +
-                           format_duration(failure.time) + ": " + failure.reason;
+                           format_duration(failure.time) + ": " + with_readable_log(failure.reason);
     if (failure.diagnosis == empty_node_diagnosis)
       sentence += ". It had acknowledged nothing yet, so no data is lost";
     if (!failure.folder.empty()) sentence += ". Its data and log are in " + failure.folder;

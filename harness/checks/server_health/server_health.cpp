@@ -5,6 +5,7 @@
 #include <cstdlib>
 
 #include "checkers/oracles/excuses.h"
+#include "checkers/oracles/log_quote.h"
 #include "checkers/oracles/symptoms.h"
 #include "harness/alarm_match.h"
 #include "harness/checks/check.h"
@@ -17,11 +18,15 @@
 namespace clew {
 namespace {
 
-constexpr std::size_t most_words = 200, most_panics = 1000;
+constexpr std::size_t most_words = 200, most_panics = 1000, longest_structured_line = 2000;
 constexpr Nanos log_lag = std::chrono::seconds(1);
 
 // The words around the alarm: a line of a log may be long.
 std::string around(std::string_view text, std::size_t at) {
+  // The message of a structured line may be far from its level.
+  if (const auto line = text.substr(0, longest_structured_line);
+      line.starts_with('{') && with_readable_log(line) != line)
+    return std::string(line);
   const std::size_t from = at < most_words / 2 ? 0 : at - most_words / 2;
   return std::string(text.substr(from, most_words));
 }
@@ -32,6 +37,12 @@ bool is_runtime_error(std::string_view text) {
                              "index out of bounds"};
   return std::ranges::any_of(
       signs, [&](const char* sign) { return text.find(sign) != std::string_view::npos; });
+}
+
+std::string reported_by(const std::string& node, const std::string& words) {
+  std::string message = with_readable_log(words).substr(0, most_words);
+  if (is_runtime_error(words) && !is_runtime_error(message)) message = words;
+  return node + " reported '" + message + "'";
 }
 
 // A panic gets the time at which it was read. The logs are read to their end before a server
@@ -135,7 +146,7 @@ void ServerHealth::hear(const std::string& node, std::string_view text, Nanos ti
   if (heard.runtime_error.empty() && is_runtime_error(text)) heard.runtime_error = heard.last_words;
   Symptom symptom{.anomaly = alarm->anomaly,
                   .text = text_pattern(text),
-                  .sentence = node + " reported '" + heard.last_words + "'",
+                  .sentence = reported_by(node, heard.last_words),
                   .onset = {.first_symptom = time, .node = node}};
   if (time == never && !alarms_[i].of_data && panics_[node].size() < most_panics) {
     panics_[node].push_back({i, heard.last_words, std::move(symptom)});
@@ -220,8 +231,7 @@ Verdict ServerHealth::verdict(
     };
     if (reason != nullptr && !all.runtime_error.empty() &&
         std::ranges::none_of(faults, did_lasting_harm)) {
-      findings +=
-          (findings.empty() ? "" : "; ") + who.second + " reported '" + all.runtime_error + "'";
+      findings += (findings.empty() ? "" : "; ") + reported_by(who.second, all.runtime_error);
       if (verdict.anomaly.empty()) verdict.anomaly = alarm.anomaly;
       add_symptoms(verdict, who.first, who.second, faults, times, true);
       if (!verdict.onset)
@@ -238,8 +248,7 @@ Verdict ServerHealth::verdict(
     if (rest && rest->times == 0) continue;  // Another alarm has the panic that counts.
     const Heard& heard = rest ? *rest : all;
     const bool quotes_last = partly_explained && !rest;
-    const std::string said = who.second + " reported '" +
-                             (quotes_last ? heard.last_words : heard.words) + "'" +
+    const std::string said = reported_by(who.second, quotes_last ? heard.last_words : heard.words) +
                              (heard.times > 1 ? ", " + std::to_string(heard.times) + " times" : "");
     std::string& panics_after_fault =
         worst_panic(who.second, faults, times) == Outcome::valid ? explained : late;
