@@ -372,7 +372,7 @@ void summarise(Results& results, const History& history, std::vector<FaultRecord
   RecoveryScan recovery(results.faults, results.nodes.size());
   Scans(results.verbs, {&tallies, &recovery}).see_all(history);
   tallies.fill(results);
-  results.performance = measure(history, results.faults, results.verbs);
+  results.performance = measure(history, results.faults, results.verbs, results.final_reads_from);
   results.recovery = recovery.result();
 }
 

@@ -71,6 +71,8 @@ void count(Tally& tally, Kind kind) {
 // asked for to the last that ended, both ends included.
 class OutageScan final : public EventScan {
  public:
+  explicit OutageScan(Nanos final_reads) : final_reads_(final_reads) {}
+
   void see(const ClientEvent& event) override {
     now_ = event.op.time;
     Gaps* gaps = gaps_of(event);
@@ -105,9 +107,11 @@ class OutageScan final : public EventScan {
   };
 
   Gaps* gaps_of(const ClientEvent& event) {
+    if (event.invocation.time >= final_reads_) return nullptr;
     return event.changes ? &writes_ : event.shows ? &reads_ : nullptr;
   }
 
+  const Nanos final_reads_;
   Gaps writes_, reads_;
   Nanos now_{};
 };
@@ -119,8 +123,8 @@ double per_second(std::uint64_t count, const Stretch& run) {
 
 class RoundedPerformance final : public PerformanceScan {
  public:
-  explicit RoundedPerformance(const std::vector<FaultRecord>& faults)
-      : faulty_(fault_periods(faults)) {}
+  RoundedPerformance(const std::vector<FaultRecord>& faults, Nanos final_reads)
+      : faulty_(fault_periods(faults)), outages_(final_reads) {}
 
   void see(const ClientEvent& event) override {
     const Op& op = event.op;
@@ -215,7 +219,7 @@ Stretch stretch(const History& history) {
 }
 
 Performance measure(const History& history, const std::vector<FaultRecord>& faults,
-                    const std::vector<Verb>& verbs) {
+                    const std::vector<Verb>& verbs, Nanos final_reads) {
   Performance performance;
   const Stretch run = stretch(history);
   const std::vector<Period> faulty = fault_periods(faults);
@@ -246,15 +250,16 @@ Performance measure(const History& history, const std::vector<FaultRecord>& faul
   set_percentiles(performance, all);
   performance.p99_quiet = faulty.empty() ? performance.p99 : percentile(quiet, 0.99);
   performance.p99_fault = percentile(fault, 0.99);
-  OutageScan outages;
+  OutageScan outages(final_reads);
   Scans(verbs, {&outages}).see_all(history);
   outages.fill(performance);
   performance.ok_per_second = per_second(all.size(), run);
   return performance;
 }
 
-std::unique_ptr<PerformanceScan> scan_performance(const std::vector<FaultRecord>& faults) {
-  return std::make_unique<RoundedPerformance>(faults);
+std::unique_ptr<PerformanceScan> scan_performance(const std::vector<FaultRecord>& faults,
+                                                  Nanos final_reads) {
+  return std::make_unique<RoundedPerformance>(faults, final_reads);
 }
 
 }  // namespace clew

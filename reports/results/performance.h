@@ -15,8 +15,9 @@ namespace clew {
 //
 // An outage is a time without an acknowledged change, and apart from that one without an
 // answered read: who reads stale values all the while must not hide that nothing can be written.
+// The load ends at `final_reads`: a stray write after that, such as to a lease, ends no outage.
 Performance measure(const History& history, const std::vector<FaultRecord>& faults,
-                    const std::vector<Verb>& verbs);
+                    const std::vector<Verb>& verbs, Nanos final_reads = never);
 
 // measure() as a scan, for a history that is too long to keep its latencies: percentiles are
 // rounded up, by less than 1 %, and the last bin may reach beyond the end.
@@ -24,7 +25,8 @@ class PerformanceScan : public EventScan {
  public:
   virtual Performance result() const = 0;
 };
-std::unique_ptr<PerformanceScan> scan_performance(const std::vector<FaultRecord>& faults);
+std::unique_ptr<PerformanceScan> scan_performance(const std::vector<FaultRecord>& faults,
+                                                  Nanos final_reads = never);
 
 // Nearest rank: the smallest latency that at least `share` of all do not exceed; 0 of none.
 // Those before `settled` are the smallest already; afterwards those up to the answer are.

@@ -122,6 +122,7 @@ struct Results {
   std::vector<LeaderSpan> leaders{};
   int leader_changes = 0;
   FinalReads final_reads{};
+  Nanos final_reads_from = never;
   Coverage coverage{};
   std::optional<Calibration> calibration{};
   Performance performance{};

@@ -402,6 +402,7 @@ void fields(A& a, T& t) {
     coverage("vacuous", t.vacuous);
     coverage("final_read_keys", t.final_reads.keys);
     coverage("unread_keys", t.final_reads.unread);
+    coverage("final_reads_from_ns", t.final_reads_from);
     coverage("situations", t.coverage.situations);
     coverage("not_tested", t.coverage.untested);
   });

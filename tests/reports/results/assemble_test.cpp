@@ -390,5 +390,14 @@ TEST(Conclusion, AnOperationThatNeverSucceededIsListedAsNotTested) {
   EXPECT_EQ(results.coverage.untested[0].what, "a successful append");
 }
 
+TEST(Performance, TheFinalReadsAreNoOutage) {
+  const History history = Recorder()
+                              .call("write", milliseconds(0), milliseconds(10))
+                              .call("write", seconds(29), seconds(30))
+                              .history();
+  EXPECT_EQ(clew::measure(history, {}, samples::register_verbs, seconds(1)).longest_outage,
+            milliseconds(10));
+}
+
 }  // namespace
 }  // namespace clew
