@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "harness/diagnoses.h"
+
 namespace clew {
 namespace {
 
@@ -108,8 +110,10 @@ bool Waivers::waive(std::string_view anomaly, std::string_view server_said,
 bool Waivers::may_waive_history() const {
   const std::string start = fingerprint_part(system) + ":" + fingerprint_part(workload) + ":";
   return std::ranges::any_of(issues, [&](const KnownIssue& issue) {
-    // A counterexample has neither of these two, and its fingerprint ends with faults or "quiet".
-    if (!issue.text.empty() || !issue.diagnosis.empty() || issue.fingerprint.ends_with(":-"))
+    // A counterexample has no text, and its fingerprint ends with faults or "quiet".
+    if (!issue.text.empty() ||
+        (!issue.diagnosis.empty() && !is_history_diagnosis(issue.diagnosis)) ||
+        issue.fingerprint.ends_with(":-"))
       return false;
     const std::string literal = issue.fingerprint.substr(0, issue.fingerprint.find('*'));
     return literal.starts_with(start) || start.starts_with(literal);

@@ -35,6 +35,7 @@ clew_library(clew_reports PLUGINS
     html/svg_counterexample.cpp
     html/svg_narrow.cpp
     html/trend.cpp
+    results/causes.cpp
     results/client_lanes.cpp
     results/coverage_text.cpp
     results/digest.cpp

@@ -1,22 +1,16 @@
 #include "harness/analysis/diagnose.h"
 
 #include <algorithm>
-#include <array>
 #include <optional>
 #include <span>
 
 #include "harness/analysis/later_reads.h"
 #include "harness/analysis/waive.h"
+#include "harness/diagnoses.h"
 #include "reports/results/findings.h"
 
 namespace clew {
 namespace {
-
-// The anomalies in which a read lacks a write. A few operations cannot show why it does.
-bool is_a_miss(const std::string& anomaly) {
-  return anomaly == "stale-read" || anomaly == "non-monotonic-read" || anomaly == "lost-update" ||
-         anomaly == "lost-increment" || anomaly == "lost-element";
-}
 
 // "Stale read on key k3: ..." with another title.
 void retitle(std::string& sentence, const std::string& title) {
@@ -36,11 +30,8 @@ bool forked_by(const Results& results, Nanos time) {
 // The counterexample with the gravest diagnosis leads the report.
 void put_gravest_first(std::vector<Counterexample>& shown, std::span<const RunFinding> findings) {
   const auto gravest = std::ranges::max_element(findings, {}, [](const RunFinding& finding) {
-    constexpr std::array<std::string_view, 6> ascending{"stale-read",    "dirty-read",
-                                                        "applied-twice", "replica-divergence",
-                                                        "lost-write",    "split-brain"};
-    const auto* place = std::ranges::find(ascending, finding.diagnosis);
-    return place == ascending.end() ? -1 : place - ascending.begin();
+    const auto* place = std::ranges::find(history_diagnoses, finding.diagnosis);
+    return place == history_diagnoses.end() ? -1 : place - history_diagnoses.begin();
   });
   const auto first = shown.begin() + (gravest - findings.begin());
   std::rotate(shown.begin(), first, first + 1);

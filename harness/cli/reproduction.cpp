@@ -50,7 +50,8 @@ std::string answer(const Replays& replays, const Reproduction& again) {
   if (!replays.recorded)
     return "unknown: the recorded run has no results that can be read; clew check makes them";
   if (again.same.tries == 0) return "unknown: no replay reached a verdict";
-  const bool passed = replays.recorded->exit_code == 0;
+  const bool passed =
+      replays.recorded->exit_code == 0 && replays.recorded->outcome != Outcome::invalid;
   std::string text = again.same.hits > 0 ? "yes" : "no";
   text += ": " + rate_text(again.same) + (passed ? " passed" : " failed") + " as recorded";
   if (again.otherwise > 0)

@@ -25,7 +25,9 @@
 #include "harness/systems/described/described_system.h"
 #include "harness/util/fd.h"
 #include "harness/util/program_name.h"
+#include "harness/util/text.h"
 #include "harness/value.h"
+#include "reports/results/causes.h"
 #include "reports/results/fingerprint.h"
 #include "reports/results/waivers.h"
 #include "reports/wording.h"
@@ -305,7 +307,8 @@ class TestAll {
     for (const std::string& fingerprint : fingerprints(*run.results)) {
       Failure failure{.fingerprint = fingerprint,
                       .novelty = failure_history_.novelty(fs::path(run.folder).parent_path(),
-                                                          *run.results, fingerprint, window)};
+                                                          *run.results, fingerprint, window),
+                      .cause = join(violation_causes(*run.results, fingerprint), "+")};
       const KnownIssue* issue = issue_of(matrix_.issues, fingerprint, run.results->options, today);
       if (issue != nullptr) used_.push_back(issue);
       if (const KnownIssue* own = waiver_of_all(*run.results, fingerprint)) issue = own;

@@ -34,7 +34,8 @@ Value failures_of(const BatchRun& run) {
         Value::object({{"fingerprint", failure.fingerprint},
                        {"novelty", std::string(to_string(failure.novelty))},
                        {"known_issue", failure.issue.empty() ? Value() : Value(failure.issue)},
-                       {"expired", failure.expired}}));
+                       {"expired", failure.expired},
+                       {"cause", failure.cause.empty() ? Value() : Value(failure.cause)}}));
   return list;
 }
 
@@ -61,7 +62,7 @@ std::string excuse_of(const BatchRun& run) {
 
 std::string row(const BatchRun& run) {
   std::string failures;
-  for (const Failure& failure : run.failures) {
+  for (const Failure& failure : grouped_by_cause(run.failures)) {
     if (failures.size() > 600) continue;
     failures += (failures.empty() ? "" : "<br>") + std::string(to_string(failure.novelty)) + " " +
                 literal(failure.fingerprint, 200);
@@ -121,10 +122,12 @@ Novelty novelty_of(const std::string& name) {
 
 Failure failure_in(const Value& told) {
   const Value& issue = member(told, "known_issue");
+  const Value& cause = member(told, "cause");
   return {.fingerprint = member(told, "fingerprint").as_text(),
           .novelty = novelty_of(member(told, "novelty").as_text()),
           .issue = issue.is_nil() ? "" : issue.as_text(),
-          .expired = member(told, "expired").as_bool()};
+          .expired = member(told, "expired").as_bool(),
+          .cause = cause.is_nil() ? "" : cause.as_text()};
 }
 
 Reproduction reproduction_in(const Value& told) {

@@ -48,6 +48,24 @@ std::string_view to_string(Novelty novelty) {
   return "returned";
 }
 
+std::vector<Failure> grouped_by_cause(const std::vector<Failure>& failures) {
+  std::vector<Failure> groups;
+  for (const Failure& failure : failures) {
+    const auto is_alike = [&](const Failure& other) {
+      return !failure.cause.empty() && other.cause == failure.cause &&
+             other.novelty == failure.novelty && other.issue == failure.issue &&
+             other.expired == failure.expired;
+    };
+    if (std::ranges::any_of(groups, is_alike)) continue;
+    groups.push_back(failure);
+    if (const auto forms = std::ranges::count_if(failures, is_alike); forms > 1)
+      groups.back().fingerprint += " and " +
+                                   counted(static_cast<std::uint64_t>(forms - 1), "other form") +
+                                   " of " + plain(failure.cause);
+  }
+  return groups;
+}
+
 void Reproduction::add(const Results& first, const Results* again) {
   ++runs;
   // Who was not decided neither came back nor stayed away.
@@ -81,7 +99,7 @@ std::string batch_run_text(const BatchRun& run, std::size_t planned, bool utf8) 
       if (!text.empty()) out += "      " + name + text + "\n";
     };
     line("", plain(run.results ? run.results->sentence : run.trouble, 1500));
-    for (const Failure& failure : run.failures) line("", failure_text(failure));
+    for (const Failure& failure : grouped_by_cause(run.failures)) line("", failure_text(failure));
     if (run.reproduction) line("", reproduction_text(*run.reproduction));
     line("report  ", run.folder.empty() || !run.results ? "" : run.folder + "/report.html");
     if (run.results) line("repeat  ", plain(run.results->repeat_command, 1000));

@@ -23,8 +23,13 @@ struct Failure {
   Novelty novelty = Novelty::fresh;  // Against the earlier runs of the store.
   std::string issue{};               // Why it is known: the reason of a [[known_issue]].
   bool expired = false;              // That issue excuses it no longer.
+  std::string cause{};               // Of a violation; several are joined by "+".
   bool excused() const { return !issue.empty() && !expired; }
 };
+
+// For people: failures that differ only in their fingerprints become one, whose `fingerprint` says
+// so.
+std::vector<Failure> grouped_by_cause(const std::vector<Failure>& failures);
 
 // How often a run came out again as it did first, same seed and same schedule.
 struct Reproduction {

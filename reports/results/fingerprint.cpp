@@ -5,7 +5,9 @@
 #include <set>
 
 #include "checkers/oracles/oracle.h"
+#include "harness/diagnoses.h"
 #include "harness/fault_effects.h"
+#include "reports/results/causes.h"
 #include "reports/results/gates.h"
 #include "reports/results/story.h"
 #include "reports/results/waivers.h"
@@ -53,6 +55,26 @@ bool is_violated(const Results& results) {
   return results.outcome == Outcome::invalid && !is_waived(results);
 }
 
+bool is_only_stale(const Results& results, const Verdict& verdict, const std::string& key) {
+  return verdict.checker == "linearizable" && std::ranges::binary_search(results.stale_keys, key);
+}
+
+void add_cause(Violation& violation, const Results& results, const Verdict& verdict,
+               const Counterexample& shown) {
+  violation.cause = is_a_miss(shown.anomaly) ? missed_write_cause : class_of(shown);
+  for (const RunFinding& finding : results.findings) {
+    if (finding.checker != verdict.checker || finding.key != shown.key ||
+        finding.anomaly != shown.anomaly || finding.diagnosis.empty())
+      continue;
+    violation.cause = finding.diagnosis;
+    // One stale read does not show that nothing worse happened to its key.
+    if (finding.diagnosis != stale_read_diagnosis)
+      violation.signature.diagnosis = finding.diagnosis;
+  }
+  if (is_only_stale(results, verdict, shown.key))
+    violation.cause = violation.signature.diagnosis = stale_read_diagnosis;
+}
+
 class Collector {
  public:
   explicit Collector(const Results& results) : results_(results) {}
@@ -89,20 +111,27 @@ std::vector<Violation> violations(const Results& results, const Verdict& verdict
     return fingerprint_of(results.system, results.workload, verdict.model, name, faults);
   };
   for (const Symptom& symptom : verdict.symptoms)
-    all.push_back(
-        {{print(symptom.anomaly), symptom.text, symptom.onset.diagnosis}, symptom.sentence + "."});
+    all.push_back({{print(symptom.anomaly), symptom.text, symptom.onset.diagnosis},
+                   symptom.sentence + ".",
+                   symptom.anomaly});
   std::set<std::string> explained;
   for (const Counterexample& shown : verdict.counterexamples) {
     all.push_back({{print(class_of(shown), faults_around(results, shown))}, shown.sentence});
+    add_cause(all.back(), results, verdict, shown);
     explained.insert(shown.key);
   }
-  if (all.empty())
-    return {{{print(verdict.anomaly.empty() ? verdict.checker : verdict.anomaly)},
-             verdict.reason + "."}};
-  if (std::ranges::any_of(verdict.keys, [&](const KeyVerdict& key) {
-        return key.outcome == Outcome::invalid && !explained.contains(key.key);
-      }))
-    all.push_back({{print("unclassified")}, "More keys fail, and have no counterexample."});
+  if (all.empty()) {
+    const std::string& name = verdict.anomaly.empty() ? verdict.checker : verdict.anomaly;
+    return {{{print(name)}, verdict.reason + ".", name}};
+  }
+  std::set<std::string> of_the_rest;
+  for (const KeyVerdict& key : verdict.keys)
+    if (key.outcome == Outcome::invalid && !explained.contains(key.key))
+      of_the_rest.insert(is_only_stale(results, verdict, key.key) ? stale_read_diagnosis : "");
+  for (const std::string& diagnosis : of_the_rest)
+    all.push_back({{print("unclassified"), "", diagnosis},
+                   "More keys fail, and have no counterexample.",
+                   diagnosis.empty() ? "unclassified" : diagnosis});
   return all;
 }
 
@@ -153,6 +182,10 @@ bool fail_alike(const Results& a, const Results& b) {
     return found;
   };
   if (a.outcome != b.outcome) return false;
+  const std::vector<std::string> causes_a = violation_causes(a), causes_b = violation_causes(b);
+  for (const std::string& one : causes_a)
+    for (const std::string& other : causes_b)
+      if (is_covered_by(one, {other}) || is_covered_by(other, {one})) return true;
   const std::set<std::string> of_a = without_faults(a), of_b = without_faults(b);
   return (of_a.empty() && of_b.empty()) ||
          std::any_of(of_a.begin(), of_a.end(),

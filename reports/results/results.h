@@ -109,6 +109,7 @@ struct Results {
   std::vector<Verdict> verdicts{};
   std::vector<RunFinding> findings{};       // The earliest first.
   std::optional<LostWrites> lost_writes{};  // Of a violation, where the model allows counting.
+  std::vector<std::string> stale_keys{};    // That fail only because reads were stale; sorted.
   std::vector<std::string> vacuous{};       // What was asked for and did not happen.
   std::vector<std::string> warnings{};
 

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "checkers/linearizability/merged_verdict.h"
+#include "reports/results/causes.h"
 #include "reports/results/fingerprint.h"
 #include "reports/results/results.h"
 #include "reports/results/waivers.h"
@@ -377,6 +378,7 @@ void fields(A& a, T& t) {
   a.nullable("cause", t.cause);
   a("sentence", t.sentence);
   a.derived("fingerprints", [&] { return fingerprints(t); });
+  a.derived("causes", [&] { return violation_causes(t); });
   a("exit", t.exit_code);
   a.derived("job", [&] { return job_name(t); });
   what_was_run(a, t);
@@ -394,6 +396,7 @@ void fields(A& a, T& t) {
   a("known_issues", t.known_issues);
   a.derived("waived", [&] { return is_waived(t); });
   a.optional("lost_writes", t.lost_writes);
+  a("stale_keys", t.stale_keys);
   a("checkers", t.verdicts);
   a("faults", t.faults);
   a("leaders", t.leaders);

@@ -4,6 +4,7 @@
 #include <array>
 #include <ctime>
 
+#include "harness/diagnoses.h"
 #include "harness/util/nearest.h"
 #include "harness/util/text.h"
 #include "harness/value.h"
@@ -29,6 +30,13 @@ std::string toml_assignment(const std::string& key, const std::string& text) {
   std::string line = key + " = ";
   append_json_string(line, text);
   return line;
+}
+
+// A diagnosis stands for all anomalies and models in which the bug shows.
+FindingSignature in_any_form(FindingSignature finding) {
+  if (std::string& print = finding.fingerprint; is_history_diagnosis(finding.diagnosis))
+    print = print.substr(0, print.find(':', print.find(':') + 1)) + ":*";
+  return finding;
 }
 
 }  // namespace
@@ -64,11 +72,12 @@ std::string waiver_reasons(const Results& results) {
 
 std::vector<std::string> waived_sentences(const Results& results) {
   std::vector<std::string> sentences;
-  std::vector<FindingSignature> listed;
+  std::vector<std::pair<const KnownIssue*, FindingSignature>> listed;
   for (const Violation& violation : violations(results)) {
     const KnownIssue* issue = waiver_of(results, violation);
-    if (issue == nullptr || std::ranges::count(listed, violation.signature) > 0) continue;
-    listed.push_back(violation.signature);
+    const std::pair entry(issue, in_any_form(violation.signature));
+    if (issue == nullptr || std::ranges::count(listed, entry) > 0) continue;
+    listed.push_back(entry);
     if (listed.size() <= most_listed_waivers)
       sentences.push_back("Waived as known (" + plain(issue->reason, 200) +
                           "): " + plain(violation.sentence, 600));
@@ -85,7 +94,7 @@ std::vector<std::string> suggested_waivers(const Results& results) {
   const std::string expires = suggested_expiry(results.started);
   std::vector<FindingSignature> listed;
   for (const Violation& violation : violations(results)) {
-    FindingSignature finding = violation.signature;
+    FindingSignature finding = in_any_form(violation.signature);
     // The same bug shows under other faults, too.
     if (std::string& print = finding.fingerprint; !print.ends_with(":-"))
       print = print.substr(0, print.rfind(':')) + ":*";
@@ -98,6 +107,9 @@ std::vector<std::string> suggested_waivers(const Results& results) {
     if (!finding.text.empty()) lines.push_back(toml_assignment("text", finding.text));
     if (!finding.diagnosis.empty())
       lines.push_back(toml_assignment("diagnosis", finding.diagnosis));
+    // The same diagnosis in another mode is another bug.
+    if (is_history_diagnosis(finding.diagnosis) && !results.options.empty())
+      lines.push_back(toml_assignment("options", results.options));
     lines.push_back(toml_assignment("reason", "TODO"));
     if (!expires.empty()) lines.push_back("expires = " + expires);
   }

@@ -95,5 +95,13 @@ TEST_F(FailureHistoryTest, WhatCannotBeReadIsLeftOutAndNamed) {
   }
 }
 
+TEST_F(FailureHistoryTest, TheSameCauseInAnotherFormIsKnown) {
+  Results earlier = samples::invalid();
+  for (Counterexample& shown : earlier.verdicts.at(0).counterexamples)
+    shown.anomaly = "non-monotonic-read";
+  ran("20260214", earlier);
+  EXPECT_EQ(now(), Novelty::known);
+}
+
 }  // namespace
 }  // namespace clew

@@ -59,5 +59,11 @@ TEST(Reproduction, ANodeAndALeaderThatAreNotThoseOfTheRecordedRunAreNamed) {
   EXPECT_TRUE(has(reproduction_text(replays), "while n5 led, without effect; recorded: "));
 }
 
+TEST(Reproduction, AWaivedFailureIsNoPass) {
+  Replays replays{.recorded = samples::invalid(), .runs = {samples::invalid()}};
+  replays.recorded->exit_code = 0;
+  EXPECT_TRUE(has(reproduction_text(replays), " failed as recorded"));
+}
+
 }  // namespace
 }  // namespace clew

@@ -20,6 +20,7 @@ class FailureHistory {
   // Only runs with the same options are compared: that reads are stale where that was asked for
   // says nothing of others. fresh: none failed so. returned: one with the same faults did, but none
   // of the last `window`. known: otherwise. `job` is the folder of the runs with this one's name.
+  // Violations are compared by their causes, other failures by their fingerprints.
   Novelty novelty(const std::filesystem::path& job, const Results& run,
                   const std::string& fingerprint, std::size_t window);
   // What had to be left out, and why; a line each.
@@ -29,6 +30,7 @@ class FailureHistory {
   struct Run {
     Digest digest{};
     std::set<std::string> fingerprints{};
+    std::vector<std::string> causes{};
   };
   const std::vector<Run>& runs_of(const std::filesystem::path& job);
 

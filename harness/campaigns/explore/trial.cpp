@@ -4,6 +4,7 @@
 
 #include "harness/campaigns/certify/children.h"
 #include "harness/cli/test_runs.h"
+#include "harness/diagnoses.h"
 #include "harness/error.h"
 #include "harness/io/atomic_file.h"
 #include "harness/io/regular_file.h"
@@ -72,10 +73,11 @@ std::vector<std::string> causes_of(const Results& results) {
     const auto finding = std::ranges::find(results.findings, anomaly, &RunFinding::anomaly);
     const bool is_known = finding != results.findings.end();
     const std::string& said = violation.signature.text;
-    dated.emplace_back(is_known ? finding->at : never, !said.empty() ? anomaly + ": " + said
-                                                       : is_known && !finding->diagnosis.empty()
-                                                           ? finding->diagnosis
-                                                           : anomaly);
+    dated.emplace_back(is_known ? finding->at : never,
+                       !said.empty()                                         ? anomaly + ": " + said
+                       : is_history_diagnosis(violation.signature.diagnosis) ? violation.cause
+                       : is_known && !finding->diagnosis.empty()             ? finding->diagnosis
+                                                                             : anomaly);
   }
   std::ranges::stable_sort(dated, {}, &std::pair<Nanos, std::string>::first);
   std::vector<std::string> causes;

@@ -235,5 +235,16 @@ TEST(Batch, MarkdownFitsHoweverManyRunsFailAndKeepsHostileTextHarmless) {
   }
 }
 
+TEST(Failures, OfOneCauseAreListedOnceUnlessOnlySomeAreWaived) {
+  const std::vector<Failure> groups =
+      grouped_by_cause({{.fingerprint = "a", .cause = "stale-read"},
+                        {.fingerprint = "b", .cause = "stale-read"},
+                        {.fingerprint = "c", .issue = "DB-1", .cause = "stale-read"},
+                        {.fingerprint = "d"},
+                        {.fingerprint = "e"}});
+  ASSERT_EQ(groups.size(), 4U);
+  EXPECT_EQ(groups[0].fingerprint, "a and 1 other form of stale-read");
+}
+
 }  // namespace
 }  // namespace clew

@@ -4,7 +4,9 @@
 
 #include "harness/analysis/analysis.h"
 #include "harness/defaults.h"
+#include "reports/results/causes.h"
 #include "reports/results/fingerprint.h"
+#include "reports/results/waivers.h"
 
 namespace clew {
 namespace {
@@ -63,6 +65,20 @@ class Diagnosis : public ::testing::Test {
   }
   std::string title() const {
     return results_.sentence.substr(0, results_.sentence.find(" on key"));
+  }
+  bool is_waived_as(const std::string& diagnosis, const std::string& fingerprint = "store:*") {
+    check();
+    results_.known_issues = {{.fingerprint = fingerprint, .diagnosis = diagnosis}};
+    return is_waived(results_from_json(results_to_json(results_)));
+  }
+  // More keys than get a counterexample.
+  void many_stale_reads() {
+    for (int i = 0; i < 12; ++i) {
+      const std::string key = "a" + std::to_string(i);
+      for (const int value : {1, 2}) op("n1", "write", value, Kind::ok, key);
+      op("n3", "read", 1, Kind::ok, key);
+      read_everywhere(2, key);
+    }
   }
   const Results& results() const { return results_; }
   LostWrites lost() const { return results_.lost_writes.value_or(LostWrites{.lost = 999}); }
@@ -235,6 +251,53 @@ TEST_F(Diagnosis, ValuesThatRepeatGetNoDiagnosis) {
   read_everywhere(1);
   EXPECT_EQ(check(), "");
   EXPECT_EQ(lost().lost, 0U);
+}
+
+TEST_F(Diagnosis, StaleReadsInAllTheirFormsAreOneKnownIssue) {
+  many_stale_reads();
+  check();
+  EXPECT_GT(fingerprints(results()).size(), 1U);
+  EXPECT_EQ(violation_causes(results()), std::vector<std::string>{"stale-read"});
+  EXPECT_EQ(std::ranges::count(suggested_waivers(results()), "[[known_issue]]"), 1);
+  EXPECT_TRUE(is_waived_as("stale-read"));
+  EXPECT_FALSE(is_waived_as("lost-write"));
+  EXPECT_FALSE(is_waived_as("", "*:stale-read:*")) << "a fingerprint waives only itself";
+}
+
+TEST_F(Diagnosis, AWaiverOfStaleReadsHidesNoWriteThatStaysAway) {
+  many_stale_reads();
+  old_value_is_read();
+  EXPECT_FALSE(is_waived_as("stale-read"));
+}
+
+TEST_F(Diagnosis, AWaiverOfStaleReadsHidesNoSecondBugOnTheSameKey) {
+  many_stale_reads();
+  old_value_is_read();
+  op("n2", "read", 77);
+  read_everywhere(2);
+  EXPECT_FALSE(is_waived_as("stale-read"));
+  EXPECT_EQ(results().stale_keys.size(), 12U);
+}
+
+TEST_F(Diagnosis, AWaiverOfStaleReadsHidesNoDivergedReplica) {
+  many_stale_reads();
+  old_value_is_read();
+  all_catch_up();
+  op("n3", "read", 1);
+  op("n1", "read", 2);
+  EXPECT_FALSE(is_waived_as("stale-read"));
+}
+
+TEST_F(Diagnosis, ABugInAnotherFormIsTheSameFailure) {
+  old_value_is_read();
+  check();
+  Results other = results();
+  std::string& anomaly = other.verdicts.at(0).counterexamples.at(0).anomaly;
+  anomaly = "non-monotonic-read";
+  EXPECT_TRUE(fail_alike(results(), other));
+  anomaly = "never-written";
+  EXPECT_FALSE(fail_alike(results(), other));
+  EXPECT_FALSE(is_covered_by("lost-write", {"stale-read", missed_write_cause}));
 }
 
 }  // namespace

@@ -42,6 +42,8 @@ TEST(Waivers, KnowWhichCannotBeAboutTheHistory) {
     return Waivers{"my", "register", {{fingerprint}}}.may_waive_history();
   };
   EXPECT_TRUE(may("*"));
+  EXPECT_TRUE((Waivers{"my", "register", {{.fingerprint = "*", .diagnosis = "stale-read"}}}
+                   .may_waive_history()));
   EXPECT_TRUE(may("my:register:cas-register:stale-read:*"));
   EXPECT_FALSE(may("my:lock:*"));
   EXPECT_FALSE(may("my:register:-:crashed:-"));
