@@ -46,6 +46,7 @@ clew_library(clew_reports PLUGINS
     results/fixtures.cpp
     results/gates.cpp
     results/headline.cpp
+    results/lead.cpp
     results/live.cpp
     results/log_dates.cpp
     results/long_recording.cpp
@@ -53,6 +54,7 @@ clew_library(clew_reports PLUGINS
     results/remarks.cpp
     results/results.cpp
     results/story.cpp
+    results/suspects.cpp
     results/waivers.cpp
     results/wilson.cpp
   HOT_SOURCES

@@ -98,7 +98,7 @@ RunInfo describe(const TestArguments& test, const System& system, const RunSpec&
                .server_settings = spec.server_settings};
   if (test.simulated) info.environment.emplace_back(simulation_fact, "times are virtual.");
   if (!spec.server_settings.empty())
-    info.environment.emplace_back("server settings", shell_command(spec.server_settings));
+    info.environment.emplace_back(server_settings_fact, shell_command(spec.server_settings));
   std::vector<OptionRow> rows = with_defaults_of(spec, test.rows);
   for (OptionRow& row : rows)
     if (row.name == "schedule" && !test.schedule.empty()) row.values = {mark_of(spec.schedule)};

@@ -10,7 +10,9 @@
 #include "reports/results/findings.h"
 #include "reports/results/gates.h"
 #include "reports/results/headline.h"
+#include "reports/results/lead.h"
 #include "reports/results/recording.h"
+#include "reports/results/remarks.h"
 #include "reports/results/story.h"
 #include "reports/wording.h"
 
@@ -72,13 +74,26 @@ void html_banner(Markup& page, const Results& results) {
   page.text(" " + above.words);
   page.close();
   page.open("div");
+  if (const auto findings = leading_findings(results); !findings.empty())
+    page.open("p", {{"id", "cause"}})
+        .element("strong", cause_line(results, findings.front()))
+        .close();
   page.element("p", job_title(results), {{"class", "job"}});
-  if (!results.sentence.empty())
-    page.element("p", plain(results.sentence, 2000), {{"class", "sentence"}});
+  if (!results.options.empty()) page.open("p").element("code", plain(results.options, 300)).close();
+  if (!results.sentence.empty()) page.element("p", lead_sentence(results), {{"class", "sentence"}});
   if (results.sentence.find(results.cause) == std::string::npos &&
       !results.cause.is(cause_code::vacuous))
     page.element("p", "Cause: " + plain(results.cause, 400), {{"class", "cause"}});
+  for (const auto& [name, text] : results.environment)
+    if (name == server_settings_fact)
+      page.open("details")
+          .element("summary", "Server settings of this run")
+          .element("code", plain(text, 2000))
+          .close();
   page.close().close();
+}
+
+void html_warnings(Markup& page, const Results& results) {
   const bool said = results.cause.is(cause_code::vacuous);  // In the sentence above.
   if ((said || results.vacuous.empty()) && results.warnings.empty()) return;
   page.open("ul", {{"class", "warnings"}});
@@ -258,8 +273,9 @@ class Html : public Reporter {
     contents(page, results, recording);
     page.open("main");
     html_banner(page, results);
-    html_key_figures(page, results);
     html_findings(page, results, recording);
+    html_warnings(page, results);
+    html_key_figures(page, results);
     html_counterexamples(page, results, recording);
     html_timeline(page, results, recording);
     left_out(page, recording);

@@ -15,8 +15,9 @@ struct Recording;
 // <section>, and nothing where it has nothing to say.
 
 void html_banner(Markup& page, const Results& results);
-void html_key_figures(Markup& page, const Results& results);
 void html_findings(Markup& page, const Results& results, const Recording& recording);
+void html_warnings(Markup& page, const Results& results);
+void html_key_figures(Markup& page, const Results& results);
 void html_counterexamples(Markup& page, const Results& results, const Recording& recording);
 void html_timeline(Markup& page, const Results& results, const Recording& recording);
 void html_performance(Markup& page, const Results& results, const Recording& recording);
@@ -33,7 +34,7 @@ void html_sign_off(Markup& page, const Results& results);
 // One counterexample as a picture, of at most `most_drawn_calls` around the
 // failure. `id` makes its names unique on the page. Returns whether it is to scale in time, not
 // merely in the order of events; with Scale::readable whichever tells more.
-inline constexpr std::size_t most_drawn_calls = 24;
+inline constexpr std::size_t most_drawn_calls = 24, most_drawn_faults = 4;
 enum class Scale : std::uint8_t { readable, time, order };
 bool svg_counterexample(Markup& page, const Results& results, const Counterexample& shown,
                         const std::string& id, Scale scale = Scale::readable);

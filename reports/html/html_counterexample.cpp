@@ -1,6 +1,8 @@
 #include <algorithm>
 
+#include "harness/util/nearest.h"
 #include "harness/util/program_name.h"
+#include "harness/util/text.h"
 #include "reports/html/html.h"
 #include "reports/results/findings.h"
 #include "reports/results/recording.h"
@@ -10,6 +12,20 @@
 
 namespace clew {
 namespace {
+
+// A drawing has `rows` for the faults that were in force during its operations.
+void omitted_faults(Markup& page, const Results& results, const Counterexample& shown,
+                    const RunFinding& finding, std::size_t rows) {
+  const auto [from, to] = window(shown);
+  std::vector<std::string> omitted;
+  std::size_t drawn = 0;
+  for (const FaultRecord& fault : results.faults)
+    if (in_force(fault, from, to) ? ++drawn > rows : contains(finding.window.faults, fault.id))
+      omitted.push_back(fault_label(fault));
+  if (!omitted.empty())
+    page.element("figcaption", "The drawing omits " + counted(omitted.size(), "fault") + ": " +
+                                   plain(join(omitted, "; "), 200));
+}
 
 constexpr std::size_t most_shown = 10;
 constexpr std::size_t longest_table = 200;
@@ -209,10 +225,13 @@ void one(Markup& page, const Results& results, const Recording& recording, std::
   open_scroll(page, "Drawing of the counterexample");
   const std::string id = "cx" + std::to_string(number);
   const bool to_scale = svg_counterexample(page, results, shown, id, Scale::readable);
-  page.close().close();
+  page.close();
+  omitted_faults(page, results, shown, finding, most_drawn_faults);
+  page.close();
   if (!shown.calls.empty()) {  // The style sheet shows it in place of the other.
     page.open("figure", {{"class", "narrow"}, {"hidden", "hidden"}});
     svg_narrow_counterexample(page, shown);
+    omitted_faults(page, results, shown, finding, 0);
     page.close();
   }
   other_drawing(page, results, shown, id, to_scale ? Scale::order : Scale::time);

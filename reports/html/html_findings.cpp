@@ -5,6 +5,7 @@
 #include "reports/html/html.h"
 #include "reports/html/svg.h"
 #include "reports/results/findings.h"
+#include "reports/results/lead.h"
 #include "reports/results/recording.h"
 #include "reports/results/waivers.h"
 #include "reports/wording.h"
@@ -77,9 +78,8 @@ void finding_article(Markup& page, const Results& results, const RunFinding& fin
                                                   {"data-op", std::to_string(finding.op)}});
   page.element(number == 1 ? "h3" : "summary", title);
   std::string text = plain(finding.evidence, 600);
-  for (const Verdict& verdict : results.verdicts)
-    if (verdict.checker == finding.checker && verdict.counterexamples.empty())
-      text = plain(verdict.reason, 900) + ".";
+  if (text.empty() && number > 1)
+    text = check_sentence(results, finding);  // The banner has the first.
   for (const std::string& line : {text, without_faults(results, finding)})
     if (!line.empty()) page.element("p", line);
   const std::vector<WindowLine> lines = chronology(results, finding);
@@ -92,7 +92,7 @@ void finding_article(Markup& page, const Results& results, const RunFinding& fin
 }  // namespace
 
 void html_findings(Markup& page, const Results& results, const Recording& recording) {
-  const std::vector<RunFinding> findings = main_findings(results);
+  const std::vector<RunFinding> findings = leading_findings(results);
   if (findings.empty()) return;
   page.open("section", {{"id", "findings"}});
   page.element("h2", findings.size() == 1 ? "Finding" : "Findings");

@@ -127,7 +127,7 @@ void draw_surroundings(Markup& page, Drawing& drawing, const Results& results, b
   double y = 10;
   std::size_t rows = 0;
   for (const FaultRecord& fault : results.faults) {
-    if (!in_force(fault, from, to) || ++rows > 4) continue;
+    if (!in_force(fault, from, to) || ++rows > most_drawn_faults) continue;
     if (really) draw_row_name(page, y + 13, "fault", "m");
     draw_span(page, drawing, y, std::max(fault.applied, from), std::min(fault.healed, to),
               fault_paint(fault.fault),

@@ -8,10 +8,11 @@
 
 namespace clew {
 
-// An election or a restart.
+// An election, a restart, or what a node did to its log.
 struct ClusterEvent {
   Nanos at{};
-  std::string kind{};  // "election", "restart"
+  std::string
+      kind{};  // "election", "restart", "snapshot-taken", "snapshot-installed", "log-truncated"
   std::string node{};
   std::int64_t term = 0;  // Of an election; 0: not known.
 };
@@ -36,6 +37,7 @@ struct RunFinding {
   std::string leader{};     // Whom that node followed then; empty: not known.
   std::int64_t term = 0;
   FindingWindow window{};
+  std::vector<ClusterEvent> node_events{};  // The last of each kind that `node` had logged by then.
 };
 
 // Acknowledged writes that later reads prove to be gone: a lower bound.

@@ -8,6 +8,7 @@
 #include "harness/fault_effects.h"
 #include "harness/util/text.h"
 #include "reports/results/story.h"
+#include "reports/results/suspects.h"
 #include "reports/wording.h"
 
 namespace clew {
@@ -64,6 +65,26 @@ std::vector<ClusterEvent> cluster_events(const Results& results,
 
 std::string with_term(const std::string& node, std::int64_t term) {
   return plain(node, 40) + (term == 0 ? "" : " (term " + std::to_string(term) + ")");
+}
+
+std::string logged_event_words(const std::string& kind) {
+  if (kind == "snapshot-taken") return "took a snapshot";
+  if (kind == "snapshot-installed") return "installed a snapshot";
+  return kind == "log-truncated" ? "truncated its log" : plain(kind, 40);
+}
+
+void add_restart_lines(std::vector<WindowLine>& lines, const Results& results,
+                       const RunFinding& finding) {
+  std::map<Nanos, std::vector<std::string>> restarts;
+  for (const ClusterEvent& event : finding.window.events)
+    if (event.kind == "restart") restarts[event.at].push_back(plain(event.node, 40));
+  Nanos last = never;
+  for (const ClusterEvent& event : cluster_events(results, {}))
+    if (event.kind == "restart" && event.node == finding.node && event.at <= finding.window.to)
+      last = event.at;
+  if (last < finding.window.from) restarts[last].push_back(plain(finding.node, 40));
+  for (const auto& [at, nodes] : restarts)
+    lines.push_back({at, join(nodes, ", ") + " restarted", nullptr, at == last});
 }
 
 std::vector<RunFinding> all_findings(const Results& results) {
@@ -260,22 +281,24 @@ std::string lost_writes_sentence(const Results& results) {
 
 std::vector<WindowLine> chronology(const Results& results, const RunFinding& finding) {
   std::vector<WindowLine> lines;
-  for (const FaultRecord* fault : faults_in(results, finding))
+  for (const FaultRecord* fault : suspects(results, finding))
     lines.push_back({std::min(fault->applied, finding.window.to),
                      fault_label(*fault) +
                          (fault->healed == never ? "" : " until " + at_second(fault->healed)) +
-                         " [" + plain(fault->id, 60) + "]",
-                     fault});
-  lines.push_back({finding.window.from, "last known to be good"});
-  std::map<Nanos, std::vector<std::string>> restarts;
+                         " [" + plain(fault->id, 60) + "]" +
+                         (loses_data(*fault) && !fault->evidence.empty()
+                              ? " (" + plain(fault->evidence, 400) + ")"
+                              : ""),
+                     fault, lines.empty()});
+  lines.push_back({finding.window.from, "last known to be good", nullptr, true});
   for (const ClusterEvent& event : finding.window.events)
-    if (event.kind == "restart") {
-      restarts[event.at].push_back(plain(event.node, 40));
-    } else {
+    if (event.kind == "election")
       lines.push_back(
           {event.at, plain(event.node, 40) + " became the leader" + with_term("", event.term)});
-    }
-  for (const auto& [at, nodes] : restarts) lines.push_back({at, join(nodes, ", ") + " restarted"});
+  for (const ClusterEvent& event : finding.node_events)
+    lines.push_back(
+        {event.at, plain(event.node, 40) + " " + logged_event_words(event.kind), nullptr, true});
+  add_restart_lines(lines, results, finding);
   std::ranges::stable_sort(lines, {}, &WindowLine::at);
   const std::string words = symptom_words(finding);
   const std::size_t place = words.find(" on ");
@@ -283,7 +306,8 @@ std::vector<WindowLine> chronology(const Results& results, const RunFinding& fin
       {finding.window.to,
        (finding.at == never ? "the end of the run; the symptom has no timestamp, but showed before"
                             : "first symptom") +
-           (place == std::string::npos ? "" : words.substr(place))});
+           (place == std::string::npos ? "" : words.substr(place)),
+       nullptr, true});
   return lines;
 }
 

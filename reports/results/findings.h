@@ -38,11 +38,13 @@ std::string without_faults(const Results& results, const RunFinding& finding);
 // "At least 12 of 2,956 acknowledged writes were lost, on 6 keys."; empty if there is no count.
 std::string lost_writes_sentence(const Results& results);
 
-// One line of a window's chronology.
+// One line of a window's chronology, which also has what last happened to the finding's node.
 struct WindowLine {
   Nanos at{};
   std::string text{};
   const FaultRecord* fault = nullptr;
+  bool is_central =
+      false;  // An end of the window, the first suspect, or the last of its kind on the node.
 };
 std::vector<WindowLine> chronology(const Results& results, const RunFinding& finding);
 

@@ -256,13 +256,20 @@ void keep_nearest(NodeLogs& logs, const std::vector<LogStretch>& stretches, std:
 void each_log_line(const std::filesystem::path& run_dir, const Results& results,
                    const std::string& node, const std::string& words,
                    const std::function<void(const std::string& line, Nanos at)>& visit) {
+  const auto has_words = [&](const std::string& line) { return line.find(words) != line.npos; };
+  each_log_line(run_dir, results, node, has_words, visit);
+}
+
+void each_log_line(const std::filesystem::path& run_dir, const Results& results,
+                   const std::string& node, const std::function<bool(const std::string&)>& wanted,
+                   const std::function<void(const std::string& line, Nanos at)>& visit) {
   if (results.zero == Nanos{0}) return;
   for (const auto& path : logs_of(run_dir, node)) {
     std::ifstream in(path, std::ios::binary);
     const bool skims = is_long_log(path);
     LogClock clock(node, results);
     for (std::string line, before; std::getline(in, line); before.swap(line)) {
-      const bool found = line.find(words) != std::string::npos;
+      const bool found = wanted(line);
       const bool skipping = skims && clock.dated() > 0;
       if (skipping && !found) continue;
       if (skipping) clock.date(before);

@@ -33,6 +33,10 @@ struct NodeLogs {
 void each_log_line(const std::filesystem::path& run_dir, const Results& results,
                    const std::string& node, const std::string& words,
                    const std::function<void(const std::string& line, Nanos at)>& visit);
+// The same for the lines that are `wanted`.
+void each_log_line(const std::filesystem::path& run_dir, const Results& results,
+                   const std::string& node, const std::function<bool(const std::string&)>& wanted,
+                   const std::function<void(const std::string& line, Nanos at)>& visit);
 
 // The lines in the windows of the findings, or else around the first fault, with 5 s before and
 // after: at most `most`, the nearest. `results.zero` must be the wall-clock time of the run's

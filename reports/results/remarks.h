@@ -9,6 +9,8 @@ namespace clew {
 
 // In Results::environment: what a simulated run says of itself.
 inline constexpr const char* simulation_fact = "simulation";
+// Likewise: the settings that clew chose for the servers.
+inline constexpr const char* server_settings_fact = "server settings";
 
 // What is to be said beside the verdict, one sentence each. Of an invalid one on registers: what
 // still holds and what shows that the rest does not, how stale reads were, and which answers the

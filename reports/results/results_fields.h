@@ -332,6 +332,7 @@ void fields(A& a, T& t) {
   a.nullable("leader", t.leader);
   a("term", t.term);
   a("window", t.window);
+  a("node_events", t.node_events);
 }
 
 template <class A, Is<LostWrites> T>

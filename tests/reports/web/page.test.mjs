@@ -213,6 +213,14 @@ describe('wherever it is opened', () => {
     assert.match(await page.locator('#logs').innerText(), /line 150/);
   };
 
+  test('the cause is on the first screen of a phone', async () => {
+    const { page, close } = await browser.open('invalid', { width: 400, height: 700 });
+    assert.match(await page.locator('#cause').innerText(), /^Stale read on n1 .* during partition/);
+    const box = await page.locator('#cause').boundingBox();
+    assert.ok(box.y + box.height < 350);
+    await close();
+  });
+
   test('it is whole without JavaScript', async () => {
     const { page, close } = await browser.open('invalid', { js: false });
     await readable(page);

@@ -1,0 +1,66 @@
+#include "reports/results/lead.h"
+
+#include <algorithm>
+
+#include "harness/util/text.h"
+#include "reports/results/findings.h"
+#include "reports/results/story.h"
+#include "reports/results/suspects.h"
+#include "reports/results/waivers.h"
+#include "reports/wording.h"
+
+namespace clew {
+
+std::vector<RunFinding> leading_findings(const Results& results) {
+  std::vector<RunFinding> findings = main_findings(results);
+  std::stable_partition(findings.begin(), findings.end(), [&](const RunFinding& finding) {
+    const auto verdict = std::ranges::find(results.verdicts, finding.checker, &Verdict::checker);
+    return verdict == results.verdicts.end() || !is_waived(results, *verdict);
+  });
+  return findings;
+}
+
+std::string cause_line(const Results& results, const RunFinding& finding) {
+  std::string out = finding_name(finding);
+  if (out.front() >= 'a' && out.front() <= 'z') out.front() -= 'a' - 'A';
+  if (!finding.node.empty()) out += " on " + plain(finding.node, 40);
+  out += (finding.at == never ? " by " : " at ") + at_second(finding.window.to);
+  const std::vector<const FaultRecord*> faults = suspects(results, finding);
+  if (faults.empty()) return results.system.empty() ? out : out + ", with no fault active";
+  const FaultRecord& fault = *faults.front();
+  out += (fault.healed < finding.window.to ? ", after " : ", during ") + fault_label(fault) + " (" +
+         span(fault.applied, fault.healed) + ")";
+  const std::size_t all = finding.window.faults.size();
+  return all > 1 ? out + " and " + counted(all - 1, "other fault") : out;
+}
+
+std::string check_sentence(const Results& results, const RunFinding& finding) {
+  const auto verdict = std::ranges::find(results.verdicts, finding.checker, &Verdict::checker);
+  if (verdict == results.verdicts.end() || !verdict->counterexamples.empty() ||
+      verdict->reason.empty())
+    return {};
+  const std::vector<Symptom>& all = verdict->symptoms;
+  if (all.empty()) return plain(verdict->reason, 900) + ".";
+  const auto own =
+      std::ranges::find(all, finding.node, [](const Symptom& it) { return it.onset.node; });
+  return plain((own == all.end() ? all.front() : *own).sentence, 900) + ".";
+}
+
+std::string lead_sentence(const Results& results) {
+  std::string sentence = results.sentence + " ";
+  if (const auto shown = counterexamples(results); !shown.empty())
+    if (const std::string around = circumstances(results, *shown.front()); !around.empty())
+      sentence = replace_all(sentence, around + " ", "");
+  const std::vector<RunFinding> findings = leading_findings(results);
+  for (const RunFinding& finding : findings) {
+    const std::string own = check_sentence(results, finding);
+    if (own.empty()) continue;
+    const auto verdict = std::ranges::find(results.verdicts, finding.checker, &Verdict::checker);
+    sentence = replace_all(sentence, plain(verdict->reason, 900) + ". ",
+                           &finding == &findings.front() ? own + " " : "");
+  }
+  if (!sentence.empty()) sentence.pop_back();
+  return plain(sentence, 2000);
+}
+
+}  // namespace clew

@@ -1,0 +1,16 @@
+#pragma once
+
+#include <vector>
+
+#include "reports/results/results.h"
+
+namespace clew {
+
+// Whether it may take away what a node had written.
+bool loses_data(const FaultRecord& fault);
+
+// The faults of a finding's window and the last ones on its node, the likeliest cause first. This
+// is a guess from times, nodes and declared effects; `clew minimize` tests it.
+std::vector<const FaultRecord*> suspects(const Results& results, const RunFinding& finding);
+
+}  // namespace clew
