@@ -9,6 +9,7 @@
 #include "harness/analysis/run_checker.h"
 #include "harness/analysis/run_evidence.h"
 #include "harness/analysis/run_pass.h"
+#include "harness/analysis/stale_keys.h"
 
 namespace clew {
 namespace {
@@ -38,8 +39,9 @@ class MemorySource final : public HistorySource {
     summarise(results, checked_, results.faults, results.leaders);
   }
   void diagnose_failure(Results& results, const std::vector<ClusterEvent>& elections,
-                        bool explains) override {
-    diagnose(results, checked_, elections, explains);
+                        const Limits& limits, const std::stop_token& stop) override {
+    diagnose(results, checked_, elections, limits.explaining > Nanos{0});
+    find_stale_keys(results, checked_, workload_.checkers(), limits, stop);
   }
 
   const History &history_, &checked_;

@@ -15,8 +15,7 @@ void HistorySource::finish(Results& results, const Limits& limits, const std::st
   if (std::ranges::any_of(results.verdicts, [&](const Verdict& verdict) {
         return counted_outcome(results, verdict) == Outcome::invalid;
       }))
-    diagnose_failure(results, elections ? elections() : std::vector<ClusterEvent>{},
-                     limits.explaining > Nanos{0});
+    diagnose_failure(results, elections ? elections() : std::vector<ClusterEvent>{}, limits, stop);
   conclude(results, !results.faults.empty());
   apply_waivers(results, !results.faults.empty());
 }

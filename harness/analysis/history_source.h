@@ -40,7 +40,7 @@ class HistorySource {
   // Adds the checkers' verdicts and the statistics.
   virtual void check(Results& results, const Limits& limits, const std::stop_token& stop) = 0;
   virtual void diagnose_failure(Results& results, const std::vector<ClusterEvent>& elections,
-                                bool explains) = 0;
+                                const Limits& limits, const std::stop_token& stop) = 0;
 };
 
 }  // namespace clew

@@ -8,6 +8,7 @@
 #include "harness/analysis/assemble.h"
 #include "harness/analysis/diagnose.h"
 #include "harness/analysis/part_checks.h"
+#include "harness/analysis/stale_keys.h"
 #include "harness/error.h"
 #include "harness/verbs.h"
 #include "reports/wording.h"
@@ -139,7 +140,7 @@ std::vector<const Checker*> LongCheck::checkers_by_key() const {
 
 std::vector<EventScan*> LongCheck::start_fault_scans(const Results& known) {
   recovery_ = std::make_unique<RecoveryScan>(known.faults, known.nodes.size());
-  performance_ = scan_performance(known.faults);
+  performance_ = scan_performance(known.faults, known.final_reads_from);
   return {recovery_.get(), performance_.get()};
 }
 
@@ -224,9 +225,10 @@ History LongCheck::explain(const Checker& checker, Verdict& verdict, Results& re
 }
 
 void LongCheck::diagnose_failure(Results& results, const std::vector<ClusterEvent>& elections,
-                                 bool explains) {
-  diagnose(results, failing_, elections, explains,
+                                 const Limits& limits, const std::stop_token& stop) {
+  diagnose(results, failing_, elections, limits.explaining > Nanos{0},
            [&](const RunFinding& finding) { return last_success_before(finding); });
+  find_stale_keys(results, failing_, checkers_, limits, stop);
   std::optional<LostWrites>& lost = results.lost_writes;
   if (lost && lost->lost == 0 && !explained_all_) lost.reset();
   if (!lost) return;

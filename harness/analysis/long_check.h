@@ -45,7 +45,7 @@ class LongCheck final : public HistorySource {
  private:
   void check(Results& results, const Limits& limits, const std::stop_token& stop) override;
   void diagnose_failure(Results& results, const std::vector<ClusterEvent>& elections,
-                        bool explains) override;
+                        const Limits& limits, const std::stop_token& stop) override;
   std::vector<const Checker*> checkers_by_key() const;
   std::vector<EventScan*> start_fault_scans(const Results& known);
   Nanos last_success_before(const RunFinding& finding) const;

@@ -4,6 +4,7 @@
 #include <fstream>
 
 #include "harness/alarm_match.h"
+#include "harness/analysis/node_events.h"
 #include "harness/defaults.h"
 #include "harness/store/failed_trial.h"
 #include "harness/store/node_files.h"
@@ -101,6 +102,12 @@ std::vector<ClusterEvent> logged_elections(const StoredRun& run, const std::stri
             elections.push_back({.at = at, .kind = "election", .node = node, .term = *term});
         });
   return elections;
+}
+
+void add_logged_events(StoredRun& run) {
+  if (run.results.findings.empty()) return;
+  if (const std::unique_ptr<System> system = system_of(run))
+    add_node_events(run.results, run.folder, system->facts().log_patterns);
 }
 
 }  // namespace clew

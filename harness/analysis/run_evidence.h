@@ -15,4 +15,7 @@ RunEvidence gather_evidence(StoredRun& run, bool of_the_system);
 // Polling misses a leader that lasts only milliseconds; its log does not.
 std::vector<ClusterEvent> logged_elections(const StoredRun& run, const std::string& elected_words);
 
+// Adds to the run's findings what their nodes had last logged, such as a snapshot.
+void add_logged_events(StoredRun& run);
+
 }  // namespace clew

@@ -50,6 +50,7 @@ void RunPass::finish(StoredRun& run, RunEvidence& evidence, const Limits& limits
   Results& results = run.results;
   const std::optional<RunPhases> phases = read_phases(run.folder);
   if (!phases && !source_->is_whole()) throw NotStreamable("an older version recorded it");
+  results.final_reads_from = phases ? phases->final_reads.value_or(never) : never;
   std::vector<EventScan*> scans;
   for (Task& task : tasks_) {
     if (!task.of_events) task.with_evidence = scan_of(*task.oracle, evidence);
@@ -58,7 +59,7 @@ void RunPass::finish(StoredRun& run, RunEvidence& evidence, const Limits& limits
   if (outline_.history != nullptr)
     source_->replay_outcomes(scans, results);
   else
-    read(scans, &results, phases ? phases->final_reads.value_or(never) : never);
+    read(scans, &results, results.final_reads_from);
   if (outline_.cut) results.warnings.emplace_back(cut_run_warning);
   add_run_end(evidence, run, phases, *outline_.history, outline_.events, *final_reads_);
   std::vector<Verdict> verdicts;
@@ -66,6 +67,7 @@ void RunPass::finish(StoredRun& run, RunEvidence& evidence, const Limits& limits
     if (auto verdict = verdict_of(task, evidence, results)) verdicts.push_back(*std::move(verdict));
   source_->finish(results, limits, stop, std::move(verdicts),
                   [&] { return logged_elections(run, evidence.elected_words); });
+  add_logged_events(run);
 }
 
 std::optional<Verdict> RunPass::verdict_of(const Task& task, const RunEvidence& evidence,

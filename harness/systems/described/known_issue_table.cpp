@@ -3,6 +3,7 @@
 #include <sstream>
 #include <vector>
 
+#include "harness/diagnoses.h"
 #include "harness/error.h"
 #include "harness/util/nearest.h"
 
@@ -35,10 +36,11 @@ KnownIssue known_issue_in(const toml::table& entry, const std::string& file) {
   if (const toml::node* node = entry.get("text");
       node != nullptr && text_pattern(issue.text).empty())
     throw mistake(*node, "text would match anything: it needs a word without digits");
+  std::vector<std::string> diagnoses(history_diagnoses.begin(), history_diagnoses.end());
+  diagnoses.emplace_back(empty_node_diagnosis);
   if (const toml::node* node = entry.get("diagnosis");
-      node != nullptr && issue.diagnosis != empty_node_diagnosis)
-    throw mistake(*node, std::string("the only diagnosis that a known issue can name is ") +
-                             empty_node_diagnosis);
+      node != nullptr && !contains(diagnoses, issue.diagnosis))
+    throw mistake(*node, unknown_name("diagnosis", issue.diagnosis, diagnoses));
   if (const toml::node* node = entry.get("expires")) {
     const auto day = node->value_exact<toml::date>();
     if (!day) throw mistake(*node, "expires must be a day as 2026-12-31, without quotes");
