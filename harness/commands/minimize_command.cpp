@@ -70,15 +70,16 @@ class MinimizeCommand final : public Subcommand {
             (trial == Trial::failed ? "failed in the same way" : "no such failure"));
       return trial;
     };
-    const std::optional<Minimized> found =
-        minimize(whole, {.run = run_trial,
-                         .must_wrap_up =
-                             [&](const Experiment& best) {
-                               const Nanos needed =
-                                   (measuring_runs + 1) * (best.time_limit() + trials.overhead());
-                               return left(deadline) < std::min(needed, budget_ / 4);
-                             },
-                         .on_progress = [&](const Minimized& best) { save(trials, best); }});
+    const std::optional<Minimized> found = minimize(
+        whole,
+        {.run = run_trial,
+         .must_wrap_up =
+             [&](const Experiment& best) {
+               const Nanos needed = (measuring_runs + 1) * (best.time_limit() + trials.overhead());
+               return left(deadline) < std::min(needed, budget_ / 4);
+             },
+         .on_progress = [&](const Minimized& best) { save(trials, best); }},
+        trials.guesses());
     if (runs == 0 && !trials.last_error().empty())
       throw EnvironmentError("the run cannot be repeated: " + trials.last_error());
     if (found) save(trials, *found);

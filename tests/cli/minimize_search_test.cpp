@@ -108,5 +108,37 @@ TEST(Minimize, EveryScheduleThatItTriesCanBeRead) {
     }
 }
 
+TEST(Minimize, TriesASuspectFirstWithoutItsScenario) {
+  const FaultRecord crash{.id = "round#1/crash",
+                          .fault = "power-loss",
+                          .target = "hit:round#1/away",
+                          .on = {.event = "healed", .match = "round#1/away"},
+                          .applied = seconds(20),
+                          .healed = seconds(21),
+                          .hit = Value::object({{"nodes", Value::List{"n2", "n3"}}})};
+  const auto run = [](const Experiment& it) {
+    EXPECT_LE(it.fault_count(), 1U);
+    return it.fault_count() == 1 ? Trial::failed : Trial::passed;
+  };
+  const auto found = minimize(
+      all_scenarios(), {run, [](const Experiment&) { return false; }, [](const Minimized&) {}},
+      {detached_episode({crash}, {&crash})});
+  ASSERT_TRUE(found);
+  const auto faults = parse_schedule(schedule_to_toml(found->experiment.schedule()), "", {});
+  EXPECT_EQ(faults.at(0).target, "n2+n3");
+  EXPECT_EQ(faults.at(0).planned_heal - faults.at(0).planned, seconds(1));
+}
+
+TEST(Minimize, AMeasurementThatIsCutShortStillCounts) {
+  int runs = 0;
+  const auto run = [&](const Experiment&) {
+    return ++runs == 1 ? Trial::failed : runs <= 3 ? Trial::passed : Trial::stopped;
+  };
+  const auto found = minimize(
+      all_scenarios(), {run, [](const Experiment&) { return true; }, [](const Minimized&) {}});
+  ASSERT_TRUE(found);
+  EXPECT_EQ(found->rate.tries, 3U);
+}
+
 }  // namespace
 }  // namespace clew

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "harness/util/text.h"
 #include "nemesis/schedule/scenarios.h"
 #include "nemesis/targets.h"
 
@@ -114,6 +115,37 @@ std::vector<Episode> episodes_of(const std::vector<FaultRecord>& planned,
     episodes.push_back(std::move(group.episode));
   }
   return episodes;
+}
+
+Episode detached_episode(const std::vector<FaultRecord>& planned,
+                         std::vector<const FaultRecord*> played) {
+  using std::chrono::milliseconds;
+  std::ranges::stable_sort(played, {}, &FaultRecord::applied);
+  Episode episode;
+  for (const FaultRecord* was : played) {
+    const auto plan = std::ranges::find(planned, was->id, &FaultRecord::id);
+    if (plan == planned.end()) continue;
+    const Nanos end = std::min(was->healing, was->healed);
+    const Nanos lasted = end == never ? between_episodes : end - was->applied;
+    FaultRecord fault{
+        .id = plan->fault + "#" + std::to_string(episode.faults.size() + 1),
+        .fault = plan->fault,
+        .kind = plan->kind,
+        .target = plan->target,
+        .parameters = plan->parameters,
+        .planned = std::chrono::floor<milliseconds>(was->applied - played.front()->applied)};
+    fault.planned_heal =
+        fault.planned + std::max(std::chrono::ceil<milliseconds>(lasted), milliseconds(1));
+    // Only names keep several faults on the same nodes. A single one needs its role more.
+    const std::string nodes = join(nodes_hit(was->hit), "+");
+    const bool is_aimed_by = std::ranges::any_of(
+        played, [&](const FaultRecord* other) { return aims_by(other->target, was->id); });
+    if (!nodes.empty() && (is_aimed_by || parse_hit_target(plan->target)))
+      fault.target = played.size() == 1 && nodes == was->leader ? "leader" : nodes;
+    episode.length = std::max(episode.length, fault.planned_heal);
+    episode.faults.push_back(std::move(fault));
+  }
+  return episode;
 }
 
 Experiment without_fault(Experiment experiment, const std::string& id) {

@@ -29,6 +29,11 @@ struct Experiment {
 std::vector<Episode> episodes_of(const std::vector<FaultRecord>& planned,
                                  const std::vector<FaultRecord>& played, Nanos symptom);
 
+// The faults `played` without the rest of their scenarios: each begins by the clock, as far from
+// the first as it did, and aims at nodes of its own. `planned` has their parameters.
+Episode detached_episode(const std::vector<FaultRecord>& planned,
+                         std::vector<const FaultRecord*> played);
+
 // Without the fault `id`, and without those that wait for it or aim at the nodes that it hit.
 Experiment without_fault(Experiment experiment, const std::string& id);
 

@@ -9,6 +9,7 @@ namespace {
 
 constexpr Nanos shortest_lead_in = std::chrono::milliseconds(500);
 constexpr Nanos shortest_tail = std::chrono::seconds(1);
+constexpr std::size_t tries_of_a_guess = 2;
 constexpr int most_passes = 20;  // Of the search for a first failure.
 
 double estimate(const Rate& rate) {
@@ -26,8 +27,8 @@ class Minimizer {
  public:
   explicit Minimizer(const SearchHooks& search) : search_(search) {}
 
-  std::optional<Minimized> run(const Experiment& whole) {
-    if (!find_failure(whole)) return std::nullopt;
+  std::optional<Minimized> run(const Experiment& whole, const std::vector<Episode>& guesses) {
+    if (!try_guesses(whole, guesses) && !find_failure(whole)) return std::nullopt;
     drop_episodes();
     drop_faults();
     shrink_run();
@@ -50,6 +51,18 @@ class Minimizer {
 
   void accept(const Experiment& experiment, const Rate& rate) {
     search_.on_progress(accepted_.emplace_back(Minimized{experiment, rate}));
+  }
+
+  bool try_guesses(Experiment experiment, const std::vector<Episode>& guesses) {
+    std::vector<Rate> rates(guesses.size());
+    for (std::size_t turn = 0; turn < tries_of_a_guess * guesses.size(); ++turn) {
+      Rate& rate = rates[turn % guesses.size()];
+      experiment.episodes = {guesses[turn % guesses.size()]};
+      if (!try_once(experiment, rate) || rate.hits == 0) continue;
+      accept(experiment, rate);
+      return true;
+    }
+    return false;
   }
 
   // The cause is most often just before the symptom: the last 0, 1, 2, 4 ... episodes, short ones
@@ -109,6 +122,10 @@ class Minimizer {
     const std::vector<FaultRecord> faults = best().schedule();
     for (auto fault = faults.rbegin(); fault != faults.rend(); ++fault) {
       const Experiment smaller = without_fault(best(), fault->id);
+      // Few bugs show without any fault, so one run that passes settles that.
+      if (Rate probe;
+          smaller.episodes.empty() && (is_over() || !try_once(smaller, probe) || probe.hits == 0))
+        continue;
       if (smaller.fault_count() < best().fault_count()) still_fails(smaller, 3);
     }
   }
@@ -120,6 +137,8 @@ class Minimizer {
     const auto halve = [](auto& value, auto least) {
       return std::exchange(value, std::max(value / 2, least)) > least;
     };
+    // Few bugs need a crowd, so one leap mostly saves several halvings.
+    repeat([](Experiment& it) { return std::exchange(it.clients, 2 * it.nodes) > 4 * it.nodes; });
     repeat([&](Experiment& it) { return halve(it.tail, shortest_tail); });
     repeat([&](Experiment& it) { return halve(it.lead_in, shortest_lead_in); });
     repeat([&](Experiment& it) { return halve(it.clients, it.nodes); });
@@ -138,7 +157,12 @@ class Minimizer {
       Minimized fresh{.experiment = accepted_[accepted_.size() - back].experiment,
                       .measured = true};
       while (fresh.rate.tries < measuring_runs && try_once(fresh.experiment, fresh.rate)) {}
-      if (fresh.rate.tries < measuring_runs / 2) break;
+      if (fresh.rate.tries < measuring_runs / 2) {  // Too few by themselves, but they count.
+        Rate& rate = accepted_[accepted_.size() - back].rate;
+        rate.hits += fresh.rate.hits;
+        rate.tries += fresh.rate.tries;
+        break;
+      }
       if (!most_reliable || estimate(fresh.rate) > estimate(most_reliable->rate) + 0.15)
         most_reliable = fresh;
       if (4 * most_reliable->rate.hits >= 3 * most_reliable->rate.tries) break;
@@ -153,8 +177,9 @@ class Minimizer {
 
 }  // namespace
 
-std::optional<Minimized> minimize(const Experiment& whole, const SearchHooks& search) {
-  return Minimizer(search).run(whole);
+std::optional<Minimized> minimize(const Experiment& whole, const SearchHooks& search,
+                                  const std::vector<Episode>& guesses) {
+  return Minimizer(search).run(whole, guesses);
 }
 
 }  // namespace clew

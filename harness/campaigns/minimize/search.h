@@ -32,6 +32,8 @@ struct SearchHooks {
 inline constexpr int measuring_runs = 8;
 
 // A small part of `whole` that still fails; nothing if no trial failed. It uses no clock.
-std::optional<Minimized> minimize(const Experiment& whole, const SearchHooks& search);
+// Each of the `guesses` is tried by itself first.
+std::optional<Minimized> minimize(const Experiment& whole, const SearchHooks& search,
+                                  const std::vector<Episode>& guesses = {});
 
 }  // namespace clew

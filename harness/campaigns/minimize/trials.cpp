@@ -5,17 +5,22 @@
 #include <csignal>
 #include <cstdlib>
 #include <set>
+#include <utility>
 
 #include "harness/checks/check.h"
 #include "harness/cli/options/masked_options.h"
 #include "harness/cli/shell.h"
 #include "harness/error.h"
+#include "harness/fault_effects.h"
 #include "harness/io/atomic_file.h"
 #include "harness/io/regular_file.h"
 #include "harness/node/process.h"
 #include "harness/util/text.h"
 #include "nemesis/schedule/schedule_file.h"
 #include "reports/results/fingerprint.h"
+#include "reports/results/lead.h"
+#include "reports/results/story.h"
+#include "reports/results/suspects.h"
 
 namespace clew {
 namespace {
@@ -84,13 +89,44 @@ Trials::~Trials() {
   fs::remove_all(scratch_, ignored);
 }
 
+std::vector<FaultRecord> Trials::planned() const {
+  const fs::path file = folder_ / "schedule.toml";
+  return fs::exists(file) ? read_schedule(file, test_.nodes) : std::vector<FaultRecord>{};
+}
+
+std::vector<Episode> Trials::guesses() const {
+  constexpr std::size_t most_single = 3, most_together = 6;
+  const std::vector<RunFinding> findings = leading_findings(recorded_);
+  if (findings.empty()) return {};
+  std::vector<std::vector<const FaultRecord*>> sets;
+  for (const RunFinding& finding : findings)
+    if (const auto all = suspects(recorded_, finding);
+        !all.empty() && sets.size() < most_single &&
+        std::ranges::count(sets, std::vector{all.front()}) == 0)
+      sets.push_back({all.front()});
+  std::vector<const FaultRecord*> together = suspects(recorded_, findings.front());
+  together.resize(
+      std::min({together.size(), findings.front().window.faults.size(), most_together}));
+  if (together.size() > 1) sets.push_back(together);
+  const std::vector<FaultRecord> plan = planned();
+  std::vector<Episode> episodes;
+  for (const auto& faults : sets) {
+    Episode episode = detached_episode(plan, faults);
+    if (episode.faults.empty()) continue;
+    // Without the scenario that kept it away, a node that was spared often brings the writes back.
+    const std::size_t hit = nodes_hit(faults.front()->hit).size(), nodes = info_.nodes.size();
+    if (faults.size() == 1 && effects_of(*faults.front()).loses_unsynced_writes &&
+        2 * hit > nodes && hit < nodes)
+      episodes.emplace_back(episode).faults.front().target = "all";
+    episodes.push_back(std::move(episode));
+  }
+  return episodes;
+}
+
 Experiment Trials::whole() const {
   Nanos symptom = never;
   for (const RunFinding& finding : recorded_.findings) symptom = std::min(symptom, finding.at);
-  const fs::path file = folder_ / "schedule.toml";
-  const auto planned =
-      fs::exists(file) ? read_schedule(file, test_.nodes) : std::vector<FaultRecord>{};
-  Experiment whole{.episodes = episodes_of(planned, recorded_.faults, symptom),
+  Experiment whole{.episodes = episodes_of(planned(), recorded_.faults, symptom),
                    .lead_in = first_lead_in,
                    .tail = first_tail,
                    .clients = info_.concurrency,
@@ -151,11 +187,13 @@ Trial Trials::run(const Experiment& experiment, Deadline deadline, const std::st
   std::vector<std::string> argv = command(experiment, schedule);
   argv.front() = fs::read_symlink("/proc/self/exe").string();
   argv.insert(argv.end(), {"--store=" + store.string(), "--quiet", "--config=none", "--ci=none"});
+  if (fails_fast_) argv.emplace_back("--fail-fast");
   const Process trial(
       {.argv = argv, .env = environment_with({}), .log = log, .die_with_thread = true});
   // A cluster that has died gets a minute to recover. That is lost time, unless it is the failure.
-  const Nanos longest = experiment.time_limit() + time_to_finish +
-                        std::max(Nanos{0}, recorded_.duration - info_.time_limit);
+  Nanos overrun = std::max(Nanos{0}, recorded_.duration - info_.time_limit);
+  if (!counterexamples(recorded_).empty()) overrun = std::min(overrun, time_to_finish);
+  const Nanos longest = experiment.time_limit() + time_to_finish + overrun;
   std::optional<Deadline> cut_short;
   while (!trial.await(Life::gone, Clock::now() + trial_poll)) {
     if (!cut_short && fs::exists(store / "latest")) cut_short = Clock::now() + longest;
@@ -174,8 +212,12 @@ Trial Trials::run(const Experiment& experiment, Deadline deadline, const std::st
     last_error_ = said.substr(0, said.find('\n'));
     return Trial::impossible;
   }
-  return fails_in_the_same_way(recorded_, results_from_json(read_file(results))) ? Trial::failed
-                                                                                 : Trial::passed;
+  const Results found = results_from_json(read_file(results));
+  if (fails_in_the_same_way(recorded_, found)) return Trial::failed;
+  // Another violation may have ended the run before the wanted one could show.
+  if (found.exit_code == 1 && std::exchange(fails_fast_, false))
+    return run(experiment, deadline, stop);
+  return Trial::passed;
 }
 
 }  // namespace clew

@@ -24,6 +24,8 @@ class Trials {
   const Results& recorded() const { return recorded_; }
   // The run itself, up to its first symptom.
   Experiment whole() const;
+  // What the report's windows point to: single faults, then all those of the first window.
+  std::vector<Episode> guesses() const;
   std::vector<std::string> command(const Experiment& experiment,
                                    const std::filesystem::path& schedule) const;
 
@@ -34,6 +36,8 @@ class Trials {
   Nanos overhead() const { return overhead_; }
 
  private:
+  std::vector<FaultRecord> planned() const;
+
   const std::filesystem::path folder_;
   const RunInfo info_;
   const Results recorded_;
@@ -41,6 +45,7 @@ class Trials {
   std::filesystem::path scratch_{};
   std::string last_error_{};
   Nanos overhead_{};
+  bool fails_fast_ = !judged_by_weaker(recorded_);
 };
 
 }  // namespace clew
