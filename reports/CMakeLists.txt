@@ -13,6 +13,7 @@ clew_library(clew_reports PLUGINS
     files/markdown_text.cpp
     files/metrics.cpp
     files/text.cpp
+    files/text_brief.cpp
     files/text_findings.cpp
     html/frame.cpp
     html/html.cpp

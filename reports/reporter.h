@@ -30,5 +30,9 @@ using ReporterRegistry = Registry<Reporter>;
 // The text summary for a terminal. `utf8` off: no symbols beyond ASCII.
 std::string text_summary(const Results& results, const std::filesystem::path& run_dir, bool colour,
                          bool utf8);
+// The same in a few lines, for a run whose report has the proof and the coverage. `next` is the
+// command to go on with, if there is one.
+std::string brief_summary(const Results& results, const std::filesystem::path& run_dir, bool colour,
+                          bool utf8, const std::string& next = "");
 
 }  // namespace clew

@@ -111,14 +111,8 @@ void warn_of_faults(Results& results) {
   const std::map<std::string, bool> played = scenarios_played(results);
   if (results.outcome == Outcome::valid) warn_of_scenarios(results, played);
   for (const FaultCount& count : fault_counts(results)) {
-    const std::string planned = " (planned " + counted(count.planned, "time") + ")";
-    if (count.verified == 0) {
-      warn(results,
-           plain(count.fault, 60) + " never took effect" + planned + ": it was not tested");
-    } else if (count.verified < count.planned && played.empty()) {
-      warn(results, plain(count.fault, 60) + " took effect only " +
-                        counted(count.verified, "time") + planned);
-    }
+    if (count.verified == 0 || (count.verified < count.planned && played.empty()))
+      warn(results, shortfall_warning(count));
     if (count.not_healed > 0)
       warn(results, plain(count.fault, 60) + " was not seen to heal" +
                         (count.planned == 1 ? "" : " " + counted(count.not_healed, "time")));

@@ -8,11 +8,13 @@
 #include <string_view>
 
 #include "harness/analysis/assemble.h"
+#include "harness/cli/shell.h"
 #include "harness/error.h"
 #include "harness/io/atomic_file.h"
 #include "harness/io/ordered_events.h"
 #include "harness/util/heap.h"
 #include "harness/util/memory_guard.h"
+#include "harness/util/program_name.h"
 #include "reports/reporter.h"
 #include "reports/results/recording.h"
 
@@ -33,6 +35,18 @@ bool colour_wanted(When when) {
   const char* term = std::getenv("TERM");
   if (term != nullptr && std::string_view(term) == "dumb") return false;
   return ::isatty(STDOUT_FILENO) == 1;
+}
+
+std::string summary_for(const Results& results, const std::filesystem::path& run_dir,
+                        const Voice& voice) {
+  const bool colour = colour_wanted(voice.colour);
+  // Without a run there may be no report to leave the proof to.
+  if (voice.verbose || run_dir.empty() || results.system.empty())
+    return text_summary(results, run_dir, colour, utf8_locale());
+  const bool can_shrink = results.exit_code == 1 && !results.faults.empty();
+  return brief_summary(
+      results, run_dir, colour, utf8_locale(),
+      can_shrink ? shell_command({std::string(program_name()), "minimize", run_dir.string()}) : "");
 }
 
 }  // namespace
@@ -77,9 +91,7 @@ void write_reports(const RunDir& dir, const Results& results, std::size_t most_b
 
 std::string results_text(const Results& results, const std::filesystem::path& run_dir,
                          const Voice& voice) {
-  std::string text =
-      voice.json ? results_to_json(results)
-                 : text_summary(results, run_dir, colour_wanted(voice.colour), utf8_locale());
+  std::string text = voice.json ? results_to_json(results) : summary_for(results, run_dir, voice);
   if (!text.empty() && text.back() != '\n') text += '\n';
   return text;
 }

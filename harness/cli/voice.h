@@ -14,7 +14,7 @@ enum class ProgressStyle : std::uint8_t { terminal, lines, json, none };
 struct Voice {
   bool json = false;     // stdout carries one JSON document instead of text.
   bool quiet = false;    // No progress.
-  bool verbose = false;  // Lines of progress include each fault and leader.
+  bool verbose = false;  // The long summary, and progress with each fault and leader.
   When colour = When::automatic;
   ProgressStyle progress = ProgressStyle::none;  // What --progress comes to.
   Nanos progress_interval{};                     // Of lines.

@@ -50,9 +50,10 @@ class TestCommand final : public Subcommand, public TestArguments {
     options.add("-r,--rate", &rate_, "NUMBER",
                 "total operations per second; 0: no limit. The default load has more, "
                 "for etcd 3500, and calibration may lower it");
-    options.add("-w,--workload", &workload, "WORKLOAD",
-                "see clew list workloads. By default register comes with all operations that the "
-                "system has; if it is named, only with reads, writes and CAS");
+    options.add(
+        "-w,--workload", &workload, "WORKLOAD",
+        "see clew list workloads. With the default faults and mode, the default is register "
+        "--operations all; -w register alone has only reads, writes and CAS");
     options.group("Faults");
     options.add("--nemesis", &nemesis, "FAULTS",
                 "the faults, such as partition,kill:leader,packet:delay; or all, swarm (a random "

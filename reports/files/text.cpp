@@ -4,12 +4,14 @@
 #include <string>
 #include <vector>
 
+#include "reports/files/text_brief.h"
 #include "reports/files/text_findings.h"
 #include "reports/lanes.h"
 #include "reports/reporter.h"
 #include "reports/results/coverage_text.h"
 #include "reports/results/gates.h"
 #include "reports/results/headline.h"
+#include "reports/results/lead.h"
 #include "reports/results/recovery.h"
 #include "reports/results/remarks.h"
 #include "reports/results/story.h"
@@ -223,10 +225,13 @@ std::string why_it_fits_nowhere(const Counterexample& shown, const Pen& pen) {
   return out + other_orders(shown, pen);
 }
 
+std::string picture_of(const Counterexample& shown, const Pen& pen) {
+  const std::string drawn = shown.calls.size() <= most_calls ? drawing(shown, pen) : "";
+  return (drawn.empty() ? listing(shown, pen) : drawn) + around_the_cycle(shown, pen);
+}
+
 std::string story(const Counterexample& shown, const Pen& pen) {
-  std::string picture = shown.calls.size() <= most_calls ? drawing(shown, pen) : "";
-  if (picture.empty()) picture = listing(shown, pen);
-  std::string out = picture + around_the_cycle(shown, pen) + why_it_fits_nowhere(shown, pen);
+  std::string out = picture_of(shown, pen) + why_it_fits_nowhere(shown, pen);
   std::size_t lines = 0;
   for (const std::string& line : shown.let_then)
     if (++lines <= 30) out += "  " + pen.shown(call_text(line, 400)) + "\n";
@@ -250,10 +255,7 @@ std::string recovery(const Results& results, const Pen& pen) {
     out = "  recovery: " + recovery_text(*slowest) + (slowest->reached ? " at the longest" : "") +
           "; no write acknowledged for " + format_duration(results.performance.longest_outage) +
           "\n";
-  for (const Gate& gate : results.gates)
-    out += "  gate " + plain(gate.text, 60) + " " +
-           (failed(gate) ? "FAILED" : std::string(gate_words(gate))) + ": " +
-           plain(gate.measured, 300) + "\n";
+  for (const Gate& gate : results.gates) out += "  " + gate_line(gate) + "\n";
   return pen.shown(out);
 }
 
@@ -270,6 +272,10 @@ std::string other_keys(const Results& results, const Counterexample& shown) {
   if (others == 0) return "";
   if (others > 5) out += " and " + grouped(others - 5) + " more";
   return (shown.key.empty() ? "  also " : "  also on key ") + out + "\n";
+}
+
+std::string footer_line(const std::string& name, const std::string& text, const Pen& pen) {
+  return text.empty() ? "" : pen.dim(name) + pen.shown(plain(text, 2000)) + "\n";
 }
 
 }  // namespace
@@ -300,13 +306,25 @@ std::string text_summary(const Results& results, const std::filesystem::path& ru
   std::size_t warnings = 0;
   for (const std::string& warning : results.warnings)
     if (++warnings <= 10) out += "  warning: " + pen.shown(plain(warning, 300)) + "\n";
-  const auto line = [&](const std::string& name, const std::string& text) {
-    if (!text.empty()) out += pen.dim(name) + pen.shown(plain(text, 2000)) + "\n";
-  };
-  if (!run_dir.empty()) line("report  ", (run_dir / "report.html").string());
-  line("repeat  ", results.repeat_command);
-  line("check   ", results.check_command);
-  return out;
+  if (!run_dir.empty()) out += footer_line("report  ", (run_dir / "report.html").string(), pen);
+  return out + footer_line("repeat  ", results.repeat_command, pen) +
+         footer_line("check   ", results.check_command, pen);
+}
+
+std::string brief_summary(const Results& results, const std::filesystem::path& run_dir, bool colour,
+                          bool utf8, const std::string& next) {
+  const Pen pen{colour, utf8};
+  std::vector<RunFinding> findings;
+  if (!is_waived(results)) findings = leading_findings(results);
+  std::string out = verdict_line(results, pen);
+  for (const std::string& line : brief_diagnosis(results, findings))
+    out += "  " + pen.shown(line) + "\n";
+  if (const auto shown = counterexamples(results); !shown.empty() && !findings.empty())
+    out += picture_of(*shown.front(), pen);
+  for (const std::string& line : brief_details(results, findings))
+    out += "  " + pen.shown(line) + "\n";
+  return out + footer_line("report  ", (run_dir / "report.html").string(), pen) +
+         footer_line("repeat  ", results.repeat_command, pen) + footer_line("next    ", next, pen);
 }
 
 }  // namespace clew

@@ -123,4 +123,10 @@ std::vector<Gate> parse_gates(const std::vector<std::string>& texts) {
   return gates;
 }
 
+std::string gate_line(const Gate& gate) {
+  return "gate " + plain(gate.text, 60) + " " +
+         (failed(gate) ? "FAILED" : std::string(gate_words(gate))) + ": " +
+         plain(gate.measured, 300);
+}
+
 }  // namespace clew

@@ -20,4 +20,7 @@ bool failed(const Gate& gate);
 std::string_view gate_mark(const Gate& gate);   // ✓ ✗ –
 std::string_view gate_words(const Gate& gate);  // "held", "failed", "skipped"
 
+// "gate p99<1s held: ..."
+std::string gate_line(const Gate& gate);
+
 }  // namespace clew

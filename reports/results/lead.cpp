@@ -41,9 +41,12 @@ std::string check_sentence(const Results& results, const RunFinding& finding) {
     return {};
   const std::vector<Symptom>& all = verdict->symptoms;
   if (all.empty()) return plain(verdict->reason, 900) + ".";
+  // With known issues, the first is one that is not waived.
   const auto own =
       std::ranges::find(all, finding.node, [](const Symptom& it) { return it.onset.node; });
-  return plain((own == all.end() ? all.front() : *own).sentence, 900) + ".";
+  return plain((own == all.end() || !results.known_issues.empty() ? all.front() : *own).sentence,
+               900) +
+         (all.size() > 1 ? " (and " + counted(all.size() - 1, "other symptom") + ")." : ".");
 }
 
 std::string lead_sentence(const Results& results) {

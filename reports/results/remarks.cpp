@@ -101,6 +101,12 @@ void wrong_failures(std::vector<std::string>& out, const Audit& audit) {
                   plain(audit.cause, 200) + ").");
 }
 
+void simulation_remark(std::vector<std::string>& out, const Results& results) {
+  for (const auto& [name, text] : results.environment)
+    if (name == simulation_fact)
+      out.push_back("This run was simulated, so its " + plain(text, 1000));
+}
+
 }  // namespace
 
 std::vector<std::string> remarks(const Results& results) {
@@ -114,9 +120,22 @@ std::vector<std::string> remarks(const Results& results) {
         verdict.checker == "transactions" || verdict.checker == "bank")
       out.push_back(plain(verdict.reason, 500) + ".");
   }
-  for (const auto& [name, text] : results.environment)
-    if (name == simulation_fact)
-      out.push_back("This run was simulated, so its " + plain(text, 1000));
+  simulation_remark(out, results);
+  return out;
+}
+
+std::vector<std::string> caveats(const Results& results) {
+  std::vector<std::string> out = waived_sentences(results);
+  // The counterexample that leads the summary may be a waived one.
+  for (const Violation& violation : violations(results))
+    if (!out.empty() && waiver_of(results, violation) == nullptr) {
+      out.push_back("Not waived: " + plain(violation.sentence, 600));
+      break;
+    }
+  for (const Verdict& verdict : results.verdicts)
+    if (verdict.audit && verdict.audit->whole && results.outcome == Outcome::invalid)
+      wrong_failures(out, *verdict.audit);
+  simulation_remark(out, results);
   return out;
 }
 

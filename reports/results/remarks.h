@@ -17,5 +17,7 @@ inline constexpr const char* server_settings_fact = "server settings";
 // verdict rests on. Of a valid one: which partial networks were seen. Safe to show; empty where
 // there is nothing to say.
 std::vector<std::string> remarks(const Results& results);
+// Only those that bear on whether to believe the verdict.
+std::vector<std::string> caveats(const Results& results);
 
 }  // namespace clew

@@ -198,6 +198,13 @@ std::vector<FaultCount> fault_counts(const Results& results) {
   return counts;
 }
 
+std::string shortfall_warning(const FaultCount& count) {
+  const std::string planned = " (planned " + counted(count.planned, "time") + ")";
+  return plain(count.fault, 60) +
+         (count.verified == 0 ? " never took effect" + planned + ": it was not tested"
+                              : " took effect only " + counted(count.verified, "time") + planned);
+}
+
 std::pair<std::size_t, std::size_t> shown_range(const Counterexample& shown, std::size_t limit) {
   const std::size_t size = shown.calls.size();
   if (size <= limit) return {0, size};

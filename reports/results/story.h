@@ -58,6 +58,8 @@ struct FaultCount {
   std::size_t planned = 0, verified = 0, not_healed = 0;
 };
 std::vector<FaultCount> fault_counts(const Results& results);
+// The warning for a kind of which some or all had no effect.
+std::string shortfall_warning(const FaultCount& count);
 
 // Which calls of a long counterexample to show: at most `limit`, around the last one that is
 // blocked. [first, last).

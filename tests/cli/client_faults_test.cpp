@@ -21,9 +21,9 @@ class ClientFaults : public ::testing::Test {
     std::ofstream(folder_.path() / "faults.toml")
         << "[[fault]]\nfault = '" << fault << "'\ntarget = '" << target
         << "'\nat = '1s'\nlasts = '2s'\n";
-    return testing::clew(
-        {"test", "etcd", "-q", "--nodes=3", "--time-limit=4", "--schedule=faults.toml"},
-        folder_.path());
+    return testing::clew({"test", "etcd", "-q", "--verbose", "--nodes=3", "--time-limit=4",
+                          "--schedule=faults.toml"},
+                         folder_.path());
   }
 
   std::vector<Op> history() const {
@@ -52,9 +52,9 @@ TEST_F(ClientFaults, APauseWhoseEndNeverComesEndsWithTheLoad) {
   if (const std::string why = testing::missing_for_clusters(); !why.empty()) GTEST_SKIP() << why;
   std::ofstream(folder_.path() / "faults.toml") << R"(fault = [
 {fault = "client-pause", target = "n1", at = "1s", until = {log = "no server logs this"}}])";
-  const CommandResult result =
-      testing::clew({"test", "etcd", "-q", "--nodes=1", "--time-limit=2", "--schedule=faults.toml"},
-                    folder_.path());
+  const CommandResult result = testing::clew(
+      {"test", "etcd", "-q", "--verbose", "--nodes=1", "--time-limit=2", "--schedule=faults.toml"},
+      folder_.path());
   EXPECT_EQ(result.exit_code, 0) << result.out << result.err;
   EXPECT_NE(result.out.find("client-pause 1 of 1"), std::string::npos) << result.out;
 }

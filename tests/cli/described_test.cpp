@@ -61,8 +61,9 @@ class Described : public ::testing::Test {
 TEST_F(Described, TheSystemOfClewNewIsLinearizableUnderFaultsAndItsPlantedBugIsFound) {
   EXPECT_EQ(test({"--time-limit=6", "--nemesis-interval=2s"}), 0) << out_;
   EXPECT_TRUE(has("LINEARIZABLE  my 1 register × partition,kill,pause")) << out_;
-  EXPECT_EQ(
-      test({"--time-limit=8", "--nemesis=partition", "--nemesis-interval=2s", "--quick-reads"}), 1)
+  EXPECT_EQ(test({"--time-limit=8", "--nemesis=partition", "--nemesis-interval=2s", "--quick-reads",
+                  "--verbose"}),
+            1)
       << out_;
   // One node alone may be behind, or hold what never gets a majority: either may be told first.
   EXPECT_TRUE(has("NOT LINEARIZABLE")) << out_;
@@ -113,7 +114,7 @@ TEST_F(Described, TheMembersOfEtcdChangeByWhatAFileSays) {
          "[[fault]]\nfault = \"membership\"\nkind = \"replace\"\ntarget = \"leader\"\n"
          "at = \"2s\"\nlasts = \"500ms\"\n";
   EXPECT_EQ(run({"test", file, "-q", "--bin", etcd.string(), "--nodes=3", "--time-limit=12",
-                 "--schedule=faults.toml"}),
+                 "--verbose", "--schedule=faults.toml"}),
             0)
       << out_;
   EXPECT_TRUE(has("membership 2 of 2")) << out_;

@@ -64,7 +64,8 @@ class Existing : public ::testing::Test {
   CommandResult judged() {
     for (std::size_t node = 0; node < servers_.size(); ++node) start(node);
     auto result = std::async(std::launch::async, [this] {
-      return testing::clew({"test", "running.toml", "-q", "--time-limit=8"}, folder_.path());
+      return testing::clew({"test", "running.toml", "-q", "--verbose", "--time-limit=8"},
+                           folder_.path());
     });
     while (!load_began() && result.wait_for(50ms) != std::future_status::ready) continue;
     for (std::size_t turn = 0; result.wait_for(400ms) != std::future_status::ready; ++turn) {

@@ -23,7 +23,7 @@ class KnownBugs : public ::testing::Test {
 
   // The exit code, what stdout said in `out_`.
   int run(std::vector<std::string> words) {
-    words.insert(words.begin(), {"test", "etcd", "-q"});
+    words.insert(words.begin(), {"test", "etcd", "-q", "--verbose"});
     const CommandResult result = testing::clew(words, folder_.path());
     out_ = result.out + result.err;
     return result.exit_code;

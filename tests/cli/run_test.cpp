@@ -169,7 +169,8 @@ TEST_F(RunTest, StaleReadsAreCaughtAndFailFastEndsThereAndKeepsTheData) {
 
 TEST_F(RunTest, ASteeredRunStatesItsCoverageAndItsReplayKeepsTheCalibration) {
   const CommandResult result = testing::clew(
-      {"test", "etcd", "--nodes=3", "--nemesis=scenario", "--time-limit=10", "-q"}, folder_.path());
+      {"test", "etcd", "--nodes=3", "--nemesis=scenario", "--time-limit=10", "-q", "--verbose"},
+      folder_.path());
   ASSERT_EQ(result.exit_code, 0) << result.out << result.err;
   EXPECT_NE(result.out.find("situations reached: "), std::string::npos) << result.out;
   EXPECT_NE(result.out.find(" scenarios (--time-limit "), std::string::npos) << result.out;

@@ -68,8 +68,8 @@ class ServerExits : public ::testing::Test {
 };
 
 TEST_F(ServerExits, ACrashFailsTheRunAndItsLaterCheck) {
-  for (const CommandResult& result :
-       {run({"--ending=os.abort()"}), testing::clew({"check", "store/latest"}, folder_.path())}) {
+  for (const CommandResult& result : {run({"--ending=os.abort()", "--verbose"}),
+                                      testing::clew({"check", "store/latest"}, folder_.path())}) {
     EXPECT_EQ(result.exit_code, 1) << result.out << result.err;
     EXPECT_NE(result.out.find("A SERVER CRASHED"), std::string::npos) << result.out;
     EXPECT_EQ(result.out.find("crashes in all"), std::string::npos) << "it is counted once";

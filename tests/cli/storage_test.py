@@ -149,7 +149,7 @@ class Case(unittest.TestCase):
     def run_store(self, quirks, *words, code, seconds=None, nodes=1):
         """A run that must fail has time to spare, since it ends at its finding."""
         return self.clew("test", "my.toml", "-q", f"--nodes={nodes}", "--rate=150", "--fail-fast", f"--quirks={quirks}",
-                         f"--time-limit={seconds or (60 if code else 3)}", *words, code=code)
+                         f"--time-limit={seconds or (60 if code else 3)}", "--verbose", *words, code=code)
 
     def stored(self, name):
         return (self.home / "store/latest" / name).read_text()

@@ -25,7 +25,7 @@ void expect_run(const std::vector<std::string>& words, int exit_code, const std:
     if (!missing.empty()) GTEST_SKIP() << missing;
   }
   const TemporaryFolder folder;
-  std::vector<std::string> all{"test", "-q", "--seed", "1"};
+  std::vector<std::string> all{"test", "-q", "--verbose", "--seed", "1"};
   if (words.front() != "tidb") all.insert(all.end(), {"--nodes", "3"});
   all.insert(all.end(), words.begin(), words.end());
   const CommandResult result = testing::clew(all, folder.path());

@@ -72,6 +72,7 @@ class Campaigns(InFolder):
             return any(self.folder.glob("store/test-all/one/1-of-1/runs/*/2*/history.jsonl"))
 
         self.assertEqual(end_campaign_when(self.folder, [*CERTIFY, "--batch=one"], is_running, signal.SIGINT), 130)
+        self.assertRegex((self.folder / "log").read_text(), r"clew: run .*; \d.* left\n")
         dossier = json.loads((self.folder / "store/test-all/one/certification.json").read_text())
         self.assertEqual(statuses(dossier), {"not-tested"})
         self.assertEqual(dossier["shards"][0]["state"], "unfinished")

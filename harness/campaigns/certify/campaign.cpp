@@ -199,7 +199,8 @@ class Campaign {
     shard_.runs.emplace_back();
     save();
     say("run " + id + ": " + run.recipe + ", " + std::to_string(run.nodes) + " nodes, " +
-        format_duration(run.load) + " (" + step.why + ")");
+        format_duration(run.load) + " (" + step.why + "); " + format_duration(left(end_)) +
+        " left");
     std::vector<std::string> words =
         target_.command(*step.recipe, run.nodes, run.load, folder_ / "schedules");
     if (!step.scenarios.empty())
@@ -250,7 +251,8 @@ class Campaign {
   void minimize_run(const CampaignStep& step) {
     JournalRun& run = journal().runs.at(static_cast<std::size_t>(step.minimize - 1));
     const std::string id = journal().run_id(run.number);
-    say("minimizing run " + id + " for at most " + format_duration(step.time));
+    say("minimizing run " + id + " for at most " + format_duration(step.time) + "; " +
+        format_duration(left(end_)) + " left");
     const ChildEnding ending =
         run_clew({"minimize", folder_of_run(folder_, run).string(), "--json",
                   "--budget=" + std::to_string(step.time / std::chrono::seconds(1)),

@@ -95,6 +95,7 @@ void OptionSet::add_report_size() {
       "size limit of report.html in megabytes; it drops values, then logs, then operations, those "
       "of failing keys last")
       .between(1, 100'000);
+  add_verbose();
 }
 
 void OptionSet::add_progress() {
@@ -104,8 +105,13 @@ void OptionSet::add_progress() {
       "auto picks terminal on a terminal outside CI, else lines")
       .one_of({"auto", "terminal", "lines", "json", "none"});
   add("--progress-interval", &progress_interval_, "DURATION", "time between progress lines");
+  add_verbose();
+}
+
+void OptionSet::add_verbose() {
+  if (command_.get_option_no_throw("--verbose") != nullptr) return;
   flag("--verbose", voice_.verbose,
-       "progress lines also name each fault and leader, as clew.log in the run's folder does");
+       "print a run's proof, coverage and waivers too, and each fault and leader as progress");
 }
 
 void OptionSet::add_common() {

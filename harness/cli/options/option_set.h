@@ -57,6 +57,8 @@ class OptionSet {
   bool print_config = false;
 
  private:
+  void add_verbose();
+
   CLI::App& command_;
   CLI::Option* last_ = nullptr;
   std::string group_ = "Options";

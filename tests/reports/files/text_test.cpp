@@ -1,10 +1,12 @@
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <cstdlib>
 #include <fstream>
 #include <sstream>
 
 #include "reports/reporter.h"
+#include "reports/results/story.h"
 #include "reports/wording.h"
 #include "tests/support/sample_results.h"
 
@@ -88,6 +90,28 @@ TEST(Wording, NeverRoundsUpToAll) {
   EXPECT_EQ(percent(0, 100), "0 %");
   EXPECT_EQ(grouped(121'355), "121,355");
   EXPECT_EQ(grouped(999), "999");
+}
+
+TEST(BriefSummary, LooksAsApproved) {
+  expect_golden("brief-invalid.txt", brief_summary(samples::invalid(), "store/run", false, true,
+                                                   "clew minimize store/run"));
+}
+
+TEST(BriefSummary, APassIsFiveLinesAndHidesNoWarning) {
+  Results results = samples::valid();
+  results.faults.push_back({.fault = "clock"});
+  results.warnings = {shortfall_warning(fault_counts(results).back())};
+  const std::string text = brief_summary(results, "run", false, true);
+  EXPECT_EQ(std::ranges::count(text, '\n'), 5) << text;
+  EXPECT_NE(text.find("without effect: clock"), text.npos) << text;
+  results.warnings.emplace_back("n2 was not compared");
+  EXPECT_NE(brief_summary(results, "run", false, true).find("warning: n2 was not"), text.npos);
+}
+
+TEST(BriefSummary, WithoutUtf8IsAscii) {
+  for (const auto& [name, results] : samples::all())
+    for (const char c : brief_summary(results, "store/run", false, false))
+      ASSERT_TRUE(c == '\n' || (c >= ' ' && c <= '~')) << name;
 }
 
 }  // namespace

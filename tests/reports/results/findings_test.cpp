@@ -2,8 +2,10 @@
 
 #include <gtest/gtest.h>
 
+#include "checkers/oracles/log_quote.h"
 #include "checkers/oracles/oracle.h"
 #include "harness/checks/replicas/equal_members.h"
+#include "harness/checks/server_health/server_health.h"
 #include "reports/html/svg.h"
 #include "reports/reporter.h"
 #include "tests/support/sample_results.h"
@@ -135,6 +137,40 @@ TEST(Findings, ThePageFoldsFaultsByScenarioAndKeepsTheirColours) {
   };
   EXPECT_TRUE(draws(page, "pause") && draws(alone, "pause"));
   EXPECT_TRUE(draws(page, "kill") && !draws(alone, "kill"));
+}
+
+TEST(Findings, TheCauseNamesTheNodeAndWhatLastHappenedToIt) {
+  Results results = found_between(10, 14, {fault_on_n2("power-loss#1", "power-loss", 2, 4)});
+  results.faults[0].evidence = "16 pages lost";
+  results.verdicts[0].onset->node = "n2";
+  results.options = "--no-fsync";
+  const std::string page =
+      ReporterRegistry::instance().find("report", "html").make(Options{})->render(results);
+  for (const std::string& text :
+       {brief_summary(results, "run", false, true), page.substr(0, page.find("Key figures"))})
+    for (const char* part : {"Two leaders on n2 at 14.000 s, after power-loss n2", "--no-fsync",
+                             "16 pages lost", "n2 restarted"})
+      EXPECT_NE(text.find(part), text.npos) << part;
+}
+
+TEST(Findings, ADrawingNamesTheFaultsThatItOmits) {
+  const auto html = ReporterRegistry::instance().find("report", "html").make(Options{});
+  EXPECT_NE(html->render(samples::invalid()).find("The drawing omits 1 fault: partition"),
+            std::string::npos);
+}
+
+TEST(Findings, AStructuredPanicIsQuotedOnceByItsMessage) {
+  ServerHealth health(std::vector<Alarm>{{.text = R"("level":"panic")", .anomaly = "panicked"}});
+  for (const char* node : {"n1", "n2"})
+    health.hear(node, R"({"level":"panic","caller":")" + std::string(300, 'x') +
+                          R"(","msg":"no \"log\"","error":"gone"})");
+  Results results{.system = "store", .outcome = Outcome::invalid, .verdicts = {health.verdict({})}};
+  results.sentence = results.verdicts[0].reason + ".";
+  const std::string text = brief_summary(results, "run", false, true);
+  EXPECT_NE(text.find("n1 reported 'no \"log\": gone'"), text.npos) << text;
+  EXPECT_EQ(text.find("gone"), text.rfind("gone")) << text;
+  EXPECT_EQ(with_readable_log(R"(saying '{"msg":"bad","stack":"a.b')"), "saying 'bad'");
+  EXPECT_EQ(with_readable_log(R"({"a":{"msg":"inner"}})"), R"({"a":{"msg":"inner"}})");
 }
 
 }  // namespace

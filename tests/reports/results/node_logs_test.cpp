@@ -5,6 +5,9 @@
 
 #include <fstream>
 
+#include "harness/analysis/node_events.h"
+#include "reports/results/findings.h"
+
 namespace clew {
 namespace {
 
@@ -144,6 +147,16 @@ TEST_F(RunFolder, WhatIsMissingIsSaid) {
   EXPECT_EQ(read().missing, "the run's folder holds no logs of its nodes");
   results_.zero = Nanos{0};
   EXPECT_NE(read().missing.find("wall-clock"), std::string::npos);
+}
+
+TEST_F(RunFolder, AWindowHasTheLastSnapshotOfItsNode) {
+  for (const std::string second : {"37", "39", "50"})
+    log("n1", R"({"ts":"2026-11-23T14:44:)" + second + R"(.000Z","msg":"saved snapshot"})");
+  results_.findings = {{.node = "n1", .window = {.from = seconds(8), .to = seconds(9)}}};
+  add_node_events(results_, path_, {.snapshot_taken = "saved? snap"});
+  const WindowLine first = chronology(results_, results_.findings[0]).at(0);
+  EXPECT_EQ(first.text, "n1 took a snapshot");
+  EXPECT_EQ(first.at, seconds(3));
 }
 
 }  // namespace

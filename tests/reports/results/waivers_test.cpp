@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "reports/results/headline.h"
+#include "reports/results/remarks.h"
 
 namespace clew {
 namespace {
@@ -55,6 +56,7 @@ TEST(Waivers, ARunIsWaivedOnlyWithAllItsFindings) {
   EXPECT_FALSE(is_waived(results));
   EXPECT_EQ(waived_sentences(results),
             std::vector<std::string>{"Waived as known (DB-1): n1 said so."});
+  EXPECT_EQ(caveats(results).back(), "Not waived: n2 said so.");
   EXPECT_EQ(suggested_waivers(results),
             (std::vector<std::string>{
                 "[[known_issue]]", R"(fingerprint = "my:register:-:panicked:-")",

@@ -1,0 +1,108 @@
+#include "reports/files/text_brief.h"
+
+#include <algorithm>
+
+#include "checkers/oracles/log_quote.h"
+#include "harness/util/nearest.h"
+#include "harness/util/text.h"
+#include "reports/results/coverage_text.h"
+#include "reports/results/findings.h"
+#include "reports/results/gates.h"
+#include "reports/results/lead.h"
+#include "reports/results/remarks.h"
+#include "reports/results/story.h"
+#include "reports/wording.h"
+
+namespace clew {
+namespace {
+
+// The central lines, and the latest of the others.
+void add_brief_window(std::vector<std::string>& out, std::vector<WindowLine> lines) {
+  constexpr std::size_t most_lines = 8, time_width = 10;
+  const std::size_t all = lines.size();
+  for (auto line = lines.begin(); line != lines.end() && lines.size() > most_lines;)
+    line = line->is_central ? line + 1 : lines.erase(line);
+  out.push_back(all == lines.size()
+                    ? "Window:"
+                    : "Window (the report has " + counted(all - lines.size(), "more event") + "):");
+  for (const WindowLine& line : lines) {
+    const std::string time = at_second(line.at);
+    out.push_back(std::string(time_width - std::min(time.size(), time_width), ' ') + time + "  " +
+                  plain(line.text, 200));
+  }
+}
+
+void add_other_findings(std::vector<std::string>& out, const Results& results,
+                        const std::vector<RunFinding>& findings) {
+  std::vector<std::string> named{finding_name(findings.front())};
+  for (const RunFinding& finding : findings) {
+    const std::string name = finding_name(finding), sentence = check_sentence(results, finding);
+    if (&finding == &findings.front() || (sentence.empty() && contains(named, name))) continue;
+    named.push_back(name);
+    out.push_back((finding.window.to < findings.front().window.to ? "Earlier: " : "Also: ") +
+                  plain(sentence.empty() ? cause_line(results, finding) + "." : sentence, 200));
+  }
+}
+
+void add_brief_coverage(std::vector<std::string>& out, const Results& results) {
+  std::vector<std::string> parts, idle;
+  const std::vector<Reached>& situations = results.coverage.situations;
+  if (has_coverage(results))
+    parts.push_back("situations reached: " +
+                    std::to_string(std::ssize(situations) -
+                                   std::ranges::count(situations, 0U, &Reached::count)) +
+                    " of " + grouped(situations.size()));
+  for (const FaultCount& count : fault_counts(results))
+    if (contains(results.warnings, shortfall_warning(count)))
+      idle.push_back(
+          plain(count.fault, 60) +
+          (count.verified == 0 ? "" : " " + counted(count.planned - count.verified, "time")));
+  if (!idle.empty()) parts.push_back("without effect: " + plain(join(idle, ", ")));
+  if (const std::size_t gaps = joined_gaps(results.coverage.untested).size(); gaps > 0)
+    parts.push_back("the report lists " + counted(gaps, "thing") + " not tested");
+  if (!parts.empty()) out.push_back(join(parts, "; "));
+}
+
+void add_brief_warnings(std::vector<std::string>& out, const Results& results) {
+  constexpr std::size_t most = 10;
+  std::vector<std::string> warnings = results.warnings;
+  for (const FaultCount& count : fault_counts(results))
+    std::erase(warnings, shortfall_warning(count));
+  for (std::size_t i = 0; i < std::min(warnings.size(), most); ++i)
+    out.push_back("warning: " + plain(with_readable_log(warnings[i]), 300));
+  if (warnings.size() > most)
+    out.push_back("(the report has " + counted(warnings.size() - most, "more warning") + ")");
+}
+
+}  // namespace
+
+std::vector<std::string> brief_diagnosis(const Results& results,
+                                         const std::vector<RunFinding>& findings) {
+  std::vector<std::string> out;
+  if (!findings.empty()) {
+    if (!results.options.empty()) out.push_back("with " + plain(results.options, 300));
+    out.push_back(cause_line(results, findings.front()) + ".");
+  }
+  out.push_back(lead_sentence(results));
+  if (results.lost_writes && results.lost_writes->lost > 0)
+    out.push_back(lost_writes_sentence(results));
+  std::erase(out, "");
+  return out;
+}
+
+std::vector<std::string> brief_details(const Results& results,
+                                       const std::vector<RunFinding>& findings) {
+  std::vector<std::string> out;
+  if (findings.empty()) {
+    add_brief_coverage(out, results);
+  } else {
+    add_brief_window(out, chronology(results, findings.front()));
+    add_other_findings(out, results, findings);
+  }
+  for (std::string& caveat : caveats(results)) out.push_back(std::move(caveat));
+  for (const Gate& gate : results.gates) out.push_back(gate_line(gate));
+  add_brief_warnings(out, results);
+  return out;
+}
+
+}  // namespace clew

@@ -1,0 +1,16 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "reports/results/results.h"
+
+namespace clew {
+
+// The lines of brief_summary() above and below its drawing. `findings` are leading_findings().
+std::vector<std::string> brief_diagnosis(const Results& results,
+                                         const std::vector<RunFinding>& findings);
+std::vector<std::string> brief_details(const Results& results,
+                                       const std::vector<RunFinding>& findings);
+
+}  // namespace clew
