@@ -25,7 +25,15 @@ using ToldBy = std::map<std::string, Told>;              // By node.
 struct DriftFound {
   std::string text{};
   Nanos since{};
+  std::string node{};
 };
+
+// The one node that differs from all the others; empty if there is no such node.
+std::string odd_one_out(const std::map<std::string, std::vector<std::string>>& camps) {
+  const auto &first = camps.begin()->second, &last = camps.rbegin()->second;
+  if (camps.size() != 2 || (first.size() == 1) == (last.size() == 1)) return {};
+  return (first.size() == 1 ? first : last).front();
+}
 
 // "n1 and n2 hold one thing, n3 another"
 std::string told_apart(const std::map<std::string, std::vector<std::string>>& camps) {
@@ -57,6 +65,7 @@ std::optional<DriftFound> difference_at(const Revision& moment, const ToldBy& to
     found.since = std::max(found.since, what.first);
   }
   if (camps.size() < 2) return std::nullopt;
+  found.node = odd_one_out(camps);
   found.text =
       (moment.first == 0 ? "after the same writes"
                          : "after the same write, revision " + std::to_string(moment.first)) +
@@ -76,6 +85,7 @@ std::optional<DriftFound> difference_at_the_end(const std::vector<SeenState>& se
     found.since = std::max(found.since, each.time);
   }
   if (camps.size() < 2) return std::nullopt;
+  found.node = odd_one_out(camps);
   for (const auto& [revision, nodes] : camps)
     places += (places.empty() ? "" : ", ") + names_listed(nodes) + " at " + revision;
   found.text =
@@ -141,7 +151,7 @@ std::optional<Verdict> judge_members(const std::vector<SeenState>& seen,
   const Nanos agreed = later == agreements.begin() ? Nanos{} : *std::prev(later);
   if (agreed > Nanos{} && later == agreements.end())
     verdict.reason += "; all agreed after " + format_duration(agreed);
-  verdict.onset = Onset{.last_good = agreed, .first_symptom = first->since};
+  verdict.onset = Onset{.last_good = agreed, .first_symptom = first->since, .node = first->node};
   const Cause excuse = excuse_for_data(faults);
   if (excuse.empty()) {
     verdict.outcome = Outcome::invalid;

@@ -117,6 +117,9 @@ TEST(Findings, DivergenceBeginsAfterTheLastAgreementBeforeIt) {
   const Onset onset = judge_members(seen, {}).value_or(Verdict{}).onset.value_or(Onset{});
   EXPECT_EQ(onset.last_good, seconds(4));
   EXPECT_EQ(onset.first_symptom, seconds(6));
+  EXPECT_EQ(onset.node, "");
+  seen.push_back({seconds(6), "n3", true, {6, 0, "n1"}});
+  EXPECT_EQ(judge_members(seen, {}).value_or(Verdict{}).onset.value_or(Onset{}).node, "n2");
 }
 
 TEST(Findings, ThePageFoldsFaultsByScenarioAndKeepsTheirColours) {
