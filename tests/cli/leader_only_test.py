@@ -18,6 +18,7 @@ SYSTEM = """
 existing = true
 nodes = NODES
 [client]
+port = 1
 read = { request = "GET /{key}", absent = 404 }
 write = { request = "PUT /{key}", body = "{value}", fail = RULE }
 cas = { request = "POST /{key}", body = "[{old}, {new}]", refused = 409, fail = RULE }
@@ -90,7 +91,7 @@ class Writes(unittest.TestCase):
             self.assertEqual(self.nodes_that_write("{ status = 421, leader = '/leader' }"), {"n1"})
 
     def test_a_rule_that_would_resend_a_success_is_refused(self):
-        self.assertRegex(self.clew("{ leader = 'X-Leader' }", 254), "my.toml:6: .*which responses")
+        self.assertRegex(self.clew("{ leader = 'X-Leader' }", 254), "my.toml:7: .*which responses")
 
 
 if __name__ == "__main__":
