@@ -53,12 +53,12 @@ inline constexpr auto rules = std::to_array<ProtocolRule>({
     {"idle-catch-up", early_rule, "a follower catches up without new writes"},
 });
 
-// After n rounds a goal keeps (1 + n)^-decay of its worth. One round leaves a core rule about as
-// much as a new scenario has; and in a long run, all scenarios get similar shares.
-inline constexpr double decay = 7;
+// After n rounds a goal keeps (1 + n)^-decay of its worth. One round leaves an election rule about
+// as much as a new scenario has; and in a long run, all scenarios get similar shares.
+inline constexpr double decay = 8;
 // A round counts this much if it missed a step or its situation, or may have lost a race. The
-// second try of a core rule then comes among the other rules.
-inline constexpr double doubtful_round = 0.3;
+// second try of a core rule then follows the other rules.
+inline constexpr double doubtful_round = 0.45;
 // Scores vary by up to this factor, so that seeds leave out different scenarios.
 inline constexpr double noise = 2;
 // A node that stalls this long may have been cured by chance, so the round does not count, once.
