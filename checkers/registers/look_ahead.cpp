@@ -5,6 +5,21 @@
 namespace clew {
 namespace {
 
+// As std::partition_point. Searches come nearly in order of time, so the result is usually close to
+// the previous one, `hint`.
+template <class Entry, class Before>
+const Entry* find_near(const Entry* begin, const Entry* end, std::uint32_t& hint,
+                       const Before& before) {
+  constexpr int near = 8;
+  const Entry* at = begin + hint;
+  int steps = 0;
+  for (; steps < near && at != end && before(*at); ++steps) ++at;
+  for (; steps < near && at != begin && !before(at[-1]); ++steps) --at;
+  if (steps == near) at = std::partition_point(begin, end, before);
+  hint = static_cast<std::uint32_t>(at - begin);
+  return at;
+}
+
 // Rows of entries, one row a value, filled in one go.
 template <class Entry>
 class Rows {
@@ -12,6 +27,7 @@ class Rows {
   // How many entries each row gets must be counted first.
   void count(Atom value) { ++ends_[value + 1]; }
   explicit Rows(std::size_t values) : ends_(values + 1, 0) {}
+  std::size_t size() const { return ends_.size() - 1; }
   void allot() {
     for (std::size_t i = 1; i < ends_.size(); ++i) ends_[i] += ends_[i - 1];
     entries_.resize(ends_.back());
@@ -31,7 +47,7 @@ class Rows {
 class LookAhead {
  public:
   LookAhead(const std::vector<RegisterCall>& calls, const Window& window)
-      : calls_(calls), window_(window), writers_(values_of(calls)), seen_(values_of(calls)) {
+      : calls_(calls), window_(window), writers_(values_of(calls)), seen_(writers_.size()) {
     for (const RegisterCall& call : calls) {
       positions_ += call.known() ? 2U : 1U;
       if (call.mutates()) writers_.count(call.to);
@@ -63,7 +79,8 @@ class LookAhead {
  private:
   struct Writer {
     Position inv = 0, ret = 0;
-    Position latest = 0;  // Return of this and the earlier ones of the value.
+    // The last earlier one of the value that returns later, counted from 1; 0: none.
+    std::uint32_t outlasted_by = 0;
     CallId id = 0;
   };
   struct Seen {
@@ -81,9 +98,10 @@ class LookAhead {
   }
 
   void add_writer(const RegisterCall& call, CallId id) {
-    const bool first = writers_.begin(call.to) == writers_.end(call.to);
-    const Position latest = first ? -1 : std::prev(writers_.end(call.to))->latest;
-    writers_.add(call.to, {call.inv, call.ret, std::max(latest, call.ret), id});
+    const Writer* row = writers_.begin(call.to);
+    auto other = static_cast<std::uint32_t>(writers_.end(call.to) - row);
+    while (other > 0 && row[other - 1].ret <= call.ret) other = row[other - 1].outlasted_by;
+    writers_.add(call.to, {call.inv, call.ret, other, id});
   }
   // A read sees once it is invoked, or never; a cas wants the value until it returns.
   void see(const RegisterCall& call) {
@@ -93,14 +111,17 @@ class LookAhead {
               {call.inv, first ? until : std::max(until, std::prev(seen_.end(call.from))->until)});
   }
 
-  static Position last_use(const Seen* begin, const Seen* end, Position barrier) {
-    const Seen* it = std::upper_bound(begin, end, barrier,
-                                      [](Position at, const Seen& seen) { return at < seen.inv; });
+  static Position last_use(const Seen* begin, const Seen* end, Position barrier,
+                           std::uint32_t& hint) {
+    const Seen* it =
+        find_near(begin, end, hint, [&](const Seen& seen) { return seen.inv <= barrier; });
     return it == begin ? -1 : std::prev(it)->until;
   }
 
   // Whoever is invoked after some write that lies wholly behind this one cannot see it.
   void find_last() {
+    std::vector<std::uint32_t> hints(seen_.size());
+    std::uint32_t refused_hint = 0;
     std::vector<Position> soonest(positions_ + 1, no_position);  // Return of writes from here on.
     for (const CallId id : mutators_) soonest[place(calls_[id].inv)] = calls_[id].ret;
     for (std::size_t i = positions_; i-- > 0;) soonest[i] = std::min(soonest[i], soonest[i + 1]);
@@ -111,15 +132,16 @@ class LookAhead {
       if (barrier >= window_.end && window_.end != no_position)
         continue;  // An observer may be missing.
       if (window_.swapped != nullptr && (*window_.swapped)[call.to]) continue;
-      Position last = last_use(seen_.begin(call.to), seen_.end(call.to), barrier);
+      Position last = last_use(seen_.begin(call.to), seen_.end(call.to), barrier, hints[call.to]);
       if (!refused_.empty())
-        last =
-            std::max(last, last_use(refused_.data(), refused_.data() + refused_.size(), barrier));
+        last = std::max(last, last_use(refused_.data(), refused_.data() + refused_.size(), barrier,
+                                       refused_hint));
       out_[id].last = last == no_position ? no_end : last;
     }
   }
 
   void find_must() {
+    std::vector<std::uint32_t> hints(writers_.size());
     std::vector<Position> latest(positions_, -1);  // Invocation of writes that returned.
     for (const CallId id : mutators_)
       if (calls_[id].known()) latest[place(calls_[id].ret)] = calls_[id].inv;
@@ -130,22 +152,26 @@ class LookAhead {
       // Somebody outside of the window may be the source.
       if (call.ret >= window_.end || overwritten < window_.begin) continue;
       if (window_.written != nullptr && (*window_.written)[call.from]) continue;
-      const CallId source = only_source(call, overwritten);
+      const CallId source = only_source(call, overwritten, hints[call.from]);
       if (source != no_call) out_[source].must = std::max<Moment>(out_[source].must, call.inv);
     }
   }
   static std::size_t place(Position at) { return static_cast<std::size_t>(at); }
 
   // `overwritten`: what returned before this is gone by the time the observer is invoked.
-  CallId only_source(const RegisterCall& observer, Position overwritten) const {
+  CallId only_source(const RegisterCall& observer, Position overwritten,
+                     std::uint32_t& hint) const {
     CallId source = no_call;
     if (observer.from == nil_atom && overwritten < 0) return no_call;  // It may be the initial one.
     const Writer* begin = writers_.begin(observer.from);
-    const Writer* at =
-        std::lower_bound(begin, writers_.end(observer.from), observer.ret,
-                         [](const Writer& writer, Position ret) { return writer.inv < ret; });
-    while (at != begin && (--at)->latest >= overwritten) {
-      if (at->ret < overwritten || &calls_[at->id] == &observer) continue;
+    const Writer* at = find_near(begin, writers_.end(observer.from), hint,
+                                 [&](const Writer& writer) { return writer.inv < observer.ret; });
+    while (at != begin) {
+      if ((--at)->ret < overwritten) {
+        at = begin + at->outlasted_by;
+        continue;
+      }
+      if (&calls_[at->id] == &observer) continue;
       if (source != no_call) return no_call;
       source = at->id;
     }
