@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "harness/key_kinds.h"
+#include "harness/util/huge_pages.h"
 
 namespace clew {
 namespace {
@@ -33,6 +34,7 @@ std::size_t HistoryParts::part_of(std::string_view key) const {
 [[gnu::flatten]] void HistoryParts::add(const Op& op) {
   Part& part = parts_[part_of(op.key)];
   pack_event(op, part.buffer, part.unwritten);
+  ++part.events;
   if (part.unwritten < chunk_bytes_) return;
   part.chunks.push_back(
       file_.append({part.buffer.data(), std::exchange(part.unwritten, 0) + packing_margin}));
@@ -52,9 +54,27 @@ void HistoryParts::read(const Part& part, const Keys* only, std::vector<Op>& ops
 std::vector<Op> HistoryParts::events(std::size_t part, const Keys* only,
                                      std::vector<Op> used) const {
   std::size_t count = 0;
+  // A vector that grows holds its events twice for a moment.
+  if (only == nullptr) reserve_on_huge_pages(used, parts_[part].events);
   if (only == nullptr || !only->empty()) read(parts_[part], only, used, count);
   used.resize(count);
   return used;
+}
+
+void HistoryParts::visit(std::size_t part,
+                         const std::function<void(std::span<const Op>)>& see) const {
+  std::vector<Op> ops;
+  const auto unpack = [&](std::string_view packed) {
+    std::size_t count = 0;
+    unpack_events(packed, nullptr, ops, count);
+    see({ops.data(), count});
+  };
+  std::string bytes;
+  for (const SpillFile::Chunk& chunk : parts_[part].chunks) {
+    file_.read(chunk, bytes);
+    unpack({bytes.data(), bytes.size() - packing_margin});
+  }
+  unpack({parts_[part].buffer.data(), parts_[part].unwritten});
 }
 
 std::vector<Op> HistoryParts::events_of(const Keys& keys) const {
@@ -62,9 +82,12 @@ std::vector<Op> HistoryParts::events_of(const Keys& keys) const {
   for (const std::string& key : keys) parts.insert(part_of(key));
   std::vector<Op> ops;
   std::size_t count = 0;
+  if (parts.size() == 1) ops.reserve(parts_[*parts.begin()].events);
   for (const std::size_t part : parts) read(parts_[part], &keys, ops, count);
-  std::ranges::stable_sort(
-      ops, {}, [](const Op& op) { return std::tuple(op.time, op.kind != Kind::invoke, op.index); });
+  const auto place = [](const Op& op) {
+    return std::tuple(op.time, op.kind != Kind::invoke, op.index);
+  };
+  if (!std::ranges::is_sorted(ops, {}, place)) std::ranges::stable_sort(ops, {}, place);
   return ops;
 }
 

@@ -2,6 +2,8 @@
 
 #include <cstddef>
 #include <filesystem>
+#include <functional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -26,6 +28,9 @@ class HistoryParts {
   // Any number of threads may read at once. The result has the memory of `used`.
   std::vector<Op> events(std::size_t part, const Keys* only = nullptr,
                          std::vector<Op> used = {}) const;
+  // The same, a few at a time.
+  void visit(std::size_t part, const std::function<void(std::span<const Op>)>& see) const;
+  std::size_t events_in(std::size_t part) const { return parts_[part].events; }
   // Ordered by time, invocations first.
   std::vector<Op> events_of(const Keys& keys) const;
 
@@ -34,6 +39,7 @@ class HistoryParts {
     std::vector<SpillFile::Chunk> chunks{};
     std::string buffer{};
     std::size_t unwritten = 0;  // Bytes at the start of the buffer.
+    std::size_t events = 0;
   };
 
   void read(const Part& part, const Keys* only, std::vector<Op>& ops, std::size_t& count) const;
