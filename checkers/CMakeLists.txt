@@ -56,7 +56,7 @@ clew_library(clew_checkers HOT
 set_source_files_properties(engines/frontier.cpp registers/lazy_calls.cpp registers/lazy_register.cpp
   PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
-set(folders deciders models library)
+set(folders custom deciders models library)
 if(PROJECT_IS_TOP_LEVEL)
   list(APPEND folders directories formats oracles raft transactions verify)
 endif()

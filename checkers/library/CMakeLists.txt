@@ -8,11 +8,13 @@ clew_library(clew_public HOT
     ${harness_sources}
     library_check.cpp
     message.cpp
+    nondeterministic_model.cpp
     own_model.cpp
     recorder.cpp
     snapshot.cpp
     value_access.cpp
     $<TARGET_OBJECTS:clew_checkers>
+    $<TARGET_OBJECTS:clew_custom_model>
     $<TARGET_OBJECTS:clew_deciders>
     $<TARGET_OBJECTS:clew_deciders_all>
     $<TARGET_OBJECTS:clew_model_checkers>
@@ -40,5 +42,6 @@ install(TARGETS clew_public EXPORT clew-targets
   INCLUDES DESTINATION ${CMAKE_INSTALL_INCLUDEDIR})
 install(DIRECTORY include/clew TYPE INCLUDE COMPONENT library)
 install(EXPORT clew-targets NAMESPACE clew:: DESTINATION ${package_dir} COMPONENT library)
+install(FILES prebuilt.cmake RENAME CMakeLists.txt DESTINATION ${package_dir} COMPONENT library)
 install(FILES clew-config.cmake ${CMAKE_CURRENT_BINARY_DIR}/clew-config-version.cmake
   DESTINATION ${package_dir} COMPONENT library)

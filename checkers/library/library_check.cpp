@@ -5,6 +5,7 @@
 #include <ostream>
 
 #include "checkers/library/message.h"
+#include "checkers/library/nondeterministic_model.h"
 #include "checkers/library/own_model.h"
 #include "checkers/library/snapshot.h"
 #include "checkers/models/models.h"
@@ -90,6 +91,15 @@ Result detail::check(const History& history, const AnyModel& model, const Limits
                    [&](const Snapshot& snapshot, const clew::Limits& bounds) {
                      snapshot.require_known(model.operations());
                      return check_own_model(snapshot, model, bounds);
+                   });
+}
+
+Result detail::check(const History& history, const AnyState::Ptr& model, const Limits& limits) {
+  return run_check(history, Snapshot::Refusals::as_results, limits,
+                   [&](const Snapshot& snapshot, const clew::Limits& bounds) {
+                     snapshot.require_known(model->operations());
+                     return check_custom_model(snapshot.events(), custom_state(snapshot, model),
+                                               FailMeans::absent, bounds, {});
                    });
 }
 

@@ -4,6 +4,7 @@
 #include <array>
 #include <exception>
 
+#include "checkers/explain/first_failure.h"
 #include "checkers/key_judge.h"
 #include "checkers/library/value_access.h"
 
@@ -93,49 +94,13 @@ struct OwnModel {
 
 using OwnCalls = std::vector<clew::Call<OwnModel>>;
 
-// The history before position `end`: calls that are open there have an unknown outcome.
-Finding decide_prefix(OwnCalls calls, Position end, const Budget& budget) {
-  std::erase_if(calls, [&](const auto& call) { return call.inv >= end; });
-  for (auto& call : calls)
-    if (call.ret >= end) call.ret = no_position;
-  compress(calls);
-  return decide_by_frontier<OwnModel>(calls, 1, budget);
-}
-
-// Nothing is known about which calls are independent, so none can be left out. Instead this finds
-// the first response that no order explains, and shows what led up to it.
 std::optional<Counterexample> first_failure(const clew::History& history, const KeyEvents& key,
                                             const Budget& budget) {
-  constexpr std::size_t context = 10;
   const KeyCalls<OwnModel> all = normalise<OwnModel>(history, key, FailMeans::absent);
   const OwnCalls& calls = all.calls;
-  std::vector<CallId> order;
-  Position valid = 0;
-  for (auto invalid = static_cast<Position>(2 * calls.size()); valid + 1 < invalid;) {
-    const Position middle = valid + (invalid - valid) / 2;
-    Finding finding = decide_prefix(calls, middle, budget);
-    if (finding.answer == Answer::valid) {
-      valid = middle;
-      order = std::move(finding.order);
-    } else if (finding.answer == Answer::invalid) {
-      invalid = middle;
-    } else {
-      return std::nullopt;
-    }
-  }
-  const auto culprit = std::ranges::find(calls, valid, &Interval::ret);
-  if (culprit == calls.end()) return std::nullopt;
-
-  // The end of the order, and whatever else was open at that response.
-  const std::size_t skipped = order.size() - std::min(order.size(), context);
-  std::vector<CallId> shown(order.begin() + static_cast<std::ptrdiff_t>(skipped), order.end());
-  for (CallId id = 0; id < calls.size(); ++id)
-    if (calls[id].inv < valid && calls[id].ret >= valid) shown.push_back(id);
-  std::ranges::sort(shown);
-  shown.erase(std::unique(shown.begin(), shown.end()), shown.end());
-  const auto place = [&](CallId id) {
-    return static_cast<std::size_t>(std::ranges::lower_bound(shown, id) - shown.begin());
-  };
+  const auto failure = find_first_failure<OwnModel>(calls, budget);
+  if (!failure) return std::nullopt;
+  const auto& [culprit_id, order, skipped, shown] = *failure;
 
   Counterexample out{.key = key.key, .calls_in_key = calls.size()};
   for (const CallId id : shown) {
@@ -143,7 +108,6 @@ std::optional<Counterexample> first_failure(const clew::History& history, const 
     out.calls.push_back(shown_call(
         history, call.op, OwnModel::show(call.input, call.answer(), all.values), call.known()));
   }
-  const auto culprit_id = static_cast<CallId>(culprit - calls.begin());
   OwnModel::State state = OwnModel::initial();
   std::optional<Value> expected;
   for (std::size_t i = 0; i < order.size(); ++i) {
@@ -151,12 +115,12 @@ std::optional<Counterexample> first_failure(const clew::History& history, const 
     const Value result = OwnModel::apply(state, call.input);
     if (order[i] == culprit_id) expected = result;
     if (i < skipped) continue;
-    out.order.push_back({place(order[i]), OwnModel::text(state)});
+    out.order.push_back({failure->place(order[i]), OwnModel::text(state)});
     if (call.known() && result != call.output)  // It was still open, so its result was not used.
       out.order.back().state += " (the model returns " + to_string(result) + ")";
   }
-  if (!expected) expected = OwnModel::apply(state, culprit->input);
-  out.blocked.push_back({place(culprit_id),
+  if (!expected) expected = OwnModel::apply(state, calls[culprit_id].input);
+  out.blocked.push_back({failure->place(culprit_id),
                          "the first response that no order explains; in this "
                          "order the model returns " +
                              to_string(*expected)});

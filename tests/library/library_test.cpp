@@ -56,6 +56,92 @@ void expect_result(const clew::Result& result, Verdict verdict, const std::strin
   EXPECT_NE(result.message.find(text), std::string::npos) << result.message;
 }
 
+// "bump" secretly adds 1 or 2; "take" removes and returns any positive amount that is there.
+struct Jar {
+  static constexpr std::array operations{"bump", "take", "read"};
+  int count = 0;
+
+  std::vector<Jar> step(const clew::Operation& op, const Value* result) const {
+    if (op.name == "bump") return {{count + 1}, {count + 2}};
+    std::vector<Jar> next;
+    if (op.name == "read" && (result == nullptr || result->as<int>() == count))
+      next.push_back(*this);
+    for (int amount = 1; op.name == "take" && amount <= count; ++amount)
+      if (result == nullptr || *result == Value(amount)) next.push_back({count - amount});
+    return next;
+  }
+  Value describe() const { return count / 2; }  // Different states with one hash must stay apart.
+  bool operator==(const Jar&) const = default;
+};
+
+struct JarCall {
+  static constexpr int never = 1000;
+  clew::Operation op{};
+  Value result{};
+  int invoked = 0, returned = never;
+};
+
+bool jar_has_order(const Jar& state, const std::vector<JarCall>& left) {
+  int first_return = JarCall::never;
+  for (const JarCall& call : left) first_return = std::min(first_return, call.returned);
+  if (first_return == JarCall::never) return true;
+  for (const JarCall& call : left) {
+    if (call.invoked > first_return) continue;
+    std::vector<JarCall> rest = left;
+    rest.erase(rest.begin() + (&call - left.data()));
+    for (const Jar& next :
+         state.step(call.op, call.returned == JarCall::never ? nullptr : &call.result))
+      if (jar_has_order(next, rest)) return true;
+  }
+  return false;
+}
+
+TEST(LibraryNondeterministicModel, AgreesWithBruteForce) {
+  std::mt19937 random(1);
+  int valid = 0;
+  constexpr int rounds = 3000;
+  for (int round = 0; round < rounds; ++round) {
+    clew::History history(16);
+    history.record("bump", [] {});
+    std::vector<JarCall> calls{{.op = {.name = "bump"}, .returned = 1}};
+    std::map<std::size_t, clew::Call> open;
+    for (int time = 2; time < 14; ++time) {
+      if (calls.size() < 7 && (open.empty() || random() % 2 == 0)) {
+        const char* name = Jar::operations.at(random() % 3);
+        open.emplace(calls.size(), history.invoke(name));
+        calls.push_back({.op = {.name = name}, .invoked = time});
+      } else if (!open.empty()) {
+        const auto ending = std::next(open.begin(), static_cast<int>(random() % open.size()));
+        JarCall& call = calls[ending->first];
+        if (random() % 5 != 0) {
+          call.returned = time;
+          if (call.op.name != "bump") call.result = random() % 4;
+          ending->second.ok(call.result);
+        }
+        open.erase(ending);
+      }
+    }
+    const bool expected = jar_has_order({}, calls);
+    const clew::Result result = clew::check(history, Jar{});
+    ASSERT_EQ(result.verdict, expected ? Verdict::linearizable : Verdict::not_linearizable)
+        << round << ": " << result.message;
+    ASSERT_EQ(result.message.find("Cannot be placed") == std::string::npos, expected) << round;
+    valid += expected ? 1 : 0;
+  }
+  EXPECT_GT(valid, rounds / 10);
+  EXPECT_LT(valid, rounds - rounds / 10);
+}
+
+TEST(LibraryNondeterministicModel, LimitsAndExceptionsAreNoVerdict) {
+  clew::History history;
+  for (int i = 0; i < 100; ++i) history.record("bump", [] {});
+  EXPECT_LINEARIZABLE(history, Jar{});
+  expect_result(clew::check(history, Jar{}, {.memory_bytes = 5000}), Verdict::unknown,
+                "memory limit");
+  history.record("read", [] { return "many"; });
+  expect_result(clew::check(history, Jar{}), Verdict::error, "the model threw on 'read'");
+}
+
 TEST(LibraryValue, ConvertsOrdinaryTypes) {
   EXPECT_EQ(to_string(Value(std::map<int, std::optional<std::string>>{{1, "a"}, {2, {}}})),
             R"([[1 "a"] [2 nil]])");

@@ -38,12 +38,18 @@ Result check(const History& history, std::string_view model, const Limits& limit
 
 namespace detail {
 Result check(const History& history, const AnyModel& model, const Limits& limits);
-}
+Result check(const History& history, const AnyState::Ptr& model, const Limits& limits);
+}  // namespace detail
 
 // The same with your own model, which runs only on the calling thread.
 template <SequentialModel M>
 Result check(const History& history, const M& model, const Limits& limits = {}) {
   return detail::check(history, detail::ModelOf<M>(model), limits);
+}
+
+template <NondeterministicModel M>
+Result check(const History& history, const M& model, const Limits& limits = {}) {
+  return detail::check(history, std::make_shared<detail::StateOf<M>>(model), limits);
 }
 
 }  // namespace clew::api

@@ -62,6 +62,19 @@ concept SequentialModel = std::copy_constructible<M> && std::equality_comparable
   { state.describe() } -> std::convertible_to<Value>;
 };
 
+// A model in which an operation may have several results or effects. In place of apply() it has
+//
+//   step(op, result)   every state that `op` can lead to if it returns *result; none if it cannot
+//                      return that. `result` is null if the outcome is unknown: any result counts.
+template <class M>
+concept NondeterministicModel =
+    !SequentialModel<M> && std::copy_constructible<M> && std::equality_comparable<M> &&
+    requires(const M& state, const Operation& op, const Value* result) {
+  std::string_view(*std::begin(M::operations));
+  { state.step(op, result) } -> std::same_as<std::vector<M>>;
+  { state.describe() } -> std::convertible_to<Value>;
+};
+
 namespace detail {
 
 // The checker is compiled once, against this interface.
@@ -87,6 +100,40 @@ class ModelOf final : public AnyModel {
   Value describe() const override { return model_.describe(); }
   bool equals(const AnyModel& other) const override {
     return model_ == static_cast<const ModelOf&>(other).model_;
+  }
+
+ private:
+  M model_;
+};
+
+// The same for nondeterministic models.
+class AnyState {
+ public:
+  using Ptr = std::shared_ptr<const AnyState>;
+
+  virtual ~AnyState() = default;
+  virtual std::vector<std::string_view> operations() const = 0;
+  virtual std::vector<Ptr> step(const Operation& op, const Value* result) const = 0;
+  virtual Value describe() const = 0;
+  virtual bool equals(const AnyState& other) const = 0;
+};
+
+template <NondeterministicModel M>
+class StateOf final : public AnyState {
+ public:
+  explicit StateOf(M model) : model_(std::move(model)) {}
+  std::vector<std::string_view> operations() const override {
+    return std::vector<std::string_view>(std::begin(M::operations), std::end(M::operations));
+  }
+  std::vector<Ptr> step(const Operation& op, const Value* result) const override {
+    std::vector<Ptr> next;
+    for (M& each : model_.step(op, result))
+      next.push_back(std::make_shared<StateOf>(std::move(each)));
+    return next;
+  }
+  Value describe() const override { return model_.describe(); }
+  bool equals(const AnyState& other) const override {
+    return model_ == static_cast<const StateOf&>(other).model_;
   }
 
  private:
