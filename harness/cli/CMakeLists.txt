@@ -61,8 +61,10 @@ clew_library(clew_cli
     check/transaction_models.cpp
   USES clew_analysis clew_run clew_sim tomlplusplus)
 target_link_libraries(clew_cli_all
-  PUBLIC clew_described clew_models clew_reports_all clew_ssh clew_transactions
+  PUBLIC clew_described clew_model_command clew_models clew_reports_all clew_ssh clew_transactions
   PRIVATE LibArchive::LibArchive)
+# Apart, because the engines and the SSH agent each have a `Call`, which one unity file cannot hold.
+clew_library(clew_model_command SOURCES check/model_command.cpp check/model_process.cpp USES clew_custom_model clew_node)
 clew_library(clew_ssh_access PLUGINS SOURCES ssh_access.cpp USES clew_ssh)
 
 add_subdirectory(serve)

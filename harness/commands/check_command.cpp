@@ -35,7 +35,8 @@ namespace fs = std::filesystem;
 int check_run(const CheckArguments& check, const Voice& voice, const RunDir& dir,
               const std::stop_token& stop) {
   StoredRun run = open_stored_run(dir.path(), read_limits_of(check.check, stop));
-  if (!check.certificate.empty() || check.fail_means == "absent") load_history(run);
+  if (!check.certificate.empty() || check.fail_means == "absent" || !check.model_command.empty())
+    load_history(run);
   Results& results = run.results;
   results.options = compared_options(run.info);
   if (check.fail_means == "absent") forget_refusals(run.ops);
@@ -117,6 +118,18 @@ int check_input(const Invocation& call, CheckArguments check, const std::string&
   return check_run(check, call.voice, dir, stop);
 }
 
+void check_model_command(const CheckArguments& check) {
+  if (check.model_command.empty()) throw UsageError("--model-command: the command is empty");
+  const auto refuse = [](bool given, const std::string& option) {
+    if (given) throw UsageError(option + ": does not apply with --model-command; leave one out");
+  };
+  refuse(!check.model.empty(), "--model");
+  refuse(!check.workload.empty(), "--workload");
+  refuse(!check.isolation.empty(), "--isolation");
+  refuse(check.initial.has_value(), "--initial");
+  refuse(!check.certificate.empty(), "--certificate");
+}
+
 class CheckCommand final : public Subcommand {
  public:
   static constexpr std::string_view name = "check";
@@ -135,6 +148,9 @@ class CheckCommand final : public Subcommand {
                 "use this workload's checkers; default: the run's own, or register");
     options.add("--model", &check_.model, "MODEL", "check against this model; see clew list models")
         .excludes("--workload");
+    options.add("--model-command", &check_.model_command, "PROGRAM",
+                "check against your own model: a shell command that reads a state and an operation "
+                "as a line of JSON, and prints the possible next states");
     options.add("--isolation", &check_.isolation, "LEVEL",
                 "check transactions against this level, such as snapshot-isolation; default: the "
                 "run's own, or strict-serializable");
@@ -164,6 +180,7 @@ class CheckCommand final : public Subcommand {
     check_.check = limits_.limits();
     (void)parse_gates(check_.gates);
     check_proof_options(check_);
+    if (options.given("--model-command")) check_model_command(check_);
     if (check_.negative_balances && check_.model != "bank")
       throw UsageError("--allow-negative-balances: applies to --model bank only");
     check_.check.proofs = !check_.certificate.empty();

@@ -79,10 +79,13 @@ int check_file(CheckArguments check, const Voice& voice, const std::string& path
   options.limits = read_limits_of(check.check, stop);
   const std::string command = check_command_for(check, path);
   std::string text;
-  std::optional<Results> large = check_large_file(check, path, options.limits, voice.json);
+  std::optional<Results> large;
+  const bool built_in =
+      check.model_command.empty();  // The quick readers choose a model themselves.
+  if (built_in) large = check_large_file(check, path, options.limits, voice.json);
   std::string read_whole;  // A warning.
   try {
-    if (!large) large = check_long_file(check, voice, path, options.limits);
+    if (!large && built_in) large = check_long_file(check, voice, path, options.limits);
   } catch (const NotStreamable& why) {
     read_whole = "this long history was read into memory: " + std::string(why.what());
   }
@@ -97,7 +100,7 @@ int check_file(CheckArguments check, const Voice& voice, const std::string& path
   };
   if (!large) {
     text = reading([&] { return read_input(path, options.limits); });
-    large = check_large_text(check, text, options.limits, voice.json);
+    if (built_in) large = check_large_text(check, text, options.limits, voice.json);
   }
   if (large) {
     large->clew_version = CLEW_VERSION;

@@ -38,6 +38,7 @@ std::string check_command_for(const CheckArguments& check, const std::string& wh
   add("--workload", check.workload);
   if (!check.workload.empty()) add_workload_options(words, check);
   add("--model", check.model);
+  add("--model-command", check.model_command);
   add("--isolation", check.isolation);
   if (check.negative_balances) words.emplace_back("--allow-negative-balances");
   if (check.initial) words.insert(words.end(), {"--initial", *check.initial});

@@ -8,7 +8,9 @@
 #include "checkers/models/initial_value.h"
 #include "checkers/models/models.h"
 #include "checkers/stats.h"
+#include "checkers/usual_verbs.h"
 #include "harness/analysis/power_promise.h"
+#include "harness/cli/check/model_command.h"
 #include "harness/cli/check/transaction_models.h"
 #include "harness/cli/options/chosen_plugins.h"
 #include "harness/cli/options/chosen_system.h"
@@ -43,6 +45,30 @@ class ModelAlone final : public Workload {
   const ModelEntry& model_;
   FailMeans fail_means_;
   Value initial_;
+};
+
+// Likewise for --model-command, with the operations that occur in `ops`.
+class CommandAlone final : public Workload {
+ public:
+  CommandAlone(const CheckArguments& check, std::span<const Op> ops)
+      : command_(check.model_command), fail_means_(fail_means_of(check)) {
+    std::set<std::string_view> names;
+    for (const Op& op : ops)
+      if (op.process >= 0 && names.insert(op.f).second) verbs_.push_back(usual_verb(op.f));
+  }
+  std::vector<Verb> verbs() const override { return verbs_; }
+  Gen load() override { return nullptr; }
+  std::vector<std::unique_ptr<Checker>> checkers() const override {
+    std::vector<std::unique_ptr<Checker>> checkers;
+    checkers.push_back(linearizable_by_command(command_, fail_means_));
+    checkers.push_back(stats({"cas", "cas-version"}));
+    return checkers;
+  }
+
+ private:
+  std::string command_;
+  FailMeans fail_means_;
+  std::vector<Verb> verbs_;
 };
 
 // Throws UsageError, with the models that fit, where the history is none of a register.
@@ -131,6 +157,7 @@ void need_known_model(const std::string& name) {
 std::unique_ptr<Workload> recall_plugins(StoredRun& run, CheckArguments check) {
   check.isolation = isolation_of(check, run);
   std::unique_ptr<Workload> workload = asked_for(check);
+  if (!check.model_command.empty()) workload = std::make_unique<CommandAlone>(check, run.ops);
   Results& results = run.results;
   const bool needs_system = results.promise.weaker() && !results.promise_with_power;
   try {
@@ -149,6 +176,8 @@ std::unique_ptr<Workload> recall_plugins(StoredRun& run, CheckArguments check) {
 }
 
 FileWorkload file_workload(CheckArguments check, const History& history) {
+  if (!check.model_command.empty())
+    return {std::make_unique<CommandAlone>(check, history.ops()), "custom", "custom"};
   FileWorkload chosen{.model = model_for(check, history)};
   check.model = chosen.model;
   chosen.name = !check.model.empty() ? check.model : check.workload;

@@ -25,7 +25,8 @@ QuickChecks::QuickChecks(const CheckArguments& check, const Voice& voice, std::s
       pool_(check.check.threads) {}
 
 std::optional<QuickChecks::Checked> QuickChecks::take(std::size_t input) {
-  if (check_.inputs.size() == 1 || pool_.threads() == 1) return std::nullopt;
+  if (check_.inputs.size() == 1 || pool_.threads() == 1 || !check_.model_command.empty())
+    return std::nullopt;
   if (input >= first_ + results_.size()) {
     first_ = input;
     results_.assign(std::min(inputs_at_once, check_.inputs.size() - input), std::nullopt);

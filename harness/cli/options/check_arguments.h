@@ -14,7 +14,7 @@ struct CheckArguments {
   std::vector<std::string> inputs{}, gates{};
   std::string store = "store";
   std::string workload{}, model{}, fail_means{}, expect{}, certificate{}, svg{};
-  std::string isolation{};
+  std::string isolation{}, model_command{};
   bool independent = false, negative_balances = false;
   std::optional<std::string> initial{}, key{};
   Limits check{};
