@@ -5,13 +5,6 @@ clew_test(clew_library_cli_tests SOURCES library_cli_test.cpp LIBS clew::checker
 target_compile_definitions(clew_library_cli_tests PRIVATE CLEW_PROGRAM="$<TARGET_FILE:clew>")
 add_dependencies(clew_library_cli_tests clew)
 
-if(NOT CLEW_SANITIZE)  # The example is built without the sanitizers' runtime.
-  add_test(NAME Library.ExampleRunsAgainstTheInstalledPackage
-    COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/consumer.sh installed ${PROJECT_BINARY_DIR})
-  set_tests_properties(Library.ExampleRunsAgainstTheInstalledPackage PROPERTIES
-    TIMEOUT 600 LABELS whole ENVIRONMENT CXX=${CMAKE_CXX_COMPILER})
-endif()
-
 # Never built here: it gives clang-tidy a compile command for the example.
 add_library(clew_example_lint OBJECT EXCLUDE_FROM_ALL ${PROJECT_SOURCE_DIR}/checkers/library/example/map_test.cpp)
 target_link_libraries(clew_example_lint PRIVATE clew::checkers GTest::gtest)

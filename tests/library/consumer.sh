@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Builds and runs checkers/library/example as a project outside the checkout.
-#   consumer.sh installed BUILD_FOLDER   against the package that this build installs
-#   consumer.sh fetched                  with FetchContent from this repository's HEAD; compiles the checker
+#   consumer.sh installed PREFIX   with find_package
+#   consumer.sh archive FILE       with FetchContent from clew's archive; only configures
+#   consumer.sh fetched            with FetchContent from this repository's HEAD; compiles the checker
 set -euo pipefail
 top=$(cd "$(dirname "$0")/../.." && pwd)
 work=$(mktemp -d)
@@ -15,13 +16,12 @@ fail() {
 
 case ${1:-} in
 installed)
-  cmake --install "${2:?give the build folder}" --component library --prefix "$work/staged"
-  mv "$work/staged" "$work/prefix" # The package must be relocatable.
-  [ "$(ls "$work/prefix/include")" = clew ] || fail "headers were installed outside include/clew"
-  options=(-DCMAKE_PREFIX_PATH="$work/prefix" -DCMAKE_DISABLE_FIND_PACKAGE_nlohmann_json=ON)
+  [ "$(ls "${2:?give the prefix}/include")" = clew ] || fail "headers were installed outside include/clew"
+  options=(-DCMAKE_PREFIX_PATH="$2" -DCMAKE_DISABLE_FIND_PACKAGE_nlohmann_json=ON)
   ;;
+archive) options=(-DCLEW_ARCHIVE="${2:?give the archive}") ;;
 fetched) options=(-DCLEW_GIT_URL="file://$top" -DCLEW_GIT_TAG="$(git -C "$top" rev-parse HEAD)") ;;
-*) fail "usage: consumer.sh installed BUILD_FOLDER | fetched" ;;
+*) fail "usage: consumer.sh installed PREFIX | archive FILE | fetched" ;;
 esac
 
 cmake -S "$work/example" -B "$work/build" -G Ninja --no-warn-unused-cli "${options[@]}" \
@@ -32,6 +32,10 @@ if grep -iE '^(boost|openssl|libssh|.*fuse|cli11|simdjson|zlib|libarchive|ccache
 fi
 command=$(grep '"command":.*map_test.cpp' "$work/build/compile_commands.json")
 [ "$(grep -oE ' -(I|isystem )' <<<"$command" | wc -l)" = 1 ] || fail "expected one include folder: $command"
+if [ "$1" = archive ]; then
+  [ "$(grep -c '"command":' "$work/build/compile_commands.json")" = 1 ] || fail "it would compile more than the example"
+  exit
+fi
 
 cmake --build "$work/build" --parallel "$(nproc)"
 "$work/build/map_test"

@@ -1,6 +1,7 @@
 # Install rules of the program, and CPack's archive and .deb.
 #   component program  clew, its helper programs, man page, completions, manual and examples
-#   component bundle   the shared libraries that they need besides glibc; only packages get it
+#   component library  clew::checkers; checkers/library has its rules
+#   component bundle   the shared libraries that the programs need besides glibc; only packages get it
 include(CheckCXXSourceCompiles)
 include(GNUInstallDirs)
 
@@ -35,7 +36,7 @@ foreach(program clew clew-verify)
 endforeach()
 
 add_custom_target(clew-installable ALL)
-add_dependencies(clew-installable clew clew-agent clew-disk clew-verify)
+add_dependencies(clew-installable clew clew-agent clew-disk clew-verify clew_public)
 
 # Installs what `clew ARGN` prints. Started through PATH, it calls itself clew there, not ./clew.
 function(install_output folder name)
@@ -56,9 +57,11 @@ install_output(${CMAKE_INSTALL_MANDIR}/man1 clew.1 manual)
 install_output(${CMAKE_INSTALL_DATADIR}/bash-completion/completions clew.bash completion bash)
 install_output(${CMAKE_INSTALL_DATADIR}/zsh/vendor-completions _clew completion zsh)
 install_output(${CMAKE_INSTALL_DATADIR}/fish/vendor_completions.d clew.fish completion fish)
-install(FILES ${PROJECT_SOURCE_DIR}/README.md ${PROJECT_SOURCE_DIR}/CHANGELOG.md
-  DESTINATION ${CMAKE_INSTALL_DOCDIR} COMPONENT program)
-install(DIRECTORY ${PROJECT_SOURCE_DIR}/docs DESTINATION ${CMAKE_INSTALL_DOCDIR} COMPONENT program OPTIONAL)
+install(CODE "
+  set(source [[${PROJECT_SOURCE_DIR}]])
+  set(manual_folder [[${CMAKE_INSTALL_DOCDIR}]])
+  include([[${CMAKE_CURRENT_LIST_DIR}/manual.cmake]])"
+  COMPONENT program)
 
 # Not below share/doc, which slim container images leave out.
 function(install_examples name folder)
@@ -68,6 +71,8 @@ endfunction()
 install_examples(bugs nemesis/bugs)
 install_examples(ci reports/examples)
 install_examples(clients harness/systems/examples)
+install_examples(library checkers/library/example)
+install_examples(models checkers/custom/example)
 install_examples(schedules nemesis/schedules)
 install_examples(systems harness/systems/described/example)
 
@@ -81,7 +86,8 @@ install(CODE "
 execute_process(COMMAND getconf GNU_LIBC_VERSION OUTPUT_VARIABLE glibc ERROR_QUIET)
 string(REGEX MATCH "[0-9]+\\.[0-9]+" glibc "${glibc}")
 set(CPACK_GENERATOR TGZ DEB)
-set(CPACK_INSTALL_CMAKE_PROJECTS ${PROJECT_BINARY_DIR} clew program / ${PROJECT_BINARY_DIR} clew bundle /)
+set(CPACK_INSTALL_CMAKE_PROJECTS
+  ${PROJECT_BINARY_DIR} clew program / ${PROJECT_BINARY_DIR} clew library / ${PROJECT_BINARY_DIR} clew bundle /)
 set(CPACK_MONOLITHIC_INSTALL ON)
 set(CPACK_PACKAGE_FILE_NAME clew-${PROJECT_VERSION}-${CMAKE_SYSTEM_PROCESSOR})
 set(CPACK_PACKAGE_DIRECTORY ${PROJECT_BINARY_DIR})
