@@ -8,10 +8,13 @@
 
 #include "checkers/engines/frontier.h"
 #include "checkers/engines/wgl.h"
+#include "checkers/explain/counter_excerpt.h"
 #include "checkers/explain/diagnosis.h"
 #include "checkers/explain/explain.h"
 #include "checkers/explain/key_parts.h"
+#include "checkers/linearizability/call_collector.h"
 #include "checkers/linearizability/judgement.h"
+#include "checkers/linearizability/long_keys.h"
 #include "checkers/linearizability/normalise.h"
 #include "checkers/linearizability/partition.h"
 #include "checkers/linearizability/program_order.h"
@@ -36,7 +39,10 @@ class KeyJudge final : public ProvenViolation {
 
   // Once. If the outcome is invalid, and not options.brief, this is the violation then.
   KeyJudgement judge() {
-    key_ = normalise<M>(history_, events_, options_.fail_means, options_.initial);
+    return judge(normalise<M>(history_, events_, options_.fail_means, options_.initial));
+  }
+  KeyJudgement judge(KeyCalls<M> calls) {
+    key_ = std::move(calls);
     KeyVerdict& verdict = out_.verdict;
     verdict.key = events_.key;
     verdict.calls = key_.calls.size();
@@ -123,9 +129,18 @@ class KeyJudge final : public ProvenViolation {
       if (!(calls[at].output == key_.calls[core_.calls[at]].output))
         evidence.anomaly->did += " (others left out)";
     }
+    if constexpr (std::same_as<M, Counter>)
+      if (const auto few = excerpt_of(calls, evidence.anomaly, history_, budget))
+        return tell_excerpt(*few, std::move(evidence.anomaly), budget);
+    return in_words(evidence, calls, M::initial(), budget);
+  }
+
+ private:
+  Counterexample in_words(const CoreEvidence& evidence, const std::vector<Call<M>>& calls,
+                          const typename M::State& start, const Budget& budget) const {
     Counterexample out;
     describe(out, evidence);
-    LongestOrder<M>(calls, budget).fill(out, key_.values);
+    LongestOrder<M>(calls, budget, start).fill(out, key_.values);
     for (const Blocked& blocked : out.blocked)
       out.let_then.push_back(call_name(blocked.call) + " has no place: " + blocked.reason + ".");
     out.minimal = core_.minimal;
@@ -133,7 +148,28 @@ class KeyJudge final : public ProvenViolation {
     return out;
   }
 
- private:
+  // The anomaly stays that of the core, and so does the proof.
+  Counterexample tell_excerpt(const CounterExcerpt& few, std::optional<Anomaly> anomaly,
+                              const Budget& budget) const requires std::same_as<M, Counter> {
+    CoreEvidence evidence{.key = events_.key, .anomaly = std::move(anomaly)};
+    for (const Call<M>& call : few.calls) {
+      if (call.input.answers && evidence.anomaly) evidence.anomaly->call = evidence.spans.size();
+      evidence.spans.push_back(call);
+      evidence.shown.push_back(shown_call(
+          history_, call.op, M::show(call.input, call.answer(), key_.values), call.known()));
+    }
+    Counterexample out = in_words(evidence, few.calls, few.start, budget);
+    const std::string omitted = "The omitted operations bring the count to " +
+                                std::string(few.bound) + M::show(few.start, key_.values) + ".";
+    out.let_then.insert(out.let_then.begin() + std::ssize(few.calls), omitted);
+    if (!evidence.anomaly) out.sentence += " " + omitted;
+    // Reports blame the last blocked call, and an addition only waits for a wrong response.
+    std::erase_if(out.blocked,
+                  [&](const Blocked& each) { return !few.calls[each.call].input.answers; });
+    out.minimal = few.minimal;
+    return out;
+  }
+
   // `engine`: which one answered.
   Finding decide(const std::vector<Call<M>>& calls, std::string& engine,
                  const Budget& budget) const {
@@ -338,7 +374,7 @@ KeyJudgement judge_key(const History& history, const KeyEvents& key,
 
 // The checker: is each key's history linearizable with respect to the model M?
 template <Model M>
-class Linearizable final : public Checker {
+class Linearizable final : public Checker, public ChecksLongKeys {
  public:
   explicit Linearizable(LinearizableOptions options) : options_(std::move(options)) {}
 
@@ -352,6 +388,26 @@ class Linearizable final : public Checker {
     if constexpr (KnowsRegister<M>) diagnose(verdict, history, half, std::move(stop));
     return verdict;
   }
+
+  std::optional<Verdict> check_events(const EventSource& source, const Limits& limits,
+                                      std::stop_token stop) const override try {
+    auto collected = collect_calls<M>(source, options_.fail_means, options_.initial);
+    std::vector<KeyEvents> keys;
+    for (const auto& [key, calls] : collected) {
+      if (calls.tied() || limits.proofs) return std::nullopt;
+      keys.push_back({.key = key});
+    }
+    LinearizableOptions brief = options_;
+    brief.brief = true;
+    const History none;  // Only ties, proofs and explanations look at events.
+    Verdict verdict = judge_keys(M::name, none, keys, limits, std::move(stop),
+                                 [&](const KeyEvents& key, const Budget& budget) {
+                                   return KeyJudge<M>(none, key, brief, budget)
+                                       .judge(std::move(collected.at(key.key)).take());
+                                 });
+    if (verdict.outcome == Outcome::invalid) return std::nullopt;
+    return verdict;
+  } catch (const std::exception&) { return std::nullopt; }
 
   std::unique_ptr<Stream> stream() const override {
     if (!options_.initial.is_nil()) return nullptr;

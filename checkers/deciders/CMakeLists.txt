@@ -5,6 +5,7 @@ clew_library(clew_deciders HOT
   SOURCES
     ${append_list}
     ${counter}
+    ../explain/counter_excerpt.cpp
     count_order.cpp
     list_order.cpp
   LATER

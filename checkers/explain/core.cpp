@@ -20,6 +20,11 @@ Core Shrinker::shrink(std::vector<CallId> chosen, const HasNoOrder& has_no_order
     for (std::size_t at = 0; at < chosen.size();) {
       if (enough(chosen)) return {std::move(chosen), false};
       const std::size_t end = std::min(at + part, chosen.size());
+      if (std::none_of(chosen.data() + at, chosen.data() + end,
+                       [this](CallId id) { return may_go(id); })) {
+        at = end;
+        continue;
+      }
       std::vector<CallId> rest = without(chosen, at, end);
       if (rest.size() < chosen.size() && has_no_order(rest)) {
         chosen = std::move(rest);

@@ -34,6 +34,8 @@ class Shrinker {
                       const Enough& enough) const;
 
  protected:
+  // Whether without() can take away anything for the sake of this call.
+  virtual bool may_go(CallId /*id*/) const { return true; }
   // `chosen` less those at [from, to), and less what may depend on them.
   virtual std::vector<CallId> without(const std::vector<CallId>& chosen, std::size_t from,
                                       std::size_t to) const = 0;
@@ -89,6 +91,7 @@ class Parts final : public Shrinker {
  protected:
   std::vector<CallId> without(const std::vector<CallId>& chosen, std::size_t from,
                               std::size_t to) const override;
+  bool may_go(CallId id) const override { return pure_[id] != 0 || unit_[id] < every_unit; }
 
  private:
   template <class Goes>

@@ -343,12 +343,11 @@ class RegisterStory {
 // "T1 returned before T3 began": those that do not follow from two others.
 void add_orders(Counterexample& out, const std::vector<Interval>& spans) {
   for (std::size_t a = 0; a < spans.size(); ++a) {
+    Position next_return = no_position;  // What begins after it has another call in between.
+    for (const Interval& later : spans)
+      if (spans[a].before(later)) next_return = std::min(next_return, later.ret);
     for (std::size_t b = 0; b < spans.size(); ++b) {
-      if (!spans[a].before(spans[b])) continue;
-      const auto is_between = [&](const Interval& c) {
-        return spans[a].before(c) && c.before(spans[b]);
-      };
-      if (std::any_of(spans.begin(), spans.end(), is_between)) continue;
+      if (!spans[a].before(spans[b]) || next_return < spans[b].inv) continue;
       out.let_then.push_back(call_name(a) + " returned " +
                              format_duration(out.calls[b].invoked - out.calls[a].returned) +
                              " before " + call_name(b) + " began, so " + call_name(a) +

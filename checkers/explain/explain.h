@@ -46,13 +46,14 @@ std::string register_reason(const RegisterAct& act, Atom holds, const Values& va
 template <Model M>
 class LongestOrder {
  public:
-  LongestOrder(const std::vector<Call<M>>& calls, const Budget& budget)
-      : calls_(calls), budget_(budget) {}
+  LongestOrder(const std::vector<Call<M>>& calls, const Budget& budget,
+               typename M::State start = M::initial())
+      : calls_(calls), budget_(budget), start_(std::move(start)) {}
 
   // Fills order, blocked and other_orders of `out`; its calls are `calls`, in their order.
   void fill(Counterexample& out, const Values& values) {
     taken_.assign(calls_.size(), 0);
-    search(M::initial(), 0);
+    search(start_, 0);
     for (const std::vector<CallId>& path : best_) {
       LegalOrder told = tell(path, out, values);
       if (&path != &best_.front()) {
@@ -84,7 +85,7 @@ class LongestOrder {
   LegalOrder tell(const std::vector<CallId>& path, const Counterexample& out,
                   const Values& values) {
     LegalOrder told;
-    auto state = M::initial();
+    auto state = start_;
     taken_.assign(calls_.size(), 0);
     for (const CallId id : path) {
       M::apply(state, calls_[id].input);
@@ -156,6 +157,7 @@ class LongestOrder {
 
   const std::vector<Call<M>>& calls_;
   const Budget& budget_;
+  const typename M::State start_;
   std::vector<std::uint8_t> taken_;
   std::vector<CallId> path_;
   std::vector<std::vector<CallId>> best_;  // Of as many known calls each.

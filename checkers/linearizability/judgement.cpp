@@ -71,11 +71,16 @@ std::vector<Counterexample> explain(const std::vector<KeyJudgement>& keys, const
 Verdict judge_keys(std::string_view model, const History& history, const Limits& limits,
                    std::stop_token stop,
                    const std::function<KeyJudgement(const KeyEvents&, const Budget&)>& judge) {
+  return judge_keys(model, history, partition(history), limits, std::move(stop), judge);
+}
+
+Verdict judge_keys(std::string_view model, const History& history,
+                   const std::vector<KeyEvents>& parts, const Limits& limits, std::stop_token stop,
+                   const std::function<KeyJudgement(const KeyEvents&, const Budget&)>& judge) {
   const auto begin = Clock::now();
   Budget budget;
   budget.deadline = deadline_after(limits.time);
   budget.stop = std::move(stop);
-  const std::vector<KeyEvents> parts = partition(history);
   ThreadPool thread_pool(limits.threads);
   budget.thread_pool = &thread_pool;
   budget.memory_bytes =

@@ -40,5 +40,9 @@ struct KeyJudgement {
 Verdict judge_keys(std::string_view model, const History& history, const Limits& limits,
                    std::stop_token stop,
                    const std::function<KeyJudgement(const KeyEvents&, const Budget&)>& judge);
+// The same for keys that are already apart.
+Verdict judge_keys(std::string_view model, const History& history,
+                   const std::vector<KeyEvents>& parts, const Limits& limits, std::stop_token stop,
+                   const std::function<KeyJudgement(const KeyEvents&, const Budget&)>& judge);
 
 }  // namespace clew

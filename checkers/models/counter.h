@@ -1,6 +1,8 @@
 #pragma once
 
+#include <algorithm>
 #include <array>
+#include <vector>
 
 #include "checkers/deciders/count_order.h"
 #include "checkers/model.h"
@@ -88,16 +90,35 @@ struct Counter {
   template <class Calls>
   static std::optional<Anomaly> anomaly(const Calls& calls, const Calls& /*all*/,
                                         const Values& values) {
+    // Of the positive and the negative steps up to each position.
+    struct Sums {
+      Wide up_invoked = 0, up_returned = 0, down_invoked = 0, down_returned = 0;
+    };
+    std::vector<Sums> sums(2 * calls.size());
+    const auto at = [&](Position position) -> Sums& {
+      return sums.at(static_cast<std::size_t>(position));
+    };
+    for (const auto& call : calls) {
+      const bool up = call.input.add > 0;
+      (up ? at(call.inv).up_invoked : at(call.inv).down_invoked) = call.input.add;
+      if (call.known())
+        (up ? at(call.ret).up_returned : at(call.ret).down_returned) = call.input.add;
+    }
+    for (std::size_t i = 1; i < sums.size(); ++i) {
+      sums[i].up_invoked += sums[i - 1].up_invoked;
+      sums[i].up_returned += sums[i - 1].up_returned;
+      sums[i].down_invoked += sums[i - 1].down_invoked;
+      sums[i].down_returned += sums[i - 1].down_returned;
+    }
     for (std::size_t i = 0; i < calls.size(); ++i) {
       if (!calls[i].known() || !calls[i].input.answers) continue;
-      double least = 0, most = 0;  // Of what it can hold.
-      for (std::size_t j = 0; j < calls.size(); ++j) {
-        const auto add = static_cast<double>(calls[j].input.add);
-        const bool certain = i == j || calls[j].before(calls[i]);
-        if (!certain && !(calls[j].inv < calls[i].ret)) continue;
-        if (certain || add > 0) most += add;
-        if (certain || add < 0) least += add;
-      }
+      const Sums &before = at(calls[i].inv), &after = at(calls[i].ret);
+      const Wide own = calls[i].input.add;
+      // Of what it can hold.
+      const auto least =
+          static_cast<double>(before.up_returned + after.down_invoked + std::max<Wide>(own, 0));
+      const auto most =
+          static_cast<double>(before.down_returned + after.up_invoked + std::min<Wide>(own, 0));
       if (most - least > 1e15 || most > 1e15 || least < -1e15) return std::nullopt;
       const auto holds = static_cast<double>(calls[i].output.holds);
       const std::string did = "returned " + digits(calls[i].output.holds + start(values));

@@ -49,6 +49,9 @@ clew_test(clew_checkers_tests UNIT
     ${PROJECT_SOURCE_DIR}/tests/support/timeline.cpp
   LIBS clew_checker_fuzzing clew_faults)
 
+clew_test(clew_shortcuts_tests UNIT
+  SOURCES shortcuts_test.cpp ${PROJECT_SOURCE_DIR}/tests/support/random_history.cpp LIBS clew_models)
+
 # Checkers that are no linearizability.
 clew_test(clew_presence_tests UNIT SOURCES fencing_test.cpp presence_test.cpp query_test.cpp same_order_test.cpp
   LIBS clew_directories clew_models clew_oracles)
