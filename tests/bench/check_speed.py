@@ -1,14 +1,20 @@
 #!/usr/bin/env python3
-"""Time the whole `clew check` process on long register histories, and on small files beside another checker.
+"""Time the whole `clew check` process on long histories, and on small files beside another checker.
 
-Usage: check_speed.py [--clew PROGRAM] [--operations N] [--beside PROGRAM FILE...]
+Usage: check_speed.py [--clew PROGRAM] [--operations N] [--rounds N] [--beside PROGRAM FILE... [--kv FILE]]
 
-The histories have 10 clients and 10 keys in use; a key retires after 150 operations. Values are unique, and 1 % of
-the writes are indeterminate. All commands run in turn, and the medians are printed.
+All histories have 10 clients, and 1 % of the register writes are indeterminate.
+  JSONL, EDN  10 keys in use, which retire after 150 operations; unique values
+  one key     reads and writes of five values
+  with CAS    the same, and a third of the writes are CAS
+  counter     a hundredth as many operations, and a lost increment near the end
+  files, kv   the given register histories, and one of the model kv, by clew and by PROGRAM
+All commands run in turn, and the medians are printed.
 """
 
 import argparse
 import itertools
+import json
 import os
 import random
 import statistics
@@ -18,11 +24,12 @@ import time
 from collections.abc import Iterator
 from pathlib import Path
 
-CLIENTS, KEYS, OPERATIONS_PER_KEY, ROUNDS = 10, 10, 150, 9
+CLIENTS, KEYS, OPERATIONS_PER_KEY = 10, 10, 150
 Value = int | tuple[int, int] | None
+Event = tuple[int, str, str, int, Value]
 
 
-def events(count: int) -> Iterator[tuple[int, str, str, int, Value]]:
+def events(count: int, *, one_key: bool = False, cas: bool = True) -> Iterator[Event]:
     """Yield process, type, f, key and value of a linearizable history."""
     rng = random.Random(1)
     keys, uses, fresh_keys = list(range(KEYS)), [0] * KEYS, itertools.count(KEYS)
@@ -47,22 +54,31 @@ def events(count: int) -> Iterator[tuple[int, str, str, int, Value]]:
         elif invoked < count:
             invoked += 1
             slot, draw = rng.randrange(KEYS), rng.random()
-            key = keys[slot]
+            key, written = (0, rng.randrange(5)) if one_key else (keys[slot], invoked)
             uses[slot] += 1
             if uses[slot] == OPERATIONS_PER_KEY:
                 keys[slot], uses[slot] = next(fresh_keys), 0
             if draw < 0.4:
                 waiting[client] = ("read", key, None)
-            elif draw < 0.8 or key not in state:
-                waiting[client] = ("write", key, invoked)
+            elif draw < 0.8 or key not in state or not cas:
+                waiting[client] = ("write", key, written)
             else:
-                waiting[client] = ("cas", key, (state[key], invoked))
+                waiting[client] = ("cas", key, (state[key], written))
             yield processes[client], "invoke", *waiting[client]
 
 
-def write_histories(count: int, jsonl: Path, edn: Path) -> None:
+def counter_events(count: int) -> Iterator[Event]:
+    """Yield rounds in which one client reads while the others increment; the last read is one short."""
+    rounds = max(2, count // CLIENTS)
+    for done in range(rounds):
+        for kind in ("invoke", "ok"):
+            yield 0, kind, "read", 0, done * (CLIENTS - 1) - (done == rounds - 1) if kind == "ok" else None
+            yield from ((client, kind, "increment", 0, None) for client in range(1, CLIENTS))
+
+
+def write_histories(history: Iterator[Event], jsonl: Path, edn: Path = Path(os.devnull)) -> None:
     with jsonl.open("w") as as_json, edn.open("w") as as_edn:
-        for index, (process, kind, f, key, value) in enumerate(events(count)):
+        for index, (process, kind, f, key, value) in enumerate(history):
             text = f"[{value[0]},{value[1]}]" if isinstance(value, tuple) else str(value)
             nanos = 45_000 * (index + 1)
             as_json.write(
@@ -91,21 +107,38 @@ def main() -> None:
     parser.add_argument("--clew", default="build/release/clew")
     parser.add_argument("--operations", type=int, default=10**6)
     parser.add_argument("--beside", nargs="+", metavar="PROGRAM_AND_FILES")
+    parser.add_argument("--kv", metavar="FILE")
+    parser.add_argument("--rounds", type=int, default=9)
     options = parser.parse_args()
+    if options.kv and not options.beside:
+        parser.error("--kv needs --beside")
     with tempfile.TemporaryDirectory() as folder:
         jsonl, edn = Path(folder, "history.jsonl"), Path(folder, "history.edn")
-        write_histories(options.operations, jsonl, edn)
+        write_histories(events(options.operations), jsonl, edn)
         check = [options.clew, "check"]
         commands = {"JSONL": ([*check, str(jsonl)], 0), "EDN": ([*check, str(edn)], 0)}
+        for name, cas in (("one key", False), ("with CAS", True)):
+            write_histories(events(options.operations, one_key=True, cas=cas), Path(folder, name))
+            commands[name] = ([*check, str(Path(folder, name))], 0)
+        write_histories(counter_events(options.operations // 100), Path(folder, "counter"))
+        counter = [*check, str(Path(folder, "counter")), "--model", "counter"]
+        commands["counter"] = (counter, 1)
+        results = json.loads(subprocess.run([*counter, "--json"], capture_output=True, check=False).stdout)
+        if options.kv:
+            commands["kv, clew"] = ([*check, options.kv, "--model", "kv"], 1)
+            commands["kv, other"] = ([options.beside[0], options.kv], 1)
         if options.beside:
             commands["files, clew"] = ([*check, *options.beside[1:]], 1)
             commands["files, other"] = (options.beside, 1)
-        rounds = [[measure(*command) for command in commands.values()] for _ in range(ROUNDS)]
-    for name, samples in zip(commands, zip(*rounds, strict=True), strict=True):
-        wall, cpu, memory = (statistics.median(column) for column in zip(*samples, strict=True))
+        rounds = [{name: measure(*command) for name, command in commands.items()} for _ in range(options.rounds)]
+    for name in commands:
+        wall, cpu, memory = (statistics.median(each[name][column] for each in rounds) for column in range(3))
         print(f"{name:13} {wall:6.3f} s  {cpu:6.3f} s of CPU  {memory:5.0f} MB")
-    if options.beside:
-        print(f"clew / other  {statistics.median(each[2][0] / each[3][0] for each in rounds):6.3f}")
+    for name in ("kv", "files"):
+        if f"{name}, clew" in commands:
+            ratio = statistics.median(each[f"{name}, clew"][0] / each[f"{name}, other"][0] for each in rounds)
+            print(f"{name}: clew / other = {ratio:.3f}")
+    print(f"counter: {len(results['checkers'][0]['anomalies'][0]['calls'])} operations in the counterexample")
 
 
 if __name__ == "__main__":
