@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 #include <set>
 #include <utility>
 #include <vector>
@@ -92,9 +93,41 @@ std::vector<Value> values_found(const Op& invocation, const Op& ok, std::string_
   return found;
 }
 
+// The strings that clients of kv put or append. A value that ends with one says nothing about the
+// initial value. Trying it is also slow: strings can then be made in two ways, which takes a
+// search.
+class WrittenTexts {
+ public:
+  explicit WrittenTexts(const History& history) {
+    for (const Op& op : history.ops()) {
+      if (op.kind != Kind::invoke || (op.f != "put" && op.f != "append")) continue;
+      const bool has_key = op.value.is_list() && op.value.as_list().size() == 2;
+      const Value& value = has_key ? op.value.as_list()[1] : op.value;
+      if (!value.is_text() || value.as_text().empty()) continue;
+      since_.try_emplace(value.as_text(), op.time);
+      lengths_.insert(value.as_text().size());
+    }
+  }
+
+  bool explain(const Value& value, Nanos seen) const {
+    if (!value.is_text()) return false;
+    const std::string_view text = value.as_text();
+    return std::any_of(lengths_.begin(), lengths_.upper_bound(text.size()),
+                       [&](std::size_t length) {
+                         const auto found = since_.find(text.substr(text.size() - length));
+                         return found != since_.end() && found->second <= seen;
+                       });
+  }
+
+ private:
+  std::map<std::string_view, Nanos> since_;
+  std::set<std::size_t> lengths_;
+};
+
 // The first few values that the history's operations found, and 0 wherever it was found.
 std::vector<Value> initial_candidates(const History& history, std::string_view model) {
   constexpr std::size_t most = 4;
+  const WrittenTexts written(history);
   std::vector<Value> candidates;
   const auto ops = history.ops();
   for (std::size_t i = 0; i < ops.size(); ++i) {
@@ -105,7 +138,7 @@ std::vector<Value> initial_candidates(const History& history, std::string_view m
       if (std::find(candidates.begin(), candidates.end(), value) != candidates.end()) continue;
       if (value == Value(0)) {
         candidates.insert(candidates.begin(), std::move(value));
-      } else if (candidates.size() < most) {
+      } else if (candidates.size() < most && !written.explain(value, ops[end].time)) {
         candidates.push_back(std::move(value));
       }
     }

@@ -8,7 +8,7 @@
 #include "checkers/explain/counter_excerpt.h"
 #include "checkers/linearizability/long_keys.h"
 #include "checkers/linearizability/partition.h"
-#include "checkers/models/models.h"
+#include "checkers/models/initial_value.h"
 #include "tests/support/calls.h"
 #include "tests/support/random_history.h"
 
@@ -117,6 +117,22 @@ TEST(CounterExcerpt, KeepsWhatFingerprintsAreMadeOf) {
       {{1, 1000, 1010, "add-and-get", 1, 76}, {2, 1001, 1011, "add-and-get", 1, 76}});
   ASSERT_EQ(unnamed.calls.size(), 3U);
   EXPECT_EQ(unnamed.calls[0].f, "increment");
+}
+
+TEST(InitialGuess, SpendsNoTryOnWhatClientsWrote) {
+  std::vector<testing::Called> calls{{0, 10, 11, "get", {}, "i"}, {0, 200, 201, "put", "i", "i"}};
+  std::string text = "i";
+  for (int i = 1; i <= 5; ++i) {
+    const std::string word = std::to_string(i);
+    calls.push_back({0, 20 + 2 * i, 21 + 2 * i, "append", word, word});
+    calls.push_back({i, i, 100, "get", {}, text += word});
+  }
+  const History history = testing::history_of_calls(calls, "k");
+  const Limits limits{.explaining = std::chrono::hours(1)};
+  const Verdict verdict = linearizable_by_name("kv")->check(history, limits, {});
+  const auto guess = guess_initial(history, verdict, FailMeans::observed, limits, {});
+  ASSERT_TRUE(guess);
+  EXPECT_EQ(guess->value, Value("i"));
 }
 
 TEST(LongKeys, PassExactlyWhatTheWholeHistoryPasses) {
