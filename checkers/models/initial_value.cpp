@@ -135,6 +135,7 @@ std::vector<Value> initial_candidates(const History& history, std::string_view m
     if (end == History::none || ops[end].kind != Kind::ok) continue;
     for (Value& value : values_found(ops[i], ops[end], model)) {
       if (value.is_nil() || (model == "counter" && !value.is_int())) continue;
+      if (model == "kv" && value == Value("")) continue;  // That is its nil.
       if (std::find(candidates.begin(), candidates.end(), value) != candidates.end()) continue;
       if (value == Value(0)) {
         candidates.insert(candidates.begin(), std::move(value));
@@ -196,7 +197,9 @@ std::optional<InitialGuess> guess_initial(const History& history, const Verdict&
   const Deadline end = Clock::now() + std::min<Nanos>(limits.explaining, std::chrono::hours(24));
   if (Clock::now() >= end) return std::nullopt;
   limits.explaining = {};
-  const auto valid = [&](const History& part, const Value& initial) {
+  const std::size_t all_memory = limits.memory_bytes;
+  const auto valid = [&](const History& part, const Value& initial, std::size_t memory) {
+    limits.memory_bytes = std::min(memory, all_memory);
     limits.time = end - Clock::now();
     const auto checker = linearizable_from(model_by_name(verdict.model), fail_means, initial);
     return limits.time > Nanos(0) &&
@@ -210,9 +213,11 @@ std::optional<InitialGuess> guess_initial(const History& history, const Verdict&
     one_key.emplace(std::move(ops), history);
   }
   const History& suspect = one_key ? *one_key : history;
+  // A narrow search finds the order under a right guess. Refuting a wrong one may take a vast one.
+  const std::size_t narrow = (std::size_t{8} << 20) + 1024 * suspect.ops().size();
   for (const Value& candidate : initial_candidates(suspect, verdict.model)) {
-    if (!valid(suspect, candidate)) continue;
-    if (!one_key || valid(history, candidate)) return InitialGuess{candidate, true};
+    if (!valid(suspect, candidate, narrow)) continue;
+    if (!one_key || valid(history, candidate, all_memory)) return InitialGuess{candidate, true};
     // Of many keys, one may well begin with a wrong value. 0 is too common for that.
     if (candidate == Value(0)) return InitialGuess{candidate, false};
   }
