@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <utility>
 
 namespace clew {
 namespace {
@@ -28,17 +29,20 @@ class Placement {
   bool place(std::vector<CallId>& out) {
     std::vector<std::uint8_t> there(calls_.size(), 0);
     for (const CallId id : order_) there[id] = 1;
+    placed_.reserve(calls_.size());
+    pending_.reserve(calls_.size());
     for (CallId id = 0; id < calls_.size(); ++id)
       if (!there[id] && calls_[id].known() && !place(id)) return false;
-    std::stable_sort(placed_.begin(), placed_.end(),
-                     [](const Placed& a, const Placed& b) { return a.spot < b.spot; });
-    out.reserve(order_.size() + placed_.size());
-    std::size_t next = 0;
-    for (std::size_t j = 0; j <= order_.size(); ++j) {
-      for (; next < placed_.size() && placed_[next].spot / 2 == j; ++next)
-        out.push_back(placed_[next].id);
-      if (j < order_.size()) out.push_back(order_[j]);
+    // A counting sort by spot, with order[j] right after the spot 2j + 1.
+    std::vector<std::uint32_t> next(2 * slots_.size());
+    for (const Placed& each : placed_) ++next[each.spot];
+    out.resize(order_.size() + placed_.size());
+    std::uint32_t at = 0;
+    for (std::size_t spot = 0; spot < next.size(); ++spot) {
+      at += std::exchange(next[spot], at);
+      if (spot % 2 == 1 && spot / 2 < order_.size()) out[at++] = order_[spot / 2];
     }
+    for (const Placed& each : placed_) out[next[each.spot]++] = each.id;
     return true;
   }
 
