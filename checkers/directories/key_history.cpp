@@ -11,6 +11,7 @@
 #include "checkers/directories/query.h"
 #include "checkers/directories/selection.h"
 #include "checkers/directories/watched_versions.h"
+#include "checkers/linearizability/merged_verdict.h"
 #include "checkers/models/arguments.h"
 #include "checkers/models/directory.h"
 #include "checkers/scan.h"
@@ -307,7 +308,6 @@ class KeyHistoryStream final : public Stream, public EventScan {
     DirectoryFacts* facts = facts_of(op.key);
     if (facts == nullptr) return;
     if (op.kind == Kind::invoke) return facts->invoke(op);
-    if (op.kind == Kind::ok && (op.revision != 0 || is_watch(op.f))) ++with_revisions_;
     if (auto found = facts->complete(event.invocation, op)) {
       contradiction_ = std::move(*found);
       violation_ = Violation{op.key, op.time};
@@ -332,7 +332,6 @@ class KeyHistoryStream final : public Stream, public EventScan {
     for (const auto& [number, facts] : directories_) last = std::max(last, facts.last_revision());
     return last;
   }
-  std::uint64_t with_revisions() const { return with_revisions_; }
   const Contradiction& contradiction() const { return contradiction_; }
 
  private:
@@ -350,7 +349,6 @@ class KeyHistoryStream final : public Stream, public EventScan {
   std::map<std::int64_t, DirectoryFacts> directories_;
   std::int64_t forgotten_ = -1;  // All directories up to this number.
   std::unordered_map<std::int64_t, Op> open_;
-  std::uint64_t with_revisions_ = 0;
   std::optional<Violation> violation_;
   Contradiction contradiction_;
 };
@@ -397,8 +395,7 @@ class KeyHistory final : public Checker {
       verdict.reason = "The check was interrupted.";
       return verdict;
     }
-    verdict.reason = std::to_string(all.with_revisions()) +
-                     " responses with revisions agree on the history of each key";
+    verdict.reason = reason_by_revisions(responses_with_revisions(history));
     if (const auto& violation = all.violation()) {
       verdict.outcome = Outcome::invalid;
       verdict.counterexamples = {counterexample(violation->key, all.contradiction(), history)};
@@ -447,6 +444,13 @@ class KeyHistory final : public Checker {
 }  // namespace
 
 std::unique_ptr<Checker> key_history() { return std::make_unique<KeyHistory>(); }
+
+std::size_t responses_with_revisions(const History& history) {
+  return static_cast<std::size_t>(std::ranges::count_if(history.ops(), [](const Op& op) {
+    return op.process >= 0 && op.kind == Kind::ok && kind_of_key(op.key) == KeyKind::directory &&
+           (op.revision != 0 || is_watch(op.f));
+  }));
+}
 
 std::int64_t last_known_revision(const History& history) {
   KeyHistoryStream all(std::numeric_limits<std::size_t>::max());

@@ -20,6 +20,9 @@ namespace clew {
 // The stream remembers the latest 1,024 directories; check() all.
 std::unique_ptr<Checker> key_history();
 
+// How many responses a valid verdict of that checker rests on.
+std::size_t responses_with_revisions(const History& history);
+
 // The last revision at which `history` says what a key of a directory holds; 0 if none. To that
 // checker, all later revisions are alike.
 std::int64_t last_known_revision(const History& history);

@@ -33,8 +33,8 @@ std::size_t keys_in(const KeyVerdict& entry) {
   return is_summary(entry) ? std::strtoull(entry.key.c_str() + 1, nullptr, 10) : 1;
 }
 
-std::size_t responses_with_revisions(const Verdict& verdict) {
-  return std::strtoull(verdict.reason.c_str(), nullptr, 10);  // It begins with that count.
+std::string reason_by_revisions(std::size_t responses) {
+  return std::to_string(responses) + " responses with revisions agree on the history of each key";
 }
 
 std::string reason_by_keys(const Verdict& verdict) {
@@ -68,7 +68,7 @@ std::string reason_by_keys(const Verdict& verdict) {
          std::to_string(bad) + " of " + number(keys, "key") + " undecided." + dropped;
 }
 
-void MergedVerdict::add(Verdict part) {
+void MergedVerdict::add(Verdict part, std::size_t with_revisions) {
   // Without a check against the promise, a part counts with its own outcome.
   const ByPromise promised =
       part.by_promise.value_or(ByPromise{part.outcome, part.cause, part.cause.code()});
@@ -87,7 +87,7 @@ void MergedVerdict::add(Verdict part) {
   whole_.check_time += part.check_time;
   whole_.dropped_calls += part.dropped_calls;
   const bool by_key = part.checker == "linearizable";
-  if (!by_key && part.outcome == Outcome::valid) with_revisions_ += responses_with_revisions(part);
+  with_revisions_ += with_revisions;
 
   std::ranges::move(part.keys, std::back_inserter(whole_.keys));
   if (whole_.keys.size() > 2 * listed_keys_) trim_keys();
@@ -141,7 +141,7 @@ Verdict MergedVerdict::take() {
         (hardest(whole_.keys) != nullptr && !whole_.cause.is(cause_code::internal_error)))
       whole_.reason = reason_by_keys(whole_);
   } else if (whole_.outcome == Outcome::valid) {
-    whole_.reason.replace(0, whole_.reason.find(' '), std::to_string(with_revisions_));
+    whole_.reason = reason_by_revisions(with_revisions_);
   } else if (!whole_.counterexamples.empty()) {
     whole_.reason = whole_.counterexamples.front().sentence;
   }

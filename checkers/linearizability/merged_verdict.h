@@ -13,8 +13,8 @@ bool is_summary(const KeyVerdict& entry);
 // How many keys it stands for.
 std::size_t keys_in(const KeyVerdict& entry);
 
-// How many responses a valid verdict of `key-history` rests on.
-std::size_t responses_with_revisions(const Verdict& verdict);
+// Verdict::reason of a valid `key-history`.
+std::string reason_by_revisions(std::size_t responses);
 
 // Verdict::reason of linearizability, from the other members.
 std::string reason_by_keys(const Verdict& verdict);
@@ -27,7 +27,8 @@ class MergedVerdict {
   MergedVerdict(std::size_t listed_keys, std::size_t counterexamples)
       : listed_keys_(listed_keys), counterexamples_(counterexamples) {}
 
-  void add(Verdict part);
+  // `with_revisions`: responses_with_revisions() of the part.
+  void add(Verdict part, std::size_t with_revisions);
   // After the parts: a key that is in none of them.
   void add_valid_key(KeyVerdict key, std::size_t dropped_calls, std::size_t with_revisions);
   Verdict take();

@@ -113,7 +113,7 @@ bool EarlyChecks::settle(const std::string& name, Key& key) try {
       if (verdict.keys.size() != 1) return false;
       keep(verdict, key);
     } else if (counts_for_key_history(repeat)) {
-      key.with_revisions = static_cast<std::uint32_t>(responses_with_revisions(verdict) - 1);
+      key.with_revisions = static_cast<std::uint32_t>(responses_with_revisions(history) - 1);
     }
   }
   return true;

@@ -4,7 +4,9 @@
 #include <mutex>
 #include <vector>
 
+#include "checkers/directories/key_history.h"
 #include "checkers/engines/thread_pool.h"
+#include "checkers/linearizability/long_keys.h"
 #include "checkers/linearizability/merged_verdict.h"
 #include "harness/analysis/run_checker.h"
 
@@ -12,6 +14,7 @@ namespace clew {
 namespace {
 
 constexpr unsigned most_parts_at_once = 4;
+constexpr std::size_t long_part_events = 50'000;
 
 bool ran_out_of_resources(const Verdict& verdict) {
   return verdict.outcome == Outcome::unknown &&
@@ -22,6 +25,16 @@ bool ran_out_of_resources(const Verdict& verdict) {
 
 Nanos share_of(Deadline deadline, std::size_t shares) {
   return std::max<Nanos>((deadline - Clock::now()) / static_cast<std::int64_t>(shares), Nanos(1));
+}
+
+// Without its events in memory. Nothing if the part is short, or must be checked as usual.
+std::optional<Verdict> check_long_part(const Checker& checker, const HistoryParts& parts,
+                                       std::size_t part, const Limits& limits,
+                                       const std::stop_token& stop) {
+  const auto* compact = dynamic_cast<const ChecksLongKeys*>(&checker);
+  if (compact == nullptr || parts.events_in(part) < long_part_events) return std::nullopt;
+  return compact->check_events(
+      {parts.events_in(part), [&](const auto& see) { parts.visit(part, see); }}, limits, stop);
 }
 
 // Overwriting the events of a part that was checked is faster than making new ones.
@@ -61,19 +74,30 @@ std::vector<Verdict> check_parts(const std::vector<const Checker*>& checkers,
   const Deadline deadline = begin + std::min<Nanos>(limits.time, std::chrono::hours(24 * 365));
   const auto unsettled = early == nullptr ? std::vector<HistoryParts::Keys>{} : early->unsettled();
   SpareEvents spares;
-  const auto check = [&](std::size_t part, const Limits& its_limits) {
+  std::vector<std::size_t> with_revisions(parts.size());
+  std::size_t events = 1;
+  for (std::size_t part = 0; part < parts.size(); ++part) events += parts.events_in(part);
+  const auto check = [&](std::size_t part, Limits its_limits) {
+    // With an equal share of the time, a long part would have to start over.
+    its_limits.time =
+        std::max(its_limits.time, share_of(deadline, 2 * events / (parts.events_in(part) + 1)));
+    if (checkers.size() == 1 && early == nullptr)
+      if (auto verdict = check_long_part(*checkers.front(), parts, part, its_limits, stop))
+        return std::vector{std::move(*verdict)};
     const HistoryParts::Keys* only = early == nullptr ? nullptr : &unsettled[part];
     History history(parts.events(part, only, spares.take()), outline);
     std::vector<Verdict> verdicts;
     verdicts.reserve(checkers.size());
     for (const Checker* checker : checkers)
       verdicts.push_back(run_checker(*checker, history, results, its_limits, stop));
+    with_revisions[part] = responses_with_revisions(history);
     spares.put(std::move(history).release());
     return verdicts;
   };
   std::vector<MergedVerdict> merged(checkers.size(), {listed_keys, limits.counterexamples});
-  const auto merge = [&](std::vector<Verdict> verdicts) {
-    for (std::size_t i = 0; i < verdicts.size(); ++i) merged[i].add(std::move(verdicts[i]));
+  const auto merge = [&](std::size_t part, std::vector<Verdict> verdicts) {
+    for (std::size_t i = 0; i < verdicts.size(); ++i)
+      merged[i].add(std::move(verdicts[i]), with_revisions[part]);
   };
   Limits alone = limits;
   alone.threads = ThreadPool(limits.threads).threads();
@@ -94,13 +118,13 @@ std::vector<Verdict> check_parts(const std::vector<const Checker*>& checkers,
       if (std::ranges::any_of(by_part[i], ran_out_of_resources)) {
         hard.push_back(first + i);
       } else {
-        merge(std::move(by_part[i]));
+        merge(first + i, std::move(by_part[i]));
       }
     }
   }
   for (; !hard.empty(); hard.pop_back()) {
     alone.time = share_of(deadline, hard.size());
-    merge(check(hard.back(), alone));
+    merge(hard.back(), check(hard.back(), alone));
   }
   if (early != nullptr) early->add_to(merged);
   std::vector<Verdict> verdicts;

@@ -4,6 +4,7 @@
 
 #include <gtest/gtest.h>
 
+#include "checkers/directories/key_history.h"
 #include "harness/analysis/part_checks.h"
 #include "tests/workloads/operations_run.h"
 
@@ -55,6 +56,14 @@ class CheckedEarly {
   HistoryParts parts_{4, {}};
   EarlyChecks early_;
 };
+
+TEST(EarlyChecks, PartsAddUpToTheResponsesOfTheWhole) {
+  const History history = testing::OperationsRun("", 1).history();
+  const CheckedEarly run(history, std::chrono::milliseconds(200));
+  EXPECT_GT(responses_with_revisions(history), 0U);
+  EXPECT_NE(run.verdicts().find("\n" + key_history()->check(history, {}, {}).reason),
+            std::string::npos);
+}
 
 TEST(EarlyChecks, TheVerdictsOnACorrectStoreAndOnBrokenOnesStayTheSame) {
   std::uint64_t seed = 0;

@@ -12,6 +12,7 @@
 #include "checkers/models/cas_register.h"
 #include "harness/analysis/analysis.h"
 #include "harness/analysis/history_follower.h"
+#include "harness/analysis/part_checks.h"
 #include "harness/analysis/run_evidence.h"
 #include "harness/analysis/run_pass.h"
 #include "harness/cli/check/check_long_file.h"
@@ -402,6 +403,27 @@ TEST_F(LongHistory, SessionOrderIsCheckedEvenWithoutTimeToExplain) {
     analyze_run(run, *registers(), {.explaining = Nanos{0}});
     EXPECT_NE(run.results.exit_code, 0) << run.results.sentence;
   }
+}
+
+TEST(LongPart, PassesUntilItsLastReadIsStale) {
+  HistoryParts parts(2, {});
+  std::int64_t index = 0;
+  const auto add = [&](const char* f, int value) {
+    for (const Kind kind : {Kind::invoke, Kind::ok}) {
+      ++index;
+      parts.add({.index = index, .time = Nanos(index), .kind = kind, .f = f, .value = value});
+    }
+  };
+  const auto checkers = registers()->checkers();
+  const auto check = [&] {
+    return check_parts({checkers.front().get()}, parts, nullptr, {}, {}, one_thread, {}, 1).at(0);
+  };
+  for (int i = 0; i < 30'000; ++i) add(i % 2 == 0 ? "write" : "read", i / 2 % 5);
+  const Verdict passed = check();
+  EXPECT_EQ(passed.outcome, Outcome::valid);
+  EXPECT_EQ(passed.keys.at(0).calls, 30'000U);
+  add("read", 3);
+  EXPECT_EQ(check().counterexamples.size(), 1U);
 }
 
 TEST_F(LongHistory, KeysThatAreNotListedOrExplainedAreCounted) {
