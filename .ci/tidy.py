@@ -2,9 +2,12 @@
 """Runs clang-tidy on C++ files, several in one translation unit.
 
 Most of clang-tidy's time goes into the standard headers, so files with the same compiler flags share them.
+A file that has passed is skipped until it, a project header that it includes, its flags or the linter changes.
 """
 
 import argparse
+import functools
+import hashlib
 import json
 import os
 import re
@@ -20,6 +23,7 @@ BATCH_SIZE = 64
 # A tenth of the static analyzer's default: the rest is spent on a few long functions.
 SHALLOW = ["-Xclang", "-analyzer-config", "-Xclang", "max-nodes=20000"]
 PARSE_ONLY = "--checks=-*,misc-unused-alias-decls"  # clang-tidy refuses to run without any check.
+PASSED = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache", "clew-lint")
 
 Flags = tuple[str, ...]
 
@@ -38,6 +42,25 @@ def flags_of(file: Path, known: dict[Path, Flags]) -> Flags:
         return known[file]
     nearest = max(known, key=lambda it: (len(os.path.commonpath([it, file])), it.stem == file.stem))
     return known[nearest]
+
+
+@functools.cache
+def content_hash(file: Path) -> str:
+    text = file.read_text()
+    folders = [TOP, file.parent, TOP / "checkers/library/include"]
+    headers = [folder / name for name in re.findall(r'^#include ["<](.+\.h)[">]', text, re.MULTILINE) for folder in folders]
+    return hashlib.sha256("".join([text, *(content_hash(it) for it in headers if it.is_file())]).encode()).hexdigest()
+
+
+@functools.cache
+def linter_hash() -> str:
+    version = subprocess.check_output(["clang-tidy", "--version"], text=True)
+    return version + content_hash(TOP / ".clang-tidy") + content_hash(Path(__file__))
+
+
+def pass_mark(file: Path, flags: Flags) -> Path:
+    key = f"{file} {flags} {content_hash(file)} {linter_hash()}".replace(str(TOP), "")
+    return PASSED / hashlib.sha256(key.encode()).hexdigest()
 
 
 def run_tidy(main: Path, flags: Flags, report: list[Path], *options: str) -> subprocess.CompletedProcess[str]:
@@ -68,6 +91,9 @@ def lint(files: list[Path], flags: Flags) -> tuple[str, list[Path]]:
                 return objections, left + apart
             done = run_tidy(main, flags, files)
     if done.returncode == 0:
+        PASSED.mkdir(parents=True, exist_ok=True)
+        for file in files:
+            pass_mark(file, flags).touch()
         return "", []
     return done.stdout or f"clang-tidy exited with {done.returncode} on {files[0]}\n", []
 
@@ -88,7 +114,8 @@ def main() -> int:
     groups: dict[Flags, list[Path]] = {}
     for file in sorted(each.resolve() for each in arguments.files):
         flags = flags_of(file, known) + (() if arguments.thorough else tuple(SHALLOW))
-        groups.setdefault(flags, []).append(file)
+        if not pass_mark(file, flags).exists():
+            groups.setdefault(flags, []).append(file)
     size = 1 if arguments.thorough else BATCH_SIZE
     objections = ""
     with ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
@@ -96,10 +123,10 @@ def main() -> int:
             batches = [(batch, flags) for flags, files in groups.items() for batch in split(files, size)]
             groups = {}
             for (_, flags), (said, left) in zip(batches, pool.map(lambda batch: lint(*batch), batches), strict=True):
+                print(said, end="", flush=True)
                 objections += said
                 if left:
                     groups.setdefault(flags, []).extend(left)
-    sys.stdout.write(objections)
     return 1 if objections else 0
 
 
