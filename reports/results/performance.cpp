@@ -74,6 +74,7 @@ class OutageScan final : public EventScan {
   explicit OutageScan(Nanos final_reads) : final_reads_(final_reads) {}
 
   void see(const ClientEvent& event) override {
+    if (event.invocation.time >= final_reads_) return;
     now_ = event.op.time;
     Gaps* gaps = gaps_of(event);
     if (gaps == nullptr) return;
@@ -82,7 +83,8 @@ class OutageScan final : public EventScan {
     if (event.op.kind == Kind::ok) gaps->close();
   }
   void see_unanswered(const ClientEvent& event) override {
-    if (Gaps* gaps = gaps_of(event)) gaps->end = now_;
+    if (Gaps* gaps = gaps_of(event); gaps != nullptr && event.invocation.time < final_reads_)
+      gaps->end = now_;
   }
   void fill(Performance& performance) const {
     Gaps writes = writes_, reads = reads_;
@@ -107,7 +109,6 @@ class OutageScan final : public EventScan {
   };
 
   Gaps* gaps_of(const ClientEvent& event) {
-    if (event.invocation.time >= final_reads_) return nullptr;
     return event.changes ? &writes_ : event.shows ? &reads_ : nullptr;
   }
 

@@ -15,7 +15,7 @@ namespace clew {
 //
 // An outage is a time without an acknowledged change, and apart from that one without an
 // answered read: who reads stale values all the while must not hide that nothing can be written.
-// The load ends at `final_reads`: a stray write after that, such as to a lease, ends no outage.
+// The load ends at `final_reads`: what is invoked from then on prolongs no outage.
 Performance measure(const History& history, const std::vector<FaultRecord>& faults,
                     const std::vector<Verb>& verbs, Nanos final_reads = never);
 
