@@ -51,7 +51,9 @@ int check_run(const CheckArguments& check, const Voice& voice, const RunDir& dir
               [&](const Limits& limits) { analyze_run(run, *workload, limits, stop, check.key); });
   int code = results.exit_code;
   if (check.key) {
-    print_results(results, dir.path(), voice);  // A part must not replace the whole.
+    Voice with_proof = voice;  // No report has it: a part must not replace the whole.
+    with_proof.verbose = true;
+    print_results(results, dir.path(), with_proof);
   } else {
     code = deliver_unless_sealed(results, dir, voice);
   }
