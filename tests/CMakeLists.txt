@@ -18,7 +18,8 @@ function(batch_test_sources result target)
     file(READ ${path} text)
     string(REGEX MATCHALL "\nnamespace [a-z_]* ?{" spaces "${text}")
     list(LENGTH spaces count)
-    if(CLEW_UNITY AND count EQUAL 2 AND text MATCHES "\nnamespace clew {\nnamespace {\n.*}  // namespace\n}  // namespace clew\n$")
+    if(CLEW_UNITY AND count EQUAL 2 AND NOT text MATCHES "return clew::"
+       AND text MATCHES "\nnamespace clew {\nnamespace {\n.*}  // namespace\n}  // namespace clew\n$")
       set(source ${CMAKE_CURRENT_BINARY_DIR}/${target}_${stem}.cpp)
       add_custom_command(OUTPUT ${source} DEPENDS ${path} VERBATIM
         COMMAND sed -e "1i#line 1 \"${path}\"" -e "s/^namespace {$/namespace ${stem} {/" ${path} > ${source})

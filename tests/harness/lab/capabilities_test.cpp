@@ -7,7 +7,7 @@
 #include <sys/prctl.h>
 #include <sys/wait.h>
 
-#include "inside.h"
+#include "tests/harness/lab/inside.h"
 #include "tests/support/temporary_folder.h"
 
 namespace clew {

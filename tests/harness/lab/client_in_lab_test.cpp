@@ -2,7 +2,7 @@
 
 #include "harness/lab/lab.h"
 #include "harness/systems/external/external_client.h"
-#include "inside.h"
+#include "tests/harness/lab/inside.h"
 #include "tests/support/small_store.h"
 
 namespace clew {

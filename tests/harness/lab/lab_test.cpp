@@ -3,7 +3,7 @@
 #include <fstream>
 #include <sstream>
 
-#include "inside.h"
+#include "tests/harness/lab/inside.h"
 
 namespace clew {
 namespace {

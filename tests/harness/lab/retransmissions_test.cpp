@@ -1,4 +1,4 @@
-#include "net.h"
+#include "tests/harness/lab/net.h"
 
 namespace clew {
 namespace {

@@ -16,7 +16,7 @@
 
 #include "harness/lab/lab.h"
 #include "harness/rng.h"
-#include "inside.h"
+#include "tests/harness/lab/inside.h"
 
 namespace clew {
 namespace {

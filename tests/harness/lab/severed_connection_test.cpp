@@ -1,6 +1,6 @@
 #include <string>
 
-#include "net.h"
+#include "tests/harness/lab/net.h"
 
 namespace clew {
 namespace {

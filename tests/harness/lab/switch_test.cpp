@@ -12,7 +12,7 @@
 #include <sstream>
 
 #include "harness/lab/keepalive_probes.h"
-#include "net.h"
+#include "tests/harness/lab/net.h"
 
 namespace clew {
 namespace {

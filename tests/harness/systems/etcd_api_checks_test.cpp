@@ -18,7 +18,7 @@ std::string event_for(int watcher, int revision, int behind = 0) {
 }
 
 // Its server gives the same response to every call but the first.
-class EtcdApiChecks : public testing::Test {
+class EtcdApiChecks : public ::testing::Test {
  protected:
   enum Group : std::uint8_t {
     malformed,

@@ -466,6 +466,24 @@ TEST_F(ProcessFaults, WhatCannotBeHealedIsToldByNode) {
   EXPECT_EQ(life("n3"), Life::running);
 }
 
+TEST_F(ProcessFaults, ANodeThatAFrozenFaultHasKilledIsNotFoundDead) {
+  FaultJournal journal(folder_.path() / "schedule.jsonl");
+  std::stop_source stop;
+  FaultExecutor faults(
+      arena_, journal, [] { return Nanos{1}; }, 1,
+      [&](const FaultRecord&) {
+        faults.freeze();
+        stop.request_stop();
+      });
+  faults.make_due(
+      faults.add({{.id = "kill#1", .fault = "kill", .target = "n2", .planned_heal = never}}), {});
+  faults.execute(0, stop.get_token());
+  ASSERT_EQ(life("n2"), Life::gone);
+  kill_by_hand("n3");
+  EXPECT_EQ(faults.heal_all(), std::vector<std::string>{"n3 was found dead: killed by SIGKILL"});
+  EXPECT_EQ(life("n2"), Life::running);
+}
+
 TEST_F(ProcessFaults, APartitionNeedsANetwork) {
   const auto partition = make("partition");
   EXPECT_THROW(inject(*partition, "halves"), EnvironmentError);
