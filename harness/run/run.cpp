@@ -88,7 +88,9 @@ class Run final : LiveRun, Subscriber {
     end_fail_fast();
     if (judge_) judge_->finish();
     if (pacer_) pacer_->stop();
-    if (needs_healing_) faults_->heal_all();
+    try {
+      if (needs_healing_) faults_->heal_all();
+    } catch (const std::exception&) {}  // A machine is lost. The first error is the one to report.
     stream_.close();
   }
 
@@ -254,8 +256,8 @@ class Run final : LiveRun, Subscriber {
     // Not after a failed write: the last phase says where the history ends.
     if (!recorder_->failed()) record(phase_journal, {now(), RunPhase::healing});
     pacer_->stop();
-    const std::vector<std::string> repairs = faults_->heal_all();
     needs_healing_ = false;
+    const std::vector<std::string> repairs = faults_->heal_all();
     for (const std::string& repair : repairs) warn(repair);
     return !repairs.empty();
   }
