@@ -47,7 +47,7 @@ clew_test(clew_checkers_tests UNIT
     watch_order_test.cpp
     watch_writes_test.cpp
     ${PROJECT_SOURCE_DIR}/tests/support/timeline.cpp
-  LIBS clew_checker_fuzzing clew_faults)
+  LIBS clew_checker_fuzzing clew_checks clew_faults)
 
 clew_test(clew_shortcuts_tests UNIT
   SOURCES shortcuts_test.cpp ${PROJECT_SOURCE_DIR}/tests/support/random_history.cpp LIBS clew_models)
