@@ -16,6 +16,7 @@ import sys
 import tempfile
 import time
 import unittest
+import unittest.mock
 from pathlib import Path
 
 import calls
@@ -326,6 +327,8 @@ class Systems(Case):
         self.assertIn(str(self.home / "my-client.py"), self.recorded()["inputs"])
 
     def test_zookeeper_on_the_jvm(self):
+        # The first run downloads the server and its replay does not, which must make no difference.
+        self.enterContext(unittest.mock.patch.dict(os.environ, XDG_CACHE_HOME=str(self.home / "cache")))
         self.passes_twice_alike("zookeeper", "--nemesis=pause", "--rate=10")
 
     def test_consul_with_its_udp(self):

@@ -1,8 +1,10 @@
 #include "harness/sim/kernel/kernel.h"
 
+#include <linux/futex.h>
 #include <sys/syscall.h>
 
 #include <cinttypes>
+#include <climits>
 #include <cstring>
 
 #include "harness/error.h"
@@ -103,6 +105,10 @@ Answer Kernel::attempt(Call& call) try {
 
 bool Kernel::is_local(const Call& call) const {
   if (!call.process.is_harness) return false;
+  // Each pthread_once ends with this, unless it has run before the fork, such as in a download.
+  if (call.raw.number == SYS_futex && static_cast<int>(call.raw.args[1]) == FUTEX_WAKE_PRIVATE &&
+      static_cast<int>(call.raw.args[2]) == INT_MAX)
+    return true;
   const Scope scope = CallTable::instance().find(call.raw.number).scope;
   return scope == Scope::local ||
          (scope == Scope::by_descriptor &&
