@@ -81,9 +81,9 @@ struct RunSpec {
   std::optional<Calibration> calibration{};       // Given, and not measured.
   std::vector<ServerSetting> restart_settings{};  // Drawn again at each restart.
   bool scenarios_use_lossy_disks = false;         // Even if a short `schedule` has none that does.
-  std::vector<std::string> optional_checks{};     // Those with a CheckOption that take part.
   bool checks_use_lossy_disks = false;
   DiskModel disk_model = DiskModel::ext4;
+  std::vector<std::string> optional_checks{};  // Those with a CheckOption that take part.
   std::vector<Untested> unplayable_scenarios{};
   std::vector<std::string> omitted_steps{};  // See optional_steps().
   std::optional<Nanos> burst_gap{};          // See LoadBursts.

@@ -317,8 +317,7 @@ Evidence FaultExecutor::await_healed(std::size_t index) {
   const Nanos give_up = next_due ? std::min(full_wait, next_due()) : full_wait;
   const std::stop_source nobody;
   while (true) {
-    const Evidence evidence =
-        look_safely([&] { return entry(index).fault->verify_healed(arena_); });
+    Evidence evidence = look_safely([&] { return entry(index).fault->verify_healed(arena_); });
     entry(index).hurried = !evidence.holds && give_up < full_wait;
     if (evidence.holds || now_() >= give_up) return evidence;
     sleep_until(next_look(began, now_()), nobody.get_token());
