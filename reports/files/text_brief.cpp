@@ -80,7 +80,8 @@ std::vector<std::string> brief_diagnosis(const Results& results,
                                          const std::vector<RunFinding>& findings) {
   std::vector<std::string> out;
   if (!findings.empty()) {
-    if (!results.options.empty()) out.push_back("with " + plain(results.options, 300));
+    if (const std::string options = shown_options(results); !options.empty())
+      out.push_back("with " + options);
     out.push_back(cause_line(results, findings.front()) + ".");
   }
   out.push_back(lead_sentence(results));

@@ -79,7 +79,8 @@ void html_banner(Markup& page, const Results& results) {
         .element("strong", cause_line(results, findings.front()))
         .close();
   page.element("p", job_title(results), {{"class", "job"}});
-  if (!results.options.empty()) page.open("p").element("code", plain(results.options, 300)).close();
+  if (const std::string options = shown_options(results); !options.empty())
+    page.open("p").element("code", options).close();
   if (!results.sentence.empty()) page.element("p", lead_sentence(results), {{"class", "sentence"}});
   if (results.sentence.find(results.cause) == std::string::npos &&
       !results.cause.is(cause_code::vacuous))

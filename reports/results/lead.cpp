@@ -66,4 +66,10 @@ std::string lead_sentence(const Results& results) {
   return plain(sentence, 2000);
 }
 
+std::string shown_options(const Results& results) {
+  std::vector<std::string> words = split_by(results.options, " ");
+  std::erase_if(words, [](const std::string& word) { return word.starts_with("--schedule="); });
+  return plain(join(words, " "), 300);
+}
+
 }  // namespace clew

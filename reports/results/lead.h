@@ -21,4 +21,7 @@ std::string check_sentence(const Results& results, const RunFinding& finding);
 // Results::sentence without the faults and the other findings, which have their own places.
 std::string lead_sentence(const Results& results);
 
+// The options that differ from the defaults, without the hash that stands for a schedule.
+std::string shown_options(const Results& results);
+
 }  // namespace clew

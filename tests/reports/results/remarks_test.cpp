@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "reports/results/lead.h"
 #include "tests/support/sample_results.h"
 
 namespace clew {
@@ -62,6 +63,11 @@ TEST(Remarks, WhatASystemSentIsSafeToShow) {
   verdict.guarantees = {{"monotonic reads", Outcome::invalid, "read \x1b]0;x\x07", "k\x1b"}};
   for (const std::string& line : said(verdict))
     for (const char c : line) EXPECT_FALSE(c >= 0 && c < ' ') << line;
+}
+
+TEST(ShownOptions, LeaveOutTheHashOfASchedule) {
+  EXPECT_EQ(shown_options({.options = "--schedule=oxljjDCbd2QP --serializable"}), "--serializable");
+  EXPECT_EQ(shown_options({}), "");
 }
 
 }  // namespace
