@@ -11,6 +11,7 @@
 #include "harness/secrets/redact.h"
 #include "harness/store/run_journals.h"
 #include "harness/util/polling.h"
+#include "harness/verbs.h"
 #include "nemesis/election.h"
 #include "nemesis/targets.h"
 
