@@ -58,7 +58,7 @@ set_source_files_properties(engines/frontier.cpp registers/lazy_calls.cpp regist
 
 set(folders custom deciders models library)
 if(PROJECT_IS_TOP_LEVEL)
-  list(APPEND folders directories formats oracles raft transactions verify)
+  list(APPEND folders directories formats messaging oracles raft transactions verify)
 endif()
 foreach(folder ${folders})
   add_subdirectory(${folder})

@@ -1,0 +1,3 @@
+clew_library(clew_messaging
+  SOURCES anomalies.cpp log.cpp log_history.cpp log_losses.cpp log_order.cpp request.cpp total_queue.cpp
+  USES clew_checkers)

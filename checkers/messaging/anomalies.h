@@ -1,0 +1,69 @@
+#pragma once
+
+#include <map>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "checkers/checker.h"
+#include "checkers/messaging/request.h"
+
+namespace clew::messaging {
+
+// In the order of a report: a loss also causes several of those after it.
+enum class Violation : std::uint8_t {
+  lost_record,
+  lost_element,
+  never_sent,
+  never_enqueued,
+  aborted_read,
+  read_from_future,
+  duplicate_record,
+  inconsistent_offset,
+  non_monotonic_send,
+  reordered_record,
+  non_monotonic_poll,
+  poll_skip
+};
+
+struct Witness {
+  Request request{};
+  std::string text{};  // "send 7 -> offset 3"
+};
+
+// Collects what a checker finds, key by key. It counts all violations, and keeps the first of each
+// kind and key as a counterexample.
+class Anomalies {
+ public:
+  Anomalies(const History& history, const Limits& limits, std::stop_token stop)
+      : history_(history), limits_(limits), stop_(std::move(stop)) {}
+
+  // False if a limit was reached; the verdict is then unknown at best.
+  bool begin_key(const std::string& key, std::size_t calls);
+  // The last witness is the offending one. `count`: how many violations this stands for.
+  void add(Violation kind, const std::string& what, std::vector<Witness> witnesses,
+           std::size_t count = 1);
+  // Why the history cannot be called valid. The first one counts.
+  void doubt(std::string_view code, const std::string& why);
+  // " on log0", or nothing in a history without keys.
+  std::string on_key() const;
+
+  Verdict verdict(std::string checker, const std::string& summary) const;
+
+ private:
+  struct Found {
+    std::size_t count = 0;
+    std::vector<Counterexample> examples{};
+  };
+
+  const History& history_;
+  const Limits& limits_;
+  const std::stop_token stop_;
+  const Deadline begun_ = Clock::now();
+  std::string key_;
+  std::size_t calls_ = 0;
+  std::map<Violation, Found> found_;
+  Cause doubt_;
+};
+
+}  // namespace clew::messaging

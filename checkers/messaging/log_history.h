@@ -1,0 +1,61 @@
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "checkers/messaging/anomalies.h"
+
+namespace clew::messaging {
+
+using Offset = std::int64_t;
+
+struct Record {
+  Offset offset = 0;
+  std::size_t message = 0;  // Into Log::messages.
+};
+
+struct Send {
+  Request request{};
+  std::size_t message = 0;
+  std::optional<Offset> offset{};
+  bool committed = false;  // Acknowledged, or a poll returned a record of the same request.
+};
+
+struct Poll {
+  Request request{};
+  std::optional<Offset> from{};           // Where it had to begin, if that is known.
+  std::optional<std::size_t> previous{};  // The consumer's poll from which `from` follows.
+  std::vector<Record> records{};
+};
+
+// A value that was sent or polled.
+struct Message {
+  std::string text{};
+  std::optional<std::size_t> send{};       // A failed one only if there is no other.
+  std::optional<std::size_t> last_poll{};  // The last successful one that returned it.
+};
+
+// All that happened to one key, in order of invocation.
+struct Log {
+  std::vector<Send> sends{};
+  std::vector<Poll> polls{};
+  std::vector<Message> messages{};
+
+  Witness witness(const Send& send) const;
+  Witness witness(const Poll& poll, Offset near) const;  // Shows one record: at `near`, or next.
+  std::string text(const Record& record) const;          // "7 at offset 3"
+};
+
+struct LogHistory {
+  std::map<std::string, Log> logs{};
+  bool is_jepsens = false;        // Operations are lists of steps, and polls name no offset.
+  bool has_transactions = false;  // Of a send and some other step.
+  bool has_subscriptions = false;
+};
+
+// Reads clew's notation or Jepsen's. Throws UsageError.
+LogHistory read_log_history(const History& history);
+
+}  // namespace clew::messaging

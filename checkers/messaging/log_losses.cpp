@@ -1,0 +1,117 @@
+#include "checkers/messaging/log_losses.h"
+
+#include <algorithm>
+
+namespace clew::messaging {
+namespace {
+
+struct FinalRead {
+  Nanos begins = Nanos::min();
+  Offset reach = 0;              // It covers all offsets below.
+  const Poll* end = nullptr;     // Found nothing at `reach`.
+  const Send* newest = nullptr;  // Of the records that it returned.
+};
+
+FinalRead final_read_of(const Log& log) {
+  FinalRead read;
+  for (const Send& send : log.sends)
+    read.begins = std::max(read.begins,
+                           send.request.ok() ? send.request.completed() : send.request.invoked());
+  for (const Poll& poll : log.polls) {
+    if (poll.request.invoked() < read.begins || *poll.from > read.reach) continue;
+    if (poll.records.empty() && *poll.from == read.reach) read.end = &poll;
+    for (const Record& record : poll.records) {
+      if (record.offset < read.reach) continue;
+      read.reach = record.offset + 1;
+      read.end = nullptr;
+      const auto& send = log.messages[record.message].send;
+      if (send && (read.newest == nullptr || read.newest < &log.sends[*send]))
+        read.newest = &log.sends[*send];
+    }
+  }
+  return read;
+}
+
+// For each acknowledged send, the last poll whose range has its offset; null if there is none.
+std::vector<const Poll*> last_polls_across(const Log& log) {
+  std::multimap<Offset, std::size_t> open;
+  for (std::size_t i = 0; i < log.sends.size(); ++i)
+    if (log.sends[i].offset) open.emplace(*log.sends[i].offset, i);
+  std::vector<const Poll*> polls(log.sends.size());
+  for (auto poll = log.polls.rbegin(); poll != log.polls.rend(); ++poll) {
+    if (poll->records.empty()) continue;
+    for (auto it = open.lower_bound(*poll->from);
+         it != open.end() && it->first <= poll->records.back().offset; it = open.erase(it))
+      polls[it->second] = &*poll;
+  }
+  return polls;
+}
+
+Offset highest_offset(const Log& log) {
+  Offset highest = -1;
+  for (const Send& send : log.sends) highest = std::max(highest, send.offset.value_or(-1));
+  for (const Poll& poll : log.polls)
+    for (const Record& record : poll.records) highest = std::max(highest, record.offset);
+  return highest;
+}
+
+std::string acknowledged(const Log& log, const Send& send) {
+  return log.text({*send.offset, send.message}) +
+         (send.request.ok() ? " was acknowledged" : " was committed");
+}
+
+}  // namespace
+
+void check_final_read(const Log& log, Anomalies& anomalies) {
+  const FinalRead read = final_read_of(log);
+  const std::vector<const Poll*> across = last_polls_across(log);
+  for (std::size_t i = 0; i < log.sends.size(); ++i) {
+    const Send& send = log.sends[i];
+    if (!send.offset) continue;
+    const auto& last_poll = log.messages[send.message].last_poll;
+    const Nanos seen = last_poll ? log.polls[*last_poll].request.invoked() : Nanos::min();
+    const Nanos present = std::max(seen, send.request.completed());
+    if (across[i] != nullptr && present < across[i]->request.invoked())
+      anomalies.add(Violation::lost_record,
+                    acknowledged(log, send) + ", but the last poll across that offset lacks it",
+                    {log.witness(send), log.witness(*across[i], *send.offset)});
+    // An empty poll alone proves nothing: the high watermark may lag.
+    else if (*send.offset >= read.reach && read.end != nullptr && read.newest != nullptr &&
+             present < read.newest->request.invoked())
+      anomalies.add(Violation::lost_record,
+                    acknowledged(log, send) + ", but after a later send the log ends at offset " +
+                        std::to_string(read.reach - 1),
+                    {log.witness(send), log.witness(*read.newest), log.witness(*read.end, 0)});
+  }
+  if (const Offset highest = highest_offset(log); highest >= read.reach)
+    anomalies.doubt(
+        cause_code::no_final_reads,
+        "incomplete final read" + anomalies.on_key() + ": offsets " + std::to_string(read.reach) +
+            " to " + std::to_string(highest) + " were not read in order after the last send" +
+            (log.sends.empty() || log.sends.back().request.ok() ? "" : ", which did not succeed"));
+}
+
+std::size_t check_unpolled(const Log& log, Anomalies& anomalies) {
+  const Poll* furthest = nullptr;
+  Record last{.offset = -1};
+  for (const Poll& poll : log.polls)
+    for (const Record& record : poll.records)
+      if (poll.request.ok() && record.offset > last.offset) {
+        furthest = &poll;
+        last = record;
+      }
+  std::size_t unseen = 0;
+  for (const Send& send : log.sends) {
+    if (!send.committed || log.messages[send.message].last_poll) continue;
+    if (furthest != nullptr && send.offset && *send.offset <= last.offset)
+      anomalies.add(
+          Violation::lost_record,
+          acknowledged(log, send) + " and never polled, though " + log.text(last) + " was",
+          {log.witness(send), log.witness(*furthest, last.offset)});
+    else
+      ++unseen;
+  }
+  return unseen;
+}
+
+}  // namespace clew::messaging

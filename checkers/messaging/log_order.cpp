@@ -1,0 +1,165 @@
+#include "checkers/messaging/log_order.h"
+
+#include <utility>
+
+namespace clew::messaging {
+namespace {
+
+// The first response that showed a record: that of a send or of a poll.
+struct Sighting {
+  Record record{};
+  const Send* send = nullptr;
+  const Poll* poll = nullptr;
+
+  Nanos time() const { return (send != nullptr ? send->request : poll->request).completed(); }
+};
+
+class OrderCheck {
+ public:
+  OrderCheck(const Log& log, Anomalies& anomalies)
+      : log_(log), anomalies_(anomalies), places_(log.messages.size()) {
+    for (const Send& send : log.sends)
+      if (send.committed && send.offset)
+        note({.record = {*send.offset, send.message}, .send = &send});
+    for (const Poll& poll : log.polls)
+      for (const Record& record : poll.records) note({.record = record, .poll = &poll});
+  }
+
+  void run(bool in_real_time) {
+    check_origins();
+    check_offsets();
+    check_producers();
+    if (in_real_time) check_real_time();
+    for (const Poll& poll : log_.polls) check_contiguous(poll);
+  }
+
+ private:
+  void note(const Sighting& seen) {
+    Sighting& first =
+        records_.try_emplace({seen.record.offset, seen.record.message}, seen).first->second;
+    if (seen.time() < first.time()) first = seen;
+    if (places_[seen.record.message] == nullptr) places_[seen.record.message] = &first;
+  }
+
+  Witness witness(const Sighting& seen) const {
+    return seen.send != nullptr ? log_.witness(*seen.send)
+                                : log_.witness(*seen.poll, seen.record.offset);
+  }
+
+  const Send* send_of(const Record& record) const {
+    const auto& send = log_.messages[record.message].send;
+    return send ? &log_.sends[*send] : nullptr;
+  }
+
+  void check_origins() {
+    std::vector<bool> reported(log_.messages.size());
+    for (const Poll& poll : log_.polls)
+      for (const Record& record : poll.records) {
+        if (reported[record.message]) continue;
+        const Send* send = send_of(record);
+        const auto report = [&](Violation kind, const char* why) {
+          std::vector<Witness> witnesses;
+          if (send != nullptr) witnesses.push_back(log_.witness(*send));
+          witnesses.push_back(log_.witness(poll, record.offset));
+          anomalies_.add(kind, "a poll returned " + log_.text(record) + why, std::move(witnesses));
+          reported[record.message] = true;
+        };
+        if (send == nullptr)
+          report(Violation::never_sent, ", which nobody sent");
+        else if (send->request.outcome() == Kind::fail && poll.request.ok())
+          report(Violation::aborted_read, ", though its send failed");
+        else if (poll.request.completed() < send->request.invoked())
+          report(Violation::read_from_future, " before it was sent");
+      }
+  }
+
+  void check_offsets() {
+    const auto conflict = [&](Violation kind, const Sighting* a, const Sighting* b) {
+      if (b->time() < a->time()) std::swap(a, b);
+      anomalies_.add(kind,
+                     "the log had " + log_.text(a->record) + ", and also " + log_.text(b->record),
+                     {witness(*a), witness(*b)});
+    };
+    const Sighting* before = nullptr;
+    for (const auto& [place, seen] : records_) {
+      if (before != nullptr && before->record.offset == seen.record.offset)
+        conflict(Violation::inconsistent_offset, before, &seen);
+      if (places_[seen.record.message] != &seen)
+        conflict(Violation::duplicate_record, places_[seen.record.message], &seen);
+      before = &seen;
+    }
+  }
+
+  void check_producers() {
+    std::map<std::int64_t, const Send*> last;  // By process.
+    for (const Send& send : log_.sends) {
+      const Sighting* place = places_[send.message];
+      if (!send.committed || place == nullptr) continue;
+      const Send* before = std::exchange(last[send.request.invocation->process], &send);
+      if (before == nullptr) continue;
+      const Sighting& earlier = *places_[before->message];
+      if (earlier.record.offset <= place->record.offset) continue;
+      std::vector<Witness> witnesses{log_.witness(*before)};
+      if (!before->offset) witnesses.push_back(witness(earlier));
+      if (!send.offset) witnesses.push_back(witness(*place));
+      witnesses.push_back(log_.witness(send));
+      anomalies_.add(Violation::non_monotonic_send,
+                     "one client appended " + log_.text(earlier.record) + ", and then " +
+                         log_.text(place->record),
+                     std::move(witnesses));
+    }
+  }
+
+  void check_real_time() {
+    const Sighting* oldest = nullptr;  // Of the records further on in the log.
+    for (auto it = records_.rbegin(); it != records_.rend(); ++it) {
+      const Sighting& seen = it->second;
+      const Send* send = send_of(seen.record);
+      if (oldest != nullptr && send != nullptr && oldest->record.offset > seen.record.offset &&
+          oldest->time() < send->request.invoked())
+        anomalies_.add(Violation::reordered_record,
+                       log_.text(seen.record) + " was sent when the log already had " +
+                           log_.text(oldest->record),
+                       {witness(*oldest), witness(seen), log_.witness(*send)});
+      if (oldest == nullptr || seen.time() < oldest->time()) oldest = &seen;
+    }
+  }
+
+  // Offsets may be sparse, so a gap counts only if some response shows a record in it.
+  void check_contiguous(const Poll& poll) {
+    if (poll.records.empty()) return;
+    Offset next = poll.from.value_or(poll.records.front().offset);
+    for (const Record& record : poll.records) {
+      const Offset position = std::exchange(next, record.offset + 1);
+      if (record.offset == position) continue;
+      const Sighting* skipped =
+          record.offset > position ? &records_.lower_bound({position, 0})->second : nullptr;
+      if (skipped != nullptr && skipped->record.offset == record.offset) continue;
+      std::vector<Witness> witnesses;
+      if (poll.previous && &record == &poll.records.front())
+        witnesses.push_back(log_.witness(log_.polls[*poll.previous], position - 1));
+      if (skipped != nullptr) witnesses.push_back(witness(*skipped));
+      witnesses.push_back(log_.witness(poll, record.offset));
+      const std::string what =
+          "a consumer at offset " + std::to_string(position) + " next got " + log_.text(record);
+      if (skipped == nullptr)
+        anomalies_.add(Violation::non_monotonic_poll, what, std::move(witnesses));
+      else
+        anomalies_.add(Violation::poll_skip, what + ", and so missed " + log_.text(skipped->record),
+                       std::move(witnesses));
+    }
+  }
+
+  const Log& log_;
+  Anomalies& anomalies_;
+  std::map<std::pair<Offset, std::size_t>, Sighting> records_;  // By offset and message.
+  std::vector<const Sighting*> places_;  // By message: where its send put it, or else a poll.
+};
+
+}  // namespace
+
+void check_order(const Log& log, bool in_real_time, Anomalies& anomalies) {
+  OrderCheck(log, anomalies).run(in_real_time);
+}
+
+}  // namespace clew::messaging
