@@ -18,13 +18,16 @@ clew_library(clew_workloads PLUGINS
     counter.cpp
     discovery.cpp
     election.cpp
+    fixed_keys.cpp
     lock.cpp
+    log.cpp
     queue.cpp
     replayed_reads.cpp
     set.cpp
+    total_queue.cpp
     txn_load.cpp
     txn_workloads.cpp
     watch.cpp
     write_skew.cpp
   USES clew_checkers clew_directories clew_system_tools)
-target_link_libraries(clew_workloads_all INTERFACE clew_models clew_transactions)
+target_link_libraries(clew_workloads_all INTERFACE clew_messaging clew_models clew_transactions)

@@ -11,8 +11,9 @@ namespace {
 
 constexpr std::size_t most_keys_named = 5;
 
-// A queue has been read to its end only when a dequeue finds it empty.
+// A queue has been read to its end only when a dequeue finds it empty; likewise a log.
 bool reads_whole_key(const Op& response) {
+  if (response.f == "poll") return response.value == Value(Value::List{});
   return response.f != "dequeue" || response.value.is_nil();
 }
 

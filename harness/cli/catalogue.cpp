@@ -151,6 +151,8 @@ std::vector<Item> catalogue(const std::string& what) {
         {"fencing", "each holder of a lock gets a higher token than all before it"},
         {"presence", "each registered service is found in time, and no other"},
         {"watch-order", "watches deliver each write once, in order, without a gap"},
+        {"log", "no record of a log is lost, duplicated, reordered or skipped"},
+        {"total-queue", "each acknowledged element is dequeued at least once, and no other"},
         {"key-history", "reads, writes and watches agree on each key at each revision"},
         {"transactions", "transactions show no anomaly that their isolation level forbids"},
         {"stats", "each kind of operation succeeded at least once; if not, it is unknown"}};

@@ -155,6 +155,8 @@ int check_file(CheckArguments check, const Voice& voice, const std::string& path
       if (doubtful >= 0) refuse_violation_by_last_line(results, doubtful, imported.lines.back());
     });
     if (drains && !results.verdicts.front().exact) results.warnings.emplace_back(drain_warning);
+    if (const Verdict& first = results.verdicts.front(); first.checker == "log" && !first.exact)
+      results.warnings.push_back(first.reason);  // It says what was not checked.
     add_hints(results, history, check, fail_means_of(check), imported.tuples, stop);
     return use(results, reference);
   } catch (const std::bad_alloc&) {

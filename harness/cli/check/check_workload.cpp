@@ -87,6 +87,7 @@ void need_register(const History& history) {
     fitting += (fitting.empty() ? "" : " or ") + std::string(model.name);
   }
   if (asked.contains("txn") && !fitting.empty()) fitting += " or rw-register";
+  if (asked.contains("enqueue") && !fitting.empty()) fitting += ", or with --workload total-queue";
   if (!fitting.empty())
     throw UsageError("this is not a register history; check it with --model " + fitting);
 }
@@ -178,6 +179,10 @@ std::unique_ptr<Workload> recall_plugins(StoredRun& run, CheckArguments check) {
 FileWorkload file_workload(CheckArguments check, const History& history) {
   if (!check.model_command.empty())
     return {std::make_unique<CommandAlone>(check, history.ops()), "custom", "custom"};
+  const auto polls = [](const Op& op) { return op.process >= 0 && op.f == "poll"; };
+  if (check.model.empty() && check.workload.empty() && check.isolation.empty() && !check.initial &&
+      std::ranges::any_of(history.ops(), polls))
+    return {.workload = with_defaults("log"), .name = "log"};
   FileWorkload chosen{.model = model_for(check, history)};
   check.model = chosen.model;
   chosen.name = !check.model.empty() ? check.model : check.workload;
