@@ -14,13 +14,14 @@ struct WriteAndRead {
   const char *write, *read;
 };
 
-constexpr std::array<WriteAndRead, 9> lasting_writes{{
+constexpr std::array<WriteAndRead, 10> lasting_writes{{
     {"write", "read"},
     {"cas", "read"},
     {"add", "read"},
     {"append", "read"},
     {"increment", "read"},
     {"enqueue", "dequeue"},
+    {"send", "poll"},
     {"txn", "txn"},
     {list_append_operation, list_append_operation},
     {rw_register_operation, rw_register_operation},
@@ -29,6 +30,9 @@ constexpr std::array<WriteAndRead, 9> lasting_writes{{
 Op baseline_request(const std::string& f, bool writes, std::int64_t number) {
   // A client may ignore the key of a transaction, so its steps avoid the load's keys too.
   constexpr std::int64_t first_step_key = 2'000'000'000;
+  // Topics are costly, so all share that of the readiness probe.
+  if (f == "send" || f == "poll")
+    return {.f = f, .key = "clew-ready", .value = writes ? number : 0};
   const Value argument = writes ? Value(1) : Value();
   Op op{.f = f, .key = "clew-baseline-" + std::to_string(number), .value = argument};
   if (f == "cas") op.value = Value::List{Value(), 1};

@@ -275,7 +275,7 @@ DescribedVerb verb_in(const TomlSection& section, const std::string& verb,
   need_clear(section, out);
   out.has_value = place_in(section, "value", out.value_at, out.value_base64) ||
                   is_read_only(verb) || verb == "dequeue" || verb == "add-and-get" ||
-                  verb == "txn" || has_txn_steps(verb);
+                  verb == "send" || verb == "txn" || has_txn_steps(verb);
   out.revision_at = optional_pointer_in(section, "revision");
   out.items = items_in(section);
   if (const toml::node* timeout = section.find("timeout")) {

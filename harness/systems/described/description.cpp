@@ -267,7 +267,8 @@ class DescriptionReader {
     }
     if (out_.port == 0) section.fail("has no port: where the store listens for clients");
     need_one_protocol(section);
-    if (!out_.verbs.contains("read"))
+    if (!out_.verbs.contains("read") && !out_.verbs.contains("poll") &&
+        !out_.verbs.contains("dequeue"))
       section.fail("cannot read: write [client.read] with request = \"GET /kv/{key}\"");
   }
 

@@ -87,7 +87,7 @@ inline constexpr const char* local_read = "local-read";
 
 inline bool is_range_read(std::string_view verb) { return verb == "range" || verb == "scan"; }
 inline bool is_read_only(std::string_view verb) {
-  return verb == "read" || verb == local_read || is_range_read(verb);
+  return verb == "read" || verb == "poll" || verb == local_read || is_range_read(verb);
 }
 
 // How a node reports what its replica holds.

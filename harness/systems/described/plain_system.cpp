@@ -50,11 +50,15 @@ void add_word(std::vector<std::string>& words, const Template& word, const Varia
   if (!text.empty() || word.text().empty()) words.push_back(std::move(text));
 }
 
-// A client of a transactional store need not have `read`.
+// A client of a transactional store, a log or a queue need not have `read`.
 Op readiness_probe(const Description& system) {
   for (const char* operation : {list_append_operation, rw_register_operation})
     if (!system.speaks.contains("read") && system.speaks.contains(operation))
       return {.f = operation, .key = "clew-ready", .value = parse_json(R"([["r",0,null]])")};
+  if (!system.speaks.contains("read")) {
+    if (system.speaks.contains("poll")) return {.f = "poll", .key = "clew-ready", .value = 0};
+    if (system.speaks.contains("dequeue")) return {.f = "dequeue", .key = "clew-ready"};
+  }
   return {.f = "read", .key = "clew-ready"};
 }
 
@@ -304,7 +308,7 @@ std::string PlainSystem::unanswered(const Node& node, const Client& client,
   if (!unexplained_since_) unexplained_since_ = Clock::now();
   if (Clock::now() - *unexplained_since_ < unexplained_patience)
     return node.name + " does not read: " + error;
-  throw UsageError(what_.place(what_.speaks.at("read")) + ": " + node.name +
+  throw UsageError(what_.place(what_.speaks.at(readiness_probe(what_).f)) + ": " + node.name +
                    " responds to a read with " + error +
                    ", and nothing here says what that means: is it ok, absent or fail?");
 }
