@@ -262,10 +262,17 @@ void html_counterexamples(Markup& page, const Results& results, const Recording&
   page.element("h2", all.size() == 1 ? "Counterexample" : "Counterexamples");
   list_remarks(page, results);
   const std::size_t invalid = std::max(key_count(results).invalid, all.size());
+  const bool one_for_each_key =
+      std::ranges::all_of(all,
+                          [&](const Counterexample* shown) {
+                            return !shown->key.empty() &&
+                                   std::ranges::count(all, shown->key, &Counterexample::key) == 1;
+                          }) ||
+      key_count(results).invalid > 1;
   if (invalid > 1)
     page.element("p",
                  grouped(std::min(all.size(), most_shown)) + " of " + grouped(invalid) +
-                     (all.front()->key.empty() ? " anomalies shown." : " failing keys shown."),
+                     (one_for_each_key ? " failing keys shown." : " anomalies shown."),
                  {{"class", "note"}});
   one(page, results, recording, 1);
   const std::size_t shown = std::min(all.size(), most_shown);
