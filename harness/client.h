@@ -22,6 +22,7 @@ struct Completion {
   Value value{};
   std::string error{};
   std::int64_t revision = 0;  // See Op::revision. Only of answers that promise the latest.
+  std::string served_by{};    // The name of the node that answered; empty: the client's own.
 
   static Completion ok(Value value) { return {.kind = Kind::ok, .value = std::move(value)}; }
   static Completion fail(std::string why) { return {.kind = Kind::fail, .error = std::move(why)}; }

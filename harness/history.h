@@ -43,6 +43,11 @@ class History {
 
   // Position of the completion of the invocation at `i`; `none` if it never came back.
   std::size_t completion(std::size_t i) const { return pair_[i]; }
+  // The node that answered that invocation, or else the one that was asked.
+  const std::string& server(std::size_t i) const {
+    const bool is_other = pair_[i] != none && !ops_[pair_[i]].served_by.empty();
+    return is_other ? ops_[pair_[i]].served_by : ops_[i].node;
+  }
 
   // Which client a process is. Who goes on after an unknown outcome does so under a new number, and
   // stays the same client.

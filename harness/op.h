@@ -43,6 +43,10 @@ struct Op {
   // On ok, of a system that numbers its changes: the last one that the answer knows of. A change
   // tells its own. 0: not told. See checkers/oracles/revisions.h.
   std::int64_t revision = 0;
+  // On a completion: the node that answered, if that is known and is not `node`.
+  std::string served_by{};
+
+  const std::string& server() const { return served_by.empty() ? node : served_by; }
 };
 
 // The `error` of a cas that the system evaluated and refused. It is a definite

@@ -69,13 +69,14 @@ class DirectoryFacts {
     if (response.kind == Kind::info || request.f == "compact" || request.f == "check-api" ||
         tests_expiry(request.f))
       return std::nullopt;
-    source_ = std::make_shared<ShownCall>(ShownCall{.index = request.index,
-                                                    .process = request.process,
-                                                    .node = request.node,
-                                                    .f = request.f,
-                                                    .invoked = request.time,
-                                                    .returned = response.time,
-                                                    .outcome = response.kind});
+    source_ = std::make_shared<ShownCall>(
+        ShownCall{.index = request.index,
+                  .process = request.process,
+                  .node = response.served_by.empty() ? request.node : response.served_by,
+                  .f = request.f,
+                  .invoked = request.time,
+                  .returned = response.time,
+                  .outcome = response.kind});
     if (auto wrong = learn(request, response))
       return Contradiction{wrong->anomaly, wrong->what, {source_}};
     for (std::size_t key = 0; key < Directory::keys; ++key) {

@@ -42,7 +42,7 @@ requires KnowsRegister<M> DiagnosedKey diagnosed_key(const History& history,
     out.calls.push_back(
         {calls[i], ops[at].process, ops[at].index, history.client(ops[at].process)});
     const Nanos end = calls[i].known() ? ops[history.completion(at)].time : Nanos::max();
-    out.timed.push_back({calls[i], ops[at].time, end, ops[at].node});
+    out.timed.push_back({calls[i], ops[at].time, end, history.server(at)});
   }
   out.values = key.values;
   for (const std::uint32_t at : events.events) {

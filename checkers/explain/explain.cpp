@@ -385,7 +385,7 @@ ShownCall shown_call(const History& history, std::uint32_t invocation, std::stri
   shown.index = op.index;
   shown.process = op.process;
   shown.client = history.client(op.process);
-  shown.node = op.node;
+  shown.node = history.server(invocation);
   shown.f = op.f;
   shown.text = std::move(text);
   shown.invoked = op.time;

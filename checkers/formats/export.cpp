@@ -55,6 +55,7 @@ void append_event(std::string& out, const Op& op) {
   out += ", :value ";
   append_edn(out, op.value);
   text(", :node ", op.node);
+  text(", :served_by ", op.served_by);
   text(", :error ", op.error);
   // Without any :error, a failed cas might be read as a refusal.
   if (op.error.empty() && op.kind == Kind::fail && op.f.starts_with("cas")) out += ", :error nil";

@@ -192,6 +192,7 @@ class EdnHistory {
     if (op.process != nemesis_process) write_small(op.f);
     if (found_.key != nullptr) op.key = key_of(*found_.key), keyed_ = true;
     op.node = text_of(found_.node);
+    op.served_by = text_of(found_.served_by);
     op.error = text_of(found_.error);
     if (found_.value != nullptr) {
       if (op.process != nemesis_process) keep_apart(*found_.value);

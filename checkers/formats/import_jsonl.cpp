@@ -56,6 +56,7 @@ class PlainEvent {
     op.kind = *kind;
     op.key = any_text(found_.key);
     op.node = any_text(found_.node);
+    op.served_by = any_text(found_.served_by);
     op.error = any_text(found_.error);
     if (found_.value != nullptr) op.value = *found_.value;
     if (op.f.empty() && is_unnamed_transaction(op)) op.f = "txn";

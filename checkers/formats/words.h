@@ -44,19 +44,22 @@ struct Members {
   const Form* node = nullptr;
   const Form* error = nullptr;
   const Form* revision = nullptr;
+  const Form* served_by = nullptr;
 
   // Where to put the member `name`; nullptr if events have none of that name.
   const Form** place(std::string_view name) {
-    const std::array<std::pair<std::string_view, const Form**>, 10> all{{{"process", &process},
-                                                                         {"type", &type},
-                                                                         {"f", &f},
-                                                                         {"value", &value},
-                                                                         {"time", &time},
-                                                                         {"index", &index},
-                                                                         {"key", &key},
-                                                                         {"node", &node},
-                                                                         {"error", &error},
-                                                                         {"revision", &revision}}};
+    const std::array<std::pair<std::string_view, const Form**>, 11> all{
+        {{"process", &process},
+         {"type", &type},
+         {"f", &f},
+         {"value", &value},
+         {"time", &time},
+         {"index", &index},
+         {"key", &key},
+         {"node", &node},
+         {"error", &error},
+         {"revision", &revision},
+         {"served_by", &served_by}}};
     for (const auto& [known, member] : all)
       if (same_word(name, known)) return member;
     return nullptr;

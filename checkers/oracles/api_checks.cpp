@@ -27,12 +27,13 @@ class ApiCheckScan final : public EventOracleScan {
         continue;
       }
       if (finding_ || parts[1] == parts[2]) continue;
-      finding_ = Verdict{
-          .outcome = Outcome::invalid,
-          .reason = op.node + " gave a wrong response for " + parts[0].as_text() + ": " +
-                    to_json(parts[2]) + " instead of " + to_json(parts[1]),
-          .anomaly = "wrong-response",
-          .onset = Onset{.first_symptom = op.time, .node = op.node, .op = event.invocation.index}};
+      finding_ =
+          Verdict{.outcome = Outcome::invalid,
+                  .reason = op.server() + " gave a wrong response for " + parts[0].as_text() +
+                            ": " + to_json(parts[2]) + " instead of " + to_json(parts[1]),
+                  .anomaly = "wrong-response",
+                  .onset = Onset{
+                      .first_symptom = op.time, .node = op.server(), .op = event.invocation.index}};
     }
   }
 
@@ -67,7 +68,7 @@ class ApiCheckScan final : public EventOracleScan {
     Tries& tries = tries_[what];
     if (++tries.count == 1)
       tries.first = {
-          .first_symptom = event.op.time, .node = event.op.node, .op = event.invocation.index};
+          .first_symptom = event.op.time, .node = event.op.server(), .op = event.invocation.index};
     tries.succeeded = tries.succeeded || succeeded;
   }
 

@@ -29,16 +29,17 @@ class CompactionScan final : public EventOracleScan {
       return each.acknowledged < request.time && request.value.as_int() <= each.last_discarded;
     });
     if (missed == compactions_.end()) return;
-    finding_ = Verdict{.outcome = Outcome::invalid,
-                       .reason = op.node + " served a read at revision " + to_text(request.value) +
-                                 ", " + format_duration(request.time - missed->acknowledged) +
-                                 " after the store had reported revision " +
-                                 std::to_string(missed->last_discarded) + " as compacted",
-                       .anomaly = "lost-compaction",
-                       .onset = Onset{.last_good = missed->acknowledged,
-                                      .first_symptom = op.time,
-                                      .node = op.node,
-                                      .op = request.index}};
+    finding_ =
+        Verdict{.outcome = Outcome::invalid,
+                .reason = op.server() + " served a read at revision " + to_text(request.value) +
+                          ", " + format_duration(request.time - missed->acknowledged) +
+                          " after the store had reported revision " +
+                          std::to_string(missed->last_discarded) + " as compacted",
+                .anomaly = "lost-compaction",
+                .onset = Onset{.last_good = missed->acknowledged,
+                               .first_symptom = op.time,
+                               .node = op.server(),
+                               .op = request.index}};
   }
 
   std::optional<Verdict> verdict(const History& /*outline*/, const RunEvidence& run) override {

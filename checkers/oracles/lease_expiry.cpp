@@ -117,13 +117,13 @@ class ExpiryScan final : public EventOracleScan {
         early_ = Verdict{.outcome = Outcome::invalid,
                          .reason = "Lease " + std::to_string(number) + " was " +
                                    (is_renewed ? "renewed" : "granted") + " until " +
-                                   format_duration(assured.until) + ", but " + op.node +
+                                   format_duration(assured.until) + ", but " + op.server() +
                                    " had lost its key " + format_duration(assured.until - op.time) +
                                    " before that",
                          .anomaly = "lease-expired-early",
                          .onset = Onset{.last_good = assured.told,
                                         .first_symptom = op.time,
-                                        .node = op.node,
+                                        .node = op.server(),
                                         .op = request.index}};
       return true;
     });

@@ -29,8 +29,8 @@ class RejectionScan final : public EventOracleScan {
           op.error.starts_with("HTTP") && op.kind == Kind::fail && event.changes;
       seen.is_routine = seen.is_routine || is_plain || is_declared;
       if (++seen.count > 1) continue;
-      seen.first = {.first_symptom = op.time, .node = op.node, .op = event.invocation.index};
-      seen.example = op.node + " rejected " + op.f + " " + to_json(event.invocation.value) +
+      seen.first = {.first_symptom = op.time, .node = op.server(), .op = event.invocation.index};
+      seen.example = op.server() + " rejected " + op.f + " " + to_json(event.invocation.value) +
                      " on " + op.key + " with '" + op.error + "'";
     }
   }

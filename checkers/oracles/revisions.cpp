@@ -14,7 +14,7 @@ namespace {
 // "client 3's write of k7 on n2, answered at 12.3 s, has revision 90"
 std::string numbered(const History& history, const Op& op) {
   return "client " + std::to_string(history.client(op.process)) + "'s " + op.f +
-         (op.key.empty() ? "" : " of " + op.key) + " on " + op.node + ", completed at " +
+         (op.key.empty() ? "" : " of " + op.key) + " on " + op.server() + ", completed at " +
          format_duration(op.time) + ", has revision " +
          std::to_string(reported_revision(op.revision));
 }
@@ -69,7 +69,7 @@ class RevisionOrder final : public EventOracleScan {
                                    .process = op.process,
                                    .f = op.f,
                                    .key = op.key,
-                                   .node = op.node,
+                                   .node = op.server(),
                                    .revision = op.revision});
   }
 
@@ -107,7 +107,7 @@ class RevisionOrder final : public EventOracleScan {
     offending_ = response_of(offending.op);
     onset_ = {.last_good = earlier->time,
               .first_symptom = offending.op.time,
-              .node = offending.op.node,
+              .node = offending.op.server(),
               .op = offending.invocation.index};
   }
 

@@ -44,6 +44,7 @@ const char* Builder::add(const Event& event) {
   Txn& txn = history_.txns[id];
   txn.outcome = event.kind;
   txn.completed = event.time;
+  if (!event.node.empty()) txn.node = node_of(event.node);  // The one that answered.
   session.retired = event.kind == Kind::info;
   if (event.kind != Kind::ok) return nullptr;
   session.last_ok = id;

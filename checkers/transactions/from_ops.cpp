@@ -29,7 +29,7 @@ class OpReader {
       if (!op.value.is_list()) reject(op, "a transaction is a list of [f key value]");
       for (const Value& part : op.value.as_list()) add_part(op, part);
     }
-    return {op.kind, op.index, op.process, op.time, op.node, parts_, values_};
+    return {op.kind, op.index, op.process, op.time, op.server(), parts_, values_};
   }
 
   [[noreturn]] static void reject(const Op& op, const std::string& why) {

@@ -37,7 +37,8 @@ class LineParser {
 
  private:
   static constexpr unsigned has_index = 1, has_time = 2, has_process = 4, has_type = 8, has_f = 16,
-                            has_value = 32, has_node = 64, has_error = 128, has_revision = 256;
+                            has_value = 32, has_node = 64, has_error = 128, has_revision = 256,
+                            has_server = 512;
 
   bool event() {
     json_ = in_.peek() == '"';
@@ -88,7 +89,8 @@ class LineParser {
     if (take_name("value", has_value)) return value(line);
     if (take_name("error", has_error)) return form(line.error);
     std::string_view text;
-    if (take_name("node", has_node)) {
+    if (take_name("node", has_node) ||
+        ((members_ & has_node) != 0 && take_name("served_by", has_server))) {
       if (!form(text) || !text.starts_with('"') || text.find('\\') != text.npos) return false;
       line.node = text.substr(1, text.size() - 2);
       return true;
@@ -107,8 +109,8 @@ class LineParser {
   }
 
   [[gnu::noinline]] static bool count_unknown(ParsedLines& out, std::string_view name, bool json) {
-    for (const std::string_view known :
-         {"key", "value", "index", "time", "process", "type", "f", "error", "node", "revision"})
+    for (const std::string_view known : {"key", "value", "index", "time", "process", "type", "f",
+                                         "error", "node", "revision", "served_by"})
       if (name == known) return false;
     ++out.unknown_members[(json ? "" : ":") + std::string(name)];
     return true;

@@ -63,7 +63,7 @@ void diagnose_counterexample(RunFinding& finding, Counterexample& shown, const L
   if (const KeyRead* first = found->first;
       first != nullptr && first->request->index != call->index) {
     finding.op = first->request->index;
-    finding.node = first->request->node;
+    finding.node = first->server();
     finding.at = finding.window.to = first->returned;
   }
   if (found->last_good != never) finding.window.from = std::min(found->last_good, finding.at);
@@ -86,7 +86,7 @@ void diagnose_oracle(RunFinding& finding, const Verdict& verdict, const LastSucc
 
 bool succeeds_before(const Op& op, const RunFinding& finding) {
   return op.process >= 0 && op.kind == Kind::ok && op.time < finding.at &&
-         (finding.node.empty() || op.node == finding.node);
+         (finding.node.empty() || op.server() == finding.node);
 }
 
 void diagnose(Results& results, const History& history, const std::vector<ClusterEvent>& elections,

@@ -32,6 +32,10 @@ struct KeyRead {
   std::vector<std::size_t> sources{};  // The writes whose values it returned, ascending.
   std::int64_t count = 0;              // Of a counter, in increments.
   Nanos newest = Nanos::min();         // The invocation of the latest write that it shows.
+
+  const std::string& server() const {
+    return response == nullptr || response->served_by.empty() ? request->node : response->served_by;
+  }
 };
 
 // Which writes of one key each read shows or misses.

@@ -35,7 +35,7 @@ std::string write_words(const KeyWrite& write) {
 
 // "a read on n2 at 1.5 s"
 std::string read_words(const KeyRead& read) {
-  return (read.request->f == "cas" ? "a CAS" : "a read") + through({read.request->node}) + " at " +
+  return (read.request->f == "cas" ? "a CAS" : "a read") + through({read.server()}) + " at " +
          format_duration(read.returned);
 }
 
@@ -350,7 +350,7 @@ ReadDiagnosis LaterReads::describe(const KeyReads& key, const KeyRead& read, std
                              read_words(*trace.seen_again) + " shows.";
     if (recovered) return say("stale-read", "Stale read", kept);
     return say("", "Stale read or replica divergence",
-               kept + " No later read shows whether " + read.request->node + " caught up.");
+               kept + " No later read shows whether " + read.server() + " caught up.");
   }
   const std::string misses = counted(trace.misses, "read") + through(trace.missing) +
                              ", the last at " + format_duration(trace.last_miss->returned) +

@@ -90,13 +90,13 @@ void reclaim_after(const std::vector<Op>& batch, std::size_t at) {
 
 // op = Op(), but it keeps the memory of its texts.
 void make_fresh(Op& op) {
-  auto& [index, time, process, kind, f, key, value, node, error, revision] = op;
+  auto& [index, time, process, kind, f, key, value, node, error, revision, served_by] = op;
   index = -1;
   time = {};
   process = revision = 0;
   kind = Kind::invoke;
   value = {};
-  for (std::string* text : {&f, &key, &node, &error})
+  for (std::string* text : {&f, &key, &node, &error, &served_by})
     if (!text->empty()) text->clear();
 }
 

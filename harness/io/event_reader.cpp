@@ -93,8 +93,9 @@ bool process_of(const dom::element& element, std::int64_t& process) {
   return integer_of(element, process) && process >= 0;
 }
 
-constexpr std::array<std::string_view, 10> members{
-    "index", "time", "process", "type", "f", "key", "value", "node", "error", "revision"};
+constexpr std::array<std::string_view, 11> members{"index", "time",     "process",  "type",
+                                                   "f",     "key",      "value",    "node",
+                                                   "error", "revision", "served_by"};
 
 // Whether it is a member in capitals: the plain reader has a word for that.
 bool is_nearly_known(std::string_view name) {
@@ -122,6 +123,7 @@ bool member_of(std::string_view name, const dom::element& element, Op& op,
   if (name == "node") return text_of(element, op.node);
   if (name == "error") return text_of(element, op.error);
   if (name == "revision") return integer_of(element, op.revision);
+  if (name == "served_by") return text_of(element, op.served_by);
   unknown.push_back(name);
   return !is_nearly_known(name);
 }
@@ -164,6 +166,7 @@ class Recorded {
     if (word(",\"node\":") && !text(op.node)) return false;
     if (word(",\"error\":") && !text(op.error)) return false;
     if (word(",\"revision\":") && !integer(op.revision)) return false;
+    if (word(",\"served_by\":") && !text(op.served_by)) return false;
     return word("}") && at_ == end_;
   }
 

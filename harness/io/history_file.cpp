@@ -123,6 +123,10 @@ void append_history_rest(std::string& out, const Op& op) {
     out += ",\"revision\":";
     append_number(out, op.revision);
   }
+  if (!op.served_by.empty()) {
+    out += ",\"served_by\":";
+    append_json_string(out, op.served_by);
+  }
   out += "}\n";
 }
 
@@ -147,6 +151,7 @@ Op parse_history_line(std::string_view line, std::size_t line_number) {
   op.f = take_text(event, "f", line_number);
   op.key = take_text(event, "key", line_number);
   op.node = take_text(event, "node", line_number);
+  op.served_by = take_text(event, "served_by", line_number);
   op.error = take_text(event, "error", line_number);
   if (const Value* value = event.find("value")) op.value = *value;
   if (event.find("revision") != nullptr) op.revision = take_int(event, "revision", line_number);

@@ -26,10 +26,10 @@ class Packer {
   std::size_t size() const { return static_cast<std::size_t>(at_ - buffer_->data()); }
 
   void event(const Op& op) {
-    constexpr std::size_t numbers = 10;
+    constexpr std::size_t numbers = 11;
     const std::size_t start = size();
     make_room(numbers * longest_number + op.f.size() + op.key.size() + op.node.size() +
-              op.error.size());
+              op.error.size() + op.served_by.size());
     at_ += sizeof(EventBytes);
     text(op.key);
     text(op.f);
@@ -37,12 +37,14 @@ class Packer {
     integer(op.time.count());
     integer(op.process);
     byte(op.kind);
-    const bool has_details = op.revision != 0 || !op.node.empty() || !op.error.empty();
+    const bool has_details =
+        op.revision != 0 || !op.node.empty() || !op.error.empty() || !op.served_by.empty();
     byte(has_details);
     if (has_details) {
       integer(op.revision);
       text(op.node);
       text(op.error);
+      text(op.served_by);
     }
     value(op.value);
     const auto bytes = static_cast<EventBytes>(size() - start);
@@ -145,10 +147,12 @@ class Unpacker {
       op.revision = integer();
       assign_padded(op.node, text());
       assign_padded(op.error, text());
+      assign_padded(op.served_by, text());
     } else {
       op.revision = 0;
       if (!op.node.empty()) op.node.clear();
       if (!op.error.empty()) op.error.clear();
+      if (!op.served_by.empty()) op.served_by.clear();
     }
     value(op.value);
   }

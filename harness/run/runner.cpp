@@ -209,6 +209,7 @@ Op Runner::record(Op& op, const Seat& seat, std::unique_ptr<Client>& client, Nan
   if (completion.kind == Kind::ok && (op.value.is_nil() || !completion.value.is_nil()))
     done.value = std::move(completion.value);
   done.revision = completion.revision;
+  if (completion.served_by != op.node) done.served_by = std::move(completion.served_by);
   recorder_.complete(done);
   switch (completion.kind) {
     case Kind::ok: ++counts_.ok; break;

@@ -83,6 +83,7 @@ void add_operations(Trace& trace, const History& history, Nanos end) {
     Json args{{"index", op.index}, {"process", op.process}};
     if (!op.key.empty()) args["key"] = op.key;
     if (!op.node.empty()) args["node"] = op.node;
+    if (answer != nullptr && !answer->served_by.empty()) args["served_by"] = answer->served_by;
     if (!op.value.is_nil()) args["asked"] = to_json(op.value);
     if (answer != nullptr && !answer->value.is_nil()) args["answer"] = to_json(answer->value);
     if (answer != nullptr && !answer->error.empty()) args["error"] = answer->error;

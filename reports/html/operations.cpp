@@ -127,7 +127,7 @@ class Lister {
       const Op& done = history_.ops()[end];
       row.returned = true;
       row.end = whole_micros(done.time);
-      if (!done.node.empty()) node = done.node;
+      if (!done.server().empty()) node = done.server();
       if (done.kind == Kind::ok) outcome = 0;
       if (done.kind == Kind::fail) outcome = done.error == compare_failed ? 1 : 2;
       if (!done.error.empty() && outcome >= 2)

@@ -23,7 +23,7 @@ class CrashStateCheck final : public Probe {
   void start() override;
   void on(const OperationEvent& event) override {
     if (event.is_write && event.op.kind == Kind::ok)
-      acknowledgements_.see(event.op.node, event.op.time);
+      acknowledgements_.see(event.op.server(), event.op.time);
   }
   void finish(const std::stop_token& hurry) override;
 
