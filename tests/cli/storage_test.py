@@ -17,7 +17,7 @@ CLEW = Path(os.environ["CLEW_BINARY"]).resolve()
 
 # n1 keeps the registers in a log. The other nodes pass requests on to it.
 SERVER = r'''
-import contextlib, ctypes, http.client, http.server, json, os, socket, socketserver, sys, time
+import contextlib, ctypes, http.client, http.server, json, mmap, os, socket, socketserver, struct, sys, time
 data, address, node, quirks = sys.argv[1:]
 quirks = quirks.split(",")
 os.chdir(data)
@@ -41,6 +41,19 @@ def save(name, text, flags=0):
     fd = os.open(name, os.O_WRONLY | os.O_CREAT | flags)
     os.write(fd, text)
     sync(fd)
+    os.close(fd)
+
+aio = ctypes.c_ulong()
+def append_by_aio(text):
+    setup, submit, wait = (206, 209, 208) if os.uname().machine == "x86_64" else (0, 2, 4)
+    call, page, fd = ctypes.CDLL(None).syscall, mmap.mmap(-1, 4096), os.open("log", os.O_WRONLY | os.O_CREAT | os.O_DIRECT)
+    assert aio.value or call(setup, 1, ctypes.byref(aio)) == 0
+    page.write(text)
+    end = os.fstat(fd).st_size
+    os.ftruncate(fd, end + 4096)  # A write that extends its file is not asynchronous.
+    buffer = ctypes.addressof(ctypes.c_char.from_buffer(page))
+    request = ctypes.c_char_p(struct.pack("QIIHhIQQq16x", 0, 0, os.RWF_DSYNC, 1, 0, fd, buffer, 4096, end))
+    assert call(submit, aio, 1, ctypes.byref(request)) == call(wait, aio, 1, 1, ctypes.create_string_buffer(32), None) == 1
     os.close(fd)
 
 for name in ("header", "index"):
@@ -79,6 +92,8 @@ def store(key, value):
         save("counter", b"x", os.O_APPEND)
         if "syncs-folder" in quirks:
             sync_folder()
+    elif "direct" in quirks:
+        append_by_aio(f"\n{key} {value}\n".encode())
     else:
         save("log", f"\n{key} {value}\n".encode(), os.O_APPEND)
 
@@ -167,6 +182,9 @@ class DiskModel(Case):
 
     def test_a_server_may_exit_at_a_failed_fsync(self):
         self.run_store("none", *self.ERRORS, code=0)
+
+    def test_an_asynchronous_write_with_dsync_is_durable(self):
+        self.run_store("direct", *self.POWER, code=0)
 
     def test_a_scenario_finds_the_retry(self):
         scenario = ("--nemesis=scenario:retried-fsyncs", "--crash-states=off")

@@ -57,10 +57,7 @@ namespace {
 
 // Whether the thread that asked is being killed. Only then may it be told EINTR: any
 // signal interrupts a request, and Go sends itself many.
-bool given_up() {
-  // libfuse 3.17 and later turn interrupts off, so there only /proc shows the kill.
-  const bool interrupted = fuse_interrupted() != 0;
-  if (!interrupted && FUSE_VERSION < FUSE_MAKE_VERSION(3, 17)) return false;
+bool is_being_killed(bool if_gone) {
   std::ifstream status("/proc/" + std::to_string(fuse_get_context()->pid) + "/status");
   constexpr std::uint64_t sigkill = 1ULL << (SIGKILL - 1);
   bool seen = false;
@@ -70,8 +67,17 @@ bool given_up() {
     seen = true;
     if ((std::strtoull(line.c_str() + 7, nullptr, 16) & sigkill) != 0) return true;
   }
-  return interrupted && !seen;  // It is gone.
+  return if_gone && !seen;
 }
+
+bool given_up() {
+  // libfuse 3.17 and later turn interrupts off, so there only /proc shows the kill.
+  const bool interrupted = fuse_interrupted() != 0;
+  return (interrupted || FUSE_VERSION >= FUSE_MAKE_VERSION(3, 17)) && is_being_killed(interrupted);
+}
+
+// Nothing interrupts an asynchronous write, and its process cannot exit before it.
+bool write_given_up() { return is_being_killed(fuse_get_context()->pid != 0); }
 
 std::unique_ptr<UndoDisk> disk;
 std::unique_ptr<CrashSampler> crashes;
@@ -173,22 +179,28 @@ void drop_cached_pages(const std::string& path) {
   dropped.wait_for(std::chrono::milliseconds(50));
 }
 
+int announced_fsync(int fd, bool data_only, bool (*is_gone)() = given_up) {
+  const std::string path = path_of(fd);
+  if (const int code = bell.ring(path, is_gone); code != 0) return code;
+  crashes->before_fsync(fd, path);
+  const int code = disk->sync(fd, is_gone, data_only, path);
+  if (code == 0) crashes->after_fsync(path);
+  if (code == -EIO) crashes->after_landmark("a failed fsync of " + path, true);
+  return code;
+}
+
 int do_write(const char* /*path*/, const char* bytes, std::size_t count, off_t at,
              fuse_file_info* info) {
   const ssize_t written = disk->write(fd_of(info), bytes, count, at);
   if (written == -EIO) drop_cached_pages(path_of(fd_of(info)));
   if (written < 0) crashes->after_landmark("a failed write to " + path_of(fd_of(info)), true);
+  // The kernel follows a write with O_DSYNC by an fsync, but not a direct one of io_submit().
+  if (written > 0 && (info->flags & O_DIRECT) != 0 && (info->flags & O_DSYNC) != 0)
+    if (const int code =
+            announced_fsync(fd_of(info), (info->flags & O_SYNC) != O_SYNC, write_given_up);
+        code != 0)
+      return code;
   return static_cast<int>(written);
-}
-
-int announced_fsync(int fd, bool data_only) {
-  const std::string path = path_of(fd);
-  if (const int code = bell.ring(path, given_up); code != 0) return code;
-  crashes->before_fsync(fd, path);
-  const int code = disk->sync(fd, given_up, data_only, path);
-  if (code == 0) crashes->after_fsync(path);
-  if (code == -EIO) crashes->after_landmark("a failed fsync of " + path, true);
-  return code;
 }
 
 int do_fsync(const char* /*path*/, int data_only, fuse_file_info* info) {
