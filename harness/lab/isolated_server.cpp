@@ -6,7 +6,9 @@
 
 #include <algorithm>
 #include <array>
+#include <deque>
 #include <fstream>
+#include <memory>
 
 #include "harness/lab/mounts.h"
 #include "harness/lab/open_watch.h"
@@ -60,14 +62,15 @@ void give_idle_priority(const Process& process) {
     ::sched_setscheduler(std::stoi(thread.filename()), SCHED_IDLE, &none);
 }
 
-bool has_tcp_socket() {
+int tcp_sockets() {
+  int sockets = 0;
   for (const char* file : {"/proc/thread-self/net/sockstat", "/proc/thread-self/net/sockstat6"}) {
     std::ifstream counts(file);
     for (std::string protocol, label, count, rest;
          counts >> protocol >> label >> count && std::getline(counts, rest);)
-      if (protocol.starts_with("TCP") && count != "0") return true;
+      if (protocol.starts_with("TCP")) sockets += std::stoi(count);
   }
-  return false;
+  return sockets;
 }
 
 bool discard_frames(const Port& port) {
@@ -77,13 +80,13 @@ bool discard_frames(const Port& port) {
   return any;
 }
 
-IsolatedStart await_start(const Process& process, const OpenWatch& data, Deadline deadline,
-                          const std::stop_token& stop) {
+IsolatedStart await_start(const Process& process, int earlier_sockets, const OpenWatch& data,
+                          Deadline deadline, const std::stop_token& stop) {
   for (int before = 0, after = 0; before < idle_polls_before_recovery && after < idle_polls;) {
     if (process.await(Life::gone, Clock::now() + idle_poll))
       return {.ending = process.status().ending};
     if (left(deadline) == Nanos{0} || stop.stop_requested()) return {};
-    if (has_tcp_socket() && std::ranges::all_of(threads_of(process), is_asleep))
+    if (tcp_sockets() > earlier_sockets && std::ranges::all_of(threads_of(process), is_asleep))
       ++(data.all_unopened() ? before : after);
   }
   return {.started = true};
@@ -94,22 +97,31 @@ IsolatedStart await_start(const Process& process, const OpenWatch& data, Deadlin
 IsolatedStart start_isolated(const IsolatedServer& server, Deadline deadline,
                              const std::stop_token& stop) {
   const Fd log = open_or_throw(server.log, O_WRONLY | O_CREAT | O_TRUNC | O_APPEND);
-  SpawnOptions options{.argv = server.command.argv,
-                       .env = server_environment(server.command),
-                       .cwd = server.seen_at,
-                       .out = log.get(),
-                       .err = log.get(),
-                       .variables = server.command.variables};
   const OpenWatch data(server.folder / "data");
   IsolatedStart result;
   discard_frames(server.port);
   in_namespace_of(server.port, [&] {
-    while (has_tcp_socket())  // A starved copy is slow to die.
+    while (tcp_sockets() > 0)  // A starved copy is slow to die.
       if (left(deadline) == Nanos{0} || !sleep_for(idle_poll, stop)) return;
     isolate(server);
-    const Process process(options);
-    if (server.yields) give_idle_priority(process);
-    result = await_start(process, data, deadline, stop);
+    std::deque<Process> processes;
+    // The first one is the init of the others, and cannot end before they are reaped.
+    const std::shared_ptr<void> last_first(nullptr, [&](void* /*none*/) {
+      while (!processes.empty()) processes.pop_back();
+    });
+    for (const Command& command : server.commands) {
+      const int sockets = tcp_sockets();
+      const Process& process =
+          processes.emplace_back(SpawnOptions{.argv = command.argv,
+                                              .env = server_environment(command),
+                                              .cwd = server.seen_at,
+                                              .out = log.get(),
+                                              .err = log.get(),
+                                              .variables = command.variables});
+      if (server.yields) give_idle_priority(process);
+      result = await_start(process, sockets, data, deadline, stop);
+      if (!result.started) break;
+    }
   });
   result.sent_packets = discard_frames(server.port);
   return result;

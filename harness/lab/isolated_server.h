@@ -3,6 +3,7 @@
 #include <filesystem>
 #include <stop_token>
 #include <string>
+#include <vector>
 
 #include "harness/lab/port.h"
 #include "harness/machine.h"
@@ -10,7 +11,7 @@
 namespace clew {
 
 struct IsolatedServer {
-  Command command{};
+  std::vector<Command> commands{};  // Its services: each starts once the one before has.
   const Port& port;
   std::filesystem::path folder{}, seen_at{};  // It sees `folder` at the path `seen_at`.
   std::filesystem::path log{};
@@ -23,7 +24,7 @@ struct IsolatedStart {
   bool sent_packets = false;  // Then its isolation may be why it ended.
 };
 
-// Starts a second copy of a node's server, and kills it once it has started. The copy cannot write
+// Starts a second copy of a node's servers, and kills it once it has started. The copy cannot write
 // outside its folder, and reaches no other process or node. Throws EnvironmentError.
 IsolatedStart start_isolated(const IsolatedServer& server, Deadline deadline,
                              const std::stop_token& stop);

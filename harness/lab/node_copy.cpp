@@ -24,7 +24,7 @@ bool is_made_by_clew(const std::string& name, const Service& service) {
   const std::string log = Machine::log_of(service.name);
   return name == "data" || name == "disk" || name == "disk.log" || name == "settings.txt" ||
          name == log || name.starts_with(log + ".") || name.starts_with("crash-") ||
-         name.starts_with("assertions-") ||
+         name.starts_with("stacks") || name.starts_with("assertions-") ||
          std::ranges::any_of(service.files,
                              [&](const auto& file) { return file.path == name && !file.once; });
 }
@@ -86,22 +86,24 @@ void NodeCopy::write_state(const fs::path& folder) {
   throw HarnessError("copying the data of " + node_.name + " timed out");
 }
 
-std::string NodeCopy::restore(const CrashState& state, const Service& service) {
+std::string NodeCopy::restore(const CrashState& state, const std::vector<Service>& services) {
   fs::remove_all(folder_);
   write_state(folder_);
-  std::string missing = copy_other_files(state, service);
+  std::string missing = copy_other_files(state, services);
   LocalMachine machine({.folder = folder_});
-  put_files(machine, service);
+  for (const Service& service : services) put_files(machine, service);
   return missing;
 }
 
 // The disk has no image of these, so one that has changed since would not match the data.
-std::string NodeCopy::copy_other_files(const CrashState& state, const Service& service) const {
+std::string NodeCopy::copy_other_files(const CrashState& state,
+                                       const std::vector<Service>& services) const {
   const auto then = fs::file_time_type::clock::now() - (Clock::now() - state.at);
   std::string missing;
   for (fs::recursive_directory_iterator it(original_), end; it != end; ++it) {
     const fs::path name = it->path().lexically_relative(original_);
-    if (is_made_by_clew(name, service)) {
+    if (std::ranges::any_of(services,
+                            [&](const Service& each) { return is_made_by_clew(name, each); })) {
       it.disable_recursion_pending();
     } else if (it->is_symlink()) {
       fs::copy_symlink(*it, folder_ / name);
@@ -115,10 +117,12 @@ std::string NodeCopy::copy_other_files(const CrashState& state, const Service& s
   return missing;
 }
 
-IsolatedStart NodeCopy::start(const Service& service, bool yields, Deadline deadline,
+IsolatedStart NodeCopy::start(const std::vector<Service>& services, bool yields, Deadline deadline,
                               const std::stop_token& stop) {
-  return start_isolated({service.command, port_, folder_, original_, scratch_ / "log", yields},
-                        deadline, stop);
+  std::vector<Command> commands(services.size());
+  std::ranges::transform(services, commands.begin(), &Service::command);
+  return start_isolated({commands, port_, folder_, original_, scratch_ / "log", yields}, deadline,
+                        stop);
 }
 
 std::string NodeCopy::log() const {

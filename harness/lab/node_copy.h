@@ -37,15 +37,15 @@ class NodeCopy {
   void count_as_tested(const CrashState& state);  // Of any node.
 
   // Gives the copy the chosen state. Returns a file outside the data folder that it lacks, if any.
-  std::string restore(const CrashState& state, const Service& service);
-  IsolatedStart start(const Service& service, bool yields, Deadline deadline,
+  std::string restore(const CrashState& state, const std::vector<Service>& services);
+  IsolatedStart start(const std::vector<Service>& services, bool yields, Deadline deadline,
                       const std::stop_token& stop);
   std::string log() const;  // The end of that of the last start.
   // Creates `folder`/data with the chosen state.
   void write_state(const std::filesystem::path& folder);
 
  private:
-  std::string copy_other_files(const CrashState& state, const Service& service) const;
+  std::string copy_other_files(const CrashState& state, const std::vector<Service>& services) const;
 
   const Node node_;
   ServedDisk& disk_;

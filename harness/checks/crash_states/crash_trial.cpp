@@ -52,12 +52,12 @@ CrashTrial restore_and_start(const CrashExperiment& it, std::string& log,
   };
   std::string missing;
   try {
-    missing = it.copy.restore(it.state, it.service);
+    missing = it.copy.restore(it.state, it.services);
   } catch (const EnvironmentError& e) { return trial(undecided, e.what()); }
   // A server may repair its files and exit, for its supervisor to start it again.
   for (bool is_retry = false;; is_retry = true) {
     const IsolatedStart start =
-        it.copy.start(it.service, it.yields, Clock::now() + copy_start_timeout, stop);
+        it.copy.start(it.services, it.yields, Clock::now() + copy_start_timeout, stop);
     if (start.started) return trial(started, "");
     if (start.ending.empty())
       return trial(undecided, "it had not started after " + format_duration(copy_start_timeout));

@@ -21,7 +21,7 @@ Nanos last_emptied(const std::string& node, Nanos time, const std::vector<FaultR
 struct CrashExperiment {
   NodeCopy& copy;
   const CrashState& state;  // Its chosen one.
-  const Service& service;
+  const std::vector<Service>& services;
   const System& system;
   bool yields = false;  // See IsolatedServer.
 };

@@ -21,9 +21,6 @@ void CrashStateCheck::start() try {
   auto* lab = dynamic_cast<Lab*>(&cluster);
   if (lab == nullptr || lab->disk(lab->nodes().front()) == nullptr)
     throw EnvironmentError("they need the lab's faulty disks");
-  for (const Node& node : cluster.nodes())
-    if (cluster.machine(node).services().size() != 1)
-      throw EnvironmentError("a node runs several services");
   for (const Node& node : cluster.nodes()) copies_.emplace_back(*lab, node, setting_.seed);
   workers_.emplace_back([this](const std::stop_token& stop) { work(stop); });
 } catch (const std::exception& e) { trouble_ = e.what(); }
@@ -106,7 +103,7 @@ std::optional<CrashStateCheck::Choice> CrashStateCheck::choose() {
 void CrashStateCheck::test(const Choice& choice, const std::stop_token& stop) {
   NodeCopy& copy = *choice.copy;
   // First, so that no fault changes the command after the test of the faults.
-  const Service service = setting_.system.services(setting_.cluster, copy.node()).front();
+  const std::vector<Service> services = setting_.system.services(setting_.cluster, copy.node());
   if (!must_start(choice)) {
     ++skipped_;
     return;
@@ -114,7 +111,7 @@ void CrashStateCheck::test(const Choice& choice, const std::stop_token& stop) {
   for (NodeCopy& each : copies_) each.count_as_tested(choice.state);
   std::string log;
   CrashTrial trial =
-      try_crash_state({copy, choice.state, service, setting_.system, yields_}, log, stop);
+      try_crash_state({copy, choice.state, services, setting_.system, yields_}, log, stop);
   if (trial.result == CrashTrial::Result::undecided && stop.stop_requested()) return;
   trial.time = choice.state.at - run_.zero();
   if (trial.result == CrashTrial::Result::failed) {
