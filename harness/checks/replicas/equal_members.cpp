@@ -6,6 +6,8 @@
 
 #include "checkers/oracles/excuses.h"
 #include "checkers/oracles/scanning_oracle.h"
+#include "harness/fault_effects.h"
+#include "harness/util/nearest.h"
 
 namespace clew {
 namespace {
@@ -111,10 +113,24 @@ std::string left_out(const std::vector<SeenState>& seen) {
   return text;
 }
 
+// A removal that seemed to fail may be committed later, and its node then stays behind.
+std::vector<SeenState> without_the_removed(std::vector<SeenState> seen,
+                                           const std::vector<FaultRecord>& faults) {
+  for (const FaultRecord& fault : faults) {
+    if (fault.error.empty() || !effects_of(fault).changes_membership) continue;
+    for (SeenState& each : seen)
+      if (each.time >= fault.due && (each.settled || each.state.revision == 0) &&
+          contains(nodes_hit(fault.hit), each.node))
+        each.state.error = fault.id + " may have removed it";
+  }
+  return seen;
+}
+
 }  // namespace
 
-std::optional<Verdict> judge_members(const std::vector<SeenState>& seen,
+std::optional<Verdict> judge_members(const std::vector<SeenState>& all,
                                      const std::vector<FaultRecord>& faults) {
+  const std::vector<SeenState> seen = without_the_removed(all, faults);
   std::map<Revision, ToldBy> moments;
   std::set<std::string> members;
   for (const SeenState& each : seen) {

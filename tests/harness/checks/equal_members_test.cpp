@@ -62,6 +62,23 @@ TEST(EqualMembers, WhoStandsElsewhereThoughAllCaughtUpHasMissedOrDoubledAChange)
       << "while the load runs, one is behind";
 }
 
+TEST(EqualMembers, ARemovalThatSeemedToFailExcusesOnlyItsNode) {
+  const std::vector states{seen(9, "n1=a", 30, true), seen(9, "n2=a", 30, true),
+                           seen(9, "n3=b", 29, true)};
+  const auto after_removal = [&](const char* node, const char* error) {
+    const FaultRecord removal{.id = "m",
+                              .fault = "membership",
+                              .kind = "remove",
+                              .due = seconds(1),
+                              .hit = Value::object({{"nodes", Value::List{node}}}),
+                              .error = error};
+    return judge_members(states, {removal})->outcome;
+  };
+  EXPECT_EQ(after_removal("n3", "could not be applied"), Outcome::valid);
+  EXPECT_EQ(after_removal("n2", "could not be applied"), Outcome::invalid);
+  EXPECT_EQ(after_removal("n3", ""), Outcome::invalid);
+}
+
 TEST(EqualMembers, StatesThatBeginAtDifferentRevisionsAreNotCompared) {
   SeenState compacted = seen(9, "n2=x", 30, true);
   compacted.state.compacted = 20;
