@@ -23,4 +23,14 @@ std::optional<std::string_view> Regex::search(std::string_view text) const {
   return std::string_view(found[0].first, found[0].second);
 }
 
+std::optional<std::vector<std::string_view>> Regex::groups(std::string_view text) const {
+  std::cmatch found;
+  if (!std::regex_search(text.data(), text.data() + text.size(), found, compiled_->regex))
+    return std::nullopt;
+  std::vector<std::string_view> groups;
+  for (std::size_t i = 1; i < found.size(); ++i)
+    groups.emplace_back(found[i].first, found[i].second);
+  return groups;
+}
+
 }  // namespace clew

@@ -4,6 +4,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace clew {
 
@@ -16,6 +17,8 @@ class Regex {
 
   // The first match, a part of `text`.
   std::optional<std::string_view> search(std::string_view text) const;
+  // The groups of the first match, from the first parenthesis on.
+  std::optional<std::vector<std::string_view>> groups(std::string_view text) const;
 
  private:
   struct Compiled;

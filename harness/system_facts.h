@@ -18,6 +18,13 @@ struct LogPatterns {
   std::string snapshot_transfer{};   // It begins to receive one.
 };
 
+// Regular expressions for the lines in which a server logs a step of Raft. They have fields such
+// as {term}; see LogFields.
+struct RaftLogPatterns {
+  std::string voted{}, leads{}, term{}, committed{};
+  bool is_durable = false;  // A vote or a term is logged only once it is on disk.
+};
+
 // What a run must know of a system and cannot find out. A TOML file can set every member.
 struct SystemFacts {
   // Its logs.
@@ -46,6 +53,9 @@ struct SystemFacts {
   // Its API.
   std::vector<std::string> edge_cases{};  // Those of edge_case_names that it accepts.
   std::size_t largest_routine_value = 0;  // Outside the fault large-values; 0: no lower limit.
+
+  RaftLogPatterns raft_log{};
+  std::vector<std::string> lacks{};  // Those of feature_names that it does not have at all.
 };
 
 }  // namespace clew

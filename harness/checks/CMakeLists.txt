@@ -5,6 +5,7 @@ clew_library(clew_checks PLUGINS
     crashes/crashes.cpp
     leaders/one_leader.cpp
     member_lists/oracle.cpp member_lists/probe.cpp
+    raft_logs/logged_rules.cpp raft_logs/raft_logs.cpp
     raft_messages/oracle.cpp raft_messages/probe.cpp
     replicas/equal_members.cpp replicas/replica_reader.cpp replicas/replica_reads.cpp replicas/replicas.cpp replicas/state_watch.cpp
     transfers/oracle.cpp transfers/probe.cpp

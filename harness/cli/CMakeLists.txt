@@ -26,6 +26,7 @@ clew_library(clew_cli
     options/masked_options.cpp
     options/notify.cpp
     options/quantities.cpp
+    options/shipped_systems.cpp
     options/ssh_options.cpp
     options/tested_options.cpp
     output.cpp
@@ -60,6 +61,10 @@ clew_library(clew_cli
     ssh_doctor.cpp
     check/transaction_models.cpp
   USES clew_analysis clew_run clew_sim tomlplusplus)
+set(systems ${PROJECT_SOURCE_DIR}/harness/systems)
+set(examples ${systems}/described/example)
+clew_embed_texts(clew_cli shipped_files ${systems}/kafka/* ${systems}/mongodb/* ${systems}/rabbitmq/*
+  ${systems}/examples/clew_client.py ${examples}/postgres* ${examples}/pysyncobj* ${examples}/redis-cluster.toml)
 target_link_libraries(clew_cli_all
   PUBLIC clew_described clew_model_command clew_models clew_reports_all clew_ssh clew_transactions
   PRIVATE LibArchive::LibArchive)

@@ -6,6 +6,7 @@
 #include "checkers/oracles/oracle.h"
 #include "harness/cli/cache.h"
 #include "harness/cli/check/transaction_models.h"
+#include "harness/cli/options/shipped_systems.h"
 #include "harness/defaults.h"
 #include "harness/error.h"
 #include "harness/nemesis.h"
@@ -72,13 +73,23 @@ void tell_system(Item& item, const Registry<System>::Entry& entry) {
     item.details.emplace_back(mode, promise_of(*entry.make(in_mode(defaults, mode))));
   item.details.emplace_back("verbs", joined(system->speaks()));
   item.details.emplace_back("versions", versions_of(*system));
+  if (is_shipped(item.name)) item.details.emplace_back("file", file_of_system(item.name));
   const std::string ran = joined(versions_run(item.name));
   item.details.emplace_back("ran here", ran.empty() ? "none yet" : ran);
 }
 
+// Returns those that cannot be used, and why.
+std::map<std::string, std::string> load_all_systems() {
+  std::map<std::string, std::string> mistakes = add_described_systems();
+  for (const std::string& name : shipped_systems()) try {
+      load_system(name);
+    } catch (const EnvironmentError& e) { mistakes[name] = e.what(); }
+  return mistakes;
+}
+
 // Those that files of this folder describe, too.
 std::vector<Item> systems() {
-  const auto mistakes = add_described_systems();
+  const auto mistakes = load_all_systems();
   std::vector<Item> items = plugins<System>(fitting_workloads);
   for (Item& item : items) tell_system(item, SystemRegistry::instance().find("system", item.name));
   for (const auto& [name, mistake] : mistakes)
@@ -114,8 +125,8 @@ void add_versions(std::vector<Item>& items, const std::string& system, const Ser
 
 std::vector<Item> versions(const std::string& system) {
   std::map<std::string, std::string> mistakes;
-  if (system.empty()) mistakes = add_described_systems();
-  if (is_described(system)) add_described_system(system, system);
+  if (system.empty()) mistakes = load_all_systems();
+  load_system(system);
   if (!system.empty()) SystemRegistry::instance().find("system", system);
   std::vector<Item> items;
   for (const auto& [name, mistake] : mistakes)

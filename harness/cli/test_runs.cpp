@@ -36,6 +36,7 @@
 #include "harness/store/store.h"
 #include "harness/system.h"
 #include "harness/systems/described/described_system.h"
+#include "harness/systems/described/has_description.h"
 #include "harness/systems/servers.h"
 #include "harness/util/cpu_model.h"
 #include "nemesis/schedule/plan.h"
@@ -237,6 +238,8 @@ std::unique_ptr<System> prepared_system(const TestArguments& test, const Voice& 
 
 void check_tests(const TestArguments& test, std::uint64_t seed) {
   const auto system = checked_system(test);
+  if (const auto* described = dynamic_cast<const HasDescription*>(system.get()))
+    described->try_client();
   (void)nodes_with_access(test);
   need_writable_store(fs::path(test.store) / job_folder(test));
   for (int run = 0; run < test.test_count; ++run)

@@ -4,14 +4,18 @@ clew_library(clew_system_tools
     attached_system.cpp
     description_format.cpp
     existing_cluster.cpp
+    features.cpp
     go_alarms.cpp
     large_value.cpp
     leftovers.cpp
+    log_fields.cpp
     node_http.cpp
     read_modify_write.cpp
     readiness.cpp
     runtime_alarms.cpp
     servers.cpp
+    setup_command.cpp
+    stacks.cpp
     stored_value.cpp
     txn_parts.cpp
     txn_steps.cpp

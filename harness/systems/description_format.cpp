@@ -38,4 +38,12 @@ std::string description_to_keep(const std::string& system) {
   return loaded_or_empty(system).to_keep;
 }
 
+bool is_toml_system(const std::string& system) {
+  return is_described(system) || loaded_systems().contains(system);
+}
+
+std::map<std::string, std::string> defaults_of_system(const std::string& system) {
+  return loaded_or_empty(system).defaults;
+}
+
 }  // namespace clew

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <filesystem>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -16,6 +17,7 @@ class DescriptionFormat {
     std::vector<ExistingNode> existing{};  // See existing_nodes().
     std::string to_keep{};                 // See description_to_keep().
     std::vector<KnownIssue> known_issues{};
+    std::map<std::string, std::string> defaults{};
   };
 
   virtual ~DescriptionFormat() = default;

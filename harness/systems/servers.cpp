@@ -117,15 +117,18 @@ void need_hash(const fs::path& program, std::string_view sha256) {
                            std::string(sha256));
 }
 
-void run_fetch_command(const ServerSource& source, const fs::path& root, Deadline deadline) {
+void run_fetch_command(const ServerSource& source, const fs::path& root,
+                       const fs::path& destination, Deadline deadline) {
   fs::remove_all(root);
   fs::create_directories(root);
-  fetch_step({"/bin/sh", "-ec", std::string(source.main)}, root, deadline);
+  fetch_step({"/usr/bin/env", "CLEW_DESTINATION=" + destination.string(), "/bin/sh", "-ec",
+              std::string(source.main)},
+             root, deadline);
   if (fs::exists(root / source.program)) need_hash(root / source.program, source.sha256);
 }
 
 fs::path fill(const ServerSource& source, const std::string& version, const fs::path& aside,
-              Deadline deadline) {
+              const fs::path& destination, Deadline deadline) {
   const fs::path root = aside / "root";
   switch (source.kind) {
     case SourceKind::debian:
@@ -148,7 +151,7 @@ fs::path fill(const ServerSource& source, const std::string& version, const fs::
                                                           .main = std::string(source.main)},
                       aside, root / source.program, deadline);
       break;
-    case SourceKind::command: run_fetch_command(source, root, deadline); break;
+    case SourceKind::command: run_fetch_command(source, root, destination, deadline); break;
     case SourceKind::path: break;  // It is never fetched.
   }
   const fs::path program = root / source.program;
@@ -337,7 +340,9 @@ Servers::Program Servers::fetch(const std::string& version, const fs::path& cach
                   .patience = is_built(*source) ? Nanos(build_limit) : Nanos(download_limit),
                   .tell = tell_,
                   .fill = [&](const fs::path& aside, Deadline deadline) {
-                    const fs::path folder = fill(*source, version, aside, deadline);
+                    const fs::path folder =
+                        fill(*source, version, aside, cache / folder_of(table_, *source, version),
+                             deadline);
                     const std::string found = version_of(folder / source->program);
                     if (!table_.described && !version.empty() && !found.empty() && found != version)
                       throw EnvironmentError("it has " + found + " now");

@@ -34,7 +34,7 @@ class Node(http.server.BaseHTTPRequestHandler):
             return (200, store.data[self.path]) if self.path in store.data else (404, None)
         if self.server.address != store.leader:
             return 421, {"leader": store.hint or store.leader}
-        if self.command == "POST" and store.data.get(self.path) != value[0]:
+        if self.command == "POST" and store.data.get(self.path) != (None if value[0] == "null" else value[0]):
             return 409, None
         store.data[self.path] = value[1] if self.command == "POST" else value
         return 200, None
@@ -55,6 +55,8 @@ class Node(http.server.BaseHTTPRequestHandler):
 
 
 class Writes(unittest.TestCase):
+    system = SYSTEM
+
     def setUp(self):
         self.home = Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.data, self.lock, self.nodes, self.hint = {}, threading.Lock(), [], None
@@ -67,7 +69,7 @@ class Writes(unittest.TestCase):
         self.leader = self.nodes[0]
 
     def clew(self, rule, code=0):
-        (self.home / "my.toml").write_text(SYSTEM.replace("NODES", json.dumps(self.nodes)).replace("RULE", rule))
+        (self.home / "my.toml").write_text(self.system.replace("NODES", json.dumps(self.nodes)).replace("RULE", rule))
         done = subprocess.run([CLEW, "test", "my.toml", "-q", "--time-limit=1", "--rate=400"],
                               cwd=self.home, capture_output=True, text=True, timeout=200, check=False)
         self.assertEqual(done.returncode, code, done.stdout + done.stderr)
@@ -85,6 +87,12 @@ class Writes(unittest.TestCase):
     def test_a_hint_in_the_body_or_a_header_is_followed(self):
         for place in "/leader", "X-Leader":
             self.assertEqual(self.nodes_that_write(f"{{ status = 421, leader = '{place}' }}"), {"n1", "n2", "n3"})
+            self.assertIn('"node":"n3","served_by":"n1"', (self.home / "store/latest/history.jsonl").read_text())
+
+    def test_values_can_be_sent_as_strings(self):
+        self.system = SYSTEM.replace("{value}", "{value:string}").replace("{old}, {new}", "{old:string}, {new:string}")
+        self.clew("421")
+        self.assertEqual({type(value) for value in self.data.values()}, {str})
 
     def test_a_useless_hint_leaves_a_failure(self):
         for self.hint in "nobody", self.nodes[1]:

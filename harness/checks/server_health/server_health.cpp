@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <array>
 #include <cstdlib>
+#include <istream>
+#include <set>
 
 #include "checkers/oracles/excuses.h"
 #include "checkers/oracles/log_quote.h"
@@ -13,6 +15,7 @@
 #include "harness/checks/server_health/probe.h"
 #include "harness/fault_effects.h"
 #include "harness/known_issue.h"
+#include "harness/systems/stacks.h"
 #include "harness/util/nearest.h"
 
 namespace clew {
@@ -295,9 +298,16 @@ class HealthScan final : public VerdictScan {
  public:
   explicit HealthScan(const RunEvidence& run)
       : run_(run), search_(run.alarms), health_(run.alarms) {
+    // A dump that we asked for names functions such as "corrupt.go", and reports nothing by that.
+    std::set<std::string> dumped;
+    run.read_node_files(stacks_file,
+                        [&](const auto& /*node*/, const auto& /*name*/, std::istream& text) {
+                          for (std::string line; std::getline(text, line);)
+                            if (search_.may_match(line) && is_stack_line(line)) dumped.insert(line);
+                        });
     if (!run.alarms.empty())
       run.read_logs([&](const auto& node, const auto& line) {
-        if (search_.may_match(line)) health_.hear(node, line);
+        if (search_.may_match(line) && !dumped.contains(line)) health_.hear(node, line);
       });
   }
 

@@ -8,6 +8,7 @@
 #include "harness/cli/options/manual.h"
 #include "harness/cli/options/parse_error.h"
 #include "harness/error.h"
+#include "harness/systems/described/described_system.h"
 
 namespace clew {
 namespace {
@@ -63,6 +64,21 @@ bool parse(CLI::App& app, const std::vector<std::string>& words) {
   return false;
 }
 
+// The [defaults] of a TOML file count as typed, so a run records them. Returns those that it added.
+Origins add_system_defaults(std::vector<std::string>& words, const std::string& system,
+                            const OptionSet& options) {
+  Origins added;
+  for (const auto& [option, value] : defaults_of_system(system)) {
+    const std::string flag = "--" + option;
+    if (options.given(flag.c_str()) ||
+        (option == "nodes" && (options.given("--nodes-file") || options.given("--existing"))))
+      continue;
+    words.insert(std::ranges::find(words, "--"), flag + "=" + value);
+    added[option] = system + ": [defaults]";
+  }
+  return added;
+}
+
 }  // namespace
 
 std::optional<Arguments> parse_arguments(const std::vector<std::string>& words) {
@@ -76,8 +92,8 @@ std::optional<Arguments> parse_arguments(const std::vector<std::string>& words) 
   // An alias is known only to its command, and a file may have options of any.
   const bool is_named = SubcommandRegistry::instance().entries().contains(words[1]);
   const std::string_view only = is_named ? std::string_view(words[1]) : std::string_view();
-  CommandLine line(chosen_plugins(table_of(CommandLine({}, only).app), words, config),
-                   config.file().empty() ? only : std::string_view());
+  const ChosenPlugins chosen = chosen_plugins(table_of(CommandLine({}, only).app), words, config);
+  CommandLine line(chosen, config.file().empty() ? only : std::string_view());
   if (is_named && std::ranges::count(words, "--help-all") > 0) {
     std::fputs(help_text(row_of(*line.app.get_subcommand(words[1]))).c_str(), stdout);
     return std::nullopt;
@@ -86,6 +102,12 @@ std::optional<Arguments> parse_arguments(const std::vector<std::string>& words) 
   if (!parse(line.app, words)) return std::nullopt;
   const std::string name = line.app.get_subcommands().front()->get_name();
   auto& [command, options] = line.commands.at(name);
+  std::vector<std::string> all = words;
+  if (const Origins added = add_system_defaults(all, name == "test" ? chosen.system : "", options);
+      !added.empty())
+    try {
+      return parse_arguments(all);
+    } catch (const UsageError& e) { throw UsageError(located(added, e.what())); }
   Invocation call{.words = config.words(words, name), .origins = config.origins(name)};
   try {
     call.voice = options.voice();

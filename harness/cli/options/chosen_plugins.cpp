@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "harness/cli/options/chosen_system.h"
+#include "harness/cli/options/shipped_systems.h"
 #include "harness/run/spec.h"
 #include "harness/system.h"
 #include "harness/systems/described/described_system.h"
@@ -54,7 +55,8 @@ TypedOption read_option(const CommandRow& command, const std::string& word) {
 // Of what was typed: the word that names a system, and the value of --workload.
 ChosenPlugins typed_plugins(const CommandRow& command, const std::vector<std::string>& words) {
   const auto is_system = [](const std::string& word) {
-    return SystemRegistry::instance().entries().contains(word) || is_described(word);
+    return SystemRegistry::instance().entries().contains(word) || is_described(word) ||
+           is_shipped(word);
   };
   ChosenPlugins typed;
   for (std::size_t i = 2; i < words.size(); ++i) {
@@ -73,6 +75,13 @@ ChosenPlugins typed_plugins(const CommandRow& command, const std::vector<std::st
   return typed;
 }
 
+void need_known_system(const std::string& system) {
+  std::vector<std::string> known = shipped_systems();
+  for (const auto& [name, entry] : SystemRegistry::instance().entries()) known.emplace_back(name);
+  std::ranges::sort(known);
+  if (!contains(known, system)) throw UsageError(unknown_name("system", system, known));
+}
+
 }  // namespace
 
 ChosenPlugins chosen_plugins(const CommandTable& table, const std::vector<std::string>& words,
@@ -84,17 +93,19 @@ ChosenPlugins chosen_plugins(const CommandTable& table, const std::vector<std::s
   ChosenPlugins chosen = typed_plugins(*command, words);
   chosen.command = command->name;
   if (!test && !certify) chosen.system.clear();  // It was a file.
-  if (is_described(chosen.system)) add_described_system(chosen.system, chosen.system);
-  if (!chosen.system.empty()) SystemRegistry::instance().find("system", chosen.system);
+  load_system(chosen.system);
+  if (!chosen.system.empty()) need_known_system(chosen.system);
   if (certify) return {.system = chosen.system, .command = chosen.command};
   if (!chosen.workload.empty()) WorkloadRegistry::instance().find("workload", chosen.workload);
   // A name of the file that there is none of is told later, with its line.
   if (test && chosen.system.empty()) {
     chosen.system = read_system(config.value("test", "system")).name;
-    if (is_described(chosen.system)) add_described_system(chosen.system, chosen.system);
+    load_system(chosen.system);
   }
   if (chosen.workload.empty()) chosen.workload = config.value(command->name, "workload");
   if (!SystemRegistry::instance().entries().contains(chosen.system)) chosen.system.clear();
+  if (test && chosen.workload.empty())
+    chosen.workload = defaults_of_system(chosen.system)["workload"];
   if (test && chosen.workload.empty()) chosen.workload = RunOptions().workload;
   if (!WorkloadRegistry::instance().entries().contains(chosen.workload)) chosen.workload.clear();
   return chosen;

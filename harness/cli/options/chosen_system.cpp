@@ -20,7 +20,7 @@ SystemWord read_system(const std::string& word) {
 
 Options expanded_options(const TestArguments& test) {
   Options options = test.system_options;
-  if (is_described(test.system)) return options;
+  if (is_toml_system(test.system)) return options;
   for (auto [name, values] : test.system_options.all()) {
     for (std::string& value : values) value = expand_references(value);
     options.set(name, std::move(values));
@@ -45,7 +45,7 @@ std::unique_ptr<System> make_system(const TestArguments& test) {
   if (!test.versions) return system;
   auto* versions = dynamic_cast<HasVersions*>(system.get());
   if (versions == nullptr)
-    throw UsageError(is_described(test.system)
+    throw UsageError(is_toml_system(test.system)
                          ? test.asked_system() + ": " + test.system +
                                " has no [versions]; write there \"1.1\" = \"{here}/my-server-1.1\""
                          : test.asked_system() + ": clew gets no versions of " + test.system +

@@ -38,7 +38,7 @@ std::vector<ExistingNode> typed_nodes(const TestArguments& test, const std::stri
   for (std::string word; std::getline(words, word, ',');) {
     const auto node = parse_existing_node(word);
     if (!node) throw UsageError("--nodes: '" + word + "' is not an address; " + mend);
-    if (node->port != 0 && is_described(test.system))
+    if (node->port != 0 && is_toml_system(test.system))
       throw UsageError("--nodes: the port is that of [client] in " + test.system +
                        "; leave it out");
     nodes.push_back(*node);

@@ -4,6 +4,7 @@
 
 #include "harness/cli/options/arguments.h"
 #include "harness/cli/options/chosen_system.h"
+#include "harness/cli/options/shipped_systems.h"
 #include "harness/cli/options/test_arguments.h"
 #include "harness/cli/options/tested_options.h"
 #include "harness/error.h"
@@ -45,7 +46,7 @@ TestArguments arguments_of(const RunInfo& run, const std::filesystem::path& fold
   if (const auto kept = folder / "system.toml"; std::filesystem::exists(kept))
     for (const std::string& word : run.argv)
       if (const std::string name = read_system(word).name;
-          is_described(name) && title_of(name) == run.system)
+          (is_described(name) || is_shipped(name)) && title_of(name) == run.system)
         add_described_system(name, kept);
   const TestArguments typed = parse_test(run.argv);
   const auto defaults = recorded_defaults(run, typed);

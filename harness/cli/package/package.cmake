@@ -75,6 +75,11 @@ install_examples(library checkers/library/example)
 install_examples(models checkers/custom/example)
 install_examples(schedules nemesis/schedules)
 install_examples(systems harness/systems/described/example)
+foreach(system kafka mongodb rabbitmq)
+  install_examples(systems harness/systems/${system})
+endforeach()
+install(FILES ${PROJECT_SOURCE_DIR}/harness/systems/examples/clew_client.py
+  DESTINATION ${CMAKE_INSTALL_DATADIR}/clew/examples/systems COMPONENT program)
 
 install(CODE "
   set(programs [[$<TARGET_FILE:clew>;$<TARGET_FILE:clew-verify>]])

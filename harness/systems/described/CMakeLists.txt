@@ -18,11 +18,13 @@ clew_library(clew_described PLUGINS
     led_system.cpp
     masked_description.cpp
     node_requests.cpp
+    node_sections.cpp
     optional_sections.cpp
     plain_system.cpp
     programs.cpp
     redirect.cpp
     rehearsal.cpp
+    start_steps.cpp
     template_text.cpp
     described_tls.cpp
   USES clew_external_client clew_secrets clew_store clew_system_tools)

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <sstream>
 
 #include "harness/error.h"
 #include "harness/io/base64.h"
@@ -101,6 +102,22 @@ std::optional<Value> item_of(const Value& entry, const DescribedVerb& verb,
 StoreAnswer::StoreAnswer(const RedisReply& reply)
     : is_error_(reply.is(RedisReply::Kind::error)), body_(reply.text), parsed_(true) {
   if (!is_error_) json_ = value_of_reply(reply);
+}
+
+StoreAnswer StoreAnswer::output(std::string text) {
+  StoreAnswer answer(0, std::move(text));
+  if (answer.json()) return answer;
+  Value::List words;
+  std::istringstream in(answer.body_);
+  for (std::string word; in >> word;) words.push_back(value_in_text(word));
+  answer.json_ = Value(std::move(words));
+  return answer;
+}
+
+StoreAnswer StoreAnswer::refusal(std::string why) {
+  StoreAnswer answer(0, std::move(why));
+  answer.is_error_ = answer.parsed_ = true;
+  return answer;
 }
 
 bool StoreAnswer::is_trouble() const {

@@ -20,6 +20,9 @@ class StoreAnswer {
   StoreAnswer(int status, std::string body)
       : status_(status), body_(std::move(body)) {}  // Over HTTP.
   explicit StoreAnswer(const RedisReply& reply);
+  // Of a command or a client program. Output that is no JSON counts as the list of its words.
+  static StoreAnswer output(std::string text);
+  static StoreAnswer refusal(std::string why);
 
   bool fits(const std::vector<AnswerRule>& rules) const;
   // Of rules that do not match: whether one was probably meant to, and needs a status for that.
@@ -44,8 +47,8 @@ class StoreAnswer {
   bool fits(const AnswerRule& rule) const;
   const std::optional<Value>& json() const;
 
-  int status_ = 0;         // 0: of Redis.
-  bool is_error_ = false;  // Of Redis; `body_` is its text.
+  int status_ = 0;         // 0: not over HTTP.
+  bool is_error_ = false;  // Likewise; `body_` is its text.
   std::string body_{};
   mutable std::optional<Value> json_{};
   mutable bool parsed_ = false;

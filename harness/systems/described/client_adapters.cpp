@@ -5,6 +5,7 @@
 
 #include "harness/convert_strings.h"
 #include "harness/systems/described/description.h"
+#include "harness/systems/described/node_named.h"
 #include "harness/systems/large_value.h"
 
 namespace clew {
@@ -57,6 +58,15 @@ std::unique_ptr<Client> with_local_reads(std::unique_ptr<Client> client) {
                                            if (op.f == "read") op.f = local_read;
                                            return inner.invoke(op, deadline);
                                          });
+}
+
+std::unique_ptr<Client> with_node_names(std::unique_ptr<Client> client, const Cluster& cluster) {
+  return std::make_unique<AdaptedClient>(
+      std::move(client), [&cluster](Client& inner, const Op& op, Deadline deadline) {
+        Completion done = inner.invoke(op, deadline);
+        if (!done.served_by.empty()) done.served_by = node_named(done.served_by, cluster);
+        return done;
+      });
 }
 
 }  // namespace clew

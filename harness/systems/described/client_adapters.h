@@ -3,6 +3,7 @@
 #include <memory>
 
 #include "harness/client.h"
+#include "harness/cluster.h"
 
 namespace clew {
 
@@ -17,5 +18,8 @@ std::unique_ptr<Client> with_sound_revisions(std::unique_ptr<Client> client, boo
 
 // Sends each read as a local-read.
 std::unique_ptr<Client> with_local_reads(std::unique_ptr<Client> client);
+
+// A client program names the node that answered by its name, address or number.
+std::unique_ptr<Client> with_node_names(std::unique_ptr<Client> client, const Cluster& cluster);
 
 }  // namespace clew

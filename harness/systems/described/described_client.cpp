@@ -112,6 +112,7 @@ DescribedReply DescribedClient::ask(const Op& op, const DescribedVerb& verb, Dea
     if (connection == nullptr)
       return {.error = "sent to " + to.address + ", where no node of this cluster serves clients"};
     DescribedReply reply = connection->ask(verb.request, own, others_, deadline, to);
+    reply.node = connection->node().name;
     if (const std::string leader = hinted_leader(reply, verb, cluster_);
         !leader.empty() && op.f != local_read && hops < most_hops) {
       to = {.address = system_.client_address(cluster_.node(leader))};
@@ -145,6 +146,7 @@ Completion DescribedClient::perform(const Op& op, Deadline deadline) {
   in_trouble_ = answered_ && reply.answer->is_trouble();
   understood_ = false;
   Completion done = judge(op, verb->second, reply);
+  if (answered_) done.served_by = reply.node;
   if (done.kind == Kind::ok && !verb->second.revision_at.empty())
     if (const auto revision = reply.answer->number(verb->second.revision_at))
       done.revision = recorded_revision(*revision);

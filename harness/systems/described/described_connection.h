@@ -20,6 +20,7 @@ struct DescribedReply {
   bool sent = false;
   std::string error{};
   std::map<std::string, std::string> headers{};
+  std::string node{};  // That was asked last.
 };
 
 // The connection to one node, in the protocol of what is sent.
@@ -38,6 +39,7 @@ class DescribedConnection {
   // another node answered to the same.
   DescribedReply ask(const RequestTemplate& request, const Variables& own, const Variables& others,
                      Deadline deadline, const Redirect& sent_by = {});
+  const Node& node() const { return node_; }
 
  private:
   DescribedReply ask_http(const HttpRequest& request, const RequestTemplate& source,

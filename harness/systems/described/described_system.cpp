@@ -102,7 +102,8 @@ class TomlFormat final : public DescriptionFormat {
 
   Loaded load(const std::string& system, const fs::path& file) const override {
     const Kept& kept = register_description(system, file);
-    return {kept.description.existing, text_to_keep(kept), kept.description.known_issues};
+    return {kept.description.existing, text_to_keep(kept), kept.description.known_issues,
+            kept.description.defaults};
   }
 };
 

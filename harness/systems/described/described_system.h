@@ -44,4 +44,10 @@ std::vector<KnownIssue> known_issues_of(const std::string& system);
 // a system that has none.
 std::string description_to_keep(const std::string& system);
 
+// Whether a file defines it: the user's, or one that ships with clew and has been added.
+bool is_toml_system(const std::string& system);
+
+// The [defaults] of its file, by option.
+std::map<std::string, std::string> defaults_of_system(const std::string& system);
+
 }  // namespace clew

@@ -11,6 +11,7 @@
 #include "harness/systems/described/described_verb.h"
 #include "harness/systems/described/described_version.h"
 #include "harness/systems/described/known_issue_table.h"
+#include "harness/systems/described/node_sections.h"
 #include "harness/systems/described/optional_sections.h"
 #include "harness/systems/described/toml_section.h"
 #include "harness/systems/runtime_alarms.h"
@@ -35,7 +36,7 @@ class DescriptionReader {
                       "log",           "settings",    "compact",   "snapshot",      "defragment",
                       "largest-value", "raised-load", "isolation", "single-server", "tls",
                       "edge-cases",    "log-segment", "verified",  "known_issue",   "witnesses",
-                      "facts"});
+                      "facts",         "setup",       "ready",     "stacks",        "defaults"});
     out_.summary = root_.text("summary", "defined by " + out_.file.string());
     if (const toml::node* folder = root_.find("folder")) {
       out_.folder = root_.text(*folder, "folder");
@@ -61,12 +62,11 @@ class DescriptionReader {
                        "command = [\"{here}/my-store\", \"--listen={address}:8080\"]");
     client();
     out_.tls = tls_in(out_, root_);
-    for (const TomlSection& section : root_.sections("leader")) leader(section);
-    for (const TomlSection& section : root_.sections("members")) members(section);
+    read_node_sections(out_, root_);
     for (const TomlSection& section : root_.sections("promises")) promises(section);
     out_.isolation = isolation_in(root_, out_.options);
     out_.single_server = root_.flag("single-server");
-    read_optional_sections(out_, root_, option_names_);
+    read_optional_sections(out_, root_);
   }
 
  private:
@@ -191,13 +191,9 @@ class DescriptionReader {
   }
 
   void service(const TomlSection& section) {
-    section.need_known({"name", "command", "environment", "files", "globals", "ready-port"});
-    std::vector<std::string> known{"node",   "number", "address", "data",
-                                   "folder", "here",   "nodes",   "joining"};
-    known.insert(known.end(), option_names_.begin(), option_names_.end());
-    for (const DescribedList& list : out_.lists) known.push_back(list.name);
-    for (const ServerSetting& setting : out_.settings) known.push_back(setting.name);
-    if (!out_.versions.empty()) known.insert(known.end(), {"program", "version"});
+    section.need_known(
+        {"name", "command", "environment", "files", "globals", "ready-port", "setup"});
+    const std::vector<std::string> known = out_.node_variables();
     DescribedService service{.name = section.text("name"),
                              .ready_port = section.port("ready-port"),
                              .line = section.line()};
@@ -216,6 +212,9 @@ class DescriptionReader {
       service.files.emplace_back(name, section.filled(*node, name, known));
     }
     service.globals = globals_in(section, known);
+    service.setup = words_in(section, "setup", known);
+    if (!service.setup.empty() && !service.globals.empty())
+      section.fail("has setup and globals, which exclude each other: remove one");
     need_own_name(section, service);
     out_.services.push_back(std::move(service));
   }
@@ -287,12 +286,15 @@ class DescriptionReader {
   // It says itself what it speaks, but only once it runs.
   void client_program(const TomlSection& section) {
     for (const auto& [verb, node] : section.members())
-      if (node->is_table())
+      if (node->is_table() && verb != "environment")
         section.fail(*node, "[client] has a command, which makes the requests: remove [client." +
                                 verb + "], or command");
-    section.need_known({"port", "command", "verbs"});
+    section.need_known({"port", "command", "verbs", "environment"});
     std::vector<std::string> variables{"here"};
     variables.insert(variables.end(), option_names_.begin(), option_names_.end());
+    if (!out_.versions.empty()) variables.insert(variables.end(), {"program", "version"});
+    for (const auto& [name, node] : section.members("environment"))
+      out_.client_environment.emplace_back(name, section.filled(*node, name, variables));
     const toml::node& command = *section.find("command");
     if (command.as_array() == nullptr || command.as_array()->empty())
       section.fail(command, "command must be a list of words, such as [\"{here}/my-client\"]");
@@ -301,60 +303,6 @@ class DescriptionReader {
     std::vector<std::string> verbs = section.texts("verbs");
     if (verbs.empty()) verbs = {"read", "write", "cas"};
     for (const std::string& verb : verbs) out_.speaks[verb] = section.line();
-  }
-
-  void leader(const TomlSection& section) {
-    section.need_known({"request", "redis", "headers", "body", "leader", "me", "term"});
-    LeaderQuestion question;
-    std::vector<std::string> variables{"node", "address"};
-    variables.insert(variables.end(), option_names_.begin(), option_names_.end());
-    question.request = request_in(section, variables);
-    const auto place = [&](const char* key) {
-      const toml::node* node = section.find(key);
-      return node == nullptr ? "" : pointer_in(section, *node, key);
-    };
-    const toml::node* leader = section.find("leader");
-    if (leader != nullptr && !leader->is_string())
-      question.leads = rules_in(section, "leader", question.request.is_redis());
-    else
-      question.leader_at = place("leader");
-    question.me_at = place("me");
-    question.term_at = place("term");
-    if (leader == nullptr || question.term_at.empty())
-      section.fail(
-          "needs leader and term: their places in the response, such as leader = \"/leader\", or "
-          "how to recognize a leader, such as leader = { at = \"/state\", is = \"Leader\" }");
-    out_.leader = std::move(question);
-  }
-
-  void members(const TomlSection& section) {
-    if (!out_.leader)
-      section.fail("needs [leader], too: the member list is requested from the leader");
-    section.need_known({"request", "redis", "headers", "body", "each", "id", "node", "learner",
-                        "started", "joining", "add", "add-learner", "promote", "remove",
-                        "transfer"});
-    std::vector<std::string> variables{"node", "address"};
-    variables.insert(variables.end(), option_names_.begin(), option_names_.end());
-    MembersQuestion question{.list = request_in(section, variables),
-                             .joining = section.text("joining")};
-    for (const auto& [key, place] :
-         {std::pair{"each", &question.each_at}, std::pair{"id", &question.id_at},
-          std::pair{"node", &question.node_at}, std::pair{"learner", &question.learner_at},
-          std::pair{"started", &question.started_at}})
-      if (const toml::node* node = section.find(key)) *place = pointer_in(section, *node, key);
-    if (question.id_at.empty() || question.node_at.empty())
-      section.fail(
-          "needs id and node: where each member has them, such as id = \"/id\" and node = "
-          "\"/address\"");
-    for (const char* change : {"add", "add-learner", "promote", "remove", "transfer"}) {
-      for (const TomlSection& inner : section.sections(change)) {
-        inner.need_known({"request", "redis", "headers", "body"});
-        std::vector<std::string> known = variables;
-        known.emplace_back(std::string_view(change).starts_with("add") ? "number" : "id");
-        question.changes[change] = request_in(inner, known);
-      }
-    }
-    out_.members = std::move(question);
   }
 
   static Guaranteed level_in(const TomlSection& section, const toml::node& node,
@@ -408,8 +356,19 @@ class DescriptionReader {
 bool RequestTemplate::uses(std::string_view variable) const {
   const auto has = [&](const Template& text) { return contains(text.names(), variable); };
   return has(path) || has(body) || std::any_of(words.begin(), words.end(), has) ||
+         std::ranges::any_of(command, has) ||
          std::any_of(headers.begin(), headers.end(),
                      [&](const auto& header) { return has(header.second); });
+}
+
+std::vector<std::string> Description::node_variables() const {
+  std::vector<std::string> known{"node",   "number", "address", "data",
+                                 "folder", "here",   "nodes",   "joining"};
+  for (const DescribedOption& option : options) known.push_back(option.name);
+  for (const DescribedList& list : lists) known.push_back(list.name);
+  for (const ServerSetting& setting : settings) known.push_back(setting.name);
+  if (!versions.empty()) known.insert(known.end(), {"program", "version"});
+  return known;
 }
 
 std::string Description::client_address(const Node& node) const {

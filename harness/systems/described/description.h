@@ -45,12 +45,16 @@ struct AnswerRule {
   bool names_error() const { return !text.empty() || (is && !is->is_bool()); }
 };
 
-// What is sent: a request of HTTP, or the words of a Redis command.
+// What is sent: a request of HTTP, or the words of a Redis command. Outside [client], it may also
+// be a command to run or an operation of the client program.
 struct RequestTemplate {
   std::string method{};
   Template path{}, body{};
   std::vector<std::pair<std::string, Template>> headers{};
   std::vector<Template> words{};
+  std::vector<Template> command{};
+  std::string operation{};  // `body` is its value.
+  std::uint16_t port = 0;   // 0: that of the clients.
 
   bool is_redis() const { return !words.empty(); }
   bool uses(std::string_view variable) const;
@@ -93,7 +97,6 @@ inline bool is_read_only(std::string_view verb) {
 // How a node reports what its replica holds.
 struct StateRequest {
   RequestTemplate request{};
-  std::uint16_t port = 0;  // 0: that of the clients.
   // JSON pointers. Without `hash_at` the whole body is the state.
   std::string hash_at{}, revision_at{}, compacted_at{};
   int line = 0;
@@ -106,6 +109,17 @@ struct DescribedService {
   std::vector<std::pair<std::string, Template>> files{};
   std::vector<std::pair<std::string, Template>> globals{};  // By symbol.
   std::uint16_t ready_port = 0;  // The next service waits until somebody listens there; 0: no.
+  int line = 0;
+  std::vector<Template> setup{};  // Runs on the node before a start with an empty data folder.
+};
+
+// A [[setup]] or a [ready]: it is tried after the first start until it succeeds.
+struct StartStep {
+  std::string name{};
+  RequestTemplate request{};
+  std::vector<AnswerRule> ok{};  // Empty: any success.
+  std::string log{};             // In place of a request: a regular expression for a line.
+  bool on_each_node = false;     // Otherwise on the first.
   int line = 0;
 };
 
@@ -202,6 +216,13 @@ struct Description {
   bool raised_load = false;
   bool verified = false;             // A wrong result of a trial request is no mistake in the file.
   std::vector<Untested> unusable{};  // Operations whose tables lack what a workload needs.
+  std::vector<StartStep> start_steps{};
+  std::optional<RequestTemplate> stacks{};
+  std::vector<std::pair<std::string, Template>> client_environment{};
+  std::map<std::string, std::string> defaults{};  // Of options of clew test.
+
+  // The variables of a service, and of a request to a node.
+  std::vector<std::string> node_variables() const;
 
   // Where a node listens for clients: "10.88.0.1:8080", without a port where the file has none.
   std::string client_address(const Node& node) const;

@@ -24,6 +24,9 @@ class GuardedSystem final : public Base, public HasDescription {
 
   std::vector<ReferenceUse> references() const override { return references_; }
   void need_programs() const override { need_described_programs(this->what(), this->options()); }
+  void try_client() const override {
+    if (has_local_client(this->what())) redacting_errors([this] { this->need_spoken(); });
+  }
   std::string place_of(const std::string& operation) const override {
     return this->what().place(this->what().speaks.at(operation));
   }

@@ -15,6 +15,8 @@ class HasDescription {
   virtual std::vector<ReferenceUse> references() const = 0;
   // Throws if a program that the file names is missing. Starts nothing.
   virtual void need_programs() const = 0;
+  // Starts its client program for a moment, as a run does first, and throws likewise.
+  virtual void try_client() const {}
   // Where the file defines one of its operations: "my.toml:12".
   virtual std::string place_of(const std::string& operation) const = 0;
 };

@@ -20,21 +20,24 @@ bool says_yes(const std::optional<Value>& value) {
 
 }  // namespace
 
-DescribedReply LedSystem::ask(Cluster& cluster, const Node& node, const RequestTemplate& request,
-                              const Variables& own, Deadline deadline) const {
-  Variables others = options();
-  others.insert({{"node", node.name}, {"address", node.address}});
-  return DescribedConnection(what(), cluster, node).ask(request, own, others, deadline);
+std::string LedSystem::node_called(const Value& id, const Cluster& cluster) {
+  const std::lock_guard lock(mutex_);
+  const auto known = names_.find(to_json(id));
+  return known != names_.end() ? known->second : node_named(id, cluster);
 }
 
 std::optional<Leadership> LedSystem::leadership(Cluster& cluster, const Node& node,
                                                 Deadline deadline) {
   const LeaderQuestion& question = *what().leader;
-  const DescribedReply reply = ask(cluster, node, question.request, {}, deadline);
+  const DescribedReply reply = requests_to(cluster, node).ask(question.request, {}, deadline);
   if (!reply.answer || !reply.answer->is_good()) return std::nullopt;
   const StoreAnswer& answer = *reply.answer;
   const auto term = answer.number(question.term_at);
   if (!term) return std::nullopt;
+  if (const auto me = question.me_at.empty() ? std::nullopt : answer.at(question.me_at)) {
+    const std::lock_guard lock(mutex_);
+    names_[to_json(*me)] = node.name;
+  }
   Leadership claim{.term = *term};
   if (!question.leads.empty()) {
     if (answer.fits(question.leads)) claim.leader = node.name;
@@ -46,11 +49,7 @@ std::optional<Leadership> LedSystem::leadership(Cluster& cluster, const Node& no
     if (leader->as_bool()) claim.leader = node.name;
     return claim;
   }
-  const std::lock_guard lock(mutex_);
-  if (!question.me_at.empty())
-    if (const auto me = answer.at(question.me_at)) names_[to_json(*me)] = node.name;
-  const auto known = names_.find(to_json(*leader));
-  claim.leader = known != names_.end() ? known->second : node_named(*leader, cluster);
+  claim.leader = node_called(*leader, cluster);
   return claim;
 }
 
@@ -79,17 +78,17 @@ bool MemberedSystem::can(MemberChange change) const {
 std::optional<std::vector<Member>> MemberedSystem::members(Cluster& cluster, const Node& via,
                                                            Deadline deadline) {
   const MembersQuestion& question = *what().members;
-  const DescribedReply reply = ask(cluster, via, question.list, {}, deadline);
+  const DescribedReply reply = requests_to(cluster, via).ask(question.list, {}, deadline);
   if (!reply.answer || !reply.answer->is_good()) return std::nullopt;
   const auto list = reply.answer->at(question.each_at);
   if (!list || !list->is_list()) return std::nullopt;
   std::vector<Member> members;
   for (const Value& each : list->as_list()) {
     const auto id = value_at(each, question.id_at), node = value_at(each, question.node_at);
-    if (!id || !node) return std::nullopt;
+    if (!id || !node || (question.id_at.empty() && each.is_object())) return std::nullopt;
     members.push_back(
         {.id = plain_text(*id),
-         .node = node_named(*node, cluster),
+         .node = node_called(*node, cluster),
          .learner = !question.learner_at.empty() && says_yes(value_at(each, question.learner_at)),
          .started = question.started_at.empty() || says_yes(value_at(each, question.started_at))});
   }
@@ -101,7 +100,9 @@ std::optional<std::vector<Member>> MemberedSystem::members(Cluster& cluster, con
 std::string MemberedSystem::order(Cluster& cluster, const Node& via, const std::string& change,
                                   const Variables& own, Deadline deadline) {
   const auto told = [&](const Node& node) {
-    return ask(cluster, node, what().members->changes.at(change), own, deadline);
+    NodeRequests requests = requests_to(cluster, node);
+    requests.variables.emplace("via", node.address);
+    return requests.ask(what().members->changes.at(change), own, deadline);
   };
   DescribedReply reply = told(via);
   if (reply.answer && !reply.answer->is_good())

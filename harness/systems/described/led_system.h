@@ -20,9 +20,8 @@ class LedSystem : public PlainSystem, public HasPrimary {
                                        Deadline deadline) override;
 
  protected:
-  // The answer of `node`, on a connection of its own. `own`: see DescribedConnection.
-  DescribedReply ask(Cluster& cluster, const Node& node, const RequestTemplate& request,
-                     const Variables& own, Deadline deadline) const;
+  // By what it calls itself, or else as node_named().
+  std::string node_called(const Value& id, const Cluster& cluster);
 
  private:
   std::mutex mutex_{};

@@ -20,9 +20,9 @@ bool is_template(const TomlValue& value) {
     return false;
   if (top == "lists") return value.keys.size() == 2 || key == "each";
   if (top == "versions") return key != "sha256";
-  if (top == "version") return true;
+  if (top == "version" || (key == "value" && top != "client")) return true;
   return contains({"headers", "environment", "files", "globals"}, parent_key(value)) ||
-         contains({"command", "login", "request", "body", "redis"}, key);
+         contains({"command", "setup", "login", "request", "body", "redis"}, key);
 }
 
 // Of AUTH user password, and of HELLO 3 AUTH user password SETNAME name.

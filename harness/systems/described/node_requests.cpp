@@ -1,27 +1,65 @@
 #include "harness/systems/described/node_requests.h"
 
+#include "harness/error.h"
 #include "harness/io/sha256.h"
+#include "harness/node/process.h"
 #include "harness/secrets/redact.h"
+#include "harness/util/text.h"
 
 namespace clew {
 
-DescribedReply NodeRequests::send(const Node& node, const RequestTemplate& request,
-                                  std::uint16_t port, std::int64_t revision,
+namespace {
+
+DescribedReply reply_of_command(const CommandResult& result) {
+  if (result.timed_out) return {.sent = true, .error = "the command took too long"};
+  if (result.exit_code == 0) return {.answer = StoreAnswer::output(result.out), .sent = true};
+  std::vector<std::string> lines = split_by(result.out + "\n" + result.err, "\n");
+  std::erase(lines, "");
+  return {
+      .answer = StoreAnswer::refusal("the command exited with " + std::to_string(result.exit_code) +
+                                     (lines.empty() ? "" : ": " + lines.back())),
+      .sent = true};
+}
+
+DescribedReply reply_of_program(const Completion& done) {
+  if (done.kind == Kind::info) return {.sent = true, .error = done.error};
+  if (done.kind == Kind::fail) return {.answer = StoreAnswer::refusal(done.error), .sent = true};
+  return {.answer = StoreAnswer::output(done.value.is_text() ? done.value.as_text()
+                                                             : to_json(done.value)),
+          .sent = true};
+}
+
+}  // namespace
+
+DescribedReply NodeRequests::ask(const RequestTemplate& request, const Variables& own,
+                                 Deadline deadline) const try {
+  Variables all = own;
+  if (request.uses("folder") || request.uses("data"))
+    all.insert({{"folder", cluster.machine(node).folder()}, {"data", cluster.data_dir(node)}});
+  if (request.command.empty() && request.operation.empty())
+    return DescribedConnection(system, cluster, node, request.port)
+        .ask(request, all, variables, deadline);
+  all.insert(variables.begin(), variables.end());
+  if (!request.command.empty())
+    return reply_of_command(
+        run_command(command_words(request.command, all), deadline, system.folder));
+  const Op op{.process = nemesis_process, .f = request.operation, .value = request.body.fill(all)};
+  return reply_of_program(connect_program()->invoke(op, deadline));
+} catch (const EnvironmentError& e) { return {.error = e.what()}; }
+
+DescribedReply NodeRequests::need(const RequestTemplate& request, const Variables& own,
                                   Deadline deadline) const {
-  Variables others = options_;
-  others.insert({{"node", node.name}, {"address", node.address}});
-  DescribedReply reply =
-      DescribedConnection(system_, cluster_, node, port)
-          .ask(request, {{"revision", std::to_string(revision)}}, others, deadline);
+  DescribedReply reply = ask(request, own, deadline);
   if (!reply.answer) return {.error = reply.error.empty() ? "no response" : redacted(reply.error)};
   if (!reply.answer->is_good()) return {.error = reply.answer->text()};
   return reply;
 }
 
-MemberState NodeRequests::state(const Node& node, std::int64_t revision, Deadline deadline) const {
-  if (!system_.state) return {.error = "the TOML file has no [state]"};
-  const StateRequest& what = *system_.state;
-  const DescribedReply reply = send(node, what.request, what.port, revision, deadline);
+MemberState NodeRequests::state(std::int64_t revision, Deadline deadline) const {
+  if (!system.state) return {.error = "the TOML file has no [state]"};
+  const StateRequest& what = *system.state;
+  const DescribedReply reply =
+      need(what.request, {{"revision", std::to_string(revision)}}, deadline);
   if (!reply.answer) return {.error = reply.error};
   const StoreAnswer& answer = *reply.answer;
   const std::optional<Value> held = answer.at(what.hash_at);
@@ -39,16 +77,16 @@ MemberState NodeRequests::state(const Node& node, std::int64_t revision, Deadlin
   return state;
 }
 
-Upkeep NodeRequests::upkeep(const Node& node, const RequestTemplate& request, std::int64_t keep,
+Upkeep NodeRequests::upkeep(const RequestTemplate& request, std::int64_t keep,
                             Deadline deadline) const {
   std::int64_t revision = 0;
   if (request.uses("revision")) {
-    const MemberState current = state(node, 0, deadline);
+    const MemberState current = state(0, deadline);
     if (!current.error.empty()) return {.error = current.error};
     revision = current.revision - keep;
     if (revision < 1) return {.error = "there is nothing to compact yet"};
   }
-  const DescribedReply reply = send(node, request, 0, revision, deadline);
+  const DescribedReply reply = need(request, {{"revision", std::to_string(revision)}}, deadline);
   if (!reply.answer) return {.error = reply.error};
   return {.told = "the request was accepted" +
                   (revision == 0 ? "" : " for revision " + std::to_string(revision))};

@@ -1,34 +1,33 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
+#include <memory>
 
 #include "harness/system.h"
 #include "harness/systems/described/described_connection.h"
+#include "harness/systems/described/description.h"
 
 namespace clew {
 
-// The requests of [state], [compact] and [defragment]. Each has a connection of its own, and goes
-// to one node only.
-class NodeRequests {
- public:
-  // All three outlive it.
-  NodeRequests(const Description& system, const Variables& options, Cluster& cluster)
-      : system_(system), options_(options), cluster_(cluster) {}
+// The requests to one node that are no operations of a workload. Each has a connection, a process
+// or a client of its own.
+struct NodeRequests {
+  const Description& system;
+  Cluster& cluster;
+  Node node;
+  Variables variables;
+  std::function<std::unique_ptr<Client>()> connect_program;
 
-  // See TellsState.
-  MemberState state(const Node& node, std::int64_t revision, Deadline deadline) const;
-  // {revision} is the node's current one minus `keep`.
-  Upkeep upkeep(const Node& node, const RequestTemplate& request, std::int64_t keep,
-                Deadline deadline) const;
-
- private:
+  // `own`: see DescribedConnection.
+  DescribedReply ask(const RequestTemplate& request, const Variables& own, Deadline deadline) const;
   // Anything but success becomes an error without a response.
-  DescribedReply send(const Node& node, const RequestTemplate& request, std::uint16_t port,
-                      std::int64_t revision, Deadline deadline) const;
+  DescribedReply need(const RequestTemplate& request, const Variables& own,
+                      Deadline deadline) const;
 
-  const Description& system_;
-  const Variables& options_;
-  Cluster& cluster_;
+  MemberState state(std::int64_t revision, Deadline deadline) const;  // See TellsState.
+  // {revision} is the node's current one minus `keep`.
+  Upkeep upkeep(const RequestTemplate& request, std::int64_t keep, Deadline deadline) const;
 };
 
 }  // namespace clew

@@ -5,7 +5,10 @@
 #include "harness/edge_cases.h"
 #include "harness/regex.h"
 #include "harness/systems/described/described_verb.h"
+#include "harness/systems/described/node_sections.h"
+#include "harness/systems/features.h"
 #include "harness/systems/large_value.h"
+#include "harness/systems/log_fields.h"
 
 namespace clew {
 namespace {
@@ -41,7 +44,7 @@ ServerSetting setting_in(const TomlSection& root, const std::string& name, const
 bool service_uses(const DescribedService& service, const std::string& variable) {
   const auto has = [&](const Template& text) { return contains(text.names(), variable); };
   const auto entry_has = [&](const auto& entry) { return has(entry.second); };
-  return std::ranges::any_of(service.command, has) ||
+  return std::ranges::any_of(service.command, has) || std::ranges::any_of(service.setup, has) ||
          std::ranges::any_of(service.environment, entry_has) ||
          std::ranges::any_of(service.globals, entry_has) ||
          std::ranges::any_of(service.files, entry_has);
@@ -57,15 +60,13 @@ void need_settings_used(const Description& out, const TomlSection& root) {
                                      setting.first + "} in its command, files or environment");
 }
 
-StateRequest state_in(const TomlSection& section, const std::vector<std::string>& variables) {
-  section.need_known(
-      {"request", "redis", "headers", "body", "port", "hash", "revision", "compacted"});
-  StateRequest state{.request = request_in(section, variables),
-                     .port = section.port("port"),
-                     .hash_at = optional_pointer_in(section, "hash"),
-                     .revision_at = optional_pointer_in(section, "revision"),
-                     .compacted_at = optional_pointer_in(section, "compacted"),
-                     .line = section.line()};
+StateRequest state_in(const Description& system, const TomlSection& section) {
+  StateRequest state{
+      .request = node_request_in(system, section, {"hash", "revision", "compacted"}, {"revision"}),
+      .hash_at = optional_pointer_in(section, "hash"),
+      .revision_at = optional_pointer_in(section, "revision"),
+      .compacted_at = optional_pointer_in(section, "compacted"),
+      .line = section.line()};
   if (state.request.uses("revision") && state.revision_at.empty())
     section.fail(
         "uses {revision}, so it needs the place of the current one: revision = \"/revision\"");
@@ -73,14 +74,26 @@ StateRequest state_in(const TomlSection& section, const std::vector<std::string>
 }
 
 void log_in(Description& out, const TomlSection& section) {
-  section.need_known(
-      {"elected", "snapshot-taken", "snapshot-transfer", "snapshot-installed", "log-truncated"});
+  section.need_known({"elected", "snapshot-taken", "snapshot-transfer", "snapshot-installed",
+                      "log-truncated", "voted", "leads", "term", "committed", "durable"});
   const auto pattern = [&](const std::string& key) {
     std::string text = section.text(key);
     if (!text.empty())
       (void)Regex(text, out.place(static_cast<int>(section.find(key)->source().begin.line)));
     return text;
   };
+  const auto with_fields = [&](const std::string& key, const std::vector<std::string>& needed) {
+    std::string text = section.text(key);
+    if (!text.empty())
+      (void)LogFields(text, needed,
+                      out.place(static_cast<int>(section.find(key)->source().begin.line)));
+    return text;
+  };
+  out.facts.raft_log = {.voted = with_fields("voted", {"term", "candidate"}),
+                        .leads = with_fields("leads", {"term"}),
+                        .term = with_fields("term", {"term"}),
+                        .committed = with_fields("committed", {"term", "index"}),
+                        .is_durable = section.flag("durable")};
   out.facts.elected_words = section.text("elected");
   out.facts.log_patterns = {.snapshot_taken = pattern("snapshot-taken"),
                             .snapshot_installed = pattern("snapshot-installed"),
@@ -88,10 +101,8 @@ void log_in(Description& out, const TomlSection& section) {
                             .snapshot_transfer = pattern("snapshot-transfer")};
 }
 
-RequestTemplate upkeep_in(const Description& out, const TomlSection& section,
-                          const std::vector<std::string>& variables) {
-  section.need_known({"request", "redis", "headers", "body"});
-  RequestTemplate request = request_in(section, variables);
+RequestTemplate upkeep_in(const Description& out, const TomlSection& section) {
+  RequestTemplate request = node_request_in(out, section, {}, {"revision"});
   if (request.uses("revision") && (!out.state || out.state->revision_at.empty()))
     section.fail("uses {revision}, so it needs [state] with revision = \"/revision\"");
   return request;
@@ -126,8 +137,8 @@ std::int64_t count_in(const TomlSection& section, const std::string& key, std::i
 
 void facts_in(Description& out, const TomlSection& section) {
   SystemFacts& facts = out.facts;
-  std::vector<std::string> known{"corrupt", "stock-timers", "slowest-start", "version-batch",
-                                 "largest-routine-value"};
+  std::vector<std::string> known{"corrupt",       "stock-timers",          "slowest-start",
+                                 "version-batch", "largest-routine-value", "lacks"};
   for (const auto& [key, flag] : {std::pair{"leader-holds-no-data", &facts.leader_holds_no_data},
                                   {"promises-transfers", &facts.promises_transfers},
                                   {"tolerates-absent-learner", &facts.tolerates_absent_learner},
@@ -152,9 +163,21 @@ void facts_in(Description& out, const TomlSection& section) {
     if (!time) section.fail(*node, "slowest-start must be a duration, such as \"5s\"");
     facts.slowest_start = *time;
   }
+  facts.lacks = section.texts("lacks");
+  for (const std::string& name : facts.lacks)
+    if (!contains(feature_names(), name))
+      section.fail(*section.find("lacks"), unknown_name("feature", name, feature_names()));
   facts.version_batch =
       count_in(section, "version-batch", facts.version_batch, "versions, up to a million");
   facts.largest_routine_value = bytes_in(section, "largest-routine-value", 3'000'000);
+}
+
+void defaults_in(Description& out, const TomlSection& section) {
+  section.need_known({"workload", "nodes", "rate", "op-timeout"});
+  for (const auto& [option, node] : section.members()) {
+    const auto number = node->value_exact<std::int64_t>();
+    out.defaults[option] = number ? std::to_string(*number) : section.text(*node, option);
+  }
 }
 
 void edge_cases_in(Description& out, const TomlSection& root) {
@@ -201,8 +224,7 @@ std::vector<std::pair<std::string, Template>> globals_in(
   return globals;
 }
 
-void read_optional_sections(Description& out, const TomlSection& root,
-                            const std::vector<std::string>& options) {
+void read_optional_sections(Description& out, const TomlSection& root) {
   need_settings_used(out, root);
   sizes_in(out, root);
   out.facts.witnesses =
@@ -214,18 +236,16 @@ void read_optional_sections(Description& out, const TomlSection& root,
   for (const TomlSection& section : root.sections("facts")) facts_in(out, section);
   if (root.find("members") == nullptr)
     out.facts.promises_transfers = out.facts.tolerates_absent_learner = false;
-  std::vector<std::string> variables{"node", "address", "revision"};
-  variables.insert(variables.end(), options.begin(), options.end());
-  for (const TomlSection& section : root.sections("state"))
-    out.state = state_in(section, variables);
+  for (const TomlSection& section : root.sections("defaults")) defaults_in(out, section);
+  for (const TomlSection& section : root.sections("state")) out.state = state_in(out, section);
   for (const TomlSection& section : root.sections("log")) log_in(out, section);
   for (const char* name : {"compact", "snapshot"})
     for (const TomlSection& section : root.sections(name)) {
       if (out.compact) section.fail("is another name for [compact]: keep one of them");
-      out.compact = upkeep_in(out, section, variables);
+      out.compact = upkeep_in(out, section);
     }
   for (const TomlSection& section : root.sections("defragment"))
-    out.defragment = upkeep_in(out, section, variables);
+    out.defragment = upkeep_in(out, section);
 }
 
 }  // namespace clew

@@ -16,8 +16,7 @@ std::vector<ServerSetting> settings_in(const TomlSection& root,
 
 // [state], [log], [compact], [defragment], the sizes, the flags and edge-cases. After the
 // services.
-void read_optional_sections(Description& out, const TomlSection& root,
-                            const std::vector<std::string>& options);
+void read_optional_sections(Description& out, const TomlSection& root);
 
 // The integers that a service sets in its executable, by symbol.
 std::vector<std::pair<std::string, Template>> globals_in(const TomlSection& service,

@@ -17,8 +17,10 @@
 #include "harness/systems/described/described_isolation.h"
 #include "harness/systems/described/node_requests.h"
 #include "harness/systems/readiness.h"
+#include "harness/systems/setup_command.h"
 #include "harness/systems/txn_steps.h"
 #include "harness/util/nearest.h"
+#include "harness/util/text.h"
 
 namespace clew {
 namespace {
@@ -42,12 +44,6 @@ std::string version_in(const std::string& line) {
 bool can_run(const fs::path& program) {
   std::error_code error;
   return ::access(program.c_str(), X_OK) == 0 && !fs::is_directory(program, error);
-}
-
-// One that is nothing but a variable without a value is no word: "{stale}" of an option.
-void add_word(std::vector<std::string>& words, const Template& word, const Variables& values) {
-  std::string text = word.fill(values);
-  if (!text.empty() || word.text().empty()) words.push_back(std::move(text));
 }
 
 // A client of a transactional store, a log or a queue need not have `read`.
@@ -75,6 +71,7 @@ void PlainSystem::prepare(const fs::path& /*cache*/) {
   const Variables none = variables({.id = 1, .name = "n1", .address = "127.0.0.1"}, "/", 1);
   for (const DescribedService& service : what_.services)
     (void)program(service.line, service.command.front().fill(none));
+  client_release_ = release({.id = 1, .name = "n1"});
   if (!what_.client_command.empty()) need_spoken();
   if (!what_.versions.empty()) return;  // Each program was asked for its own.
   version_ = what_.version_command.empty() ? what_.version : told_version({});
@@ -83,8 +80,7 @@ void PlainSystem::prepare(const fs::path& /*cache*/) {
 std::string PlainSystem::told_version(const fs::path& server) const {
   Variables values = options_;
   values.insert({{"here", what_.folder.string()}, {"program", server.string()}});
-  std::vector<std::string> command;
-  for (const Template& word : what_.version_command) add_word(command, word, values);
+  std::vector<std::string> command = command_words(what_.version_command, values);
   command.front() = program(1, command.front());
   const CommandResult result = run_command(command, Clock::now() + version_patience);
   const std::string text = result.out.empty() ? result.err : result.out;
@@ -143,15 +139,30 @@ std::string PlainSystem::list_text(const DescribedList& list, const Cluster& clu
   return text;
 }
 
-std::vector<Service> PlainSystem::services(Cluster& cluster, const Node& node) {
-  Variables values = variables(node, cluster.machine(node).folder(), cluster.nodes().size());
+Variables PlainSystem::node_variables(const Cluster& cluster, const Node& node,
+                                      const fs::path& folder) {
+  Variables values = variables(node, folder, cluster.nodes().size());
   for (const DescribedList& list : what_.lists) values[list.name] = list_text(list, cluster, node);
   values["joining"] = joining(node);
+  return values;
+}
+
+NodeRequests PlainSystem::requests_to(Cluster& cluster, const Node& node) {
+  return {what_, cluster, node, node_variables(cluster, node, {}),
+          [this, &cluster, node] { return plain_client(cluster, node); }};
+}
+
+std::vector<Service> PlainSystem::services(Cluster& cluster, const Node& node) {
+  const Variables values = node_variables(cluster, node, cluster.machine(node).folder());
   std::vector<Service> services;
   for (const DescribedService& described : what_.services) {
     Service service{.name = described.name};
-    for (const Template& word : described.command) add_word(service.command.argv, word, values);
+    service.command.argv = command_words(described.command, values);
     service.command.argv.front() = program(described.line, service.command.argv.front());
+    if (std::vector<std::string> setup = command_words(described.setup, values); !setup.empty()) {
+      setup.front() = program(described.line, setup.front());
+      service.command.argv = after_setup(setup, service.command.argv, values.at("data"));
+    }
     for (const auto& [name, text] : described.environment)
       service.command.env.push_back(name + "=" + text.fill(values));
     for (const auto& [path, text] : described.files)
@@ -192,6 +203,7 @@ void PlainSystem::await_ready(Cluster& cluster, Deadline deadline) {
 std::unique_ptr<Client> PlainSystem::connect(Cluster& cluster, const Node& node) {
   const bool stale_reads = promise(false).level != Promise{}.level;
   std::unique_ptr<Client> client = with_sound_revisions(plain_client(cluster, node), stale_reads);
+  if (!what_.client_command.empty()) client = with_node_names(std::move(client), cluster);
   if (what_.largest_value > 0) client = with_large_values(std::move(client));
   if (what_.existing.empty()) return client;
   return dynamic_cast<const ExistingCluster&>(cluster).with_fresh_keys(std::move(client));
@@ -208,18 +220,27 @@ std::unique_ptr<Client> PlainSystem::connect_locally(Cluster& cluster, const Nod
 
 MemberState PlainSystem::state(Cluster& cluster, const Node& node, std::int64_t revision,
                                Deadline deadline) {
-  return NodeRequests(what_, options_, cluster).state(node, revision, deadline);
+  return requests_to(cluster, node).state(revision, deadline);
 }
 
 Upkeep PlainSystem::compact(Cluster& cluster, const Node& via, std::int64_t keep,
                             Deadline deadline) {
   if (!what_.compact) return {.error = "the TOML file has no [compact]"};
-  return NodeRequests(what_, options_, cluster).upkeep(via, *what_.compact, keep, deadline);
+  return requests_to(cluster, via).upkeep(*what_.compact, keep, deadline);
 }
 
 Upkeep PlainSystem::defragment(Cluster& cluster, const Node& node, Deadline deadline) {
   if (!what_.defragment) return {.error = "the TOML file has no [defragment]"};
-  return NodeRequests(what_, options_, cluster).upkeep(node, *what_.defragment, 0, deadline);
+  return requests_to(cluster, node).upkeep(*what_.defragment, 0, deadline);
+}
+
+std::optional<std::string> PlainSystem::stacks(Cluster& cluster, const Node& node,
+                                               Deadline deadline) {
+  if (!what_.stacks) return std::nullopt;
+  const Variables own{
+      {"pid", std::to_string(cluster.machine(node).status(what_.services.back().name).pid)}};
+  const DescribedReply reply = requests_to(cluster, node).need(*what_.stacks, own, deadline);
+  return reply.answer ? reply.answer->body() : "[stacks] failed: " + reply.error + "\n";
 }
 
 std::unique_ptr<Client> PlainSystem::plain_client(Cluster& cluster, const Node& node) {
@@ -252,16 +273,21 @@ ClientCommand PlainSystem::client_program() const {
   ClientCommand command{.folder = what_.folder};
   Variables values = options_;
   values["here"] = what_.folder.string();
-  for (const Template& word : what_.client_command) add_word(command.argv, word, values);
+  values.insert(client_release_.begin(), client_release_.end());
+  command.argv = command_words(what_.client_command, values);
+  for (const auto& [name, text] : what_.client_environment)
+    command.env.push_back(name + "=" + text.fill(values));
   return command;
 }
 
-void PlainSystem::need_spoken() const {
+void PlainSystem::need_spoken() const try {
   const std::vector<std::string> spoken = verbs_of(client_program());
   for (const auto& [verb, line] : what_.speaks)
     if (!contains(spoken, verb))
       throw UsageError(what_.place(line) + ": the client does not support '" + verb +
                        "'; list its operations, such as verbs = [\"read\", \"write\"]");
+} catch (const EnvironmentError& e) {
+  throw EnvironmentError(std::string(e.what()) + " (at this first start, CLEW_ADDRESS is empty)");
 }
 
 // As a path: of a program beside the file, or of one that the machine has.
@@ -270,8 +296,13 @@ std::string PlainSystem::program(int line, const std::string& name) const {
     const fs::path path = what_.folder / name;
     if (can_run(path)) return path.string();
   }
-  for (const fs::path folder : program_folders)
-    if (name.find('/') == name.npos && can_run(folder / name)) return folder / name;
+  // The system's folders come first: what PATH has may need more of the environment than it gets.
+  const char* path = std::getenv("PATH");
+  std::vector<std::string> folders = split_by(path == nullptr ? "" : path, ":");
+  folders.insert(folders.begin(), program_folders.begin(), program_folders.end());
+  for (const fs::path folder : folders)
+    if (name.find('/') == name.npos && folder.is_absolute() && can_run(folder / name))
+      return folder / name;
   throw UsageError(what_.place(line) + ": there is no program '" + name +
                    "' that can be run; install it, or write its path, such as {here}/" +
                    fs::path(name).filename().string());
@@ -313,21 +344,28 @@ std::string PlainSystem::unanswered(const Node& node, const Client& client,
                    ", and nothing here says what that means: is it ok, absent or fail?");
 }
 
+void PlainSystem::need_running(Cluster& cluster, const Node& node) const {
+  const ProcessStatus status = cluster.status(node);
+  if (status.life == Life::gone) {
+    const std::string exit = node.name + " does not stay up: it " +
+                             (status.ending.starts_with("killed") ? "was " : "") + status.ending +
+                             complaint_of(cluster, node);
+    if (failed_trial_.empty()) throw EnvironmentError(exit);
+    const std::string both = "a " + failed_trial_ + "; then " + exit;
+    if (has_crashed(cluster, node, what_.facts.alarms)) throw FailedTrial(both);
+    throw EnvironmentError(both);
+  }
+}
+
 // "" when there is none.
 std::string PlainSystem::find_obstacle(Cluster& cluster, Deadline deadline) {
+  for (const Node& node : cluster.nodes()) need_running(cluster, node);
+  const auto requests = [&](const Node& node) { return requests_to(cluster, node); };
+  if (std::string step = start_steps_.advance(cluster, requests, deadline); !step.empty())
+    return step;
   std::vector<const Node*> serving;
   std::string refusal;
   for (const Node& node : cluster.nodes()) {
-    const ProcessStatus status = cluster.status(node);
-    if (status.life == Life::gone) {
-      const std::string exit = node.name + " does not stay up: it " +
-                               (status.ending.starts_with("killed") ? "was " : "") + status.ending +
-                               complaint_of(cluster, node);
-      if (failed_trial_.empty()) throw EnvironmentError(exit);
-      const std::string both = "a " + failed_trial_ + "; then " + exit;
-      if (has_crashed(cluster, node, what_.facts.alarms)) throw FailedTrial(both);
-      throw EnvironmentError(both);
-    }
     const std::unique_ptr<Client> client = plain_client(cluster, node);
     const Completion read =
         client->invoke(readiness_probe(what_), std::min(deadline, Clock::now() + answer_patience));

@@ -10,9 +10,12 @@
 #include "harness/system.h"
 #include "harness/systems/access.h"
 #include "harness/systems/described/description.h"
+#include "harness/systems/described/node_requests.h"
 #include "harness/systems/described/rehearsal.h"
 #include "harness/systems/described/setting_values.h"
+#include "harness/systems/described/start_steps.h"
 #include "harness/systems/external/external_client.h"
+#include "harness/systems/stacks.h"
 
 namespace clew {
 
@@ -23,7 +26,8 @@ class PlainSystem : public System,
                     public TellsState,
                     public ReadsLocally,
                     public HasUpkeep,
-                    public HasSettings {
+                    public HasSettings,
+                    public DumpsStacks {
  public:
   PlainSystem(const Description& what, const Options& given);  // `what` outlives it.
 
@@ -71,7 +75,11 @@ class PlainSystem : public System,
     settings_.set_for(node, arguments);
   }
 
+  std::optional<std::string> stacks(Cluster& cluster, const Node& node, Deadline deadline) override;
+
  protected:
+  NodeRequests requests_to(Cluster& cluster, const Node& node);
+  void need_spoken() const;
   const Description& what() const { return what_; }
   const Variables& options() const { return options_; }
 
@@ -89,8 +97,10 @@ class PlainSystem : public System,
   Variables variables(const Node& node, const std::filesystem::path& folder,
                       std::size_t nodes) const;
   std::string list_text(const DescribedList& list, const Cluster& cluster, const Node& node);
+  Variables node_variables(const Cluster& cluster, const Node& node,
+                           const std::filesystem::path& folder);
   ClientCommand client_program() const;
-  void need_spoken() const;
+  void need_running(Cluster& cluster, const Node& node) const;
   std::string program(int line, const std::string& name) const;
   std::string complaint_of(const Cluster& cluster, const Node& node) const;
   bool refuses(Cluster& cluster, const Node& node, const Client& client) const;
@@ -101,8 +111,10 @@ class PlainSystem : public System,
   const Description& what_;
   SettingValues settings_{what_.settings};
   Variables options_{};
+  Variables client_release_{};  // An upgrade leaves the client as it is.
   std::string version_{};
   ExternalClients programs_{};
+  StartSteps start_steps_{what_};
   Rehearsal rehearsal_{what_};
   std::size_t rehearsals_ = 0;
   bool rehearsed_ = false;

@@ -13,9 +13,13 @@
 namespace clew {
 namespace {
 
-bool depends_on_version(const DescribedService& service) {
-  const std::vector<std::string> names = service.command.front().names();
+bool names_version(const Template& text) {
+  const std::vector<std::string> names = text.names();
   return contains(names, "program") || contains(names, "version");
+}
+
+bool depends_on_version(const DescribedService& service) {
+  return names_version(service.command.front());
 }
 
 // PlainSystem::prepare() finds the programs of services. Given nothing else, it runs none.
@@ -51,7 +55,14 @@ void need_client_program(const Description& what, Variables values) {
 
 void need_described_programs(const Description& what, const Variables& options) {
   need_service_programs(what, options);
-  if (!what.client_command.empty()) need_client_program(what, options);
+  if (!what.client_command.empty() && !names_version(what.client_command.front()))
+    need_client_program(what, options);
+}
+
+bool has_local_client(const Description& what) {
+  return !what.client_command.empty() && std::ranges::none_of(what.client_command, names_version) &&
+         std::ranges::none_of(what.client_environment, names_version,
+                              &std::pair<std::string, Template>::second);
 }
 
 }  // namespace clew

@@ -9,4 +9,7 @@ namespace clew {
 // client, as starting them would. A program that depends on the version is left to Servers.
 void need_described_programs(const Description& what, const Variables& options);
 
+// Whether it has a client program that can start before a version is fetched.
+bool has_local_client(const Description& what);
+
 }  // namespace clew

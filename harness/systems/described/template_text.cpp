@@ -4,6 +4,7 @@
 #include "harness/io/base64.h"
 #include "harness/net/dial.h"
 #include "harness/secrets/references.h"
+#include "harness/value.h"
 
 namespace clew {
 namespace {
@@ -41,7 +42,9 @@ void Template::each_part(const std::function<void(std::string_view)>& plain,
       std::string_view name = rest.substr(1, length - 2);
       const bool base64 = name.ends_with(":base64");
       if (base64) name.remove_suffix(std::string_view(":base64").size());
-      variable({std::string(name), base64, rest.substr(length).starts_with(':')});
+      const bool string = !base64 && name.ends_with(":string");
+      if (string) name.remove_suffix(std::string_view(":string").size());
+      variable({std::string(name), base64, rest.substr(length).starts_with(':'), false, string});
       rest.remove_prefix(length);
     } else {
       plain(rest.substr(0, 1));
@@ -63,7 +66,9 @@ std::string Template::fill(const Variables& variables) const {
               const bool host =
                   variable.name == "address" && (variable.before_port || out.ends_with("//"));
               const std::string value = host ? url_host(it->second) : it->second;
-              out += variable.base64 ? base64_encode(value) : value;
+              out += variable.base64   ? base64_encode(value)
+                     : variable.string ? to_json(Value(value))
+                                       : value;
             });
   return out;
 }
@@ -75,6 +80,15 @@ std::vector<std::string> Template::names() const {
               if (!variable.reference) names.push_back(variable.name);
             });
   return names;
+}
+
+std::vector<std::string> command_words(const std::vector<Template>& words,
+                                       const Variables& values) {
+  std::vector<std::string> out;
+  for (const Template& word : words)
+    if (std::string text = word.fill(values); !text.empty() || word.text().empty())
+      out.push_back(std::move(text));
+  return out;
 }
 
 }  // namespace clew

@@ -14,6 +14,7 @@ using Variables = std::map<std::string, std::string, std::less<>>;
 // A text of a described system with variables in it:
 //   --listen={address}   their value; an IPv6 address has brackets after "//" and before ":"
 //   {key:base64}         the same, encoded
+//   {value:string}       the same, as a JSON string
 //   {env:NAME}           an environment variable, and {file:PATH} a file; see secrets/references.h
 //   {{address}}          "{address}" itself
 // Any other brace stands for itself, so that JSON can be written as it is.
@@ -37,6 +38,7 @@ class Template {
     bool base64 = false;
     bool before_port = false;  // A colon follows.
     bool reference = false;    // `name` is all of it, with its braces.
+    bool string = false;
   };
   void each_part(const std::function<void(std::string_view)>& plain,
                  const std::function<void(const Variable&)>& variable) const;
@@ -44,5 +46,8 @@ class Template {
   std::string text_{};
   std::filesystem::path folder_{};
 };
+
+// A word that is nothing but a variable without a value is left out: "{stale}" of an option.
+std::vector<std::string> command_words(const std::vector<Template>& words, const Variables& values);
 
 }  // namespace clew

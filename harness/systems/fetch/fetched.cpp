@@ -93,13 +93,13 @@ fs::path filled(const Fetch& fetch, const fs::path& aside, Deadline deadline) {
   }
 }
 
-// The line that matters: the first error of apt and pip, which warn of other things before; else
-// the last one.
+// The line that matters: the first error of apt, pip and Maven, which warn of other things before;
+// else the last one.
 std::string complaint(const std::string& said) {
   std::string last = "it does not say why";
   std::istringstream lines(said);
   for (std::string line; std::getline(lines, line);) {
-    for (const std::string_view mark : {"E: ", "ERROR: "})
+    for (const std::string_view mark : {"E: ", "ERROR: ", "[ERROR] "})
       if (line.starts_with(mark)) return line.substr(mark.size());
     if (const std::size_t text = line.find_first_not_of(" \t"); text != std::string::npos)
       last = line.substr(text);

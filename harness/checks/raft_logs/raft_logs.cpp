@@ -1,0 +1,169 @@
+#include <algorithm>
+#include <atomic>
+#include <map>
+#include <mutex>
+#include <thread>
+
+#include "checkers/oracles/excuses.h"
+#include "checkers/oracles/oracle.h"
+#include "harness/checks/check.h"
+#include "harness/checks/probe.h"
+#include "harness/checks/raft_logs/logged_rules.h"
+#include "harness/fault_effects.h"
+#include "harness/secrets/redact.h"
+#include "harness/systems/log_fields.h"
+
+namespace clew {
+namespace {
+
+// How many lines were checked, and the first rule that one broke.
+struct RaftLogCheck {
+  Nanos time{};
+  std::int64_t lines = 0;
+  std::string node{}, anomaly{}, text{};
+};
+
+void fields(JsonFields& json, RaftLogCheck& it) {
+  json("time", it.time)("lines", it.lines)("node", it.node)("anomaly", it.anomaly)("text", it.text);
+}
+
+const ProbeJournal<RaftLogCheck> raft_log_journal("raft-logs.jsonl");
+
+// Reads the logs itself, as it must know between which lines a server restarted.
+class RaftLogProbe final : public Probe {
+ public:
+  RaftLogProbe(LiveRun& run, const RaftLogPatterns& patterns)
+      : Probe(run), is_durable_(patterns.is_durable) {
+    for (const auto& [key, pattern] : {std::pair{"voted", patterns.voted},
+                                       {"leads", patterns.leads},
+                                       {"term", patterns.term},
+                                       {"committed", patterns.committed}})
+      if (!pattern.empty()) kinds_.push_back({key, LogFields(pattern, {"term"}, key)});
+  }
+
+  void start() override {
+    hook_ = run_.setting.cluster.before_each_start([this](const Node& node) { restarts(node); });
+    reader_ = std::jthread([this](const std::stop_token& stop) {
+      while (sleep_for(std::chrono::milliseconds(500), stop)) read_all();
+    });
+  }
+
+  void finish(const std::stop_token& /*hurry*/) override {
+    reader_ = {};
+    read_all();
+    run_.record(raft_log_journal, check_);
+    for (const LineKind& kind : kinds_)
+      if (!kind.has_matched)
+        run_.not_tested({"the rule of [log] " + kind.key, "no log line matched"});
+  }
+
+ private:
+  struct LineKind {
+    std::string key;
+    LogFields pattern;
+    bool has_matched = false;
+  };
+
+  void read_all() {
+    std::unique_lock lock(mutex_);
+    for (const Node& node : run_.setting.cluster.nodes()) read(node);
+    if (check_.anomaly.empty() || std::exchange(has_reported_, true)) return;
+    const RaftLogCheck found = check_;
+    lock.unlock();
+    run_.record(raft_log_journal, found);
+    if (!run_.setting.waivers.waive(found.anomaly, found.text) &&
+        run_.test_faults([](const auto& faults) { return excuse_for_data(faults).empty(); }))
+      run_.found_violation();
+  }
+
+  // A membership fault may have emptied its disk.
+  void restarts(const Node& node) {
+    const bool remembers = is_durable_ && run_.test_faults([](const auto& faults) {
+      return std::ranges::none_of(faults, [](const FaultRecord& it) {
+        return it.due != never && !it.verified_healed && effects_of(it).changes_membership;
+      });
+    });
+    const std::lock_guard lock(mutex_);
+    read(node);
+    // A line that the crash cut off may end in half a number.
+    offsets_[{node.name, node.service}] =
+        run_.setting.cluster.machine(node).size_of(Machine::log_of(node.service));
+    if (!remembers)
+      for (auto& [group, rules] : groups_) rules.forget(node.name);
+  }
+
+  void read(const Node& node) try {
+    const Machine& machine = run_.setting.cluster.machine(node);
+    for (const std::string& service : machine.services())
+      each_new_line(machine, service, offsets_[{node.name, service}], [&](std::string_view line) {
+        for (LineKind& kind : kinds_)
+          if (auto values = kind.pattern.match(line)) see(node.name, kind, *values);
+      });
+  } catch (const EnvironmentError&) { return; }  // A lost machine ends the run without a verdict.
+
+  void see(const std::string& node, LineKind& kind, LogFields::Values& line) {
+    kind.has_matched = true;
+    ++check_.lines;
+    LoggedRules& rules = groups_[line["group"]];
+    const std::int64_t term = std::stoll(line["term"]);
+    const std::optional<BrokenRule> broken =
+        kind.key == "voted"   ? rules.voted(node, term, line["candidate"])
+        : kind.key == "leads" ? rules.leads(node, term)
+        : kind.key == "term"  ? rules.entered(node, term)
+                              : rules.committed(node, std::stoll(line["index"]), term);
+    if (broken && check_.anomaly.empty())
+      check_ = {run_.now(), check_.lines, node, broken->anomaly,
+                redacted("By the logs" + (line["group"].empty() ? "" : " of " + line["group"]) +
+                         ", " + broken->text)};
+  }
+
+  const bool is_durable_;
+  std::mutex mutex_;  // Guards the next five.
+  std::vector<LineKind> kinds_{};
+  std::map<std::pair<std::string, std::string>, std::uint64_t> offsets_{};  // By node and service.
+  std::map<std::string, LoggedRules> groups_{};
+  RaftLogCheck check_{};
+  bool has_reported_ = false;
+  Cluster::StartHook hook_{};
+  std::jthread reader_{};
+};
+
+struct RaftLogsOracle final : EvidenceOracle, Check {
+  static constexpr std::string_view name = "raft-logs";
+  static constexpr std::string_view summary =
+      "the votes, terms and commits that the servers log follow the rules of Raft";
+  static constexpr int rank = 13;
+
+  std::optional<Verdict> check(const History& /*history*/, const RunEvidence& run) const override {
+    const auto& records = run.records.all<RaftLogCheck>();
+    if (records.empty() || records.back().lines == 0) return std::nullopt;
+    const RaftLogCheck& it = records.back();
+    if (it.anomaly.empty())
+      return Verdict{.reason = std::to_string(it.lines) + " log lines followed the rules"};
+    if (const Cause excuse = excuse_for_data(run.faults); !excuse.empty())
+      return Verdict{.outcome = Outcome::unknown, .cause = excuse, .reason = it.text};
+    return Verdict{.outcome = Outcome::invalid,
+                   .reason = it.text,
+                   .anomaly = it.anomaly,
+                   .onset = Onset{.first_symptom = it.time, .node = it.node}};
+  }
+  std::string_view headline(const Verdict& /*invalid*/) const override {
+    return "A SERVER BROKE A RULE OF RAFT";
+  }
+  bool fails_if_writes_are_lost() const override { return true; }
+  const char* claim() const override { return claim_name::health; }
+  const char* refuted_claim(const Verdict& invalid) const override {
+    return invalid.anomaly == "log-mismatch" ? claim_name::convergence : claim_name::one_leader;
+  }
+
+  std::unique_ptr<Probe> probe(LiveRun& run) const override {
+    const RaftLogPatterns it = run.setting.system.facts().raft_log;
+    if ((it.voted + it.leads + it.term + it.committed).empty()) return nullptr;
+    return std::make_unique<RaftLogProbe>(run, it);
+  }
+};
+
+const Register<Oracle, RaftLogsOracle> raft_logs_oracle_registered;
+
+}  // namespace
+}  // namespace clew

@@ -1,0 +1,129 @@
+#include "harness/systems/described/node_sections.h"
+
+#include "harness/regex.h"
+#include "harness/systems/described/described_verb.h"
+
+namespace clew {
+namespace {
+
+// A run has one leader at a time, so it follows one group. The choice is made like any setting.
+void groups_in(Description& out, const TomlSection& section) {
+  const toml::node* node = section.find("groups");
+  if (node == nullptr) return;
+  const std::vector<std::string> groups = section.texts("groups");
+  if (groups.empty() || contains(groups, "") || join(groups, "").find(' ') != std::string::npos)
+    section.fail(*node, R"(groups must be names without spaces, such as ["shard0", "shard1"])");
+  if (contains(out.node_variables(), "group"))
+    section.fail(*node, "{group} is a variable already: give that one another name");
+  out.settings.push_back({.name = "group", .values = groups});
+}
+
+LeaderQuestion leader_in(Description& out, const TomlSection& section) {
+  groups_in(out, section);
+  LeaderQuestion question{
+      .request = node_request_in(out, section, {"leader", "me", "term", "groups"}),
+      .term_at = optional_pointer_in(section, "term"),
+      .me_at = optional_pointer_in(section, "me")};
+  if (section.find("groups") != nullptr && !question.request.uses("group"))
+    section.fail("has groups, so its request must name one: write {group} in it");
+  const toml::node* leader = section.find("leader");
+  if (leader != nullptr && !leader->is_string())
+    question.leads = rules_in(section, "leader", question.request.is_redis());
+  else
+    question.leader_at = optional_pointer_in(section, "leader");
+  if (leader == nullptr || question.term_at.empty())
+    section.fail(
+        "needs leader and term: their places in the response, such as leader = \"/leader\", or "
+        "how to recognize a leader, such as leader = { at = \"/state\", is = \"Leader\" }");
+  return question;
+}
+
+MembersQuestion members_in(const Description& system, const TomlSection& section) {
+  if (!system.leader)
+    section.fail("needs [leader], too: the member list is requested from the leader");
+  MembersQuestion question{
+      .list = node_request_in(system, section,
+                              {"each", "id", "node", "learner", "started", "joining", "add",
+                               "add-learner", "promote", "remove", "transfer"}),
+      .each_at = optional_pointer_in(section, "each"),
+      .id_at = optional_pointer_in(section, "id"),
+      .node_at = optional_pointer_in(section, "node"),
+      .learner_at = optional_pointer_in(section, "learner"),
+      .started_at = optional_pointer_in(section, "started"),
+      .joining = section.text("joining")};
+  if (question.id_at.empty() != question.node_at.empty())
+    section.fail(
+        "needs id and node: where each member has them, such as id = \"/id\" and node = "
+        "\"/address\"; for a plain list of ids, leave both out");
+  for (const std::string change : {"add", "add-learner", "promote", "remove", "transfer"})
+    for (const TomlSection& inner : section.sections(change))
+      question.changes[change] =
+          node_request_in(system, inner, {}, {change.starts_with("add") ? "via" : "id"});
+  return question;
+}
+
+StartStep start_step_in(const Description& system, const TomlSection& section, bool is_setup) {
+  if (!system.existing.empty())
+    section.fail("is for servers that clew starts: remove it, or existing");
+  StartStep step{.name = section.name(),
+                 .on_each_node = !is_setup || section.flag("each-node"),
+                 .line = section.line()};
+  if (!is_setup && section.find("log") != nullptr) {
+    section.need_known({"log"});
+    step.log = section.text("log");
+    if (step.log.empty()) section.fail("has an empty log, which matches every line");
+    (void)Regex(step.log, system.place(step.line));
+    return step;
+  }
+  step.request = node_request_in(system, section, {"ok", is_setup ? "each-node" : "log"});
+  step.ok = rules_in(section, "ok", step.request.is_redis());
+  return step;
+}
+
+}  // namespace
+
+RequestTemplate node_request_in(const Description& system, const TomlSection& section,
+                                std::vector<std::string> keys,
+                                const std::vector<std::string>& variables) {
+  keys.insert(keys.end(),
+              {"request", "redis", "headers", "body", "command", "operation", "value", "port"});
+  section.need_known(keys);
+  std::vector<std::string> known = system.node_variables();
+  known.insert(known.end(), variables.begin(), variables.end());
+  const auto refuse = [&](const std::string& kind, std::initializer_list<const char*> others) {
+    for (const char* other : others)
+      if (const toml::node* node = section.find(other))
+        section.fail(*node, other + (" does not go with " + kind) + ": remove one");
+  };
+  if (section.find("command") != nullptr) {
+    refuse("command", {"request", "redis", "headers", "body", "operation", "value", "port"});
+    return {.command = words_in(section, "command", known)};
+  }
+  if (section.find("operation") == nullptr) {
+    refuse("a request", {"value"});
+    RequestTemplate request = request_in(section, known);
+    request.port = section.port("port");
+    return request;
+  }
+  refuse("operation", {"request", "redis", "headers", "body", "port"});
+  RequestTemplate request{.operation = section.text("operation")};
+  if (system.client_command.empty() || request.operation.empty())
+    section.fail(*section.find("operation"),
+                 "operation must name one of a client program, which [client] starts by command");
+  if (const toml::node* value = section.find("value"))
+    request.body = section.filled(*value, "value", known);
+  return request;
+}
+
+void read_node_sections(Description& out, const TomlSection& root) {
+  for (const TomlSection& section : root.sections("leader")) out.leader = leader_in(out, section);
+  for (const TomlSection& section : root.sections("members"))
+    out.members = members_in(out, section);
+  for (const bool is_setup : {true, false})
+    for (const TomlSection& section : root.sections(is_setup ? "setup" : "ready"))
+      out.start_steps.push_back(start_step_in(out, section, is_setup));
+  for (const TomlSection& section : root.sections("stacks"))
+    out.stacks = node_request_in(out, section, {}, {"pid"});
+}
+
+}  // namespace clew

@@ -1,0 +1,41 @@
+#include "harness/systems/features.h"
+
+#include <algorithm>
+#include <map>
+
+#include "harness/util/nearest.h"
+#include "harness/util/text.h"
+
+namespace clew {
+namespace {
+
+// Each feature, with the families, faults and situations that need it.
+const std::map<std::string, std::vector<std::string>>& features() {
+  static const std::map<std::string, std::vector<std::string>> all{
+      {"compaction", {"compaction", "compact", "defragment"}},
+      {"leases", {"leases", "overwrites", "expiry"}},
+      {"membership", {"membership", "membership-change", "even-size"}},
+      {"revisions", {"old-revisions", "queries", "nested-transactions", "churn"}},
+      {"snapshots", {"snapshot-taken", "snapshot-transfer", "snapshot-installed"}},
+      {"transactions",
+       {"transactions", "invalid-transactions", "nested-transactions", "repeated-writes"}},
+      {"watches", {"watches", "progress", "filters", "backlog", "crowds"}}};
+  return all;
+}
+
+}  // namespace
+
+std::vector<std::string> feature_names() {
+  std::vector<std::string> names;
+  for (const auto& [name, needs] : features()) names.push_back(name);
+  return names;
+}
+
+bool lacks(const SystemFacts& facts, std::string_view name) {
+  return std::ranges::any_of(features(), [&](const auto& feature) {
+    return contains(facts.lacks, feature.first) &&
+           contains(feature.second, name.substr(0, name.find('+')));
+  });
+}
+
+}  // namespace clew

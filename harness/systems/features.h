@@ -1,0 +1,17 @@
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "harness/system_facts.h"
+
+namespace clew {
+
+// What a kind of system may not have at all. A run neither aims at it nor lists it as not tested.
+std::vector<std::string> feature_names();
+
+// Whether a family of operations, a fault or a situation needs a feature that the system lacks.
+bool lacks(const SystemFacts& facts, std::string_view name);
+
+}  // namespace clew

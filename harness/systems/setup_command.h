@@ -1,0 +1,19 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "harness/machine.h"
+
+namespace clew {
+
+// A command that runs `setup` if the folder `data` is empty, and then becomes `server`. So the
+// set-up works on any kind of machine, on all nodes at once, and again where a member is replaced.
+std::vector<std::string> after_setup(const std::vector<std::string>& setup,
+                                     const std::vector<std::string>& server,
+                                     const std::string& data);
+
+// The first word of a command, or of its `server` if after_setup() made it.
+std::string server_program(const Command& command);
+
+}  // namespace clew
