@@ -34,7 +34,7 @@ clew_library(clew_run HOT JOINED
     runner.cpp
     server_settings.cpp
     setup.cpp
-    spec.cpp
+    slow_system.cpp spec.cpp stack_dumps.cpp
     steering.cpp
     recovery.cpp
     watchers.cpp

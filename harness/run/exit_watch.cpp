@@ -21,6 +21,12 @@ void ExitWatch::stop() {
   report();
 }
 
+void ExitWatch::expect(const Node& server) {
+  const pid_t pid = cluster_.status(server).pid;
+  const std::lock_guard lock(mutex_);
+  last_ended_[server.text()] = pid;
+}
+
 void ExitWatch::look_at(const Node& node) try {
   for (const Node& server : cluster_.servers(node)) {
     const Nanos time = now_();

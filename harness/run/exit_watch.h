@@ -20,6 +20,8 @@ class ExitWatch {
 
   // After a last look. `on_exit` is called by one thread at a time.
   void stop();
+  // We are about to end the process that this server has now.
+  void expect(const Node& server);
 
  private:
   void look_at(const Node& node);

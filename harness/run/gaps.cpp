@@ -6,6 +6,7 @@
 
 #include "harness/fault_effects.h"
 #include "harness/nemesis.h"
+#include "harness/systems/features.h"
 #include "harness/systems/runtime_alarms.h"
 #include "harness/util/text.h"
 #include "nemesis/members.h"
@@ -50,9 +51,10 @@ Untested why_unreached(const std::string& situation, const RunSpec& spec, const 
 std::vector<Untested> coverage_gaps(const RunSpec& spec, const System& system,
                                     const Situations& situations,
                                     const std::vector<FaultRecord>& faults) {
+  const SystemFacts facts = system.facts();
   std::vector<Untested> gaps;
   for (const Reached& each : situations.all()) {
-    if (each.count > 0) continue;
+    if (each.count > 0 || lacks(facts, each.name)) continue;
     Untested gap = why_unreached(each.name, spec, system, situations);
     auto same = std::find_if(gaps.begin(), gaps.end(), [&](const Untested& other) {
       return other.why == gap.why && other.enable == gap.enable;
@@ -61,9 +63,8 @@ std::vector<Untested> coverage_gaps(const RunSpec& spec, const System& system,
     same->what += (same->what.empty() ? "" : ", ") + each.name;
     same->code = gap_code::situations;
   }
-  const SystemFacts facts = system.facts();
   if (spec.described && dynamic_cast<const HasPrimary*>(&system) != nullptr &&
-      facts.elected_words.empty())
+      facts.elected_words.empty() && facts.raft_log.leads.empty())
     gaps.push_back({"one leader in each term", "elections are not read from the logs",
                     "[log] elected = \"the text before the term\""});
   if (spec.described && !has_own_alarms(system))
@@ -71,7 +72,7 @@ std::vector<Untested> coverage_gaps(const RunSpec& spec, const System& system,
                     R"(broken = ["panic: ", "..."])"});
   if (spec.described && spec.server_settings.empty())
     gaps.push_back({"other server settings", "none was randomized", "[settings] name = [...]"});
-  if (spec.described && system.largest_value() == 0)
+  if (spec.described && system.largest_value() == 0 && contains(system.speaks(), "write"))
     gaps.push_back({"large values", "the largest value is not known", "largest-value = 1000000"});
   if (spec.described && !spec.scenarios.empty() && !facts.promises_transfers &&
       why_no_change(system, MemberChange::transfer).empty())
@@ -89,7 +90,7 @@ std::vector<Untested> coverage_gaps(const RunSpec& spec, const System& system,
       });
     };
     const auto fault = make_fault(plan);
-    if (!fault->in_all()) continue;
+    if (!fault->in_all() || lacks(facts, name)) continue;
     if (!took_effect("")) {
       absent.push_back(plan.fault);
       continue;

@@ -47,6 +47,11 @@ bool LoadPhase::needs_write() const {
   return last >= Nanos{0} && (last < last_heal() || last + notable_outage < setting_.now());
 }
 
+bool LoadPhase::has_stalled() const {
+  const Nanos last = setting_.writes.last_acknowledgement();
+  return last >= Nanos{0} && last + progress_limit < setting_.now();
+}
+
 bool LoadPhase::await_write(bool was_repaired, const std::stop_token& stop) {
   const Nanos last = setting_.writes.last_acknowledgement();
   const auto is_silent = [&] { return setting_.writes.last_acknowledgement() == last; };

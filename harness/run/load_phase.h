@@ -35,6 +35,7 @@ class LoadPhase {
 
   // After the last heal: whether only another write can show that the cluster is alive.
   bool needs_write() const;
+  bool has_stalled() const;  // No write has succeeded for as long as a finding takes.
   // False if none succeeded in time. `was_repaired`: the heal did more than end faults.
   bool await_write(bool was_repaired, const std::stop_token& stop);
 

@@ -5,6 +5,8 @@
 #include "harness/edge_cases.h"
 #include "harness/error.h"
 #include "harness/footprint.h"
+#include "harness/systems/described/described_system.h"
+#include "harness/systems/features.h"
 #include "harness/util/text.h"
 #include "workloads/expiry_load.h"
 #include "workloads/fit.h"
@@ -48,7 +50,7 @@ Families supported_families(const RunOptions& options, const System& system) {
 
 // The TOML that adds the operations of `family`; empty for a built-in system.
 std::string toml_for(const Family& family, const RunOptions& options) {
-  if (!options.system.ends_with(".toml")) return {};
+  if (!is_toml_system(options.system)) return {};
   if (family.is_edge_case()) return "edge-cases = [\"" + std::string(family.name) + "\"]";
   static const Families with_table{"counters", "sums",  "lists",         "deletes",
                                    "ranges",   "scans", "range-deletes", "transactions"};
@@ -78,6 +80,7 @@ void resolve_operations(RunSpec& spec, const RunOptions& options, const System& 
   else if (is_default_run(options, system))
     spec.defaults[operations_option] = families_text(supported);
 
+  const SystemFacts facts = system.facts();
   std::vector<std::string> not_chosen;
   for (const Family& family : families()) {
     if (const std::string why = why_harmful(family, options); !why.empty()) {
@@ -92,6 +95,7 @@ void resolve_operations(RunSpec& spec, const RunOptions& options, const System& 
           "--operations: " + options.system + " is not known to accept " +
           std::string(family.what) +
           (toml.empty() ? "; leave out " + std::string(family.name) : "; if it does, add " + toml));
+    if (!supported.contains(family.name) && lacks(facts, family.name)) continue;
     if (!supported.contains(family.name))
       spec.untested.push_back({std::string(family.what),
                                family.is_edge_case() ? "the system is not known to accept them"

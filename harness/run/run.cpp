@@ -32,6 +32,8 @@
 #include "harness/run/seat_asker.h"
 #include "harness/run/server_settings.h"
 #include "harness/run/setup.h"
+#include "harness/run/slow_system.h"
+#include "harness/run/stack_dumps.h"
 #include "harness/run/steering.h"
 #include "harness/run/watchers.h"
 #include "harness/secrets/redact.h"
@@ -130,8 +132,13 @@ class Run final : LiveRun, Subscriber {
     observer_.phase(runs_already ? "connecting to the cluster" : "starting the cluster");
     for (const Node& node : cluster_.nodes())
       if (Disk* disk = cluster_.disk(node)) disk->follow(plan_.disk_model);
+    const Deadline began = Clock::now();
     for (const Node& node : cluster_.nodes()) system_.start(cluster_, node);
     system_.await_ready(cluster_, Clock::now() + start_patience);
+    if (const Nanos took = Clock::now() - began;
+        plan_.waits_for_slow_system &&
+        (plan_.is_steered() || SlowSystem::starts_slowly(system_, took)))
+      stream_.subscribe(slow_system_.emplace(live(), took));
     await_baseline({.cluster = cluster_,
                     .system = system_,
                     .operations = client_operations(),
@@ -185,6 +192,8 @@ class Run final : LiveRun, Subscriber {
     prepare_faults();
     for (const auto& probe : probes_) probe->start();
     watchers_.emplace(live(), faults_->events(), plan_.is_steered() || plan_.burst_gap);
+    stacks_.emplace(live(), watchers_->exits);
+    faults_->on_stall([this] { stacks_->take_and_go_on(); });
   }
 
   void prepare_faults() {
@@ -203,6 +212,8 @@ class Run final : LiveRun, Subscriber {
                                           after_round);
     else
       pacer_ = std::make_unique<TimelinePacer>(*faults_, plan_.schedule);
+    if (slow_system_)
+      pacer_->hold_back_by(std::bind_front(&SlowSystem::await_recovery, &*slow_system_));
     if (messages_) sends_ = messages_->report_to(faults_->events(), zero_);
   }
 
@@ -230,6 +241,8 @@ class Run final : LiveRun, Subscriber {
                     .outlasts_outages = plan_.is_steered() &&
                                         dynamic_cast<HasManualRecovery*>(&system_) == nullptr});
     run_load(load, [&] { return faults_->is_in_overtime() || pacer_->awaits_node(); });
+    ends_stalled_ = pacer_->awaits_node() && !end_load_.stop_requested();
+    if (ends_stalled_ || load.has_stalled()) stacks_->take_if_harmless();
     const bool was_repaired = heal();
     if (ended_early()) ending_ = RunEnding::fail_fast;
     if (recorder_->failed() || ended_early()) return;
@@ -244,6 +257,7 @@ class Run final : LiveRun, Subscriber {
     final_reads(alive);
     if (recovered)
       for (const auto& probe : probes_) probe->examine();
+    ends_stalled_ = (ends_stalled_ || !recovered) && !stop_.stop_requested();
     if (stop_.stop_requested()) ending_ = RunEnding::interrupted;
   }
 
@@ -290,6 +304,7 @@ class Run final : LiveRun, Subscriber {
     watchers_->exits.stop();  // A probe may have taken seconds.
     out_.leaders = watchers_->leaders.stop();
     stream_.close();
+    if (ends_stalled_) stacks_->take_at_end();
     for (const Untested& gap : concession_gaps(plan_, out_.faults, shortens_keepalives_))
       not_tested(gap);
     if (!save_coverage(gaps_)) warn("coverage.json could not be written");
@@ -470,7 +485,7 @@ class Run final : LiveRun, Subscriber {
   Deadline zero_{};
   RunEnding ending_ = RunEnding::complete;
   bool large_values_ = false, failed_trial_ = false, shortens_keepalives_ = false,
-       needs_healing_ = false;
+       needs_healing_ = false, ends_stalled_ = false;
   std::stop_source end_load_;
   std::atomic<bool> machine_lost_{false};
   std::mutex freezing_;  // Guards the next two.
@@ -495,6 +510,8 @@ class Run final : LiveRun, Subscriber {
   std::optional<FaultExecutor> faults_{};
   std::vector<std::unique_ptr<Probe>> probes_{};
   std::optional<Watchers> watchers_{};
+  std::optional<StackDumps> stacks_{};
+  std::optional<SlowSystem> slow_system_{};
   std::shared_ptr<void> sends_{};
   std::unique_ptr<Pacer> pacer_{};
 };

@@ -7,6 +7,7 @@
 #include "harness/run/scenario_limits.h"
 #include "harness/run/server_settings.h"
 #include "harness/simulated_faults.h"
+#include "harness/systems/described/described_system.h"
 #include "harness/systems/servers.h"
 #include "harness/util/nearest.h"
 #include "harness/util/text.h"
@@ -145,7 +146,10 @@ void resolve_schedule(RunSpec& spec, const RunOptions& options, const System& sy
                       const Cluster& cluster) {
   std::vector<FaultRecord>& schedule = spec.schedule;
   const std::size_t upgrades = upgrades_needed(options, system);
-  spec.described = ascii_lower(options.system).ends_with(".toml");
+  spec.described = is_toml_system(options.system);
+  spec.waits_for_slow_system = !options.is_given("nemesis") && !options.is_given("schedule");
+  // So a search can have patient clients, whatever timeout the file gives a read.
+  spec.lifts_read_timeout = spec.described && options.simulated && options.is_given("op-timeout");
   if (options.recorded_calibration) close_loop(spec, options, system);
   if (options.is_given("initial-settings"))
     spec.restart_settings = per_node_settings(system, options);
@@ -201,7 +205,9 @@ void resolve_schedule(RunSpec& spec, const RunOptions& options, const System& sy
     if (std::ranges::any_of(spec.scenarios, is_regression))
       spec.untested.push_back({"regression scenarios", "each was written for a single bug",
                                "--nemesis scenario:NAME, or clew certify", gap_code::scenarios});
-  } else if (can_steer && std::ranges::any_of(named, needs_steering) &&
+  } else if (can_steer &&
+             (std::ranges::any_of(named, needs_steering) ||
+              (options.simulated && !named.empty())) &&
              std::ranges::all_of(named, can_play)) {
     spec.scenarios = named;
     spec.names_scenarios = true;

@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "harness/fault_effects.h"
+#include "harness/systems/features.h"
+#include "nemesis/schedule/optional_steps.h"
 #include "nemesis/schedule/plan.h"
 #include "nemesis/schedule/rounds.h"
 #include "nemesis/schedule/scenarios.h"
@@ -20,6 +22,18 @@ bool needs_the_lab(const FaultRecord& entry) {
 }
 
 Untested too_few_nodes() { return {.why = "too few nodes", .enable = "--nodes 5"}; }
+
+bool needs_lacking_feature(const std::string& scenario, const SystemFacts& facts) {
+  if (facts.lacks.empty()) return false;
+  const ScenarioTraits traits = scenario_traits(scenario);
+  return (traits.needs_snapshot && lacks(facts, "snapshot-installed")) ||
+         std::ranges::any_of(traits.aims,
+                             [&](const std::string& aim) { return lacks(facts, aim); }) ||
+         std::ranges::any_of(required_steps(scenario), [&](const FaultRecord& step) {
+           return lacks(facts, step.fault) ||
+                  (step.on.event == "reached" && lacks(facts, step.on.match));
+         });
+}
 
 }  // namespace
 
@@ -39,6 +53,8 @@ std::optional<Untested> ScenarioLimits::why_not(const FaultRecord& step) const {
 }
 
 std::optional<Untested> ScenarioLimits::why_not(const std::string& scenario) const {
+  if (needs_lacking_feature(scenario, system.facts()))
+    return Untested{.why = "the system has no such feature"};
   for (const FaultRecord& step : simplest_form(scenario, !no_lossy_disks.empty()))
     if (auto obstacle = why_not(step)) return obstacle;
   if (options.nodes.size() < 5 && scenario_traits(scenario).needs_two_spare_nodes)
@@ -56,7 +72,7 @@ std::vector<Untested> ScenarioLimits::untested() const {
   std::vector<Untested> gaps;
   for (const std::string& name : scenario_names()) {
     const std::optional<Untested> obstacle = why_not(name);
-    if (!obstacle) continue;
+    if (!obstacle || needs_lacking_feature(name, system.facts())) continue;
     auto same = std::ranges::find(gaps, obstacle->why, &Untested::why);
     if (same == gaps.end()) same = gaps.insert(same, *obstacle);
     same->what += (same->what.empty() ? "scenario " : ", ") + name;

@@ -77,7 +77,8 @@ struct RunSpec {
   bool calibrates_timeouts = false, calibrates_rate = false;
   bool lifts_read_timeout = false;  // The calibrated one replaces the client's, not just caps it.
   bool described = false;           // The system is defined by a TOML file.
-  bool runs_already = false;        // Somebody else runs it.
+  bool waits_for_slow_system = false;  // See SlowSystem. Not where the user has chosen the faults.
+  bool runs_already = false;           // Somebody else runs it.
   std::optional<Calibration> calibration{};       // Given, and not measured.
   std::vector<ServerSetting> restart_settings{};  // Drawn again at each restart.
   bool scenarios_use_lossy_disks = false;         // Even if a short `schedule` has none that does.

@@ -133,6 +133,7 @@ void Steering::steer(const std::stop_token& stop) {
     check_recovery(last_round, stop);
     after_round_(last_round, stop);
     sleep_for(feedback_.relief.end_recovery(), stop);
+    if (hold_back_) hold_back_(stop);
     std::vector<FaultRecord> round =
         planner_->next(whole_milliseconds(run_.now()), spec_.time_limit - quiet_at_end);
     if (round.empty()) return;
@@ -339,6 +340,11 @@ void Steering::report_gaps() const {
       !failed.empty())
     run_.not_tested({"the last steps of " + join(failed, ", "),
                      "an event did not occur, or a fault could not be applied; see the faults", "",
+                     gap_code::scenarios});
+  if (const auto skipped = planner_ ? planner_->skipped() : std::vector<std::string>{};
+      !skipped.empty())
+    run_.not_tested({"scenario " + join(skipped, ", "),
+                     "they wait for an event that others waited for in vain", "",
                      gap_code::scenarios});
   if (restarted_late_majority_)
     run_.not_tested({"whether a majority that hangs after a restart recovers by itself",

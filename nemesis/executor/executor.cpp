@@ -9,6 +9,7 @@
 #include "harness/round_step.h"
 #include "harness/util/polling.h"
 #include "harness/util/text.h"
+#include "nemesis/progress_wait.h"
 #include "nemesis/schedule/plan.h"
 #include "nemesis/targets.h"
 
@@ -240,7 +241,9 @@ void FaultExecutor::watch(std::size_t index, const std::stop_token& stop) {
   const Nanos began = now_();
   do { look(false); } while (!seen && !await_heal(index, next_look(began, now_()), stop));
   if (seen) await_heal(index, never, stop);
-  await_done(*entry(index).fault, stop);
+  Fault& fault = *entry(index).fault;
+  entry(index).has_stalled =
+      !await_done(fault, stop) && fault.overtime() >= ProgressWait::in_partial_network;
   // What lasts until another fault is healed shares that one's overtime.
   const auto is_awaited = [&] { return !events_.await(index, Events::Edge::until, now_(), stop); };
   if (record(index).until.event == "healed")
@@ -248,17 +251,19 @@ void FaultExecutor::watch(std::size_t index, const std::stop_token& stop) {
   look(true);
 }
 
-void FaultExecutor::await_done(Fault& fault, const std::stop_token& stop) {
+// False if its overtime ran out.
+bool FaultExecutor::await_done(Fault& fault, const std::stop_token& stop) {
   const Nanos latest = now_() + fault.overtime();
   const auto done = [&] {
     try {
       return fault.is_done(arena_);
     } catch (const std::exception&) { return false; }
   };
-  if (done()) return;
+  if (done()) return true;
   ++overtime_;
   while (now_() < latest && !done() && sleep_until(now_() + look_every, stop)) {}
   --overtime_;
+  return now_() < latest;
 }
 
 // True when it is time to heal: the clock says so, or what was to end it, or a
@@ -278,6 +283,7 @@ bool FaultExecutor::await_heal(std::size_t index, Nanos latest, const std::stop_
 void FaultExecutor::heal(std::size_t index) {
   if (record(index).applied != never) last_heal_ = now_();
   update(index, "", [now = now_()](FaultRecord& changed) { changed.healing = now; });
+  if (std::exchange(entry(index).has_stalled, false)) on_stall_();
   std::string error;
   const bool was_frozen = frozen_;
   for (int tries = 0; tries < heal_tries; ++tries) {

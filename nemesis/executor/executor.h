@@ -34,6 +34,13 @@ class Pacer {
   virtual void stop() = 0;
   // Whether the load must go on past its time limit, to show a stall.
   virtual bool awaits_node() const { return false; }
+  // Before start(): each round, or each fault on the clock, is postponed until `wait` returns.
+  void hold_back_by(std::function<void(const std::stop_token&)> wait) {
+    hold_back_ = std::move(wait);
+  }
+
+ protected:
+  std::function<void(const std::stop_token&)> hold_back_{};
 };
 
 // Takes a fault through its life: inject, verify, heal, verify the heal. Thread-safe; each fault
@@ -73,6 +80,9 @@ class FaultExecutor {
 
   // Whether a fault stays beyond its time, because it is not done.
   bool is_in_overtime() const { return overtime_ > 0; }
+  // Called just before the heal of a fault that has waited so long in vain that this is a finding.
+  // Set it before the first fault.
+  void on_stall(std::function<void()> call) { on_stall_ = std::move(call); }
   bool is_healed(std::size_t index) const { return entry(index).healed; }  // Perhaps unverified.
   Nanos last_heal() const { return last_heal_; }
   // What goes on in the run is told here, for the faults that wait for it.
@@ -98,6 +108,7 @@ class FaultExecutor {
     std::string node{};     // Of the event that set it off.
     bool unhealed = false;  // heal() failed.
     bool hurried = false;   // The next fault was due before the heal could show.
+    bool has_stalled = false;
     std::atomic<bool> healed{false};
     std::function<Nanos()> next_due{};
   };
@@ -105,7 +116,7 @@ class FaultExecutor {
   bool inject(std::size_t index);
   Order order_of(std::size_t index, const FaultRecord& plan) const;
   void watch(std::size_t index, const std::stop_token& stop);
-  void await_done(Fault& fault, const std::stop_token& stop);
+  bool await_done(Fault& fault, const std::stop_token& stop);
   bool await_heal(std::size_t index, Nanos latest, const std::stop_token& stop);
   void heal(std::size_t index);
   Evidence await_healed(std::size_t index);
@@ -119,6 +130,7 @@ class FaultExecutor {
   std::function<Nanos()> now_;
   std::uint64_t seed_;
   std::function<void(const FaultRecord&)> observer_;
+  std::function<void()> on_stall_ = [] {};
 
   Events events_;
 

@@ -57,6 +57,16 @@ void vary(std::vector<FaultRecord>& steps, const ScenarioTraits& traits, bool ag
     first.target = first.target.substr(0, first.target.find('<')) + "+follower<->others";
 }
 
+// Of fewer than five nodes, those outside a pair can elect nobody.
+void keep_cut_side_a_minority(std::vector<FaultRecord>& steps, std::size_t nodes) {
+  const auto awaits_others = [&](const FaultRecord& step) {
+    return step.on.event == "leader" || step.until.node == "not-hit:" + steps.front().id;
+  };
+  if (nodes < 5 && steps.front().target == "leader+follower<->others" &&
+      std::ranges::any_of(steps, awaits_others))
+    steps.front().target = "leader<->others";
+}
+
 void wait_only_for_the_observable(std::vector<FaultRecord>& steps, bool is_first,
                                   const PlannerSetting& run) {
   // On a timer it would as often strike after the installation, in place of the step for that.
@@ -92,7 +102,13 @@ void scale_times(FaultRecord& fault, Nanos start, double factor) {
 }
 
 double ScenarioState::time_scale(const PlannerSetting& run) const {
-  return std::max(run.time_scale,
+  // A slow start is no reason for a longer partition.
+  const double scale =
+      restarts_servers || run.election == Nanos{0} || run.restart == Nanos{0}
+          ? run.time_scale
+          : std::min(run.time_scale,
+                     std::max(1.0, run.election / (1.0 * planning::usual_election)));
+  return std::max(scale,
                   traits.tight ? static_cast<double>(run.election / planning::tight_election) : 0);
 }
 
@@ -101,6 +117,7 @@ std::vector<FaultRecord> ScenarioState::round(const PlannerSetting& run, Nanos s
   const std::string id = name + "#" + std::to_string(plays);
   std::vector<FaultRecord> steps = scenario_at(name, id, start);
   vary(steps, traits, completed > 0, run, rng);
+  keep_cut_side_a_minority(steps, run.nodes);
   if (traits.needs_snapshot)
     run.restart_shortens_log ? restart_leader_in_absence(steps, id)
                              : lengthen_absence(steps, absence);

@@ -34,6 +34,7 @@ struct ScenarioState {
   std::string name{};
   ScenarioTraits traits{};
   int plays = 0, completed = 0;
+  bool restarts_servers = true;
 
   double time_scale(const PlannerSetting& run) const;
   // Its round number `plays`, fitted to what the system shows, and varied if it is a repeat. Times

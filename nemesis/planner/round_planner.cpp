@@ -12,6 +12,7 @@ RoundPlanner::RoundPlanner(Setting setting)
     : setting_(std::move(setting)), rng_(Rng::stream(setting_.seed, "round planner")) {
   for (const std::string& name : setting_.scenarios)
     candidates_.push_back({{name, scenario_traits(name)}, scenario_profile(name)});
+  for (Candidate& each : candidates_) each.restarts_servers = each.profile.restarts > 0;
   std::erase_if(setting_.schedule, [](const auto& fault) { return !round_of(fault).empty(); });
   candidates_.push_back({{}, {.timers = planning::ordinary_round}});
 }
@@ -48,7 +49,16 @@ double RoundPlanner::score(const Candidate& candidate) {
   return gain / cost.count() * std::pow(planning::noise, rng_.unit());
 }
 
+// A situation may yet be reached by other rounds, as the log grows.
+bool RoundPlanner::waits_in_vain(const Candidate& candidate) const {
+  return std::ranges::any_of(candidate.profile.triggers, [this](const std::string& trigger) {
+    return missed_.count(trigger) >= planning::vain_waits && !fired_.contains(trigger) &&
+           setting_.times_reached(trigger.substr(trigger.find(' ') + 1)) == 0;
+  });
+}
+
 bool RoundPlanner::can_start(const Candidate& candidate, Nanos time_left) const {
+  if (waits_in_vain(candidate) && setting_.scenarios.size() > 1) return false;
   if (candidate.name.empty() && schedule_used_ == setting_.schedule.size()) return false;
   // A scenario without an election is short on a slow system too.
   return time_left >= planning::shortest_round *
@@ -82,6 +92,14 @@ void RoundPlanner::learn(const std::vector<FaultRecord>& records) {
                    step.healing - step.planned_heal > planning::notable_stall * setting_.time_scale;
     had_no_snapshot |= step.on.match == "snapshot-installed" && step.due == never;
   }
+  for (const std::string& trigger : played.profile.triggers) {
+    const auto step = std::ranges::find(records, trigger, system_trigger);
+    if (step == records.end()) continue;
+    if (step->due == never)
+      missed_.insert(trigger);
+    else
+      fired_.insert(trigger);
+  }
   played.completed += is_complete ? 1 : 0;
   if (had_no_snapshot)
     absence_ = std::min(absence_ * planning::absence_step, planning::longest_absence);
@@ -111,7 +129,14 @@ std::vector<FaultRecord> RoundPlanner::ordinary_faults(Nanos start) {
 std::vector<std::string> RoundPlanner::unplayed() const {
   std::vector<std::string> names;
   for (const Candidate& each : candidates_)
-    if (each.plays == 0 && !each.name.empty()) names.push_back(each.name);
+    if (each.plays == 0 && !each.name.empty() && !waits_in_vain(each)) names.push_back(each.name);
+  return names;
+}
+
+std::vector<std::string> RoundPlanner::skipped() const {
+  std::vector<std::string> names;
+  for (const Candidate& each : candidates_)
+    if (each.plays == 0 && waits_in_vain(each)) names.push_back(each.name);
   return names;
 }
 

@@ -2,6 +2,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 
 #include "nemesis/planner/adaptation.h"
 #include "nemesis/planner/scenario_profile.h"
@@ -21,6 +22,7 @@ class RoundPlanner {
   void learn(const std::vector<FaultRecord>& records);
 
   std::vector<std::string> unplayed() const;
+  std::vector<std::string> skipped() const;  // They wait for an event that does not occur.
   // Scenarios in which some step failed each time.
   std::vector<std::string> never_completed() const;
 
@@ -33,6 +35,7 @@ class RoundPlanner {
   std::vector<std::string> missing_situations(const Candidate& candidate) const;
   std::map<std::string, double> goals(const Candidate& candidate) const;  // With their worth.
   double score(const Candidate& candidate);
+  bool waits_in_vain(const Candidate& candidate) const;
   bool can_start(const Candidate& candidate, Nanos time_left) const;
   std::vector<FaultRecord> ordinary_faults(Nanos start);
 
@@ -40,6 +43,8 @@ class RoundPlanner {
   Rng rng_;
   std::vector<Candidate> candidates_{};
   std::map<std::string, double> rounds_{};  // By goal: how many have covered it.
+  std::set<std::string> fired_{};           // Triggers, as is the next.
+  std::multiset<std::string> missed_{};
   Candidate* current_ = nullptr;
   Nanos current_start_{};
   std::size_t schedule_used_ = 0;

@@ -2,12 +2,19 @@
 
 #include "harness/fault_effects.h"
 #include "nemesis/planner/tuning.h"
+#include "nemesis/schedule/optional_steps.h"
 #include "nemesis/schedule/scenarios.h"
 
 namespace clew {
 
 double ScenarioProfile::length_in_elections() const {
   return elections + timers / (1.0 * planning::usual_election);
+}
+
+std::string system_trigger(const FaultRecord& step) {
+  return step.on.event == "reached" || step.on.event == "fsync"
+             ? step.on.event + " " + step.on.match
+             : "";
 }
 
 ScenarioProfile scenario_profile(const std::string& name) {
@@ -23,6 +30,9 @@ ScenarioProfile scenario_profile(const std::string& name) {
     profile.timers += step.on.delay + (step.until.event.empty() ? lasts : step.until.delay);
     profile.awaits_all_nodes |= has_flag(step, "until-read");
   }
+  for (const FaultRecord& step : required_steps(name))
+    profile.triggers.insert(system_trigger(step));
+  profile.triggers.erase("");
   return profile;
 }
 

@@ -64,6 +64,9 @@ inline constexpr double noise = 2;
 // A node that stalls this long may have been cured by chance, so the round does not count, once.
 inline constexpr auto notable_stall = 500ms;
 
+// After so many rounds have waited in vain for an event that never came, no other waits for it.
+inline constexpr int vain_waits = 3;
+
 // ---- What a round costs before it has been measured ----
 
 inline constexpr auto pause = 500ms;           // Until the cluster has settled after it.

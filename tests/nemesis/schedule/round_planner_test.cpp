@@ -25,7 +25,7 @@ class RoundPlannerTest : public testing::Test {
     return RoundPlanner(
         {.scenarios = std::move(scenarios),
          .seed = seed,
-         .nodes = 5,
+         .nodes = nodes_,
          .time_scale = scale,
          .election = election_,
          .restart = restart_,
@@ -44,11 +44,15 @@ class RoundPlannerTest : public testing::Test {
     planner.learn(round);
     return round;
   }
+  static FaultRecord step_of_fault(const std::vector<FaultRecord>& round, const char* fault) {
+    return *std::ranges::find(round, fault, &FaultRecord::fault);
+  }
   static std::string name_of(const std::vector<FaultRecord>& round) {
     return round.front().id.substr(0, round.front().id.find('#'));
   }
 
   Nanos now_{}, election_{}, restart_{};
+  std::size_t nodes_ = 5;
   std::set<std::string> reached_{};
   bool observable_ = true, durable_ = true, restart_shortens_log_ = false, has_silent_node_ = false;
 };
@@ -60,6 +64,30 @@ TEST_F(RoundPlannerTest, ASoleCandidateGetsTheTimeThatARestartTakes) {
   const auto step = std::ranges::find(round, "quorum", &FaultRecord::fault);
   ASSERT_NE(step, round.end());
   EXPECT_EQ(parameter_of(*step, "responds-within"), "2800ms");
+}
+
+TEST_F(RoundPlannerTest, NoRoundWaitsForAnEventThatNeverComes) {
+  RoundPlanner rounds = planner({"installed-crash", "sleeping-leader"}, 1);
+  int waits = 0;
+  for (int i = 0; i < 30; ++i) waits += name_of(play(rounds, false)) == "installed-crash" ? 1 : 0;
+  EXPECT_EQ(waits, 3);
+  reached_ = {"snapshot-installed", "snapshot-transfer"};
+  EXPECT_EQ(name_of(play(rounds)), "installed-crash");
+}
+
+TEST_F(RoundPlannerTest, ASlowStartLengthensNoPause) {
+  election_ = milliseconds(1200);
+  restart_ = seconds(6);
+  RoundPlanner rounds = planner({"sleeping-leader"}, 1, 6);
+  const FaultRecord pause = step_of_fault(play(rounds), "pause");
+  EXPECT_EQ(std::chrono::round<seconds>(pause.planned_heal - pause.planned),
+            seconds(5));  // Not 14.
+}
+
+TEST_F(RoundPlannerTest, OfThreeNodesOnlyTheLeaderIsCutOffForAnElection) {
+  nodes_ = 3;
+  RoundPlanner rounds = planner({"longer-log"}, 1);
+  EXPECT_EQ(step_of_fault(play(rounds), "partition").target, "leader<->others");
 }
 
 TEST_F(RoundPlannerTest, PlaysEveryScenarioAndEachRoundCanBeReplayedFromItsFile) {
