@@ -80,6 +80,8 @@ class ReproduceCommand final : public Subcommand {
     const std::filesystem::path file = bug_file();
     const PublishedBug bug =
         parse_bug(read_regular_file(std::filesystem::weakly_canonical(file), largest_file), file);
+    if (fixed_ && bug.cure_text().empty())
+      throw UsageError("--fixed: no cure of " + bug.name + " is known; leave it out");
     std::vector<std::string> words = test_words(bug, fixed_, file);
     words.insert(words.begin(), program_word(call.words));
     if (cluster_ == "sim") words.emplace_back("--cluster=sim");
@@ -142,7 +144,7 @@ class ReproduceCommand final : public Subcommand {
     row("bug", bug.name + ": " + bug.title);
     row("", bug.explanation);
     row("source", bug.link);
-    if (!fixed_) row("cure", bug.cure_text() + ", which --fixed runs");
+    if (!fixed_ && !bug.cure_text().empty()) row("cure", bug.cure_text() + ", which --fixed runs");
     row("result", outcome_text(bug, attempts));
   }
 

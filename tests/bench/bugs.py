@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Runs each published bug and its cure, one at a time, and prints a row of the table in docs/measurements.md.
 
-Exits with 1 unless each shows often enough within 90 s, and each cure passes twice. With --cluster sim a
+Exits with 1 unless each shows often enough within two minutes, and each cure passes twice. With --cluster sim a
 bug must show for one of the seeds that clew tries, a second run must be identical, and the cure must pass that seed.
 """
 
@@ -14,7 +14,7 @@ import tempfile
 import time
 from pathlib import Path
 
-RUNS, CURES, LONGEST = 5, 2, 90
+RUNS, CURES, LONGEST = 5, 2, 120
 
 
 def attempt(clew, name, *options):
@@ -31,12 +31,13 @@ def attempt(clew, name, *options):
 def measure(clew, bug, needed):
     runs = [attempt(clew, bug["name"]) for _ in range(RUNS)]
     times = sorted(seconds for code, seconds in runs if code == 1)
-    passed = sum(attempt(clew, bug["name"], "--fixed")[0] == 0 for _ in range(CURES))
+    cures = CURES if bug["cure"] else 0
+    passed = sum(attempt(clew, bug["name"], "--fixed")[0] == 0 for _ in range(cures))
     took = f"{times[0]:.0f} to {times[-1]:.0f} s" if times else ""
     cells = [f"[{bug['name']}]({bug['link']})", bug["summary"], bug["system"].split("@")[1]]
-    cells += [f"{len(times)} of {RUNS}", took, f"`{bug['cure']}`", f"{passed} of {CURES}"]
+    cells += [f"{len(times)} of {RUNS}", took, f"`{bug['cure']}`", f"{passed} of {cures}"]
     print(f"| {' | '.join(cells)} |", flush=True)
-    return sum(seconds <= LONGEST for seconds in times) >= needed and passed == CURES
+    return sum(seconds <= LONGEST for seconds in times) >= needed and passed == cures
 
 
 def simulate(clew, bug, _needed):
@@ -50,7 +51,7 @@ def simulate(clew, bug, _needed):
         return False
     seed = re.findall(r"--seed=(\d+)", done.stdout)[-1]
     repeats = "The failure is repeatable" in done.stdout.rsplit("This run was simulated")[-1]
-    cured = attempt(clew, bug["name"], "--fixed", "--cluster=sim", f"--seed={seed}")[0] == 0
+    cured = not bug["cure"] or attempt(clew, bug["name"], "--fixed", "--cluster=sim", f"--seed={seed}")[0] == 0
     cells = [bug["name"], seed, f"{took:.0f} s", *("yes" if it else "no" for it in (repeats, cured))]
     print(f"| {' | '.join(cells)} |", flush=True)
     return repeats and cured

@@ -100,10 +100,11 @@ TEST(PublishedBug, EachOfTheCollectionIsARunThatClewAccepts) {
   const std::vector<PublishedBug> bugs = published_bugs();
   EXPECT_GE(bugs.size(), 12U);
   for (const PublishedBug& bug : bugs) {
-    EXPECT_TRUE(std::regex_match(bug.name, std::regex("[a-z]+-[0-9]+"))) << bug.name;
+    EXPECT_TRUE(std::regex_match(bug.name, std::regex("[a-z]+-[a-z0-9]+"))) << bug.name;
     EXPECT_EQ(split_by(bug.explanation, ". ").size(), 3U) << bug.name;
     EXPECT_NE(bug.affected.system.find('@'), std::string::npos) << bug.name << " pins no version";
     for (const bool fixed : {false, true}) {
+      if (fixed && bug.cure_text().empty()) continue;
       std::vector<std::string> words = test_words(bug, fixed, unpack_bug(bug.name, folder.path()));
       words.emplace_back("--dry-run");
       const CommandResult result = testing::clew(words, folder.path());

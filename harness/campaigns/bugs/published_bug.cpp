@@ -153,15 +153,19 @@ PublishedBug parse_bug(const std::string& text, const std::filesystem::path& fil
       bug.fail(node, unknown_name("table", key.str(), {"bug", "fault"}));
   bug.need_keys({"title", "link", "explanation", "system", "findings"},
                 {"options", "fixed", "versions", "claims"});
-  const BugTable fixed(file.string(), bug.table(), "fixed", "[bug.fixed]");
-  fixed.need_keys({}, {"system", "options"});
-  if (fixed.table().empty()) fixed.fail(fixed.table(), "[bug.fixed] needs a system or options");
+  PublishedBug::Setup cure;
+  if (bug.table().contains("fixed")) {
+    const BugTable fixed(file.string(), bug.table(), "fixed", "[bug.fixed]");
+    fixed.need_keys({}, {"system", "options"});
+    if (fixed.table().empty()) fixed.fail(fixed.table(), "[bug.fixed] needs a system or options");
+    cure = fixed.setup();
+  }
   return {.name = file.stem().string(),
           .title = bug.text("title"),
           .link = bug.text("link"),
           .explanation = replace_all(replace_all(bug.text("explanation"), "\r", ""), "\n", " "),
           .affected = bug.setup(),
-          .cure = fixed.setup(),
+          .cure = cure,
           .findings = bug.texts("findings"),
           .versions = bug.versions(),
           .claims = bug.texts("claims"),
