@@ -89,6 +89,9 @@ class ExploreCommand final : public Subcommand {
     options.add("--minimize-for", &minimize_text_, "DURATION",
                 "time to minimize each finding, 0 for none; default: a quarter of the budget, at "
                 "most 2m");
+    options.add("--corpus", &corpus_, "FILE",
+                "keep the runs that reach something new in this file, and vary them; a later "
+                "search goes on from it");
     options.flag("--fail-fast", fail_fast_, "end the search at its first finding");
     options.flag("--confirm", confirm_,
                  "after the search, run each finding five times in the lab and report its rate");
@@ -146,7 +149,8 @@ class ExploreCommand final : public Subcommand {
                        .confirm = confirm_,
                        .stop = interrupts.load(),
                        .abandon = interrupts.judging(),
-                       .on_progress = std::bind_front(&SearchDisplay::update, &display)},
+                       .on_progress = std::bind_front(&SearchDisplay::update, &display),
+                       .corpus = corpus_},
                       exploration);
     } catch (const std::exception&) {
       display.finish();
@@ -164,7 +168,8 @@ class ExploreCommand final : public Subcommand {
   // The same command line for clew test.
   static std::vector<std::string> test_words(const std::vector<std::string>& typed) {
     static const std::vector<std::string> flags{"--fail-fast", "--confirm"},
-        with_value{"--budget", "--jobs", "--minimize-for", "--shard", "--batch", "--config"};
+        with_value{"--budget", "--jobs",   "--minimize-for", "--shard",
+                   "--batch",  "--config", "--corpus"};
     std::vector<std::string> words{typed.at(0), "test"};
     for (std::size_t i = 2; i < typed.size(); ++i) {
       const std::string option = typed[i].substr(0, typed[i].find('='));
@@ -177,7 +182,7 @@ class ExploreCommand final : public Subcommand {
   }
 
   std::string system_{}, budget_text_ = "10m", minimize_text_{}, seed_{}, store_ = "store";
-  std::string shard_{}, batch_{};
+  std::string shard_{}, batch_{}, corpus_{};
   unsigned jobs_ = 0;
   bool fail_fast_ = false, confirm_ = false;
   Nanos budget_{}, minimize_for_{};

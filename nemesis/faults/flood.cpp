@@ -11,6 +11,7 @@
 #include "harness/nemesis.h"
 #include "harness/systems/large_value.h"
 #include "harness/util/nearest.h"
+#include "harness/util/polling.h"
 #include "nemesis/targets.h"
 
 namespace clew {
@@ -19,7 +20,7 @@ namespace {
 constexpr Nanos flood_timeout = std::chrono::milliseconds(700);
 constexpr Nanos flood_backoff = std::chrono::milliseconds(50);
 // The first writers also leave a large value, so that a snapshot takes several frames and writes.
-constexpr std::int64_t most_flood_writers = 1000, large_flood_values = 2;
+constexpr std::int64_t most_flood_writers = 1000, large_flood_values = 2, paced_writers = 24;
 constexpr std::size_t large_flood_value = 32'000;
 
 class Flood final : public Fault {
@@ -28,7 +29,8 @@ class Flood final : public Fault {
   static constexpr std::string_view summary = "extra clients write as fast as they can";
   static constexpr std::array<OptionSpec, 1> options{{
       {"writers", OptionSpec::Kind::number, "0",
-       "how many; 0: 128 for a system that batches requests, else 4"},
+       "how many; 0: 128 for a system that batches requests, else 4, and in the simulator 24 slow "
+       "ones"},
   }};
 
   static FaultEffects effects(const FaultRecord& /*record*/) {
@@ -49,7 +51,7 @@ class Flood final : public Fault {
   Value inject(Arena& arena, const Order& order, Rng& rng, Deadline deadline) override {
     const std::vector<Node> nodes = pick_nodes(arena, order.target, rng, deadline);
     const std::int64_t usual = arena.system.batches_requests() ? 128 : 4;
-    for (std::int64_t i = 0; i < (writers_ > 0 ? writers_ : usual); ++i)
+    for (std::int64_t i = 0; i < (writers_ > 0 ? writers_ : is_paced_ ? paced_writers : usual); ++i)
       threads_.emplace_back(
           [this, arena, i, node = nodes[static_cast<std::size_t>(i) % nodes.size()]](
               const std::stop_token& stop) { write(arena, node, i, stop); });
@@ -82,15 +84,14 @@ class Flood final : public Fault {
       } catch (const std::exception&) { outcome = Kind::info; }
       is_large = is_large && outcome == Kind::fail;
       if (outcome == Kind::info) client.reset();
-      if (outcome == Kind::ok) {
-        ++written_;
-      } else {
-        sleep_for(flood_backoff, stop);
-      }
+      if (outcome == Kind::ok) ++written_;
+      if (outcome != Kind::ok || is_paced_) sleep_for(flood_backoff, stop);
     }
   }
 
   const std::int64_t writers_;
+  // Computing takes no virtual time, so nothing else would limit a flood in the simulator.
+  const bool is_paced_ = writers_ == 0 && routine_slowdown > 1;
   std::atomic<std::int64_t> written_{0};
   std::vector<std::jthread> threads_;  // Last: they end before the rest goes.
 };

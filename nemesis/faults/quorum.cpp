@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <array>
+#include <set>
 #include <thread>
 
 #include "harness/error.h"
@@ -18,6 +19,25 @@
 
 namespace clew {
 namespace {
+
+// A leader that is handing over may name none. Any connected majority must make progress, so the
+// running node that the others follow will do.
+Node leader_or_followed(const Arena& arena, Deadline deadline) try {
+  return find_leader(arena, deadline);
+} catch (const HarnessError&) {
+  constexpr Nanos status_timeout = std::chrono::milliseconds(100);
+  auto& primary = dynamic_cast<HasPrimary&>(arena.system);
+  std::multiset<std::string> named;
+  std::vector<Node> responding;
+  for (const Node& node : arena.cluster.nodes())
+    if (const auto claim = primary.leadership(arena.cluster, node, Clock::now() + status_timeout)) {
+      named.insert(claim->leader);
+      responding.push_back(node);
+    }
+  for (const Node& node : responding)
+    if (2 * (named.count(node.name) + 1) > arena.cluster.nodes().size()) return node;
+  throw;
+}
 
 class Quorum final : public Fault {
  public:
@@ -67,7 +87,7 @@ class Quorum final : public Fault {
   Value inject(Arena& arena, const Order& order, Rng& rng, Deadline deadline) override {
     id_ = order.id;
     const int nodes = static_cast<int>(arena.cluster.nodes().size());
-    const Node leader = find_leader(arena, deadline);
+    const Node leader = leader_or_followed(arena, deadline);
     const bool keeps_leader = order.kind != "election";
     std::vector<Node> followers = candidates(arena, order, leader, rng, deadline);
     const std::size_t voters =

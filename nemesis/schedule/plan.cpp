@@ -40,10 +40,10 @@ void check_target(const Fault& fault, const FaultRecord& entry,
   if (hits_nodes && names_hit(entry.target, schedule)) return;
   const std::string example = target_at(entry.target, nodes.empty() ? "n1" : nodes.front());
   if (example != entry.target &&
-      !contains(Names{"ack", "log", "fsync", "leader", "send"}, entry.on.event))
+      !contains(Names{"ack", "log", "fsync", "leader", "reached", "send"}, entry.on.event))
     throw UsageError(
         "the target 'trigger' is the node of an event; give on with ack, log, fsync, "
-        "leader or send");
+        "leader, reached or send");
   if (is_target(known, example, nodes)) return;
   if (hits_nodes) known.insert(known.end(), nodes.begin(), nodes.end());
   throw UsageError(unknown_name("target of " + entry.fault, entry.target, known));

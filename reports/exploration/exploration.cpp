@@ -105,11 +105,13 @@ std::string exploration_text(const Exploration& it, const std::filesystem::path&
   for (const std::string& shard : it.missing) text += labelled("missing", shard);
   for (const auto& [reason, runs] : it.waived)
     text += labelled("waived", counted(runs, "run") + ": " + reason);
-  if (!it.troubles.empty())
-    text += labelled("unknown", counted(it.inconclusive, "run") + ", such as: " +
-                                    plain(std::ranges::max(it.troubles, {}, [](const auto& each) {
-                                            return std::pair(each.exit_code, each.runs);
-                                          }).text));
+  if (!it.troubles.empty()) {
+    const ExploredTrouble worst = std::ranges::max(
+        it.troubles, {}, [](const auto& each) { return std::pair(each.exit_code, each.runs); });
+    text +=
+        labelled("unknown", counted(it.inconclusive, "run") + ", such as: " + plain(worst.text)) +
+        labelled("repeat", worst.command);
+  }
   text += labelled("report", (folder / "report.html").string());
   for (const ExploredFinding& finding : it.findings) {
     text += "\n" + headline(finding.results).words + "  " + plain(finding.cause) + "\n  " +

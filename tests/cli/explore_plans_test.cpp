@@ -6,6 +6,7 @@
 #include <set>
 
 #include "harness/campaigns/explore/chains.h"
+#include "harness/campaigns/explore/scenario_deck.h"
 #include "harness/campaigns/explore/shrinker.h"
 #include "nemesis/schedule/scenarios.h"
 #include "nemesis/schedule/schedule_file.h"
@@ -22,6 +23,7 @@ Palette full_palette() {
            "partition,hold,pause,kill,power-loss,connection,stall,packet,membership,write-pause"))
     palette.faults.push_back({{spec}});
   for (const std::string& name : scenario_names()) palette.scenarios.push_back({name});
+  palette.situations = {"log-truncated"};
   return palette;
 }
 
@@ -56,8 +58,30 @@ TEST(ExplorePlans, EachSeedDrawsAScheduleOfItsOwnThatCanBePlayed) {
     for (const FaultRecord& fault : schedule) events.insert(fault.on.event);
   }
   EXPECT_EQ(texts.size(), 100U);
-  for (const char* event : {"", "ack", "applied", "fsync", "healed", "leader", "send"})
+  for (const char* event : {"", "ack", "applied", "fsync", "healed", "leader", "reached", "send"})
     EXPECT_TRUE(events.contains(event)) << event;
+}
+
+TEST(ExplorePlans, AVariationKeepsWhatBeganBeforeItsMoment) {
+  const Palette palette = full_palette();
+  const Nanos moment = 7 * election;
+  for (std::uint64_t seed = 0; seed < 50; ++seed) {
+    std::vector<FaultRecord> earlier = draw_chains(palette, election, length, seed);
+    std::vector<FaultRecord> varied =
+        redraw_chains(earlier, moment, palette, election, length, seed + 100);
+    expect_playable(varied, palette);
+    EXPECT_GT(std::ranges::count(varied, moment, &FaultRecord::planned), 0);
+    for (auto* schedule : {&earlier, &varied})
+      std::erase_if(*schedule, [&](const FaultRecord& it) { return it.planned >= moment; });
+    EXPECT_EQ(schedule_to_toml(varied), schedule_to_toml(earlier));
+  }
+}
+
+TEST(ExplorePlans, EachScenarioIsDealtBeforeAnyComesAgain) {
+  ScenarioDeck deck(scenario_names());
+  Rng rng(1);
+  for (std::set<std::string> dealt; dealt.size() < scenario_names().size();)
+    for (const std::string& name : deck.deal(rng).names) ASSERT_TRUE(dealt.insert(name).second);
 }
 
 TEST(ExplorePlans, ASystemWithoutALeaderGetsNoFaultThatNeedsOne) {

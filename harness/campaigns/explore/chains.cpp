@@ -2,8 +2,11 @@
 
 #include <algorithm>
 #include <cmath>
+#include <set>
 
 #include "harness/campaigns/explore/tuning.h"
+#include "harness/round_step.h"
+#include "harness/util/nearest.h"
 #include "harness/util/text.h"
 #include "nemesis/planner/adaptation.h"
 #include "nemesis/planner/scenario_profile.h"
@@ -23,6 +26,10 @@ bool has_node(const Trigger& trigger) {
   return !trigger.event.empty() && trigger.event != "applied" && trigger.event != "healed";
 }
 
+bool is_one_node(const std::string& target) {
+  return std::ranges::count(Names{trigger_node, "leader", "follower", "one"}, target) > 0;
+}
+
 bool is_crash(const FaultRecord& fault) {
   const FaultEffects effects = effects_of(fault);
   return effects.stops_nodes && effects.restarts_servers && !effects.changes_membership;
@@ -36,9 +43,15 @@ class ChainDraw {
     if (faults_.empty() || rng_.chance(tuning::with_scenarios)) choose_scenarios();
   }
 
-  std::vector<FaultRecord> draw(Nanos length) {
+  std::vector<FaultRecord> draw(std::vector<FaultRecord> kept, Nanos start, Nanos length) {
+    schedule_ = std::move(kept);
+    for (const FaultRecord& fault : schedule_) chain_ = std::max(chain_, chain_of(fault));
+    in_rounds_ = schedule_.empty() ? scenarios_.empty() && rng_.chance(tuning::in_rounds)
+                                   : !round_of(schedule_.front()).empty();
+    if (in_rounds_) length = in_elections(1 - tuning::spare_for_rounds, length);
+    // A round would wait for a fault that lasts the whole run.
+    const bool has_background = schedule_.empty() && !in_rounds_;
     const Nanos last_start = length - elections(tuning::tail + 1);
-    Nanos start = elections(tuning::lead_in);
     do {
       ++chain_;
       const bool is_scenario =
@@ -47,8 +60,12 @@ class ChainDraw {
               between(tuning::shortest_gap, tuning::longest_gap);
     } while (start < last_start);
     restart_crashed_nodes(length - elections(tuning::tail));
-    if (palette_.may_pause_clients && rng_.chance(tuning::some_clients_only))
+    if (has_background && palette_.may_pause_clients && rng_.chance(tuning::some_clients_only))
       pause_some_clients(last_start);
+    if (has_background && rng_.chance(tuning::slow_network))
+      slow_down("packet", "delay", {"delay", "jitter"}, last_start);
+    if (has_background && rng_.chance(tuning::slow_disks))
+      slow_down("disk", "slow-fsync", {"by"}, last_start);
     if (!palette_.has_leader) aim_at_no_leader(schedule_, {});
     return std::move(schedule_);
   }
@@ -61,6 +78,13 @@ class ChainDraw {
                                         : between(tuning::shortest_delay, tuning::longest_delay);
   }
 
+  // "kill#3b", or in a round "chain#3/kill-b".
+  std::string id_of(const std::string& name, std::size_t place) const {
+    const std::string number = "#" + std::to_string(chain_);
+    return (in_rounds_ ? "chain" + number + "/" + name + "-" : name + number) +
+           static_cast<char>('a' + place);
+  }
+
   void choose_faults() {
     std::vector<const Palette::Faults*> urn;
     for (const Palette::Faults& each : palette_.faults)
@@ -71,7 +95,7 @@ class ChainDraw {
   }
 
   void choose_scenarios() {
-    const bool may_flood = faults_.empty() || rng_.chance(tuning::with_floods);
+    const bool may_flood = faults_.empty();  // A flood takes seconds of real time.
     for (const Palette::Scenario& each : palette_.scenarios)
       if (may_flood || !each.floods) scenarios_.push_back(each.name);
   }
@@ -104,18 +128,18 @@ class ChainDraw {
     const auto size = static_cast<std::size_t>(rng_.between(1, tuning::longest_chain));
     for (std::size_t place = 0; place < size; ++place) {
       const FaultSpec& spec = rng_.pick(rng_.pick(faults_)->specs);
-      FaultRecord fault{
-          .id = spec.fault + "#" + std::to_string(chain_) + static_cast<char>('a' + place),
-          .fault = spec.fault,
-          .planned = start};
+      FaultRecord fault{.id = id_of(spec.fault, place), .fault = spec.fault, .planned = start};
       FaultDeck deck(spec.fault, {spec}, rng_.next());
       deck.deal(fault);
       const FaultRecord* earlier =
           place == 0 ? nullptr : &schedule_[first + (rng_.chance(0.7) ? place - 1 : 0)];
       if (earlier != nullptr) begins += follow(fault, *earlier);
+      const bool deposes = hunts_leaders_ && place == 0 && spec.target.empty() &&
+                           contains(make_fault(fault)->targets(), "leader");
+      if (deposes) fault.target = "leader";
       if (spec.target.empty()) aim(fault, earlier);
       vary(fault);
-      const Nanos lasts = deck.turn() > Nanos{0} ? deck.turn() : draw_end(fault, earlier);
+      const Nanos lasts = deck.turn() > Nanos{0} ? deck.turn() : draw_end(fault, earlier, deposes);
       fault.planned_heal = earlier == nullptr ? start + lasts : never;
       if (earlier != nullptr) {
         fault.lasts = lasts;
@@ -124,7 +148,24 @@ class ChainDraw {
       end = std::max(end, begins + (fault.until.event.empty() ? lasts : election_));
       schedule_.push_back(std::move(fault));
     }
-    return end;
+    const FaultRecord& subject = schedule_[first + static_cast<std::size_t>(rng_.between(
+                                                       0, static_cast<std::int64_t>(size) - 1))];
+    if (palette_.proofs.empty() || !is_one_node(subject.target) || !rng_.chance(tuning::with_proof))
+      return end;
+    add_proof(subject.id, start, end);
+    return end + election_;
+  }
+
+  void add_proof(const std::string& after, Nanos start, Nanos end) {
+    FaultRecord proof = rng_.pick(palette_.proofs);
+    proof.id = id_of(proof.id, tuning::longest_chain);
+    for (std::string* node : {&proof.target, &proof.until.node})
+      if (*node == palette_.nodes.front()) *node = "hit:" + after;
+    proof.on = {.event = "healed", .match = after, .delay = delay()};
+    proof.planned = start;
+    proof.latest = end + elections(tuning::longest_wait);
+    proof.lasts = elections(tuning::longest_fault);
+    schedule_.push_back(std::move(proof));
   }
 
   // Sets what `fault` waits for, and returns about how long that takes.
@@ -132,12 +173,17 @@ class ChainDraw {
     Names events{"applied", "applied", "applied", "healed", "healed", "send", "send", "ack"};
     if (palette_.has_leader) events.insert(events.end(), {"leader", "leader"});
     if (effects_of(fault).stops_nodes) events.insert(events.end(), {"fsync", "fsync"});
+    if (!palette_.situations.empty()) events.emplace_back("reached");
     Trigger& on = fault.on = {.event = rng_.pick(events), .delay = delay()};
     if (!has_node(on)) {
       on.match = earlier.id;
       return on.delay + (on.event == "healed" ? length_of(earlier) : Nanos{0});
     }
     on.after = earlier.id;
+    if (on.event == "reached") {  // Most situations come when a node catches up.
+      on.match = rng_.pick(palette_.situations);
+      return on.delay + length_of(earlier);
+    }
     on.match = on.event == "ack"     ? "change"
                : on.event == "send"  ? rng_.pick(message_kinds())
                : on.event == "fsync" ? "."
@@ -164,9 +210,7 @@ class ChainDraw {
     } else if (takes("all") && rng_.chance(tuning::hits_many)) {
       fault.target = rng_.chance(0.5) ? "all" : "majority";
     }
-    const bool is_one =
-        std::ranges::count(Names{trigger_node, "leader", "follower", "one"}, fault.target) > 0;
-    if (is_one && takes("n1->others") && rng_.chance(tuning::one_way))
+    if (is_one_node(fault.target) && takes("n1->others") && rng_.chance(tuning::one_way))
       fault.target = rng_.chance(0.5) ? fault.target + "->others" : "others->" + fault.target;
   }
 
@@ -179,8 +223,8 @@ class ChainDraw {
   }
 
   // Sets what may end `fault`, and returns how long it lasts at most.
-  Nanos draw_end(FaultRecord& fault, const FaultRecord* earlier) {
-    if (!rng_.chance(tuning::ends_at_event))
+  Nanos draw_end(FaultRecord& fault, const FaultRecord* earlier, bool deposes) {
+    if (!deposes && !rng_.chance(tuning::ends_at_event))
       return rng_.chance(tuning::outlasts_election) ? between(1, tuning::longest_fault)
                                                     : between(tuning::shortest_fault, 1);
     if (earlier != nullptr && fault.on.event != "healed" && rng_.chance(0.4))
@@ -210,6 +254,26 @@ class ChainDraw {
     }
   }
 
+  void slow_down(const std::string& fault, const std::string& kind, const Names& parameters,
+                 Nanos until) {
+    const auto has_it = [&](const Palette::Faults& each) {
+      return std::ranges::any_of(each.specs, [&](const FaultSpec& it) {
+        return it.fault == fault && it.kind == kind && it.target.empty();
+      });
+    };
+    if (std::ranges::none_of(palette_.faults, has_it)) return;
+    const auto by = std::chrono::ceil<std::chrono::milliseconds>(
+        between(tuning::least_slowness, tuning::most_slowness));
+    FaultRecord slow{.id = "slow#" + std::to_string(++chain_),
+                     .fault = fault,
+                     .kind = kind,
+                     .target = "all",
+                     .planned_heal = std::max(until, election_)};
+    for (const std::string& name : parameters)
+      slow.parameters.emplace_back(name, std::to_string(by.count()) + "ms");
+    schedule_.push_back(std::move(slow));
+  }
+
   // A node without clients forwards no request, which would wake or cure it.
   void pause_some_clients(Nanos until) {
     Names nodes = palette_.nodes;
@@ -224,17 +288,30 @@ class ChainDraw {
   const Palette& palette_;
   const Nanos election_;
   Rng rng_;
+  const bool hunts_leaders_ = palette_.has_leader && rng_.chance(tuning::hunts_leaders);
   std::vector<const Palette::Faults*> faults_{};  // Of this run, as are the next.
   Names scenarios_{};
   std::vector<FaultRecord> schedule_{};
   int chain_ = 0;
+  bool in_rounds_ = false;
 };
 
 }  // namespace
 
 std::vector<FaultRecord> draw_chains(const Palette& palette, Nanos election, Nanos length,
                                      std::uint64_t seed) {
-  return ChainDraw(palette, election, seed).draw(length);
+  return ChainDraw(palette, election, seed)
+      .draw({}, in_elections(tuning::lead_in, election), length);
+}
+
+std::vector<FaultRecord> redraw_chains(std::vector<FaultRecord> earlier, Nanos moment,
+                                       const Palette& palette, Nanos election, Nanos length,
+                                       std::uint64_t seed) {
+  std::set<int> begun;
+  for (const FaultRecord& fault : earlier)
+    if (fault.planned < moment && !fault.id.starts_with("restart#")) begun.insert(chain_of(fault));
+  std::erase_if(earlier, [&](const FaultRecord& it) { return !begun.contains(chain_of(it)); });
+  return ChainDraw(palette, election, seed).draw(std::move(earlier), moment, length);
 }
 
 int chain_of(const FaultRecord& fault) {

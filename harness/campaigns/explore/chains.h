@@ -14,6 +14,11 @@ namespace clew::explore {
 std::vector<FaultRecord> draw_chains(const Palette& palette, Nanos election, Nanos length,
                                      std::uint64_t seed);
 
+// The chains of `earlier` that begin before `moment`, and new ones from then on.
+std::vector<FaultRecord> redraw_chains(std::vector<FaultRecord> earlier, Nanos moment,
+                                       const Palette& palette, Nanos election, Nanos length,
+                                       std::uint64_t seed);
+
 // The number in its id, which the faults of a chain share: 3 for "kill#3b".
 int chain_of(const FaultRecord& fault);
 

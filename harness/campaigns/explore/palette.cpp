@@ -11,6 +11,7 @@
 #include "nemesis/schedule/plan.h"
 #include "nemesis/schedule/recovery_check.h"
 #include "nemesis/schedule/scenarios.h"
+#include "nemesis/schedule/schedule_file.h"
 #include "workloads/workload.h"
 
 namespace clew::explore {
@@ -60,6 +61,26 @@ void add_scenarios(Palette& palette, const FaultSpec& spec, const IsPossible& is
   }
 }
 
+void add_proofs(Palette& palette, const IsPossible& is_possible) {
+  for (const std::string part : tuning::proofs) {
+    std::string text =
+        "[[fault]]\non = { ack = 'any' }\nid = '" + part + "'\npart = '" + part + "'\n";
+    if (part.starts_with("must-")) text += "target = '" + palette.nodes.front() + "'";
+    const FaultRecord proof = parse_schedule(text, part, palette.nodes).front();
+    if (is_possible(proof)) palette.proofs.push_back(proof);
+  }
+}
+
+std::vector<std::string> logged_situations(const LogPatterns& log) {
+  std::vector<std::string> names;
+  for (const auto& [name, pattern] : {std::pair{"snapshot-taken", log.snapshot_taken},
+                                      {"snapshot-transfer", log.snapshot_transfer},
+                                      {"snapshot-installed", log.snapshot_installed},
+                                      {"log-truncated", log.log_truncated}})
+    if (!pattern.empty()) names.emplace_back(name);
+  return names;
+}
+
 }  // namespace
 
 Palette palette_for(const TestArguments& test, const System& system) {
@@ -74,7 +95,8 @@ Palette palette_for(const TestArguments& test, const System& system) {
                   .omitted_steps = optional_steps(std::not_fn(is_possible)),
                   .has_leader = dynamic_cast<const HasPrimary*>(&system) != nullptr,
                   .may_pause_clients = !test.is_given("nemesis") && test.nodes.size() > 1 &&
-                                       is_possible({.fault = "client-pause"})};
+                                       is_possible({.fault = "client-pause"}),
+                  .situations = logged_situations(system.facts().log_patterns)};
   const bool is_named =
       test.is_given("nemesis") && test.nemesis != "all" && test.nemesis != "swarm";
   for (const FaultSpec& spec : is_named ? parse_nemesis(test.nemesis, test.nodes) : usual_specs()) {
@@ -82,6 +104,16 @@ Palette palette_for(const TestArguments& test, const System& system) {
       add_faults(palette, spec, is_possible);
     else if (palette.has_leader)
       add_scenarios(palette, spec, is_possible, limits);
+  }
+  if (!is_named && palette.has_leader && test.nodes.size() > 2) {
+    add_proofs(palette, is_possible);
+    const bool keeps_writes = system.promise(true).level != Guaranteed::lost_writes;
+    for (const std::string& name : scenarios_to_play(limits.playable(), keeps_writes))
+      if (!is_regression(name) &&
+          std::ranges::all_of(required_steps(name), [&](const FaultRecord& step) {
+            return why_impossible(step, cluster, system).empty();
+          }))
+        palette.steered_scenarios.push_back(name);
   }
   if (palette.faults.empty() && palette.scenarios.empty())
     throw UsageError("--nemesis: a search needs faults that this cluster can have; leave it out");

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "harness/cli/options/test_arguments.h"
+#include "harness/fault_record.h"
 #include "harness/system.h"
 #include "nemesis/schedule/schedule.h"
 
@@ -25,6 +26,10 @@ struct Palette {
   std::vector<Scenario> scenarios{};
   std::vector<std::string> omitted_steps{};  // See optional_steps().
   bool has_leader = false, may_pause_clients = false;
+  std::vector<std::string> steered_scenarios{};
+  std::vector<std::string> situations{};  // That the logs show.
+  std::vector<FaultRecord>
+      proofs{};  // See tuning::proofs. The first node stands for the one in question.
 };
 
 // All that --nemesis names; without it, all that the system and the simulator allow, except faults

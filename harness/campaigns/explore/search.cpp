@@ -8,8 +8,10 @@
 
 #include "harness/campaigns/explore/chains.h"
 #include "harness/campaigns/explore/confirm.h"
+#include "harness/campaigns/explore/corpus.h"
 #include "harness/campaigns/explore/shrinker.h"
 #include "harness/campaigns/explore/tally.h"
+#include "harness/campaigns/explore/tuning.h"
 #include "harness/error.h"
 #include "harness/io/atomic_file.h"
 #include "nemesis/schedule/schedule_file.h"
@@ -47,6 +49,8 @@ class Search {
       : subject_(subject), setting_(setting), out_(exploration), end_(start_ + out_.budget) {}
 
   void run() {
+    if (!setting_.corpus.empty())  // Saved at once, so that a wrong path costs no night.
+      corpus_.emplace(setting_.corpus, subject_.title(), subject_.test().nodes).save();
     in_threads(1, [this](Lock& lock) { calibrate(lock); });
     in_threads(setting_.jobs, [this](Lock& lock) {
       while (!is_over() && (store_one(lock) || minimize(lock) || explore(lock) || pause(lock))) {}
@@ -54,6 +58,7 @@ class Search {
     in_threads(1, [this](Lock& lock) {
       for (FindingWork& work : work_) work.is_minimized = true;
       while (store_one(lock)) {}
+      if (corpus_) corpus_->save();
       if (setting_.confirm) confirm(lock);
     });
   }
@@ -92,10 +97,28 @@ class Search {
     return Rng::stream(out_.seed, name).next() % 1'000'000'000'000;
   }
 
+  RunPlan next_plan() {
+    const std::uint64_t seed = next_seed();
+    if (drawn_ % tuning::steered_every == 0)
+      if (auto plan = subject_.draw_steered(out_.election, seed)) return *std::move(plan);
+    Rng rng = Rng::stream(seed, "corpus");
+    const auto entry = corpus_ ? corpus_->pick(rng) : std::nullopt;
+    return entry ? subject_.vary(entry->plan, entry->moment, out_.election, seed)
+                 : subject_.draw(out_.election, seed);
+  }
+
+  void learn(const RunPlan& plan, const Features& features) {
+    constexpr Nanos save_interval = std::chrono::seconds(30);
+    corpus_->see(plan, features);
+    if (out_.took < corpus_saved_ + save_interval) return;
+    corpus_saved_ = out_.took;
+    corpus_->save();
+  }
+
   TrialResult try_unlocked(const RunPlan& plan, Deadline end, const std::stop_token& stop,
                            Lock& lock) {
     lock.unlock();
-    TrialResult trial = run_trial(subject_, plan, end, stop);
+    TrialResult trial = run_trial(subject_, plan, end, stop, corpus_.has_value());
     lock.lock();
     out_.took = Clock::now() - start_;
     return trial;
@@ -121,9 +144,10 @@ class Search {
 
   bool explore(Lock& lock) {
     if (searching_.stop_requested()) return false;
-    const RunPlan plan = subject_.draw(out_.election, next_seed());
+    RunPlan plan = next_plan();
     const std::stop_callback stopped(setting_.stop, [this] { searching_.request_stop(); });
     const TrialResult trial = try_unlocked(plan, end_, searching_.get_token(), lock);
+    if (!plan.scenarios.empty()) plan.schedule = trial.steered;
     if (!trial.was_stopped) see(plan, trial);
     return true;
   }
@@ -180,6 +204,7 @@ class Search {
     count_run(out_, plan, trial, [&] {
       return save(plan, setting_.folder / ("run-" + std::to_string(plan.seed) + ".toml"));
     });
+    if (corpus_ && trial.exit_code == 0 && plan.scenarios.empty()) learn(plan, trial.features);
     if (trial.exit_code != 1 || !trial.results) return;
     if (setting_.fail_fast) searching_.request_stop();
     const std::vector<std::string> causes = causes_of(*trial.results);
@@ -244,6 +269,8 @@ class Search {
   const Deadline start_ = Clock::now(), end_;
   std::stop_source searching_;
   std::deque<FindingWork> work_{};
+  std::optional<Corpus> corpus_{};
+  Nanos corpus_saved_{};
   std::size_t drawn_ = 0, stored_ = 0;
   bool is_storing_ = false, has_news_ = false;
   std::exception_ptr error_{};

@@ -5,6 +5,7 @@
 
 #include "harness/campaigns/explore/chains.h"
 #include "harness/campaigns/explore/tuning.h"
+#include "harness/round_step.h"
 #include "harness/util/text.h"
 #include "nemesis/schedule/plan.h"
 #include "nemesis/targets.h"
@@ -15,6 +16,11 @@ namespace {
 const FaultRecord* played_as(const Failure& failure, const std::string& id) {
   const auto found = std::ranges::find(failure.played, id, &FaultRecord::id);
   return found == failure.played.end() || found->applied == never ? nullptr : &*found;
+}
+
+// Its round, or else its chain.
+std::string group_of(const FaultRecord& fault) {
+  return round_of(fault).empty() ? std::to_string(chain_of(fault)) : round_of(fault);
 }
 
 Nanos to_microseconds(Nanos time) { return std::chrono::ceil<std::chrono::microseconds>(time); }
@@ -76,6 +82,7 @@ void start_sooner(RunPlan& plan, Nanos lead_in) {
 RunPlan keeping(const Failure& failure, const std::vector<std::string>& ids, Nanos election) {
   RunPlan plan = failure.plan;
   plan.schedule.clear();
+  plan.scenarios.clear();
   Nanos end{};
   for (FaultRecord fault : failure.plan.schedule) {
     const FaultRecord* played = played_as(failure, fault.id);
@@ -85,6 +92,15 @@ RunPlan keeping(const Failure& failure, const std::vector<std::string>& ids, Nan
         std::max({end, played->applied + election, played->healed == never ? end : played->healed});
     plan.schedule.push_back(std::move(fault));
   }
+  // A step that is now on the clock begins its round, and would end the wait of earlier ones.
+  for (const FaultRecord& first : plan.schedule)
+    for (FaultRecord& step : plan.schedule)
+      if (first.on.event.empty() && !step.on.event.empty() && !round_of(step).empty() &&
+          round_of(step) == round_of(first)) {
+        const Nanos later = std::max(first.planned - step.planned, Nanos{0});
+        step.planned += later;
+        if (step.latest != never) step.latest += later;
+      }
   if (ids.empty()) end = std::min(failure.symptom, plan.time_limit);
   plan.time_limit =
       std::min(plan.time_limit, to_microseconds(end + in_elections(tuning::tail, election)));
@@ -103,9 +119,9 @@ void Shrinker::list_candidates() {
         played != nullptr && played->applied <= best_.symptom)
       suspects.push_back(played);
   std::ranges::stable_sort(suspects, std::greater{}, &FaultRecord::applied);
-  std::vector<int> chains;  // The latest first.
+  std::vector<std::string> chains;  // The latest first.
   for (const FaultRecord* fault : suspects)
-    if (std::ranges::count(chains, chain_of(*fault)) == 0) chains.push_back(chain_of(*fault));
+    if (std::ranges::count(chains, group_of(*fault)) == 0) chains.push_back(group_of(*fault));
 
   candidates_.clear();
   proposed_ = 0;
@@ -116,11 +132,12 @@ void Shrinker::list_candidates() {
     if (ids.size() < best_.plan.schedule.size() && std::ranges::count(candidates_, ids) == 0)
       candidates_.push_back(std::move(ids));
   };
-  for (const int chain : chains) {
-    add([&](const FaultRecord& it) { return chain_of(it) == chain; });
-    add([&](const FaultRecord& it) { return chain_of(it) == chain || chain_of(it) == chains[0]; });
+  for (const std::string& chain : chains) {
+    add([&](const FaultRecord& it) { return group_of(it) == chain; });
+    add([&](const FaultRecord& it) { return group_of(it) == chain || group_of(it) == chains[0]; });
   }
-  for (const int chain : chains) add([&](const FaultRecord& it) { return chain_of(it) != chain; });
+  for (const std::string& chain : chains)
+    add([&](const FaultRecord& it) { return group_of(it) != chain; });
   add([](const FaultRecord& /*any*/) { return true; });
   for (const FaultRecord* fault : suspects)
     add([&](const FaultRecord& it) { return &it != fault; });

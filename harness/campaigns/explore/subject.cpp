@@ -11,7 +11,10 @@
 #include "harness/error.h"
 #include "harness/run/server_settings.h"
 #include "harness/sim/simulation.h"
+#include "harness/systems/described/described_system.h"
+#include "harness/util/nearest.h"
 #include "harness/util/text.h"
+#include "nemesis/planner/tuning.h"
 #include "reports/wording.h"
 
 namespace clew::explore {
@@ -51,6 +54,7 @@ Subject::Subject(Words words, const Voice& voice)
     throw EnvironmentError("cannot simulate here: " + why);
   system_ = prepared_system(test_, voice);
   palettes_.push_back(palette_for(test_, *system_));
+  deck_ = ScenarioDeck(palettes_.back().steered_scenarios);
   if (!is_open("nodes") || !is_open("nodes-file") || test_.nodes.size() <= 3) return;
   try {
     palettes_.insert(palettes_.begin(),
@@ -98,17 +102,71 @@ RunPlan Subject::calibration(Nanos limit, std::uint64_t seed) const {
 
 RunPlan Subject::draw(Nanos election, std::uint64_t seed) {
   Rng rng = Rng::stream(seed, "run plan");
-  const Palette& palette = rng.chance(tuning::five_nodes) ? palettes_.back() : palettes_.front();
+  const Palette& palette = palette_of(rng);
   RunPlan plan = begin_plan(palette, seed);
   plan.time_limit =
       is_open("time-limit")
           ? in_elections(log_uniform(tuning::shortest_run, tuning::longest_run, rng), election)
           : test_.time_limit;
   plan.schedule = draw_chains(palette, election, plan.time_limit, seed);
-  if (const Words settings = choose_server_settings(*system_, test_, seed); !settings.empty())
-    set(plan, "initial-settings", join(settings, " "));
+  draw_settings(plan);
   draw_load(plan, palette, election, rng);
   return plan;
+}
+
+std::optional<RunPlan> Subject::draw_steered(Nanos election, std::uint64_t seed) {
+  if (deck_.is_empty()) return std::nullopt;
+  Rng rng = Rng::stream(seed, "steered plan");
+  const ScenarioDeck::Hand hand = deck_.deal(rng);
+  const bool fits_fewest = std::ranges::all_of(hand.names, [this](const std::string& name) {
+    return contains(palettes_.front().steered_scenarios, name);
+  });
+  RunPlan plan = begin_plan(
+      fits_fewest && !rng.chance(tuning::steered_five_nodes) ? palettes_.front() : palettes_.back(),
+      seed);
+  plan.scenarios = hand.names;
+  plan.time_limit =
+      is_open("time-limit")
+          ? in_elections(hand.elections, std::max<Nanos>(election, planning::usual_election))
+          : test_.time_limit;
+  draw_settings(plan);
+  set(plan, "rate",
+      decimal(tuning::steered_load / std::chrono::duration<double>(election).count(), 1));
+  set(plan, "bursts", milliseconds_text(in_elections(tuning::least_burst_gap, election)));
+  if (test_.workload == "register" && !system_->promise(true).weaker())
+    set(plan, "operations", rng.chance(0.5) ? "all" : "none");
+  return plan;
+}
+
+void Subject::draw_settings(RunPlan& plan) {
+  if (const Words settings = choose_server_settings(*system_, test_, plan.seed); !settings.empty())
+    set(plan, "initial-settings", join(settings, " "));
+}
+
+const Palette& Subject::palette_of(Rng& rng) const {
+  return rng.chance(tuning::five_nodes) ? palettes_.back() : palettes_.front();
+}
+
+RunPlan Subject::vary(const RunPlan& earlier, Nanos moment, Nanos election, std::uint64_t seed) {
+  RunPlan plan = draw(election, earlier.seed);
+  Rng same = Rng::stream(earlier.seed, "run plan"), rng = Rng::stream(seed, "variation");
+  if (moment >= earlier.time_limit) moment = in_elections(rng.unit(), earlier.time_limit);
+  moment = std::max<Nanos>(
+      Nanos{0},
+      std::chrono::floor<std::chrono::microseconds>(moment) -
+          in_elections(log_uniform(tuning::shortest_delay, tuning::longest_delay, rng), election));
+  if (is_open("time-limit"))
+    plan.time_limit = std::min(moment + in_elections(tuning::shortest_run, election),
+                               in_elections(2 * tuning::longest_run, election));
+  plan.schedule =
+      redraw_chains(earlier.schedule, moment, palette_of(same), election, plan.time_limit, seed);
+  return plan;
+}
+
+std::string Subject::title() const {
+  return title_of(test_.system) + " " + test_.workload +
+         (is_open("nodes") ? "" : " --nodes " + std::to_string(test_.nodes.size())) +
+         (is_open("nemesis") ? "" : " --nemesis " + test_.nemesis);
 }
 
 void Subject::draw_load(RunPlan& plan, const Palette& palette, Nanos election, Rng& rng) const {
@@ -139,8 +197,12 @@ Words Subject::words(const RunPlan& plan, const std::filesystem::path& schedule)
   added.insert({{"time-limit", milliseconds_text(plan.time_limit)},
                 {"seed", std::to_string(plan.seed)},
                 {"cluster", "sim"}});
-  added[plan.schedule.empty() ? "nemesis" : "schedule"] =
-      plan.schedule.empty() ? "none" : schedule.string();
+  if (!plan.scenarios.empty())
+    added["nemesis"] = "scenario:" + join(plan.scenarios, ",scenario:");
+  else if (plan.schedule.empty())
+    added["nemesis"] = "none";
+  else
+    added["schedule"] = schedule.string();
   for (const std::string& word : test_.given)
     if (const std::string name = option_in(word);
         !added.contains(name) && name != "nemesis" && name != "fail-fast")

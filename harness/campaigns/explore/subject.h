@@ -3,11 +3,13 @@
 #include <cstdint>
 #include <filesystem>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "harness/campaigns/explore/palette.h"
 #include "harness/campaigns/explore/run_plan.h"
+#include "harness/campaigns/explore/scenario_deck.h"
 #include "harness/cli/voice.h"
 #include "harness/rng.h"
 
@@ -27,6 +29,12 @@ class Subject {
   // A run whose longest outage is an election, if one ends within `limit`.
   RunPlan calibration(Nanos limit, std::uint64_t seed) const;
   RunPlan draw(Nanos election, std::uint64_t seed);
+  // Nothing if the system can have no scenarios, or the user has named the faults.
+  std::optional<RunPlan> draw_steered(Nanos election, std::uint64_t seed);
+  // The same cluster, load and faults up to just before `moment`, and other faults from there on.
+  RunPlan vary(const RunPlan& earlier, Nanos moment, Nanos election, std::uint64_t seed);
+  // What decides whether a plan fits. The version does not, so a corpus outlives a release.
+  std::string title() const;
 
   // What follows `clew test`. `schedule`: the file that has the plan's, if it has one.
   std::vector<std::string> words(const RunPlan& plan, const std::filesystem::path& schedule) const;
@@ -36,12 +44,15 @@ class Subject {
  private:
   bool is_open(const std::string& option) const;
   void set(RunPlan& plan, const std::string& option, std::string value) const;
+  const Palette& palette_of(Rng& rng) const;
   RunPlan begin_plan(const Palette& palette, std::uint64_t seed) const;
+  void draw_settings(RunPlan& plan);
   void draw_load(RunPlan& plan, const Palette& palette, Nanos election, Rng& rng) const;
 
   const std::string program_;
   TestArguments test_;
   std::unique_ptr<System> system_{};
+  ScenarioDeck deck_;
   std::vector<Palette> palettes_{};  // The first is for the usual number of nodes.
 };
 

@@ -41,14 +41,20 @@ TrialResult run_child(std::vector<std::string> words, const fs::path& latest, De
 }  // namespace
 
 TrialResult run_trial(const Subject& subject, const RunPlan& plan, Deadline deadline,
-                      const std::stop_token& stop) {
+                      const std::stop_token& stop, bool with_features) {
   const CampaignScratch scratch;
   const fs::path schedule = scratch.path() / "schedule.toml", store = scratch.path() / "store";
   write_file_atomically(schedule, schedule_to_toml(plan.schedule));
   std::vector<std::string> words = subject.words(plan, schedule);
   words.insert(words.begin(), "__trial");
   words.push_back("--store=" + store.string());
-  return run_child(std::move(words), store / "latest", deadline, stop);
+  TrialResult trial = run_child(std::move(words), store / "latest", deadline, stop);
+  if (with_features && trial.results)
+    trial.features = features_of(*trial.results, fs::canonical(store / "latest"));
+  if (const fs::path made = store / "latest/schedule.toml";
+      !plan.scenarios.empty() && trial.exit_code == 1 && trial.results && fs::exists(made))
+    trial.steered = read_schedule(made, trial.results->nodes);
+  return trial;
 }
 
 TrialResult run_and_store(const Subject& subject, const RunPlan& plan, const fs::path& schedule,

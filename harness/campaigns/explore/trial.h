@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/campaigns/explore/novelty.h"
 #include "harness/campaigns/explore/subject.h"
 #include "reports/results/results.h"
 
@@ -18,11 +19,13 @@ struct TrialResult {
   std::optional<Results> results{};
   Nanos took{};
   std::string error{};  // Where there are none.
+  Features features{};
+  std::vector<FaultRecord> steered{};  // The schedule that a steered run has made for itself.
 };
 
 // Leaves no file behind.
 TrialResult run_trial(const Subject& subject, const RunPlan& plan, Deadline deadline,
-                      const std::stop_token& stop);
+                      const std::stop_token& stop, bool with_features = false);
 
 // As an ordinary run of clew test in the user's store. `schedule` has the plan's already.
 TrialResult run_and_store(const Subject& subject, const RunPlan& plan,
