@@ -63,6 +63,9 @@ class CertifyCommand final : public Subcommand {
                 "after --: further options of clew test for every run, such as --nodes-file");
     options.add("--budget", &budget_, "DURATION",
                 "how long each shard takes, including its earlier attempts");
+    options.add("--simulate", &simulate_, "DURATION",
+                "begin with a search in the simulator for this much of the budget, 0 for none; "
+                "default: up to a fifth, once the claims have their evidence");
     options.add("--nodes", &nodes_, "NODES", "as for clew test; default: 3, 4 and 5 in turn");
     options.add("--batch", &campaign_.batch, "NAME",
                 "the campaign's name, which all shards share; one that exists is resumed");
@@ -92,6 +95,8 @@ class CertifyCommand final : public Subcommand {
 
   void understand(const OptionSet& options) override {
     campaign_.budget = need_duration("--budget", budget_);
+    if (simulate_)
+      campaign_.simulate = *simulate_ == "0" ? Nanos{0} : need_duration("--simulate", *simulate_);
     if (!verify_ && campaign_.system.empty())
       throw UsageError("name a system, as in clew certify etcd, or give --verify FOLDER");
     if (digest_ && !verify_) throw UsageError("--digest: applies to --verify only");
@@ -123,6 +128,7 @@ class CertifyCommand final : public Subcommand {
   }
 
  private:
+  std::optional<std::string> simulate_{};
   CampaignArguments campaign_{};
   std::string budget_ = "20m", nodes_{};
   std::optional<std::string> verify_{}, digest_{};

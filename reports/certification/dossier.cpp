@@ -228,6 +228,9 @@ std::string dossier_json(const Dossier& dossier) {
                                    {"waivers", json_list(dossier.waivers)},
                                    {"shares", json_list(dossier.shares)},
                                    {"budget_needed_ns", dossier.budget_needed.count()}});
+  if (!dossier.simulated.empty())
+    members.emplace_back("simulated",
+                         Value::List(dossier.simulated.begin(), dossier.simulated.end()));
   return to_json(Value::object(std::move(members))) + "\n";
 }
 
@@ -266,6 +269,8 @@ std::string dossier_text(const Dossier& dossier) {
             plain(it.waiver.reason, 160) + "\n";
   if (!dossier.shares.empty())
     text += "  " + padded_to("covered", 16) + shares_text(dossier) + "\n";
+  for (const std::string& search : dossier.simulated)
+    text += "  " + padded_to("simulated", 16) + plain(search, 300) + "\n";
   if (const std::string advice = dossier.budget_advice(); !advice.empty()) text += advice + "\n";
   return text;
 }

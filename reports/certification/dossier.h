@@ -130,6 +130,7 @@ struct Dossier {
   std::vector<DossierWaiver> waivers{};
   std::vector<DossierShare> shares{};
   Nanos budget_needed{};  // For the evidence that is missing; zero: more time would not help.
+  std::vector<std::string> simulated{};  // A sentence for each shard that tried the simulator.
 
   // 1 if a claim is violated without a waiver, else 2 if one that applies is not tested, else 0.
   int exit_code() const;

@@ -54,6 +54,7 @@ class DossierPage {
     if (!is_first_edition()) {  // Whatever qualifies the result stands above the signature.
       published_bugs();
       waivers();
+      simulated();
       not_tested();
     }
     subject();
@@ -130,6 +131,15 @@ class DossierPage {
       page_.close().close();
     }
     page_.close().close();
+  }
+
+  void simulated() {
+    if (dossier_.simulated.empty()) return;
+    page_.element("h2", "Simulated");
+    page_.element("p",
+                  "The evidence for each claim is from runs in real time. A search in the "
+                  "simulator adds none, but what it finds is a violation.");
+    for (const std::string& search : dossier_.simulated) page_.element("p", search);
   }
 
   void not_tested() {

@@ -80,6 +80,17 @@ class Campaigns(InFolder):
         self.expect(0, "certify", "--verify", "store/test-all/one")
         self.assertIn("it had another", self.expect(254, *CERTIFY, "--batch=one", "--", "--bug=M4").stderr)
 
+    def test_what_the_simulator_finds_violates_a_claim(self):
+        words = [*CERTIFY, "--bug=M4", "--batch=sim", "--simulate=10m"]
+        end_campaign_when(self.folder, words, lambda log: "No search" in log or any(self.folder.glob("**/finding-1.json")),
+                          signal.SIGINT)
+        if "cannot simulate here" in (self.folder / "log").read_text():
+            self.skipTest("this machine has no simulator")
+        dossier = json.loads((self.folder / "store/test-all/sim/certification.json").read_text())
+        self.assertIn("violated", statuses(dossier))
+        self.assertEqual({run["recipe"] for run in dossier["runs"]}, {"simulated"})
+        self.expect(0, "certify", "--verify", "store/test-all/sim")
+
     def test_two_shards_give_one_dossier_whose_changes_are_caught(self):
         first = [*CERTIFY, "--batch=two", "--shard=1/2", "--store=a"]
 

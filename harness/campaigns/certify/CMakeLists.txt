@@ -20,7 +20,8 @@ clew_library(clew_certify
     campaign_folder.cpp
     checksums.cpp
     seal.cpp
+    simulated_search.cpp
     subject.cpp
     verify.cpp
-  USES clew_batch clew_bugs clew_certification
+  USES clew_batch clew_bugs clew_certification clew_exploration
   PRIVATE OpenSSL::Crypto)

@@ -5,6 +5,7 @@
 #include "harness/campaigns/bugs/collection.h"
 #include "harness/campaigns/certify/claims.h"
 #include "harness/cli/options/chosen_system.h"
+#include "harness/cli/options/shipped_systems.h"
 #include "harness/error.h"
 #include "harness/systems/described/described_system.h"
 #include "harness/util/nearest.h"
@@ -71,8 +72,8 @@ std::optional<CampaignBug> bug_for_campaign(const PublishedBug& bug, const TestA
   const bool certain =
       std::ranges::any_of(versions, [&](const std::string& it) { return bug.affects(it); });
   if (title_of(system) != title_of(test.system) ||
-      is_described(system) != is_described(test.system) || (!certain && !versions.empty()) ||
-      !has_affected_settings(bug, test))
+      (is_described(system) || is_shipped(system)) != is_toml_system(test.system) ||
+      (!certain && !versions.empty()) || !has_affected_settings(bug, test))
     return std::nullopt;
   const std::string* workload = word_for("--workload", bug.affected.options);
   std::vector<std::string> claims = applicable_claims(bug, subject);

@@ -16,6 +16,7 @@
 #include "harness/campaigns/certify/children.h"
 #include "harness/campaigns/certify/claims.h"
 #include "harness/campaigns/certify/planner.h"
+#include "harness/campaigns/certify/simulated_search.h"
 #include "harness/campaigns/certify/subject.h"
 #include "harness/cli/deliver.h"
 #include "harness/cli/error_exit.h"
@@ -23,6 +24,7 @@
 #include "harness/cli/shell.h"
 #include "harness/error.h"
 #include "harness/io/atomic_file.h"
+#include "harness/io/regular_file.h"
 #include "harness/rng.h"
 #include "harness/util/program_name.h"
 #include "harness/util/text.h"
@@ -78,6 +80,7 @@ class Campaign {
  public:
   Campaign(const CampaignArguments& arguments, const Voice& voice)
       : voice_(voice),
+        simulate_(arguments.simulate),
         shard_{.journal = journal_for(arguments)},
         target_(arguments.system, arguments.options),
         campaign_(campaign_path(arguments.store, journal().batch)),
@@ -170,7 +173,9 @@ class Campaign {
   void use_budget() {
     for (int errors = 0; !stop_.stop_requested();) {
       const CampaignStep step = plan_step(target_.recipes(), shard_, left(end_));
-      if (step.minimize > 0) {
+      if (const Nanos time = time_to_simulate(); time > Nanos{0}) {
+        simulate(time);
+      } else if (step.minimize > 0) {
         minimize_run(step);
       } else if (step.recipe == nullptr) {
         save();
@@ -185,6 +190,50 @@ class Campaign {
           throw EnvironmentError(std::to_string(errors) + " runs in a row failed: " + run.trouble);
       }
     }
+  }
+
+  // By default it takes no time that a claim needs.
+  Nanos time_to_simulate() {
+    constexpr Nanos shortest_search = std::chrono::seconds(30);
+    if (!journal().simulated.empty()) return {};
+    if (simulate_) return std::min(*simulate_, left(end_));
+    const Nanos time = std::min(journal().budget / 5, left(end_));
+    const bool lacks_evidence = std::ranges::any_of(
+        assess_claims({&shard_, 1}),
+        [](const DossierClaim& claim) { return claim.status == ClaimStatus::not_tested; });
+    return time < shortest_search || lacks_evidence ? Nanos{0} : time;
+  }
+
+  // Each finding becomes a run of the campaign.
+  void simulate(Nanos time) {
+    say("searching in the simulator for " + format_duration(time));
+    const std::uint64_t seed =
+        Rng::stream(journal().seed, "search " + journal().folder()).next() % seed_range;
+    const SimulatedSearch search =
+        search_in_simulator(target_.search_command(), time, seed, folder_ / "search", stop_);
+    for (const ExploredFinding& finding : search.findings) {
+      JournalRun& run = journal().runs.emplace_back(
+          JournalRun{.number = static_cast<int>(journal().runs.size()) + 1,
+                     .recipe = simulated_recipe,
+                     .exit_code = 1,
+                     .minimized = "by the search, to " + counted(finding.faults, "fault")});
+      shard_.runs.emplace_back();
+      save();
+      if (!finding.folder.empty()) {
+        const Results results =
+            results_from_json(read_regular_file(finding.folder / "results.json"));
+        run.nodes = static_cast<int>(results.nodes.size());
+        run.seed = results.seed;
+        run.load = results.time_limit;
+        fs::create_directories(folder_ / run.folder());
+        fs::copy(finding.folder, folder_ / run.folder() / finding.folder.filename(),
+                 fs::copy_options::recursive);
+      }
+      settle();
+    }
+    if (!stop_.stop_requested()) journal().simulated = search.summary;
+    save();
+    say(search.summary);
   }
 
   void play(const CampaignStep& step) {
@@ -294,6 +343,7 @@ class Campaign {
 
   const Deadline began_ = Clock::now();  // First: fetching the servers is part of the budget.
   const Voice& voice_;
+  const std::optional<Nanos> simulate_;
   CampaignShard shard_;
   CampaignTarget target_;
   const fs::path campaign_, folder_;

@@ -17,6 +17,8 @@ struct CampaignArguments {
   std::string store = "store", batch{}, shard{};
   std::optional<std::uint64_t> seed{};
   std::vector<Waiver> waivers{};
+  std::optional<Nanos>
+      simulate{};  // Nothing: a share of the budget, once the claims have their evidence.
 };
 
 // "etcd-20418=REASON", as --waive takes it. Throws UsageError.

@@ -96,6 +96,7 @@ void journal_fields(CampaignJournal& it, const auto& field) {
   if (it.subject.edition == first_dossier_edition) return;
   field("waivers", it.waivers);
   field("budget_needed_ns", it.budget_needed);
+  field("simulated", it.simulated);
 }
 
 template <class T>
@@ -139,6 +140,7 @@ void read_journal_value(const Value& value, T& it) {
     journal_fields(it, [&](const char* name, auto& field) {
       const Value* member = value.find(name);
       if (member == nullptr && std::string_view(name) == "edition") return;  // It is the first.
+      if (member == nullptr && std::string_view(name) == "simulated") return;
       if (member == nullptr) throw UsageError(std::string("'") + name + "' is missing");
       read_journal_value(*member, field);
     });

@@ -89,13 +89,16 @@ struct CampaignJournal {
   bool finished = false;  // It used up its budget.
   std::vector<JournalRun> runs{};
   std::vector<Waiver> waivers{};
-  Nanos budget_needed{};  // See Dossier::budget_needed.
+  Nanos budget_needed{};    // See Dossier::budget_needed.
+  std::string simulated{};  // What its search in the simulator did; empty: it has made none.
 
   std::string folder() const;            // "2-of-5"
   std::string run_id(int number) const;  // "7", or "2.7" in one of several shards.
 };
 
 inline constexpr const char* campaign_journal_file = "campaign.json";
+// Of a run that a search has found. It can violate a claim, and is no evidence for one.
+inline constexpr const char* simulated_recipe = "simulated";
 inline constexpr int most_campaign_shards = 10'000;
 
 std::string campaign_journal_json(const CampaignJournal& journal);

@@ -375,6 +375,10 @@ RunSummary summarize_run(const CampaignJournal& journal, const JournalRun& run,
       classify_control(row, run, files);
     } else {
       classify_run(summary, journal, run, results);
+      if (run.recipe == simulated_recipe) {
+        summary.is_evidence = false;
+        row.detail = "in the simulator: " + row.detail;
+      }
       // Writes stalled with a minority down, or succeeded with a majority down.
       if (!results.recovery.broken_claims.empty() && summary.known.empty() &&
           !summary.waived.contains(claim_name::progress))

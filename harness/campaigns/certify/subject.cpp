@@ -15,6 +15,7 @@
 #include "harness/cli/cache.h"
 #include "harness/cli/options/chosen_system.h"
 #include "harness/cli/options/masked_options.h"
+#include "harness/cli/options/shipped_systems.h"
 #include "harness/cli/preflight.h"
 #include "harness/cli/shell.h"
 #include "harness/cli/test_runs.h"
@@ -114,7 +115,7 @@ std::vector<fs::path> server_programs(System& system, std::size_t nodes) {
 
 // The hash of a file with a password in it would let anybody test guesses.
 HashedFile hashed_description(const std::string& file) {
-  const std::string text = read_file(file), kept = description_to_keep(file);
+  const std::string text = read_file(file_of_system(file)), kept = description_to_keep(file);
   if (split_by(kept, "{env:").size() <= split_by(text, "{env:").size())
     return {file, to_hex(sha256(text))};
   return {file + " without its credentials, as system.toml in each run", to_hex(sha256(kept))};
@@ -241,6 +242,13 @@ std::vector<std::string> CampaignTarget::command(const Recipe& recipe, int nodes
   return words;
 }
 
+std::vector<std::string> CampaignTarget::search_command() const {
+  std::vector<std::string> words{"explore", last_version_};
+  words.insert(words.end(), test_.given.begin(), test_.given.end());
+  if (expects_promised_) words.emplace_back("--expect=promised");
+  return words;
+}
+
 void CampaignTarget::prepare(bool quiet) {
   const auto system = make_system(test_);
   auto* versions = dynamic_cast<HasVersions*>(system.get());
@@ -260,7 +268,7 @@ std::vector<HashedFile> CampaignTarget::hashed_files() const {
   std::vector<HashedFile> files;
   files.reserve(programs_.size() + 1);
   for (const fs::path& program : programs_) files.push_back({program, file_sha256(program)});
-  if (is_described(test_.system)) files.push_back(hashed_description(test_.system));
+  if (is_toml_system(test_.system)) files.push_back(hashed_description(test_.system));
   return files;
 }
 

@@ -27,6 +27,7 @@ class CampaignTarget {
   // "test", the system and its options. A schedule is written into `folder`.
   std::vector<std::string> command(const Recipe& recipe, int nodes, Nanos load,
                                    const std::filesystem::path& folder) const;
+  std::vector<std::string> search_command() const;  // Of clew explore.
 
  private:
   void keep_possible(std::vector<Recipe> recipes);
