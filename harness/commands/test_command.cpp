@@ -63,7 +63,7 @@ class TestCommand final : public Subcommand, public TestArguments {
     options
         .add("--schedule", &schedule, "FILE", "a TOML file with the faults; see docs/schedules.md")
         .excludes("--nemesis");
-    options.flag("--dry-run", dry_run_, "print the fault schedule and start nothing");
+    options.flag("--dry-run", dry_run_, "print the fault schedule and start no server");
     options.group();
     options.add("--seed", &seed_, "NUMBER",
                 "the seed of workload, faults and server settings; random and printed by default");

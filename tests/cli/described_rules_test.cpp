@@ -112,12 +112,13 @@ TEST_F(DescribedRules, ADryRunRefusesFaultsThatTheRunRefuses) {
   expect_both_refuse({"led.toml", "--schedule=s.toml", "--nodes=20"}, 4, "not of 20");
 }
 
-TEST_F(DescribedRules, ADryRunStartsNoProgram) {
+TEST_F(DescribedRules, ADryRunStartsNoServer) {
   write("server", "#!/bin/sh\ntouch \"$0.ran\"\n");
   std::filesystem::permissions(folder_.path() / "server", std::filesystem::perms::owner_all);
   write("my.toml",
         "version = [\"./server\"]\n[service]\ncommand = [\"./server\"]\n"
-        "[client]\nport = 1\ncommand = [\"./server\"]\n");
+        "[client]\nport = 1\n"
+        R"(command = ['echo', '{"clew":1,"verbs":["read","write","cas"]}'])");
   EXPECT_EQ(run({"test", "my.toml", "--dry-run"}).exit_code, 0);
   EXPECT_EQ(run({"test", "etcd", "--bin=./server", "--dry-run"}).exit_code, 0);
   EXPECT_FALSE(std::filesystem::exists(folder_.path() / "server.ran"));

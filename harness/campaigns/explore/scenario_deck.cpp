@@ -12,8 +12,8 @@ ScenarioDeck::Hand ScenarioDeck::deal(Rng& rng) {
   if (left_.empty()) {
     left_ = all_;
     rng.shuffle(left_);
-    std::ranges::stable_partition(left_,
-                                  [](const auto& it) { return scenario_traits(it).tests.empty(); });
+    std::stable_partition(left_.begin(), left_.end(),
+                          [](const auto& it) { return scenario_traits(it).tests.empty(); });
   }
   Hand hand{.elections = tuning::calibration};
   for (; !left_.empty() && hand.names.size() < tuning::scenarios_in_run; left_.pop_back()) {

@@ -359,13 +359,15 @@ void PlainSystem::need_running(Cluster& cluster, const Node& node) const {
 
 // "" when there is none.
 std::string PlainSystem::find_obstacle(Cluster& cluster, Deadline deadline) {
-  for (const Node& node : cluster.nodes()) need_running(cluster, node);
   const auto requests = [&](const Node& node) { return requests_to(cluster, node); };
-  if (std::string step = start_steps_.advance(cluster, requests, deadline); !step.empty())
+  if (std::string step = start_steps_.advance(cluster, requests, deadline); !step.empty()) {
+    for (const Node& node : cluster.nodes()) need_running(cluster, node);
     return step;
+  }
   std::vector<const Node*> serving;
   std::string refusal;
   for (const Node& node : cluster.nodes()) {
+    need_running(cluster, node);
     const std::unique_ptr<Client> client = plain_client(cluster, node);
     const Completion read =
         client->invoke(readiness_probe(what_), std::min(deadline, Clock::now() + answer_patience));
