@@ -91,6 +91,9 @@ void enter_file_view(const fs::path& folder, int nodes,
   set_read_only("/", true);
   replace_dev();
   mount_scratch("/sys");
+  // Allocators size their tables by it, and tcmalloc aborts without it.
+  fs::create_directories("/sys/devices/system/cpu");
+  std::ofstream("/sys/devices/system/cpu/possible") << "0-3\n";  // The most that a world has.
   mount_scratch("/tmp");
   for (const Covered& entry : in_tmp) entry.show();
   mount_scratch(simulated_root);

@@ -19,6 +19,7 @@ std::vector<std::string> after_setup(const std::vector<std::string>& setup,
 
 std::string server_program(const Command& command) {
   const std::vector<std::string>& words = command.argv;
+  if (words.size() > 1 && words.front().ends_with("/env")) return words[1];
   return words.size() > 3 && words[2].starts_with(if_data_is_empty) ? words[3] : words.front();
 }
 

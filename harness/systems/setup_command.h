@@ -13,7 +13,7 @@ std::vector<std::string> after_setup(const std::vector<std::string>& setup,
                                      const std::vector<std::string>& server,
                                      const std::string& data);
 
-// The first word of a command, or of its `server` if after_setup() made it.
+// The program that a command becomes: behind env, or behind the shell of after_setup().
 std::string server_program(const Command& command);
 
 }  // namespace clew

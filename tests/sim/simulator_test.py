@@ -128,6 +128,12 @@ class Guests(Case):
         self.assertEqual(done.returncode, 0, done.stdout)
         self.assertLess(int(re.search(r"(\d+) calls", done.stderr)[1]), 8000)  # Of over 13,000.
 
+    def test_each_processor_is_a_possible_one(self):
+        program = "import os; print(open('/sys/devices/system/cpu/possible').read().split('-')[1], max(os.sched_getaffinity(0)))"
+        for seed in range(8):
+            last_possible, last = map(int, simulate(PYTHON, "-c", program, seed=seed).stdout.split()[:2])
+            self.assertLessEqual(last, last_possible)
+
     def test_sleep_is_skipped(self):
         done = simulate("/bin/sh", "-c", "date -u +%FT%R; sleep 10h; date -u +%FT%R")
         self.assertEqual(done.stdout, "2027-01-15T08:00\n2027-01-15T18:00\n")
