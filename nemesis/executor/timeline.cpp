@@ -79,8 +79,18 @@ bool TimelinePacer::await_turn(std::size_t index, const FaultRecord& plan) {
       if (round.ends_with("#1")) catch_up(plan);
       if (!faults_.sleep_until(std::min(faults_.now() + look_every, due()), stop_)) return false;
     }
-    if (in_rounds_ || hold_back_) await_calm(plan);
-  } while (faults_.now() < due());
+    if (in_rounds_) {
+      await_calm(plan);
+    } else if (hold_back_) {
+      // It becomes due under the lock, so that the next fault waits for this one too.
+      const std::lock_guard lock(recovering_);
+      if (faults_.now() < due()) continue;
+      hold_back_(stop_);
+      if (stop_.stop_requested()) return false;
+      faults_.make_due(index, late_ = faults_.now() - plan.planned);
+      return true;
+    }
+  } while (faults_.now() < due() || (hold_back_ && !in_rounds_));
   if (!round.empty()) latest_round_ = plan.planned;
   faults_.make_due(index, late_);
   return !stop_.stop_requested();
@@ -102,11 +112,6 @@ void TimelinePacer::await_calm(const FaultRecord& plan) {
   const std::lock_guard lock(recovering_);
   if (faults_.now() < plan.planned + late_.load() || plan.planned <= waited_for_) return;
   waited_for_ = plan.planned;
-  if (!in_rounds_) {
-    hold_back_(stop_);
-    late_ = faults_.now() - plan.planned;
-    return;
-  }
   // At each look, so that faults which wait for an event give up later.
   calm_.await(round_of(plan), Calm::usual_quiet, stop_,
               [&] { late_ = faults_.now() - plan.planned; });

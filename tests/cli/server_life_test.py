@@ -40,7 +40,7 @@ class Case(unittest.TestCase):
         return self.clew("test", "my.toml", "-q", "--verbose", *words, code=code)
 
     def schedule(self, fault, target, at="500ms", more=""):
-        (self.home / "faults.toml").write_text(f"[[fault]]\nfault='{fault}'\ntarget='{target}'\nat='{at}'\nlasts='500ms'\n{more}")
+        (self.home / "faults.toml").write_text(f"[[fault]]\nfault='{fault}'\ntarget='{target}'\nat='{at}'\nlasts='1s'\n{more}")
         return "--schedule=faults.toml"
 
     def results(self):

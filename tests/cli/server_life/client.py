@@ -19,7 +19,7 @@ class Mock(Session):
 
     def perform(self, name, key, value):
         is_stale = MODE == "stale" and name == "read" and self.home == HOSTS[1] and key.startswith("k")
-        self.node = self.home if name in ("status", "initiate") else HOSTS[2 if is_stale else 0]
+        self.node = self.home if name in ("status", "initiate") or key == "clew-ready" else HOSTS[2 if is_stale else 0]
         try:
             link = socket.create_connection((self.node, 7000), self.left())
         except OSError as error:
