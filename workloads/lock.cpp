@@ -7,6 +7,7 @@
 // Who needs more takes the fencing token: with --fenced that alone is judged.
 
 #include <array>
+#include <map>
 #include <memory>
 #include <string>
 
@@ -15,6 +16,7 @@
 #include "checkers/models/owner_mutex.h"
 #include "harness/client.h"
 #include "harness/error.h"
+#include "harness/owed_operations.h"
 #include "workloads/with_stats.h"
 #include "workloads/workload.h"
 
@@ -42,12 +44,34 @@ class Turns final : public Generator {
     since_ = completion.time;
   }
 
+  bool holds_lock() const { return !held_.empty(); }
+
  private:
   const char* acquire_;
   std::int64_t locks_;
   Nanos hold_;
   std::string held_;
   Nanos since_{};
+};
+
+class Contenders final : public Generator, public OwesOperations {
+ public:
+  explicit Contenders(const Turns& first)
+      : all_(each_worker([this, first](int worker) {
+          return borrow(turns_.try_emplace(worker, first).first->second);
+        })) {}
+
+  Next next(const Context& context) override { return all_->next(context); }
+  void update(const Op& invocation, const Op& completion) override {
+    all_->update(invocation, completion);
+  }
+  bool owes_next(int worker) const override {
+    return turns_.contains(worker) && turns_.at(worker).holds_lock();
+  }
+
+ private:
+  std::map<int, Turns> turns_;
+  Gen all_;
 };
 
 class LockWorkload final : public Workload {
@@ -75,9 +99,7 @@ class LockWorkload final : public Workload {
             {.name = "release", .changes = true}};
   }
   bool needs_sessions() const override { return true; }
-  Gen load() override {
-    return each_worker([this](int) { return std::make_unique<Turns>(acquire(), locks_, hold_); });
-  }
+  Gen load() override { return std::make_unique<Contenders>(Turns(acquire(), locks_, hold_)); }
 
   std::vector<std::unique_ptr<Checker>> checkers() const override {
     return with_stats(fenced_ ? fencing(acquire()) : linearizable<OwnerMutex>());

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <thread>
 
+#include "harness/owed_operations.h"
 #include "nemesis/progress_wait.h"
 
 namespace clew {
@@ -22,6 +23,26 @@ std::jthread wake_clients_at(Nanos end, const LoadPhase::Setting& setting) {
   });
 }
 
+// `limited` is `load` with a rate and an end. What a worker owes passes both.
+class WithOwedOperations final : public Generator {
+ public:
+  WithOwedOperations(Generator& load, Gen limited) : load_(load), limited_(std::move(limited)) {}
+
+  Next next(const Context& context) override {
+    const bool is_owed = debts_ != nullptr && debts_->owes_next(context.worker);
+    return is_owed ? load_.next(context) : limited_->next(context);
+  }
+  void update(const Op& invocation, const Op& completion) override {
+    limited_->update(invocation, completion);
+  }
+  Nanos patience(int worker) const override { return limited_->patience(worker); }
+
+ private:
+  Generator& load_;
+  const OwesOperations* debts_ = dynamic_cast<const OwesOperations*>(&load_);
+  Gen limited_;
+};
+
 }  // namespace
 
 void LoadPhase::run(Gen paced_load, const std::stop_token& stop) {
@@ -34,7 +55,8 @@ void LoadPhase::run(Gen paced_load, const std::stop_token& stop) {
         });
     });
   const std::jthread waking = wake_clients_at(setting_.spec.time_limit, setting_);
-  setting_.runner.run(*end_.apply_to(std::move(paced_load)), stop);
+  WithOwedOperations load(setting_.load, end_.apply_to(std::move(paced_load)));
+  setting_.runner.run(load, stop);
 }
 
 void LoadPhase::outlast(const std::function<bool()>& is_stalled, const std::stop_token& stop) {
@@ -66,11 +88,12 @@ bool LoadPhase::await_write(bool was_repaired, const std::stop_token& stop) {
 void LoadPhase::send_slowly_while(const std::function<bool()>& condition, Nanos limit,
                                   const std::stop_token& stop) {
   if (!condition() || stop.stop_requested()) return;
-  const Gen more =
+  WithOwedOperations more(
+      setting_.load,
       time_limit(setting_.now() + limit, until([&](const Op& /*any*/) { return !condition(); },
-                                               stagger(probing_rate, borrow(setting_.load))));
+                                               stagger(probing_rate, borrow(setting_.load)))));
   const std::jthread waking = wake_clients_at(setting_.now() + limit, setting_);
-  setting_.runner.run(*more, stop);
+  setting_.runner.run(more, stop);
 }
 
 Nanos LoadPhase::last_heal() const {

@@ -309,6 +309,14 @@ class Bugs(Case):
     def test_a_client_that_pauses_outlasts_the_lease_of_its_lock(self):
         self.shows("etcd-11456", "Two holders on key lock")
 
+    def test_neither_the_rate_nor_the_time_limit_keeps_a_client_from_releasing_its_lock(self):
+        for pace in ("--rate=0.5", "--rate=100"):
+            self.clew("test", "etcd", *SIM, "--workload=lock", "--nemesis=none", "--op-timeout=20s", "--hold=1s",
+                      "--time-limit=40" if pace == "--rate=0.5" else "--time-limit=3", pace)
+            events = [json.loads(line) for line in (self.latest() / "history.jsonl").read_text().splitlines()]
+            done = [event["f"] for event in events if event["type"] == "ok"]
+            self.assertEqual(done.count("acquire"), done.count("release"))
+
     def test_a_compaction_at_a_delete_drops_its_watch_event(self):
         self.shows("etcd-18089", "but a watch has no event for it")
 
