@@ -27,10 +27,20 @@ void restore_handler(Tid thread, const SignalAction& handler) {
   tracee::request(PTRACE_SETSIGMASK, thread, sizeof blocked, &blocked);
 }
 
+bool allow_own_cpuid(bool allowed) {
+  return ::syscall(SYS_arch_prctl, ARCH_SET_CPUID, allowed ? 1 : 0) == 0;
+}
+
 }  // namespace
 
-bool TrappedInstructions::can_trap_cpuid() {
-  return ::syscall(SYS_arch_prctl, ARCH_SET_CPUID, 1) == 0;  // 1 leaves it as it is.
+bool TrappedInstructions::can_trap_cpuid() { return allow_own_cpuid(true); }
+
+void TrappedInstructions::trap_own_cpuid() {
+  // If a library asks the processor after all, its instruction runs again. A real fault recurs.
+  struct sigaction action {};
+  action.sa_handler = [](int) { allow_own_cpuid(true); };
+  action.sa_flags = static_cast<int>(SA_RESETHAND);
+  if (allow_own_cpuid(false)) ::sigaction(SIGSEGV, &action, nullptr);
 }
 
 void TrappedInstructions::trap_cpuid(Tid thread) {
@@ -67,7 +77,9 @@ const TrappedInstructions::Leaf& TrappedInstructions::cpuid(unsigned leaf, unsig
   const auto [it, is_new] = leaves_.try_emplace({leaf, subleaf});
   if (!is_new) return it->second;
   auto& [eax, ebx, ecx, edx] = it->second;
+  allow_own_cpuid(true);
   __cpuid_count(leaf, subleaf, eax, ebx, ecx, edx);
+  trap_own_cpuid();
   constexpr unsigned apic_id = 0xff00'0000, topology = 0xb, extended_topology = 0x1f,
                      amd_topology = 0x8000'001e;
   if (leaf == 1) {

@@ -19,6 +19,9 @@ class TrappedInstructions {
  public:
   static bool can_trap_cpuid();
   static void trap_cpuid(Tid thread);  // After each exec.
+  // A switch between threads that differ in this writes a processor register, which in a virtual
+  // machine costs as much as the rest of the switch. So the supervisor and its forks trap it too.
+  static void trap_own_cpuid();
 
   // For a thread that is about to get a SIGSEGV. False if the signal is a real one.
   // `handler`: the one that its process has installed.

@@ -81,6 +81,7 @@ class PtraceInterceptor final : public Interceptor {
 
   Tid start(const std::function<int()>& body) override {
     const Pipe is_traced = make_pipe();
+    TrappedInstructions::trap_own_cpuid();
     first_guest_ = ::fork();
     if (first_guest_ < 0) throw EnvironmentError(errno_text("fork()", errno));
     if (first_guest_ == 0) become_first_guest(is_traced.reads, native_calls_, body);
