@@ -5,6 +5,7 @@
 
 #include "harness/error.h"
 #include "harness/leadership_transfer.h"
+#include "harness/util/polling.h"
 #include "nemesis/members.h"
 #include "nemesis/shapes.h"
 #include "nemesis/targets.h"
@@ -67,7 +68,7 @@ std::string force_election(const Arena& arena, const Election& election, const N
   std::string named;
   const auto await_new_leader = [&](Deadline until) {
     do {
-      std::this_thread::sleep_for(std::min(left(until), election_poll));
+      std::this_thread::sleep_for(std::min(left(until), routine(election_poll)));
       named = leader_named_by(arena, node, deadline);
     } while ((named.empty() || named == leader.name) && left(until) > Nanos{0});
     return !named.empty() && named != leader.name;
@@ -107,6 +108,7 @@ std::string Election::hold(const Arena& arena, Deadline deadline) const {
   if (!transfers && arena.cluster.nodes().size() < 3)
     return "without a leadership transfer it takes three nodes";
   std::string why;
+  const Deadline began = Clock::now();
   do {
     std::string latest;
     try {
@@ -120,7 +122,8 @@ std::string Election::hold(const Arena& arena, Deadline deadline) const {
     } catch (const HarnessError& e) { latest = e.what(); }
     // A request that ran into the deadline would hide why the earlier ones failed.
     if (!latest.empty() && (why.empty() || left(deadline) > Nanos{0})) why = latest;
-    std::this_thread::sleep_for(std::min(left(deadline), election_poll));
+    std::this_thread::sleep_for(
+        std::min(left(deadline), poll_pause(election_poll, Clock::now() - began)));
   } while (left(deadline) > Nanos{0});
   return why.empty() ? node.name + " did not take over in time" : why;
 }

@@ -9,6 +9,7 @@
 
 #include "harness/error.h"
 #include "harness/util/nearest.h"
+#include "harness/util/polling.h"
 #include "harness/util/text.h"
 #include "nemesis/leader_claims.h"
 
@@ -174,14 +175,15 @@ Node find_leader(const Arena& arena, Deadline deadline) {
   if (best.by_majority && quick[static_cast<std::size_t>(best.node - arena.cluster.nodes().data())])
     return *best.node;
   best = {};
-  const Deadline majority_by = Clock::now() + 2 * ask_patience;
+  const Deadline began = Clock::now(), majority_by = began + 2 * ask_patience;
   do {
     // The last question may come too late for an answer: what was heard before still holds.
     const Candidate heard = best_candidate(arena, ask_all(arena, *primary, deadline));
     if (heard.by_majority) return *heard.node;
     if (Clock::now() > majority_by && leads_its_members(arena, heard, deadline)) return *heard.node;
     if (heard.node != nullptr) best = heard;
-    std::this_thread::sleep_for(std::min<Nanos>(left(deadline), ask_again_after));
+    std::this_thread::sleep_for(
+        std::min<Nanos>(left(deadline), poll_pause(ask_again_after, Clock::now() - began)));
   } while (left(deadline) > Nanos{0});
   if (best.node == nullptr) throw HarnessError("no leader was known");
   return *best.node;

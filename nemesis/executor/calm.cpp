@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "harness/round_step.h"
+#include "harness/util/polling.h"
 
 namespace clew {
 
@@ -29,8 +30,9 @@ void Calm::await(const std::string& round, Nanos quiet, const std::stop_token& s
       end = now + recovery_timeout;
     on_look();
     if (holds(round, quiet) || (now >= end && !faults_.is_in_overtime())) return;
-  } while (!faults_.frozen().stop_requested() &&
-           faults_.sleep_until(faults_.now() + look_every, stop));
+  } while (
+      !faults_.frozen().stop_requested() &&
+      faults_.sleep_until(faults_.now() + poll_pause(look_every, faults_.now() - since), stop));
 }
 
 // A node that has had its time is not waited for in each round.

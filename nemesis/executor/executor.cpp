@@ -23,10 +23,7 @@ constexpr auto heal_patience = std::chrono::seconds(10);
 constexpr Nanos heal_evidence_patience = std::chrono::seconds(5);
 constexpr int heal_tries = 3;
 
-// In the simulator, where each look costs real time, a long wait has fewer of them.
-Nanos next_look(Nanos began, Nanos now) {
-  return now + std::clamp((now - began) / 4, look_every, routine(look_every));
-}
+Nanos next_look(Nanos began, Nanos now) { return now + poll_pause(look_every, now - began); }
 
 // What a fault cannot tell is no evidence, and no reason not to heal it.
 template <class Look>

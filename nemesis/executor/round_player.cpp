@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "harness/round_step.h"
+#include "harness/util/polling.h"
 #include "harness/util/priority.h"
 
 namespace clew {
@@ -41,8 +42,9 @@ std::vector<FaultRecord> RoundPlayer::play(std::vector<FaultRecord> round, std::
     for (Playing* step : steps) step->thread.request_stop();
   };
   const std::stop_callback stopped(stop, stop_all), frozen(faults_.frozen(), stop_all);
+  const Nanos began = faults_.now();
   for (bool over = false; !over;) {
-    std::this_thread::sleep_for(look_every);
+    std::this_thread::sleep_for(poll_pause(look_every, faults_.now() - began));
     over = true;
     for (std::size_t i = 0; i < round.size(); ++i) {
       over = (steps[i]->has_ended || faults_.is_healed(first + i)) && over;
