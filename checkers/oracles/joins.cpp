@@ -29,8 +29,13 @@ bool has_proven_requests(const FaultRecord& change, const RunEvidence& run) {
   });
 }
 
-// By the faults outside its round.
+// By the faults outside its round, or by another change that failed and so left other members.
 bool was_undisturbed(const FaultRecord& change, const RunEvidence& run) {
+  if (std::ranges::any_of(run.faults, [&](const FaultRecord& other) {
+        return other.applied == never && !other.hit.is_nil() && other.healed == never &&
+               effects_of(other).changes_membership;
+      }))
+    return false;
   std::vector<FaultRecord> others = run.faults;
   std::erase_if(others,
                 [&](const FaultRecord& other) { return round_of(other) == round_of(change); });

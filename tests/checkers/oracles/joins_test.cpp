@@ -44,6 +44,15 @@ TEST_F(Joins, NotIfAnotherFaultCameBetween) {
   EXPECT_EQ(with_last_read_at(91), "no verdict") << "it is no scenario";
 }
 
+TEST_F(Joins, NotIfAnotherChangeOfItsRoundGotStuck) {
+  FaultRecord other = run_.faults[0];
+  other.id += "-2";
+  other.applied = never;
+  other.hit = Value::object({{"nodes", Value::List{"n3"}}});
+  run_.faults.push_back(other);
+  EXPECT_EQ(with_last_read_at(91), "unknown");
+}
+
 TEST_F(Joins, ADescribedSystemIsBlamedOnlyIfItsRequestsHaveWorked) {
   run_.is_toml_system = true;
   EXPECT_EQ(with_last_read_at(91), "unknown");
