@@ -31,7 +31,7 @@ class RegisterWorkload final : public Workload, public TranslatesVerbs, public W
   static constexpr std::string_view name = "register";
   static constexpr std::string_view summary =
       "read, write and compare-and-set independent registers";
-  static constexpr std::array<OptionSpec, 7> options{{
+  static constexpr std::array<OptionSpec, 8> options{{
       {"keys", OptionSpec::Kind::number, "5", "keys in use at a time"},
       {"ops-per-key", OptionSpec::Kind::number, "200",
        "operations before a key gives way to a fresh one"},
@@ -50,6 +50,9 @@ class RegisterWorkload final : public Workload, public TranslatesVerbs, public W
        "progress, filters, backlog, crowds, compaction, unusual-keys, unusual-values, "
        "empty-ranges, repeated-writes, repeated-values; "
        "without --workload, a run with the default faults has all that the system supports"},
+      {"patient-writers", OptionSpec::Kind::number, "0",
+       "clients of each node that wait the whole --op-timeout for a write; the others give up "
+       "early"},
   }};
 
   explicit RegisterWorkload(const Options& given)
@@ -57,7 +60,9 @@ class RegisterWorkload final : public Workload, public TranslatesVerbs, public W
                .ops_per_key = at_least(1, given, "ops-per-key"),
                .mix = parse_mix(given.text("mix")),
                .cold_keys = at_least(0, given, "cold-keys"),
-               .writers = at_least(1, given, "writers")}),
+               .writers = at_least(1, given, "writers"),
+               .patient_writers =
+                   given.has("patient-writers") ? at_least(0, given, "patient-writers") : 0}),
         largest_value_(at_least(1, given, "largest-value")),
         takes_all_(given.has("operations") && given.text("operations") == "all"),
         families_(given.has("operations") ? parse_families(given.text("operations")) : Families()) {

@@ -231,6 +231,9 @@ Nanos RegisterLoad::patience_at(const Place& place) const {
 
 Nanos RegisterLoad::patience(int worker) const {
   const Place& place = *seats_.at(worker);
+  if (std::distance(place.changing.begin(), place.changing.find(worker)) <
+      settings_.patient_writers)
+    return Nanos::max();
   return place.changing.at(worker) || settings_.looks_change ? patience_at(place) : Nanos::max();
 }
 

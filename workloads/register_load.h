@@ -51,6 +51,7 @@ class RegisterLoad final : public Generator {
     Op look{.f = "read"};       // Shows what a key holds.
     bool looks_change = false;  // It takes something away, so it hangs as any change does.
     std::string key_prefix = "k";
+    std::int64_t patient_writers = 0;  // Of each node: they do not give up early.
   };
 
   explicit RegisterLoad(const Settings& settings);
