@@ -5,6 +5,7 @@
 #include <map>
 
 #include "harness/util/check.h"
+#include "harness/util/polling.h"
 
 namespace clew {
 namespace {
@@ -209,7 +210,7 @@ class Phases final : public Generator {
         done_[static_cast<std::size_t>(context.worker)] = true;
       }
       if (!std::all_of(done_.begin(), done_.end(), [](bool done) { return done; }))
-        return Wait{context.now + std::chrono::milliseconds(1)};
+        return Wait{context.now + routine(std::chrono::milliseconds(1))};
       done_.assign(done_.size(), false);
       ++current_;
     }

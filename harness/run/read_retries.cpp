@@ -9,6 +9,8 @@
 #include <unordered_set>
 #include <utility>
 
+#include "harness/util/polling.h"
+
 namespace clew {
 namespace {
 
@@ -40,7 +42,7 @@ class RetriedReads final : public Generator {
     }
     // A read in flight may fail, and its own worker may be on a dead node.
     if (std::holds_alternative<Done>(next) && !is_retry_.empty())
-      return Wait{context.now + retry_poll};
+      return Wait{context.now + routine(retry_poll)};
     return next;
   }
 

@@ -5,11 +5,13 @@
 
 #include "harness/error.h"
 #include "harness/net/http.h"
+#include "harness/util/polling.h"
 
 namespace clew {
 
 void pause_between_probes(Deadline began, Deadline deadline) {
-  const Nanos pause = std::max<Nanos>(std::chrono::milliseconds(20), (Clock::now() - began) / 20);
+  const Nanos pause =
+      std::max<Nanos>(routine(std::chrono::milliseconds(20)), (Clock::now() - began) / 20);
   std::this_thread::sleep_for(std::min(pause, left(deadline)));
 }
 

@@ -9,6 +9,7 @@
 #include "harness/revision.h"
 #include "harness/store/failed_trial.h"
 #include "harness/systems/large_value.h"
+#include "harness/util/polling.h"
 
 namespace clew {
 namespace {
@@ -131,7 +132,7 @@ Completion run_step(Client& client, const Step& step, const std::string& key, De
   const Deadline end = std::min(deadline, Clock::now() + step_patience);
   Completion got = client.invoke(op, end);
   while (is_read_only(op.f) && got.kind == Kind::ok && !is_wanted(step, got)) {
-    std::this_thread::sleep_for(read_again_after);
+    std::this_thread::sleep_for(routine(read_again_after));
     Completion next = client.invoke(op, end);
     if (next.kind != Kind::ok) break;  // It is over: the last answer tells what is wrong.
     got = std::move(next);
@@ -240,7 +241,7 @@ std::string Rehearsal::compare_states(std::span<const Node> nodes, const StateOf
     if (Clock::now() >= end)
       throw UsageError(system_.place(system_.state->line) + ": " + problem +
                        "; hash must point to what depends on the replicated data alone");
-    std::this_thread::sleep_for(read_again_after);
+    std::this_thread::sleep_for(routine(read_again_after));
     std::string next = state_problem(nodes, state_of, before);
     if (!next.empty() && left(deadline) == Nanos{0}) return "[state]: " + problem;
     problem = std::move(next);
