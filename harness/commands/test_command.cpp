@@ -91,6 +91,14 @@ class TestCommand final : public Subcommand, public TestArguments {
     options.add("--bursts", &bursts_, "DURATION",
                 "after a fault, a heal or an election each client sends two requests at once, at "
                 "most this often; default: none, or 2s with the simulator's default load");
+    options.flag("--rounds", in_rounds,
+                 "start each round of --schedule as soon as the cluster has recovered from the "
+                 "last, and end the load after them");
+    options.add("--latency", &latency_, "DURATION",
+                "in the simulator, a message between nodes takes one to two times this; default: "
+                "50 to 500 us, by the seed");
+    options.add("--fsync-time", &fsync_time_, "DURATION",
+                "likewise for an fsync; default: 0.1 to 1 ms, by the seed");
     options.add_store(store);
     options.add("--name", &(TestArguments::name), "NAME",
                 "the job's folder in the store; default: SYSTEM-WORKLOAD");
@@ -156,6 +164,9 @@ class TestCommand final : public Subcommand, public TestArguments {
     time_limit = need_duration("--time-limit", time_limit_);
     if (options.given("--rate")) rate = need_rate("--rate", rate_);
     if (!bursts_.empty()) burst_gap = need_duration("--bursts", bursts_);
+    if (in_rounds && schedule.empty()) throw UsageError("--rounds needs a --schedule");
+    latency = simulated_time("--latency", latency_);
+    fsync_time = simulated_time("--fsync-time", fsync_time_);
     nemesis_interval = need_duration("--nemesis-interval", nemesis_interval_);
     op_timeout = need_duration("--op-timeout", op_timeout_);
     if (!seed_.empty()) seed = need_seed("--seed", seed_);
@@ -206,6 +217,14 @@ class TestCommand final : public Subcommand, public TestArguments {
   }
 
  private:
+  Nanos simulated_time(const std::string& option, const std::string& text) const {
+    if (text.empty()) return {};
+    if (!simulated) throw UsageError(option + " needs --cluster sim");
+    const Nanos time = need_duration(option, text);
+    if (time > std::chrono::seconds(1)) throw UsageError(option + ": must be at most 1s");
+    return time;
+  }
+
   static std::string alternatives(const ServerSetting& setting) {
     std::string text;
     for (auto it = setting.values.begin(); it != setting.values.end(); ++it)
@@ -216,7 +235,7 @@ class TestCommand final : public Subcommand, public TestArguments {
 
   // Converted after parsing, so that each has one clear error.
   std::string nodes_ = "5", nodes_file_{}, time_limit_ = "60", nemesis_interval_ = "5s",
-              op_timeout_ = "2s", seed_{}, initial_settings_{}, bursts_{};
+              op_timeout_ = "2s", seed_{}, initial_settings_{}, latency_, fsync_time_, bursts_{};
   std::string concurrency_ = std::to_string(usual_clients_per_node) + "n";
   std::string rate_ = std::to_string(usual_rate);
   bool dry_run_ = false;

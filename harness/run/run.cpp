@@ -455,7 +455,9 @@ class Run final : LiveRun, Subscriber {
   void run_load(LoadPhase& load, const std::function<bool()>& is_stalled) {
     const std::stop_callback interrupted(stop_, [this] { end_load_.request_stop(); });
     const std::jthread watch([this](const std::stop_token& stop) { watch_machines(stop); });
-    load.run(paced(borrow(*load_)), end_load_.get_token());
+    load.run(
+        until([this](const Op& /*any*/) { return pacer_->ends_load(); }, paced(borrow(*load_))),
+        end_load_.get_token());
     load.outlast(is_stalled, end_load_.get_token());
   }
 

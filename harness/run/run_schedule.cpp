@@ -128,6 +128,21 @@ void close_loop(RunSpec& spec, const RunOptions& options, const System& system) 
   spec.restart_settings = per_node_settings(system, options);
 }
 
+bool can_check_recovery(const ScenarioLimits& limits, const System& system) {
+  return dynamic_cast<const HasPrimary*>(&system) != nullptr &&
+         !limits.why_not(recovery_check(1, false, {})) &&
+         system.promise(true).level != Guaranteed::lost_writes;
+}
+
+void pace_by_rounds(RunSpec& spec, const RunOptions& options, const System& system) {
+  spec.in_rounds = true;
+  spec.nemesis_interval = options.nemesis_interval;
+  spec.checks_recovery = can_check_recovery({options, system, "", false}, system);
+  // So a later round changes nothing before it.
+  spec.scenarios_use_lossy_disks = options.simulated;
+  std::erase_if(spec.schedule, is_recovery_check);  // The run makes its own.
+}
+
 }  // namespace
 
 bool RunSpec::uses_lossy_disks() const {
@@ -158,6 +173,7 @@ void resolve_schedule(RunSpec& spec, const RunOptions& options, const System& sy
     if (upgrades > 0 && std::none_of(schedule.begin(), schedule.end(), is_upgrade))
       throw UsageError(options.asked_system() + " is upgraded by a fault, and " + options.schedule +
                        " has no fault = \"upgrade\"");
+    if (options.in_rounds) pace_by_rounds(spec, options, system);
     return;
   }
   std::vector<FaultSpec> specs = parse_nemesis(spec.nemesis, options.nodes);
@@ -216,8 +232,7 @@ void resolve_schedule(RunSpec& spec, const RunOptions& options, const System& sy
     warn_of_unplanned(spec, named);
   } else {
     spec.scenarios_use_lossy_disks = !spared;
-    spec.checks_recovery = !impossible(recovery_check(1, false, {})) &&
-                           system.promise(true).level != Guaranteed::lost_writes;
+    spec.checks_recovery = can_check_recovery(limits, system);
     close_loop(spec, options, system);
   }
   if (spared && misses_power_loss(spec, options))

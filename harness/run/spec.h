@@ -45,6 +45,8 @@ struct RunOptions {
   std::string disk_model = "ext4";              // or posix
   std::optional<Nanos> burst_gap{};             // --bursts
   std::vector<KnownIssue> known_issues{};       // Those of a matrix.
+  bool in_rounds = false;                       // --rounds
+  Nanos latency{}, fsync_time{};                // Of the simulator. Zero: the seed decides.
 
   std::string asked_system() const { return system + (versions ? "@" + *versions : ""); }
   bool is_given(std::string_view option) const;
@@ -89,8 +91,11 @@ struct RunSpec {
   std::vector<std::string> omitted_steps{};  // See optional_steps().
   std::optional<Nanos> burst_gap{};          // See LoadBursts.
   Waivers waivers{};                         // What they waive does not end the run.
+  bool in_rounds =
+      false;  // The rounds of `schedule` follow each other, and the load ends with them.
 
-  bool is_steered() const { return !scenarios.empty() || calibration; }  // Or replays such a run.
+  // Or it is paced as such a run is.
+  bool is_steered() const { return !scenarios.empty() || calibration || in_rounds; }
   bool uses_lossy_disks() const;
   std::vector<std::string> chosen_scenarios(bool with_recovery_checks) const;
 };

@@ -11,6 +11,7 @@
 #include "nemesis/executor/fsync_watch.h"
 #include "nemesis/leader_agreement.h"
 #include "nemesis/progress_wait.h"
+#include "nemesis/schedule/named_rounds.h"
 #include "nemesis/schedule/optional_steps.h"
 #include "nemesis/schedule/plan.h"
 #include "nemesis/schedule/recovery_check.h"
@@ -52,6 +53,13 @@ FaultRecord kill_of_leader(int number, Nanos start) {
 
 Nanos whole_milliseconds(Nanos time) { return std::chrono::ceil<std::chrono::milliseconds>(time); }
 
+// More faults could take the majority from a cluster that lacks a member.
+void need_all_members(const std::vector<FaultRecord>& round) {
+  for (const FaultRecord& step : round)
+    if (step.applied != never && !step.error.empty() && effects_of(step).changes_membership)
+      throw HarnessError(step.id + " " + step.error);
+}
+
 }  // namespace
 
 Steering::Steering(LiveRun& run, const RunSpec& spec, FaultExecutor& faults, Feedback& feedback,
@@ -62,15 +70,17 @@ Steering::Steering(LiveRun& run, const RunSpec& spec, FaultExecutor& faults, Fee
       feedback_(feedback),
       large_values_(large_values),
       after_round_(std::move(after_round)) {
-  if (spec.scenarios.empty()) faults.add(spec.schedule);
+  if (spec.scenarios.empty() && !spec.in_rounds) faults.add(spec.schedule);
 }
 
 void Steering::start() {
   thread_ = std::jthread([this](const std::stop_token& stop) {
     try {
+      if (spec_.in_rounds) return play_given_rounds(stop);
       spec_.scenarios.empty() ? replay(stop) : steer(stop);
     } catch (const std::exception& e) {
       run_.warn(std::string("no more faults were injected: ") + e.what());
+      ends_load_ = spec_.in_rounds;
     }
   });
 }
@@ -104,6 +114,42 @@ void Steering::replay(const std::stop_token& stop) {
   }
 }
 
+void Steering::play_given_rounds(const std::stop_token& stop) {
+  adapt_to({}, spec_.checks_recovery);
+  std::vector<std::vector<FaultRecord>> rounds = named_rounds(spec_.schedule);
+  bool goes_on = await_first_write(stop) && sleep_for(warm_up, stop);
+  auto round = rounds.begin();
+  for (; goes_on && round != rounds.end() && run_.now() < spec_.time_limit; ++round) {
+    move_round(*round, whole_milliseconds(run_.now()) - start_of_round(*round));
+    const std::vector<FaultRecord> played = play(*round, stop);
+    if (!stop.stop_requested()) need_all_members(played);
+    goes_on = recover_from(played, stop);
+  }
+  ends_load_ = goes_on;
+  if (round != rounds.end())
+    run_.not_tested({"the schedule from " + round->front().id + " on", "the run ended before it",
+                     run_.now() >= spec_.time_limit ? "a longer --time-limit" : ""});
+}
+
+// False after a stop or a freeze.
+bool Steering::recover_from(const std::vector<FaultRecord>& round, const std::stop_token& stop) {
+  if (!settle(round, stop)) return false;
+  check_recovery(round, stop);
+  after_round_(round, stop);
+  sleep_for(feedback_.relief.end_recovery(), stop);
+  if (hold_back_) hold_back_(stop);
+  return true;
+}
+
+// The workload's own writes must succeed too, and their cold start is no measure.
+bool Steering::await_first_write(const std::stop_token& stop) {
+  Calibrator& calibrator = feedback_.calibrator;
+  calibrator.await_write_after(Nanos{0});
+  while (!calibrator.known() && !calibrator.write_acknowledged())
+    if (!sleep_for(status_interval, stop)) return false;
+  return true;
+}
+
 void Steering::steer(const std::stop_token& stop) {
   const Calibration calibration = measure(stop);
   if (stop.stop_requested()) return;
@@ -129,11 +175,7 @@ void Steering::steer(const std::stop_token& stop) {
   });
   // The nodes that the calibration restarted must recover like any other.
   std::vector<FaultRecord> last_round = faults_.records();
-  while (settle(last_round, stop)) {
-    check_recovery(last_round, stop);
-    after_round_(last_round, stop);
-    sleep_for(feedback_.relief.end_recovery(), stop);
-    if (hold_back_) hold_back_(stop);
+  while (recover_from(last_round, stop)) {
     std::vector<FaultRecord> round =
         planner_->next(whole_milliseconds(run_.now()), spec_.time_limit - quiet_at_end);
     if (round.empty()) return;
@@ -141,10 +183,7 @@ void Steering::steer(const std::stop_token& stop) {
     last_round = play(std::move(round), stop);
     planner_->learn(last_round);
     if (stop.stop_requested()) return;
-    // More faults could take the majority from a cluster that lacks a member.
-    for (const FaultRecord& step : last_round)
-      if (step.applied != never && !step.error.empty() && effects_of(step).changes_membership)
-        throw HarnessError(step.id + " " + step.error);
+    need_all_members(last_round);
     restart_late_majority(calibration, stop);
   }
 }
@@ -175,7 +214,7 @@ void Steering::restart_late_majority(const Calibration& calibration, const std::
 }
 
 bool Steering::checks_after(const std::vector<FaultRecord>& round) const {
-  return checks_recovery_ && !has_stalled_ && needs_recovery_check(round);
+  return checks_recovery_ && !has_stalled_ && (spec_.in_rounds || needs_recovery_check(round));
 }
 
 // The pause after a round. False after a stop or a freeze.
@@ -246,10 +285,7 @@ void Steering::check_recovery(const std::vector<FaultRecord>& round, const std::
 
 Calibration Steering::measure(const std::stop_token& stop) {
   Calibrator& calibrator = feedback_.calibrator;
-  // The workload's own writes must succeed too, and their cold start is no measure.
-  calibrator.await_write_after(Nanos{0});
-  while (!calibrator.known() && !calibrator.write_acknowledged())
-    if (!sleep_for(status_interval, stop)) return {};
+  if (!await_first_write(stop)) return {};
   sleep_for(warm_up, stop);
   calibrator.take_sample(run_.now());
   sleep_for(sample_time, stop);
@@ -294,7 +330,7 @@ std::vector<FaultRecord> Steering::play(std::vector<FaultRecord> round,
   give_up_impossible_parameters(round, cluster_, system_);
   played_ += (played_.empty() ? "" : "\n") + schedule_to_toml(round);
   // So that a run that is killed can be replayed. Ever more rarely, as the file grows.
-  if (const Nanos now = run_.now(); now >= next_save_) {
+  if (const Nanos now = run_.now(); now >= next_save_ && !spec_.in_rounds) {
     write_file_atomically(run_.setting.folder / "schedule.toml", played_);
     next_save_ = now + now / 20;
   }

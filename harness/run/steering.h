@@ -18,7 +18,8 @@ namespace clew {
 
 // The pacer of a run with scenarios: calibrates, then runs one round after the other, each chosen
 // by what is still missing. It keeps schedule.toml equal to those rounds. A replay takes the
-// calibration and the rounds from there, and waits between them in the same way.
+// calibration and the rounds from there, and waits between them in the same way. So does a run
+// with --rounds, which needs no calibration.
 class Steering final : public Pacer {
  public:
   using AfterRound =
@@ -31,10 +32,14 @@ class Steering final : public Pacer {
   void start() override;
   void stop() override;
   bool awaits_node() const override { return awaits_node_; }
+  bool ends_load() const override { return ends_load_; }
 
  private:
   void steer(const std::stop_token& stop);
   void replay(const std::stop_token& stop);
+  void play_given_rounds(const std::stop_token& stop);
+  bool recover_from(const std::vector<FaultRecord>& round, const std::stop_token& stop);
+  bool await_first_write(const std::stop_token& stop);
   void adapt_to(const Calibration& calibration, bool may_check_recovery);
   bool settle(const std::vector<FaultRecord>& round, const std::stop_token& stop);
   bool await_calm(Nanos pause, const std::stop_token& stop, Nanos quiet = Calm::usual_quiet);
@@ -65,7 +70,7 @@ class Steering final : public Pacer {
   Nanos next_save_{};
   bool checks_recovery_ = false;
   bool has_stalled_ = false;  // One finding is enough: each takes half a minute.
-  std::atomic<bool> awaits_node_{false};
+  std::atomic<bool> awaits_node_{false}, ends_load_{false};
   int leader_disputes_ = 0;  // In a row.
   int recovery_checks_ = 0;
   bool restarted_late_majority_ = false, has_stopped_ = false;

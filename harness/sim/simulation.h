@@ -25,11 +25,12 @@ std::string why_not_always_repeatable();
 struct Setting {
   std::uint64_t seed = 0;
   int nodes = 1;
-  std::filesystem::path folder{};       // Guests see it at run_folder(), and write nowhere else.
-  std::vector<std::string> mentions{};  // See enter_file_view().
-  std::optional<Nanos> interrupt_at{};  // To repeat a run that was interrupted.
-  std::optional<Nanos> stop_at{};       // Leaves data and core files in `folder`/nodes.
-  std::filesystem::path call_log{};     // A new file that gets a line for each system call.
+  std::filesystem::path folder{};         // Guests see it at run_folder(), and write nowhere else.
+  std::vector<std::string> mentions{};    // See enter_file_view().
+  std::optional<Nanos> interrupt_at{};    // To repeat a run that was interrupted.
+  std::optional<Nanos> stop_at{};         // Leaves data and core files in `folder`/nodes.
+  std::filesystem::path call_log{};       // A new file that gets a line for each system call.
+  Nanos peer_latency{}, fsync_latency{};  // See World. Zero: the seed decides.
 };
 
 struct Report {

@@ -65,6 +65,8 @@ void keep_nodes(Kernel& kernel, int nodes) {
 
 void simulate(Kernel& kernel, const Setting& setting, const std::function<int()>& first_guest,
               Report& report) {
+  if (setting.peer_latency > Nanos{0}) kernel.net.links.set_peer_latency(setting.peer_latency);
+  if (setting.fsync_latency > Nanos{0}) kernel.world.fsync_latency = setting.fsync_latency;
   kernel.interrupt_at = setting.interrupt_at;
   kernel.wants_interrupt = [] { return interrupt_requested.load(); };
   const auto ending = kernel.run(

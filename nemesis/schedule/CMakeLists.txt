@@ -1,6 +1,7 @@
 clew_library(clew_schedule
   SOURCES
     fault_deck.cpp
+    named_rounds.cpp
     optional_steps.cpp
     plan.cpp
     recovery_check.cpp

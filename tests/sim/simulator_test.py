@@ -277,6 +277,44 @@ class Faults(Case):
         self.assertGreater(min(elected), hold["healing"], "the vote has arrived")
         self.assertIn("cannot wait for a message here", self.clew(*words, code=4))
 
+    def in_rounds(self, rounds, *words):
+        (self.home / "rounds.toml").write_text("".join(
+            f'[[fault]]\nid = "cut#{n}/leader"\nfault = "partition"\ntarget = "leader"\nat = "9m"\nlasts = "3s"\n'
+            for n in range(rounds)))
+        self.clew("test", "etcd", *SIM, "--schedule=rounds.toml", "--rounds", "--rate=20", "--seed=1", *words)
+        return [json.loads(line) for line in (self.latest() / "history.jsonl").read_text().splitlines()]
+
+    def test_rounds_follow_each_other_and_end_the_load(self):
+        two = self.in_rounds(2, "--time-limit=10m")
+        steps = [it["value"]["id"] for it in two if it["process"] == "nemesis" and it["value"]["state"] == "healed"]
+        self.assertEqual([it for it in steps if not it.endswith("/others")],
+                         ["cut#0/leader", "recovery-check#1/some", "cut#1/leader", "recovery-check#2/some"])
+        self.assertLess(two[-1]["time"], 30e9)
+        self.assertIn("trace: identical", self.clew("replay", "latest"))
+        self.assertEqual(self.in_rounds(3, "--time-limit=10m")[:150], two[:150], "a later round changes nothing")
+        self.in_rounds(3, "--time-limit=3")
+        self.assertIn("the schedule from cut#1/leader on", (self.latest() / "coverage.json").read_text())
+        self.assertIn("needs a --schedule", self.clew("test", "etcd", "--rounds", code=254))
+
+    def write_times(self, kind, *words):
+        began, times = {}, []
+        for event in self.in_rounds(1, "--mix=1:9:0", *words):
+            if event["type"] == "invoke":
+                began[event["process"]] = event["time"]
+            elif (event["f"], event["type"]) == ("write", kind):
+                times.append((event["time"] - began[event["process"]]) / 1e9)
+        return times
+
+    def test_slow_links_and_disks_delay_each_write(self):
+        self.assertLess(min(self.write_times("ok")), 0.01)
+        self.assertGreater(min(self.write_times("ok", "--latency=10ms")), 0.02)
+        self.assertGreater(min(self.write_times("ok", "--fsync-time=10ms")), 0.01)
+        self.assertIn("needs --cluster sim", self.clew("test", "etcd", "--latency=1ms", code=254))
+
+    def test_only_patient_writers_wait_the_whole_timeout(self):
+        self.assertLess(min(self.write_times("info", "--op-timeout=1s")), 0.5)
+        self.assertGreater(min(self.write_times("info", "--op-timeout=1s", "--patient-writers=3")), 0.99)
+
     def test_a_power_loss_takes_what_was_not_synced(self):
         said = self.clew("test", "etcd", *SIM, "--node-arg=--unsafe-no-fsync", "--nemesis=power-loss:all",
                          "--fail-fast", code=1)

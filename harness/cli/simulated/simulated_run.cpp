@@ -79,7 +79,9 @@ SimulatedRun::SimulatedRun(const TestArguments& test, System& system, const RunS
                    .mentions = mentions_of(test),
                    .interrupt_at = test.interrupt_at,
                    .stop_at = stop_at,
-                   .call_log = wanted_call_log()},
+                   .call_log = wanted_call_log(),
+                   .peer_latency = test.latency,
+                   .fsync_latency = test.fsync_time},
                   [&](const sim::Send& send) {
                     ObserverSender(send, {}).end(play_in_simulation(test, system, spec, send));
                     return 0;

@@ -52,7 +52,7 @@ class Kernel {
   static Nanos idle_pause(Thread& thread);
 
   Interceptor& interceptor;
-  const World world;
+  World world;
   Timers timers;
   Trace trace;
   Scheduler scheduler;

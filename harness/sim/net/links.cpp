@@ -33,8 +33,8 @@ void Links::send(const SharedLane& lane, std::size_t size, std::function<void()>
     const bool is_dropped = how.hole || losses > 0;
     it.count.dropped += is_dropped ? 1 : 0;
     if (!lane->is_reliable && (is_dropped || lane->packets.size() >= most_queued_datagrams)) return;
-    packet.due +=
-        base_latency() + added_delay(how, it, size) + retransmission_timeout * ((1 << losses) - 1);
+    packet.due += base_latency(*lane) + added_delay(how, it, size) +
+                  retransmission_timeout * ((1 << losses) - 1);
   }
   if (!lane->packets.empty()) packet.due = std::max(packet.due, lane->packets.back().due);
   pump_at(packet.due, lane);
@@ -42,7 +42,10 @@ void Links::send(const SharedLane& lane, std::size_t size, std::function<void()>
   lane->packets.push_back(std::move(packet));
 }
 
-Nanos Links::base_latency() { return Nanos(rng_.between(latency_.count(), 2 * latency_.count())); }
+Nanos Links::base_latency(const Lane& lane) {
+  const Nanos least = lane.from != 0 && lane.to != 0 ? peer_latency_ : latency_;
+  return Nanos(rng_.between(least.count(), 2 * least.count()));
+}
 
 Nanos Links::added_delay(const Link& link, State& state, std::size_t size) {
   Nanos delay = link.delay;
@@ -104,7 +107,7 @@ void Links::retry_blocked() {
       blocked_.push_back(lane);
     } else {
       lane->is_blocked = false;
-      pump_at(timers_.now() + base_latency(), lane);
+      pump_at(timers_.now() + base_latency(*lane), lane);
     }
   }
 }

@@ -38,6 +38,7 @@ using SharedLane = std::shared_ptr<Lane>;
 class Links {
  public:
   Links(Timers& timers, int nodes, Nanos latency, Rng rng);
+  void set_peer_latency(Nanos least) { peer_latency_ = least; }  // Clients stay as near as before.
 
   void send(const SharedLane& lane, std::size_t size, std::function<void()> arrive);
 
@@ -56,7 +57,7 @@ class Links {
   };
 
   State& state(int from, int to);
-  Nanos base_latency();
+  Nanos base_latency(const Lane& lane);
   Nanos added_delay(const Link& link, State& state, std::size_t size);
   void pump_at(Nanos when, const SharedLane& lane);
   void pump(const SharedLane& lane);
@@ -64,6 +65,7 @@ class Links {
 
   Timers& timers_;
   const Nanos latency_;
+  Nanos peer_latency_ = latency_;
   Rng rng_;
   LinkMatrix matrix_;
   std::vector<State> states_;

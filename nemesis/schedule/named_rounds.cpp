@@ -1,0 +1,34 @@
+#include "nemesis/schedule/named_rounds.h"
+
+#include <algorithm>
+#include <map>
+
+#include "harness/round_step.h"
+
+namespace clew {
+
+std::vector<std::vector<FaultRecord>> named_rounds(const std::vector<FaultRecord>& schedule) {
+  std::vector<std::vector<FaultRecord>> rounds;
+  std::map<std::string, std::size_t> places;
+  for (const FaultRecord& step : schedule) {
+    const auto [place, is_new] = places.try_emplace(round_of(step), rounds.size());
+    if (is_new) rounds.emplace_back();
+    rounds[place->second].push_back(step);
+  }
+  return rounds;
+}
+
+Nanos start_of_round(const std::vector<FaultRecord>& round) {
+  Nanos start = never;
+  for (const FaultRecord& step : round)
+    if (step.on.event.empty()) start = std::min(start, step.planned);
+  return start == never ? round.front().planned : start;
+}
+
+void move_round(std::vector<FaultRecord>& round, Nanos by) {
+  for (FaultRecord& step : round)
+    for (Nanos* time : {&step.planned, &step.planned_heal, &step.latest})
+      if (*time != never) *time = std::max(*time + by, Nanos{0});
+}
+
+}  // namespace clew
