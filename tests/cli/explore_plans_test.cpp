@@ -5,9 +5,12 @@
 #include <algorithm>
 #include <set>
 
-#include "harness/campaigns/explore/chains.h"
 #include "harness/campaigns/explore/scenario_deck.h"
+#include "harness/campaigns/explore/schedules.h"
 #include "harness/campaigns/explore/shrinker.h"
+#include "harness/fault_effects.h"
+#include "harness/round_step.h"
+#include "nemesis/schedule/named_rounds.h"
 #include "nemesis/schedule/scenarios.h"
 #include "nemesis/schedule/schedule_file.h"
 
@@ -22,9 +25,19 @@ Palette full_palette() {
   for (const FaultSpec& spec : parse_nemesis(
            "partition,hold,pause,kill,power-loss,connection,stall,packet,membership,write-pause"))
     palette.faults.push_back({{spec}});
-  for (const std::string& name : scenario_names()) palette.scenarios.push_back({name});
+  palette.deposing = parse_nemesis("partition,pause,kill");
+  palette.delaying = parse_nemesis("hold,partition,overtake");
+  palette.may_ask = palette.may_compact = palette.may_delay = true;
+  palette.scenarios = scenario_names();
   palette.situations = {"log-truncated"};
   return palette;
+}
+
+// Every third has scenarios.
+std::vector<FaultRecord> drawn(const Palette& palette, std::uint64_t seed) {
+  ScenarioDeck deck;
+  const bool has_scenarios = seed % 3 == 0 && !palette.scenarios.empty();
+  return draw_rounds({palette, election, length, seed, has_scenarios ? &deck : nullptr});
 }
 
 // As if each fault had struck n2, one after the other.
@@ -51,10 +64,10 @@ TEST(ExplorePlans, EachSeedDrawsAScheduleOfItsOwnThatCanBePlayed) {
   const Palette palette = full_palette();
   std::set<std::string> texts, events;
   for (std::uint64_t seed = 0; seed < 100; ++seed) {
-    const std::vector<FaultRecord> schedule = draw_chains(palette, election, length, seed);
+    const std::vector<FaultRecord> schedule = drawn(palette, seed);
     expect_playable(schedule, palette);
     texts.insert(schedule_to_toml(schedule));
-    EXPECT_TRUE(texts.contains(schedule_to_toml(draw_chains(palette, election, length, seed))));
+    EXPECT_TRUE(texts.contains(schedule_to_toml(drawn(palette, seed))));
     for (const FaultRecord& fault : schedule) events.insert(fault.on.event);
   }
   EXPECT_EQ(texts.size(), 100U);
@@ -66,30 +79,46 @@ TEST(ExplorePlans, AVariationKeepsWhatBeganBeforeItsMoment) {
   const Palette palette = full_palette();
   const Nanos moment = 7 * election;
   for (std::uint64_t seed = 0; seed < 50; ++seed) {
-    std::vector<FaultRecord> earlier = draw_chains(palette, election, length, seed);
+    const std::vector<FaultRecord> earlier = drawn(palette, seed);
     std::vector<FaultRecord> varied =
-        redraw_chains(earlier, moment, palette, election, length, seed + 100);
+        redraw_rounds(earlier, moment, {palette, election, length, seed + 100});
     expect_playable(varied, palette);
-    EXPECT_GT(std::ranges::count(varied, moment, &FaultRecord::planned), 0);
-    for (auto* schedule : {&earlier, &varied})
-      std::erase_if(*schedule, [&](const FaultRecord& it) { return it.planned >= moment; });
-    EXPECT_EQ(schedule_to_toml(varied), schedule_to_toml(earlier));
+    std::vector<FaultRecord> begun;
+    for (const auto& round : named_rounds(earlier))
+      if (start_of_round(round) < moment) begun.insert(begun.end(), round.begin(), round.end());
+    ASSERT_GT(varied.size(), begun.size());
+    EXPECT_EQ(round_of(varied[begun.size()]), round_of(begun.back()));
+    varied.resize(begun.size());
+    EXPECT_EQ(schedule_to_toml(varied), schedule_to_toml(begun));
   }
 }
 
+TEST(ExplorePlans, ARandomRoundChangesTheMembersAtMostOnce) {
+  Palette palette = full_palette();
+  palette.scenarios.clear();
+  std::ptrdiff_t most = 0;
+  for (std::uint64_t seed = 0; seed < 100; ++seed)
+    for (const auto& round : named_rounds(drawn(palette, seed)))
+      most = std::max(most, std::ranges::count_if(round, [](const FaultRecord& step) {
+                        return effects_of(step).changes_membership;
+                      }));
+  EXPECT_EQ(most, 1);
+}
+
 TEST(ExplorePlans, EachScenarioIsDealtBeforeAnyComesAgain) {
-  ScenarioDeck deck(scenario_names());
+  ScenarioDeck deck;
   Rng rng(1);
   for (std::set<std::string> dealt; dealt.size() < scenario_names().size();)
-    for (const std::string& name : deck.deal(rng).names) ASSERT_TRUE(dealt.insert(name).second);
+    ASSERT_TRUE(dealt.insert(deck.deal(scenario_names(), rng)).second);
 }
 
 TEST(ExplorePlans, ASystemWithoutALeaderGetsNoFaultThatNeedsOne) {
   Palette palette = full_palette();
   palette.has_leader = false;
+  palette.deposing.clear();
   palette.scenarios.clear();
   for (std::uint64_t seed = 0; seed < 50; ++seed) {
-    const std::string text = schedule_to_toml(draw_chains(palette, election, length, seed));
+    const std::string text = schedule_to_toml(drawn(palette, seed));
     EXPECT_EQ(text.find("leader"), std::string::npos) << text;
   }
 }
@@ -97,7 +126,7 @@ TEST(ExplorePlans, ASystemWithoutALeaderGetsNoFaultThatNeedsOne) {
 TEST(ExplorePlans, MinimizingEndsAtTheFaultsThatTheFailureNeeds) {
   const Palette palette = full_palette();
   for (std::uint64_t seed = 0; seed < 20; ++seed) {
-    const RunPlan whole{seed, {}, draw_chains(palette, election, length, seed), length};
+    const RunPlan whole{seed, {}, drawn(palette, seed), length};
     Rng rng(seed);
     const std::set<std::string> needed{rng.pick(whole.schedule).id, rng.pick(whole.schedule).id};
     Shrinker shrinker(played(whole), election);
@@ -130,7 +159,6 @@ TEST(ExplorePlans, AFaultThatWaitedForADroppedOneKeepsItsTimeAndRole) {
   EXPECT_EQ(schedule_to_toml(smaller.schedule),
             "[[fault]]\nid = \"kill#1b\"\nfault = \"kill\"\ntarget = \"follower\"\n"
             "at = \"1010ms\"\nlasts = \"5ms\"\n");
-  EXPECT_LT(smaller.time_limit, 5 * election);
 }
 
 }  // namespace

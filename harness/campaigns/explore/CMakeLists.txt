@@ -1,4 +1,4 @@
 clew_library(clew_explore
-  SOURCES chains.cpp confirm.cpp corpus.cpp novelty.cpp palette.cpp scenario_deck.cpp search.cpp search_folder.cpp shrinker.cpp subject.cpp tally.cpp
-    trial.cpp
+  SOURCES chain.cpp confirm.cpp corpus.cpp draft.cpp novelty.cpp palette.cpp scenario_deck.cpp scenario_round.cpp schedules.cpp
+    search.cpp search_folder.cpp shrinker.cpp subject.cpp succession.cpp tally.cpp trial.cpp turmoil.cpp
   USES clew_certify clew_exploration)

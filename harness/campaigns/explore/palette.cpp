@@ -51,14 +51,13 @@ void add_faults(Palette& palette, const FaultSpec& spec, const IsPossible& is_po
 
 void add_scenarios(Palette& palette, const FaultSpec& spec, const IsPossible& is_possible,
                    const ScenarioLimits& limits) {
-  const std::vector<std::string> names =
-      spec.kind.empty() ? scenarios_to_play(limits.playable(), false) : std::vector{spec.kind};
-  for (const std::string& name : names) {
-    const std::vector<FaultRecord> steps = required_steps(name);
-    const auto floods = [](const FaultRecord& step) { return effects_of(step).floods; };
-    if (std::ranges::all_of(steps, is_possible))
-      palette.scenarios.push_back({name, spec.kind.empty() && std::ranges::any_of(steps, floods)});
-  }
+  std::vector<std::string> names = scenarios_to_play(limits.playable(), palette.keeps_writes);
+  std::erase_if(names, is_regression);
+  for (const std::string& name : spec.kind.empty() ? names : std::vector{spec.kind})
+    if (std::ranges::all_of(required_steps(name), [&](const FaultRecord& step) {
+          return is_possible(step) || effects_of(step).writes_large_values;
+        }))
+      palette.scenarios.push_back(name);
 }
 
 void add_proofs(Palette& palette, const IsPossible& is_possible) {
@@ -71,14 +70,22 @@ void add_proofs(Palette& palette, const IsPossible& is_possible) {
   }
 }
 
-std::vector<std::string> logged_situations(const LogPatterns& log) {
-  std::vector<std::string> names;
+// A target that the user has named must stay.
+std::vector<FaultSpec> open_specs(const Palette& palette, std::span<const char* const> names) {
+  std::vector<FaultSpec> specs;
+  for (const char* name : names)
+    for (const Palette::Faults& each : palette.faults)
+      for (const FaultSpec& spec : each.specs)
+        if (spec.fault == name && spec.target.empty()) specs.push_back(spec);
+  return specs;
+}
+
+void add_situations(Palette& palette, const LogPatterns& log) {
   for (const auto& [name, pattern] : {std::pair{"snapshot-taken", log.snapshot_taken},
                                       {"snapshot-transfer", log.snapshot_transfer},
                                       {"snapshot-installed", log.snapshot_installed},
                                       {"log-truncated", log.log_truncated}})
-    if (!pattern.empty()) names.emplace_back(name);
-  return names;
+    (pattern.empty() ? palette.unobservable : palette.situations).emplace_back(name);
 }
 
 }  // namespace
@@ -94,9 +101,14 @@ Palette palette_for(const TestArguments& test, const System& system) {
   Palette palette{.nodes = test.nodes,
                   .omitted_steps = optional_steps(std::not_fn(is_possible)),
                   .has_leader = dynamic_cast<const HasPrimary*>(&system) != nullptr,
+                  .keeps_writes = system.promise(true).level != Guaranteed::lost_writes,
+                  .has_large_values = workload->allow_large(system.largest_value()),
+                  .restart_shortens_log = system.facts().drops_log_on_restart &&
+                                          !system.facts().log_patterns.snapshot_taken.empty(),
                   .may_pause_clients = !test.is_given("nemesis") && test.nodes.size() > 1 &&
                                        is_possible({.fault = "client-pause"}),
-                  .situations = logged_situations(system.facts().log_patterns)};
+                  .may_ask = has_registers(workload->verbs())};
+  add_situations(palette, system.facts().log_patterns);
   const bool is_named =
       test.is_given("nemesis") && test.nemesis != "all" && test.nemesis != "swarm";
   for (const FaultSpec& spec : is_named ? parse_nemesis(test.nemesis, test.nodes) : usual_specs()) {
@@ -105,15 +117,13 @@ Palette palette_for(const TestArguments& test, const System& system) {
     else if (palette.has_leader)
       add_scenarios(palette, spec, is_possible, limits);
   }
-  if (!is_named && palette.has_leader && test.nodes.size() > 2) {
-    add_proofs(palette, is_possible);
-    const bool keeps_writes = system.promise(true).level != Guaranteed::lost_writes;
-    for (const std::string& name : scenarios_to_play(limits.playable(), keeps_writes))
-      if (!is_regression(name) &&
-          std::ranges::all_of(required_steps(name), [&](const FaultRecord& step) {
-            return why_impossible(step, cluster, system).empty();
-          }))
-        palette.steered_scenarios.push_back(name);
+  palette.may_compact = !open_specs(palette, std::array{"compact"}).empty();
+  palette.may_delay =
+      std::ranges::count(open_specs(palette, std::array{"packet"}), "delay", &FaultSpec::kind) > 0;
+  if (test.nodes.size() > 1) palette.delaying = open_specs(palette, tuning::delaying);
+  if (palette.has_leader && test.nodes.size() > 2) {
+    palette.deposing = open_specs(palette, tuning::deposing);
+    if (!is_named) add_proofs(palette, is_possible);
   }
   if (palette.faults.empty() && palette.scenarios.empty())
     throw UsageError("--nemesis: a search needs faults that this cluster can have; leave it out");

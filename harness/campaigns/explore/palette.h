@@ -16,20 +16,18 @@ struct Palette {
     std::vector<FaultSpec> specs{};  // Of one fault: its possible kinds, or those that were named.
     int weight = 1;
   };
-  struct Scenario {
-    std::string name{};
-    bool floods = false;
-  };
 
   std::vector<std::string> nodes{};
   std::vector<Faults> faults{};
-  std::vector<Scenario> scenarios{};
-  std::vector<std::string> omitted_steps{};  // See optional_steps().
-  bool has_leader = false, may_pause_clients = false;
-  std::vector<std::string> steered_scenarios{};
-  std::vector<std::string> situations{};  // That the logs show.
-  std::vector<FaultRecord>
-      proofs{};  // See tuning::proofs. The first node stands for the one in question.
+  std::vector<FaultSpec> deposing{}, delaying{};  // Of those; see tuning.h.
+  // See tuning::proofs. The first node stands for the one in question.
+  std::vector<FaultRecord> proofs{};
+  std::vector<std::string> scenarios{};
+  std::vector<std::string> omitted_steps{};               // See optional_steps().
+  std::vector<std::string> situations{}, unobservable{};  // Those that its logs show, and do not.
+  bool has_leader = false, keeps_writes = false, has_large_values = false,
+       restart_shortens_log = false;
+  bool may_pause_clients = false, may_ask = false, may_compact = false, may_delay = false;
 };
 
 // All that --nemesis names; without it, all that the system and the simulator allow, except faults

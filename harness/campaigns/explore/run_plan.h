@@ -15,8 +15,6 @@ struct RunPlan {
   std::map<std::string, std::string> options{};  // By name, without the dashes.
   std::vector<FaultRecord> schedule{};
   Nanos time_limit{};
-  // If there are any, the run steers itself through them, and `schedule` is only what came of that.
-  std::vector<std::string> scenarios{};
 };
 
 }  // namespace clew::explore

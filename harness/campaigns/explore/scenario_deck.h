@@ -1,28 +1,20 @@
 #pragma once
 
+#include <map>
 #include <string>
 #include <vector>
 
-#include "harness/clock.h"
 #include "harness/rng.h"
 
 namespace clew::explore {
 
-// Deals scenarios to steered runs, each once before any comes again. Those that test a rule of
-// consensus come first.
+// Gives each scenario its turn before any comes again. Those that test a rule come first.
 class ScenarioDeck {
  public:
-  struct Hand {
-    std::vector<std::string> names{};
-    double elections = 0;  // About how long they take.
-  };
-
-  explicit ScenarioDeck(std::vector<std::string> names = {}) : all_(std::move(names)) {}
-  bool is_empty() const { return all_.empty(); }
-  Hand deal(Rng& rng);
+  std::string deal(std::vector<std::string> playable, Rng& rng);
 
  private:
-  std::vector<std::string> all_, left_{};
+  std::map<std::string, int> ranks_{};  // The lowest is next.
 };
 
 }  // namespace clew::explore

@@ -6,12 +6,11 @@
 #include <mutex>
 #include <thread>
 
-#include "harness/campaigns/explore/chains.h"
 #include "harness/campaigns/explore/confirm.h"
 #include "harness/campaigns/explore/corpus.h"
+#include "harness/campaigns/explore/schedules.h"
 #include "harness/campaigns/explore/shrinker.h"
 #include "harness/campaigns/explore/tally.h"
-#include "harness/campaigns/explore/tuning.h"
 #include "harness/error.h"
 #include "harness/io/atomic_file.h"
 #include "nemesis/schedule/schedule_file.h"
@@ -99,17 +98,17 @@ class Search {
 
   RunPlan next_plan() {
     const std::uint64_t seed = next_seed();
-    if (drawn_ % tuning::steered_every == 0)
-      if (auto plan = subject_.draw_steered(out_.election, seed)) return *std::move(plan);
     Rng rng = Rng::stream(seed, "corpus");
     const auto entry = corpus_ ? corpus_->pick(rng) : std::nullopt;
     return entry ? subject_.vary(entry->plan, entry->moment, out_.election, seed)
                  : subject_.draw(out_.election, seed);
   }
 
-  void learn(const RunPlan& plan, const Features& features) {
+  void learn(RunPlan plan, const TrialResult& trial) {
     constexpr Nanos save_interval = std::chrono::seconds(30);
-    corpus_->see(plan, features);
+    plan.schedule = as_played(plan.schedule, trial.results->faults);
+    plan.time_limit = trial.results->duration;
+    corpus_->see(plan, trial.features);
     if (out_.took < corpus_saved_ + save_interval) return;
     corpus_saved_ = out_.took;
     corpus_->save();
@@ -144,10 +143,9 @@ class Search {
 
   bool explore(Lock& lock) {
     if (searching_.stop_requested()) return false;
-    RunPlan plan = next_plan();
+    const RunPlan plan = next_plan();
     const std::stop_callback stopped(setting_.stop, [this] { searching_.request_stop(); });
     const TrialResult trial = try_unlocked(plan, end_, searching_.get_token(), lock);
-    if (!plan.scenarios.empty()) plan.schedule = trial.steered;
     if (!trial.was_stopped) see(plan, trial);
     return true;
   }
@@ -204,7 +202,7 @@ class Search {
     count_run(out_, plan, trial, [&] {
       return save(plan, setting_.folder / ("run-" + std::to_string(plan.seed) + ".toml"));
     });
-    if (corpus_ && trial.exit_code == 0 && plan.scenarios.empty()) learn(plan, trial.features);
+    if (corpus_ && trial.exit_code == 0 && trial.results) learn(plan, trial);
     if (trial.exit_code != 1 || !trial.results) return;
     if (setting_.fail_fast) searching_.request_stop();
     const std::vector<std::string> causes = causes_of(*trial.results);

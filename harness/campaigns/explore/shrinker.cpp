@@ -1,12 +1,13 @@
 #include "harness/campaigns/explore/shrinker.h"
 
 #include <algorithm>
-#include <set>
+#include <cmath>
 
-#include "harness/campaigns/explore/chains.h"
+#include "harness/campaigns/explore/schedules.h"
 #include "harness/campaigns/explore/tuning.h"
 #include "harness/round_step.h"
 #include "harness/util/text.h"
+#include "nemesis/schedule/named_rounds.h"
 #include "nemesis/schedule/plan.h"
 #include "nemesis/targets.h"
 
@@ -16,11 +17,6 @@ namespace {
 const FaultRecord* played_as(const Failure& failure, const std::string& id) {
   const auto found = std::ranges::find(failure.played, id, &FaultRecord::id);
   return found == failure.played.end() || found->applied == never ? nullptr : &*found;
-}
-
-// Its round, or else its chain.
-std::string group_of(const FaultRecord& fault) {
-  return round_of(fault).empty() ? std::to_string(chain_of(fault)) : round_of(fault);
 }
 
 Nanos to_microseconds(Nanos time) { return std::chrono::ceil<std::chrono::microseconds>(time); }
@@ -55,7 +51,9 @@ void detach(FaultRecord& fault, const FaultRecord& played, const std::vector<std
   if (needs_gone(fault.on)) {
     const bool is_directed = fault.target.find("->") != std::string::npos;
     const bool is_receiver = is_directed && fault.target.ends_with(trigger_node);
-    fault.target = target_at(fault.target, is_receiver ? "one" : role_of(played));
+    fault.target = target_at(fault.target, fault.on.event == "leader" ? "leader"
+                                           : is_receiver              ? "one"
+                                                                      : role_of(played));
     fault.on = {};
     fault.planned = to_microseconds(played.applied);
   }
@@ -67,43 +65,20 @@ void detach(FaultRecord& fault, const FaultRecord& played, const std::vector<std
   }
 }
 
-void start_sooner(RunPlan& plan, Nanos lead_in) {
-  Nanos first = never;
-  for (const FaultRecord& fault : plan.schedule) first = std::min(first, fault.planned);
-  if (first == never || first <= lead_in) return;
-  for (FaultRecord& fault : plan.schedule)
-    for (Nanos* time : {&fault.planned, &fault.planned_heal, &fault.latest})
-      if (*time != never) *time -= first - lead_in;
-  plan.time_limit -= first - lead_in;
-}
-
 }  // namespace
 
 RunPlan keeping(const Failure& failure, const std::vector<std::string>& ids, Nanos election) {
   RunPlan plan = failure.plan;
   plan.schedule.clear();
-  plan.scenarios.clear();
-  Nanos end{};
-  for (FaultRecord fault : failure.plan.schedule) {
+  for (FaultRecord fault : as_played(failure.plan.schedule, failure.played)) {
     const FaultRecord* played = played_as(failure, fault.id);
     if (played == nullptr || std::ranges::count(ids, fault.id) == 0) continue;
     detach(fault, *played, ids);
-    end =
-        std::max({end, played->applied + election, played->healed == never ? end : played->healed});
     plan.schedule.push_back(std::move(fault));
   }
-  // A step that is now on the clock begins its round, and would end the wait of earlier ones.
-  for (const FaultRecord& first : plan.schedule)
-    for (FaultRecord& step : plan.schedule)
-      if (first.on.event.empty() && !step.on.event.empty() && !round_of(step).empty() &&
-          round_of(step) == round_of(first)) {
-        const Nanos later = std::max(first.planned - step.planned, Nanos{0});
-        step.planned += later;
-        if (step.latest != never) step.latest += later;
-      }
-  if (ids.empty()) end = std::min(failure.symptom, plan.time_limit);
-  plan.time_limit =
-      std::min(plan.time_limit, to_microseconds(end + in_elections(tuning::tail, election)));
+  // Otherwise the load ends with the last round.
+  if (ids.empty() && failure.symptom < plan.time_limit)
+    plan.time_limit = to_microseconds(failure.symptom + election);
   return plan;
 }
 
@@ -111,45 +86,78 @@ Shrinker::Shrinker(Failure first, Nanos election) : election_(election), best_(s
   list_candidates();
 }
 
-// The smallest come first: they are the quickest to try.
-void Shrinker::list_candidates() {
-  std::vector<const FaultRecord*> suspects;
-  for (const FaultRecord& fault : best_.plan.schedule)
-    if (const FaultRecord* played = played_as(best_, fault.id);
-        played != nullptr && played->applied <= best_.symptom)
-      suspects.push_back(played);
-  std::ranges::stable_sort(suspects, std::greater{}, &FaultRecord::applied);
-  std::vector<std::string> chains;  // The latest first.
-  for (const FaultRecord* fault : suspects)
-    if (std::ranges::count(chains, group_of(*fault)) == 0) chains.push_back(group_of(*fault));
-
-  candidates_.clear();
-  proposed_ = 0;
-  const auto add = [&](const auto& stays) {
-    Ids ids;
-    for (const FaultRecord* fault : suspects)
-      if (stays(*fault)) ids.push_back(fault->id);
-    if (ids.size() < best_.plan.schedule.size() && std::ranges::count(candidates_, ids) == 0)
-      candidates_.push_back(std::move(ids));
+void Shrinker::add(RunPlan plan, double chance) {
+  const auto size = [](const RunPlan& it) { return static_cast<double>(it.schedule.size() + 1); };
+  const auto is_same = [&](const Candidate& it) {
+    return it.most_tries > 1 && std::ranges::equal(it.plan.schedule, plan.schedule, {},
+                                                   &FaultRecord::id, &FaultRecord::id);
   };
-  for (const std::string& chain : chains) {
-    add([&](const FaultRecord& it) { return group_of(it) == chain; });
-    add([&](const FaultRecord& it) { return group_of(it) == chain || group_of(it) == chains[0]; });
+  if (size(plan) >= size(best_.plan) || std::ranges::any_of(candidates_, is_same)) return;
+  const double worth = chance * std::log(size(best_.plan) / size(plan)) /
+                       static_cast<double>(named_rounds(plan.schedule).size() + 1);
+  candidates_.push_back({std::move(plan), worth, tuning::seeds_for_candidate});
+}
+
+void Shrinker::list_candidates() {
+  candidates_.clear();
+  std::vector<FaultRecord> suspects;
+  std::ranges::copy_if(best_.plan.schedule, std::back_inserter(suspects), [&](const auto& fault) {
+    const FaultRecord* played = played_as(best_, fault.id);
+    return played != nullptr && played->applied <= best_.symptom;
+  });
+  const auto add_those = [&](double chance, const auto& stays) {
+    std::vector<std::string> ids;
+    for (const FaultRecord& fault : suspects)
+      if (stays(fault)) ids.push_back(fault.id);
+    add(keeping(best_, ids, election_), chance);
+  };
+  const auto rounds = named_rounds(suspects);
+  for (std::size_t age = 1; age <= rounds.size(); ++age) {
+    const std::string name = round_of(rounds[rounds.size() - age].front());
+    const double is_cause = 1 / static_cast<double>(age * age);
+    // The run is the same up to the end of this round, and its final reads may show the damage.
+    RunPlan prefix = best_.plan;
+    while (round_of(prefix.schedule.back()) != name) prefix.schedule.pop_back();
+    if (age <= 2 && prefix.schedule.size() < best_.plan.schedule.size())
+      candidates_.push_back(
+          {std::move(prefix), tuning::exact_candidate * static_cast<double>(age), 1});
+    add_those(2 * is_cause, [&](const FaultRecord& it) { return round_of(it) == name; });
+    add_those(is_cause, [&](const FaultRecord& it) {
+      return round_of(it) == name || round_of(it) == round_of(suspects.back());
+    });
+    if (age > 1) add_those(1, [&](const FaultRecord& it) { return round_of(it) != name; });
   }
-  for (const std::string& chain : chains)
-    add([&](const FaultRecord& it) { return group_of(it) != chain; });
-  add([](const FaultRecord& /*any*/) { return true; });
-  for (const FaultRecord* fault : suspects)
-    add([&](const FaultRecord& it) { return &it != fault; });
+  add_those(1, [](const FaultRecord& /*any*/) { return true; });
+  for (const FaultRecord& fault : suspects)
+    add_those(1, [&](const FaultRecord& it) { return &it != &fault; });
+}
+
+// With the same seed and leader, the faults hit the same nodes. The lead-in also stands in for the
+// writes of the rounds that were dropped, and its length varies the timing.
+bool Shrinker::add_lead_in(RunPlan& plan, int attempt) const {
+  constexpr const char* id = "lead-in#1/elect";
+  if (plan.schedule.empty()) return false;
+  if (const FaultRecord* first = played_as(best_, plan.schedule.front().id); first->id != id) {
+    if (first->leader.empty() || plan.schedule.size() + 1 >= best_.plan.schedule.size())
+      return false;
+    plan.schedule.insert(plan.schedule.begin(),
+                         {.id = id, .fault = "elect", .target = first->leader});
+  }
+  FaultRecord& lead_in = plan.schedule.front();
+  lead_in.planned_heal =
+      lead_in.planned + in_elections(tuning::longest_fault + attempt / 3.0, election_);
+  return true;
 }
 
 std::optional<RunPlan> Shrinker::next() {
-  if (proposed_ >= candidates_.size() * tuning::seeds_for_candidate) return std::nullopt;
-  const std::size_t round = proposed_ / candidates_.size();
-  RunPlan plan = keeping(best_, candidates_[proposed_++ % candidates_.size()], election_);
-  // Some failures need the writes before their faults, such as for a snapshot.
-  if (round % 2 == 0) start_sooner(plan, in_elections(tuning::lead_in, election_));
-  if (round > 1) plan.seed += round;
+  std::erase_if(candidates_, [](const Candidate& it) { return it.tries == it.most_tries; });
+  if (candidates_.empty()) return std::nullopt;
+  Candidate& likeliest = *std::ranges::max_element(
+      candidates_, {}, [](const Candidate& it) { return it.worth / (it.tries + 1); });
+  RunPlan plan = likeliest.plan;
+  const int attempt = likeliest.tries++;
+  if (attempt % 3 == 0 || !add_lead_in(plan, attempt))
+    plan.seed += static_cast<std::uint64_t>(attempt);
   return plan;
 }
 

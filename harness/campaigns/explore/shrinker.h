@@ -24,17 +24,22 @@ class Shrinker {
   const RunPlan& best() const { return best_.plan; }
 
  private:
-  using Ids = std::vector<std::string>;
+  struct Candidate {
+    RunPlan plan{};
+    double worth = 0;  // Of its first try: what it would save, how likely, for what it costs.
+    int most_tries = 0, tries = 0;
+  };
 
   void list_candidates();
+  void add(RunPlan plan, double chance);
+  bool add_lead_in(RunPlan& plan, int attempt) const;
 
   const Nanos election_;
   Failure best_;
-  std::vector<Ids> candidates_{};  // Each names the faults that stay.
-  std::size_t proposed_ = 0;
+  std::vector<Candidate> candidates_{};
 };
 
-// The plan with only these faults, ending soon after them. One that waited for another, or aimed at
+// The plan with only these faults. One that waited for another, or aimed at
 // its nodes, keeps the time and the role that it had in the run.
 RunPlan keeping(const Failure& failure, const std::vector<std::string>& ids, Nanos election);
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "harness/campaigns/explore/chains.h"
+#include "harness/campaigns/explore/schedules.h"
 #include "harness/campaigns/explore/tuning.h"
 #include "harness/checks/check.h"
 #include "harness/cli/options/masked_options.h"
@@ -12,19 +12,14 @@
 #include "harness/run/server_settings.h"
 #include "harness/sim/simulation.h"
 #include "harness/systems/described/described_system.h"
-#include "harness/util/nearest.h"
 #include "harness/util/text.h"
-#include "nemesis/planner/tuning.h"
+#include "nemesis/schedule/optional_steps.h"
 #include "reports/wording.h"
 
 namespace clew::explore {
 namespace {
 
 using Words = std::vector<std::string>;
-
-std::string milliseconds_text(Nanos time) {
-  return std::to_string(std::chrono::ceil<std::chrono::milliseconds>(time).count()) + "ms";
-}
 
 std::string option_in(const std::string& word) { return word.substr(2, word.find('=') - 2); }
 
@@ -44,9 +39,16 @@ TestArguments parse_simulated(Words words, const Words& more = {}) {
   return parse_test(std::move(words));
 }
 
+// It is written for a cluster in which two nodes are a minority.
+bool aims_at_two_nodes(const std::string& scenario) {
+  return std::ranges::any_of(required_steps(scenario), [](const FaultRecord& step) {
+    return step.target.find('+') != std::string::npos;
+  });
+}
+
 }  // namespace
 
-Subject::Subject(Words words, const Voice& voice)
+Subject::Subject(const Words& words, const Voice& voice)
     : program_(program_word(words)), test_(parse_simulated(words)) {
   refuse_options_of_single_runs(test_);
   check_tests(test_, 0);
@@ -54,12 +56,15 @@ Subject::Subject(Words words, const Voice& voice)
     throw EnvironmentError("cannot simulate here: " + why);
   system_ = prepared_system(test_, voice);
   palettes_.push_back(palette_for(test_, *system_));
-  deck_ = ScenarioDeck(palettes_.back().steered_scenarios);
-  if (!is_open("nodes") || !is_open("nodes-file") || test_.nodes.size() <= 3) return;
-  try {
-    palettes_.insert(palettes_.begin(),
-                     palette_for(parse_simulated(std::move(words), {"--nodes=3"}), *system_));
-  } catch (const UsageError&) {}  // The system, or a fault that was named, needs more.
+  if (!is_open("nodes") || !is_open("nodes-file")) return;
+  for (const std::size_t nodes : {4U, 3U}) try {
+      if (nodes >= test_.nodes.size()) continue;
+      Palette fewer =
+          palette_for(parse_simulated(words, {"--nodes=" + std::to_string(nodes)}), *system_);
+      std::erase_if(fewer.scenarios, aims_at_two_nodes);
+      if (!fewer.faults.empty() || !fewer.scenarios.empty())
+        palettes_.insert(palettes_.begin(), std::move(fewer));
+    } catch (const UsageError&) {}  // The system, or a fault that was named, needs more.
 }
 
 bool Subject::is_open(const std::string& option) const {
@@ -100,67 +105,59 @@ RunPlan Subject::calibration(Nanos limit, std::uint64_t seed) const {
   return plan;
 }
 
-RunPlan Subject::draw(Nanos election, std::uint64_t seed) {
+Subject::World Subject::draw_world(Nanos election, std::uint64_t seed) {
   Rng rng = Rng::stream(seed, "run plan");
-  const Palette& palette = palette_of(rng);
-  RunPlan plan = begin_plan(palette, seed);
-  plan.time_limit =
+  const bool wants_scenarios = rng.chance(tuning::with_scenarios);
+  const Palette& palette =
+      rng.chance(wants_scenarios ? tuning::five_nodes_for_scenarios : tuning::five_nodes)
+          ? palettes_.back()
+          : palettes_[rng.chance(tuning::four_nodes) ? palettes_.size() / 2 : 0];
+  World world{palette, palette.faults.empty() || (wants_scenarios && !palette.scenarios.empty()),
+              begin_plan(palette, seed)};
+  RunPlan& plan = world.plan;
+  set(plan, "rounds", "true");
+  if (const Words settings = choose_server_settings(*system_, test_, seed); !settings.empty())
+    set(plan, "initial-settings", join(settings, " "));
+  // Clients and checks have timeouts that do not grow with a slow election.
+  const Nanos unit = std::min<Nanos>(election, std::chrono::seconds(1));
+  for (const tuning::Slowness& it : tuning::slownesses)
+    if (rng.chance(it.chance))
+      set(plan, it.option,
+          milliseconds_text(in_elections(log_uniform(it.least, it.most, rng), unit)));
+  draw_load(world, election, rng);
+  return world;
+}
+
+// The load ends with the last round, so only a cluster that is stuck takes this long.
+Nanos Subject::time_limit_for(Nanos length) const {
+  return is_open("time-limit") ? 2 * length + std::chrono::seconds(15) : test_.time_limit;
+}
+
+RunPlan Subject::draw(Nanos election, std::uint64_t seed) {
+  World world = draw_world(election, seed);
+  Rng rng = Rng::stream(seed, "length");
+  election = in_elections(log_uniform(1, tuning::election_error, rng), election);
+  const Nanos length =
       is_open("time-limit")
           ? in_elections(log_uniform(tuning::shortest_run, tuning::longest_run, rng), election)
           : test_.time_limit;
-  plan.schedule = draw_chains(palette, election, plan.time_limit, seed);
-  draw_settings(plan);
-  draw_load(plan, palette, election, rng);
-  return plan;
-}
-
-std::optional<RunPlan> Subject::draw_steered(Nanos election, std::uint64_t seed) {
-  if (deck_.is_empty()) return std::nullopt;
-  Rng rng = Rng::stream(seed, "steered plan");
-  const ScenarioDeck::Hand hand = deck_.deal(rng);
-  const bool fits_fewest = std::ranges::all_of(hand.names, [this](const std::string& name) {
-    return contains(palettes_.front().steered_scenarios, name);
-  });
-  RunPlan plan = begin_plan(
-      fits_fewest && !rng.chance(tuning::steered_five_nodes) ? palettes_.front() : palettes_.back(),
-      seed);
-  plan.scenarios = hand.names;
-  plan.time_limit =
-      is_open("time-limit")
-          ? in_elections(hand.elections, std::max<Nanos>(election, planning::usual_election))
-          : test_.time_limit;
-  draw_settings(plan);
-  set(plan, "rate",
-      decimal(tuning::steered_load / std::chrono::duration<double>(election).count(), 1));
-  set(plan, "bursts", milliseconds_text(in_elections(tuning::least_burst_gap, election)));
-  if (test_.workload == "register" && !system_->promise(true).weaker())
-    set(plan, "operations", rng.chance(0.5) ? "all" : "none");
-  return plan;
-}
-
-void Subject::draw_settings(RunPlan& plan) {
-  if (const Words settings = choose_server_settings(*system_, test_, plan.seed); !settings.empty())
-    set(plan, "initial-settings", join(settings, " "));
-}
-
-const Palette& Subject::palette_of(Rng& rng) const {
-  return rng.chance(tuning::five_nodes) ? palettes_.back() : palettes_.front();
+  world.plan.time_limit = time_limit_for(length);
+  world.plan.schedule =
+      draw_rounds({world.palette, election, length, seed, world.has_scenarios ? &deck_ : nullptr});
+  return world.plan;
 }
 
 RunPlan Subject::vary(const RunPlan& earlier, Nanos moment, Nanos election, std::uint64_t seed) {
-  RunPlan plan = draw(election, earlier.seed);
-  Rng same = Rng::stream(earlier.seed, "run plan"), rng = Rng::stream(seed, "variation");
-  if (moment >= earlier.time_limit) moment = in_elections(rng.unit(), earlier.time_limit);
-  moment = std::max<Nanos>(
-      Nanos{0},
-      std::chrono::floor<std::chrono::microseconds>(moment) -
-          in_elections(log_uniform(tuning::shortest_delay, tuning::longest_delay, rng), election));
-  if (is_open("time-limit"))
-    plan.time_limit = std::min(moment + in_elections(tuning::shortest_run, election),
-                               in_elections(2 * tuning::longest_run, election));
-  plan.schedule =
-      redraw_chains(earlier.schedule, moment, palette_of(same), election, plan.time_limit, seed);
-  return plan;
+  World world = draw_world(election, earlier.seed);
+  if (moment >= earlier.time_limit)
+    moment = in_elections(Rng::stream(seed, "variation").unit(), earlier.time_limit);
+  moment = std::min(moment, in_elections(tuning::longest_run, election));
+  const Nanos length = moment + in_elections(tuning::shortest_run / 2, election);
+  world.plan.time_limit = time_limit_for(length);
+  world.plan.schedule = redraw_rounds(
+      earlier.schedule, moment,
+      {world.palette, election, length, seed, world.palette.faults.empty() ? &deck_ : nullptr});
+  return world.plan;
 }
 
 std::string Subject::title() const {
@@ -169,26 +166,35 @@ std::string Subject::title() const {
          (is_open("nemesis") ? "" : " --nemesis " + test_.nemesis);
 }
 
-void Subject::draw_load(RunPlan& plan, const Palette& palette, Nanos election, Rng& rng) const {
+void Subject::draw_load(World& world, Nanos election, Rng& rng) const {
+  RunPlan& plan = world.plan;
   const auto time_between = [&](double low, double high) {
     return milliseconds_text(in_elections(log_uniform(low, high, rng), election));
   };
-  const double rate = log_uniform(tuning::lightest_load, tuning::heaviest_load, rng) /
-                      std::chrono::duration<double>(election).count();
+  const double rate =
+      log_uniform(world.has_scenarios ? tuning::lightest_scenario_load : tuning::lightest_load,
+                  tuning::heaviest_load, rng) /
+      std::chrono::duration<double>(election).count();
   set(plan, "rate", decimal(std::max(rate, 0.1), 1));
   set(plan, "bursts", time_between(tuning::least_burst_gap, tuning::most_burst_gap));
-  set(plan, "op-timeout", time_between(tuning::least_timeout, tuning::most_timeout));
-  set(plan, "read-timeout", time_between(tuning::least_timeout / 2, tuning::most_timeout));
+  const bool is_patient = rng.chance(tuning::patient_clients);
+  set(plan, "op-timeout",
+      is_patient ? time_between(tuning::longest_fault, tuning::most_timeout)
+                 : time_between(tuning::least_timeout, 1));
+  if (is_patient) set(plan, "patient-writers", rng.pick(Words{"1", "2"}));
+  set(plan, "read-timeout", time_between(tuning::least_timeout, tuning::most_timeout));
   if (test_.workload == "register") {
     set(plan, "keys", rng.pick(Words{"1", "2", "5"}));
     set(plan, "mix", rng.pick(Words{"2:2:1", "2:2:1", "6:1:1", "1:3:1"}));
-    if (!rng.chance(tuning::large_values)) set(plan, "largest-value", "1");
+    if (!world.has_scenarios && !rng.chance(tuning::large_values)) set(plan, "largest-value", "1");
     if (rng.chance(tuning::all_operations) && !system_->promise(true).weaker())
       set(plan, "operations", "all");
   }
   // Further operations bring their own clients.
   if (!plan.options.contains("operations") && is_open("operations"))
-    set(plan, "concurrency", std::to_string(rng.between(2, 4) * std::ssize(palette.nodes)));
+    set(plan, "concurrency",
+        std::to_string((rng.between(2, 3) + (is_patient ? 2 : 0)) *
+                       std::ssize(world.palette.nodes)));
 }
 
 Words Subject::words(const RunPlan& plan, const std::filesystem::path& schedule) const {
@@ -197,12 +203,12 @@ Words Subject::words(const RunPlan& plan, const std::filesystem::path& schedule)
   added.insert({{"time-limit", milliseconds_text(plan.time_limit)},
                 {"seed", std::to_string(plan.seed)},
                 {"cluster", "sim"}});
-  if (!plan.scenarios.empty())
-    added["nemesis"] = "scenario:" + join(plan.scenarios, ",scenario:");
-  else if (plan.schedule.empty())
+  if (plan.schedule.empty()) {
     added["nemesis"] = "none";
-  else
+    added.erase("rounds");
+  } else {
     added["schedule"] = schedule.string();
+  }
   for (const std::string& word : test_.given)
     if (const std::string name = option_in(word);
         !added.contains(name) && name != "nemesis" && name != "fail-fast")

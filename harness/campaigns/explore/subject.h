@@ -21,7 +21,7 @@ class Subject {
  public:
   // `words`: a command line of clew test. Fetches the servers. Throws UsageError and
   // EnvironmentError.
-  Subject(std::vector<std::string> words, const Voice& voice);
+  Subject(const std::vector<std::string>& words, const Voice& voice);
 
   const TestArguments& test() const { return test_; }
   std::string version() const { return system_->version(); }
@@ -29,8 +29,6 @@ class Subject {
   // A run whose longest outage is an election, if one ends within `limit`.
   RunPlan calibration(Nanos limit, std::uint64_t seed) const;
   RunPlan draw(Nanos election, std::uint64_t seed);
-  // Nothing if the system can have no scenarios, or the user has named the faults.
-  std::optional<RunPlan> draw_steered(Nanos election, std::uint64_t seed);
   // The same cluster, load and faults up to just before `moment`, and other faults from there on.
   RunPlan vary(const RunPlan& earlier, Nanos moment, Nanos election, std::uint64_t seed);
   // What decides whether a plan fits. The version does not, so a corpus outlives a release.
@@ -44,16 +42,23 @@ class Subject {
  private:
   bool is_open(const std::string& option) const;
   void set(RunPlan& plan, const std::string& option, std::string value) const;
-  const Palette& palette_of(Rng& rng) const;
+  // All of a run but its faults.
+  struct World {
+    const Palette& palette;
+    bool has_scenarios = false;
+    RunPlan plan{};
+  };
+
+  World draw_world(Nanos election, std::uint64_t seed);
+  Nanos time_limit_for(Nanos length) const;
   RunPlan begin_plan(const Palette& palette, std::uint64_t seed) const;
-  void draw_settings(RunPlan& plan);
-  void draw_load(RunPlan& plan, const Palette& palette, Nanos election, Rng& rng) const;
+  void draw_load(World& world, Nanos election, Rng& rng) const;
 
   const std::string program_;
   TestArguments test_;
   std::unique_ptr<System> system_{};
   ScenarioDeck deck_;
-  std::vector<Palette> palettes_{};  // The first is for the usual number of nodes.
+  std::vector<Palette> palettes_{};  // By the number of nodes, the fewest first.
 };
 
 }  // namespace clew::explore

@@ -51,9 +51,6 @@ TrialResult run_trial(const Subject& subject, const RunPlan& plan, Deadline dead
   TrialResult trial = run_child(std::move(words), store / "latest", deadline, stop);
   if (with_features && trial.results)
     trial.features = features_of(*trial.results, fs::canonical(store / "latest"));
-  if (const fs::path made = store / "latest/schedule.toml";
-      !plan.scenarios.empty() && trial.exit_code == 1 && trial.results && fs::exists(made))
-    trial.steered = read_schedule(made, trial.results->nodes);
   return trial;
 }
 

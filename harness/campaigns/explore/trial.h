@@ -20,7 +20,6 @@ struct TrialResult {
   Nanos took{};
   std::string error{};  // Where there are none.
   Features features{};
-  std::vector<FaultRecord> steered{};  // The schedule that a steered run has made for itself.
 };
 
 // Leaves no file behind.

@@ -1,0 +1,68 @@
+#include "harness/campaigns/explore/draft.h"
+
+#include <algorithm>
+#include <cmath>
+
+#include "harness/campaigns/explore/tuning.h"
+#include "harness/fault_effects.h"
+#include "nemesis/schedule/fault_deck.h"
+#include "nemesis/schedule/plan.h"
+#include "nemesis/targets.h"
+
+namespace clew::explore {
+
+double log_uniform(double low, double high, Rng& rng) {
+  return low * std::pow(high / low, rng.unit());
+}
+
+Nanos in_elections(double count, Nanos election) {
+  const std::int64_t exact = std::llround(count * static_cast<double>(election.count()));
+  std::int64_t unit = 1000;
+  while (exact / unit >= 1000) unit *= 10;
+  return Nanos(exact / unit * unit);
+}
+
+std::string milliseconds_text(Nanos time) {
+  return std::to_string(std::chrono::ceil<std::chrono::milliseconds>(time).count()) + "ms";
+}
+
+bool takes_target(const FaultRecord& fault, const std::string& target) {
+  return is_target(make_fault(fault)->targets(), target, {});
+}
+
+Nanos Draft::delay() const {
+  return rng.chance(tuning::at_once) ? Nanos{0}
+                                     : between(tuning::shortest_delay, tuning::longest_delay);
+}
+
+std::string Draft::next_id(const std::string& name) {
+  return round + "/" + name + "-" + std::to_string(++ids);
+}
+
+// Two replacements at once can leave a correct cluster without a quorum for good.
+const FaultSpec& Draft::any_fault() {
+  constexpr int most_tries = 20;
+  const FaultSpec* spec = &rng.pick(rng.pick(faults)->specs);
+  const auto is_change = [&] {
+    return effects_of({.fault = spec->fault, .kind = spec->kind}).changes_membership;
+  };
+  for (int tries = 0; changes_members && is_change() && tries < most_tries; ++tries)
+    spec = &rng.pick(rng.pick(palette.faults).specs);
+  changes_members = changes_members || is_change();
+  return *spec;
+}
+
+FaultRecord Draft::deal(const FaultSpec& spec) {
+  FaultRecord fault{.id = next_id(spec.fault), .fault = spec.fault, .planned_heal = never};
+  FaultDeck deck(spec.fault, {spec}, rng.next());
+  deck.deal(fault);
+  if (deck.turn() > Nanos{0}) fault.lasts = deck.turn();
+  for (const tuning::Variation& it : tuning::variations)
+    if (it.fault == fault.fault && parameter_of(fault, it.parameter).empty() &&
+        rng.chance(it.chance))
+      fault.parameters.emplace_back(it.parameter, it.value);
+  std::ranges::sort(fault.parameters);
+  return fault;
+}
+
+}  // namespace clew::explore

@@ -1,0 +1,44 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "harness/campaigns/explore/palette.h"
+#include "harness/rng.h"
+
+namespace clew::explore {
+
+double log_uniform(double low, double high, Rng& rng);
+// So many elections, to three digits: people read schedules.
+Nanos in_elections(double count, Nanos election);
+std::string milliseconds_text(Nanos time);  // Rounded up.
+bool takes_target(const FaultRecord& fault, const std::string& target);
+
+// A random round while it is being drawn. Its times count from its start.
+struct Draft {
+  const Palette& palette;
+  const std::vector<const Palette::Faults*>& faults;  // The few kinds of this run.
+  Nanos election{};
+  Rng& rng;
+  std::string round{};  // "chain#3"
+  std::vector<FaultRecord> steps{};
+  int ids = 0;
+  bool changes_members = false;
+
+  Nanos elections(double count) const { return in_elections(count, election); }
+  Nanos between(double low, double high) const { return elections(log_uniform(low, high, rng)); }
+  Nanos delay() const;  // After an event.
+
+  std::string next_id(const std::string& name);  // "chain#3/kill-2"
+  const FaultSpec& any_fault();
+  // With a random kind, target and parameters. `lasts` is set only if the fault has a fixed length.
+  FaultRecord deal(const FaultSpec& spec);
+};
+
+// The kinds of round, each in a file of its own. They return about how long it takes.
+Nanos draw_chain(Draft& draft);  // It goes on from the steps that the draft has.
+Nanos draw_succession(Draft& draft);
+Nanos draw_turmoil(Draft& draft);
+Nanos draw_scenario(Draft& draft, const std::string& name, int number);
+
+}  // namespace clew::explore

@@ -1,0 +1,29 @@
+#pragma once
+
+#include <cstdint>
+#include <vector>
+
+#include "harness/campaigns/explore/draft.h"
+#include "harness/campaigns/explore/scenario_deck.h"
+
+// Random schedules for --rounds. In the last round, nodes that have crashed restart once more.
+namespace clew::explore {
+
+struct ScheduleSetting {
+  const Palette& palette;
+  Nanos election{}, length{};
+  std::uint64_t seed = 0;
+  ScenarioDeck* scenarios = nullptr;  // If there is one, all rounds come from it.
+};
+
+std::vector<FaultRecord> draw_rounds(const ScheduleSetting& setting);
+
+// The rounds of `earlier` that begin before `moment`, the last with more faults, and then new ones.
+std::vector<FaultRecord> redraw_rounds(const std::vector<FaultRecord>& earlier, Nanos moment,
+                                       const ScheduleSetting& setting);
+
+// Each round at the time at which it was played. Those that were not are left out.
+std::vector<FaultRecord> as_played(const std::vector<FaultRecord>& schedule,
+                                   const std::vector<FaultRecord>& played);
+
+}  // namespace clew::explore

@@ -1,0 +1,157 @@
+// A succession deposes a few leaders in a row, each at a random moment after its election. Other
+// faults set in just before, and all end close together once the rest of the cluster has moved on.
+// So the old leader and its late messages meet the new one in a random order.
+
+#include <algorithm>
+#include <utility>
+
+#include "harness/campaigns/explore/draft.h"
+#include "harness/campaigns/explore/tuning.h"
+#include "harness/fault_effects.h"
+#include "harness/util/text.h"
+#include "nemesis/schedule/plan.h"
+
+namespace clew::explore {
+namespace {
+
+// The faults of one leader. Until they are placed, their `planned` counts from its election, and
+// their targets call it "leader".
+struct Reign {
+  FaultRecord fall{};  // Deposes it.
+  std::vector<FaultRecord> others{};
+};
+
+Trigger write_without(const FaultRecord& fall) {
+  return {.event = "ack", .match = "change", .node = "not-hit:" + fall.id, .after = fall.id};
+}
+
+class SuccessionDraw {
+ public:
+  explicit SuccessionDraw(Draft& draft) : draft_(draft), rng_(draft.rng) {}
+
+  Nanos draw() {
+    std::vector<Reign> reigns{draw_reign(false)};
+    while (reigns.size() < tuning::longest_succession && rng_.chance(tuning::one_more_reign))
+      reigns.push_back(draw_reign(rng_.chance(tuning::short_reign)));
+    Nanos end{};
+    for (std::size_t i = 0; i < reigns.size(); ++i) {
+      Reign& reign = reigns[i];
+      draw_ends(reign, i + 1 < reigns.size() ? &reigns[i + 1] : nullptr);
+      reign.others.push_back(reign.fall);
+      for (const FaultRecord& fault : reign.others)
+        place(fault, i == 0 ? nullptr : &reigns[i - 1], end);
+      end += reign.fall.planned + draft_.election;
+      if (reign.fall.until.event == "ack") add_aftermath(reign.fall, end);
+    }
+    return end;
+  }
+
+ private:
+  Nanos moment() { return draft_.between(tuning::shortest_moment, tuning::longest_moment); }
+
+  Reign draw_reign(bool is_short) {
+    Reign reign{draft_.deal(rng_.pick(draft_.palette.deposing))};
+    FaultRecord& fall = reign.fall;
+    std::erase_if(fall.parameters, [](const auto& it) { return it.first == "flap"; });
+    fall.target = takes_target(fall, "leader->others") && rng_.chance(tuning::only_muted)
+                      ? "leader->others"
+                      : "leader";
+    fall.planned = !is_short ? draft_.between(tuning::longest_moment, tuning::longest_lead)
+                   : rng_.chance(tuning::at_once) ? Nanos{0}
+                                                  : moment();
+    for (auto left = rng_.between(is_short ? 0 : 1, tuning::most_side_faults); left > 0; --left) {
+      FaultRecord& fault = reign.others.emplace_back(draw_side_fault());
+      fault.planned = effects_of(fault).stops_nodes
+                          ? fall.planned + draft_.between(tuning::shortest_moment, 1)
+                          : std::max(Nanos{0}, fall.planned - draft_.between(tuning::shortest_fault,
+                                                                             tuning::longest_lead));
+    }
+    return reign;
+  }
+
+  // "follower" would wait until a majority knows the new leader.
+  FaultRecord draw_side_fault() {
+    const std::vector<FaultSpec>& delaying = draft_.palette.delaying;
+    const FaultSpec& spec = !delaying.empty() && rng_.chance(tuning::delays_messages)
+                                ? rng_.pick(delaying)
+                                : draft_.any_fault();
+    FaultRecord fault = draft_.deal(spec);
+    if (!spec.target.empty()) return fault;
+    // The leader must still be found.
+    std::erase_if(fault.parameters, [](const auto& it) { return it.first == "clients"; });
+    if (fault.target == "follower") fault.target = "one";
+    if (takes_target(fault, "leader->others")) {
+      fault.target =
+          rng_.pick(std::vector<std::string>{"others->leader", "others->leader", "majority->leader",
+                                             "leader->others", "leader->majority"});
+    } else if (effects_of(fault).stops_nodes) {  // The election needs the nodes back.
+      fault.target = takes_target(fault, "all") && rng_.chance(0.5) ? "all" : "one";
+      fault.lasts = moment();
+    }
+    return fault;
+  }
+
+  void draw_ends(Reign& reign, const Reign* next) {
+    Trigger moved_on{.event = "leader", .match = "any", .after = reign.fall.id};
+    if (next != nullptr && rng_.chance(tuning::returns_at_next_fall)) {
+      moved_on = {.event = "applied", .match = next->fall.id};
+    } else if (next == nullptr) {  // Otherwise the next leader may fall before any write.
+      moved_on = write_without(reign.fall);
+      moved_on.count = static_cast<int>(rng_.between(2, tuning::most_awaited_acks));
+    }
+    reign.fall.until = moved_on;
+    reign.fall.until.delay = moment();
+    for (FaultRecord& fault : reign.others) {
+      if (fault.lasts != never) continue;
+      const bool ends_at_fall =
+          fault.planned < reign.fall.planned && rng_.chance(tuning::ends_at_fall);
+      fault.until = ends_at_fall       ? Trigger{.event = "applied", .match = reign.fall.id}
+                    : rng_.chance(0.5) ? moved_on
+                                       : Trigger{.event = "healed", .match = reign.fall.id};
+      fault.until.delay = moment();
+    }
+  }
+
+  void place(FaultRecord fault, const Reign* previous, Nanos elected) {
+    if (fault.lasts == never) fault.lasts = draft_.elections(tuning::longest_fault + 1);
+    if (previous == nullptr) {
+      fault.planned_heal = fault.planned + std::exchange(fault.lasts, never);
+    } else {
+      fault.on = {.event = "leader", .match = "any", .after = previous->fall.id};
+      fault.on.delay = std::exchange(fault.planned, Nanos{0});
+      fault.latest = elected + draft_.elections(tuning::longest_fault);
+      if (takes_target(fault, "n1"))
+        fault.target = replace_all(fault.target, "leader", trigger_node);
+    }
+    draft_.steps.push_back(std::move(fault));
+  }
+
+  // At the first write without the old leader.
+  void add_aftermath(const FaultRecord& fall, Nanos expected) {
+    const auto add = [&](const std::string& fault, const std::string& target) -> FaultRecord& {
+      return draft_.steps.emplace_back(
+          FaultRecord{.id = draft_.next_id(fault),
+                      .fault = fault,
+                      .target = target + fall.id,
+                      .planned_heal = never,
+                      .on = write_without(fall),
+                      .lasts = draft_.elections(tuning::longest_moment),
+                      .latest = expected + draft_.elections(tuning::longest_wait)});
+    };
+    if (draft_.palette.may_compact && rng_.chance(tuning::compacts_meanwhile))
+      add("compact", "not-hit:");  // So it needs a snapshot.
+    if (!draft_.palette.may_ask || effects_of(fall).restarts_servers) return;
+    FaultRecord& read = add("ask", "hit:");  // Its own clients may all be waiting.
+    read.on.match = "write";
+    read.parameters = {{"times", "3"}};
+  }
+
+  Draft& draft_;
+  Rng& rng_;
+};
+
+}  // namespace
+
+Nanos draw_succession(Draft& draft) { return SuccessionDraw(draft).draw(); }
+
+}  // namespace clew::explore
