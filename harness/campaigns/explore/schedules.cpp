@@ -43,7 +43,7 @@ class ScheduleDraw {
     draft.ids = static_cast<int>(round.size());
     draft.changes_members = std::ranges::any_of(
         round, [](const auto& step) { return effects_of(step).changes_membership; });
-    start_ = start_of_round(round);
+    start_ = std::ranges::min_element(round, {}, &FaultRecord::planned)->planned;
     move_round(round, -start_);
     draft.steps = std::move(round);
     add(draft, extends && !faults_.empty() ? draw_chain(draft) : Nanos{0});
