@@ -126,6 +126,7 @@ void Steering::play_given_rounds(const std::stop_token& stop) {
     goes_on = recover_from(played, stop);
   }
   ends_load_ = goes_on;
+  if (round == rounds.begin()) faults_.add(spec_.schedule);  // Without a fault it must not pass.
   if (round != rounds.end())
     run_.not_tested({"the schedule from " + round->front().id + " on", "the run ended before it",
                      run_.now() >= spec_.time_limit ? "a longer --time-limit" : ""});

@@ -294,6 +294,8 @@ class Faults(Case):
         self.assertEqual(self.in_rounds(3, "--time-limit=10m")[:150], two[:150], "a later round changes nothing")
         self.in_rounds(3, "--time-limit=3")
         self.assertIn("the schedule from cut#1/leader on", (self.latest() / "coverage.json").read_text())
+        self.assertIn("no fault took effect", self.clew("test", "etcd", *SIM, "--schedule=rounds.toml", "--rounds",
+                                                        "--time-limit=400ms", code=2))
         self.assertIn("needs a --schedule", self.clew("test", "etcd", "--rounds", code=254))
 
     def write_times(self, kind, *words):
