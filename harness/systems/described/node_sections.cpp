@@ -2,6 +2,7 @@
 
 #include "harness/regex.h"
 #include "harness/systems/described/described_verb.h"
+#include "harness/util/text.h"
 
 namespace clew {
 namespace {
