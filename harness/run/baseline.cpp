@@ -57,7 +57,9 @@ class BaselineWait {
       return "no write succeeds; " + clients_[0].node->name + ": " + clients_[0].write_error;
     if (!first_write_) first_write_ = Clock::now();
     const std::string found = requests_.can_write() || requests_.can_read() ? idle_node() : "";
-    return found.empty() ? replication_.obstacle() : found;
+    std::vector<bool> serves(nodes_);
+    for (std::size_t i = 0; i < nodes_; ++i) serves[i] = clients_[i].serves;
+    return found.empty() ? replication_.obstacle(serves) : found;
   }
 
  private:

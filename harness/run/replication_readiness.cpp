@@ -15,8 +15,8 @@ ReplicationReadiness::ReplicationReadiness(Cluster& cluster, System& system)
   installed_.emplace(patterns.snapshot_installed, "the log pattern snapshot-installed");
 }
 
-std::string ReplicationReadiness::obstacle() {
-  if (std::string found = node_without_leader(); !found.empty()) return found;
+std::string ReplicationReadiness::obstacle(const std::vector<bool>& serves) {
+  if (std::string found = node_without_leader(serves); !found.empty()) return found;
   for (const Node& node : cluster_.nodes())
     if (is_receiving_snapshot(node))
       return node.name +
@@ -26,7 +26,7 @@ std::string ReplicationReadiness::obstacle() {
 }
 
 // In some systems followers never name their leader, and in some the leader does not.
-std::string ReplicationReadiness::node_without_leader() const {
+std::string ReplicationReadiness::node_without_leader(const std::vector<bool>& serves) const {
   if (primary_ == nullptr) return {};
   const auto nodes = cluster_.nodes();
   const auto claims = leader_claims(cluster_, *primary_, Clock::now() + std::chrono::seconds(1));
@@ -37,7 +37,11 @@ std::string ReplicationReadiness::node_without_leader() const {
   for (std::size_t i = 0; i < nodes.size(); ++i)
     if (names_another(i)) followed = claims[i]->leader;
   const auto responses = std::ranges::count_if(claims, [](const auto& it) { return !!it; });
+  const bool has_terms =
+      std::ranges::any_of(claims, [](const auto& it) { return it && it->term > 0; });
   for (std::size_t i = 0; i < nodes.size(); ++i) {
+    // It has no replica, and forwards its requests.
+    if (serves[i] && has_terms && claims[i] && claims[i]->term == 0) continue;
     if (!claims[i] && responses > 1)
       return nodes[i].name + " does not report who leads, though other nodes do";
     if (!followed.empty() && followed != nodes[i].name && (!claims[i] || claims[i]->leader.empty()))

@@ -4,6 +4,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "harness/cluster.h"
 #include "harness/regex.h"
@@ -17,7 +18,8 @@ class ReplicationReadiness {
   ReplicationReadiness(Cluster& cluster, System& system);
 
   // A node that does not know the leader as others do, or still receives a snapshot. "" if none.
-  std::string obstacle();
+  // `serves` tells for each node whether it has just served a request.
+  std::string obstacle(const std::vector<bool>& serves);
 
  private:
   struct LogState {
@@ -25,7 +27,7 @@ class ReplicationReadiness {
     bool is_receiving = false;
   };
 
-  std::string node_without_leader() const;
+  std::string node_without_leader(const std::vector<bool>& serves) const;
   bool is_receiving_snapshot(const Node& node);
 
   Cluster& cluster_;

@@ -113,6 +113,17 @@ TEST_F(Baseline, EveryFollowerMustKnowTheLeaderIfOneDoes) {
   EXPECT_TRUE(fails_with("n3 knows no leader"));
 }
 
+TEST_F(Baseline, ANodeThatServesWithoutAReplicaNeedsNoLeader) {
+  store_.claim("n1", "n1", 1);
+  store_.claim("n2", "n1", 1);
+  store_.claim("n3", "", 0);
+  EXPECT_EQ(wait(), "");
+  store_.error_of = [](const std::string& node, const Op&) {
+    return node == "n1" ? "" : "follower";
+  };
+  EXPECT_TRUE(fails_with("n3 knows no leader"));
+}
+
 TEST_F(Baseline, ANodeMustFinishItsInitialSync) {
   Machine& machine = cluster_.machine(cluster_.node("n2"));
   machine.put(Machine::log_of(""), "sync begins\nsync begins\n");
