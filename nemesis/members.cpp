@@ -128,6 +128,10 @@ bool Newcomer::has_left(const std::vector<Member>& members) const {
 
 // Whether the list lacks the last change of this fault, and no other one has added the node since.
 bool Newcomer::is_stale(const Arena& arena, const std::vector<Member>& members) const {
+  // Without an accepted request, the old id may be from before the removal.
+  if (!seen_added_ && add_sent_)
+    return !add_accepted_ && member_with(members, old_.id) != nullptr &&
+           last_adder(arena, node_) == id_;
   if (!seen_added_)
     return seen_removed_ && !has_left(members) && last_adder(arena, node_) == old_adder_;
   const Member* listed = member_with(members, seen_added_->id);
@@ -190,6 +194,7 @@ void Newcomer::join(Arena& arena, bool learner, Deadline deadline) {
       why = add(arena, learner, deadline);
       members = members_of(arena, deadline);
     }
+    if (!seen_added_ && is_stale(arena, members)) members = settled_members(arena, deadline);
     const Member* now = member_on(members, node_.name);
     if (now == nullptr) return false;
     if (has_never_run(arena, *now)) {

@@ -4,6 +4,7 @@
 
 #include <fstream>
 #include <thread>
+#include <utility>
 
 #include "checkers/oracles/oracle.h"
 #include "harness/checks/member_lists/probe.h"
@@ -44,6 +45,10 @@ class NamedMembers final : public Sleepers, public HasMembership {
   }
   std::string add_member(Cluster& /*cluster*/, const Node& /*via*/, const Node& node, bool learner,
                          Deadline deadline) override {
+    if (std::exchange(restarts_at_add, false)) {
+      lagging_lists = 10;
+      return "no leader";
+    }
     if (hangs) std::this_thread::sleep_until(deadline);
     if (!queued_removal.empty())
       std::erase_if(list_, [&](const Member& each) { return each.id == queued_removal; });
@@ -68,11 +73,12 @@ class NamedMembers final : public Sleepers, public HasMembership {
   }
   void will_join(const Node& /*node*/, const std::vector<Member>& /*members*/) override { ++joins; }
 
-  Nanos election{};            // Nobody lists the members for this long after a removal.
-  std::string add_error;       // The response to an add request, which takes effect regardless.
-  bool hangs = false;          // An add request gets no response.
-  std::string queued_removal;  // It takes effect only before the next add request.
-  std::string details_at_n3;   // Of the first member.
+  Nanos election{};              // Nobody lists the members for this long after a removal.
+  std::string add_error;         // The response to an add request, which takes effect regardless.
+  bool hangs = false;            // An add request gets no response.
+  std::string queued_removal;    // It takes effect only before the next add request.
+  std::string details_at_n3;     // Of the first member.
+  bool restarts_at_add = false;  // The next add request is lost, and the list lags.
   int joins = 0, duplicates = 0;
   int stale_lists = 0;    // So often, n3 does not list n1.
   int lagging_lists = 0;  // So often, the list is that of the start.
@@ -260,6 +266,14 @@ TEST_F(RejoiningMember, ARestartedLeaderThatStillListsALearnerAsAVoterDoesNotEnd
   system_.lagging_lists = 3;
   fault->heal(arena_, soon());
   EXPECT_EQ(fault->verify_healed(arena_).text, "n2 is member n2");
+}
+
+TEST_F(RejoiningMember, AListFromBeforeTheRemovalIsNotTakenForTheAddition) {
+  system_.restarts_at_add = true;
+  run("membership", "replace", "n2");
+  system_.lagging_lists = 0;
+  EXPECT_EQ(members_of(arena_, soon()).size(), 3U);
+  EXPECT_EQ(system_.joins, 1);
 }
 
 TEST_F(RejoiningMember, AnElectionWithoutATransferNeedsLinksToCut) {
