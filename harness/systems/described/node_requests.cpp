@@ -65,7 +65,7 @@ MemberState NodeRequests::state(std::int64_t revision, Deadline deadline) const 
   const std::optional<Value> held = answer.at(what.hash_at);
   if (!held && !what.hash_at.empty())
     return {.error = "no " + what.hash_at + " in " + answer.text()};
-  MemberState state{.digest = sha256(held ? canonical_json(*held) : answer.body())};
+  MemberState state{.digest = to_hex(sha256(held ? canonical_json(*held) : answer.body()))};
   if (!what.compacted_at.empty()) state.compacted = answer.number(what.compacted_at).value_or(0);
   if (what.revision_at.empty()) return state;
   const std::optional<std::int64_t> current = answer.number(what.revision_at);
