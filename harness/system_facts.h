@@ -56,6 +56,8 @@ struct SystemFacts {
 
   RaftLogPatterns raft_log{};
   std::vector<std::string> lacks{};  // Those of feature_names that it does not have at all.
+  // By design a server stops serving after a disk error, without an exit, until it is restarted.
+  bool halts_on_disk_error = false;
 };
 
 }  // namespace clew

@@ -128,6 +128,8 @@ class DiskFault final : public Fault {
     for (std::size_t i = 0; i < nodes_.size(); ++i)
       if (disk_of(arena, nodes_[i]).counts().errors > before_[i].errors)
         arena.cluster.await(nodes_[i], Life::gone, Clock::now() + dying_patience);
+    if (arena.system.facts().halts_on_disk_error)
+      kill_and_await(arena, nodes_with_errors(arena), deadline);
     start_the_dead(arena);
   }
 
@@ -145,6 +147,16 @@ class DiskFault final : public Fault {
   }
 
  private:
+  std::vector<Node> nodes_with_errors(const Arena& arena) const {
+    std::vector<Node> hit;
+    for (std::size_t i = 0; i < nodes_.size(); ++i) {
+      const DiskCounts now = disk_of(arena, nodes_[i]).counts();
+      if (now.errors > before_[i].errors || now.refused > before_[i].refused)
+        hit.push_back(nodes_[i]);
+    }
+    return hit;
+  }
+
   void start_the_dead(Arena& arena) const {
     for (const Node& node : nodes_) start_unless_held(arena, node, "");
   }

@@ -385,6 +385,13 @@ class Systems(Case):
         self.enterContext(unittest.mock.patch.dict(os.environ, XDG_CACHE_HOME=str(self.home / "cache")))
         self.passes_twice_alike("zookeeper", "--nemesis=pause", "--rate=10")
 
+    def test_nats_is_restarted_after_a_disk_error_has_halted_it(self):
+        (self.home / "full.toml").write_text(
+            'fault = [{id = "full#1/disk", fault = "disk", kind = "full", target = "all", at = "1s", lasts = "2s"}]')
+        self.clew("test", "nats", *SIM, "--sync=always", "--rate=10", "--schedule=full.toml", "--time-limit=45")
+        self.assertTrue(any(re.search("no space left.*Server is ready", log.read_text(), re.DOTALL)
+                            for log in self.latest().glob("nodes/*/log")))
+
     def test_consul_with_its_udp(self):
         self.passes_twice_alike("consul", "--nemesis=kill", "--rate=10", "--raft-multiplier=1")
 

@@ -143,6 +143,7 @@ void facts_in(Description& out, const TomlSection& section) {
                                   {"promises-transfers", &facts.promises_transfers},
                                   {"tolerates-absent-learner", &facts.tolerates_absent_learner},
                                   {"restart-cures-late-start", &facts.restart_cures_late_start},
+                                  {"halts-on-disk-error", &facts.halts_on_disk_error},
                                   {"drops-log-on-restart", &facts.drops_log_on_restart}}) {
     known.emplace_back(key);
     if (section.find(key) != nullptr) *flag = section.flag(key);

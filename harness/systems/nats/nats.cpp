@@ -133,7 +133,9 @@ class Nats final : public System,
     return told.value("version", "");
   }
 
-  SystemFacts facts() const override { return {.alarms = go_alarms()}; }
+  SystemFacts facts() const override {
+    return {.alarms = go_alarms(), .halts_on_disk_error = true};
+  }
 
  private:
   std::string configuration(Cluster& cluster, const Node& node) const {

@@ -108,6 +108,7 @@ tick = { default = "50ms" }
 [facts]
 slowest-start = "9s"
 drops-log-on-restart = true
+halts-on-disk-error = true
 promises-transfers = true
 version-batch = 64
 corrupt = ["bad page"]
@@ -116,6 +117,7 @@ stock-timers = { tick = "2s" }
   const SystemFacts facts = system_->facts();
   EXPECT_EQ(facts.slowest_start, std::chrono::seconds(9));
   EXPECT_TRUE(facts.drops_log_on_restart);
+  EXPECT_TRUE(facts.halts_on_disk_error);
   EXPECT_FALSE(facts.restart_cures_late_start);
   EXPECT_FALSE(facts.promises_transfers) << "it has no request for one";
   EXPECT_EQ(facts.version_batch, 64);
@@ -207,6 +209,8 @@ request = "POST /compact/{revision}"
   respond(R"({"h":1,"rev":"9"})");
   const MemberState present = system_->state(*cluster_, node(), 0, soon());
   EXPECT_EQ(present.revision, 9);
+  EXPECT_EQ(present.digest.find_first_not_of("0123456789abcdef"), std::string::npos)
+      << "it is stored as JSON";
   EXPECT_EQ(system_->state(*cluster_, node(), 5, soon()).revision, 5);
   EXPECT_NE(system_->state(*cluster_, node(), 10, soon()).error, "");
   EXPECT_EQ(system_->compact(*cluster_, node(), 2, soon()).error, "");
