@@ -20,15 +20,17 @@ namespace fs = std::filesystem;
 
 // In real time. Most runs take seconds.
 constexpr Nanos longest_trial = std::chrono::minutes(5);
+// A failure that is stored runs twice.
+constexpr Nanos longest_stored_run = 3 * longest_trial;
 
-TrialResult run_child(std::vector<std::string> words, const fs::path& latest, Deadline deadline,
-                      const std::stop_token& stop) {
-  const Deadline start = Clock::now(), overdue = start + longest_trial;
+TrialResult run_child(std::vector<std::string> words, const fs::path& latest, Nanos limit,
+                      Deadline deadline, const std::stop_token& stop) {
+  const Deadline start = Clock::now(), overdue = start + limit;
   words.emplace_back("--ci=none");
   const ChildEnding ending =
       run_clew(std::move(words), std::min(deadline, overdue), stop, Nanos{0});
   if (ending.cut_short && Clock::now() >= overdue)
-    return {.exit_code = 2, .error = "it took more than " + format_duration(longest_trial)};
+    return {.exit_code = 2, .error = "it took more than " + format_duration(limit)};
   if (ending.cut_short || stop.stop_requested()) return {.was_stopped = true};
   TrialResult result{.exit_code = ending.exit_code < 0 ? 255 : ending.exit_code,
                      .took = Clock::now() - start,
@@ -48,7 +50,7 @@ TrialResult run_trial(const Subject& subject, const RunPlan& plan, Deadline dead
   std::vector<std::string> words = subject.words(plan, schedule);
   words.insert(words.begin(), "__trial");
   words.push_back("--store=" + store.string());
-  TrialResult trial = run_child(std::move(words), store / "latest", deadline, stop);
+  TrialResult trial = run_child(std::move(words), store / "latest", longest_trial, deadline, stop);
   if (with_features && trial.results)
     trial.features = features_of(*trial.results, fs::canonical(store / "latest"));
   return trial;
@@ -62,7 +64,8 @@ TrialResult run_and_store(const Subject& subject, const RunPlan& plan, const fs:
   words.insert(words.begin(), "test");
   words.insert(words.end(), {"--store=" + test.store, "--name=" + job});
   const fs::path latest = fs::path(test.store) / job / "latest";
-  TrialResult result = run_child(std::move(words), latest, Deadline::max(), stop);
+  TrialResult result =
+      run_child(std::move(words), latest, longest_stored_run, Deadline::max(), stop);
   if (result.results) folder = latest.parent_path() / fs::canonical(latest).filename();
   return result;
 }
