@@ -387,8 +387,8 @@ class Systems(Case):
 
     def test_nats_is_restarted_after_a_disk_error_has_halted_it(self):
         (self.home / "full.toml").write_text(
-            'fault = [{id = "full#1/disk", fault = "disk", kind = "full", target = "all", at = "1s", lasts = "2s"}]')
-        self.clew("test", "nats", *SIM, "--sync=always", "--rate=10", "--schedule=full.toml", "--time-limit=45")
+            'fault = [{fault = "disk", kind = "full", target = "leader", at = "1s", lasts = "5s"}]')
+        self.clew("test", "nats", *SIM, "--sync=always", "--rate=10", "--schedule=full.toml", "--time-limit=30")
         self.assertTrue(any(re.search("no space left.*Server is ready", log.read_text(), re.DOTALL)
                             for log in self.latest().glob("nodes/*/log")))
 
