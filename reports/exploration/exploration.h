@@ -15,6 +15,13 @@ namespace clew {
 
 inline constexpr const char* explorations_folder = "explore";  // In the store.
 
+// Two bugs can share a symptom, so a group of runs keeps a few examples beside its first.
+struct OtherRun {
+  static constexpr std::size_t most_kept = 10;
+
+  std::string text{}, command{};
+};
+
 // The runs of a search that have failed for one cause.
 struct ExploredFinding {
   std::string cause{};  // "stale-read"
@@ -27,6 +34,7 @@ struct ExploredFinding {
   std::optional<bool> repeats{};  // Whether that command failed again; nothing if it has not run.
   Rate in_lab{};
   std::string why_not_in_lab{};
+  std::vector<OtherRun> others{};
 };
 
 // The runs that have ended without a verdict for one reason.
@@ -36,6 +44,7 @@ struct ExploredTrouble {
   int exit_code = 2;
   std::uint64_t runs = 0;
   std::string command{};
+  std::vector<OtherRun> others{};
 };
 
 // What `clew explore` has done. Runs that calibrate or minimize are not counted.

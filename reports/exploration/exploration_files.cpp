@@ -23,6 +23,10 @@ Value counts_by_name(const std::map<std::string, std::uint64_t>& counts) {
   return Value::object(std::move(object));
 }
 
+Value other_run_value(const OtherRun& it) {
+  return Value::object({{"text", it.text}, {"command", it.command}});
+}
+
 Value finding_value(const ExploredFinding& it) {
   return Value::object(
       {{"cause", it.cause},
@@ -37,7 +41,8 @@ Value finding_value(const ExploredFinding& it) {
        {"repeats", it.repeats ? Value(*it.repeats) : Value()},
        {"lab_failures", count_value(it.in_lab.hits)},
        {"lab_runs", count_value(it.in_lab.tries)},
-       {"why_not_in_lab", it.why_not_in_lab}});
+       {"why_not_in_lab", it.why_not_in_lab},
+       {"others", list_of(it.others, other_run_value)}});
 }
 
 Value trouble_value(const ExploredTrouble& it) {
@@ -45,7 +50,8 @@ Value trouble_value(const ExploredTrouble& it) {
                         {"pattern", it.pattern},
                         {"exit_code", it.exit_code},
                         {"runs", count_value(it.runs)},
-                        {"command", it.command}});
+                        {"command", it.command},
+                        {"others", list_of(it.others, other_run_value)}});
 }
 
 Value::Object totals_of(const Exploration& it, const char* schema) {

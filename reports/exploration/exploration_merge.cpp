@@ -10,14 +10,26 @@ bool is_better(const ExploredFinding& a, const ExploredFinding& b) {
   return std::pair(a.repeats != true, a.faults) < std::pair(b.repeats != true, b.faults);
 }
 
-void merge_finding(std::vector<ExploredFinding>& all, const ExploredFinding& finding) {
+void add_examples(std::vector<OtherRun>& all, OtherRun first, const std::vector<OtherRun>& others) {
+  all.push_back(std::move(first));
+  all.insert(all.end(), others.begin(), others.end());
+  all.resize(std::min(all.size(), OtherRun::most_kept));
+}
+
+void merge_finding(std::vector<ExploredFinding>& all, ExploredFinding finding) {
   const auto same = std::ranges::find(all, finding.cause, &ExploredFinding::cause);
-  if (same == all.end()) return all.push_back(finding);
-  const std::uint64_t runs = same->runs + finding.runs;
-  const Nanos first = std::min(same->found_after, finding.found_after);
-  if (is_better(finding, *same)) *same = finding;
-  same->runs = runs;
-  same->found_after = first;
+  if (same == all.end()) return all.push_back(std::move(finding));
+  if (is_better(finding, *same)) std::swap(finding, *same);
+  same->runs += finding.runs;
+  same->found_after = std::min(same->found_after, finding.found_after);
+  add_examples(same->others, {finding.results.sentence, finding.command}, finding.others);
+}
+
+void merge_trouble(std::vector<ExploredTrouble>& all, const ExploredTrouble& trouble) {
+  const auto same = std::ranges::find(all, trouble.pattern, &ExploredTrouble::pattern);
+  if (same == all.end()) return all.push_back(trouble);
+  same->runs += trouble.runs;
+  add_examples(same->others, {trouble.text, trouble.command}, trouble.others);
 }
 
 void merge_coverage(Exploration& all, const Exploration& part) {
@@ -55,13 +67,7 @@ void merge(Exploration& all, const Exploration& part) {
   for (const Exploration::Run& run : part.runs)
     if (all.runs.size() < Exploration::most_listed_runs) all.runs.push_back(run);
   for (const ExploredFinding& finding : part.findings) merge_finding(all.findings, finding);
-  for (const ExploredTrouble& trouble : part.troubles) {
-    const auto same = std::ranges::find(all.troubles, trouble.pattern, &ExploredTrouble::pattern);
-    if (same == all.troubles.end())
-      all.troubles.push_back(trouble);
-    else
-      same->runs += trouble.runs;
-  }
+  for (const ExploredTrouble& trouble : part.troubles) merge_trouble(all.troubles, trouble);
   for (const auto& [reason, runs] : part.waived) all.waived[reason] += runs;
   merge_coverage(all, part);
 }

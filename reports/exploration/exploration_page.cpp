@@ -33,6 +33,13 @@ std::string link_to_report(const fs::path& run, const fs::path& from) {
   return link + "report.html";
 }
 
+void write_other_runs(Markup& page, const std::vector<OtherRun>& others) {
+  if (others.empty()) return;
+  page.open("details").element("summary", counted(others.size(), "more example"));
+  for (const OtherRun& run : others) page.element("p", run.text).element("code", run.command);
+  page.close();
+}
+
 void write_finding(Markup& page, const Exploration& exploration, const ExploredFinding& finding,
                    const fs::path& folder) {
   page.element("h2", headline(finding.results).words + ": " + finding.cause);
@@ -40,6 +47,7 @@ void write_finding(Markup& page, const Exploration& exploration, const ExploredF
   for (const auto& [label, fact] : finding_facts(exploration, finding))
     page.open("li").text(label + ": ").element(label == "repeat" ? "code" : "span", fact).close();
   page.close();
+  write_other_runs(page, finding.others);
   if (finding.folder.empty()) return;
   page.open("p");
   page.element("a", "The report of this run", {{"href", link_to_report(finding.folder, folder)}});
@@ -49,11 +57,13 @@ void write_finding(Markup& page, const Exploration& exploration, const ExploredF
 void write_troubles(Markup& page, const Exploration& it) {
   if (it.inconclusive == 0) return;
   page.element("h2", counted(it.inconclusive, "run") + " without a verdict");
-  for (const ExploredTrouble& trouble : it.troubles)
+  for (const ExploredTrouble& trouble : it.troubles) {
     page.open("details")
         .element("summary", counted(trouble.runs, "run") + ", such as: " + trouble.text)
-        .element("code", trouble.command)
-        .close();
+        .element("code", trouble.command);
+    write_other_runs(page, trouble.others);
+    page.close();
+  }
 }
 
 void write_coverage(Markup& page, const Exploration& it) {

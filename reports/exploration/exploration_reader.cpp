@@ -51,6 +51,13 @@ class Members {
   const Value& object_;
 };
 
+std::vector<OtherRun> other_runs_from(const Members& group) {
+  if (!group.has("others")) return {};
+  return group.objects("others", [](const Members& it) {
+    return OtherRun{it.text("text"), it.text("command")};
+  });
+}
+
 ExploredFinding finding_from(const Members& it) {
   return {.cause = it.text("cause"),
           .found_after = it.time("found_after_ns"),
@@ -61,7 +68,8 @@ ExploredFinding finding_from(const Members& it) {
           .folder = it.has("folder") ? it.text("folder") : "",
           .repeats = it.has("repeats") ? std::optional(it.flag("repeats")) : std::nullopt,
           .in_lab = {it.count("lab_failures"), it.count("lab_runs")},
-          .why_not_in_lab = it.text("why_not_in_lab")};
+          .why_not_in_lab = it.text("why_not_in_lab"),
+          .others = other_runs_from(it)};
 }
 
 void read_coverage(const Members& all, Exploration& out) {
@@ -113,8 +121,8 @@ Exploration exploration_from_json(const std::string& text) {
   });
   out.findings = all.objects("findings", finding_from);
   out.troubles = all.objects("troubles", [](const Members& it) {
-    return ExploredTrouble{it.text("pattern"), it.text("text"), it.code("exit_code"),
-                           it.count("runs"), it.text("command")};
+    return ExploredTrouble{it.text("pattern"), it.text("text"),    it.code("exit_code"),
+                           it.count("runs"),   it.text("command"), other_runs_from(it)};
   });
   out.waived = all.counts("waived");
   read_coverage(all, out);

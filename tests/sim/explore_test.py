@@ -64,6 +64,16 @@ class Findings(Search):
                                              "--nemesis=partition"), 1)
         self.assertTrue(self.exploration()["findings"][0]["repeats"])
 
+    def test_later_runs_with_the_same_symptom_can_be_repeated(self):
+        self.interrupt_when(lambda now: now["failed"] > now["finding_count"], "raft", "--bug=M4", "--jobs=1",
+                            "--nemesis=partition", "--minimize-for=0")
+        finding = max(self.exploration()["findings"], key=lambda it: it["runs"])
+        command = finding["others"][0]["command"]
+        self.assertNotEqual(command, finding["command"])
+        self.subjects(*shlex.split(command)[1:], code=1)
+        page = ElementTree.parse(self.home / "store/explore/latest/report.html")
+        self.assertIn(command, [each.text for each in page.iter("code")])
+
     def test_a_correct_store_leaves_only_seeds_and_counts(self):
         self.assertEqual(self.interrupt_when(lambda now: now["passed"] + now["failed"] >= 5, "raft", "--jobs=1"), 130)
         search = self.exploration()
@@ -104,6 +114,8 @@ class Shards(Search):
             self.assertEqual(len({each["seed"] for each in merged["runs"]}), sum(len(it["runs"]) for it in parts))
             self.assertEqual(merged["operations"], sum(it["operations"] for it in parts))
             self.assertEqual(sum(it["runs"] for it in merged["findings"]), 2)
+            self.assertEqual({each["command"] for it in merged["findings"] for each in [it, *it["others"]]},
+                             {it["findings"][0]["command"] for it in parts})
             self.assertEqual(len(merged["findings"]), len({it["findings"][0]["cause"] for it in parts}))
         folder = self.home / "s1/explore/batch-night"
         self.assertTrue((folder / ElementTree.parse(folder / "report.html").find(".//a").get("href")).is_file())

@@ -199,17 +199,19 @@ class Search {
   }
 
   void see(const RunPlan& plan, const TrialResult& trial) {
-    count_run(out_, plan, trial, [&] {
+    const auto command = [&] {
       return save(plan, setting_.folder / ("run-" + std::to_string(plan.seed) + ".toml"));
-    });
+    };
+    count_run(out_, plan, trial, command);
     if (corpus_ && trial.exit_code == 0 && trial.results) learn(plan, trial);
     if (trial.exit_code != 1 || !trial.results) return;
     if (setting_.fail_fast) searching_.request_stop();
-    const std::vector<std::string> causes = causes_of(*trial.results);
-    if (const auto index = finding_with(causes))
-      ++out_.findings[*index].runs;
-    else
-      add_finding(plan, *trial.results);
+    const auto index = finding_with(causes_of(*trial.results));
+    if (!index) return add_finding(plan, *trial.results);
+    ExploredFinding& finding = out_.findings[*index];
+    ++finding.runs;
+    if (finding.others.size() < OtherRun::most_kept)
+      finding.others.push_back({trial.results->sentence, command()});
   }
 
   // What follows the first symptom may be its consequence, so only that can be new.

@@ -42,6 +42,8 @@ void add_trouble(Exploration& exploration, const TrialResult& trial,
   if (same == troubles.end() && troubles.size() == most_troubles) return;
   if (same == troubles.end())
     same = troubles.insert(same, {pattern, text, trial.exit_code, 0, command()});
+  else if (same->others.size() < OtherRun::most_kept)
+    same->others.push_back({text, command()});
   ++same->runs;
 }
 
