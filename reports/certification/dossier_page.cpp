@@ -206,7 +206,7 @@ class DossierPage {
       page_.element("p", failure.sentence).element("p", "Violates: " + join(failure.claims, ", "));
       run_links("Runs: ", failure.runs);
       page_.open("p").text(!failure.known_upstream.empty()
-                               ? "Known upstream as " + failure.known_upstream + "."
+                               ? "The known bug " + failure.known_upstream + "."
                            : failure.minimized.empty() ? "Not minimized."
                                                        : "Minimizing: " + failure.minimized + ". ");
       if (!failure.schedule.empty())

@@ -346,7 +346,7 @@ TEST(PublishedBugs, OneThatShowsViolatesItsClaimAndIsMarkedAsKnownUpstream) {
   EXPECT_EQ(with_status(dossier, ClaimStatus::violated), Names{"linearizability"});
   EXPECT_EQ(dossier.claims[0].known_upstream, std::vector<std::string>{"store-1"});
   EXPECT_EQ(dossier.failures.at(0).known_upstream, "store-1");
-  EXPECT_TRUE(is_signed_for(dossier, "known upstream as store-1: Reads are stale"));
+  EXPECT_TRUE(is_signed_for(dossier, "the known bug store-1: Reads are stale"));
 }
 
 TEST(PublishedBugs, OneThatDoesNotShowLeavesItsClaimNotTestedAndIsNoEvidence) {

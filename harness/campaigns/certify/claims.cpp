@@ -217,7 +217,7 @@ void add_violations(DossierClaim& claim, std::span<const CampaignShard> shards) 
       } else if (const CampaignBug& bug = *shard.journal.subject.bug_of(run.row.recipe);
                  !contains(claim.known_upstream, bug.name)) {
         claim.known_upstream.push_back(bug.name);
-        claim.reasons.push_back(mark + "known upstream as " + bug.name + ": " + bug.title);
+        claim.reasons.push_back(mark + "the known bug " + bug.name + ": " + bug.title);
       }
     }
   if (!first_new.empty()) claim.reasons.insert(claim.reasons.begin(), first_new);
