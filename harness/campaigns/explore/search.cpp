@@ -214,10 +214,9 @@ class Search {
       finding.others.push_back({trial.results->sentence, command()});
   }
 
-  // What follows the first symptom may be its consequence, so only that can be new.
   std::optional<std::size_t> finding_with(const std::vector<std::string>& causes) const {
-    for (std::size_t index = 0; index < work_.size() && !causes.empty(); ++index)
-      if (std::ranges::count(work_[index].causes, causes.front()) > 0) return index;
+    for (std::size_t index = 0; index < work_.size(); ++index)
+      if (is_same_failure(work_[index].causes, causes)) return index;
     return std::nullopt;
   }
 

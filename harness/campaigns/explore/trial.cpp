@@ -92,4 +92,9 @@ std::vector<std::string> causes_of(const Results& results) {
   return causes;
 }
 
+bool is_same_failure(const std::vector<std::string>& a, const std::vector<std::string>& b) {
+  return !a.empty() && !b.empty() && std::ranges::count(a, b.front()) > 0 &&
+         std::ranges::count(b, a.front()) > 0;
+}
+
 }  // namespace clew::explore

@@ -34,5 +34,8 @@ TrialResult run_and_store(const Subject& subject, const RunPlan& plan,
 // What has gone wrong and is not waived, the earliest first: a diagnosis or an anomaly, with what
 // the server said. Runs that fail for one reason mostly share one of them.
 std::vector<std::string> causes_of(const Results& results);
+// Of two lists of causes. What follows the first symptom may be a consequence that many bugs share,
+// so each run must have the other's first.
+bool is_same_failure(const std::vector<std::string>& a, const std::vector<std::string>& b);
 
 }  // namespace clew::explore
