@@ -384,6 +384,8 @@ class Systems(Case):
         # The first run downloads the server and its replay does not, which must make no difference.
         self.enterContext(unittest.mock.patch.dict(os.environ, XDG_CACHE_HOME=str(self.home / "cache")))
         self.passes_twice_alike("zookeeper", "--nemesis=pause", "--rate=10")
+        # A longer wait for a lost leader would count as no progress.
+        self.assertIn("tickTime=2000\ninitLimit=10\n", (self.latest() / "nodes/n1/zoo.cfg").read_text())
 
     def test_nats_is_restarted_after_a_disk_error_has_halted_it(self):
         (self.home / "full.toml").write_text(

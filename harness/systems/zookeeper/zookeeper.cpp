@@ -232,9 +232,11 @@ class Zookeeper final : public System,
   }
 
   std::string configuration(Cluster& cluster, const Node& node) const {
+    // A follower tries an unreachable leader for this long. The stock 10 ticks, or more short ones.
+    const auto init_limit = std::clamp<std::int64_t>(std::chrono::seconds(10) / tick_, 10, 20);
     std::string text =
-        "tickTime=" + std::to_string(tick_.count()) +
-        "\ninitLimit=20\nsyncLimit=4\ndataDir=" + (cluster.data_dir(node) / "zookeeper").string() +
+        "tickTime=" + std::to_string(tick_.count()) + "\ninitLimit=" + std::to_string(init_limit) +
+        "\nsyncLimit=4\ndataDir=" + (cluster.data_dir(node) / "zookeeper").string() +
         "\nclientPort=" + std::to_string(zookeeper_port) + "\nclientPortAddress=" + node.address +
         "\nadmin.enableServer=false\nmaxClientCnxns=0\n"
         "4lw.commands.whitelist=srvr\n";
