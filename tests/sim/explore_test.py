@@ -145,8 +145,10 @@ class Options(Search):
 
     def test_a_server_that_does_not_start_ends_the_search(self):
         self.clew("new", "my")
-        Path(self.home / "my-store.py").write_text("raise SystemExit(3)\n")
-        self.assertIn("exited with 3", self.clew("explore", "my.toml", code=4))
+        Path(self.home / "my-store.py").write_text("print('no licence')\nraise SystemExit(3)\n")
+        said = self.clew("explore", "my.toml", code=4)
+        self.assertIn("exited with 3", said)
+        self.assertIn("no licence", (self.home / said.split("its log: ")[1].strip()).read_text())
 
 
 if __name__ == "__main__":

@@ -6,6 +6,7 @@
 #include <mutex>
 #include <thread>
 
+#include "harness/campaigns/certify/children.h"
 #include "harness/campaigns/explore/confirm.h"
 #include "harness/campaigns/explore/corpus.h"
 #include "harness/campaigns/explore/schedules.h"
@@ -130,6 +131,7 @@ class Search {
       const TrialResult trial = try_unlocked(plan, end_, setting_.stop, lock);
       if (trial.was_stopped) return;
       if (!trial.results && trial.exit_code == 254) throw UsageError(trial.error);
+      if (!trial.results && trial.exit_code == 4) fail_with_logs(plan, trial, lock);
       if (!trial.results) throw EnvironmentError(trial.error);
       const Nanos outage = trial.results->performance.longest_outage;
       const bool is_measured = trial.exit_code != 1 && outage < limit * 9 / 10;
@@ -137,6 +139,17 @@ class Search {
       if (trial.exit_code == 1) see(plan, trial);
       if (is_measured || trial.exit_code == 1) return;
     }
+  }
+
+  // A trial keeps no logs, so one that ends the search is repeated as a stored run.
+  [[noreturn]] void fail_with_logs(const RunPlan& plan, const TrialResult& trial, Lock& lock) {
+    const CampaignScratch scratch;
+    const fs::path schedule = scratch.path() / "schedule.toml";
+    save(plan, schedule);
+    fs::path folder;
+    lock.unlock();
+    const TrialResult stored = run_and_store(subject_, plan, schedule, setting_.stop, folder);
+    throw EnvironmentError(stored.results || stored.was_stopped ? trial.error : stored.error);
   }
 
   // Each of the next four returns whether it had something to do.

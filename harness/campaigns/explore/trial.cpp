@@ -51,6 +51,8 @@ TrialResult run_trial(const Subject& subject, const RunPlan& plan, Deadline dead
   words.insert(words.begin(), "__trial");
   words.push_back("--store=" + store.string());
   TrialResult trial = run_child(std::move(words), store / "latest", longest_trial, deadline, stop);
+  // That file goes with the scratch folder.
+  trial.error = trial.error.substr(0, trial.error.find("; its log: " + store.string()));
   if (with_features && trial.results)
     trial.features = features_of(*trial.results, fs::canonical(store / "latest"));
   return trial;
