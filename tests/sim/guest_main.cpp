@@ -30,6 +30,13 @@ void spin(Step step) {
   for (int i = 0; i < 8; ++i) _mm_pause();
 }
 
+// A JVM does so whenever its compiled code calls the runtime with all registers saved.
+void save_and_restore_flags() {
+  for (int i = 0; i < 50'000'000; ++i)  // Below the red zone.
+    asm volatile("sub $128, %%rsp; pushf; popf; add $128, %%rsp" : : : "cc");
+  std::puts("done");
+}
+
 void read_counter_with_segv_blocked() {
   ::signal(SIGSEGV, [](int) { ::_exit(7); });
   sigset_t segv{}, now{};
@@ -52,6 +59,7 @@ int main(int argc, char** argv) {
   if (what == "forever")
     for (long count = 0;;) asm volatile("inc %0" : "+r"(count));
   if (what == "clock") spin([] { (void)std::chrono::steady_clock::now(); });
+  if (what == "flags") save_and_restore_flags();
   if (what == "segv") read_counter_with_segv_blocked();
   if (what == "ptrace") ::ptrace(PTRACE_TRACEME, 0, nullptr, nullptr);
   if (what == "counter") std::printf("%llu %p\n", __rdtsc(), static_cast<const void*>(&what));

@@ -148,6 +148,10 @@ class Guests(Case):
     def test_a_loop_that_counts_while_it_waits_is_preempted(self):
         self.assertEqual(self.outcome(GUEST, "count", seed=1)[0], "woken\n")
 
+    def test_a_long_computation_that_saves_its_flags_is_not_killed(self):
+        done = simulate(GUEST, "flags")
+        self.assertEqual((done.returncode, done.stdout), (0, "done\n"), done.stderr)
+
     def test_a_loop_without_an_end_is_named(self):
         done = simulate(GUEST, "forever")
         self.assertEqual(done.returncode, 4)

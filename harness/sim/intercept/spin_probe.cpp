@@ -21,13 +21,20 @@ constexpr std::size_t longest_cycle = 2000;  // Instructions.
 // The registers, and a hash of the top of the stack: a loop may call one function several times.
 using LoopState = std::array<std::uint64_t, 18>;
 
-// Nothing in or before a system call, which must not be stepped over.
+// By an instruction's first two bytes. A step over pushf or popf can leave the trap flag with the
+// guest, which then dies of SIGTRAP.
+bool can_step_over(std::uint16_t code) {
+  constexpr unsigned system_call = 0x050f, pushf = 0x9c, popf = 0x9d;
+  const unsigned first = code & 0xffU;
+  return code != system_call && first != pushf && first != popf;
+}
+
+// Nothing in a system call, or before an instruction that must not be stepped over.
 std::optional<LoopState> loop_state(Tid thread) {
-  constexpr std::uint16_t syscall_instruction = 0x050f;
   const tracee::Registers r = tracee::registers(thread);
   std::uint16_t next = 0;
   if (static_cast<long>(r.orig_rax) >= 0 || !tracee::read(thread, r.rip, &next, sizeof next) ||
-      next == syscall_instruction)
+      !can_step_over(next))
     return std::nullopt;
   std::array<char, 512> stack{};
   tracee::read(thread, r.rsp - 128, stack.data(), stack.size());
