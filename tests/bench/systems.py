@@ -5,7 +5,7 @@
 
 Runs the rows below that fit REGEX on real servers, 60 s with each seed. Results are kept in a file, a line
 a run, and what stands there is not run again. A run that ends otherwise than it should keeps its folder.
---write puts the tables into docs/measurements.md. RethinkDB is the one that PATH has.
+--write puts the tables into docs/reference/measurements.md. RethinkDB is the one that PATH has.
 
 Exit code: 1 if a promise was not kept, or a weaker mode was found in less than nine of ten runs.
 """
@@ -24,7 +24,7 @@ import threading
 import time
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-README = ROOT / "docs/measurements.md"
+README = ROOT / "docs/reference/measurements.md"
 BEGIN, END = "<!-- systems.py begins -->\n", "<!-- systems.py ends -->\n"
 PATIENCE = 1200  # Seconds for a run, which may have to build its server.
 
@@ -149,7 +149,7 @@ def arguments():
     parser.add_argument("--side-by-side", type=int, default=2, help="runs at a time; default 2")
     parser.add_argument("--results", type=pathlib.Path, default=ROOT / "store/systems.jsonl")
     parser.add_argument("--binary", default=str(ROOT / "build/release/clew"))
-    parser.add_argument("--write", action="store_true", help="put the tables into docs/measurements.md")
+    parser.add_argument("--write", action="store_true", help="put the tables into docs/reference/measurements.md")
     return parser.parse_args()
 
 

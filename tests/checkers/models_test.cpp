@@ -123,7 +123,7 @@ TEST(Models, TheExampleOfTheReadmeIsAModel) {
   const auto begin = header.find("struct HighWater {");
   const std::string model = header.substr(begin, header.find("\n};\n", begin) + 4 - begin);
   EXPECT_NE(read_file(folder + "/docs/extending.md").find(model), std::string::npos)
-      << "docs/extending.md should hold:\n"
+      << "docs/internals/extending.md should hold:\n"
       << model;
 }
 

@@ -139,9 +139,9 @@ TEST(Manual, EachCommandCanSpeakJson) {
 }
 
 TEST(Manual, ThePageOfOptionsIsUpToDate) {
-  const fs::path page = fs::path(CLEW_SOURCE_DIR) / "docs/options.md";
+  const fs::path page = fs::path(CLEW_SOURCE_DIR) / "docs/reference/options.md";
   EXPECT_EQ(testing::whole(page), testing::clew({"manual", "--to", "markdown"}).out)
-      << "make it again: build/release/clew manual --to markdown > docs/options.md";
+      << "make it again: build/release/clew manual --to markdown > docs/reference/options.md";
 }
 
 class Completion : public ::testing::TestWithParam<const char*> {};

@@ -1,4 +1,4 @@
-// Runs every command of docs/tutorial.md and docs/your-system.md, which continues in its folder.
+// Runs every command of the tutorial and of your-system.md, which continues in its folder.
 
 #include <gtest/gtest.h>
 
@@ -43,7 +43,7 @@ TEST(YourOwn, EveryCommandOfThePageDoesWhatThePageSays) {
   const TemporaryFolder home;
   fs::create_directories(home.path() / "clew");
   fs::create_symlink(CLEW_BINARY, home.path() / "clew/clew");
-  const fs::path docs = fs::path(CLEW_SOURCE_DIR) / "docs";
+  const fs::path docs = fs::path(CLEW_SOURCE_DIR) / "docs/guides";
   const std::string script =
       commands_of(read_file(docs / "tutorial.md") + read_file(docs / "your-system.md"));
   EXPECT_NE(script.find("clew doctor my.toml"), script.npos);

@@ -147,7 +147,7 @@ class Commands(unittest.TestCase):
 
     def test_commands_of_each_page(self):
         count = 0
-        for page in [ROOT / "README.md", *sorted(ROOT.glob("docs/*.md"))]:
+        for page in [ROOT / "README.md", *sorted(ROOT.glob("docs/*/*.md"))]:
             with tempfile.TemporaryDirectory() as name:
                 folder = Path(name)
                 for part in ("harness", "nemesis"):
@@ -183,5 +183,5 @@ class Readme(unittest.TestCase):
         self.assertLessEqual((ROOT / "README.md").stat().st_size, 7000)
 
     def test_lists_every_page(self):
-        pages = {f"docs/{page.name}" for page in ROOT.glob("docs/*.md")}
+        pages = {str(page.relative_to(ROOT)) for page in ROOT.glob("docs/*/*.md")}
         self.assertEqual(pages - set(links(read(ROOT / "README.md"))), set())

@@ -483,7 +483,7 @@ std::string read_source(const std::string& path) {
 }
 
 TEST(LibraryManual, ShowsTheCodeOfTheExample) {
-  const std::string page = read_source("docs/library.md");
+  const std::string page = read_source("docs/guides/library.md");
   for (const auto& [fence, file] : {std::pair<std::string, std::string>{"```cpp\n", "map_test.cpp"},
                                     {"```cmake\n", "CMakeLists.txt"}}) {
     const std::string example = read_source("checkers/library/example/" + file);

@@ -7,7 +7,7 @@
 Each mistake of tests/subjects/raft/bugs.h, and `none`, is run with each seed in each mode: `clew-subjects
 test raft --bug M4 --fail-fast` on real servers, several runs side by side. Results are kept in a file, a
 line a run, and what stands there is not run again: a matrix may take several nights. --write
-puts the table into docs/measurements.md. With --system a mistake is the path of a server that makes one.
+puts the table into docs/reference/measurements.md. With --system a mistake is the path of a server that makes one.
 
 Exit code: 1 if `none`, which makes no mistake, was found guilty; 3 if a mode found a smaller share of
 its runs than --at-least asks for; 0 otherwise.
@@ -26,7 +26,7 @@ import threading
 import time
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-README = ROOT / "docs/measurements.md"
+README = ROOT / "docs/reference/measurements.md"
 BEGIN, END = "<!-- detect.py begins -->\n", "<!-- detect.py ends -->\n"
 MODES = {"default": "", "all": "all", "swarm": "swarm", "connectivity": "connectivity"}
 
@@ -113,7 +113,7 @@ def arguments():
     parser.add_argument("--binary", default=str(ROOT / "build/release/clew-subjects"))
     parser.add_argument("--at-least", type=float, default=0, metavar="SHARE")
     parser.add_argument("--keep", action="store_true", help="keep the folder of every run")
-    parser.add_argument("--write", action="store_true", help="put the table into docs/measurements.md")
+    parser.add_argument("--write", action="store_true", help="put the table into docs/reference/measurements.md")
     return parser.parse_args()
 
 
