@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <filesystem>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -17,6 +18,8 @@
 #include "harness/systems/existing_cluster.h"
 
 namespace clew {
+
+struct SimulationRecord;
 
 // The options of `clew test`: those of a run, where its nodes are, and what is done with it.
 struct TestArguments : RunOptions {
@@ -41,6 +44,7 @@ struct TestArguments : RunOptions {
   // Of a simulated run that is repeated.
   bool is_replay = false;
   std::optional<Nanos> interrupt_at{};
+  std::shared_ptr<const SimulationRecord> replayed{};
 };
 
 // Parses a `clew test` command line, without a configuration file. Throws UsageError.
