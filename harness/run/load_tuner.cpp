@@ -26,7 +26,7 @@ constexpr int samples_to_drain = 4;  // A queue outlasts the load that built it 
 constexpr double least_rate = 5;
 constexpr int least_clients_per_node = 2;  // One reads while the other writes.
 
-Nanos median_of(std::vector<Nanos>& times) {
+Nanos median_of(std::vector<Nanos> times) {
   if (times.empty()) return {};
   std::ranges::sort(times);
   return times[times.size() / 2];
@@ -114,13 +114,21 @@ void LoadTuner::judge(Sample sample, Nanos now) {
   // Where only the leader serves, the other nodes may let every write time out.
   const bool times_out = std::ranges::none_of(
       sample.by_node, [](const auto& node) { return node.second.prompt > node.second.timed_out; });
+  const auto third = (std::ssize(sample.latencies) + 2) / 3;
+  const Nanos early = median_of({sample.latencies.begin(), sample.latencies.begin() + third});
+  const Nanos late = median_of({sample.latencies.end() - third, sample.latencies.end()});
   const Nanos latency = median_of(sample.latencies);
   if (!times_out && latency < std::max(queued_write, queued_in_idle_writes * baseline_.latency)) {
-    is_settled_ = true;
+    // A queue may just be building up, and its longest waits have not ended yet.
+    is_settled_ = late < slow_idle_write;
+    had_bad_sample_ = late >= queued_write && late > early / 2 * 3;
+    last_latency_ = latency;
+    rate_before_.reset();
     return;
   }
   const bool improves = !times_out && latency < last_latency_ / 3 * 2;
-  if (rate_before_ && !times_out && !improves) {
+  const bool worsens = times_out || latency / 2 > last_latency_;
+  if (rate_before_ && !worsens && !improves) {
     if (++samples_without_gain_ < samples_to_drain) return;
     load_.rate = *rate_before_;  // Less load did not help: something else keeps the machine busy.
     is_settled_ = true;

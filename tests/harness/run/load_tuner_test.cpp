@@ -61,6 +61,22 @@ TEST_F(LoadTunerTest, QueuedWritesHalveTheRate) {
   EXPECT_EQ(applied_.clients, 20);
 }
 
+TEST_F(LoadTunerTest, AQueueThatBuildsUpHoldsTheFaultsBackAndLowersTheRate) {
+  begin(100ms);
+  for (Nanos latency = 100ms; now_ < 2s; now_ += 100ms, latency += 30ms)
+    write("n1", Kind::ok, latency);
+  EXPECT_TRUE(tuner_->is_tuning(now_));
+  sample(Kind::info, 400ms);
+  EXPECT_LT(applied_.rate, 100);
+}
+
+TEST_F(LoadTunerTest, ALowerRateStaysIfTheQueueGrewEvenSo) {
+  begin(5ms);
+  for (int i = 0; i < 2; ++i) sample(Kind::ok, 150ms);
+  for (int i = 0; i < 9; ++i) sample(Kind::ok, 600ms);
+  EXPECT_LT(applied_.rate, 100);
+}
+
 TEST_F(LoadTunerTest, ALowerRateThatDoesNotHelpIsTakenBack) {
   begin(5ms);
   for (int i = 0; i < 9; ++i) sample(Kind::ok, 150ms);
