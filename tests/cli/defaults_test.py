@@ -122,7 +122,29 @@ class WithoutCas(Case):
         self.simulate(0, "--mix=1:1:0", "--time-limit=2", "--nemesis=none")
 
 
+class PlainStores(Case):
+    def test_integer_keys_are_distinct_and_fit_32_bits(self):
+        (self.home / "my.toml").write_text(SYSTEM.replace("{key}", "{key:integer}"))
+        self.serve(write="assert 0 <= int(key) < 2 ** 31", read="print('reads', int(key), flush=True)")
+        self.simulate(0, "--time-limit=3", "--nemesis=none", "--ops-per-key=5")
+        keys = {op["key"] for op in map(json.loads, self.stored("history.jsonl").splitlines()) if op["f"] == "read"}
+        lines = set(self.stored("nodes/n1/log").splitlines())
+        self.assertGreater(len(keys), 20)
+        self.assertGreater(len(lines), len(keys))
+        self.assertLessEqual({f"reads {key[1:]}" for key in keys if key[0] == "k"}, lines)
+
+    def test_an_empty_line_is_no_value(self):
+        self.serve(read=r"return 200, state.get(key, b'') + b'\n'")
+        self.simulate(0, "--time-limit=2", "--nemesis=none")
+
+
 class SlowStore(Case):
+    def test_a_queue_that_builds_up_is_no_stall(self):
+        self.serve(write="with lock: time.sleep(0.1)")
+        output = self.simulate(0, "--time-limit=20", "--nemesis=none", "--concurrency=40", "--writers=40")
+        self.assertRegex(output, r"Fitted to this system: 40 clients, at most \d+ operations a second, timeouts of ")
+        self.assertLess(self.fitted_load()["rate"], 20)
+
     def test_the_load_is_fitted_and_a_replay_is_exact(self):
         self.serve(write="with lock: time.sleep(0.3)")
         output = self.simulate(0, "--time-limit=20", "--nemesis=none")

@@ -185,7 +185,8 @@ bool StoreAnswer::lacks_only_status(const std::vector<AnswerRule>& rules) const 
 
 std::optional<Value> StoreAnswer::value(const DescribedVerb& verb) const {
   std::optional<Value> found = at(verb.value_at);
-  if (!found && verb.value_at.empty()) found = Value(body_);  // It is no JSON, but plain text.
+  // It is no JSON, but plain text. A server that ends each value with a newline also ends none so.
+  if (!found && verb.value_at.empty()) found = Value(body_ == "\n" || body_ == "\r\n" ? "" : body_);
   if (verb.keeps_empty_text && found == Value("")) return found;
   return decoded(std::move(found), verb.value_base64);
 }

@@ -8,6 +8,7 @@
 #include "harness/secrets/excerpt.h"
 #include "harness/systems/access.h"
 #include "harness/systems/client_connection.h"
+#include "harness/systems/described/integer_key.h"
 #include "harness/util/text.h"
 
 namespace clew {
@@ -72,8 +73,11 @@ bool ignores_body(const Description& system, const RequestTemplate& request, int
 DescribedReply DescribedConnection::ask(const RequestTemplate& request, const Variables& own,
                                         const Variables& others, Deadline deadline,
                                         const Redirect& sent_by) {
+  Variables all = own;
+  if (const auto key = own.find("key"); key != own.end())
+    all.emplace(integer_key_variable, std::to_string(integer_key(key->second)));
   if (!request.is_redis()) {
-    HttpRequest http = http_request(request, own, others);
+    HttpRequest http = http_request(request, all, others);
     if (!sent_by.path.empty()) http.path = sent_by.path;
     if (const NodeAccess* access = access_to(cluster_, node_);
         access != nullptr && !access->credentials.token.empty()) {
@@ -84,7 +88,6 @@ DescribedReply DescribedConnection::ask(const RequestTemplate& request, const Va
     reply.request = masked_excerpt(http.method + " " + http.path + " " + http.body);
     return reply;
   }
-  Variables all = own;
   all.insert(others.begin(), others.end());
   const std::vector<std::string> words = filled_words(request.words, all);
   DescribedReply reply = ask_redis(words, others, deadline, sent_by.asking);

@@ -1,9 +1,12 @@
 #include "harness/systems/described/template_text.h"
 
+#include <arpa/inet.h>
+
 #include "harness/error.h"
 #include "harness/io/base64.h"
 #include "harness/net/dial.h"
 #include "harness/secrets/references.h"
+#include "harness/systems/described/integer_key.h"
 #include "harness/value.h"
 
 namespace clew {
@@ -19,6 +22,11 @@ std::size_t variable_length(std::string_view text) {
   if (text.size() < 3 || text[0] != '{' || letters.find(text[1]) == letters.npos) return 0;
   const std::size_t end = text.find_first_not_of(in_names, 1);
   return end != text.npos && text[end] == '}' ? end + 1 : 0;
+}
+
+bool is_ipv6(const std::string& text) {
+  in6_addr address{};
+  return ::inet_pton(AF_INET6, text.c_str(), &address) == 1;
 }
 
 }  // namespace
@@ -63,8 +71,10 @@ std::string Template::fill(const Variables& variables) const {
               }
               const auto it = variables.find(variable.name);
               if (it == variables.end()) throw HarnessError("no variable {" + variable.name + "}");
-              const bool host =
-                  variable.name == "address" && (variable.before_port || out.ends_with("//"));
+              // A file may have a {first} of its own, such as a host with a port.
+              const bool is_address =
+                  variable.name == "address" || (variable.name == "first" && is_ipv6(it->second));
+              const bool host = is_address && (variable.before_port || out.ends_with("//"));
               const std::string value = host ? url_host(it->second) : it->second;
               out += variable.base64   ? base64_encode(value)
                      : variable.string ? to_json(Value(value))
@@ -77,7 +87,8 @@ std::vector<std::string> Template::names() const {
   std::vector<std::string> names;
   each_part([](std::string_view) {},
             [&](const Variable& variable) {
-              if (!variable.reference) names.push_back(variable.name);
+              if (variable.reference) return;
+              names.push_back(variable.name == integer_key_variable ? "key" : variable.name);
             });
   return names;
 }

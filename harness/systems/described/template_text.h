@@ -15,6 +15,7 @@ using Variables = std::map<std::string, std::string, std::less<>>;
 //   --listen={address}   their value; an IPv6 address has brackets after "//" and before ":"
 //   {key:base64}         the same, encoded
 //   {value:string}       the same, as a JSON string
+//   {key:integer}        a variable of its own, which counts as a use of {key}
 //   {env:NAME}           an environment variable, and {file:PATH} a file; see secrets/references.h
 //   {{address}}          "{address}" itself
 // Any other brace stands for itself, so that JSON can be written as it is.
