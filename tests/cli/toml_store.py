@@ -33,6 +33,9 @@ class StoreCase(unittest.TestCase):
         shutil.copytree(FILES, self.home, dirs_exist_ok=True)
         self.latest = self.home / "store/latest"
 
+    def log_of(self, node):
+        return (self.latest / "nodes" / node / "log").read_text()
+
     def clew(self, file, *words, code=0, **environment):
         (self.home / "my.toml").write_text(file)
         done = subprocess.run([CLEW, *words], cwd=self.home, capture_output=True, text=True, timeout=600, check=False,

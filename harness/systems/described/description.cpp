@@ -31,13 +31,14 @@ class DescriptionReader {
       : out_(out), root_(out, "a TOML-defined system", root) {}
 
   void read() {
-    root_.need_known({"summary",       "version",     "versions",  "folder",        "broken",
-                      "options",       "lists",       "service",   "existing",      "nodes",
-                      "client",        "leader",      "members",   "promises",      "state",
-                      "log",           "settings",    "compact",   "snapshot",      "defragment",
-                      "largest-value", "raised-load", "isolation", "single-server", "tls",
-                      "edge-cases",    "log-segment", "verified",  "known_issue",   "witnesses",
-                      "facts",         "setup",       "ready",     "stacks",        "defaults"});
+    root_.need_known({"summary",       "version",       "versions",  "folder",        "broken",
+                      "options",       "lists",         "service",   "existing",      "nodes",
+                      "client",        "leader",        "members",   "promises",      "state",
+                      "log",           "settings",      "compact",   "snapshot",      "defragment",
+                      "largest-value", "raised-load",   "isolation", "single-server", "tls",
+                      "edge-cases",    "log-segment",   "verified",  "known_issue",   "witnesses",
+                      "facts",         "setup",         "ready",     "stacks",        "defaults",
+                      "variables",     "start-in-order"});
     out_.summary = root_.text("summary", "defined by " + out_.file.string());
     if (const toml::node* folder = root_.find("folder")) {
       out_.folder = root_.text(*folder, "folder");
@@ -54,6 +55,7 @@ class DescriptionReader {
     settings();
     out_.versions = versions_in(root_, out_.folder);
     version();
+    read_variables(out_, root_);
     for (const TomlSection& section : root_.sections("service")) service(section);
     existing();
     need_told_apart();
@@ -140,7 +142,7 @@ class DescriptionReader {
   }
 
   void lists() {
-    std::vector<std::string> known{"node", "number", "address"};
+    std::vector<std::string> known{"node", "number", "index", "address"};
     known.insert(known.end(), option_names_.begin(), option_names_.end());
     for (const auto& [name, node] : root_.members("lists")) {
       DescribedList list{.name = name};
@@ -399,10 +401,11 @@ bool RequestTemplate::uses(std::string_view variable) const {
 }
 
 std::vector<std::string> Description::node_variables() const {
-  std::vector<std::string> known{"node",   "number", "address", "data",
-                                 "folder", "here",   "nodes",   "joining"};
+  std::vector<std::string> known{"node", "number", "address", "data",  "folder",
+                                 "here", "nodes",  "joining", "first", "index"};
   for (const DescribedOption& option : options) known.push_back(option.name);
   for (const DescribedList& list : lists) known.push_back(list.name);
+  for (const DescribedVariable& variable : variables) known.push_back(variable.name);
   for (const ServerSetting& setting : settings) known.push_back(setting.name);
   if (!versions.empty()) known.insert(known.end(), {"program", "version"});
   return known;

@@ -118,11 +118,14 @@ struct DescribedService {
 
 // A [[setup]] or a [ready]: it is tried after the first start until it succeeds.
 struct StartStep {
+  enum class On : std::uint8_t { first, any, others, all };
+
   std::string name{};
   RequestTemplate request{};
   std::vector<AnswerRule> ok{};  // Empty: any success.
   std::string log{};             // In place of a request: a regular expression for a line.
-  bool on_each_node = false;     // Otherwise on the first.
+  On on = On::all;
+  bool via_first = false;  // The first node gets the request about each of those.
   int line = 0;
   bool is_setup = false;
 };
@@ -133,6 +136,12 @@ struct DescribedList {
   Template each{};
   std::string between = ",";
   bool others = false;  // Of the other nodes only.
+};
+
+// A variable that differs between the node that founds the cluster and those that join it.
+struct DescribedVariable {
+  std::string name{};
+  Template first{}, others{};
 };
 
 // An option of the command line that sets a variable.
@@ -199,6 +208,8 @@ struct Description {
   std::vector<DescribedVersion> versions{};  // The last one is tested where none is asked for.
   std::vector<DescribedOption> options{};
   std::vector<DescribedList> lists{};
+  std::vector<DescribedVariable> variables{};
+  bool starts_in_order = false;
   std::vector<ExistingNode> existing{};  // It runs already; else there are services.
   std::optional<DescribedTls> tls{};
   std::vector<DescribedService> services{};

@@ -190,9 +190,9 @@ std::vector<Node> MemberedSystem::listed(const Cluster& cluster, const Node& nod
   return nodes;
 }
 
-std::string MemberedSystem::joining(const Node& node) {
+bool MemberedSystem::has_joined(const Node& node) {
   const std::lock_guard lock(mutex_);
-  return joins_.contains(node.id) ? what().members->joining : "";
+  return joins_.contains(node.id);
 }
 
 }  // namespace clew

@@ -56,7 +56,7 @@ class MemberedSystem : public LedSystem, public HasMembership {
 
  protected:
   std::vector<Node> listed(const Cluster& cluster, const Node& node) override;
-  std::string joining(const Node& node) override;
+  bool has_joined(const Node& node) override;
 
  private:
   std::string order(Cluster& cluster, const Node& via, const std::string& change,

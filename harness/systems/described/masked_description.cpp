@@ -20,7 +20,7 @@ bool is_template(const TomlValue& value) {
     return false;
   if (top == "lists") return value.keys.size() == 2 || key == "each";
   if (top == "versions") return key != "sha256";
-  if (top == "version" || (key == "value" && top != "client")) return true;
+  if (top == "version" || top == "variables" || (key == "value" && top != "client")) return true;
   return contains({"headers", "environment", "files", "globals"}, parent_key(value)) ||
          contains({"command", "setup", "login", "request", "body", "redis"}, key);
 }
@@ -44,6 +44,8 @@ std::string masked_template(Masker& masker, const TomlValue& value) {
   if (parent == "headers" ? is_credential_header(key)
                           : parent == "environment" && is_credential_name(key))
     return masker.whole(key, value.text, syntax);
+  if (value.keys.front() == "variables" && is_credential_name(parent))
+    return masker.whole(parent, value.text, syntax);
   if (parent == "files" && is_credential_name(std::filesystem::path(key).stem().string())) {
     const std::size_t end = value.text.find_last_not_of("\r\n") + 1;  // npos + 1 is 0.
     return masker.whole(key, value.text.substr(0, end), syntax) + value.text.substr(end);

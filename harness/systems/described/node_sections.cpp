@@ -63,11 +63,23 @@ MembersQuestion members_in(const Description& system, const TomlSection& section
   return question;
 }
 
+StartStep::On setup_nodes_in(const TomlSection& section) {
+  const toml::node* node = section.find("on");
+  if (node == nullptr) return section.flag("each-node") ? StartStep::On::all : StartStep::On::first;
+  if (section.find("each-node") != nullptr)
+    section.fail(*node, "on does not go with each-node: remove one");
+  const std::vector<std::string> names{"first", "any", "others", "all"};
+  const std::string name = section.text("on");
+  if (!contains(names, name)) section.fail(*node, unknown_name("value of on", name, names));
+  return static_cast<StartStep::On>(std::ranges::find(names, name) - names.begin());
+}
+
 StartStep start_step_in(const Description& system, const TomlSection& section, bool is_setup) {
   if (!system.existing.empty())
     section.fail("is for servers that clew starts: remove it, or existing");
   StartStep step{.name = section.name(),
-                 .on_each_node = !is_setup || section.flag("each-node"),
+                 .on = is_setup ? setup_nodes_in(section) : StartStep::On::all,
+                 .via_first = section.flag("via-first"),
                  .line = section.line(),
                  .is_setup = is_setup};
   if (!is_setup && section.find("log") != nullptr) {
@@ -77,7 +89,10 @@ StartStep start_step_in(const Description& system, const TomlSection& section, b
     (void)Regex(step.log, system.place(step.line));
     return step;
   }
-  step.request = node_request_in(system, section, {"ok", is_setup ? "each-node" : "log"});
+  step.request = is_setup ? node_request_in(system, section, {"ok", "on", "via-first", "each-node"})
+                          : node_request_in(system, section, {"ok", "log"});
+  if (step.via_first && step.on != StartStep::On::others && step.on != StartStep::On::all)
+    section.fail(*section.find("via-first"), R"(via-first needs on = "others" or on = "all")");
   step.ok = rules_in(section, "ok", step.request.is_redis());
   return step;
 }
@@ -117,7 +132,33 @@ RequestTemplate node_request_in(const Description& system, const TomlSection& se
   return request;
 }
 
+void read_variables(Description& out, const TomlSection& root) {
+  for (const auto& [name, node] : root.members("variables")) {
+    const std::vector<std::string> known = out.node_variables();
+    if (Template("{" + name + "}").names() != std::vector{name})
+      root.fail(*node,
+                "a variable's name begins with a letter, and has letters, digits and '-', not '" +
+                    name + "'");
+    if (contains(known, name) || contains({"key", "id", "via", "pid", "revision"}, name))
+      root.fail(*node, "{" + name + "} is a variable already: give this one another name");
+    if (!node->is_table())
+      root.fail(*node, "write a variable as " + name +
+                           R"( = { first = "--bootstrap", others = "--join={first}" })");
+    const TomlSection section = root.part("the variable " + name, *node->as_table());
+    section.need_known({"first", "others"});
+    const auto text = [&](const std::string& key) {
+      const toml::node* written = section.find(key);
+      return written == nullptr ? Template() : section.filled(*written, key, known);
+    };
+    out.variables.push_back({.name = name, .first = text("first"), .others = text("others")});
+  }
+}
+
 void read_node_sections(Description& out, const TomlSection& root) {
+  out.starts_in_order = root.flag("start-in-order");
+  if (out.starts_in_order && !out.existing.empty())
+    root.fail(*root.find("start-in-order"),
+              "start-in-order is for servers that clew starts: remove it, or existing");
   for (const TomlSection& section : root.sections("leader")) out.leader = leader_in(out, section);
   for (const TomlSection& section : root.sections("members"))
     out.members = members_in(out, section);

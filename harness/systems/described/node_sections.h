@@ -19,4 +19,7 @@ RequestTemplate node_request_in(const Description& system, const TomlSection& se
 // [leader], [members], [[setup]], [ready] and [stacks], after the services and the client.
 void read_node_sections(Description& out, const TomlSection& root);
 
+// [variables], which may use all that were defined before.
+void read_variables(Description& out, const TomlSection& root);
+
 }  // namespace clew

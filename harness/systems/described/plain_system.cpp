@@ -30,6 +30,7 @@ namespace fs = std::filesystem;
 
 constexpr auto unexplained_patience = std::chrono::seconds(5);
 constexpr auto answer_patience = std::chrono::seconds(1);
+constexpr auto ordered_start_timeout = std::chrono::seconds(60);
 constexpr auto version_patience = std::chrono::seconds(10);
 
 // Where the machines of a cluster look for programs.
@@ -91,7 +92,9 @@ void PlainSystem::prepare(const fs::path& /*cache*/) {
       throw UsageError(
           path.empty() ? what_.title + " needs --" + option.name + " PROGRAM: " + option.help
                        : "--" + option.name + ": " + path + " is not a program that can be run");
-  const Variables none = variables({.id = 1, .name = "n1", .address = "127.0.0.1"}, "/", 1);
+  Variables none = variables({.id = 1, .name = "n1", .address = "127.0.0.1"}, "/", 1);
+  for (const std::string& name : what_.node_variables()) none.try_emplace(name);
+  for (const DescribedVariable& each : what_.variables) none[each.name] = each.first.fill(none);
   for (const DescribedService& service : what_.services)
     (void)program(service.line, service.command.front().fill(none));
   client_release_ = release({.id = 1, .name = "n1"});
@@ -167,8 +170,20 @@ Variables PlainSystem::node_variables(const Cluster& cluster, const Node& node,
                                       const fs::path& folder) {
   Variables values = variables(node, folder, cluster.nodes().size());
   for (const DescribedList& list : what_.lists) values[list.name] = list_text(list, cluster, node);
-  values["joining"] = joining(node);
+  values["joining"] = has_joined(node) ? what_.members->joining : "";
+  const Node first = first_for(cluster, node);
+  values.try_emplace("first", first.address);
+  for (const DescribedVariable& each : what_.variables)
+    values[each.name] = (first.id == node.id ? each.first : each.others).fill(values);
   return values;
+}
+
+// A node that joins again must not found a second cluster.
+Node PlainSystem::first_for(const Cluster& cluster, const Node& node) {
+  if (has_joined(node))
+    for (const Node& member : listed(cluster, node))
+      if (member.id != node.id) return member;
+  return cluster.nodes().front();
 }
 
 NodeRequests PlainSystem::requests_to(Cluster& cluster, const Node& node) {
@@ -204,17 +219,53 @@ std::vector<Service> PlainSystem::services(Cluster& cluster, const Node& node) {
   return services;
 }
 
-void PlainSystem::start(Cluster& cluster, const Node& node) try {
-  System::start(cluster, node);
-} catch (const EnvironmentError& e) {
-  throw EnvironmentError(e.what() + complaint_of(cluster, node));
+void PlainSystem::start(Cluster& cluster, const Node& node) {
+  try {
+    System::start(cluster, node);
+  } catch (const EnvironmentError& e) {
+    throw EnvironmentError(e.what() + complaint_of(cluster, node));
+  }
+  if (!what_.starts_in_order || node.id <= started_in_order_) return;
+  started_in_order_ = node.id;
+  const Deadline deadline = Clock::now() + ordered_start_timeout;
+  await_no(
+      [&] {
+        const std::string why = obstacle_to_next_start(cluster, node, deadline);
+        return why.empty() ? why
+                           : why + "; start-in-order (" +
+                                 what_.place(what_.line_of("start-in-order")) + ") waits for it";
+      },
+      node, deadline);
+  unexplained_since_.reset();
 }
 
-void PlainSystem::await_ready(Cluster& cluster, Deadline deadline) try {
-  std::string obstacle = cluster.nodes().front().name + " was given no time to start";
+std::string PlainSystem::obstacle_to_next_start(Cluster& cluster, const Node& node,
+                                                Deadline deadline) {
+  const auto started = cluster.nodes().first(static_cast<std::size_t>(node.id));
+  for (const Node& each : started) need_running(cluster, each);
+  const auto requests = [&](const Node& each) { return requests_to(cluster, each); };
+  std::string step = start_steps_.advance(started, requests, deadline);
+  const bool has_ready = !std::ranges::all_of(what_.start_steps, &StartStep::is_setup);
+  if (!step.empty() || has_ready) return step;
+  const std::unique_ptr<Client> client = plain_client(cluster, node);
+  const Completion read =
+      client->invoke(readiness_probe(what_), std::min(deadline, Clock::now() + answer_patience));
+  if (read.kind == Kind::ok) return {};
+  if (!refuses(cluster, node, *client)) return unanswered(node, *client, read.error);
+  // A follower may always refuse, but nobody can join a first node that does not lead yet.
+  return node.id == 1 ? node.name + " does not read: " + read.error : "";
+}
+
+void PlainSystem::await_ready(Cluster& cluster, Deadline deadline) {
+  await_no([&] { return find_obstacle(cluster, deadline); }, cluster.nodes().front(), deadline);
+}
+
+void PlainSystem::await_no(const std::function<std::string()>& find, const Node& first,
+                           Deadline deadline) try {
+  std::string obstacle = first.name + " was given no time to start";
   const Deadline began = Clock::now();
   while (left(deadline) > Nanos{0}) {
-    std::string found = find_obstacle(cluster, deadline);
+    std::string found = find();
     if (found.empty()) return;
     if (!rehearsed_ && is_protocol_error(found))
       throw EnvironmentError(what_.title + " is not ready: " + found);
@@ -303,6 +354,7 @@ Variables PlainSystem::variables(const Node& node, const fs::path& folder,
                  {"nodes", std::to_string(nodes)}});
   values.merge(release(node));
   values.merge(settings_.of(node));
+  values.try_emplace("index", std::to_string(node.id - 1));  // The file may have its own.
   return values;
 }
 
@@ -398,7 +450,7 @@ void PlainSystem::need_running(Cluster& cluster, const Node& node) const {
 // "" when there is none.
 std::string PlainSystem::find_obstacle(Cluster& cluster, Deadline deadline) {
   const auto requests = [&](const Node& node) { return requests_to(cluster, node); };
-  if (std::string step = start_steps_.advance(cluster, requests, deadline); !step.empty()) {
+  if (std::string step = start_steps_.advance(cluster.nodes(), requests, deadline); !step.empty()) {
     for (const Node& node : cluster.nodes()) need_running(cluster, node);
     return step;
   }

@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <filesystem>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -95,8 +96,8 @@ class PlainSystem : public System,
 
   // Of whom the lists tell when `node` is started.
   virtual std::vector<Node> listed(const Cluster& cluster, const Node& node);
-  // {joining}: nothing, but for who joins others that run.
-  virtual std::string joining(const Node& /*node*/) { return {}; }
+  // Whether it was added to a cluster that ran already.
+  virtual bool has_joined(const Node& /*node*/) { return false; }
   // {program} and {version} of one that is to be had in several.
   virtual Variables release(const Node& /*node*/) const { return {}; }
   // As the description's command prints it; `server`: {program}.
@@ -108,7 +109,10 @@ class PlainSystem : public System,
   std::string list_text(const DescribedList& list, const Cluster& cluster, const Node& node);
   Variables node_variables(const Cluster& cluster, const Node& node,
                            const std::filesystem::path& folder);
+  Node first_for(const Cluster& cluster, const Node& node);
   ClientCommand client_program() const;
+  void await_no(const std::function<std::string()>& find, const Node& first, Deadline deadline);
+  std::string obstacle_to_next_start(Cluster& cluster, const Node& node, Deadline deadline);
   void need_running(Cluster& cluster, const Node& node) const;
   std::string program(int line, const std::string& name) const;
   std::string complaint_of(const Cluster& cluster, const Node& node) const;
@@ -126,6 +130,7 @@ class PlainSystem : public System,
   StartSteps start_steps_{what_};
   Rehearsal rehearsal_{what_};
   std::size_t rehearsals_ = 0;
+  int started_in_order_ = 0;  // The id of the last.
   bool rehearsed_ = false;
   bool lacks_cas_ = false;    // The file assumes it, but the client program has none.
   std::string failed_trial_;  // The request at which the last rehearsal stopped.

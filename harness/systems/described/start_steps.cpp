@@ -5,22 +5,40 @@
 
 namespace clew {
 
-std::string StartSteps::advance(const Cluster& cluster,
-                                const std::function<NodeRequests(const Node&)>& requests_to,
+std::span<const Node> nodes_of(const StartStep& step, std::span<const Node> nodes) {
+  if (step.on == StartStep::On::all) return nodes;
+  return step.on == StartStep::On::others ? nodes.subspan(1) : nodes.first(1);
+}
+
+NodeRequests requests_for(const StartStep& step, const Node& node, std::span<const Node> nodes,
+                          std::size_t tries, const RequestsTo& requests_to) {
+  if (step.on == StartStep::On::any) return requests_to(nodes[tries % nodes.size()]);
+  if (!step.via_first) return requests_to(node);
+  NodeRequests requests = requests_to(nodes.front());
+  requests.variables = requests_to(node).variables;
+  return requests;
+}
+
+std::string StartSteps::advance(std::span<const Node> started, const RequestsTo& requests_to,
                                 Deadline deadline) {
-  for (; step_ < system_.start_steps.size(); ++step_, node_ = 0) {
-    const StartStep& step = system_.start_steps[step_];
-    for (; node_ < (step.on_each_node ? cluster.nodes().size() : 1); ++node_, searched_.clear()) {
-      const Node& node = cluster.nodes()[node_];
-      if (const std::string why = obstacle(step, requests_to(node), deadline); !why.empty())
-        return step.name + " (" + system_.place(step.line) + ") on " + node.name + ": " + why;
+  for (std::size_t i = 0; i < passed_.size(); ++i) {
+    const StartStep& step = system_.start_steps[i];
+    for (const Node& node : nodes_of(step, started).subspan(passed_[i])) {
+      const NodeRequests requests = requests_for(step, node, started, tries_++, requests_to);
+      const std::string why = obstacle(step, requests, step.is_setup && passed_[i] == 0, deadline);
+      if (!why.empty())
+        return step.name + " (" + system_.place(step.line) + ") on " + requests.node.name +
+               (step.via_first ? " for " + node.name : "") + ": " + why;
+      ++passed_[i];
+      tries_ = 0;
+      searched_.clear();
     }
   }
   return {};
 }
 
 std::string StartSteps::obstacle(const StartStep& step, const NodeRequests& requests,
-                                 Deadline deadline) {
+                                 bool notes_response, Deadline deadline) {
   constexpr Nanos longest_try = std::chrono::seconds(20);
   if (!step.log.empty())
     return has_logged(requests.cluster.machine(requests.node), step.log) ? "" : "no line matches";
@@ -28,7 +46,7 @@ std::string StartSteps::obstacle(const StartStep& step, const NodeRequests& requ
       requests.ask(step.request, {}, std::min(deadline, Clock::now() + longest_try));
   if (!reply.answer) return reply.error.empty() ? "no response" : reply.error;
   if (!passes(step, *reply.answer)) return "got " + reply.answer->text();
-  if (step.is_setup && requests.node.id == 1)
+  if (notes_response)
     setup_responses_ +=
         "; " + step.name + " (" + system_.place(step.line) + ") got " + reply.answer->raw();
   return {};

@@ -67,12 +67,18 @@ Line explain_step(Checkup& checkup, const StartStep& step, const std::string& ta
 
 bool check_step(Checkup& checkup, const StartStep& step, const std::string& table,
                 const std::string& key) {
-  for (const Node& node :
-       checkup.cluster.nodes().first(step.on_each_node ? checkup.cluster.nodes().size() : 1)) {
-    const NodeRequests requests = checkup.system.requests_to(checkup.cluster, node);
+  const auto requests_to = [&](const Node& node) {
+    return checkup.system.requests_to(checkup.cluster, node);
+  };
+  for (const Node& subject : nodes_of(step, checkup.cluster.nodes())) {
+    Node node = subject;  // The one that was asked last.
+    std::size_t tries = 0;
     DescribedReply reply;
     std::optional<Line> too_lenient;
     const bool passed = await_start(checkup, [&] {
+      const NodeRequests requests =
+          requests_for(step, subject, checkup.cluster.nodes(), tries++, requests_to);
+      node = requests.node;
       reply = requests.ask(step.request, {}, Clock::now() + checkup.start_patience());
       if (!reply.answer || !passes(step, *reply.answer)) return false;
       // With a rule, the author has decided: an error may say that all exists already.
