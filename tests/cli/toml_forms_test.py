@@ -1,6 +1,8 @@
 """Equivalent forms of each table of a TOML file give equivalent runs, in the simulator."""
 
+import hashlib
 import json
+import re
 
 from support.machine import require_cluster
 from toml_store import StoreCase, client_program, file_with
@@ -40,6 +42,12 @@ READINGS = {
     "[lists]": ['peers = { each = "{node}={address}:9000", between = "," }'],
     "[[ready]]": ['request = "GET /health"\nok = { at = "/up", is = true }', 'request = "GET /health"\nport = 8080'],
 }
+
+ITEMS = ['each = "/items"\nkey = "/key"\nvalue = "/value"', 'each = "/pairs"\nkey = "/0"\nvalue = "/1"',
+         'each = "/items"\nkey = { at = "/key64", base64 = true }\nvalue = { at = "/base64", base64 = true }',
+         'each = "/items"\nkey = "/suffix"\nvalue = "/text"']
+BOUNDS = ['"from": "{from}", "to": "{to}"', '"start": "{start}", "end": {end:string}'] * 2
+RESULTS = ['"/result"', '{ at = "/result" }', '"/text"', '{ at = "/base64", base64 = true }']
 
 
 def by_command(path):
@@ -121,3 +129,42 @@ class Forms(StoreCase):
         for name, tables in forms.items():
             with self.subTest(name):
                 self.assertEqual(self.play(tables), usual)
+
+    def test_ranges_and_transactions_give_the_same_history(self):
+        histories = []
+        for items, bounds, result, count in zip(ITEMS, BOUNDS, RESULTS, ["/deleted", "/text"] * 2, strict=True):
+            self.clew(file_with({
+                "[client.delete]": 'request = "DELETE /kv/{key}"\nabsent = 404',
+                "[client.range]": f"""request = "POST /range/{{key}}"\nbody = '{{{bounds}}}'\n{items}""",
+                "[client.scan]": f"""request = "POST /range/{{key}}"\nbody = '{{{bounds}, "limit": {{limit}} }}'\n{items}""",
+                "[client.delete-range]": f"""request = "DELETE /range/{{key}}"\nbody = '{{{bounds}}}'\nvalue = '{count}'""",
+                "[client.transact]": f'request = "POST /transact/{{key}}"\nbody = "{{value}}"\nvalue = {result}',
+            }), "test", "my.toml", "--cluster=sim", "--nodes=3", "--rate=100", "--seed=1", "--time-limit=4",
+                "--nemesis=kill:leader", "--nemesis-interval=1s", "--operations=all", "-q")
+            histories.append([json.loads(line) for line in self.history()])
+            self.assertEqual(histories[-1], histories[0], items)
+        self.assertLessEqual({"range", "scan", "delete-range", "transact"},
+                             {op["f"] for op in histories[0] if op["type"] == "ok" and op["value"]})
+
+    def test_settings_and_versions_reach_the_servers_alike(self):
+        script = '#!/bin/sh\necho "runs %s with $1$SIZE$(cat "$2" 2>/dev/null)"\nshift 2\nexec python3 -S "$@"\n'
+        for version in "1", "2":
+            (self.home / version).write_text(script % version)
+            (self.home / version).chmod(0o755)
+        digest = hashlib.sha256((self.home / "2").read_bytes()).hexdigest()
+        command = """command = ["%s", "%s", "{folder}/size", "{here}/store.py", "--name={node}", "--listen={address}",
+                                "--peers={peers}", "--data={data}"]\n"""
+        for versions, settings, service in (
+            ('1 = "{here}/1"\n2 = "{here}/2"', "size = [7, 8]", command % ("{program}", "{size}")),
+            (f'1.program = "{{here}}/1"\n2 = {{ program = "{{here}}/2", sha256 = "{digest}" }}', 'size.values = ["7", "8"]',
+             command % ("{here}/{version}", "") + 'environment.SIZE = "{size}"'),
+            ("\n".join(f'{it} = {{ fetch = "cp {{here}}/{{version}} it", program = "it" }}' for it in "12"),
+             "size = { values = [7, 8], per-node = true }", command % ("{program}", "") + 'files.size = "{size}"'),
+        ):
+            with self.subTest(versions):
+                (self.home / "aim.toml").write_text('fault = [{ fault = "kill", target = "n2", at = "1s", lasts = "100ms" }]')
+                self.clew(file_with({"[versions]": versions, "[settings]": settings, "[service]": service}),
+                          "test", "my.toml@2,n2=1", "--cluster=sim", "--nodes=3", "--rate=10", "--time-limit=3",
+                          "--schedule=aim.toml", "-q", CLEW_CACHE=str(self.home / "cache"))
+                self.assertEqual([re.findall("runs (.*)", self.log_of(node)) for node in ("n1", "n2", "n3")],
+                                 [["2 with 7"], ["1 with 7"] * 2, ["2 with 7"]])

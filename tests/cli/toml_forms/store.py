@@ -148,6 +148,33 @@ class Node:
         return 200, {"value": self.state["data"][key], "text": text, "index": self.state["stamp"][1],
                      "base64": base64.b64encode(text.encode()).decode()}
 
+    def apply_to_range(self, method, prefix, body):
+        data = self.state["data"]
+        start = body["start"] if "start" in body else prefix + body.get("from", "")
+        end = body["end"] if "end" in body else prefix + (body.get("to") or "\x7f")
+        keys = sorted(key for key in data if start <= key < end)[:body.get("limit") or None]
+        if method == "DELETE":
+            for key in keys:
+                del data[key]
+            self.change()
+            return 200, {"deleted": len(keys), "text": str(len(keys))}
+        items = [{"key": key, "suffix": key[len(prefix):], "key64": base64.b64encode(key.encode()).decode(),
+                  **self.read(key)[1]} for key in keys]
+        return 200, {"items": items, **({"pairs": [[key, data[key]] for key in keys]} if keys else {})}
+
+    def transact(self, prefix, body):
+        data = self.state["data"]
+        succeeded = all(data.get(prefix + key) == value if test == "=" else data.get(prefix + key, value) != value
+                        for key, test, value in body["if"])
+        result = {"succeeded": succeeded, "gets": []}
+        for step, key, *value in body["then" if succeeded else "else"]:
+            if step == "get":
+                result["gets"].append(data.get(prefix + key))
+            else:
+                self.apply(step.upper(), prefix + key, {"value": value and value[0]})
+        text = json.dumps(result, separators=(",", ":"))
+        return 200, {"result": result, "text": text, "base64": base64.b64encode(text.encode()).decode()}
+
     def change_members(self, what, body):
         members, learners = self.state["members"], self.state["learners"]
         name = body.get("name") or f"n{int(body['id']) + 1}"
@@ -193,7 +220,7 @@ class Node:
     async def respond(self, method, path, body):
         if page := self.local_page(path):
             return page
-        if not path.startswith(("/kv/", "/members/", "/setup")):
+        if not path.startswith(("/kv/", "/range/", "/transact/", "/members/", "/setup")):
             return 404, {"error": "not found"}
         if self.leader is None:
             return 503, {"error": "no leader"}
@@ -202,6 +229,8 @@ class Node:
         try:
             name = path.split("/")[-1]
             result = (self.apply(method, name, body) if path.startswith("/kv/") else
+                      self.apply_to_range(method, name, body) if path.startswith("/range/") else
+                      self.transact(name, body) if path.startswith("/transact/") else
                       self.change_members(name, body) if path.startswith("/members/") else (200, {"created": True}))
         except (KeyError, TypeError, ValueError):
             return 400, {"error": "bad request"}
