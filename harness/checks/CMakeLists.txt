@@ -1,6 +1,7 @@
-# A line for each check.
+# What checks share, and then a line for each.
 clew_library(clew_checks PLUGINS
   SOURCES
+    explained_panics.cpp member_agreement.cpp
     crash_states/crash_trial.cpp crash_states/oracle.cpp crash_states/probe.cpp
     crashes/crashes.cpp
     leaders/one_leader.cpp

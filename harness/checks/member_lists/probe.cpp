@@ -3,11 +3,8 @@
 #include <algorithm>
 #include <future>
 
-#include "checkers/oracles/excuses.h"
-#include "harness/fault_effects.h"
+#include "harness/error.h"
 #include "harness/util/text.h"
-#include "nemesis/schedule/recovery_check.h"
-#include "nemesis/schedule/scenarios.h"
 
 namespace clew {
 namespace {
@@ -43,18 +40,6 @@ MemberLists member_lists(Cluster& cluster, HasMembership& system, Deadline deadl
 
 }  // namespace
 
-bool must_agree_on_members(const std::vector<FaultRecord>& faults, std::size_t nodes) {
-  bool changed = false;
-  for (const FaultRecord& fault : faults) {
-    // A restart or a snapshot rebuilds a node's list.
-    changed = changed || (!round_of(fault).empty() && needs_recovery_check({fault}));
-    if (!effects_of(fault).changes_membership || fault.hit.is_nil()) continue;
-    if (!fault.error.empty()) return false;  // A node may have been left outside.
-    changed = true;
-  }
-  return changed && excuse_for_data(faults).empty() && excuse_for_silence(faults, nodes).empty();
-}
-
 MemberLists await_equal_member_lists(Cluster& cluster, System& system, Nanos request_timeout,
                                      Deadline deadline, const std::stop_token& stop) {
   auto* membership = dynamic_cast<HasMembership*>(&system);
@@ -69,12 +54,6 @@ MemberLists await_equal_member_lists(Cluster& cluster, System& system, Nanos req
 bool are_equal_lists(const MemberLists& lists) {
   return std::ranges::all_of(
       lists, [&](const auto& each) { return each.second == lists.begin()->second; });
-}
-
-bool must_agree_on_members(const LiveRun& run) {
-  return run.test_faults([&](const auto& faults) {
-    return must_agree_on_members(faults, run.setting.cluster.nodes().size());
-  });
 }
 
 // The next change or restart would cure a wrong list. Left alone, it fails the check at the end.

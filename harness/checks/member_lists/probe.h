@@ -4,6 +4,7 @@
 #include <stop_token>
 #include <vector>
 
+#include "harness/checks/member_agreement.h"
 #include "harness/checks/probe.h"
 #include "harness/fault_record.h"
 #include "harness/system.h"
@@ -29,11 +30,6 @@ struct MemberListProbe final : Probe {
   void after_round(const std::vector<FaultRecord>& round, const std::stop_token& stop) override;
   void examine() override;
 };
-
-// Whether these faults changed the membership or restarted a node in a scenario, and did nothing
-// that lets a node keep an old one.
-bool must_agree_on_members(const std::vector<FaultRecord>& faults, std::size_t nodes);
-bool must_agree_on_members(const LiveRun& run);
 
 // Asks every node until those that respond agree. Returns the last response of each.
 MemberLists await_equal_member_lists(Cluster& cluster, System& system, Nanos request_timeout,

@@ -25,7 +25,6 @@ namespace clew {
 namespace {
 
 constexpr std::size_t most_words = 200, most_panics = 1000, longest_structured_line = 2000;
-constexpr Nanos log_lag = std::chrono::seconds(1);
 
 // The words around the alarm: a line of a log may be long.
 std::string around(std::string_view text, std::size_t at) {
@@ -49,22 +48,6 @@ std::string reported_by(const std::string& node, const std::string& words) {
   std::string message = with_readable_log(words).substr(0, most_words);
   if (is_runtime_error(words) && !is_runtime_error(message)) message = words;
   return node + " reported '" + message + "'";
-}
-
-// A panic gets the time at which it was read. The logs are read to their end before a server
-// starts, so after a restart it is the new process that panics.
-Nanos lag_after(const FaultRecord& fault) {
-  const FaultEffects effects = effects_of(fault);
-  const bool has_restarted =
-      effects.ends_with_restart || (effects.changes_membership && fault.verified_healed);
-  return has_restarted && fault.error.empty() ? Nanos{0} : log_lag;
-}
-
-bool may_explain_panic(const FaultRecord& fault, const std::string& node, Nanos time) {
-  if (time < std::min(fault.due, fault.applied)) return false;
-  if (time - lag_after(fault) <= fault.healed) return may_end_server(fault, node);
-  return effects_of(fault).changes_membership ? ruins_data(fault, node)
-                                              : may_end_server_later(fault, node);
 }
 
 Outcome outcome_of_panic(const std::string& node, Nanos time,
@@ -127,19 +110,6 @@ bool is_about_torn_file(Nanos time, std::size_t times, const std::string& node,
 }
 
 }  // namespace
-
-bool is_inexcusable_panic(const std::string& node, Nanos now,
-                          const std::vector<FaultRecord>& faults) {
-  return std::ranges::none_of(faults, [&](const FaultRecord& fault) {
-    const FaultEffects effects = effects_of(fault);
-    if (fault.due == never) return false;
-    // Whom it hits may not be known yet, nor whether a membership change will fail.
-    if (now - lag_after(fault) <= fault.healed)
-      return effects.may_crash_server || effects.corrupts_data || effects.bends_timers ||
-             effects.changes_membership;
-    return may_explain_panic(fault, node, now);
-  });
-}
 
 void ServerHealth::hear(const std::string& node, std::string_view text, Nanos time) {
   const Alarm* alarm = alarm_in(text, alarms_);

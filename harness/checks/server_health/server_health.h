@@ -10,6 +10,7 @@
 #include "checkers/scan.h"
 #include "checkers/verdict.h"
 #include "harness/alarm.h"
+#include "harness/checks/explained_panics.h"
 #include "harness/fault_record.h"
 #include "harness/history.h"
 
@@ -78,10 +79,5 @@ class ServerHealth final : public EventScan {
   } unsited_{};
   std::string site_before_{};  // What the last line said of a panic that follows it.
 };
-
-// During a run: whether a panic at `now` will be a finding, whatever becomes of the faults that
-// have begun.
-bool is_inexcusable_panic(const std::string& node, Nanos now,
-                          const std::vector<FaultRecord>& faults);
 
 }  // namespace clew

@@ -1,6 +1,6 @@
 #include "harness/checks/transfers/probe.h"
 
-#include "harness/checks/member_lists/probe.h"
+#include "harness/checks/member_agreement.h"
 #include "harness/error.h"
 #include "harness/secrets/redact.h"
 #include "nemesis/election.h"

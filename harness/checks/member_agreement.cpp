@@ -1,0 +1,28 @@
+#include "harness/checks/member_agreement.h"
+
+#include "checkers/oracles/excuses.h"
+#include "harness/fault_effects.h"
+#include "nemesis/schedule/recovery_check.h"
+#include "nemesis/schedule/scenarios.h"
+
+namespace clew {
+
+bool must_agree_on_members(const std::vector<FaultRecord>& faults, std::size_t nodes) {
+  bool changed = false;
+  for (const FaultRecord& fault : faults) {
+    // A restart or a snapshot rebuilds a node's list.
+    changed = changed || (!round_of(fault).empty() && needs_recovery_check({fault}));
+    if (!effects_of(fault).changes_membership || fault.hit.is_nil()) continue;
+    if (!fault.error.empty()) return false;  // A node may have been left outside.
+    changed = true;
+  }
+  return changed && excuse_for_data(faults).empty() && excuse_for_silence(faults, nodes).empty();
+}
+
+bool must_agree_on_members(const LiveRun& run) {
+  return run.test_faults([&](const auto& faults) {
+    return must_agree_on_members(faults, run.setting.cluster.nodes().size());
+  });
+}
+
+}  // namespace clew
