@@ -37,6 +37,28 @@ void print(const std::vector<Item>& items, const std::string& indent = "") {
   }
 }
 
+void print_lines(const std::vector<Item>& items, const std::string& indent = "") {
+  for (const Item& item : items)
+    std::printf("%s%-18s %s\n", indent.c_str(), item.name.c_str(), item.summary.c_str());
+}
+
+// The details of all systems fill several screens.
+void print_catalogue(const std::string& what, const Voice& voice, const std::string& indent = "") {
+  if (what != "systems" || voice.verbose) {
+    print(catalogue(what), indent);
+    return;
+  }
+  print_lines(catalogue(what), indent);
+  std::printf("\n%sFor workloads, modes and versions: clew list systems NAME\n", indent.c_str());
+}
+
+std::vector<Item> one_system(const std::string& name) {
+  versions(name);  // Loads a file from any folder, and rejects an unknown name.
+  std::vector<Item> items = catalogue("systems");
+  std::erase_if(items, [&](const Item& item) { return item.name != name; });
+  return items;
+}
+
 std::vector<Item> bug_items() {
   std::vector<Item> items;
   for (const PublishedBug& bug : published_bugs())
@@ -80,13 +102,12 @@ class ListCommand final : public Subcommand {
         .add("what", &what_, "WHAT",
              "what to list; default: everything but versions, bugs and scenarios")
         .one_of(lists);
-    options.add("system", &system_, "SYSTEM", "list only this system's versions");
+    options.add("system", &system_, "SYSTEM", "with systems: show the details of this one; with versions: list only its own");
   }
 
   int run(const Invocation& call) override {
-    if (!system_.empty() && what_ != "versions")
-      throw UsageError("'" + system_ + "' was not expected; only versions are listed " +
-                       "by system: clew list versions " + system_);
+    if (!system_.empty() && what_ != "versions" && what_ != "systems")
+      throw UsageError("'" + system_ + "' was not expected; only systems and versions are " + "listed by system: clew list versions " + system_);
     if (what_ == "versions" || what_ == "bugs" || what_ == "scenarios") {
       const std::vector<Item> items = what_ == "bugs"        ? bug_items()
                                       : what_ == "scenarios" ? scenario_items()
@@ -94,9 +115,12 @@ class ListCommand final : public Subcommand {
       if (call.voice.json) {
         std::printf("%s\n", to_json(to_value(items)).c_str());
       } else {
-        for (const Item& item : items)
-          std::printf("%-18s %s\n", item.name.c_str(), item.summary.c_str());
+        print_lines(items);
       }
+    } else if (!system_.empty() && call.voice.json) {
+      std::printf("%s\n", to_json(to_value(one_system(system_))).c_str());
+    } else if (!system_.empty()) {
+      print(one_system(system_));
     } else if (call.voice.json) {
       Value::Object all;
       for (const std::string& each : catalogues())
@@ -105,11 +129,11 @@ class ListCommand final : public Subcommand {
                                                 : to_value(catalogue(what_)))
                               .c_str());
     } else if (!what_.empty()) {
-      print(catalogue(what_));
+      print_catalogue(what_, call.voice);
     } else {
       for (const std::string& each : catalogues()) {
         std::printf("%s%s\n", each == catalogues().front() ? "" : "\n", each.c_str());
-        print(catalogue(each), "  ");
+        print_catalogue(each, call.voice, "  ");
       }
     }
     return 0;

@@ -68,7 +68,7 @@ TEST(Manual, HelpShowsTheOptionsOfTheChosenSystemAndWorkloadAndNoOthers) {
 }
 
 TEST(Manual, TheListOfSystemsTellsWhatFits) {
-  const std::string systems = testing::clew({"list", "systems"}).out;
+  const std::string systems = testing::clew({"list", "systems", "--verbose"}).out;
   EXPECT_TRUE(std::regex_search(systems, std::regex("fits +append, bank, config"))) << systems;
   EXPECT_TRUE(
       std::regex_search(testing::clew({"list", "workloads"}).out, std::regex("fits +etcd")));

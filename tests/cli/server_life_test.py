@@ -79,7 +79,7 @@ class Files(Case):
 
     def test_shipped_systems_are_found_by_name(self):
         self.environment["CLEW_CACHE"] = str(self.home / "cache")
-        listed = self.clew("list", "systems")
+        listed = self.clew("list", "systems", "--verbose")
         self.assertNotIn("cannot be used", listed)
         for name in "kafka", "maelstrom", "mongodb", "postgres", "pysyncobj", "rabbitmq", "redis-cluster":
             self.assertIn(f"{name}.toml", listed.replace(" ", ""))

@@ -4,6 +4,7 @@ No cluster is started here. tests/cli/your_own_test.cpp runs the tutorial on a r
 """
 
 import collections
+import json
 import os
 import re
 import shlex
@@ -112,20 +113,21 @@ def commands(text, folder):
                 yield line.removeprefix("$ ")
 
 
-class Commands(unittest.TestCase):
-    def clew(self, words, folder):
-        return subprocess.run(
-            [Path(os.environ["CLEW_BINARY"]).resolve(), *words],
-            cwd=folder,
-            env={"PATH": os.environ["PATH"], "HOME": str(folder)},
-            stdin=subprocess.DEVNULL,
-            capture_output=True,
-            encoding="utf-8",
-            errors="replace",
-            timeout=120,
-            check=False,
-        )
+def clew(words, folder):
+    return subprocess.run(
+        [Path(os.environ["CLEW_BINARY"]).resolve(), *words],
+        cwd=folder,
+        env={"PATH": os.environ["PATH"], "HOME": str(folder)},
+        stdin=subprocess.DEVNULL,
+        capture_output=True,
+        encoding="utf-8",
+        errors="replace",
+        timeout=120,
+        check=False,
+    )
 
+
+class Commands(unittest.TestCase):
     def check(self, line, folder):
         program, *words = words_of(line)
         if words[0] in SCRIPT_COMMANDS:
@@ -136,13 +138,13 @@ class Commands(unittest.TestCase):
         if words[0] in QUICK or {"--dry-run", "--print-config", "--help"} & set(words):
             stated = re.search(r"# exit (\d+)$", line)
             expected = int(stated[1]) if stated else 0
-            result = self.clew(words, folder)
+            result = clew(words, folder)
         else:
             # A dry run also checks faults, schedules and TOML files. Other machines are left alone.
             dry = words[0] in ("test", "test-all") and not {"--cluster", "--existing"} & set(words)
-            result = self.clew([words[0], "--dry-run", *words[1:]], folder) if dry else None
+            result = clew([words[0], "--dry-run", *words[1:]], folder) if dry else None
             if result is None or result.returncode == ENVIRONMENT_ERROR:  # Such as a machine without FUSE.
-                result = self.clew([words[0], "--print-config", *words[1:]], folder)
+                result = clew([words[0], "--print-config", *words[1:]], folder)
         self.assertEqual(result.returncode, expected, result.stderr + result.stdout[:1000])
 
     def test_commands_of_each_page(self):
@@ -176,6 +178,33 @@ class Commands(unittest.TestCase):
         for line in [*wrong, "clew list  # exit 1"]:
             with tempfile.TemporaryDirectory() as name, self.subTest(line), self.assertRaises(AssertionError):
                 self.check(line, Path(name))
+
+
+class Help(unittest.TestCase):
+    def output(self, *words, code=0):
+        with tempfile.TemporaryDirectory() as folder:
+            result = clew(words, folder)
+        self.assertEqual(result.returncode, code, result.stderr)
+        return result.stderr if code else result.stdout
+
+    def test_commands_come_once_in_the_order_of_the_guides(self):
+        shown = re.findall(r"(?m)^  ([a-z-]+)  ", self.output("help"))
+        self.assertCountEqual(shown, [it["name"] for it in json.loads(self.output("manual", "--json"))["commands"]])
+        path = ["new", "test", "explore", "replay", "test-all", "certify", "convert"]
+        self.assertEqual([name for name in shown if name in path], path)
+
+    def test_each_system_has_one_line(self):
+        lines = self.output("list", "systems").split("\n\n")[0].splitlines()
+        systems = json.loads(self.output("list", "systems", "--json"))
+        self.assertEqual([line.split(maxsplit=1) for line in lines], [[it["name"], it["summary"]] for it in systems])
+
+    def test_a_named_system_has_its_details(self):
+        text = self.output("list", "systems", "etcd")
+        self.assertIn("--serializable", text)
+        self.assertEqual(re.findall(r"(?m)^\S+", text), ["etcd"])
+        for name in "kafka", str(ROOT / "harness/systems/described/example/redis.toml"):
+            self.assertEqual([it["name"] for it in json.loads(self.output("list", "systems", name, "--json"))], [name])
+        self.assertIn("did you mean 'etcd'", self.output("list", "systems", "etdc", code=254))
 
 
 class Readme(unittest.TestCase):

@@ -32,6 +32,7 @@ constexpr std::array exit_codes{
 };
 
 constexpr std::array variables{
+    Fact{"CLEW_CACHE", "the absolute path of the folder for downloads; default: ~/.cache/clew"},
     Fact{"NO_COLOR", "if not empty, no colour unless --color=always"},
     Fact{"CLICOLOR_FORCE, FORCE_COLOR", "if neither empty nor 0, colour even into a pipe"},
     Fact{"CI, GITHUB_ACTIONS, GITLAB_CI, BUILDKITE",
@@ -62,6 +63,19 @@ constexpr std::array examples{
     Fact{"clew replay latest --test-count 5", "repeat the newest run five times"},
     Fact{"clew test-all nightly.toml --shard 2/5", "run the second of five shards of a matrix"},
     Fact{"clew prune --keep 20,30d,5GB", "compress older runs and delete those beyond the limits"},
+};
+
+// The order of `clew help`, which is that of the guides. Any other command comes last.
+struct CommandGroup {
+  std::string_view title;
+  std::array<std::string_view, 4> commands;
+};
+constexpr std::array command_groups{
+    CommandGroup{"Describe your store", {"new", "doctor", "list"}},
+    CommandGroup{"Find bugs", {"test", "explore", "check"}},
+    CommandGroup{"Understand a finding and verify its fix", {"minimize", "explain", "replay", "reproduce"}},
+    CommandGroup{"Run every night", {"test-all", "collect", "serve", "prune"}},
+    CommandGroup{"Certify a release", {"certify"}},
 };
 
 // Of `clew test`, whose --help leaves the others to --help-all.
@@ -173,6 +187,23 @@ std::string examples_of(const std::string& command) {
   return out.empty() ? out : "\nExamples\n" + out;
 }
 
+std::string grouped_commands(std::vector<CommandRow> rest) {
+  std::string out;
+  for (const CommandGroup& group : command_groups) {
+    std::string entries;
+    for (const std::string_view name : group.commands) {
+      const auto command = std::ranges::find(rest, name, &CommandRow::name);
+      if (command == rest.end()) continue;  // clew-etcd has only `test`.
+      entries += entry(command->name, command->summary);
+      rest.erase(command);
+    }
+    if (!entries.empty()) out += "\n" + std::string(group.title) + "\n" + entries;
+  }
+  if (!rest.empty()) out += "\nOther commands\n";
+  for (const CommandRow& command : rest) out += entry(command.name, command.summary);
+  return out;
+}
+
 // Roff reads backslashes anywhere, dots and quotes at the start of a line; a bare - is a hyphen,
 // which cannot be pasted as an option.
 std::string roff(std::string_view text) {
@@ -278,8 +309,7 @@ std::string two_columns(const std::string& title, const std::string& text, std::
 
 std::string help_text(const CommandTable& table) {
   std::string out = wrapped(table.summary, 0) + "\n" + examples_of("") +
-                    "\nUsage: clew COMMAND [OPTION]...\n\nCommands\n";
-  for (const CommandRow& command : table.commands) out += entry(command.name, command.summary);
+                    "\nUsage: clew COMMAND [OPTION]...\n" + grouped_commands(table.commands);
   out += "\nExit codes\n";
   for (const Fact& fact : exit_codes) out += entry(std::string(fact.what), std::string(fact.says));
   return out +

@@ -85,12 +85,11 @@ std::vector<SshNode> read_nodes(const std::string& file) {
 }  // namespace
 
 void add_ssh_options(OptionSet& options, SshOptions& ssh) {
-  options.group("Machines over SSH");
   options
       .add("--cluster", &ssh.cluster, "PLACE",
-           "where the nodes run: in the lab on this machine, in virtual time (docs/simulator.md), "
-           "or on machines reached by SSH (docs/ssh.md)")
-      .one_of({"lab", "sim", "ssh"});
+           "where the nodes run: in the lab on this machine, in the simulator's virtual time, "
+"or on machines reached by SSH").one_of({"lab", "sim", "ssh"});
+  options.group("Machines over SSH");
   options.add("--username", &ssh.access.user, "USER", "login name; default: from ~/.ssh/config");
   options.add("--private-key", &ssh.private_key, "FILE",
               "a key to try before those of ssh-agent and ~/.ssh");
