@@ -102,12 +102,14 @@ class ListCommand final : public Subcommand {
         .add("what", &what_, "WHAT",
              "what to list; default: everything but versions, bugs and scenarios")
         .one_of(lists);
-    options.add("system", &system_, "SYSTEM", "with systems: show the details of this one; with versions: list only its own");
+    options.add("system", &system_, "SYSTEM",
+                "with systems: show the details of this one; with versions: list only its own");
   }
 
   int run(const Invocation& call) override {
     if (!system_.empty() && what_ != "versions" && what_ != "systems")
-      throw UsageError("'" + system_ + "' was not expected; only systems and versions are " + "listed by system: clew list versions " + system_);
+      throw UsageError("'" + system_ + "' was not expected; only systems and versions are " +
+                       "listed by system: clew list versions " + system_);
     if (what_ == "versions" || what_ == "bugs" || what_ == "scenarios") {
       const std::vector<Item> items = what_ == "bugs"        ? bug_items()
                                       : what_ == "scenarios" ? scenario_items()

@@ -7,8 +7,8 @@
 #include "checkers/oracles/excuses.h"
 #include "checkers/oracles/symptoms.h"
 #include "harness/checks/check.h"
-#include "harness/checks/probe.h"
 #include "harness/checks/explained_panics.h"
+#include "harness/checks/probe.h"
 #include "harness/fault_effects.h"
 #include "harness/known_issue.h"
 

@@ -88,7 +88,8 @@ void add_ssh_options(OptionSet& options, SshOptions& ssh) {
   options
       .add("--cluster", &ssh.cluster, "PLACE",
            "where the nodes run: in the lab on this machine, in the simulator's virtual time, "
-"or on machines reached by SSH").one_of({"lab", "sim", "ssh"});
+           "or on machines reached by SSH")
+      .one_of({"lab", "sim", "ssh"});
   options.group("Machines over SSH");
   options.add("--username", &ssh.access.user, "USER", "login name; default: from ~/.ssh/config");
   options.add("--private-key", &ssh.private_key, "FILE",
