@@ -27,7 +27,7 @@ void Consensus::tick(Time now) {
   }
   if (!is_member() && log_.changed() <= commit_) return follow(term());
   const bool alone = of_majority(&Peer::heard, now_) + 2 * settings_.election < now_;
-  if (deposed_ || (alone && !settings_.has(Bug::leads_without_majority))) return follow(term());
+  if (deposed_ || (alone && !settings_.errs(Bug::leads_without_majority))) return follow(term());
   if (now_ >= sent_ + settings_.heartbeat) has_news_ = true;
 }
 
@@ -63,8 +63,8 @@ Effects Consensus::take() {
   const bool only_votes =
       std::all_of(effects_.records.begin(), effects_.records.end(),
                   [](const Record& each) { return std::holds_alternative<Vote>(each); });
-  effects_.sync = !effects_.records.empty() && !settings_.has(Bug::answers_before_sync) &&
-                  !(only_votes && settings_.has(Bug::votes_unsynced));
+  effects_.sync = !effects_.records.empty() && !settings_.errs(Bug::answers_before_sync) &&
+                  !(only_votes && settings_.errs(Bug::votes_unsynced));
   return std::exchange(effects_, {});
 }
 
@@ -72,8 +72,8 @@ Effects Consensus::take() {
 
 void Consensus::follow(Term term) {
   if (term > this->term()) record(Vote{.term = term});
-  if (leads() && settings_.has(Bug::leads_on_in_new_terms)) return;
-  deposed_ = leads() && settings_.has(Bug::steps_down_later) && !deposed_;
+  if (leads() && settings_.errs(Bug::leads_on_in_new_terms)) return;
+  deposed_ = leads() && settings_.errs(Bug::steps_down_later, !deposed_) && !deposed_;
   if (deposed_) return;
   role_ = Role::follower;
   leader_ = 0;
@@ -92,7 +92,7 @@ void Consensus::campaign(bool trial, bool sent) {
   leader_ = 0;
   trial_ = trial;
   if (!trial) record(Vote{.term = term() + 1, .candidate = settings_.self});
-  if (!settings_.has(Bug::keeps_old_votes)) votes_.clear();
+  if (!settings_.errs(Bug::keeps_old_votes, votes_.size() > 1)) votes_.clear();
   votes_.insert(settings_.self);
   wait_for_leader();
   for (const auto& [id, where] : log_.members())
@@ -116,8 +116,8 @@ void Consensus::count_votes() {
 void Consensus::on_ask_vote(const Message& message) {
   const bool knows_all =
       std::tuple(message.log_term, message.index) >= std::tuple(log_.last_term(), log_.last()) ||
-      settings_.has(Bug::votes_for_stale_logs) ||
-      (message.yes && settings_.has(Bug::successors_need_no_log));
+      settings_.errs(Bug::votes_for_stale_logs) ||
+      (message.yes && settings_.errs(Bug::successors_need_no_log));
   const NodeId candidate = log_.vote().candidate;
   const bool free = message.trial || candidate == 0 || candidate == message.from;
   const bool yes = knows_all && free;
@@ -144,14 +144,15 @@ void Consensus::lead() {
   // What of earlier terms is committed shows only when an entry of its own is: reads wait for it.
   if (!settings_.has(Bug::commits_old_terms) && !settings_.has(Bug::reads_before_first_commit))
     append({});
-  settled_ = settings_.has(Bug::reads_before_first_commit) ? 0 : log_.last();
+  settled_ =
+      settings_.errs(Bug::reads_before_first_commit, commit_ < log_.last()) ? 0 : log_.last();
 }
 
 // ---- The log
 
 void Consensus::record(Record record) {
   log_.redo(record);
-  if (std::holds_alternative<Vote>(record) && settings_.has(Bug::forgets_votes)) return;
+  if (std::holds_alternative<Vote>(record) && settings_.errs(Bug::forgets_votes)) return;
   effects_.records.push_back(std::move(record));
 }
 
@@ -207,14 +208,16 @@ void Consensus::on_append(const Message& message) {
   heard_ = now_;
   wait_for_leader();
 
-  if (settings_.has(Bug::commits_unchecked_log))
-    commit_ = std::max(commit_, std::min(message.commit, log_.last()));
   Message answer{.kind = Message::Kind::appended, .sent = message.sent};
   // What a snapshot covers was committed, and so it fits.
   const bool fits =
       message.index < log_.snapshot().index ||
       (message.index <= log_.last() &&
-       (log_.term(message.index) == message.log_term || settings_.has(Bug::appends_anywhere)));
+       (log_.term(message.index) == message.log_term || settings_.errs(Bug::appends_anywhere)));
+  const Index unchecked = std::min(message.commit, log_.last());
+  const Index checked = fits ? message.index + message.entries.size() : 0;
+  if (settings_.errs(Bug::commits_unchecked_log, unchecked > std::max(commit_, checked)))
+    commit_ = std::max(commit_, unchecked);
   if (!fits) {  // Goes back a whole term at once.
     answer.index = std::min(message.index - 1, log_.last());
     const Term wrong = log_.term(message.index);
@@ -226,7 +229,9 @@ void Consensus::on_append(const Message& message) {
   for (const Entry& entry : message.entries) {
     ++index;
     const bool known = index <= log_.snapshot().index || log_.term(index) == entry.term;
-    if (!known || settings_.has(Bug::cuts_what_fits)) record(Append{index, entry});
+    if (!known ||
+        settings_.errs(Bug::cuts_what_fits, message.index + message.entries.size() < log_.last()))
+      record(Append{index, entry});
   }
   // No further: behind `index` there may still be what an earlier leader left.
   commit_ = std::max(commit_, std::min(message.commit, index));
@@ -244,7 +249,7 @@ void Consensus::on_snapshot(const Message& message) {
     const Snapshot snapshot{message.index, message.log_term, message.data, message.members};
     record(snapshot);
     commit_ = taken_ = snapshot.index;
-    if (!settings_.has(Bug::snapshot_without_state)) effects_.restore = snapshot;
+    if (!settings_.errs(Bug::snapshot_without_state)) effects_.restore = snapshot;
   }
   send(
       message.from,
@@ -255,14 +260,18 @@ void Consensus::on_appended(const Message& message) {
   if (!leads()) return;
   Peer& peer = peers_[message.from];
   peer.heard = now_;
-  peer.confirmed =
-      settings_.has(Bug::late_answers_confirm) ? sent_ : std::max(peer.confirmed, message.sent);
-  if (settings_.has(Bug::sent_is_received)) peer.has = peer.next - 1;
+  peer.confirmed = settings_.errs(Bug::late_answers_confirm,
+                                  !reads_.empty() && message.sent <= reads_.back().asked &&
+                                      reads_.back().asked < sent_)
+                       ? sent_
+                       : std::max(peer.confirmed, message.sent);
+  if (settings_.errs(Bug::sent_is_received, !message.yes || message.index < peer.next - 1))
+    peer.has = peer.next - 1;
   if (message.yes) {
     peer.has = std::max(peer.has, message.index);
     peer.next = std::max(peer.next, peer.has + 1);
     if (peer.next <= log_.last()) send_append(message.from, peer);  // What no message had room for.
-  } else if (!settings_.has(Bug::never_steps_back)) {
+  } else if (!settings_.errs(Bug::never_steps_back)) {
     peer.next = message.index + 1;
     send_append(message.from, peer);
   }
@@ -273,10 +282,11 @@ void Consensus::on_appended(const Message& message) {
 // Entries of earlier terms are committed by one of this term that follows them, never by count: a
 // later leader may still replace them (figure 8 of the paper).
 void Consensus::advance_commit() {
-  const Index index =
-      settings_.has(Bug::commits_alone) ? log_.last() : of_majority(&Peer::has, log_.last());
+  const Index index = settings_.errs(Bug::commits_alone, commit_ < log_.last())
+                          ? log_.last()
+                          : of_majority(&Peer::has, log_.last());
   if (index <= commit_) return;
-  if (log_.term(index) != term() && !settings_.has(Bug::commits_old_terms)) return;
+  if (log_.term(index) != term() && !settings_.errs(Bug::commits_old_terms)) return;
   commit_ = index;
   has_news_ = true;
 }
@@ -290,8 +300,10 @@ void Consensus::compact(Index index, std::string state) {
 // Two majorities always share a node while only one member comes or goes at a time. So the change
 // before must be committed; and only once an entry of its own is does a leader know of all changes.
 bool Consensus::change(const Members& members) {
-  const bool may = log_.changed() <= commit_ || settings_.has(Bug::changes_members_twice_at_once);
-  const bool knows = settled_ <= commit_ || settings_.has(Bug::changes_members_too_early);
+  const bool may =
+      log_.changed() <= commit_ || settings_.errs(Bug::changes_members_twice_at_once, leads());
+  const bool knows =
+      settled_ <= commit_ || settings_.errs(Bug::changes_members_too_early, leads() && may);
   if (!leads() || !may || !knows) return false;
   meet(members);
   append({.members = members});
@@ -337,7 +349,7 @@ void Consensus::on_ask_read(NodeId from, std::uint64_t ticket) {
 }
 
 void Consensus::answer_reads() {
-  const bool at_once = has_lease() || settings_.has(Bug::reads_alone);
+  const bool at_once = has_lease() || settings_.errs(Bug::reads_alone, !reads_.empty());
   const Time confirmed = of_majority(&Peer::confirmed, sent_ + Time(1));
   std::erase_if(reads_, [&](const Read& read) {
     if (!at_once && confirmed <= read.asked) return false;
@@ -353,7 +365,7 @@ void Consensus::answer_reads() {
 // Who answered a message votes for nobody else until an election timeout has passed since it came,
 // which was after it was sent. A tenth is left for clocks that do not run alike.
 bool Consensus::has_lease() const {
-  const bool from_answer = settings_.has(Bug::lease_from_answer);
+  const bool from_answer = settings_.errs(Bug::lease_from_answer, !reads_.empty());
   if (handed_over_ || (!settings_.lease && !from_answer)) return false;
   return now_ < of_majority(from_answer ? &Peer::heard : &Peer::confirmed, now_) +
                     settings_.election * 9 / 10;

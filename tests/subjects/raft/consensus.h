@@ -25,8 +25,14 @@ struct Settings {
   bool lease = false;  // The leader reads without asking while nobody else can have been elected.
   std::uint64_t seed = 1;  // Of the election timeouts.
   Bug bug = Bug::none;
+  void (*on_wrong_branch)(Bug) = nullptr;
 
   bool has(Bug which) const { return bug == which; }
+  // has(), which also reports the bug if a correct node would now act differently.
+  bool errs(Bug which, bool differs = true) const {
+    if (has(which) && differs && on_wrong_branch != nullptr) on_wrong_branch(which);
+    return has(which);
+  }
 };
 
 // What has to be done now, in this order.

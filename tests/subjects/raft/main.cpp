@@ -22,7 +22,7 @@ constexpr std::string_view usage =
     "usage: clew-raft --name n1 --data DIR --peers n1=ADDRESS:PORT,n2=...\n"
     "   or: clew-raft --name n6 --data DIR --join NUMBER --listen ADDRESS:PORT\n"
     "  [--listen ADDRESS:PORT] [--heartbeat MS] [--election MS] [--snapshot-every ENTRIES] "
-    "[--batch ENTRIES] [--lease yes] [--bug M4]\n";
+    "[--batch ENTRIES] [--lease yes] [--bug M4] [--log-bug yes]\n";
 
 std::atomic<bool> stopped = false;
 
@@ -61,7 +61,7 @@ std::map<std::string, std::string, std::less<>> parse(int argc, char** argv) {
   std::map<std::string, std::string, std::less<>> given{
       {"name", ""},     {"data", ""},        {"peers", ""},       {"listen", ""},
       {"join", ""},     {"heartbeat", "50"}, {"election", "300"}, {"snapshot-every", "200"},
-      {"batch", "256"}, {"lease", ""},       {"bug", ""}};
+      {"batch", "256"}, {"lease", ""},       {"bug", ""},         {"log-bug", ""}};
   for (int i = 1; i < argc; ++i) {
     std::string_view word = argv[i];
     if (!word.starts_with("--")) throw std::runtime_error(std::string(usage));
@@ -85,6 +85,7 @@ void run(int argc, char** argv) {
                     .lease = !given.at("lease").empty(),
                     .seed = std::hash<std::string>{}(given.at("name")),
                     .bug = bug_named(given.at("bug"))};
+  if (!given.at("log-bug").empty()) settings.on_wrong_branch = raft::log_wrong_branch;
   const std::string name = given.at("name") + "=";
   std::string where = given.at("listen").empty() ? "" : name + given.at("listen");
   if (const std::string& join = given.at("join"); !join.empty()) {

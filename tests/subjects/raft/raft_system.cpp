@@ -105,8 +105,9 @@ class RaftSystem final : public System,
  public:
   static constexpr std::string_view name = "raft";
   static constexpr std::string_view summary = "a small Raft that makes mistakes on demand";
-  static constexpr std::array<OptionSpec, 7> options{{
+  static constexpr std::array<OptionSpec, 8> options{{
       {"bug", OptionSpec::Kind::text, "", "the mistake it makes, by its id in bugs.h: M1"},
+      {"log-bug", OptionSpec::Kind::flag, "", "a node logs when the bug's wrong branch runs"},
       {"lease", OptionSpec::Kind::flag, "", "the leader reads by lease, not by asking the others"},
       {"stale", OptionSpec::Kind::flag, "", "reads ask one node only"},
       {"heartbeat", OptionSpec::Kind::duration, "50ms", "of the leader"},
@@ -138,6 +139,7 @@ class RaftSystem final : public System,
             CLEW_RAFT_BINARY, "--name=" + node.name, "--data=" + cluster.data_dir(node).string(),
             "--heartbeat=" + milliseconds("heartbeat"), "--election=" + milliseconds("election"),
             "--snapshot-every=" + given_.text("snapshot-every"), "--bug=" + given_.text("bug")}};
+    if (given_.flag("log-bug")) command.argv.emplace_back("--log-bug=yes");
     if (given_.flag("lease")) command.argv.emplace_back("--lease=yes");
     const std::lock_guard lock(mutex_);
     const std::vector<std::string>& own =

@@ -30,9 +30,9 @@ void Replica::request(std::uint64_t client, const Request& request, Time now) {
   const Waiting waiting{.client = client, .request = request, .since = now, .asked = now};
   const bool reads = request.kind == Request::Kind::read;
   if (request.kind == Request::Kind::stale_read ||
-      (reads && settings_.has(Bug::followers_read_alone) && !consensus_.leads()))
+      (reads && !consensus_.leads() && settings_.errs(Bug::followers_read_alone)))
     return answer_read(waiting);
-  if (request.old && settings_.has(Bug::compares_too_early)) {
+  if (request.old && settings_.errs(Bug::compares_too_early)) {
     const std::string* value = store_.find(request.key);
     if (value == nullptr || *value != *request.old) return answer(client, Answer::Kind::differs);
   }
@@ -84,7 +84,8 @@ Work Replica::take() {
   for (const Effects::Committed& each : effects.committed) apply(each.index, each.entry);
   for (const Effects::ReadPoint& each : effects.reads)
     if (const auto it = waiting_.find(each.ticket); it != waiting_.end())
-      it->second.point = settings_.has(Bug::reads_before_apply) ? 0 : each.index;
+      it->second.point =
+          settings_.errs(Bug::reads_before_apply, each.index > applied_) ? 0 : each.index;
   answer_reads();
   return {.records = std::move(effects.records),
           .sync = effects.sync,
@@ -96,7 +97,10 @@ void Replica::apply(Index index, const Entry& entry) {
   applied_ = index;
   if (!entry.command.empty()) {
     Command command = Command::decode(entry.command);
-    if (settings_.has(Bug::followers_do_not_compare) && !consensus_.leads()) command.old.reset();
+    const std::string* held = command.old ? store_.find(command.key) : nullptr;
+    const bool differs = command.old && (held == nullptr || *held != *command.old);
+    if (!consensus_.leads() && settings_.errs(Bug::followers_do_not_compare, differs))
+      command.old.reset();
     if (settings_.has(Bug::applies_twice)) command.session = index;
     const Store::Outcome outcome = store_.apply(command);
     // Without an outcome of its own a repeated command leaves its client without one, too.
@@ -111,9 +115,9 @@ void Replica::apply(Index index, const Entry& entry) {
   digests_.push_back(store_.digest());
   if (digests_.size() > most_digests) digests_.pop_front();
   if (index < consensus_.log().snapshot().index + settings_.snapshot_every) return;
-  const bool ahead = settings_.has(Bug::snapshot_ahead_of_state);
+  const bool ahead = settings_.errs(Bug::snapshot_ahead_of_state, consensus_.commit() > index);
   consensus_.compact(ahead ? consensus_.commit() : index,
-                     store_.save(!settings_.has(Bug::snapshot_without_sessions)));
+                     store_.save(!settings_.errs(Bug::snapshot_without_sessions)));
 }
 
 void Replica::answer_reads() {

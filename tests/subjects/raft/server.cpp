@@ -64,6 +64,8 @@ void log_changes(const std::vector<Record>& records, Index last) {
 
 }  // namespace
 
+void log_wrong_branch(Bug bug) { log_line("takes the wrong branch of " + std::string(id_of(bug))); }
+
 Server::Server(const Settings& settings, const std::string& where,
                const std::filesystem::path& data)
     : settings_(settings),

@@ -15,6 +15,8 @@
 
 namespace raft {
 
+void log_wrong_branch(Bug bug);  // For Settings::on_wrong_branch.
+
 // A replica with a disk, a network and a clock, all in one thread. Nodes and clients use the same
 // port. Clients speak HTTP/1.1, one request at a time:
 //
