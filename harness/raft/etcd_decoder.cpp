@@ -19,12 +19,18 @@ namespace {
 // The numbers of raftpb/raft.proto.
 namespace raftpb {
 enum Type : std::uint8_t {
+  proposal = 2,
   append = 3,
   append_response = 4,
   vote = 5,
   vote_response = 6,
   snapshot = 7,
   heartbeat = 8,
+  heartbeat_response = 9,
+  transfer_leader = 13,
+  timeout_now = 14,
+  read_index = 15,
+  read_index_response = 16,
   pre_vote = 17,
   pre_vote_response = 18
 };
@@ -113,6 +119,27 @@ RaftMessage etcd_message(std::string_view bytes) {
   return message;
 }
 
+const char* etcd_type(const Fields& message) {
+  const bool rejects = message.number[10] != 0;
+  switch (message.number[1]) {
+    case raftpb::proposal: return "proposal";
+    case raftpb::append: return "append";
+    case raftpb::append_response: return rejects ? "append-reject" : "append-ack";
+    case raftpb::vote: return "vote-request";
+    case raftpb::vote_response: return rejects ? "vote-reject" : "vote";
+    case raftpb::snapshot: return "snapshot";
+    case raftpb::heartbeat: return message.number[4] == 0 ? "keepalive" : "heartbeat";
+    case raftpb::heartbeat_response: return "heartbeat-ack";
+    case raftpb::transfer_leader: return "transfer-leader";
+    case raftpb::timeout_now: return "timeout-now";
+    case raftpb::read_index: return "read-index";
+    case raftpb::read_index_response: return "read-index-ack";
+    case raftpb::pre_vote: return "pre-vote-request";
+    case raftpb::pre_vote_response: return rejects ? "pre-vote-reject" : "pre-vote";
+    default: return "other";
+  }
+}
+
 // Takes big-endian numbers, and byte strings that follow their size, from the front of a body.
 // Nothing if they have not arrived yet.
 struct BodyCursor {
@@ -182,6 +209,12 @@ class RafthttpDecoder final : public ConnectionReader {
  private:
   enum class Body : std::uint8_t { other, message, snapshot, messages, appends };
 
+  RaftMessage decode(std::string_view bytes) const {
+    RaftMessage message = etcd_message(bytes);
+    if (connection_.on_type) connection_.on_type(etcd_type(Fields(bytes)), message);
+    return message;
+  }
+
   void read_request(HttpReader<true>::Parser& parser, bool is_new) {
     if (is_new) {
       const std::string target(parser.get().target());
@@ -196,13 +229,13 @@ class RafthttpDecoder final : public ConnectionReader {
     }
     std::string& body = parser.get().body();
     if (request_ == Body::message) {
-      if (parser.is_done()) emit(etcd_message(body), true);
+      if (parser.is_done()) emit(decode(body), true);
       return;
     }
     if (request_ == Body::snapshot) {
       const std::optional<std::string_view> message = BodyCursor{body}.sized();
       if (!message) return;
-      emit(etcd_message(*message), true);
+      emit(decode(*message), true);
       request_ = Body::other;  // The database follows.
     }
     body.clear();
@@ -222,13 +255,14 @@ class RafthttpDecoder final : public ConnectionReader {
 
   bool read_message(BodyCursor& cursor) {
     const std::optional<std::string_view> bytes = cursor.sized();
-    if (bytes) emit_in_stream(etcd_message(*bytes));
+    if (bytes) emit_in_stream(decode(*bytes));
     return bytes.has_value();
   }
 
   // The format msgappv2: a keepalive, entries that continue the last append, or a whole message.
   bool read_append(BodyCursor& cursor) {
     const std::optional<std::uint64_t> type = cursor.number(1);
+    if (type == 0U && connection_.on_type) connection_.on_type("keepalive", {});
     if (!type || *type == 0) return type.has_value();
     if (*type == 2) return read_message(cursor);
     if (*type != 1) throw HarnessError("a stream of appends has an unknown type");
@@ -244,6 +278,7 @@ class RafthttpDecoder final : public ConnectionReader {
     RaftMessage message = next_append_;
     message.commit = *commit;
     for (const std::string_view entry : entries) message.entries.push_back(etcd_entry(entry));
+    if (connection_.on_type) connection_.on_type("append", message);
     emit_in_stream(std::move(message));
     return true;
   }

@@ -88,6 +88,23 @@ RaftEntry hashicorp_entry(const msgpack::object& log) {
   return entry;
 }
 
+struct RpcNames {
+  const char *request = nullptr, *success = nullptr, *refusal = nullptr;
+};
+
+// A heartbeat is an append that names no entry.
+RpcNames names_of(Rpc type, std::uint64_t last_index) {
+  switch (type) {
+    case Rpc::vote: return {"vote-request", "vote", "vote-reject"};
+    case Rpc::pre_vote: return {"pre-vote-request", "pre-vote", "pre-vote-reject"};
+    case Rpc::snapshot: return {"snapshot", "snapshot-ack", "snapshot-reject"};
+    case Rpc::timeout_now: return {"timeout-now", "timeout-now-ack", "timeout-now-reject"};
+    case Rpc::append: break;
+  }
+  return last_index == 0 ? RpcNames{"heartbeat", "heartbeat-ack", "heartbeat-reject"}
+                         : RpcNames{"append", "append-ack", "append-reject"};
+}
+
 class HashicorpDecoder final : public ConnectionReader {
  public:
   explicit HashicorpDecoder(RaftConnection connection) : connection_(std::move(connection)) {}
@@ -138,6 +155,8 @@ class HashicorpDecoder final : public ConnectionReader {
     RaftMessage message = request_of(type, object);
     open_.push_back({type, message.term, message.index + message.entries.size(), now});
     is_in_snapshot_ = type == Rpc::snapshot;  // Its data follows, and no further request.
+    if (connection_.on_type)
+      connection_.on_type(names_of(type, open_.back().last_index).request, message);
     emit(message, true);
     return true;
   }
@@ -167,6 +186,7 @@ class HashicorpDecoder final : public ConnectionReader {
     if (open_.empty()) throw HarnessError("a response has no request");
     const OpenRpc request = open_.front();
     open_.pop_front();
+    if (connection_.on_type) name_response(request, object);
     if (*std::exchange(has_failed_, std::nullopt) || request.term == 0) return;
     RaftMessage message{.term = number_of(object, "Term"), .made_after = request.seen};
     const bool agrees = number_of(object, request.type == Rpc::vote ? "Granted" : "Success") != 0;
@@ -180,6 +200,17 @@ class HashicorpDecoder final : public ConnectionReader {
       message.log_end = number_of(object, "LastLog");
     }
     emit(message, false);
+  }
+
+  void name_response(const OpenRpc& request, const msgpack::object& response) const {
+    const auto number = [&](std::string_view name, std::uint64_t otherwise) {
+      return find_member(response, name) == nullptr ? otherwise : number_of(response, name);
+    };
+    const bool agrees = !*has_failed_ && number("Granted", number("Success", 1)) != 0;
+    const RpcNames names = names_of(request.type, request.last_index);
+    connection_.on_type(
+        agrees ? names.success : names.refusal,
+        {.term = number("Term", 0), .index = request.type == Rpc::vote ? 0 : request.last_index});
   }
 
   void emit(RaftMessage& message, bool from_client) const {

@@ -14,6 +14,14 @@ namespace clew {
 
 inline constexpr std::size_t largest_raft_message = std::size_t{256} << 20U;
 
+// Gets every message, also those that no rule concerns, with the name of its type: "pre-vote".
+using RaftTypeListener = std::function<void(const char* type, const RaftMessage& message)>;
+
+inline bool is_from_leader(const RaftMessage& it) {
+  return it.term != 0 &&
+         (it.kind == RaftMessage::Kind::append || it.kind == RaftMessage::Kind::heartbeat);
+}
+
 // A connection between two nodes, as a decoder sees it.
 struct RaftConnection {
   std::uint32_t client_address = 0, server_address = 0;  // IPv4, in network byte order.
@@ -23,6 +31,7 @@ struct RaftConnection {
   std::function<void(int channel)> on_raft{};
   // The decoder leaves out the nodes and `seen`.
   std::function<void(RaftMessage& message, bool from_client)> on_message{};
+  RaftTypeListener on_type{};  // May be null.
 };
 
 // The wire format of one Raft library.

@@ -49,7 +49,8 @@ class RaftTraffic::Recognizer final : public ConnectionReader {
                   message.to_node = (from_client ? server : client).name;
                   message.seen = now_;
                   traffic_.listener_(protocol, message);
-                }};
+                },
+            .on_type = traffic_.on_type_};
   }
 
   RaftTraffic& traffic_;
@@ -61,9 +62,10 @@ class RaftTraffic::Recognizer final : public ConnectionReader {
   bool is_raft_ = false;
 };
 
-RaftTraffic::RaftTraffic(std::span<const Node> nodes, Listener listener)
+RaftTraffic::RaftTraffic(std::span<const Node> nodes, Listener listener, RaftTypeListener on_type)
     : nodes_(nodes.begin(), nodes.end()),
       listener_(std::move(listener)),
+      on_type_(std::move(on_type)),
       streams_([this](const Flow& flow, Nanos now) { return open(flow, now); }) {}
 
 std::unique_ptr<ConnectionReader> RaftTraffic::open(const Flow& flow, Nanos now) {

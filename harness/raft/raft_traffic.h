@@ -18,7 +18,7 @@ class RaftTraffic {
  public:
   using Listener = std::function<void(const RaftProtocol& protocol, const RaftMessage& message)>;
 
-  RaftTraffic(std::span<const Node> nodes, Listener listener);
+  RaftTraffic(std::span<const Node> nodes, Listener listener, RaftTypeListener on_type = {});
   RaftTraffic(const RaftTraffic&) = delete;
   RaftTraffic& operator=(const RaftTraffic&) = delete;
 
@@ -37,6 +37,7 @@ class RaftTraffic {
 
   const std::vector<Node> nodes_;
   const Listener listener_;
+  const RaftTypeListener on_type_;
   const RaftProtocol* protocol_ = nullptr;
   std::map<int, std::pair<std::uint16_t, int>> listeners_{};  // By node: port and channel.
   std::uint64_t connections_ = 0;

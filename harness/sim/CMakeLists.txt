@@ -1,6 +1,7 @@
 set(sources simulation.cpp)
 if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|amd64|AMD64)$")
   list(APPEND sources
+    activity_recorder.cpp
     file_view.cpp
     remote_call.cpp
     supervisor.cpp
@@ -75,7 +76,7 @@ if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|amd64|AMD64)$")
 else()
   list(APPEND sources no_supervisor.cpp)
 endif()
-clew_library(clew_sim SOURCES ${sources} HOT_SOURCES ${hot_sources} USES clew_lab)
+clew_library(clew_sim SOURCES ${sources} HOT_SOURCES ${hot_sources} USES clew_lab clew_raft_traffic)
 target_include_directories(clew_sim PRIVATE ${CMAKE_CURRENT_BINARY_DIR})
 
 # Takes its place in clew-etcd, which runs no simulation.

@@ -51,12 +51,12 @@ void pass_whole_messages_on(std::string& bytes, const Send& on_message) {
   bytes.erase(0, bytes.size() - rest.size());
 }
 
-[[noreturn]] void become_simulation(const Setting& setting,
+[[noreturn]] void become_simulation(Setting setting,
                                     const std::function<int(const Send&)>& first_guest,
                                     const Fd& start, const Fd& messages, const Fd& report) {
   // Only the parent hears the terminal. The sandbox takes over what it sends before that.
   ::setpgid(0, 0);
-  if (char go = 0; ::read(start.get(), &go, 1) != 1) ::_exit(0);
+  if (::read(start.get(), &setting.record_until, sizeof(Nanos)) != sizeof(Nanos)) ::_exit(0);
   // The harness's threads run one at a time, and a write to a real pipe switches to none.
   const Send send = [&](std::string_view message) { write_whole(messages, wire_bytes(message)); };
   std::FILE* call_log =
@@ -102,7 +102,7 @@ Simulation::~Simulation() {
 }
 
 Report Simulation::run(const Send& on_message, const std::stop_token& stop) {
-  write_whole(start_, "!");
+  write_whole(start_, {reinterpret_cast<const char*>(&record_until_), sizeof(Nanos)});
   const std::stop_callback interrupt(stop, [this] { ::kill(child_, SIGINT); });
   std::string messages, report;
   while (messages_ || report_) {

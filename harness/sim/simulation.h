@@ -31,6 +31,7 @@ struct Setting {
   std::optional<Nanos> stop_at{};         // Leaves data and core files in `folder`/nodes.
   std::filesystem::path call_log{};       // A new file that gets a line for each system call.
   Nanos peer_latency{}, fsync_latency{};  // See World. Zero: the seed decides.
+  Nanos record_until{};                   // Set by Simulation::record_activity().
 };
 
 struct Report {
@@ -64,11 +65,15 @@ class Simulation {
   Simulation(const Simulation&) = delete;
   Simulation& operator=(const Simulation&) = delete;
 
+  // Before run(). See ActivityRecorder.
+  void record_activity(Nanos until) { record_until_ = until; }
+
   // Once. A stop makes SimulatedCluster::interrupts() true. Throws EnvironmentError.
   Report run(const Send& on_message, const std::stop_token& stop);
 
  private:
   pid_t child_ = -1;
+  Nanos record_until_{};
   Fd start_, messages_, report_;
 };
 

@@ -69,6 +69,9 @@ void simulate(Kernel& kernel, const Setting& setting, const std::function<int()>
   if (setting.fsync_latency > Nanos{0}) kernel.world.fsync_latency = setting.fsync_latency;
   kernel.interrupt_at = setting.interrupt_at;
   kernel.wants_interrupt = [] { return interrupt_requested.load(); };
+  if (setting.record_until > Nanos{0})
+    kernel.net.activity =
+        ActivityRecorder::make(kernel.timers, setting.nodes, setting.record_until);
   const auto ending = kernel.run(
       [&] {
         prepare_first_guest();
@@ -78,6 +81,8 @@ void simulate(Kernel& kernel, const Setting& setting, const std::function<int()>
   report.status = ending.value_or(0);
   report.has_stopped = !ending;
   if (report.has_stopped) keep_nodes(kernel, setting.nodes);
+  ::umask(022);
+  if (kernel.net.activity) kernel.net.activity->save();
 }
 
 }  // namespace

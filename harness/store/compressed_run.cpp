@@ -25,8 +25,8 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr std::array recording_names{"history.jsonl", "members.jsonl", "replicas.jsonl",
-                                     "responses.jsonl", "nodes"};
+constexpr std::array recording_names{"history.jsonl",   "members.jsonl", "replicas.jsonl",
+                                     "responses.jsonl", "nodes",         "activity"};
 constexpr std::string_view temporary_archive = "recording.tar.gz.tmp";
 constexpr auto longest_compression = std::chrono::minutes(10);
 constexpr std::size_t most_open_runs = 4;

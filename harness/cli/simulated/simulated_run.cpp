@@ -10,6 +10,7 @@
 #include "harness/cli/simulated/input_hashes.h"
 #include "harness/cli/test_run.h"
 #include "harness/error.h"
+#include "harness/io/activity_file.h"
 #include "harness/run/log_trimmer.h"
 #include "harness/secrets/redact.h"
 #include "harness/sim/cluster/simulated_cluster.h"
@@ -91,6 +92,8 @@ SimulatedRun::Outcome SimulatedRun::run(Observer& observer, const std::stop_toke
   ObserverReceiver receiver(observer);
   sim::Report report =
       simulation_.run([&](std::string_view message) { receiver.receive(message); }, stop);
+  if (fs::exists(folder_ / activity_folder))
+    redact_files(folder_ / activity_folder);  // File names.
   if (!report.error.empty()) throw_again({report.is_our_bug ? 255 : 4, report.error}, folder_);
   if (!receiver.ending() && !report.has_stopped)
     throw HarnessError("the simulated harness ended with the wait status " +
@@ -138,6 +141,8 @@ std::string confirm_failure(const SimulationRecord& first, SimulatedRun& again,
   if (!difference.empty())
     return "The failure is not repeatable: in a second run, " + difference + ".";
   std::error_code ignored;
+  if (!stop.stop_requested())
+    fs::rename(its_folder / activity_folder, its_folder.parent_path() / activity_folder, ignored);
   fs::remove_all(its_folder, ignored);
   return stop.stop_requested() ? "" : "The failure is repeatable: a second run was identical.";
 }

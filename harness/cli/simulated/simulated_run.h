@@ -26,6 +26,9 @@ class SimulatedRun {
   SimulatedRun(const TestArguments& test, System& system, const RunSpec& spec,
                const std::filesystem::path& folder, std::optional<Nanos> stop_at = {});
 
+  // Before run(). `until` counts from the start of the simulation. See activity_file.h.
+  void record_activity(Nanos until) { simulation_.record_activity(until); }
+
   // Once. Makes the folder, and writes simulation.json into it. Throws what the run has thrown.
   Outcome run(Observer& observer, const std::stop_token& stop);
 
@@ -41,7 +44,7 @@ std::vector<std::string> mentions_of(const TestArguments& test);
 std::string describe_speed(const SimulationRecord& record);
 
 // Runs `again` to see whether the failure of `first` repeats, and says so in a sentence. Its folder
-// is kept only if it differs.
+// is kept only if it differs; otherwise its recorded activity moves up, into the folder of `first`.
 std::string confirm_failure(const SimulationRecord& first, SimulatedRun& again,
                             const std::filesystem::path& its_folder, const std::stop_token& stop);
 

@@ -83,6 +83,7 @@ void Kernel::step(Thread& thread) {
   if (thread.call) {
     if (stalls.hold(thread)) return;
     answer = attempt(*thread.call);
+    if (net.activity) net.activity->see_attempt(*thread.call, answer);
     if (answer.kind == Answer::Kind::wait) return scheduler.sleep(thread, thread.call->deadline);
     record(*thread.call, answer);
   }

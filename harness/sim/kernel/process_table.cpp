@@ -67,6 +67,7 @@ Process& ProcessTable::add_child(Thread& creator, pid_t id) {
   if (std::optional<Placement> placement = std::exchange(creator.next_child, std::nullopt)) {
     child.node = placement->node;
     child.variables = std::move(placement->variables);
+    if (kernel_.net.activity) kernel_.net.activity->see_server_start(child);
   }
   return child;
 }
@@ -97,6 +98,7 @@ void ProcessTable::end(Process& process, int status) {
 }
 
 void ProcessTable::bury(Process& process, int status) {
+  if (kernel_.net.activity) kernel_.net.activity->see_exit(process, status);
   process.ending = status;
   process.is_stopped = false;
   while (!process.threads.empty()) remove_thread(*process.threads.back());

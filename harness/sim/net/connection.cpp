@@ -86,6 +86,7 @@ void Connection::write(Side side, std::string bytes) {
   net_.trace.add(ends_[side].node, bytes);
   if (!ends_[side].lane) return arrive(other(side), std::move(bytes));
   net_.tap.see(*this, side, bytes, net_.timers.now());
+  if (net_.activity) net_.activity->see_write(*this, side, bytes);
   if (!net_.faults.intercept(*this, side, bytes)) transmit(side, std::move(bytes));
   if (room(side) > 0) return;
   ends_[side].window_closed = std::min(ends_[side].window_closed, net_.timers.now());
@@ -108,6 +109,7 @@ void Connection::arrive(Side at, std::string bytes) {
   End& end = ends_[at];
   if (end.lane && end.stops_reading && end.has_shut_down) reset(at);  // RFC 1122, 4.2.2.13.
   if (end.is_closed || end.state == State::reset) return refuse(at);
+  if (net_.activity) net_.activity->see_arrival(*this, other(at), bytes.size());
   end.received.push(std::move(bytes));
   notify(end, EPOLLIN | EPOLLRDNORM);
 }

@@ -46,7 +46,13 @@ Answer DatagramSocket::send(Call& call, const Message& message) {
   if (route.node == node) {
     deliver();
   } else if (route.node) {
-    net.links.send(net.datagram_lane(node, *route.node), size, std::move(deliver));
+    ActivityRecorder* activity = net.activity.get();
+    const std::uint64_t id = activity ? activity->see_datagram(node, *route.node, size) : 0;
+    net.links.send(net.datagram_lane(node, *route.node), size,
+                   [activity, id, deliver = std::move(deliver)] {
+                     if (activity != nullptr) activity->see_end(id);
+                     deliver();
+                   });
   }
   return size;
 }

@@ -25,6 +25,7 @@ std::uint64_t Internet::add(Connection& connection) {
 
 void Internet::remove(const Connection& connection) {
   tap.see(connection, client_side, {}, timers.now());
+  if (activity) activity->forget(connection);
   connections_.erase(connection.id());
 }
 

@@ -5,6 +5,7 @@
 #include <optional>
 #include <vector>
 
+#include "harness/sim/activity_recorder.h"
 #include "harness/sim/kernel/trace.h"
 #include "harness/sim/kernel/unmodelled_uses.h"
 #include "harness/sim/net/connection_faults.h"
@@ -44,6 +45,7 @@ class Internet {
   Timers& timers;
   Trace& trace;
   UnmodelledUses& unmodelled;
+  std::unique_ptr<ActivityRecorder> activity{};  // Null in most runs.
   Links links;
   Ports ports{};
   ConnectionFaults faults{*this};

@@ -66,8 +66,10 @@ class RaftOnTheWire : public ::testing::Test {
 
   std::vector<Node> nodes_{{1, "n1", "10.88.0.1"}, {2, "n2", "10.88.0.2"}};
   std::vector<RaftMessage> seen_{};
-  RaftTraffic traffic_{nodes_,
-                       [this](const auto& /*protocol*/, const auto& it) { seen_.push_back(it); }};
+  std::string types_{};
+  RaftTraffic traffic_{
+      nodes_, [this](const auto& /*protocol*/, const auto& it) { seen_.push_back(it); },
+      [this](const char* type, const auto& /*message*/) { (types_ += type) += ' '; }};
   Rng rng_ = Rng::stream(1, "segments");
   std::array<std::uint32_t, 2> next_{};
   std::uint16_t client_port_ = 40000, server_port_ = 0;
@@ -103,6 +105,7 @@ TEST_F(RaftOnTheWire, PipelinedAppendsOfHashicorpRaftArePairedWithTheirResponses
   const json success{{"Term", 4}, {"Success", true}, {"LastLog", 9}};
   send(false, packed("") + packed({{"Term", 5}, {"Success", false}, {"LastLog", 7}}) +
                   packed("the disk failed") + packed(success) + packed("") + packed(success));
+  EXPECT_EQ(types_, "append append append append-reject append-reject append-ack ");
   ASSERT_EQ(seen_.size(), 5U);
   EXPECT_EQ(seen_[0].commit, 8U);
   EXPECT_TRUE(seen_[0].may_outlive_term);
@@ -248,6 +251,7 @@ TEST_F(RaftOnTheWire, EtcdsPostsHaveNoOrderAndItsPreVotesAreLeftOut) {
     send(false, "HTTP/1.1 204 No Content\r\n\r\n");
   }
   ASSERT_EQ(seen_.size(), 2U);
+  EXPECT_EQ(types_, "pre-vote-request snapshot append-reject ");
   EXPECT_EQ(std::tie(seen_[0].index, seen_[0].log_term, seen_[0].commit), std::tuple(50U, 3U, 50U));
   EXPECT_EQ(std::tie(seen_[1].log_end, seen_[1].stream, seen_[1].made_after),
             std::tuple(8U, 0U, Nanos{0}));
