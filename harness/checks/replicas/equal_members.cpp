@@ -37,18 +37,17 @@ std::string odd_one_out(const std::map<std::string, std::vector<std::string>>& c
   return (first.size() == 1 ? first : last).front();
 }
 
-// "n1 and n2 hold one thing, n3 another"
+// "the data of n1 and n2 has the hash 5d41402abc4b, that of n3 7d793037a076"
 std::string told_apart(const std::map<std::string, std::vector<std::string>>& camps) {
-  std::vector<std::vector<std::string>> by_size;
-  for (const auto& [what, nodes] : camps) by_size.push_back(nodes);
-  std::stable_sort(by_size.begin(), by_size.end(),
-                   [](const auto& a, const auto& b) { return a.size() > b.size(); });
+  constexpr std::size_t longest = 20;  // A number of 64 bits stays whole.
+  std::vector<std::pair<std::string, std::vector<std::string>>> by_size(camps.begin(), camps.end());
+  std::ranges::stable_sort(by_size, std::greater(),
+                           [](const auto& it) { return it.second.size(); });
   std::string text;
-  for (std::size_t i = 0; i < by_size.size(); ++i)
-    text += (i == 0 ? "" : ", ") + names_listed(by_size[i]) +
-            (i > 0                    ? " another"
-             : by_size[i].size() == 1 ? " holds one thing"
-                                      : " hold one thing");
+  for (const auto& [digest, nodes] : by_size)
+    text += (text.empty() ? "the data of " + names_listed(nodes) + " has the hash "
+                          : ", that of " + names_listed(nodes) + " ") +
+            digest.substr(0, longest);
   return text;
 }
 

@@ -35,8 +35,8 @@ TEST(EqualMembers, OneThatHoldsSomethingElseAtOneRevisionIsNamed) {
   EXPECT_EQ(verdict->outcome, Outcome::invalid);
   EXPECT_EQ(verdict->anomaly, "members-differ");
   EXPECT_EQ(verdict->reason,
-            "Members differ: after the same write, revision 20, n1 and n2 hold one thing, n3 "
-            "another; seen after 6 s; all agreed after 3 s");
+            "Members differ: after the same write, revision 20, the data of n1 and n2 has the hash "
+            "b, that of n3 x; seen after 6 s; all agreed after 3 s");
 }
 
 TEST(EqualMembers, ASingleAnswerProvesNothingUntilAllIsQuiet) {

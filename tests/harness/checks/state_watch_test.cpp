@@ -127,7 +127,7 @@ TEST_F(Members, ThatDifferWhileTheLoadGoesOnAreFoundWithoutWaitingForItsEnd) {
     std::this_thread::sleep_for(std::chrono::milliseconds(50));
   ASSERT_TRUE(verdict());
   EXPECT_EQ(verdict()->outcome, Outcome::invalid);
-  EXPECT_NE(verdict()->reason.find("n1 and n2 hold one thing, n3 another"), std::string::npos);
+  EXPECT_NE(verdict()->reason.find("the data of n1 and n2 has the hash a"), std::string::npos);
 }
 
 TEST_F(Members, AreComparedWhileTheFirstOfThemIsDown) {
