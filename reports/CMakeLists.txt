@@ -60,6 +60,14 @@ clew_library(clew_reports PLUGINS
     results/suspects.cpp
     results/waivers.cpp
     results/wilson.cpp
+    results/reigns.cpp
+    html/html_diagrams.cpp
+    diagram/diagram.cpp
+    diagram/layout.cpp
+    diagram/log_lines.cpp
+    diagram/messages.cpp
+    diagram/moments.cpp
+    diagram/scene_svg.cpp
   HOT_SOURCES
     results/latency_histogram.cpp
     results/node_logs.cpp

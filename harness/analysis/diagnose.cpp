@@ -118,7 +118,7 @@ void diagnose(Results& results, const History& history, const std::vector<Cluste
     results.findings.push_back(finding_of(results, verdict));
     diagnose_oracle(results.findings.back(), verdict, last_success, results);
   }
-  for (RunFinding& finding : results.findings) add_surroundings(finding, results, elections);
+  set_surroundings(results, elections);
   std::ranges::stable_sort(results.findings, {}, &RunFinding::at);
 }
 

@@ -346,7 +346,8 @@ ReadDiagnosis LaterReads::describe(const KeyReads& key, const KeyRead& read, std
       return &later > &read && later.request->node == read.request->node &&
              key.sight(later, write) != Sight::misses;
     });
-    const std::string kept = "The node was behind: it missed " + what + ", which " +
+    const std::string kept = "The " + std::string(read.request->f == "cas" ? "CAS" : "read") +
+                             through({read.server()}) + " missed " + what + ", which " +
                              read_words(*trace.seen_again) + " shows.";
     if (recovered) return say("stale-read", "Stale read", kept);
     return say("", "Stale read or replica divergence",

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <fstream>
 
-#include "harness/alarm_match.h"
+#include "harness/analysis/elections.h"
 #include "harness/analysis/node_events.h"
 #include "harness/defaults.h"
 #include "harness/store/failed_trial.h"
@@ -11,7 +11,10 @@
 #include "harness/store/run_journals.h"
 #include "harness/system.h"
 #include "harness/systems/described/described_system.h"
+#include "harness/util/text.h"
+#include "reports/results/findings.h"
 #include "reports/results/node_logs.h"
+#include "reports/results/story.h"
 
 namespace clew {
 namespace {
@@ -92,16 +95,23 @@ RunEvidence gather_evidence(StoredRun& run, bool of_the_system) {
   return evidence;
 }
 
-std::vector<ClusterEvent> logged_elections(const StoredRun& run, const std::string& elected_words) {
-  std::vector<ClusterEvent> elections;
-  if (elected_words.empty()) return elections;
-  for (const std::string& node : run.info.nodes)
-    each_log_line(
-        run.folder, run.results, node, elected_words, [&](const std::string& line, Nanos at) {
-          if (const auto term = term_won(line, elected_words); term && at != never)
-            elections.push_back({.at = at, .kind = "election", .node = node, .term = *term});
-        });
-  return elections;
+std::vector<ClusterEvent> elections_of(StoredRun& run) try {
+  const std::unique_ptr<System> system = system_of(run);
+  return find_elections(run.folder, run.results, system ? system->facts() : SystemFacts{});
+} catch (const UsageError& e) {
+  run.results.warnings.push_back("elections are known only from polling: " + std::string(e.what()));
+  return {};
+}
+
+void update_elections(StoredRun& run) {
+  Results& results = run.results;
+  const std::vector<ClusterEvent> elections = elections_of(run);
+  const auto shown = counterexamples(results);
+  const std::string before = shown.empty() ? "" : circumstances(results, *shown.front());
+  set_surroundings(results, elections);
+  if (!before.empty())
+    results.sentence =
+        replace_all(results.sentence, before, circumstances(results, *shown.front()));
 }
 
 void add_logged_events(StoredRun& run) {

@@ -12,8 +12,10 @@ namespace clew {
 // it have the logs and journals; these then add to the run's coverage. It refers to `run`.
 RunEvidence gather_evidence(StoredRun& run, bool of_the_system);
 
-// Polling misses a leader that lasts only milliseconds; its log does not.
-std::vector<ClusterEvent> logged_elections(const StoredRun& run, const std::string& elected_words);
+// See find_elections().
+std::vector<ClusterEvent> elections_of(StoredRun& run);
+// Gives the findings the elections anew, once a second run has recorded more.
+void update_elections(StoredRun& run);
 
 // Adds to the run's findings what their nodes had last logged, such as a snapshot.
 void add_logged_events(StoredRun& run);

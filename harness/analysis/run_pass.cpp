@@ -67,8 +67,7 @@ void RunPass::finish(StoredRun& run, RunEvidence& evidence, const Limits& limits
   std::vector<Verdict> verdicts;
   for (const Task& task : tasks_)
     if (auto verdict = verdict_of(task, evidence, results)) verdicts.push_back(*std::move(verdict));
-  source_->finish(results, limits, stop, std::move(verdicts),
-                  [&] { return logged_elections(run, evidence.elected_words); });
+  source_->finish(results, limits, stop, std::move(verdicts), [&] { return elections_of(run); });
   add_logged_events(run);
   quote_first_exception(results, run.folder);
   add_shown_responses(results, run.folder);

@@ -11,6 +11,7 @@
 #include "harness/analysis/assemble.h"
 #include "harness/analysis/history_follower.h"
 #include "harness/analysis/power_promise.h"
+#include "harness/analysis/run_evidence.h"
 #include "harness/cli/deliver.h"
 #include "harness/cli/interrupts.h"
 #include "harness/cli/remote_access.h"
@@ -31,6 +32,7 @@
 #include "harness/util/heap.h"
 #include "nemesis/schedule/plan.h"
 #include "nemesis/schedule/schedule_file.h"
+#include "reports/diagram/diagram.h"
 #include "reports/results/gates.h"
 #include "reports/results/remarks.h"
 #include "reports/results/story.h"
@@ -257,6 +259,7 @@ int test_run(const TestArguments& test, const Voice& voice, System& system, cons
   Recorded recorded;
   SimulatedRun::Outcome simulation;
   if (simulated) {
+    if (test.replayed) simulated->record_activity(test.replayed->end);  // It has no second run.
     simulation = simulated->run(display, interrupts.load());
     recorded = std::move(simulation.ending.recorded);
   } else {
@@ -306,7 +309,9 @@ int test_run(const TestArguments& test, const Voice& voice, System& system, cons
     std::string note = describe_speed(simulation.record) + ".";
     if (repeated && results.outcome == Outcome::invalid && interrupts.exit_code() == 0) {
       display.phase("running the failure again");
+      repeated->record_activity(simulation.record.zero + last_moment_to_record(results));
       note += " " + confirm_failure(simulation.record, *repeated, second_run, interrupts.judging());
+      update_elections(stored);
     }
     note_simulation(note, dir, info, results);
   }

@@ -38,6 +38,7 @@ void add_other_findings(std::vector<std::string>& out, const Results& results,
   for (const RunFinding& finding : findings) {
     const std::string name = finding_name(finding), sentence = check_sentence(results, finding);
     if (&finding == &findings.front() || (sentence.empty() && contains(named, name))) continue;
+    if (!sentence.empty() && lead_sentence(results).find(sentence) != std::string::npos) continue;
     named.push_back(name);
     out.push_back((finding.window.to < findings.front().window.to ? "Earlier: " : "Also: ") +
                   plain(sentence.empty() ? cause_line(results, finding) + "." : sentence, 200));

@@ -40,6 +40,7 @@ void contents(Markup& page, const Results& results, const Recording& recording) 
     if (present) page.text(" ").element("a", label, {{"href", "#" + std::string(id)}});
   };
   link(!main_findings(results).empty(), "findings", "Findings");
+  link(!recording.diagrams.empty(), "diagram", "Diagram");
   link(!counterexamples(results).empty(), "counterexample", "Counterexample");
   const bool lanes = recording.operations.count > 0;
   link(lanes || !results.leaders.empty() || !fault_kinds(results.faults).empty(), "timeline",
@@ -79,12 +80,16 @@ void html_banner(Markup& page, const Results& results) {
         .element("strong", cause_line(results, findings.front()))
         .close();
   page.element("p", job_title(results), {{"class", "job"}});
-  if (const std::string options = shown_options(results); !options.empty())
+  constexpr std::size_t one_line = 60;
+  const std::string options = shown_options(results, 4000);
+  if (!options.empty() && options.size() <= one_line)
     page.open("p").element("code", options).close();
   if (!results.sentence.empty()) page.element("p", lead_sentence(results), {{"class", "sentence"}});
   if (results.sentence.find(results.cause) == std::string::npos &&
       !results.cause.is(cause_code::vacuous))
     page.element("p", "Cause: " + plain(results.cause, 400), {{"class", "cause"}});
+  if (options.size() > one_line)
+    page.open("details").element("summary", "Options of this run").element("code", options).close();
   for (const auto& [name, text] : results.environment)
     if (name == server_settings_fact)
       page.open("details")
@@ -152,7 +157,7 @@ void html_key_figures(Markup& page, const Results& results) {
 
 void html_help(Markup& page) {
   page.open("section", {{"id", "help"}}).element("h2", "Help");
-  const std::array<std::pair<std::string_view, std::string_view>, 7> texts{
+  const std::array<std::pair<std::string_view, std::string_view>, 8> texts{
       {{"ok, fail, info",
         "ok: it took effect, and the response is known. fail: it certainly did not take effect and "
         "never will, such as a failed compare-and-set. info: the outcome is unknown, such as after "
@@ -168,6 +173,12 @@ void html_help(Markup& page) {
         "may take effect in either order. The numbers show the longest order that works and the "
         "state after each step. A red bar fits nowhere; its reason is beneath. A bar that fades "
         "out got no response."},
+       {"Reading the diagram",
+        "Each node is a line, and time runs down. An arrow is a message, named by its Raft type or "
+        "else by its size. Red arrows are the chain that ends at the wrong response, and the last "
+        "message of each other node that can have reached its node by then. They show what the "
+        "node could know, and prove no cause. A break in the lines folds the messages and fsyncs "
+        "that it counts. clew report RUN --diagram FROM..TO draws any other stretch."},
        {"Reading the timeline",
         "Each lane is a client, with the node that it used first; a client whose response was lost "
         "stays in its lane, and has a new process number in history.jsonl. Seen from afar, a "
@@ -222,12 +233,14 @@ void html_sign_off(Markup& page, const Results& results) {
 namespace {
 
 // Says so where the page has less than was recorded.
-void left_out(Markup& page, const Recording& recording) {
+void left_out(Markup& page, const Results& results, const Recording& recording) {
   const Operations& ops = recording.operations;
   std::vector<std::string> parts;
   if (ops.values_left_out > 0)
     parts.push_back("the values of " + counted(ops.values_left_out, "operation"));
   if (recording.detail >= Detail::no_logs) parts.push_back("the logs");
+  if (recording.detail >= Detail::no_logs && !results.findings.empty())
+    parts.push_back("the diagrams");
   const bool excerpt = recording.excerpt && recording.detail < Detail::failing_operations;
   if (recording.excerpt && ops.count > 0)
     page.element("p",
@@ -277,9 +290,10 @@ class Html : public Reporter {
     html_findings(page, results, recording);
     html_warnings(page, results);
     html_key_figures(page, results);
+    html_diagrams(page, recording);
     html_counterexamples(page, results, recording);
     html_timeline(page, results, recording);
-    left_out(page, recording);
+    left_out(page, results, recording);
     html_performance(page, results, recording);
     html_keys(page, results);
     html_coverage(page, results);

@@ -159,10 +159,8 @@ void calls_table(Markup& page, const Results& results, const Counterexample& sho
     cell(page, std::to_string(call.process), "num");
     cell(page, plain(call.node, 40));
     const Nanos end = call.returned == never ? call.invoked : call.returned;
-    const LeaderSpan* leader = leader_at(results, call.node, end, end);
-    cell(page, leader == nullptr
-                   ? "–"
-                   : plain(leader->node, 40) + ", term " + std::to_string(leader->term));
+    const auto leader = leader_at(results, call.node, end, end);
+    cell(page, !leader ? "–" : plain(leader->node, 40) + ", term " + std::to_string(leader->term));
     cell(page, call_text(call.text, 200), "code");
     cell(page, at_second(call.invoked), "num");
     cell(page, call.returned == Nanos::max() ? "not known" : at_second(call.returned), "num");

@@ -9,6 +9,7 @@
 #include "reports/html/svg.h"
 #include "reports/results/findings.h"
 #include "reports/results/recording.h"
+#include "reports/results/reigns.h"
 #include "reports/results/story.h"
 #include "reports/wording.h"
 
@@ -57,7 +58,7 @@ ordered_json faults_of(const Results& results, Nanos since) {
 
 ordered_json leaders_of(const Results& results) {
   ordered_json out = ordered_json::array();
-  for (const LeaderSpan& span : results.leaders)
+  for (const LeaderSpan& span : reigns(results))
     out.push_back({{"node", plain(span.node, 40)},
                    {"term", span.term},
                    {"from", micros(span.from)},
@@ -67,7 +68,7 @@ ordered_json leaders_of(const Results& results) {
 
 ordered_json overlaps_of(const Results& results) {
   ordered_json out = ordered_json::array();
-  for (const Overlap& both : overlaps(results.leaders))
+  for (const Overlap& both : overlaps(reigns(results)))
     out.push_back({{"nodes", {plain(both.older.node, 40), plain(both.newer.node, 40)}},
                    {"from", micros(both.from)},
                    {"to", micros(both.to)}});

@@ -3,6 +3,7 @@
 #include "reports/html/html.h"
 #include "reports/html/svg.h"
 #include "reports/results/recording.h"
+#include "reports/results/reigns.h"
 #include "reports/results/story.h"
 #include "reports/wording.h"
 
@@ -38,7 +39,7 @@ double end_of(const Results& results) {
     if (fault.applied != never) consider(fault.applied);
     consider(fault.healed);
   }
-  for (const LeaderSpan& span : results.leaders) consider(span.to);
+  for (const LeaderSpan& span : reigns(results)) consider(span.to);
   return std::max(seconds(end), 1e-6);
 }
 
@@ -97,9 +98,9 @@ void draw_node_rows(Markup& page, const Timeline& line, double top) {
     svg_rect(page, line.x(from), y + 2, w, row_height - 6, colours, 3);
     draw_label(page, line.x(from), y + 1, w, {label + more, more.empty() ? "" : "two leaders"});
   };
-  for (const LeaderSpan& span : line.results.leaders)
+  for (const LeaderSpan& span : reigns(line.results))
     draw(span.node, span.from, span.to, paint::leader, span.term, "");
-  for (const Overlap& both : overlaps(line.results.leaders))
+  for (const Overlap& both : overlaps(reigns(line.results)))
     for (const LeaderSpan& span : {both.older, both.newer})
       draw(span.node, both.from, both.to, paint::split, span.term, ", two leaders");
 }
@@ -129,7 +130,7 @@ std::string caption(const Results& results) {
           ? "When each node claimed to be the leader; no fault was seen to be active. "
           : "Above, the faults that were seen to be active; below, when each node claimed to be "
             "the leader. ";
-  const std::size_t both = overlaps(results.leaders).size();
+  const std::size_t both = overlaps(reigns(results)).size();
   if (both > 0)
     text += "Red: two nodes claimed to lead at the same time" +
             (both > 1 ? ", " + counted(both, "time") : "") + ". ";
@@ -143,7 +144,7 @@ void html_timeline(Markup& page, const Results& results, const Recording& record
   Timeline line{results, end_of(results), fault_kinds(results.faults), {}, 0};
   if (line.kinds.size() > most_rows) line.kinds.resize(most_rows);
   line.nodes = results.nodes;
-  for (const LeaderSpan& span : results.leaders)
+  for (const LeaderSpan& span : reigns(results))
     if (std::find(line.nodes.begin(), line.nodes.end(), span.node) == line.nodes.end())
       line.nodes.push_back(span.node);
   if (line.nodes.size() > most_rows) line.nodes.resize(most_rows);

@@ -6,7 +6,9 @@
 #include <utility>
 
 #include "harness/fault_effects.h"
+#include "harness/round_step.h"
 #include "harness/util/text.h"
+#include "reports/results/reigns.h"
 #include "reports/results/story.h"
 #include "reports/results/suspects.h"
 #include "reports/wording.h"
@@ -67,10 +69,18 @@ std::string with_term(const std::string& node, std::int64_t term) {
   return plain(node, 40) + (term == 0 ? "" : " (term " + std::to_string(term) + ")");
 }
 
-std::string logged_event_words(const std::string& kind) {
+std::string logged_event_words(const ClusterEvent& event) {
+  const std::string& kind = event.kind;
+  if (kind == "election") return "became the leader" + with_term("", event.term);
   if (kind == "snapshot-taken") return "took a snapshot";
   if (kind == "snapshot-installed") return "installed a snapshot";
   return kind == "log-truncated" ? "truncated its log" : plain(kind, 40);
+}
+
+std::string origin_words(const FaultRecord& fault) {
+  const std::string scenario = step_of(fault).scenario;
+  return scenario.empty() ? " [" + plain(fault.id, 60) + "]"
+                          : ", in the scenario " + plain(scenario, 60);
 }
 
 void add_restart_lines(std::vector<WindowLine>& lines, const Results& results,
@@ -151,13 +161,27 @@ void add_surroundings(RunFinding& finding, const Results& results,
       faults.push_back(&fault);
   std::ranges::stable_sort(faults, {}, &FaultRecord::applied);
   for (const FaultRecord* fault : faults) window.faults.push_back(fault->id);
-  for (ClusterEvent& event : cluster_events(results, logged))
+  std::optional<ClusterEvent> before;
+  for (ClusterEvent& event : cluster_events(results, logged)) {
+    if (event.kind == "election" && event.at >= Nanos{0} && event.at < window.from) before = event;
     if (event.at >= window.from && event.at <= window.to) window.events.push_back(std::move(event));
+  }
+  if (before) finding.node_events.insert(finding.node_events.begin(), *before);
   if (finding.op < 0) return;
-  if (const LeaderSpan* leader = leader_at(results, finding.node, finding.at, finding.at)) {
+  if (const auto leader = leader_at(results, finding.node, finding.at, finding.at)) {
     finding.leader = leader->node;
     finding.term = leader->term;
   }
+}
+
+void set_surroundings(Results& results, const std::vector<ClusterEvent>& logged) {
+  for (RunFinding& finding : results.findings) {
+    finding.window = {.from = finding.window.from, .to = finding.window.to};
+    finding.leader.clear();
+    finding.term = 0;
+    std::erase_if(finding.node_events, [](const auto& it) { return it.kind == "election"; });
+  }
+  for (RunFinding& finding : results.findings) add_surroundings(finding, results, logged);
 }
 
 RunFinding finding_for(const Results& results, const Counterexample& shown) {
@@ -195,22 +219,23 @@ std::vector<RunFinding> main_findings(const Results& results) {
   return main;
 }
 
-const LeaderSpan* leader_at(const Results& results, const std::string& node, Nanos from, Nanos to) {
+std::optional<LeaderSpan> leader_at(const Results& results, const std::string& node, Nanos from,
+                                    Nanos to) {
   constexpr Nanos poll_gap = std::chrono::milliseconds(250);
-  if (node.empty()) return nullptr;
-  const LeaderSpan* only = nullptr;
+  if (node.empty()) return std::nullopt;
+  std::optional<LeaderSpan> only;
   std::size_t claims = 0;
-  for (const LeaderSpan& span : results.leaders) {
-    // A leader may go on serving after the last poll that saw it lead.
-    if (span.node == node && span.to < from && from - span.to < poll_gap) return nullptr;
+  bool has_just_led = false;  // A leader may go on serving after the last poll that saw it lead.
+  for (const LeaderSpan& span : reigns(results)) {
+    has_just_led |= span.node == node && span.to < from && from - span.to < poll_gap;
     if (span.from > to || span.to < from) continue;
-    if (span.node == node) return &span;
-    only = &span;
+    if (span.node == node) return span;
+    only = span;
     ++claims;
   }
-  if (claims != 1) return nullptr;
+  if (has_just_led || claims != 1) return std::nullopt;
   for (const FaultRecord& fault : results.faults)
-    if (in_force(fault, from, to) && may_separate(fault, node, only->node)) return nullptr;
+    if (in_force(fault, from, to) && may_separate(fault, node, only->node)) return std::nullopt;
   return only;
 }
 
@@ -285,7 +310,7 @@ std::vector<WindowLine> chronology(const Results& results, const RunFinding& fin
     lines.push_back({std::min(fault->applied, finding.window.to),
                      fault_label(*fault) +
                          (fault->healed == never ? "" : " until " + at_second(fault->healed)) +
-                         " [" + plain(fault->id, 60) + "]" +
+                         origin_words(*fault) +
                          (loses_data(*fault) && !fault->evidence.empty()
                               ? " (" + plain(fault->evidence, 400) + ")"
                               : ""),
@@ -293,11 +318,10 @@ std::vector<WindowLine> chronology(const Results& results, const RunFinding& fin
   lines.push_back({finding.window.from, "last known to be good", nullptr, true});
   for (const ClusterEvent& event : finding.window.events)
     if (event.kind == "election")
-      lines.push_back(
-          {event.at, plain(event.node, 40) + " became the leader" + with_term("", event.term)});
+      lines.push_back({event.at, plain(event.node, 40) + " " + logged_event_words(event)});
   for (const ClusterEvent& event : finding.node_events)
-    lines.push_back(
-        {event.at, plain(event.node, 40) + " " + logged_event_words(event.kind), nullptr, true});
+    lines.push_back({event.at, plain(event.node, 40) + " " + logged_event_words(event), nullptr,
+                     event.node == finding.node});
   add_restart_lines(lines, results, finding);
   std::ranges::stable_sort(lines, {}, &WindowLine::at);
   const std::string words = symptom_words(finding);

@@ -12,10 +12,14 @@ namespace clew {
 RunFinding finding_of(const Verdict& verdict, const Counterexample& shown);
 RunFinding finding_of(const Results& results, const Verdict& verdict);
 
-// Adds the faults, elections and restarts of its window, and the leader. `logged` elections take
-// the place of the polled ones of the same node and term.
+// Adds the faults, elections and restarts of its window, and the leader. The last election before
+// the window joins its `node_events`. `logged` elections take the place of the polled ones of the
+// same node and term.
 void add_surroundings(RunFinding& finding, const Results& results,
                       const std::vector<ClusterEvent>& logged = {});
+
+// The same for all findings, in place of what they had.
+void set_surroundings(Results& results, const std::vector<ClusterEvent>& logged);
 
 // The stored finding of a counterexample; derived if the results are older than findings.
 RunFinding finding_for(const Results& results, const Counterexample& shown);
@@ -24,8 +28,9 @@ RunFinding finding_for(const Results& results, const Counterexample& shown);
 // checker, diagnosis or anomaly, and any that is the earliest of all.
 std::vector<RunFinding> main_findings(const Results& results);
 
-// The leader that `node` was or followed all through [from, to]; null if that is not known.
-const LeaderSpan* leader_at(const Results& results, const std::string& node, Nanos from, Nanos to);
+// The leader that `node` was or followed all through [from, to]; nothing if that is not known.
+std::optional<LeaderSpan> leader_at(const Results& results, const std::string& node, Nanos from,
+                                    Nanos to);
 
 // "lost write", or the anomaly where there is no diagnosis: "members differ".
 std::string finding_name(const RunFinding& finding);

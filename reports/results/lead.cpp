@@ -4,6 +4,7 @@
 
 #include "harness/util/text.h"
 #include "reports/results/findings.h"
+#include "reports/results/reigns.h"
 #include "reports/results/story.h"
 #include "reports/results/suspects.h"
 #include "reports/results/waivers.h"
@@ -40,7 +41,7 @@ std::string check_sentence(const Results& results, const RunFinding& finding) {
       verdict->reason.empty())
     return {};
   const std::vector<Symptom>& all = verdict->symptoms;
-  if (all.empty()) return plain(verdict->reason, 900) + ".";
+  if (all.empty()) return plain(with_fault_labels(results, verdict->reason), 900) + ".";
   // With known issues, the first is one that is not waived.
   const auto own =
       std::ranges::find(all, finding.node, [](const Symptom& it) { return it.onset.node; });
@@ -59,17 +60,23 @@ std::string lead_sentence(const Results& results) {
     const std::string own = check_sentence(results, finding);
     if (own.empty()) continue;
     const auto verdict = std::ranges::find(results.verdicts, finding.checker, &Verdict::checker);
+    // Hashes only show that replicas differ. A read of a replica names the key and the values.
+    const bool names_key =
+        findings.front().anomaly == "members-differ" && finding.anomaly == "replica-diverged";
     sentence = replace_all(sentence, plain(verdict->reason, 900) + ". ",
-                           &finding == &findings.front() ? own + " " : "");
+                           &finding == &findings.front() || names_key ? own + " " : "");
   }
+  if (!findings.empty())
+    if (const std::string role = role_sentence(results, findings.front()); !role.empty())
+      sentence += role + " ";
   if (!sentence.empty()) sentence.pop_back();
-  return plain(sentence, 2000);
+  return plain(findings.empty() ? sentence : with_fault_labels(results, sentence), 2000);
 }
 
-std::string shown_options(const Results& results) {
+std::string shown_options(const Results& results, std::size_t limit) {
   std::vector<std::string> words = split_by(results.options, " ");
   std::erase_if(words, [](const std::string& word) { return word.starts_with("--schedule="); });
-  return plain(join(words, " "), 300);
+  return plain(join(words, " "), limit);
 }
 
 }  // namespace clew

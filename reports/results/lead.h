@@ -22,6 +22,6 @@ std::string check_sentence(const Results& results, const RunFinding& finding);
 std::string lead_sentence(const Results& results);
 
 // The options that differ from the defaults, without the hash that stands for a schedule.
-std::string shown_options(const Results& results);
+std::string shown_options(const Results& results, std::size_t limit = 300);
 
 }  // namespace clew

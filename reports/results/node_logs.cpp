@@ -7,6 +7,7 @@
 
 #include "harness/error.h"
 #include "harness/fault_effects.h"
+#include "harness/io/activity_file.h"
 #include "reports/results/findings.h"
 #include "reports/results/log_dates.h"
 #include "reports/wording.h"
@@ -143,6 +144,18 @@ class LogClock {
     }
     return {node_, zone_ ? last_ : never, offset_, std::move(one.level), std::move(one.text)};
   }
+  // Of a line that is known to have been written `at`. Its own date may be coarse or missing, and
+  // counts only if the server has kept the line in a buffer.
+  LogLine date(const std::string& line, Nanos at) {
+    const std::size_t before = dated_;
+    zone_ = Nanos{0};
+    last_ = at - seconds(1);
+    LogLine it = date(line);
+    const bool was_buffered = dated_ > before && bends_.empty() && it.at < at - seconds(1) &&
+                              it.at > at - std::chrono::minutes(10);
+    if (!was_buffered) it.at = at;
+    return it;
+  }
   std::size_t dated() const { return dated_; }
 
  private:
@@ -209,10 +222,43 @@ void read_log(const std::filesystem::path& path, LogClock clock,
   end_block(never);
 }
 
-struct LogStretch {
-  Nanos from{}, to{};
-  Nanos focus{};
-};
+// Visits each line with the time at which its first byte was written. False if those were not
+// recorded, or the log has been trimmed.
+bool read_timed_log(const std::filesystem::path& run_dir, const std::filesystem::path& log,
+                    Nanos zero, const std::function<void(const std::string&, Nanos)>& visit) {
+  std::error_code error;
+  if (!std::filesystem::is_regular_file(log_times_file(run_dir, log), error)) return false;
+  std::vector<std::pair<std::uintmax_t, std::int64_t>> writes;
+  std::ifstream times(log_times_file(run_dir, log));
+  for (std::pair<std::uintmax_t, std::int64_t> it; times >> it.first >> it.second && it.second > 0;)
+    writes.push_back(it);
+  if (writes.empty() || !std::ranges::is_sorted(writes) ||
+      writes.back().first != std::filesystem::file_size(log, error))
+    return false;
+  std::ifstream in(log, std::ios::binary);
+  auto write = writes.begin();
+  std::uintmax_t offset = 0;
+  for (std::string line; std::getline(in, line); offset += line.size() + 1) {
+    while (write->first <= offset && write + 1 != writes.end()) ++write;
+    visit(line, Nanos(write->second) - zero);
+  }
+  return true;
+}
+
+void read_wanted_lines(const std::filesystem::path& log, LogClock clock,
+                       const std::function<bool(const std::string&)>& wanted,
+                       const std::function<void(const std::string&, Nanos)>& visit) {
+  std::ifstream in(log, std::ios::binary);
+  const bool skims = is_long_log(log);
+  for (std::string line, before; std::getline(in, line); before.swap(line)) {
+    const bool found = wanted(line);
+    const bool skipping = skims && clock.dated() > 0;
+    if (skipping && !found) continue;
+    if (skipping) clock.date(before);
+    const Nanos at = clock.date(line).at;
+    if (found) visit(line, at);
+  }
+}
 
 // Where something happened: the windows of the findings, else the first fault, else the whole.
 std::vector<LogStretch> stretches_of(const Results& results) {
@@ -264,24 +310,32 @@ void each_log_line(const std::filesystem::path& run_dir, const Results& results,
                    const std::string& node, const std::function<bool(const std::string&)>& wanted,
                    const std::function<void(const std::string& line, Nanos at)>& visit) {
   if (results.zero == Nanos{0}) return;
+  for (const auto& path : logs_of(run_dir, node))
+    read_wanted_lines(path, LogClock(node, results), wanted, visit);
+}
+
+void each_timed_log_line(const std::filesystem::path& run_dir, const Results& results,
+                         const std::string& node,
+                         const std::function<bool(const std::string&)>& wanted,
+                         const std::function<void(const std::string& line, Nanos at)>& visit) {
+  if (results.zero == Nanos{0}) return;
   for (const auto& path : logs_of(run_dir, node)) {
-    std::ifstream in(path, std::ios::binary);
-    const bool skims = is_long_log(path);
     LogClock clock(node, results);
-    for (std::string line, before; std::getline(in, line); before.swap(line)) {
-      const bool found = wanted(line);
-      const bool skipping = skims && clock.dated() > 0;
-      if (skipping && !found) continue;
-      if (skipping) clock.date(before);
-      const Nanos at = clock.date(line).at;
-      if (found) visit(line, at);
-    }
+    const auto visit_if_wanted = [&](const std::string& line, Nanos at) {
+      if (wanted(line)) visit(line, clock.date(line, at).at);
+    };
+    if (!read_timed_log(run_dir, path, results.zero, visit_if_wanted))
+      read_wanted_lines(path, clock, wanted, visit);
   }
 }
 
 NodeLogs read_node_logs(const std::filesystem::path& run_dir, const Results& results,
                         std::size_t most) {
-  const std::vector<LogStretch> stretches = stretches_of(results);
+  return read_node_logs(run_dir, results, stretches_of(results), most);
+}
+
+NodeLogs read_node_logs(const std::filesystem::path& run_dir, const Results& results,
+                        const std::vector<LogStretch>& stretches, std::size_t most) {
   NodeLogs logs{.from = never};
   for (const LogStretch& each : stretches) {
     logs.from = std::min(logs.from, std::max(Nanos{0}, each.from - margin));
@@ -311,7 +365,12 @@ NodeLogs read_node_logs(const std::filesystem::path& run_dir, const Results& res
     };
     for (const auto& path : logs_of(run_dir, node)) {
       any = true;
-      read_log(path, LogClock(node, results), is_near, take);
+      LogClock clock(node, results);
+      const auto take_if_near = [&](const std::string& line, Nanos at) {
+        if (is_near(at, at)) take(clock.date(line, at));
+      };
+      if (!read_timed_log(run_dir, path, results.zero, take_if_near))
+        read_log(path, clock, is_near, take);
     }
     if (written && !dated) logs.undated.push_back(node);
   }

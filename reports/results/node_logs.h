@@ -38,6 +38,20 @@ void each_log_line(const std::filesystem::path& run_dir, const Results& results,
                    const std::string& node, const std::function<bool(const std::string&)>& wanted,
                    const std::function<void(const std::string& line, Nanos at)>& visit);
 
+// The same with the times that the simulator has recorded, if it has. Not for a verdict, which must
+// be the same before the second run and after it.
+void each_timed_log_line(const std::filesystem::path& run_dir, const Results& results,
+                         const std::string& node,
+                         const std::function<bool(const std::string&)>& wanted,
+                         const std::function<void(const std::string& line, Nanos at)>& visit);
+
+struct LogStretch {
+  Nanos from{}, to{};
+  Nanos focus{};
+};
+NodeLogs read_node_logs(const std::filesystem::path& run_dir, const Results& results,
+                        const std::vector<LogStretch>& stretches, std::size_t most);
+
 // The lines in the windows of the findings, or else around the first fault, with 5 s before and
 // after: at most `most`, the nearest. `results.zero` must be the wall-clock time of the run's
 // start.

@@ -66,6 +66,7 @@ Recording read_recording(const std::filesystem::path& run_dir, const Results& re
   if (!std::filesystem::exists(file, error)) return {};
   Recording recording = recording_of(file, results, detail);
   if (detail < Detail::no_logs) recording.logs = read_node_logs(run_dir, results);
+  if (detail < Detail::no_logs) recording.diagrams = draw_findings(run_dir, results);
   recording.job = runs_until(run_dir, results);
   return recording;
 }

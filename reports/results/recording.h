@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "reports/diagram/diagram.h"
 #include "reports/html/operations.h"
 #include "reports/results/digest.h"
 #include "reports/results/disturbances.h"
@@ -33,6 +34,7 @@ struct Recording {
   // Of a long run: only the operations invoked in this time and those of counterexamples are
   // listed.
   std::optional<Stretch> excerpt{};
+  std::vector<Diagram> diagrams{};  // The page opens the first.
 };
 
 Recording make_recording(const History& history, const Results& results,

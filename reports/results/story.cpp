@@ -1,10 +1,12 @@
 #include "reports/results/story.h"
 
 #include <algorithm>
+#include <cctype>
 #include <map>
 
 #include "checkers/linearizability/merged_verdict.h"
 #include "reports/results/findings.h"
+#include "reports/results/reigns.h"
 #include "reports/wording.h"
 
 namespace clew {
@@ -49,7 +51,9 @@ std::string leadership(const Results& results, Nanos from, Nanos to) {
   const auto leads = [](const LeaderSpan& span) {
     return plain(span.node, 40) + " led term " + std::to_string(span.term);
   };
-  for (const Overlap& both : overlaps(results.leaders)) {
+  const std::vector<LeaderSpan> leaders = reigns(results);
+  const std::vector<Overlap> all = overlaps(leaders);
+  for (const Overlap& both : std::vector(all.rbegin(), all.rend())) {
     if (both.from > to || both.to < from) continue;
     const std::string older = plain(both.older.node, 40);
     if (both.older.term == both.newer.term)
@@ -60,7 +64,7 @@ std::string leadership(const Results& results, Nanos from, Nanos to) {
   }
   std::string out;
   std::size_t named = 0;
-  for (const LeaderSpan& span : results.leaders) {
+  for (const LeaderSpan& span : leaders) {
     if (span.from > to || span.to < from) continue;
     if (++named <= 3) out += (out.empty() ? "" : ", then ") + leads(span);
   }
@@ -74,6 +78,24 @@ std::string fault_label(const FaultRecord& fault) {
   if (what.empty()) what = fault.target;
   const std::string kind = fault.kind.empty() ? "" : ":" + fault.kind;
   return plain(fault.fault + kind + (what.empty() ? "" : " " + what), 120);
+}
+
+std::string with_fault_labels(const Results& results, std::string text) {
+  const auto is_of_id = [&](std::size_t at) {
+    return at < text.size() && (std::isalnum(static_cast<unsigned char>(text[at])) != 0 ||
+                                text[at] == '-' || text[at] == '/');
+  };
+  for (const FaultRecord& fault : results.faults) {
+    // An id of the user's choice may be an ordinary word.
+    if (fault.applied == never || fault.id.find('#') == std::string::npos) continue;
+    for (std::size_t at = 0; (at = text.find(fault.id, at)) != std::string::npos; ++at) {
+      if (is_of_id(at - 1) || is_of_id(at + fault.id.size())) continue;
+      const std::string label = fault_label(fault) + " at " + at_second(fault.applied);
+      text.replace(at, fault.id.size(), label);
+      at += label.size();
+    }
+  }
+  return text;
 }
 
 bool in_force(const FaultRecord& fault, Nanos from, Nanos to) {

@@ -14,6 +14,9 @@ namespace clew {
 // "partition {n1,n2}|{n3,n4,n5}", "kill n2"; the planned target where nothing was hit.
 std::string fault_label(const FaultRecord& fault);
 
+// `text` with "kill n2 at 4.100 s" for each id such as "lone-leader#1/kill".
+std::string with_fault_labels(const Results& results, std::string text);
+
 // Whether it certainly was in force at some time between `from` and `to`, both included.
 bool in_force(const FaultRecord& fault, Nanos from, Nanos to);
 

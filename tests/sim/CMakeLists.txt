@@ -10,6 +10,7 @@ fast_code(clew-guest)
 
 clew_python_test(Simulator simulator_test.py RUNS clew clew-guest clew-simulate)
 clew_python_test(KnownIssues known_issues_test.py RUNS clew)
+clew_python_test(Diagram diagram_test.py RUNS clew)
 clew_python_test(Differential differential_test.py RUNS clew clew-disk clew-simulate)
 clew_python_test(MachineModel machine_model_test.py RUNS clew clew-disk)
 clew_python_test(Explore explore_test.py RUNS clew clew-subjects)

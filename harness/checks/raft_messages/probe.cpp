@@ -1,6 +1,7 @@
 #include "harness/checks/raft_messages/probe.h"
 
 #include <algorithm>
+#include <map>
 #include <mutex>
 #include <optional>
 
@@ -13,6 +14,7 @@
 #include "harness/lab/lab.h"
 #include "harness/lab/tcp_streams.h"
 #include "harness/raft/raft_traffic.h"
+#include "harness/store/election_journal.h"
 #include "harness/util/polling.h"
 
 namespace clew {
@@ -25,6 +27,8 @@ struct RaftMessageCheck::Shared {
             result.library = protocol.name;
           }
           safety->see(message);
+          if (is_from_leader(message) && first_appends.size() < most_elections)
+            first_appends.try_emplace({message.term, message.from_node}, message.seen);
           ++result.messages;
           result.elections = safety->elections();
           if (safety->violation()) result.violation = safety->violation();
@@ -60,11 +64,13 @@ struct RaftMessageCheck::Shared {
 
   Nanos since_start(Nanos time) const { return Deadline(time) - start; }
 
+  static constexpr std::size_t most_elections = 100'000;
   const Deadline start = Clock::now();
   std::mutex mutex;  // Guards all below.
   RaftTraffic traffic;
   std::optional<RaftSafety> safety{};
   RaftCheck result{};  // Its times count from `start`.
+  std::map<std::pair<std::uint64_t, std::string>, Nanos> first_appends{};  // By term and node.
   bool is_finished = false;
 };
 
@@ -112,6 +118,9 @@ void RaftMessageCheck::finish(const std::stop_token& /*hurry*/) {
     const std::lock_guard lock(shared_->mutex);
     shared_->is_finished = true;
   }
+  for (const auto& [reign, time] : shared_->first_appends)
+    run_.record(election_journal, FirstAppend{shared_->start + time - run_.zero(), reign.second,
+                                              static_cast<std::int64_t>(reign.first)});
   save();
 }
 

@@ -4,6 +4,7 @@ import { Charts } from './charts';
 import { counterexamples } from './counterexamples';
 import { readMeta, readOperations } from './data';
 import { details } from './details';
+import { diagrams } from './diagrams';
 import { button, copy, el } from './dom';
 import { filters, legend } from './filters';
 import { keepInAddress, open } from './link';
@@ -50,6 +51,7 @@ function drawn(): Promise<void> {
 
 async function begin(): Promise<void> {
   copyButtons();
+  diagrams();
   const meta = readMeta();
   const section = document.getElementById('timeline');
   if (!meta || !section || meta.operations === 0) {

@@ -8,6 +8,8 @@
 #include "harness/checks/server_health/server_health.h"
 #include "reports/html/svg.h"
 #include "reports/reporter.h"
+#include "reports/results/reigns.h"
+#include "reports/results/story.h"
 #include "tests/support/sample_results.h"
 
 namespace clew {
@@ -79,13 +81,35 @@ TEST(Findings, OfManyFaultsEveryKindIsNamed) {
 TEST(Findings, ALeaderIsNamedOnlyWhereItIsKnown) {
   const Results results = samples::invalid();  // n1 and n3 both claim to lead from 11 s to 18 s.
   const auto leader = [&](const std::string& node, int second) {
-    const LeaderSpan* span = leader_at(results, node, seconds(second), seconds(second));
-    return span == nullptr ? "" : span->node;
+    const auto span = leader_at(results, node, seconds(second), seconds(second));
+    return span ? span->node : "";
   };
   EXPECT_EQ(leader("n4", 5), "n1");
   EXPECT_EQ(leader("n1", 14), "n1");
   EXPECT_EQ(leader("n3", 14), "n3");
   EXPECT_EQ(leader("n4", 14), "");
+}
+
+TEST(Findings, AReignBeginsWithItsElectionNotWithThePollThatSawIt) {
+  using std::chrono::milliseconds;
+  Results results = found_between(10, 14, {});
+  results.leaders = {{"n1", 4, seconds(0), seconds(14)}, {"n3", 5, seconds(15), seconds(20)}};
+  for (const char* node : {"n3", "n1", "n2"})
+    results.findings.push_back(
+        {.at = seconds(14), .op = 7, .node = node, .window = {seconds(10), seconds(14)}});
+  set_surroundings(results, {{milliseconds(13'996), "election", "n3", 5}});
+  EXPECT_EQ(results.findings[0].term, 5);
+  EXPECT_EQ(role_sentence(results, results.findings[0]), "n3 had won term 5 only 4 ms before.");
+  EXPECT_EQ(role_sentence(results, results.findings[1]),
+            "n1 still claimed to lead term 4, but n3 had won term 5 already 4 ms before.");
+  EXPECT_EQ(role_sentence(results, results.findings[2]), "");
+}
+
+TEST(Findings, ASentenceNamesAFaultInPlaceOfItsId) {
+  const Results results = found_between(
+      10, 14, {fault_on_n2("pair#1/cut", "kill", 2, 4), fault_on_n2("after", "pause", 5, 6)});
+  EXPECT_EQ(with_fault_labels(results, "pair#1/cut, after pair#1/cut-2"),
+            "kill n2 at 2.000 s, after pair#1/cut-2");
 }
 
 TEST(Findings, TwoLeadersHaveTheTimeOfTheSecondElection) {

@@ -1,7 +1,7 @@
 // What report.html promises, in the browser that people open it with.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { after, before, describe, test } from 'node:test';
 import { Browser, axeSource, html, percentile, results, written } from './browser.mjs';
 
@@ -55,6 +55,22 @@ describe('every kind of result', () => {
     assert.ok(await page.locator('#bad-10 svg').first().isVisible());
     await close();
   });
+});
+
+describe('the space-time diagram', () => {
+  for (const width of [1400, 400])
+    test(`fits ${width} px with all its text, and downloads as SVG`, async () => {
+      const { page, bad, close } = await browser.open('invalid', { width });
+      const cut = await page.locator('#diagram svg:visible').evaluate((svg) => {
+        const right = Math.min(svg.getBoundingClientRect().right, window.innerWidth);
+        return [...svg.querySelectorAll('text')].filter((it) => it.getBoundingClientRect().right > right).map((it) => it.textContent);
+      });
+      assert.deepEqual(cut, []);
+      const [file] = await Promise.all([page.waitForEvent('download'), page.locator('#diagram button').first().click()]);
+      assert.match(readFileSync(await file.path(), 'utf8'), /^<svg xmlns=.*data-kind="wrong-call"/s);
+      assert.deepEqual(bad, []);
+      await close();
+    });
 });
 
 describe('numbers', () => {

@@ -136,6 +136,7 @@ void write(const std::filesystem::path& folder, const std::string& name, const R
   const auto html = ReporterRegistry::instance().find("report", "html").make(Options{});
   const std::clock_t began = std::clock();
   Recording recording = make_recording(history, results);
+  recording.diagrams = draw_findings(folder, results);
   recording.logs.to = seconds(60);
   for (int run = 0; name == "invalid" && run < 12; ++run) {
     recording.job.push_back(digest_of(results));

@@ -9,6 +9,7 @@
 #include "harness/secrets/excerpt.h"
 #include "harness/systems/described/doctor/response_fields.h"
 #include "harness/systems/described/doctor/stages.h"
+#include "harness/systems/elected_words.h"
 #include "harness/systems/log_fields.h"
 #include "harness/util/text.h"
 
@@ -56,25 +57,6 @@ std::optional<Line> judge_elected(const Checkup& checkup, const std::string& wor
   return std::nullopt;
 }
 
-// The constant words before each occurrence of the term, if they tell of a victory.
-void add_candidates(std::set<std::string>& candidates, std::string_view line, std::int64_t term) {
-  constexpr std::size_t longest = 60;
-  constexpr std::string_view digits = "0123456789";
-  const std::string number = std::to_string(term);
-  for (std::size_t at = line.find(number, 1); at != line.npos; at = line.find(number, at + 1)) {
-    std::string_view words = line.substr(0, at);
-    words.remove_prefix(words.find_last_of(digits) + 1);  // npos + 1 is 0.
-    if (words.size() > longest) words.remove_prefix(words.size() - longest);
-    // Its first word may be the end of a time or of a name.
-    if (words.size() < at) words.remove_prefix(std::min(words.find(' '), words.size()));
-    words.remove_prefix(std::min(words.find_first_not_of(' '), words.size()));
-    if (term_won(line, words) == term &&
-        mentions(words, {"leader", "leading", "won", "elected", "primary"}) &&
-        !mentions(words, {"candidate", "vote", "follow", "step"}))
-      candidates.emplace(words);
-  }
-}
-
 // Words that every leader has logged with its term, and nobody else; empty if there are none.
 std::string guess_elected(const Checkup& checkup) {
   constexpr std::size_t most_tried = 20;
@@ -82,7 +64,7 @@ std::string guess_elected(const Checkup& checkup) {
   std::set<std::string> candidates;
   const Reign& last = checkup.reigns.back();
   checkup.each_log_line(last.node, [&](std::string_view line) {
-    if (candidates.size() < most_tried) add_candidates(candidates, line, last.term);
+    if (candidates.size() < most_tried) add_elected_words(candidates, line, last.term);
   });
   for (const std::string& words : candidates) {
     const auto is_logged = [&](const Reign& reign) {

@@ -1,0 +1,154 @@
+#include "reports/diagram/diagram.h"
+
+#include <algorithm>
+
+#include "harness/io/activity_file.h"
+#include "harness/util/text.h"
+#include "reports/diagram/scene.h"
+#include "reports/results/findings.h"
+#include "reports/results/lead.h"
+#include "reports/results/node_logs.h"
+#include "reports/results/story.h"
+#include "reports/results/suspects.h"
+#include "reports/wording.h"
+
+namespace clew {
+namespace diagram {
+namespace {
+
+std::vector<Subject> subjects_of(const Results& results) {
+  constexpr std::size_t most = 3;
+  std::vector<Subject> all;
+  for (const RunFinding& finding : leading_findings(results)) {
+    if (all.size() == most) break;
+    Subject& subject = all.emplace_back(Subject{finding});
+    for (const Counterexample* shown : counterexamples(results))
+      if (subject.shown == nullptr && !shown->calls.empty() && shown->key == finding.key &&
+          shown->anomaly == finding.anomaly)
+        subject.shown = shown;
+  }
+  return all;
+}
+
+// Damage precedes its symptom, and a quiet stretch takes only one row. So the finding's window is
+// widened to the likeliest fault and to what last happened before it.
+DiagramWindow window_of(const Results& results, const Subject& subject) {
+  constexpr Nanos lead_in = std::chrono::milliseconds(250), reach = std::chrono::seconds(10),
+                  last_words = std::chrono::milliseconds(5);
+  const RunFinding& finding = subject.finding;
+  Nanos from = finding.window.from, to = finding.window.to;
+  const auto include = [&](Nanos at) {
+    if (at >= finding.window.from - reach) from = std::min(from, at);
+  };
+  for (const ClusterEvent& event : finding.node_events) include(event.at);
+  if (const auto faults = suspects(results, finding); !faults.empty())
+    include(faults.front()->applied);
+  if (subject.shown != nullptr) {
+    from = std::min(from, window(*subject.shown).first);
+    to = std::max(to, window(*subject.shown).second);
+  }
+  return {std::max(from - lead_in, Nanos{0}), subject.shown != nullptr ? to : to + last_words, to};
+}
+
+class RunDiagrams {
+ public:
+  RunDiagrams(const std::filesystem::path& run_dir, const Results& results)
+      : run_dir_(run_dir), results_(results) {
+    try {
+      activity_ = read_activity(run_dir, activity_events_file, results.zero, results.nodes.size());
+      std::ranges::stable_sort(activity_, {}, &NodeActivity::from);
+    } catch (const UsageError& e) { damage_ = e.what(); }
+  }
+
+  const std::vector<NodeActivity>& activity() const { return activity_; }
+
+  Diagram draw(const std::string& title, const DiagramWindow& window,
+               const std::optional<Subject>& subject) const {
+    constexpr std::size_t most_lanes = 32, most_lines = 10'000;
+    if (results_.nodes.empty() || results_.nodes.size() > most_lanes)
+      return {.title = title,
+              .caption = "A diagram needs from 1 to " + counted(most_lanes, "node") + "."};
+    Scene scene{.nodes = results_.nodes, .window = window};
+    scene.remarks.push_back("The diagram covers " + at_second(window.from) + " to " +
+                            at_second(window.to) + ". Time runs down, in order but not to scale.");
+    add_moments(scene, results_, subject, activity_);
+    const NodeLogs logs =
+        read_node_logs(run_dir_, results_, {{window.from, window.to, window.focus}}, most_lines);
+    add_log_lines(scene, logs.lines);
+    if (logs.left_out > 0)
+      scene.remarks.push_back("Only the nearest " + counted(most_lines, "line") + " were read.");
+    if (!logs.undated.empty())
+      scene.remarks.push_back("The logs of " + plain(join(logs.undated, ", ")) + " have no times.");
+    add_messages(scene, activity_);
+    if (std::string gap = unrecorded(window); !gap.empty()) scene.remarks.push_back(std::move(gap));
+    return {title, scene_svg(scene, title, false), scene_svg(scene, title, true),
+            join(scene.remarks, " ")};
+  }
+
+ private:
+  std::string unrecorded(const DiagramWindow& window) const {
+    if (!damage_.empty()) return "Messages and fsyncs are not shown: " + plain(damage_, 400) + ".";
+    const auto it =
+        std::ranges::find(activity_, NodeActivity::Kind::recording, &NodeActivity::kind);
+    if (it == activity_.end())
+      return "This run has no record of messages and fsyncs; a failure that repeats under "
+             "--cluster sim has one.";
+    if (it->from <= window.from && it->to >= window.to) return {};
+    return "Messages and fsyncs were recorded only in " +
+           span(std::max(it->from, Nanos{0}), it->to) + ".";
+  }
+
+  const std::filesystem::path& run_dir_;
+  const Results& results_;
+  std::vector<NodeActivity> activity_{};
+  std::string damage_{};
+};
+
+}  // namespace
+
+int Scene::lane_of(const std::string& node) const {
+  const auto found = std::ranges::find(nodes, node);
+  return found == nodes.end() ? no_lane : static_cast<int>(found - nodes.begin());
+}
+
+}  // namespace diagram
+
+std::vector<Diagram> draw_findings(const std::filesystem::path& run_dir, const Results& results) {
+  const std::vector<diagram::Subject> subjects = diagram::subjects_of(results);
+  if (subjects.empty() || results.system.empty()) return {};
+  const diagram::RunDiagrams run(run_dir, results);
+  std::vector<Diagram> all;
+  for (const diagram::Subject& subject : subjects) {
+    const DiagramWindow whole = diagram::window_of(results, subject);
+    all.push_back(run.draw(cause_line(results, subject.finding), whole, subject));
+    if (all.size() > 1) continue;
+    if (const DiagramWindow near = diagram::close_up(run.activity(), whole.to);
+        near.from > whole.from)
+      all.push_back(
+          run.draw("Close-up of the last " + format_duration(near.to - near.from), near, subject));
+  }
+  return all;
+}
+
+Diagram draw_diagram(const std::filesystem::path& run_dir, const Results& results,
+                     const DiagramWindow& window) {
+  const std::vector<diagram::Subject> subjects = diagram::subjects_of(results);
+  return diagram::RunDiagrams(run_dir, results)
+      .draw("The nodes from " + at_second(window.from) + " to " + at_second(window.to), window,
+            subjects.empty() ? std::nullopt : std::optional(subjects.front()));
+}
+
+// The record is bounded, so a much later finding must not push the first one out of it.
+Nanos last_moment_to_record(const Results& results) {
+  constexpr Nanos soon = std::chrono::seconds(10), margin = std::chrono::milliseconds(500);
+  std::optional<Nanos> first;
+  Nanos last{};
+  for (const diagram::Subject& subject : diagram::subjects_of(results)) {
+    const Nanos end = diagram::window_of(results, subject).to;
+    if (!first) first = end;
+    if (end <= *first + soon) last = std::max(last, end);
+  }
+  return last + margin;
+}
+
+}  // namespace clew

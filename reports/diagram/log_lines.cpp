@@ -1,0 +1,106 @@
+// Which log lines a diagram has room for: unusual ones, near what matters.
+
+#include <algorithm>
+#include <cmath>
+#include <map>
+
+#include "harness/util/text_pattern.h"
+#include "reports/diagram/scene.h"
+#include "reports/results/log_dates.h"
+#include "reports/results/node_logs.h"
+#include "reports/wording.h"
+
+namespace clew::diagram {
+namespace {
+
+constexpr std::size_t most_log_lines = 10;
+
+// Costs are in bits: a line that is twice as common costs one more.
+struct LineChoice {
+  const LogLine* line = nullptr;
+  std::string pattern{};
+  double cost = 0;
+};
+
+// The diagram has the time in its margin.
+std::string without_date(const std::string& text) {
+  constexpr std::size_t latest_end = 48;
+  for (std::size_t end = text.find(' '); end < latest_end; end = text.find(' ', end + 1))
+    if (date_in(std::string_view(text).substr(0, end), Nanos{0})) return text.substr(end + 1);
+  return text;
+}
+
+double cost_of_distance(Nanos distance) {
+  return std::log2(1 + std::abs(std::chrono::duration<double, std::milli>(distance).count())) / 2;
+}
+
+double cost_of_place(const Scene& scene, const LogLine& line) {
+  constexpr double on_other_node = 3, not_the_symptom = 2, inside_wrong_call = -8;
+  const int lane = scene.lane_of(line.node);
+  for (const Period& it : scene.periods)
+    if (it.kind == Period::Kind::wrong_call && it.lane == lane && it.from <= line.at &&
+        line.at <= it.to)
+      return inside_wrong_call + cost_of_distance(it.to - line.at);
+  double least = cost_of_distance(line.at - scene.window.focus) + on_other_node;
+  for (const Note& note : scene.notes) {
+    const bool is_symptom = note.kind == Note::Kind::symptom;
+    if (is_symptom || note.kind == Note::Kind::call || note.kind == Note::Kind::election)
+      least = std::min(least, cost_of_distance(line.at - note.at) +
+                                  (note.lane == lane ? 0 : on_other_node) +
+                                  (is_symptom ? 0 : not_the_symptom));
+  }
+  return least;
+}
+
+// Lines that say the same, or that come in one burst as at a start, add little.
+void discourage_alike(std::vector<LineChoice>& rest, const LineChoice& taken) {
+  constexpr Nanos burst = std::chrono::milliseconds(50);
+  for (LineChoice& it : rest) {
+    const bool is_beside =
+        it.line->node == taken.line->node && std::chrono::abs(it.line->at - taken.line->at) < burst;
+    if (it.pattern == taken.pattern)
+      it.cost += is_beside ? 12 : 4;
+    else if (is_beside)
+      it.cost += 1.5;
+  }
+}
+
+}  // namespace
+
+void add_log_lines(Scene& scene, const std::vector<LogLine>& lines) {
+  constexpr std::size_t telling_length = 60;
+  constexpr double of_error = -3;
+  std::map<std::string, double> counts;
+  std::vector<LineChoice> choices;
+  for (const LogLine& line : lines) {
+    const std::string pattern = text_pattern(without_date(line.text).substr(0, telling_length));
+    ++counts[pattern];
+    const bool is_told = std::ranges::any_of(scene.notes, [&](const Note& note) {
+      return note.kind == Note::Kind::election && note.at == line.at;
+    });
+    if (scene.covers(line.at) && !is_told && !line.text.empty())
+      choices.push_back({&line, pattern});
+  }
+  for (LineChoice& it : choices) {
+    const std::string& level = it.line->level;
+    it.cost = std::log2(counts[it.pattern]) + cost_of_place(scene, *it.line) +
+              (level == "error" || level == "fatal" || level == "panic" ? of_error : 0);
+  }
+  std::vector<const LogLine*> taken;
+  while (!choices.empty() && taken.size() < most_log_lines) {
+    const auto best = std::ranges::min_element(choices, {}, &LineChoice::cost);
+    const LineChoice choice = *best;
+    choices.erase(best);
+    discourage_alike(choices, choice);
+    taken.push_back(choice.line);
+  }
+  std::ranges::sort(taken);
+  for (const LogLine* line : taken)
+    scene.notes.push_back({Note::Kind::log, line->at, scene.lane_of(line->node),
+                           plain(line->node, 40) + ": " + without_date(line->text)});
+  if (!choices.empty())
+    scene.remarks.push_back("Of " + counted(choices.size() + taken.size(), "log line") +
+                            " it has the " + grouped(taken.size()) + " rarest and nearest.");
+}
+
+}  // namespace clew::diagram

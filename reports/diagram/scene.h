@@ -1,0 +1,108 @@
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "reports/diagram/diagram.h"
+
+namespace clew {
+struct LogLine;
+struct NodeActivity;
+}  // namespace clew
+
+// What a diagram shows, before it has coordinates. A lane is the index of a node.
+namespace clew::diagram {
+
+inline constexpr int no_lane = -1;
+
+// A row of text beside the lanes.
+struct Note {
+  enum class Kind : std::uint8_t {
+    mark,
+    log,
+    fault,
+    heal,
+    leader,
+    election,
+    stop,
+    start,
+    call,
+    symptom
+  };
+
+  Kind kind = Kind::mark;
+  Nanos at{};
+  int lane = no_lane;
+  std::string text{};
+  std::string fault{};  // For its colour.
+};
+
+struct Period {
+  enum class Kind : std::uint8_t {
+    leads,
+    paused,
+    down,
+    fault,
+    call,
+    wrong_call,
+    fsync,
+    failed_fsync
+  };
+
+  Kind kind = Kind::leads;
+  Nanos from{}, to{};
+  int lane = no_lane;
+  std::string text{};
+  std::string fault{};
+};
+
+struct Arrow {
+  enum class Fate : std::uint8_t { delivered, held, dropped };
+
+  int from = 0, to = 0;
+  Nanos sent{}, arrived = never;  // never: its arrival is not drawn.
+  Fate fate = Fate::delivered;
+  bool leads_to_symptom = false;
+  std::string label{};
+  bool has_term = false;
+};
+
+// A stretch in which nothing is drawn.
+struct Fold {
+  Nanos from{};
+  std::string text{};
+};
+
+struct Scene {
+  std::vector<std::string> nodes{};
+  DiagramWindow window{};
+  std::vector<Note> notes{};
+  std::vector<Period> periods{};
+  std::vector<Arrow> arrows{};
+  std::vector<Fold> folds{};
+  std::vector<std::string> remarks{};  // Sentences for the caption.
+
+  int lane_of(const std::string& node) const;
+  bool covers(Nanos from, Nanos to) const { return from <= window.to && to >= window.from; }
+  bool covers(Nanos at) const { return covers(at, at); }
+};
+
+// A finding, with its counterexample if it has one.
+struct Subject {
+  RunFinding finding{};
+  const Counterexample* shown = nullptr;
+};
+
+// The steps, in their order. Each adds a bounded number of things, and says what it left out.
+void add_moments(Scene& scene, const Results& results, const std::optional<Subject>& subject,
+                 const std::vector<NodeActivity>& activity);
+void add_log_lines(Scene& scene, const std::vector<LogLine>& lines);
+void add_messages(Scene& scene, const std::vector<NodeActivity>& activity);
+std::string scene_svg(const Scene& scene, const std::string& title, bool is_narrow);
+
+// The stretch before `end` whose messages a diagram has room for.
+DiagramWindow close_up(const std::vector<NodeActivity>& activity, Nanos end);
+
+}  // namespace clew::diagram
