@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "reports/results/story.h"
 #include "reports/wording.h"
 
 namespace clew {
@@ -118,7 +119,7 @@ std::string exploration_text(const Exploration& it, const std::filesystem::path&
   text += labelled("report", (folder / "report.html").string());
   for (const ExploredFinding& finding : it.findings) {
     text += "\n" + headline(finding.results).words + "  " + plain(finding.cause) + "\n  " +
-            plain(finding.results.sentence, 600) + "\n";
+            plain(with_fault_labels(finding.results, finding.results.sentence), 600) + "\n";
     for (const auto& [label, fact] : finding_facts(it, finding)) text += labelled(label, fact);
     if (!finding.folder.empty())
       text += labelled("report", (finding.folder / "report.html").string());

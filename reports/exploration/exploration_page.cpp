@@ -3,7 +3,8 @@
 #include "harness/util/text.h"
 #include "reports/exploration/exploration.h"
 #include "reports/html/frame.h"
-#include "reports/html/spark.h"
+#include "reports/html/svg.h"
+#include "reports/results/story.h"
 #include "reports/wording.h"
 
 namespace clew {
@@ -43,7 +44,7 @@ void write_other_runs(Markup& page, const std::vector<OtherRun>& others) {
 void write_finding(Markup& page, const Exploration& exploration, const ExploredFinding& finding,
                    const fs::path& folder) {
   page.element("h2", headline(finding.results).words + ": " + finding.cause);
-  page.element("p", finding.results.sentence).open("ul");
+  page.element("p", with_fault_labels(finding.results, finding.results.sentence)).open("ul");
   for (const auto& [label, fact] : finding_facts(exploration, finding))
     page.open("li").text(label + ": ").element(label == "repeat" ? "code" : "span", fact).close();
   page.close();
@@ -66,18 +67,55 @@ void write_troubles(Markup& page, const Exploration& it) {
   }
 }
 
+// A step for each situation, at the time of the search when it was first reached.
+void plot_coverage(Markup& page, const std::vector<Nanos>& firsts, const Exploration& it) {
+  constexpr double left = 34, right = 420, top = 28, bottom = 180;
+  constexpr Paint axis{"lmax", "none", "#57606a"};
+  const bool in_minutes = it.took > std::chrono::minutes(5);
+  const auto units = [&](Nanos time) {
+    return std::chrono::duration<double>(time).count() / (in_minutes ? 60 : 1);
+  };
+  const double end = std::max({units(it.took), firsts.empty() ? 0 : units(firsts.back()), 1.0});
+  const auto all =
+      static_cast<double>(std::max({it.situations.size(), firsts.size(), std::size_t{5}}));
+  const auto x = [&](double time) { return left + (right - left) * time / end; };
+  const auto y = [&](double count) { return bottom - (bottom - top) * count / all; };
+  page.open("div", {{"class", "spark"}});
+  open_svg(page, right + 24, bottom + 42,
+           "The number of situations reached, over the search's time");
+  svg_text(page, 0, 14, "situations reached, of " + grouped(it.situations.size()), {"m"});
+  for (const double count : ticks(0, all, 5)) {
+    svg_line(page, left, y(count), right, y(count), paint::grid);
+    svg_text(page, left - 6, y(count) + 4, decimal(count, 0), {"m", "end"});
+  }
+  const std::vector<double> times = ticks(0, end, 6);
+  for (const double time : times)
+    svg_text(page, x(time), bottom + 17, tick_label(time, times.at(1), in_minutes ? "min" : "s"),
+             {"m", "middle"});
+  svg_text(page, x(end / 2), bottom + 36, "time of the search", {"m", "middle"});
+  const auto trace = [&](const std::string& path, const Paint& with, double thickness) {
+    page.leaf("path", {{"class", std::string(with.name)},
+                       {"d", "M" + decimal(left, 0) + " " + path + "H" + decimal(right, 0)},
+                       {"fill", "none"},
+                       {"stroke", std::string(with.stroke)},
+                       {"stroke-width", thickness}});
+  };
+  trace(decimal(top, 0) + "V" + decimal(bottom, 0), axis, 1);
+  std::string steps = decimal(bottom, 0);
+  double count = 0;
+  for (const Nanos first : firsts)
+    steps += "H" + decimal(x(units(first)), 1) + "V" + decimal(y(++count), 1);
+  trace(steps, {"l50", "none", "#1f5aa6"}, 2);
+  page.close().close();
+}
+
 void write_coverage(Markup& page, const Exploration& it) {
-  constexpr int points = 40;
   std::vector<Nanos> firsts;
   firsts.reserve(it.reached_after.size());
   for (const auto& [name, time] : it.reached_after) firsts.push_back(time);
   std::ranges::sort(firsts);
-  std::vector<std::optional<double>> growth;
-  for (int point = 0; point <= points; ++point)
-    growth.emplace_back(std::ranges::upper_bound(firsts, it.took / points * point + Nanos(points)) -
-                        firsts.begin());
   page.element("h2", "Coverage over time");
-  sparkline(page, growth, "The number of situations reached, from the start to the end");
+  plot_coverage(page, firsts, it);
   if (!firsts.empty())
     page.element("p", "The last new situation came after " + format_duration(firsts.back()) +
                           " of " + format_duration(it.took) + ".");
