@@ -34,6 +34,8 @@ clew_library(clew_cli
     status/progress.cpp
     redacted_run.cpp
     shell.cpp
+    simulated/guest_environment.cpp
+    simulated/guest_places.cpp
     simulated/input_hashes.cpp
     simulated/observer_link.cpp
     simulated/simulated_options.cpp

@@ -11,6 +11,7 @@
 #include "harness/cli/deliver.h"
 #include "harness/cli/error_exit.h"
 #include "harness/cli/shell.h"
+#include "harness/cli/simulated/guest_environment.h"
 #include "harness/cli/simulated/simulated_run.h"
 #include "harness/cli/test_runs.h"
 #include "harness/error.h"
@@ -93,10 +94,12 @@ DoctorLines examine_in_simulator(const TestArguments& test, System& system,
   constexpr Nanos longest = std::chrono::minutes(2);  // Of real time.
   const int nodes = static_cast<int>(test.nodes.size());
   std::filesystem::create_directories(folder);
+  const std::optional<GuestView> view = guest_view_of(test, system);
   sim::Simulation simulation(
-      {.seed = 1, .nodes = nodes, .folder = folder, .mentions = mentions_of(test)},
+      {.seed = 1, .nodes = nodes, .folder = folder, .mentions = mentions_of(test), .view = view},
       [&](const sim::Send& send) {
         try {
+          spawn_into(view.value());
           const auto cluster = sim::SimulatedCluster::make(nodes, false);
           const std::stop_callback too_slow(cluster->interrupts(), [] { ::_exit(0); });
           send(doctor::lines_to_json(doctor::examine(system, *cluster, [](const std::string&) {})));

@@ -23,6 +23,7 @@
 #include "harness/node/descriptors.h"
 #include "harness/node/disk/sync_calls.h"
 #include "harness/node/program_variables.h"
+#include "harness/node/spawn_rules.h"
 #include "harness/util/fd.h"
 
 // Boost 1.86 moved these headers, and 1.88 removed the old ones.
@@ -138,10 +139,43 @@ std::vector<char*> pointers(std::vector<std::string>& texts) {
   return out;
 }
 
+std::vector<std::string> inherited_environment() {
+  if (spawn_rules) return spawn_rules->inherited;
+  std::vector<std::string> all;
+  for (char** entry = environ; *entry != nullptr; ++entry) all.emplace_back(*entry);
+  return all;
+}
+
+// `own`, and those of `others` whose names it lacks.
+std::vector<std::string> merged_environment(const std::vector<std::string>& own,
+                                            const std::vector<std::string>& others) {
+  std::vector<std::string> all = own;
+  for (const std::string& text : others) {
+    const std::string name = text.substr(0, text.find('=') + 1);
+    if (std::ranges::none_of(own, [&](const std::string& it) { return it.starts_with(name); }))
+      all.push_back(text);
+  }
+  return all;
+}
+
+SpawnOptions under_rules(SpawnOptions options, const SpawnRules& rules) {
+  for (auto* texts : {&options.argv, &options.env})
+    for (std::string& text : *texts) text = rules.translate(text);
+  options.cwd = rules.translate(options.cwd.native());
+  options.env = merged_environment(options.env, rules.defaults);
+  return options;
+}
+
+std::string search_path() {
+  constexpr std::string_view name = "PATH=";
+  for (const std::string& entry : inherited_environment())
+    if (entry.starts_with(name)) return entry.substr(name.size());
+  return "/usr/local/bin:/usr/bin:/bin";
+}
+
 std::string resolve(const std::string& program) {
   if (program.find('/') != std::string::npos) return program;
-  const char* path = std::getenv("PATH");
-  std::istringstream folders(path != nullptr ? path : "/usr/local/bin:/usr/bin:/bin");
+  std::istringstream folders(search_path());
   for (std::string folder; std::getline(folders, folder, ':');) {
     const std::string full = folder + "/" + program;
     if (::access(full.c_str(), X_OK) == 0) return full;
@@ -227,15 +261,7 @@ bool is_stopped(pid_t pid) {
 }  // namespace
 
 std::vector<std::string> environment_with(const std::vector<std::string>& more) {
-  std::vector<std::string> all = more;
-  for (char** entry = environ; *entry != nullptr; ++entry) {
-    const std::string text(*entry);
-    const std::string name = text.substr(0, text.find('=') + 1);
-    if (std::none_of(more.begin(), more.end(),
-                     [&](const std::string& own) { return own.starts_with(name); }))
-      all.push_back(text);
-  }
-  return all;
+  return merged_environment(more, inherited_environment());
 }
 
 std::vector<std::string> server_environment(const Command& command) {
@@ -283,7 +309,7 @@ struct Process::State {
 };
 
 Process::Process(const SpawnOptions& options) : state_(std::make_unique<State>()) {
-  state_->pid = spawn(options);
+  state_->pid = spawn_rules ? spawn(under_rules(options, *spawn_rules)) : spawn(options);
   state_->pidfd = Fd(static_cast<int>(::syscall(SYS_pidfd_open, state_->pid, 0)));
   if (!state_->pidfd) {
     const int error = errno;

@@ -3,7 +3,9 @@ if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|amd64|AMD64)$")
   list(APPEND sources
     activity_recorder.cpp
     file_view.cpp
+    mirrors.cpp
     remote_call.cpp
+    stand_ins.cpp
     supervisor.cpp
     cluster/simulated_cluster.cpp
     cluster/simulated_disk.cpp
@@ -34,6 +36,7 @@ if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|amd64|AMD64)$")
     calls/file_content.cpp
     calls/file_name.cpp
     calls/file_status.cpp
+    calls/folder_listing.cpp
     calls/machine.cpp
     calls/memory.cpp
     calls/process.cpp

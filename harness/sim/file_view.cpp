@@ -8,6 +8,8 @@
 
 #include "harness/lab/mounts.h"
 #include "harness/node/descriptors.h"
+#include "harness/sim/mirrors.h"
+#include "harness/sim/stand_ins.h"
 
 namespace clew::sim {
 namespace {
@@ -83,11 +85,15 @@ void replace_dev() {
 
 }  // namespace
 
-void enter_file_view(const fs::path& folder, int nodes,
-                     const std::vector<std::string>& mentions) try {
+void enter_file_view(const fs::path& folder, int nodes, const std::vector<std::string>& mentions,
+                     const std::optional<GuestView>& view) try {
   const fs::path working_folder = fs::current_path();
   std::vector<std::string> wanted = mentions;
   wanted.push_back(working_folder);
+  if (view) {
+    for (const GuestView::Place& place : view->places) wanted.push_back(place.host);
+    wanted.insert(wanted.end(), view->environment.begin(), view->environment.end());
+  }
   const Covered run(folder);
   const std::vector<Covered> in_tmp = mentioned_in("/tmp", wanted);
   const std::vector<Covered> in_shm = mentioned_in("/dev/shm", wanted);
@@ -107,6 +113,13 @@ void enter_file_view(const fs::path& folder, int nodes,
     mount_scratch(disk_folder(node), node_disk_bytes);
     fs::create_directory(disk_folder(node) / "tree");
     Covered(disk_folder(node) / "tree").show_at(node_folder(node) / "data");
+  }
+  if (view) {
+    // Read-only like the real one, or all nodes would share a disk that loses nothing.
+    mount_scratch(home_folder());
+    set_read_only(home_folder(), true);
+    write_stand_ins();
+    mount_mirrors(*view);
   }
   fs::current_path(working_folder);
 } catch (const fs::filesystem_error& e) {

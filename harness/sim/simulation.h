@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "harness/clock.h"
+#include "harness/store/guest_view.h"
 #include "harness/util/fd.h"
 
 namespace clew::sim {
@@ -21,12 +22,15 @@ std::string why_no_simulation();
 // Why some programs may not repeat exactly on this machine; empty if there is no reason.
 std::string why_not_always_repeatable();
 
+inline constexpr unsigned most_open_files = 16384;  // Of a guest, if the machine allows as many.
+
 // Times are virtual, and count from the start of the simulation.
 struct Setting {
   std::uint64_t seed = 0;
   int nodes = 1;
   std::filesystem::path folder{};         // Guests see it at run_folder(), and write nowhere else.
   std::vector<std::string> mentions{};    // See enter_file_view().
+  std::optional<GuestView> view{};        // Without one, the run depends on paths and /etc.
   std::optional<Nanos> interrupt_at{};    // To repeat a run that was interrupted.
   std::optional<Nanos> stop_at{};         // Leaves data and core files in `folder`/nodes.
   std::filesystem::path call_log{};       // A new file that gets a line for each system call.

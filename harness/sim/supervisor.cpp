@@ -2,6 +2,7 @@
 
 #include <sched.h>
 #include <sys/resource.h>
+#include <sys/syscall.h>
 
 #include <atomic>
 #include <csignal>
@@ -32,8 +33,9 @@ void catch_interrupts() {
 
 // Guests inherit these, and the first two move their stacks and size their tables.
 void fix_limits() {
-  for (const auto& [resource, wanted] :
-       {std::pair{RLIMIT_STACK, rlim_t{8} << 20U}, {RLIMIT_NOFILE, 16384}, {RLIMIT_CORE, 0}}) {
+  for (const auto& [resource, wanted] : {std::pair{RLIMIT_STACK, rlim_t{8} << 20U},
+                                         {RLIMIT_NOFILE, most_open_files},
+                                         {RLIMIT_CORE, 0}}) {
     rlimit limit{};
     ::getrlimit(resource, &limit);
     limit.rlim_cur = limit.rlim_max = std::min(wanted, limit.rlim_max);
@@ -104,11 +106,14 @@ Report supervise(const Setting& setting, const std::function<int()>& first_guest
     catch_interrupts();
     fix_limits();
     if (::unshare(CLONE_NEWIPC) != 0) throw EnvironmentError(errno_text("unshare()", errno));
-    Interceptor* interceptor =
-        make_ptrace_interceptor(CallTable::instance().native_calls(), setting.seed).release();
-    enter_file_view(setting.folder, setting.nodes, setting.mentions);
+    std::vector<long> native_calls = CallTable::instance().native_calls();
+    if (!setting.view) native_calls.push_back(SYS_getdents64);
+    Interceptor* interceptor = make_ptrace_interceptor(native_calls, setting.seed).release();
+    ::umask(022);
+    enter_file_view(setting.folder, setting.nodes, setting.mentions, setting.view);
     ::umask(0);
     kernel = new Kernel(*interceptor, setting.seed, setting.nodes);
+    kernel->host_files.is_portable = setting.view.has_value();
     kernel->call_log = call_log;
     simulate(*kernel, setting, first_guest, report);
   } catch (const std::exception& e) {

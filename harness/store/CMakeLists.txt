@@ -3,6 +3,7 @@ clew_library(clew_store
     coverage_file.cpp
     history_folder.cpp
     failed_trial.cpp
+    guest_view.cpp
     simulation_file.cpp
     phases.cpp
     response_journal.cpp

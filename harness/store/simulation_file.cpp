@@ -22,6 +22,47 @@ const Value& simulation_member(const Value& file, const char* name,
   return *value;
 }
 
+std::vector<std::string> simulation_texts(const Value& file, const char* name) {
+  std::vector<std::string> texts;
+  for (const Value& each : simulation_member(file, name, &Value::is_list).as_list())
+    texts.push_back(each.is_text() ? each.as_text() : "");
+  return texts;
+}
+
+std::map<std::string, std::string> simulation_table(const Value& file, const char* name) {
+  std::map<std::string, std::string> table;
+  for (const auto& [key, each] : simulation_member(file, name, &Value::is_object).as_object())
+    table[key] = each.is_text() ? each.as_text() : "";
+  return table;
+}
+
+Value text_table_value(const std::map<std::string, std::string>& table) {
+  return Value::object(Value::Object(table.begin(), table.end()));
+}
+
+std::vector<GuestView::Place> parse_places(const Value& view, const char* name) {
+  std::vector<GuestView::Place> places;
+  for (const Value& each : simulation_member(view, name, &Value::is_list).as_list())
+    places.push_back({simulation_member(each, "host", &Value::is_text).as_text(),
+                      simulation_member(each, "guest", &Value::is_text).as_text()});
+  return places;
+}
+
+Value places_value(const std::vector<GuestView::Place>& places) {
+  Value::List list;
+  for (const auto& [host, guest] : places)
+    list.push_back(Value::object({{"host", host}, {"guest", guest}}));
+  return list;
+}
+
+Value guest_view_value(const GuestView& view) {
+  return Value::object(
+      {{"places", places_value(view.places)},
+       {"programs", places_value(view.programs)},
+       {"environment", Value::List(view.environment.begin(), view.environment.end())},
+       {"unrecorded", Value::List(view.unrecorded.begin(), view.unrecorded.end())}});
+}
+
 SimulationRecord parse_simulation(const Value& file) {
   const auto text = [&](const char* name) {
     return simulation_member(file, name, &Value::is_text).as_text();
@@ -44,10 +85,15 @@ SimulationRecord parse_simulation(const Value& file) {
     record.interrupted_at = Nanos(number("interrupted_ns"));
   if (file.find("inexact_from_ns") != nullptr)
     record.inexact_from = Nanos(number("inexact_from_ns"));
-  for (const Value& each : simulation_member(file, "checkpoints", &Value::is_list).as_list())
-    record.checkpoints.push_back(each.is_text() ? each.as_text() : "");
-  for (const auto& [path, sum] : simulation_member(file, "inputs", &Value::is_object).as_object())
-    record.inputs[path] = sum.is_text() ? sum.as_text() : "";
+  record.checkpoints = simulation_texts(file, "checkpoints");
+  record.inputs = simulation_table(file, "inputs");
+  if (file.find("platform") != nullptr) record.platform = simulation_table(file, "platform");
+  if (file.find("folder") != nullptr) record.folder = text("folder");
+  if (const Value* view = file.find("view")) {
+    record.view = {parse_places(*view, "places"), parse_places(*view, "programs"),
+                   simulation_texts(*view, "environment"), simulation_texts(*view, "unrecorded")};
+    record.guest_paths = simulation_table(file, "guest_paths");
+  }
   return record;
 }
 
@@ -84,11 +130,19 @@ std::string first_difference(const SimulationRecord& first, const SimulationReco
   }
 }
 
+std::string path_for_guests(const SimulationRecord& record, const std::string& input) {
+  const auto found = record.guest_paths.find(input);
+  return found == record.guest_paths.end() ? input : found->second;
+}
+
 std::string likely_cause(const SimulationRecord& first, const SimulationRecord& again) {
   std::vector<std::string> changed;
   if (first.clew != again.clew) changed.emplace_back("clew itself");
-  for (const auto& [path, sum] : first.inputs)
-    if (const auto now = again.inputs.find(path); now != again.inputs.end() && now->second != sum)
+  std::map<std::string, std::string> sums;
+  for (const auto& [path, sum] : first.inputs) sums[path_for_guests(first, path)] = sum;
+  for (const auto& [path, sum] : again.inputs)
+    if (const auto then = sums.find(path_for_guests(again, path));
+        then != sums.end() && then->second != sum)
       changed.push_back(path);
   if (const std::size_t all = changed.size(); all > most_named_inputs) {
     changed.resize(most_named_inputs);
@@ -101,9 +155,9 @@ std::string likely_cause(const SimulationRecord& first, const SimulationRecord& 
     return "at " + format_duration(std::max(*time - first.zero, Nanos{0})) +
            " a thread computed for so long that it had to be preempted, which is not exact";
   for (const auto& [path, sum] : again.inputs)
-    if (!first.inputs.contains(path)) return "only this run has read " + path;
-  return "no file that both read has changed; a schedule, an environment variable, or something "
-         "that is not simulated may differ (docs/simulator.md)";
+    if (!sums.contains(path_for_guests(again, path))) return "only this run has read " + path;
+  return "no file that both read has changed; a schedule, an environment variable, the names in a "
+         "folder, or something that is not simulated may differ (docs/simulator.md)";
 }
 
 }  // namespace
@@ -120,9 +174,15 @@ void write_simulation_file(const std::filesystem::path& run_folder,
       {"trace", record.trace},
       {"clew_sha256", record.clew},
       {"machine", record.machine},
-      {"inputs", Value::object(Value::Object(record.inputs.begin(), record.inputs.end()))},
+      {"inputs", text_table_value(record.inputs)},
+      {"platform", text_table_value(record.platform)},
+      {"folder", record.folder},
       {"checkpoint_interval_ns", record.checkpoint_interval.count()},
       {"checkpoints", Value::List(record.checkpoints.begin(), record.checkpoints.end())}};
+  if (record.view) {
+    file.emplace_back("view", guest_view_value(*record.view));
+    file.emplace_back("guest_paths", text_table_value(record.guest_paths));
+  }
   if (record.interrupted_at) file.emplace_back("interrupted_ns", record.interrupted_at->count());
   if (record.inexact_from) file.emplace_back("inexact_from_ns", record.inexact_from->count());
   write_file_atomically(run_folder / simulation_file,

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "harness/clock.h"
+#include "harness/store/guest_view.h"
 
 namespace clew {
 
@@ -29,6 +30,11 @@ struct SimulationRecord {
   std::map<std::string, std::string> inputs{};  // By path: SHA-256 of a file that was read.
   std::string clew{};                           // Likewise, of the program that ran it.
   std::string machine{};                        // Its processor and kernel.
+  // Older runs have none of these. Their guests saw the machine's own paths and variables.
+  std::optional<GuestView> view{};
+  std::map<std::string, std::string> guest_paths{};  // Of the inputs that guests saw elsewhere.
+  std::map<std::string, std::string> platform{};     // Such as "C library": "glibc 2.36".
+  std::string folder{};                              // Where the run was recorded.
 };
 
 void write_simulation_file(const std::filesystem::path& run_folder, const SimulationRecord& record);

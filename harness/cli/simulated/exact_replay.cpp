@@ -2,12 +2,14 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <set>
 
 #include "harness/cli/preflight.h"
 #include "harness/cli/shell.h"
 #include "harness/cli/simulated/simulated_run.h"
 #include "harness/error.h"
 #include "harness/store/sparse_file.h"
+#include "harness/util/text.h"
 
 namespace clew {
 namespace {
@@ -26,9 +28,24 @@ std::vector<std::string> core_files_in(const fs::path& nodes) {
 // A core file is core.PROGRAM.PID.
 std::string program_of(const fs::path& core, const SimulationRecord& record) {
   std::string name = core.stem().string().substr(std::string_view("core.").size());
+  for (const auto& [path, seen] : record.guest_paths)
+    if (fs::path(seen).filename() == name) return path;
   for (const auto& [path, sum] : record.inputs)
     if (fs::path(path).filename() == name) return path;
   return name;
+}
+
+// A core file has the guests' paths of the server's own libraries.
+std::string debug_command(const std::string& core, const SimulationRecord& record) {
+  std::set<std::string> folders;
+  for (const auto& [path, seen] : record.guest_paths)
+    if (path.ends_with(".so") || path.find(".so.") != path.npos)
+      folders.insert(fs::path(path).parent_path());
+  std::vector<std::string> words{"gdb", program_of(core, record), core};
+  if (!folders.empty())
+    words.insert(words.end(),
+                 {"-iex", "set solib-search-path " + join({folders.begin(), folders.end()}, ":")});
+  return shell_command(words);
 }
 
 void print_stop(const fs::path& folder, Nanos time, const std::string& comparison,
@@ -47,7 +64,7 @@ void print_stop(const fs::path& folder, Nanos time, const std::string& compariso
               format_duration(time).c_str(), comparison.c_str(),
               (folder / "nodes/*/data-at-stop").c_str());
   for (const std::string& core : cores)
-    std::printf("debug   %s\n", shell_command({"gdb", program_of(core, record), core}).c_str());
+    std::printf("debug   %s\n", debug_command(core, record).c_str());
 }
 
 }  // namespace
@@ -59,7 +76,10 @@ void repeat_simulated_run(TestArguments& test, const RunInfo& run, const fs::pat
   test.notify.on_finish.clear();
   if (!test.schedule.empty() && fs::exists(folder / "schedule.toml"))
     test.schedule = fs::absolute(folder / "schedule.toml").string();
-  if (const auto record = read_simulation_file(folder)) test.interrupt_at = record->interrupted_at;
+  if (auto record = read_simulation_file(folder)) {
+    test.interrupt_at = record->interrupted_at;
+    test.replayed = std::make_shared<const SimulationRecord>(std::move(*record));
+  }
 }
 
 std::string compare_replay(const fs::path& folder, const FinishedRun& replay) {

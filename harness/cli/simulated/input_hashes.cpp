@@ -1,13 +1,18 @@
 #include "harness/cli/simulated/input_hashes.h"
 
+#include <sys/resource.h>
 #include <sys/stat.h>
 #include <sys/utsname.h>
+#include <unistd.h>
 
+#include <algorithm>
+#include <array>
 #include <fstream>
 
 #include "harness/cli/cache.h"
 #include "harness/io/atomic_file.h"
 #include "harness/io/sha256.h"
+#include "harness/sim/simulation.h"
 #include "harness/util/cpu_model.h"
 #include "harness/util/text.h"
 
@@ -44,7 +49,7 @@ std::string remembered_sha256(const std::filesystem::path& path, std::uintmax_t 
 
 // The hash of a short file could reveal a password in it, so files that only their owner may read
 // are known by their size.
-std::string hash_of_input(const std::filesystem::path& path) {
+std::string hash_of_input(const std::filesystem::path& path, bool may_be_secret = true) {
   namespace fs = std::filesystem;
   constexpr std::uintmax_t largest_secret = 4096, smallest_remembered = 1U << 20U,
                            largest_hashed = 1U << 30U;
@@ -53,9 +58,24 @@ std::string hash_of_input(const std::filesystem::path& path) {
   if (error) return "unreadable";
   const bool is_private =
       (fs::status(path, error).permissions() & fs::perms::others_read) == fs::perms::none;
-  if (size > largest_hashed || (is_private && size <= largest_secret))
+  if (size > largest_hashed || (may_be_secret && is_private && size <= largest_secret))
     return std::to_string(size) + " bytes";
   return size < smallest_remembered ? sha256_of(path, size) : remembered_sha256(path, size);
+}
+
+std::map<std::string, std::string> platform_facts() {
+  utsname name{};
+  ::uname(&name);
+  std::array<char, 64> library{};
+  ::confstr(_CS_GNU_LIBC_VERSION, library.data(), library.size());
+  rlimit files{};
+  ::getrlimit(RLIMIT_NOFILE, &files);
+  return {{"processor", cpu_model()},
+          {"cpuid instruction", sim::why_not_always_repeatable().empty() ? "trapped" : "native"},
+          {"kernel", std::string("Linux ") + name.release},
+          {"C library", library.data()},
+          {"limit of open files",
+           std::to_string(std::min<rlim_t>(files.rlim_max, sim::most_open_files))}};
 }
 
 }  // namespace
@@ -63,10 +83,20 @@ std::string hash_of_input(const std::filesystem::path& path) {
 void add_input_hashes(SimulationRecord& record, const std::vector<std::string>& files) {
   static const std::string own = hash_of_input("/proc/self/exe");
   record.clew = own;
-  for (const std::string& file : files) record.inputs[file] = hash_of_input(file);
-  utsname name{};
-  ::uname(&name);
-  record.machine = cpu_model() + " with Linux " + name.release;
+  for (const std::string& file : files) {
+    const std::string real = record.view ? record.view->host_path(file) : file;
+    record.inputs[real] = hash_of_input(real);
+    if (real != file) record.guest_paths[real] = file;
+  }
+  record.platform = platform_facts();
+  record.machine = record.platform.at("processor") + " with " + record.platform.at("kernel");
+}
+
+// A copy may have other permissions.
+bool has_hash(const std::filesystem::path& file, const std::string& recorded) {
+  std::error_code error;
+  return recorded == std::to_string(std::filesystem::file_size(file, error)) + " bytes" ||
+         recorded == hash_of_input(file, false);
 }
 
 }  // namespace clew

@@ -7,7 +7,11 @@
 
 namespace clew {
 
-// Fills in what a simulated run depends on besides its options and seed.
+// Fills in what a simulated run depends on besides its options and seed. `files`: as the guests of
+// its view named them.
 void add_input_hashes(SimulationRecord& record, const std::vector<std::string>& files);
+
+// Whether `file` still is what a record says of an input.
+bool has_hash(const std::filesystem::path& file, const std::string& recorded);
 
 }  // namespace clew

@@ -7,6 +7,8 @@
 #include <cstdlib>
 
 #include "harness/cli/cache.h"
+#include "harness/cli/simulated/guest_environment.h"
+#include "harness/cli/simulated/guest_places.h"
 #include "harness/cli/simulated/input_hashes.h"
 #include "harness/cli/test_run.h"
 #include "harness/error.h"
@@ -70,19 +72,29 @@ std::vector<std::string> mentions_of(const TestArguments& test) {
   return texts;
 }
 
+std::optional<GuestView> guest_view_of(const TestArguments& test, const System& system) {
+  if (test.replayed && !test.replayed->view) return std::nullopt;
+  GuestView view = guest_places(test, system);
+  add_guest_environment(view, test);
+  return view;
+}
+
 SimulatedRun::SimulatedRun(const TestArguments& test, System& system, const RunSpec& spec,
                            const fs::path& folder, std::optional<Nanos> stop_at)
     : folder_(folder),
+      view_(guest_view_of(test, system)),
       simulation_({.seed = spec.seed,
                    .nodes = static_cast<int>(test.nodes.size()),
                    .folder = folder,
                    .mentions = mentions_of(test),
+                   .view = view_,
                    .interrupt_at = test.interrupt_at,
                    .stop_at = stop_at,
                    .call_log = wanted_call_log(),
                    .peer_latency = test.latency,
                    .fsync_latency = test.fsync_time},
                   [&](const sim::Send& send) {
+                    if (view_) spawn_into(*view_);
                     ObserverSender(send, {}).end(play_in_simulation(test, system, spec, send));
                     return 0;
                   }) {}
@@ -116,7 +128,9 @@ SimulatedRun::Outcome SimulatedRun::run(Observer& observer, const std::stop_toke
                     .inexact_from = report.inexact_from,
                     .trace = report.digest,
                     .checkpoint_interval = report.checkpoint_interval,
-                    .checkpoints = std::move(report.checkpoints)};
+                    .checkpoints = std::move(report.checkpoints),
+                    .view = view_,
+                    .folder = fs::canonical(folder_)};
   add_input_hashes(outcome.record, report.inputs);
   write_simulation_file(folder_, outcome.record);
   return outcome;

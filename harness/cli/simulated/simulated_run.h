@@ -34,11 +34,15 @@ class SimulatedRun {
 
  private:
   const std::filesystem::path folder_;
+  const std::optional<GuestView> view_;
   sim::Simulation simulation_;
 };
 
 // All that may name a server, a client program or one of their files.
 std::vector<std::string> mentions_of(const TestArguments& test);
+
+// Nothing for the replay of a run that was recorded without one. `system` is prepared.
+std::optional<GuestView> guest_view_of(const TestArguments& test, const System& system);
 
 // "times are virtual: 600 s took 41 s, 14.6 times the speed of real time"
 std::string describe_speed(const SimulationRecord& record);

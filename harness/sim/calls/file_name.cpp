@@ -9,6 +9,7 @@
 #include "harness/sim/kernel/call_table.h"
 #include "harness/sim/kernel/kernel.h"
 #include "harness/sim/kernel/proc_files.h"
+#include "harness/sim/stand_ins.h"
 
 namespace clew::sim {
 namespace {
@@ -71,12 +72,17 @@ Answer sys_openat(Call& call, int folder, Address name, int flags, mode_t mode) 
   const std::string path = call.get_path(name);
   const std::string whole = path_for_supervisor(call, folder, path);
   if (path.starts_with('/') && whole.starts_with("/proc/")) return open_in_proc(call, whole, flags);
+  if (const auto other = call.kernel.host_files.stand_in(whole)) {
+    if ((flags & (O_ACCMODE | O_CREAT | O_TRUNC)) != O_RDONLY) return -EROFS;
+    return give_descriptor(call, Fd(::open(other->c_str(), flags | O_CLOEXEC, mode)), flags);
+  }
   // The model knows no file without a name, and the lab's disk refuses one too.
   if ((flags & O_TMPFILE) == O_TMPFILE && on_disk(call, folder, path + "/x"))
     return call.refuse("O_TMPFILE", EOPNOTSUPP);
   if ((flags & O_DIRECT) != 0) call.note_unmodelled("the alignment that O_DIRECT needs");
   if ((flags & (O_CREAT | O_TRUNC)) == 0) {
-    if ((flags & (O_ACCMODE | O_DIRECTORY)) == O_RDONLY) call.kernel.host_files.note_input(whole);
+    if ((flags & (O_ACCMODE | O_DIRECTORY)) == O_RDONLY)
+      call.kernel.host_files.note_input(source_of_bytecode(whole));
     return pass_on;
   }
   const auto file = on_disk(call, folder, path, (flags & O_NOFOLLOW) == 0);
@@ -99,7 +105,9 @@ Answer sys_truncate(Call& call, Address name, off_t size) {
 }
 
 Answer sys_mkdirat(Call& call, int folder, Address name, mode_t mode) {
-  const auto path = on_disk(call, folder, call.get_path(name));
+  const std::string given = call.get_path(name);
+  if (call.kernel.host_files.stand_in(given)) return -EROFS;
+  const auto path = on_disk(call, folder, given);
   return path ? Answer(disk_model(call).make_folder(*path, mode & ~call.process.umask)) : pass_on;
 }
 
@@ -191,8 +199,8 @@ void add_file_name_calls(CallTable& table) {
   table.emulate<sys_symlinkat>(SYS_symlinkat, Scope::local);
   table.emulate<sys_umask>(SYS_umask, Scope::local);
   table.refuse_quietly<ENOSYS>({SYS_openat2, SYS_name_to_handle_at, SYS_open_by_handle_at});
-  table.leave_native({SYS_getdents, SYS_getdents64, SYS_getcwd, SYS_chdir, SYS_fchdir, SYS_readlink,
-                      SYS_readlinkat});
+  table.leave_native(
+      {SYS_getdents, SYS_getcwd, SYS_chdir, SYS_fchdir, SYS_readlink, SYS_readlinkat});
 }
 
 }  // namespace clew::sim

@@ -26,10 +26,13 @@ Answer put_status(Call& call, int folder, const std::string& name, Address to, b
   } else if (call.process.is_harness) {
     return pass_on;
   } else {
-    if (::fstatat(AT_FDCWD, status_path(call, folder, name).c_str(), &status,
+    HostFiles& files = call.kernel.host_files;
+    const std::string path = status_path(call, folder, name);
+    // A recorded PATH may lead into the home of another user.
+    if (::fstatat(AT_FDCWD, files.stand_in(path).value_or(path).c_str(), &status,
                   follows_link || name.empty() ? 0 : AT_SYMLINK_NOFOLLOW) != 0)
-      return -errno;
-    call.kernel.host_files.normalize(status, call.kernel.read_clock(call.process, CLOCK_REALTIME));
+      return errno == EACCES && files.is_portable ? -ENOENT : -errno;
+    files.normalize(status, name, call.kernel.read_clock(call.process, CLOCK_REALTIME));
   }
   call.put(to, status);
   return 0;

@@ -3,6 +3,7 @@
 #include <thread>
 
 #include "harness/node/descriptors.h"
+#include "harness/node/spawn_rules.h"
 #include "harness/sim/cluster/simulated_cluster.h"
 #include "harness/sim/cluster/simulated_disk.h"
 #include "harness/sim/file_view.h"
@@ -38,6 +39,10 @@ SimulatedMachine::~SimulatedMachine() {
 
 fs::path SimulatedMachine::kept_log(const std::string& service) const {
   return run_folder() / "nodes" / node_.name / log_of(service);
+}
+
+void SimulatedMachine::put(const std::string& file, std::string_view text) {
+  local_.put(file, spawn_rules ? spawn_rules->translate(text) : std::string(text));
 }
 
 int SimulatedMachine::log_descriptor(const std::string& file) const {

@@ -17,7 +17,7 @@ class SimulatedMachine final : public Machine, public StallsThreads {
   ~SimulatedMachine() override;
 
   std::filesystem::path folder() const override { return local_.folder(); }
-  void put(const std::string& file, std::string_view text) override { local_.put(file, text); }
+  void put(const std::string& file, std::string_view text) override;
   std::string read(const std::string& file, std::uint64_t from, std::size_t most) const override;
   std::uint64_t size_of(const std::string& file) const override;
   void fetch(const std::string& file, const std::filesystem::path& to) const override {

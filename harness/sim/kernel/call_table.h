@@ -85,6 +85,7 @@ void add_descriptor_calls(CallTable& table);
 void add_file_content_calls(CallTable& table);
 void add_file_name_calls(CallTable& table);
 void add_file_status_calls(CallTable& table);
+void add_folder_listing_calls(CallTable& table);
 void add_futex_calls(CallTable& table);
 void add_machine_calls(CallTable& table);
 void add_memory_calls(CallTable& table);

@@ -6,6 +6,7 @@
 
 #include "harness/sim/file_view.h"
 #include "harness/sim/kernel/process.h"
+#include "harness/sim/stand_ins.h"
 
 namespace clew::sim {
 namespace {
@@ -42,7 +43,7 @@ HostFiles::HostFiles() {
   if (::stat("/proc", &found) == 0) proc_device_ = found.st_dev;
 }
 
-void HostFiles::normalize(struct stat& status, Nanos now) {
+void HostFiles::normalize(struct stat& status, std::string_view name, Nanos now) {
   const FileId id(status.st_dev, status.st_ino);
   if (status.st_dev == proc_device_) {
     status.st_ino = status.st_nlink = 1;
@@ -59,9 +60,32 @@ void HostFiles::normalize(struct stat& status, Nanos now) {
       status.st_blocks = (status.st_size + 511) / 512;
       status.st_blksize = 4096;
     }
+  } else if (is_portable) {
+    hide_origin(status, name);
   }
+  if (is_portable && is_host_device(status.st_dev)) status.st_dev = 0;
   status.st_dev = devices_.try_emplace(status.st_dev, devices_.size() + 1).first->second;
   status.st_atim = status.st_ctim = status.st_mtim;
+}
+
+void HostFiles::hide_origin(struct stat& status, std::string_view name) {
+  status.st_ino =
+      inodes_.try_emplace({status.st_dev, status.st_ino}, inodes_.size() + 1).first->second;
+  status.st_uid = status.st_gid = 0;
+  status.st_nlink = 1;
+  status.st_blksize = 4096;
+  if (S_ISDIR(status.st_mode)) status.st_size = status.st_blksize;
+  status.st_blocks = (status.st_size + 511) / 512;
+  // Python would take its libraries' bytecode for stale, and compile them at each start.
+  if (!name.ends_with(".py")) status.st_mtim = to_timespec(boot_date - std::chrono::days(1));
+}
+
+std::optional<std::string> HostFiles::stand_in(const std::string& path) const {
+  return is_portable ? stand_in_for(path) : std::nullopt;
+}
+
+bool HostFiles::is_host_device(dev_t device) const {
+  return device != proc_device_ && !is_simulated_device(device);
 }
 
 void HostFiles::set_modified(dev_t device, ino_t inode, Nanos time) {

@@ -21,12 +21,18 @@ class HostFiles {
   HostFiles();
 
   // Replaces what depends on the wall clock or on the host's other files. `now`: since 1970.
-  void normalize(struct stat& status, Nanos now);
+  void normalize(struct stat& status, std::string_view name, Nanos now);
   void set_modified(dev_t device, ino_t inode, Nanos time);
 
   // Programs, libraries and other files of the host that guests have read.
   void note_input(const std::string& path);
   const std::set<std::string>& inputs() const { return inputs_; }
+
+  std::optional<std::string> stand_in(const std::string& path) const;  // See stand_in_for().
+  bool is_host_device(dev_t device) const;
+
+  // Also the same for each copy of the files, and for each user. Older runs were recorded without.
+  bool is_portable = false;
 
  private:
   using FileId = std::pair<dev_t, ino_t>;
@@ -35,6 +41,7 @@ class HostFiles {
     off_t size = -1;  // When it was last seen; -1 if not since that time.
   };
 
+  void hide_origin(struct stat& status, std::string_view name);
   bool is_from_this_run(const struct stat& status) const;
 
   Nanos start_{};  // By the wall clock.

@@ -16,6 +16,7 @@ namespace clew::sim {
 namespace {
 
 constexpr Nanos call_time = std::chrono::microseconds(1);
+constexpr std::uint64_t lowest_address = 0x10000;
 constexpr long newest_call = 450;  // Of Linux 6.1, which uname() names.
 constexpr Nanos first_uptime = std::chrono::seconds(1), node_uptime = std::chrono::days(30);
 
@@ -24,10 +25,10 @@ constexpr Nanos first_uptime = std::chrono::seconds(1), node_uptime = std::chron
 const CallTable& CallTable::instance() {
   static const CallTable table = [] {
     CallTable all;
-    for (const auto add :
-         {add_descriptor_calls, add_file_content_calls, add_file_name_calls, add_file_status_calls,
-          add_futex_calls, add_machine_calls, add_memory_calls, add_poll_calls, add_process_calls,
-          add_remote_calls, add_signal_calls, add_socket_calls, add_time_calls})
+    for (const auto add : {add_descriptor_calls, add_file_content_calls, add_file_name_calls,
+                           add_file_status_calls, add_folder_listing_calls, add_futex_calls,
+                           add_machine_calls, add_memory_calls, add_poll_calls, add_process_calls,
+                           add_remote_calls, add_signal_calls, add_socket_calls, add_time_calls})
       add(all);
     return all;
   }();
@@ -123,10 +124,13 @@ bool Kernel::is_local(const Call& call) const {
 void Kernel::record(const Call& call, const Answer& answer) {
   const auto& [number, args] = call.raw;
   const bool is_harness = call.process.is_harness;
+  // Other names in a folder change its listing, and move the heap of a guest that reads it.
+  const bool is_address = host_files.is_portable && args[0] >= lowest_address;
+  const bool is_listing = number == SYS_getdents64;
   const std::array<std::uint64_t, 5> facts{
       static_cast<std::uint64_t>(timers.now().count()), static_cast<std::uint64_t>(call.thread.id),
-      static_cast<std::uint64_t>(number), is_harness ? 0 : args[0],
-      is_harness ? 0 : static_cast<std::uint64_t>(answer.value)};
+      static_cast<std::uint64_t>(number), is_harness || is_address ? 0 : args[0],
+      is_harness || is_listing ? 0 : static_cast<std::uint64_t>(answer.value)};
   for (const std::uint64_t fact : facts) trace.add(call.process.node, fact);
   if (call_log != nullptr)
     std::fprintf(call_log, "%" PRIu64 " n%d %d %s(%" PRIx64 ") = %ld\n", facts[0],

@@ -16,6 +16,7 @@
 #include "harness/error.h"
 #include "harness/net/http.h"
 #include "harness/system.h"
+#include "harness/systems/found_in_path.h"
 #include "tests/subjects/raft/bugs.h"
 
 namespace clew {
@@ -105,7 +106,8 @@ class RaftSystem final : public System,
  public:
   static constexpr std::string_view name = "raft";
   static constexpr std::string_view summary = "a small Raft that makes mistakes on demand";
-  static constexpr std::array<OptionSpec, 8> options{{
+  static constexpr std::array<OptionSpec, 9> options{{
+      {"bin", OptionSpec::Kind::text, CLEW_RAFT_BINARY, "the build of clew-raft to test"},
       {"bug", OptionSpec::Kind::text, "", "the mistake it makes, by its id in bugs.h: M1"},
       {"log-bug", OptionSpec::Kind::flag, "", "a node logs when the bug's wrong branch runs"},
       {"lease", OptionSpec::Kind::flag, "", "the leader reads by lease, not by asking the others"},
@@ -134,11 +136,12 @@ class RaftSystem final : public System,
   std::vector<Service> services(Cluster& cluster, const Node& node) override {
     std::string peers;
     for (const Node& each : cluster.nodes()) peers += (peers.empty() ? "" : ",") + where(each);
-    Command command{
-        .argv = {
-            CLEW_RAFT_BINARY, "--name=" + node.name, "--data=" + cluster.data_dir(node).string(),
-            "--heartbeat=" + milliseconds("heartbeat"), "--election=" + milliseconds("election"),
-            "--snapshot-every=" + given_.text("snapshot-every"), "--bug=" + given_.text("bug")}};
+    Command command{.argv = {found_in_path(given_.text("bin")), "--name=" + node.name,
+                             "--data=" + cluster.data_dir(node).string(),
+                             "--heartbeat=" + milliseconds("heartbeat"),
+                             "--election=" + milliseconds("election"),
+                             "--snapshot-every=" + given_.text("snapshot-every"),
+                             "--bug=" + given_.text("bug")}};
     if (given_.flag("log-bug")) command.argv.emplace_back("--log-bug=yes");
     if (given_.flag("lease")) command.argv.emplace_back("--lease=yes");
     const std::lock_guard lock(mutex_);
