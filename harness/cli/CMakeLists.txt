@@ -59,6 +59,8 @@ clew_library(clew_cli
     check/proofs.cpp
     check/quick_checks.cpp
     reproduction.cpp
+    options/whereabouts.cpp
+    simulated/changed_inputs.cpp
     simulated/exact_replay.cpp
     ssh_doctor.cpp
     toml_doctor.cpp

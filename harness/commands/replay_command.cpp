@@ -4,7 +4,9 @@
 
 #include "harness/cli/deliver.h"
 #include "harness/cli/options/quantities.h"
+#include "harness/cli/options/whereabouts.h"
 #include "harness/cli/reproduction.h"
+#include "harness/cli/simulated/changed_inputs.h"
 #include "harness/cli/simulated/exact_replay.h"
 #include "harness/cli/subcommand.h"
 #include "harness/cli/test_runs.h"
@@ -130,7 +132,7 @@ std::optional<Results> results_in(const std::filesystem::path& folder) {
 // Behind the results of the runs: whether it came back, and how the runs agree. As JSON one line,
 // {"schema":"clew.replay/1","runs":3,"reproduced":true,...,"faults":[...]}
 void print_outcome(const Replays& replays, const Schedule& schedule, const std::string& trace,
-                   bool json) {
+                   const ChangedInputs& changed, bool json) {
   const std::size_t runs = replays.runs.size();
   if (!json) {
     const std::string text = reproduction_text(replays);
@@ -141,7 +143,10 @@ void print_outcome(const Replays& replays, const Schedule& schedule, const std::
   }
   Value::Object document{{"schema", "clew.replay/1"}, {"runs", static_cast<std::int64_t>(runs)}};
   for (auto& member : reproduction_members(replays)) document.push_back(std::move(member));
-  if (!trace.empty()) document.emplace_back("trace", trace);
+  if (!trace.empty()) {
+    document.emplace_back("trace", trace);
+    document.emplace_back("changed", changed_inputs_value(changed));
+  }
   document.emplace_back("faults", spread_value(schedule));
   std::printf("%s\n", to_json(Value::object(std::move(document))).c_str());
 }
@@ -164,15 +169,18 @@ class ReplayCommand final : public Subcommand {
         .add("--stop-at", &stop_at_, "DURATION",
              "of a simulated run: stop at this time, and keep each server's data and a core file")
         .excludes("--test-count");
+    whereabouts_.declare(options);
     options.add_report_size();
     options.add_progress();
   }
 
   int run(const Invocation& call) override {
     const RunDir dir = RunDir::open(store_, run_);
-    const RunInfo info = read_run_info(dir.path());
-    TestArguments again = arguments_of(info, dir.path());
+    RunInfo info = read_run_info(dir.path());
+    TestArguments again = arguments_here(info, dir.path(), whereabouts_, call.voice);
     (again.simulated ? repeat_simulated_run : repeat_run)(again, info, dir.path());
+    const ChangedInputs changed = changed_inputs(again, dir.path(), call.voice);
+    print_changed_inputs(changed, call.voice);
     if (!stop_at_.empty())
       return replay_until(again, dir.path(), need_duration("--stop-at", stop_at_), call.voice);
     again.test_count = count_;
@@ -183,12 +191,13 @@ class ReplayCommand final : public Subcommand {
     const std::string trace = compare_replay(dir.path(), runs.front());
     replays.is_simulated = again.simulated;
     replays.first_is_identical = trace == identical_trace;
-    print_outcome(replays, spread_of(runs), trace, call.voice.json);
+    print_outcome(replays, spread_of(runs), trace, changed, call.voice.json);
     return worst_exit_code(runs);
   }
 
  private:
   std::string run_{}, stop_at_{}, store_ = "store";
+  Whereabouts whereabouts_{};
   int count_ = 1;
 };
 

@@ -9,6 +9,7 @@ clew_program(clew-guest SOURCES guest_main.cpp USES Threads::Threads)
 fast_code(clew-guest)
 
 clew_python_test(Simulator simulator_test.py RUNS clew clew-guest clew-simulate)
+clew_python_test(Portable portable_test.py RUNS clew)
 clew_python_test(KnownIssues known_issues_test.py RUNS clew)
 clew_python_test(Diagram diagram_test.py RUNS clew)
 clew_python_test(Differential differential_test.py RUNS clew clew-disk clew-simulate)

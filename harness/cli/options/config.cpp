@@ -10,6 +10,7 @@
 #include "harness/cli/options/chosen_plugins.h"
 #include "harness/cli/options/masked_options.h"
 #include "harness/cli/options/toml_text.h"
+#include "harness/cli/options/whereabouts.h"
 #include "harness/error.h"
 #include "harness/io/atomic_file.h"
 #include "harness/util/nearest.h"
@@ -89,7 +90,8 @@ class ConfigReader final : public CLI::Config {
       }
       bool known = false;
       for (CLI::App* command : commands) {
-        if (find(*command, name) == nullptr) continue;
+        const CLI::Option* option = find(*command, name);
+        if (option == nullptr || option->get_group() == whereabouts_group) continue;
         known = true;
         // A command's own table is more to the point.
         const toml::table* own = root[command->get_name()].as_table();
