@@ -1,5 +1,3 @@
-#include <sched.h>
-
 #include <algorithm>
 #include <cstdio>
 
@@ -7,6 +5,7 @@
 #include "harness/campaigns/batch/scheduler.h"
 #include "harness/campaigns/explore/search.h"
 #include "harness/campaigns/explore/search_folder.h"
+#include "harness/campaigns/launcher/workers.h"
 #include "harness/cli/interrupts.h"
 #include "harness/cli/options/chosen_system.h"
 #include "harness/cli/options/quantities.h"
@@ -20,13 +19,6 @@
 
 namespace clew {
 namespace {
-
-unsigned usable_cores() {
-  cpu_set_t cores{};
-  return ::sched_getaffinity(0, sizeof cores, &cores) == 0
-             ? static_cast<unsigned>(CPU_COUNT(&cores))
-             : 1;
-}
 
 // Shows a search on stderr, and keeps its files up to date.
 class SearchDisplay {
@@ -87,8 +79,8 @@ class ExploreCommand final : public Subcommand {
         .between(0, 1024);
     options.add("--seed", &seed_, "NUMBER", "draws every run of the search; random by default");
     options.add("--minimize-for", &minimize_text_, "DURATION",
-                "time to minimize each finding, 0 for none; default: a quarter of the budget, at "
-                "most 2m");
+                "time to minimize each finding and measure its rate, 0 for none; default: a "
+                "quarter of the budget, at most 2m");
     options.add("--corpus", &corpus_, "FILE",
                 "keep the runs that reach something new in this file, and vary them; a later "
                 "search goes on from it");

@@ -1,7 +1,13 @@
+#include <array>
 #include <cstdio>
 
+#include "harness/campaigns/bugs/bug_writer.h"
+#include "harness/campaigns/bugs/published_bug.h"
 #include "harness/campaigns/certify/seal.h"
-#include "harness/campaigns/minimize/trials.h"
+#include "harness/campaigns/launcher/scratch.h"
+#include "harness/campaigns/launcher/workers.h"
+#include "harness/campaigns/minimize/minimizer.h"
+#include "harness/campaigns/minimize/recorded_failure.h"
 #include "harness/cli/interrupts.h"
 #include "harness/cli/options/quantities.h"
 #include "harness/cli/shell.h"
@@ -14,28 +20,176 @@
 namespace clew {
 namespace {
 
-std::string size_text(const Experiment& it) {
-  const auto count = [](auto number, const char* noun) {
-    return std::to_string(number) + " " + noun + (number == 1 ? "" : "s");
-  };
-  return count(it.fault_count(), "fault") + ", " + format_duration(it.time_limit()) + ", " +
-         count(it.clients, "client") + ", " + count(it.nodes, "node");
-}
+// Runs what the minimizer proposes, and keeps the files up to date.
+class Minimization {
+ public:
+  // `bug_file` may be empty.
+  Minimization(const RecordedFailure& run, std::filesystem::path schedule,
+               std::filesystem::path bug_file, const Voice& voice)
+      : run_(run),
+        schedule_(std::move(schedule)),
+        bug_file_(std::move(bug_file)),
+        voice_(voice),
+        minimizer_(run.first, run.setting,
+                   {.rate_of_smallest = true, .regression_test = !bug_file_.empty()}) {}
 
-std::string failure_rate_text(const Minimized& found) {
-  return rate_text(found.rate) + (found.measured ? "" : " during the search, so perhaps too high");
-}
+  // Whether the failure came back.
+  bool run(Nanos budget, unsigned jobs, const std::stop_token& stop) {
+    say("up to its first symptom the run had " +
+        size_text(with_episodes(run_.first.plan, episodes_of(run_.first))));
+    const Deadline deadline = Clock::now() + budget;
+    workers_.run(jobs, [&](TrialWorkers::Lock& lock) {
+      const double used = 1 - std::chrono::duration<double>(left(deadline)) / budget;
+      if (const auto attempt = minimizer_.next(stop.stop_requested() ? 1 : used)) {
+        lock.unlock();
+        const ChildRun child = launch_plan(run_.test, attempt->plan, CampaignScratch().path(),
+                                           run_.limits(attempt->plan, deadline), stop);
+        lock.lock();
+        see(*attempt, child);
+      } else if (!minimizer_.is_done()) {
+        workers_.pause(lock);
+      }
+      return !minimizer_.is_done();
+    });
+    if (runs_ == 0 && !last_error_.empty())
+      throw EnvironmentError("the run cannot be repeated: " + last_error_);
+    if (minimizer_.has_failure() && !bug_file_.empty()) save_bug_file();
+    return minimizer_.has_failure();
+  }
 
-std::string summary_of(const Minimized& found) {
-  return size_text(found.experiment) +
-         ". Runs that failed in the same way: " + failure_rate_text(found);
-}
+  void print_text() const {
+    if (!minimizer_.has_failure()) {
+      std::printf("not reproduced in %d runs; try a larger --budget, or another run that failed\n",
+                  runs_);
+      return;
+    }
+    std::printf("minimized  %s%s\nfails in   %s\nschedule   %s\nrun        %s\n",
+                size_text(smallest()).c_str(),
+                smallest().schedule.empty() ? ": no fault is needed" : "",
+                failure_rate_text().c_str(), schedule_.c_str(), command().c_str());
+    if (!bug_file_.empty())
+      std::printf("bug file   %s, %s\n", bug_file_.c_str(),
+                  bug_rate_.tries > 0 ? ("which fails in " + rate_text(bug_rate_)).c_str()
+                                      : "without a rate; a larger --budget may give one");
+  }
+
+  void print_json() const {
+    const auto number = [](std::uint64_t count) { return static_cast<std::int64_t>(count); };
+    Value::Object document{
+        {"schema", "clew.minimize/1"}, {"runs", runs_}, {"reproduced", minimizer_.has_failure()}};
+    if (minimizer_.has_failure())
+      document.insert(document.end(),
+                      {{"faults", number(smallest().schedule.size())},
+                       {"time_limit_ns", smallest().time_limit.count()},
+                       {"clients", number(clients_of(smallest()))},
+                       {"nodes", number(nodes_of(smallest()))},
+                       {"failed", number(rate().hits)},
+                       {"tries", number(rate().tries)},
+                       {"low", rate().low()},
+                       {"high", rate().high()},
+                       {"measured", is_measured()},
+                       {"summary", summary()},
+                       {"schedule", schedule_.string()},
+                       {"command", command()},
+                       {"bug_file", bug_file_.empty() ? Value() : Value(bug_file_.string())},
+                       {"bug_failures", number(bug_rate_.hits)},
+                       {"bug_runs", number(bug_rate_.tries)}});
+    std::printf("%s\n", to_json(Value::object(std::move(document))).c_str());
+  }
+
+ private:
+  void see(const Minimizer::Attempt& attempt, const ChildRun& child) {
+    static constexpr std::array stages{"shrinking", "measuring", "making it likely", "measuring"};
+    const Trial trial = judge_trial(attempt.plan, child, run_.results);
+    minimizer_.see(attempt, trial);
+    if (trial.outcome == Trial::Outcome::stopped) return;
+    if (!child.results) return void(last_error_ = child.message);
+    say("run " + std::to_string(++runs_) + ", " +
+        stages.at(static_cast<std::size_t>(attempt.stage)) + ": " + size_text(attempt.plan) + ": " +
+        (trial.is_hit() ? "failed in the same way" : "no such failure"));
+    if (!minimizer_.has_failure()) return;
+    const auto comment = [](const std::string& text) { return "# " + plain(text, 4000) + "\n"; };
+    write_file_atomically(schedule_, comment("The original run: " + run_.results.sentence) + "#\n" +
+                                         comment(summary()) + "#\n" + comment("  " + command()) +
+                                         "\n" + schedule_to_toml(smallest().schedule));
+  }
+
+  // A short or interrupted minimization must not replace a better test.
+  void save_bug_file() {
+    const RecordedRate& measured = minimizer_.rate_of_likeliest();
+    try {
+      bug_rate_ = read_bug(bug_file_).recorded.rate;
+    } catch (const UsageError&) {}  // There is none to keep.
+    if (std::pair(bug_rate_.low(), bug_rate_.tries) >
+        std::pair(measured.rate.low(), measured.rate.tries))
+      return;
+    try {
+      write_file_atomically(
+          bug_file_, bug_file_text(run_.test, minimizer_.likeliest(), run_.results, measured));
+      bug_rate_ = measured.rate;
+    } catch (const EnvironmentError& error) {  // With --output, the store may be read-only.
+      std::fprintf(stderr, "clew: warning: %s\n", error.what());
+      bug_file_.clear();
+    }
+  }
+
+  void say(const std::string& text) const {
+    if (!voice_.quiet) std::fprintf(stderr, "clew: %s\n", text.c_str());
+  }
+
+  const RunPlan& smallest() const { return minimizer_.smallest().failure.plan; }
+  bool is_measured() const { return minimizer_.rate_of_smallest().tries >= 4; }
+
+  Rate rate() const {
+    const Rate fresh = minimizer_.rate_of_smallest(), before = minimizer_.smallest().rate;
+    return is_measured() ? fresh : Rate{fresh.hits + before.hits, fresh.tries + before.tries};
+  }
+
+  std::size_t clients_of(const RunPlan& plan) const {
+    const int clients = plan.number("concurrency");
+    return static_cast<std::size_t>(clients > 0 ? clients : run_.info.concurrency);
+  }
+
+  std::size_t nodes_of(const RunPlan& plan) const {
+    const int nodes = plan.number("nodes");
+    return nodes > 0 ? static_cast<std::size_t>(nodes) : run_.info.nodes.size();
+  }
+
+  // Rounds end the load themselves, so their time limit says nothing.
+  std::string size_text(const RunPlan& plan) const {
+    return counted(plan.schedule.size(), "fault") + ", " +
+           (plan.is_in_rounds() ? "" : format_duration(plan.time_limit) + ", ") +
+           counted(clients_of(plan), "client") + ", " + counted(nodes_of(plan), "node");
+  }
+
+  std::string failure_rate_text() const {
+    return rate_text(rate()) + (is_measured() ? "" : " during the search, so perhaps too high");
+  }
+
+  std::string summary() const {
+    return size_text(smallest()) + ". Runs that failed in the same way: " + failure_rate_text();
+  }
+
+  std::string command() const {
+    return shell_command(
+        plan_command(program_word(run_.info.argv), run_.test, smallest(), schedule_));
+  }
+
+  const RecordedFailure& run_;
+  std::filesystem::path schedule_, bug_file_;
+  const Voice& voice_;
+  TrialWorkers workers_;
+  Minimizer minimizer_;
+  int runs_ = 0;
+  Rate bug_rate_{};
+  std::string last_error_{};
+};
 
 class MinimizeCommand final : public Subcommand {
  public:
   static constexpr std::string_view name = "minimize";
   static constexpr std::string_view summary =
-      "find a small schedule that fails in the same way as a run";
+      "make a failed run small, and turn it into a regression test";
   static constexpr int rank = 5;
 
   void declare(OptionSet& options) override {
@@ -45,6 +199,9 @@ class MinimizeCommand final : public Subcommand {
                 "the longest it may take; it then gives the best result so far");
     options.add("-o,--output", &output_, "FILE",
                 "where to write the schedule; default: minimized.toml in the run's folder");
+    options.add("--jobs", &jobs_, "COUNT", "simulations at a time; 0: one per core")
+        .between(0, 1024);
+    whereabouts_.declare(options);
   }
 
   void understand(const OptionSet& /*options*/) override {
@@ -53,96 +210,26 @@ class MinimizeCommand final : public Subcommand {
 
   int run(const Invocation& call) override {
     const Interrupts interrupts;
-    const Deadline deadline = Clock::now() + budget_;
     const RunDir dir = RunDir::open(store_, run_);
-    Trials trials(dir.path());
-    const Experiment whole = trials.whole();
-    if (output_.empty() && is_sealed_run(dir.path()))
+    const RecordedFailure recorded(dir.path(), whereabouts_, call.voice);
+    const bool is_sealed = is_sealed_run(dir.path());
+    if (output_.empty() && is_sealed)
       throw UsageError(run_ + " belongs to a campaign, which must not change; add --output FILE");
     file_ = output_.empty() ? dir.file("minimized.toml") : std::filesystem::path(output_);
     if (std::filesystem::is_directory(file_) ||
         !std::filesystem::is_directory(std::filesystem::absolute(file_).parent_path()))
       throw UsageError("--output: " + file_.string() + " must be a file in a folder that exists");
-    const auto say = [&](const std::string& text) {
-      if (!call.voice.quiet) std::fprintf(stderr, "clew: %s\n", text.c_str());
-    };
-    say("up to its first symptom the run had " + size_text(whole));
-    int runs = 0;
-    const auto run_trial = [&](const Experiment& experiment) {
-      const Trial trial = trials.run(experiment, deadline, interrupts.load());
-      if (trial == Trial::failed || trial == Trial::passed)
-        say("run " + std::to_string(++runs) + ": " + size_text(experiment) + ": " +
-            (trial == Trial::failed ? "failed in the same way" : "no such failure"));
-      return trial;
-    };
-    const std::optional<Minimized> found = minimize(
-        whole,
-        {.run = run_trial,
-         .must_wrap_up =
-             [&](const Experiment& best) {
-               const Nanos needed = (measuring_runs + 1) * (best.time_limit() + trials.overhead());
-               return left(deadline) < std::min(needed, budget_ / 4);
-             },
-         .on_progress = [&](const Minimized& best) { save(trials, best); },
-         .is_deterministic = trials.is_deterministic()},
-        trials.guesses());
-    if (runs == 0 && !trials.last_error().empty())
-      throw EnvironmentError("the run cannot be repeated: " + trials.last_error());
-    if (found) save(trials, *found);
-    print(trials, found, runs, call.voice.json);
+    Minimization minimization(recorded, file_, is_sealed ? "" : dir.file(bug_file_name),
+                              call.voice);
+    const unsigned jobs = !recorded.test.simulated ? 1 : jobs_ == 0 ? usable_cores() : jobs_;
+    const bool found = minimization.run(budget_, jobs, interrupts.load());
+    call.voice.json ? minimization.print_json() : minimization.print_text();
     return interrupts.exit_code() != 0 ? interrupts.exit_code() : found ? 0 : 2;
   }
 
  private:
-  std::string command_of(const Trials& trials, const Experiment& experiment) const {
-    return shell_command(trials.command(experiment, experiment.episodes.empty() ? "" : file_));
-  }
-
-  void save(const Trials& trials, const Minimized& found) const {
-    const auto comment = [](const std::string& text) { return "# " + plain(text, 4000) + "\n"; };
-    const Experiment& experiment = found.experiment;
-    write_file_atomically(file_, comment("The original run: " + trials.recorded().sentence) +
-                                     "#\n" + comment(summary_of(found)) + "#\n" +
-                                     comment("  " + command_of(trials, experiment)) + "\n" +
-                                     schedule_to_toml(experiment.schedule()));
-  }
-
-  void print(const Trials& trials, const std::optional<Minimized>& found, int runs,
-             bool json) const {
-    if (json) {
-      Value::Object document{
-          {"schema", "clew.minimize/1"}, {"runs", runs}, {"reproduced", found.has_value()}};
-      if (found) add_members(document, trials, *found);
-      std::printf("%s\n", to_json(Value::object(std::move(document))).c_str());
-    } else if (found) {
-      std::printf("minimized  %s%s\nfails in   %s\nschedule   %s\nrun        %s\n",
-                  size_text(found->experiment).c_str(),
-                  found->experiment.episodes.empty() ? ": no fault is needed" : "",
-                  failure_rate_text(*found).c_str(), file_.c_str(),
-                  command_of(trials, found->experiment).c_str());
-    } else {
-      std::printf("not reproduced in %d runs; try a larger --budget, or another run that failed\n",
-                  runs);
-    }
-  }
-
-  void add_members(Value::Object& document, const Trials& trials, const Minimized& found) const {
-    const Experiment& experiment = found.experiment;
-    document.insert(document.end(),
-                    {{"faults", static_cast<std::int64_t>(experiment.fault_count())},
-                     {"time_limit_ns", experiment.time_limit().count()},
-                     {"clients", experiment.clients},
-                     {"nodes", experiment.nodes},
-                     {"failed", static_cast<std::int64_t>(found.rate.hits)},
-                     {"tries", static_cast<std::int64_t>(found.rate.tries)},
-                     {"low", found.rate.low()},
-                     {"high", found.rate.high()},
-                     {"measured", found.measured},
-                     {"summary", summary_of(found)},
-                     {"schedule", file_.string()},
-                     {"command", command_of(trials, experiment)}});
-  }
-
+  Whereabouts whereabouts_{};
+  unsigned jobs_ = 0;
   std::string run_{}, store_ = "store", budget_text_ = "15m", output_{};
   Nanos budget_{};
   std::filesystem::path file_{};

@@ -5,7 +5,7 @@
 namespace clew {
 namespace {
 
-// A run of clew explore. The search repeats a failure itself, once it has minimized it.
+// A run of a search, a minimization or a verification, which repeat the failures that they keep.
 class TrialCommand final : public Subcommand {
  public:
   static constexpr std::string_view name = "__trial";

@@ -66,7 +66,10 @@ std::string exploration_totals(const Exploration& it) {
          whole_seconds(it.virtual_time) + " of virtual time, " +
          counted(it.operations, "operation") + ", " + counted(it.elections, "election") + ", " +
          coverage_count(it) + "." +
-         (it.cut_off == 0 ? "" : " Its end cut off " + counted(it.cut_off, "more run") + ".");
+         (it.cut_off == 0 ? "" : " Its end cut off " + counted(it.cut_off, "more run") + ".") +
+         (it.minimizing < std::chrono::seconds(1)
+              ? ""
+              : " Minimizing and storing took " + whole_seconds(it.minimizing) + " of that time.");
 }
 
 std::string exploration_origin(const Exploration& it) {
@@ -94,6 +97,13 @@ std::vector<std::pair<std::string, std::string>> finding_facts(const Exploration
   facts.emplace_back("repeat", finding.repeats == true && is_plain
                                    ? exploration.program + " replay " + finding.folder.string()
                                    : finding.command);
+  if (const std::optional<Rate>& rate = finding.bug_rate; rate && !finding.folder.empty())
+    facts.emplace_back(
+        "bug file",
+        (finding.folder / "bug.toml").string() +
+            (rate->tries > 0 ? ", which failed under " + grouped(rate->hits) + " of " +
+                                   counted(rate->tries, "new seed")
+                             : ", without a rate; clew minimize measures one, to verify a fix"));
   return facts;
 }
 

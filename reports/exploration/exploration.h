@@ -35,6 +35,7 @@ struct ExploredFinding {
   Rate in_lab{};
   std::string why_not_in_lab{};
   std::vector<OtherRun> others{};
+  std::optional<Rate> bug_rate{};  // Of the bug file in `folder`, if there is one.
 };
 
 // The runs that have ended without a verdict for one reason.
@@ -80,6 +81,7 @@ struct Exploration {
   std::map<std::string, Nanos> reached_after{};   // Of those that were reached, by name.
   std::map<std::string, std::uint64_t> faults{};  // How often each took effect.
   std::optional<std::vector<Untested>> untested{};
+  Nanos minimizing{};  // The part of `took` that went into minimizing and storing findings.
 
   std::uint64_t run_count() const { return passed + failed + inconclusive; }
   bool has_overdue_run() const;

@@ -42,6 +42,8 @@ Value finding_value(const ExploredFinding& it) {
        {"repeats", it.repeats ? Value(*it.repeats) : Value()},
        {"lab_failures", count_value(it.in_lab.hits)},
        {"lab_runs", count_value(it.in_lab.tries)},
+       {"bug_failures", it.bug_rate ? count_value(it.bug_rate->hits) : Value()},
+       {"bug_runs", it.bug_rate ? count_value(it.bug_rate->tries) : Value()},
        {"why_not_in_lab", it.why_not_in_lab},
        {"others", list_of(it.others, other_run_value)}});
 }
@@ -59,6 +61,7 @@ Value::Object totals_of(const Exploration& it, const char* schema) {
   return {{"schema", schema},
           {"budget_ns", it.budget.count()},
           {"took_ns", it.took.count()},
+          {"minimizing_ns", it.minimizing.count()},
           {"virtual_time_ns", it.virtual_time.count()},
           {"passed", count_value(it.passed)},
           {"failed", count_value(it.failed)},

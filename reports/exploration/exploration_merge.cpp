@@ -9,7 +9,10 @@ namespace {
 
 // Whether `a` is the better example of a cause.
 bool is_better(const ExploredFinding& a, const ExploredFinding& b) {
-  return std::pair(a.repeats != true, a.faults) < std::pair(b.repeats != true, b.faults);
+  const auto flaws = [](const ExploredFinding& it) {
+    return std::tuple(it.repeats != true, it.bug_rate.value_or(Rate{}).hits == 0, it.faults);
+  };
+  return flaws(a) < flaws(b);
 }
 
 void add_examples(std::vector<OtherRun>& all, OtherRun first, const std::vector<OtherRun>& others) {
@@ -80,6 +83,7 @@ void merge_gaps(Exploration& all, const std::vector<Untested>& gaps) {
 void merge(Exploration& all, const Exploration& part) {
   all.budget = std::max(all.budget, part.budget);
   all.took = std::max(all.took, part.took);
+  all.minimizing = std::max(all.minimizing, part.minimizing);
   all.election = std::max(all.election, part.election);
   all.virtual_time += part.virtual_time;
   all.passed += part.passed;

@@ -69,7 +69,10 @@ ExploredFinding finding_from(const Members& it) {
           .repeats = it.has("repeats") ? std::optional(it.flag("repeats")) : std::nullopt,
           .in_lab = {it.count("lab_failures"), it.count("lab_runs")},
           .why_not_in_lab = it.text("why_not_in_lab"),
-          .others = other_runs_from(it)};
+          .others = other_runs_from(it),
+          .bug_rate = it.has("bug_runs")
+                          ? std::optional(Rate{it.count("bug_failures"), it.count("bug_runs")})
+                          : std::nullopt};
 }
 
 void read_coverage(const Members& all, Exploration& out) {
@@ -126,6 +129,7 @@ Exploration exploration_from_json(const std::string& text) {
     return ExploredTrouble{it.text("pattern"), it.text("text"),    it.code("exit_code"),
                            it.count("runs"),   it.text("command"), other_runs_from(it)};
   });
+  if (all.has("minimizing_ns")) out.minimizing = all.time("minimizing_ns");
   out.waived = all.counts("waived");
   read_coverage(all, out);
   return out;

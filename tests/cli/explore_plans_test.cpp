@@ -7,17 +7,18 @@
 
 #include "harness/campaigns/explore/scenario_deck.h"
 #include "harness/campaigns/explore/schedules.h"
-#include "harness/campaigns/explore/shrinker.h"
+#include "harness/campaigns/minimize/shrinker.h"
 #include "harness/fault_effects.h"
 #include "harness/round_step.h"
 #include "nemesis/schedule/named_rounds.h"
 #include "nemesis/schedule/scenarios.h"
 #include "nemesis/schedule/schedule_file.h"
+#include "tests/cli/played_plan.h"
 
 namespace clew::explore {
 namespace {
 
-using std::chrono::milliseconds;
+using testing::played_plan;
 constexpr Nanos election = std::chrono::seconds(1), length = 20 * election;
 
 Palette full_palette() {
@@ -38,19 +39,6 @@ std::vector<FaultRecord> drawn(const Palette& palette, std::uint64_t seed) {
   ScenarioDeck deck;
   const bool has_scenarios = seed % 3 == 0 && !palette.scenarios.empty();
   return draw_rounds({palette, election, length, seed, has_scenarios ? &deck : nullptr});
-}
-
-// As if each fault had struck n2, one after the other.
-Failure played(const RunPlan& plan) {
-  Failure failure{plan, plan.schedule};
-  Nanos time{};
-  for (FaultRecord& fault : failure.played) {
-    fault.applied = time = std::max(time + milliseconds(10), fault.planned);
-    fault.healing = fault.healed = time + milliseconds(5);
-    fault.leader = "n1";
-    fault.hit = Value::object({{"nodes", Value::List{"n2"}}});
-  }
-  return failure;
 }
 
 // Reading checks targets, events and ids.
@@ -126,39 +114,18 @@ TEST(ExplorePlans, ASystemWithoutALeaderGetsNoFaultThatNeedsOne) {
 TEST(ExplorePlans, MinimizingEndsAtTheFaultsThatTheFailureNeeds) {
   const Palette palette = full_palette();
   for (std::uint64_t seed = 0; seed < 20; ++seed) {
-    const RunPlan whole{seed, {}, drawn(palette, seed), length};
+    const RunPlan whole{seed, {{"rounds", "true"}}, drawn(palette, seed), length};
     Rng rng(seed);
     const std::set<std::string> needed{rng.pick(whole.schedule).id, rng.pick(whole.schedule).id};
-    Shrinker shrinker(played(whole), election);
-    while (const std::optional<RunPlan> plan = shrinker.next()) {
-      expect_playable(plan->schedule, palette);
+    Shrinker shrinker(played_plan(whole), {.is_deterministic = true, .is_first_known = true});
+    while (const std::optional<Proposal> next = shrinker.next()) {
+      expect_playable(next->plan.schedule, palette);
       const auto is_needed = [&](const FaultRecord& fault) { return needed.contains(fault.id); };
-      if (std::ranges::count_if(plan->schedule, is_needed) == std::ssize(needed))
-        shrinker.see(played(*plan));
+      if (std::ranges::count_if(next->plan.schedule, is_needed) == std::ssize(needed))
+        shrinker.see(next->number, {Trial::Outcome::same, played_plan(next->plan)});
     }
-    EXPECT_EQ(shrinker.best().schedule.size(), needed.size()) << seed;
+    EXPECT_EQ(shrinker.accepted().back().failure.plan.schedule.size(), needed.size()) << seed;
   }
-}
-
-TEST(ExplorePlans, AFaultThatWaitedForADroppedOneKeepsItsTimeAndRole) {
-  const RunPlan plan{.schedule = parse_schedule(R"(
-    [[fault]]
-    id = "cut#1a"
-    fault = "partition"
-    at = "1s"
-    lasts = "2s"
-    [[fault]]
-    id = "kill#1b"
-    fault = "kill"
-    target = "hit:cut#1a"
-    on = { applied = "cut#1a" }
-    until = { healed = "cut#1a" })",
-                                                "test", {}),
-                     .time_limit = length};
-  const RunPlan smaller = keeping(played(plan), {"kill#1b"}, election);
-  EXPECT_EQ(schedule_to_toml(smaller.schedule),
-            "[[fault]]\nid = \"kill#1b\"\nfault = \"kill\"\ntarget = \"follower\"\n"
-            "at = \"1010ms\"\nlasts = \"5ms\"\n");
 }
 
 }  // namespace

@@ -1,143 +1,195 @@
+// The minimizer, against made-up bugs.
+
 #include <gtest/gtest.h>
 
 #include <algorithm>
 #include <set>
 
-#include "harness/campaigns/minimize/search.h"
+#include "harness/campaigns/minimize/minimizer.h"
 #include "harness/rng.h"
 #include "nemesis/schedule/scenarios.h"
 #include "nemesis/schedule/schedule_file.h"
+#include "tests/cli/played_plan.h"
 
 namespace clew {
 namespace {
 
+using std::chrono::milliseconds;
 using std::chrono::seconds;
+using testing::played_plan;
 
-// Every scenario once, two seconds apart, up to `symptom`.
-Experiment all_scenarios(Nanos symptom = never) {
-  std::vector<FaultRecord> planned;
-  Nanos start{};
-  for (const std::string& name : scenario_names())
-    for (const FaultRecord& step : scenario_at(name, name + "#1", start += seconds(2)))
-      planned.push_back(step);
-  std::vector<FaultRecord> played = planned;
-  for (FaultRecord& step : played) {
-    step.applied = step.planned;
-    step.healed = step.planned + seconds(1);
-  }
-  return {episodes_of(planned, played, symptom), seconds(2), seconds(2), 40, 5};
+RunPlan of_scenarios(const std::vector<std::string>& names) {
+  RunPlan plan{.options = {{"concurrency", "40"}, {"nodes", "5"}}};
+  for (const std::string& name : names)
+    for (const FaultRecord& step : scenario_at(name, name + "#1", plan.time_limit += seconds(60)))
+      plan.schedule.push_back(step);
+  return plan;
 }
 
-std::set<std::string> ids_of(const Experiment& experiment) {
+RunPlan some_scenarios() {
+  return of_scenarios({"all-restart", "elected-crash", "even-split", "late-entries", "left-behind",
+                       "lone-leader", "longer-log", "sleeping-pair", "stale-voter", "upkeep"});
+}
+
+std::set<std::string> ids_of(const RunPlan& plan) {
   std::set<std::string> ids;
-  for (const FaultRecord& fault : experiment.schedule()) ids.insert(fault.id);
+  for (const FaultRecord& fault : plan.schedule) ids.insert(fault.id);
   return ids;
 }
 
-// A bug that needs these faults, 10 clients and 3 nodes, and then shows by chance.
-struct SimulatedBug {
+// `chance` says how likely a plan is to fail. The budget is in runs.
+Minimizer minimized(Minimizer minimizer, const std::function<double(const RunPlan&)>& chance,
+                    int budget, std::uint64_t seed = 1) {
+  Rng rng(seed);
+  for (double runs = 0; const auto attempt = minimizer.next(runs / budget); ++runs)
+    minimizer.see(*attempt, {rng.chance(chance(attempt->plan)) ? Trial::Outcome::same
+                                                               : Trial::Outcome::passed,
+                             played_plan(attempt->plan), seconds(1)});
+  EXPECT_TRUE(minimizer.is_done());
+  return minimizer;
+}
+
+// It needs these faults, 10 clients and 3 nodes, and then shows by chance.
+struct LabBug {
   std::set<std::string> needed{};
   double chance = 1;
-  int budget = 2000;  // In runs.
-  Rng rng{1};
+  int budget = 1000;
+  std::uint64_t seed = 1;
 
-  std::optional<Minimized> minimized() {
-    const auto run = [this](const Experiment& it) {
-      if (budget-- <= 0) return Trial::stopped;
-      const std::set<std::string> ids = ids_of(it);
-      const bool possible = std::includes(ids.begin(), ids.end(), needed.begin(), needed.end()) &&
-                            it.clients >= 10 && it.nodes >= 3;
-      return possible && rng.chance(chance) ? Trial::failed : Trial::passed;
+  Minimizer minimize() const {
+    const auto chance_of = [this](const RunPlan& it) {
+      const bool possible = std::ranges::includes(ids_of(it), needed) &&
+                            it.number("concurrency") >= 10 && it.number("nodes") >= 3;
+      return possible ? chance : 0;
     };
-    return minimize(all_scenarios(),
-                    {run, [](const Experiment&) { return false; }, [](const Minimized&) {}});
+    return minimized(
+        {played_plan(some_scenarios()), {}, {.rate_of_smallest = true, .regression_test = false}},
+        chance_of, budget, seed);
   }
 };
 
-TEST(Minimize, KeepsWhatTheBugNeedsAndWhatThatWaitsFor) {
-  const auto found = SimulatedBug{{"elected-crash#1/crash", "sleeping-pair#1/cut"}}.minimized();
-  ASSERT_TRUE(found);
-  EXPECT_TRUE(ids_of(found->experiment).contains("elected-crash#1/old"))
-      << "the crash waits for it";
-  EXPECT_FALSE(ids_of(found->experiment).contains("elected-crash#1/lead"));
-  EXPECT_EQ(found->experiment.episodes.size(), 2U);
-  EXPECT_EQ(found->experiment.clients, 10);
-  EXPECT_TRUE(found->measured);
-  EXPECT_EQ(found->rate.hits, found->rate.tries);
+TEST(Minimize, KeepsOnlyWhatTheBugNeeds) {
+  const LabBug bug{{"elected-crash#1/crash", "sleeping-pair#1/cut"}};
+  const Minimizer done = bug.minimize();
+  ASSERT_TRUE(done.has_failure());
+  const RunPlan& plan = done.smallest().failure.plan;
+  EXPECT_EQ(ids_of(plan), bug.needed);
+  EXPECT_EQ(plan.number("concurrency"), 10);
+  EXPECT_LT(plan.time_limit, seconds(20));
+  EXPECT_EQ(done.rate_of_smallest().hits, 8U);
 }
 
-TEST(Minimize, ANoisyBugMostlyGetsSmallToo) {
+TEST(Minimize, ANoisyBugMostlyGetsSmallInTheRunsOfAQuarterOfAnHour) {
   int small = 0;
   for (std::uint64_t seed = 0; seed < 20; ++seed) {
-    const auto found =
-        SimulatedBug{.needed = {"left-behind#1/leader"}, .chance = 0.7, .rng = Rng(seed)}
-            .minimized();
-    ASSERT_TRUE(found);
-    EXPECT_TRUE(ids_of(found->experiment).contains("left-behind#1/leader"));
-    small += found->experiment.fault_count() <= 6 ? 1 : 0;
+    const Minimizer done = LabBug{{"left-behind#1/leader"}, 0.7, 100, seed}.minimize();
+    small += done.has_failure() && done.smallest().failure.plan.schedule.size() <= 6 ? 1 : 0;
   }
   EXPECT_GE(small, 17);
 }
 
 TEST(Minimize, SaysWhenNoFaultIsNeededOrNothingFails) {
-  EXPECT_EQ(
-      SimulatedBug{}.minimized().value_or(Minimized{all_scenarios()}).experiment.fault_count(), 0U);
-  EXPECT_FALSE(SimulatedBug{.chance = 0}.minimized());
+  const Minimizer done = LabBug{}.minimize();
+  ASSERT_TRUE(done.has_failure());
+  EXPECT_TRUE(done.smallest().failure.plan.schedule.empty());
+  EXPECT_FALSE(LabBug{.chance = 0}.minimize().has_failure());
 }
 
 TEST(Minimize, AtTheEndOfTheBudgetItGivesTheBestSoFar) {
-  const auto found = SimulatedBug{.needed = {"left-behind#1/leader"}, .budget = 14}.minimized();
-  ASSERT_TRUE(found);
-  EXPECT_FALSE(found->measured);
-  EXPECT_TRUE(ids_of(found->experiment).contains("left-behind#1/leader"));
+  const Minimizer done = LabBug{.needed = {"sleeping-pair#1/cut"}, .budget = 14}.minimize();
+  ASSERT_TRUE(done.has_failure());
+  EXPECT_LT(done.rate_of_smallest().tries, 8U);
+  EXPECT_TRUE(ids_of(done.smallest().failure.plan).contains("sleeping-pair#1/cut"));
 }
 
 TEST(Minimize, LeavesOutWhatCameAfterTheSymptom) {
-  EXPECT_EQ(all_scenarios(seconds(7)).episodes.size(), 3U);
+  FailedPlan failure = played_plan(some_scenarios());
+  failure.symptom = seconds(230);
+  EXPECT_EQ(episodes_of(failure).size(), 3U);
 }
 
 TEST(Minimize, EveryScheduleThatItTriesCanBeRead) {
-  const Experiment whole = all_scenarios();
-  for (const Episode& episode : whole.episodes)
-    for (const FaultRecord& fault : episode.faults) {
-      const Experiment smaller =
-          without_fault({.episodes = {episode}, .lead_in = seconds(1)}, fault.id);
-      if (smaller.episodes.empty()) continue;
-      EXPECT_EQ(parse_schedule(schedule_to_toml(smaller.schedule()), fault.id, {}).size(),
-                smaller.fault_count());
+  for (const std::string& name : scenario_names()) {
+    const FailedPlan failure = played_plan(of_scenarios({name}));
+    std::vector<PlanVariant> variants = tightened_variants(failure, seconds(1));
+    for (const FaultRecord& dropped : failure.plan.schedule)
+      variants.push_back(
+          {{}, keeping(episodes_of(failure), failure, [&](const FaultRecord& it, std::size_t) {
+             return it.id != dropped.id;
+           })});
+    for (const PlanVariant& variant : variants) {
+      if (variant.episodes.empty()) continue;
+      const RunPlan plan = with_episodes({}, repeated_episodes(variant.episodes, 2, false));
+      EXPECT_EQ(parse_schedule(schedule_to_toml(plan.schedule), name, {}).size(),
+                plan.schedule.size());
     }
+  }
 }
 
 TEST(Minimize, TriesASuspectFirstWithoutItsScenario) {
-  const FaultRecord crash{.id = "round#1/crash",
-                          .fault = "power-loss",
-                          .target = "hit:round#1/away",
-                          .on = {.event = "healed", .match = "round#1/away"},
-                          .applied = seconds(20),
-                          .healed = seconds(21),
-                          .hit = Value::object({{"nodes", Value::List{"n2", "n3"}}})};
-  const auto run = [](const Experiment& it) {
-    EXPECT_LE(it.fault_count(), 1U);
-    return it.fault_count() == 1 ? Trial::failed : Trial::passed;
-  };
-  const auto found = minimize(
-      all_scenarios(), {run, [](const Experiment&) { return false; }, [](const Minimized&) {}},
-      {detached_episode({crash}, {&crash})});
-  ASSERT_TRUE(found);
-  const auto faults = parse_schedule(schedule_to_toml(found->experiment.schedule()), "", {});
-  EXPECT_EQ(faults.at(0).target, "n2+n3");
-  EXPECT_EQ(faults.at(0).planned_heal - faults.at(0).planned, seconds(1));
+  FailedPlan failure = played_plan(some_scenarios());
+  failure.suspects = {{"elected-crash#1/crash"}};
+  EXPECT_EQ(ids_of(Shrinker(failure, {}).next().value().plan),
+            std::set<std::string>{"elected-crash#1/crash"});
 }
 
-TEST(Minimize, AMeasurementThatIsCutShortStillCounts) {
-  int runs = 0;
-  const auto run = [&](const Experiment&) {
-    return ++runs == 1 ? Trial::failed : runs <= 3 ? Trial::passed : Trial::stopped;
+FailedPlan cut_then_kill(const std::string& kill) {
+  return played_plan(
+      {.options = {{"rounds", "true"}},
+       .schedule = parse_schedule(
+           R"(fault = [{ id = "cut", fault = "partition", target = "leader", at = "1s", lasts = "2s" },)"
+           R"({ id = "kill", fault = "kill", )" +
+               kill + "}]",
+           "test", {})});
+}
+
+TEST(Minimize, AFaultThatWaitedForADroppedOneKeepsItsLengthAndRole) {
+  const FailedPlan failure =
+      cut_then_kill(R"(target = "hit:cut", on = { applied = "cut" }, until = { healed = "cut" })");
+  const Episodes kept = keeping(episodes_of(failure), failure,
+                                [](const FaultRecord& it, std::size_t) { return it.id == "kill"; });
+  EXPECT_EQ(kept.at(0).start, milliseconds(1010));
+  EXPECT_EQ(schedule_to_toml(kept.at(0).faults),
+            "[[fault]]\nid = \"kill\"\nfault = \"kill\"\ntarget = \"follower\"\n"
+            "at = \"0s\"\nlasts = \"5ms\"\n");
+}
+
+TEST(Minimize, AFaultThatMetAnElectionByChanceWaitsForIt) {
+  FailedPlan failure = cut_then_kill(R"(target = "leader", at = "2s", lasts = "1s")");
+  failure.leaders = {{"n1", 1, seconds(0)}, {"n2", 2, milliseconds(1990)}};
+  const std::vector<PlanVariant> variants = tightened_variants(failure, seconds(1));
+  EXPECT_EQ(
+      variants.at(0).episodes.at(0).faults.at(1).on,
+      (Trigger{.event = "leader", .match = "any", .after = "cut", .delay = milliseconds(10)}));
+}
+
+TEST(Minimize, ARareFailureBecomesLikelyAndIsMeasuredOnNewSeeds) {
+  std::multiset<std::uint64_t> seeds;
+  const auto chance = [&](const RunPlan& plan) {
+    if (plan.schedule.size() > 2) seeds.insert(plan.seed);
+    double to_pass = 1;
+    for (const FaultRecord& fault : plan.schedule)
+      if (fault.fault == "kill") to_pass *= fault.target == "n2" ? 0.85 : 0.995;
+    return 1 - to_pass;
   };
-  const auto found = minimize(
-      all_scenarios(), {run, [](const Experiment&) { return true; }, [](const Minimized&) {}});
-  ASSERT_TRUE(found);
-  EXPECT_EQ(found->rate.tries, 3U);
+  const Minimizer done = minimized({cut_then_kill(R"(target = "one", at = "2s", lasts = "1s")"),
+                                    {.is_deterministic = true, .is_first_known = true},
+                                    {}},
+                                   chance, 400);
+  EXPECT_EQ(std::set(seeds.begin(), seeds.end()).size(), seeds.size());
+  EXPECT_GT(chance(done.likeliest()), 0.7);
+  EXPECT_EQ(done.rate_of_likeliest().rate.hits, 12U);
+  EXPECT_TRUE(done.rate_of_likeliest().faults.contains("kill"));
+}
+
+TEST(Minimize, ADeadlineDoesNotFavourTheRunsThatFailSooner) {
+  RateMeasurement measurement;
+  measurement.see(1, {Trial::Outcome::same});
+  measurement.see(0, {Trial::Outcome::passed});
+  measurement.see(3, {Trial::Outcome::same});
+  measurement.see(2, {Trial::Outcome::stopped});
+  EXPECT_EQ(measurement.result().rate.hits, 1U);
+  EXPECT_EQ(measurement.result().rate.tries, 2U);
 }
 
 }  // namespace

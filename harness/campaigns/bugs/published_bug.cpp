@@ -8,6 +8,7 @@
 
 #include "harness/cli/options/chosen_system.h"
 #include "harness/error.h"
+#include "harness/io/regular_file.h"
 #include "harness/systems/described/described_system.h"
 #include "harness/systems/servers.h"
 #include "harness/util/nearest.h"
@@ -97,6 +98,18 @@ class BugTable {
     return ranges;
   }
 
+  RecordedRate rate() const {
+    constexpr std::int64_t most_runs = 100'000;
+    need_keys({"failed", "runs"}, {"faults"});
+    const std::int64_t failed = (*table_)["failed"].value_exact<std::int64_t>().value_or(-1);
+    const std::int64_t runs = (*table_)["runs"].value_exact<std::int64_t>().value_or(0);
+    if (failed < 0 || runs < 1 || failed > runs || runs > most_runs)
+      fail(*table_, name_ + " needs integers: runs from 1 to 100000, and failed from 0 to runs");
+    const std::vector<std::string> faults = texts("faults");
+    return {{static_cast<std::uint64_t>(failed), static_cast<std::uint64_t>(runs)},
+            {faults.begin(), faults.end()}};
+  }
+
  private:
   std::string text(const toml::node& node, const std::string& key) const {
     std::string found = node.value_exact<std::string>().value_or("");
@@ -113,6 +126,21 @@ toml::table parse_bug_toml(const std::string& text, const std::string& file) try
 } catch (const toml::parse_error& e) {
   throw UsageError(file + ":" + std::to_string(e.source().begin.line) + ": " +
                    std::string(e.description()));
+}
+
+std::string bug_text_of(const std::filesystem::path& file) {
+  constexpr std::size_t largest_file = 1 << 20;
+  return read_regular_file(std::filesystem::weakly_canonical(file), largest_file);
+}
+
+std::string located_system(const std::string& system, const std::filesystem::path& bug_file) {
+  const std::filesystem::path name = read_system(system).name, folder = bug_file.parent_path();
+  if (!is_described(name)) return system;
+  for (const std::filesystem::path& place :
+       {folder / name, folder / name.filename(), folder / ".." / name.filename(), name})
+    if (std::error_code error; std::filesystem::exists(place, error))
+      return place.string() + system.substr(name.string().size());
+  return folder / system;
 }
 
 }  // namespace
@@ -151,8 +179,8 @@ PublishedBug parse_bug(const std::string& text, const std::filesystem::path& fil
   for (const auto& [key, node] : root)
     if (key != "bug" && key != "fault")
       bug.fail(node, unknown_name("table", key.str(), {"bug", "fault"}));
-  bug.need_keys({"title", "link", "explanation", "system", "findings"},
-                {"options", "fixed", "versions", "claims"});
+  bug.need_keys({"title", "explanation", "system", "findings"},
+                {"link", "options", "fixed", "versions", "claims", "rate"});
   PublishedBug::Setup cure;
   if (bug.table().contains("fixed")) {
     const BugTable fixed(file.string(), bug.table(), "fixed", "[bug.fixed]");
@@ -169,15 +197,30 @@ PublishedBug parse_bug(const std::string& text, const std::filesystem::path& fil
           .findings = bug.texts("findings"),
           .versions = bug.versions(),
           .claims = bug.texts("claims"),
-          .has_faults = root.contains("fault")};
+          .has_faults = root.contains("fault"),
+          .recorded = bug.table().contains("rate")
+                          ? BugTable(file.string(), bug.table(), "rate", "[bug.rate]").rate()
+                          : RecordedRate{}};
+}
+
+PublishedBug read_bug(const std::filesystem::path& file) {
+  return parse_bug(bug_text_of(file), file);
+}
+
+bool is_bug_file(const std::filesystem::path& file) {
+  return parse_bug_toml(bug_text_of(file), file.string()).contains("bug");
+}
+
+void replace_option(std::vector<std::string>& words, const std::string& name,
+                    const std::string& value) {
+  std::erase_if(words, [&](const std::string& word) { return option_name(word) == name; });
+  if (!value.empty()) words.push_back(name + "=" + value);
 }
 
 std::vector<std::string> test_words(const PublishedBug& bug, bool fixed,
                                     const std::filesystem::path& file) {
   const PublishedBug::Setup setup = fixed ? bug.fixed() : bug.affected;
-  const bool beside = is_described(read_system(setup.system).name);
-  std::vector<std::string> words{
-      "test", beside ? (file.parent_path() / setup.system).string() : setup.system};
+  std::vector<std::string> words{"test", located_system(setup.system, file)};
   words.insert(words.end(), setup.options.begin(), setup.options.end());
   if (bug.has_faults)
     words.push_back("--schedule=" + file.string());

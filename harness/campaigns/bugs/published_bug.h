@@ -4,11 +4,14 @@
 #include <string>
 #include <vector>
 
+#include "harness/campaigns/bugs/recorded_rate.h"
 #include "reports/results/results.h"
 
 namespace clew {
 
-// The [bug] table of a file in nemesis/bugs; docs/bugs.md describes the format.
+inline constexpr const char* bug_file_name = "bug.toml";  // In the folder of a run.
+
+// The [bug] table of a file; docs/bugs.md describes the format.
 struct PublishedBug {
   struct Setup {
     std::string system{};                // As for `clew test`: "etcd@3.5.1".
@@ -23,6 +26,7 @@ struct PublishedBug {
   std::vector<std::string> versions{};  // That have it: "3.5.1", "3.5", "3.5.0..3.5.2", "..3.6".
   std::vector<std::string> claims{};    // Of a dossier, that it breaks.
   bool has_faults = false;              // The file is a schedule too.
+  RecordedRate recorded{};
 
   Setup fixed() const;
   std::string cure_text() const;  // "etcd@3.5.16", "--sync=always"
@@ -33,8 +37,16 @@ struct PublishedBug {
 // `file` gives the name, and the place in a UsageError.
 PublishedBug parse_bug(const std::string& text, const std::filesystem::path& file);
 
-// The words after `clew`. A description of the system is looked for beside `file`.
+PublishedBug read_bug(const std::filesystem::path& file);
+bool is_bug_file(const std::filesystem::path& file);  // Throws UsageError if it is not TOML.
+
+// The words after `clew`. A description of the system is looked for beside `file`, in the folder
+// above, and in the current one.
 std::vector<std::string> test_words(const PublishedBug& bug, bool fixed,
                                     const std::filesystem::path& file);
+
+// Replaces the option `name`, such as "--bin", among `words`. An empty `value` only removes it.
+void replace_option(std::vector<std::string>& words, const std::string& name,
+                    const std::string& value);
 
 }  // namespace clew

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "harness/campaigns/explore/novelty.h"
-#include "harness/campaigns/explore/run_plan.h"
+#include "harness/campaigns/minimize/run_plan.h"
 #include "harness/rng.h"
 
 namespace clew::explore {

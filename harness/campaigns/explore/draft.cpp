@@ -22,10 +22,6 @@ Nanos in_elections(double count, Nanos election) {
   return Nanos(exact / unit * unit);
 }
 
-std::string milliseconds_text(Nanos time) {
-  return std::to_string(std::chrono::ceil<std::chrono::milliseconds>(time).count()) + "ms";
-}
-
 bool takes_target(const FaultRecord& fault, const std::string& target) {
   return is_target(make_fault(fault)->targets(), target, {});
 }

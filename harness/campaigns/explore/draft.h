@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "harness/campaigns/explore/palette.h"
+#include "harness/campaigns/minimize/run_plan.h"
 #include "harness/rng.h"
 
 namespace clew::explore {
@@ -11,7 +12,6 @@ namespace clew::explore {
 double log_uniform(double low, double high, Rng& rng);
 // So many elections, to three digits: people read schedules.
 Nanos in_elections(double count, Nanos election);
-std::string milliseconds_text(Nanos time);  // Rounded up.
 bool takes_target(const FaultRecord& fault, const std::string& target);
 
 // A random round while it is being drawn. Its times count from its start.

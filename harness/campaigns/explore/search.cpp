@@ -1,17 +1,17 @@
 #include "harness/campaigns/explore/search.h"
 
 #include <algorithm>
-#include <condition_variable>
 #include <deque>
-#include <mutex>
-#include <thread>
 
+#include "harness/campaigns/bugs/bug_writer.h"
+#include "harness/campaigns/bugs/published_bug.h"
 #include "harness/campaigns/explore/confirm.h"
 #include "harness/campaigns/explore/corpus.h"
 #include "harness/campaigns/explore/schedules.h"
-#include "harness/campaigns/explore/shrinker.h"
 #include "harness/campaigns/explore/tally.h"
 #include "harness/campaigns/launcher/scratch.h"
+#include "harness/campaigns/launcher/workers.h"
+#include "harness/campaigns/minimize/minimizer.h"
 #include "harness/error.h"
 #include "harness/io/atomic_file.h"
 #include "nemesis/schedule/schedule_file.h"
@@ -21,27 +21,27 @@ namespace clew::explore {
 namespace {
 
 namespace fs = std::filesystem;
-using Lock = std::unique_lock<std::mutex>;
+using Lock = TrialWorkers::Lock;
 
 constexpr std::size_t most_findings = 50;
-constexpr Nanos progress_poll = std::chrono::milliseconds(250);
+constexpr int searching_per_minimizing = 2;  // Their shares of the time.
 constexpr Nanos shortest_election = std::chrono::milliseconds(200);
 constexpr Nanos first_calibration = std::chrono::seconds(4),
                 last_calibration = std::chrono::seconds(64);
 
-Failure failure_of(const RunPlan& plan, const Results& results) {
-  Nanos symptom = never;
-  for (const RunFinding& finding : results.findings) symptom = std::min(symptom, finding.at);
-  return {plan, results.faults, symptom};
-}
-
 // The work on one of Exploration::findings.
 struct FindingWork {
-  Shrinker shrinker;
-  std::optional<Deadline> end{};  // Of its minimizing, once that has begun.
-  int trials = 0;                 // Under way.
+  Minimizer minimizer;
+  std::optional<Deadline> begun{};
+  Nanos spent{};  // By all jobs together.
   bool is_minimized = false;
+
+  const RunPlan& smallest() const { return minimizer.smallest().failure.plan; }
 };
+
+double share_of(Nanos part, Nanos whole) {
+  return part >= whole ? 1 : static_cast<double>(part.count()) / static_cast<double>(whole.count());
+}
 
 class Search {
  public:
@@ -51,50 +51,35 @@ class Search {
   void run() {
     if (!setting_.corpus.empty())  // Saved at once, so that a wrong path costs no night.
       corpus_.emplace(setting_.corpus, subject_.title(), subject_.test().nodes).save();
-    in_threads(1, [this](Lock& lock) { calibrate(lock); });
-    in_threads(setting_.jobs, [this](Lock& lock) {
-      while (!is_over() && (store_one(lock) || minimize(lock) || explore(lock) || pause(lock))) {}
-    });
     in_threads(1, [this](Lock& lock) {
-      for (FindingWork& work : work_) work.is_minimized = true;
-      while (store_one(lock)) {}
+      calibrate(lock);
+      return false;
+    });
+    in_threads(setting_.jobs, [this](Lock& lock) {
+      return !is_over() && (store_one(lock) || minimize(lock) || explore(lock) || pause(lock));
+    });
+    for (FindingWork& work : work_) work.is_minimized = true;
+    in_threads(1, [this](Lock& lock) {
+      if (store_one(lock)) return true;
       if (corpus_) corpus_->save();
       if (setting_.confirm) confirm(lock);
+      return false;
     });
   }
 
  private:
-  // Reports the progress meanwhile, and passes on the first exception.
-  void in_threads(unsigned count, const std::function<void(Lock&)>& body) {
-    std::vector<std::jthread> threads;
-    unsigned running = count;
-    for (unsigned i = 0; i < count; ++i)
-      threads.emplace_back([&] {
-        Lock lock(mutex_);
-        try {
-          body(lock);
-        } catch (...) {
-          if (!lock) lock.lock();
-          if (!error_) error_ = std::current_exception();
-        }
-        --running;
-        changed_.notify_all();
-      });
-    Lock lock(mutex_);
-    do {
-      changed_.wait_for(lock, progress_poll, [&] { return running == 0; });
+  void in_threads(unsigned count, const std::function<bool(Lock&)>& step) {
+    workers_.run(count, step, [this] {
       out_.took = Clock::now() - start_;
       setting_.on_progress(out_, std::exchange(has_news_, false));
-    } while (running > 0);
-    if (error_) std::rethrow_exception(error_);
+    });
   }
 
-  bool is_over() const { return error_ || setting_.stop.stop_requested() || Clock::now() >= end_; }
+  bool is_over() const { return setting_.stop.stop_requested() || Clock::now() >= end_; }
 
   std::uint64_t next_seed() {
-    const std::string name =
-        "run " + std::to_string(drawn_++) + (out_.shard.empty() ? "" : " of " + out_.shard);
-    return Rng::stream(out_.seed, name).next() % 1'000'000'000'000;
+    return derived_seed(out_.seed, "run " + std::to_string(drawn_++) +
+                                       (out_.shard.empty() ? "" : " of " + out_.shard));
   }
 
   RunPlan next_plan() {
@@ -158,7 +143,9 @@ class Search {
     if (searching_.stop_requested()) return false;
     const RunPlan plan = next_plan();
     const std::stop_callback stopped(setting_.stop, [this] { searching_.request_stop(); });
-    see(plan, try_unlocked(plan, end_, searching_.get_token(), lock));
+    const TrialResult trial = try_unlocked(plan, end_, searching_.get_token(), lock);
+    credit_ += trial.took / searching_per_minimizing;
+    see(plan, trial);
     return true;
   }
 
@@ -166,33 +153,41 @@ class Search {
     const auto work = std::ranges::find(work_, false, &FindingWork::is_minimized);
     if (work == work_.end()) return false;
     const auto index = static_cast<std::size_t>(work - work_.begin());
-    if (!work->end) work->end = std::min(end_, Clock::now() + setting_.minimize_for);
-    const std::optional<RunPlan> plan =
-        Clock::now() < *work->end ? work->shrinker.next() : std::nullopt;
-    if (!plan) return work->is_minimized = work->trials == 0;
-    ++work->trials;
-    const TrialResult trial = try_unlocked(*plan, *work->end, setting_.stop, lock);
-    --work_[index].trials;
-    if (repeats_failure(trial, out_.findings[index].results)) {
-      work_[index].shrinker.see(failure_of(*plan, *trial.results));
-      keep_schedule(index);
-    } else if (trial.outcome == ChildOutcome::failed && trial.results &&
-               finding_with(out_.findings, *trial.results) == nullptr) {
-      add_finding(*plan, *trial.results);
-    }
+    const Nanos budget = setting_.minimize_for * setting_.jobs;
+    if (work->spent < budget && credit_ <= Nanos{0} && !searching_.stop_requested()) return false;
+    if (!work->begun) work->begun = Clock::now();
+    const std::optional<Minimizer::Attempt> attempt = work->minimizer.next(std::max(
+        share_of(work->spent, budget), share_of(Clock::now() - *work->begun, end_ - *work->begun)));
+    if (!attempt) return work->is_minimized = work->minimizer.is_done();
+    const TrialResult run = try_unlocked(
+        attempt->plan, std::min(end_, Clock::now() + setting_.minimize_for), setting_.stop, lock);
+    work_[index].spent += run.took;
+    charge(run.took);
+    const Trial trial = judge_trial(attempt->plan, run, out_.findings[index].results);
+    work_[index].minimizer.see(*attempt, trial);
+    if (trial.is_hit()) keep_schedule(index);
+    if (run.outcome == ChildOutcome::failed && run.results && !trial.is_hit() &&
+        finding_with(out_.findings, *run.results) == nullptr)
+      add_finding(attempt->plan, *run.results);
     return true;
+  }
+
+  void charge(Nanos took) {
+    credit_ -= took;
+    out_.minimizing += took / setting_.jobs;
   }
 
   // One at a time, for a run is found by the link to the latest.
   bool store_one(Lock& lock) {
     if (is_storing_ || stored_ == work_.size() || !work_[stored_].is_minimized) return false;
     const std::size_t index = stored_++;
-    const RunPlan plan = work_[index].shrinker.best();
+    const RunPlan plan = work_[index].smallest();
     is_storing_ = true;
     lock.unlock();
     const ChildRun run = run_and_store(subject_, plan, schedule_of(index), setting_.abandon);
     lock.lock();
     is_storing_ = false;
+    charge(run.took);
     ExploredFinding& finding = out_.findings[index];
     if (run.results) finding.folder = run.folder;
     if (run.outcome != ChildOutcome::stopped)
@@ -200,6 +195,11 @@ class Search {
     if (finding.repeats == true) {
       finding.results = *run.results;
       finding.cause = identity_of(finding.results).name;
+      const Minimizer& done = work_[index].minimizer;
+      write_file_atomically(finding.folder / bug_file_name,
+                            bug_file_text(subject_.test(), done.likeliest(), finding.results,
+                                          done.rate_of_likeliest()));
+      finding.bug_rate = done.rate_of_likeliest().rate;
     }
     return has_news_ = true;
   }
@@ -207,7 +207,7 @@ class Search {
   // Another thread's trial may yet bring more to do.
   bool pause(Lock& lock) {
     if (stored_ == work_.size()) return false;
-    changed_.wait_for(lock, progress_poll);
+    workers_.pause(lock);
     return true;
   }
 
@@ -235,7 +235,9 @@ class Search {
     const FailureIdentity identity = identity_of(results);
     if (identity.signs.empty() || (setting_.fail_fast && !work_.empty())) return;
     if (work_.size() == most_findings) return void(searching_.request_stop());
-    work_.push_back({Shrinker(failure_of(plan, results), out_.election)});
+    work_.push_back({Minimizer(
+        failure_of(plan, results),
+        {.is_deterministic = true, .is_first_known = true, .election = out_.election}, {})});
     out_.findings.push_back({.cause = identity.name,
                              .results = results,
                              .found_after = out_.took,
@@ -249,7 +251,7 @@ class Search {
 
   // At once, so that nothing is lost if the search is killed.
   void keep_schedule(std::size_t index) {
-    const RunPlan& best = work_[index].shrinker.best();
+    const RunPlan& best = work_[index].smallest();
     out_.findings[index].faults = best.schedule.size();
     out_.findings[index].command = save(best, schedule_of(index));
     has_news_ = true;
@@ -265,7 +267,7 @@ class Search {
     for (std::size_t index = 0; index < work_.size(); ++index) {
       ExploredFinding finding = out_.findings[index];
       lock.unlock();
-      confirm_in_lab(subject_, work_[index].shrinker.best(), finding, setting_.stop);
+      confirm_in_lab(subject_, work_[index].smallest(), finding, setting_.stop);
       lock.lock();
       out_.findings[index] = std::move(finding);
     }
@@ -273,8 +275,7 @@ class Search {
 
   Subject& subject_;
   const SearchSetting& setting_;
-  std::mutex mutex_;  // Guards all below, and the drawing of plans.
-  std::condition_variable changed_;
+  TrialWorkers workers_;  // Its lock guards all below, and the drawing of plans.
   Exploration& out_;
   const Deadline start_ = Clock::now(), end_;
   std::stop_source searching_;
@@ -283,7 +284,7 @@ class Search {
   Nanos corpus_saved_{};
   std::size_t drawn_ = 0, stored_ = 0;
   bool is_storing_ = false, has_news_ = false;
-  std::exception_ptr error_{};
+  Nanos credit_{};  // The time for minimizing that the search has earned.
 };
 
 }  // namespace

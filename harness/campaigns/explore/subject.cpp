@@ -5,7 +5,6 @@
 #include "harness/campaigns/explore/schedules.h"
 #include "harness/campaigns/explore/tuning.h"
 #include "harness/checks/check.h"
-#include "harness/cli/options/masked_options.h"
 #include "harness/cli/shell.h"
 #include "harness/cli/test_runs.h"
 #include "harness/error.h"
@@ -21,8 +20,6 @@ namespace clew::explore {
 namespace {
 
 using Words = std::vector<std::string>;
-
-std::string option_in(const std::string& word) { return word.substr(2, word.find('=') - 2); }
 
 void refuse_options_of_single_runs(const TestArguments& test) {
   for (const char* option : {"schedule", "nemesis-interval", "test-count", "dry-run", "gate",
@@ -200,31 +197,8 @@ void Subject::draw_load(World& world, Nanos election, Rng& rng) const {
                        std::ssize(world.palette.nodes)));
 }
 
-Words Subject::words(const RunPlan& plan, const std::filesystem::path& schedule) const {
-  Words words{test_.asked_system()};
-  std::map<std::string, std::string> added = plan.options;
-  added.insert({{"time-limit", milliseconds_text(plan.time_limit)},
-                {"seed", std::to_string(plan.seed)},
-                {"cluster", "sim"}});
-  if (plan.schedule.empty()) {
-    added["nemesis"] = "none";
-    added.erase("rounds");
-  } else {
-    added["schedule"] = schedule.string();
-  }
-  for (const std::string& word : test_.given)
-    if (const std::string name = option_in(word);
-        !added.contains(name) && name != "nemesis" && name != "fail-fast")
-      words.push_back(word);
-  for (const auto& [option, value] : added) words.push_back("--" + option + "=" + value);
-  if (test_.expect != "promised") words.emplace_back("--fail-fast");
-  return words;
-}
-
 std::string Subject::command(const RunPlan& plan, const std::filesystem::path& schedule) const {
-  Words all = words(plan, schedule);
-  all.insert(all.begin(), {program_, "test"});
-  return shell_command(OptionMasker(shell_command(all)).words(all, test_));
+  return shell_command(plan_command(program_, test_, plan, schedule));
 }
 
 }  // namespace clew::explore

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "harness/campaigns/explore/palette.h"
-#include "harness/campaigns/explore/run_plan.h"
 #include "harness/campaigns/explore/scenario_deck.h"
+#include "harness/campaigns/minimize/run_plan.h"
 #include "harness/cli/voice.h"
 #include "harness/rng.h"
 
@@ -34,8 +34,6 @@ class Subject {
   // What decides whether a plan fits. The version does not, so a corpus outlives a release.
   std::string title() const;
 
-  // What follows `clew test`. `schedule`: the file that has the plan's, if it has one.
-  std::vector<std::string> words(const RunPlan& plan, const std::filesystem::path& schedule) const;
   // The whole command as it is shown, without credentials.
   std::string command(const RunPlan& plan, const std::filesystem::path& schedule) const;
 

@@ -121,10 +121,4 @@ inline constexpr std::size_t second_restarts = 2;
 inline constexpr double varied_runs = 0.5;  // At most; the others are new seeds.
 inline constexpr std::size_t largest_corpus = 500, most_features = 50'000;
 
-// ---- Minimizing
-
-// A smaller schedule is another run, in which a race may not come back.
-inline constexpr int seeds_for_candidate = 24;
-inline constexpr double exact_candidate = 100;  // These come first: they show which round did it.
-
 }  // namespace clew::explore::tuning

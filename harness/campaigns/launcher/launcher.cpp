@@ -10,8 +10,10 @@
 #include "harness/io/atomic_file.h"
 #include "harness/io/regular_file.h"
 #include "harness/node/process.h"
+#include "harness/rng.h"
 #include "harness/secrets/redact.h"
 #include "harness/util/fd.h"
+#include "harness/util/text.h"
 #include "reports/wording.h"
 
 namespace clew {
@@ -49,6 +51,16 @@ ChildOutcome outcome_by_exit(const ChildRun& run) {
   if (code == 1) return ChildOutcome::failed;
   return (code == 4 || code == 254) && !run.results ? ChildOutcome::not_started
                                                     : ChildOutcome::unknown;
+}
+
+// Without the clauses that name a file in `folder`, which is about to be deleted.
+std::string without_files_in(const std::string& message, const fs::path& folder) {
+  std::vector<std::string> clauses = split_by(message, "; ");
+  const std::string first = clauses.front();
+  std::erase_if(clauses, [&](const std::string& clause) {
+    return clause != first && clause.find(folder.string()) != std::string::npos;
+  });
+  return join(clauses, "; ");
 }
 
 }  // namespace
@@ -103,6 +115,36 @@ ChildRun launch_clew(const ChildCommand& command, const std::stop_token& stop) {
     cut_short = ChildOutcome::stopped;
   if (cut_short && run.outcome != ChildOutcome::failed) run.outcome = *cut_short;
   return run;
+}
+
+ChildRun launch_trial(ChildCommand command, const fs::path& scratch, const std::stop_token& stop) {
+  const fs::path store = scratch / "store";
+  command.words.insert(command.words.begin(), "__trial");
+  command.words.insert(command.words.end(), {"--store=" + store.string(), "--ci=none"});
+  command.latest = store / "latest";
+  ChildRun run = launch_clew(command, stop);
+  run.message = without_files_in(run.message, store);
+  return run;
+}
+
+ChildCommand simulation_limits(Deadline deadline) {
+  return {.start_limit = longest_simulation,
+          .limit = longest_simulation,
+          .deadline = deadline,
+          .time_to_save = Nanos{0}};
+}
+
+ChildRun finished_run(int exit_code, const fs::path& folder) {
+  ChildRun run{.exit_code = exit_code,
+               .folder = folder,
+               .results = results_of_child(folder),
+               .message = "it exited with " + std::to_string(exit_code)};
+  run.outcome = outcome_by_exit(run);
+  return run;
+}
+
+std::uint64_t derived_seed(std::uint64_t seed, const std::string& name) {
+  return Rng::stream(seed, name).next() % 1'000'000'000'000;
 }
 
 }  // namespace clew

@@ -45,6 +45,19 @@ struct ChildRun {
 
 ChildRun launch_clew(const ChildCommand& command, const std::stop_token& stop);
 
+// A run whose store is in `scratch`, without the second run of a failure. `command` has the words
+// after `clew test`, and no link.
+ChildRun launch_trial(ChildCommand command, const std::filesystem::path& scratch,
+                      const std::stop_token& stop);
+// In real time. Most simulated runs take seconds.
+inline constexpr Nanos longest_simulation = std::chrono::minutes(5);
+ChildCommand simulation_limits(Deadline deadline);
+
+// Of a run that this process has made itself.
+ChildRun finished_run(int exit_code, const std::filesystem::path& folder);
+
+std::uint64_t derived_seed(std::uint64_t seed, const std::string& name);  // Short enough to type.
+
 // Of a program's output, masked and without "clew: ".
 std::string last_line_of(std::string text);
 

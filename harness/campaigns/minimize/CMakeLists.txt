@@ -1,1 +1,3 @@
-clew_library(clew_campaigns SOURCES experiment.cpp search.cpp trials.cpp USES clew_cli_all)
+clew_library(clew_campaigns
+  SOURCES amplifier.cpp episodes.cpp minimizer.cpp recorded_failure.cpp run_plan.cpp shrinker.cpp trial.cpp variants.cpp
+  USES clew_cli_all)

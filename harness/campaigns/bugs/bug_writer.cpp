@@ -1,0 +1,61 @@
+#include "harness/campaigns/bugs/bug_writer.h"
+
+#include "harness/cli/options/test_arguments.h"
+#include "harness/util/text.h"
+#include "nemesis/schedule/schedule_file.h"
+#include "reports/results/causes.h"
+#include "reports/results/fingerprint.h"
+#include "reports/results/waivers.h"
+#include "reports/wording.h"
+
+namespace clew {
+namespace {
+
+// TOML accepts JSON's strings.
+std::string toml_string_of(const std::string& text) { return to_json(Value(text)); }
+
+template <class Texts>
+std::string toml_items(const Texts& texts, const char* separator) {
+  std::string items;
+  for (const std::string& text : texts)
+    items += (items.empty() ? "" : separator) + toml_string_of(text);
+  return items;
+}
+
+std::set<std::string> symptoms_of(const Results& results) {
+  std::set<std::string> names;
+  for (const Violation& violation : violations(results))
+    if (waiver_of(results, violation) == nullptr) names.insert(violation.anomaly);
+  for (const RunFinding& finding : results.findings)
+    if (names.contains(finding.anomaly) && !finding.diagnosis.empty())
+      names.insert(finding.diagnosis);
+  return names;
+}
+
+}  // namespace
+
+std::string bug_file_text(const TestArguments& test, const RunPlan& plan, const Results& example,
+                          const RecordedRate& rate) {
+  std::vector<std::string> options = plan_command("clew", test, plan, "-");
+  std::erase_if(options, [](const std::string& word) {
+    return !word.starts_with("--") || word.starts_with("--seed=") ||
+           word.starts_with("--schedule=");
+  });
+  std::filesystem::path system = test.asked_system();
+  if (system.is_absolute()) system = system.filename();
+  std::string text =
+      "# A regression test: clew reproduce THIS-FILE --fixed\n[bug]\ntitle = " +
+      toml_string_of(plain(identity_of(example).name)) +
+      "\nexplanation = " + toml_string_of("In one run: " + plain(example.sentence, 600)) +
+      "\nsystem = " + toml_string_of(system) + "\noptions = [\n  " + toml_items(options, ",\n  ") +
+      ",\n]\nfindings = [" + toml_items(symptoms_of(example), ", ") + "]\n";
+  if (rate.is_known())
+    text +=
+        "\n# Measured on new seeds. It holds only for these options and faults.\n[bug.rate]\n"
+        "failed = " +
+        std::to_string(rate.rate.hits) + "\nruns = " + std::to_string(rate.rate.tries) + "\n" +
+        (rate.faults.empty() ? "" : "faults = [" + toml_items(rate.faults, ", ") + "]\n");
+  return text + (plan.schedule.empty() ? "" : "\n") + schedule_to_toml(plan.schedule);
+}
+
+}  // namespace clew

@@ -1,0 +1,132 @@
+#include "harness/campaigns/bugs/verify_fix.h"
+
+#include <algorithm>
+#include <csignal>
+#include <cstdio>
+
+#include "harness/campaigns/bugs/published_bug.h"
+#include "harness/campaigns/launcher/scratch.h"
+#include "harness/campaigns/launcher/workers.h"
+#include "harness/cli/interrupts.h"
+#include "harness/cli/options/quantities.h"
+#include "harness/cli/test_runs.h"
+#include "harness/io/atomic_file.h"
+#include "harness/systems/described/described_system.h"
+
+namespace clew {
+namespace {
+
+class FixRuns {
+ public:
+  FixRuns(const FixCheck& check, const Voice& voice, Verification& verification, Nanos budget)
+      : check_(check), voice_(voice), out_(verification), end_(start_ + budget) {}
+
+  void run_in_lab() {
+    while (out_.wants_run(0) && Clock::now() < end_) {
+      const std::uint64_t seed = next_seed();
+      const ChildRun run = stored_run(seed);
+      if (run.exit_code == 130 || run.exit_code == 143) out_.error_code = *run.exit_code;
+      see(seed, run);
+    }
+  }
+
+  void simulate(const TestArguments& test, unsigned jobs) {
+    const CampaignScratch scratch;
+    trial_words_.assign(check_.words.begin() + 2, check_.words.end());
+    if (is_described(test.system)) {  // A replay has only the description that its run kept.
+      const auto copy = scratch.path() / std::filesystem::path(test.system).filename();
+      write_file_atomically(copy, description_to_keep(test.system));
+      trial_words_.front() = copy.string() + (test.versions ? "@" + *test.versions : "");
+    }
+    sigset_t signals{};
+    pthread_sigmask(SIG_BLOCK, nullptr, &signals);
+    {
+      const Interrupts interrupts;
+      const std::stop_callback interrupted(interrupts.load(), [&] { stop_.request_stop(); });
+      workers_.run(jobs, std::bind_front(&FixRuns::simulate_one, this), [&] { show_progress(); });
+      if (interrupts.exit_code() != 0) out_.error_code = interrupts.exit_code();
+    }
+    pthread_sigmask(SIG_SETMASK, &signals, nullptr);
+    if (!out_.failure || !out_.failure->folder.empty()) return;
+    if (const ChildRun run = stored_run(out_.failure->seed);
+        run.results && run.results->outcome == Outcome::invalid)
+      out_.failure = {out_.failure->seed, *run.results, run.folder};
+  }
+
+ private:
+  std::uint64_t next_seed() {
+    return derived_seed(check_.seed, "verification " + std::to_string(++begun_));
+  }
+
+  void see(std::uint64_t seed, const ChildRun& run) {
+    out_.see(seed, run, run.results && check_.shows_bug(*run.results));
+    out_.took = Clock::now() - start_;
+  }
+
+  bool simulate_one(TrialWorkers::Lock& lock) {
+    if (!out_.wants_run(under_way_) || stop_.stop_requested() || Clock::now() >= end_) return false;
+    const std::uint64_t seed = next_seed();
+    ChildCommand command = simulation_limits(end_);
+    command.words = trial_words_;
+    command.words.push_back("--seed=" + std::to_string(seed));
+    ++under_way_;
+    lock.unlock();
+    ChildRun run = launch_trial(command, CampaignScratch().path(), stop_.get_token());
+    run.folder.clear();
+    lock.lock();
+    --under_way_;
+    see(seed, run);
+    if (out_.reproduced > 0) stop_.request_stop();
+    return true;
+  }
+
+  ChildRun stored_run(std::uint64_t seed) const {
+    std::vector<std::string> words = check_.words;
+    words.push_back("--seed=" + std::to_string(seed));
+    TestArguments test = parse_test(words);
+    test.store = check_.store;
+    const FinishedRun run = run_tests(test, voice_, words).front();
+    return finished_run(run.exit_code, run.folder);
+  }
+
+  void show_progress() {
+    if (voice_.quiet || voice_.progress == ProgressStyle::json || Clock::now() < next_line_) return;
+    next_line_ = Clock::now() + std::max<Nanos>(voice_.progress_interval, std::chrono::seconds(1));
+    std::fprintf(stderr, "clew: trying new seeds: %s passed\n", out_.progress().c_str());
+  }
+
+  const FixCheck& check_;
+  const Voice& voice_;
+  Verification& out_;
+  const Deadline start_ = Clock::now(), end_;
+  Deadline next_line_ = start_;
+  TrialWorkers workers_;
+  std::stop_source stop_;
+  std::vector<std::string> trial_words_{};
+  std::uint64_t begun_ = 0, under_way_ = 0;
+};
+
+}  // namespace
+
+void VerifyOptions::declare(OptionSet& options) {
+  options.add("--budget", &budget_text, "DURATION",
+              "the longest that the runs to verify one fix may take");
+  options.add("--jobs", &jobs, "COUNT", "simulations at a time; 0: one per core").between(0, 1024);
+}
+
+Nanos VerifyOptions::budget() const { return need_duration("--budget", budget_text); }
+
+void verify_fix(const FixCheck& check, const VerifyOptions& options, const Voice& voice,
+                Verification& verification) {
+  if (verification.wants_run(0)) {
+    const TestArguments test = parse_test(check.words);
+    (void)prepared_system(test, voice);  // So a download takes none of the budget.
+    FixRuns runs(check, voice, verification, options.budget());
+    test.simulated ? runs.simulate(test, options.jobs == 0 ? usable_cores() : options.jobs)
+                   : runs.run_in_lab();
+  }
+  if (verification.reproduced > 0 && !verification.failure->folder.empty())
+    write_file_atomically(verification.failure->folder / bug_file_name, read_file(check.bug_file));
+}
+
+}  // namespace clew

@@ -1,0 +1,36 @@
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "harness/campaigns/bugs/verification.h"
+#include "harness/cli/options/option_set.h"
+
+namespace clew {
+
+// --budget and --jobs.
+struct VerifyOptions {
+  void declare(OptionSet& options);
+  Nanos budget() const;  // Throws UsageError.
+
+  std::string budget_text = "10m";
+  unsigned jobs = 0;
+};
+
+struct FixCheck {
+  std::filesystem::path bug_file{};
+  std::vector<std::string> words{};  // The command `clew test` of that file, without a seed.
+  std::function<bool(const Results&)> shows_bug{};
+  std::uint64_t seed = 0;
+  std::string store{};
+};
+
+// Makes the runs that `verification` wants. Simulated ones run side by side, and only a failure is
+// stored. It gets a copy of the bug's file, so its replay verifies the next attempt at a fix.
+void verify_fix(const FixCheck& check, const VerifyOptions& options, const Voice& voice,
+                Verification& verification);
+
+}  // namespace clew

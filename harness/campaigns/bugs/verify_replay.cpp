@@ -1,0 +1,40 @@
+#include "harness/campaigns/bugs/verify_replay.h"
+
+#include "harness/campaigns/bugs/published_bug.h"
+#include "harness/cli/shell.h"
+#include "reports/results/causes.h"
+
+namespace clew {
+
+std::optional<Verification> verify_replay(const InexactReplay& run, const VerifyOptions& options,
+                                          const Voice& voice) {
+  const std::filesystem::path file = run.folder / bug_file_name;
+  if (!std::filesystem::exists(file)) return std::nullopt;
+  const PublishedBug bug = read_bug(file);
+  if (!bug.recorded.is_known()) return std::nullopt;
+
+  FixCheck check{.bug_file = file,
+                 .words = test_words(bug, false, file),
+                 .shows_bug = [&](const Results& it) { return fail_alike(run.recorded, it); },
+                 .seed = run.info.seed,
+                 .store = run.test.store};
+  check.words.at(1) = run.test.asked_system();
+  check.words.insert(check.words.begin(), program_word(run.info.argv));
+  replace_option(check.words, "--bin", "");
+  for (const std::string& word : run.test.given)
+    if (word.starts_with("--bin=")) check.words.push_back(word);
+
+  Verification verification(bug.recorded, 1);
+  if (run.has_same_servers)
+    verification.doubt(
+        "the servers are those of the failed run; name the new ones by --bin or --system");
+  // Its schedule is not the one that was measured, so its pass does not count.
+  const ChildRun first = finished_run(run.replay.exit_code, run.replay.folder);
+  if (const bool shows_bug = first.results && check.shows_bug(*first.results);
+      shows_bug || first.outcome != ChildOutcome::passed)
+    verification.see(run.info.seed, first, shows_bug);
+  verify_fix(check, options, voice, verification);
+  return verification;
+}
+
+}  // namespace clew

@@ -1,0 +1,57 @@
+#include "harness/campaigns/minimize/trial.h"
+
+#include <algorithm>
+
+#include "harness/io/atomic_file.h"
+#include "nemesis/schedule/schedule_file.h"
+#include "reports/results/causes.h"
+#include "reports/results/lead.h"
+#include "reports/results/suspects.h"
+
+namespace clew {
+namespace {
+
+// The likeliest fault of each window alone, then those of the first window together.
+std::vector<std::vector<std::string>> suspect_sets(const Results& results) {
+  constexpr std::size_t most_single = 3, most_together = 6;
+  std::vector<std::vector<std::string>> sets;
+  const std::vector<RunFinding> findings = leading_findings(results);
+  for (const RunFinding& finding : findings)
+    if (const auto all = suspects(results, finding); !all.empty() && sets.size() < most_single)
+      sets.push_back({all.front()->id});
+  if (findings.empty()) return sets;
+  std::vector<std::string> together;
+  for (const FaultRecord* fault : suspects(results, findings.front()))
+    if (together.size() < std::min(findings.front().window.faults.size(), most_together))
+      together.push_back(fault->id);
+  if (together.size() > 1) sets.push_back(together);
+  return sets;
+}
+
+}  // namespace
+
+FailedPlan failure_of(const RunPlan& plan, const Results& results) {
+  Nanos symptom = never;
+  for (const RunFinding& finding : results.findings) symptom = std::min(symptom, finding.at);
+  return {plan, results.faults, symptom, suspect_sets(results), results.leaders};
+}
+
+Trial judge_trial(const RunPlan& plan, const ChildRun& run, const Results& wanted) {
+  using enum Trial::Outcome;
+  if (run.outcome == ChildOutcome::stopped) return {stopped, {}, run.took};
+  if (run.outcome == ChildOutcome::not_started) return {impossible, {}, run.took};
+  if (run.outcome != ChildOutcome::failed || !run.results) return {passed, {}, run.took};
+  if (!fail_alike(wanted, *run.results)) return {other, {}, run.took};
+  return {stands_for(identity_of(*run.results), identity_of(wanted)) ? same : milder,
+          failure_of(plan, *run.results), run.took};
+}
+
+ChildRun launch_plan(const TestArguments& test, const RunPlan& plan,
+                     const std::filesystem::path& scratch, ChildCommand limits,
+                     const std::stop_token& stop) {
+  write_file_atomically(scratch / "schedule.toml", schedule_to_toml(plan.schedule));
+  limits.words = plan_words(test, plan, scratch / "schedule.toml");
+  return launch_trial(std::move(limits), scratch, stop);
+}
+
+}  // namespace clew
