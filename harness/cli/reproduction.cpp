@@ -70,6 +70,9 @@ std::string answer(const Replays& replays, const Reproduction& again) {
                             ? "; any change gives another run, so this does not show a fix"
                             : "; it may be a matter of chance") +
             ": try --test-count " + std::to_string(enough_tries);
+  if (again.same.hits == 0 && !passed)
+    text +=
+        "\n            To verify a fix, first let clew minimize measure the rate on the old build.";
   return text;
 }
 

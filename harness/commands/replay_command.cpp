@@ -2,6 +2,7 @@
 #include <cstdio>
 #include <map>
 
+#include "harness/campaigns/bugs/verify_replay.h"
 #include "harness/cli/deliver.h"
 #include "harness/cli/options/quantities.h"
 #include "harness/cli/options/whereabouts.h"
@@ -129,15 +130,25 @@ std::optional<Results> results_in(const std::filesystem::path& folder) {
   } catch (const UsageError&) { return std::nullopt; }
 }
 
+std::string verification_text(const Verification& verification) {
+  const int code = verification.exit_code();
+  std::string text = (code == 0 ? "✓ " : code == 1 ? "✗ " : "? ") + verification.sentence() + "\n";
+  if (verification.failure && !verification.failure->folder.empty())
+    text += "  run  " + plain(verification.failure->folder.string(), 2000) + "\n";
+  return text;
+}
+
 // Behind the results of the runs: whether it came back, and how the runs agree. As JSON one line,
 // {"schema":"clew.replay/1","runs":3,"reproduced":true,...,"faults":[...]}
 void print_outcome(const Replays& replays, const Schedule& schedule, const std::string& trace,
-                   const ChangedInputs& changed, bool json) {
+                   const ChangedInputs& changed, const std::optional<Verification>& verification,
+                   bool json) {
   const std::size_t runs = replays.runs.size();
   if (!json) {
-    const std::string text = reproduction_text(replays);
+    const std::string text =
+        verification ? verification_text(*verification) : reproduction_text(replays);
     std::printf("\n%s", utf8_locale() ? text.c_str() : to_ascii(text).c_str());
-    if (!trace.empty()) std::printf("trace: %s\n", plain(trace, 2000).c_str());
+    if (!trace.empty() && !verification) std::printf("trace: %s\n", plain(trace, 2000).c_str());
     if (runs > 1 && trace.empty()) print_spread(schedule, runs);
     return;
   }
@@ -147,6 +158,7 @@ void print_outcome(const Replays& replays, const Schedule& schedule, const std::
     document.emplace_back("trace", trace);
     document.emplace_back("changed", changed_inputs_value(changed));
   }
+  if (verification) document.emplace_back("verification", verification->to_value());
   document.emplace_back("faults", spread_value(schedule));
   std::printf("%s\n", to_json(Value::object(std::move(document))).c_str());
 }
@@ -155,7 +167,7 @@ class ReplayCommand final : public Subcommand {
  public:
   static constexpr std::string_view name = "replay";
   static constexpr std::string_view summary =
-      "repeat a run with its seed, load, server settings and faults";
+      "repeat a run; on changed servers, find out whether its bug is gone";
   static constexpr int rank = 5;
 
   void declare(OptionSet& options) override {
@@ -169,10 +181,13 @@ class ReplayCommand final : public Subcommand {
         .add("--stop-at", &stop_at_, "DURATION",
              "of a simulated run: stop at this time, and keep each server's data and a core file")
         .excludes("--test-count");
+    verify_.declare(options);
     whereabouts_.declare(options);
     options.add_report_size();
     options.add_progress();
   }
+
+  void understand(const OptionSet& /*options*/) override { (void)verify_.budget(); }
 
   int run(const Invocation& call) override {
     const RunDir dir = RunDir::open(store_, run_);
@@ -191,13 +206,23 @@ class ReplayCommand final : public Subcommand {
     const std::string trace = compare_replay(dir.path(), runs.front());
     replays.is_simulated = again.simulated;
     replays.first_is_identical = trace == identical_trace;
-    print_outcome(replays, spread_of(runs), trace, changed, call.voice.json);
-    return worst_exit_code(runs);
+    const int worst = worst_exit_code(runs);
+    const bool has_same_servers = again.simulated && changed.servers.empty();
+    std::optional<Verification> verification;
+    // Several replays that all pass must not look like a fix either.
+    if (replays.recorded && (count_ == 1 ? worst <= 2 : worst == 0) &&
+        !(has_same_servers && (replays.first_is_identical || worst == 1)))
+      verification = verify_replay(
+          {dir.path(), info, *replays.recorded, again, runs.front(), has_same_servers}, verify_,
+          call.voice);
+    print_outcome(replays, spread_of(runs), trace, changed, verification, call.voice.json);
+    return verification ? verification->exit_code() : worst;
   }
 
  private:
   std::string run_{}, stop_at_{}, store_ = "store";
   Whereabouts whereabouts_{};
+  VerifyOptions verify_{};
   int count_ = 1;
 };
 
