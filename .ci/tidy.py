@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Runs clang-tidy on C++ files, several in one translation unit.
 
-Most of clang-tidy's time goes into the standard headers, so files with the same compiler flags share them.
+Most of clang-tidy's time goes into the standard headers, so many files share them.
 A file that has passed is skipped until it, a project header that it includes, its flags or the linter changes.
 """
 
@@ -16,13 +16,12 @@ import subprocess
 import sys
 import tempfile
 from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass
 from pathlib import Path
 
 TOP = Path(__file__).resolve().parent.parent
-BATCH_SIZE = 64
-# A tenth of the static analyzer's default: the rest is spent on a few long functions.
-SHALLOW = ["-Xclang", "-analyzer-config", "-Xclang", "max-nodes=20000"]
-PARSE_ONLY = "--checks=-*,misc-unused-alias-decls"  # clang-tidy refuses to run without any check.
+PUBLIC_HEADERS = TOP / "checkers/library/include"
+BATCH_SIZE = 160
 PASSED = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache", "clew-lint")
 
 Flags = tuple[str, ...]
@@ -31,7 +30,7 @@ Flags = tuple[str, ...]
 def read_flags(database: Path) -> dict[Path, Flags]:
     flags = {}
     for entry in json.loads(database.read_text()):
-        words = shlex.split(entry["command"])
+        words = shlex.split(entry["command"].replace(" -isystem ", " -isystem"))
         flags[Path(entry["file"])] = tuple(words[1 : words.index("-o")])
     return flags
 
@@ -40,62 +39,103 @@ def flags_of(file: Path, known: dict[Path, Flags]) -> Flags:
     """A header, or a source outside the build, takes those of the nearest source."""
     if file in known:
         return known[file]
-    nearest = max(known, key=lambda it: (len(os.path.commonpath([it, file])), it.stem == file.stem))
+    if file.with_suffix(".cpp") in known:
+        return known[file.with_suffix(".cpp")]
+    nearest = max(known, key=lambda it: len(os.path.commonprefix([it.parts, file.parts])))
     return known[nearest]
 
 
 @functools.cache
-def content_hash(file: Path) -> str:
-    text = file.read_text()
-    folders = [TOP, file.parent, TOP / "checkers/library/include"]
-    headers = [folder / name for name in re.findall(r'^#include ["<](.+\.h)[">]', text, re.MULTILINE) for folder in folders]
-    return hashlib.sha256("".join([text, *(content_hash(it) for it in headers if it.is_file())]).encode()).hexdigest()
+def headers_of(file: Path) -> list[Path]:
+    """Those of the project that it names."""
+    names = re.findall(r'^#include ["<](.+\.h)[">]', file.read_text(), re.MULTILINE)
+    return [folder / name for name in names for folder in (TOP, file.parent, PUBLIC_HEADERS) if (folder / name).is_file()]
 
 
 @functools.cache
-def linter_hash() -> str:
-    version = subprocess.check_output(["clang-tidy", "--version"], text=True)
+def with_all_headers(file: Path) -> frozenset[Path]:
+    return frozenset([file]).union(*map(with_all_headers, headers_of(file)))
+
+
+@functools.cache
+def content_hash(file: Path) -> str:
+    return hashlib.sha256("".join([file.read_text(), *map(content_hash, headers_of(file))]).encode()).hexdigest()
+
+
+def quick_command() -> tuple[str, ...]:
+    """The checks of Debian's default version, run by one that skips the system's headers and so takes a quarter of the time."""
+    listed = subprocess.check_output(["clang-tidy", f"--config-file={TOP}/.clang-tidy", "--list-checks"], text=True)
+    checks = re.findall(r"^ +(?!clang-analyzer)(\S+)$", listed, re.MULTILINE)
+    return "clang-tidy-22", f"--checks=-*,{','.join(checks)}"
+
+
+@functools.cache
+def linter_hash(program: str) -> str:
+    version = subprocess.check_output([program, "--version"], text=True)
     return version + content_hash(TOP / ".clang-tidy") + content_hash(Path(__file__))
 
 
-def pass_mark(file: Path, flags: Flags) -> Path:
-    key = f"{file} {flags} {content_hash(file)} {linter_hash()}".replace(str(TOP), "")
-    return PASSED / hashlib.sha256(key.encode()).hexdigest()
+def unified_source(files: list[Path]) -> str:
+    """Headers come first, so that a clash with a private name is an error of the source that has it."""
+    ordered = sorted(set(files).union(*map(headers_of, files)), key=lambda it: (it.suffix != ".h", it))
+    return "".join(f'#undef main\n#define main main_{at}\n#include "{file}"  // NOLINT\n' for at, file in enumerate(ordered))
 
 
-def run_tidy(main: Path, flags: Flags, report: list[Path], *options: str) -> subprocess.CompletedProcess[str]:
-    # The filter keeps the headers out that are exempt.
-    shown = "^(" + "|".join(re.escape(str(file)) for file in report) + ")$"
-    command = ["clang-tidy", "--quiet", f"--config-file={TOP}/.clang-tidy", f"--header-filter={shown}", *options]
-    if main.suffix == ".h":
-        command.append("--extra-arg-before=-xc++-header")
-    command += ["--warnings-as-errors=*", str(main), "--", *flags, "-w", f"-I{TOP}/checkers/library/include"]
-    return subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
+def blamed_file(diagnostic: str, files: frozenset[Path]) -> Path | None:
+    """Its place; for one in a template of the system, the file that instantiates it."""
+    places = re.findall(r"^(/.+?):\d+:\d+: (?:error: |note: .*requested here)", diagnostic, re.MULTILINE)
+    return next((file for file in map(Path, places) if file in files), None)
 
 
-def lint(files: list[Path], flags: Flags) -> tuple[str, list[Path]]:
-    """What clang-tidy objects to, and the files left for another batch because their private names collide."""
-    if len(files) == 1:
-        done = run_tidy(files[0], flags, files)
-    else:
+@dataclass
+class Linter:
+    command: tuple[str, ...]
+    flags: dict[Path, Flags]
+
+    def pass_mark(self, file: Path) -> Path:
+        key = f"{file} {self.command} {self.flags[file]} {content_hash(file)} {linter_hash(self.command[0])}"
+        return PASSED / hashlib.sha256(key.replace(str(TOP), "").encode()).hexdigest()
+
+    def run(self, main: Path, files: list[Path]) -> subprocess.CompletedProcess[str]:
+        # The filter keeps the headers out that are exempt.
+        shown = "^(" + "|".join(re.escape(str(file)) for file in files) + ")$"
+        command = [*self.command, "--quiet", f"--config-file={TOP}/.clang-tidy", f"--header-filter={shown}"]
+        if main.suffix == ".h":
+            command.append("--extra-arg-before=-xc++-header")
+        # Targets differ only in the macros and include paths that they add.
+        flags = dict.fromkeys(flag for file in files for flag in self.flags[file])
+        command += ["--warnings-as-errors=*", str(main), "--", *flags, "-w", "-ferror-limit=0", f"-I{PUBLIC_HEADERS}"]
+        return subprocess.run(command, capture_output=True, text=True, errors="replace", check=False)
+
+    def lint(self, files: list[Path]) -> tuple[str, list[Path]]:
+        """What clang-tidy objects to, and the files left for another batch because their names clash."""
         with tempfile.TemporaryDirectory() as folder:
-            # By this name the analyzer knows to treat the included sources as main files.
-            main = Path(folder, "UnifiedSource.cpp")
-            main.write_text("".join(f'#include "{file}"  // NOLINT\n' for file in files))
-            parsed = run_tidy(main, (*flags, "-ferror-limit=0"), files, PARSE_ONLY)
-            if parsed.returncode != 0:
-                blamed = re.findall(r"^(.+?):\d+:\d+: error: ", parsed.stdout, re.MULTILINE)
-                # The first file always stays, so that each batch lints at least one.
-                apart = [file for file in files[1:] if str(file) in blamed] or files[len(files) // 2 :]
-                objections, left = lint([file for file in files if file not in apart], flags)
-                return objections, left + apart
-            done = run_tidy(main, flags, files)
-    if done.returncode == 0:
-        PASSED.mkdir(parents=True, exist_ok=True)
-        for file in files:
-            pass_mark(file, flags).touch()
-        return "", []
-    return done.stdout or f"clang-tidy exited with {done.returncode} on {files[0]}\n", []
+            main = Path(folder, "unified.cpp")
+            main.write_text(unified_source(files))
+            done = self.run(main if len(files) > 1 else files[0], files)
+        if done.returncode != 0 and len(files) == 1:
+            return f"{done.stdout}{done.stderr}clang-tidy exited with {done.returncode} on {files[0]}\n", []
+        texts = re.split(r"^(?=(?:/.+?:\d+:\d+: )?error: )", done.stdout, flags=re.MULTILINE)[1:]
+        parsed = frozenset[Path]().union(*map(with_all_headers, files))
+        blamed = {text: blamed_file(text, parsed) for text in texts}
+        broken = {file for text, file in blamed.items() if "[clang-diagnostic-" in text}
+        # A compiler error spoils only the files that include its place, unless it is fatal.
+        left = [file for file in files if broken & with_all_headers(file)]
+        if done.returncode != int(bool(texts)) or None in broken or left == files or "file not found" in done.stdout:
+            halves = [self.lint(half) for half in split(files, -(-len(files) // 2))]
+            return halves[0][0] + halves[1][0], halves[0][1] + halves[1][1]
+        objections = {text: file for text, file in blamed.items() if file not in {*left, *broken}}
+        if set(objections.values()) <= set(files):
+            PASSED.mkdir(parents=True, exist_ok=True)
+            for file in set(files) - {*left, *objections.values()}:
+                self.pass_mark(file).touch()
+        return "".join(objections), left
+
+    def batches(self, files: list[Path], size: int) -> list[list[Path]]:
+        # To a user of the library, clew::History and its like are other types.
+        users = [file for file in files if PUBLIC_HEADERS / "clew/namespace.h" in with_all_headers(file)
+                 and "-DCLEW_BUILDING_LIBRARY" not in self.flags[file]]
+        return split([file for file in files if file not in users], size) + split(users, size)
 
 
 def split(files: list[Path], size: int) -> list[list[Path]]:
@@ -106,27 +146,23 @@ def split(files: list[Path], size: int) -> list[list[Path]]:
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--thorough", action="store_true", help="each file by itself, with the analyzer at full depth")
+    parser.add_argument("--thorough", action="store_true", help="each file by itself, and with the static analyzer")
     parser.add_argument("database", type=Path, help="compile_commands.json of a build without unity files")
     parser.add_argument("files", type=Path, nargs="+")
     arguments = parser.parse_args()
     known = read_flags(arguments.database)
-    groups: dict[Flags, list[Path]] = {}
-    for file in sorted(each.resolve() for each in arguments.files):
-        flags = flags_of(file, known) + (() if arguments.thorough else tuple(SHALLOW))
-        if not pass_mark(file, flags).exists():
-            groups.setdefault(flags, []).append(file)
-    size = 1 if arguments.thorough else BATCH_SIZE
+    files = sorted({each.resolve() for each in arguments.files})
+    command = ("clang-tidy",) if arguments.thorough else quick_command()
+    linter = Linter(command, {file: flags_of(file, known) for file in files})
+    files = [file for file in files if not linter.pass_mark(file).exists()]
     objections = ""
     with ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
-        while groups:
-            batches = [(batch, flags) for flags, files in groups.items() for batch in split(files, size)]
-            groups = {}
-            for (_, flags), (said, left) in zip(batches, pool.map(lambda batch: lint(*batch), batches), strict=True):
+        while files:
+            batches, files = linter.batches(files, 1 if arguments.thorough else BATCH_SIZE), []
+            for said, left in pool.map(linter.lint, batches):
                 print(said, end="", flush=True)
                 objections += said
-                if left:
-                    groups.setdefault(flags, []).extend(left)
+                files += left
     return 1 if objections else 0
 
 
