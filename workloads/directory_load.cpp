@@ -251,7 +251,7 @@ std::optional<Op> DirectoryLoad::revisit(const Context& context) {
     return Op{.f = "revoke-lease", .key = directory_name(due.directory), .value = due.lease};
   }
   if (!unread.empty() && rng.chance(0.7)) {
-    const Op read = read_of(unread.front(), rng);
+    Op read = read_of(unread.front(), rng);
     unread.pop_front();
     return read;
   }

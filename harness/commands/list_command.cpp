@@ -127,9 +127,9 @@ class ListCommand final : public Subcommand {
       Value::Object all;
       for (const std::string& each : catalogues())
         all.emplace_back(each, to_value(catalogue(each)));
-      std::printf("%s\n", to_json(what_.empty() ? Value::object(std::move(all))
-                                                : to_value(catalogue(what_)))
-                              .c_str());
+      const Value shown =
+          what_.empty() ? Value::object(std::move(all)) : to_value(catalogue(what_));
+      std::printf("%s\n", to_json(shown).c_str());
     } else if (!what_.empty()) {
       print_catalogue(what_, call.voice);
     } else {

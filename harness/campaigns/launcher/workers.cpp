@@ -25,6 +25,7 @@ void TrialWorkers::run(unsigned count, const std::function<bool(Lock&)>& step,
   std::exception_ptr error;
   unsigned running = count;
   std::vector<std::jthread> threads;
+  threads.reserve(count);
   for (unsigned i = 0; i < count; ++i)
     threads.emplace_back([&](const std::stop_token& stop) {
       Lock lock(mutex_);
