@@ -158,11 +158,20 @@ class Commands(unittest.TestCase):
                 # Recorded runs, for the commands that use `latest`.
                 subprocess.run(["tar", "-xzf", RELEASED_STORE, "--strip-components=1", "54d633f/store"],
                                cwd=folder, check=True, timeout=60)
+                if page.name == "your-system.md":  # It continues in the tutorial's folder.
+                    self.check("clew new my", folder)
                 for line in commands(read(page), folder):
                     count += 1
                     with self.subTest(page=page.name, line=line):
                         self.check(line, folder)
         self.assertGreater(count, 40)
+
+    def test_the_readme_defines_the_store_of_clew_new(self):
+        (block,) = re.findall(r"(?s)```toml\n(.*?)```", read(ROOT / "README.md"))
+        with tempfile.TemporaryDirectory() as name:
+            self.check("clew new my", Path(name))
+            Path(name, "my.toml").write_text(block, encoding="utf-8")
+            self.check("clew test my.toml", Path(name))
 
     def test_each_example_job_explores(self):
         jobs = [file for file in files_in("reports/examples") if file.suffix != ".toml"]

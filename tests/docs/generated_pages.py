@@ -32,8 +32,9 @@ def checks():
     rows = [[f"`{it['name']}`", it["summary"], it.get("claim", "linearizability")] for it in listed("checkers")]
     yield "# Checks"
     yield ("These are the names in results.json and in `clew list checkers`.\n"
-           "[Verdicts](verdicts.md#liveness-and-health-checks) has their headlines and limits.")
-    yield table(["Check", "What must hold", "Claim of [certify](../guides/certify.md)"], rows)
+           "[Verdicts](verdicts.md#liveness-and-health-checks) has their headlines and limits. A broken rule of Raft\n"
+           "or a failed crash state counts against [the claim that it concerns](campaigns.md#claims).")
+    yield table(["Check", "What must hold", "Default claim of [certify](../guides/certify.md)"], rows)
 
 
 def scenarios():
