@@ -32,7 +32,7 @@ std::string present_path(const std::string& file, const SimulationRecord& first,
                          const fs::path& project) {
   if (const auto seen = first.guest_paths.find(file); seen != first.guest_paths.end())
     return view.host_path(seen->second);
-  if (first.view || old_project.empty() || !is_at_or_below(file, old_project.native())) return file;
+  if (old_project.empty() || !is_at_or_below(file, old_project.native())) return file;
   return project.native() + file.substr(old_project.native().size());
 }
 

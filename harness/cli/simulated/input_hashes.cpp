@@ -68,14 +68,14 @@ std::map<std::string, std::string> platform_facts() {
   ::uname(&name);
   std::array<char, 64> library{};
   ::confstr(_CS_GNU_LIBC_VERSION, library.data(), library.size());
-  rlimit files{};
-  ::getrlimit(RLIMIT_NOFILE, &files);
+  rlimit open_files{};
+  ::getrlimit(RLIMIT_NOFILE, &open_files);
   return {{"processor", cpu_model()},
           {"cpuid instruction", sim::why_not_always_repeatable().empty() ? "trapped" : "native"},
           {"kernel", std::string("Linux ") + name.release},
           {"C library", library.data()},
           {"limit of open files",
-           std::to_string(std::min<rlim_t>(files.rlim_max, sim::most_open_files))}};
+           std::to_string(std::min<rlim_t>(open_files.rlim_max, sim::most_open_files))}};
 }
 
 }  // namespace
