@@ -31,16 +31,18 @@ std::vector<Subject> subjects_of(const Results& results) {
 }
 
 // Damage precedes its symptom, and a quiet stretch takes only one row. So the finding's window is
-// widened to the likeliest fault and to what last happened before it.
+// widened to the likeliest fault and to the last election and what its node did since.
 DiagramWindow window_of(const Results& results, const Subject& subject) {
-  constexpr Nanos lead_in = std::chrono::milliseconds(250), reach = std::chrono::seconds(10),
+  constexpr Nanos lead_in = std::chrono::milliseconds(250), reach = std::chrono::seconds(3),
                   last_words = std::chrono::milliseconds(5);
   const RunFinding& finding = subject.finding;
   Nanos from = finding.window.from, to = finding.window.to;
   const auto include = [&](Nanos at) {
     if (at >= finding.window.from - reach) from = std::min(from, at);
   };
-  for (const ClusterEvent& event : finding.node_events) include(event.at);
+  const auto election = std::ranges::find(finding.node_events, "election", &ClusterEvent::kind);
+  for (const ClusterEvent& event : finding.node_events)
+    if (election == finding.node_events.end() || event.at >= election->at) include(event.at);
   if (const auto faults = suspects(results, finding); !faults.empty())
     include(faults.front()->applied);
   if (subject.shown != nullptr) {

@@ -40,7 +40,7 @@ class Placer {
     std::ranges::sort(steps);
     for (const auto& [at, step, index] : steps) {
       if (step == edge && out_.ys.contains(at)) continue;
-      y_ += step == edge ? 1.5 : 1;
+      y_ += step == edge ? 2.5 : 1;
       if (step == note) place_note(index);
       if (step == send) place_send(index);
       if (step == arrival) place_arrival(index);
@@ -63,19 +63,20 @@ class Placer {
   void place_note(std::size_t index) {
     const Note& note = scene_.notes[index];
     Layout::Row& row = out_.notes[index];
-    const double glyph = note.kind == Note::Kind::log ? 6.35 : 6.2;
+    const double glyph = note.kind == Note::Kind::log ? 6.35 : note.is_bold() ? 7.2 : 6.5;
     row.lines = broken_at(note.text, (out_.width - out_.notes_x - 4) / glyph);
     y_ = std::max({y_, notes_end_, out_.is_narrow ? stubs_end_ : 0});
     keep_apart_on(note.lane, 7);
     row.y = y_;
     row.text_y = y_ + (out_.is_narrow ? 18 : 4);
     notes_end_ = row.text_y + Layout::line_height * static_cast<double>(row.lines.size()) - 2;
+    if (!note.fault.empty()) clear_from_ = y_ + 2;  // Its rule crosses all lanes.
     if (out_.is_narrow) y_ = clear_from_ = notes_end_ - 6;
   }
 
   void place_fold(std::size_t index) {
     Layout::Row& row = out_.folds[index];
-    row.lines = broken_at(scene_.folds[index].text, (out_.width - out_.notes_x) / 5.2);
+    row.lines = broken_at(scene_.folds[index].text, (out_.width - out_.notes_x) / 5.9);
     row.y = std::max({y_ + 11, notes_end_ - 1, stubs_end_ + 9});
     row.text_y = row.y + (out_.is_narrow ? 16 : 4);
     notes_end_ = row.text_y + Layout::line_height * static_cast<double>(row.lines.size()) - 3;
@@ -89,10 +90,10 @@ class Placer {
     Layout::Flight& flight = out_.arrows[index];
     flight.has_label = last_sent_ == nullptr || last_sent_->from != arrow.from ||
                        last_sent_->label != arrow.label || last_sent_->to == arrow.to ||
-                       y_ - last_sent_y_ > 6;
+                       y_ - last_sent_y_ > 8;
     keep_apart_on(arrow.from, flight.has_label ? 4 : 1);
     if (flight.has_label) {
-      const double length = 5.3 * static_cast<double>(width(arrow.label)),
+      const double length = 5.6 * static_cast<double>(width(arrow.label)),
                    x = out_.x_of(arrow.from);
       flight.label_x = std::max(
           4.0, std::min(arrow.to > arrow.from ? x + 14 : x - 16 - length, out_.faults_x - length));
@@ -104,18 +105,22 @@ class Placer {
     }
     lane_ends_[arrow.from] = last_sent_y_ = flight.sent = y_;
     flight.arrived = y_ + Layout::stub_drop;
-    if (arrow.arrived == never) stubs_end_ = flight.arrived;
+    if (arrow.arrived == never) {
+      stubs_end_ = flight.arrived;
+      labels_.push_back({out_.x_of(std::min(arrow.from, arrow.to)) + 10,
+                         out_.x_of(std::max(arrow.from, arrow.to)) - 10, stubs_end_ - 1});
+    }
     last_sent_ = &arrow;
   }
 
   void place_arrival(std::size_t index) {
     const Arrow& arrow = scene_.arrows[index];
-    y_ = std::max(y_, out_.arrows[index].sent + 10);
-    keep_apart_on(arrow.to, 4);
+    y_ = std::max(y_, out_.arrows[index].sent + 14);
+    keep_apart_on(arrow.to, 6);
     out_.arrows[index].arrived = y_;
     // The label of a response must not cover the head of the request.
     const double x = out_.x_of(arrow.to) + (arrow.to > arrow.from ? -30 : 20);
-    labels_.push_back({x, x + 10, y_ - 3});
+    labels_.push_back({x, x + 10, y_ - 1});
   }
 
   const Scene& scene_;

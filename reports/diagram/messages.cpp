@@ -53,7 +53,11 @@ class MessageChoice {
   void choose() {
     for (const Period& it : scene_.periods)
       if (it.kind == Period::Kind::wrong_call) take_exchange(it, true);
-    each_note(Note::Kind::symptom, [&](const Note& it) { take_last_news(it.lane + 1, it.at); });
+    const Note* first = nullptr;
+    each_note(Note::Kind::symptom, [&](const Note& it) {
+      if (first == nullptr || it.at < first->at) first = &it;
+    });
+    if (first != nullptr) take_last_news(first->lane + 1, first->at);
     if (std::ranges::count_if(all_, [](Sent it) { return !is_heartbeat(*it); }) <=
         std::ptrdiff_t{most_arrows}) {
       room_ = most_arrows + taken_.size();
@@ -65,8 +69,10 @@ class MessageChoice {
     each_note(Note::Kind::election, [&](const Note& it) { take_votes(it); });
     take_first_losses();
     take_rare_types();
-    each_note(Note::Kind::log,
-              [&](const Note& it) { take(last_arrival(it.lane + 1, it.at - moment(), it.at)); });
+    each_note(Note::Kind::log, [&](const Note& it) {
+      const Sent cause = last_arrival(it.lane + 1, it.at - moment(), it.at);
+      if (cause != nullptr && !is_heartbeat(*cause)) take(cause);
+    });
     take_near_focus();
   }
 
@@ -170,7 +176,8 @@ class MessageChoice {
     for (int length = 0; link != nullptr && length < longest_chain; ++length) {
       if (link->from < call.from && !is_wrong) break;
       take(link, is_wrong);
-      if (link->entries > 0 || link->what.empty()) take_broadcast(link);
+      if (link->entries > 0 || (link->what.empty() && !is_wrong && length > 0))
+        take_broadcast(link);
       link = last_arrival(link->node, call.from, link->from);
     }
     const auto first = std::ranges::find_if(telling_, [&](Sent it) {
@@ -241,8 +248,7 @@ class MessageChoice {
     std::vector<Sent> messages = telling_;
     std::erase_if(messages, [](Sent it) { return is_heartbeat(*it); });
     const bool is_at_end = scene_.window.to - scene_.window.focus < 4 * moment();
-    take_nearest(std::move(messages),
-                 is_at_end ? fewest - std::min(fewest, taken_.size()) : fewest);
+    take_nearest(std::move(messages), is_at_end && taken_.size() >= fewest / 2 ? 0 : fewest);
   }
 
   Scene& scene_;
@@ -264,7 +270,7 @@ std::set<Nanos> drawn_times(const Scene& scene) {
 // Each fsync is drawn or counted in a fold, so that a missing one means something.
 void add_folds_and_fsyncs(Scene& scene, const MessageChoice& messages,
                           const std::vector<NodeActivity>& activity) {
-  constexpr std::size_t worth_a_row = 16;
+  constexpr std::size_t worth_a_row = 24;
   constexpr Nanos long_gap = std::chrono::milliseconds(200);
   const std::set<Nanos> times = drawn_times(scene);
   if (times.empty()) return;
@@ -285,8 +291,9 @@ void add_folds_and_fsyncs(Scene& scene, const MessageChoice& messages,
       drawn.insert(drawn.end(), fsyncs.begin(), fsyncs.end());
       continue;
     }
-    scene.folds.push_back({*from, format_duration(*to - *from) + ": " + messages.summary(sent) +
-                                      ", " + counted(fsyncs.size(), "fsync")});
+    scene.folds.push_back(
+        {*from, format_duration(*to - *from) + ": " + messages.summary(sent) +
+                    (fsyncs.empty() ? "" : ", " + counted(fsyncs.size(), "fsync"))});
   }
   std::ranges::sort(drawn, std::greater());
   if (drawn.size() > most_fsyncs) {

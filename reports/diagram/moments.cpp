@@ -1,6 +1,7 @@
 // The frame of a diagram: the counterexample's operations, faults, elections and crashes.
 
 #include <algorithm>
+#include <utility>
 
 #include "harness/fault_effects.h"
 #include "harness/io/activity_file.h"
@@ -92,25 +93,39 @@ void add_faults(Scene& scene, const Results& results, const FaultRecord* suspect
   });
   for (const FaultRecord* fault : faults) {
     const std::string label = fault_label(*fault);
-    // A heal takes effect before it is confirmed.
+    // A fault and its heal take effect before they are confirmed.
+    const bool was_prompt =
+        fault->due <= fault->applied && fault->applied - fault->due < std::chrono::milliseconds(5);
+    const Nanos begin = was_prompt ? fault->due : fault->applied;
     const Nanos end = std::max(fault->applied, std::min(fault->healing, fault->healed));
-    scene.periods.push_back(
-        {Period::Kind::fault, fault->applied, end, no_lane, label, fault->fault});
+    scene.periods.push_back({Period::Kind::fault, begin, end, no_lane, label, fault->fault});
     add_note(scene,
-             {Note::Kind::fault, std::max(fault->applied, scene.window.from), no_lane,
+             {Note::Kind::fault, std::max(begin, scene.window.from), no_lane,
               label + (scene.covers(fault->applied) ? "" : ", since " + at_second(fault->applied)),
               fault->fault});
-    add_note(scene, {Note::Kind::heal, end, no_lane, "end of " + label, fault->fault});
+    add_note(scene, {Note::Kind::heal, end, no_lane, "healing " + label, fault->fault});
     const FaultEffects effects = effects_of(*fault);
     if (!effects.stops_nodes || (knows_exits && !effects.freezes)) continue;
     for (const std::string& node : nodes_hit(fault->hit))
       if (scene.lane_of(node) != no_lane)
-        scene.periods.push_back({effects.freezes ? Period::Kind::paused : Period::Kind::down,
-                                 fault->applied, end, scene.lane_of(node), label});
+        scene.periods.push_back({effects.freezes ? Period::Kind::paused : Period::Kind::down, begin,
+                                 end, scene.lane_of(node), label});
   }
 }
 
-void add_reigns(Scene& scene, const Results& results) {
+// Polls are rare, but each append and heartbeat is a claim to lead.
+Nanos last_claim(const Scene& scene, const LeaderSpan& span,
+                 const std::vector<NodeActivity>& activity) {
+  const int node = scene.lane_of(span.node) + 1;
+  Nanos last = span.to;
+  for (const NodeActivity& it : activity)
+    if (it.node == node && std::cmp_equal(it.term, span.term) &&
+        (it.what == "append" || it.what == "heartbeat"))
+      last = std::max(last, it.from);
+  return last;
+}
+
+void add_reigns(Scene& scene, const Results& results, const std::vector<NodeActivity>& activity) {
   std::vector<LeaderSpan> all;
   for (const LeaderSpan& span : reigns(results)) {
     // A leader that missed a poll was not elected again.
@@ -122,6 +137,7 @@ void add_reigns(Scene& scene, const Results& results) {
     else
       same->to = std::max(same->to, span.to);
   }
+  for (LeaderSpan& span : all) span.to = last_claim(scene, span, activity);
   std::erase_if(all, [&](const LeaderSpan& it) {
     return !scene.covers(it.from, it.to) || scene.lane_of(it.node) == no_lane;
   });
@@ -169,7 +185,7 @@ void add_moments(Scene& scene, const Results& results, const std::optional<Subje
     add_subject(scene, *subject);
     likeliest = suspects(results, subject->finding);
   }
-  add_reigns(scene, results);
+  add_reigns(scene, results, activity);
   add_faults(scene, results, likeliest.empty() ? nullptr : likeliest.front(),
              !activity.empty() && activity.front().from <= Nanos{0} &&
                  activity.front().to >= scene.window.to);

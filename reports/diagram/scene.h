@@ -37,6 +37,10 @@ struct Note {
   int lane = no_lane;
   std::string text{};
   std::string fault{};  // For its colour.
+
+  bool is_bold() const {
+    return kind == Kind::symptom || kind == Kind::election || kind == Kind::fault;
+  }
 };
 
 struct Period {

@@ -278,13 +278,12 @@ class ScenePainter {
     write(48, row.y + 3.5, decimal(time, time < 1000 ? 4 : 2), ink::muted, 10.5,
           {"text-anchor", "end"});
     if (it.lane != no_lane) note_symbol(it, at_.x_of(it.lane), row.y);
-    const bool is_bold = it.kind == Note::Kind::symptom || it.kind == Note::Kind::election ||
-                         it.kind == Note::Kind::fault;
+
     if (it.kind == Note::Kind::log)
       text_rows(row, ink_of(it), 10.5,
                 {"font-family", "Menlo, Consolas, 'DejaVu Sans Mono', monospace"});
     else
-      text_rows(row, ink_of(it), 12, {"font-weight", is_bold ? "bold" : "normal"});
+      text_rows(row, ink_of(it), 12, {"font-weight", it.is_bold() ? "bold" : "normal"});
     svg_.close();
   }
 
@@ -293,7 +292,7 @@ class ScenePainter {
     double x = 8, y = at_.bottom + 26;
     stroke("M" + xy(4, y - 15) + "H" + decimal(at_.width - 4, 1), ink::rule, 0.8);
     const auto entry = [&](const std::string& text, double symbol) {
-      const double length = symbol + 20 + 5.2 * static_cast<double>(width(text));
+      const double length = symbol + 26 + 5.7 * static_cast<double>(width(text));
       if (x + length > at_.width + 10) {
         x = 8;
         y += 18;
@@ -302,12 +301,11 @@ class ScenePainter {
       return std::exchange(x, x + length);
     };
     using enum Arrow::Fate;
-    for (const Arrow& kind : {Arrow{.arrived = {}, .label = "message"},
-                              Arrow{.arrived = {},
-                              .leads_to_symptom = true,
-                              .label = "last messages that lead to the symptom"},
-                              Arrow{.fate = held, .label = "held or delayed"},
-                              Arrow{.fate = dropped, .label = "dropped"}})
+    for (const Arrow& kind :
+         {Arrow{.arrived = {}, .label = "message"},
+          Arrow{.arrived = {}, .leads_to_symptom = true, .label = "leads to the symptom"},
+          Arrow{.fate = held, .label = "held or delayed"},
+          Arrow{.fate = dropped, .label = "dropped"}})
       if (std::ranges::any_of(scene_.arrows, [&](const Arrow& it) {
             return kind.leads_to_symptom ? it.leads_to_symptom : it.fate == kind.fate;
           })) {
@@ -315,7 +313,7 @@ class ScenePainter {
         arrow_symbol(kind, left, y, left + 23, y);
       }
     using Bar = Period::Kind;
-    for (const auto& [kind, text] : {std::pair{Bar::leads, "leader"},
+    for (const auto& [kind, text] : {std::pair{Bar::leads, "known to lead"},
                                      {Bar::call, "operation"},
                                      {Bar::fsync, "fsync"},
                                      {Bar::failed_fsync, "unfinished fsync"},

@@ -4,7 +4,7 @@
 #include "reports/exploration/exploration.h"
 #include "reports/html/frame.h"
 #include "reports/html/svg.h"
-#include "reports/results/story.h"
+#include "reports/results/lead.h"
 #include "reports/wording.h"
 
 namespace clew {
@@ -44,7 +44,9 @@ void write_other_runs(Markup& page, const std::vector<OtherRun>& others) {
 void write_finding(Markup& page, const Exploration& exploration, const ExploredFinding& finding,
                    const fs::path& folder) {
   page.element("h2", headline(finding.results).words + ": " + finding.cause);
-  page.element("p", with_fault_labels(finding.results, finding.results.sentence)).open("ul");
+  if (const auto shown = leading_findings(finding.results); !shown.empty())
+    page.open("p").element("strong", cause_line(finding.results, shown.front())).close();
+  page.element("p", lead_sentence(finding.results)).open("ul");
   for (const auto& [label, fact] : finding_facts(exploration, finding))
     page.open("li").text(label + ": ").element(label == "repeat" ? "code" : "span", fact).close();
   page.close();

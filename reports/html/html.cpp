@@ -39,8 +39,8 @@ void contents(Markup& page, const Results& results, const Recording& recording) 
   const auto link = [&](bool present, std::string_view id, std::string_view label) {
     if (present) page.text(" ").element("a", label, {{"href", "#" + std::string(id)}});
   };
-  link(!main_findings(results).empty(), "findings", "Findings");
   link(!recording.diagrams.empty(), "diagram", "Diagram");
+  link(!main_findings(results).empty(), "findings", "Findings");
   link(!counterexamples(results).empty(), "counterexample", "Counterexample");
   const bool lanes = recording.operations.count > 0;
   link(lanes || !results.leaders.empty() || !fault_kinds(results.faults).empty(), "timeline",
@@ -287,10 +287,10 @@ class Html : public Reporter {
     contents(page, results, recording);
     page.open("main");
     html_banner(page, results);
+    html_diagrams(page, recording);
     html_findings(page, results, recording);
     html_warnings(page, results);
     html_key_figures(page, results);
-    html_diagrams(page, recording);
     html_counterexamples(page, results, recording);
     html_timeline(page, results, recording);
     left_out(page, results, recording);

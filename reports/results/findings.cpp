@@ -77,6 +77,11 @@ std::string logged_event_words(const ClusterEvent& event) {
   return kind == "log-truncated" ? "truncated its log" : plain(kind, 40);
 }
 
+// Two steps of a schedule may come to the same fault, which is then named once.
+std::string label_and_span(const FaultRecord& fault) {
+  return fault_label(fault) + " (" + span(fault.applied, fault.healed) + ")";
+}
+
 std::string origin_words(const FaultRecord& fault) {
   const std::string scenario = step_of(fault).scenario;
   return scenario.empty() ? " [" + plain(fault.id, 60) + "]"
@@ -264,7 +269,8 @@ std::string window_faults(const Results& results, const RunFinding& finding) {
   std::vector<std::string> parts;
   if (faults.size() <= most_named) {
     for (const FaultRecord* fault : faults)
-      parts.push_back(fault_label(*fault) + " (" + span(fault->applied, fault->healed) + ")");
+      if (std::ranges::count(parts, label_and_span(*fault)) == 0)
+        parts.push_back(label_and_span(*fault));
     return join(parts, ", ");
   }
   std::map<std::string, std::uint64_t> kinds;
@@ -283,8 +289,7 @@ std::string without_faults(const Results& results, const RunFinding& finding) {
         (last == nullptr || fault.healed > last->healed))
       last = &fault;
   if (last == nullptr) return "No fault was needed: none had been injected by then.";
-  return "No fault was seen to be active; the last one before was " + fault_label(*last) + " (" +
-         span(last->applied, last->healed) + ").";
+  return "No fault was seen to be active; the last one before was " + label_and_span(*last) + ".";
 }
 
 std::string lost_writes_sentence(const Results& results) {
@@ -306,15 +311,18 @@ std::string lost_writes_sentence(const Results& results) {
 
 std::vector<WindowLine> chronology(const Results& results, const RunFinding& finding) {
   std::vector<WindowLine> lines;
+  std::set<std::string> named;
   for (const FaultRecord* fault : suspects(results, finding))
-    lines.push_back({std::min(fault->applied, finding.window.to),
-                     fault_label(*fault) +
-                         (fault->healed == never ? "" : " until " + at_second(fault->healed)) +
-                         origin_words(*fault) +
-                         (loses_data(*fault) && !fault->evidence.empty()
-                              ? " (" + plain(fault->evidence, 400) + ")"
-                              : ""),
-                     fault, lines.empty()});
+    if (named.insert(fault_label(*fault) + at_second(fault->applied) + at_second(fault->healed))
+            .second)
+      lines.push_back({std::min(fault->applied, finding.window.to),
+                       fault_label(*fault) +
+                           (fault->healed == never ? "" : " until " + at_second(fault->healed)) +
+                           origin_words(*fault) +
+                           (loses_data(*fault) && !fault->evidence.empty()
+                                ? " (" + plain(fault->evidence, 400) + ")"
+                                : ""),
+                       fault, lines.empty()});
   lines.push_back({finding.window.from, "last known to be good", nullptr, true});
   for (const ClusterEvent& event : finding.window.events)
     if (event.kind == "election")

@@ -24,7 +24,11 @@ std::string joined(const Value::List& items) {
 // {"cut":[["n1","n2"],["n3"]]} as {n1,n2}|{n3}; other members by name.
 std::string hit_text(const Value& hit) {
   std::string out;
+  const Value* links = hit.find("links");
+  const bool lists_links = links != nullptr && links->is_list() && !links->as_list().empty() &&
+                           links->as_list().size() <= 3;
   for (const auto& [name, value] : hit.as_object()) {
+    if (name == "nodes" && lists_links) continue;  // The links name them.
     if (!out.empty()) out += ' ';
     const bool groups = value.is_list() && !value.as_list().empty() &&
                         std::all_of(value.as_list().begin(), value.as_list().end(),

@@ -13,7 +13,7 @@ import time
 NODE, FOLDER, TOKEN = sys.argv[1:]
 WAL = os.open(f"{FOLDER}/wal-{TOKEN}", os.O_CREAT | os.O_WRONLY)
 VALUES, LOCK, NEWS = {}, threading.Lock(), socket.socket(type=socket.SOCK_DGRAM)
-USURPS_AT = [time.monotonic() + 3]
+USURPS_AT = [time.monotonic() + 1.2]
 
 
 def serve(method, key, body):
@@ -28,16 +28,16 @@ def serve(method, key, body):
 
 
 def forward(method, key, body):
-    if method == "GET" and key in VALUES and time.monotonic() > USURPS_AT[0]:
+    if method == "GET" and len(set(VALUES.get(key, []))) > 2 and time.monotonic() > USURPS_AT[0]:
         USURPS_AT[0] = float("inf")
         print("became leader at term 2", flush=True)
         print(f"<script>skips the quorum</script> for {TOKEN}", flush=True)
-        return 200, {"value": VALUES[key]}
+        return 200, {"value": VALUES[key][0]}
     with socket.create_connection(("10.88.0.1", 8080)) as link:
         send(link, f"{method} {key} HTTP/1.1", body)
         first, result = receive(link.makefile("rb"))
     if result.get("value") is not None:
-        VALUES.setdefault(key, result["value"])
+        VALUES.setdefault(key, []).append(result["value"])
     return int(first[1]), result
 
 

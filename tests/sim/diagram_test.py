@@ -39,9 +39,9 @@ class Drawn(Case):
 
 
 class BriefLeader(Drawn):
-    def play(self, more="", seconds=4, code=1):
+    def play(self, more="", seconds=2, code=1):
         (self.home / "my.toml").write_text(SYSTEM + more)
-        (self.home / "cut.toml").write_text('fault = [{ fault = "partition", target = "n2", at = "1s", lasts = "500ms" }]')
+        (self.home / "cut.toml").write_text('fault = [{ fault = "partition", target = "n2", at = "100ms", lasts = "400ms" }]')
         return " ".join(self.clew("test", "my.toml", "--cluster=sim", "--nodes=2", "--schedule=cut.toml", "--rate=100",
                                   "--keys=1", f"--time-limit={seconds}", "--seed=1", f"--token={TOKEN}", code=code).split())
 
@@ -71,7 +71,7 @@ class BriefLeader(Drawn):
 
     def test_any_stretch_can_be_drawn(self):
         self.play()
-        for stretch, is_cut in (("1s..1.4s", True), ("2s..2.2s", False)):
+        for stretch, is_cut in (("0.1s..0.45s", True), ("0.7s..0.9s", False)):
             svg = ElementTree.fromstring(run(CLEW, "report", "latest", "--diagram", stretch, cwd=self.home).stdout)
             self.assertEqual((bool(parts(svg, "dropped")), bool(parts(svg, "fault"))), (is_cut, is_cut))
             self.assertEqual(parts(svg, "symptom"), [])
@@ -90,7 +90,7 @@ class BriefLeader(Drawn):
         self.assertEqual(len(parts(self.diagram(), "wrong-call")), 1)
 
     def test_a_pass_records_nothing(self):
-        self.play(seconds=2, code=0)
+        self.play(seconds=1, code=0)
         self.assertFalse((self.latest() / "activity").exists())
         self.assertNotIn('id="diagram"', self.page())
 

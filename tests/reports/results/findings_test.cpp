@@ -112,6 +112,16 @@ TEST(Findings, ASentenceNamesAFaultInPlaceOfItsId) {
             "kill n2 at 2.000 s, after pair#1/cut-2");
 }
 
+TEST(Findings, TwoStepsThatComeToTheSameFaultAreNamedOnce) {
+  const Results results = found_between(
+      10, 14, {fault_on_n2("pair#1/a", "pause", 11, 12), fault_on_n2("pair#1/b", "pause", 11, 12)});
+  const RunFinding finding = main_findings(results).at(0);
+  EXPECT_EQ(window_faults(results, finding), "pause n2 (11.0–12.0 s)");
+  EXPECT_EQ(std::ranges::count(chronology(results, finding),
+                               "pause n2 until 12.000 s, in the scenario pair", &WindowLine::text),
+            1);
+}
+
 TEST(Findings, TwoLeadersHaveTheTimeOfTheSecondElection) {
   RunEvidence run{
       .leaders = {{"n1", 4, seconds(1), seconds(9)}, {"n2", 6, seconds(20), seconds(21)}},
