@@ -193,7 +193,7 @@ class Stalls(Case):
 
     def test_the_first_exception_is_quoted(self):
         self.serve(start="print('ConnectionRefusedError: no peer', flush=True)",
-                   write="if has_restarted and writes >= 5: state[b'the leader']")
+                   write="if has_restarted and writes >= 5: lock.acquire(); state[b'the leader']")
         output = self.simulate(1, *self.LATE)
         self.assertRegex(output, r"first exception in the logs, on n1.*: KeyError: b'the leader'")
         self.assertIn("KeyError: b'the leader'", self.stored("summary.md"))

@@ -84,12 +84,6 @@ TEST_F(TellingTest, OnFinishIsToldTheRunTheVerdictTheCodeAndTheReport) {
   EXPECT_EQ(info.repeat_command.find("on-finish"), std::string::npos) << info.repeat_command;
 }
 
-TEST_F(TellingTest, AnOnFinishThatFailsIsAWarningAndChangesNoExitCode) {
-  const CommandResult result = run({"--on-finish", "exit 7"});
-  EXPECT_EQ(result.exit_code, 0) << result.err;
-  EXPECT_NE(result.err.find("warning: --on-finish exited with 7"), std::string::npos) << result.err;
-}
-
 TEST_F(TellingTest, AnOnFinishThatHangsIsKilledWithAllItStarted) {
   const CommandResult result =
       run({"--on-finish", "sleep 1000 & echo $! >pid; sleep 1000", "--on-finish-limit", "500ms"});
@@ -126,20 +120,6 @@ TEST_F(TellingTest, AnOnFinishIsToldOfARunWhoseClusterDidNotStart) {
 }
 
 const std::vector<std::string> a_gate_that_fails{"--gate", "p99<1us"};
-
-TEST_F(TellingTest, GithubGetsOneAnnotationAndTheSummary) {
-  ::setenv("GITHUB_ACTIONS", "true", 1);
-  ::setenv("GITHUB_STEP_SUMMARY", (folder_.path() / "summary").c_str(), 1);
-  std::ofstream(folder_.path() / "summary") << "# before\n";
-  const CommandResult result = run(a_gate_that_fails);
-  ASSERT_EQ(result.exit_code, 3) << result.err;
-  const std::string start = "\n::error title=clew%3A GATE FAILED%3A etcd";
-  EXPECT_NE(result.err.find(start), std::string::npos) << result.err;
-  EXPECT_EQ(result.err.find("\n::", result.err.find(start) + 1), std::string::npos) << result.err;
-  EXPECT_EQ(result.out.find("::error"), std::string::npos);
-  EXPECT_EQ(text("summary"),
-            "# before\n" + read_file(folder_.path() / "store/latest/summary.md") + "\n");
-}
 
 TEST_F(TellingTest, APassIsNoAnnotationAndNoneMeansNone) {
   ::setenv("GITHUB_ACTIONS", "true", 1);

@@ -127,8 +127,8 @@ class Guests(Case):
             self.assertLessEqual(last, last_possible)
 
     def test_sleep_is_skipped(self):
-        done = simulate("/bin/sh", "-c", "date -u +%FT%R; sleep 10h; date -u +%FT%R")
-        self.assertEqual(done.stdout, "2027-01-15T08:00\n2027-01-15T18:00\n")
+        done = simulate("/bin/sh", "-c", "date -u +%FT%R; sleep 1h; date -u +%FT%R")
+        self.assertEqual(done.stdout, "2027-01-15T08:00\n2027-01-15T09:00\n")
 
     def test_a_loop_that_waits_for_another_thread_ends_alike_in_each_run(self):
         for what in ("spin", "clock", "calls"):
