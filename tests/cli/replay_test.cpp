@@ -65,18 +65,18 @@ TEST_F(Replay, WhereThereIsOneNodeNobodyCutsItsLinksUnasked) {
 }
 
 TEST_F(Replay, ADryRunNamesTheCallsThatRunExactlyThis) {
-  const CommandResult drawn = clew({"test", "etcd", "--nemesis", "swarm", "--time-limit", "30",
+  const CommandResult drawn = clew({"test", "etcd", "--nemesis", "pause", "--time-limit", "30",
                                     "--test-count", "2", "--dry-run"});
   ASSERT_EQ(drawn.exit_code, 0) << drawn.err;
   std::istringstream lines(drawn.out);
   std::string first, second;
   std::getline(lines, first);
   std::getline(lines, second);
-  const std::string call = "./clew test etcd --time-limit=30 --nemesis=swarm --seed=";
+  const std::string call = "./clew test etcd --time-limit=30 --nemesis=pause --seed=";
   ASSERT_TRUE(first.starts_with("# " + call)) << first;
   EXPECT_NE(second.find(": " + call), std::string::npos) << second;
   const std::string seed = first.substr(first.rfind('=') + 1);
-  const CommandResult again = clew({"test", "etcd", "--nemesis", "swarm", "--time-limit", "30",
+  const CommandResult again = clew({"test", "etcd", "--nemesis", "pause", "--time-limit", "30",
                                     "--test-count", "2", "--dry-run", "--seed", seed});
   EXPECT_EQ(again.out, drawn.out);
 }

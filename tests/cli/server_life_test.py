@@ -27,7 +27,7 @@ class Case(unittest.TestCase):
     def clew(self, *words, code=0):
         done = subprocess.run([CLEW, *words], cwd=self.home, capture_output=True, text=True, timeout=400, check=False,
                               env=self.environment)
-        if done.returncode == 4:
+        if done.returncode == 4 != code:
             require_cluster("/dev/fuse", "simulator")
         self.assertEqual(done.returncode, code, done.stderr + done.stdout)
         return " ".join((done.stdout + done.stderr).split())

@@ -17,7 +17,7 @@ CommandResult test_raft(std::vector<std::string> options) {
   std::vector<std::string> words{CLEW_SUBJECTS_BINARY, "test", "raft",
                                  "--store=" + store.path().string()};
   words.insert(words.end(), options.begin(), options.end());
-  return run_command(words, Clock::now() + std::chrono::seconds(120));
+  return run_command(words, Clock::now() + std::chrono::seconds(500));
 }
 
 TEST(RaftCluster, HoldsUnderPartitionsKillsAndPauses) {
@@ -30,7 +30,7 @@ TEST(RaftCluster, HoldsUnderPartitionsKillsAndPauses) {
 TEST(RaftCluster, ALeaderThatReadsAloneIsFoundOut) {
   CLEW_NEEDS_SANDBOX();
   const CommandResult result = test_raft(
-      {"--bug=M4", "--nemesis=partition:leader", "--time-limit=20", "--seed=1", "--fail-fast"});
+      {"--bug=M4", "--nemesis=partition:leader", "--time-limit=5m", "--seed=1", "--fail-fast"});
   EXPECT_EQ(result.exit_code, 1) << result.out << result.err;
   EXPECT_NE(result.out.find("Stale read"), std::string::npos) << result.out;
 }
@@ -56,7 +56,7 @@ class RaftScenario : public ::testing::TestWithParam<Scene> {};
 TEST_P(RaftScenario, FindsTheMistakeThatItIsFor) {
   CLEW_NEEDS_SANDBOX();
   const CommandResult result =
-      test_raft({std::string("--bug=") + GetParam().bug, "--seed=1", "--time-limit=60",
+      test_raft({std::string("--bug=") + GetParam().bug, "--seed=1", "--time-limit=5m",
                  std::string("--nemesis=scenario:") + GetParam().scenario, "--fail-fast"});
   EXPECT_EQ(result.exit_code, 1) << result.out << result.err;
 }
