@@ -60,10 +60,14 @@ def definition(test, build, tier):
         targets = [*targets, "simulator"]
         if can_simulate(build):
             command = [build / "clew-simulate", "1", *command]
+    is_slow = not test.is_unit and any(has(group, test.name) for later in TIERS[1:] for group in SUITES[later])
     properties = {
         "LABELS": ";".join(["unit" if test.is_unit else "whole", *test.program.folder.relative_to(TESTS).parts]),
         "ENVIRONMENT": f"CLEW_BINARY={build}/clew;CLEW_TEST_TARGETS={','.join(targets)}",
-        "PROCESSORS": 2 if test.is_unit else 3,
+        # Here a version manager has already put the real python3 before its shim, which is slow to start.
+        "ENVIRONMENT_MODIFICATION": f"PATH=set:{os.environ['PATH']}",
+        "PROCESSORS": 3 if is_slow else 2,
+        "COST": 20 if is_slow else 0,
         "TIMEOUT": 3600 if tier == "nightly" else 900,
     }
     if test.program.kind == "gtest":
