@@ -6,7 +6,6 @@
 #include "harness/campaigns/bugs/regression_suite.h"
 #include "harness/campaigns/bugs/verify_fix.h"
 #include "harness/cli/cache.h"
-#include "harness/cli/options/chosen_system.h"
 #include "harness/cli/options/manual.h"
 #include "harness/cli/options/quantities.h"
 #include "harness/cli/options/whereabouts.h"
@@ -149,16 +148,17 @@ class ReproduceCommand final : public Subcommand {
 
   std::vector<std::string> words_of(const RegressionTest& test, const Invocation& call) const {
     std::vector<std::string> words = test_words(test.bug, fixed_, test.file);
-    if (!bin_.empty()) {
-      words.at(1) = read_system(words.at(1)).name;
-      replace_option(words, "--bin", bin_);
-    }
     if (cluster_ == "sim") replace_option(words, "--cluster", "sim");
     if (cluster_ == "lab" && contains(words, "--cluster=sim"))
-      for (const char* name : {"--cluster", "--latency", "--fsync-time"})
-        replace_option(words, name, "");
+      for (const char* option : {"--cluster", "--latency", "--fsync-time"})
+        replace_option(words, option, "");
     if (!seed_.empty()) replace_option(words, "--seed", seed_);
     words.insert(words.begin(), program_word(call.words));
+    if (bin_.empty()) return words;
+    const TestArguments named = parse_options(words, test.file);
+    const bool has_option = std::ranges::count(named.rows, "bin", &OptionRow::name) > 0;
+    words.at(2) = named.system + (has_option ? "" : "@" + std::filesystem::absolute(bin_).string());
+    if (has_option) replace_option(words, "--bin", bin_);
     return words;
   }
 

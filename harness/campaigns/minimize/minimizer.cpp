@@ -6,6 +6,9 @@ namespace {
 constexpr std::size_t runs_of_smallest = 8, most_measuring_runs = 400;
 // The lower bound is then over half of the rate, so more would save a verification little.
 constexpr std::uint64_t enough_failures = 12;
+// With time for fewer of the short runs so far, a measured rate is worth more than a choice of
+// variants.
+constexpr double runs_to_compare = 32;
 
 }  // namespace
 
@@ -24,6 +27,12 @@ Minimizer::Minimizer(const FailedPlan& first, TrialSetting setting, Goals goals)
       stage_end_(!goals.regression_test     ? 0.75
                  : setting.is_deterministic ? 0.4
                                             : 0.6) {}
+
+// The budget may have ended before the likeliest plan had a better rate than the smallest.
+bool Minimizer::has_gained() const {
+  const Rate& rate = of_likeliest_.result().rate;
+  return rate.tries > 0 && rate.low() >= rate_of_smallest().low();
+}
 
 std::optional<Proposal> Minimizer::propose() {
   switch (stage_) {
@@ -46,7 +55,8 @@ void Minimizer::advance(double used) {
   stage_ = static_cast<Stage>(static_cast<int>(stage_) + 1);
   if (used >= 1 || !has_failure() || (stage_ == Stage::amplify && !goals_.regression_test))
     stage_ = Stage::done;
-  stage_end_ = stage_ == Stage::amplify ? (used + 1) / 2 : 1;
+  const bool can_compare = static_cast<double>(attempts_) * (1 - used) >= runs_to_compare * used;
+  stage_end_ = stage_ != Stage::amplify ? 1 : can_compare ? (used + 1) / 2 : 0;
   if (stage_ == Stage::amplify) amplifier_.emplace(shrinker_.accepted(), setting_.election);
   if (stage_ == Stage::measure_likeliest) likeliest_ = amplifier_->likeliest();
 }
@@ -59,7 +69,8 @@ std::optional<Minimizer::Attempt> Minimizer::next(double used) {
     if (!proposal) continue;
     // In the lab the printed command is measured, with its seed.
     if (stage_ != Stage::shrink && (setting_.is_deterministic || stage_ != Stage::measure_smallest))
-      proposal->plan.seed = derived_seed(proposal->plan.seed, "fresh " + std::to_string(++seeds_));
+      proposal->plan.seed = derived_seed(proposal->plan.seed, "fresh " + std::to_string(attempts_));
+    ++attempts_;
     ++under_way_;
     return Attempt{std::move(*proposal), stage_};
   }

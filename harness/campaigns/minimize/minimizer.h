@@ -47,12 +47,13 @@ class Minimizer {
   bool has_failure() const { return !shrinker_.accepted().empty(); }
   const Shrinker::Step& smallest() const { return shrinker_.accepted().back(); }
   const Rate& rate_of_smallest() const { return of_smallest_.result().rate; }
-  const RunPlan& likeliest() const { return likeliest_ ? *likeliest_ : smallest().failure.plan; }
+  const RunPlan& likeliest() const { return has_gained() ? *likeliest_ : smallest().failure.plan; }
   const RecordedRate& rate_of_likeliest() const {
-    return (likeliest_ ? of_likeliest_ : of_smallest_).result();
+    return (has_gained() ? of_likeliest_ : of_smallest_).result();
   }
 
  private:
+  bool has_gained() const;
   std::optional<Proposal> propose();
   void advance(double used);
 
@@ -64,7 +65,7 @@ class Minimizer {
   RateMeasurement of_smallest_{}, of_likeliest_{};
   Stage stage_ = Stage::shrink;
   double stage_end_;  // As a share of the budget.
-  std::uint64_t seeds_ = 0;
+  std::uint64_t attempts_ = 0;
   int under_way_ = 0;
 };
 

@@ -17,11 +17,12 @@ constexpr Nanos shortest_margin = std::chrono::milliseconds(500);
 
 double size_of(const RunPlan& plan) { return static_cast<double>(plan.schedule.size() + 1); }
 
-bool is_same_plan(const RunPlan& one, const RunPlan& other) {
-  return one.options == other.options && one.time_limit == other.time_limit &&
-         std::ranges::equal(one.schedule, other.schedule, [](const auto& a, const auto& b) {
-           return a.id == b.id && a.target == b.target;
-         });
+// Equal for plans that differ only in their seed, or slightly in their times.
+std::string outline_of(const RunPlan& plan) {
+  std::string outline = milliseconds_text(plan.schedule.empty() ? plan.time_limit : plan.margin);
+  for (const auto& [option, value] : plan.options) outline += " " + value;
+  for (const FaultRecord& fault : plan.schedule) outline += " " + fault.id + " " + fault.target;
+  return outline;
 }
 
 }  // namespace
@@ -33,6 +34,7 @@ Shrinker::Shrinker(FailedPlan first, TrialSetting setting)
 }
 
 void Shrinker::list_candidates() {
+  for (const auto& [number, it] : candidates_) misses_[it.outline] = it.rate.tries - it.rate.hits;
   candidates_.clear();
   const Episodes all = episodes_of(best());
   add_fewer_faults(all);
@@ -135,9 +137,11 @@ void Shrinker::add(const Episodes& episodes, double chance) {
 // The rarer the best plan fails, the more runs of a smaller one may pass.
 void Shrinker::add(RunPlan plan, const Episodes& episodes, double gain) {
   const double worth = gain / static_cast<double>(episodes.size() + 1);
+  const std::string outline = outline_of(plan);
   for (auto& [number, known] : candidates_)
-    if (is_same_plan(known.plan, plan)) return void(known.worth = std::max(known.worth, worth));
-  Candidate candidate{std::move(plan), episodes, worth, 1, most_seeds};
+    if (known.outline == outline) return void(known.worth = std::max(known.worth, worth));
+  Candidate candidate{std::move(plan), episodes, worth, 1, most_seeds, {.tries = misses_[outline]},
+                      outline};
   const Rate rate = accepted_.empty() ? Rate{} : accepted_.back().rate;
   if (rate.tries > 0 && setting_.is_deterministic) {
     candidate.most_misses = std::clamp(3 * rate.tries, fewest_seeds, most_seeds);
@@ -204,7 +208,7 @@ void Shrinker::see(std::size_t number, const Trial& trial) {
     Candidate& candidate = found->second;
     if (trial.outcome == Trial::Outcome::impossible) candidate.most_misses /= 4;
     if (!is_hit || ++candidate.rate.hits < candidate.needed_hits) return;
-    if (candidate.most_misses != 1) rate = candidate.rate;  // A prefix says nothing of a rate.
+    if (!candidate.outline.empty()) rate = candidate.rate;  // A prefix says nothing of a rate.
   } else if (!is_hit || size_of(trial.failure.plan) >= size_of(best().plan)) {
     return;  // It was proposed for an earlier best plan.
   }

@@ -43,7 +43,8 @@ class Shrinker {
     Episodes episodes{};
     double worth = 0;  // Of its first run: what it would save, how likely, for what it costs.
     std::uint64_t needed_hits = 1, most_misses = 0;
-    Rate rate{};  // Runs under way count as misses.
+    Rate rate{};            // Runs under way count as misses.
+    std::string outline{};  // Empty for a prefix of the best plan.
   };
 
   const FailedPlan& best() const { return accepted_.empty() ? first_ : accepted_.back().failure; }
@@ -60,6 +61,7 @@ class Shrinker {
   const TrialSetting setting_;
   std::vector<Step> accepted_{};
   std::map<std::size_t, Candidate> candidates_{};
+  std::map<std::string, std::uint64_t> misses_{};  // Of earlier candidates, by outline.
   std::size_t listed_ = 0;
   bool fails_fast_ = true;
 };
