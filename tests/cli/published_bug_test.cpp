@@ -101,6 +101,7 @@ TEST(PublishedBug, EachOfTheCollectionIsARunThatClewAccepts) {
   EXPECT_GE(bugs.size(), 12U);
   for (const PublishedBug& bug : bugs) {
     EXPECT_TRUE(std::regex_match(bug.name, std::regex("[a-z]+-[a-z0-9]+"))) << bug.name;
+    EXPECT_FALSE(bug.link.empty()) << bug.name;
     EXPECT_EQ(split_by(bug.explanation, ". ").size(), 3U) << bug.name;
     EXPECT_NE(bug.affected.system.find('@'), std::string::npos) << bug.name << " pins no version";
     for (const bool fixed : {false, true}) {

@@ -90,11 +90,14 @@ class Findings(Search):
 
 
 class Minimizing(Search):
-    def finding(self, *words):
-        """Of a server that calls itself broken whatever the faults."""
+    def setUp(self):
+        """A server that calls itself broken whatever the faults."""
+        super().setUp()
         self.clew("new", "my")
         for name, line in (("my.toml", 'broken = ["planted bug"]'), ("my-store.py", 'print("planted bug", flush=True)')):
             (self.home / name).write_text(line + "\n" + (self.home / name).read_text())
+
+    def finding(self, *words):
         self.clew("explore", "my.toml", "--nodes=3", "--nemesis=pause", "--fail-fast", "--jobs=1", "--budget=9m",
                   "--minimize-for=9m", *words, code=1)
         (finding,) = self.exploration()["findings"]
@@ -104,6 +107,12 @@ class Minimizing(Search):
         finding = self.finding()
         self.assertGreater(finding["faults_at_first"], 0)
         self.assertEqual((finding["faults"], finding["repeats"], finding["lab_runs"]), (0, True, 0))
+        self.assertEqual((finding["bug_failures"], finding["bug_runs"]), (12, 12))
+        self.assertIn("still fails", self.clew("reproduce", finding["folder"] + "/bug.toml", "--fixed", "--jobs=1", code=1))
+
+    def test_the_search_goes_on_before_a_finding_is_minimized(self):
+        self.interrupt_when(lambda now: now["failed"] >= 2, "my.toml", "--nodes=3", "--nemesis=pause", "--jobs=1")
+        self.assertLess(self.exploration()["findings"][0]["bug_runs"], 12)
 
     def test_the_result_is_confirmed_in_the_lab(self):
         finding = self.finding("--confirm")
