@@ -93,7 +93,9 @@ void LoadTuner::see(const Op& invocation, const Op& completion) {
 
 void LoadTuner::see_fault() {
   const std::lock_guard lock(mutex_);
-  had_fault_ = true;
+  // Faults that the user chose do not wait for a slow system, and are not what overloaded it.
+  const bool is_overloaded = had_bad_sample_ && !load_.why.empty();
+  if (!is_overloaded) had_fault_ = true;
 }
 
 bool LoadTuner::is_tuning(Nanos now) const {

@@ -116,6 +116,15 @@ TEST_F(LoadTunerTest, AStallAfterAFaultKeepsItsLoad) {
   EXPECT_FALSE(tuner_->fitted());
 }
 
+TEST_F(LoadTunerTest, AnOverloadFromBeforeTheFirstFaultIsStillRelieved) {
+  begin(100ms);
+  for (; now_ < 1700ms; now_ += 10ms) write("n1", Kind::ok, 500ms);
+  EXPECT_EQ(applied_.rate, 1000);
+  tuner_->see_fault();
+  for (int i = 0; i < 2; ++i) sample(Kind::info, 400ms);
+  EXPECT_LT(applied_.rate, 100);
+}
+
 TEST_F(LoadTunerTest, AReplayHasTheRecordedLoadThroughout) {
   begin(5ms);
   sample(Kind::info, 180ms);
