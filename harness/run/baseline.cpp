@@ -17,6 +17,7 @@ namespace {
 
 // The first request of a client includes its connection and login.
 constexpr Nanos shortest_baseline_timeout = std::chrono::seconds(2);
+constexpr Nanos longest_lockstep = std::chrono::seconds(8);
 constexpr Nanos quick_write = std::chrono::milliseconds(25);
 constexpr int most_timed_writes = 3;
 
@@ -54,7 +55,7 @@ class BaselineWait {
   std::string obstacle() {
     if (stop_.stop_requested()) return {};
     const bool needs_write = requests_.can_write() && !first_write_;
-    for_all_at_once([&](std::size_t i) { probe(i, needs_write); });
+    probe_all(needs_write);
     ++round_;
     if (needs_write && std::ranges::none_of(clients_, &BaselineClient::has_written))
       return "no write succeeds; " + clients_[0].node->name + ": " + clients_[0].write_error;
@@ -82,6 +83,18 @@ class BaselineWait {
     std::vector<std::jthread> threads;
     threads.reserve(clients_.size());
     for (std::size_t i = 0; i < clients_.size(); ++i) threads.emplace_back([&task, i] { task(i); });
+  }
+
+  // Without a leader, requests that arrive together may abort each other in every round. So after
+  // a while the clients take turns.
+  void probe_all(bool needs_write) {
+    if (!first_round_) first_round_ = Clock::now();
+    const bool takes_turns = Clock::now() - *first_round_ >= longest_lockstep;
+    const Nanos turn = shortest_baseline_timeout / std::ssize(clients_);
+    for_all_at_once([&](std::size_t i) {
+      if (takes_turns) std::this_thread::sleep_for(turn * static_cast<int>(i));
+      probe(i, needs_write);
+    });
   }
 
   std::string name_of(std::size_t client) const {
@@ -164,7 +177,7 @@ class BaselineWait {
   ReplicationReadiness replication_;
   std::vector<BaselineClient> clients_;  // The first `nodes_` are one of each node.
   std::int64_t round_ = 0;
-  std::optional<Deadline> first_write_{};
+  std::optional<Deadline> first_round_{}, first_write_{};
 };
 
 }  // namespace

@@ -4,6 +4,7 @@
 
 #include <atomic>
 #include <functional>
+#include <thread>
 
 #include "harness/run/baseline_requests.h"
 #include "harness/run/concessions.h"
@@ -85,6 +86,18 @@ TEST_F(Baseline, AWriteMustSucceed) {
   refusals = 10;
   EXPECT_EQ(wait(), "");
   EXPECT_LT(refusals, 0);
+}
+
+TEST_F(Baseline, RequestsThatAbortEachOtherTakeTurns) {
+  std::atomic<int> begun = 0, ended = 0;
+  store_.error_of = [&](const std::string&, const Op&) {
+    const int earlier = ended;
+    ++begun;
+    std::this_thread::sleep_for(std::chrono::milliseconds(20));
+    ++ended;
+    return begun == earlier + 1 ? "" : "preempted";
+  };
+  EXPECT_EQ(wait(), "");
 }
 
 TEST_F(Baseline, EveryNodeButAWitnessMustServe) {
