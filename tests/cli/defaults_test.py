@@ -133,6 +133,13 @@ class PlainStores(Case):
         self.assertGreater(len(lines), len(keys))
         self.assertLessEqual({f"reads {key[1:]}" for key in keys if key[0] == "k"}, lines)
 
+    def test_a_store_that_drops_repeated_requests_gets_none(self):
+        self.serve(start="last = {}", write="value, client, number = value.split(b',')\n"
+                   "    if int(number) <= last.get(client, 0): return 200, b''\n    last[client] = int(number)")
+        for session, code in ("{client},{sequence}", 0), ("1,{sequence}", 1):
+            (self.home / "my.toml").write_text("verified = true" + SYSTEM.replace("{value}", "{value}," + session))
+            self.simulate(code, "--time-limit=3", "--nemesis=none")
+
     def test_an_empty_line_is_no_value(self):
         self.serve(read=r"return 200, state.get(key, b'') + b'\n'")
         self.simulate(0, "--time-limit=2", "--nemesis=none")

@@ -1,6 +1,8 @@
 #include "harness/systems/described/described_client.h"
 
 #include <algorithm>
+#include <atomic>
+#include <chrono>
 
 #include "harness/error.h"
 #include "harness/raw_response.h"
@@ -95,7 +97,22 @@ RawResponse raw_response_of(const Description& system, const DescribedVerb& verb
                                            (is_written ? "" : " (the default)")};
 }
 
+// A store may drop a request whose client and sequence number it has seen, and an existing one
+// remembers those of earlier runs.
+std::int64_t new_client_id(const Description& system) {
+  static std::atomic<std::int64_t> last{0};
+  if (system.existing.empty()) return ++last;
+  static const std::int64_t offset =
+      std::chrono::system_clock::now().time_since_epoch().count() % (1 << 30);
+  return offset + ++last;
+}
+
 }  // namespace
+
+Variables with_new_session(const Description& system, Variables node) {
+  node.insert({{"client", std::to_string(new_client_id(system))}, {"sequence", "1"}});
+  return node;
+}
 
 Classified classified(const DescribedVerb& verb, const StoreAnswer& answer) {
   for (const auto& [key, rules] :
@@ -108,7 +125,9 @@ Classified classified(const DescribedVerb& verb, const StoreAnswer& answer) {
 DescribedClient::DescribedClient(const Description& system, Variables options, Cluster& cluster,
                                  Node node)
     : system_(system), cluster_(cluster), node_(std::move(node)), others_(std::move(options)) {
-  others_.insert({{"node", node_.name}, {"address", node_.address}});
+  others_.insert({{"node", node_.name},
+                  {"address", node_.address},
+                  {"client", std::to_string(new_client_id(system))}});
 }
 
 // The node that clients ask there; nullptr where there is none.
@@ -123,6 +142,7 @@ DescribedConnection* DescribedClient::connection_to(const std::string& address) 
 
 DescribedReply DescribedClient::ask(const Op& op, const DescribedVerb& verb, Deadline deadline) {
   Variables own = variables_of(op);
+  if (!others_.contains("sequence")) own["sequence"] = std::to_string(++sequence_);
   if (is_range_read(op.f) || op.f == "delete-range")
     for (const auto& variable : range_variables(op))
       if (!others_.contains(variable.first)) own.insert(variable);  // An option keeps its name.

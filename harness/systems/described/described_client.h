@@ -45,7 +45,11 @@ class DescribedClient final : public Client {
   Variables others_;  // All variables but those of an operation.
   std::map<std::string, DescribedConnection> connections_{};  // By address.
   DescribedReply reply_{};
+  std::int64_t sequence_ = 0;
   bool understood_ = false;
 };
+
+// `node` with a {client} and a {sequence}, for an operation's request that no client sends.
+Variables with_new_session(const Description& system, Variables node);
 
 }  // namespace clew

@@ -263,7 +263,7 @@ DescribedVerb verb_in(const TomlSection& section, const std::string& verb,
                                 "timeout", verb == "cas" || verb == "txn" ? "refused" : "absent"};
   if (is_range_read(verb)) keys.insert(keys.end(), {"each", "key", "modified"});
   section.need_known(keys);
-  std::vector<std::string> variables{"key", "node", "address"};
+  std::vector<std::string> variables{"key", "node", "address", "client", "sequence"};
   if (verb == "cas") variables.insert(variables.end(), {"old", "new"});
   if (verb != "read" && verb != "cas") variables.emplace_back("value");
   if (is_range_read(verb) || verb == "delete-range")

@@ -248,7 +248,9 @@ class DescriptionReader {
     out_.port = section.port("port");
     std::vector<std::string> variables{"node", "address"};
     variables.insert(variables.end(), option_names_.begin(), option_names_.end());
-    const auto headers = headers_in(section, variables);  // Of all verbs.
+    std::vector<std::string> in_headers = variables;
+    in_headers.insert(in_headers.end(), {"client", "sequence"});
+    const auto headers = headers_in(section, in_headers);  // Of all verbs.
     if (section.find("command") != nullptr) return client_program(section);
     out_.login = words_in(section, "login", variables);
     for (const auto& [verb, node] : section.members()) {

@@ -176,9 +176,10 @@ class Blame {
       return false;
     request.method = "GET";
     request.body = {};
-    const DescribedReply reply =
-        checkup_.system.requests_to(checkup_.cluster, write.node)
-            .ask(request, {{"key", write.op.key}, {"value", ""}}, Clock::now() + request_timeout);
+    NodeRequests requests = checkup_.system.requests_to(checkup_.cluster, write.node);
+    requests.variables = with_new_session(checkup_.file, requests.variables);
+    const DescribedReply reply = requests.ask(request, {{"key", write.op.key}, {"value", ""}},
+                                              Clock::now() + request_timeout);
     return reply.answer && !value_key_for(*reply.answer, write.op.value).empty();
   }
 

@@ -58,7 +58,8 @@ std::uint16_t responding_port(Checkup& checkup, const Node& node, RequestTemplat
   ports.erase(tried);
   for (const std::uint16_t port : ports) {
     request.port = port;
-    const NodeRequests requests = checkup.system.requests_to(checkup.cluster, node);
+    NodeRequests requests = checkup.system.requests_to(checkup.cluster, node);
+    requests.variables = with_new_session(checkup.file, requests.variables);
     if (requests
             .ask(request, {{"key", "clew-ready"}, {"value", "0"}}, Clock::now() + request_timeout)
             .answer)
