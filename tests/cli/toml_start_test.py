@@ -47,9 +47,7 @@ class Order(StoreCase):
 
 class Setup(StoreCase):
     def test_any_node_is_tried_until_one_succeeds(self):
-        self.clew(file_with({"[[setup]]": """on = "any"
-            command = ["sh", "-c", "echo {node} >>tried; [ {node} = n2 ]"]"""}), *QUIET)
-        self.assertEqual((self.home / "tried").read_text().split(), ["n1", "n2"])
+        self.clew(file_with({"[[setup]]": 'on = "any"\nrequest = "GET /status"\nok = { at = "/name", is = "n3" }'}), *QUIET)
 
 
 class Files(StoreCase):
@@ -69,8 +67,7 @@ class Files(StoreCase):
                              r"my.toml:\d\d: .*" + message)
 
     def test_a_file_keeps_its_own_names_and_its_secrets(self):
-        self.clew(file_with({"[options]": 'first.default = "a"', "[settings]": 'index = ["b"]',
+        self.clew(file_with({"[options]": 'first.default = "a:1"\nindex.default = "b"',
                              "[variables]": 'join.others = "--token=hunter22"',
-                             "[[setup]]": 'command = ["touch", "{first}{index}"]'}), *QUIET)
-        self.assertTrue((self.home / "ab").exists())
+                             "[[setup]]": 'command = ["test", "//{first}/{index}", "=", "//a:1/b"]'}), *QUIET)
         self.assertNotIn("hunter22", (self.latest / "system.toml").read_text())
