@@ -86,7 +86,8 @@ void add_faults(Scene& scene, const Results& results, const FaultRecord* suspect
                 bool knows_exits) {
   std::vector<const FaultRecord*> faults;
   for (const FaultRecord& fault : results.faults)
-    if (in_force(fault, scene.window.from, scene.window.to) && !effects_of(fault).observes_only)
+    if (in_force(fault, scene.window.from, scene.window.to) && !effects_of(fault).observes_only &&
+        !is_subsumed(results, fault))
       faults.push_back(&fault);
   keep_closest(scene, faults, most_faults, "fault", [&](const FaultRecord* it) {
     return std::array{it == suspect ? scene.window.focus : it->applied, it->healed};

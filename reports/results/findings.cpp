@@ -77,7 +77,6 @@ std::string logged_event_words(const ClusterEvent& event) {
   return kind == "log-truncated" ? "truncated its log" : plain(kind, 40);
 }
 
-// Two steps of a schedule may come to the same fault, which is then named once.
 std::string label_and_span(const FaultRecord& fault) {
   return fault_label(fault) + " (" + span(fault.applied, fault.healed) + ")";
 }
@@ -168,6 +167,10 @@ void add_surroundings(RunFinding& finding, const Results& results,
   for (const FaultRecord* fault : faults) window.faults.push_back(fault->id);
   std::optional<ClusterEvent> before;
   for (ClusterEvent& event : cluster_events(results, logged)) {
+    // An election may be the symptom, whose time is that in its log line, just before the write.
+    if (event.kind == "election" && finding.op < 0 && event.node == finding.node &&
+        event.at - std::chrono::milliseconds(1) <= window.to)
+      event.at = std::min(event.at, window.to);
     if (event.kind == "election" && event.at >= Nanos{0} && event.at < window.from) before = event;
     if (event.at >= window.from && event.at <= window.to) window.events.push_back(std::move(event));
   }
@@ -269,8 +272,7 @@ std::string window_faults(const Results& results, const RunFinding& finding) {
   std::vector<std::string> parts;
   if (faults.size() <= most_named) {
     for (const FaultRecord* fault : faults)
-      if (std::ranges::count(parts, label_and_span(*fault)) == 0)
-        parts.push_back(label_and_span(*fault));
+      if (!is_subsumed(results, *fault)) parts.push_back(label_and_span(*fault));
     return join(parts, ", ");
   }
   std::map<std::string, std::uint64_t> kinds;
@@ -311,10 +313,8 @@ std::string lost_writes_sentence(const Results& results) {
 
 std::vector<WindowLine> chronology(const Results& results, const RunFinding& finding) {
   std::vector<WindowLine> lines;
-  std::set<std::string> named;
   for (const FaultRecord* fault : suspects(results, finding))
-    if (named.insert(fault_label(*fault) + at_second(fault->applied) + at_second(fault->healed))
-            .second)
+    if (!is_subsumed(results, *fault))
       lines.push_back({std::min(fault->applied, finding.window.to),
                        fault_label(*fault) +
                            (fault->healed == never ? "" : " until " + at_second(fault->healed)) +

@@ -76,7 +76,8 @@ std::string role_sentence(const Results& results, const RunFinding& finding) {
   }
   if (own == nullptr || finding.at - own->to > recently) return {};
   const std::string won = plain(newest->node, 40) + " had won term " + std::to_string(newest->term);
-  const std::string before = format_duration(finding.at - newest->from) + " before.";
+  const std::string before =
+      format_duration(finding.at - newest->from) + " before the first symptom.";
   if (newest->term > own->term)
     return plain(own->node, 40) + (own->to >= finding.at ? " still claimed to lead" : " had led") +
            " term " + std::to_string(own->term) + ", but " + won + " already " + before;

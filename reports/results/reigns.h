@@ -11,8 +11,8 @@ namespace clew {
 // One that no poll saw lasts until the next election, a stop of its node or the finding. By time.
 std::vector<LeaderSpan> reigns(const Results& results);
 
-// "n3 had won term 5 only 4 ms before." Empty unless the node of a wrong response was a new leader
-// or a deposed one.
+// "n3 had won term 5 only 4 ms before the first symptom." Empty unless the node of a wrong response
+// was a new leader or a deposed one.
 std::string role_sentence(const Results& results, const RunFinding& finding);
 
 }  // namespace clew

@@ -102,6 +102,15 @@ std::string with_fault_labels(const Results& results, std::string text) {
   return text;
 }
 
+bool is_subsumed(const Results& results, const FaultRecord& fault) {
+  constexpr Nanos together = std::chrono::milliseconds(10);
+  return std::ranges::any_of(results.faults, [&](const FaultRecord& other) {
+    return other.verified && other.applied - together <= fault.applied &&
+           (other.healed > fault.healed || (other.healed == fault.healed && other.id < fault.id)) &&
+           fault_label(other) == fault_label(fault);
+  });
+}
+
 bool in_force(const FaultRecord& fault, Nanos from, Nanos to) {
   return fault.verified && fault.applied != never && fault.applied <= to && fault.healed >= from;
 }

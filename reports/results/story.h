@@ -17,6 +17,10 @@ std::string fault_label(const FaultRecord& fault);
 // `text` with "kill n2 at 4.100 s" for each id such as "lone-leader#1/kill".
 std::string with_fault_labels(const Results& results, std::string text);
 
+// Whether another of results.faults does the same all through it, as when a scenario prolongs a cut
+// with a second one. Lists name only that other one.
+bool is_subsumed(const Results& results, const FaultRecord& fault);
+
 // Whether it certainly was in force at some time between `from` and `to`, both included.
 bool in_force(const FaultRecord& fault, Nanos from, Nanos to);
 

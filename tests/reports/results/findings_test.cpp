@@ -99,9 +99,11 @@ TEST(Findings, AReignBeginsWithItsElectionNotWithThePollThatSawIt) {
         {.at = seconds(14), .op = 7, .node = node, .window = {seconds(10), seconds(14)}});
   set_surroundings(results, {{milliseconds(13'996), "election", "n3", 5}});
   EXPECT_EQ(results.findings[0].term, 5);
-  EXPECT_EQ(role_sentence(results, results.findings[0]), "n3 had won term 5 only 4 ms before.");
+  EXPECT_EQ(role_sentence(results, results.findings[0]),
+            "n3 had won term 5 only 4 ms before the first symptom.");
   EXPECT_EQ(role_sentence(results, results.findings[1]),
-            "n1 still claimed to lead term 4, but n3 had won term 5 already 4 ms before.");
+            "n1 still claimed to lead term 4, but n3 had won term 5 already 4 ms before the first "
+            "symptom.");
   EXPECT_EQ(role_sentence(results, results.findings[2]), "");
 }
 
@@ -114,12 +116,12 @@ TEST(Findings, ASentenceNamesAFaultInPlaceOfItsId) {
 
 TEST(Findings, TwoStepsThatComeToTheSameFaultAreNamedOnce) {
   const Results results = found_between(
-      10, 14, {fault_on_n2("pair#1/a", "pause", 11, 12), fault_on_n2("pair#1/b", "pause", 11, 12)});
+      10, 14, {fault_on_n2("pair#1/a", "pause", 11, 12), fault_on_n2("pair#1/b", "pause", 11, 13)});
   const RunFinding finding = main_findings(results).at(0);
-  EXPECT_EQ(window_faults(results, finding), "pause n2 (11.0–12.0 s)");
-  EXPECT_EQ(std::ranges::count(chronology(results, finding),
-                               "pause n2 until 12.000 s, in the scenario pair", &WindowLine::text),
-            1);
+  EXPECT_EQ(window_faults(results, finding), "pause n2 (11.0–13.0 s)");
+  const std::vector<WindowLine> lines = chronology(results, finding);
+  ASSERT_EQ(lines.size(), 3U);
+  EXPECT_EQ(lines[1].text, "pause n2 until 13.000 s, in the scenario pair");
 }
 
 TEST(Findings, TwoLeadersHaveTheTimeOfTheSecondElection) {
