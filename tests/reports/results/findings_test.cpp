@@ -124,6 +124,12 @@ TEST(Findings, TwoStepsThatComeToTheSameFaultAreNamedOnce) {
   EXPECT_EQ(lines[1].text, "pause n2 until 13.000 s, in the scenario pair");
 }
 
+TEST(Findings, TheElectionThatIsTheSymptomIsInTheWindow) {
+  RunFinding finding{.at = seconds(14), .node = "n2", .window = {seconds(10), seconds(14)}};
+  add_surroundings(finding, {}, {{seconds(14) + Nanos(2000), "election", "n2", 5}});
+  EXPECT_EQ(finding.window.events.size(), 1U);
+}
+
 TEST(Findings, TwoLeadersHaveTheTimeOfTheSecondElection) {
   RunEvidence run{
       .leaders = {{"n1", 4, seconds(1), seconds(9)}, {"n2", 6, seconds(20), seconds(21)}},
