@@ -117,7 +117,7 @@ TEST(ExplorePlans, MinimizingEndsAtTheFaultsThatTheFailureNeeds) {
     const RunPlan whole{seed, {{"rounds", "true"}}, drawn(palette, seed), length};
     Rng rng(seed);
     const std::set<std::string> needed{rng.pick(whole.schedule).id, rng.pick(whole.schedule).id};
-    Shrinker shrinker(played_plan(whole), {.is_deterministic = true, .is_first_known = true});
+    PlanShrinker shrinker(played_plan(whole), {.is_deterministic = true, .is_first_known = true});
     while (const std::optional<Proposal> next = shrinker.next()) {
       expect_playable(next->plan.schedule, palette);
       const auto is_needed = [&](const FaultRecord& fault) { return needed.contains(fault.id); };

@@ -129,7 +129,7 @@ TEST(Minimize, EveryScheduleThatItTriesCanBeRead) {
 TEST(Minimize, TriesASuspectFirstWithoutItsScenario) {
   FailedPlan failure = played_plan(some_scenarios());
   failure.suspects = {{"elected-crash#1/crash"}};
-  EXPECT_EQ(ids_of(Shrinker(failure, {}).next().value().plan),
+  EXPECT_EQ(ids_of(PlanShrinker(failure, {}).next().value().plan),
             std::set<std::string>{"elected-crash#1/crash"});
 }
 

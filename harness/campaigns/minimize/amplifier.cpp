@@ -17,7 +17,7 @@ bool fails_mostly(const Rate& rate) { return rate.hits >= 3 && 4 * rate.hits >= 
 }  // namespace
 
 // A step may have been accepted by luck, and have dropped a fault that made the failure likely.
-Amplifier::Amplifier(const std::vector<Shrinker::Step>& steps, Nanos election)
+Amplifier::Amplifier(const std::vector<PlanShrinker::Step>& steps, Nanos election)
     : first_(steps.front().failure.plan) {
   for (std::size_t back = 1; back < 2 * steps.size(); back *= 2) {
     const FailedPlan& failure = steps[steps.size() - std::min(back, steps.size())].failure;

@@ -12,7 +12,7 @@ namespace clew {
 // variants of them, and gives the most runs to the one with the most failures for its time.
 class Amplifier {
  public:
-  Amplifier(const std::vector<Shrinker::Step>& steps, Nanos election);
+  Amplifier(const std::vector<PlanShrinker::Step>& steps, Nanos election);
 
   std::optional<Proposal> next();  // Without its seed. Nothing once a plan fails in most runs.
   void see(std::size_t number, const Trial& trial);

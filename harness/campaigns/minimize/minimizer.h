@@ -45,7 +45,7 @@ class Minimizer {
 
   // The rest needs this to be true.
   bool has_failure() const { return !shrinker_.accepted().empty(); }
-  const Shrinker::Step& smallest() const { return shrinker_.accepted().back(); }
+  const PlanShrinker::Step& smallest() const { return shrinker_.accepted().back(); }
   const Rate& rate_of_smallest() const { return of_smallest_.result().rate; }
   const RunPlan& likeliest() const { return has_gained() ? *likeliest_ : smallest().failure.plan; }
   const RecordedRate& rate_of_likeliest() const {
@@ -59,7 +59,7 @@ class Minimizer {
 
   const TrialSetting setting_;
   const Goals goals_;
-  Shrinker shrinker_;
+  PlanShrinker shrinker_;
   std::optional<Amplifier> amplifier_{};
   std::optional<RunPlan> likeliest_{};
   RateMeasurement of_smallest_{}, of_likeliest_{};

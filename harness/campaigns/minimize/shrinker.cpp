@@ -27,13 +27,13 @@ std::string outline_of(const RunPlan& plan) {
 
 }  // namespace
 
-Shrinker::Shrinker(FailedPlan first, TrialSetting setting)
+PlanShrinker::PlanShrinker(FailedPlan first, TrialSetting setting)
     : first_(std::move(first)), setting_(setting), fails_fast_(first_.plan.fails_fast) {
   if (setting.is_first_known) accepted_.push_back({first_});
   list_candidates();
 }
 
-void Shrinker::list_candidates() {
+void PlanShrinker::list_candidates() {
   for (const auto& [number, it] : candidates_) misses_[it.outline] = it.rate.tries - it.rate.hits;
   candidates_.clear();
   const Episodes all = episodes_of(best());
@@ -45,7 +45,7 @@ void Shrinker::list_candidates() {
 
 // Such a run is the same up to its last round, and its final reads may show the damage. So these
 // come first: they show which round did it.
-void Shrinker::add_prefixes(const Episodes& all) {
+void PlanShrinker::add_prefixes(const Episodes& all) {
   constexpr double ahead_of_all = 100;
   if (accepted_.empty())
     candidates_[listed_++] = {.plan = best().plan, .worth = ahead_of_all / 2, .most_misses = 1};
@@ -61,7 +61,7 @@ void Shrinker::add_prefixes(const Episodes& all) {
 }
 
 // The cause is most often just before the symptom. Delta debugging finds it elsewhere.
-void Shrinker::add_fewer_episodes(const Episodes& all) {
+void PlanShrinker::add_fewer_episodes(const Episodes& all) {
   constexpr std::size_t most_parts = 16;
   const auto add_ages = [&](double chance, const std::function<bool(std::size_t)>& stays) {
     add(keeping(all, best(),
@@ -83,7 +83,7 @@ void Shrinker::add_fewer_episodes(const Episodes& all) {
   }
 }
 
-void Shrinker::add_fewer_faults(const Episodes& all) {
+void PlanShrinker::add_fewer_faults(const Episodes& all) {
   const auto only = [&](const std::function<bool(const std::string&)>& stays) {
     return keeping(all, best(),
                    [&](const FaultRecord& fault, std::size_t /*at*/) { return stays(fault.id); });
@@ -105,7 +105,7 @@ void Shrinker::add_fewer_faults(const Episodes& all) {
       add(only([&](const std::string& id) { return id != fault.id; }), 1);
 }
 
-void Shrinker::add_smaller_runs(const Episodes& all) {
+void PlanShrinker::add_smaller_runs(const Episodes& all) {
   const RunPlan& plan = best().plan;
   const int clients = plan.number("concurrency"), nodes = plan.number("nodes");
   const auto add_with = [&](const std::map<std::string, int>& numbers, double gain) {
@@ -126,7 +126,7 @@ void Shrinker::add_smaller_runs(const Episodes& all) {
     add(all.empty() ? shorter : with_episodes(shorter, all), all, 0.04);
 }
 
-void Shrinker::add(const Episodes& episodes, double chance) {
+void PlanShrinker::add(const Episodes& episodes, double chance) {
   RunPlan plan = with_episodes(best().plan, episodes);
   if (episodes.empty() && best().plan.schedule.size() <= 1)  // Time alone may bring it about.
     plan.time_limit = std::min(best().symptom, best().plan.time_limit) + setting_.election;
@@ -135,7 +135,7 @@ void Shrinker::add(const Episodes& episodes, double chance) {
 }
 
 // The rarer the best plan fails, the more runs of a smaller one may pass.
-void Shrinker::add(RunPlan plan, const Episodes& episodes, double gain) {
+void PlanShrinker::add(RunPlan plan, const Episodes& episodes, double gain) {
   const double worth = gain / static_cast<double>(episodes.size() + 1);
   const std::string outline = outline_of(plan);
   for (auto& [number, known] : candidates_)
@@ -159,7 +159,7 @@ void Shrinker::add(RunPlan plan, const Episodes& episodes, double gain) {
 
 // With the same seed and leader, the faults hit the same nodes. The lead-in also stands in for the
 // writes of the rounds that were dropped, and its length varies the timing.
-RunPlan Shrinker::varied(const Candidate& candidate) const {
+RunPlan PlanShrinker::varied(const Candidate& candidate) const {
   const auto attempt = static_cast<std::int64_t>(candidate.rate.tries);
   RunPlan plan = candidate.plan;
   if (!setting_.is_deterministic) return plan;
@@ -179,7 +179,7 @@ RunPlan Shrinker::varied(const Candidate& candidate) const {
   return plan;
 }
 
-std::optional<Proposal> Shrinker::next() {
+std::optional<Proposal> PlanShrinker::next() {
   // A pass says more in the lab, where a bug that is found at all is seldom rare.
   const auto priority = [&](const std::pair<const std::size_t, Candidate>& entry) {
     const Candidate& it = entry.second;
@@ -197,7 +197,7 @@ std::optional<Proposal> Shrinker::next() {
   return proposal;
 }
 
-void Shrinker::see(std::size_t number, const Trial& trial) {
+void PlanShrinker::see(std::size_t number, const Trial& trial) {
   // Another violation may have ended the run before the wanted one could show.
   if (trial.outcome == Trial::Outcome::other && (accepted_.empty() || !setting_.is_deterministic))
     fails_fast_ = false;

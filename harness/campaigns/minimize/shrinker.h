@@ -23,14 +23,14 @@ struct TrialSetting {
 };
 
 // Proposes smaller plans that may fail in the same way. Several may be tried at once.
-class Shrinker {
+class PlanShrinker {
  public:
   struct Step {
     FailedPlan failure{};
     Rate rate{};  // Up to its acceptance, so too high.
   };
 
-  Shrinker(FailedPlan first, TrialSetting setting);
+  PlanShrinker(FailedPlan first, TrialSetting setting);
 
   std::optional<Proposal> next();  // Nothing once each candidate has had its runs.
   void see(std::size_t number, const Trial& trial);
