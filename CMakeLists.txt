@@ -57,6 +57,7 @@ find_package(ZLIB REQUIRED)
 find_package(OpenSSL REQUIRED)
 find_package(LibArchive REQUIRED)
 include_directories(${PROJECT_SOURCE_DIR})
+include(harness/util/moved_headers.cmake)
 include(harness/util/targets.cmake)
 
 add_subdirectory(harness)

@@ -12,7 +12,7 @@
 #include "checkers/explain/explain.h"
 #include "checkers/watch_writes.h"
 #include "harness/error.h"
-#include "harness/flood_keys.h"
+#include "harness/fault_state/flood_keys.h"
 
 namespace clew {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "harness/diagnoses.h"
+#include "harness/records/diagnoses.h"
 #include "harness/util/text.h"
 
 namespace clew {

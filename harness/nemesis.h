@@ -9,14 +9,14 @@
 #include <vector>
 
 #include "harness/cluster.h"
-#include "harness/downs.h"
 #include "harness/fault_effects.h"
 #include "harness/fault_record.h"
+#include "harness/fault_state/downs.h"
+#include "harness/fault_state/sleeps.h"
 #include "harness/op.h"
 #include "harness/options.h"
 #include "harness/registry.h"
 #include "harness/rng.h"
-#include "harness/sleeps.h"
 #include "harness/system.h"
 #include "harness/value.h"
 

@@ -3,9 +3,9 @@
 #include <string>
 #include <variant>
 
+#include "harness/fault_state/round_step.h"
 #include "harness/op.h"
-#include "harness/round_step.h"
-#include "harness/server_exit.h"
+#include "harness/records/server_exit.h"
 
 namespace clew {
 

@@ -1,11 +1,11 @@
 // Plug-ins written for 0.1 and 0.2 state each fact through an interface of its own.
 
-#include "harness/absent_learner.h"
-#include "harness/coordinator.h"
-#include "harness/edge_cases.h"
-#include "harness/leadership_transfer.h"
-#include "harness/log_retention.h"
-#include "harness/routine_values.h"
+#include "harness/capabilities/absent_learner.h"
+#include "harness/capabilities/coordinator.h"
+#include "harness/capabilities/edge_cases.h"
+#include "harness/capabilities/leadership_transfer.h"
+#include "harness/capabilities/log_retention.h"
+#include "harness/capabilities/routine_values.h"
 #include "harness/system.h"
 
 namespace clew {

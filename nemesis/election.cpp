@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <thread>
 
+#include "harness/capabilities/leadership_transfer.h"
 #include "harness/error.h"
-#include "harness/leadership_transfer.h"
 #include "harness/util/polling.h"
 #include "nemesis/members.h"
 #include "nemesis/shapes.h"

@@ -7,7 +7,7 @@
 #include <thread>
 #include <utility>
 
-#include "harness/absent_learner.h"
+#include "harness/capabilities/absent_learner.h"
 #include "harness/error.h"
 #include "nemesis/servers.h"
 #include "nemesis/targets.h"

@@ -27,7 +27,7 @@ struct Layer {
   std::vector<std::string> stands_on{};
 };
 const std::vector<Layer> layers{
-    {{"harness", "harness/util"}},
+    {{"harness", "harness/capabilities", "harness/fault_state", "harness/records", "harness/util"}},
     {{"harness/io"}, {"harness"}},
     // No socket, process or run folder is behind a verdict.
     {{"checkers"}, {"harness/io"}},
@@ -102,18 +102,27 @@ TEST(Tidy, NoTwoHeadersDefineTypesOfOneName) {
 
 TEST(Tidy, IncludesPointOneWay) {
   static const std::regex include(R"re(^#include "([a-z]+/.*\.h)")re");
-  static const std::regex of_one_check("harness/checks/.*/.*");
+  static const std::regex of_one_check("(harness/checks/[^/]+/).*");
   for (const fs::path& file : sources()) {
     const std::string name = fs::relative(file, root).generic_string();
     for (const std::string& line : lines_of(file)) {
       std::smatch match;
       if (!std::regex_search(line, match, include)) continue;
       EXPECT_TRUE(may_include(layer_of(name), layer_of(match.str(1)))) << name << ": " << line;
-      EXPECT_TRUE(!std::regex_match(match.str(1), of_one_check) ||
-                  std::regex_match(name, of_one_check) || name.starts_with("tests/"))
+      const std::string header = match.str(1);
+      EXPECT_TRUE(!header.starts_with("harness/") || fs::exists(root / header))
+          << name << " uses a former path: " << line;
+      EXPECT_TRUE(!std::regex_match(header, match, of_one_check) ||
+                  name.starts_with(match.str(1)) || name.starts_with("tests/"))
           << name << " names a check: " << line;
     }
   }
+}
+
+TEST(Tidy, PluginsFindMovedHeadersAtTheirFormerPaths) {
+#if !__has_include("harness/downs.h") || !__has_include("harness/needs_by_kind.h")
+  FAIL() << "see harness/util/moved_headers.cmake";
+#endif
 }
 
 TEST(Tidy, HeadersIncludeNeitherJsonNorBoost) {

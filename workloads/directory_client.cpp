@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "harness/key_kinds.h"
+#include "harness/records/key_kinds.h"
 #include "workloads/unusual_keys.h"
 
 namespace clew {

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "harness/client.h"
-#include "harness/key_kinds.h"
+#include "harness/records/key_kinds.h"
 #include "workloads/query_load.h"
 #include "workloads/unusual_values.h"
 

@@ -17,7 +17,7 @@ struct Family {
   std::vector<std::string> needs{};  // Client operations.
   std::vector<Verb> verbs{};         // In the history.
 
-  bool is_edge_case() const;  // See harness/edge_cases.h.
+  bool is_edge_case() const;  // See harness/capabilities/edge_cases.h.
   bool is_supported(const std::vector<std::string>& client_operations) const;
 };
 

@@ -16,7 +16,7 @@
 #include "checkers/models/owner_mutex.h"
 #include "harness/client.h"
 #include "harness/error.h"
-#include "harness/owed_operations.h"
+#include "workloads/owed_operations.h"
 #include "workloads/with_stats.h"
 #include "workloads/workload.h"
 

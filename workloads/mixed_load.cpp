@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <limits>
 
-#include "harness/key_kinds.h"
+#include "harness/records/key_kinds.h"
 #include "workloads/at_each_node.h"
 #include "workloads/unusual_values.h"
 

@@ -5,8 +5,8 @@
 #include <string_view>
 
 #include "checkers/models/directory.h"
-#include "harness/convert_strings.h"
-#include "harness/key_kinds.h"
+#include "harness/records/key_kinds.h"
+#include "harness/systems/convert_strings.h"
 
 namespace clew {
 namespace {

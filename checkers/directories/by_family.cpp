@@ -10,7 +10,7 @@
 #include "checkers/models/cas_register.h"
 #include "checkers/models/counter.h"
 #include "checkers/models/directory.h"
-#include "harness/key_kinds.h"
+#include "harness/records/key_kinds.h"
 
 namespace clew {
 namespace {

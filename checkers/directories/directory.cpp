@@ -37,7 +37,7 @@ const Value& member_of(const Op& op, const char* name) {
 
 const Value::List& list_in(const Op& op, const Value& value, std::size_t least = 0) {
   if (!value.is_list() || value.as_list().size() < least)
-    bad_value(op, "the lists that docs/client-protocol.md describes");
+    bad_value(op, "the lists that docs/reference/client-protocol.md describes");
   return value.as_list();
 }
 

@@ -16,7 +16,7 @@
 #include "checkers/models/arguments.h"
 #include "checkers/models/directory.h"
 #include "checkers/scan.h"
-#include "harness/key_kinds.h"
+#include "harness/records/key_kinds.h"
 
 namespace clew {
 namespace {

@@ -8,7 +8,7 @@
 namespace clew::selection {
 namespace {
 
-constexpr const char* form = "the form that docs/client-protocol.md describes";
+constexpr const char* form = "the form that docs/reference/client-protocol.md describes";
 
 std::int64_t field_of(const Op& op, const Item& item, const std::string& name) {
   if (name == "modified") return item.modified;

@@ -7,8 +7,8 @@
 
 #include "harness/op.h"
 
-// What conditions and read options mean on keys with metadata (docs/client-protocol.md). A value of
-// another form throws a UsageError that names `op`.
+// What conditions and read options mean on keys with metadata (docs/reference/client-protocol.md).
+// A value of another form throws a UsageError that names `op`.
 namespace clew::selection {
 
 struct Item {

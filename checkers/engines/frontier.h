@@ -16,7 +16,7 @@ namespace clew {
 // Reads the calls of one object in time order and keeps every configuration (state, which
 // open calls have taken effect, how many unknown calls were spent) that explains all so
 // far. Judges any model. At the return of a call, configurations are extended just far
-// enough that it has taken effect; then it is forgotten. docs/checker.md says what keeps
+// enough that it has taken effect; then it is forgotten. docs/internals/checker.md says what keeps
 // them few, and why nothing is lost.
 //
 // Push calls in order of their events: open() at the invocation, close() at the return.

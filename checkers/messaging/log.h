@@ -6,7 +6,8 @@
 
 namespace clew {
 
-// Checks append-only logs, as Jepsen's Kafka test does; docs/workloads.md lists the anomalies.
+// Checks append-only logs, as Jepsen's Kafka test does; docs/reference/workloads.md lists the
+// anomalies.
 //   send  value  -> its offset
 //   poll  offset -> [[offset, value], ...]
 // It also reads that test's own notation. There, `allow_unseen` passes records at the end of a log

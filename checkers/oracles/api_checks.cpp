@@ -6,7 +6,7 @@
 #include "checkers/oracles/excuses.h"
 #include "checkers/oracles/scanning_oracle.h"
 #include "checkers/oracles/symptoms.h"
-#include "harness/key_kinds.h"
+#include "harness/records/key_kinds.h"
 
 namespace clew {
 namespace {

@@ -7,8 +7,8 @@
 #include "checkers/oracles/overload.h"
 #include "checkers/oracles/scanning_oracle.h"
 #include "harness/fault_effects.h"
-#include "harness/fault_index.h"
-#include "harness/round_step.h"
+#include "harness/fault_state/fault_index.h"
+#include "harness/fault_state/round_step.h"
 #include "harness/util/nearest.h"
 
 namespace clew {

@@ -9,8 +9,8 @@
 #include "checkers/oracles/overload.h"
 #include "checkers/oracles/scanning_oracle.h"
 #include "harness/fault_effects.h"
-#include "harness/heal_codes.h"
-#include "harness/round_step.h"
+#include "harness/fault_state/heal_codes.h"
+#include "harness/fault_state/round_step.h"
 
 namespace clew {
 namespace {

@@ -5,7 +5,7 @@
 
 #include "checkers/oracles/scanning_oracle.h"
 #include "harness/client.h"
-#include "harness/key_kinds.h"
+#include "harness/records/key_kinds.h"
 
 namespace clew {
 namespace {

@@ -14,7 +14,7 @@
 #include "checkers/oracles/overload.h"
 #include "checkers/oracles/scanning_oracle.h"
 #include "harness/fault_effects.h"
-#include "harness/key_kinds.h"
+#include "harness/records/key_kinds.h"
 
 namespace clew {
 namespace {
@@ -79,7 +79,7 @@ class ExpiryScan final : public EventOracleScan {
     Nanos latest_end{}, last_seen{};
   };
 
-  static constexpr const char* form = "the form that docs/client-protocol.md describes";
+  static constexpr const char* form = "the form that docs/reference/client-protocol.md describes";
   static constexpr Nanos clock_drift = std::chrono::milliseconds(20);
 
   static std::int64_t number_in(const Op& op, const char* name) {

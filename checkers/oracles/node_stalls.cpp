@@ -6,7 +6,7 @@
 #include "checkers/oracles/overload.h"
 #include "checkers/oracles/stall_limit.h"
 #include "harness/fault_effects.h"
-#include "harness/server_exit.h"
+#include "harness/records/server_exit.h"
 
 namespace clew {
 namespace {

@@ -16,7 +16,7 @@
 #include "harness/fault_record.h"
 #include "harness/history.h"
 #include "harness/member_state.h"
-#include "harness/records.h"
+#include "harness/records/records.h"
 #include "harness/registry.h"
 #include "harness/verbs.h"
 

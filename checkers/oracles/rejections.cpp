@@ -6,8 +6,8 @@
 
 #include "checkers/oracles/excuses.h"
 #include "checkers/oracles/scanning_oracle.h"
-#include "harness/key_kinds.h"
-#include "harness/rejection.h"
+#include "harness/records/key_kinds.h"
+#include "harness/records/rejection.h"
 
 namespace clew {
 namespace {

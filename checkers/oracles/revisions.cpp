@@ -5,8 +5,8 @@
 
 #include "checkers/oracles/excuses.h"
 #include "checkers/oracles/scanning_oracle.h"
-#include "harness/key_kinds.h"
-#include "harness/revision.h"
+#include "harness/records/key_kinds.h"
+#include "harness/records/revision.h"
 
 namespace clew {
 namespace {

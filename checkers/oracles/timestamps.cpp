@@ -7,7 +7,7 @@
 
 #include "checkers/oracles/excuses.h"
 #include "checkers/oracles/scanning_oracle.h"
-#include "harness/timestamp_log.h"
+#include "harness/records/timestamp_log.h"
 
 namespace clew {
 namespace {

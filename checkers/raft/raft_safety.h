@@ -7,14 +7,15 @@
 #include <vector>
 
 #include "checkers/raft/voters.h"
-#include "harness/raft_message.h"
+#include "harness/records/raft_message.h"
 
 namespace clew {
 
 // Checks the messages of one Raft group against the rules that make Raft safe, in bounded memory.
 // A broken rule seldom reaches a client: the next leader usually repairs the damage.
 //
-// It needs every message, each before its receiver gets it. docs/raft-messages.md has the rules.
+// It needs every message, each before its receiver gets it. docs/reference/raft-messages.md has the
+// rules.
 class RaftSafety {
  public:
   explicit RaftSafety(bool changes_on_append) : voters_(changes_on_append) {}

@@ -7,7 +7,7 @@
 #include <set>
 #include <utility>
 
-#include "harness/raft_message.h"
+#include "harness/records/raft_message.h"
 
 namespace clew {
 

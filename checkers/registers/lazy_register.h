@@ -20,7 +20,7 @@ namespace clew {
 //
 // Push calls in order of their events: open() at the invocation, close() at the
 // return. A configuration is (value, open calls that took effect, free writes,
-// unknown calls spent). docs/checker.md says why nothing is lost. Where they are
+// unknown calls spent). docs/internals/checker.md says why nothing is lost. Where they are
 // many, the thread pool of the budget shares the work; what is found does not depend on it.
 template <unsigned Words>
 class LazyRegister : public Search<LazyStep<Words>> {

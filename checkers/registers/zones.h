@@ -8,7 +8,7 @@ namespace clew {
 
 // Decides a register whose every written value is unique, in O(n) but for
 // refused cas, which are sorted (Gibbons and Korach 1997, extended to chains of cas
-// and to unknown outcomes; docs/checker.md has the argument).
+// and to unknown outcomes; docs/internals/checker.md has the argument).
 //
 //   not applicable   some value is written twice, or the initial nil is written
 //                    again, or a refused cas does not fit the order that was found

@@ -6,7 +6,8 @@
 
 namespace clew::txn {
 
-// The decision for a certificate, as members of a JSON object. docs/transactions.md has the format.
+// The decision for a certificate, as members of a JSON object. docs/reference/transactions.md has
+// the format.
 std::string evidence_json(const TxnHistory& history, const std::string& level,
                           const Decision& decision);
 

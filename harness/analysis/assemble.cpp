@@ -9,7 +9,7 @@
 #include "checkers/oracles/activity.h"
 #include "checkers/oracles/oracle.h"
 #include "harness/analysis/tally_scan.h"
-#include "harness/round_step.h"
+#include "harness/fault_state/round_step.h"
 #include "harness/util/text.h"
 #include "harness/verbs.h"
 #include "reports/results/fault_shortfall.h"

@@ -6,7 +6,7 @@
 
 #include "harness/analysis/later_reads.h"
 #include "harness/analysis/waive.h"
-#include "harness/diagnoses.h"
+#include "harness/records/diagnoses.h"
 #include "reports/results/findings.h"
 
 namespace clew {

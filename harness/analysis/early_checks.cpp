@@ -5,7 +5,7 @@
 
 #include "checkers/directories/key_history.h"
 #include "harness/error.h"
-#include "harness/key_kinds.h"
+#include "harness/records/key_kinds.h"
 
 namespace clew {
 namespace {

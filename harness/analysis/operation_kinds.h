@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "harness/history.h"
-#include "harness/key_kinds.h"
+#include "harness/records/key_kinds.h"
 
 namespace clew {
 

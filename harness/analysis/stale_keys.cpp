@@ -8,7 +8,7 @@
 #include "checkers/promised.h"
 #include "harness/analysis/assemble.h"
 #include "harness/analysis/later_reads.h"
-#include "harness/diagnoses.h"
+#include "harness/records/diagnoses.h"
 #include "harness/verbs.h"
 
 namespace clew {

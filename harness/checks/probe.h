@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "harness/calibration.h"
 #include "harness/known_issue.h"
 #include "harness/nemesis.h"
+#include "harness/records/calibration.h"
 #include "harness/run_event.h"
 #include "harness/store/phases.h"
 #include "harness/verb.h"

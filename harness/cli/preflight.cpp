@@ -8,6 +8,7 @@
 #include <set>
 #include <sstream>
 
+#include "harness/capabilities/simulated_faults.h"
 #include "harness/cli/options/chosen_system.h"
 #include "harness/cli/remote_access.h"
 #include "harness/error.h"
@@ -15,7 +16,6 @@
 #include "harness/node/disk/fuse_disk.h"
 #include "harness/run/run.h"
 #include "harness/sim/cluster/simulated_cluster.h"
-#include "harness/simulated_faults.h"
 #include "harness/systems/described/has_description.h"
 #include "harness/systems/servers.h"
 #include "harness/util/program_name.h"

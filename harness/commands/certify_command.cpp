@@ -90,7 +90,7 @@ class CertifyCommand final : public Subcommand {
         "The exit code is 0 if every claim that applies was exercised and held or is waived, 1 if "
         "one was "
         "violated, and 2 if one was not tested. With --verify it is 0 if the folder is intact, and "
-        "1 if not. See docs/certify.md.");
+        "1 if not. See docs/guides/certify.md.");
   }
 
   void understand(const OptionSet& options) override {

@@ -104,8 +104,8 @@ class ClientCheckCommand final : public Subcommand {
   void declare(OptionSet& options) override {
     options
         .add("program", &program_, "PROGRAM",
-             "a program that implements docs/client-protocol.md, and its arguments; put -- before "
-             "a program that has options")
+             "a program that implements docs/reference/client-protocol.md, and its arguments; "
+             "put -- before a program that has options")
         .required();
     options.add("--address", &address_, "HOST:PORT",
                 "a running store to write to and read from; without one, only mock stores are "

@@ -418,7 +418,8 @@ class TestAllCommand final : public Subcommand {
   static constexpr int rank = 3;
 
   void declare(OptionSet& options) override {
-    options.add("file", &all_.file, "FILE", "the matrix, a TOML file; see docs/ci.md").required();
+    options.add("file", &all_.file, "FILE", "the matrix, a TOML file; see docs/guides/ci.md")
+        .required();
     options.add("--shard", &all_.shard, "I/N",
                 "run shard I of N, such as 2/5; the split is deterministic. auto takes both "
                 "numbers from the scheduler, auto/5 only the first");

@@ -61,7 +61,8 @@ class TestCommand final : public Subcommand, public TestArguments {
     options.add("--nemesis-interval", &nemesis_interval_, "DURATION",
                 "mean time between two faults of one kind");
     options
-        .add("--schedule", &schedule, "FILE", "a TOML file with the faults; see docs/schedules.md")
+        .add("--schedule", &schedule, "FILE",
+             "a TOML file with the faults; see docs/reference/schedules.md")
         .excludes("--nemesis");
     options.flag("--dry-run", dry_run_, "print the fault schedule and start no server");
     options.group();

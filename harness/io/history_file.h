@@ -10,7 +10,7 @@
 
 namespace clew {
 
-// history.jsonl: one event a line, as docs/histories.md describes it:
+// history.jsonl: one event a line, as docs/guides/histories.md describes it:
 //   {"index":0,"time":1203841,"process":3,"type":"invoke","f":"write","key":"k7","value":41,"node":"n2"}
 // `process` is a number or "nemesis"; `key`, `node`, `error` and `revision` are
 // left out when empty; `value` is always there. Times are integer nanoseconds.

@@ -4,7 +4,7 @@
 #include <tuple>
 #include <utility>
 
-#include "harness/key_kinds.h"
+#include "harness/records/key_kinds.h"
 #include "harness/util/huge_pages.h"
 
 namespace clew {

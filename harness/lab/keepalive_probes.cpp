@@ -5,7 +5,7 @@
 
 #include <cstdint>
 
-#include "harness/keepalives.h"
+#include "harness/capabilities/keepalives.h"
 #include "harness/lab/tcp_segment.h"
 #include "harness/lab/tcp_sockets.h"
 

@@ -5,6 +5,7 @@
 #include <cerrno>
 #include <csignal>
 
+#include "harness/capabilities/simulated_faults.h"
 #include "harness/error.h"
 #include "harness/lab/keepalive_probes.h"
 #include "harness/lab/mounts.h"
@@ -13,7 +14,6 @@
 #include "harness/net/dial.h"
 #include "harness/node/clock/clock_look.h"
 #include "harness/node/disk/fuse_disk.h"
-#include "harness/simulated_faults.h"
 #include "harness/util/check.h"
 #include "harness/util/program_name.h"
 

@@ -8,12 +8,12 @@
 #include <string>
 #include <vector>
 
-#include "harness/absent_learner.h"
+#include "harness/capabilities/absent_learner.h"
+#include "harness/capabilities/keepalives.h"
+#include "harness/capabilities/machine_model.h"
 #include "harness/cluster.h"
-#include "harness/keepalives.h"
 #include "harness/lab/port.h"
 #include "harness/lab/switch.h"
-#include "harness/machine_model.h"
 #include "harness/node/local_machine.h"
 
 namespace clew {

@@ -11,7 +11,7 @@
 #include <thread>
 #include <vector>
 
-#include "harness/connection_reset.h"
+#include "harness/capabilities/connection_reset.h"
 #include "harness/lab/capture.h"
 #include "harness/lab/forgotten_connections.h"
 #include "harness/lab/retransmissions.h"

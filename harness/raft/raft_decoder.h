@@ -8,7 +8,7 @@
 #include <string_view>
 
 #include "harness/lab/tcp_streams.h"
-#include "harness/raft_message.h"
+#include "harness/records/raft_message.h"
 
 namespace clew {
 

@@ -7,7 +7,7 @@
 #include <unordered_set>
 #include <vector>
 
-#include "harness/key_kinds.h"
+#include "harness/records/key_kinds.h"
 
 namespace clew {
 namespace {

@@ -5,8 +5,8 @@
 #include <optional>
 #include <vector>
 
-#include "harness/calibration.h"
 #include "harness/generator.h"
+#include "harness/records/calibration.h"
 #include "harness/run/load_bursts.h"
 #include "harness/verb.h"
 

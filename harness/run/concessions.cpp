@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
+#include "harness/capabilities/machine_model.h"
 #include "harness/disk.h"
 #include "harness/fault_effects.h"
-#include "harness/machine_model.h"
 
 namespace clew {
 

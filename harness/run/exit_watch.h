@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "harness/cluster.h"
-#include "harness/server_exit.h"
+#include "harness/records/server_exit.h"
 
 namespace clew {
 

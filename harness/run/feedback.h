@@ -2,8 +2,8 @@
 
 #include <optional>
 
-#include "harness/calibration_round.h"
 #include "harness/checks/probe.h"
+#include "harness/fault_state/calibration_round.h"
 #include "harness/run/calibrator.h"
 #include "harness/run/load_relief.h"
 #include "harness/run/load_tuner.h"

@@ -2,8 +2,8 @@
 
 #include <utility>
 
+#include "harness/capabilities/keepalives.h"
 #include "harness/error.h"
-#include "harness/keepalives.h"
 
 namespace clew {
 

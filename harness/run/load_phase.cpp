@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <thread>
 
-#include "harness/owed_operations.h"
 #include "nemesis/progress_wait.h"
+#include "workloads/owed_operations.h"
 
 namespace clew {
 namespace {

@@ -8,10 +8,10 @@
 #include <string>
 #include <vector>
 
-#include "harness/fitted_load.h"
 #include "harness/generator.h"
 #include "harness/run/baseline.h"
 #include "harness/run/spec.h"
+#include "harness/store/fitted_load.h"
 
 namespace clew {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "harness/edge_cases.h"
+#include "harness/capabilities/edge_cases.h"
 #include "harness/error.h"
 #include "harness/footprint.h"
 #include "harness/systems/described/described_system.h"

@@ -8,11 +8,11 @@
 #include <optional>
 #include <utility>
 
+#include "harness/capabilities/routine_values.h"
 #include "harness/checks/check.h"
 #include "harness/error.h"
 #include "harness/io/atomic_file.h"
 #include "harness/nemesis.h"
-#include "harness/routine_values.h"
 #include "harness/run/baseline.h"
 #include "harness/run/bounded_stream.h"
 #include "harness/run/clean_up.h"

@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <iterator>
 
+#include "harness/capabilities/simulated_faults.h"
 #include "harness/fault_effects.h"
 #include "harness/run/scenario_limits.h"
 #include "harness/run/server_settings.h"
-#include "harness/simulated_faults.h"
 #include "harness/systems/described/described_system.h"
 #include "harness/systems/servers.h"
 #include "harness/util/nearest.h"

@@ -2,12 +2,12 @@
 
 #include <algorithm>
 
+#include "harness/capabilities/simulated_faults.h"
 #include "harness/checks/check.h"
 #include "harness/fault_effects.h"
 #include "harness/run/operations.h"
 #include "harness/run/run_schedule.h"
 #include "harness/run/server_settings.h"
-#include "harness/simulated_faults.h"
 #include "harness/util/nearest.h"
 #include "harness/util/text.h"
 #include "nemesis/schedule/schedule.h"

@@ -7,12 +7,12 @@
 #include <string_view>
 #include <vector>
 
-#include "harness/calibration.h"
 #include "harness/cluster.h"
 #include "harness/fault_record.h"
-#include "harness/fitted_load.h"
 #include "harness/known_issue.h"
 #include "harness/options.h"
+#include "harness/records/calibration.h"
+#include "harness/store/fitted_load.h"
 #include "harness/system.h"
 
 namespace clew {

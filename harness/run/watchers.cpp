@@ -1,8 +1,8 @@
 #include "harness/run/watchers.h"
 
-#include "harness/alarm_match.h"
 #include "harness/run/cpu_wait_watch.h"
 #include "harness/store/run_journals.h"
+#include "harness/systems/alarm_match.h"
 
 namespace clew {
 

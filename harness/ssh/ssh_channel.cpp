@@ -64,7 +64,7 @@ std::string agent_program(const std::string& machine) {
   for (int up = 0; up < 4; ++up, folder = folder.parent_path())
     if (fs::exists(folder / name)) return read_file(folder / name);
   throw EnvironmentError("its processor is " + machine + ", and there is no " +
-                         (here / name).string() + " yet; docs/ssh.md says how to build it");
+                         (here / name).string() + " yet; docs/guides/ssh.md says how to build it");
 }
 
 // libssh writes to sockets whose other end may be gone. Of the calling thread.

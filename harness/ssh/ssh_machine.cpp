@@ -6,9 +6,9 @@
 #include <array>
 #include <fstream>
 
+#include "harness/capabilities/simulated_faults.h"
 #include "harness/error.h"
 #include "harness/node/disk/fuse_disk.h"
-#include "harness/simulated_faults.h"
 #include "harness/util/text.h"
 
 namespace clew {

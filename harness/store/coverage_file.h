@@ -3,9 +3,9 @@
 #include <filesystem>
 #include <optional>
 
-#include "harness/calibration.h"
 #include "harness/coverage.h"
-#include "harness/fitted_load.h"
+#include "harness/records/calibration.h"
+#include "harness/store/fitted_load.h"
 
 namespace clew {
 

@@ -8,7 +8,7 @@
 
 #include "harness/io/json_fields.h"
 #include "harness/io/json_lines.h"
-#include "harness/records.h"
+#include "harness/records/records.h"
 
 namespace clew {
 

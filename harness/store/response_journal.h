@@ -7,8 +7,8 @@
 #include <string>
 
 #include "harness/op.h"
-#include "harness/raw_response.h"
 #include "harness/store/journal.h"
+#include "harness/store/raw_response.h"
 #include "harness/util/fd.h"
 
 namespace clew {

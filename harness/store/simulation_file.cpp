@@ -157,7 +157,7 @@ std::string likely_cause(const SimulationRecord& first, const SimulationRecord& 
   for (const auto& [path, sum] : again.inputs)
     if (!sums.contains(path_for_guests(again, path))) return "only this run has read " + path;
   return "no file that both read has changed; a schedule, an environment variable, the names in a "
-         "folder, or something that is not simulated may differ (docs/simulator.md)";
+         "folder, or something that is not simulated may differ (docs/guides/simulator.md)";
 }
 
 }  // namespace

@@ -114,8 +114,9 @@ void throw_if_access_denied(Cluster& cluster, const Node& node, const std::strin
   if (const std::size_t at = line.find(tls_failed); at != std::string::npos)
     throw EnvironmentError(where + ": " + line.substr(at));
   if (is_denial(line))
-    throw EnvironmentError(where + " denies access: " + line +
-                           "; check the credentials and their permissions, see docs/existing.md");
+    throw EnvironmentError(
+        where + " denies access: " + line +
+        "; check the credentials and their permissions, see docs/guides/existing.md");
   if (access != nullptr && !access->tls && access->speaks_http && may_be_missing_tls(line) &&
       expects_tls(*existing, node))
     throw EnvironmentError(where + " expects TLS; give --tls, or --tls-ca with its CA");

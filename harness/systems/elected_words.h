@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "harness/alarm_match.h"
+#include "harness/systems/alarm_match.h"
 #include "harness/util/text.h"
 
 namespace clew {

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "harness/error.h"
-#include "harness/round_step.h"
+#include "harness/fault_state/round_step.h"
 #include "nemesis/targets.h"
 
 namespace clew {

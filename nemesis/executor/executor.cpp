@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "harness/error.h"
-#include "harness/round_step.h"
+#include "harness/fault_state/round_step.h"
 #include "harness/util/polling.h"
 #include "harness/util/text.h"
 #include "nemesis/progress_wait.h"

@@ -8,8 +8,8 @@
 #include <utility>
 #include <vector>
 
+#include "harness/capabilities/log_announcements.h"
 #include "harness/clock.h"
-#include "harness/log_announcements.h"
 #include "harness/util/polling.h"
 #include "harness/util/priority.h"
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "harness/round_step.h"
+#include "harness/fault_state/round_step.h"
 #include "harness/util/polling.h"
 #include "harness/util/priority.h"
 

@@ -4,7 +4,7 @@
 // something else. The learner stays after the heal: the checks between rounds then show a node that
 // has lost it, or that counts it as a voter.
 
-#include "harness/absent_learner.h"
+#include "harness/capabilities/absent_learner.h"
 
 #include <array>
 #include <thread>

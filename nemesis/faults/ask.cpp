@@ -11,8 +11,8 @@
 #include <thread>
 
 #include "harness/error.h"
-#include "harness/key_kinds.h"
 #include "harness/nemesis.h"
+#include "harness/records/key_kinds.h"
 #include "nemesis/targets.h"
 
 namespace clew {

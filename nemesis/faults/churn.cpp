@@ -8,7 +8,7 @@
 #include <thread>
 
 #include "harness/error.h"
-#include "harness/flood_keys.h"
+#include "harness/fault_state/flood_keys.h"
 #include "harness/nemesis.h"
 #include "harness/util/nearest.h"
 #include "nemesis/targets.h"

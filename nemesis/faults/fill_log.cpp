@@ -8,7 +8,7 @@
 #include <atomic>
 #include <thread>
 
-#include "harness/flood_keys.h"
+#include "harness/fault_state/flood_keys.h"
 #include "harness/nemesis.h"
 #include "harness/systems/large_value.h"
 #include "harness/util/nearest.h"

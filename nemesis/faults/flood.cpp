@@ -7,7 +7,7 @@
 #include <thread>
 
 #include "harness/error.h"
-#include "harness/flood_keys.h"
+#include "harness/fault_state/flood_keys.h"
 #include "harness/nemesis.h"
 #include "harness/systems/large_value.h"
 #include "harness/util/nearest.h"

@@ -17,7 +17,7 @@
 #include <thread>
 
 #include "harness/error.h"
-#include "harness/heal_codes.h"
+#include "harness/fault_state/heal_codes.h"
 #include "harness/nemesis.h"
 #include "nemesis/members.h"
 #include "nemesis/parameters.h"

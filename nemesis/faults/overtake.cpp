@@ -5,7 +5,7 @@
 
 #include <array>
 
-#include "harness/connection_reset.h"
+#include "harness/capabilities/connection_reset.h"
 #include "harness/error.h"
 #include "harness/nemesis.h"
 #include "nemesis/parameters.h"

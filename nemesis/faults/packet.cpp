@@ -15,8 +15,8 @@
 #include <cmath>
 
 #include "harness/error.h"
-#include "harness/needs_by_kind.h"
 #include "harness/nemesis.h"
+#include "nemesis/needs_by_kind.h"
 #include "nemesis/parameters.h"
 #include "nemesis/targets.h"
 #include "nemesis/traffic.h"

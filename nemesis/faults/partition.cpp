@@ -12,7 +12,7 @@
 #include <cstdint>
 #include <thread>
 
-#include "harness/connection_reset.h"
+#include "harness/capabilities/connection_reset.h"
 #include "harness/error.h"
 #include "harness/nemesis.h"
 #include "nemesis/parameters.h"

@@ -12,8 +12,8 @@
 
 #include <array>
 
+#include "harness/capabilities/machine_model.h"
 #include "harness/error.h"
-#include "harness/machine_model.h"
 #include "harness/nemesis.h"
 #include "nemesis/servers.h"
 #include "nemesis/targets.h"

@@ -5,9 +5,9 @@
 
 #include <array>
 
+#include "harness/capabilities/simulated_faults.h"
 #include "harness/error.h"
 #include "harness/nemesis.h"
-#include "harness/simulated_faults.h"
 #include "nemesis/targets.h"
 
 namespace clew {

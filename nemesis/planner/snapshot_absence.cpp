@@ -4,7 +4,7 @@
 
 #include "harness/error.h"
 #include "harness/fault_effects.h"
-#include "harness/round_step.h"
+#include "harness/fault_state/round_step.h"
 
 namespace clew {
 namespace {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <map>
 
-#include "harness/round_step.h"
+#include "harness/fault_state/round_step.h"
 
 namespace clew {
 

@@ -4,9 +4,9 @@
 
 #include "harness/defaults.h"
 #include "harness/error.h"
-#include "harness/needs_by_kind.h"
 #include "harness/util/nearest.h"
 #include "harness/util/text.h"
+#include "nemesis/needs_by_kind.h"
 #include "nemesis/schedule/situations.h"
 #include "nemesis/targets.h"
 

@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "harness/fault_record.h"
-#include "harness/round_step.h"
+#include "harness/fault_state/round_step.h"
 #include "nemesis/schedule/schedule_file.h"
 
 namespace clew {

@@ -9,7 +9,7 @@
 
 namespace clew {
 
-// A schedule as people write it, TOML; docs/schedules.md describes it with examples:
+// A schedule as people write it, TOML; docs/reference/schedules.md describes it with examples:
 //
 //   [[fault]]
 //   id = "cut"                       # default: the fault and a number, "partition#1"

@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "checkers/linearizability/merged_verdict.h"
-#include "harness/round_step.h"
+#include "harness/fault_state/round_step.h"
 #include "harness/util/text.h"
 #include "reports/html/html.h"
 #include "reports/html/svg.h"

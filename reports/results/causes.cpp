@@ -5,7 +5,7 @@
 #include <set>
 
 #include "checkers/oracles/oracle.h"
-#include "harness/diagnoses.h"
+#include "harness/records/diagnoses.h"
 #include "reports/results/fingerprint.h"
 #include "reports/results/waivers.h"
 

@@ -5,9 +5,9 @@
 
 #include "checkers/oracles/excuses.h"
 #include "checkers/oracles/oracle.h"
-#include "harness/calibration_round.h"
 #include "harness/fault_effects.h"
-#include "harness/round_step.h"
+#include "harness/fault_state/calibration_round.h"
+#include "harness/fault_state/round_step.h"
 #include "harness/util/text.h"
 #include "reports/wording.h"
 

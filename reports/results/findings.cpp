@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "harness/fault_effects.h"
-#include "harness/round_step.h"
+#include "harness/fault_state/round_step.h"
 #include "harness/util/text.h"
 #include "reports/results/reigns.h"
 #include "reports/results/story.h"

@@ -5,8 +5,8 @@
 #include <set>
 
 #include "checkers/oracles/oracle.h"
-#include "harness/diagnoses.h"
 #include "harness/fault_effects.h"
+#include "harness/records/diagnoses.h"
 #include "reports/results/causes.h"
 #include "reports/results/gates.h"
 #include "reports/results/story.h"

@@ -6,7 +6,7 @@
 #include <unordered_map>
 
 #include "harness/fault_effects.h"
-#include "harness/fault_index.h"
+#include "harness/fault_state/fault_index.h"
 #include "reports/wording.h"
 
 namespace clew {

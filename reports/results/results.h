@@ -8,11 +8,11 @@
 #include <vector>
 
 #include "checkers/verdict.h"
-#include "harness/calibration.h"
 #include "harness/coverage.h"
 #include "harness/fault_record.h"
 #include "harness/known_issue.h"
 #include "harness/promise.h"
+#include "harness/records/calibration.h"
 #include "harness/verb.h"
 #include "reports/results/finding.h"
 

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <tuple>
 
-#include "harness/diagnoses.h"
 #include "harness/fault_effects.h"
+#include "harness/records/diagnoses.h"
 #include "harness/util/nearest.h"
 
 namespace clew {

@@ -5,7 +5,7 @@
 #include <ctime>
 
 #include "checkers/oracles/oracle.h"
-#include "harness/diagnoses.h"
+#include "harness/records/diagnoses.h"
 #include "harness/util/nearest.h"
 #include "harness/util/text.h"
 #include "harness/value.h"

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Runs each published bug and its cure, one at a time, and prints a row of the table in docs/measurements.md.
+"""Runs each published bug and its cure, one at a time, and prints a table row for each.
 
 Exits with 1 unless each shows often enough within two minutes, and each cure passes twice. With --cluster sim a
 bug must show for one of the seeds that clew tries, a second run must be identical, and the cure must pass that seed.

@@ -1,5 +1,5 @@
 // How the cost of judging one register grows with clients, values, unknown outcomes and
-// length: the table and the plot in docs/measurements.md.  clew_growth [--svg FILE]
+// length: a table and a plot.  clew_growth [--svg FILE]
 
 #include <malloc.h>
 

@@ -1,5 +1,5 @@
 // A client program that answers each operation at once and asks no store: what is left of an
-// operation's time is clew's own. See docs/client-protocol.md.
+// operation's time is clew's own. See docs/reference/client-protocol.md.
 
 #include <cstdio>
 #include <cstdlib>

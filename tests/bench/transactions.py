@@ -3,7 +3,7 @@
 
     tests/bench/transactions.py [REGEX] [--seeds 1 2 3] [--tiup FOLDER]
 
-Prints the rows of the table in docs/measurements.md that match REGEX. The rows of tidb-cluster need
+Prints the rows below that match REGEX. The rows of tidb-cluster need
 the folder that tests/subjects/tidb/build fills. A run that ends otherwise than it should keeps its folder.
 
 Exit code: 1 if a level was not kept, or an anomaly was found with no seed.

@@ -122,7 +122,7 @@ TEST(Models, TheExampleOfTheReadmeIsAModel) {
   const std::string header = read_file(folder + "/tests/checkers/models/high_water.h");
   const auto begin = header.find("struct HighWater {");
   const std::string model = header.substr(begin, header.find("\n};\n", begin) + 4 - begin);
-  EXPECT_NE(read_file(folder + "/docs/extending.md").find(model), std::string::npos)
+  EXPECT_NE(read_file(folder + "/docs/internals/extending.md").find(model), std::string::npos)
       << "docs/internals/extending.md should hold:\n"
       << model;
 }

@@ -9,7 +9,7 @@
 #include "harness/campaigns/explore/schedules.h"
 #include "harness/campaigns/minimize/shrinker.h"
 #include "harness/fault_effects.h"
-#include "harness/round_step.h"
+#include "harness/fault_state/round_step.h"
 #include "nemesis/schedule/named_rounds.h"
 #include "nemesis/schedule/scenarios.h"
 #include "nemesis/schedule/schedule_file.h"

@@ -1,5 +1,5 @@
 // Bugs that Debian's etcd really has, found by the runs that the documentation
-// names (docs/systems.md). Skipped where there is no lab or no such etcd.
+// names (docs/reference/systems.md). Skipped where there is no lab or no such etcd.
 
 #include <gtest/gtest.h>
 

@@ -11,7 +11,7 @@
 #include "checkers/directories/by_family.h"
 #include "checkers/directories/key_history.h"
 #include "checkers/directories/nested_transaction.h"
-#include "harness/edge_cases.h"
+#include "harness/capabilities/edge_cases.h"
 #include "harness/error.h"
 #include "tests/workloads/operations_run.h"
 #include "tests/workloads/simulated_store.h"

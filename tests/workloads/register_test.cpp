@@ -4,8 +4,8 @@
 #include <map>
 #include <set>
 
+#include "harness/capabilities/routine_values.h"
 #include "harness/error.h"
-#include "harness/routine_values.h"
 #include "harness/systems/large_value.h"
 #include "tests/support/played.h"
 #include "workloads/at_each_node.h"

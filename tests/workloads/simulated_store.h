@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "harness/client.h"
-#include "harness/key_kinds.h"
+#include "harness/records/key_kinds.h"
 
 namespace clew::testing {
 

@@ -45,7 +45,7 @@ class BugTable {
            const std::string& name)
       : file_(file), name_(name), table_(parent[key].as_table()) {
     if (table_ == nullptr)
-      throw UsageError(file + ": the table " + name + " is missing; see docs/bugs.md");
+      throw UsageError(file + ": the table " + name + " is missing; see docs/reference/bugs.md");
   }
 
   const toml::table& table() const { return *table_; }

@@ -11,7 +11,7 @@ namespace clew {
 
 inline constexpr const char* bug_file_name = "bug.toml";  // In the folder of a run.
 
-// The [bug] table of a file; docs/bugs.md describes the format.
+// The [bug] table of a file; docs/reference/bugs.md describes the format.
 struct PublishedBug {
   struct Setup {
     std::string system{};                // As for `clew test`: "etcd@3.5.1".

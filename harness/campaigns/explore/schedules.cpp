@@ -4,7 +4,7 @@
 
 #include "harness/campaigns/explore/tuning.h"
 #include "harness/fault_effects.h"
-#include "harness/round_step.h"
+#include "harness/fault_state/round_step.h"
 #include "harness/util/text.h"
 #include "nemesis/schedule/named_rounds.h"
 

@@ -4,7 +4,7 @@
 #include <map>
 #include <set>
 
-#include "harness/round_step.h"
+#include "harness/fault_state/round_step.h"
 #include "harness/util/nearest.h"
 #include "harness/util/text.h"
 #include "nemesis/schedule/named_rounds.h"

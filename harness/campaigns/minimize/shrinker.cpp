@@ -4,7 +4,7 @@
 #include <cmath>
 
 #include "harness/fault_effects.h"
-#include "harness/round_step.h"
+#include "harness/fault_state/round_step.h"
 #include "harness/util/nearest.h"
 
 namespace clew {

@@ -3,11 +3,11 @@
 #include <algorithm>
 
 #include "checkers/oracles/excuses.h"
-#include "harness/alarm_match.h"
 #include "harness/error.h"
 #include "harness/fault_effects.h"
+#include "harness/records/server_exit.h"
 #include "harness/secrets/redact.h"
-#include "harness/server_exit.h"
+#include "harness/systems/alarm_match.h"
 #include "harness/util/nearest.h"
 #include "harness/util/text.h"
 

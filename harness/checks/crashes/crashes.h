@@ -4,7 +4,7 @@
 
 #include "checkers/verdict.h"
 #include "harness/fault_record.h"
-#include "harness/server_exit.h"
+#include "harness/records/server_exit.h"
 
 namespace clew {
 

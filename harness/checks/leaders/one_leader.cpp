@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "checkers/oracles/excuses.h"
-#include "harness/alarm_match.h"
 #include "harness/checks/check.h"
 #include "harness/checks/probe.h"
+#include "harness/systems/alarm_match.h"
 
 namespace clew {
 

@@ -4,7 +4,7 @@
 #include <optional>
 #include <string>
 
-#include "harness/raft_message.h"
+#include "harness/records/raft_message.h"
 #include "harness/store/journal.h"
 
 namespace clew {

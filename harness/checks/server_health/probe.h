@@ -1,9 +1,9 @@
 #pragma once
 
-#include "harness/alarm_match.h"
 #include "harness/checks/probe.h"
 #include "harness/checks/server_health/server_health.h"
 #include "harness/secrets/redact.h"
+#include "harness/systems/alarm_match.h"
 
 namespace clew {
 

@@ -91,7 +91,7 @@ void check_access_options(const TestArguments& test) {
     throw UsageError(tls + ": the client of " + test.system + " does not use clew's TLS");
   if (!token.empty() && (support == nullptr || !support->speaks_http()))
     throw UsageError(token + ": the client of " + test.system +
-                     " sends no token; see docs/existing.md for its login");
+                     " sends no token; see docs/guides/existing.md for its login");
   if (test.access.insecure && !test.access.ca.empty())
     throw UsageError("--tls-insecure: it would ignore --tls-ca; leave out one of the two");
 }

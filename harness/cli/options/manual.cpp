@@ -73,8 +73,7 @@ struct CommandGroup {
 constexpr std::array command_groups{
     CommandGroup{"Describe your store", {"new", "doctor", "list"}},
     CommandGroup{"Find bugs", {"test", "explore", "check"}},
-    CommandGroup{"Understand a finding and verify its fix",
-                 {"minimize", "explain", "replay", "reproduce"}},
+    CommandGroup{"Understand a finding and verify its fix", {"minimize", "replay", "reproduce"}},
     CommandGroup{"Run every night", {"test-all", "collect", "serve", "prune"}},
     CommandGroup{"Certify a release", {"certify"}},
 };

@@ -3,8 +3,8 @@
 #include <string>
 #include <thread>
 
+#include "harness/capabilities/machine_model.h"
 #include "harness/disk.h"
-#include "harness/machine_model.h"
 
 namespace clew {
 

@@ -2,9 +2,9 @@
 
 #include <thread>
 
-#include "harness/keepalives.h"
-#include "harness/log_announcements.h"
-#include "harness/machine_model.h"
+#include "harness/capabilities/keepalives.h"
+#include "harness/capabilities/log_announcements.h"
+#include "harness/capabilities/machine_model.h"
 #include "harness/net/dial.h"
 #include "harness/sim/cluster/bell.h"
 #include "harness/sim/cluster/simulated_machine.h"

@@ -3,7 +3,7 @@
 #include <memory>
 #include <stop_token>
 
-#include "harness/absent_learner.h"
+#include "harness/capabilities/absent_learner.h"
 #include "harness/cluster.h"
 #include "harness/lab/tcp_streams.h"
 

@@ -3,9 +3,9 @@
 #include <map>
 #include <mutex>
 
+#include "harness/capabilities/simulated_faults.h"
 #include "harness/cluster.h"
 #include "harness/node/local_machine.h"
-#include "harness/simulated_faults.h"
 
 namespace clew::sim {
 

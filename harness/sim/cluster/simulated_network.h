@@ -3,9 +3,9 @@
 #include <map>
 #include <mutex>
 
-#include "harness/connection_reset.h"
+#include "harness/capabilities/connection_reset.h"
+#include "harness/capabilities/simulated_faults.h"
 #include "harness/network.h"
-#include "harness/simulated_faults.h"
 
 namespace clew::sim {
 

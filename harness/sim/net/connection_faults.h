@@ -6,8 +6,8 @@
 #include <utility>
 #include <vector>
 
+#include "harness/capabilities/simulated_faults.h"
 #include "harness/sim/net/connection.h"
-#include "harness/simulated_faults.h"
 
 namespace clew::sim {
 

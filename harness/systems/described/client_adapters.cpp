@@ -3,7 +3,7 @@
 #include <functional>
 #include <utility>
 
-#include "harness/convert_strings.h"
+#include "harness/systems/convert_strings.h"
 #include "harness/systems/described/description.h"
 #include "harness/systems/described/node_named.h"
 #include "harness/systems/large_value.h"

@@ -5,9 +5,9 @@
 #include <sstream>
 #include <string_view>
 
-#include "harness/alarm_match.h"
+#include "harness/records/server_exit.h"
 #include "harness/secrets/redact.h"
-#include "harness/server_exit.h"
+#include "harness/systems/alarm_match.h"
 
 namespace clew {
 namespace {

@@ -5,9 +5,9 @@
 #include <chrono>
 
 #include "harness/error.h"
-#include "harness/raw_response.h"
-#include "harness/revision.h"
+#include "harness/records/revision.h"
 #include "harness/secrets/excerpt.h"
+#include "harness/store/raw_response.h"
 #include "harness/systems/described/answer.h"
 #include "harness/systems/described/node_named.h"
 

@@ -194,7 +194,7 @@ struct DescribedIsolation {
   std::map<std::string, std::string> by_value{};  // Of a flag, the value is "".
 };
 
-// A system under test as a TOML file tells it; docs/system-file.md explains the keys.
+// A system under test as a TOML file tells it; docs/reference/system-file.md explains the keys.
 struct Description {
   std::string name{};              // As it is typed: "stores/my.toml".
   std::string title{};             // For people: "my".

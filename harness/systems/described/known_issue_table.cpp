@@ -3,8 +3,8 @@
 #include <sstream>
 #include <vector>
 
-#include "harness/diagnoses.h"
 #include "harness/error.h"
+#include "harness/records/diagnoses.h"
 #include "harness/util/nearest.h"
 
 namespace clew {

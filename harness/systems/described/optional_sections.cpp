@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "harness/edge_cases.h"
+#include "harness/capabilities/edge_cases.h"
 #include "harness/regex.h"
 #include "harness/systems/described/described_verb.h"
 #include "harness/systems/described/node_sections.h"

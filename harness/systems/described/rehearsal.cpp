@@ -5,10 +5,10 @@
 #include <vector>
 
 #include "harness/error.h"
-#include "harness/raw_response.h"
-#include "harness/rejection.h"
-#include "harness/revision.h"
+#include "harness/records/rejection.h"
+#include "harness/records/revision.h"
 #include "harness/store/failed_trial.h"
+#include "harness/store/raw_response.h"
 #include "harness/systems/large_value.h"
 #include "harness/util/polling.h"
 

@@ -4,7 +4,8 @@
 
 namespace clew {
 
-// `check-api` (docs/client-protocol.md). Throws protozero::exception if a response is not etcd's.
+// `check-api` (docs/reference/client-protocol.md). Throws protozero::exception if a response is not
+// etcd's.
 Completion check_etcd_api(const Op& op, const EtcdDirectoryClient::Call& call,
                           const EtcdDirectoryClient::Stream& stream, Deadline deadline);
 

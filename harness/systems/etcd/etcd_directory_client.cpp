@@ -5,8 +5,8 @@
 #include <protozero/pbf_writer.hpp>
 #include <span>
 
-#include "harness/key_kinds.h"
-#include "harness/rejection.h"
+#include "harness/records/key_kinds.h"
+#include "harness/records/rejection.h"
 #include "harness/systems/etcd/etcd_api_checks.h"
 #include "harness/systems/etcd/etcd_expiry.h"
 #include "harness/systems/etcd/etcd_protobuf.h"

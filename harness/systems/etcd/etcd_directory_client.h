@@ -12,7 +12,8 @@
 
 namespace clew {
 
-// The operations on the keys below a prefix (docs/client-protocol.md), each as one gRPC call.
+// The operations on the keys below a prefix (docs/reference/client-protocol.md), each as one gRPC
+// call.
 class EtcdDirectoryClient {
  public:
   using Call =

@@ -2,7 +2,7 @@
 
 #include <array>
 
-#include "harness/alarm_match.h"
+#include "harness/systems/alarm_match.h"
 #include "harness/systems/go_alarms.h"
 
 namespace clew {

@@ -4,7 +4,7 @@
 #include <protozero/pbf_writer.hpp>
 #include <utility>
 
-#include "harness/revision.h"
+#include "harness/records/revision.h"
 #include "harness/systems/etcd/etcd_errors.h"
 
 namespace clew::etcd_protobuf {

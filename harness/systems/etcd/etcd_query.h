@@ -7,7 +7,8 @@
 
 namespace clew {
 
-// A `query` (docs/client-protocol.md) as a TxnRequest whose two branches make the same two reads.
+// A `query` (docs/reference/client-protocol.md) as a TxnRequest whose two branches make the same
+// two reads.
 std::string etcd_query_request(const std::string& prefix, const Value& query, bool serializable);
 // Its result. Throws protozero::exception if that is no TxnResponse with two ranges.
 Value etcd_query_result(const std::string& prefix, std::string_view response);

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """A client for clew, of the small store that comes with it. Change perform() to what yours speaks;
-clew client-check tells what is wrong. The rules are in docs/client-protocol.md."""
+clew client-check tells what is wrong. The rules are in docs/reference/client-protocol.md."""
 import http.client, json, os, select, sys, time
 
 store = None  # The connection.

@@ -5,8 +5,8 @@
 #include <array>
 #include <atomic>
 
+#include "harness/capabilities/leadership_transfer.h"
 #include "harness/error.h"
-#include "harness/leadership_transfer.h"
 #include "harness/net/dial.h"
 #include "harness/node/process.h"
 #include "harness/system.h"

@@ -10,6 +10,7 @@
 
 #include "harness/error.h"
 #include "harness/net/dial.h"
+#include "harness/records/timestamp_log.h"
 #include "harness/system.h"
 #include "harness/systems/go_alarms.h"
 #include "harness/systems/node_http.h"
@@ -17,7 +18,6 @@
 #include "harness/systems/tidb/pd_client.h"
 #include "harness/systems/tidb/tidb_mode.h"
 #include "harness/systems/tidb/tiup.h"
-#include "harness/timestamp_log.h"
 #include "harness/util/text.h"
 
 namespace clew {

@@ -8,7 +8,7 @@
 
 namespace clew {
 
-// A number that clients can only raise. The example of docs/extending.md, word for word.
+// A number that clients can only raise. The example of docs/internals/extending.md, word for word.
 struct HighWater {
   static constexpr std::string_view name = "high-water";
   static constexpr std::string_view summary = "the highest number so far: raise, read; at first 0";

@@ -6,7 +6,7 @@
 
 #include "checkers/oracles/overload.h"
 #include "checkers/oracles/scanning_oracle.h"
-#include "harness/server_exit.h"
+#include "harness/records/server_exit.h"
 #include "tests/support/temporary_folder.h"
 
 namespace clew {

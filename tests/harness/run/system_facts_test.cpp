@@ -1,7 +1,7 @@
 #include <gtest/gtest.h>
 
-#include "harness/coordinator.h"
-#include "harness/log_retention.h"
+#include "harness/capabilities/coordinator.h"
+#include "harness/capabilities/log_retention.h"
 #include "tests/support/sleepers.h"
 
 namespace clew {

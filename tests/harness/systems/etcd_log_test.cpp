@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "harness/alarm_match.h"
+#include "harness/systems/alarm_match.h"
 #include "harness/systems/etcd/etcd_errors.h"
 
 namespace clew {

@@ -8,11 +8,11 @@
 
 #include "checkers/oracles/oracle.h"
 #include "harness/error.h"
+#include "harness/records/timestamp_log.h"
 #include "harness/store/node_files.h"
 #include "harness/systems/described/described_isolation.h"
 #include "harness/systems/described/plain_system.h"
 #include "harness/systems/tidb/tiup.h"
-#include "harness/timestamp_log.h"
 #include "tests/support/plugin.h"
 #include "tests/support/temporary_folder.h"
 

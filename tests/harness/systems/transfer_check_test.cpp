@@ -1,8 +1,8 @@
 #include <gtest/gtest.h>
 
 #include "checkers/oracles/oracle.h"
+#include "harness/capabilities/leadership_transfer.h"
 #include "harness/checks/transfers/probe.h"
-#include "harness/leadership_transfer.h"
 #include "tests/support/loopback_cluster.h"
 #include "tests/support/sleepers.h"
 #include "tests/support/temporary_folder.h"

@@ -1,6 +1,6 @@
 // A row for each fault: how it shows from outside, on a real etcd of five nodes.
 // What is looked at is never what the fault itself looks at. The table is printed,
-// and written to fault-table.md where the test runs; docs/measurements.md shows one.
+// and written to fault-table.md where the test runs.
 
 #include <arpa/inet.h>
 #include <gtest/gtest.h>

@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "harness/raw_response.h"
+#include "harness/store/raw_response.h"
 #include "harness/systems/described/described_client.h"
 #include "harness/systems/described/doctor/doctor.h"
 #include "harness/systems/described/plain_system.h"

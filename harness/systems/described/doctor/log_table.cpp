@@ -5,8 +5,8 @@
 #include <set>
 #include <tuple>
 
-#include "harness/alarm_match.h"
 #include "harness/secrets/excerpt.h"
+#include "harness/systems/alarm_match.h"
 #include "harness/systems/described/doctor/response_fields.h"
 #include "harness/systems/described/doctor/stages.h"
 #include "harness/systems/elected_words.h"

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A client of PostgreSQL for the workloads list-append and rw-register; see docs/client-protocol.md.
+"""A client of PostgreSQL for the workloads list-append and rw-register; see docs/reference/client-protocol.md.
 
     postgres-client.py LEVEL    read-committed, repeatable-read or serializable
 """
