@@ -2,6 +2,7 @@
 #include <cstdio>
 #include <map>
 
+#include "harness/campaigns/bugs/published_bug.h"
 #include "harness/campaigns/bugs/verify_replay.h"
 #include "harness/cli/deliver.h"
 #include "harness/cli/options/quantities.h"
@@ -12,9 +13,11 @@
 #include "harness/cli/subcommand.h"
 #include "harness/cli/test_runs.h"
 #include "harness/error.h"
+#include "harness/io/atomic_file.h"
 #include "harness/io/regular_file.h"
 #include "harness/store/store.h"
 #include "nemesis/executor/journal.h"
+#include "reports/results/causes.h"
 #include "reports/wording.h"
 
 namespace clew {
@@ -200,9 +203,17 @@ class ReplayCommand final : public Subcommand {
       return replay_until(again, dir.path(), need_duration("--stop-at", stop_at_), call.voice);
     again.test_count = count_;
     again.store = store_;
+    for (std::string& word : again.given)  // For the printed command: the first file may be gone.
+      if (again.simulated && word.starts_with("--schedule=")) word = "--schedule=" + again.schedule;
     Replays replays{.recorded = results_in(dir.path())};
     const std::vector<FinishedRun> runs = run_tests(again, call.voice, info.argv);
     for (const FinishedRun& each : runs) replays.runs.push_back(results_in(each.folder));
+    // The replay is now `latest`, and must be as good for verifying a fix.
+    for (std::size_t i = 0; replays.recorded && i < runs.size(); ++i)
+      if (replays.runs[i] && std::filesystem::exists(dir.file(bug_file_name)) &&
+          fail_alike(*replays.recorded, *replays.runs[i]))
+        write_file_atomically(runs[i].folder / bug_file_name,
+                              read_regular_file(dir.file(bug_file_name)));
     const std::string trace = compare_replay(dir.path(), runs.front());
     replays.is_simulated = again.simulated;
     replays.first_is_identical = trace == identical_trace;

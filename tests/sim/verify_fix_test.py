@@ -47,7 +47,9 @@ class Project(Case):
 
 class Replay(Project):
     def test_a_fix_is_verified_on_new_seeds(self):
-        failed = self.failed_run()
+        first = self.failed_run()
+        self.assertIn(f"--schedule={first}/schedule.toml", self.clew("replay", first, code=1))
+        failed = self.latest()
         self.build("'none'")
         self.assertIn("not seen in 4 runs, where the old build failed 12 of 12", self.clew("replay", failed))
         self.assertEqual(self.answer(failed, "--budget=1ms", code=2)["answer"], "cannot-tell")
