@@ -110,5 +110,7 @@ class Simulated(Verdicts, unittest.TestCase):
         self.assertIn("[Errno 110]", self.stored("nodes/n3/log"))
 
     def test_a_cut_that_is_shorter_than_the_timeout_ends_no_connection(self):
-        self.run_server("net", "correct", '{ fault = "partition", target = "n3", at = "2s", lasts = "900ms" }', 9, code=0)
+        # Only a write to n1 sends anything across the cut.
+        self.run_server("net", "correct", '{ fault = "partition", target = "n3", at = "2s", lasts = "900ms" }', 9,
+                        "--rate=150", code=0)
         self.assertNotIn("Errno 110", self.stored("nodes/n1/log") + self.stored("nodes/n3/log"))
