@@ -179,7 +179,17 @@ TEST(Minimize, ARareFailureBecomesLikelyAndIsMeasuredOnNewSeeds) {
   EXPECT_EQ(std::set(seeds.begin(), seeds.end()).size(), seeds.size());
   EXPECT_GT(chance(done.likeliest()), 0.7);
   EXPECT_EQ(done.rate_of_likeliest().rate.hits, 12U);
-  EXPECT_TRUE(done.rate_of_likeliest().faults.contains("kill"));
+  EXPECT_TRUE(done.rate_of_likeliest().faults.contains("elect"));
+}
+
+TEST(Minimize, TheSmallestSimulationIsMeasuredOnNewSeeds) {
+  const Minimizer done = minimized(
+      {cut_then_kill(R"(target = "one", at = "2s", lasts = "1s")"),
+       {.is_deterministic = true, .is_first_known = true},
+       {.rate_of_smallest = true, .regression_test = false}},
+      [](const RunPlan& plan) { return plan.seed == 0 ? 1 : 0; }, 400);
+  EXPECT_EQ(done.rate_of_smallest().hits, 0U);
+  EXPECT_EQ(done.rate_of_smallest().tries, 8U);
 }
 
 TEST(Minimize, ADeadlineDoesNotFavourTheRunsThatFailSooner) {

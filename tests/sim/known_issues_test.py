@@ -77,11 +77,11 @@ class Rates(OneBug):
         traces = {json.loads(it.read_text())["trace"] for it in self.home.glob("store/my-register/2*/simulation.json")}
         self.assertEqual(len(traces), 3)
 
-    def test_a_minimized_run_is_measured_on_other_seeds(self):
+    def test_a_minimized_run_is_measured_and_its_command_fails(self):
         self.play("fatal-1", "--fail-fast", code=1)
         found = json.loads(self.clew("minimize", "latest", "--quiet", "--json").splitlines()[0])
         self.assertEqual((found["faults"], found["measured"]), (1, True))
-        self.assertNotIn("--seed=1", found["command"].split())
+        self.assertEqual((found["tries"], found["clients"]), (8, 1))
         self.clew(*shlex.split(found["command"])[1:], code=1)
 
 
