@@ -66,6 +66,11 @@ class Files(StoreCase):
             self.assertRegex(self.clew(file_with({table: keys}), *RUN, "--dry-run", code=254).stderr,
                              r"my.toml:\d\d: .*" + message)
 
+    def test_a_setting_may_reach_the_server_through_a_variable(self):
+        tables = {"[settings]": "tries = [1, 2]", "[variables]": 'join.others = "--tries={tries}"'}
+        for word, code in ("{join}", 0), ("x", 254):
+            self.clew(file_with(tables | {"[service]": f'command = ["echo", "{word}"]'}), *RUN, "--dry-run", code=code)
+
     def test_a_file_keeps_its_own_names_and_its_secrets(self):
         self.clew(file_with({"[options]": 'first.default = "a:1"\nindex.default = "b"',
                              "[variables]": 'join.others = "--token=hunter22"',

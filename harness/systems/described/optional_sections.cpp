@@ -54,7 +54,12 @@ bool service_uses(const DescribedService& service, const std::string& variable) 
 void need_settings_used(const Description& out, const TomlSection& root) {
   for (const auto& setting : root.members("settings"))
     if (std::ranges::none_of(out.services, [&](const DescribedService& service) {
-          return service_uses(service, setting.first);
+          return service_uses(service, setting.first) ||
+                 std::ranges::any_of(out.variables, [&](const DescribedVariable& it) {
+                   return service_uses(service, it.name) &&
+                          (contains(it.first.names(), setting.first) ||
+                           contains(it.others.names(), setting.first));
+                 });
         }))
       root.fail(*setting.second, "no service uses the setting " + setting.first + ": write {" +
                                      setting.first + "} in its command, files or environment");
