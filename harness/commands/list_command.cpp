@@ -43,8 +43,8 @@ void print_lines(const std::vector<Item>& items, const std::string& indent = "")
 }
 
 // The details of all systems fill several screens.
-void print_catalogue(const std::string& what, const Voice& voice, const std::string& indent = "") {
-  if (what != "systems" || voice.verbose) {
+void print_catalogue(const std::string& what, const std::string& indent = "") {
+  if (what != "systems") {
     print(catalogue(what), indent);
     return;
   }
@@ -131,11 +131,11 @@ class ListCommand final : public Subcommand {
           what_.empty() ? Value::object(std::move(all)) : to_value(catalogue(what_));
       std::printf("%s\n", to_json(shown).c_str());
     } else if (!what_.empty()) {
-      print_catalogue(what_, call.voice);
+      print_catalogue(what_);
     } else {
       for (const std::string& each : catalogues()) {
         std::printf("%s%s\n", each == catalogues().front() ? "" : "\n", each.c_str());
-        print_catalogue(each, call.voice, "  ");
+        print_catalogue(each, "  ");
       }
     }
     return 0;

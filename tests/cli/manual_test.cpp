@@ -68,7 +68,10 @@ TEST(Manual, HelpShowsTheOptionsOfTheChosenSystemAndWorkloadAndNoOthers) {
 }
 
 TEST(Manual, TheListOfSystemsTellsWhatFits) {
-  const std::string systems = testing::clew({"list", "systems", "--verbose"}).out;
+  std::string systems;
+  std::istringstream names(testing::clew({"list", "systems"}).out);
+  for (std::string line; std::getline(names, line) && !line.empty();)
+    systems += testing::clew({"list", "systems", line.substr(0, line.find(' '))}).out;
   EXPECT_TRUE(std::regex_search(systems, std::regex("fits +append, bank, config"))) << systems;
   EXPECT_TRUE(
       std::regex_search(testing::clew({"list", "workloads"}).out, std::regex("fits +etcd")));

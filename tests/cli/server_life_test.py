@@ -79,10 +79,10 @@ class Files(Case):
 
     def test_shipped_systems_are_found_by_name(self):
         self.environment["CLEW_CACHE"] = str(self.home / "cache")
-        listed = self.clew("list", "systems", "--verbose")
+        listed = self.clew("list", "systems")
         self.assertNotIn("cannot be used", listed)
         for name in "kafka", "maelstrom", "mongodb", "postgres", "pysyncobj", "rabbitmq", "redis-cluster":
-            self.assertIn(f"{name}.toml", listed.replace(" ", ""))
+            self.assertIn(f"{name}.toml", self.clew("list", "systems", name).replace(" ", ""))
         self.assertRegex(self.clew("test", "kafka", "--print-config", "--keys=2"), "workload = .log.")
         self.clew("test", "mongodb@8.3.7", "--read-concern=local", "--dry-run")
         self.assertIn("did you mean 'mongodb'", self.clew("test", "mongdb", code=254))
