@@ -89,7 +89,7 @@ void add_log_lines(Scene& scene, const std::vector<LogLine>& lines) {
   std::vector<const LogLine*> taken;
   while (!choices.empty() && taken.size() < most_log_lines) {
     const auto best = std::ranges::min_element(choices, {}, &LineChoice::cost);
-    const LineChoice choice = *best;
+    const LineChoice choice = std::move(*best);
     choices.erase(best);
     discourage_alike(choices, choice);
     taken.push_back(choice.line);
