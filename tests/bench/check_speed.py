@@ -3,11 +3,13 @@
 
 Usage: check_speed.py [--clew PROGRAM] [--operations N] [--rounds N] [--beside PROGRAM FILE... [--kv FILE]]
 
-All histories have 10 clients, and 1 % of the register writes are indeterminate.
+All histories have 10 clients, and 1 % of the writes to registers, logs and queues are indeterminate.
   JSONL, EDN  10 keys in use, which retire after 150 operations; unique values
   one key     reads and writes of five values
   with CAS    the same, and a third of the writes are CAS
   counter     a hundredth as many operations, and a lost increment near the end
+  log         4 logs, whose records are each polled four times; also as EDN, and in the steps of Jepsen's Kafka test
+  queue       4 queues of the workload total-queue
   files, kv   the given register histories, and one of the model kv, by clew and by PROGRAM
 All commands run in turn, and the medians are printed.
 """
@@ -23,6 +25,8 @@ import tempfile
 import time
 from collections.abc import Iterator
 from pathlib import Path
+
+import messaging_histories as messaging
 
 CLIENTS, KEYS, OPERATIONS_PER_KEY = 10, 10, 150
 Value = int | tuple[int, int] | None
@@ -91,6 +95,18 @@ def write_histories(history: Iterator[Event], jsonl: Path, edn: Path = Path(os.d
             )
 
 
+def write_messaging(count: int, folder: str) -> Iterator[tuple[str, list[str]]]:
+    """Yield the name of each row and its arguments."""
+    for name, file, history, options in (
+        ("log", "log.jsonl", messaging.events(messaging.Logs(), count), []),
+        ("log, EDN", "log.edn", messaging.events(messaging.Logs(), count), []),
+        ("log, steps", "steps.edn", messaging.as_steps(messaging.events(messaging.Logs(), count)), []),
+        ("queue", "queue.jsonl", messaging.events(messaging.Queues(), count), ["--workload", "total-queue"]),
+    ):
+        messaging.write(history, Path(folder, file))
+        yield name, [str(Path(folder, file)), *options]
+
+
 def measure(command: list[str], worst_exit_code: int) -> tuple[float, float, float]:
     """Return wall seconds, CPU seconds and peak megabytes."""
     begin = time.monotonic()
@@ -124,6 +140,8 @@ def main() -> None:
         counter = [*check, str(Path(folder, "counter")), "--model", "counter"]
         commands["counter"] = (counter, 1)
         results = json.loads(subprocess.run([*counter, "--json"], capture_output=True, check=False).stdout)
+        for name, arguments in write_messaging(options.operations, folder):
+            commands[name] = ([*check, *arguments], 0)
         if options.kv:
             commands["kv, clew"] = ([*check, options.kv, "--model", "kv"], 1)
             commands["kv, other"] = ([options.beside[0], options.kv], 1)
