@@ -32,17 +32,27 @@ Names names_of(Violation kind) {
   return {};
 }
 
+ShownCall shown_request(const Requests& requests, const Request& request, const std::string& text) {
+  Requests::Buffer buffer;
+  const Exchange exchange = requests.exchange(request.at(), buffer);
+  std::vector<Op> ops{*exchange.invocation};
+  if (exchange.completion != nullptr) ops.push_back(*exchange.completion);
+  ShownCall call = shown_call(History(std::move(ops)), 0, text, request.outcome() != Kind::info);
+  call.client = requests.client(call.process);
+  return call;
+}
+
 // Steps of one transaction become one call.
-void add_calls(Counterexample& shown, const History& history, std::vector<Witness> witnesses) {
-  std::ranges::stable_sort(witnesses, {}, [](const Witness& it) { return it.request.at; });
+void add_calls(Counterexample& shown, const Requests& requests, std::vector<Witness> witnesses) {
+  std::ranges::stable_sort(witnesses, {}, [](const Witness& it) { return it.request.at(); });
   for (std::size_t i = 0; i < witnesses.size(); ++i) {
     const Request& request = witnesses[i].request;
     const std::string text = witnesses[i].text();
-    if (i > 0 && witnesses[i - 1].request.at == request.at) {
+    if (i > 0 && witnesses[i - 1].request.at() == request.at()) {
       if (text != witnesses[i - 1].text()) shown.calls.back().text += "; " + text;
       continue;
     }
-    shown.calls.push_back(shown_call(history, request.at, text, request.outcome() != Kind::info));
+    shown.calls.push_back(shown_request(requests, request, text));
   }
 }
 
@@ -75,8 +85,9 @@ void Anomalies::add(Violation kind, const std::string& what, std::vector<Witness
                        .anomaly = names.anomaly,
                        .sentence = names.title + on_key() + ": " + what + ".",
                        .calls_in_key = calls_};
-  const std::int64_t offending = witnesses.back().request.invocation->index;
-  add_calls(shown, history_, std::move(witnesses));
+  Requests::Buffer buffer;
+  const std::int64_t offending = requests_.invocation(witnesses.back().request.at(), buffer).index;
+  add_calls(shown, requests_, std::move(witnesses));
   for (std::size_t i = 0; i < shown.calls.size(); ++i)
     if (shown.calls[i].index == offending) shown.blocked.push_back({i, names.anomaly});
   found.examples.push_back(std::move(shown));

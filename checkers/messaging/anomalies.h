@@ -44,11 +44,13 @@ struct Witness {
 // kind and key as a counterexample.
 class Anomalies {
  public:
-  Anomalies(const History& history, const Limits& limits, std::stop_token stop)
-      : history_(history), limits_(limits), stop_(std::move(stop)) {}
+  Anomalies(const Requests& requests, const Limits& limits, std::stop_token stop)
+      : requests_(requests), limits_(limits), stop_(std::move(stop)) {}
 
   // Whether a limit was reached; the verdict is then unknown at best.
   bool must_stop();
+  // The same for each step of a loop, where reading the clock every time would be slow.
+  bool must_stop_soon() { return steps_++ % 64 == 0 && must_stop(); }
   // False if the check must stop.
   bool begin_key(const std::string& key, std::size_t calls);
   // The last witness is the offending one. `count`: how many violations this stands for.
@@ -67,12 +69,12 @@ class Anomalies {
     std::vector<Counterexample> examples{};
   };
 
-  const History& history_;
+  const Requests& requests_;
   const Limits& limits_;
   const std::stop_token stop_;
   const Deadline begun_ = Clock::now();
   std::string key_;
-  std::size_t calls_ = 0;
+  std::size_t calls_ = 0, steps_ = 0;
   std::map<Violation, Found> found_;
   Cause doubt_;
 };

@@ -11,17 +11,18 @@ namespace clew {
 namespace messaging {
 namespace {
 
-class LogChecker final : public Checker {
+class LogChecker final : public RequestChecker {
  public:
   explicit LogChecker(bool allow_unseen) : allow_unseen_(allow_unseen) {}
 
-  Verdict check(const History& history, const Limits& limits, std::stop_token stop) const override {
-    Anomalies anomalies(history, limits, std::move(stop));
-    const LogHistory all = read_log_history(history, anomalies);
+  Verdict check_requests(const Requests& requests, const Limits& limits,
+                         std::stop_token stop) const override {
+    Anomalies anomalies(requests, limits, std::move(stop));
+    const LogHistory all = read_log_history(requests, anomalies);
     std::size_t sent = 0, polled = 0, unseen = 0;
     for (const auto& [key, log] : all.logs) {
       if (!anomalies.begin_key(key, log.sends.size() + log.polls.size())) break;
-      check_order(log, !all.is_jepsens, anomalies);
+      check_order(log, requests, !all.is_jepsens, anomalies);
       if (!all.is_jepsens)
         check_final_read(log, anomalies);
       else if (all.missing_results == 0)

@@ -26,7 +26,7 @@ struct Reader {
   std::size_t followed = 0;
   bool is_on_path = false;
 };
-using Readers = std::map<std::uint32_t, Reader>;  // By Request::at.
+using Readers = std::map<std::uint32_t, Reader>;  // By Request::at().
 
 // Depth first and without recursion, as a chain may be as long as the history.
 std::vector<Dependency> find_cycle(Readers& readers) {
@@ -38,7 +38,7 @@ std::vector<Dependency> find_cycle(Readers& readers) {
         path.pop_back();
         continue;
       }
-      const auto next = readers.find(last.dependencies[last.followed++].send->request.at);
+      const auto next = readers.find(last.dependencies[last.followed++].send->request.at());
       if (next == readers.end()) continue;
       if (!next->second.is_on_path) {
         path.push_back(&next->second);
@@ -61,19 +61,19 @@ void check_cycles(const LogHistory& history, Anomalies& anomalies) {
   std::vector<bool> has_sent;
   for (const auto& [key, log] : history.logs)
     for (const Send& send : log.sends) {
-      if (send.request.at >= has_sent.size()) has_sent.resize(send.request.at + 1);
-      has_sent[send.request.at] = true;
+      if (send.request.at() >= has_sent.size()) has_sent.resize(send.request.at() + 1);
+      has_sent[send.request.at()] = true;
     }
   Readers readers;
   std::size_t calls = 0;
   for (const auto& [key, log] : history.logs) {
     calls += log.sends.size() + log.polls.size();
     for (const Poll& poll : log.polls) {
-      if (poll.request.at >= has_sent.size() || !has_sent[poll.request.at]) continue;
+      if (poll.request.at() >= has_sent.size() || !has_sent[poll.request.at()]) continue;
       for (const Record& record : poll.records)
         if (const auto& send = log.messages[record.message].send;
             send && log.sends[*send].committed)
-          readers[poll.request.at].dependencies.push_back(
+          readers[poll.request.at()].dependencies.push_back(
               {&key, &log, &log.sends[*send], &poll, record.offset});
     }
   }

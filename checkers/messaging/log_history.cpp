@@ -1,36 +1,48 @@
 #include "checkers/messaging/log_history.h"
 
 #include <algorithm>
+#include <limits>
 #include <set>
 #include <unordered_map>
 
 #include "checkers/messaging/log.h"
 #include "checkers/messaging/log_steps.h"
 #include "harness/io/consumer_moves.h"
+#include "harness/util/check.h"
 #include "harness/util/excerpt.h"
 
 namespace clew::messaging {
 namespace {
 
+using namespace std::string_view_literals;
+
 void expect(bool holds, const Op& op, const char* what) {
   if (!holds) reject(op, std::string("needs ") + what + ", not " + excerpt(to_text(op.value), 60));
 }
 
+template <class Item>
+std::uint32_t next_place(const std::vector<Item>& items) {
+  CLEW_CHECK(items.size() < std::numeric_limits<std::uint32_t>::max());
+  return static_cast<std::uint32_t>(items.size());
+}
+
 class LogReader {
  public:
-  explicit LogReader(const History& history) : history_(history) {}
+  explicit LogReader(const Requests& requests) : requests_(requests) {}
 
   LogHistory read(Anomalies& anomalies) {
-    for (const Request& request : requests_in(history_)) {
-      if (anomalies.must_stop()) return {};
-      const Op& op = *request.invocation;
-      if (op.f == "send" || op.f == "poll" || op.f == "txn")
-        read_operation(request);
-      else if (op.f == "assign" || op.f == "subscribe")
-        read_assignment(request);
-      else if (op.f == "crash")
+    Requests::Buffer buffer;
+    for (std::uint32_t at = 0; at < requests_.size(); ++at) {
+      if (anomalies.must_stop_soon()) return {};
+      const Exchange exchange = requests_.exchange(at, buffer);
+      const Op& op = *exchange.invocation;
+      if (op.f == "send"sv || op.f == "poll"sv || op.f == "txn"sv)
+        read_operation(exchange);
+      else if (op.f == "assign"sv || op.f == "subscribe"sv)
+        read_assignment(exchange);
+      else if (op.f == "crash"sv)
         consumer_of(op).positions.clear();
-      else if (op.f != "debug-topic-partitions")
+      else if (op.f != "debug-topic-partitions"sv)
         reject(op,
                "is no operation of a log, which has send, poll, txn, assign, subscribe and crash");
     }
@@ -40,7 +52,7 @@ class LogReader {
 
  private:
   struct Position {
-    std::size_t poll = 0;           // The last one with records.
+    std::uint32_t poll = 0;         // The last one with records.
     std::size_t unknown_polls = 0;  // Of its consumer, at that time.
   };
   using Positions = std::map<std::string, Position>;  // By key.
@@ -52,147 +64,158 @@ class LogReader {
   };
 
   // A process that goes on after an `info` is still the same consumer.
-  Consumer& consumer_of(const Op& op) { return consumers_[history_.client(op.process)]; }
+  Consumer& consumer_of(const Op& op) { return consumers_[requests_.client(op.process)]; }
 
-  void read_operation(const Request& request) {
-    const Op& op = *request.invocation;
-    const bool has_steps = op.f == "txn" || (op.key.empty() && op.value.is_list());
+  void read_operation(const Exchange& exchange) {
+    const Op& op = *exchange.invocation;
+    const bool has_steps = op.f == "txn"sv || (op.key.empty() && op.value.is_list());
     if (std::exchange(knows_notation_, true) && has_steps != out_.is_jepsens)
       reject(op, "differs in notation from earlier events; use lists of steps in all or in none");
     out_.is_jepsens = has_steps;
-    if (has_steps) return read_steps(request);
-    if (op.f == "send")
-      return add_send(request, op.key, op.value,
-                      request.ok() ? &request.completion->value : nullptr);
+    if (has_steps) return read_steps(exchange);
+    if (op.f == "send"sv)
+      return add_send(exchange, op.key, op.value,
+                      exchange.ok() ? &exchange.completion->value : nullptr);
     expect(is_log_offset(op.value), op, "the offset to read from");
-    if (!request.ok()) return;
+    if (!exchange.ok()) return;
     static const Value no_records = Value::List{};
-    const Value& records = request.completion->value;
-    add_poll({.request = request, .from = op.value.as_int()}, op.key,
+    const Value& records = exchange.completion->value;
+    add_poll(*exchange.completion, {.request = exchange.request, .from = op.value.as_int()}, op.key,
              records.is_nil() ? no_records : records);
   }
 
-  void read_assignment(const Request& request) {
-    const Op& op = *request.invocation;
+  void read_assignment(const Exchange& exchange) {
+    const Op& op = *exchange.invocation;
     expect(op.value.is_list() || op.value.is_nil(), op, "a list of keys");
-    if (request.outcome() == Kind::fail) return;
+    if (exchange.outcome() == Kind::fail) return;
     Consumer& consumer = consumer_of(op);
-    consumer.subscribed = op.f == "subscribe" || (consumer.subscribed && !request.ok());
-    consumer.moves_unrecorded = !request.ok() || request.completion->error == rebalanced;
+    consumer.subscribed = op.f == "subscribe"sv || (consumer.subscribed && !exchange.ok());
+    consumer.moves_unrecorded = !exchange.ok() || exchange.completion->error == rebalanced;
     out_.has_subscriptions |= consumer.subscribed;
     Positions kept;
-    if (!consumer.subscribed && request.ok() && request.completion->error != sought_beginning &&
+    if (!consumer.subscribed && exchange.ok() && exchange.completion->error != sought_beginning &&
         op.value.is_list())
       for (const Value& key : op.value.as_list())
         kept.insert(consumer.positions.extract(key_name(key)));
     consumer.positions = std::move(kept);
   }
 
-  void read_steps(const Request& request) {
-    const Op& op = *request.invocation;
+  void read_steps(const Exchange& exchange) {
+    const Op& op = *exchange.invocation;
     expect(op.value.is_list(), op, "a list of steps");
     const Value::List& steps = op.value.as_list();
     // An aborted transaction may still tell what its polls returned.
     const bool has_results =
-        request.ok() || (request.completion != nullptr && request.completion->value.is_list());
-    const Op& response = has_results ? *request.completion : op;
+        exchange.ok() || (exchange.completion != nullptr && exchange.completion->value.is_list());
+    const Op& response = has_results ? *exchange.completion : op;
     expect(response.value.is_list() && response.value.as_list().size() >= steps.size(), response,
            "a result for each step");
     Consumer& consumer = consumer_of(op);
-    Positions before = request.ok() ? Positions() : consumer.positions;
+    Positions before = exchange.ok() ? Positions() : consumer.positions;
     for (std::size_t i = 0; i < response.value.as_list().size(); ++i) {
       const Value& result = response.value.as_list()[i];
       if (i >= steps.size() || is_poll_step(steps[i])) {
-        read_poll_step(request, response, result, consumer);
+        read_poll_step(exchange, response, result, consumer);
         continue;
       }
       expect(is_send_step(steps[i]), op, "steps such as [:send key value] and [:poll]");
-      read_send_step(request, response, steps[i].as_list(), result);
+      read_send_step(exchange, response, steps[i].as_list(), result);
     }
-    if (!request.ok()) consumer.positions = std::move(before);  // An abort rewinds the consumer.
-    if (request.outcome() == Kind::info && std::ranges::any_of(steps, is_poll_step))
+    if (!exchange.ok()) consumer.positions = std::move(before);  // An abort rewinds the consumer.
+    if (exchange.outcome() == Kind::info && std::ranges::any_of(steps, is_poll_step))
       ++consumer.unknown_polls;
     if (consumer.subscribed) consumer.positions.clear();
   }
 
-  void read_send_step(const Request& request, const Op& response, const Value::List& step,
+  void read_send_step(const Exchange& exchange, const Op& response, const Value::List& step,
                       const Value& result) {
     constexpr const char* form =
         "[:send key [offset value]] with the key and value of its invocation";
     const std::string key = key_name(step[1]);
     expect(is_send_step(result) && key_name(result.as_list()[1]) == key, response, form);
     const Value& record = result.as_list()[2];
-    if (record == step[2]) return add_send(request, key, step[2], nullptr);
+    if (record == step[2]) return add_send(exchange, key, step[2], nullptr);
     expect(record.is_list() && record.as_list().size() == 2 && record.as_list()[1] == step[2],
            response, form);
     const Value& offset = record.as_list()[0];
-    add_send(request, key, step[2], offset.is_nil() ? nullptr : &offset);
+    add_send(exchange, key, step[2], offset.is_nil() ? nullptr : &offset);
   }
 
-  void read_poll_step(const Request& request, const Op& response, const Value& result,
+  void read_poll_step(const Exchange& exchange, const Op& response, const Value& result,
                       Consumer& consumer) {
     constexpr const char* form = "[:poll {key [[offset value] ...]}]";
     expect(is_poll_step(result), response, form);
-    if (request.ok() && result.as_list().size() == 1) {
+    if (exchange.ok() && result.as_list().size() == 1) {
       ++out_.missing_results;
       ++consumer.unknown_polls;
     }
-    const bool may_rebalance = consumer.subscribed && (consumer.moves_unrecorded || !request.ok() ||
-                                                       response.error == rebalanced);
-    if (&response == request.invocation || result.as_list().size() == 1 ||
+    const bool may_rebalance =
+        consumer.subscribed &&
+        (consumer.moves_unrecorded || !exchange.ok() || response.error == rebalanced);
+    if (&response == exchange.invocation || result.as_list().size() == 1 ||
         result.as_list()[1].is_nil())
       return;
     expect(result.as_list()[1].is_object(), response, form);
     for (const auto& [key, records] : result.as_list()[1].as_object()) {
-      if (records.is_nil() || records == Value(Value::List{})) continue;
+      if (records.is_nil() || (records.is_list() && records.as_list().empty())) continue;
       const std::vector<Poll>& polls = out_.logs[key].polls;
-      Poll poll{.request = request};
+      Poll poll{.request = exchange.request};
       if (const auto last = consumer.positions.find(key); last != consumer.positions.end()) {
         poll.previous = last->second.poll;
         poll.may_skip = last->second.unknown_polls != consumer.unknown_polls;
         poll.from = polls[last->second.poll].records.back().offset + 1;
       }
-      if (!may_rebalance) consumer.positions[key] = {polls.size(), consumer.unknown_polls};
-      add_poll(std::move(poll), key, records);
+      if (!may_rebalance) consumer.positions[key] = {next_place(polls), consumer.unknown_polls};
+      add_poll(response, poll, key, records);
     }
   }
 
-  void add_send(const Request& request, const std::string& key, const Value& value,
+  void add_send(const Exchange& exchange, const std::string& key, const Value& value,
                 const Value* offset) {
-    expect(!value.is_nil(), *request.invocation, "a value");
+    expect(!value.is_nil(), *exchange.invocation, "a value");
     Log& log = out_.logs[key];
-    Send send{.request = request,
-              .message = message_of(log, value),
-              .client = history_.client(request.invocation->process)};
+    Send send{.request = exchange.request,
+              .process = exchange.invocation->process,
+              .message = message_of(log, value)};
     if (offset != nullptr) {
-      expect(is_log_offset(*offset), *request.completion, "an offset from 0 up as its result");
+      expect(is_log_offset(*offset), *exchange.completion, "an offset from 0 up as its result");
       send.offset = offset->as_int();
     }
     Message& message = log.messages[send.message];
     if (!message.send || log.sends[*message.send].request.outcome() == Kind::fail)
-      message.send = log.sends.size();
-    else if (request.outcome() != Kind::fail)
-      reject(*request.invocation,
-             "repeats the value " + message.text + "; send each value to a log only once");
+      message.send = next_place(log.sends);
+    else if (exchange.outcome() != Kind::fail)
+      reject(*exchange.invocation, "repeats the value " + log.value_text(send.message) +
+                                       "; send each value to a log only once");
     log.sends.push_back(send);
   }
 
-  void add_poll(Poll poll, const std::string& key, const Value& records) {
-    expect(is_record_list(records), *poll.request.completion, "records as [[offset value] ...]");
+  void add_poll(const Op& response, Poll poll, const std::string& key, const Value& records) {
+    expect(is_record_list(records), response, "records as [[offset value] ...]");
     Log& log = out_.logs[key];
+    std::vector<Record>& block = block_for(records.as_list().size());
     for (const Value& record : records.as_list()) {
-      const std::size_t message = message_of(log, record.as_list()[1]);
-      poll.records.push_back({record.as_list()[0].as_int(), message});
-      if (poll.request.ok()) log.messages[message].last_poll = log.polls.size();
+      const std::uint32_t message = message_of(log, record.as_list()[1]);
+      block.push_back({record.as_list()[0].as_int(), message});
+      if (poll.request.ok()) log.messages[message].last_poll = next_place(log.polls);
     }
-    log.polls.push_back(std::move(poll));
+    poll.records = std::span(block).last(records.as_list().size());
+    log.polls.push_back(poll);
   }
 
-  std::size_t message_of(Log& log, const Value& value) {
-    const auto [it, is_new] =
-        messages_[&log].try_emplace(canonical_json(value), log.messages.size());
-    if (is_new) log.messages.push_back({.text = excerpt(it->first, 40)});
-    return it->second;
+  // One that takes `count` more records without moving.
+  std::vector<Record>& block_for(std::size_t count) {
+    constexpr std::size_t block_records = 4096;
+    auto& blocks = out_.record_blocks;
+    if (blocks.empty() || blocks.back().size() + count > blocks.back().capacity())
+      blocks.emplace_back().reserve(std::max(block_records, count));
+    return blocks.back();
+  }
+
+  static std::uint32_t message_of(Log& log, const Value& value) {
+    const std::uint32_t message = log.values.number(value);
+    if (message == log.messages.size()) log.messages.emplace_back();
+    return message;
   }
 
   void mark_committed() {
@@ -200,17 +223,16 @@ class LogReader {
     for (const auto& [key, log] : out_.logs)
       for (const Send& send : log.sends)
         if (send.request.outcome() == Kind::info && log.messages[send.message].last_poll)
-          observed.insert(send.request.at);
+          observed.insert(send.request.at());
     for (auto& [key, log] : out_.logs)
       for (Send& send : log.sends)
-        send.committed = send.request.ok() || observed.contains(send.request.at);
+        send.committed = send.request.ok() || observed.contains(send.request.at());
   }
 
-  const History& history_;
+  const Requests& requests_;
   LogHistory out_;
   bool knows_notation_ = false;
-  std::map<std::int64_t, Consumer> consumers_;  // By client.
-  std::map<const Log*, std::unordered_map<std::string, std::size_t>> messages_;
+  std::unordered_map<std::int64_t, Consumer> consumers_;  // By client.
 };
 
 std::string poll_text(const Log& log, const Poll& poll, Offset near) {
@@ -222,14 +244,14 @@ std::string poll_text(const Log& log, const Poll& poll, Offset near) {
       poll.from && !poll.previous ? "poll from " + std::to_string(*poll.from) : "poll";
   if (at == all.end()) return text + (all.empty() ? " -> nothing" : " -> ...");
   text += at == all.begin() ? " -> [" : " -> ... [";
-  text += std::to_string(at->offset) + " " + log.messages[at->message].text;
+  text += std::to_string(at->offset) + " " + log.value_text(at->message);
   return text + (at + 1 == all.end() ? "]" : "] ...");
 }
 
 }  // namespace
 
 Witness Log::witness(const Send& send) const {
-  std::string text = "send " + messages[send.message].text;
+  std::string text = "send " + value_text(send.message);
   if (send.offset) text += " -> offset " + std::to_string(*send.offset);
   return {send.request, send.request.outcome() == Kind::fail ? text + ": failed" : text};
 }
@@ -239,11 +261,15 @@ Witness Log::witness(const Poll& poll, Offset near) const {
 }
 
 std::string Log::text(const Record& record) const {
-  return messages[record.message].text + " at offset " + std::to_string(record.offset);
+  return value_text(record.message) + " at offset " + std::to_string(record.offset);
 }
 
-LogHistory read_log_history(const History& history, Anomalies& anomalies) {
-  return LogReader(history).read(anomalies);
+std::string Log::value_text(std::uint32_t message) const {
+  return excerpt(values.json(message), 40);
+}
+
+LogHistory read_log_history(const Requests& requests, Anomalies& anomalies) {
+  return LogReader(requests).read(anomalies);
 }
 
 }  // namespace clew::messaging

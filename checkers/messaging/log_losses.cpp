@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <limits>
+#include <numeric>
 
 namespace clew::messaging {
 namespace {
@@ -52,15 +53,28 @@ FinalRead final_read_of(const Log& log, Offset lowest) {
 
 // For each acknowledged send, the last poll whose range has its offset; null if there is none.
 std::vector<const Poll*> last_polls_across(const Log& log) {
-  std::multimap<Offset, std::size_t> open;
+  std::vector<std::pair<Offset, std::size_t>> sends;
   for (std::size_t i = 0; i < log.sends.size(); ++i)
-    if (log.sends[i].offset) open.emplace(*log.sends[i].offset, i);
+    if (log.sends[i].offset) sends.emplace_back(*log.sends[i].offset, i);
+  std::ranges::sort(sends);
+  // Leads past the sends that have their poll, so that overlapping polls take no quadratic time.
+  std::vector<std::size_t> skip(sends.size() + 1);
+  std::iota(skip.begin(), skip.end(), std::size_t{0});
+  const auto next_open = [&](std::size_t at) {
+    for (; skip[at] != at; at = skip[at]) skip[at] = skip[skip[at]];
+    return at;
+  };
   std::vector<const Poll*> polls(log.sends.size());
-  for (auto poll = log.polls.rbegin(); poll != log.polls.rend(); ++poll) {
+  std::size_t open = sends.size();
+  for (auto poll = log.polls.rbegin(); poll != log.polls.rend() && open > 0; ++poll) {
     if (poll->records.empty()) continue;
-    for (auto it = open.lower_bound(*poll->from);
-         it != open.end() && it->first <= poll->records.back().offset; it = open.erase(it))
-      polls[it->second] = &*poll;
+    const auto first = std::ranges::lower_bound(sends, std::pair(*poll->from, std::size_t{0}));
+    for (std::size_t at = next_open(static_cast<std::size_t>(first - sends.begin()));
+         at < sends.size() && sends[at].first <= poll->records.back().offset; at = next_open(at)) {
+      polls[sends[at].second] = &*poll;
+      skip[at] = at + 1;
+      --open;
+    }
   }
   return polls;
 }

@@ -1,6 +1,7 @@
 #include "checkers/messaging/log_order.h"
 
 #include <algorithm>
+#include <unordered_map>
 #include <utility>
 
 namespace clew::messaging {
@@ -12,18 +13,25 @@ struct Sighting {
   const Send* send = nullptr;
   const Poll* poll = nullptr;
 
+  bool exists() const { return send != nullptr || poll != nullptr; }
+  std::pair<Offset, std::uint32_t> place() const { return {record.offset, record.message}; }
   Nanos time() const { return (send != nullptr ? send->request : poll->request).completed(); }
 };
 
 class OrderCheck {
  public:
-  OrderCheck(const Log& log, Anomalies& anomalies)
-      : log_(log), anomalies_(anomalies), places_(log.messages.size()) {
+  OrderCheck(const Log& log, const Requests& requests, Anomalies& anomalies)
+      : log_(log), requests_(requests), anomalies_(anomalies), places_(log.messages.size()) {
     for (const Send& send : log.sends)
       if (send.committed && send.offset)
         note({.record = {*send.offset, send.message}, .send = &send});
     for (const Poll& poll : log.polls)
       for (const Record& record : poll.records) note({.record = record, .poll = &poll});
+    records_.reserve(places_.size() + duplicates_.size());
+    for (const Sighting& seen : places_)
+      if (seen.exists()) records_.push_back(&seen);
+    for (const auto& [place, seen] : duplicates_) records_.push_back(&seen);
+    std::ranges::sort(records_, {}, [](const Sighting* seen) { return seen->place(); });
   }
 
   void run(bool in_real_time) {
@@ -36,10 +44,16 @@ class OrderCheck {
 
  private:
   void note(const Sighting& seen) {
+    Sighting& usual = places_[seen.record.message];
     Sighting& first =
-        records_.try_emplace({seen.record.offset, seen.record.message}, seen).first->second;
-    if (seen.time() < first.time()) first = seen;
-    if (places_[seen.record.message] == nullptr) places_[seen.record.message] = &first;
+        !usual.exists() || usual.place() == seen.place() ? usual : duplicates_[seen.place()];
+    if (!first.exists() || seen.time() < first.time()) first = seen;
+  }
+
+  // There must be one.
+  const Sighting* first_from(Offset offset) const {
+    return *std::ranges::partition_point(
+        records_, [&](const Sighting* seen) { return seen->record.offset < offset; });
   }
 
   Witness witness(const Sighting& seen) const {
@@ -82,26 +96,28 @@ class OrderCheck {
                      {witness(*a), witness(*b)});
     };
     const Sighting* before = nullptr;
-    for (const auto& [place, seen] : records_) {
-      if (before != nullptr && before->record.offset == seen.record.offset)
-        conflict(Violation::inconsistent_offset, before, &seen);
-      if (places_[seen.record.message] != &seen)
-        conflict(Violation::duplicate_record, places_[seen.record.message], &seen);
-      before = &seen;
+    for (const Sighting* seen : records_) {
+      if (before != nullptr && before->record.offset == seen->record.offset)
+        conflict(Violation::inconsistent_offset, before, seen);
+      if (&places_[seen->record.message] != seen)
+        conflict(Violation::duplicate_record, &places_[seen->record.message], seen);
+      before = seen;
     }
   }
 
   void check_producers() {
-    std::map<std::int64_t, const Send*> last;               // By process.
-    std::map<std::int64_t, const Send*> last_acknowledged;  // By client, which outlives an `info`.
+    using LastSends = std::unordered_map<std::int64_t, const Send*>;
+    LastSends last;               // By process.
+    LastSends last_acknowledged;  // By client, which outlives an `info`.
     for (const Send& send : log_.sends) {
-      const Sighting* place = places_[send.message];
-      if (!send.committed || place == nullptr) continue;
-      const Send* before = std::exchange(last[send.request.invocation->process], &send);
-      if (before == nullptr) before = last_acknowledged[send.client];
-      if (send.request.ok()) last_acknowledged[send.client] = &send;
+      const Sighting* place = &places_[send.message];
+      if (!send.committed || !place->exists()) continue;
+      const std::int64_t client = requests_.client(send.process);
+      const Send* before = std::exchange(last[send.process], &send);
+      if (before == nullptr) before = last_acknowledged[client];
+      if (send.request.ok()) last_acknowledged[client] = &send;
       if (before == nullptr) continue;
-      const Sighting& earlier = *places_[before->message];
+      const Sighting& earlier = places_[before->message];
       if (earlier.record.offset <= place->record.offset) continue;
       std::vector<Witness> witnesses{log_.witness(*before)};
       if (!before->offset) witnesses.push_back(witness(earlier));
@@ -117,7 +133,7 @@ class OrderCheck {
   void check_real_time() {
     const Sighting* oldest = nullptr;  // Of the records further on in the log.
     for (auto it = records_.rbegin(); it != records_.rend(); ++it) {
-      const Sighting& seen = it->second;
+      const Sighting& seen = **it;
       const Send* send = send_of(seen.record);
       if (oldest != nullptr && send != nullptr && oldest->record.offset > seen.record.offset &&
           oldest->time() < send->request.invoked())
@@ -137,8 +153,7 @@ class OrderCheck {
     for (const Record& record : poll.records) {
       const Offset position = std::exchange(next, record.offset + 1);
       if (record.offset == position) continue;
-      const Sighting* skipped =
-          record.offset > position ? &records_.lower_bound({position, 0})->second : nullptr;
+      const Sighting* skipped = record.offset > position ? first_from(position) : nullptr;
       if (skipped != nullptr && skipped->record.offset == record.offset) continue;
       std::vector<Witness> witnesses;
       if (poll.previous && &record == &poll.records.front())
@@ -156,15 +171,18 @@ class OrderCheck {
   }
 
   const Log& log_;
+  const Requests& requests_;
   Anomalies& anomalies_;
-  std::map<std::pair<Offset, std::size_t>, Sighting> records_;  // By offset and message.
-  std::vector<const Sighting*> places_;  // By message: where its send put it, or else a poll.
+  std::vector<Sighting> places_;  // By message: where its send put it, or else a poll.
+  std::map<std::pair<Offset, std::uint32_t>, Sighting> duplicates_;  // At other offsets.
+  std::vector<const Sighting*> records_;                             // Both, by offset and message.
 };
 
 }  // namespace
 
-void check_order(const Log& log, bool in_real_time, Anomalies& anomalies) {
-  OrderCheck(log, anomalies).run(in_real_time);
+void check_order(const Log& log, const Requests& requests, bool in_real_time,
+                 Anomalies& anomalies) {
+  OrderCheck(log, requests, anomalies).run(in_real_time);
 }
 
 }  // namespace clew::messaging

@@ -7,7 +7,7 @@
 namespace clew::messaging {
 namespace {
 
-bool is_step(const Value& step, const char* name, std::size_t size) {
+bool is_step(const Value& step, std::string_view name, std::size_t size) {
   if (!step.is_list() || step.as_list().size() != size) return false;
   return step.as_list()[0].is_text() && step.as_list()[0].as_text() == name;
 }
@@ -26,6 +26,8 @@ bool has_log_steps(const Op& op) {
   return (is_send_step(first) || is_poll_step(first)) &&
          (op.f == "txn" || op.f == "send" || op.f == "poll");
 }
+
+bool implies_log(const Op& op) { return op.process >= 0 && (op.f == "poll" || has_log_steps(op)); }
 
 std::string key_name(const Value& key) {
   return key.is_text() ? key.as_text() : canonical_json(key);

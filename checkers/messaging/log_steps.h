@@ -11,6 +11,8 @@ namespace clew::messaging {
 bool is_send_step(const Value& step);
 bool is_poll_step(const Value& step);
 bool has_log_steps(const Op& op);
+// Whether only the history of a log has such an event, in either notation.
+bool implies_log(const Op& op);
 
 // A key as it stands in the result of a poll.
 std::string key_name(const Value& key);
