@@ -71,6 +71,24 @@ class EdnHistory {
     return std::move(imported_);
   }
 
+  std::optional<EdnEvent> read_one() {
+    Edn event;
+    if (skip_comments() != 0 || reader_.next(event) != EdnReader::Found::form ||
+        reader_.at() != text_.size())
+      return std::nullopt;
+    take(event);
+    EdnEvent one{.op = std::move(imported_.ops[0]),
+                 .words = spellings_.seen(),
+                 .unknown = std::move(unknown_)};
+    if (one.op.process < nemesis_process || any_timed_ != all_timed_ ||
+        (all_indexed_ && indices_[0] < 0) || (all_timed_ && times_[0] < 0))
+      return std::nullopt;
+    one.op.index = all_indexed_ ? indices_[0] : EventReader::no_index;
+    one.op.time = all_timed_ ? Nanos(times_[0]) : EventReader::no_time;
+    if (keyed_) one.key_kind = found_.key->kind;
+    return one;
+  }
+
  private:
   [[noreturn]] void reject(const Edn& form, const std::string& why) const {
     reader_.reject(form.at, why);
@@ -315,6 +333,10 @@ class EdnHistory {
 
 Imported import_edn(std::string_view text, const ImportOptions& options) {
   return EdnHistory(text, options).read();
+}
+
+std::optional<EdnEvent> import_edn_event(std::string_view line) {
+  return EdnHistory(line, {}).read_one();
 }
 
 }  // namespace clew

@@ -24,9 +24,21 @@ Imported import_edn(std::string_view text, const ImportOptions& options);
 bool is_plume_text(std::string_view text);
 Imported import_plume(std::string_view text, const ReadLimits& limits);
 
+// An event as QuickEdn would give it, with what must agree with the rest of its file.
+struct EdnEvent {
+  Op op{};
+  std::optional<Edn::Kind> key_kind{};
+  std::unordered_map<std::string, Edn::Kind> words{};
+  std::map<std::string, std::size_t> unknown{};  // Members.
+};
+// Nothing unless the line is one event of a numbered client or the nemesis. Throws UsageError.
+std::optional<EdnEvent> import_edn_event(std::string_view line);
+
 inline constexpr const char* tuples_note =
     "values are taken as [key value] tuples, since the operations name their keys that way";
 Tuples find_tuples(const std::vector<Op>& ops);
+// Whether this invocation alone makes that Tuples::none.
+bool rules_out_tuples(const Op& op);
 // Takes the keys out of such tuples. Throws UsageError where a value is none.
 void take_keys(Imported& imported, bool asked_for);
 // A cas of [key old new] that has this key as a member too becomes [old new].
@@ -124,11 +136,12 @@ class Spellings {
     const bool odd_number = form.kind == Edn::Kind::number && !to_value(form).is_large();
     if (form.kind == Edn::Kind::keyword || form.kind == Edn::Kind::symbol ||
         form.kind == Edn::Kind::text || odd_number)
-      return seen_.emplace(form.text, form.kind).first->second == form.kind ? nullptr : &form;
+      return seen_.try_emplace(form.text, form.kind).first->second == form.kind ? nullptr : &form;
     for (const Edn& item : form.items)
       if (const Edn* found = twin(item)) return found;
     return nullptr;
   }
+  const std::unordered_map<std::string, Edn::Kind>& seen() const { return seen_; }
 
  private:
   std::unordered_map<std::string, Edn::Kind> seen_{};

@@ -31,6 +31,11 @@ Value without_key(const Value::List& tuple) {
 
 }  // namespace
 
+bool rules_out_tuples(const Op& op) {
+  return !op.key.empty() || !is_tuple(op) || op.value.as_list()[0].is_nil() ||
+         is_transaction(op.value);
+}
+
 // A read of a register that holds pairs is invoked with nil or, in a history that Knossos
 // completed, with its result. A read with a key is invoked with [key nil] or a placeholder.
 Tuples find_tuples(const std::vector<Op>& ops) {
@@ -51,8 +56,7 @@ Tuples find_tuples(const std::vector<Op>& ops) {
       open.erase(read);
       continue;
     }
-    if (!op.key.empty() || !is_tuple(op) || op.value.as_list()[0].is_nil()) return Tuples::none;
-    if (is_transaction(op.value)) return Tuples::none;
+    if (rules_out_tuples(op)) return Tuples::none;
     // The model kv finds the keys in such values itself.
     if (op.f == "get" || op.f == "put" || op.f == "delete") return Tuples::none;
     // Any cas has two items, so that alone says nothing.

@@ -16,6 +16,7 @@ constexpr const char* unusual_line = "not every line is one plain event in JSON 
 constexpr const char* keyless_event = "not every operation has a key";
 constexpr const char* mixed_notation = "its keys or values are of more than one type";
 constexpr const char* of_transactions = "it has transactions";
+constexpr const char* with_capitals = "the name of an operation has capitals";
 
 void need_usual(bool usual, const char* otherwise) {
   if (!usual) throw NotStreamable(otherwise);
@@ -38,6 +39,7 @@ void need_same(std::optional<T>& first, T now, const char* otherwise = mixed_not
              unusual_line);
   place(op);
   if (op.process == nemesis_process) return true;
+  if (subject_ == Subject::messaging && keeps_value(op)) return true;
   const std::string_view f = op.f;
   need_usual(f != "txn", of_transactions);
   const bool first = !tuples_;
@@ -48,7 +50,7 @@ void need_same(std::optional<T>& first, T now, const char* otherwise = mixed_not
     need_usual(!(is_cas(op) && op.value.as_list().size() == 3), "a CAS has its key in its value");
   }
   need_usual(f != "drain", "it has a drain");
-  need_usual(!has_capitals(f), "the name of an operation has capitals");
+  need_usual(!has_capitals(f), with_capitals);
   return true;
 }
 
@@ -63,6 +65,7 @@ bool LineImport::read_json(std::string_view line, Op& op) {
 
 bool LineImport::read_edn(std::string_view line, Op& op) {
   if (edn_.read(line, op) != line.size()) {
+    if (subject_ == Subject::messaging) return read_unusual_edn(line, op);
     // Events of the nemesis have all kinds of values.
     Imported one;
     try {
@@ -77,12 +80,40 @@ bool LineImport::read_edn(std::string_view line, Op& op) {
     return timed_ || line.find(":time") == std::string_view::npos;
   }
   if (op.kind == Kind::fail && is_cas(op) && !edn_.has_error()) op.error = "failed";
-  // Then :a and "a" cannot both occur.
   has_key_ = edn_.has_key();
   if (has_key_) need_same(key_kind_, edn_.key_kind());
-  if (has_key_ && edn_.key_kind() != Edn::Kind::integer) need_same(word_kind_, edn_.key_kind());
+  if (has_key_ && edn_.key_kind() != Edn::Kind::integer) note_word(op.key, edn_.key_kind());
   if (op.process != nemesis_process)
-    for (const QuickEdn::Word& word : edn_.words()) need_same(word_kind_, word.kind);
+    for (const QuickEdn::Word& word : edn_.words()) note_word(word.text, word.kind);
+  return true;
+}
+
+[[gnu::noinline]] bool LineImport::read_unusual_edn(std::string_view line, Op& op) {
+  std::optional<EdnEvent> event;
+  try {
+    event = import_edn_event(line);
+  } catch (const UsageError&) { return false; }
+  if (!event) return false;
+  op = std::move(event->op);
+  has_key_ = event->key_kind.has_value();
+  if (event->key_kind) need_same(key_kind_, *event->key_kind);
+  for (const auto& [text, kind] : event->words) note_word(text, kind);
+  for (const auto& [name, count] : event->unknown) unknown_in_edn_[name] += count;
+  return true;
+}
+
+// :a and "a" must not both occur. Allowing one kind takes no memory, but steps have both kinds.
+void LineImport::note_word(std::string_view text, Edn::Kind kind) {
+  if (subject_ == Subject::keys) return need_same(word_kind_, kind);
+  need_usual(spellings_.try_emplace(std::string(text), kind).first->second == kind, mixed_notation);
+}
+
+// False in a history of queues that begins with a [key value] tuple.
+[[gnu::noinline]] bool LineImport::keeps_value(const Op& op) {
+  if (!tuples_) tuples_ = (op.f == "enqueue" || op.f == "dequeue") && !rules_out_tuples(op);
+  if (*tuples_) return false;
+  if (!tuples_ruled_out_ && op.kind == Kind::invoke) tuples_ruled_out_ = rules_out_tuples(op);
+  need_usual(!has_capitals(op.f), with_capitals);
   return true;
 }
 
@@ -138,14 +169,18 @@ void LineImport::take_key(Op& op) {
 
 std::vector<std::string> LineImport::lost() const {
   std::vector<std::string> lost;
-  tell_unknown(json_->unknown(), lost);
+  tell_unknown(is_json_ ? json_->unknown() : unknown_in_edn_, lost);
   return lost;
 }
 
 std::vector<std::string> LineImport::notes() const {
   std::vector<std::string> notes;
   if (repeats_index_) notes.emplace_back(repeated_index_note);
-  if (!tuples_.value_or(false)) return notes;
+  if (!tuples_.value_or(false)) {
+    need_usual(subject_ == Subject::keys || tuples_ruled_out_,
+               "its values may be [key value] tuples");
+    return notes;
+  }
   need_usual(reads_, keyless_event);
   notes.emplace_back(tuples_note);
   return notes;

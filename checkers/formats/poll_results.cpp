@@ -9,12 +9,6 @@
 namespace clew {
 namespace {
 
-bool lacks_poll_result(const Op& op) {
-  static const Value bare = Value::List{"poll"};
-  return op.kind == Kind::ok && op.value.is_list() &&
-         std::ranges::count(op.value.as_list(), bare) > 0;
-}
-
 bool is_same_event(const Op& a, const Op& b) {
   return a.process == b.process && a.kind == b.kind && a.f == b.f &&
          (a.kind != Kind::ok || a.f != "send" || a.value == b.value);
@@ -40,10 +34,19 @@ void take_poll_results(Imported& imported, std::vector<Op> others, const std::st
 
 }  // namespace
 
+bool may_have_poll_results_beside(const std::filesystem::path& file) {
+  return file.filename().string().starts_with("history.edn");
+}
+
+bool lacks_poll_result(const Op& op) {
+  static const Value bare = Value::List{"poll"};
+  return op.kind == Kind::ok && op.value.is_list() &&
+         std::ranges::count(op.value.as_list(), bare) > 0;
+}
+
 void complete_poll_results(Imported& imported, const std::filesystem::path& file,
                            const ReadLimits& limits) {
-  if (!file.filename().string().starts_with("history.edn") ||
-      std::ranges::none_of(imported.ops, lacks_poll_result))
+  if (!may_have_poll_results_beside(file) || std::ranges::none_of(imported.ops, lacks_poll_result))
     return;
   for (const std::string name : {"history.txt", "history.txt.gz"}) {
     const std::filesystem::path other = file.parent_path() / name;

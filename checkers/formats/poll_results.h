@@ -11,4 +11,8 @@ namespace clew {
 void complete_poll_results(Imported& imported, const std::filesystem::path& file,
                            const ReadLimits& limits = {});
 
+// It does nothing unless the first holds, and the second for some event.
+bool may_have_poll_results_beside(const std::filesystem::path& file);
+bool lacks_poll_result(const Op& op);
+
 }  // namespace clew

@@ -1,5 +1,6 @@
 #include "checkers/formats/quick_edn.h"
 
+#include <algorithm>
 #include <cstring>
 #include <utility>
 
@@ -98,6 +99,7 @@ inline bool QuickEdn::text(std::string& out) {
     out = std::string(words_.back().text);
     return true;
   }
+  if (peek() == '{') return depth < most_nested && map(out, depth + 1);
   if (peek() != '[') {
     std::int64_t number = 0;
     if (!integer(number)) return false;
@@ -107,11 +109,29 @@ inline bool QuickEdn::text(std::string& out) {
   if (depth == most_nested) return false;
   ++at_;
   Value::List items;
-  items.reserve(2);
+  items.reserve(peek() == ':' ? 3 : 2);  // A step such as [:send key value], or a pair.
   for (skip_space(); peek() != ']'; skip_space())
     if (!value(items.emplace_back(), depth + 1)) return false;
   ++at_;
   out = std::move(items);
+  return true;
+}
+
+[[gnu::noinline]] bool QuickEdn::map(Value& out, int depth) {
+  constexpr std::size_t most_members = 64;  // Names are compared in pairs.
+  ++at_;
+  Value::Object members;
+  for (skip_space(); peek() != '}'; skip_space()) {
+    Value key;
+    if (members.size() == most_members || !value(key, depth) || (!key.is_text() && !key.is_int()))
+      return false;
+    std::string name = key.is_text() ? key.as_text() : std::to_string(key.as_int());
+    if (std::ranges::count(members, name, &Value::Member::first) > 0) return false;
+    skip_space();
+    if (!value(members.emplace_back(std::move(name), Value()).second, depth)) return false;
+  }
+  ++at_;
+  out = Value::object(std::move(members));
   return true;
 }
 

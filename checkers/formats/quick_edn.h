@@ -10,8 +10,8 @@
 namespace clew {
 
 // Reads the usual event of an EDN history several times faster than EdnReader: a map of known
-// members whose values are nil, integers, keywords, strings without escapes, and vectors of these.
-// Anything else is left to EdnReader.
+// members whose values are nil, integers, keywords, strings without escapes, and vectors and small
+// maps of these. Anything else is left to EdnReader.
 class QuickEdn {
  public:
   struct Word {
@@ -40,6 +40,7 @@ class QuickEdn {
   bool word(Word& word);
   bool text(std::string& out);
   bool value(Value& out, int depth);
+  bool map(Value& out, int depth);
   bool key(std::string& out);
   bool member(Op& op);
 
