@@ -54,6 +54,8 @@ clew_library(clew_cli
     check/check_steps.cpp
     check/check_workload.cpp
     check/large_transactions.cpp
+    check/long_messaging.cpp
+    check/packed_check.cpp
     options/completion.cpp
     options/recorded_arguments.cpp
     check/proofs.cpp

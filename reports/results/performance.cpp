@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <cmath>
+#include <deque>
 
+#include "reports/results/exact_performance.h"
 #include "reports/results/latency_histogram.h"
 
 namespace clew {
@@ -122,6 +124,60 @@ double per_second(std::uint64_t count, const Stretch& run) {
   return length > 0 ? static_cast<double>(count) / length : 0;
 }
 
+// All but the outages. `each` passes the period and the outcome of up to `most` operations on.
+template <class Each>
+Performance measure_completions(const Stretch& run, const std::vector<Period>& faulty,
+                                std::size_t most, const Each& each) {
+  Performance performance;
+  performance.bins = empty_bins(run);
+  const Nanos bin_width = performance.bins.front().to - performance.bins.front().from;
+  std::vector<std::vector<Nanos>> by_bin(performance.bins.size());
+  std::vector<Nanos> all, fault, quiet;
+  all.reserve(most);
+  each([&](const Period& call, Kind outcome) {
+    const std::size_t bin = std::min(static_cast<std::size_t>((call.to - run.from) / bin_width),
+                                     performance.bins.size() - 1);
+    count(performance.bins[bin].ops, outcome);
+    if (outcome != Kind::ok) return;
+    const Nanos latency = call.to - call.from;
+    by_bin[bin].push_back(latency);
+    all.push_back(latency);
+    if (!faulty.empty()) (touches(faulty, call.from, call.to) ? fault : quiet).push_back(latency);
+  });
+  for (std::size_t b = 0; b < by_bin.size(); ++b) set_percentiles(performance.bins[b], by_bin[b]);
+  set_percentiles(performance, all);
+  performance.p99_quiet = faulty.empty() ? performance.p99 : percentile(quiet, 0.99);
+  performance.p99_fault = percentile(fault, 0.99);
+  performance.ok_per_second = per_second(all.size(), run);
+  return performance;
+}
+
+class ExactPerformance final : public PerformanceScan {
+ public:
+  void see(const ClientEvent& event) override {
+    const Op& op = event.op;
+    outages_.see(event);
+    run_ = Stretch{run_ ? run_->from : op.time, op.time};
+    if (op.kind != Kind::invoke)
+      calls_.emplace_back(Period{event.invocation.time, op.time}, op.kind);
+  }
+  void see_unanswered(const ClientEvent& event) override { outages_.see_unanswered(event); }
+
+  Performance result() const override {
+    if (!run_) return {};
+    Performance performance = measure_completions(*run_, {}, calls_.size(), [&](const auto& add) {
+      for (const auto& [call, outcome] : calls_) add(call, outcome);
+    });
+    outages_.fill(performance);
+    return performance;
+  }
+
+ private:
+  OutageScan outages_{never};
+  std::optional<Stretch> run_;
+  std::deque<std::pair<Period, Kind>> calls_;
+};
+
 class RoundedPerformance final : public PerformanceScan {
  public:
   RoundedPerformance(const std::vector<FaultRecord>& faults, Nanos final_reads)
@@ -221,46 +277,30 @@ Stretch stretch(const History& history) {
 
 Performance measure(const History& history, const std::vector<FaultRecord>& faults,
                     const std::vector<Verb>& verbs, Nanos final_reads) {
-  Performance performance;
-  const Stretch run = stretch(history);
-  const std::vector<Period> faulty = fault_periods(faults);
   const auto ops = history.ops();
-  if (std::none_of(ops.begin(), ops.end(), [](const Op& op) { return op.process >= 0; }))
-    return performance;
+  if (std::none_of(ops.begin(), ops.end(), [](const Op& op) { return op.process >= 0; })) return {};
 
-  performance.bins = empty_bins(run);
-  const Nanos bin_width = performance.bins.front().to - performance.bins.front().from;
-  std::vector<std::vector<Nanos>> by_bin(performance.bins.size());
-  std::vector<Nanos> all, fault, quiet;
-  all.reserve(ops.size() / 2);
-  for (std::size_t i = 0; i < ops.size(); ++i) {
-    const std::size_t end = history.completion(i);
-    if (ops[i].process < 0 || ops[i].kind != Kind::invoke || end == History::none) continue;
-    const std::size_t bin =
-        std::min(static_cast<std::size_t>((ops[end].time - run.from) / bin_width),
-                 performance.bins.size() - 1);
-    count(performance.bins[bin].ops, ops[end].kind);
-    if (ops[end].kind != Kind::ok) continue;
-    const Nanos latency = ops[end].time - ops[i].time;
-    by_bin[bin].push_back(latency);
-    all.push_back(latency);
-    if (!faulty.empty())
-      (touches(faulty, ops[i].time, ops[end].time) ? fault : quiet).push_back(latency);
-  }
-  for (std::size_t b = 0; b < by_bin.size(); ++b) set_percentiles(performance.bins[b], by_bin[b]);
-  set_percentiles(performance, all);
-  performance.p99_quiet = faulty.empty() ? performance.p99 : percentile(quiet, 0.99);
-  performance.p99_fault = percentile(fault, 0.99);
+  Performance performance = measure_completions(
+      stretch(history), fault_periods(faults), ops.size() / 2, [&](const auto& add) {
+        for (std::size_t i = 0; i < ops.size(); ++i) {
+          const std::size_t end = history.completion(i);
+          if (ops[i].process < 0 || ops[i].kind != Kind::invoke || end == History::none) continue;
+          add({ops[i].time, ops[end].time}, ops[end].kind);
+        }
+      });
   OutageScan outages(final_reads);
   Scans(verbs, {&outages}).see_all(history);
   outages.fill(performance);
-  performance.ok_per_second = per_second(all.size(), run);
   return performance;
 }
 
 std::unique_ptr<PerformanceScan> scan_performance(const std::vector<FaultRecord>& faults,
                                                   Nanos final_reads) {
   return std::make_unique<RoundedPerformance>(faults, final_reads);
+}
+
+std::unique_ptr<PerformanceScan> scan_exact_performance() {
+  return std::make_unique<ExactPerformance>();
 }
 
 }  // namespace clew

@@ -6,6 +6,7 @@
 #include "harness/cli/check/check_hints.h"
 #include "harness/cli/check/check_steps.h"
 #include "harness/cli/check/check_workload.h"
+#include "harness/cli/check/long_messaging.h"
 #include "harness/error.h"
 #include "harness/io/event_batches.h"
 
@@ -32,18 +33,23 @@ std::optional<Results> check_with(const OperationKinds& kinds, const CheckArgume
       import.needs_another_pass())
     return std::nullopt;
   need_fitting_model(check, chosen, kinds.history());
-  if (!import.is_timed() && !check.gates.empty()) throw NotStreamable("gates may need times");
-  use_gates(results, check);
-  if (outline.cut) results.warnings.emplace_back(cut_file_warning);
-  if (!import.is_timed()) results.warnings.emplace_back(untimed_warning);
-  for (const std::string& lost : import.lost()) results.warnings.push_back("passed over: " + lost);
-  for (const std::string& note : import.notes()) results.warnings.push_back(note);
+  note_import(results, check, import, outline.cut);
   judge_aloud(results, check.check, voice,
               [&](const Limits& limits) { long_check.finish(results, limits, file.limits.stop); });
   return results;
 }
 
 }  // namespace
+
+void note_import(Results& results, const CheckArguments& check, const LineImport& import,
+                 bool cut) {
+  if (!import.is_timed() && !check.gates.empty()) throw NotStreamable("gates may need times");
+  use_gates(results, check);
+  if (cut) results.warnings.emplace_back(cut_file_warning);
+  if (!import.is_timed()) results.warnings.emplace_back(untimed_warning);
+  for (const std::string& lost : import.lost()) results.warnings.push_back("passed over: " + lost);
+  for (const std::string& note : import.notes()) results.warnings.push_back(note);
+}
 
 std::optional<Results> check_long_file(const CheckArguments& check, const Voice& voice,
                                        const std::string& path, const ReadLimits& limits,
@@ -63,6 +69,7 @@ std::optional<Results> check_long_file(const CheckArguments& check, const Voice&
   };
   const EventFile file{.path = path, .parser = parser, .limits = limits};
   try {
+    if (auto results = check_long_messaging(check, voice, path, limits)) return results;
     parse_first_events(file);
     for (int pass = 0; pass < 2; ++pass)
       if (auto results = check_with(kinds, check, voice, file, import, sizes)) return results;

@@ -180,11 +180,8 @@ std::unique_ptr<Workload> recall_plugins(StoredRun& run, CheckArguments check) {
 FileWorkload file_workload(CheckArguments check, const History& history) {
   if (!check.model_command.empty())
     return {std::make_unique<CommandAlone>(check, history.ops()), "custom", "custom"};
-  const auto polls = [](const Op& op) {
-    return op.process >= 0 && (op.f == "poll" || messaging::has_log_steps(op));
-  };
   if (check.model.empty() && check.workload.empty() && check.isolation.empty() && !check.initial &&
-      std::ranges::any_of(history.ops(), polls))
+      std::ranges::any_of(history.ops(), messaging::implies_log))
     return {.workload = with_defaults("log"), .name = "log"};
   FileWorkload chosen{.model = model_for(check, history)};
   check.model = chosen.model;
