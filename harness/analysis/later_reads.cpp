@@ -1,3 +1,8 @@
+// The diagnosis assumes that a node applies the writes of all keys in one order. A node is up to
+// date once it has returned a write, on any key, that began after the first miss, and has not
+// restarted since. A write is lost if a majority of the nodes miss it, one of them up to date; or
+// if a later CAS or append succeeded without it, and a second node agrees.
+
 #include "harness/analysis/later_reads.h"
 
 #include <algorithm>

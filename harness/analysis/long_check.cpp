@@ -1,3 +1,7 @@
+// Splitting a history by key is exact unless equal timestamps tie keys to each other. At such a
+// tie, events out of order or a damaged line, the pass is discarded and the file is read into
+// memory. The parts are sized to fit the processor's cache.
+
 #include "harness/analysis/long_check.h"
 
 #include <algorithm>
