@@ -1,18 +1,22 @@
 """Checks the manual: its links, its commands and the README's size.
 
-No cluster is started here. tests/cli/your_own_test.cpp runs the tutorial on a real one.
+Only RealRuns starts clusters. tests/cli/your_own_test.cpp runs the tutorial and your-system.md as written.
 """
 
 import collections
+import http.client
 import json
 import os
 import re
 import shlex
+import signal
 import subprocess
 import tempfile
 import unittest
 import urllib.parse
 from pathlib import Path
+
+from support.machine import require_cluster, require_download
 
 ROOT = Path(__file__).resolve().parents[2]
 PRODUCT = ["checkers", "harness", "nemesis", "reports", "workloads"]
@@ -23,7 +27,7 @@ FENCE = re.compile(r"^ *```.*?\n(.*?)^ *```$", re.MULTILINE | re.DOTALL)
 QUICK = {"check", "completion", "convert", "export", "help", "list", "manual", "new", "report", "--help", "--version"}
 # The ./clew script handles these itself.
 SCRIPT_COMMANDS = {"package", "self-test"}
-ENVIRONMENT_ERROR = 4
+VIOLATION, UNKNOWN, ENVIRONMENT_ERROR = 1, 2, 4
 
 
 def files_in(*folders):
@@ -99,8 +103,11 @@ def words_of(line):
     return words
 
 
-def commands(text, folder):
-    """Yields each clew command of a page, after writing the files that the page has created up to there."""
+def commands(text, folder, real_runs=False):
+    """Yields each clew command of a page, after writing the files that the page has created up to there.
+
+    With `real_runs` it also fills the folders that need the results of earlier commands.
+    """
     for block in FENCE.findall(text):
         lines = iter(block.replace("\\\n", " ").splitlines())
         for line in map(str.strip, lines):
@@ -109,20 +116,27 @@ def commands(text, folder):
                     file.writelines(body + "\n" for body in iter(lines.__next__, heredoc[3]))
             elif re.match(r"(cp|sed) ", line) and "/" not in words_of(line)[-1]:
                 subprocess.run(words_of(line), cwd=folder, check=True, timeout=60)
+            elif real_runs and line.startswith("mkdir "):
+                subprocess.run(["sh", "-c", line], cwd=folder, check=True, timeout=60)
             elif re.match(r"(\$ )?(\./)?clew( |$)", line):
                 yield line.removeprefix("$ ")
 
 
-def clew(words, folder):
+def stated_exit_code(line):
+    stated = re.search(r"# exit (\d+)$", line)
+    return int(stated[1]) if stated else 0
+
+
+def clew(words, folder, env=None, timeout=120):
     return subprocess.run(
         [Path(os.environ["CLEW_BINARY"]).resolve(), *words],
         cwd=folder,
-        env={"PATH": os.environ["PATH"], "HOME": str(folder)},
+        env=env or {"PATH": os.environ["PATH"], "HOME": str(folder)},
         stdin=subprocess.DEVNULL,
         capture_output=True,
         encoding="utf-8",
         errors="replace",
-        timeout=120,
+        timeout=timeout,
         check=False,
     )
 
@@ -136,8 +150,7 @@ class Commands(unittest.TestCase):
             return
         expected = 0
         if words[0] in QUICK or {"--dry-run", "--print-config", "--help"} & set(words):
-            stated = re.search(r"# exit (\d+)$", line)
-            expected = int(stated[1]) if stated else 0
+            expected = stated_exit_code(line)
             result = clew(words, folder)
         else:
             # A dry run also checks faults, schedules and TOML files. Other machines are left alone.
@@ -182,11 +195,121 @@ class Commands(unittest.TestCase):
                 # The scheduler supplies the shard and the variables.
                 self.check(re.sub(r"auto\S*", "1/12", line).replace("$", ""), Path(name))
 
+    def test_no_guide_is_only_parsed(self):
+        in_other_tests = {"histories", "library", "tutorial", "your-system"}
+        on_other_machines = {"existing", "ssh"}
+        guides = {page.stem for page in ROOT.glob("docs/guides/*.md")} - in_other_tests - on_other_machines
+        self.assertEqual([name for name in guides if not hasattr(RealRuns, "test_" + name.replace("-", "_"))], [])
+
     def test_wrong_commands_are_noticed(self):
         wrong = ["clew tset", "clew serve --prot 1", "clew test etcd --nemesis kil", "clew check gone.jsonl"]
         for line in [*wrong, "clew list  # exit 1"]:
             with tempfile.TemporaryDirectory() as name, self.subTest(line), self.assertRaises(AssertionError):
                 self.check(line, Path(name))
+
+
+def with_options(words, options):
+    """The command with these options in place of its own."""
+    kept = [word for before, word in zip(["", *words], words) if not {before, word} & options.keys()]
+    return kept + [f"{name}={value}" for name, value in options.items()]
+
+
+class RealRuns(unittest.TestCase):
+    """Runs the commands of a page in order, with less time. Those that must find a violation keep theirs."""
+
+    SHORTER = {
+        "test": {"--time-limit": "6s"},
+        "test-all": {"--budget": "12s"},
+        "explore": {"--budget": "30s", "--jobs": "1"},
+        "certify": {"--budget": "15s"},
+        "minimize": {"--budget": "30s", "--jobs": "1"},
+    }
+    AS_WRITTEN = frozenset({"--dry-run", "--print-config", "--schedule", "--verify"})
+
+    def setUp(self):
+        require_cluster("simulator", "/dev/fuse")
+        self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+
+    def lines_of(self, page):
+        return commands(read(ROOT / page), self.folder, real_runs=True)
+
+    def edit(self, name, old, new):
+        file = self.folder / name
+        file.write_text(read(file).replace(old, new), encoding="utf-8")
+
+    def execute(self, line, also=()):
+        words = words_of(line)[1:]
+        # --publish copies to another machine.
+        if words[0] in SCRIPT_COMMANDS or "--publish" in words:
+            return
+        self.assertFalse({"--existing", "ssh"} & set(words), f"{line} would reach other machines")
+        expected = {stated_exit_code(line)}
+        if expected == {0} and words[0] in self.SHORTER and not self.AS_WRITTEN & set(words):
+            words = with_options(words, self.SHORTER[words[0]])
+            expected.add(UNKNOWN)  # The time may be too short for a verdict.
+        if "--stop-at" in words:
+            words = with_options(words, {"--stop-at": "2s"})
+        # The user's environment has the cache of servers.
+        result = clew(words, self.folder, env=os.environ, timeout=900)
+        require_download(result)
+        print(f"exit {result.returncode}: clew {shlex.join(words)}", flush=True)
+        self.assertIn(result.returncode, {*expected, *also}, f"{line}\n{result.stderr[-2000:]}{result.stdout[:2000]}")
+
+    def follow(self, page):
+        for line in self.lines_of(page):
+            self.execute(line)
+
+    def browse(self, line):
+        command = [Path(os.environ["CLEW_BINARY"]).resolve(), *with_options(words_of(line)[1:], {"--port": "0"})]
+        with subprocess.Popen(command, cwd=self.folder, stdout=subprocess.PIPE, text=True) as server:
+            try:
+                port = re.search(r"127\.0\.0\.1:(\d+)", server.stdout.readline())[1]
+                connection = http.client.HTTPConnection("127.0.0.1", int(port), timeout=60)
+                self.addCleanup(connection.close)
+                connection.request("GET", "/")
+                self.assertIn(b"etcd-register", connection.getresponse().read())
+            finally:
+                server.send_signal(signal.SIGINT)
+
+    def test_readme(self):
+        self.follow("README.md")
+
+    def test_install(self):
+        self.follow("docs/guides/install.md")
+
+    def test_how_it_works(self):
+        self.follow("docs/guides/how-it-works.md")
+
+    def test_simulator(self):
+        self.follow("docs/guides/simulator.md")
+
+    def test_explore(self):
+        self.follow("docs/guides/explore.md")
+
+    def test_debugging(self):
+        self.follow("docs/guides/debugging.md")
+
+    def test_verify_a_fix(self):
+        # The store of clew new, with stale reads, stands in for the reader's rqlite.
+        self.execute("clew new rqlite")
+        self.edit("rqlite-store.py", "and self.quick_reads:", "and not self.quick_reads:")
+        for line in self.lines_of("docs/guides/verify-a-fix.md"):
+            if "--fixed" in line:
+                self.edit("rqlite-store.py", "and not self.quick_reads:", "and self.quick_reads:")
+            self.execute(line)
+
+    def test_ci(self):
+        for line in self.lines_of("docs/guides/ci.md"):
+            self.edit("matrix.toml", 'time-limit = "60s"', 'time-limit = "6s"')
+            if line.startswith("clew serve"):
+                self.browse(line)
+            else:  # The shards have no time for some combinations.
+                self.execute(line, also=[UNKNOWN] if line.startswith("clew collect") else [])
+
+    def test_certify(self):
+        for line in self.lines_of("docs/guides/certify.md"):
+            # Debian's etcd has published bugs.
+            self.execute(line, also=[VIOLATION] if "--budget" in line else [])
 
 
 class Help(unittest.TestCase):
