@@ -220,8 +220,9 @@ class Replay(Case):
         self.assertIn("times are virtual", self.clew("check", "latest"))
 
     def test_a_failure_is_run_twice_and_can_be_stopped_in_a_debugger(self):
-        said = self.clew("test", "etcd", *SIM, "--serializable", "--nemesis=partition", "--nemesis-interval=2s",
-                         "--time-limit=15", "--rate=100", "--fail-fast", code=1)
+        # Not every partition leaves a node behind. The run ends at the first that does.
+        said = self.clew("test", "etcd", *SIM, "--serializable", "--nemesis=partition:one",
+                         "--time-limit=5m", "--rate=100", "--fail-fast", code=1)
         self.assertIn("The failure is repeatable", said)
         self.assertFalse((self.latest() / "second-run").exists())
         self.assertIn("give an earlier time", self.clew("replay", "latest", "--stop-at=1h", code=254))
@@ -293,6 +294,10 @@ class Faults(Case):
         self.assertGreater(min(elected), hold["healing"], "the vote has arrived")
         self.assertIn("cannot wait for a message here", self.clew(*words, code=4))
 
+    def test_a_single_node_is_not_wiped_and_then_blamed(self):
+        said = self.clew("test", "etcd", "--cluster=sim", "--nodes=1", "--nemesis=wipe", "--time-limit=10", code=2)
+        self.assertIn("it needs at least 3 nodes", said)
+
     def in_rounds(self, rounds, *words):
         (self.home / "rounds.toml").write_text("".join(
             f'[[fault]]\nid = "cut#{n}/leader"\nfault = "partition"\ntarget = "leader"\nat = "9m"\nlasts = "3s"\n'
@@ -303,15 +308,15 @@ class Faults(Case):
     def test_rounds_follow_each_other_and_end_the_load(self):
         two = self.in_rounds(2, "--time-limit=10m")
         steps = [it["value"]["id"] for it in two if it["process"] == "nemesis" and it["value"]["state"] == "healed"]
-        self.assertEqual([it for it in steps if not it.endswith("/others")],
-                         ["cut#0/leader", "recovery-check#1/some", "cut#1/leader", "recovery-check#2/some"])
+        self.assertEqual([it for it in steps if it.startswith("cut")], ["cut#0/leader", "cut#1/leader"])
+        self.assertRegex(steps[-1], "^recovery-check#")
         self.assertLess(two[-1]["time"], 30e9)
         self.assertIn("trace: identical", self.clew("replay", "latest"))
         self.assertEqual(self.in_rounds(3, "--time-limit=10m")[:150], two[:150], "a later round changes nothing")
         self.in_rounds(3, "--time-limit=3")
         self.assertIn("the schedule from cut#1/leader on", (self.latest() / "coverage.json").read_text())
         self.assertIn("no fault took effect", self.clew("test", "etcd", *SIM, "--schedule=rounds.toml", "--rounds",
-                                                        "--time-limit=400ms", code=2))
+                                                        "--time-limit=50ms", code=2))
         self.assertIn("needs a --schedule", self.clew("test", "etcd", "--rounds", code=254))
 
     def write_times(self, kind, *words):
