@@ -46,6 +46,8 @@ class Wipe final : public Fault {
   }
 
   Value inject(Arena& arena, const Order& order, Rng& rng, Deadline deadline) override {
+    if (arena.cluster.nodes().size() < 3)
+      throw HarnessError("it needs at least 3 nodes, so that the others can remove the member");
     const Node node = pick_nodes(arena, order.target, rng, deadline, is_alive).front();
     newcomer_ = Newcomer(arena, node, order.id, deadline);
     pid_ = arena.cluster.status(node).pid;

@@ -13,6 +13,7 @@ void OneLeader::hear(const std::string& node, std::string_view log_line) {
   const auto term = term_won(log_line, elected_);
   if (!term) return;
   Reign& reign = terms_[*term][node];
+  if (is_alone_ && reign.elections > 0) return;
   if (++reign.elections <= 2) reign.lines.emplace_back(log_line);
   if (reign.source.empty()) reign.source = "according to its log";
 }
@@ -108,7 +109,7 @@ class LeadersProbe final : public Probe {
 
  private:
   const std::string elected_ = run_.setting.system.facts().elected_words;
-  OneLeader leaders_{elected_};
+  OneLeader leaders_{elected_, run_.setting.cluster.nodes().size() == 1};
 };
 
 struct LeadersOracle final : EvidenceOracle, Check {
@@ -117,7 +118,7 @@ struct LeadersOracle final : EvidenceOracle, Check {
   static constexpr int rank = 5;
 
   std::optional<Verdict> check(const History& /*history*/, const RunEvidence& run) const override {
-    OneLeader leaders(run.elected_words);
+    OneLeader leaders(run.elected_words, run.nodes.size() == 1);
     leaders.hear(run.leaders);
     if (!run.elected_words.empty())
       run.read_logs([&](const auto& node, const auto& line) { leaders.hear(node, line); });

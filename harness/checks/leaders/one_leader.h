@@ -20,7 +20,10 @@ namespace clew {
 class OneLeader {
  public:
   // `elected`: what a server logs in front of the term that it won; empty: it logs none.
-  explicit OneLeader(std::string elected) : elected_(std::move(elected)) {}
+  // `is_alone`: a single node asks for no vote, so it may win a term before it has saved that term,
+  // and win it again after a crash.
+  explicit OneLeader(std::string elected, bool is_alone = false)
+      : elected_(std::move(elected)), is_alone_(is_alone) {}
 
   void hear(const std::string& node, std::string_view log_line);
   void hear(const std::vector<LeaderSpan>& claims);  // Those that are certain.
@@ -41,6 +44,7 @@ class OneLeader {
     std::vector<std::string> lines{};  // Of its first two elections.
   };
   const std::string elected_;
+  bool is_alone_;
   std::map<std::int64_t, std::map<std::string, Reign>> terms_{};  // By term and node.
 };
 

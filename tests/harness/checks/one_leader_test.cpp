@@ -54,6 +54,12 @@ TEST(OneLeader, ATermThatOneServerWonTwiceWasForgottenInBetween) {
             "One term was won twice: term 5 was won by n1 (according to its log, 2 times)");
 }
 
+TEST(OneLeader, ASingleNodeMayWinATermAgainAfterACrash) {
+  OneLeader leaders(" became leader at term ", true);
+  for (int start = 0; start < 2; ++start) leaders.hear("n1", "a became leader at term 5");
+  EXPECT_EQ(leaders.verdict({})->outcome, Outcome::valid);
+}
+
 TEST(OneLeader, WhatNodesSayCountsWhereTheirConsensusItselfSaysIt) {
   OneLeader guesses("");
   guesses.hear({claim("n1", 4, 1, false), claim("n2", 4, 2, false)});
