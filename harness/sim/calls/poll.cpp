@@ -22,7 +22,12 @@ Nanos timeout_at(const Call& call, Address timeout) {
   return timeout == 0 ? forever : span_of(call.get<Time>(timeout));
 }
 
+// An event loop that woke up for nothing wakes up later next time, unless it gets an event.
 void begin_poll(Call& call, Nanos timeout) {
+  constexpr Nanos longest_idle_tick = std::chrono::milliseconds(36);
+  if (call.kernel.slows_polling_of(call.process) && call.thread.has_timed_out &&
+      timeout < longest_idle_tick)
+    timeout = std::min(4 * timeout, longest_idle_tick);
   call.time_out_after(call.kernel.with_slack(call.process, timeout));
 }
 
@@ -59,9 +64,11 @@ Answer poll_once(Call& call, std::vector<pollfd>& entries, Address mask) {
 
 Answer poll_array(Call& call, Address array, std::size_t count, Address mask) {
   if (count > most_polled) return -EINVAL;
-  std::vector<pollfd> entries = call.get_array<pollfd>(array, count);
+  if (call.is_first_attempt) call.polled = call.get_array<pollfd>(array, count);
+  std::vector<pollfd> entries = call.polled;
   const Answer answer = poll_once(call, entries, mask);
-  if (answer.kind == Answer::Kind::result)
+  if (answer.kind == Answer::Kind::result &&
+      !std::ranges::equal(entries, call.polled, {}, &pollfd::revents, &pollfd::revents))
     call.write(array, entries.data(), count * sizeof(pollfd));
   return answer;
 }

@@ -33,11 +33,20 @@ Answer sys_time(Call& call, Address to) {
   return now;
 }
 
+// A sleep below Linux's own timer slack cannot measure time. Runtimes poll with it, as Go's monitor
+// thread does.
+Nanos with_slow_polling(const Call& call, Nanos span) {
+  constexpr Nanos linux_slack = std::chrono::microseconds(50), nap = std::chrono::milliseconds(40);
+  const bool polls = span > Nanos{0} && span < linux_slack;
+  return polls && call.kernel.slows_polling_of(call.process) ? nap : span;
+}
+
 Answer sys_clock_nanosleep(Call& call, clockid_t clock, int flags, Address time, Address rest) {
   const bool is_absolute = (flags & TIMER_ABSTIME) != 0;
   if (call.is_first_attempt) {
     const Nanos start = call.kernel.read_clock(call.process, clock);
-    const Nanos span = span_of(call.get<timespec>(time)) - start * is_absolute;
+    const Nanos asked = span_of(call.get<timespec>(time));
+    const Nanos span = is_absolute ? asked - start : with_slow_polling(call, asked);
     call.time_out_after(call.kernel.with_slack(call.process, span));
   }
   const Answer answer = call.wait(0, OnSignal::fail);

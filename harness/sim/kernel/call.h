@@ -1,5 +1,7 @@
 #pragma once
 
+#include <poll.h>
+
 #include <cerrno>
 #include <cstdint>
 #include <memory>
@@ -113,6 +115,7 @@ class Call {
   std::shared_ptr<OpenFile> file{};  // Closing its descriptor meanwhile does not end the call.
   std::shared_ptr<RealFile> real{};  // Likewise.
   std::optional<std::string> file_bytes{};  // Of sendfile: what gather() takes from.
+  std::vector<pollfd> polled{};             // Of poll: the array as the guest has it.
 };
 
 Nanos span_of(const timespec& time);  // Throws CallError for an invalid one.

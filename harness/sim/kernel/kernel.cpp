@@ -137,6 +137,7 @@ void Kernel::record(const Call& call, const Answer& answer) {
                  call.process.node, call.thread.id, call_name(number).c_str(), facts[3],
                  static_cast<long>(facts[4]));
   ++calls;
+  call.thread.has_timed_out = timers.now() >= call.deadline;
   timers.advance(call_time);
   call.process.processor_time += call_time;
   if (number != SYS_sched_yield) call.thread.idle_rounds = 0;

@@ -48,6 +48,9 @@ class Kernel {
   Nanos read_clock(const Process& process, clockid_t clock);
   // How long a sleep of `span` lasts.
   Nanos with_slack(const Process& process, Nanos span) const;
+  bool slows_polling_of(const Process& process) const {
+    return world.slows_polling && !process.is_harness;
+  }
   // How long a thread that only waits for others is put aside.
   static Nanos idle_pause(Thread& thread);
 

@@ -33,7 +33,8 @@ struct Thread {
   bool may_have_signal = false;       // One was sent, and may not have been handled yet.
   std::uint64_t awaited_signals = 0;  // In sigtimedwait.
   Address clear_on_exit = 0;
-  int idle_rounds = 0;  // How often it has yielded or spun since it last did something else.
+  bool has_timed_out = false;  // In its last call.
+  int idle_rounds = 0;         // How often it has yielded or spun since it last did something else.
 
   // For the harness.
   std::optional<Placement> next_child{};

@@ -16,6 +16,7 @@ struct World {
   Nanos link_latency{}, fsync_latency{};  // The least; each takes up to twice as long.
   Nanos timer_slack{};                    // Sleeps end on the next multiple of this.
   double switch_chance = 0;               // That a system call lets another thread run.
+  bool slows_polling = false;             // Threads that only poll wake less often.
 
   static World draw(std::uint64_t seed);
 };
