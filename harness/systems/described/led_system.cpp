@@ -28,8 +28,22 @@ std::string LedSystem::node_called(const Value& id, const Cluster& cluster) {
 
 std::optional<Leadership> LedSystem::leadership(Cluster& cluster, const Node& node,
                                                 Deadline deadline) {
-  const DescribedReply reply = requests_to(cluster, node).ask(what().leader->request, {}, deadline);
-  return reply.answer ? leadership_in(*reply.answer, cluster, node) : std::nullopt;
+  const std::optional<StoreAnswer> status = status_of(cluster, node, deadline);
+  return status ? leadership_in(*status, cluster, node) : std::nullopt;
+}
+
+// Only the clients' port is known to serve several connections at once.
+std::optional<StoreAnswer> LedSystem::status_of(Cluster& cluster, const Node& node,
+                                                Deadline deadline) {
+  const RequestTemplate& request = what().leader->request;
+  NodeRequests requests = requests_to(cluster, node);
+  if (request.port != 0) return requests.ask(request, {}, deadline).answer;
+  return status_connections_.ask(
+      cluster, node, [&] { return std::make_unique<DescribedConnection>(what(), cluster, node); },
+      [&](DescribedConnection& connection) {
+        requests.connection = &connection;
+        return requests.ask(request, {}, deadline).answer;
+      });
 }
 
 std::optional<Leadership> LedSystem::leadership_in(const StoreAnswer& answer,

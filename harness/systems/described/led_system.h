@@ -8,6 +8,7 @@
 
 #include "harness/systems/described/described_connection.h"
 #include "harness/systems/described/plain_system.h"
+#include "harness/systems/kept_connections.h"
 
 namespace clew {
 
@@ -29,7 +30,9 @@ class LedSystem : public PlainSystem, public HasPrimary {
  private:
   Leadership leadership_by_role(const Cluster& cluster, const Node& node, bool leads,
                                 std::optional<std::int64_t> term);
+  std::optional<StoreAnswer> status_of(Cluster& cluster, const Node& node, Deadline deadline);
 
+  KeptConnections<DescribedConnection> status_connections_{};
   std::mutex mutex_{};
   std::map<std::string, std::string> names_{};     // By what nodes call themselves.
   std::map<std::string, std::int64_t> leading_{};  // The term of each that last said that it leads.

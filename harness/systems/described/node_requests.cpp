@@ -38,8 +38,9 @@ DescribedReply NodeRequests::ask(const RequestTemplate& request, const Variables
   if (request.uses("folder") || request.uses("data"))
     all.insert({{"folder", cluster.machine(node).folder()}, {"data", cluster.data_dir(node)}});
   if (request.command.empty() && request.operation.empty())
-    return DescribedConnection(system, cluster, node, request.port)
-        .ask(request, all, variables, deadline);
+    return connection != nullptr ? connection->ask(request, all, variables, deadline)
+                                 : DescribedConnection(system, cluster, node, request.port)
+                                       .ask(request, all, variables, deadline);
   all.insert(variables.begin(), variables.end());
   if (!request.command.empty()) {
     const std::vector<std::string> words = command_words(request.command, all);

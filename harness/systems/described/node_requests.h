@@ -18,6 +18,7 @@ struct NodeRequests {
   Node node;
   Variables variables;
   std::function<std::unique_ptr<Client>()> connect_program;
+  DescribedConnection* connection = nullptr;  // Used instead of a new one.
 
   // `own`: see DescribedConnection.
   DescribedReply ask(const RequestTemplate& request, const Variables& own, Deadline deadline) const;

@@ -23,6 +23,7 @@
 #include "harness/systems/etcd/etcd_versions.h"
 #include "harness/systems/leftovers.h"
 #include "harness/systems/node_http.h"
+#include "harness/systems/polled_port.h"
 #include "harness/systems/servers.h"
 #include "harness/util/text.h"
 
@@ -276,7 +277,9 @@ class Etcd final : public System,
   // knows now: right after an election a new leader may come with the old term.
   std::optional<Leadership> leadership(Cluster& cluster, const Node& node,
                                        Deadline deadline) override {
-    const auto status = EtcdGrpcClient(cluster, node, client_).status(deadline);
+    const auto status = status_clients_.ask(
+        cluster, node, [&] { return std::make_unique<EtcdGrpcClient>(cluster, node, client_); },
+        [&](EtcdGrpcClient& client) { return client.status(deadline); });
     if (!status) return std::nullopt;
     Leadership claim{.term = status->term};
     const std::uint64_t leader = status->leader;
@@ -322,9 +325,9 @@ class Etcd final : public System,
   MemberState state(Cluster& cluster, const Node& node, std::int64_t revision,
                     Deadline deadline) override {
     MemberState state;
-    const HttpResult result = ask_once(
-        cluster, node, peer_port,
-        {.path = "/members/hashkv", .body = json{{"revision", revision}}.dump()}, deadline);
+    const HttpResult result = hashes_.ask(
+        cluster, node, {.path = "/members/hashkv", .body = json{{"revision", revision}}.dump()},
+        deadline);
     const json answer = json::parse(result.body, nullptr, false);
     if (result.status != 200 || !answer.is_object() || !answer.contains("hash") ||
         !answer.contains("header")) {
@@ -584,6 +587,8 @@ class Etcd final : public System,
   EtcdLimits limits_{};
   const std::chrono::milliseconds heartbeat_;
   const std::chrono::milliseconds election_;
+  KeptConnections<EtcdGrpcClient> status_clients_{};
+  PolledPort hashes_{peer_port};
   std::mutex bootstrap_mutex_;
   std::set<int> bootstrapped_;  // Nodes that were started once.
   std::mutex mutex_;

@@ -13,6 +13,7 @@
 #include "harness/systems/nats/nats_client.h"
 #include "harness/systems/nats/nats_versions.h"
 #include "harness/systems/node_http.h"
+#include "harness/systems/polled_port.h"
 #include "harness/systems/readiness.h"
 #include "harness/systems/servers.h"
 
@@ -102,8 +103,7 @@ class Nats final : public System,
   // Of the bucket; the servers have another leader for what is no bucket.
   std::optional<Leadership> leadership(Cluster& cluster, const Node& node,
                                        Deadline deadline) override {
-    const HttpResult result =
-        ask_once(cluster, node, nats_pages_port, {.path = "/raftz?acc=$G"}, deadline);
+    const HttpResult result = pages_.ask(cluster, node, {.path = "/raftz?acc=$G"}, deadline);
     if (result.fate != HttpResult::Fate::answered) return std::nullopt;
     const nlohmann::json groups = nlohmann::json::parse(result.body, nullptr, false);
     if (!groups.is_object() || !groups.contains("$G")) return Leadership{};
@@ -182,6 +182,7 @@ class Nats final : public System,
     return {};
   }
 
+  PolledPort pages_{nats_pages_port};
   Servers servers_;
   NatsClientOptions client_;
   const std::vector<std::string> node_args_;

@@ -17,6 +17,7 @@
 #include "harness/net/http.h"
 #include "harness/system.h"
 #include "harness/systems/found_in_path.h"
+#include "harness/systems/polled_port.h"
 #include "tests/subjects/raft/bugs.h"
 
 namespace clew {
@@ -193,7 +194,7 @@ class RaftSystem final : public System,
 
   std::optional<Leadership> leadership(Cluster& cluster, const Node& node,
                                        Deadline deadline) override {
-    const HttpResult result = ask(cluster, node, {.path = "/status"}, deadline);
+    const HttpResult result = polled_.ask(cluster, node, {.path = "/status"}, deadline);
     if (result.fate != HttpResult::Fate::answered || result.status != 200) return std::nullopt;
     const auto status = nlohmann::json::parse(result.body, nullptr, false);
     if (!status.is_object()) return std::nullopt;
@@ -216,7 +217,7 @@ class RaftSystem final : public System,
   MemberState state(Cluster& cluster, const Node& node, std::int64_t revision,
                     Deadline deadline) override {
     const HttpResult result =
-        ask(cluster, node, {.path = "/state/" + std::to_string(revision)}, deadline);
+        polled_.ask(cluster, node, {.path = "/state/" + std::to_string(revision)}, deadline);
     const auto told = nlohmann::json::parse(result.body, nullptr, false);
     if (result.status != 200 || !told.is_object())
       return {.error = result.error.empty() ? "it does not have that entry" : result.error};
@@ -300,6 +301,7 @@ class RaftSystem final : public System,
   }
 
   const Options given_;
+  PolledPort polled_{raft_port};
   std::vector<std::string> settings_{};
   std::mutex mutex_;
   std::map<int, std::vector<std::string>> own_settings_;  // By node id.
