@@ -1,20 +1,28 @@
 #include "harness/clock.h"
 
+#include <semaphore.h>
+
 #include <array>
+#include <cerrno>
 #include <charconv>
 #include <cmath>
-#include <condition_variable>
 #include <cstdio>
+#include <cstdlib>
 #include <ctime>
-#include <mutex>
 
 namespace clew {
 
 bool sleep_until(Deadline when, const std::stop_token& stop) {
-  std::mutex alone;
-  std::unique_lock lock(alone);
-  std::condition_variable_any nothing;
-  nothing.wait_until(lock, stop, when, [] { return false; });
+  // A condition variable would take a second system call, which is costly in the simulator.
+  sem_t stopped{};
+  ::sem_init(&stopped, 0, 0);
+  {
+    const std::stop_callback wake(stop, [&stopped] { ::sem_post(&stopped); });
+    const auto [seconds, nanos] = std::lldiv(Nanos(when.time_since_epoch()).count(), 1'000'000'000);
+    const timespec end{.tv_sec = seconds, .tv_nsec = nanos};
+    while (::sem_clockwait(&stopped, CLOCK_MONOTONIC, &end) != 0 && errno == EINTR) {}
+  }
+  ::sem_destroy(&stopped);
   return !stop.stop_requested();
 }
 

@@ -63,6 +63,8 @@ bool utf8_locale() {
 }
 
 void write_reports(const RunDir& dir, const Results& results, std::size_t most_bytes) {
+  if (most_bytes == 0)  // A trial, whose folder only clew reads.
+    return write_file_atomically(dir.file("results.json"), results_to_json(results));
   std::exception_ptr first;  // One report that fails must not cost the others.
   const auto attempt = [&](const auto& step) {
     try {

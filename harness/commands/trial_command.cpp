@@ -9,7 +9,8 @@ namespace {
 class TrialCommand final : public Subcommand {
  public:
   static constexpr std::string_view name = "__trial";
-  static constexpr std::string_view summary = "clew test, without the second run of a failure";
+  static constexpr std::string_view summary =
+      "clew test, without reports or the second run of a failure";
 
   int run(const Invocation& call) override {
     std::vector<std::string> words = call.words;
@@ -17,7 +18,7 @@ class TrialCommand final : public Subcommand {
     std::erase(words, "--config=none");  // parse_test() adds it.
     TestArguments test = parse_test(words);
     test.is_replay = true;
-    return worst_exit_code(run_tests(test, {.quiet = true, .report_max_mb = 1}, words));
+    return worst_exit_code(run_tests(test, {.quiet = true, .report_max_mb = 0}, words));
   }
 };
 

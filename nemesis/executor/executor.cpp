@@ -250,7 +250,7 @@ void FaultExecutor::watch(std::size_t index, const std::stop_token& stop) {
 
 // False if its overtime ran out.
 bool FaultExecutor::await_done(Fault& fault, const std::stop_token& stop) {
-  const Nanos latest = now_() + fault.overtime();
+  const Nanos began = now_(), latest = began + fault.overtime();
   const auto done = [&] {
     try {
       return fault.is_done(arena_);
@@ -258,7 +258,7 @@ bool FaultExecutor::await_done(Fault& fault, const std::stop_token& stop) {
   };
   if (done()) return true;
   ++overtime_;
-  while (now_() < latest && !done() && sleep_until(now_() + look_every, stop)) {}
+  while (now_() < latest && !done() && sleep_until(next_look(began, now_()), stop)) {}
   --overtime_;
   return now_() < latest;
 }

@@ -38,6 +38,8 @@ void LeaderWatch::watch(HasPrimary& primary, const Node& node, const std::stop_t
   std::optional<Place> current;
   std::optional<std::int64_t> told;  // The term on_change_ heard of last.
   std::optional<Leadership> previous;
+  // Then no fault waits for these requests to learn of an election.
+  const bool logs_elections = !dynamic_cast<System&>(primary).facts().elected_words.empty();
   while (!stop.stop_requested()) {
     const Nanos asked = now_();
     const auto claim = ask(primary, cluster_, node);
@@ -66,9 +68,10 @@ void LeaderWatch::watch(HasPrimary& primary, const Node& node, const std::stop_t
     const bool is_unchanged =
         claim ? previous && claim->leader == previous->leader && claim->term == previous->term
               : !previous;
-    const bool is_settled = is_unchanged && claim && !claim->leader.empty();
+    const bool is_settled = logs_elections || (is_unchanged && claim && !claim->leader.empty());
+    const bool is_routine = is_unchanged || (logs_elections && !current);
     previous = claim;
-    sleep_for(is_unchanged ? std::max(pause, routine(ask_every) / (is_settled ? 1 : 4)) : pause,
+    sleep_for(is_routine ? std::max(pause, routine(ask_every) / (is_settled ? 1 : 4)) : pause,
               stop);
   }
 }

@@ -18,6 +18,7 @@ namespace {
 
 constexpr Nanos read_logs_every = std::chrono::milliseconds(2);
 constexpr Nanos skim_logs_every = std::chrono::milliseconds(100);
+constexpr Nanos log_burst = std::chrono::microseconds(200);  // Its later lines are read together.
 constexpr Nanos longest_catch_up = std::chrono::seconds(1);
 constexpr std::size_t longest_line = 64 << 10;
 constexpr std::size_t piece = 64 << 10;
@@ -113,7 +114,10 @@ LogWatch::LogWatch(Cluster& cluster, OnLine on_line, bool urgent) {
     if (urgent) raise_thread_priority();
     std::jthread announcements;
     if (announcing != nullptr)
-      announcements = announcing->on_log_output([&] { catch_up->request(); });
+      announcements = announcing->on_log_output([&] {
+        catch_up->request();
+        sleep_for(log_burst, stop);
+      });
     const Nanos pause =
         urgent && announcing == nullptr ? read_logs_every : routine(skim_logs_every);
     const auto read_all = [&] {

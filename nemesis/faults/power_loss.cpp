@@ -15,6 +15,7 @@
 #include "harness/capabilities/machine_model.h"
 #include "harness/error.h"
 #include "harness/nemesis.h"
+#include "harness/util/polling.h"
 #include "nemesis/servers.h"
 #include "nemesis/targets.h"
 
@@ -127,7 +128,7 @@ class PowerLoss final : public Fault {
   void await_unsynced(Arena& arena, Deadline deadline) {
     for (const Victim& victim : victims_)
       arena.cluster.disk(victim.node)->hold_fsyncs(left(deadline) + going_dark_patience);
-    const Deadline no_fsync_comes = Clock::now() + fsync_patience;
+    const Deadline began = Clock::now(), no_fsync_comes = began + fsync_patience;
     const std::stop_source nobody;
     bool all = false;
     do {
@@ -135,12 +136,13 @@ class PowerLoss final : public Fault {
       for (Victim& victim : victims_) {
         const DiskCounts counts = arena.cluster.disk(victim.node)->counts();
         const bool unsynced = counts.unsynced_pages > 0;
-        victim.in_fsync = unsynced && counts.waiting_fsyncs > 0;
+        victim.in_fsync = (unsynced || counts.unsynced_names > 0) && counts.waiting_fsyncs > 0;
         const bool ready = victim.in_fsync || (unsynced && Clock::now() > no_fsync_comes);
         if (ready) deadline = std::min(deadline, Clock::now() + wait_for_other_victims);
         all = all && ready;
       }
-    } while (!all && Clock::now() < deadline && sleep_for(look_every, nobody.get_token()));
+    } while (!all && Clock::now() < deadline &&
+             sleep_for(poll_pause(look_every, Clock::now() - began), nobody.get_token()));
   }
 
   void go_dark(Arena& arena, const std::vector<Node>& nodes) const {

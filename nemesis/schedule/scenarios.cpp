@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <mutex>
 #include <string_view>
 
 #include "harness/error.h"
@@ -30,6 +31,21 @@ std::string scenario_text(const std::string& name) {
   if (scenario == scenario_files.end())
     throw UsageError(unknown_name("scenario", name, scenario_names()));
   return std::string(scenario->second);
+}
+
+struct ParsedScenario {
+  ScenarioTraits traits;
+  std::vector<FaultRecord> steps;
+};
+
+// Planning asks for each scenario many times.
+const ParsedScenario& parsed_scenario(const std::string& name) {
+  static std::mutex mutex;
+  static std::map<std::string, ParsedScenario> parsed;
+  const std::lock_guard lock(mutex);
+  if (const auto known = parsed.find(name); known != parsed.end()) return known->second;
+  const std::string text = scenario_text(name), where = "scenario " + name;
+  return parsed[name] = {parse_traits(text, where), parse_schedule(text, where, {})};
 }
 
 // "hit:cut" is "hit:lone#2/cut" in a schedule.
@@ -77,13 +93,11 @@ std::string scenario_summary(const std::string& name) {
   return join(lines, " ");
 }
 
-ScenarioTraits scenario_traits(const std::string& name) {
-  return parse_traits(scenario_text(name), "scenario " + name);
-}
+ScenarioTraits scenario_traits(const std::string& name) { return parsed_scenario(name).traits; }
 
 std::vector<FaultRecord> scenario_at(const std::string& name, const std::string& round,
                                      Nanos start) {
-  std::vector<FaultRecord> faults = parse_schedule(scenario_text(name), "scenario " + name, {});
+  std::vector<FaultRecord> faults = parsed_scenario(name).steps;
   for (FaultRecord& fault : faults) {
     fault.id = round + "/" + fault.id;
     put_behind(round, fault.target);

@@ -27,7 +27,7 @@ std::string sha256_of(const std::filesystem::path& path, std::uintmax_t size) {
 
 // A server's hash takes as long as a short run. No write to a file leaves its ctime as it was.
 std::string remembered_sha256(const std::filesystem::path& path, std::uintmax_t size) {
-  constexpr std::size_t slots = 256, digits = 64;
+  constexpr std::size_t slots = 4093, digits = 64;
   struct stat file {};
   if (::stat(path.c_str(), &file) != 0) return "unreadable";
   const std::string version =

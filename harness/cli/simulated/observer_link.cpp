@@ -25,7 +25,7 @@ inline auto members(SimulatedEnding& it) {
 
 namespace {
 
-enum class Topic : std::uint8_t { phase, operation, leader, fault, violation, start, state, end };
+enum class Topic : std::uint8_t { phase, operations, leader, fault, violation, start, state, end };
 
 template <class... Parts>
 std::string message_of(Topic topic, const Parts&... parts) {
@@ -39,10 +39,16 @@ std::string message_of(Topic topic, const Parts&... parts) {
 
 void ObserverSender::phase(const std::string& name) { send_(message_of(Topic::phase, name)); }
 
+// In batches, since each message is a system call. The first tells that the run has begun.
 void ObserverSender::operation(const Op& op) {
-  constexpr std::uint64_t events_per_state = 32;
-  send_(message_of(Topic::operation, Op{.time = op.time, .process = op.process, .kind = op.kind}));
-  if (state_ && ++events_ % events_per_state == 0) send_(message_of(Topic::state, state_()));
+  constexpr std::uint64_t batch = 32;
+  unsent_.push_back({.time = op.time, .process = op.process, .kind = op.kind});
+  if (events_++ % batch == 0) send_operations();
+}
+
+void ObserverSender::send_operations() {
+  send_(message_of(Topic::operations, std::exchange(unsent_, {})));
+  if (state_) send_(message_of(Topic::state, state_()));
 }
 
 void ObserverSender::leader(const LeaderSpan& span) { send_(message_of(Topic::leader, span)); }
@@ -57,7 +63,7 @@ void ObserverSender::violation(const Stream::Violation& violation) {
 }
 
 void ObserverSender::recording(std::function<RunState()> state) {
-  if (state_) send_(message_of(Topic::state, state_()));
+  send_operations();
   state_ = std::move(state);
   if (state_) send_(message_of(Topic::start));
 }
@@ -68,7 +74,9 @@ void ObserverReceiver::receive(std::string_view message) {
   WireReader in(message);
   switch (in.get<Topic>()) {
     case Topic::phase: return observer_.phase(in.get<std::string>());
-    case Topic::operation: return observer_.operation(in.get<Op>());
+    case Topic::operations:
+      for (const Op& op : in.get<std::vector<Op>>()) observer_.operation(op);
+      return;
     case Topic::leader: return observer_.leader(in.get<LeaderSpan>());
     case Topic::violation: return observer_.violation(in.get<Stream::Violation>());
     case Topic::fault: {

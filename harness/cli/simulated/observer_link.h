@@ -35,9 +35,12 @@ class ObserverSender final : public Observer {
   void end(const SimulatedEnding& ending);
 
  private:
+  void send_operations();
+
   const sim::Send send_;
   const std::function<void()> on_violation_;
   std::function<RunState()> state_{};
+  std::vector<Op> unsent_{};
   std::uint64_t events_ = 0;
 };
 
