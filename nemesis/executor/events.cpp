@@ -150,13 +150,17 @@ void Events::healed(const FaultRecord& fault) {
 }
 
 void Events::fsync(const std::string& node, const std::string& path) {
+  std::unique_lock lock(mutex_);
+  const bool is_rare = fsyncs_.is_rare_after_counting(path);
+  lock.unlock();
   if (!tell({.kind = "fsync",
              .subject = path,
              .node = node,
              .text = "fsync of " + path + " at " + node,
-             .time = now_()}))
+             .time = now_(),
+             .is_rare = is_rare}))
     return;
-  std::unique_lock lock(mutex_);
+  lock.lock();
   settled_.wait_for(lock, settle_patience, [&] {
     return std::all_of(expectations_.begin(), expectations_.end(), [](const Expectation& each) {
       return each.trigger.event != "fsync" || !each.fired || each.settled;
@@ -193,6 +197,7 @@ bool Events::matches(const Expectation& expectation, const Event& event) const {
   const Trigger& trigger = expectation.trigger;
   if (trigger.event != event.kind || !is_armed(expectation)) return false;
   if (!trigger.node.empty() && !is_at(trigger.node, event.node)) return false;
+  if (trigger.event == "fsync" && trigger.match == "rare") return event.is_rare;
   if (trigger.event == "log" || trigger.event == "fsync")
     return expectation.line->search(event.subject).has_value();
   // Older messages are reported late.

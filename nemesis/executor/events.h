@@ -15,6 +15,7 @@
 #include "harness/fault_record.h"
 #include "harness/op.h"
 #include "harness/regex.h"
+#include "nemesis/executor/fsync_counts.h"
 
 namespace clew {
 
@@ -28,6 +29,7 @@ struct Event {
   Nanos time{};
   bool changes = false;  // An acknowledged operation that does.
   Nanos invoked{};       // When that operation began.
+  bool is_rare = false;  // Of an fsync; see FsyncCounts.
 };
 
 // Where everything that happens in a run is told, and faults wait for their turn.
@@ -114,6 +116,7 @@ class Events {
   std::map<std::string, std::vector<std::string>> hit_;        // By id, once applied.
   std::map<std::string, Nanos> applied_;                       // By id.
   std::map<std::int64_t, Nanos> invoked_;                      // The open requests, by process.
+  FsyncCounts fsyncs_{};
   std::string leader_;
   std::set<std::pair<std::int64_t, std::string>> elected_{};  // Terms, and who led in them.
 };

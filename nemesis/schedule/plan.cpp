@@ -192,7 +192,9 @@ std::string sentence_of(const Trigger& trigger) {
     text =
         "the " + which + "acknowledged " + (trigger.match == "any" ? "operation" : trigger.match);
   if (trigger.event == "fsync")
-    text = "the " + which + "fsync of a file like '" + trigger.match + "'";
+    text =
+        "the " + which +
+        (trigger.match == "rare" ? "rare fsync" : "fsync of a file like '" + trigger.match + "'");
   if (trigger.event == "log") text = "the " + which + "log line like '" + trigger.match + "'";
   if (trigger.event == "send")
     text = "the " + which + (trigger.match == "any" ? "write" : trigger.match) + " to a peer";

@@ -92,6 +92,15 @@ TEST(Events, AnFsyncDoesNotWaitForWhatComesLater) {
   EXPECT_TRUE(told.came(0));
 }
 
+TEST(Events, ARareFsyncIsOneOfAnotherKindOfFileThanTheLog) {
+  Told told({waits_for("a", {.event = "fsync", .match = "rare", .delay = milliseconds(1)})});
+  for (int i = 0; i < 20; ++i) told.events.fsync("n1", "wal/09.log");
+  told.events.fsync("n1", "wal/0a.log");
+  EXPECT_FALSE(told.came(0));
+  told.events.fsync("n1", "snapshot.tmp");
+  EXPECT_TRUE(told.came(0));
+}
+
 TEST(Events, OnlyWhatComesAfterAnotherFaultWasAppliedCounts) {
   Told told(
       {waits_for("cut", {}), waits_for("b", {.event = "ack", .match = "any", .after = "cut"})});
