@@ -37,6 +37,13 @@ bool NodeService::lacks(const Served& served, std::size_t kind, Nanos since) con
          });
 }
 
+bool NodeService::all_served_at_first(std::size_t nodes) const {
+  const std::lock_guard lock(mutex_);
+  return nodes_.size() == nodes && std::ranges::all_of(nodes_, [](const auto& each) {
+           return each.second.at_first == std::array{true, true};
+         });
+}
+
 bool NodeService::all_read_since(Nanos time) const {
   const std::lock_guard lock(mutex_);
   return std::ranges::none_of(nodes_,

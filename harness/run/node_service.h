@@ -25,6 +25,8 @@ class NodeService {
   // The nodes without a successful read, or without a successful write, since `time`. Each kind
   // counts only if every node served it before the first fault: in some systems only leaders do.
   std::vector<std::string> silent_since(Nanos time) const;
+  // Whether so many nodes have each served both before the first fault.
+  bool all_served_at_first(std::size_t nodes) const;
   bool all_read_since(Nanos time) const;
   // Whether it has served nothing since a fault restarted it, and that is still a usual wait.
   bool is_starting(const std::string& node, Nanos now) const;

@@ -7,6 +7,7 @@
 #include "harness/error.h"
 #include "harness/io/atomic_file.h"
 #include "harness/util/nearest.h"
+#include "harness/util/polling.h"
 #include "harness/util/text.h"
 #include "nemesis/executor/fsync_watch.h"
 #include "nemesis/leader_agreement.h"
@@ -36,9 +37,12 @@ constexpr Nanos quiet_at_end = std::chrono::seconds(1);
 // A slower system may need more time to catch up than a bare majority is given.
 constexpr Nanos slowest_checked_restart = std::chrono::seconds(3);
 constexpr Nanos harmless_check = std::chrono::milliseconds(200);
+constexpr Nanos short_quiet = std::chrono::milliseconds(50);
 constexpr Nanos quick_start = std::chrono::milliseconds(400);
 constexpr Nanos notable_wait = std::chrono::seconds(10);
-constexpr int pause_in_percent = 4;  // Of --nemesis-interval, between rounds.
+constexpr Nanos longest_warm_up = std::chrono::milliseconds(1500);
+constexpr double checked_share = 0.25;  // Of the rounds.
+constexpr int pause_in_percent = 4;     // Of --nemesis-interval, between rounds.
 
 FaultRecord kill_of_leader(int number, Nanos start) {
   const std::string id =
@@ -117,19 +121,47 @@ void Steering::replay(const std::stop_token& stop) {
 void Steering::play_given_rounds(const std::stop_token& stop) {
   adapt_to({}, spec_.checks_recovery);
   std::vector<std::vector<FaultRecord>> rounds = named_rounds(spec_.schedule);
-  bool goes_on = await_first_write(stop) && sleep_for(warm_up, stop);
+  bool goes_on = await_first_write(stop) && await_first_service(stop);
   auto round = rounds.begin();
   for (; goes_on && round != rounds.end() && run_.now() < spec_.time_limit; ++round) {
     move_round(*round, whole_milliseconds(run_.now()) - start_of_round(*round));
     const std::vector<FaultRecord> played = play(*round, stop);
     if (!stop.stop_requested()) need_all_members(played);
-    goes_on = recover_from(played, stop);
+    const bool is_checked = round + 1 == rounds.end() || is_sampled(played);
+    goes_on = is_checked ? recover_from(played, stop) : await_next_write(stop);
   }
   ends_load_ = goes_on;
   if (round == rounds.begin()) faults_.add(spec_.schedule);  // Without a fault it must not pass.
   if (round != rounds.end())
     run_.not_tested({"the schedule from " + round->front().id + " on", "the run ended before it",
                      run_.now() >= spec_.time_limit ? "a longer --time-limit" : ""});
+}
+
+// Only a node that has served before the first fault must serve again after it.
+bool Steering::await_first_service(const std::stop_token& stop) const {
+  const Nanos began = run_.now();
+  while (!feedback_.service.all_served_at_first(cluster_.nodes().size()) &&
+         run_.now() < began + longest_warm_up)
+    if (!sleep_for(routine(status_interval), stop)) return false;
+  return true;
+}
+
+// A full recovery takes as long as a round, and keeps faults from meeting a node that is still
+// catching up. The choice is by name, so that it stays when other rounds are minimized away.
+bool Steering::is_sampled(const std::vector<FaultRecord>& round) const {
+  return Rng::stream(spec_.seed, "check " + round_of(round.front())).chance(checked_share) ||
+         std::ranges::any_of(round, [](const FaultRecord& step) {
+           return step.applied != never && effects_of(step).changes_membership;
+         });
+}
+
+// The next fault might cure a cluster that is stuck. False after a stop or a freeze.
+bool Steering::await_next_write(const std::stop_token& stop) {
+  Calm writes(faults_);
+  writes.limit_straggler_wait({});
+  writes.await("", {}, stop);
+  if (hold_back_) hold_back_(stop);
+  return !stop.stop_requested() && !faults_.frozen().stop_requested();
 }
 
 // False after a stop or a freeze.
@@ -221,8 +253,10 @@ bool Steering::checks_after(const std::vector<FaultRecord>& round) const {
 // The pause after a round. False after a stop or a freeze.
 bool Steering::settle(const std::vector<FaultRecord>& round, const std::stop_token& stop) {
   const Nanos end = run_.now(), pause = spec_.nemesis_interval * pause_in_percent / 100;
-  if (!checks_after(round)) return await_calm(pause, stop) && await_service(end, stop);
-  // The recovery check proves progress itself, and counts as part of the pause.
+  if (!checks_recovery_) return await_calm(pause, stop);
+  // The wait for each node proves progress itself, and counts as part of the pause.
+  if (!checks_after(round))
+    return await_calm(pause - harmless_check, stop, short_quiet) && await_service(end, stop);
   feedback_.relief.begin_recovery(end);
   if (!await_calm(pause - harmless_check, stop, {}) || !await_service(end, stop)) return false;
   // A node that its leader ignores may have served by redirecting to the previous one.
@@ -238,7 +272,6 @@ bool Steering::await_calm(Nanos pause, const std::stop_token& stop, Nanos quiet)
 // The next restart or election would cure a node that is deadlocked or ignores its leader. Left
 // alone, it fails the rejoin check at the end. False if it stayed so until then.
 bool Steering::await_service(Nanos since, const std::stop_token& stop) {
-  if (!checks_recovery_) return true;
   auto& primary = dynamic_cast<HasPrimary&>(system_);
   for (const std::string& name : feedback_.service.silent_since(since)) {
     const Node& node = cluster_.node(name);
@@ -252,7 +285,8 @@ bool Steering::await_service(Nanos since, const std::stop_token& stop) {
     const Nanos begin = run_.now();
     awaits_node_ = true;
     while (contains(feedback_.service.silent_since(since), name) &&
-           cluster_.status(node).life != Life::gone && sleep_for(status_interval, stop)) {}
+           cluster_.status(node).life != Life::gone &&
+           sleep_for(poll_pause(status_interval, run_.now() - begin), stop)) {}
     awaits_node_ = false;
     if (const Nanos waited = run_.now() - begin; waited >= notable_wait)
       run_.warn(name + " served no reads or no writes for " + format_duration(waited) + " from " +
@@ -271,7 +305,9 @@ bool Steering::follow_one_leader(const std::stop_token& stop) {
 }
 
 void Steering::check_recovery(const std::vector<FaultRecord>& round, const std::stop_token& stop) {
-  if (!checks_after(round)) return;
+  // Given rounds were sampled before their wait.
+  if (!checks_after(round) || (!spec_.in_rounds && recovery_checks_ > 0 && !is_sampled(round)))
+    return;
   ++recovery_checks_;
   for (const bool is_second : {false, true}) {
     const Nanos start = whole_milliseconds(run_.now());

@@ -38,6 +38,9 @@ class Steering final : public Pacer {
   void steer(const std::stop_token& stop);
   void replay(const std::stop_token& stop);
   void play_given_rounds(const std::stop_token& stop);
+  bool await_first_service(const std::stop_token& stop) const;
+  bool is_sampled(const std::vector<FaultRecord>& round) const;
+  bool await_next_write(const std::stop_token& stop);
   bool recover_from(const std::vector<FaultRecord>& round, const std::stop_token& stop);
   bool await_first_write(const std::stop_token& stop);
   void adapt_to(const Calibration& calibration, bool may_check_recovery);

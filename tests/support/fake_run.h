@@ -20,7 +20,7 @@ class FakeRun final : public LiveRun {
     return all;
   }
 
-  Deadline zero() const override { return Clock::now() - std::chrono::seconds(7); }
+  Deadline zero() const override { return began.value_or(Clock::now() - std::chrono::seconds(7)); }
   Asker* clients() override { return nullptr; }
   std::optional<Calibration> calibration() const override { return std::nullopt; }
   bool test_faults(const FaultTest& test) const override { return test(known_.faults); }
@@ -34,6 +34,7 @@ class FakeRun final : public LiveRun {
   void announce(const std::string& /*activity*/) override {}
   bool recovers() override { return true; }
 
+  std::optional<Deadline> began{};  // Without it, time stands still.
   std::atomic<bool> has_violation = false;
   std::vector<std::string> warnings{};
 
