@@ -41,6 +41,8 @@ enum class Bug : std::uint8_t {
   drops_damaged_tail,
   never_steps_back,
   leads_without_majority,
+  keeps_torn_tail,
+  restarts_with_first_members,
 };
 
 struct BugInfo {
@@ -104,6 +106,10 @@ inline constexpr std::array bugs{
             "a leader does not go back to where a follower's log ends, and sends what cannot fit"},
     BugInfo{Bug::leads_without_majority, "M32",
             "a leader that no majority answers leads on, and who hears it votes for nobody else"},
+    BugInfo{Bug::keeps_torn_tail, "M33",
+            "a restart skips a torn write but does not cut it off, so new records follow it"},
+    BugInfo{Bug::restarts_with_first_members, "M34",
+            "a restart takes the members from the command line, not from the snapshot"},
 };
 
 constexpr std::string_view id_of(Bug bug) {

@@ -16,6 +16,12 @@ Consensus::Consensus(const Settings& settings, Log log, Time now)
       taken_(commit_),
       heard_(now) {
   if (log_.members().empty()) log_.redo(Snapshot{.members = settings.members});
+  if (!settings.members.empty() && log_.snapshot().members != settings.members &&
+      settings.errs(Bug::restarts_with_first_members)) {
+    Snapshot rebuilt = log_.snapshot();
+    rebuilt.members = settings.members;
+    log_.redo(rebuilt);
+  }
   wait_for_leader();
 }
 

@@ -65,6 +65,14 @@ TEST(RaftJournal, OfALastWriteThatIsNotWholeNothingIsLeftAndTheNextOneIsRead) {
   }
 }
 
+TEST(RaftJournal, M33StartsOnceAfterATornWriteAndNeverAgain) {
+  const clew::TemporaryFolder folder;
+  const std::size_t first = write_twice(folder.path()).size();
+  put(folder.path() / "journal", text_of(folder.path() / "journal").substr(0, first + 3));
+  Journal(folder.path(), Bug::keeps_torn_tail).write({Append{3, {2, "d"}}}, true);
+  EXPECT_THROW(Journal(folder.path(), Bug::keeps_torn_tail), std::runtime_error);
+}
+
 TEST(RaftJournal, DamageBeforeTheLastWriteIsRefusedAndM30ForgetsWhatFollows) {
   const clew::TemporaryFolder folder;
   const std::size_t first = write_twice(folder.path()).size();

@@ -31,7 +31,7 @@ TEST(SimulatedRaft, HoldsThroughRandomFaults) {
   EXPECT_GT(answered, 1000 * seeds);
 }
 
-// The others are found step by step in schedules_test.cpp, and one in journal_test.cpp.
+// The others are found step by step in schedules_test.cpp, and two in journal_test.cpp.
 std::vector<BugInfo> found_at_random() {
   std::vector<BugInfo> some;
   for (const BugInfo& each : bugs) switch (each.bug) {
@@ -40,6 +40,7 @@ std::vector<BugInfo> found_at_random() {
       case Bug::changes_members_twice_at_once:
       case Bug::votes_unsynced:
       case Bug::drops_damaged_tail:
+      case Bug::keeps_torn_tail:
       case Bug::leads_without_majority: break;
       default: some.push_back(each);
     }
