@@ -265,6 +265,7 @@ std::optional<HitTarget> parse_hit_target(const std::string& text) {
 bool is_target(const std::vector<std::string>& targets, const std::string& word,
                std::span<const std::string> nodes) {
   if (contains(targets, word)) return true;
+  if (word == "leader" && targets == client_targets()) return true;  // Only on request.
   if (contains(targets, "links") && is_link_target(word, nodes)) return true;
   return contains(targets, "one") && (are_nodes(word, nodes) || has_words(word));
 }

@@ -28,17 +28,18 @@ Palette full_palette() {
     palette.faults.push_back({{spec}});
   palette.deposing = parse_nemesis("partition,pause,kill");
   palette.delaying = parse_nemesis("hold,partition,overtake");
-  palette.may_ask = palette.may_compact = palette.may_delay = true;
+  palette.may_ask = palette.may_compact = palette.may_flood = palette.may_transfer =
+      palette.keeps_writes = true;
+  palette.crashing = parse_nemesis("kill,power-loss");
+  palette.replacing = parse_nemesis("membership:replace");
   palette.scenarios = scenario_names();
-  palette.situations = {"log-truncated"};
   return palette;
 }
 
-// Every third has scenarios.
+// Every third is dense, where that is possible.
 std::vector<FaultRecord> drawn(const Palette& palette, std::uint64_t seed) {
   ScenarioDeck deck;
-  const bool has_scenarios = seed % 3 == 0 && !palette.scenarios.empty();
-  return draw_rounds({palette, election, length, seed, has_scenarios ? &deck : nullptr});
+  return draw_rounds({palette, election, length, seed, &deck, seed % 3 == 0 && palette.has_leader});
 }
 
 // Reading checks targets, events and ids.
@@ -93,6 +94,32 @@ TEST(ExplorePlans, ARandomRoundChangesTheMembersAtMostOnce) {
   EXPECT_EQ(most, 1);
 }
 
+TEST(ExplorePlans, ADenseRunOnlyChangesTheLeader) {
+  const Palette palette = full_palette();
+  std::set<std::string> kinds;
+  for (std::uint64_t seed = 0; seed < 30; seed += 3)
+    for (const FaultRecord& step : drawn(palette, seed)) kinds.insert(step_of(step).scenario);
+  EXPECT_EQ(kinds, (std::set<std::string>{"handovers", "succession"}));
+}
+
+TEST(ExplorePlans, NodesCrashAgainAfterTornWritesSnapshotsAndNewMembers) {
+  const Palette palette = full_palette();
+  std::set<std::string> before_a_later_crash;
+  std::size_t deepest = 0;
+  for (std::uint64_t seed = 0; seed < 100; ++seed)
+    for (const auto& round : named_rounds(drawn(palette, seed))) {
+      if (step_of(round.front()).scenario != "crashes") continue;
+      const std::string victims = round.back().target;
+      deepest = std::max<std::size_t>(deepest, static_cast<std::size_t>(std::ranges::count(
+                                                   round, victims, &FaultRecord::target)));
+      for (std::size_t i = 0; i + 1 < round.size(); ++i)
+        before_a_later_crash.insert(round[i].fault + parameter_of(round[i], "kept"));
+    }
+  EXPECT_GE(deepest, 3U);
+  for (const char* fault : {"power-loss0.5", "flood", "membership"})
+    EXPECT_TRUE(before_a_later_crash.contains(fault)) << fault;
+}
+
 TEST(ExplorePlans, EachScenarioIsDealtBeforeAnyComesAgain) {
   ScenarioDeck deck;
   Rng rng(1);
@@ -102,7 +129,7 @@ TEST(ExplorePlans, EachScenarioIsDealtBeforeAnyComesAgain) {
 
 TEST(ExplorePlans, ASystemWithoutALeaderGetsNoFaultThatNeedsOne) {
   Palette palette = full_palette();
-  palette.has_leader = false;
+  palette.has_leader = palette.may_transfer = false;
   palette.deposing.clear();
   palette.scenarios.clear();
   for (std::uint64_t seed = 0; seed < 50; ++seed) {

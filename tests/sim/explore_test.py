@@ -66,6 +66,15 @@ class Findings(Search):
         page = ElementTree.parse(self.home / "store/explore/latest/report.html")
         self.assertIn(command, [each.text for each in page.iter("code")])
 
+    def test_damage_is_found_that_shows_only_at_the_second_restart(self):
+        said = self.subjects("explore", "raft", "--bug=M33", "--nodes=1", "--nemesis=power-loss", "--fail-fast",
+                             "--jobs=1", "--budget=9m", "--minimize-for=0", code=1)
+        self.assertIn("journal: corrupt at byte", said)
+
+    def test_the_first_run_measures_an_election(self):
+        self.interrupt_when(lambda now: now["passed"] + now["failed"] >= 1, "raft", "--election=5s", "--jobs=1")
+        self.assertGreater(self.exploration()["election_ns"], 4e9)
+
     def test_a_correct_store_leaves_only_seeds_and_counts(self):
         self.assertEqual(self.interrupt_when(lambda now: now["passed"] + now["failed"] >= 5, "raft", "--jobs=1"), 130)
         search = self.exploration()
@@ -80,7 +89,7 @@ class Findings(Search):
                                 "--corpus=corpus.json")
             return json.loads((self.home / "corpus.json").read_text())
 
-        first, second = search(2), search(2)
+        first, second = search(3), search(3)
         self.assertEqual(first["runs"][0]["schedule"], second["runs"][0]["schedule"])
         self.assertGreater(max(second["features"].values()), max(first["features"].values()))
         self.assertIn("it is for raft register --nemesis", self.subjects("explore", "raft", "--corpus=corpus.json", code=254))

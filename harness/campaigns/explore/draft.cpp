@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <utility>
 
 #include "harness/campaigns/explore/tuning.h"
 #include "harness/fault_effects.h"
@@ -26,10 +27,9 @@ bool takes_target(const FaultRecord& fault, const std::string& target) {
   return is_target(make_fault(fault)->targets(), target, {});
 }
 
-Nanos Draft::delay() const {
-  return rng.chance(tuning::at_once) ? Nanos{0}
-                                     : between(tuning::shortest_delay, tuning::longest_delay);
-}
+Nanos Draft::moment() const { return between(tuning::shortest_moment, tuning::longest_moment); }
+
+Nanos Draft::delay() const { return rng.chance(0.5) ? Nanos{0} : moment(); }
 
 std::string Draft::next_id(const std::string& name) {
   return round + "/" + name + "-" + std::to_string(++ids);
@@ -48,7 +48,7 @@ const FaultSpec& Draft::any_fault() {
   return *spec;
 }
 
-FaultRecord Draft::deal(const FaultSpec& spec) {
+FaultRecord Draft::deal(const FaultSpec& spec, std::string_view without_parameter) {
   FaultRecord fault{.id = next_id(spec.fault), .fault = spec.fault, .planned_heal = never};
   FaultDeck deck(spec.fault, {spec}, rng.next());
   deck.deal(fault);
@@ -57,8 +57,17 @@ FaultRecord Draft::deal(const FaultSpec& spec) {
     if (it.fault == fault.fault && parameter_of(fault, it.parameter).empty() &&
         rng.chance(it.chance))
       fault.parameters.emplace_back(it.parameter, it.value);
+  std::erase_if(fault.parameters, [&](const auto& it) { return it.first == without_parameter; });
   std::ranges::sort(fault.parameters);
   return fault;
+}
+
+std::string Draft::add(FaultRecord fault, Nanos latest) {
+  if (fault.on.event.empty())
+    fault.planned_heal = fault.planned + std::exchange(fault.lasts, never);
+  else
+    fault.latest = latest;
+  return steps.emplace_back(std::move(fault)).id;
 }
 
 }  // namespace clew::explore

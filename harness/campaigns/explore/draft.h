@@ -27,18 +27,23 @@ struct Draft {
 
   Nanos elections(double count) const { return in_elections(count, election); }
   Nanos between(double low, double high) const { return elections(log_uniform(low, high, rng)); }
-  Nanos delay() const;  // After an event.
+  Nanos moment() const;  // From less than a round trip to a few heartbeats.
+  Nanos delay() const;   // After an event.
 
   std::string next_id(const std::string& name);  // "chain#3/kill-2"
   const FaultSpec& any_fault();
   // With a random kind, target and parameters. `lasts` is set only if the fault has a fixed length.
-  FaultRecord deal(const FaultSpec& spec);
+  FaultRecord deal(const FaultSpec& spec, std::string_view without_parameter = {});
+  // A fault with `lasts`. It waits for its event until `latest`, or comes at `planned` if it has
+  // none. Returns its id.
+  std::string add(FaultRecord fault, Nanos latest);
 };
 
 // The kinds of round, each in a file of its own. They return about how long it takes.
 Nanos draw_chain(Draft& draft);  // It goes on from the steps that the draft has.
+Nanos draw_crashes(Draft& draft);
+Nanos draw_handovers(Draft& draft);
 Nanos draw_succession(Draft& draft);
-Nanos draw_turmoil(Draft& draft);
 Nanos draw_scenario(Draft& draft, const std::string& name, int number);
 
 }  // namespace clew::explore

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "harness/campaigns/explore/draft.h"
 #include "harness/campaigns/explore/tuning.h"
 #include "harness/cli/preflight.h"
 #include "harness/error.h"
@@ -11,7 +12,6 @@
 #include "nemesis/schedule/plan.h"
 #include "nemesis/schedule/recovery_check.h"
 #include "nemesis/schedule/scenarios.h"
-#include "nemesis/schedule/schedule_file.h"
 #include "workloads/workload.h"
 
 namespace clew::explore {
@@ -20,9 +20,10 @@ namespace {
 using IsPossible = std::function<bool(const FaultRecord&)>;
 
 int weight_of(const std::string& fault) {
-  const auto* listed = std::ranges::find(tuning::weights, fault, &tuning::Weight::fault);
-  if (listed != tuning::weights.end()) return listed->weight;
-  return make_fault({.fault = fault})->in_all() ? 1 : 0;
+  if (std::ranges::count(tuning::favoured, fault) > 0) return 4;
+  const bool is_used =
+      make_fault({.fault = fault})->in_all() || std::ranges::count(tuning::beyond_all, fault) > 0;
+  return is_used ? 1 : 0;
 }
 
 std::vector<FaultSpec> usual_specs() {
@@ -60,16 +61,6 @@ void add_scenarios(Palette& palette, const FaultSpec& spec, const IsPossible& is
       palette.scenarios.push_back(name);
 }
 
-void add_proofs(Palette& palette, const IsPossible& is_possible) {
-  for (const std::string part : tuning::proofs) {
-    std::string text =
-        "[[fault]]\non = { ack = 'any' }\nid = '" + part + "'\npart = '" + part + "'\n";
-    if (part.starts_with("must-")) text += "target = '" + palette.nodes.front() + "'";
-    const FaultRecord proof = parse_schedule(text, part, palette.nodes).front();
-    if (is_possible(proof)) palette.proofs.push_back(proof);
-  }
-}
-
 // A target that the user has named must stay.
 std::vector<FaultSpec> open_specs(const Palette& palette, std::span<const char* const> names) {
   std::vector<FaultSpec> specs;
@@ -80,12 +71,12 @@ std::vector<FaultSpec> open_specs(const Palette& palette, std::span<const char* 
   return specs;
 }
 
-void add_situations(Palette& palette, const LogPatterns& log) {
+void add_unobservable(Palette& palette, const LogPatterns& log) {
   for (const auto& [name, pattern] : {std::pair{"snapshot-taken", log.snapshot_taken},
                                       {"snapshot-transfer", log.snapshot_transfer},
                                       {"snapshot-installed", log.snapshot_installed},
                                       {"log-truncated", log.log_truncated}})
-    (pattern.empty() ? palette.unobservable : palette.situations).emplace_back(name);
+    if (pattern.empty()) palette.unobservable.emplace_back(name);
 }
 
 }  // namespace
@@ -95,6 +86,10 @@ Palette palette_for(const TestArguments& test, const System& system) {
   const auto workload = make_workload(test.workload, test.workload_options);
   const ScenarioLimits limits{test, system, "", changes(workload->verbs(), "release")};
   const IsPossible is_possible = [&](const FaultRecord& plan) {
+    // One node has no links, and two have no member to spare.
+    if ((test.nodes.size() < 2 && takes_target(plan, "n1->n2")) ||
+        (test.nodes.size() < 3 && effects_of(plan).changes_membership))
+      return false;
     return why_impossible(plan, cluster, system).empty() && !limits.why_not(plan) &&
            !effects_of(plan).writes_large_values;
   };
@@ -108,7 +103,7 @@ Palette palette_for(const TestArguments& test, const System& system) {
                   .may_pause_clients = !test.is_given("nemesis") && test.nodes.size() > 1 &&
                                        is_possible({.fault = "client-pause"}),
                   .may_ask = has_registers(workload->verbs())};
-  add_situations(palette, system.facts().log_patterns);
+  add_unobservable(palette, system.facts().log_patterns);
   const bool is_named =
       test.is_given("nemesis") && test.nemesis != "all" && test.nemesis != "swarm";
   for (const FaultSpec& spec : is_named ? parse_nemesis(test.nemesis, test.nodes) : usual_specs()) {
@@ -118,12 +113,14 @@ Palette palette_for(const TestArguments& test, const System& system) {
       add_scenarios(palette, spec, is_possible, limits);
   }
   palette.may_compact = !open_specs(palette, std::array{"compact"}).empty();
-  palette.may_delay =
-      std::ranges::count(open_specs(palette, std::array{"packet"}), "delay", &FaultSpec::kind) > 0;
-  if (test.nodes.size() > 1) palette.delaying = open_specs(palette, tuning::delaying);
+  palette.replacing = open_specs(palette, std::array{"membership"});
+  std::erase_if(palette.replacing, [](const FaultSpec& spec) { return spec.kind == "transfer"; });
+  palette.may_flood = !is_named && is_possible({.fault = "flood"});
+  palette.crashing = open_specs(palette, tuning::crashing);
+  palette.delaying = open_specs(palette, tuning::delaying);
   if (palette.has_leader && test.nodes.size() > 2) {
     palette.deposing = open_specs(palette, tuning::deposing);
-    if (!is_named) add_proofs(palette, is_possible);
+    palette.may_transfer = !is_named && is_possible({.fault = "membership", .kind = "transfer"});
   }
   if (palette.faults.empty() && palette.scenarios.empty())
     throw UsageError("--nemesis: a search needs faults that this cluster can have; leave it out");

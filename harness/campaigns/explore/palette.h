@@ -19,15 +19,15 @@ struct Palette {
 
   std::vector<std::string> nodes{};
   std::vector<Faults> faults{};
-  std::vector<FaultSpec> deposing{}, delaying{};  // Of those; see tuning.h.
-  // See tuning::proofs. The first node stands for the one in question.
-  std::vector<FaultRecord> proofs{};
+  std::vector<FaultSpec> deposing{}, delaying{}, crashing{},
+      replacing{};  // Of those; see tuning.h.
   std::vector<std::string> scenarios{};
-  std::vector<std::string> omitted_steps{};               // See optional_steps().
-  std::vector<std::string> situations{}, unobservable{};  // Those that its logs show, and do not.
+  std::vector<std::string> omitted_steps{};  // See optional_steps().
+  std::vector<std::string> unobservable{};   // The situations that its logs do not show.
   bool has_leader = false, keeps_writes = false, has_large_values = false,
        restart_shortens_log = false;
-  bool may_pause_clients = false, may_ask = false, may_compact = false, may_delay = false;
+  bool may_pause_clients = false, may_ask = false, may_compact = false, may_flood = false,
+       may_transfer = false;
 };
 
 // All that --nemesis names; without it, all that the system and the simulator allow, except faults

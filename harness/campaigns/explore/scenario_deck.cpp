@@ -7,12 +7,14 @@
 namespace clew::explore {
 
 std::string ScenarioDeck::deal(std::vector<std::string> playable, Rng& rng) {
-  for (const std::string& name : playable)
-    if (!ranks_.contains(name)) ranks_[name] = scenario_traits(name).tests.empty() ? 1 : 0;
+  for (const std::string& name : playable) {
+    ranks_[name].tests_no_rule = scenario_traits(name).tests.empty();
+    ++ranks_[name].offered;
+  }
   rng.shuffle(playable);
   const std::string& next =
       *std::ranges::min_element(playable, {}, [this](const auto& it) { return ranks_.at(it); });
-  ranks_[next] += 2;
+  ++ranks_[next].dealt;
   return next;
 }
 

@@ -5,20 +5,14 @@
 #include "harness/campaigns/explore/tuning.h"
 #include "harness/fault_effects.h"
 #include "harness/fault_state/round_step.h"
-#include "harness/util/text.h"
 #include "nemesis/schedule/named_rounds.h"
 
 namespace clew::explore {
 namespace {
 
-bool is_crash(const FaultRecord& fault) {
-  const FaultEffects effects = effects_of(fault);
-  return effects.stops_nodes && effects.restarts_servers && !effects.changes_membership;
-}
-
 struct RoundKind {
   const char* name;
-  Nanos (*draw)(Draft&);
+  Nanos (*draw)(Draft&);  // Null: a scenario.
 };
 
 class ScheduleDraw {
@@ -30,11 +24,18 @@ class ScheduleDraw {
     for (auto left = rng_.between(tuning::fewest_kinds, tuning::most_kinds);
          left > 0 && !urn.empty(); --left)
       faults_.push_back(rng_.pick(urn));
-    kinds_.insert(kinds_.end(), tuning::chains, {"chain", draw_chain});
-    if (!palette_.deposing.empty())
-      kinds_.insert(kinds_.end(), tuning::successions, {"succession", draw_succession});
-    if (!palette_.delaying.empty())
-      kinds_.insert(kinds_.end(), tuning::turmoils, {"turmoil", draw_turmoil});
+    const tuning::RoundOdds odds = setting.is_dense ? tuning::dense_rounds : tuning::mixed_rounds;
+    const auto add_kind = [this](bool is_possible, std::size_t times, RoundKind kind) {
+      if (is_possible) kinds_.insert(kinds_.end(), times, kind);
+    };
+    add_kind(!palette_.deposing.empty(), odds.successions, {"succession", draw_succession});
+    add_kind(palette_.may_transfer, odds.handovers, {"handovers", draw_handovers});
+    add_kind(setting.scenarios != nullptr && !palette_.scenarios.empty(), odds.scenarios, {});
+    add_kind(!palette_.crashing.empty(), odds.crashes, {"crashes", draw_crashes});
+    add_kind(!faults_.empty(), odds.chains, {"chain", draw_chain});
+    // Without scenarios, only chains bring most kinds of fault to their full length.
+    add_kind(palette_.scenarios.empty(), 4 * odds.chains, {"chain", draw_chain});
+    rng_.shuffle(kinds_);
   }
 
   void keep(std::vector<FaultRecord> round, bool extends) {
@@ -52,7 +53,6 @@ class ScheduleDraw {
   std::vector<FaultRecord> finish() {
     do add_round();
     while (start_ < setting_.length);
-    restart_crashed_nodes();
     if (!palette_.has_leader) aim_at_no_leader(schedule_, {});
     return std::move(schedule_);
   }
@@ -65,51 +65,18 @@ class ScheduleDraw {
   void add(Draft& draft, Nanos length) {
     move_round(draft.steps, start_);
     schedule_.insert(schedule_.end(), draft.steps.begin(), draft.steps.end());
-    start_ += length + draft.elections(tuning::between_rounds);
+    start_ += length + pause_;
   }
 
   void add_round() {
-    if (setting_.scenarios != nullptr) {
+    const RoundKind kind = kinds_[static_cast<std::size_t>(rounds_) % kinds_.size()];
+    if (kind.draw == nullptr) {
       const std::string name = setting_.scenarios->deal(palette_.scenarios, rng_);
       Draft draft = begin(name);
       return add(draft, draw_scenario(draft, name, rounds_));
     }
-    const RoundKind kind = rng_.pick(kinds_);
     Draft draft = begin(kind.name);
-    const Nanos length = kind.draw(draft);
-    if (palette_.may_pause_clients && rng_.chance(tuning::some_clients_only))
-      pause_some_clients(draft, length);
-    add(draft, length);
-  }
-
-  // A node without clients forwards no request, which would wake or cure it.
-  void pause_some_clients(Draft& draft, Nanos length) {
-    std::vector<std::string> nodes = palette_.nodes;
-    rng_.shuffle(nodes);
-    nodes.resize(static_cast<std::size_t>(rng_.between(1, std::ssize(nodes))));
-    draft.steps.push_back({.id = draft.next_id("idle-clients"),
-                           .fault = "client-pause",
-                           .target = join(nodes, "+"),
-                           .planned_heal = length});
-  }
-
-  // Damage often shows only after a node has recovered, written and restarted.
-  void restart_crashed_nodes() {
-    std::vector<FaultRecord> crashes;
-    std::ranges::copy_if(schedule_, std::back_inserter(crashes), is_crash);
-    rng_.shuffle(crashes);
-    crashes.resize(std::min(crashes.size(), tuning::second_restarts));
-    Draft draft = begin("restart");
-    const Nanos lasts = draft.elections(tuning::shortest_fault);
-    for (const FaultRecord& crash : crashes) {
-      const Nanos time = 2 * lasts * draft.ids;
-      draft.steps.push_back({.id = draft.next_id("kill"),
-                             .fault = "kill",
-                             .target = "hit:" + crash.id,
-                             .planned = time,
-                             .planned_heal = time + lasts});
-    }
-    add(draft, Nanos{0});
+    add(draft, kind.draw(draft));
   }
 
   const ScheduleSetting& setting_;
@@ -118,7 +85,8 @@ class ScheduleDraw {
   std::vector<const Palette::Faults*> faults_{};
   std::vector<RoundKind> kinds_{};
   std::vector<FaultRecord> schedule_{};
-  Nanos start_ = in_elections(tuning::between_rounds, setting_.election);
+  const Nanos pause_ = in_elections(tuning::longest_moment, setting_.election);
+  Nanos start_ = pause_;
   int rounds_ = 0;
 };
 

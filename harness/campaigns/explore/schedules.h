@@ -6,14 +6,15 @@
 #include "harness/campaigns/explore/draft.h"
 #include "harness/campaigns/explore/scenario_deck.h"
 
-// Random schedules for --rounds. In the last round, nodes that have crashed restart once more.
+// Random schedules for --rounds.
 namespace clew::explore {
 
 struct ScheduleSetting {
   const Palette& palette;
   Nanos election{}, length{};
   std::uint64_t seed = 0;
-  ScenarioDeck* scenarios = nullptr;  // If there is one, all rounds come from it.
+  ScenarioDeck* scenarios = nullptr;  // Without one, no round is a scenario.
+  bool is_dense = false;              // See tuning::dense_runs.
 };
 
 std::vector<FaultRecord> draw_rounds(const ScheduleSetting& setting);

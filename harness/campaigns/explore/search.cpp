@@ -26,8 +26,6 @@ using Lock = TrialWorkers::Lock;
 constexpr std::size_t most_findings = 50;
 constexpr int searching_per_minimizing = 2;  // Their shares of the time.
 constexpr Nanos shortest_election = std::chrono::milliseconds(200);
-constexpr Nanos first_calibration = std::chrono::seconds(4),
-                last_calibration = std::chrono::seconds(64);
 
 // The work on one of Exploration::findings.
 struct FindingWork {
@@ -111,19 +109,16 @@ class Search {
 
   void calibrate(Lock& lock) {
     out_.election = std::chrono::seconds(1);  // If no write succeeds without the leader.
-    for (Nanos limit = first_calibration; limit <= last_calibration; limit *= 4) {
-      const RunPlan plan = subject_.calibration(limit, next_seed());
-      const TrialResult trial = try_unlocked(plan, end_, setting_.stop, lock);
-      if (trial.outcome == ChildOutcome::stopped) return;
-      if (trial.outcome == ChildOutcome::overdue) return see(plan, trial);
-      if (trial.outcome == ChildOutcome::not_started) fail_with_logs(plan, trial, lock);
-      if (!trial.results) throw EnvironmentError(trial.message);
-      if (trial.outcome == ChildOutcome::failed) return see(plan, trial);
-      if (const Nanos outage = trial.results->performance.longest_outage; outage < limit * 9 / 10) {
-        out_.election = std::max(shortest_election, in_elections(1, outage));
-        return;
-      }
+    const RunPlan plan = subject_.first_run(out_.election, next_seed());
+    const TrialResult trial = try_unlocked(plan, end_, setting_.stop, lock);
+    if (trial.outcome == ChildOutcome::not_started) fail_with_logs(plan, trial, lock);
+    if (trial.results) {
+      if (const auto election = Subject::measured_election(trial.results->faults))
+        out_.election = std::max(shortest_election, in_elections(1, *election));
+    } else if (trial.outcome != ChildOutcome::stopped && trial.outcome != ChildOutcome::overdue) {
+      throw EnvironmentError(trial.message);
     }
+    see(plan, trial);
   }
 
   // A trial keeps no logs, so one that ends the search is repeated as a stored run.
@@ -145,6 +140,7 @@ class Search {
     const std::stop_callback stopped(setting_.stop, [this] { searching_.request_stop(); });
     const TrialResult trial = try_unlocked(plan, end_, searching_.get_token(), lock);
     credit_ += trial.took / searching_per_minimizing;
+    if (corpus_ && trial.results && trial.outcome == ChildOutcome::passed) learn(plan, trial);
     see(plan, trial);
     return true;
   }
@@ -221,7 +217,6 @@ class Search {
     const auto command = command_of(plan);
     count_run(out_, plan, trial, command);
     if (!trial.results) return;
-    if (corpus_ && trial.outcome == ChildOutcome::passed) learn(plan, trial);
     if (trial.outcome != ChildOutcome::failed) return;
     if (setting_.fail_fast) searching_.request_stop();
     ExploredFinding* finding = finding_with(out_.findings, *trial.results);

@@ -2,12 +2,13 @@
 
 #include <algorithm>
 
-#include "harness/campaigns/explore/schedules.h"
 #include "harness/campaigns/explore/tuning.h"
 #include "harness/checks/check.h"
 #include "harness/cli/shell.h"
 #include "harness/cli/test_runs.h"
 #include "harness/error.h"
+#include "harness/fault_effects.h"
+#include "harness/fault_state/round_step.h"
 #include "harness/run/server_settings.h"
 #include "harness/sim/simulation.h"
 #include "harness/systems/described/described_system.h"
@@ -20,6 +21,9 @@ namespace clew::explore {
 namespace {
 
 using Words = std::vector<std::string>;
+
+const std::string measuring_step = "election#0/partition";
+constexpr Nanos longest_election = std::chrono::seconds(60);
 
 void refuse_options_of_single_runs(const TestArguments& test) {
   for (const char* option : {"schedule", "nemesis-interval", "test-count", "dry-run", "gate",
@@ -74,88 +78,113 @@ void Subject::set(RunPlan& plan, const std::string& option, std::string value) c
   if (is_open(option)) plan.options[option] = std::move(value);
 }
 
-// With a schedule, clew test would take the lab's timers and leave the Raft messages unchecked.
-RunPlan Subject::begin_plan(const Palette& palette, std::uint64_t seed) const {
-  RunPlan plan{.seed = seed};
-  if (is_open("nodes-file")) set(plan, "nodes", std::to_string(palette.nodes.size()));
+bool Subject::is_dense(std::uint64_t seed) const {
+  return !palettes_.front().deposing.empty() &&
+         Rng::stream(seed, "density").chance(tuning::dense_runs);
+}
+
+const Palette& Subject::draw_palette(std::uint64_t seed) const {
+  if (is_dense(seed)) return palettes_.front();
+  Rng rng = Rng::stream(seed, "nodes");
+  if (rng.chance(tuning::five_nodes)) return palettes_.back();
+  return palettes_[rng.chance(tuning::four_nodes) ? palettes_.size() / 2 : 0];
+}
+
+bool Subject::can_play(const Palette& palette, const std::vector<FaultRecord>& schedule) const {
+  return std::ranges::none_of(schedule, [&](const FaultRecord& step) {
+    const auto is_missing = [&](const std::string& node) {
+      return !contains(palette.nodes, node) && step.target.find(node) != std::string::npos;
+    };
+    const std::string name = step_of(step).scenario;
+    return std::ranges::any_of(test_.nodes, is_missing) ||
+           (contains(palettes_.back().scenarios, name) && !contains(palette.scenarios, name));
+  });
+}
+
+Nanos Subject::next_length(Nanos election) {
+  const double length = std::min(tuning::shortest_run + drawn_++, tuning::longest_run);
+  return is_open("time-limit") ? in_elections(length, election) : test_.time_limit;
+}
+
+RunPlan Subject::plan_for(std::vector<FaultRecord> schedule, const ScheduleSetting& rounds,
+                          std::uint64_t seed) const {
+  // The load ends with the last round, so only a cluster that is stuck takes this long.
+  const Nanos limit = 3 * rounds.length + std::chrono::seconds(15);
+  RunPlan plan{.seed = seed,
+               .schedule = std::move(schedule),
+               .time_limit = is_open("time-limit") ? limit : test_.time_limit};
+  set(plan, "rounds", "true");
+  if (is_open("nodes-file")) set(plan, "nodes", std::to_string(rounds.palette.nodes.size()));
+  // With a schedule, clew test would take the lab's timers and leave the Raft messages unchecked.
   const auto timers = system_->facts().stock_timers;
   if (std::ranges::all_of(timers, [&](const auto& timer) { return is_open(timer.first); }))
     plan.options.insert(timers.begin(), timers.end());
   if (system_->promise(true).level != Guaranteed::lost_writes)
     for (const auto& [name, option] : check_options())
       if (!option.needs_lab_disks) set(plan, name, "on");
-  return plan;
-}
-
-RunPlan Subject::calibration(Nanos limit, std::uint64_t seed) const {
-  constexpr Nanos margin = std::chrono::milliseconds(300);
-  const Palette& palette = palettes_.front();
-  RunPlan plan = begin_plan(palette, seed);
-  set(plan, "rate", "30");
-  set(plan, "op-timeout", "200ms");
-  plan.time_limit = limit + 2 * margin;
-  if (palette.nodes.size() > 2)
-    plan.schedule = {{.id = "partition#1",
-                      .fault = "partition",
-                      .target = palette.has_leader ? "leader" : "one",
-                      .planned = margin,
-                      .planned_heal = margin + limit}};
-  return plan;
-}
-
-Subject::World Subject::draw_world(Nanos election, std::uint64_t seed) {
-  Rng rng = Rng::stream(seed, "run plan");
-  const bool wants_scenarios = rng.chance(tuning::with_scenarios);
-  const Palette& palette =
-      rng.chance(wants_scenarios ? tuning::five_nodes_for_scenarios : tuning::five_nodes)
-          ? palettes_.back()
-          : palettes_[rng.chance(tuning::four_nodes) ? palettes_.size() / 2 : 0];
-  World world{palette, palette.faults.empty() || (wants_scenarios && !palette.scenarios.empty()),
-              begin_plan(palette, seed)};
-  RunPlan& plan = world.plan;
-  set(plan, "rounds", "true");
   if (const Words settings = choose_server_settings(*system_, test_, seed); !settings.empty())
     set(plan, "initial-settings", join(settings, " "));
-  // Clients and checks have timeouts that do not grow with a slow election.
-  const Nanos unit = std::min<Nanos>(election, std::chrono::seconds(1));
-  for (const tuning::Slowness& it : tuning::slownesses)
-    if (rng.chance(it.chance))
-      set(plan, it.option,
-          milliseconds_text(in_elections(log_uniform(it.least, it.most, rng), unit)));
-  draw_load(world, election, rng);
-  return world;
+
+  Rng rng = Rng::stream(seed, "run plan");
+  const auto up_to = [&](double most) {
+    // Clients and checks have timeouts that do not grow with a slow election.
+    const Nanos unit = std::min<Nanos>(rounds.election, std::chrono::seconds(1));
+    return milliseconds_text(in_elections(log_uniform(tuning::least_latency, most, rng), unit));
+  };
+  set(plan, "latency", up_to(tuning::most_latency));
+  if (rng.chance(0.5)) set(plan, "fsync-time", up_to(tuning::slowest_fsync));
+  draw_load(plan, rounds, rng);
+  return plan;
 }
 
-// The load ends with the last round, so only a cluster that is stuck takes this long.
-Nanos Subject::time_limit_for(Nanos length) const {
-  return is_open("time-limit") ? 2 * length + std::chrono::seconds(15) : test_.time_limit;
+RunPlan Subject::first_run(Nanos guess, std::uint64_t seed) {
+  const Palette& palette = palettes_.front();
+  const ScheduleSetting rounds{palette, guess,  next_length(guess),
+                               seed,    &deck_, !palette.deposing.empty()};
+  RunPlan plan = plan_for(draw_rounds(rounds), rounds, seed);
+  set(plan, "latency", "3ms");  // The guess may be far too long.
+  if (palette.nodes.size() <= 2) return plan;
+  // No client may be stuck in a request while the others could serve it.
+  set(plan, "read-timeout", "400ms");
+  plan.options.erase("patient-writers");
+  plan.time_limit += longest_election;
+  plan.schedule.insert(
+      plan.schedule.begin(),
+      {.id = measuring_step,
+       .fault = "partition",
+       .target = palette.has_leader ? "leader" : "one",
+       .planned_heal = longest_election,
+       .until = {.event = "ack", .match = "change", .node = "not-hit:" + measuring_step}});
+  return plan;
+}
+
+std::optional<Nanos> Subject::measured_election(const std::vector<FaultRecord>& played) {
+  const auto step = std::ranges::find(played, measuring_step, &FaultRecord::id);
+  if (step == played.end()) return Nanos{0};  // So small a cluster has none.
+  if (step->applied == never || step->healed - step->applied > longest_election * 9 / 10)
+    return std::nullopt;
+  return step->healed - step->applied;
 }
 
 RunPlan Subject::draw(Nanos election, std::uint64_t seed) {
-  World world = draw_world(election, seed);
-  Rng rng = Rng::stream(seed, "length");
-  election = in_elections(log_uniform(1, tuning::election_error, rng), election);
-  const Nanos length =
-      is_open("time-limit")
-          ? in_elections(log_uniform(tuning::shortest_run, tuning::longest_run, rng), election)
-          : test_.time_limit;
-  world.plan.time_limit = time_limit_for(length);
-  world.plan.schedule =
-      draw_rounds({world.palette, election, length, seed, world.has_scenarios ? &deck_ : nullptr});
-  return world.plan;
+  const ScheduleSetting rounds{draw_palette(seed), election, next_length(election), seed, &deck_,
+                               is_dense(seed)};
+  return plan_for(draw_rounds(rounds), rounds, seed);
 }
 
 RunPlan Subject::vary(const RunPlan& earlier, Nanos moment, Nanos election, std::uint64_t seed) {
-  World world = draw_world(election, earlier.seed);
   if (moment >= earlier.time_limit)
     moment = in_elections(Rng::stream(seed, "variation").unit(), earlier.time_limit);
   moment = std::min(moment, in_elections(tuning::longest_run, election));
-  const Nanos length = moment + in_elections(tuning::shortest_run / 2, election);
-  world.plan.time_limit = time_limit_for(length);
-  world.plan.schedule = redraw_rounds(
-      earlier.schedule, moment,
-      {world.palette, election, length, seed, world.palette.faults.empty() ? &deck_ : nullptr});
-  return world.plan;
+  // A corpus may be of a release whose seeds drew other clusters.
+  const Palette& drawn = draw_palette(earlier.seed);
+  const ScheduleSetting rounds{can_play(drawn, earlier.schedule) ? drawn : palettes_.back(),
+                               election,
+                               moment + in_elections(tuning::shortest_run / 2, election),
+                               seed,
+                               &deck_,
+                               is_dense(earlier.seed)};
+  return plan_for(redraw_rounds(earlier.schedule, moment, rounds), rounds, earlier.seed);
 }
 
 std::string Subject::title() const {
@@ -164,37 +193,35 @@ std::string Subject::title() const {
          (is_open("nemesis") ? "" : " --nemesis " + test_.nemesis);
 }
 
-void Subject::draw_load(World& world, Nanos election, Rng& rng) const {
-  RunPlan& plan = world.plan;
+void Subject::draw_load(RunPlan& plan, const ScheduleSetting& rounds, Rng& rng) const {
   const auto time_between = [&](double low, double high) {
-    return milliseconds_text(in_elections(log_uniform(low, high, rng), election));
+    return milliseconds_text(in_elections(log_uniform(low, high, rng), rounds.election));
   };
-  const double rate =
-      log_uniform(world.has_scenarios ? tuning::lightest_scenario_load : tuning::lightest_load,
-                  tuning::heaviest_load, rng) /
-      std::chrono::duration<double>(election).count();
+  const double rate = log_uniform(tuning::lightest_load, tuning::heaviest_load, rng) /
+                      std::chrono::duration<double>(rounds.election).count();
   set(plan, "rate", decimal(std::max(rate, 0.1), 1));
-  set(plan, "bursts", time_between(tuning::least_burst_gap, tuning::most_burst_gap));
-  const bool is_patient = rng.chance(tuning::patient_clients);
-  set(plan, "op-timeout",
-      is_patient ? time_between(tuning::longest_fault, tuning::most_timeout)
-                 : time_between(tuning::least_timeout, 1));
-  if (is_patient) set(plan, "patient-writers", rng.pick(Words{"1", "2"}));
-  set(plan, "read-timeout", time_between(tuning::least_timeout, tuning::most_timeout));
+  set(plan, "bursts", time_between(tuning::longest_moment, 1));
+  // An impatient client reaches a new leader soon, and a patient one gets late responses.
+  const bool is_patient = rng.chance(0.6);
+  if (is_patient) set(plan, "patient-writers", "1");
+  set(plan, "op-timeout", time_between(tuning::longest_fault, 2 * tuning::longest_fault));
+  set(plan, "read-timeout", time_between(tuning::longest_moment, tuning::longest_fault));
   if (test_.workload == "register") {
-    set(plan, "keys", rng.pick(Words{"1", "2", "5"}));
+    set(plan, "keys", rng.pick(Words{"1", "2", "3"}));
     set(plan, "mix",
-        rng.pick(contains(system_->speaks(), "cas") ? Words{"2:2:1", "2:2:1", "6:1:1", "1:3:1"}
-                                                    : Words{"2:3:0", "2:3:0", "6:2:0", "1:4:0"}));
-    if (!world.has_scenarios && !rng.chance(tuning::large_values)) set(plan, "largest-value", "1");
-    if (rng.chance(tuning::all_operations) && !system_->promise(true).weaker())
+        rng.pick(contains(system_->speaks(), "cas") ? Words{"2:2:1", "1:3:1"}
+                                                    : Words{"2:3:0", "1:4:0"}));
+    if ((rounds.is_dense || !rng.chance(tuning::large_values)) &&
+        std::ranges::none_of(plan.schedule,
+                             [](const auto& it) { return effects_of(it).writes_large_values; }))
+      set(plan, "largest-value", "1");
+    if (!rounds.is_dense && rng.chance(tuning::all_operations) && !system_->promise(true).weaker())
       set(plan, "operations", "all");
   }
-  // Further operations bring their own clients.
+  // A node has a reader and a writer besides the patient one. Further operations bring their own.
   if (!plan.options.contains("operations") && is_open("operations"))
     set(plan, "concurrency",
-        std::to_string((rng.between(2, 3) + (is_patient ? 2 : 0)) *
-                       std::ssize(world.palette.nodes)));
+        std::to_string((is_patient ? 3 : 2) * std::ssize(rounds.palette.nodes)));
 }
 
 std::string Subject::command(const RunPlan& plan, const std::filesystem::path& schedule) const {

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "harness/campaigns/explore/palette.h"
-#include "harness/campaigns/explore/scenario_deck.h"
+#include "harness/campaigns/explore/schedules.h"
 #include "harness/campaigns/minimize/run_plan.h"
 #include "harness/cli/voice.h"
 #include "harness/rng.h"
@@ -26,8 +26,10 @@ class Subject {
   const TestArguments& test() const { return test_; }
   std::string version() const { return system_->version(); }
 
-  // A run whose longest outage is an election, if one ends within `limit`.
-  RunPlan calibration(Nanos limit, std::uint64_t seed) const;
+  // It begins by measuring an election, and goes on as if one took `guess`.
+  RunPlan first_run(Nanos guess, std::uint64_t seed);
+  // From the faults of that run. Nothing if no write succeeded without the leader.
+  static std::optional<Nanos> measured_election(const std::vector<FaultRecord>& played);
   RunPlan draw(Nanos election, std::uint64_t seed);
   // The same cluster, load and faults up to just before `moment`, and other faults from there on.
   RunPlan vary(const RunPlan& earlier, Nanos moment, Nanos election, std::uint64_t seed);
@@ -40,22 +42,20 @@ class Subject {
  private:
   bool is_open(const std::string& option) const;
   void set(RunPlan& plan, const std::string& option, std::string value) const;
-  // All of a run but its faults.
-  struct World {
-    const Palette& palette;
-    bool has_scenarios = false;
-    RunPlan plan{};
-  };
-
-  World draw_world(Nanos election, std::uint64_t seed);
-  Nanos time_limit_for(Nanos length) const;
-  RunPlan begin_plan(const Palette& palette, std::uint64_t seed) const;
-  void draw_load(World& world, Nanos election, Rng& rng) const;
+  bool is_dense(std::uint64_t seed) const;
+  const Palette& draw_palette(std::uint64_t seed) const;
+  bool can_play(const Palette& palette, const std::vector<FaultRecord>& schedule) const;
+  Nanos next_length(Nanos election);
+  // `seed` draws the cluster and the load.
+  RunPlan plan_for(std::vector<FaultRecord> schedule, const ScheduleSetting& rounds,
+                   std::uint64_t seed) const;
+  void draw_load(RunPlan& plan, const ScheduleSetting& rounds, Rng& rng) const;
 
   const std::string program_;
   TestArguments test_;
   std::unique_ptr<System> system_{};
   ScenarioDeck deck_;
+  int drawn_ = 0;
   std::vector<Palette> palettes_{};  // By the number of nodes, the fewest first.
 };
 

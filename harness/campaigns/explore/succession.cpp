@@ -21,18 +21,14 @@ struct Reign {
   std::vector<FaultRecord> others{};
 };
 
-Trigger write_without(const FaultRecord& fall) {
-  return {.event = "ack", .match = "change", .node = "not-hit:" + fall.id, .after = fall.id};
-}
-
 class SuccessionDraw {
  public:
   explicit SuccessionDraw(Draft& draft) : draft_(draft), rng_(draft.rng) {}
 
   Nanos draw() {
     std::vector<Reign> reigns{draw_reign(false)};
-    while (reigns.size() < tuning::longest_succession && rng_.chance(tuning::one_more_reign))
-      reigns.push_back(draw_reign(rng_.chance(tuning::short_reign)));
+    while (reigns.size() < tuning::longest_round && (reigns.size() > 1 ? by_chance() : rarely()))
+      reigns.push_back(draw_reign(!rarely()));
     Nanos end{};
     for (std::size_t i = 0; i < reigns.size(); ++i) {
       Reign& reign = reigns[i];
@@ -47,83 +43,92 @@ class SuccessionDraw {
   }
 
  private:
-  Nanos moment() { return draft_.between(tuning::shortest_moment, tuning::longest_moment); }
+  bool by_chance() { return rng_.chance(0.5); }
+  bool rarely() { return rng_.chance(0.25); }
+  Nanos moment() const { return draft_.moment(); }
 
+  // Only the key of a plain write can be asked for.
+  Trigger write_without(const FaultRecord& fall) const {
+    return {.event = "ack",
+            .match = draft_.palette.may_ask ? "write" : "change",
+            .node = "not-hit:" + fall.id,
+            .after = fall.id};
+  }
+
+  // A short one ends about at its first messages.
   Reign draw_reign(bool is_short) {
-    Reign reign{draft_.deal(rng_.pick(draft_.palette.deposing))};
+    Reign reign{draft_.deal(rng_.pick(draft_.palette.deposing), "flap")};
     FaultRecord& fall = reign.fall;
-    std::erase_if(fall.parameters, [](const auto& it) { return it.first == "flap"; });
-    fall.target = takes_target(fall, "leader->others") && rng_.chance(tuning::only_muted)
-                      ? "leader->others"
-                      : "leader";
-    fall.planned = !is_short ? draft_.between(tuning::longest_moment, tuning::longest_lead)
-                   : rng_.chance(tuning::at_once) ? Nanos{0}
-                                                  : moment();
-    for (auto left = rng_.between(is_short ? 0 : 1, tuning::most_side_faults); left > 0; --left) {
-      FaultRecord& fault = reign.others.emplace_back(draw_side_fault());
+    fall.target = takes_target(fall, "leader->others") && rarely() ? "leader->others" : "leader";
+    fall.planned = !is_short     ? draft_.between(tuning::longest_moment, tuning::longest_lead)
+                   : by_chance() ? Nanos{0}
+                                 : moment();
+    for (auto left = rng_.between(is_short ? 0 : 1, 2); left > 0; --left) {
+      FaultRecord& fault = reign.others.emplace_back(draw_side_fault(fall));
       fault.planned = effects_of(fault).stops_nodes
                           ? fall.planned + draft_.between(tuning::shortest_moment, 1)
-                          : std::max(Nanos{0}, fall.planned - draft_.between(tuning::shortest_fault,
+                          : std::max(Nanos{0}, fall.planned - draft_.between(tuning::shortest_lead,
                                                                              tuning::longest_lead));
     }
+    // Requests of its own clients would wake it, or wait ahead of later ones.
+    if (draft_.palette.may_pause_clients && !is_short && rarely())
+      reign.others.push_back(draft_.deal({.fault = "client-pause", .target = "leader"}));
     return reign;
   }
 
   // "follower" would wait until a majority knows the new leader.
-  FaultRecord draw_side_fault() {
+  FaultRecord draw_side_fault(const FaultRecord& fall) {
     const std::vector<FaultSpec>& delaying = draft_.palette.delaying;
-    const FaultSpec& spec = !delaying.empty() && rng_.chance(tuning::delays_messages)
-                                ? rng_.pick(delaying)
-                                : draft_.any_fault();
-    FaultRecord fault = draft_.deal(spec);
+    const FaultSpec& spec =
+        !delaying.empty() && !rarely() ? rng_.pick(delaying) : draft_.any_fault();
+    FaultRecord fault = draft_.deal(spec, "clients");  // The leader must still be found.
     if (!spec.target.empty()) return fault;
-    // The leader must still be found.
-    std::erase_if(fault.parameters, [](const auto& it) { return it.first == "clients"; });
     if (fault.target == "follower") fault.target = "one";
     if (takes_target(fault, "leader->others")) {
-      fault.target =
-          rng_.pick(std::vector<std::string>{"others->leader", "others->leader", "majority->leader",
-                                             "leader->others", "leader->majority"});
+      // A leader that crashes never gets the late messages to it, but those from it arrive.
+      const bool is_inbound = effects_of(fall).restarts_servers ? rarely() : !rarely();
+      const std::string peers = rarely() ? "majority" : "others";
+      fault.target = is_inbound ? peers + "->leader" : "leader->" + peers;
     } else if (effects_of(fault).stops_nodes) {  // The election needs the nodes back.
-      fault.target = takes_target(fault, "all") && rng_.chance(0.5) ? "all" : "one";
+      fault.target = takes_target(fault, "all") && by_chance() ? "all" : "one";
       fault.lasts = moment();
+    } else {
+      fault.lasts = draft_.between(tuning::longest_moment, 1);
     }
     return fault;
   }
 
   void draw_ends(Reign& reign, const Reign* next) {
     Trigger moved_on{.event = "leader", .match = "any", .after = reign.fall.id};
-    if (next != nullptr && rng_.chance(tuning::returns_at_next_fall)) {
+    if (next != nullptr && by_chance()) {
       moved_on = {.event = "applied", .match = next->fall.id};
     } else if (next == nullptr) {  // Otherwise the next leader may fall before any write.
       moved_on = write_without(reign.fall);
-      moved_on.count = static_cast<int>(rng_.between(2, tuning::most_awaited_acks));
+      moved_on.count = static_cast<int>(rng_.between(1, 2));
     }
     reign.fall.until = moved_on;
     reign.fall.until.delay = moment();
     for (FaultRecord& fault : reign.others) {
       if (fault.lasts != never) continue;
+      // Then nobody repairs what its late messages do.
       const bool ends_at_fall =
-          fault.planned < reign.fall.planned && rng_.chance(tuning::ends_at_fall);
-      fault.until = ends_at_fall       ? Trigger{.event = "applied", .match = reign.fall.id}
-                    : rng_.chance(0.5) ? moved_on
-                                       : Trigger{.event = "healed", .match = reign.fall.id};
+          fault.planned < reign.fall.planned && !fault.target.ends_with("->leader") && by_chance();
+      fault.until = ends_at_fall  ? Trigger{.event = "applied", .match = reign.fall.id}
+                    : by_chance() ? moved_on
+                                  : Trigger{.event = "healed", .match = reign.fall.id};
       fault.until.delay = moment();
     }
   }
 
   void place(FaultRecord fault, const Reign* previous, Nanos elected) {
     if (fault.lasts == never) fault.lasts = draft_.elections(tuning::longest_fault + 1);
-    if (previous == nullptr) {
-      fault.planned_heal = fault.planned + std::exchange(fault.lasts, never);
-    } else {
+    if (previous != nullptr) {
       fault.on = {.event = "leader", .match = "any", .after = previous->fall.id};
       fault.on.delay = std::exchange(fault.planned, Nanos{0});
-      fault.latest = elected + draft_.elections(tuning::longest_fault);
       if (takes_target(fault, "n1"))
         fault.target = replace_all(fault.target, "leader", trigger_node);
     }
-    draft_.steps.push_back(std::move(fault));
+    draft_.add(std::move(fault), elected + draft_.elections(tuning::longest_fault));
   }
 
   // At the first write without the old leader.
@@ -136,14 +141,14 @@ class SuccessionDraw {
                       .planned_heal = never,
                       .on = write_without(fall),
                       .lasts = draft_.elections(tuning::longest_moment),
-                      .latest = expected + draft_.elections(tuning::longest_wait)});
+                      .latest = expected + draft_.elections(tuning::longest_fault)});
     };
-    if (draft_.palette.may_compact && rng_.chance(tuning::compacts_meanwhile))
+    if (draft_.palette.may_compact && rarely())
       add("compact", "not-hit:");  // So it needs a snapshot.
     if (!draft_.palette.may_ask || effects_of(fall).restarts_servers) return;
     FaultRecord& read = add("ask", "hit:");  // Its own clients may all be waiting.
-    read.on.match = "write";
-    read.parameters = {{"times", "3"}};
+    read.until = {.event = "healed", .match = fall.id};
+    read.parameters = {{"times", "2"}};
   }
 
   Draft& draft_;
