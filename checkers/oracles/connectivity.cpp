@@ -181,8 +181,9 @@ std::optional<Verdict> check_stays(const std::vector<Stay>& stays,
                    format_duration(stuck->from()) + " on, in " +
                    (stuck->number == 0 ? "a bare majority"
                                        : "partial network " + std::to_string(stuck->number)) +
-                   " (" + stuck->fault->id + "), though " + names_listed(stuck->majority) +
-                   ", a majority, ran and reached each other all the time";
+                   " (" + stuck->fault->id + "), though no fault kept " +
+                   names_listed(stuck->majority) +
+                   ", a majority, from running and reaching each other";
   verdict.onset =
       Onset{.last_good = stuck->from(), .first_symptom = stuck->from() + stuck->limit()};
   std::vector<FaultRecord> suspects = faults;

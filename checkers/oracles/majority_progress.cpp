@@ -132,9 +132,9 @@ std::optional<Verdict> MajorityProgress::check_silence() const {
     if (static_cast<std::size_t>(tries) < enough_tries) continue;
     Verdict verdict{.checker = "progress"};
     verdict.reason = "No write succeeded for " + format_duration(progress_limit) + " from " +
-                     format_duration(from) + " on, though " +
+                     format_duration(from) + " on, though no fault kept " +
                      names_listed(names_in(majority, nodes_)) +
-                     ", a majority, ran and reached each other all the time";
+                     ", a majority, from running and reaching each other";
     verdict.onset = Onset{.last_good = silence_.from, .first_symptom = from};
     verdict.cause = excuse_for_silence(faults_, nodes_.size(), to);
     verdict.outcome = verdict.cause.empty() ? Outcome::invalid : Outcome::unknown;

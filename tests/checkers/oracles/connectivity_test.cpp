@@ -62,7 +62,8 @@ TEST(Connectivity, AWholeMajorityThatTakesNoChangeIsAFinding) {
   ASSERT_TRUE(verdict);
   EXPECT_EQ(verdict->outcome, Outcome::invalid);
   EXPECT_EQ(verdict->anomaly, "no-progress");
-  EXPECT_NE(verdict->reason.find("in partial network 17 (connectivity#17), though n3, n4 and n5"),
+  EXPECT_NE(verdict->reason.find(
+                "in partial network 17 (connectivity#17), though no fault kept n3, n4 and n5"),
             std::string::npos)
       << verdict->reason;
 }
@@ -201,7 +202,7 @@ TEST(Connectivity, AMajorityOfTheVotersMustCommitWhileMembersAreRemoved) {
   EXPECT_EQ(verdict().outcome, Outcome::valid) << "a majority of the nodes may be none of voters";
   quorum.hit = parse_json(R"({"majority":{"nodes":["n1","n2"]}})");
   EXPECT_EQ(verdict().outcome, Outcome::invalid);
-  EXPECT_NE(verdict().reason.find("though n1 and n2"), std::string::npos);
+  EXPECT_NE(verdict().reason.find("though no fault kept n1 and n2"), std::string::npos);
   removal.hit = parse_json(R"({"nodes":["n3"]})");
   removal.error = "could not be healed";
   EXPECT_EQ(verdict().outcome, Outcome::unknown) << "an earlier attempt may have failed too";

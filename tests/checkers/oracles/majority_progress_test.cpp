@@ -58,7 +58,7 @@ TEST(MajorityProgress, AMajorityThatIsWholeAndTakesNoChangeForAMinuteIsAFinding)
   ASSERT_TRUE(verdict);
   EXPECT_EQ(verdict->outcome, Outcome::invalid);
   EXPECT_EQ(verdict->anomaly, "no-progress");
-  EXPECT_NE(verdict->reason.find("though n3, n4 and n5, a majority, ran and reached each other"),
+  EXPECT_NE(verdict->reason.find("though no fault kept n3, n4 and n5, a majority, from running"),
             std::string::npos)
       << verdict->reason;
 }
