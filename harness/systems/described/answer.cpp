@@ -131,19 +131,21 @@ const std::optional<Value>& StoreAnswer::json() const {
   return json_;
 }
 
-std::optional<Value> value_at(const Value& whole, std::string_view pointer) {
+std::optional<Value> value_at(const Value& whole, std::string_view pointer,
+                              const std::string& key) {
   const Value* place = &whole;
   while (!pointer.empty() && place != nullptr) {
     pointer.remove_prefix(1);
     const std::size_t end = std::min(pointer.find('/'), pointer.size());
-    place = child_of(*place, plain_part(pointer.substr(0, end)));
+    const std::string_view part = pointer.substr(0, end);
+    place = child_of(*place, part == "{key}" && !key.empty() ? key : plain_part(part));
     pointer.remove_prefix(end);
   }
   return place == nullptr ? std::nullopt : std::optional(*place);
 }
 
 std::optional<Value> StoreAnswer::at(std::string_view pointer) const {
-  return json() ? value_at(*json(), pointer) : std::nullopt;
+  return json() ? value_at(*json(), pointer, key_) : std::nullopt;
 }
 
 std::optional<std::int64_t> StoreAnswer::number(std::string_view pointer) const {

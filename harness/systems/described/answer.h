@@ -12,7 +12,9 @@
 namespace clew {
 
 // What stands at that place, a JSON pointer; nothing where there is none, and all of it for "".
-std::optional<Value> value_at(const Value& whole, std::string_view pointer);
+// A part "{key}" stands for `key`, unless that is empty.
+std::optional<Value> value_at(const Value& whole, std::string_view pointer,
+                              const std::string& key = {});
 
 // One answer of a described system, read as its description says.
 class StoreAnswer {
@@ -23,6 +25,10 @@ class StoreAnswer {
   // Of a command or a client program. Output that is no JSON counts as the list of its words.
   static StoreAnswer output(std::string text);
   static StoreAnswer refusal(std::string why);
+
+  // That of the operation, for the places that have "{key}".
+  void set_key(std::string key) { key_ = std::move(key); }
+  const std::string& key() const { return key_; }
 
   bool fits(const std::vector<AnswerRule>& rules) const;
   // The first that matches, or null.
@@ -54,7 +60,7 @@ class StoreAnswer {
 
   int status_ = 0;         // 0: not over HTTP.
   bool is_error_ = false;  // Likewise; `body_` is its text.
-  std::string body_{};
+  std::string body_{}, key_{};
   mutable std::optional<Value> json_{};
   mutable bool parsed_ = false;
 };

@@ -156,6 +156,7 @@ DescribedReply DescribedClient::ask(const Op& op, const DescribedVerb& verb, Dea
       return {.error = "sent to " + to.address + ", where no node of this cluster serves clients"};
     DescribedReply reply = connection->ask(verb.request, own, others_, deadline, to);
     reply.node = connection->node().name;
+    if (reply.answer) reply.answer->set_key(op.key);
     if (const std::string leader = hinted_leader(reply, verb, cluster_);
         !leader.empty() && op.f != local_read && hops < most_hops) {
       to = {.address = system_.client_address(cluster_.node(leader))};

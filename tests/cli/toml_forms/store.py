@@ -146,7 +146,7 @@ class Node:
             return 404, {"error": "no such key", "found": False}
         text = json.dumps(self.state["data"][key])
         return 200, {"value": self.state["data"][key], "text": text, "index": self.state["stamp"][1],
-                     "base64": base64.b64encode(text.encode()).decode()}
+                     "base64": base64.b64encode(text.encode()).decode(), "by_key": {key: text}}
 
     def apply_to_range(self, method, prefix, body):
         data = self.state["data"]
@@ -246,6 +246,8 @@ class Node:
             status, body = await self.respond(method, path, json.loads(await reader.readexactly(length) or "null"))
             if style == "flat" and status != 307:
                 status, body = 200, {} if status in (404, 409) else body
+            if style == "keyed" and status == 200:
+                body = body["by_key"]
             text = body["text"] if style == "raw" and status == 200 else json.dumps(body)
             hint = f"Location: http://{self.host_of(self.leader)}:{HTTP}{target}\r\nX-Leader: {self.leader}\r\n"
             writer.write(f"HTTP/1.1 {status} -\r\n{hint * (status == 307)}Content-Length: {len(text)}\r\n\r\n{text}".encode())

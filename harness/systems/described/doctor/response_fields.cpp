@@ -8,16 +8,20 @@
 namespace clew::doctor {
 namespace {
 
-void add_fields(Fields& fields, const std::string& pointer, const Value& value) {
+void add_fields(Fields& fields, const std::string& pointer, const Value& value,
+                const std::string& key) {
   constexpr std::size_t most_fields = 4000;
   if (fields.size() >= most_fields) return;
   if (value.is_object()) {
-    for (const auto& [name, member] : value.as_object())
-      add_fields(fields, pointer + "/" + replace_all(replace_all(name, "~", "~0"), "/", "~1"),
-                 member);
+    for (const auto& [name, member] : value.as_object()) {
+      const std::string part = !key.empty() && name == key
+                                   ? "/{key}"
+                                   : "/" + replace_all(replace_all(name, "~", "~0"), "/", "~1");
+      add_fields(fields, pointer + part, member, key);
+    }
   } else if (value.is_list()) {
     for (std::size_t i = 0; i < value.as_list().size(); ++i)
-      add_fields(fields, pointer + "/" + std::to_string(i), value.as_list()[i]);
+      add_fields(fields, pointer + "/" + std::to_string(i), value.as_list()[i], key);
   } else {
     fields[pointer] = value;
   }
@@ -32,7 +36,8 @@ std::string without_digits(std::string text) {
 
 Fields fields_of(const StoreAnswer& answer) {
   Fields fields;
-  if (const std::optional<Value> whole = answer.at("")) add_fields(fields, "", *whole);
+  if (const std::optional<Value> whole = answer.at(""))
+    add_fields(fields, "", *whole, answer.key());
   return fields;
 }
 
