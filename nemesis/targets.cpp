@@ -46,8 +46,10 @@ Candidate best_candidate(const Arena& arena, const Claims& claims) {
     if (!claim && arena.cluster.status(nodes[i]).life == Life::running)
       for (const auto& [reign, count] : named)
         if (count > nodes.size() / 2) claim = {.leader = reign.first, .term = reign.second};
-    if (!claim || claim->leader != nodes[i].name || claim->term <= best.term) continue;
+    if (!claim || claim->leader != nodes[i].name) continue;
     const std::size_t supporters = named[{claim->leader, claim->term}];
+    // Without terms, only its followers tell the new leader from a deposed one.
+    if (std::pair(claim->term, supporters) <= std::pair(best.term, best.supporters)) continue;
     best = {&nodes[i], claim->term, supporters > nodes.size() / 2, supporters};
   }
   return best;

@@ -30,11 +30,12 @@ std::size_t width(std::string_view text);
 
 std::string grouped(std::uint64_t number);                         // "121,355"
 std::string counted(std::uint64_t number, std::string_view noun);  // "1 key", "2 keys"
-std::string percent(std::uint64_t part, std::uint64_t whole);      // "96.1 %"
-std::string at_second(Nanos time);                                 // "14.228 s"
-std::string decimal(double number, int places);                    // "4.10"
-std::string latency(Nanos duration);                               // "4.1 ms"; "–" for none
-std::string span(Nanos from, Nanos to);                            // "10.0–18.0 s"
+std::string of_term(std::int64_t term);  // " term 5"; empty for 0, as in a system without terms
+std::string percent(std::uint64_t part, std::uint64_t whole);  // "96.1 %"
+std::string at_second(Nanos time);                             // "14.228 s"
+std::string decimal(double number, int places);                // "4.10"
+std::string latency(Nanos duration);                           // "4.1 ms"; "–" for none
+std::string span(Nanos from, Nanos to);                        // "10.0–18.0 s"
 
 // "register × partition", "etcd 3.4.23 register".
 std::string job_title(const Results& results);

@@ -103,7 +103,8 @@ void Events::leader(const LeaderSpan& span) {
   tell({.kind = "leader",
         .subject = "any",
         .node = span.node,
-        .text = span.node + " leads in term " + std::to_string(span.term),
+        .text =
+            span.node + " leads" + (span.term == 0 ? "" : " in term " + std::to_string(span.term)),
         .time = span.from});
   on_recovery_();
 }

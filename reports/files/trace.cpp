@@ -7,6 +7,7 @@
 #include <set>
 
 #include "reports/results/client_lanes.h"
+#include "reports/wording.h"
 
 namespace clew {
 namespace {
@@ -117,8 +118,8 @@ void add_leaders(Trace& trace, const std::vector<LeaderSpan>& leaders) {
   std::size_t next = 0;
   for (auto& [node, track] : tracks) trace.name_track(leaders_group, track = next++, node);
   for (const LeaderSpan& span : leaders)
-    trace.span(leaders_group, tracks[span.node], "leads term " + std::to_string(span.term),
-               "leader", span.from, span.to, Json::object());
+    trace.span(leaders_group, tracks[span.node], "leads" + of_term(span.term), "leader", span.from,
+               span.to, Json::object());
 }
 
 }  // namespace

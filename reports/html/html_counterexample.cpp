@@ -160,7 +160,9 @@ void calls_table(Markup& page, const Results& results, const Counterexample& sho
     cell(page, plain(call.node, 40));
     const Nanos end = call.returned == never ? call.invoked : call.returned;
     const auto leader = leader_at(results, call.node, end, end);
-    cell(page, !leader ? "–" : plain(leader->node, 40) + ", term " + std::to_string(leader->term));
+    cell(page, !leader ? "–"
+                       : plain(leader->node, 40) + (leader->term == 0 ? "" : ",") +
+                             of_term(leader->term));
     cell(page, call_text(call.text, 200), "code");
     cell(page, at_second(call.invoked), "num");
     cell(page, call.returned == Nanos::max() ? "not known" : at_second(call.returned), "num");

@@ -90,7 +90,7 @@ void draw_node_rows(Markup& page, const Timeline& line, double top) {
   std::size_t drawn = 0;
   const auto draw = [&](const std::string& node, Nanos from, Nanos to, const Paint& colours,
                         std::int64_t term, const std::string& more) {
-    const std::string label = "term " + std::to_string(term);
+    const std::string label = term == 0 ? "leads" : "term " + std::to_string(term);
     const std::size_t row = row_of(node);
     if (row == line.nodes.size() || ++drawn > most_marks) return;
     const double y = top + static_cast<double>(row) * row_height;

@@ -149,8 +149,7 @@ void draw_surroundings(Markup& page, Drawing& drawing, const Results& results, b
         return (o.older.node == node || o.newer.node == node) && o.from <= to && o.to >= from;
       });
       draw_span(page, drawing, y, std::max(span.from, from), std::min(span.to, to),
-                split ? paint::split : paint::leader, "leads term " + std::to_string(span.term),
-                really);
+                split ? paint::split : paint::leader, "leads" + of_term(span.term), really);
     }
     y += band_height;
   }

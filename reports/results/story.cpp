@@ -53,7 +53,7 @@ std::string hit_text(const Value& hit) {
 
 std::string leadership(const Results& results, Nanos from, Nanos to) {
   const auto leads = [](const LeaderSpan& span) {
-    return plain(span.node, 40) + " led term " + std::to_string(span.term);
+    return plain(span.node, 40) + " led" + of_term(span.term);
   };
   const std::vector<LeaderSpan> leaders = reigns(results);
   const std::vector<Overlap> all = overlaps(leaders);
@@ -61,10 +61,9 @@ std::string leadership(const Results& results, Nanos from, Nanos to) {
     if (both.from > to || both.to < from) continue;
     const std::string older = plain(both.older.node, 40);
     if (both.older.term == both.newer.term)
-      return older + " and " + plain(both.newer.node, 40) + " both claimed to lead term " +
-             std::to_string(both.older.term);
-    return older + " claimed to lead term " + std::to_string(both.older.term) + " while " +
-           leads(both.newer);
+      return older + " and " + plain(both.newer.node, 40) + " both claimed to lead" +
+             of_term(both.older.term);
+    return older + " claimed to lead" + of_term(both.older.term) + " while " + leads(both.newer);
   }
   std::string out;
   std::size_t named = 0;

@@ -48,6 +48,11 @@ class RightFile(DoctorCase):
         suggested = tomllib.loads("\n".join(missing["[leader]"] + missing["[log] elected"]))
         self.assertEqual(suggested, {name: tomllib.loads(FILE)[name] for name in ("leader", "log")})
 
+    def test_a_status_needs_no_term(self):
+        lines = self.doctor(file_with(ONLY_KEYS | {"[leader]": 'request = "GET /status"\nleader = "/leader"', "[log]": None}))
+        (line,) = (line for line in lines if line["table"] == "[leader]")
+        self.assertRegex(line["text"], r"^n\d leads; after a kill of n\d, .*n\d leads$")
+
     def test_a_client_program_needs_no_cas(self):
         lines = self.doctor(file_with(ONLY_KEYS | client_program("read", "write", "concurrent")))
         self.assertEqual({line["table"]: line["status"] for line in lines if line["table"].startswith("[client]")},
@@ -69,6 +74,9 @@ class Mistakes(DoctorCase):
 
     def test_the_place_of_the_value(self):
         self.names('value = "/value"', 'value = "/index"', 'value = "/value"')
+
+    def test_a_value_below_its_key(self):
+        self.names('value = "/value"', 'value = "/data"', 'value = "/{key}"', SHORT.replace("GET /kv/{key}", "GET /kv/{key}?keyed"))
 
     def test_no_rule_for_an_absent_key(self):
         line = self.names("absent = 404\n", "", "absent = 404", at="[client.read]")

@@ -29,6 +29,7 @@ READINGS = {
         'leader = [{ at = "/role", is = "primary" }, { text = "leading" }]')],
     "[client.read]": [READ + keys for keys in (
         'value = "/text"\nabsent = { text = "no such key" }',
+        'value = "/by_key/{key}"\nabsent = { status = 404, missing = "/by_key/{key}" }\nok = { at = "/by_key/{key}" }',
         'value = { at = "/base64", base64 = true }\nabsent = { status = 404, missing = "/value" }',
         'value = { at = "/value" }\nabsent = { status = 404, at = "/found", is = false }',
         'value = "/value"\nabsent = [410, { at = "/error", is = "no such key" }]\nok = { at = "/value" }')],
@@ -129,6 +130,16 @@ class Forms(StoreCase):
         for name, tables in forms.items():
             with self.subTest(name):
                 self.assertEqual(self.play(tables), usual)
+
+    def test_a_status_without_a_term_gives_the_same_faults(self):
+        tables = {"[log]": None}
+        usual = self.play(tables)
+        for leader in '"/leader"', '"/is_leader"':
+            with self.subTest(leader):
+                played = self.play(tables | {"[leader]": f'request = "GET /status"\nleader = {leader}'})
+                self.assertEqual(played["hit"], usual["hit"])
+                self.assertEqual(played["leaders"], sorted({(0, node) for _, node in usual["leaders"]}))
+                self.assertNotRegex((self.latest / "clew.log").read_text(), "term 0")
 
     def test_ranges_and_transactions_give_the_same_history(self):
         histories = []

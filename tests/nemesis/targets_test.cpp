@@ -109,6 +109,12 @@ TEST_F(Targets, AnOldLeaderThatWasCutOffIsNotTheLeader) {
   EXPECT_EQ(leader(), "n3");
 }
 
+TEST_F(Targets, WithoutTermsTheFollowersTellTheNewLeaderFromTheOld) {
+  all_claim("n3", 0);
+  system_.claim("n1", "n1", 0);
+  EXPECT_EQ(leader(), "n3");
+}
+
 TEST_F(Targets, ALeaderThatDiedIsNotTheLeaderWhateverTheOthersStillThink) {
   all_claim("n3", 5);
   kill("n3");

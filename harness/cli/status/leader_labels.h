@@ -12,6 +12,7 @@ namespace clew {
 class LeaderLabels {
  public:
   std::string of(const LeaderSpan& span) {
+    if (span.term == 0) return span.node;
     if (!span.certain && span.term <= term_ && span.node != node_) return span.node;
     if (span.term > term_) {
       term_ = span.term;

@@ -49,7 +49,9 @@ std::optional<StoreAnswer> LedSystem::status_of(Cluster& cluster, const Node& no
 std::optional<Leadership> LedSystem::leadership_in(const StoreAnswer& answer,
                                                    const Cluster& cluster, const Node& node) {
   const LeaderQuestion& question = *what().leader;
-  const auto term = answer.number(question.term_at);
+  // Without terms, all claims are of term 0, and only a change of the node shows an election.
+  const auto term =
+      question.term_at.empty() ? std::optional<std::int64_t>(0) : answer.number(question.term_at);
   const auto me = question.me_at.empty() ? std::nullopt : answer.at(question.me_at);
   if (me && term && answer.is_good()) {
     const std::lock_guard lock(mutex_);

@@ -32,9 +32,9 @@ LeaderQuestion leader_in(Description& out, const TomlSection& section) {
     question.leads = rules_in(section, "leader", question.request.is_redis());
   else
     question.leader_at = optional_pointer_in(section, "leader");
-  if (leader == nullptr || question.term_at.empty())
+  if (leader == nullptr)
     section.fail(
-        "needs leader and term: their places in the response, such as leader = \"/leader\", or "
+        "needs leader: its place in the response, such as leader = \"/leader\", or "
         "how to recognize a leader, such as leader = { at = \"/state\", is = \"Leader\" }");
   return question;
 }

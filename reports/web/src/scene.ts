@@ -168,7 +168,8 @@ export class Scene {
     };
     for (const leader of this.model.meta.leaders)
       span(leader.node, leader.from, leader.to, (x, y, w) =>
-        this.bar(context, x, y, w, nodeRow - 7, colours.leader, [`leads term ${leader.term}`, `term ${leader.term}`, `${leader.term}`]));
+        this.bar(context, x, y, w, nodeRow - 7, colours.leader,
+          leader.term === 0 ? ['leads'] : [`leads term ${leader.term}`, `term ${leader.term}`, `${leader.term}`]));
     for (const both of this.model.meta.overlaps)
       for (const node of both.nodes)
         span(node, both.from, both.to, (x, y, w) => this.bar(context, x, y, w, nodeRow - 7, colours.split, ['two leaders', '2 leaders']));

@@ -39,9 +39,9 @@ class Statuses {
         continue;
       found->toml.push_back("term = " + to_json(pointer));
       found->term = *term;
-      return found;
+      break;
     }
-    return std::nullopt;
+    return found;
   }
 
  private:

@@ -53,6 +53,7 @@ class Survey {
     for (const DescribedReply& reply : replies_) {
       if (!reply.answer || !reply.answer->is_good()) continue;
       ++good;
+      if (question.term_at.empty()) continue;
       if (const auto term = reply.answer->number(question.term_at)) terms.push_back(*term);
     }
     const std::size_t leaders = claimants().size();
@@ -60,9 +61,10 @@ class Survey {
       return wrong(
           question.request.port != 0 && !replies_[0].sent ? ".port" : request_key(question.request),
           "the request does not succeed on a majority");
-    if (terms.empty()) return wrong(".term", "no response has a number at " + question.term_at);
+    if (terms.empty() && !question.term_at.empty())
+      return wrong(".term", "no response has a number at " + question.term_at);
     if (leaders > 1) return wrong(".leader", std::to_string(leaders) + " nodes would lead at once");
-    if (leaders == 1 && std::ranges::count(terms, terms[0]) != std::ssize(terms))
+    if (leaders == 1 && !terms.empty() && std::ranges::count(terms, terms[0]) != std::ssize(terms))
       return wrong(".term", "the nodes have different numbers at " + question.term_at);
     const auto named =
         replies_[0].answer ? replies_[0].answer->at(question.leader_at) : std::nullopt;
@@ -95,7 +97,8 @@ class Survey {
 };
 
 std::string reign_text(const Reign& reign) {
-  return reign.node.name + " leads term " + std::to_string(reign.term);
+  return reign.node.name + " leads" +
+         (reign.term == 0 ? "" : " term " + std::to_string(reign.term));
 }
 
 // An index of the log in place of the term rises with each write.

@@ -60,7 +60,7 @@ std::optional<Line> judge_elected(const Checkup& checkup, const std::string& wor
 // Words that every leader has logged with its term, and nobody else; empty if there are none.
 std::string guess_elected(const Checkup& checkup) {
   constexpr std::size_t most_tried = 20;
-  if (checkup.reigns.empty()) return {};
+  if (checkup.reigns.empty() || checkup.reigns.back().term == 0) return {};
   std::set<std::string> candidates;
   const Reign& last = checkup.reigns.back();
   checkup.each_log_line(last.node, [&](std::string_view line) {
