@@ -175,6 +175,15 @@ Cause cause_of_unknown(const Results& results) {
   return cause.empty() ? Cause("the-checker-gave-no-cause", "the checker gave no cause") : cause;
 }
 
+std::string why_faults_are_missing(const Results& results) {
+  if (const auto shortfall = fault_shortfall(results); shortfall && !shortfall->reason.empty())
+    return " The commonest reason: " + shortfall->reason + ".";
+  for (const FaultRecord& fault : results.faults)
+    if (fault.applied == never && !fault.error.empty())
+      return " " + plain(fault.id, 60) + " " + plain(fault.error, 160) + ".";
+  return {};
+}
+
 std::string advice(const Results& results, bool only_faults_missing) {
   const Cause& cause = results.cause;
   if (cause.is(cause_code::incomplete_run))
@@ -333,9 +342,7 @@ std::string undecided(const Results& results, bool only_faults_missing) {
   if (keys.unknown > 0)
     out += " " + grouped(decided) + " of " + counted(keys.total, "key") +
            (decided == 1 ? " is" : " are") + " decided.";
-  if (const auto shortfall = fault_shortfall(results);
-      only_faults_missing && shortfall && !shortfall->reason.empty())
-    out += " The commonest reason: " + shortfall->reason + ".";
+  if (only_faults_missing) out += why_faults_are_missing(results);
   std::string next = advice(results, only_faults_missing);
   if (next.empty()) return out;
   const KeyVerdict* worst = hardest_key(results);
