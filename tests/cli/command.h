@@ -3,6 +3,7 @@
 #include <filesystem>
 #include <fstream>
 #include <iterator>
+#include <sstream>
 #include <string>
 #include <vector>
 
@@ -32,7 +33,9 @@ inline std::string missing_for_clusters() {
 // The file, as far as it is there.
 inline std::string whole(const std::filesystem::path& file) {
   std::ifstream in(file, std::ios::binary);
-  return {std::istreambuf_iterator<char>(in), std::istreambuf_iterator<char>()};
+  std::ostringstream text;
+  text << in.rdbuf();  // An iterator would throw if a file of /proc loses its process.
+  return text.str();
 }
 
 }  // namespace clew::testing

@@ -316,7 +316,7 @@ class Faults(Case):
         self.in_rounds(3, "--time-limit=3")
         self.assertIn("the schedule from cut#1/leader on", (self.latest() / "coverage.json").read_text())
         self.assertIn("no fault took effect", self.clew("test", "etcd", *SIM, "--schedule=rounds.toml", "--rounds",
-                                                        "--time-limit=50ms", code=2))
+                                                        "--time-limit=1ms", code=2))
         self.assertIn("needs a --schedule", self.clew("test", "etcd", "--rounds", code=254))
 
     def write_times(self, kind, *words):

@@ -13,6 +13,7 @@
 #include <cerrno>
 #include <csignal>
 #include <fstream>
+#include <sstream>
 #include <thread>
 
 #include "harness/lab/lab.h"
@@ -51,7 +52,9 @@ void write_text(const fs::path& path, const std::string& text, bool sync) {
 }
 std::string read_text(const fs::path& path) {
   std::ifstream in(path, std::ios::binary);
-  return {std::istreambuf_iterator<char>(in), {}};
+  std::ostringstream text;
+  text << in.rdbuf();  // An iterator would throw if a file of /proc loses its process.
+  return text.str();
 }
 
 // Until an fsync waits.
