@@ -24,9 +24,9 @@ NO_LEADER = '{ status = 503, text = "no leader" }'
 # These exchange the same bytes as my.toml, and differ in how they read them.
 READINGS = {
     "[leader]": [STATUS + keys for keys in (
-        'leader = "/leader_url"', 'leader = "/leader_number"', 'leader = "/leader_id"\nme = "/id"', 'leader = "/is_leader"',
+        'leader = "/leader_url"', 'leader = "/leader_number"', 'leader = "/is_leader"',
         'leader = "/leading"', 'leader = { at = "/role", is = "leader" }',
-        'leader = [{ at = "/role", is = "primary" }, { text = "leading" }]')],
+        'leader = [{ at = "/role", is = "primary" }, { text = "leading" }]', 'leader = "/leader_id"\nme = "/id"')],
     "[client.read]": [READ + keys for keys in (
         'value = "/text"\nabsent = { text = "no such key" }',
         'value = "/by_key/{key}"\nabsent = { status = 404, missing = "/by_key/{key}" }\nok = { at = "/by_key/{key}" }',
@@ -90,13 +90,14 @@ class Forms(StoreCase):
 
     def test_other_rules_for_the_same_responses_give_the_same_history(self):
         # A follower that names its leader may do so a moment before the leader has been asked, which shifts all times.
-        usual, histories = self.play({}), {True: self.history()}
+        # An id is understood only after that.
+        usual, histories = self.play({}), {(True, False): self.history()}
         for turn in range(max(map(len, READINGS.values()))):
             tables = {header: forms[turn % len(forms)] for header, forms in READINGS.items()}
             with self.subTest(tables):
                 self.assertEqual(self.play(tables), usual)
-                names_leader = 'leader = "/leader' in tables["[leader]"]
-                self.assertEqual(self.history(), histories.setdefault(names_leader, self.history()))
+                kind = 'leader = "/leader' in tables["[leader]"], "me =" in tables["[leader]"]
+                self.assertEqual(self.history(), histories.setdefault(kind, self.history()))
 
     def test_other_requests_give_the_same_faults_and_leaders(self):
         redis = {"[client]": "port = 6379", "[client.read]": 'redis = ["GET", "{key}"]',
@@ -143,6 +144,8 @@ class Forms(StoreCase):
 
     def test_ranges_and_transactions_give_the_same_history(self):
         histories = []
+        # One late kill, so that each kind of operation has succeeded many times before.
+        (self.home / "aim.toml").write_text('fault = [{ fault = "kill", target = "leader", at = "3s", lasts = "100ms" }]')
         for items, bounds, result, count in zip(ITEMS, BOUNDS, RESULTS, ["/deleted", "/text"] * 2, strict=True):
             self.clew(file_with({
                 "[client.delete]": 'request = "DELETE /kv/{key}"\nabsent = 404',
@@ -150,8 +153,8 @@ class Forms(StoreCase):
                 "[client.scan]": f"""request = "POST /range/{{key}}"\nbody = '{{{bounds}, "limit": {{limit}} }}'\n{items}""",
                 "[client.delete-range]": f"""request = "DELETE /range/{{key}}"\nbody = '{{{bounds}}}'\nvalue = '{count}'""",
                 "[client.transact]": f'request = "POST /transact/{{key}}"\nbody = "{{value}}"\nvalue = {result}',
-            }), "test", "my.toml", "--cluster=sim", "--nodes=3", "--rate=100", "--seed=1", "--time-limit=4",
-                "--nemesis=kill:leader", "--nemesis-interval=1s", "--operations=all", "-q")
+            }), "test", "my.toml", "--cluster=sim", "--nodes=3", "--rate=200", "--seed=1", "--time-limit=4",
+                "--schedule=aim.toml", "--operations=all", "-q")
             histories.append([json.loads(line) for line in self.history()])
             self.assertEqual(histories[-1], histories[0], items)
         self.assertLessEqual({"range", "scan", "delete-range", "transact"},
