@@ -95,6 +95,21 @@ TEST(Minimize, SaysWhenNoFaultIsNeededOrNothingFails) {
   EXPECT_FALSE(LabBug{.chance = 0}.minimize().has_failure());
 }
 
+TEST(Minimize, WithoutFaultsARunInRoundsLastsNoLongerThanItsRoundsDid) {
+  const FaultRecord pause{.id = "chain#1/pause",
+                          .fault = "pause",
+                          .target = "one",
+                          .planned = seconds(1),
+                          .planned_heal = seconds(2)};
+  const FailedPlan first = played_plan(
+      {.options = {{"rounds", "true"}}, .schedule = {pause}, .time_limit = seconds(100)});
+  const Minimizer done = minimized(
+      {first, {.is_deterministic = true, .is_first_known = true}, {}},
+      [](const RunPlan&) { return 1.0; }, 100);
+  EXPECT_TRUE(done.smallest().failure.plan.schedule.empty());
+  EXPECT_LT(done.smallest().failure.plan.time_limit, seconds(4));
+}
+
 TEST(Minimize, AtTheEndOfTheBudgetItGivesTheBestSoFar) {
   const Minimizer done = LabBug{.needed = {"sleeping-pair#1/cut"}, .budget = 14}.minimize();
   ASSERT_TRUE(done.has_failure());

@@ -17,6 +17,16 @@ constexpr Nanos shortest_margin = std::chrono::milliseconds(500);
 
 double size_of(const RunPlan& plan) { return static_cast<double>(plan.schedule.size() + 1); }
 
+// Not every symptom has a time. A run in rounds ends with its last one, long before its limit.
+Nanos time_to_fail(const FailedPlan& failure) {
+  Nanos last_heal{};
+  for (const FaultRecord& fault : failure.played)
+    if (fault.applied != never) last_heal = std::max(last_heal, fault.healed);
+  const Nanos end =
+      failure.symptom == never && failure.plan.is_in_rounds() ? last_heal : failure.symptom;
+  return std::min(end, failure.plan.time_limit);
+}
+
 // Equal for plans that differ only in their seed, or slightly in their times.
 std::string outline_of(const RunPlan& plan) {
   std::string outline = milliseconds_text(plan.schedule.empty() ? plan.time_limit : plan.margin);
@@ -129,7 +139,7 @@ void PlanShrinker::add_smaller_runs(const Episodes& all) {
 void PlanShrinker::add(const Episodes& episodes, double chance) {
   RunPlan plan = with_episodes(best().plan, episodes);
   if (episodes.empty() && best().plan.schedule.size() <= 1)  // Time alone may bring it about.
-    plan.time_limit = std::min(best().symptom, best().plan.time_limit) + setting_.election;
+    plan.time_limit = time_to_fail(best()) + setting_.election;
   const double saving = accepted_.empty() ? 1 : std::log(size_of(best().plan) / size_of(plan));
   if (saving > 0) add(std::move(plan), episodes, chance * saving);
 }
