@@ -44,6 +44,10 @@ class Order(StoreCase):
                          r"n1 does not read: .*no leader.*start-in-order \(my.toml:1\)")
         self.clew(IN_ORDER + file_with({}), *QUIET)
 
+    def test_a_first_node_with_local_reads_must_also_write(self):
+        local = {"[[ready]]": None, "[client.read]": 'request = "GET /local/{key}"\nvalue = "/value"\nabsent = 404'}
+        self.assertRegex(self.clew(IN_ORDER + file_with(local), *QUIET, code=4).stderr, "n1 does not write: .*no leader")
+
 
 class Setup(StoreCase):
     def test_any_node_is_tried_until_one_succeeds(self):

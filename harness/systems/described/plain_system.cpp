@@ -250,7 +250,13 @@ std::string PlainSystem::obstacle_to_next_start(Cluster& cluster, const Node& no
   const std::unique_ptr<Client> client = plain_client(cluster, node);
   const Completion read =
       client->invoke(readiness_probe(what_), std::min(deadline, Clock::now() + answer_patience));
-  if (read.kind == Kind::ok) return {};
+  if (read.kind == Kind::ok) {
+    if (node.id != 1 || !what_.speaks.contains("write")) return {};
+    // It may read from its own copy long before it leads.
+    const Completion write = client->invoke({.f = "write", .key = "clew-first", .value = 1},
+                                            std::min(deadline, Clock::now() + answer_patience));
+    return write.kind == Kind::ok ? "" : node.name + " does not write: " + write.error;
+  }
   if (!refuses(cluster, node, *client)) return unanswered(node, *client, read.error);
   // A follower may always refuse, but nobody can join a first node that does not lead yet.
   return node.id == 1 ? node.name + " does not read: " + read.error : "";
