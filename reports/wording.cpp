@@ -147,9 +147,9 @@ std::string decimal(double number, int places) {
   return text.data();
 }
 
-// Never rounded up to 100 %: "all" must mean all.
 std::string of_term(std::int64_t term) { return term == 0 ? "" : " term " + std::to_string(term); }
 
+// Never rounded up to 100 %: "all" must mean all.
 std::string percent(std::uint64_t part, std::uint64_t whole) {
   if (whole == 0) return "–";
   if (part == whole) return "100 %";
