@@ -41,7 +41,7 @@ constexpr Nanos short_quiet = std::chrono::milliseconds(50);
 constexpr Nanos quick_start = std::chrono::milliseconds(400);
 constexpr Nanos notable_wait = std::chrono::seconds(10);
 constexpr Nanos longest_warm_up = std::chrono::milliseconds(1500);
-constexpr double checked_share = 0.25;  // Of the rounds.
+constexpr double checked_share = 0.25;  // Of the rounds of --rounds.
 constexpr int pause_in_percent = 4;     // Of --nemesis-interval, between rounds.
 
 FaultRecord kill_of_leader(int number, Nanos start) {
@@ -305,9 +305,7 @@ bool Steering::follow_one_leader(const std::stop_token& stop) {
 }
 
 void Steering::check_recovery(const std::vector<FaultRecord>& round, const std::stop_token& stop) {
-  // Given rounds were sampled before their wait.
-  if (!checks_after(round) || (!spec_.in_rounds && recovery_checks_ > 0 && !is_sampled(round)))
-    return;
+  if (!checks_after(round)) return;
   ++recovery_checks_;
   for (const bool is_second : {false, true}) {
     const Nanos start = whole_milliseconds(run_.now());
