@@ -29,8 +29,9 @@ Palette full_palette() {
   palette.deposing = parse_nemesis("partition,pause,kill");
   palette.delaying = parse_nemesis("hold,partition,overtake");
   palette.may_ask = palette.may_compact = palette.may_flood = palette.may_transfer =
-      palette.keeps_writes = true;
+      palette.may_elect = palette.keeps_writes = palette.restart_shortens_log = true;
   palette.crashing = parse_nemesis("kill,power-loss");
+  palette.failing = parse_nemesis("disk:write-error");
   palette.replacing = parse_nemesis("membership:replace");
   palette.scenarios = scenario_names();
   return palette;
@@ -94,30 +95,35 @@ TEST(ExplorePlans, ARandomRoundChangesTheMembersAtMostOnce) {
   EXPECT_EQ(most, 1);
 }
 
-TEST(ExplorePlans, ADenseRunOnlyChangesTheLeader) {
+TEST(ExplorePlans, ADenseRunOnlyChangesTheLeaderAndCrashesNodes) {
   const Palette palette = full_palette();
   std::set<std::string> kinds;
   for (std::uint64_t seed = 0; seed < 30; seed += 3)
     for (const FaultRecord& step : drawn(palette, seed)) kinds.insert(step_of(step).scenario);
-  EXPECT_EQ(kinds, (std::set<std::string>{"handovers", "succession"}));
+  EXPECT_EQ(kinds, (std::set<std::string>{"crashes", "handovers", "succession"}));
 }
 
 TEST(ExplorePlans, NodesCrashAgainAfterTornWritesSnapshotsAndNewMembers) {
   const Palette palette = full_palette();
-  std::set<std::string> before_a_later_crash;
-  std::size_t deepest = 0;
+  std::set<std::string> between_crashes;
+  std::ptrdiff_t deepest = 0;
   for (std::uint64_t seed = 0; seed < 100; ++seed)
     for (const auto& round : named_rounds(drawn(palette, seed))) {
       if (step_of(round.front()).scenario != "crashes") continue;
-      const std::string victims = round.back().target;
-      deepest = std::max<std::size_t>(deepest, static_cast<std::size_t>(std::ranges::count(
-                                                   round, victims, &FaultRecord::target)));
-      for (std::size_t i = 0; i + 1 < round.size(); ++i)
-        before_a_later_crash.insert(round[i].fault + parameter_of(round[i], "kept"));
+      const std::string victims = "hit:" + round.front().id;
+      const auto crashes_them = [&](const FaultRecord& step) {
+        return step.target == victims && effects_of(step).stops_nodes;
+      };
+      deepest = std::max(deepest, 1 + std::ranges::count_if(round, crashes_them));
+      for (auto step = round.begin() + 1; step != round.end(); ++step)
+        if (std::any_of(step + 1, round.end(), crashes_them))
+          between_crashes.insert(step->fault + parameter_of(*step, "kept"));
+      EXPECT_EQ(round.back().fault, "elect");
+      EXPECT_EQ(round.back().target, victims);
     }
-  EXPECT_GE(deepest, 3U);
-  for (const char* fault : {"power-loss0.5", "flood", "membership"})
-    EXPECT_TRUE(before_a_later_crash.contains(fault)) << fault;
+  EXPECT_GE(deepest, 4);
+  for (const char* fault : {"power-loss0.5", "flood", "membership", "disk"})
+    EXPECT_TRUE(between_crashes.contains(fault)) << fault;
 }
 
 TEST(ExplorePlans, EachScenarioIsDealtBeforeAnyComesAgain) {

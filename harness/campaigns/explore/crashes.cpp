@@ -1,5 +1,5 @@
-// Crashes: the same nodes crash several times, each time in the middle of something that follows
-// from the crash before. What a recovery got wrong often shows only in the next one.
+// Crashes: the same nodes crash several times, and something else happens to them in between. What
+// a recovery got wrong often shows only in the next one, or once the node leads.
 
 #include "harness/campaigns/explore/draft.h"
 #include "harness/campaigns/explore/tuning.h"
@@ -7,76 +7,128 @@
 namespace clew::explore {
 namespace {
 
-Trigger event_at_victims(const std::string& event, const std::string& match,
-                         const std::string& crash, double count) {
-  return {.event = event,
-          .match = match,
-          .node = "hit:" + crash,
-          .after = crash,
-          .count = static_cast<int>(count)};
-}
+// Each step waits for an event that is sure to follow from the step before.
+class CrashDraw {
+ public:
+  explicit CrashDraw(Draft& draft) : draft_(draft) {}
 
-// Writes until the servers take a snapshot, if they do so soon.
-std::string add_flood(Draft& draft, const std::string& target, const Trigger& on, Nanos latest) {
-  FaultRecord flood = draft.deal({.fault = "flood"});
-  flood.target = target;
-  flood.on = on;
-  flood.until = {.event = "reached", .match = "snapshot-taken", .count = 3};
-  flood.lasts = draft.elections(tuning::longest_moment);
-  return draft.add(flood, latest);
-}
+  Nanos draw() {
+    const std::string target =
+        rng_.pick(std::vector<std::string>{"one", "one", "one", "leader", "majority", "all"});
+    has_quorum_ = palette_.nodes.size() > 2 && target != "majority" && target != "all";
+    add_crash(target, {});
+    victims_ = "hit:" + last_;
+    for (auto left = rng_.between(1, tuning::longest_round - 1); left > 0; --left)
+      (this->*rng_.pick(interludes()))();
+    if (palette_.may_elect) add_until_write({.fault = "elect"}, victims_);
+    return end_;
+  }
 
-// So that the victims recover from a snapshot with other members. Returns the event of its end.
-Trigger add_new_member(Draft& draft, Nanos latest) {
-  FaultRecord change = draft.deal(draft.rng.pick(draft.palette.replacing));
-  change.until = {.event = "ack", .match = "change"};
-  change.lasts = draft.election;
-  draft.changes_members = true;
-  const Trigger changed{.event = "healed", .match = draft.add(change, latest)};
-  return {.event = "healed", .match = add_flood(draft, "all", changed, latest)};
-}
+ private:
+  using Interlude = void (CrashDraw::*)();  // It ends with the next crash.
+
+  std::vector<Interlude> interludes() const {
+    std::vector<Interlude> all{&CrashDraw::crash_in_recovery};
+    if (palette_.may_flood) all.push_back(&CrashDraw::take_snapshot);
+    if (palette_.may_flood && has_quorum_) all.push_back(&CrashDraw::install_snapshot);
+    if (!palette_.failing.empty()) all.push_back(&CrashDraw::fail_disk);
+    if (!palette_.replacing.empty() && !draft_.changes_members)
+      all.push_back(&CrashDraw::change_members);
+    return all;
+  }
+
+  // Their first fsyncs are those of the recovery, and later ones those of new writes.
+  void crash_in_recovery() {
+    const bool at_fsync = palette_.keeps_writes && rng_.chance(0.7);
+    add_crash(victims_, {.event = at_fsync ? "fsync" : "ack",
+                         .match = at_fsync ? "." : "change",
+                         .node = victims_,
+                         .after = last_,
+                         .count = at_fsync ? static_cast<int>(log_uniform(1, 16, rng_)) : 1});
+  }
+
+  void take_snapshot() {
+    add_flood("all", victims_);
+    add_crash(victims_, after_last());
+  }
+
+  // The victim of the last crash stays down until the others have dropped what it lacks.
+  void install_snapshot() {
+    const std::size_t absence = draft_.steps.size() - 1;
+    const std::string others = "not-" + victims_;
+    add_flood(others, others);
+    if (palette_.restart_shortens_log) add_crash(others, after_last());
+    FaultRecord& away = draft_.steps[absence];
+    away.until = palette_.restart_shortens_log ? write_after_last() : after_last();
+    (away.on.event.empty() ? away.planned_heal : away.lasts) =
+        draft_.elections(tuning::longest_round);
+    last_ = away.id;
+    if (rng_.chance(0.5)) crash_in_recovery();
+    add_crash(victims_, after_last(a_while()));
+  }
+
+  void fail_disk() {
+    FaultRecord fault = draft_.deal(rng_.pick(palette_.failing));
+    fault.lasts = a_while();
+    add(fault, victims_, after_last(a_while()));
+    add_crash(victims_, after_last());
+  }
+
+  // They recover the change from their log, or from a snapshot.
+  void change_members() {
+    draft_.changes_members = true;
+    add_until_write(rng_.pick(palette_.replacing), rng_.chance(0.5) ? victims_ : "one");
+    if (palette_.may_flood && rng_.chance(0.5)) return take_snapshot();
+    add_crash(victims_, after_last());
+  }
+
+  Nanos a_while() const { return draft_.between(tuning::longest_moment, 1); }
+  Trigger write_after_last() const { return {.event = "ack", .match = "change", .after = last_}; }
+  Trigger after_last(Nanos delay = {}) const {
+    return {.event = "healed", .match = last_, .delay = delay};
+  }
+
+  void add(FaultRecord fault, const std::string& target, const Trigger& on) {
+    fault.target = target;
+    fault.on = on;
+    end_ += draft_.election / 2;
+    last_ = draft_.add(std::move(fault), 3 * end_);
+  }
+
+  void add_crash(const std::string& target, const Trigger& on) {
+    FaultRecord crash = draft_.deal(rng_.pick(palette_.crashing), "storm");
+    crash.lasts = draft_.elections(tuning::shortest_fault);
+    add(crash, target, on);
+  }
+
+  // Writes until `watched` have taken snapshots, if they do so soon.
+  void add_flood(const std::string& target, const std::string& watched) {
+    FaultRecord flood = draft_.deal({.fault = "flood"});
+    flood.until = {.event = "reached",
+                   .match = "snapshot-taken",
+                   .node = watched,
+                   .count = watched == victims_ ? 1 : 3};
+    flood.lasts = draft_.elections(2 * tuning::longest_moment);
+    add(flood, target, write_after_last());
+  }
+
+  void add_until_write(const FaultSpec& spec, const std::string& target) {
+    FaultRecord fault = draft_.deal(spec);
+    fault.until = {.event = "ack", .match = "change", .node = spec.fault == "elect" ? target : ""};
+    fault.lasts = draft_.elections(tuning::longest_fault);
+    add(fault, target, after_last());
+  }
+
+  Draft& draft_;
+  Rng& rng_ = draft_.rng;
+  const Palette& palette_ = draft_.palette;
+  std::string victims_{}, last_{};  // A target, and the id of the step that the next one follows.
+  bool has_quorum_ = false;         // Without the victims.
+  Nanos end_{};                     // About when the last step ends.
+};
 
 }  // namespace
 
-Nanos draw_crashes(Draft& draft) {
-  Rng& rng = draft.rng;
-  const Palette& palette = draft.palette;
-  Nanos end = draft.election;
-  const auto add_crash = [&](const std::string& target, const Trigger& on) {
-    FaultRecord crash = draft.deal(rng.pick(palette.crashing), "storm");
-    crash.target = target;
-    crash.on = on;
-    crash.lasts = draft.elections(tuning::shortest_fault);
-    return draft.add(crash, end + draft.election / 2);
-  };
-  Trigger start;
-  if (palette.may_flood && !palette.replacing.empty() && rng.chance(0.3))
-    start = add_new_member(draft, end += draft.elections(tuning::longest_fault));
-  const std::string target =
-      rng.pick(std::vector<std::string>{"one", "one", "leader", "leader", "majority", "all"});
-  std::string previous = add_crash(target, start);
-  const std::string victims = "hit:" + previous;
-  const bool has_quorum = palette.nodes.size() > 2 && target != "majority" && target != "all";
-  if (start.event.empty() && has_quorum && palette.may_flood && rng.chance(0.5)) {
-    // The victim stays down until it needs a snapshot.
-    const Nanos latest = draft.steps.front().planned_heal = draft.elections(tuning::longest_fault);
-    const Trigger moved_on{.event = "ack", .match = "change", .after = previous};
-    const std::string flood = add_flood(draft, "not-" + victims, moved_on, latest);
-    draft.steps.front().until = {.event = "healed", .match = flood};
-    end += draft.election / 2;
-    // Such an fsync may never come, so no other crash waits for this one.
-    if (palette.keeps_writes)
-      add_crash(victims, event_at_victims("fsync", "rare", previous, log_uniform(1, 8, rng)));
-  }
-  for (auto left = rng.between(1, tuning::longest_round - 1); left > 0; --left) {
-    // Their first fsyncs are those of the recovery, and later ones those of new writes.
-    previous =
-        add_crash(victims, palette.keeps_writes && rng.chance(0.7)
-                               ? event_at_victims("fsync", ".", previous, log_uniform(1, 16, rng))
-                               : event_at_victims("ack", "change", previous, 1));
-    end += draft.election / 2;
-  }
-  return end;
-}
+Nanos draw_crashes(Draft& draft) { return CrashDraw(draft).draw(); }
 
 }  // namespace clew::explore

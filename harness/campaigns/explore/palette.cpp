@@ -115,6 +115,8 @@ Palette palette_for(const TestArguments& test, const System& system) {
   palette.may_compact = !open_specs(palette, std::array{"compact"}).empty();
   palette.replacing = open_specs(palette, std::array{"membership"});
   std::erase_if(palette.replacing, [](const FaultSpec& spec) { return spec.kind == "transfer"; });
+  palette.failing = open_specs(palette, std::array{"disk"});
+  palette.may_elect = !is_named && test.nodes.size() > 2 && is_possible({.fault = "elect"});
   palette.may_flood = !is_named && is_possible({.fault = "flood"});
   palette.crashing = open_specs(palette, tuning::crashing);
   palette.delaying = open_specs(palette, tuning::delaying);

@@ -19,7 +19,7 @@ struct Palette {
 
   std::vector<std::string> nodes{};
   std::vector<Faults> faults{};
-  std::vector<FaultSpec> deposing{}, delaying{}, crashing{},
+  std::vector<FaultSpec> deposing{}, delaying{}, crashing{}, failing{},
       replacing{};  // Of those; see tuning.h.
   std::vector<std::string> scenarios{};
   std::vector<std::string> omitted_steps{};  // See optional_steps().
@@ -27,7 +27,7 @@ struct Palette {
   bool has_leader = false, keeps_writes = false, has_large_values = false,
        restart_shortens_log = false;
   bool may_pause_clients = false, may_ask = false, may_compact = false, may_flood = false,
-       may_transfer = false;
+       may_transfer = false, may_elect = false;
 };
 
 // All that --nemesis names; without it, all that the system and the simulator allow, except faults

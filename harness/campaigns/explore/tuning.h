@@ -13,8 +13,9 @@ namespace clew::explore::tuning {
 // The start and end of a run cost as much as four elections. But many bugs need a certain setting,
 // so the first runs are short, and each is one election longer than the one before.
 inline constexpr double shortest_run = 8, longest_run = 28;
-// Dense runs only change the leader, on three nodes and with small values. They cost half as much.
-inline constexpr double dense_runs = 0.6;
+// Dense runs only change the leader and crash nodes, on three nodes and with small values. They
+// cost two thirds as much.
+inline constexpr double dense_runs = 0.75;
 // Of the other runs. Each of these about doubles the cost.
 inline constexpr double five_nodes = 0.4, four_nodes = 0.1, all_operations = 0.35,
                         large_values = 0.25;
@@ -55,7 +56,8 @@ inline constexpr std::array<Variation, 4> variations{{{"partition", "reset", "tr
 struct RoundOdds {
   std::size_t successions, handovers, scenarios, crashes, chains;
 };
-inline constexpr RoundOdds dense_rounds{1, 1, 0, 0, 0}, mixed_rounds{1, 1, 8, 3, 1};
+// A round of crashes costs as much as six changes of leader.
+inline constexpr RoundOdds dense_rounds{5, 5, 0, 1, 0}, mixed_rounds{1, 1, 8, 3, 1};
 inline constexpr int longest_round = 4;  // In leaders, crashes or faults of a chain.
 inline constexpr double shortest_moment = 0.003, longest_moment = 0.25;
 inline constexpr double shortest_fault = 0.02, longest_fault = 2;
