@@ -35,8 +35,10 @@ std::string hit_text(const Value& hit) {
                                     [](const Value& item) { return item.is_list(); });
     if (groups) {
       std::string sides;
-      for (const Value& side : value.as_list())
-        sides += (sides.empty() ? "{" : "|{") + joined(side.as_list()) + "}";
+      for (const Value& side : value.as_list())  // All nodes of one side have the same view.
+        if (const std::string text = "{" + joined(side.as_list()) + "}";
+            sides.find(text) == std::string::npos)
+          sides += (sides.empty() ? "" : "|") + text;
       out += sides;
     } else if (value.is_list() && name == "nodes") {
       out += joined(value.as_list());

@@ -114,6 +114,13 @@ TEST(Findings, ASentenceNamesAFaultInPlaceOfItsId) {
             "kill n2 at 2.000 s, after pair#1/cut-2");
 }
 
+TEST(Findings, ALabelNamesEachSideOfACutOnce) {
+  FaultRecord cut = fault_on_n2("cut", "partition", 2, 4);
+  const Value pair = Value::List{"n1", "n3"}, alone = Value::List{Value("n2")};
+  cut.hit = Value::object({{"views", Value::List{pair, alone, pair}}});
+  EXPECT_EQ(fault_label(cut), "partition {n1,n3}|{n2}");
+}
+
 TEST(Findings, TwoStepsThatComeToTheSameFaultAreNamedOnce) {
   const Results results = found_between(
       10, 14, {fault_on_n2("pair#1/a", "pause", 11, 12), fault_on_n2("pair#1/b", "pause", 11, 13)});
