@@ -41,7 +41,7 @@ class Search:
 
     def __init__(self, clew: Path, bug: str, seed: int, budget: int, folder: Path) -> None:
         self.budget, self.folder = budget, folder
-        system, *options = BUGS[bug].split()
+        system, *options = BUGS.get(bug, bug).split()
         self.command = [str(clew), "explore", str(EXAMPLES / system) if ".toml" in system else system, *options,
                         f"--seed={seed}", f"--budget={budget * WALL_PER_CPU}s", "--jobs=1", "--minimize-for=0",
                         f"--store={folder}", "--quiet", "--config=none"]
@@ -102,8 +102,9 @@ def elections_per_minute(search: Search) -> tuple[float, str]:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("builds", nargs="+", type=Path, help="programs clew-subjects; the ratios are to the first")
-    parser.add_argument("--bugs", nargs="+", choices=[*SETS, *BUGS], default=["tuning"], metavar="BUG",
-                        help="tuning (default), held-out, or names such as M4 and etcd-20418")
+    parser.add_argument("--bugs", nargs="+", default=["tuning"], metavar="BUG",
+                        help="tuning (default), held-out, names such as M4 and etcd-20418, or a system with its "
+                             "options, such as 'etcd --bin FILE'")
     parser.add_argument("--seeds", nargs="+", type=int, default=[1, 2, 3])
     parser.add_argument("--budget", type=int, default=120, help="CPU seconds for each search")
     parser.add_argument("--elections", action="store_true", help="count elections per CPU minute instead")
@@ -111,12 +112,13 @@ def main() -> None:
     os.sched_setaffinity(0, {max(os.sched_getaffinity(0))})
     measure = elections_per_minute if arguments.elections else time_to_finding
     figures: list[list[float]] = [[] for _ in arguments.builds]
-    for bug in (bug for name in arguments.bugs for bug in SETS.get(name, [name])):
+    bugs = [bug for name in arguments.bugs for bug in SETS.get(name, [name])]
+    for bug in bugs:
         for seed in arguments.seeds:
             cells = []
             for build, column in zip(arguments.builds, figures, strict=True):
                 # With one seed for all bugs, a lucky first run would count for each.
-                own_seed = 100 * seed + list(BUGS).index(bug)
+                own_seed = 100 * seed + [*BUGS, *bugs].index(bug)
                 with tempfile.TemporaryDirectory() as folder:
                     figure, remark = measure(Search(build.resolve(), bug, own_seed, arguments.budget, Path(folder)))
                 column.append(figure)
