@@ -12,10 +12,18 @@ void HistorySource::finish(Results& results, const Limits& limits, const std::st
   results.verdicts.clear();
   check(results, limits, stop);
   std::ranges::move(of_oracles, std::back_inserter(results.verdicts));
-  if (std::ranges::any_of(results.verdicts, [&](const Verdict& verdict) {
-        return counted_outcome(results, verdict) == Outcome::invalid;
-      }))
-    diagnose_failure(results, elections ? elections() : std::vector<ClusterEvent>{}, limits, stop);
+  const bool has_failed = std::ranges::any_of(results.verdicts, [&](const Verdict& verdict) {
+    return counted_outcome(results, verdict) == Outcome::invalid;
+  });
+  const std::vector<ClusterEvent> won = elections && (has_failed || !results.leaders.empty())
+                                            ? elections()
+                                            : std::vector<ClusterEvent>{};
+  // Polls miss short reigns, and most of them in the simulator.
+  std::vector<LeaderSpan> reigns;
+  reigns.reserve(won.size());
+  for (const ClusterEvent& it : won) reigns.push_back({it.node, it.term, it.at, it.at});
+  results.leader_changes = std::max(results.leader_changes, count_leader_changes(reigns));
+  if (has_failed) diagnose_failure(results, won, limits, stop);
   conclude(results, !results.faults.empty());
   apply_waivers(results, !results.faults.empty());
 }
