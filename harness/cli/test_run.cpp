@@ -115,6 +115,10 @@ class Display final : public Observer {
     note(look().elapsed, text);
     progress_.event(text);
   }
+  // A violation may come before the first operation.
+  void see_failure() {
+    if (!begun_) lead_to_this_run();
+  }
   void finish() { progress_.finish(); }
   const std::string& trouble() const { return trouble_; }
 
@@ -294,6 +298,7 @@ int test_run(const TestArguments& test, const Voice& voice, System& system, cons
   Limits limits = test.check;
   limits.proven = [&news](const std::string& key) { news.tell(key); };
   analyze_run(stored, *workload, limits, interrupts.judging());
+  if (results.outcome == Outcome::invalid) display.see_failure();
   const bool nothing_found =
       std::all_of(results.verdicts.begin(), results.verdicts.end(), [](const Verdict& verdict) {
         return verdict.outcome == Outcome::valid || verdict.checker == completion_checker;

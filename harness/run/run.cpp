@@ -233,7 +233,7 @@ class Run final : LiveRun, Subscriber {
 
   // Set-up, load with faults, healing, final reads, and the probes' last look.
   void play() {
-    if (Gen setup = workload_.setup()) {
+    if (Gen setup = workload_.setup(); setup && !ended_early()) {  // Or the servers are frozen.
       announce("set-up");
       set_up(*runner_, *recorder_, std::move(setup), setup_patience, stop_);
     }

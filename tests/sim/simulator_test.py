@@ -305,6 +305,30 @@ class Faults(Case):
         self.clew("test", "etcd", *SIM, "--schedule=rounds.toml", "--rounds", "--rate=20", "--seed=1", *words)
         return [json.loads(line) for line in (self.latest() / "history.jsonl").read_text().splitlines()]
 
+    def test_latest_leads_to_a_violation_before_the_first_operation(self):
+        self.clew("new", "my")
+        server, system = self.home / "my-store.py", self.home / "my.toml"
+        server.write_text('print("won term 1", flush=True)\n' + server.read_text())
+        system.write_text(system.read_text() + '[log]\nleads = "won term {term}"\n')
+        self.clew("test", "my.toml", *SIM, "--nemesis=none", "--fail-fast", code=1)
+        self.assertEqual(self.recorded("results.json")["ops"]["total"], 0)
+
+    def test_reigns_that_no_poll_saw_are_leader_changes_too(self):
+        (self.home / "handovers.toml").write_text("".join(
+            f'[[fault]]\nid = "to#{n}/next"\nfault = "elect"\ntarget = "follower"\nat = "0s"\nlasts = "2s"\n'
+            'until = { ack = "change" }\n' for n in range(12)))
+        self.clew("test", "etcd", *SIM, "--schedule=handovers.toml", "--rounds")
+        logs = "".join(log.read_text() for log in self.latest().glob("nodes/*/log"))
+        self.assertGreaterEqual(logs.count(" became leader at term "), 13)
+        self.assertGreaterEqual(self.recorded("results.json")["coverage"]["leader_changes"], 12)
+
+    def test_a_steered_run_checks_recovery_after_each_restart(self):
+        self.clew("test", "etcd", *SIM, "--nemesis=scenario:idle-restart", "--time-limit=60")
+        rounds = list(dict.fromkeys(it["id"].split("/")[0] for it in self.faults()))
+        after = [later for one, later in zip(rounds, rounds[1:], strict=False) if one.startswith("idle-restart")]
+        self.assertGreaterEqual(len(after), 3)
+        self.assertEqual({it.split("#")[0] for it in after}, {"recovery-check"})
+
     def test_rounds_follow_each_other_and_end_the_load(self):
         two = self.in_rounds(2, "--time-limit=10m")
         steps = [it["value"]["id"] for it in two if it["process"] == "nemesis" and it["value"]["state"] == "healed"]

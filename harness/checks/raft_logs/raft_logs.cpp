@@ -43,6 +43,7 @@ class RaftLogProbe final : public Probe {
 
   void start() override {
     hook_ = run_.setting.cluster.before_each_start([this](const Node& node) { restarts(node); });
+    read_all();
     reader_ = std::jthread([this](const std::stop_token& stop) {
       while (sleep_for(std::chrono::milliseconds(500), stop)) read_all();
     });
