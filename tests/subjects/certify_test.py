@@ -3,6 +3,7 @@
 Campaigns get a large budget and are ended at an event, so nothing depends on the machine's speed.
 """
 
+import contextlib
 import hashlib
 import json
 import os
@@ -10,6 +11,7 @@ import shutil
 import signal
 import subprocess
 import tempfile
+import threading
 import time
 import unittest
 from pathlib import Path
@@ -38,6 +40,16 @@ def end_campaign_when(folder, words, condition, signal_number):
             return campaign.wait(100)
         finally:
             campaign.kill()
+
+
+def search_in(folder):
+    """The process id of the search that stores there."""
+    for command in Path("/proc").glob("[0-9]*/cmdline"):
+        with contextlib.suppress(OSError):
+            words = command.read_bytes()
+            if b"\0explore\0" in words and f"--store={folder.resolve()}/".encode() in words:
+                return int(command.parent.name)
+    raise AssertionError("no search runs")
 
 
 def statuses(dossier):
@@ -85,8 +97,17 @@ class Campaigns(InFolder):
     def test_what_the_simulator_finds_violates_a_claim(self):
         require_cluster("simulator")
         words = [*CERTIFY, "--bug=M4", "--batch=sim", "--simulate=10m"]
-        end_campaign_when(self.folder, words, lambda log: "No search" in log or any(self.folder.glob("**/finding-1.json")),
-                          signal.SIGINT)
+
+        def has_finding(log):
+            if not any(self.folder.glob("**/finding-1.json")):
+                return "No search" in log
+            # On a busy machine it takes this long to store the finding.
+            search = search_in(self.folder)
+            os.kill(search, signal.SIGSTOP)
+            threading.Timer(13, os.kill, (search, signal.SIGCONT)).start()
+            return True
+
+        end_campaign_when(self.folder, words, has_finding, signal.SIGINT)
         dossier = json.loads((self.folder / "store/test-all/sim/certification.json").read_text())
         self.assertIn("violated", statuses(dossier))
         self.assertEqual({run["recipe"] for run in dossier["runs"]}, {"simulated"})

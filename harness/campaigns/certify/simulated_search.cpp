@@ -17,8 +17,10 @@ SimulatedSearch search_in_simulator(std::vector<std::string> command, Nanos budg
       command.end(),
       {"--budget=" + std::to_string(std::chrono::ceil<std::chrono::seconds>(budget).count()),
        "--seed=" + std::to_string(seed), "--store=" + fs::absolute(store).string()});
-  const ChildRun child =
-      launch_clew({.words = command, .deadline = Clock::now() + budget + time_to_store}, stop);
+  const ChildRun child = launch_clew({.words = command,
+                                      .deadline = Clock::now() + budget + time_to_store,
+                                      .time_to_save = time_to_store},
+                                     stop);
   SimulatedSearch search{.summary = "No search was made: " + child.message};
   std::vector<fs::path> links, files;
   std::error_code error;
