@@ -7,7 +7,7 @@
 namespace clew::explore {
 namespace {
 
-// Each step waits for an event that is sure to follow from the step before.
+// Each step waits for an event after the step before, so the round ends at one that cannot come.
 class CrashDraw {
  public:
   explicit CrashDraw(Draft& draft) : draft_(draft) {}
