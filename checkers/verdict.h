@@ -178,6 +178,14 @@ struct Symptom {
   Onset onset{};
 };
 
+// Abnormal events with the same words that one rule lets pass.
+struct Tolerated {
+  std::string rule{};     // "disk-error"; never changes.
+  std::string text{};     // What they have in common.
+  std::string example{};  // The first, with its node and time.
+  std::uint64_t count = 1;
+};
+
 struct Verdict {
   std::string checker{};  // "linearizable", "stats"
   Outcome outcome = Outcome::valid;
@@ -205,6 +213,7 @@ struct Verdict {
   std::vector<std::string> not_refuted{};
   // Of invalid, from a check that tells its findings apart. `reason` tells of all.
   std::vector<Symptom> symptoms{};
+  std::vector<Tolerated> tolerated{};  // Of an oracle. Stored for the run as a whole.
 };
 
 }  // namespace clew

@@ -1,5 +1,7 @@
 #include "harness/cluster.h"
 
+#include <csignal>
+
 #include "harness/error.h"
 
 namespace clew {
@@ -51,6 +53,7 @@ void Cluster::start(const Node& node, const Command& command) {
   for (const auto& each : start_hooks_)
     if (const StartHook hook = each.lock()) (*hook)(node);
   const std::lock_guard lock(start_mutex(node));
+  set_killed(node, false);
   machine(node).start(node.service, command);
 }
 
@@ -66,7 +69,25 @@ void Cluster::signal_process(const Node& node, pid_t pid, int signal_number) {
 }
 
 void Cluster::signal(const Node& node, int signal_number) {
-  for (const Node& server : servers(node)) machine(node).signal(server.service, signal_number);
+  for (const Node& server : servers(node)) {
+    if (signal_number == SIGKILL) set_killed(server, true);
+    machine(node).signal(server.service, signal_number);
+    if (signal_number == SIGKILL) set_killed(server, true);  // A start may have come between.
+  }
+}
+
+void Cluster::set_killed(const Node& server, bool is_killed) {
+  const std::lock_guard lock(killed_mutex_);
+  if (is_killed) {
+    killed_.insert(server.text());
+  } else {
+    killed_.erase(server.text());
+  }
+}
+
+bool Cluster::was_killed(const Node& server) const {
+  const std::lock_guard lock(killed_mutex_);
+  return killed_.contains(server.text());
 }
 
 ProcessStatus Cluster::status(const Node& node) const {

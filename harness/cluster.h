@@ -6,6 +6,7 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -86,6 +87,8 @@ class Cluster {
   void signal(const Node& node, int signal_number);
   // Only while `pid` is the server there: never the process that start() puts in its place.
   void signal_process(const Node& node, pid_t pid, int signal_number);
+  // Whether signal() has sent SIGKILL to this server since its last start.
+  bool was_killed(const Node& server) const;
   // Of several services: gone if one is, else stopped if one is.
   ProcessStatus status(const Node& node) const;
   // Waits until each has that status; false when the deadline came first.
@@ -103,10 +106,13 @@ class Cluster {
 
  private:
   std::mutex& start_mutex(const Node& node);
+  void set_killed(const Node& server, bool is_killed);
 
   std::vector<StartHook::weak_type> start_hooks_;
   std::mutex start_mutexes_mutex_;
   std::map<int, std::mutex> start_mutexes_;  // By node id: held while a server is replaced.
+  mutable std::mutex killed_mutex_;
+  std::set<std::string> killed_;
 };
 
 }  // namespace clew

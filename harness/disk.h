@@ -46,6 +46,7 @@ struct DiskCounts {
   // In the page cache after a failed fsync: no later one saves them, unless they are written again.
   std::uint64_t failed_pages = 0;
   std::uint64_t synced_files = 0;  // Fsyncs of files that succeeded since the folder was emptied.
+  std::string lost_files{};        // From lose() only, for people: "wal/2.log (3 pages)".
 };
 
 // The disk of one node: what its server writes reaches the page cache, and only what

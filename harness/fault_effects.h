@@ -72,6 +72,10 @@ struct FaultEffects {
   // It changes no server, setting, member or data, and adds no load to speak of. No other fault is
   // allowed on an existing cluster.
   bool spares_servers = false;
+
+  bool fails_disk_calls = false;
+  bool limits_memory = false;
+  bool corrupts_at_power_loss = false;  // It corrupts data only if a power loss follows.
 };
 
 // The effects that the fault of this record declares; none if no such fault is linked. The record

@@ -66,8 +66,9 @@ struct FaultRecord {
   std::string evidence{};
   bool verified_healed = false;
   std::string heal_evidence{};
-  std::string error{};      // Why it could not be applied or healed.
-  std::string heal_code{};  // Evidence::code of the heal: "members-removed".
+  std::string error{};                // Why it could not be applied or healed.
+  std::string heal_code{};            // Evidence::code of the heal: "members-removed".
+  std::vector<std::string> spared{};  // Evidence::spared of the heal.
 };
 
 // The nodes that a fault's `hit` names as the ones it struck: "nodes", "from", or the

@@ -85,6 +85,8 @@ struct Evidence {
   // From verify_healed(): a finding that the fault's effects() depend on. It is stored as
   // FaultRecord::heal_code, so that nothing has to parse `text`.
   std::string code{};
+  // From verify_healed(): nodes that were hit and felt nothing, so the fault excuses nothing there.
+  std::vector<std::string> spared{};
 
   void add(const std::string& more) { text += (text.empty() ? "" : ", ") + more; }
 };

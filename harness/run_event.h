@@ -31,6 +31,7 @@ struct LeaderEvent {
 struct LogEvent {
   const std::string& node;
   const std::string& line;
+  Nanos process_start{};  // When a server of that node was last started.
 };
 
 // A line for a journal.

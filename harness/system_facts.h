@@ -41,7 +41,7 @@ struct SystemFacts {
   // Its timing.
   std::map<std::string, std::string> stock_timers{};  // By option, where clew's default is shorter.
   Nanos slowest_start = std::chrono::seconds(3);      // Until a healthy server responds.
-  bool restart_cures_late_start = false;              // A second start is then the quicker way.
+  bool restart_cures_late_start = false;              // Has no effect; older plug-ins set it.
 
   // Its storage.
   // A leader keeps entries from before its snapshot in memory only, so that a follower needs a
@@ -58,6 +58,9 @@ struct SystemFacts {
   std::vector<std::string> lacks{};  // Those of feature_names that it does not have at all.
   // By design a server stops serving after a disk error, without an exit, until it is restarted.
   bool halts_on_disk_error = false;
+  // A server ends by design after it has logged one of these texts, or with such an ending as
+  // "exited with 75".
+  std::vector<std::string> exits_by_design{};
 };
 
 }  // namespace clew

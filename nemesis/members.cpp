@@ -9,6 +9,7 @@
 
 #include "harness/capabilities/absent_learner.h"
 #include "harness/error.h"
+#include "harness/fault_state/heal_codes.h"
 #include "nemesis/servers.h"
 #include "nemesis/targets.h"
 
@@ -91,6 +92,22 @@ std::vector<Member> members_of(const Arena& arena, Deadline deadline) {
     std::this_thread::sleep_for(std::min<Nanos>(left(deadline), change_again_after));
     if (left(deadline) == Nanos{0}) throw HarnessError(leader.name + " does not list the members");
   }
+}
+
+std::vector<Member> agreed_members(const Arena& arena, Deadline deadline) try {
+  return members_of(arena, deadline);
+} catch (const HarnessError&) {
+  std::vector<std::vector<Member>> lists;
+  for (const Node& node : arena.cluster.nodes())
+    if (auto members =
+            membership_of(arena).members(arena.cluster, node, Clock::now() + answer_patience / 4))
+      lists.push_back(*std::move(members));
+  const auto differs = [&](const std::vector<Member>& list) {
+    return !std::ranges::is_permutation(list, lists.front(), {}, &Member::id, &Member::id);
+  };
+  if (2 * lists.size() <= arena.cluster.nodes().size() || std::ranges::any_of(lists, differs))
+    throw;
+  return lists.front();
 }
 
 void try_until(Deadline deadline, const std::string& what,
@@ -256,12 +273,15 @@ bool Newcomer::is_kept_down(const Arena& arena) const {
 }
 
 Evidence Newcomer::is_member_again(const Arena& arena) const {
-  const std::vector<Member> members = members_of(arena, Clock::now() + answer_patience);
+  const std::vector<Member> members = agreed_members(arena, Clock::now() + answer_patience);
   const Member* now = member_on(members, node_.name);
   if (now == nullptr) return {.text = node_.name + " is not a member"};
   return {.holds = now->started && !now->learner,
           .text = node_.name + " is " + (now->learner ? "learner " : "member ") + now->id +
-                  (now->started ? "" : ", not started yet")};
+                  (now->started ? "" : ", not started yet"),
+          .code = seen_removed_ || has_left(members) || last_adder(arena, node_) != old_adder_
+                      ? ""
+                      : members_kept};
 }
 
 void Newcomer::let_run(Arena& arena) const {

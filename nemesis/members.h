@@ -15,6 +15,8 @@ namespace clew {
 // The members as the leader lists them. Throws HarnessError if no leader has listed them by the
 // deadline.
 std::vector<Member> members_of(const Arena& arena, Deadline deadline);
+// The same. Without a leader, the list on which a majority of the nodes and all that respond agree.
+std::vector<Member> agreed_members(const Arena& arena, Deadline deadline);
 const Member* member_on(const std::vector<Member>& members, const std::string& node);
 const Member* member_with(const std::vector<Member>& members, const std::string& id);
 // What the fault `absent-learner` has left in this list, or null.

@@ -53,7 +53,9 @@ clew_library(clew_reports PLUGINS
     results/log_dates.cpp
     results/long_recording.cpp
     results/recording.cpp
+    results/main_gaps.cpp
     results/remarks.cpp
+    results/tolerated.cpp
     results/responses.cpp
     results/results.cpp
     results/story.cpp

@@ -60,6 +60,8 @@ std::string plain(std::string_view text, std::size_t limit) {
   if (text.size() <= limit &&
       std::ranges::all_of(text, [](char c) { return c >= ' ' && c <= '~'; }))
     return std::string(text);
+  const std::string colourless = without_colours(text);
+  text = colourless;
   std::string out;
   std::size_t characters = 0;
   std::size_t last = 0;  // Where the last character begins.

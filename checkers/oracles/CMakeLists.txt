@@ -9,6 +9,7 @@ clew_library(clew_oracles PLUGINS
     excuses.cpp
     final_reads.cpp
     lease_expiry.cpp
+    ledger.cpp
     log_quote.cpp
     majority_progress.cpp
     joins.cpp
@@ -17,6 +18,7 @@ clew_library(clew_oracles PLUGINS
     progress.cpp
     rejections.cpp
     silences.cpp
+    tolerance.cpp
     trial_requests.cpp
   HOT_SOURCES kept_revisions.cpp node_stalls.cpp rejoin.cpp revisions.cpp scanning_oracle.cpp
   LATER

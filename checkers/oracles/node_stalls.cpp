@@ -21,15 +21,6 @@ constexpr std::size_t enough_shared_turns = 3;
 
 }  // namespace
 
-bool may_stop_serving(const std::string& node, const std::vector<FaultRecord>& faults,
-                      std::size_t nodes) {
-  const auto may_keep_away = [&](const FaultRecord& fault) {
-    const bool may_be_no_member = effects_of(fault).changes_membership && !fault.verified_healed;
-    return may_be_no_member ? may_end_server(fault, node) : may_end_server_later(fault, node);
-  };
-  return std::ranges::any_of(faults, may_keep_away) || is_excused_from_serving(node, faults, nodes);
-}
-
 NodeStalls::NodeStalls(const RunEvidence& run)
     : run_(run),
       // Elsewhere a write may fail for good reasons, such as a lock that another client holds.
@@ -108,13 +99,18 @@ bool NodeStalls::has_excuse(const Op& failure, Nanos since) const {
   std::erase_if(earlier, [&](const FaultRecord& fault) {
     return std::min(fault.due, fault.applied) > failure.time;
   });
-  // A plain exit may be how a server asks for a restart, and it got none. `crashes` has the rest.
+  // An exit is an incident of its own, and nobody has restarted that server.
   const Nanos last_served = all_.nodes.at(failure.node).last_success;
+  Nanos last_restart = Nanos::min();
+  for (const FaultRecord& fault : earlier)
+    if (effects_of(fault).restarts_servers && has_affected(fault, failure.node) &&
+        fault.healed != never)
+      last_restart = std::max(last_restart, fault.healed);
   const auto has_exited = [&](const ServerExit& exit) {
     return exit.node == failure.node && exit.time <= failure.time &&
-           exit.time + longest_steady_gap >= last_served;
+           exit.time + longest_steady_gap >= last_served && exit.time > last_restart;
   };
-  return may_stop_serving(failure.node, earlier, run_.nodes.size()) ||
+  return is_excused_from_serving(failure.node, earlier) ||
          was_overloaded(since, failure.time, run_.cpu_waits) ||
          std::ranges::any_of(run_.records.all<ServerExit>(), has_exited);
 }

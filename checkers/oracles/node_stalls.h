@@ -15,10 +15,6 @@ namespace clew {
 
 inline constexpr const char* node_stall_anomaly = "node-stall";
 
-// Whether a node may have stopped serving for a reason that these faults gave it.
-bool may_stop_serving(const std::string& node, const std::vector<FaultRecord>& faults,
-                      std::size_t nodes);
-
 // Finds a node that serves nothing for `stall_limit` while no fault is active and the others take
 // writes, whether or not it recovers. It reads only the outcomes of events.
 class NodeStalls final : public VerdictScan {

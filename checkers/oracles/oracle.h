@@ -15,6 +15,7 @@
 #include "harness/cpu_wait.h"
 #include "harness/fault_record.h"
 #include "harness/history.h"
+#include "harness/known_issue.h"
 #include "harness/member_state.h"
 #include "harness/records/records.h"
 #include "harness/registry.h"
@@ -51,6 +52,8 @@ struct RunEvidence {
       [](std::string_view /*prefix*/, const FileReader& /*none*/) {};
   std::optional<std::string> failed_trial{};  // See FailedTrial.
   bool is_toml_system = false;
+  Waivers waivers{};
+  std::vector<Verdict> verdicts{};  // Of the oracles that rank before the one that is asked.
 
   // Tells whether an operation is a write.
   std::function<bool(const std::string& f)> is_write() const {

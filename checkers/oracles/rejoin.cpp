@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "checkers/oracles/excuses.h"
 #include "checkers/oracles/node_stalls.h"
 #include "checkers/oracles/overload.h"
 #include "checkers/oracles/scanning_oracle.h"
@@ -32,7 +33,7 @@ std::optional<Verdict> check_rejoin(const std::map<std::string, RequestsAtNode>&
     if (pause == nullptr || fault.due < pause->healing)
       last_heal = std::max(last_heal, &fault == pause ? fault.applied : fault.healed);
   }
-  if (first_fault == never) return std::nullopt;
+  if (first_fault == never || last_heal == never) return std::nullopt;
   // In some systems only the leader serves.
   const auto served_at_first = [&](const auto& it) {
     return it.second.first_success < first_fault;
@@ -44,7 +45,7 @@ std::optional<Verdict> check_rejoin(const std::map<std::string, RequestsAtNode>&
       return it.second.last_success > since + stall_limit;
     };
     if (service.last_failure < since + stall_limit || std::ranges::none_of(nodes, still_serves) ||
-        service.failures < least_failures || may_stop_serving(node, run.faults, run.nodes.size()) ||
+        service.failures < least_failures || is_excused_from_serving(node, run.faults) ||
         was_overloaded(since, service.last_failure, run.cpu_waits))
       continue;
     return Verdict{

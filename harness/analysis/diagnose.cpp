@@ -52,7 +52,7 @@ void diagnose_counterexample(RunFinding& finding, Counterexample& shown, const L
   }
   if (!found) return;
   if ((found->name.empty() || found->name == "stale-read") && forked_by(results, finding.at)) {
-    found->title = found->name.empty() ? "Missed write" : "Stale read or replica divergence";
+    found->evidence += " Another check shows that the replicas may have diverged by then.";
     found->name.clear();
   }
   finding.diagnosis = found->name;
@@ -67,8 +67,8 @@ void diagnose_counterexample(RunFinding& finding, Counterexample& shown, const L
     finding.at = finding.window.to = first->returned;
   }
   if (found->last_good != never) finding.window.from = std::min(found->last_good, finding.at);
-  // A CAS that succeeded on an old value is wrong whatever became of the newer write.
-  if (!found->name.empty() || call->f != "cas") retitle(shown.sentence, found->title);
+  // Without a diagnosis it keeps the name of its anomaly, and the evidence says what is open.
+  if (!found->name.empty()) retitle(shown.sentence, found->title);
 }
 
 void diagnose_oracle(RunFinding& finding, const Verdict& verdict, const LastSuccess& last_success,

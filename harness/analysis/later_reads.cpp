@@ -339,12 +339,11 @@ ReadDiagnosis LaterReads::describe(const KeyReads& key, const KeyRead& read, std
     return out;
   };
   if (trace.fate == Fate::open && returns_pending_write(key, read, wanted))
-    return say("", "Stale read, lost write or write applied twice",
+    return say("", "",
                "The old value's write was still pending when " + what +
                    " replaced it. Too few later reads show which of them stays.");
   if (trace.fate == Fate::open)
-    return say("", "Stale read or lost write",
-               "The later reads do not show whether " + what + " was lost or only late.");
+    return say("", "", "The later reads do not show whether " + what + " was lost or only late.");
   if (trace.fate == Fate::late) {
     // A newer value on the same node shows that it caught up, too.
     const bool recovered = std::ranges::any_of(key.reads(), [&](const KeyRead& later) {
@@ -355,8 +354,7 @@ ReadDiagnosis LaterReads::describe(const KeyReads& key, const KeyRead& read, std
                              through({read.server()}) + " missed " + what + ", which " +
                              read_words(*trace.seen_again) + " shows.";
     if (recovered) return say("stale-read", "Stale read", kept);
-    return say("", "Stale read or replica divergence",
-               kept + " No later read shows whether " + read.server() + " caught up.");
+    return say("", "", kept + " No later read shows whether " + read.server() + " caught up.");
   }
   const std::string misses = counted(trace.misses, "read") + through(trace.missing) +
                              ", the last at " + format_duration(trace.last_miss->returned) +
@@ -422,7 +420,7 @@ std::optional<ReadDiagnosis> LaterReads::diagnose_count(const KeyReads& key,
   const Nanos began = read.request->time;
   if (read.count >= count_before(acknowledged, began)) return std::nullopt;
   ReadDiagnosis out{
-      .title = "Stale read or lost write",
+      .title = "",
       .evidence = "The later reads do not show whether an increment was lost or only late.",
       .last_good = acknowledged[static_cast<std::size_t>(read.count)],
       .op = read.request->index};

@@ -87,6 +87,7 @@ RunEvidence gather_evidence(StoredRun& run, bool of_the_system) {
                        .faults = results.faults,
                        .leaders = results.leaders,
                        .time_limit = results.time_limit};
+  evidence.waivers = {results.system, results.workload, results.known_issues};
   if (!of_the_system) return evidence;
   add_system_evidence(evidence, run);
   if (!results.coverage.situations.empty())  // Older runs recorded none.

@@ -1,5 +1,8 @@
 #include "harness/analysis/run_pass.h"
 
+#include <algorithm>
+
+#include "checkers/oracles/tolerance.h"
 #include "harness/analysis/first_exception.h"
 #include "harness/analysis/power_promise.h"
 #include "harness/analysis/run_end.h"
@@ -12,6 +15,20 @@ namespace {
 std::unique_ptr<VerdictScan> scan_of(const Oracle& oracle, const RunEvidence& evidence) {
   const auto* scanning = dynamic_cast<const ScanningOracle*>(&oracle);
   return scanning == nullptr ? nullptr : scanning->scan(evidence);
+}
+
+// That incident is recorded only for a run without a safety violation.
+void doubt_findings_of_coarse_timers(RunEvidence& evidence) {
+  const auto& incidents = evidence.records.all<Incident>();
+  const auto doubt = std::ranges::find(incidents, Incident::Kind::coarse_timers, &Incident::kind);
+  if (doubt == incidents.end()) return;
+  const Cause cause = rule_on(*doubt, {}).cause;
+  for (Verdict& verdict : evidence.verdicts)
+    if (verdict.outcome == Outcome::invalid)
+      verdict = {verdict.checker,
+                 Outcome::unknown,
+                 {cause.code(), cause + ": " + verdict.reason},
+                 verdict.reason};
 }
 
 }  // namespace
@@ -64,10 +81,17 @@ void RunPass::finish(StoredRun& run, RunEvidence& evidence, const Limits& limits
     read(scans, &results, results.final_reads_from);
   if (outline_.cut) results.warnings.emplace_back(cut_run_warning);
   add_run_end(evidence, run, phases, *outline_.history, outline_.events, *final_reads_);
-  std::vector<Verdict> verdicts;
+  evidence.verdicts.clear();
+  results.tolerated.clear();
   for (const Task& task : tasks_)
-    if (auto verdict = verdict_of(task, evidence, results)) verdicts.push_back(*std::move(verdict));
-  source_->finish(results, limits, stop, std::move(verdicts), [&] { return elections_of(run); });
+    if (auto verdict = verdict_of(task, evidence, results)) {
+      for (Tolerated& each : std::exchange(verdict->tolerated, {}))
+        add_tolerated(results.tolerated, std::move(each));
+      evidence.verdicts.push_back(*std::move(verdict));
+    }
+  doubt_findings_of_coarse_timers(evidence);
+  source_->finish(results, limits, stop, std::move(evidence.verdicts),
+                  [&] { return elections_of(run); });
   add_logged_events(run);
   quote_first_exception(results, run.folder);
   add_shown_responses(results, run.folder);

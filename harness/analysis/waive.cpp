@@ -11,8 +11,10 @@ namespace {
 // What remains of an invalid verdict without its violations.
 void clear_violations(Verdict& verdict) {
   const auto open = std::ranges::find(verdict.keys, Outcome::unknown, &KeyVerdict::outcome);
-  verdict.outcome = open == verdict.keys.end() ? Outcome::valid : Outcome::unknown;
   if (open != verdict.keys.end()) verdict.cause = open->cause;
+  const bool has_doubts =
+      open != verdict.keys.end() || (!verdict.symptoms.empty() && !verdict.cause.empty());
+  verdict.outcome = has_doubts ? Outcome::unknown : Outcome::valid;
   verdict.by_promise.reset();
 }
 

@@ -26,4 +26,11 @@ class ListsUnmodelled {
   virtual std::vector<Untested> unmodelled_uses() = 0;
 };
 
+// For a Cluster whose timers are coarse, or whose links and disks are slow, without any fault.
+class HasHandicaps {
+ public:
+  virtual ~HasHandicaps() = default;
+  virtual void lift_handicaps(bool is_lifted) = 0;
+};
+
 }  // namespace clew

@@ -1,9 +1,10 @@
 # What checks share, and then a line for each.
 clew_library(clew_checks PLUGINS
   SOURCES
-    explained_panics.cpp member_agreement.cpp
+    exit_incident.cpp member_agreement.cpp
     crash_states/crash_trial.cpp crash_states/oracle.cpp crash_states/probe.cpp
     crashes/crashes.cpp
+    incidents/oracle.cpp
     leaders/one_leader.cpp
     member_lists/oracle.cpp member_lists/probe.cpp
     raft_logs/logged_rules.cpp raft_logs/raft_logs.cpp

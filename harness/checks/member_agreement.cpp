@@ -13,7 +13,7 @@ bool must_agree_on_members(const std::vector<FaultRecord>& faults, std::size_t n
     // A restart or a snapshot rebuilds a node's list.
     changed = changed || (!round_of(fault).empty() && needs_recovery_check({fault}));
     if (!effects_of(fault).changes_membership || fault.hit.is_nil()) continue;
-    if (!fault.error.empty()) return false;  // A node may have been left outside.
+    if (is_unsettled_change(fault)) return false;  // A node may have been left outside.
     changed = true;
   }
   return changed && excuse_for_data(faults).empty() && excuse_for_silence(faults, nodes).empty();

@@ -10,7 +10,10 @@
 #include "harness/nemesis.h"
 #include "harness/records/calibration.h"
 #include "harness/run_event.h"
+#include "harness/secrets/redact.h"
+#include "harness/store/incident_journal.h"
 #include "harness/store/phases.h"
+#include "harness/util/text.h"
 #include "harness/verb.h"
 
 namespace clew {
@@ -53,6 +56,16 @@ class LiveRun {
   }
   // There is a violation that is not waived. With --fail-fast, this ends the run.
   virtual void found_violation() = 0;
+  // Without secrets. Paths become relative to the run's folder, which has another name in the
+  // simulator.
+  std::string stored_text(const std::string& text) const {
+    return replace_all(redacted(text), (setting.folder / "nodes").string(), "nodes");
+  }
+  // Anything abnormal that no oracle would see otherwise. It is no pass unless a rule tolerates it.
+  void report(Incident::Kind kind, const std::string& text, const std::string& node = "") {
+    record(incident_journal, {kind, now(), node, stored_text(text)});
+  }
+  // A note for people, which changes no verdict.
   virtual void warn(const std::string& text) = 0;
   virtual void not_tested(Untested gap) = 0;
   virtual void announce(const std::string& activity) = 0;

@@ -40,6 +40,7 @@ clew_library(clew_cli
     simulated/observer_link.cpp
     simulated/simulated_options.cpp
     simulated/simulated_run.cpp
+    simulated/timer_check.cpp
     test_run.cpp
     test_runs.cpp
     status/violation_news.cpp

@@ -1,11 +1,15 @@
 #include "harness/cli/redacted_run.h"
 
+#include <algorithm>
 #include <cstdio>
 #include <filesystem>
 
+#include "harness/checks/exit_incident.h"
 #include "harness/cli/deliver.h"
 #include "harness/io/atomic_file.h"
 #include "harness/secrets/redact.h"
+#include "harness/systems/runtime_alarms.h"
+#include "harness/util/text.h"
 
 namespace clew {
 
@@ -21,6 +25,21 @@ void redact_run(const RunDir& dir, std::size_t most_report_bytes) try {
 } catch (const std::exception& e) {
   std::fprintf(stderr, "clew: warning: %s may still contain a credential: %s\n", dir.path().c_str(),
                e.what());
+}
+
+void keep_evidence_readable(const System& system, const Waivers& waivers) {
+  const SystemFacts facts = system.facts();
+  for (const Alarm& alarm : facts.alarms) keep_readable(alarm.text);
+  keep_readable(facts.elected_words);
+  std::ranges::for_each(facts.exits_by_design, keep_readable);
+  std::ranges::for_each(runtime_error_words, keep_readable);
+  std::ranges::for_each(memory_error_words, keep_readable);
+  for (const KnownIssue& issue : waivers.issues)
+    std::ranges::for_each(split_by(issue.text, "*"), keep_readable);
+  // Of the assertions that an Antithesis SDK writes.
+  for (const std::string name : {"antithesis_assert", "assert_type", "always", "condition",
+                                 "must_hit", "reachability", "sometimes"})
+    keep_readable('"' + name + '"');
 }
 
 }  // namespace clew

@@ -2,7 +2,9 @@
 
 #include <cstddef>
 
+#include "harness/known_issue.h"
 #include "harness/store/store.h"
+#include "harness/system.h"
 
 namespace clew {
 
@@ -10,5 +12,8 @@ namespace clew {
 // configuration and data. If there were any, writes the reports again, since they quote the logs.
 // A failure is a warning on stderr; the verdict stands.
 void redact_run(const RunDir& dir, std::size_t most_report_bytes);
+
+// Before a run: the words that its checks and waivers look for are never masked.
+void keep_evidence_readable(const System& system, const Waivers& waivers);
 
 }  // namespace clew

@@ -14,9 +14,11 @@
 #include "harness/analysis/run_evidence.h"
 #include "harness/cli/deliver.h"
 #include "harness/cli/interrupts.h"
+#include "harness/cli/redacted_run.h"
 #include "harness/cli/remote_access.h"
 #include "harness/cli/shell.h"
 #include "harness/cli/simulated/simulated_run.h"
+#include "harness/cli/simulated/timer_check.h"
 #include "harness/cli/status/leader_labels.h"
 #include "harness/cli/status/live_file.h"
 #include "harness/cli/status/progress.h"
@@ -28,6 +30,7 @@
 #include "harness/run/run.h"
 #include "harness/secrets/redact.h"
 #include "harness/store/failed_trial.h"
+#include "harness/store/incident_journal.h"
 #include "harness/systems/existing_cluster.h"
 #include "harness/util/heap.h"
 #include "nemesis/schedule/plan.h"
@@ -231,6 +234,33 @@ void note_simulation(const std::string& text, const RunDir& dir, RunInfo info, R
   write_file_atomically(dir.file("run.json"), run_info_to_json(info));
 }
 
+// Returns a note for the report. A failure that only coarse timers cause becomes unknown.
+std::string check_timers(TimerCheck& check, StoredRun& failed, const Workload& workload,
+                         const System& system, const Limits& limits, const std::stop_token& stop) {
+  const auto judge = [&](const std::filesystem::path& folder, Recorded recorded) {
+    for (const char* file : {"run.json", "system.toml"})
+      if (std::filesystem::exists(failed.folder / file) && folder != failed.folder)
+        std::filesystem::copy(failed.folder / file, folder);
+    redact_files(folder / "nodes");
+    StoredRun run = open_stored_run(folder, {}, long_history_bytes, std::nullopt);
+    run.results.zero = recorded.zero;
+    run.results.leaders = std::move(recorded.leaders);
+    run.results.known_issues = failed.results.known_issues;
+    run.results.check_command = failed.results.check_command;
+    note_promise_with_power(run.results, system);
+    analyze_run(run, workload, limits, stop);
+    return std::move(run.results);
+  };
+  const TimerCheck::Answer answer = check.run(failed.results, judge, stop);
+  if (answer.blames_timers) {
+    incident_journal.append(failed.folder,
+                            {.kind = Incident::Kind::coarse_timers, .text = answer.sentence});
+    failed.results =
+        judge(failed.folder, {.zero = failed.results.zero, .leaders = failed.results.leaders});
+  }
+  return answer.sentence.empty() ? "" : " " + answer.sentence;
+}
+
 }  // namespace
 
 LogTrimming trimming_for(const TestArguments& test, const System& system) {
@@ -248,10 +278,13 @@ void store_schedule(const RunDir& dir, const RunSpec& spec) {
 
 int test_run(const TestArguments& test, const Voice& voice, System& system, const RunDir& dir,
              const RunInfo& info, RunSpec spec) {
+  keep_evidence_readable(system, spec.waivers);
   std::optional<SimulatedRun> simulated, repeated;  // They fork, so before any thread.
   const std::filesystem::path second_run = dir.file("second-run");
   if (test.simulated) simulated.emplace(test, system, spec, dir.path());
   if (test.simulated && !test.is_replay) repeated.emplace(test, system, spec, second_run);
+  std::optional<TimerCheck> timers;
+  if (repeated) timers.emplace(test, system, spec, dir.file("timer-check"));
   Interrupts interrupts;  // Before any other thread.
   const auto workload = make_workload(test.workload, spec.workload_options);
   Capture capture;
@@ -317,6 +350,7 @@ int test_run(const TestArguments& test, const Voice& voice, System& system, cons
       repeated->record_activity(simulation.record.zero + last_moment_to_record(results));
       note += " " + confirm_failure(simulation.record, *repeated, second_run, interrupts.judging());
       update_elections(stored);
+      note += check_timers(*timers, stored, *workload, system, test.check, interrupts.judging());
     }
     note_simulation(note, dir, info, results);
   }

@@ -104,14 +104,14 @@ class ReproduceCommand final : public Subcommand {
       const std::vector<std::string> words = words_of(test, call);
       const TestArguments arguments = parse_options(words, test.file);
       if (fixed_ && !is_folder) need_cure(test.bug, arguments, is_published);
-      if (arguments.simulated != contains(test.bug.affected.options, "--cluster=sim"))
+      if (!fixed_ && !test.bug.why_rate_is_void(arguments.simulated).empty())
         test.bug.recorded = {};  // The rate holds where it was measured.
       if (!dry_run_) continue;
       check_tests(arguments, 0);
       std::printf("%s\n", shell_command(words).c_str());
     }
     if (dry_run_) return 0;
-    const bool is_verified = tests.front().bug.recorded.is_known() && !is_count_given_;
+    const bool is_verified = tests.front().bug.recorded.is_known() && (fixed_ || !is_count_given_);
     return is_folder || is_verified ? verify_all(tests, call) : run_counted(tests.front(), call);
   }
 
@@ -150,7 +150,7 @@ class ReproduceCommand final : public Subcommand {
     std::vector<std::string> words = test_words(test.bug, fixed_, test.file);
     if (cluster_ == "sim") replace_option(words, "--cluster", "sim");
     if (cluster_ == "lab" && contains(words, "--cluster=sim"))
-      for (const char* option : {"--cluster", "--latency", "--fsync-time"})
+      for (const char* option : {"--cluster", "--latency", "--fsync-time", "--true-timers"})
         replace_option(words, option, "");
     if (!seed_.empty()) replace_option(words, "--seed", seed_);
     words.insert(words.begin(), program_word(call.words));

@@ -100,6 +100,12 @@ class TestCommand final : public Subcommand, public TestArguments {
                 "50 to 500 us, by the seed");
     options.add("--fsync-time", &fsync_time_, "DURATION",
                 "likewise for an fsync; default: 0.1 to 1 ms, by the seed");
+    options.flag("--true-timers", has_true_timers,
+                 "in the simulator, sleeps end as punctually as on Linux, which is slower; "
+                 "default: coarse timers for most seeds");
+    options.flag(
+        "--vary-triggers", varies_triggers,
+        "randomize the counts and delays of the events that the faults of --schedule wait for");
     options.add_store(store);
     options.add("--name", &(TestArguments::name), "NAME",
                 "the job's folder in the store; default: SYSTEM-WORKLOAD");
@@ -166,6 +172,8 @@ class TestCommand final : public Subcommand, public TestArguments {
     if (options.given("--rate")) rate = need_rate("--rate", rate_);
     if (!bursts_.empty()) burst_gap = need_duration("--bursts", bursts_);
     if (in_rounds && schedule.empty()) throw UsageError("--rounds needs a --schedule");
+    if (varies_triggers && schedule.empty()) throw UsageError("--vary-triggers needs a --schedule");
+    if (has_true_timers && !simulated) throw UsageError("--true-timers needs --cluster sim");
     latency = simulated_time("--latency", latency_);
     fsync_time = simulated_time("--fsync-time", fsync_time_);
     nemesis_interval = need_duration("--nemesis-interval", nemesis_interval_);

@@ -15,4 +15,15 @@ inline bool is_protocol_error(std::string_view error) {
          error.find(response_needs_length) != std::string_view::npos;
 }
 
+// Begins the error for a response that could be parsed, but is none that its request can have.
+inline constexpr const char* not_understood_error = "not understood: ";
+
+inline bool is_malformed(std::string_view error) {
+  return error.starts_with(not_understood_error) ||
+         error.find(malformed_response) != std::string_view::npos;
+}
+
+// Ends the error of an operation during which a client program failed.
+inline constexpr const char* client_was_replaced = "; it was replaced";
+
 }  // namespace clew

@@ -2,21 +2,25 @@
 
 #include <algorithm>
 #include <array>
+#include <optional>
 #include <string>
 
 #include "harness/clock.h"
 
 namespace clew {
 
-// A line of exits.jsonl: a server ended, and not by SIGKILL.
+// A line of exits.jsonl: a server ended, and clew had not killed it.
 struct ServerExit {
   Nanos time{};  // When it was noticed.
   std::string node{}, service{};
   std::string ending{};      // As in ProcessStatus.
   std::string last_words{};  // The line in which that process logged why it crashed; or empty.
+  std::optional<Nanos> started{};  // Of that process. Runs before 0.5.0 did not record it.
+  std::string last_line{};         // Of its log, if it has no last words.
+  bool is_by_design = false;       // See SystemFacts::exits_by_design.
 };
 
-// Such as by SIGSEGV or SIGABRT. A plain exit may be how a correct server asks for a restart.
+// Such as by SIGSEGV or SIGABRT.
 inline bool is_crash(const ServerExit& exit) {
   constexpr std::array endings{"killed by SIGSEGV", "killed by SIGABRT", "killed by SIGBUS",
                                "killed by SIGILL", "killed by SIGFPE", "killed by SIGTRAP",

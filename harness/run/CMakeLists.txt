@@ -26,6 +26,7 @@ clew_library(clew_run
     manual_recovery.cpp
     message_watch.cpp
     node_service.cpp
+    open_stalls.cpp
     operations.cpp
     read_retries.cpp
     replication_readiness.cpp
@@ -35,6 +36,8 @@ clew_library(clew_run
     server_settings.cpp
     setup.cpp
     slow_system.cpp spec.cpp stack_dumps.cpp
+    spared_files.cpp
+    stall_watch.cpp
     steering.cpp
     recovery.cpp
     watchers.cpp

@@ -3,17 +3,22 @@
 #include <algorithm>
 #include <utility>
 
+#include "checkers/oracles/log_quote.h"
 #include "harness/error.h"
 #include "harness/run/last_words.h"
 #include "harness/secrets/redact.h"
+#include "harness/util/excerpt.h"
+#include "harness/util/nearest.h"
 
 namespace clew {
 
 ExitWatch::ExitWatch(Cluster& cluster, std::function<Nanos()> now,
-                     std::function<void(const ServerExit&)> on_exit)
+                     std::function<void(const ServerExit&)> on_exit,
+                     std::vector<std::string> by_design)
     : cluster_(cluster),
       now_(std::move(now)),
       on_exit_(std::move(on_exit)),
+      by_design_(std::move(by_design)),
       hook_(cluster.before_each_start([this](const Node& server) { before_start(server); })),
       polling_([this](const std::stop_token& stop) {
         while (sleep_for(std::chrono::milliseconds(250), stop)) report();
@@ -34,20 +39,37 @@ void ExitWatch::look_at(const Node& node) try {
   for (const Node& server : cluster_.servers(node)) {
     const Nanos time = now_();
     const ProcessStatus status = cluster_.status(server);
-    if (status.life != Life::gone || status.ending == "killed by SIGKILL") continue;
+    if (status.life != Life::gone) continue;
     const std::lock_guard lock(mutex_);
     if (std::exchange(last_ended_[server.text()], status.pid) == status.pid) continue;
-    ServerExit& exit =
-        unreported_.emplace_back(ServerExit{time, server.name, server.service, status.ending});
-    if (is_crash(exit)) exit.last_words = last_words_in(redacted(end_of_log(server)));
+    if (status.ending == "killed by SIGKILL" && cluster_.was_killed(server)) continue;
+    explain(unreported_.emplace_back(ServerExit{time, server.name, server.service, status.ending,
+                                                "", starts_[server.text()]}),
+            redacted(end_of_log(server)));
   }
 } catch (const EnvironmentError&) { return; }  // A lost machine ends the run without a verdict.
+
+void ExitWatch::explain(ServerExit& exit, const std::string& log) const {
+  constexpr std::size_t most_lines = 30, longest = 200;  // A server logs more while it shuts down.
+  const std::vector<std::string> lines = last_lines_of(log, most_lines);
+  exit.last_words = is_crash(exit) ? last_words_in(log) : exit_reason_in(log);
+  exit.is_by_design = contains(by_design_, exit.ending);
+  for (const std::string& line : lines)
+    for (const std::string& words : by_design_)
+      if (!exit.is_by_design && line.find(words) != std::string::npos) {
+        exit.is_by_design = true;
+        if (!is_crash(exit)) exit.last_words = excerpt(with_readable_log(line), longest);
+      }
+  if (exit.last_words.empty() && !lines.empty())
+    exit.last_line = excerpt(with_readable_log(lines.front()), longest);
+}
 
 void ExitWatch::before_start(const Node& server) try {
   look_at(server);
   const std::uint64_t size = cluster_.machine(server).size_of(Machine::log_of(server.service));
   const std::lock_guard lock(mutex_);
   log_starts_[server.text()] = size;
+  starts_[server.text()] = now_();
 } catch (const EnvironmentError&) { return; }  // Likewise.
 
 // Without what earlier processes wrote. The mutex is held.

@@ -24,8 +24,6 @@ Untested why_unreached(const std::string& situation, const RunSpec& spec, const 
     return {.why = "the system runs already", .enable = "a cluster that clew starts"};
   if (dynamic_cast<const HasPrimary*>(&system) == nullptr)
     return {.why = "the system names no leader", .enable = in_toml("[leader] request = \"...\"")};
-  if (spec.scenarios.empty() || spec.names_scenarios)
-    return {.why = "this run did not aim at them", .enable = "the default --nemesis, for 60 s"};
   const auto* upkeep = dynamic_cast<const HasUpkeep*>(&system);
   if (situation.starts_with("compaction") && (upkeep == nullptr || !upkeep->can_compact()))
     return {.why = "the system has no such request",
@@ -35,7 +33,7 @@ Untested why_unreached(const std::string& situation, const RunSpec& spec, const 
       (members == nullptr || !members->can(MemberChange::remove)))
     return {.why = "the system's membership cannot be changed",
             .enable = in_toml("[members] request = \"...\"")};
-  if (situation.ends_with("needed-voter") && !spec.checks_recovery)
+  if (situation.ends_with("needed-voter") && !spec.checks_recovery && !spec.scenarios.empty())
     return {.why = why_no_recovery_check};
   if (situation == "membership-change+needed-voter" && !members->can(MemberChange::learner))
     return {.why = "the system has no learners",
@@ -43,6 +41,8 @@ Untested why_unreached(const std::string& situation, const RunSpec& spec, const 
   if (!situations.is_observable(situation))
     return {.why = "no known log line showed it, so it may have happened unnoticed",
             .enable = in_toml("[log] " + Situations::log_key_of(situation) + " = \"...\"")};
+  if (spec.scenarios.empty() || spec.names_scenarios)
+    return {.why = "this run did not aim at them", .enable = "the default --nemesis, for 60 s"};
   return {.why = "not reached in this run", .enable = "a longer --time-limit"};
 }
 

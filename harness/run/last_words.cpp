@@ -4,6 +4,7 @@
 #include <array>
 #include <vector>
 
+#include "checkers/oracles/log_quote.h"
 #include "harness/util/excerpt.h"
 #include "harness/util/text.h"
 
@@ -21,13 +22,27 @@ constexpr std::array libc_reasons{
 
 }  // namespace
 
+std::vector<std::string> last_lines_of(std::string_view log, std::size_t most) {
+  std::vector<std::string> lines = split_by(without_colours(log), "\n");
+  std::erase(lines, "");
+  std::ranges::reverse(lines);
+  lines.resize(std::min(lines.size(), most));
+  return lines;
+}
+
+std::string exit_reason_in(std::string_view log) {
+  constexpr std::size_t most_lines = 3, longest = 200;
+  for (const std::string& line : last_lines_of(log, most_lines))
+    for (const char* word : {"fatal", "error", "exception", "fail", "cannot"})
+      if (ascii_lower(line).find(word) != std::string::npos)
+        return excerpt(with_readable_log(line), longest);
+  return last_words_in(log);
+}
+
 std::string last_words_in(std::string_view log) {
   constexpr std::size_t most_lines = 60, longest = 200;
-  std::vector<std::string> lines = split_by(log, "\n");
-  std::erase(lines, "");
+  const std::vector<std::string> lines = last_lines_of(log, most_lines);
   if (lines.empty()) return {};
-  std::ranges::reverse(lines);
-  lines.resize(std::min(lines.size(), most_lines));
   const auto has = [](const std::string& line, const char* words) {
     return ascii_lower(line).find(words) != std::string::npos;
   };

@@ -86,6 +86,10 @@ bool LoadPhase::await_write(bool was_repaired, const std::stop_token& stop) {
   return !is_silent() || stop.stop_requested();
 }
 
+void LoadPhase::await_nodes(const std::function<bool()>& is_open, const std::stop_token& stop) {
+  send_slowly_while(is_open, 2 * progress_limit, stop);
+}
+
 void LoadPhase::send_slowly_while(const std::function<bool()>& condition, Nanos limit,
                                   const std::stop_token& stop) {
   if (!condition() || stop.stop_requested()) return;

@@ -40,6 +40,8 @@ class LoadPhase {
   bool has_stalled() const;  // No write has succeeded for as long as a finding takes.
   // False if none succeeded in time. `was_repaired`: the heal did more than end faults.
   bool await_write(bool was_repaired, const std::stop_token& stop);
+  // Until each node that fails has served, or has had its time.
+  void await_nodes(const std::function<bool()>& is_open, const std::stop_token& stop);
 
  private:
   void send_slowly_while(const std::function<bool()>& condition, Nanos limit,

@@ -69,17 +69,4 @@ bool NodeService::is_any_starting(Nanos now) const {
                              [now](const auto& each) { return each.second.is_starting(now); });
 }
 
-std::vector<std::string> NodeService::late_majority(Nanos now, Nanos usual) const {
-  const std::lock_guard lock(mutex_);
-  std::vector<std::string> late;
-  Nanos last_write{};
-  for (const auto& [node, served] : nodes_) {
-    last_write = std::max(last_write, served.last.at(1));
-    if (served.is_starting(now) && served.restarted + usual < now && served.at_first.at(0))
-      late.push_back(node);
-  }
-  if (2 * late.size() <= nodes_.size() || last_write + usual < now) late.clear();
-  return late;
-}
-
 }  // namespace clew

@@ -31,8 +31,6 @@ class NodeService {
   // Whether it has served nothing since a fault restarted it, and that is still a usual wait.
   bool is_starting(const std::string& node, Nanos now) const;
   bool is_any_starting(Nanos now) const;
-  // Those that have been starting for over `usual`, if they are a majority and another node serves.
-  std::vector<std::string> late_majority(Nanos now, Nanos usual) const;
 
  private:
   struct Served {

@@ -107,12 +107,12 @@ void resolve_operations(RunSpec& spec, const RunOptions& options, const System& 
           "--operations: " + options.system + " is not known to accept " +
           std::string(family.what) +
           (toml.empty() ? "; leave out " + std::string(family.name) : "; if it does, add " + toml));
-    if (!supported.contains(family.name) && lacks(facts, family.name)) continue;
+    // An operation that the store does not have is no gap.
+    if (!supported.contains(family.name) && (lacks(facts, family.name) || !family.is_edge_case()))
+      continue;
     if (!supported.contains(family.name))
-      spec.untested.push_back({std::string(family.what),
-                               family.is_edge_case() ? "the system is not known to accept them"
-                                                     : "the client has no such operation",
-                               toml});
+      spec.untested.push_back(
+          {std::string(family.what), "the system is not known to accept them", toml});
     else if (!chosen.contains(family.name))
       not_chosen.emplace_back(family.what);
   }

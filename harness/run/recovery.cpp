@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "checkers/oracles/excuses.h"
+#include "checkers/oracles/tolerance.h"
 #include "harness/error.h"
 
 namespace clew {
@@ -26,16 +26,19 @@ bool restart_exited_servers(Cluster& cluster, System& system) try {
 std::string await_recovery(Cluster& cluster, System& system, const std::vector<FaultRecord>& faults,
                            const std::stop_token& stop, Nanos patience) {
   const Deadline deadline = Clock::now() + patience;
-  const bool may_be_blamed =
-      std::ranges::any_of(faults, [](const FaultRecord& it) { return it.applied != never; }) &&
-      excuse_for_silence(faults, cluster.nodes().size()).empty() && excuse_for_data(faults).empty();
+  const auto may_be_blamed = [&](const Node& node) {
+    return cluster.status(node).life == Life::gone &&
+           rule_on({Incident::Kind::failed_start, never, node.name}, faults).outcome ==
+               Outcome::invalid;
+  };
   while (true) {
     try {
       system.await_ready(cluster, std::max(deadline, Clock::now() + patience / 10));
       return {};
     } catch (const EnvironmentError& e) {
-      if (!may_be_blamed || !sleep_for(std::min(left(deadline), patience / 10), stop) ||
-          left(deadline) == Nanos{0} || !restart_exited_servers(cluster, system))
+      if (std::ranges::none_of(cluster.nodes(), may_be_blamed) ||
+          !sleep_for(std::min(left(deadline), patience / 10), stop) || left(deadline) == Nanos{0} ||
+          !restart_exited_servers(cluster, system))
         return e.what();
     }
   }

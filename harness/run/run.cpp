@@ -34,7 +34,9 @@
 #include "harness/run/server_settings.h"
 #include "harness/run/setup.h"
 #include "harness/run/slow_system.h"
+#include "harness/run/spared_files.h"
 #include "harness/run/stack_dumps.h"
+#include "harness/run/stall_watch.h"
 #include "harness/run/steering.h"
 #include "harness/run/watchers.h"
 #include "harness/secrets/redact.h"
@@ -45,6 +47,7 @@
 #include "harness/verbs.h"
 #include "nemesis/executor/timeline.h"
 #include "nemesis/schedule/plan.h"
+#include "nemesis/schedule/varied_triggers.h"
 #include "workloads/families.h"
 #include "workloads/optional_cas.h"
 
@@ -92,6 +95,7 @@ class Run final : LiveRun, Subscriber {
     end_fail_fast();
     if (judge_) judge_->finish();
     if (pacer_) pacer_->stop();
+    stalls_.stop();
     try {
       if (needs_healing_) faults_->heal_all();
     } catch (const std::exception&) {}  // A machine is lost. The first error is the one to report.
@@ -124,6 +128,9 @@ class Run final : LiveRun, Subscriber {
     for (const std::string& warning : plan_.warnings) warn(warning);
     stream_.subscribe(*this);
     stream_.subscribe(feedback_);
+    stream_.subscribe(stalls_);
+    if (plan_.described && plan_.uses_lossy_disks() && !cluster_.is_existing())
+      stream_.subscribe(*probes_.emplace_back(std::make_unique<SparedFiles>(live())));
     each_check([&](const std::string& name, const Check& check) {
       if (check.option() && !contains(plan_.optional_checks, name)) return;
       if (auto probe = check.probe(*this))
@@ -138,6 +145,7 @@ class Run final : LiveRun, Subscriber {
     for (const Node& node : cluster_.nodes())
       if (Disk* disk = cluster_.disk(node)) disk->follow(plan_.disk_model);
     const Deadline began = Clock::now();
+    const std::jthread slow_start = lift_handicaps_of_slow_start(cluster_);
     for (const Node& node : cluster_.nodes()) system_.start(cluster_, node);
     system_.await_ready(cluster_, Clock::now() + start_patience);
     if (const Nanos took = Clock::now() - began;
@@ -157,7 +165,7 @@ class Run final : LiveRun, Subscriber {
   } catch (const FailedTrial& trial) {
     failed_trial_ = true;
     ending_ = RunEnding::fail_fast;
-    write_failed_trial(folder_, redacted(trial.what()));
+    write_failed_trial(folder_, stored_text(trial.what()));
   }
 
   std::vector<std::string> client_operations() const {
@@ -240,6 +248,7 @@ class Run final : LiveRun, Subscriber {
     announce("load");
     record(phase_journal, {now(), RunPhase::load});
     needs_healing_ = true;
+    stalls_.start(*runner_);
     pacer_->start();
     std::jthread keepalives;
     if (plan_.is_steered())
@@ -261,20 +270,25 @@ class Run final : LiveRun, Subscriber {
     if (ends_stalled_ || load.has_stalled()) stacks_->take_if_harmless();
     const bool was_repaired = heal();
     if (ended_early()) ending_ = RunEnding::fail_fast;
-    if (recorder_->failed() || ended_early()) return;
+    if (recorder_->failed() || ended_early()) return void(stalls_.end_load(true));
     ManualRecovery person(cluster_, system_);
     bool alive = stop_.stop_requested() || !load.needs_write();
     if (!alive) {
       announce("waiting for a change to succeed");
       alive = load.await_write(was_repaired, stop_);
     }
-    const bool recovered = alive && !stop_.stop_requested() && recovers();
+    if (alive && !cluster_.is_existing())
+      load.await_nodes([this, end = now()] { return stalls_.awaits_node(end); }, stop_);
+    const bool has_stalled = stalls_.end_load(stop_.stop_requested());
+    const bool recovered = alive && !has_stalled && !stop_.stop_requested() && recovers();
+    if (!alive && !has_stalled)
+      report(Incident::Kind::silence, "no write succeeded after everything was healed");
     if (alive && !recovered && load.has_written() && !stop_.stop_requested()) {
       // It may have stopped serving in the last moments of the load.
       announce("waiting for a change to succeed");
       alive = load.await_write(true, stop_);
     }
-    for (const std::string& help : person.stop()) warn(help);
+    for (const std::string& help : person.stop()) report(Incident::Kind::manual_recovery, help);
     final_reads(alive);
     if (recovered)
       for (const auto& probe : probes_) probe->examine();
@@ -293,7 +307,9 @@ class Run final : LiveRun, Subscriber {
     pacer_->stop();
     needs_healing_ = false;
     const std::vector<std::string> repairs = faults_->heal_all();
-    for (const std::string& repair : repairs) warn(repair);
+    for (const std::string& repair : repairs)  // An exit is an incident already.
+      if (repair.find(found_dead) == std::string::npos)
+        report(Incident::Kind::failed_fault, repair);
     return !repairs.empty();
   }
 
@@ -313,6 +329,7 @@ class Run final : LiveRun, Subscriber {
     end_fail_fast();
     if (failed_trial_) end_load_.request_stop();
     pacer_->stop();
+    stalls_.stop();
     runner_->close_clients();
     if (const std::string rest = clean_up_->run(); !rest.empty()) warn(rest);
     out_.faults = faults_->records();
@@ -374,7 +391,7 @@ class Run final : LiveRun, Subscriber {
 
   void warn(const std::string& text) override {
     const std::lock_guard lock(noting_);
-    out_.warnings.push_back(redacted(text));  // Some quote logs.
+    out_.warnings.push_back(stored_text(text));  // Some quote logs.
   }
   void not_tested(Untested gap) override {
     const std::lock_guard lock(noting_);
@@ -396,10 +413,20 @@ class Run final : LiveRun, Subscriber {
 
   // One that does not recover is a finding of its own, and no reason to judge less of what was
   // recorded.
-  bool recovers() override {
+  bool recovers() override try {
     const std::string why = await_recovery(cluster_, system_, faults_->records(), stop_);
-    if (!why.empty()) warn("the cluster did not recover after everything was healed: " + why);
-    return why.empty();
+    if (why.empty() || stop_.stop_requested()) return why.empty();
+    const std::string text = "the cluster did not recover after everything was healed: " + why;
+    const auto is_dead = [this](const Node& node) {
+      return cluster_.status(node).life == Life::gone;
+    };
+    for (const Node& node : cluster_.nodes())
+      if (is_dead(node)) report(Incident::Kind::failed_start, text, node.name);
+    if (std::ranges::none_of(cluster_.nodes(), is_dead)) report(Incident::Kind::silence, text);
+    return false;
+  } catch (const EnvironmentError& e) {
+    report(Incident::Kind::failed_check, e.what());
+    return false;
   }
 
   // ---- Parts of the phases ----
@@ -524,6 +551,7 @@ class Run final : LiveRun, Subscriber {
   // Each of these uses some of those above it.
   RunStream stream_;
   Feedback feedback_{*this, plan_};
+  StallWatch stalls_{*this};
   Gen load_{};  // Goes on where the run needs more of it.
   std::optional<MessageWatch> messages_{};
   std::optional<RestartSettings> restart_settings_{};
@@ -552,7 +580,10 @@ std::string why_impossible(const RunSpec& plan, const Cluster& cluster, const Sy
 
 Recorded run(const RunSpec& plan, Cluster& cluster, System& system, Workload& workload,
              const std::filesystem::path& folder, Observer& observer, const std::stop_token& stop) {
-  return Run(plan, cluster, system, workload, folder, observer, stop).all();
+  // Only here, so that a replay finds the schedule as it was given, and varies it in the same way.
+  RunSpec played = plan;
+  if (plan.varies_triggers) vary_triggers(played.schedule, plan.seed);
+  return Run(played, cluster, system, workload, folder, observer, stop).all();
 }
 
 }  // namespace clew

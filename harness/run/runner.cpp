@@ -38,7 +38,8 @@ Runner::Runner(std::vector<Seat> seats, Recorder& recorder, const Settings& sett
       paused_(seats_.size()),
       still_(seats_.size()),
       last_ok_(seats_.size()),
-      large_(seats_.size()) {
+      large_(seats_.size()),
+      last_read_failed_(seats_.size()) {
   for (std::size_t w = 0; w < seats_.size(); ++w) process_.push_back(static_cast<std::int64_t>(w));
 }
 
@@ -169,7 +170,15 @@ bool Runner::perform(std::size_t worker, Op& op, Nanos patience, std::unique_ptr
                      Shared& shared) {
   op.process = process_[worker];
   if (large_[worker] && is_large_value(op.value)) large_[worker] = false;
-  const Op done = record(op, seats_[worker], client, patience);
+  const Nanos extended = patient_until_.load() - recorder_.now();
+  // A client's own timeout for reads cannot be put back, so a patient read gets a client of its
+  // own.
+  const bool reads_patiently = extended > Nanos{0} && op.f == "read" && !settings_.keeps_clients &&
+                               last_read_failed_[worker];
+  std::unique_ptr<Client> patient;
+  const Op done = record(op, seats_[worker], reads_patiently ? patient : client,
+                         std::max(patience, extended), reads_patiently);
+  if (op.f == "read") last_read_failed_[worker] = done.kind != Kind::ok;
   if (done.kind == Kind::ok) last_ok_[worker].store(done.time, std::memory_order_relaxed);
   if (done.kind == Kind::info) {
     client.reset();  // A late answer must not be taken for the next one's.
@@ -188,14 +197,15 @@ Op Runner::ask(const Seat& seat, Op op) {
 }
 
 // Invokes, records both ends, counts. `op` is the invocation as it was recorded, then.
-Op Runner::record(Op& op, const Seat& seat, std::unique_ptr<Client>& client, Nanos patience) {
+Op Runner::record(Op& op, const Seat& seat, std::unique_ptr<Client>& client, Nanos patience,
+                  bool is_patient) {
   op.node = seat.node;
   op.kind = Kind::invoke;
   Completion completion;
   std::string no_client;
   try {
     if (!client) client = seat.connect();
-    if (client && timeouts_lifted_) client->lift_read_timeout();
+    if (client && (timeouts_lifted_ || is_patient)) client->lift_read_timeout();
   } catch (const std::exception& e) { no_client = e.what(); }
   ResponseTap tap;
   recorder_.invoke(op);

@@ -60,6 +60,8 @@ class Runner {
 
   // For the runs that follow: the generator alone sets each timeout, for reads too.
   void lift_timeouts() { timeouts_lifted_ = true; }
+  // No operation that begins before this time of the run is given up before it. From any thread.
+  void be_patient_until(Nanos time) { patient_until_ = time; }
 
   // Performs one operation beside the load, as a process of its own, on a fresh
   // connection; returns its completion. From any thread.
@@ -97,7 +99,8 @@ class Runner {
   void work(std::size_t worker, std::unique_ptr<Client>& client, Shared& shared);
   void back_off(Deadline invoked, Nanos backoff, const std::stop_token& stop);
   bool await_wake(std::size_t worker, const std::stop_token& stop);
-  Op record(Op& op, const Seat& seat, std::unique_ptr<Client>& client, Nanos patience);
+  Op record(Op& op, const Seat& seat, std::unique_ptr<Client>& client, Nanos patience,
+            bool is_patient = false);
   // False if the operation failed, rather than being answered.
   bool perform(std::size_t worker, Op& op, Nanos patience, std::unique_ptr<Client>& client,
                Shared& shared);
@@ -105,7 +108,7 @@ class Runner {
   std::vector<Seat> seats_;
   Recorder& recorder_;
   Settings settings_;
-  std::atomic<Nanos> least_timeout_{}, op_timeout_{settings_.op_timeout};
+  std::atomic<Nanos> patient_until_{}, least_timeout_{}, op_timeout_{settings_.op_timeout};
   std::atomic<std::size_t> workers_{seats_.size()};
   std::vector<std::int64_t> process_;
   std::vector<std::unique_ptr<Client>> clients_;  // By worker.
@@ -118,8 +121,8 @@ class Runner {
   std::atomic<std::uint64_t> waits_ended_{0};
   std::condition_variable_any news_;
   std::atomic<std::int64_t> asked_{0};
-  std::vector<std::atomic<Nanos>> last_ok_;  // By worker; 0: never.
-  std::vector<std::atomic<bool>> large_;     // By worker.
+  std::vector<std::atomic<Nanos>> last_ok_;                  // By worker; 0: never.
+  std::vector<std::atomic<bool>> large_, last_read_failed_;  // By worker.
   std::atomic<int> write_pauses_{0};
   std::atomic<Nanos> last_write_due_{};
   RunCounts counts_;

@@ -35,7 +35,7 @@ void SlowSystem::await_recovery(const std::stop_token& stop) {
   if (has_recovered()) return;
   ManualRecovery person(run_.setting.cluster, run_.setting.system);
   while (sleep_for(recovery_poll, stop) && !has_recovered()) {}
-  for (const std::string& help : person.stop()) run_.warn(help);
+  for (const std::string& help : person.stop()) run_.report(Incident::Kind::manual_recovery, help);
 }
 
 Nanos SlowSystem::restart_time() const {

@@ -155,6 +155,7 @@ RunSpec resolve_settings(const RunOptions& options, System& system, std::uint64_
                .time_limit = options.time_limit,
                .op_timeout = options.op_timeout,
                .fail_fast = options.fail_fast};
+  spec.varies_triggers = options.varies_triggers;
   spec.runs_already = options.runs_already;
   resolve_load(spec, options, system);
   if (options.schedule.empty()) {

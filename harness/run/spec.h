@@ -48,6 +48,8 @@ struct RunOptions {
   std::vector<KnownIssue> known_issues{};       // Those of a matrix.
   bool in_rounds = false;                       // --rounds
   Nanos latency{}, fsync_time{};                // Of the simulator. Zero: the seed decides.
+  bool has_true_timers = false;                 // Likewise.
+  bool varies_triggers = false;                 // --vary-triggers
   std::optional<FittedLoad> recorded_load{};    // Of the run that is replayed.
 
   std::string asked_system() const { return system + (versions ? "@" + *versions : ""); }
@@ -103,6 +105,8 @@ struct RunSpec {
   std::optional<FittedLoad> fitted_load{};  // Given, and not measured.
 
   // Or it is paced as such a run is.
+  bool varies_triggers = false;
+
   bool is_steered() const { return !scenarios.empty() || calibration || in_rounds; }
   bool uses_lossy_disks() const;
   std::vector<std::string> chosen_scenarios(bool with_recovery_checks) const;

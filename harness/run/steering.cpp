@@ -39,7 +39,6 @@ constexpr Nanos slowest_checked_restart = std::chrono::seconds(3);
 constexpr Nanos harmless_check = std::chrono::milliseconds(200);
 constexpr Nanos short_quiet = std::chrono::milliseconds(50);
 constexpr Nanos quick_start = std::chrono::milliseconds(400);
-constexpr Nanos notable_wait = std::chrono::seconds(10);
 constexpr Nanos longest_warm_up = std::chrono::milliseconds(1500);
 constexpr double checked_share = 0.25;  // Of the rounds of --rounds.
 constexpr int pause_in_percent = 4;     // Of --nemesis-interval, between rounds.
@@ -83,7 +82,8 @@ void Steering::start() {
       if (spec_.in_rounds) return play_given_rounds(stop);
       spec_.scenarios.empty() ? replay(stop) : steer(stop);
     } catch (const std::exception& e) {
-      run_.warn(std::string("no more faults were injected: ") + e.what());
+      run_.report(Incident::Kind::failed_fault,
+                  std::string("no more faults were injected: ") + e.what());
       ends_load_ = spec_.in_rounds;
     }
   });
@@ -217,33 +217,7 @@ void Steering::steer(const std::stop_token& stop) {
     planner_->learn(last_round);
     if (stop.stop_requested()) return;
     need_all_members(last_round);
-    restart_late_majority(calibration, stop);
   }
-}
-
-// Only once in a run, as it could also cure a bug.
-void Steering::restart_late_majority(const Calibration& calibration, const std::stop_token& stop) {
-  if (!checks_recovery_ || restarted_late_majority_ || !system_.facts().restart_cures_late_start)
-    return;
-  const Nanos now = whole_milliseconds(run_.now());
-  const Nanos usual = std::max<Nanos>(std::chrono::seconds(1), 2 * calibration.restart);
-  const std::vector<std::string> late = feedback_.service.late_majority(now, usual);
-  const auto responds = [&](const std::string& name) {
-    return dynamic_cast<HasPrimary&>(system_)
-        .leadership(cluster_, cluster_.node(name), Clock::now() + survey_timeout)
-        .has_value();
-  };
-  if (late.empty() || responds(late.front())) return;
-  restarted_late_majority_ = true;
-  run_.warn(join(late, ", ") + " served nothing for over " + format_duration(usual) +
-            " after a restart, and were restarted again at " + format_duration(now) +
-            " (late-start); that may have cured a bug");
-  play({{.id = "late-start#1/restart",
-         .fault = "kill",
-         .target = join(late, "+"),
-         .planned = now,
-         .planned_heal = now + survey_timeout + 2 * status_interval}},
-       stop);
 }
 
 bool Steering::checks_after(const std::vector<FaultRecord>& round) const {
@@ -279,7 +253,7 @@ bool Steering::await_service(Nanos since, const std::stop_token& stop) {
         !primary.leadership(cluster_, node, Clock::now() + survey_timeout))
       continue;
     const auto is_excused = [&](const auto& faults) {
-      return is_excused_from_serving(name, faults, cluster_.nodes().size());
+      return is_excused_from_serving(name, faults);
     };
     if (faults_.inspect(is_excused)) continue;
     const Nanos begin = run_.now();
@@ -288,9 +262,6 @@ bool Steering::await_service(Nanos since, const std::stop_token& stop) {
            cluster_.status(node).life != Life::gone &&
            sleep_for(poll_pause(status_interval, run_.now() - begin), stop)) {}
     awaits_node_ = false;
-    if (const Nanos waited = run_.now() - begin; waited >= notable_wait)
-      run_.warn(name + " served no reads or no writes for " + format_duration(waited) + " from " +
-                format_duration(begin) + " on; no faults were injected meanwhile");
   }
   return !stop.stop_requested();
 }
@@ -424,9 +395,6 @@ void Steering::report_gaps() const {
     run_.not_tested({"scenario " + join(skipped, ", "),
                      "they wait for an event that others waited for in vain", "",
                      gap_code::scenarios});
-  if (restarted_late_majority_)
-    run_.not_tested({"whether a majority that hangs after a restart recovers by itself",
-                     "it was restarted again (late-start)", "--nemesis kill:majority"});
   if (!omitted_steps_.empty())
     run_.not_tested({"optional steps of scenarios",
                      "this system or cluster does not support " +

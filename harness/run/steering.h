@@ -47,7 +47,6 @@ class Steering final : public Pacer {
   bool settle(const std::vector<FaultRecord>& round, const std::stop_token& stop);
   bool await_calm(Nanos pause, const std::stop_token& stop, Nanos quiet = Calm::usual_quiet);
   void report_gaps() const;
-  void restart_late_majority(const Calibration& calibration, const std::stop_token& stop);
   bool checks_after(const std::vector<FaultRecord>& round) const;
   bool follow_one_leader(const std::stop_token& stop);
   bool await_service(Nanos since, const std::stop_token& stop);
@@ -76,7 +75,7 @@ class Steering final : public Pacer {
   std::atomic<bool> awaits_node_{false}, ends_load_{false};
   int leader_disputes_ = 0;  // In a row.
   int recovery_checks_ = 0;
-  bool restarted_late_majority_ = false, has_stopped_ = false;
+  bool has_stopped_ = false;
   std::set<std::string> omitted_steps_{};
   std::jthread thread_;  // Last: it ends before the rest goes.
 };

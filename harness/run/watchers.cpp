@@ -7,23 +7,29 @@
 namespace clew {
 
 Watchers::Watchers(LiveRun& run, Events& triggers, bool hears_elections)
-    : exits(run.setting.cluster, run.clock(),
-            [&run](const ServerExit& exit) { run.publish(exit); }),
+    : exits(
+          run.setting.cluster, run.clock(), [&run](const ServerExit& exit) { run.publish(exit); },
+          run.setting.system.facts().exits_by_design),
       leaders(run.setting.cluster, run.setting.system, run.clock(),
               [&run](const LeaderSpan& span) { run.publish(LeaderEvent{span}); }),
       cpu_waits(watch_cpu_waits(
           run.clock(), [&run](const CpuWait& wait) { run.record(cpu_wait_journal, wait); })) {
   const std::string elected =
       hears_elections || triggers.wants_leaders() ? run.setting.system.facts().elected_words : "";
-  const auto publish_line = [&run, elected](const std::string& node, const std::string& line) {
+  for (const Node& node : run.setting.cluster.nodes()) last_starts[node.name] = Nanos{0};
+  const auto publish_line = [this, &run, elected](const std::string& node,
+                                                  const std::string& line) {
     // Sooner than by a status request: a fault may strike a leader in its first moments.
     if (const auto term = term_won(line, elected))
       run.publish(LeaderEvent{{.node = node, .term = *term, .from = run.now()}, true});
-    run.publish(LogEvent{node, line});
+    run.publish(LogEvent{node, line, last_starts.at(node)});
   };
   logs.emplace(
       run.setting.cluster, publish_line,
       hears_elections || triggers.wants_logs() || triggers.wants_situations() || !elected.empty());
+  // After the hook of `logs`, which reads the old process's lines to their end.
+  start_hook = run.setting.cluster.before_each_start(
+      [this, &run](const Node& server) { last_starts.at(server.name) = run.now(); });
   if (triggers.wants_fsyncs())
     fsyncs.emplace(run.setting.cluster, std::bind_front(&Events::fsync, &triggers));
 }

@@ -1,6 +1,9 @@
 #pragma once
 
+#include <atomic>
+#include <map>
 #include <optional>
+#include <string>
 #include <thread>
 
 #include "harness/checks/probe.h"
@@ -20,7 +23,9 @@ struct Watchers {
   ExitWatch exits;
   LeaderWatch leaders;
   std::jthread cpu_waits;
+  std::map<std::string, std::atomic<Nanos>> last_starts{};  // By node.
   std::optional<LogWatch> logs{};
+  Cluster::StartHook start_hook{};
   std::optional<FsyncWatch> fsyncs{};
 };
 

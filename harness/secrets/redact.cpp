@@ -11,11 +11,13 @@
 #include <mutex>
 #include <set>
 #include <shared_mutex>
+#include <span>
 #include <vector>
 
 #include "harness/error.h"
 #include "harness/io/atomic_file.h"
 #include "harness/io/base64.h"
+#include "harness/secrets/unescaped_text.h"
 #include "harness/util/fd.h"
 #include "harness/util/text.h"
 
@@ -27,7 +29,7 @@ constexpr std::size_t distinctive_length = 8;  // Unlikely to occur by chance.
 
 struct KnownSecrets {
   std::shared_mutex mutex{};
-  std::set<std::string> forms{};
+  std::set<std::string> forms{}, readable{};
 };
 
 KnownSecrets& known_secrets() {
@@ -38,7 +40,9 @@ KnownSecrets& known_secrets() {
 bool is_word_character(char c) { return std::isalnum(static_cast<unsigned char>(c)) != 0; }
 
 void add_forms(std::set<std::string>& forms, std::string_view secret) {
-  if (secret.size() < shortest_secret) return;
+  // Without these literals, JSON that a check reads would not parse.
+  if (secret.size() < shortest_secret || secret == "true" || secret == "false" || secret == "null")
+    return;
   std::string json;
   append_json_string(json, secret);
   forms.insert({std::string(secret), base64_encode(secret), percent_encoded(secret),
@@ -63,13 +67,43 @@ void find_secret(std::string_view text, std::string_view secret, std::vector<Sec
   }
 }
 
+// A log may quote JSON inside JSON, so escapes are taken off layer by layer.
+void find_in_any_escaping(std::string_view text, const std::set<std::string>& forms,
+                          std::size_t shortest, int layers, std::vector<SecretRange>& found) {
+  for (const std::string& secret : forms)
+    if (secret.size() >= shortest) find_secret(text, secret, found);
+  // Line by line, as a file may be large. JSON has no line break within a string.
+  for (std::size_t end = 0, at = 0; layers > 0 && (at = text.find('\\', end)) != text.npos;) {
+    const std::size_t begin = text.rfind('\n', at) + 1;
+    end = std::min(text.find('\n', at), text.size());
+    const UnescapedText line(text.substr(begin, end - begin));
+    if (line.text().size() == end - begin) continue;
+    const std::size_t known = found.size();
+    find_in_any_escaping(line.text(), forms, shortest, layers - 1, found);
+    for (auto& [from, to] : std::span(found).subspan(known)) {
+      from = begin + line.original_offset(from);
+      to = begin + line.original_offset(to);
+    }
+  }
+}
+
+bool lies_within(std::string_view words, const SecretRange& range, std::string_view text) {
+  if (words.size() < range.second - range.first) return false;
+  const std::size_t from = range.second - std::min(range.second, words.size());
+  return text.substr(from, range.first + words.size() - from).find(words) != text.npos;
+}
+
 // Sorted by their beginning. They may overlap.
 std::vector<SecretRange> find_secrets(std::string_view text, std::size_t shortest) {
   std::vector<SecretRange> found;
   KnownSecrets& known = known_secrets();
   const std::shared_lock lock(known.mutex);
-  for (const std::string& secret : known.forms)
-    if (secret.size() >= shortest) find_secret(text, secret, found);
+  constexpr int most_layers = 3;
+  if (!known.forms.empty()) find_in_any_escaping(text, known.forms, shortest, most_layers, found);
+  std::erase_if(found, [&](const SecretRange& range) {
+    return std::ranges::any_of(
+        known.readable, [&](const std::string& words) { return lies_within(words, range, text); });
+  });
   std::sort(found.begin(), found.end());
   return found;
 }
@@ -123,6 +157,11 @@ void remember_secret(std::string_view secret) {
     if (end >= distinctive_length) add_forms(known.forms, secret.substr(0, end));
     secret.remove_prefix(std::min(end + 1, secret.size()));
   }
+}
+
+void keep_readable(std::string_view words) {
+  const std::lock_guard lock(known_secrets().mutex);
+  known_secrets().readable.emplace(words);
 }
 
 std::string redacted(std::string_view text) { return without_secrets(text, shortest_secret); }

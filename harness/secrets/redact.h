@@ -11,9 +11,13 @@ namespace clew {
 
 // Removes secrets from what other programs echo: error texts and logs. Thread-safe.
 
-// From now on `secret` is redacted, also in base64, percent and JSON encoding. One with fewer than
-// 8 characters is redacted only as a whole word, and one with fewer than 4 not at all.
+// From now on `secret` is redacted, also in base64, percent and any JSON encoding. One with fewer
+// than 8 characters is redacted only as a whole word, and one with fewer than 4 not at all.
 void remember_secret(std::string_view secret);
+
+// From now on these words stay as they are, even if a secret such as "error" is a part of them.
+// They must be public, so they give nothing away.
+void keep_readable(std::string_view words);
 
 // `text` with "***" for each secret, or for the start of one where the text was cut short.
 std::string redacted(std::string_view text);

@@ -1,4 +1,4 @@
-set(sources simulation.cpp)
+set(sources simulation.cpp kernel/world.cpp)
 if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|amd64|AMD64)$")
   list(APPEND sources
     activity_recorder.cpp
@@ -30,7 +30,6 @@ if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|amd64|AMD64)$")
     kernel/process_table.cpp
     kernel/signals.cpp
     kernel/stalls.cpp
-    kernel/world.cpp
     calls/control_messages.cpp
     calls/descriptor.cpp
     calls/file_content.cpp
@@ -83,4 +82,4 @@ clew_library(clew_sim SOURCES ${sources} HOT_SOURCES ${hot_sources} USES clew_la
 target_include_directories(clew_sim PRIVATE ${CMAKE_CURRENT_BINARY_DIR})
 
 # Takes its place in clew-etcd, which runs no simulation.
-clew_library(clew_no_sim PLUGINS SOURCES simulation.cpp no_supervisor.cpp USES clew_lab)
+clew_library(clew_no_sim PLUGINS SOURCES simulation.cpp kernel/world.cpp no_supervisor.cpp USES clew_lab)

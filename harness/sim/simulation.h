@@ -36,6 +36,7 @@ struct Setting {
   std::filesystem::path call_log{};       // A new file that gets a line for each system call.
   Nanos peer_latency{}, fsync_latency{};  // See World. Zero: the seed decides.
   Nanos record_until{};                   // Set by Simulation::record_activity().
+  bool has_true_timers = false;           // Otherwise the seed decides.
 };
 
 struct Report {

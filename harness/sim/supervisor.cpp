@@ -67,8 +67,8 @@ void keep_nodes(Kernel& kernel, int nodes) {
 
 void simulate(Kernel& kernel, const Setting& setting, const std::function<int()>& first_guest,
               Report& report) {
-  if (setting.peer_latency > Nanos{0}) kernel.net.links.set_peer_latency(setting.peer_latency);
-  if (setting.fsync_latency > Nanos{0}) kernel.world.fsync_latency = setting.fsync_latency;
+  if (setting.has_true_timers) kernel.drawn_world = kernel.world.with_true_timers();
+  kernel.set_latencies(setting.peer_latency, setting.fsync_latency);
   kernel.interrupt_at = setting.interrupt_at;
   kernel.wants_interrupt = [] { return interrupt_requested.load(); };
   if (setting.record_until > Nanos{0})

@@ -3,6 +3,7 @@
 #include <string>
 
 #include "harness/net/dial.h"
+#include "harness/net/protocol_error.h"
 
 namespace clew {
 
@@ -70,7 +71,7 @@ std::string http_url(const Node& node, std::uint16_t port) {
 }
 
 std::string not_understood(const HttpResult& result) {
-  return "not understood: " + result.body.substr(0, 200);
+  return not_understood_error + result.body.substr(0, 200);
 }
 
 }  // namespace clew

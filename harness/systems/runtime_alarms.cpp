@@ -14,11 +14,17 @@ std::vector<Alarm> runtime_alarms() {
         "panic: close of closed channel", "panic: assignment to entry in nil map",
         "index out of bounds: the len is ", "attempt to subtract with overflow",
         "internal error: entered unreachable code", "assertion `left == right` failed",
-        "ERROR: AddressSanitizer: "})
+        "ERROR: AddressSanitizer: ", "WARNING: MemorySanitizer: ",
+        "SUMMARY: UndefinedBehaviorSanitizer: "})
     alarms.push_back({.text = text, .anomaly = "panicked"});
   for (const char* text : {"WARNING: DATA RACE", "WARNING: ThreadSanitizer: data race"})
     alarms.push_back({.text = text, .anomaly = "data-race"});
   return alarms;
+}
+
+bool is_runtime_error(std::string_view text) {
+  return std::ranges::any_of(runtime_error_words,
+                             [&](const char* words) { return text.find(words) != text.npos; });
 }
 
 bool has_own_alarms(const System& system) {

@@ -62,4 +62,15 @@ std::string join(const std::vector<std::string>& parts, std::string_view separat
   return text;
 }
 
+std::string without_colours(std::string_view text) {
+  std::string out;
+  for (std::size_t at = 0; (at = text.find("\x1b[")) != text.npos;) {
+    const std::size_t end = text.find_first_not_of("0123456789;", at + 2);
+    const bool is_colour = end != text.npos && text[end] == 'm';
+    out += text.substr(0, is_colour ? at : at + 1);
+    text.remove_prefix((is_colour ? end : at) + 1);
+  }
+  return out.append(text);
+}
+
 }  // namespace clew

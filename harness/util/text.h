@@ -7,6 +7,7 @@
 namespace clew {
 
 std::string ascii_lower(std::string_view text);
+std::string without_colours(std::string_view text);  // Without a terminal's colour codes.
 std::string replace_all(std::string text, std::string_view what, std::string_view by);
 std::string to_hex(std::string_view bytes);          // Two lower-case digits for each byte.
 std::string percent_encoded(std::string_view text);  // All but letters, digits and - . _ ~ as %XX.

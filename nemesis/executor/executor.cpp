@@ -83,7 +83,7 @@ std::vector<std::string> heal_everything(Arena& arena, const std::vector<std::st
       // The faults have put back what they took down: this is a crash, or a heal that failed.
       if (found.life == Life::gone &&
           !(found.ending == "killed by SIGKILL" && contains(killed, node.name)))
-        note(server.text() + " was found dead", found.ending);
+        note(server.text() + found_dead, found.ending);
     }
   }
   return problems;
@@ -310,6 +310,7 @@ void FaultExecutor::heal(std::size_t index) {
     changed.verified_healed = evidence.holds;
     changed.heal_evidence = evidence.text;
     changed.heal_code = evidence.code;
+    changed.spared = evidence.spared;
   });
 }
 
@@ -332,17 +333,37 @@ void FaultExecutor::verify_hurried_heals() {
   for (std::size_t i = 0; i < entries_.size(); ++i) {
     if (!std::exchange(entry(i).hurried, false)) continue;
     const Evidence evidence = look_safely([&] { return entry(i).fault->verify_healed(arena_); });
-    if (!evidence.holds) continue;
-    update(i, "", [&](FaultRecord& changed) {
-      changed.verified_healed = true;
-      changed.heal_evidence = "at the end of the load: " + evidence.text;
-      changed.heal_code = evidence.code;
-    });
-    // The observer has heard of this heal already.
-    const std::string error = failure_of([&] { journal_.write(record(i), "healed", now_()); });
-    const std::lock_guard lock(mutex_);
-    if (!error.empty()) problems_.push_back(records_[i].id + " healed: " + error);
+    if (evidence.holds) record_late_evidence(i, evidence);
   }
+}
+
+// A request without a clear response may take effect at any time, so the member lists decide at the
+// end.
+void FaultExecutor::settle_failed_change(std::size_t index) {
+  const FaultRecord change = record(index);
+  if (change.error.empty() || change.hit.is_nil() || change.verified_healed ||
+      !effects_of(change).changes_membership)
+    return;
+  const auto look = [&] { return entry(index).fault->verify_healed(arena_); };
+  Evidence evidence = look_safely(look);
+  if (!evidence.holds && !entry(index).unhealed) {
+    heal(index);
+    evidence = look_safely(look);
+  }
+  if (evidence.holds) record_late_evidence(index, evidence);
+}
+
+void FaultExecutor::record_late_evidence(std::size_t index, const Evidence& evidence) {
+  update(index, "", [&](FaultRecord& changed) {
+    changed.healed = std::min(changed.healed, now_());
+    changed.verified_healed = true;
+    changed.heal_evidence = "at the end of the load: " + evidence.text;
+    changed.heal_code = evidence.code;
+  });
+  // The observer has heard of this heal already.
+  const std::string error = failure_of([&] { journal_.write(record(index), "healed", now_()); });
+  const std::lock_guard lock(mutex_);
+  if (!error.empty()) problems_.push_back(records_[index].id + " healed: " + error);
 }
 
 bool FaultExecutor::sleep_until(Nanos when, const std::stop_token& stop) const {
@@ -399,6 +420,7 @@ std::vector<std::string> FaultExecutor::heal_all() {
   // What could not be healed while others were in force may be now.
   for (std::size_t i = 0; i < entries_.size(); ++i)
     if (entry(i).unhealed || (record(i).applied != never && record(i).healed == never)) heal(i);
+  for (std::size_t i = 0; i < entries_.size() && !frozen_; ++i) settle_failed_change(i);
   const std::lock_guard lock(mutex_);
   problems.insert(problems.end(), problems_.begin(), problems_.end());
   problems_.clear();

@@ -122,6 +122,8 @@ class FaultExecutor {
   void heal(std::size_t index);
   Evidence await_healed(std::size_t index);
   void verify_hurried_heals();
+  void settle_failed_change(std::size_t index);
+  void record_late_evidence(std::size_t index, const Evidence& evidence);
   Entry& entry(std::size_t index) const;
   void update(std::size_t index, std::string_view event,
               const std::function<void(FaultRecord&)>& change);
@@ -144,5 +146,8 @@ class FaultExecutor {
   std::atomic<int> overtime_{0};  // Faults that go on because they are not done.
   std::atomic<Nanos> last_heal_{Nanos{0}};
 };
+
+// Part of a problem of heal_all(): it had to start a server that no fault had killed.
+inline constexpr const char* found_dead = " was found dead";
 
 }  // namespace clew

@@ -49,12 +49,15 @@ class DiskFault final : public Fault {
   }};
 
   static FaultEffects effects(const FaultRecord& record) {
+    const bool fails_calls = record.kind.ends_with("-error") || record.kind == "full";
     return {.restarts_servers = true,
-            .may_crash_server = record.kind != "slow-fsync",
+            .may_crash_server = fails_calls,
             .corrupts_data = record.kind == "bit-rot" || record.kind == "lying-fsync",
             .loses_unsynced_writes = has_flag(record, "power-loss"),
             .loses_failed_writes = record.kind == "fsync-error",
-            .ends_with_restart = has_flag(record, "restart") || has_flag(record, "power-loss")};
+            .ends_with_restart = has_flag(record, "restart") || has_flag(record, "power-loss"),
+            .fails_disk_calls = fails_calls,
+            .corrupts_at_power_loss = record.kind == "lying-fsync"};
   }
 
   explicit DiskFault(const Options& given)
@@ -123,11 +126,14 @@ class DiskFault final : public Fault {
       disk_of(arena, node).lose(1, 0);  // Only those pages.
     }
     for (const Node& node : nodes_) disk_of(arena, node).set({});
+    spared_.clear();
+    for (std::size_t i = 0; i < before_.size(); ++i)
+      if (effect(before_[i], disk_of(arena, nodes_[i]).counts()).first == 0)
+        spared_.push_back(nodes_[i].name);
     if (restarts_) kill_and_await(arena, nodes_, deadline);
     // Who was given an error gives up, but not in the same instant.
-    for (std::size_t i = 0; i < nodes_.size(); ++i)
-      if (disk_of(arena, nodes_[i]).counts().errors > before_[i].errors)
-        arena.cluster.await(nodes_[i], Life::gone, Clock::now() + dying_patience);
+    for (const Node& node : nodes_with_errors(arena))
+      arena.cluster.await(node, Life::gone, Clock::now() + dying_patience);
     if (arena.system.facts().halts_on_disk_error)
       kill_and_await(arena, nodes_with_errors(arena), deadline);
     start_the_dead(arena);
@@ -135,7 +141,7 @@ class DiskFault final : public Fault {
 
   // One that was just dying when its disk was healed is started again here.
   Evidence verify_healed(Arena& arena) override {
-    Evidence evidence{.holds = true};
+    Evidence evidence{.holds = true, .spared = spared_};
     start_the_dead(arena);
     for (const Node& node : nodes_) {
       const ProcessStatus status = arena.cluster.status(node);
@@ -202,6 +208,7 @@ class DiskFault final : public Fault {
   std::string files_, kind_;
   std::vector<Node> nodes_;
   std::vector<DiskCounts> before_;
+  std::vector<std::string> spared_;
 };
 
 const Register<Fault, DiskFault> disk_fault_registered;

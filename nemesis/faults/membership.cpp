@@ -39,10 +39,6 @@ constexpr Nanos response_timeout = std::chrono::seconds(4);
 constexpr Nanos poll_interval = std::chrono::milliseconds(20);
 constexpr Nanos shortest_every = std::chrono::milliseconds(5);
 
-// The heal codes of a shrink.
-constexpr const char* members_removed = "members-removed";
-constexpr const char* members_kept = "members-kept";
-
 // Runs stored before records had a heal code say it only in this sentence, which is therefore
 // frozen here, whatever verify_healed() writes today.
 std::string migrated_heal_code(const FaultRecord& shrink) {
@@ -67,8 +63,9 @@ class Membership final : public Fault {
   // of all but one, and usually gets none.
   static FaultEffects effects(const FaultRecord& record) {
     if (record.kind == "transfer" || record.kind == "repeat") return {.restarts_servers = true};
-    const bool removed = record.kind != "shrink" || !record.verified_healed ||
-                         migrated_heal_code(record) == members_removed;
+    const bool removed =
+        !record.verified_healed ||
+        (record.kind == "shrink" ? migrated_heal_code(record) : record.heal_code) != members_kept;
     return {.restarts_servers = true, .may_crash_server = removed, .changes_membership = true};
   }
 
@@ -189,7 +186,7 @@ class Membership final : public Fault {
     if (kind_ == "repeat") return {.holds = true, .text = "no second member is left"};
     if (kind_ == "transfer") return {.holds = true, .text = "nothing to heal"};
     if (kind_ == "shrink") {
-      const std::vector<Member> members = members_of(arena, Clock::now() + look_patience);
+      const std::vector<Member> members = agreed_members(arena, Clock::now() + look_patience);
       const bool all_stayed = std::all_of(leaving_.begin(), leaving_.end(), [&](const auto& each) {
         return !each.has_left(members);
       });

@@ -71,10 +71,7 @@ class PowerLoss final : public Fault {
       if (auto* cluster = dynamic_cast<ForgetsConnections*>(&arena.cluster))
         cluster->forget_connections(victim.node);
       Disk& disk = *arena.cluster.disk(victim.node);
-      const DiskCounts before = disk.counts();
-      const DiskCounts after = disk.lose(kept_, rng.next());
-      victim.pages = after.lost_pages - before.lost_pages;
-      victim.names = after.lost_names - before.lost_names;
+      victim.lost_files = disk.lose(kept_, rng.next()).lost_files;
     }
     return hit_nodes(nodes);
   }
@@ -86,8 +83,7 @@ class PowerLoss final : public Fault {
       evidence.holds = evidence.holds && status.pid == victim.pid && status.life == Life::gone;
       evidence.add(victim.node.name + ": " + (status.pid == victim.pid ? status.ending : "runs") +
                    (victim.in_fsync ? " in the middle of an fsync" : "") + ", " +
-                   std::to_string(victim.pages) + " pages and " + std::to_string(victim.names) +
-                   " names lost");
+                   (victim.lost_files.empty() ? "nothing lost" : "lost " + victim.lost_files));
     }
     return evidence;
   }
@@ -121,7 +117,7 @@ class PowerLoss final : public Fault {
     Node node;
     pid_t pid;
     bool in_fsync = false;
-    std::uint64_t pages = 0, names = 0;
+    std::string lost_files{};
   };
 
   // Where nobody writes the power goes all the same.

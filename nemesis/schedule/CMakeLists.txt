@@ -10,6 +10,7 @@ clew_library(clew_schedule
     schedule.cpp
     schedule_file.cpp
     situations.cpp
+    varied_triggers.cpp
   USES clew_nemesis clew_store
   PRIVATE tomlplusplus)
 

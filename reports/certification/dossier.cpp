@@ -5,6 +5,7 @@
 
 #include "harness/util/text.h"
 #include "harness/value.h"
+#include "reports/results/tolerated.h"
 #include "reports/wording.h"
 
 namespace clew {
@@ -228,6 +229,8 @@ std::string dossier_json(const Dossier& dossier) {
                                    {"waivers", json_list(dossier.waivers)},
                                    {"shares", json_list(dossier.shares)},
                                    {"budget_needed_ns", dossier.budget_needed.count()}});
+  if (!dossier.tolerated.empty())
+    members.emplace_back("tolerated", tolerated_value(dossier.tolerated));
   if (!dossier.simulated.empty())
     members.emplace_back("simulated",
                          Value::List(dossier.simulated.begin(), dossier.simulated.end()));
@@ -267,6 +270,8 @@ std::string dossier_text(const Dossier& dossier) {
   for (const DossierWaiver& it : dossier.waivers)
     text += "  " + padded_to("waiver", 16) + padded_to(plain(it.waiver.what), 17) +
             plain(it.waiver.reason, 160) + "\n";
+  for (const std::string& line : tolerated_lines(dossier.tolerated, 5))
+    text += "  " + padded_to("tolerated", 16) + line + "\n";
   if (!dossier.shares.empty())
     text += "  " + padded_to("covered", 16) + shares_text(dossier) + "\n";
   for (const std::string& search : dossier.simulated)

@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "checkers/verdict.h"
 #include "harness/clock.h"
 #include "harness/coverage.h"
 
@@ -124,7 +125,8 @@ struct Dossier {
   std::vector<DossierRun> runs{};
   std::vector<Reached> situations{}, faults{};
   std::vector<Untested> untested{};
-  std::string checksums{};  // The SHA-256 of SHA256SUMS.
+  std::vector<Tolerated> tolerated{};  // In the runs that count as evidence.
+  std::string checksums{};             // The SHA-256 of SHA256SUMS.
   int edition = dossier_edition;
   std::vector<DossierBug> bugs{};
   std::vector<DossierWaiver> waivers{};

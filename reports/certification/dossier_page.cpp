@@ -9,6 +9,7 @@
 #include "reports/html/frame.h"
 #include "reports/html/markup.h"
 #include "reports/results/coverage_text.h"
+#include "reports/results/tolerated.h"
 #include "reports/wording.h"
 
 namespace clew {
@@ -55,6 +56,7 @@ class DossierPage {
       published_bugs();
       waivers();
       simulated();
+      tolerated();
       not_tested();
     }
     subject();
@@ -140,6 +142,15 @@ class DossierPage {
                   "The evidence for each claim is from runs in real time. A search in the "
                   "simulator adds none, but what it finds is a violation.");
     for (const std::string& search : dossier_.simulated) page_.element("p", search);
+  }
+
+  void tolerated() {
+    if (dossier_.tolerated.empty()) return;
+    page_.element("h2", "Tolerated");
+    page_.element("p",
+                  "The runs that count as evidence had these incidents, each under the rule that "
+                  "lets it pass:");
+    list(tolerated_lines(dossier_.tolerated));
   }
 
   void not_tested() {

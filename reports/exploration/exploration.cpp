@@ -2,11 +2,16 @@
 
 #include <algorithm>
 
+#include "reports/results/main_gaps.h"
 #include "reports/results/story.h"
+#include "reports/results/tolerated.h"
 #include "reports/wording.h"
 
 namespace clew {
 namespace {
+
+// Fewer runs are more likely than not to miss a bug that shows in one of a hundred.
+constexpr std::uint64_t fewest_ample_runs = 70;
 
 std::string coverage_count(const Exploration& exploration) {
   return std::to_string(exploration.reached_after.size()) + " of " +
@@ -32,24 +37,34 @@ bool Exploration::has_overdue_run() const {
   return std::ranges::count(troubles, ExploredTrouble::overdue, &ExploredTrouble::pattern) > 0;
 }
 
-// A pass needs a verdict from most runs: the others may have failed unseen. And in a run that did
-// not end, a server may hang.
+bool Exploration::has_abnormal_run() const {
+  return has_overdue_run() || std::ranges::any_of(troubles, &ExploredTrouble::is_abnormal);
+}
+
+// A pass needs a verdict from most runs: the others may have failed unseen. And one run in which
+// a server hung or died for an unclear reason may be the only sign of a rare bug.
 int Exploration::exit_code() const {
   if (failed > 0 || !findings.empty()) return 1;
   if (interrupt != 0) return interrupt;
   if (std::ranges::count(troubles, 255, &ExploredTrouble::exit_code) > 0) return 255;
   if (!missing.empty()) return 4;
-  return is_finished && passed > inconclusive && !has_overdue_run() ? 0 : 2;
+  return is_finished && passed > inconclusive && !has_abnormal_run() ? 0 : 2;
 }
 
 Headline exploration_headline(const Exploration& exploration) {
   const std::size_t count = exploration.findings.size();
   switch (exploration.exit_code()) {
-    case 0: return {Standing::pass, "NO FINDING"};
+    case 0:
+      return {Standing::pass, std::string("NO FINDING IN ") +
+                                  (exploration.passed < fewest_ample_runs ? "ONLY " : "") +
+                                  grouped(exploration.passed) +
+                                  (exploration.passed == 1 ? " RUN" : " RUNS")};
     case 1:
       return {Standing::violation, std::to_string(count) + (count == 1 ? " FINDING" : " FINDINGS")};
     case 2:
       if (exploration.has_overdue_run()) return {Standing::unknown, "A RUN DID NOT END"};
+      if (exploration.is_finished && exploration.passed > exploration.inconclusive)
+        return {Standing::unknown, "UNDECIDED RUNS"};
       return {Standing::unknown, exploration.is_finished ? "TOO FEW VERDICTS" : "NOT FINISHED"};
     case 4: return {Standing::error, "SHARDS ARE MISSING"};
     case 255: return {Standing::error, "INTERNAL ERROR"};
@@ -120,11 +135,15 @@ std::string exploration_text(const Exploration& it, const std::filesystem::path&
   std::string text = std::string(top.mark()) + " " + top.words + "  " +
                      plain(exploration_title(it)) + "  " + plain(exploration_origin(it)) + "\n  " +
                      exploration_totals(it) + "\n";
+  if (it.findings.empty() && it.untested)
+    for (const std::string& line : main_gap_lines(*it.untested)) text += "  " + line + "\n";
   for (const std::string& shard : it.missing) text += labelled("missing", shard);
   for (const auto& [reason, runs] : it.waived)
     text += labelled("waived", counted(runs, "run") + ": " + reason);
+  for (const std::string& line : tolerated_lines(it.tolerated, 10))
+    text += labelled("tolerated", line);
   for (const ExploredTrouble& trouble : it.troubles)
-    text += labelled("unknown", counted(trouble.runs, "run") + ": " + plain(trouble.text)) +
+    text += labelled("unknown", counted(trouble.runs, "run") + ": " + plain(trouble.text, 600)) +
             labelled("repeat", trouble.command);
   text += labelled("report", (folder / "report.html").string());
   for (const ExploredFinding& finding : it.findings) {

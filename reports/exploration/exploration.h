@@ -48,6 +48,8 @@ struct ExploredTrouble {
   std::uint64_t runs = 0;
   std::string command{};
   std::vector<OtherRun> others{};
+  // The system did something abnormal. Otherwise the runs only showed too little.
+  bool is_abnormal = false;
 };
 
 // What `clew explore` has done. Runs that calibrate or minimize are not counted.
@@ -82,9 +84,11 @@ struct Exploration {
   std::map<std::string, std::uint64_t> faults{};  // How often each took effect.
   std::optional<std::vector<Untested>> untested{};
   Nanos minimizing{};  // The part of `took` that went into minimizing and storing findings.
+  std::vector<Tolerated> tolerated{};
 
   std::uint64_t run_count() const { return passed + failed + inconclusive; }
   bool has_overdue_run() const;
+  bool has_abnormal_run() const;
   int exit_code() const;
 };
 

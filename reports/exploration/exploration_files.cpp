@@ -4,6 +4,7 @@
 #include "reports/exploration/exploration.h"
 #include "reports/files/junit_suite.h"
 #include "reports/results/fingerprint.h"
+#include "reports/results/tolerated.h"
 #include "reports/wording.h"
 
 namespace clew {
@@ -51,6 +52,7 @@ Value finding_value(const ExploredFinding& it) {
 Value trouble_value(const ExploredTrouble& it) {
   return Value::object({{"text", it.text},
                         {"pattern", it.pattern},
+                        {"abnormal", it.is_abnormal},
                         {"exit_code", it.exit_code},
                         {"runs", count_value(it.runs)},
                         {"command", it.command},
@@ -115,6 +117,7 @@ std::string exploration_json(const Exploration& it) {
                    {"findings", list_of(it.findings, finding_value)},
                    {"troubles", list_of(it.troubles, trouble_value)},
                    {"waived", counts_by_name(it.waived)},
+                   {"tolerated", tolerated_value(it.tolerated)},
                    {"situations", list_of(it.situations, situation_value)},
                    {"faults", counts_by_name(it.faults)},
                    {"not_tested", it.untested ? list_of(*it.untested, gap_value) : Value()},
@@ -140,9 +143,12 @@ std::string exploration_junit(const Exploration& it) {
   if (it.findings.empty() && it.missing.empty())
     write_suite(xml, {.name = name,
                       .exit_code = it.exit_code(),
-                      .trouble = it.exit_code() == 0 ? "" : exploration_headline(it).words});
+                      .trouble = it.exit_code() == 0 ? "" : exploration_headline(it).words,
+                      .tolerated = it.tolerated});
+  else if (!it.tolerated.empty())
+    write_suite(xml, {.name = name + ": tolerated", .tolerated = it.tolerated});
   for (const ExploredTrouble& trouble : it.troubles) {
-    const bool is_tolerated = trouble.pattern != ExploredTrouble::overdue &&
+    const bool is_tolerated = !trouble.is_abnormal && trouble.pattern != ExploredTrouble::overdue &&
                               trouble.exit_code != 255 && it.passed > it.inconclusive;
     write_suite(xml, {.name = name + ", no verdict: " + trouble.pattern,
                       .exit_code = trouble.exit_code,

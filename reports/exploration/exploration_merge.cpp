@@ -3,6 +3,7 @@
 #include "harness/known_issue.h"
 #include "reports/exploration/exploration.h"
 #include "reports/results/causes.h"
+#include "reports/results/tolerated.h"
 
 namespace clew {
 namespace {
@@ -36,6 +37,7 @@ void merge_trouble(std::vector<ExploredTrouble>& all, const ExploredTrouble& tro
   const auto same = std::ranges::find(all, trouble.pattern, &ExploredTrouble::pattern);
   if (same == all.end()) return all.push_back(trouble);
   same->runs += trouble.runs;
+  same->is_abnormal = same->is_abnormal || trouble.is_abnormal;
   add_examples(same->others, {trouble.text, trouble.command}, trouble.others);
 }
 
@@ -97,6 +99,7 @@ void merge(Exploration& all, const Exploration& part) {
   for (const ExploredFinding& finding : part.findings) merge_finding(all.findings, finding);
   for (const ExploredTrouble& trouble : part.troubles) merge_trouble(all.troubles, trouble);
   for (const auto& [reason, runs] : part.waived) all.waived[reason] += runs;
+  merge_tolerated(all.tolerated, part.tolerated);
   merge_coverage(all, part);
 }
 

@@ -5,6 +5,7 @@
 #include "reports/html/frame.h"
 #include "reports/html/svg.h"
 #include "reports/results/lead.h"
+#include "reports/results/main_gaps.h"
 #include "reports/wording.h"
 
 namespace clew {
@@ -67,6 +68,17 @@ void write_troubles(Markup& page, const Exploration& it) {
     write_other_runs(page, trouble.others);
     page.close();
   }
+}
+
+void write_tolerated(Markup& page, const Exploration& it) {
+  if (it.tolerated.empty()) return;
+  std::vector<std::vector<std::string>> rows;
+  rows.reserve(it.tolerated.size());
+  for (const Tolerated& group : it.tolerated)
+    rows.push_back({group.rule, grouped(group.count), group.example});
+  std::ranges::sort(rows);
+  page.element("h2", "Tolerated");
+  write_rows(page, {"rule", "times", "first time"}, rows);
 }
 
 // A step for each situation, at the time of the search when it was first reached.
@@ -149,11 +161,14 @@ std::string exploration_page(const Exploration& it, const fs::path& folder) {
     page.element(
         "p", exploration_totals(it) + " An election took " + format_duration(it.election) + ".");
     page.element("p", exploration_origin(it));
+    if (it.untested)
+      for (const std::string& line : main_gap_lines(*it.untested)) page.element("p", line);
     for (const std::string& shard : it.missing) page.element("p", shard);
     for (const auto& [reason, runs] : it.waived)
       page.element("p", "Waived in " + counted(runs, "run") + ": " + reason);
     for (const ExploredFinding& finding : it.findings) write_finding(page, it, finding, folder);
     write_troubles(page, it);
+    write_tolerated(page, it);
     write_coverage(page, it);
   });
 }

@@ -126,9 +126,18 @@ Exploration exploration_from_json(const std::string& text) {
   });
   out.findings = all.objects("findings", finding_from);
   out.troubles = all.objects("troubles", [](const Members& it) {
-    return ExploredTrouble{it.text("pattern"), it.text("text"),    it.code("exit_code"),
-                           it.count("runs"),   it.text("command"), other_runs_from(it)};
+    return ExploredTrouble{it.text("pattern"),
+                           it.text("text"),
+                           it.code("exit_code"),
+                           it.count("runs"),
+                           it.text("command"),
+                           other_runs_from(it),
+                           it.has("abnormal") && it.flag("abnormal")};
   });
+  if (all.has("tolerated"))
+    out.tolerated = all.objects("tolerated", [](const Members& it) {
+      return Tolerated{it.text("rule"), it.text("text"), it.text("example"), it.count("count")};
+    });
   if (all.has("minimizing_ns")) out.minimizing = all.time("minimizing_ns");
   out.waived = all.counts("waived");
   read_coverage(all, out);

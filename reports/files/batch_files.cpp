@@ -11,6 +11,7 @@
 #include "reports/reporter.h"
 #include "reports/results/batch.h"
 #include "reports/results/story.h"
+#include "reports/results/tolerated.h"
 #include "reports/wording.h"
 
 namespace clew {
@@ -192,6 +193,7 @@ std::string batch_totals_json(const Batch& batch) {
                                 {"environment", with(4)},
                                 {"excused", std::int64_t{excused}},
                                 {"warnings", std::move(warnings)},
+                                {"tolerated", tolerated_value(tolerated_in(batch))},
                                 {"exit", batch.exit_code}})) +
          "\n";
 }
@@ -217,6 +219,8 @@ std::string batch_markdown(const Batch& batch) {
                     literal(batch_totals_text(batch), 1000) + "\n\n";
   for (const std::string& warning : batch.warnings)
     if (out.size() < 8000) out += "- Warning: " + literal(warning) + "\n";
+  for (const std::string& line : tolerated_lines(tolerated_in(batch), 20))
+    out += "- Tolerated " + literal(line, 500) + "\n";
   // The worst first: what wants somebody's eyes.
   std::vector<const BatchRun*> order;
   for (const BatchRun& run : batch.runs) order.push_back(&run);

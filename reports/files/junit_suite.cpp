@@ -5,6 +5,7 @@
 #include "reports/reporter.h"
 #include "reports/results/fingerprint.h"
 #include "reports/results/gates.h"
+#include "reports/results/tolerated.h"
 #include "reports/wording.h"
 
 namespace clew {
@@ -102,9 +103,13 @@ void write_case(Markup& xml, const JunitRun& run, const std::string& time) {
                   {{"type", ending.type}, {"message", message}});
     }
   }
+  std::string out;
+  for (const std::string& line :
+       tolerated_lines(run.results == nullptr ? run.tolerated : run.results->tolerated))
+    out += "tolerated " + line + "\n";
   // CI systems that know this syntax link the page.
-  if (!run.attachment.empty())
-    xml.element("system-out", "[[ATTACHMENT|" + plain(run.attachment, 2000) + "]]");
+  if (!run.attachment.empty()) out += "[[ATTACHMENT|" + plain(run.attachment, 2000) + "]]";
+  if (!out.empty()) xml.element("system-out", out);
   xml.close().raw("\n");
 }
 

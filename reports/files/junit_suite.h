@@ -12,10 +12,11 @@ struct JunitRun {
   // Of its plan, with neither seed, time nor key: the same test every night.
   std::string name{};
   int exit_code = 0;
-  const Results* results = nullptr;  // nullptr: it broke before it had any.
-  std::string trouble{};             // What broke it.
-  std::string excuse{};              // Of a known issue: what fails is skipped then.
-  std::string attachment{};          // The path of its report.html.
+  const Results* results = nullptr;    // nullptr: it broke before it had any.
+  std::string trouble{};               // What broke it.
+  std::string excuse{};                // Of a known issue: what fails is skipped then.
+  std::string attachment{};            // The path of its report.html.
+  std::vector<Tolerated> tolerated{};  // Of a test without results, such as a whole search.
 };
 
 // "etcd register × partition --serializable".

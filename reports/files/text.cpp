@@ -12,10 +12,12 @@
 #include "reports/results/gates.h"
 #include "reports/results/headline.h"
 #include "reports/results/lead.h"
+#include "reports/results/main_gaps.h"
 #include "reports/results/recovery.h"
 #include "reports/results/remarks.h"
 #include "reports/results/responses.h"
 #include "reports/results/story.h"
+#include "reports/results/tolerated.h"
 #include "reports/results/waivers.h"
 #include "reports/wording.h"
 
@@ -312,6 +314,10 @@ std::string text_summary(const Results& results, const std::filesystem::path& ru
   }
   out += faults(results, pen);
   for (const std::string& line : coverage_lines(results)) out += "  " + pen.shown(line) + "\n";
+  if (results.outcome != Outcome::invalid)
+    for (const std::string& line : main_gap_lines(results)) out += "  " + pen.shown(line) + "\n";
+  for (const std::string& line : tolerated_lines(results.tolerated, 20))
+    out += "  tolerated " + pen.shown(line) + "\n";
   out += recovery(results, pen);
   std::size_t warnings = 0;
   for (const std::string& warning : results.warnings)

@@ -9,8 +9,10 @@
 #include "reports/results/findings.h"
 #include "reports/results/gates.h"
 #include "reports/results/lead.h"
+#include "reports/results/main_gaps.h"
 #include "reports/results/remarks.h"
 #include "reports/results/story.h"
+#include "reports/results/tolerated.h"
 #include "reports/wording.h"
 
 namespace clew {
@@ -59,9 +61,8 @@ void add_brief_coverage(std::vector<std::string>& out, const Results& results) {
           plain(count.fault, 60) +
           (count.verified == 0 ? "" : " " + counted(count.planned - count.verified, "time")));
   if (!idle.empty()) parts.push_back("without effect: " + plain(join(idle, ", ")));
-  if (const std::size_t gaps = joined_gaps(results.coverage.untested).size(); gaps > 0)
-    parts.push_back("the report lists " + counted(gaps, "thing") + " not tested");
   if (!parts.empty()) out.push_back(join(parts, "; "));
+  for (std::string& line : main_gap_lines(results)) out.push_back(std::move(line));
 }
 
 void add_brief_warnings(std::vector<std::string>& out, const Results& results) {
@@ -86,6 +87,8 @@ std::vector<std::string> brief_diagnosis(const Results& results,
     out.push_back(cause_line(results, findings.front()) + ".");
   }
   out.push_back(lead_sentence(results));
+  if (!findings.empty() && findings.front().diagnosis.empty())
+    out.push_back(plain(findings.front().evidence, 300));
   if (results.lost_writes && results.lost_writes->lost > 0)
     out.push_back(lost_writes_sentence(results));
   std::erase(out, "");
@@ -103,6 +106,8 @@ std::vector<std::string> brief_details(const Results& results,
   }
   for (std::string& caveat : caveats(results)) out.push_back(std::move(caveat));
   for (const Gate& gate : results.gates) out.push_back(gate_line(gate));
+  for (const std::string& line : tolerated_lines(results.tolerated, 5))
+    out.push_back("tolerated " + line);
   add_brief_warnings(out, results);
   return out;
 }

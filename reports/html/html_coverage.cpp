@@ -1,5 +1,6 @@
 #include "reports/html/html.h"
 #include "reports/results/coverage_text.h"
+#include "reports/results/main_gaps.h"
 #include "reports/results/story.h"
 #include "reports/wording.h"
 
@@ -8,6 +9,18 @@ namespace clew {
 void html_coverage(Markup& page, const Results& results) {
   if (!has_coverage(results)) return;
   page.open("section", {{"id", "coverage"}}).element("h2", "Coverage");
+  for (const std::string& line : main_gap_lines(results)) page.element("p", line);
+  if (!results.tolerated.empty()) {
+    open_table(page, "Tolerated", {"tolerated by the rule", "#times", "first time"});
+    for (const Tolerated& group : results.tolerated) {
+      page.open("tr");
+      cell(page, plain(group.rule, 40));
+      cell(page, grouped(group.count), "num");
+      cell(page, plain(group.example, 1000), "wide");
+      page.close();
+    }
+    close_table(page);
+  }
   if (results.calibration) page.element("p", calibration_text(*results.calibration) + ".");
   if (!results.coverage.untested.empty()) {
     open_table(page, "Not tested", {"not tested", "why", "enabled by"});

@@ -7,6 +7,7 @@
 #include "reports/results/causes.h"
 #include "reports/results/fingerprint.h"
 #include "reports/results/story.h"
+#include "reports/results/tolerated.h"
 #include "reports/wording.h"
 
 namespace clew {
@@ -130,6 +131,13 @@ std::string batch_totals_text(const Batch& batch) {
   if (batch.runs.size() < batch.planned)
     out += "; " + grouped(batch.planned - batch.runs.size()) + " not run";
   return out + "; exit code " + std::to_string(batch.exit_code) + "\n";
+}
+
+std::vector<Tolerated> tolerated_in(const Batch& batch) {
+  std::vector<Tolerated> all;
+  for (const BatchRun& run : batch.runs)
+    if (run.results) merge_tolerated(all, run.results->tolerated);
+  return all;
 }
 
 }  // namespace clew

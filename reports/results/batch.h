@@ -77,6 +77,7 @@ struct Batch {
 // A run in one line, what failed and how to see and repeat it in some more.
 std::string batch_run_text(const BatchRun& run, std::size_t planned, bool utf8);
 std::string batch_totals_text(const Batch& batch);
+std::vector<Tolerated> tolerated_in(const Batch& batch);
 
 // One line of JSON each: "schema":"clew.batch-run/1" and "clew.batch/1".
 std::string batch_run_json(const BatchRun& run);

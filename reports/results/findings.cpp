@@ -227,8 +227,8 @@ std::vector<RunFinding> main_findings(const Results& results) {
   return main;
 }
 
-std::optional<LeaderSpan> leader_at(const Results& results, const std::string& node, Nanos from,
-                                    Nanos to) {
+static std::optional<LeaderSpan> span_of_leader(const Results& results, const std::string& node,
+                                                Nanos from, Nanos to) {
   constexpr Nanos poll_gap = std::chrono::milliseconds(250);
   if (node.empty()) return std::nullopt;
   std::optional<LeaderSpan> only;
@@ -247,11 +247,18 @@ std::optional<LeaderSpan> leader_at(const Results& results, const std::string& n
   return only;
 }
 
+KnownLeader leader_at(const Results& results, const std::string& node, Nanos from, Nanos to) {
+  KnownLeader leader{span_of_leader(results, node, from, to)};
+  for (const LeaderSpan& span : results.leaders)
+    if (leader.has_value() && span.node == leader->node && span.term == leader->term &&
+        span.from <= to)
+      leader.polled = &span;
+  return leader;
+}
+
 std::string finding_name(const RunFinding& finding) {
   if (finding.diagnosis == "applied-twice") return "write applied twice";
   if (finding.diagnosis == "empty-node") return "failed restart of an empty node";
-  // An anomaly's name would claim what the later reads left open.
-  if (finding.diagnosis.empty() && !finding.evidence.empty()) return "missed write";
   const std::string& name = finding.diagnosis.empty() ? finding.anomaly : finding.diagnosis;
   return replace_all(plain(name.empty() ? "violation" : name, 60), "-", " ");
 }

@@ -28,9 +28,17 @@ RunFinding finding_for(const Results& results, const Counterexample& shown);
 // checker, diagnosis or anomaly, and any that is the earliest of all.
 std::vector<RunFinding> main_findings(const Results& results);
 
+// Plug-ins written for 0.3 take it as a pointer into Results::leaders. That is null for a leader
+// whom only the logs show.
+struct KnownLeader : std::optional<LeaderSpan> {
+  const LeaderSpan* polled = nullptr;
+
+  operator const LeaderSpan*() const { return polled; }  // NOLINT(google-explicit-constructor)
+  bool operator==(std::nullptr_t) const { return !has_value(); }
+};
+
 // The leader that `node` was or followed all through [from, to]; nothing if that is not known.
-std::optional<LeaderSpan> leader_at(const Results& results, const std::string& node, Nanos from,
-                                    Nanos to);
+KnownLeader leader_at(const Results& results, const std::string& node, Nanos from, Nanos to);
 
 // "lost write", or the anomaly where there is no diagnosis: "members differ".
 std::string finding_name(const RunFinding& finding);

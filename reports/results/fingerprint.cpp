@@ -115,7 +115,8 @@ class Collector {
     if (!cause.is(cause_code::vacuous) || !is_violated(results_)) add(class_of_unknown(cause));
   }
   void add_undecided(const Verdict& verdict) {
-    if (verdict.outcome == Outcome::unknown) add_unknown(verdict.cause);
+    const bool has_doubts = !verdict.symptoms.empty() && !verdict.cause.empty();
+    if (verdict.outcome == Outcome::unknown || has_doubts) add_unknown(verdict.cause);
     for (const KeyVerdict& key : verdict.keys)
       if (key.outcome == Outcome::unknown) add_unknown(key.cause);
   }

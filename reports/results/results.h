@@ -142,6 +142,7 @@ struct Results {
   std::map<std::string, std::string>
       files{};                             // Name in the run's folder -> "sha256:...", where known.
   std::vector<ShownResponse> responses{};  // Of a TOML-defined system, in order of invocation.
+  std::vector<Tolerated> tolerated{};
 };
 
 // What counts: the verdict as it stands, or what the promise of the mode makes of it.

@@ -244,6 +244,7 @@ void fields(A& a, T& t) {
   a("verified_healed", t.verified_healed);
   a("heal_evidence", t.heal_evidence);
   a("heal_code", t.heal_code);
+  a("spared", t.spared);
   a("error", t.error);
 }
 
@@ -287,6 +288,14 @@ template <class A, Is<Reached> T>
 void fields(A& a, T& t) {
   a("name", t.name);
   a("what", t.what);
+  a("count", t.count);
+}
+
+template <class A, Is<Tolerated> T>
+void fields(A& a, T& t) {
+  a("rule", t.rule);
+  a("text", t.text);
+  a("example", t.example);
   a("count", t.count);
 }
 
@@ -429,6 +438,7 @@ void fields(A& a, T& t) {
   });
   a.optional("calibration", t.calibration);
   a("warnings", t.warnings);
+  a("tolerated", t.tolerated);
   a("perf", t.performance);
   a("recovery", t.recovery);
   a("gates", t.gates);

@@ -41,14 +41,18 @@ TEST(ExploreTally, AFirstRunThatHangsHasItsCommandToo) {
   EXPECT_TRUE(search.has_overdue_run());
 }
 
-TEST(ExploreTally, JunitListsToleratedRunsWithoutFailing) {
+TEST(ExploreTally, OneAbnormalRunMakesASearchUnknownAndAnEmptyOneDoesNot) {
   Exploration search = with_three_passes();
+  ChildRun empty{.outcome = ChildOutcome::unknown, .exit_code = 2};
+  empty.results = Results{.sentence = "no fault took effect"};
+  count_run(search, {}, empty, command);
+  EXPECT_EQ(exploration_headline(search).words, "NO FINDING IN ONLY 3 RUNS");
+  EXPECT_NE(exploration_junit(search).find("no fault took effect"), std::string::npos);
+  EXPECT_EQ(exploration_junit(search).find("<error"), std::string::npos);
   count_run(search, {},
             {.outcome = ChildOutcome::not_started, .exit_code = 4, .message = "n1 did not start"},
             command);
-  const std::string junit = exploration_junit(search);
-  EXPECT_NE(junit.find("n1 did not start"), std::string::npos);
-  EXPECT_EQ(junit.find("<error"), std::string::npos);
+  EXPECT_EQ(exploration_from_json(exploration_json(search)).exit_code(), 2);
 }
 
 TEST(ExploreTally, AGapStaysUnlessSomeRunFilledIt) {

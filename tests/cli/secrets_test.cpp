@@ -218,6 +218,19 @@ TEST(Masks, CredentialsAreFoundByNameAndPlace) {
   EXPECT_EQ(masked_word("abc", "--password"), "{env:V_PASSWORD}");
 }
 
+TEST(Masks, ASecretIsFoundHoweverJsonEscapesIt) {
+  remember_secret("made/up&secret\U0001F511");
+  for (const std::string form :
+       {R"(made\/up\u0026secret\ud83d\udd11)", R"(\u006Dade/up\\u0026secret\\uD83D\\uDD11)"})
+    EXPECT_EQ(redacted("a\n\\t\\q " + form + " \\u12"), "a\n\\t\\q *** \\u12");
+}
+
+TEST(Masks, OnlyThePublicWordsAroundASecretStayReadable) {
+  remember_secret("mishap");
+  keep_readable("runtime mishap: ");
+  EXPECT_EQ(redacted("runtime mishap: level=mishap"), "runtime mishap: level=***");
+}
+
 TEST(Masks, SettingsAndPathsStay) {
   for (const char* text :
        {"--initial-cluster-token=etcd-1", "--client-cert-auth=true", "--auth-token=simple",

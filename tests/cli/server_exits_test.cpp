@@ -96,10 +96,10 @@ TEST_F(ServerExits, ACrashThatCannotBeRecordedIsNoPass) {
       << result.out << result.err;
 }
 
-TEST_F(ServerExits, APlainExitIsAWarning) {
+TEST_F(ServerExits, APlainExitFailsTheRun) {
   const CommandResult result = run({"--ending=os._exit(3)"});
-  EXPECT_EQ(result.exit_code, 0) << result.out << result.err;
-  EXPECT_NE(result.out.find("n1 ended by itself"), std::string::npos) << result.out;
+  EXPECT_EQ(result.exit_code, 1) << result.out << result.err;
+  EXPECT_NE(result.out.find("exited with 3"), std::string::npos) << result.out;
 }
 
 TEST_F(ServerExits, ARuntimeErrorFailsTheRunUnlessTheFileOptsOut) {
@@ -109,13 +109,13 @@ TEST_F(ServerExits, ARuntimeErrorFailsTheRunUnlessTheFileOptsOut) {
   EXPECT_EQ(result.exit_code, 1) << result.out << result.err;
   EXPECT_NE(result.out.find("index out of range [1]'"), std::string::npos) << result.out;
 
-  std::ofstream(folder_.path() / "my.toml") << "broken = []" << ending_server;
+  std::ofstream(folder_.path() / "my.toml")
+      << "broken = []\nfacts.exits-by-design = ['exited with 2']" << ending_server;
   EXPECT_EQ(run({ending}).exit_code, 0);
 }
 
 TEST_F(ServerExits, OtherPanicsAreACoverageGap) {
-  const CommandResult result =
-      run({R"(--ending=os.write(2, b"panic: no peer\n"); os._exit(2))", "--json"});
+  const CommandResult result = run({R"(--ending=os.write(2, b"panic: no peer\n"))", "--json"});
   EXPECT_EQ(result.exit_code, 0) << result.out << result.err;
   EXPECT_NE(result.out.find("the server's own panics"), std::string::npos) << result.out;
 }

@@ -30,6 +30,13 @@ class DoctorCase(StoreCase):
         return found[0]
 
 
+class Replication(DoctorCase):
+    def test_nodes_that_do_not_know_each_other(self):
+        self.clew("", "new", "apart", code=0)
+        lines = self.doctor((self.home / "apart.toml").read_text().replace("{peers}", "{address}"), 254)
+        self.assertRegex(next(line["text"] for line in lines if line["status"] == "wrong"), r"a write to n\d did not reach")
+
+
 class RightFile(DoctorCase):
     def test_each_table_works_also_in_the_simulator(self):
         require_cluster("simulator")

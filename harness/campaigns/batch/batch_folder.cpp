@@ -19,6 +19,7 @@
 #include "harness/util/program_name.h"
 #include "harness/util/text.h"
 #include "harness/value.h"
+#include "reports/results/tolerated.h"
 #include "reports/wording.h"
 
 namespace clew {
@@ -199,7 +200,10 @@ void tell_batch(const Batch& batch, const fs::path& folder, bool as_json) {
   if (as_json) {
     std::fputs(batch_totals_json(batch).c_str(), stdout);
   } else {
-    const std::string text = batch_totals_text(batch);
+    std::string text;
+    for (const std::string& line : tolerated_lines(tolerated_in(batch), 10))
+      text += "tolerated " + line + "\n";
+    text += batch_totals_text(batch);
     std::printf("%s", utf8_locale() ? text.c_str() : to_ascii(text).c_str());
     for (const std::string& warning : batch.warnings)
       std::printf("warning: %s\n", plain(warning, 500).c_str());

@@ -1,5 +1,6 @@
 #include "harness/campaigns/bugs/bug_writer.h"
 
+#include "harness/campaigns/bugs/published_bug.h"
 #include "harness/cli/options/test_arguments.h"
 #include "harness/util/text.h"
 #include "nemesis/schedule/schedule_file.h"
@@ -49,13 +50,15 @@ std::string bug_file_text(const TestArguments& test, const RunPlan& plan, const 
       "\nexplanation = " + toml_string_of("In one run: " + plain(example.sentence, 600)) +
       "\nsystem = " + toml_string_of(system) + "\noptions = [\n  " + toml_items(options, ",\n  ") +
       ",\n]\nfindings = [" + toml_items(symptoms_of(example), ", ") + "]\n";
+  const std::string faults = (plan.schedule.empty() ? "" : "\n") + schedule_to_toml(plan.schedule);
   if (rate.is_known())
     text +=
         "\n# Measured on new seeds. It holds only for these options and faults.\n[bug.rate]\n"
         "failed = " +
-        std::to_string(rate.rate.hits) + "\nruns = " + std::to_string(rate.rate.tries) + "\n" +
+        std::to_string(rate.rate.hits) + "\nruns = " + std::to_string(rate.rate.tries) +
+        "\nplan = " + toml_string_of(parse_bug(text + faults, bug_file_name).plan) + "\n" +
         (rate.faults.empty() ? "" : "faults = [" + toml_items(rate.faults, ", ") + "]\n");
-  return text + (plan.schedule.empty() ? "" : "\n") + schedule_to_toml(plan.schedule);
+  return text + faults;
 }
 
 }  // namespace clew

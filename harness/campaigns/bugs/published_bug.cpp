@@ -5,10 +5,12 @@
 #include <toml++/toml.h>
 
 #include <algorithm>
+#include <sstream>
 
 #include "harness/cli/options/chosen_system.h"
 #include "harness/error.h"
 #include "harness/io/regular_file.h"
+#include "harness/io/sha256.h"
 #include "harness/systems/described/described_system.h"
 #include "harness/systems/servers.h"
 #include "harness/util/nearest.h"
@@ -100,14 +102,15 @@ class BugTable {
 
   RecordedRate rate() const {
     constexpr std::int64_t most_runs = 100'000;
-    need_keys({"failed", "runs"}, {"faults"});
+    need_keys({"failed", "runs"}, {"faults", "plan"});
     const std::int64_t failed = (*table_)["failed"].value_exact<std::int64_t>().value_or(-1);
     const std::int64_t runs = (*table_)["runs"].value_exact<std::int64_t>().value_or(0);
     if (failed < 0 || runs < 1 || failed > runs || runs > most_runs)
       fail(*table_, name_ + " needs integers: runs from 1 to 100000, and failed from 0 to runs");
     const std::vector<std::string> faults = texts("faults");
     return {{static_cast<std::uint64_t>(failed), static_cast<std::uint64_t>(runs)},
-            {faults.begin(), faults.end()}};
+            {faults.begin(), faults.end()},
+            text("plan")};
   }
 
  private:
@@ -126,6 +129,19 @@ toml::table parse_bug_toml(const std::string& text, const std::string& file) try
 } catch (const toml::parse_error& e) {
   throw UsageError(file + ":" + std::to_string(e.source().begin.line) + ": " +
                    std::string(e.description()));
+}
+
+// The same however the file is laid out. Files record it, so it must not change.
+std::string plan_hash(std::vector<std::string> options, const toml::node* faults) {
+  constexpr std::size_t digits = 12;
+  replace_option(options, "--bin", "");
+  std::ranges::sort(options);
+  std::ostringstream text;
+  text << join(options, " ");
+  if (faults != nullptr) text << toml::json_formatter(*faults, toml::format_flags::none);
+  std::string plan = text.str();
+  std::erase_if(plan, [](char c) { return c == ' ' || c == '\n'; });
+  return to_hex(sha256(plan)).substr(0, digits);
 }
 
 std::string bug_text_of(const std::filesystem::path& file) {
@@ -152,6 +168,15 @@ PublishedBug::Setup PublishedBug::fixed() const {
       setup.options.push_back(word);
   setup.options.insert(setup.options.end(), cure.options.begin(), cure.options.end());
   return setup;
+}
+
+std::string PublishedBug::why_rate_is_void(bool is_simulated) const {
+  if (!recorded.is_known()) return {};
+  if (is_simulated != contains(affected.options, "--cluster=sim"))
+    return "its rate was measured on another kind of cluster; leave out --cluster";
+  if (recorded.plan.empty() || recorded.plan == plan) return {};
+  return "its options or faults have changed since its rate was measured; undo that, or run clew "
+         "minimize on the old build again";
 }
 
 std::string PublishedBug::cure_text() const {
@@ -200,7 +225,8 @@ PublishedBug parse_bug(const std::string& text, const std::filesystem::path& fil
           .has_faults = root.contains("fault"),
           .recorded = bug.table().contains("rate")
                           ? BugTable(file.string(), bug.table(), "rate", "[bug.rate]").rate()
-                          : RecordedRate{}};
+                          : RecordedRate{},
+          .plan = plan_hash(bug.setup().options, root.get("fault"))};
 }
 
 PublishedBug read_bug(const std::filesystem::path& file) {

@@ -27,8 +27,11 @@ struct PublishedBug {
   std::vector<std::string> claims{};    // Of a dossier, that it breaks.
   bool has_faults = false;              // The file is a schedule too.
   RecordedRate recorded{};
+  std::string plan{};  // A hash of its options and faults, without the server's program.
 
   Setup fixed() const;
+  // Why the recorded rate says nothing of runs in the simulator or outside it; empty if it holds.
+  std::string why_rate_is_void(bool is_simulated) const;
   std::string cure_text() const;  // "etcd@3.5.16", "--sync=always"
   bool affects(const std::string& version) const;
   bool shows_in(const Results& results) const;

@@ -15,6 +15,7 @@ struct RecordedRate {
   Rate rate{};
   // Applied in each run that failed. Passes without them would not show a fix.
   std::set<std::string> faults{};
+  std::string plan{};  // PublishedBug::plan when it was measured; older files have none.
 
   void add(bool has_failed, const std::vector<FaultRecord>& played);
   bool is_known() const { return rate.tries > 0; }

@@ -29,6 +29,8 @@ class Verification {
   // No number of passes can then show a fix.
   void doubt(std::string reason) { doubt_ = std::move(reason); }
 
+  void multiply_runs(std::uint64_t factor) { needed_ *= factor; }
+
   Answer answer() const;
   int exit_code() const;
   std::string sentence() const;  // "not seen in 9 runs, where the old build failed 12 of 20"

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <csignal>
 #include <cstdio>
+#include <set>
 
 #include "harness/campaigns/bugs/published_bug.h"
 #include "harness/campaigns/launcher/scratch.h"
@@ -12,14 +13,25 @@
 #include "harness/cli/test_runs.h"
 #include "harness/io/atomic_file.h"
 #include "harness/systems/described/described_system.h"
+#include "nemesis/schedule/schedule_file.h"
+#include "nemesis/schedule/varied_triggers.h"
 
 namespace clew {
 namespace {
+
+// A rate that was measured with exact triggers holds for one run in so many. The others vary them.
+// Each of those is less likely to hit the bug, so there are more.
+constexpr std::uint64_t runs_for_each_exact_one = 8;
 
 class FixRuns {
  public:
   FixRuns(const FixCheck& check, const Voice& voice, Verification& verification, Nanos budget)
       : check_(check), voice_(voice), out_(verification), end_(start_ + budget) {}
+
+  void add_varied_runs() {
+    adds_varied_runs_ = true;
+    out_.multiply_runs(runs_for_each_exact_one);
+  }
 
   void run_in_lab() {
     while (out_.wants_run(0) && Clock::now() < end_) {
@@ -55,7 +67,16 @@ class FixRuns {
 
  private:
   std::uint64_t next_seed() {
-    return derived_seed(check_.seed, "verification " + std::to_string(++begun_));
+    const bool is_varied = adds_varied_runs_ && begun_ % runs_for_each_exact_one != 0;
+    const std::uint64_t seed =
+        derived_seed(check_.seed, "verification " + std::to_string(++begun_));
+    if (is_varied) varied_seeds_.insert(seed);
+    return seed;
+  }
+
+  void add_options_of(std::uint64_t seed, std::vector<std::string>& words) const {
+    words.push_back("--seed=" + std::to_string(seed));
+    if (varied_seeds_.contains(seed)) words.emplace_back("--vary-triggers");
   }
 
   void see(std::uint64_t seed, const ChildRun& run) {
@@ -68,7 +89,7 @@ class FixRuns {
     const std::uint64_t seed = next_seed();
     ChildCommand command = simulation_limits(end_);
     command.words = trial_words_;
-    command.words.push_back("--seed=" + std::to_string(seed));
+    add_options_of(seed, command.words);
     ++under_way_;
     lock.unlock();
     ChildRun run = launch_trial(command, CampaignScratch().path(), stop_.get_token());
@@ -82,7 +103,7 @@ class FixRuns {
 
   ChildRun stored_run(std::uint64_t seed) const {
     std::vector<std::string> words = check_.words;
-    words.push_back("--seed=" + std::to_string(seed));
+    add_options_of(seed, words);
     TestArguments test = parse_test(words);
     test.store = check_.store;
     const FinishedRun run = run_tests(test, voice_, words).front();
@@ -104,6 +125,8 @@ class FixRuns {
   std::stop_source stop_;
   std::vector<std::string> trial_words_{};
   std::uint64_t begun_ = 0, under_way_ = 0;
+  bool adds_varied_runs_ = false;
+  std::set<std::uint64_t> varied_seeds_{};
 };
 
 }  // namespace
@@ -122,6 +145,12 @@ void verify_fix(const FixCheck& check, const VerifyOptions& options, const Voice
     const TestArguments test = parse_test(check.words);
     (void)prepared_system(test, voice);  // So a download takes none of the budget.
     FixRuns runs(check, voice, verification, options.budget());
+    const PublishedBug bug = read_bug(check.bug_file);
+    if (const std::string why = bug.why_rate_is_void(test.simulated); !why.empty())
+      verification.doubt(why);
+    else if (bug.recorded.is_known() && bug.has_faults && !test.varies_triggers &&
+             has_variable_triggers(read_schedule(check.bug_file, test.nodes)))
+      runs.add_varied_runs();
     test.simulated ? runs.simulate(test, options.jobs == 0 ? usable_cores() : options.jobs)
                    : runs.run_in_lab();
   }

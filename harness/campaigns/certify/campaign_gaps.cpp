@@ -11,6 +11,7 @@
 #include "harness/util/text.h"
 #include "nemesis/networks.h"
 #include "nemesis/schedule/plan.h"
+#include "reports/results/tolerated.h"
 #include "reports/wording.h"
 
 namespace clew {
@@ -164,6 +165,7 @@ void add_gaps(Dossier& dossier, std::span<const CampaignShard> shards) {
   for (const CampaignShard& shard : shards)
     for (const RunSummary& run : shard.runs)
       if (run.is_evidence) runs.push_back(&run);
+  for (const RunSummary* run : runs) merge_tolerated(dossier.tolerated, run->tolerated);
   if (dossier.edition == first_dossier_edition) dossier.untested = gaps_of_every_run(runs);
   for (const CampaignShard& shard : shards)
     for (const Untested& gap : shard.journal.subject.left_out)

@@ -111,6 +111,7 @@ void count_evidence(RunSummary& summary, const Results& results, int upgrades_pe
   for (const Reached& each : results.coverage.situations)
     summary.situations[each.name] = each.count;
   summary.untested = results.coverage.untested;
+  summary.tolerated = results.tolerated;
   auto& count = summary.evidence;
   if (count[evidence_name::minority_failures] + count[evidence_name::partitions] > 0)
     count[evidence_name::operations] = results.ops.ok;

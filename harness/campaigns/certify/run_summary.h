@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "checkers/oracles/claims.h"
+#include "checkers/verdict.h"
 #include "harness/campaigns/certify/journal.h"
 
 namespace clew {
@@ -49,6 +50,7 @@ struct RunSummary {
   // Cluster size and index of those in which writes succeeded with a connected majority.
   std::set<std::pair<std::size_t, std::size_t>> networks{};
   std::vector<Untested> untested{};
+  std::vector<Tolerated> tolerated{};
 
   std::set<std::string> violated{}, waived{};   // Claims.
   std::set<std::string> known{};                // Of those, what its published bug explains.

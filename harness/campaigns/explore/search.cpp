@@ -14,6 +14,7 @@
 #include "harness/campaigns/minimize/minimizer.h"
 #include "harness/error.h"
 #include "harness/io/atomic_file.h"
+#include "harness/records/incident.h"
 #include "nemesis/schedule/schedule_file.h"
 #include "reports/results/causes.h"
 
@@ -33,6 +34,7 @@ struct FindingWork {
   std::optional<Deadline> begun{};
   Nanos spent{};  // By all jobs together.
   bool is_minimized = false;
+  std::string doubt{};  // Why it is no finding after all.
 
   const RunPlan& smallest() const { return minimizer.smallest().failure.plan; }
 };
@@ -61,6 +63,7 @@ class Search {
       if (store_one(lock)) return true;
       if (corpus_) corpus_->save();
       if (setting_.confirm) confirm(lock);
+      withdraw_doubted_findings();
       return false;
     });
   }
@@ -186,6 +189,8 @@ class Search {
     charge(run.took);
     ExploredFinding& finding = out_.findings[index];
     if (run.results) finding.folder = run.folder;
+    if (run.results && run.results->cause.is(code_of(Incident::Kind::coarse_timers)))
+      work_[index].doubt = run.results->sentence;
     if (run.outcome != ChildOutcome::stopped)
       finding.repeats = repeats_failure(run, finding.results);
     if (finding.repeats == true) {
@@ -256,6 +261,23 @@ class Search {
   std::string save(const RunPlan& plan, const fs::path& file) const {
     if (!plan.schedule.empty()) write_file_atomically(file, schedule_to_toml(plan.schedule));
     return subject_.command(plan, file);
+  }
+
+  // Only a stored run is tried with true timers too.
+  void withdraw_doubted_findings() {
+    for (std::size_t index = work_.size(); index-- > 0;) {
+      if (work_[index].doubt.empty()) continue;
+      const auto finding = out_.findings.begin() + static_cast<std::ptrdiff_t>(index);
+      const std::uint64_t runs = std::min(finding->runs, out_.failed);
+      out_.failed -= runs;
+      out_.inconclusive += runs;
+      out_.troubles.push_back({.pattern = finding->cause,
+                               .text = work_[index].doubt,
+                               .runs = runs,
+                               .command = finding->command,
+                               .is_abnormal = true});
+      out_.findings.erase(finding);
+    }
   }
 
   void confirm(Lock& lock) {

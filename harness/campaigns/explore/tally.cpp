@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "harness/known_issue.h"
+#include "reports/results/main_gaps.h"
+#include "reports/results/tolerated.h"
 #include "reports/results/waivers.h"
 
 namespace clew::explore {
@@ -27,11 +29,32 @@ void add_coverage(Exploration& exploration, const Results& results) {
   std::erase_if(gaps, [](const Untested& gap) {
     return gap.code == gap_code::situations || gap.code.starts_with("fault:");
   });
+  for (Untested& gap : main_gaps_of(results)) {
+    // The other remedies are options of a single run.
+    if (!gap.enable.empty() && !gap.enable.starts_with('['))
+      gap.enable = "a longer --budget, with the default --nemesis";
+    gaps.push_back(std::move(gap));
+  }
+  merge_tolerated(exploration.tolerated, results.tolerated);
   merge_gaps(exploration, gaps);
 }
 
 int exit_code_of(const ChildRun& run) {
   return run.outcome == ChildOutcome::overdue ? 2 : run.exit_code.value_or(255);
+}
+
+// Such as a cluster that did not start, or a crash that a fault may or may not explain.
+bool is_abnormal(const ChildRun& trial) {
+  if (!trial.results) return true;
+  const Results& results = *trial.results;
+  return std::ranges::any_of(results.verdicts, [&](const Verdict& verdict) {
+    const Cause& cause = verdict.cause;
+    for (const char* harmless : {"", cause_code::vacuous, cause_code::time_limit,
+                                 cause_code::memory_limit, cause_code::step_limit})
+      if (cause.is(harmless)) return false;
+    return !Waivers{results.system, results.workload, results.known_issues}.waive("unknown-" +
+                                                                                  cause.code());
+  });
 }
 
 void add_trouble(Exploration& exploration, const ChildRun& trial,
@@ -46,12 +69,15 @@ void add_trouble(Exploration& exploration, const ChildRun& trial,
                  : text_pattern(trial.results ? trial.results->cause.code() : text);
   auto& troubles = exploration.troubles;
   auto same = std::ranges::find(troubles, pattern, &ExploredTrouble::pattern);
-  if (same == troubles.end() && troubles.size() >= most_troubles && !is_overdue) return;
+  if (same == troubles.end() && troubles.size() >= most_troubles && !is_overdue &&
+      (exploration.has_abnormal_run() || !is_abnormal(trial)))
+    return;
   if (same == troubles.end())
     same = troubles.insert(same, {pattern, text, exit_code_of(trial), 0, command()});
   else if (same->others.size() < OtherRun::most_kept)
     same->others.push_back({text, command()});
   ++same->runs;
+  same->is_abnormal = same->is_abnormal || is_abnormal(trial);
 }
 
 bool took_far_too_long(const Exploration& exploration, Nanos took) {

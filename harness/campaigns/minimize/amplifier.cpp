@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "nemesis/schedule/schedule_file.h"
+#include "nemesis/schedule/varied_triggers.h"
 
 namespace clew {
 namespace {
@@ -43,6 +44,8 @@ void Amplifier::add(const PlanVariant& variant) {
   } else {
     plan.time_limit *= 2;
   }
+  // Its rate must also hold for a build in which the bug has moved a little.
+  if (has_variable_triggers(plan.schedule)) plan.options["vary-triggers"] = "true";
   const std::string schedule = schedule_to_toml(plan.schedule);
   const bool is_known = std::ranges::any_of(arms_, [&](const Arm& it) {
     return it.plan.options == plan.options && schedule_to_toml(it.plan.schedule) == schedule;

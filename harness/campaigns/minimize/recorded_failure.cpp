@@ -97,6 +97,7 @@ RecordedFailure::RecordedFailure(const fs::path& folder, const Whereabouts& serv
                .options = is_exact ? given_load(*this) : options_in_force(*this, folder),
                .time_limit = info.time_limit};
   if (test.in_rounds) plan.options["rounds"] = "true";
+  if (test.varies_triggers) plan.options["vary-triggers"] = "true";
   if (const fs::path file = folder / "schedule.toml"; fs::exists(file))
     plan.schedule = read_schedule(file, test.nodes);
   first = failure_of(plan, results);

@@ -22,7 +22,7 @@ const FaultRecord* FailedPlan::applied(const std::string& id) const {
 
 std::vector<std::string> plan_words(const TestArguments& test, const RunPlan& plan,
                                     const std::filesystem::path& schedule) {
-  static const std::set<std::string> left_out{"nemesis",   "schedule", "rounds",
+  static const std::set<std::string> left_out{"nemesis",   "schedule", "rounds", "vary-triggers",
                                               "fail-fast", "gate",     "capture"};
   std::map<std::string, std::string> added = plan.options;
   added.insert(
@@ -30,6 +30,7 @@ std::vector<std::string> plan_words(const TestArguments& test, const RunPlan& pl
   if (plan.schedule.empty()) {
     added["nemesis"] = "none";
     added.erase("rounds");
+    added.erase("vary-triggers");
   } else {
     added["schedule"] = schedule.string();
   }

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "checkers/oracles/excuses.h"
 #include "harness/error.h"
 #include "harness/fault_effects.h"
 #include "harness/records/server_exit.h"
@@ -96,7 +95,7 @@ bool must_start_from(const std::string& node, Nanos time, const std::vector<Faul
     const FaultEffects effects = effects_of(fault);
     if (replaces_server(effects))
       return contains(nodes_hit(fault.hit), node) && (time <= fault.healed || !fault.error.empty());
-    return fault.due <= time && (effects.corrupts_data || may_end_server_later(fault, node));
+    return fault.due <= time && effects.corrupts_data;
   };
   return !is_replacing_some_node(faults) && std::ranges::none_of(faults, excuses);
 }

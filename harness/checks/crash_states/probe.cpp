@@ -46,6 +46,12 @@ void CrashStateCheck::try_the_rest(const std::stop_token& stop) {
 
 void CrashStateCheck::finish(const std::stop_token& hurry) {
   if (!workers_.empty()) try_the_rest(hurry);
+  if (is_broken_)
+    run_.report(Incident::Kind::skipped_check,
+                "the check of crash states ended early: " + trouble_);
+  else if (trials_ > 0 && !any_started_)
+    run_.report(Incident::Kind::skipped_check,
+                "no copy of a server started from a crash state; the report's coverage says why");
   if (!trouble_.empty())
     run_.not_tested({trials_ == 0 ? "crash states" : "some crash states", trouble_});
   if (skipped_ > 0)

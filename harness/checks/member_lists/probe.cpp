@@ -66,8 +66,9 @@ void MemberListProbe::after_round(const std::vector<FaultRecord>& round,
   await_equal_member_lists(it.cluster, it.system, hasty_list_timeout, run_.zero() + it.time_limit,
                            stop);
   if (const Nanos waited = run_.now() - begin; waited >= notable_disagreement)
-    run_.warn("the nodes listed different members for " + format_duration(waited) + " from " +
-              format_duration(begin) + " on; no faults were injected meanwhile");
+    run_.report(Incident::Kind::short_stall,
+                "the nodes listed different members for " + format_duration(waited) + " from " +
+                    format_duration(begin) + " on; no faults were injected meanwhile");
 }
 
 void MemberListProbe::examine() try {
@@ -80,7 +81,8 @@ void MemberListProbe::examine() try {
   for (const Nanos to = run_.now(); const auto& [node, members] : lists)
     run_.record(member_list_journal, {from, to, node, members});
 } catch (const EnvironmentError& e) {
-  run_.warn(std::string("the member lists were not compared: ") + e.what());
+  run_.report(Incident::Kind::failed_check,
+              std::string("the member lists were not compared: ") + e.what());
 }
 
 }  // namespace clew

@@ -191,7 +191,7 @@ void Replicas::examine() {
   if (!states_->compares()) return read_each_replica();
   for (const std::string& problem :
        states_->compare_settled([this] { return run_.recovers(); }, setting_.stop))
-    run_.warn(problem);
+    if (!setting_.stop.stop_requested()) run_.report(Incident::Kind::failed_check, problem);
 }
 
 void Replicas::finish(const std::stop_token& /*hurry*/) {
@@ -218,7 +218,11 @@ void Replicas::read_each_replica() {
     failures = examination.keys > 0 || reader_.reads_locally() ? 0 : failures + 1;
     record(examination);
     if (!examined_.contains(node.name))
-      run_.warn("the replica on " + node.name + " was not examined: " + examination.error);
+      run_.report(reader_.reads_locally() && setting_.system.facts().witnesses == 0
+                      ? Incident::Kind::failed_check
+                      : Incident::Kind::skipped_check,
+                  "the replica on " + node.name + " was not examined: " + examination.error,
+                  node.name);
   }
 }
 

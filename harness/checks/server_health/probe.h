@@ -1,19 +1,22 @@
 #pragma once
 
+#include "checkers/oracles/tolerance.h"
 #include "harness/checks/probe.h"
-#include "harness/checks/server_health/server_health.h"
-#include "harness/secrets/redact.h"
 #include "harness/systems/alarm_match.h"
+#include "harness/systems/runtime_alarms.h"
 
 namespace clew {
 
-// When a server logged a panic. Its own log has no time of the run.
-struct PanicTime {
-  Nanos time{};
-  std::string node{};
-};
-inline void fields(JsonFields& json, PanicTime& it) { json("time", it.time)("node", it.node); }
+inline void fields(JsonFields& json, PanicTime& it) {
+  json("time", it.time)("node", it.node).optional("started", it.process_start);
+}
+
 inline const ProbeJournal<PanicTime> panic_journal("alarms.jsonl");
+
+inline Incident::Kind kind_of_alarm(const Alarm& alarm, std::string_view line) {
+  if (alarm.of_data) return Incident::Kind::corruption;
+  return is_runtime_error(line) ? Incident::Kind::runtime_error : Incident::Kind::panic;
+}
 
 class PanicProbe final : public Probe {
  public:
@@ -23,11 +26,11 @@ class PanicProbe final : public Probe {
     constexpr std::int64_t most_records = 10'000;
     const Alarm* alarm = alarm_in(log.line, alarms_);
     if (alarm == nullptr || alarm->of_data || panics_++ >= most_records) return;
-    const Nanos now = run_.now();
-    run_.record(panic_journal, {now, log.node});
-    if (!run_.setting.waivers.waive(alarm->anomaly, redacted(log.line)) &&
-        run_.test_faults(
-            [&](const auto& faults) { return is_inexcusable_panic(log.node, now, faults); }))
+    const Incident panic{kind_of_alarm(*alarm, log.line), run_.now(), log.node, redacted(log.line),
+                         log.process_start};
+    run_.record(panic_journal, {panic.time, panic.node, panic.process_start});
+    if (!run_.setting.waivers.waive(alarm->anomaly, panic.text) &&
+        run_.test_faults([&](const auto& faults) { return is_certain_finding(panic, faults); }))
       run_.found_violation();
   }
 

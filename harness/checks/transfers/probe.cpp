@@ -77,10 +77,12 @@ void TransferProbe::examine() try {
     run_.record(transfer_journal, attempt);
   }
   if (outcome_of_transfers(attempts) == Outcome::unknown)
-    run_.warn("the check of leadership transfers ended without a result after " +
-              std::to_string(attempts.size()) + " attempts");
+    run_.report(Incident::Kind::skipped_check,
+                "the check of leadership transfers ended without a result after " +
+                    std::to_string(attempts.size()) + " attempts");
 } catch (const EnvironmentError& e) {
-  run_.warn(std::string("leadership transfers were not checked: ") + e.what());
+  run_.report(Incident::Kind::failed_check,
+              std::string("leadership transfers were not checked: ") + e.what());
 }
 
 }  // namespace clew

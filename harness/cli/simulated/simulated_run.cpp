@@ -80,10 +80,11 @@ std::optional<GuestView> guest_view_of(const TestArguments& test, const System& 
 }
 
 SimulatedRun::SimulatedRun(const TestArguments& test, System& system, const RunSpec& spec,
-                           const fs::path& folder, std::optional<Nanos> stop_at)
+                           const fs::path& folder, std::optional<Nanos> stop_at,
+                           std::optional<std::uint64_t> world_seed)
     : folder_(folder),
       view_(guest_view_of(test, system)),
-      simulation_({.seed = spec.seed,
+      simulation_({.seed = world_seed.value_or(spec.seed),
                    .nodes = static_cast<int>(test.nodes.size()),
                    .folder = folder,
                    .mentions = mentions_of(test),
@@ -92,7 +93,8 @@ SimulatedRun::SimulatedRun(const TestArguments& test, System& system, const RunS
                    .stop_at = stop_at,
                    .call_log = wanted_call_log(),
                    .peer_latency = test.latency,
-                   .fsync_latency = test.fsync_time},
+                   .fsync_latency = test.fsync_time,
+                   .has_true_timers = test.has_true_timers},
                   [&](const sim::Send& send) {
                     if (view_) spawn_into(*view_);
                     ObserverSender(send, {}).end(play_in_simulation(test, system, spec, send));

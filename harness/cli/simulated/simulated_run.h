@@ -23,8 +23,10 @@ class SimulatedRun {
   };
 
   // Forks, so call it while this process has one thread. `stop_at`: see sim::Setting.
+  // `world_seed` gives the same load and faults another order of threads and messages.
   SimulatedRun(const TestArguments& test, System& system, const RunSpec& spec,
-               const std::filesystem::path& folder, std::optional<Nanos> stop_at = {});
+               const std::filesystem::path& folder, std::optional<Nanos> stop_at = {},
+               std::optional<std::uint64_t> world_seed = {});
 
   // Before run(). `until` counts from the start of the simulation. See activity_file.h.
   void record_activity(Nanos until) { simulation_.record_activity(until); }

@@ -346,7 +346,7 @@ std::string told(DiskCounts c) {
   out << "ok " << c.writes << ' ' << c.fsyncs << ' ' << c.lied << ' ' << c.slowed << ' ' << c.hung
       << ' ' << c.errors << ' ' << c.refused << ' ' << c.rotten << ' ' << c.lost_pages << ' '
       << c.lost_names << ' ' << c.unsynced_pages << ' ' << c.unsynced_names << ' '
-      << c.waiting_fsyncs << ' ' << c.failed_pages << ' ' << c.synced_files;
+      << c.waiting_fsyncs << ' ' << c.failed_pages << ' ' << c.synced_files << ' ' << c.lost_files;
   return out.str();
 }
 

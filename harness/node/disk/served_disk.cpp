@@ -17,6 +17,7 @@ DiskCounts parse_counts(const std::string& answer) {
         c.refused >> c.rotten >> c.lost_pages >> c.lost_names >> c.unsynced_pages >>
         c.unsynced_names >> c.waiting_fsyncs >> c.failed_pages >> c.synced_files))
     throw EnvironmentError("a disk responded '" + answer + "'");
+  std::getline(words >> std::ws, c.lost_files);
   return c;
 }
 

@@ -137,6 +137,10 @@ class UndoDisk {
     std::string kept{};  // What was removed or replaced has this name in `removed_`; or empty.
     ino_t kept_inode = 0;
   };
+  struct Loss {
+    ino_t inode = 0;  // Of the file, or with a name of its folder.
+    std::string name{}, what{};
+  };
   using Folders = std::map<ino_t, Fd>;
 
   // In undo_disk_names.cpp.
@@ -163,6 +167,8 @@ class UndoDisk {
   void undo_cut(Dirty& file);
   void lose_pages(Dirty& file, double kept, Rng& rng);
   void lose_unsynced(double kept, Rng& rng, const Folders& folders);
+  std::map<ino_t, std::string> paths_by_inode() const;
+  std::string describe_losses(const std::map<ino_t, std::string>& paths) const;
 
   static off_t size_of(const Dirty& file);
   static off_t page_of(off_t at) { return at / page_size * page_size; }
@@ -195,6 +201,7 @@ class UndoDisk {
   std::map<ino_t, Mapped> mapped_;
   std::map<ino_t, Deadline> failing_until_;
   std::vector<Name> names_;
+  std::vector<Loss> losses_;  // Of the lose() under way.
   std::uint64_t next_kept_ = 0, next_serial_ = 0;
   Deadline flushed_ = now_();
   Rng rng_{1};

@@ -1,6 +1,7 @@
 // What a power loss does to the contents of the files of an UndoDisk.
 
 #include <fcntl.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -9,6 +10,7 @@
 
 #include "harness/error.h"
 #include "harness/node/disk/undo_disk.h"
+#include "harness/util/excerpt.h"
 
 namespace clew {
 
@@ -92,6 +94,9 @@ void UndoDisk::lose_pages(Dirty& file, double kept, Rng& rng) {
       throw EnvironmentError(errno_text("fallocate()", errno));
   }
   counts_.lost_pages += lost.size();
+  if (struct stat status{}; !lost.empty() && ::fstat(file.fd.get(), &status) == 0)
+    losses_.push_back(
+        {status.st_ino, "", std::to_string(lost.size()) + (lost.size() == 1 ? " page" : " pages")});
 }
 
 void UndoDisk::lose_unsynced(double kept, Rng& rng, const Folders& folders) {
@@ -105,16 +110,56 @@ void UndoDisk::lose_unsynced(double kept, Rng& rng, const Folders& folders) {
   for (Dirty* file : files) lose_pages(*file, kept, rng);
 }
 
+std::map<ino_t, std::string> UndoDisk::paths_by_inode() const {
+  std::map<ino_t, std::string> paths;
+  if (dirty_.empty() && names_.empty()) return paths;
+  std::error_code error;
+  for (std::filesystem::recursive_directory_iterator it(tree_, error), end; !error && it != end;
+       it.increment(error))
+    if (struct stat status{}; ::lstat(it->path().c_str(), &status) == 0) {
+      std::string& path = paths[status.st_ino];  // Of several links, the same one in each run.
+      path = std::max(path, it->path().lexically_relative(tree_).string());
+    }
+  return paths;
+}
+
+std::string UndoDisk::describe_losses(const std::map<ino_t, std::string>& paths) const {
+  constexpr std::size_t most_named = 5;
+  std::map<std::string, std::string> by_file;
+  for (const Loss& loss : losses_) {
+    std::filesystem::path path = paths.contains(loss.inode) ? paths.at(loss.inode) : "";
+    if (!loss.name.empty()) path /= loss.name;
+    std::string& what = by_file[path.empty() ? "a removed file" : path.string()];
+    if (what.find(loss.what) == std::string::npos) what += (what.empty() ? "" : ", ") + loss.what;
+  }
+  std::string text;
+  for (std::size_t named = 0; const auto& [file, what] : by_file) {
+    if (named++ == most_named)
+      return text + " and " + std::to_string(by_file.size() - most_named) + " more";
+    const std::string name = file.size() > 80 ? ".../" + file.substr(file.rfind('/') + 1) : file;
+    text.append(text.empty() ? "" : ", ")
+        .append(excerpt(name, 80))
+        .append(" (")
+        .append(excerpt(what, 50))
+        .append(")");
+  }
+  return text;
+}
+
 DiskCounts UndoDisk::lose(double kept, std::uint64_t seed) {
   const std::lock_guard lock(mutex_);
   Rng rng = Rng::stream(seed, "power loss");
   find_all_mapped_writes();
+  const std::map<ino_t, std::string> paths = paths_by_inode();
+  losses_.clear();
   lose_unsynced(kept, rng, open_folders());
   copy_mapped_files();
   keep_all();
   held_until_ = {};
   released_.notify_all();
-  return counts_;
+  DiskCounts counts = counts_;
+  counts.lost_files = describe_losses(paths);
+  return counts;
 }
 
 }  // namespace clew

@@ -4,6 +4,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <array>
 #include <cerrno>
 #include <cstdio>
 #include <iterator>
@@ -204,7 +205,12 @@ void UndoDisk::lose_names(double kept, Rng& rng, const Folders& folders) {
   std::size_t first_lost = 0;
   while (kept > 0 && first_lost < names_.size() && rng.chance(kept)) ++first_lost;
   while (names_.size() > first_lost) {
-    undo(names_.back(), folders);
+    const Name& name = names_.back();
+    constexpr std::array changes{"its creation", "its removal", "its rename", "its rename",
+                                 "its truncation"};
+    losses_.push_back({name.change == Change::cut ? name.inode : name.to.folder, name.to.name,
+                       changes.at(static_cast<std::size_t>(name.change))});
+    undo(name, folders);
     names_.pop_back();
   }
 }

@@ -42,6 +42,7 @@ class ClusterInSimulation final : public SimulatedCluster,
                                   public AnnouncesLogs,
                                   public ForgetsConnections,
                                   public SendsKeepalives,
+                                  public HasHandicaps,
                                   public ListsUnmodelled {
  public:
   ClusterInSimulation(int nodes, bool lossy_disks) : network_(nodes) {
@@ -84,6 +85,10 @@ class ClusterInSimulation final : public SimulatedCluster,
 
   void forget_connections(const Node& node) override {
     in_supervisor([](Call& call, int id) { call.kernel.net.forget_connections(id); }, node.id);
+  }
+
+  void lift_handicaps(bool is_lifted) override {
+    in_supervisor([](Call& call, bool given) { call.kernel.lift_handicaps(given); }, is_lifted);
   }
 
   void send_keepalives() override {

@@ -14,9 +14,10 @@ inline auto members(DiskRules& it) {
 
 inline auto members(DiskCounts& it) {
   auto& [writes, fsyncs, lied, slowed, hung, errors, refused, rotten, lost_pages, lost_names,
-         unsynced_pages, unsynced_names, waiting, failed_pages, synced_files] = it;
+         unsynced_pages, unsynced_names, waiting, failed_pages, synced_files, lost_files] = it;
   return std::tie(writes, fsyncs, lied, slowed, hung, errors, refused, rotten, lost_pages,
-                  lost_names, unsynced_pages, unsynced_names, waiting, failed_pages, synced_files);
+                  lost_names, unsynced_pages, unsynced_names, waiting, failed_pages, synced_files,
+                  lost_files);
 }
 
 }  // namespace clew

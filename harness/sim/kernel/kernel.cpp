@@ -204,6 +204,18 @@ Nanos Kernel::with_slack(const Process& process, Nanos span) const {
   return span + world.timer_slack - (timers.now() + span) % world.timer_slack;
 }
 
+void Kernel::set_latencies(Nanos of_peers, Nanos of_fsyncs) {
+  peer_latency = of_peers > Nanos{0} ? of_peers : drawn_world.link_latency;
+  fsync_latency = of_fsyncs > Nanos{0} ? of_fsyncs : drawn_world.fsync_latency;
+  lift_handicaps(false);
+}
+
+void Kernel::lift_handicaps(bool is_lifted) {
+  world = is_lifted ? drawn_world.with_true_timers() : drawn_world;
+  world.fsync_latency = std::min(fsync_latency, is_lifted ? world.fsync_latency : forever);
+  net.links.set_peer_latency(std::min(peer_latency, is_lifted ? world.link_latency : forever));
+}
+
 Nanos Kernel::idle_pause(Thread& thread) {
   constexpr int most_doublings = 10;
   thread.idle_rounds = std::min(thread.idle_rounds + 1, most_doublings);

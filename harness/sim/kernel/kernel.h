@@ -53,9 +53,15 @@ class Kernel {
   }
   // How long a thread that only waits for others is put aside.
   static Nanos idle_pause(Thread& thread);
+  // Zero keeps what the seed has decided.
+  void set_latencies(Nanos of_peers, Nanos of_fsyncs);
+  // While they are lifted, timers are true and those latencies are the seed's at most.
+  void lift_handicaps(bool is_lifted);
 
   Interceptor& interceptor;
   World world;
+  World drawn_world = world;
+  Nanos peer_latency{}, fsync_latency{};
   Timers timers;
   Trace trace;
   Scheduler scheduler;

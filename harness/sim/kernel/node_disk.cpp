@@ -140,9 +140,9 @@ void NodeDisk::hold_fsyncs(Nanos at_most) {
 }
 
 DiskCounts NodeDisk::lose(double kept, std::uint64_t seed) {
-  model_.lose(kept, seed);
+  DiskCounts lost = model_.lose(kept, seed);
   hold_fsyncs({});
-  return counts();
+  return lost;
 }
 
 void NodeDisk::announce_to(std::shared_ptr<EventCounter> bell) {

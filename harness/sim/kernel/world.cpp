@@ -20,4 +20,11 @@ World World::draw(std::uint64_t seed) {
           .slows_polling = is_cheap};
 }
 
+World World::with_true_timers() const {
+  World world = *this;
+  world.timer_slack = std::chrono::microseconds(50);  // That of Linux.
+  world.slows_polling = false;
+  return world;
+}
+
 }  // namespace clew::sim

@@ -19,6 +19,7 @@ struct World {
   bool slows_polling = false;             // Threads that only poll wake less often.
 
   static World draw(std::uint64_t seed);
+  World with_true_timers() const;
 };
 
 }  // namespace clew::sim

@@ -8,6 +8,7 @@
 #include "harness/records/server_exit.h"
 #include "harness/secrets/redact.h"
 #include "harness/systems/alarm_match.h"
+#include "harness/util/text.h"
 
 namespace clew {
 namespace {
@@ -44,7 +45,7 @@ std::string complaint(const Machine& machine, const std::string& service) {
   std::string last, worst;
   for (std::string line; std::getline(tail, line);) {
     if (line.find_first_not_of(" \t\r") == line.npos) continue;
-    last = redacted(line).substr(0, longest_complaint);
+    last = redacted(without_colours(line)).substr(0, longest_complaint);
     if (sounds_bad(line)) worst = last;
   }
   const std::string& told = worst.empty() ? last : worst;

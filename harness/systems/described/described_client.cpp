@@ -5,11 +5,13 @@
 #include <chrono>
 
 #include "harness/error.h"
+#include "harness/net/protocol_error.h"
 #include "harness/records/revision.h"
 #include "harness/secrets/excerpt.h"
 #include "harness/store/raw_response.h"
 #include "harness/systems/described/answer.h"
 #include "harness/systems/described/node_named.h"
+#include "harness/util/text.h"
 
 namespace clew {
 namespace {
@@ -83,6 +85,34 @@ std::string hinted_leader(const DescribedReply& reply, const DescribedVerb& verb
   return {};
 }
 
+// Trials outside the history have no index, and nothing that a second attempt could hide.
+bool is_recorded_mutation(const Op& op) { return op.index >= 0 && !is_read_only(op.f); }
+
+// Other redirects say how to send this one request, so they are of no use to the next.
+bool names_only_server(const DescribedReply& reply) {
+  return !reply.redirect->asking &&
+         (reply.redirect->path.empty() || reply.redirect->path == reply.path);
+}
+
+// Many servers report an error with a good status, and a file leaves those indeterminate by giving
+// no rule. A response is malformed if it names no error, and has none of the members by which the
+// file knows a success, or those of another operation.
+bool has_wrong_shape(const Description& system, const DescribedVerb& verb,
+                     const StoreAnswer& answer) {
+  const std::string body = ascii_lower(answer.body());
+  if (!answer.is_good() || body.find("err") != body.npos || body.find("exception") != body.npos)
+    return false;
+  const auto is_lacking = [&](const AnswerRule& rule) {
+    return !rule.at.empty() && !answer.at(rule.at);
+  };
+  const auto is_its_success = [&](const auto& other) {
+    const AnswerRule* rule = answer.match(other.second.ok);
+    return rule != nullptr && (rule->names_error() || !rule->words.empty());
+  };
+  return answer.fits(verb.ok) || std::ranges::all_of(verb.ok, is_lacking) ||
+         std::ranges::any_of(system.verbs, is_its_success);
+}
+
 RawResponse raw_response_of(const Description& system, const DescribedVerb& verb,
                             const DescribedReply& reply) {
   if (!reply.answer) return {.request = reply.request};
@@ -140,6 +170,17 @@ DescribedConnection* DescribedClient::connection_to(const std::string& address) 
   return nullptr;
 }
 
+std::string DescribedClient::first_address(const Op& op) const {
+  if (!is_recorded_mutation(op) || servers_.empty()) return system_.client_address(node_);
+  return servers_.at(servers_.contains(op.key) ? op.key : "");
+}
+
+void DescribedClient::remember_server(const Op& op, const std::string& address) {
+  constexpr std::size_t most_keys = 1000;
+  if (servers_.size() >= most_keys) servers_.clear();
+  servers_[op.key] = servers_[""] = address;
+}
+
 DescribedReply DescribedClient::ask(const Op& op, const DescribedVerb& verb, Deadline deadline) {
   Variables own = variables_of(op);
   if (!others_.contains("sequence")) own["sequence"] = std::to_string(++sequence_);
@@ -149,7 +190,7 @@ DescribedReply DescribedClient::ask(const Op& op, const DescribedVerb& verb, Dea
   const auto explained = [&verb](const StoreAnswer& answer) {
     return classified(verb, answer).rule != nullptr;
   };
-  Redirect to{.address = system_.client_address(node_)};
+  Redirect to{.address = first_address(op)};
   for (int hops = 0; hops <= most_hops; ++hops) {
     DescribedConnection* connection = connection_to(to.address);
     if (connection == nullptr)
@@ -160,10 +201,24 @@ DescribedReply DescribedClient::ask(const Op& op, const DescribedVerb& verb, Dea
     if (const std::string leader = hinted_leader(reply, verb, cluster_);
         !leader.empty() && op.f != local_read && hops < most_hops) {
       to = {.address = system_.client_address(cluster_.node(leader))};
-      continue;
+      if (!is_recorded_mutation(op)) continue;
+      remember_server(op, to.address);
+      return reply;
     }
+    // Its own node may know better by now.
+    if (is_recorded_mutation(op) && !reply.redirect &&
+        (!reply.answer || reply.answer->fits(verb.fail)))
+      servers_.clear();
     if (!reply.redirect || op.f == local_read || explained(*reply.answer)) return reply;
+    const bool is_refusal = is_recorded_mutation(op) && names_only_server(reply) &&
+                            reply.redirect->address != to.address &&
+                            connection_to(reply.redirect->address) != nullptr;
     to = *std::move(reply.redirect);
+    if (!is_refusal) continue;
+    remember_server(op, to.address);
+    reply.sent = false;  // By the protocol, it has done nothing.
+    reply.error = "redirected to " + to.address;
+    return reply;
   }
   return {.error = "sent on more than " + std::to_string(most_hops) + " times, at last to " +
                    to.address};
@@ -171,7 +226,7 @@ DescribedReply DescribedClient::ask(const Op& op, const DescribedVerb& verb, Dea
 
 Completion DescribedClient::invoke(const Op& op, Deadline deadline) {
   if (op.f == "write" && op.value.is_nil() && system_.verbs.contains("delete")) {
-    Completion done = perform({.f = "delete", .key = op.key}, deadline);
+    Completion done = perform({.index = op.index, .f = "delete", .key = op.key}, deadline);
     done.value = {};
     return done;
   }
@@ -190,6 +245,9 @@ Completion DescribedClient::perform(const Op& op, Deadline deadline) {
   ResponseTap::offer([&] { return raw_response_of(system_, verb->second, reply); });
   understood_ = false;
   Completion done = judge(op, verb->second, reply);
+  if (op.index >= 0 && reply.sent && answered() && !understood_ &&
+      has_wrong_shape(system_, verb->second, *reply.answer))
+    done.error.insert(0, not_understood_error);
   if (answered()) done.served_by = reply.node;
   if (done.kind == Kind::ok && !verb->second.revision_at.empty())
     if (const auto revision = reply.answer->number(verb->second.revision_at))

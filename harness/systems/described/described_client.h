@@ -18,7 +18,8 @@ struct Classified {
 Classified classified(const DescribedVerb& verb, const StoreAnswer& answer);
 
 // A client of a described system whose requests the description tells. It asks its own node, and
-// goes where an answer sends it.
+// goes where an answer sends it. A mutation of the history that is sent elsewhere has failed, and
+// only the next one goes there: a second attempt would hide a refusal that was applied.
 class DescribedClient final : public Client {
  public:
   // `system` outlives it. `options`: the variables that the command line sets.
@@ -38,6 +39,8 @@ class DescribedClient final : public Client {
   DescribedReply ask(const Op& op, const DescribedVerb& verb, Deadline deadline);
   DescribedConnection* connection_to(const std::string& address);
   Completion judge(const Op& op, const DescribedVerb& verb, const DescribedReply& reply);
+  std::string first_address(const Op& op) const;
+  void remember_server(const Op& op, const std::string& address);
 
   const Description& system_;
   Cluster& cluster_;
@@ -45,6 +48,9 @@ class DescribedClient final : public Client {
   Variables others_;  // All variables but those of an operation.
   std::map<std::string, DescribedConnection> connections_{};  // By address.
   DescribedReply reply_{};
+  // Where refusals have sent mutations: by key, as a store may have shards, and under "" the
+  // latest.
+  std::map<std::string, std::string> servers_{};
   std::int64_t sequence_ = 0;
   bool understood_ = false;
 };

@@ -86,6 +86,7 @@ DescribedReply DescribedConnection::ask(const RequestTemplate& request, const Va
     }
     DescribedReply reply = ask_http(http, request, deadline);
     reply.request = masked_excerpt(http.method + " " + http.path + " " + http.body);
+    reply.path = http.path;
     return reply;
   }
   all.insert(others.begin(), others.end());

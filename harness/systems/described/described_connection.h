@@ -22,6 +22,7 @@ struct DescribedReply {
   std::map<std::string, std::string> headers{};
   std::string node{};     // That was asked last.
   std::string request{};  // For people, masked: "GET /kv/k7".
+  std::string path{};     // Of an HTTP request.
 };
 
 // The connection to one node, in the protocol of what is sent.

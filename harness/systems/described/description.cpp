@@ -47,7 +47,8 @@ class DescriptionReader {
     }
     for (const std::string& words : root_.texts("broken"))
       out_.facts.alarms.push_back({.text = words, .anomaly = "says-broken"});
-    if (root_.find("broken") == nullptr) out_.facts.alarms = runtime_alarms();
+    if (root_.find("broken") == nullptr || !out_.facts.alarms.empty())
+      for (const Alarm& alarm : runtime_alarms()) out_.facts.alarms.push_back(alarm);
     for (const TomlSection& section : root_.sections("known_issue"))
       out_.known_issues.push_back(known_issue_in(section.table(), out_.file.string()));
     options();

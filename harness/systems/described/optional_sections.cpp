@@ -142,8 +142,9 @@ std::int64_t count_in(const TomlSection& section, const std::string& key, std::i
 
 void facts_in(Description& out, const TomlSection& section) {
   SystemFacts& facts = out.facts;
-  std::vector<std::string> known{"corrupt",       "stock-timers",          "slowest-start",
-                                 "version-batch", "largest-routine-value", "lacks"};
+  std::vector<std::string> known{"corrupt",        "stock-timers",          "slowest-start",
+                                 "version-batch",  "largest-routine-value", "lacks",
+                                 "exits-by-design"};
   for (const auto& [key, flag] : {std::pair{"leader-holds-no-data", &facts.leader_holds_no_data},
                                   {"promises-transfers", &facts.promises_transfers},
                                   {"tolerates-absent-learner", &facts.tolerates_absent_learner},
@@ -169,6 +170,10 @@ void facts_in(Description& out, const TomlSection& section) {
     if (!time) section.fail(*node, "slowest-start must be a duration, such as \"5s\"");
     facts.slowest_start = *time;
   }
+  facts.exits_by_design = section.texts("exits-by-design");
+  if (contains(facts.exits_by_design, ""))
+    section.fail(*section.find("exits-by-design"),
+                 "exits-by-design has an empty text, which matches every line");
   facts.lacks = section.texts("lacks");
   for (const std::string& name : facts.lacks)
     if (!contains(feature_names(), name))

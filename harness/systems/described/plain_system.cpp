@@ -239,6 +239,17 @@ void PlainSystem::start(Cluster& cluster, const Node& node) {
   unexplained_since_.reset();
 }
 
+// A request may be lost in an election, or the store may be slow. So each timeout makes the next
+// longer.
+Completion PlainSystem::probe(Client& client, const Op& op, Deadline deadline) {
+  constexpr Nanos longest = std::chrono::seconds(10);
+  const Deadline end = Clock::now() + probe_timeout_;
+  client.lift_read_timeout();
+  Completion done = client.invoke(op, std::min(deadline, end));
+  if (left(end) < probe_timeout_ / 10) probe_timeout_ = std::min(probe_timeout_ / 4 * 5, longest);
+  return done;
+}
+
 std::string PlainSystem::obstacle_to_next_start(Cluster& cluster, const Node& node,
                                                 Deadline deadline) {
   const auto started = cluster.nodes().first(static_cast<std::size_t>(node.id));
@@ -248,13 +259,12 @@ std::string PlainSystem::obstacle_to_next_start(Cluster& cluster, const Node& no
   const bool has_ready = !std::ranges::all_of(what_.start_steps, &StartStep::is_setup);
   if (!step.empty() || has_ready) return step;
   const std::unique_ptr<Client> client = plain_client(cluster, node);
-  const Completion read =
-      client->invoke(readiness_probe(what_), std::min(deadline, Clock::now() + answer_patience));
+  const Completion read = probe(*client, readiness_probe(what_), deadline);
   if (read.kind == Kind::ok) {
     if (node.id != 1 || !what_.speaks.contains("write")) return {};
     // It may read from its own copy long before it leads.
-    const Completion write = client->invoke({.f = "write", .key = "clew-first", .value = 1},
-                                            std::min(deadline, Clock::now() + answer_patience));
+    const Completion write =
+        probe(*client, {.f = "write", .key = "clew-first", .value = 1}, deadline);
     return write.kind == Kind::ok ? "" : node.name + " does not write: " + write.error;
   }
   if (!refuses(cluster, node, *client)) return unanswered(node, *client, read.error);
@@ -466,8 +476,7 @@ std::string PlainSystem::find_obstacle(Cluster& cluster, Deadline deadline) {
   for (const Node& node : cluster.nodes()) {
     need_running(cluster, node);
     const std::unique_ptr<Client> client = plain_client(cluster, node);
-    const Completion read =
-        client->invoke(readiness_probe(what_), std::min(deadline, Clock::now() + answer_patience));
+    const Completion read = probe(*client, readiness_probe(what_), deadline);
     if (const std::string trouble = programs_.trouble(); !trouble.empty() && !rehearsed_)
       throw EnvironmentError(trouble);  // The same would come of each operation.
     if (read.kind != Kind::ok && !rehearsed_ && supports_tls() && !refuses(cluster, node, *client))

@@ -112,6 +112,7 @@ class PlainSystem : public System,
   Node first_for(const Cluster& cluster, const Node& node);
   ClientCommand client_program() const;
   void await_no(const std::function<std::string()>& find, const Node& first, Deadline deadline);
+  Completion probe(Client& client, const Op& op, Deadline deadline);
   std::string obstacle_to_next_start(Cluster& cluster, const Node& node, Deadline deadline);
   void need_running(Cluster& cluster, const Node& node) const;
   std::string program(int line, const std::string& name) const;
@@ -132,6 +133,7 @@ class PlainSystem : public System,
   std::size_t rehearsals_ = 0;
   int started_in_order_ = 0;  // The id of the last.
   bool rehearsed_ = false;
+  Nanos probe_timeout_ = std::chrono::seconds(1);
   bool lacks_cas_ = false;    // The file assumes it, but the client program has none.
   std::string failed_trial_;  // The request at which the last rehearsal stopped.
   std::optional<Deadline> unexplained_since_{};  // An answer that the description does not know.

@@ -16,6 +16,7 @@ namespace clew {
 namespace {
 
 constexpr auto step_patience = std::chrono::seconds(2);
+constexpr auto slowest_response = std::chrono::seconds(10);
 constexpr auto error_patience = std::chrono::seconds(5);
 constexpr auto state_patience = std::chrono::seconds(15);  // A follower may have started late.
 constexpr auto read_again_after = std::chrono::milliseconds(10);
@@ -138,8 +139,8 @@ bool is_wanted(const TrialStep& step, const Completion& got) {
 Completion run_step(Client& client, const TrialStep& step, const std::string& key,
                     Deadline deadline) {
   const Op op{.f = step.verb, .key = key + step.suffix, .value = step.value};
+  Completion got = client.invoke(op, std::min(deadline, Clock::now() + slowest_response));
   const Deadline end = std::min(deadline, Clock::now() + step_patience);
-  Completion got = client.invoke(op, end);
   ResponseTap muted;  // The last try may get no response, and would hide that of the first.
   while (is_read_only(op.f) && got.kind == Kind::ok && !is_wanted(step, got)) {
     std::this_thread::sleep_for(routine(read_again_after));

@@ -308,12 +308,13 @@ class Etcd final : public System,
         .stock_timers = {{"heartbeat", "100ms"}, {"election", "1s"}},
         // A member whose first proposal is overwritten serves nobody for five seconds.
         .slowest_start = std::chrono::milliseconds(6500),
-        .restart_cures_late_start = true,
         // It keeps 5,000 entries, and all of them for 30 s after it sent a snapshot.
         .drops_log_on_restart = true,
         .log_segment = limits_.wal_segment(settings_),
         .version_batch = limits_.version_batch(settings_),
         .largest_routine_value = client_.avoided.slow_log_repair ? 32'000 : largest_value()};
+    // etcdmain/etcd.go: a new member exits if the others are out of reach, or list other members.
+    facts.exits_by_design = {"discovery failed"};
     // It rejects a transaction that writes a key twice.
     if (!gateway_)
       facts.edge_cases = {"unusual-keys", "unusual-values", "empty-ranges", "repeated-values"};

@@ -190,7 +190,8 @@ class Kubernetes final : public System,
     return {.alarms = etcd_alarms(),
             .elected_words = " became leader at term ",
             .slowest_start = std::chrono::milliseconds(6500),
-            .restart_cures_late_start = true};
+            // An API server gives up its start while etcd has no majority.
+            .exits_by_design = {"Error creating leases", "PostStartHook"}};
   }
 
  private:

@@ -44,12 +44,19 @@ def integer_key(name: str) -> int:
     return 1 << 30 | zlib.crc32(name.encode()) >> 2
 
 
+def is_reply_to(request_type: str, body: Json) -> bool:
+    if body.get("type") == "error":
+        return isinstance(body.get("code"), int)
+    return bool(body.get("type") == request_type + "_ok") and (request_type != "read" or "value" in body)
+
+
 class Client:
     """As Maelstrom's clients, it has a name of its own and one request at a time."""
 
     def __init__(self, name: str) -> None:
         self.name = name
         self.msg_id = 0
+        self.asked = ""  # The type of its request.
         self.reply: asyncio.Future[Json] | None = None
 
 
@@ -59,18 +66,23 @@ class Bridge:
         self.links = {name: network.Link(address) for name, address in addresses.items() if name != me}
         self.services = services.Services(folder.parent / "maelstrom-services.jsonl", me)
         self.before_all_started: list[Json] | None = []  # Requests to services; None: all have.
-        with (folder / "starts").open("ab") as starts:  # A late reply must not find a new client of its name.
+        with (folder / ".starts").open("ab") as starts:  # A late reply must not find a new client of its name.
             self.serials = itertools.count(starts.tell() * CLIENTS_OF_A_START)
             starts.write(b".")
         self.clients: dict[str, Client] = {}
         self.idle: list[Client] = []
         self.ids = itertools.count()
-        self.complaints = 0
+        self.complaints = self.violations = 0
 
     def complain(self, text: str) -> None:
         self.complaints += 1
         if self.complaints <= 100:
             say(text)
+
+    def accuse(self, text: str) -> None:
+        self.violations += 1
+        if self.violations <= 100:
+            print(f"maelstrom protocol violation: {text}", file=sys.stderr, flush=True)
 
     def home_of(self, name: str) -> str | None:
         """Any node may reply to a client, so a client's number tells its bridge."""
@@ -87,7 +99,7 @@ class Bridge:
         if is_message:
             self.send(message)
         else:
-            self.complain(f"dropped a line without src, dest and body; log to standard error instead: {line[:200]!r}")
+            self.accuse(f"a line without src, dest and body; log to standard error instead: {line[:200]!r}")
 
     def send(self, message: Json) -> None:
         dest = message["dest"]
@@ -100,7 +112,7 @@ class Bridge:
             else:
                 self.links[home].send(line + b"\n")
         else:
-            self.complain(f"dropped a message to {dest[:40]!r}, which is no node, client or service")
+            self.accuse(f"a message to {dest[:40]!r}, which is no node, client or service")
 
     def deliver(self, line: bytes) -> None:
         dest, _, text = line.partition(b" ")
@@ -114,6 +126,8 @@ class Bridge:
         elif client := self.clients.get(dest.decode()):
             body = json.loads(text)["body"]
             if client.reply is not None and not client.reply.done() and body.get("in_reply_to") == client.msg_id:
+                if not is_reply_to(client.asked, body):
+                    self.accuse(f"the reply to {client.asked} is {json.dumps(body)[:200]}")
                 client.reply.set_result(body)
 
     def ask_service(self, message: Json) -> None:
@@ -147,6 +161,7 @@ class Bridge:
 
     def ask(self, client: Client, body: Json) -> asyncio.Future[Json]:
         client.msg_id += 1
+        client.asked = body["type"]
         client.reply = asyncio.get_running_loop().create_future()
         self.send({"src": client.name, "dest": self.me, "body": {**body, "msg_id": client.msg_id}})
         return client.reply

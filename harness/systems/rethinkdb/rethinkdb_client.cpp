@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "harness/net/protocol_error.h"
 #include "harness/net/scram.h"
 #include "harness/systems/rethinkdb/rethinkdb_errors.h"
 #include "harness/systems/rethinkdb/rethinkdb_terms.h"
@@ -21,7 +22,7 @@ Completion rethinkdb_read(const ReqlResult& result, const std::string& key) {
   if (result.type == ReqlResult::atom && found.is_nil()) return Completion::ok(Value());
   const Value *id = found.find("id"), *value = found.find("v");
   if (id == nullptr || *id != Value(key) || value == nullptr)
-    return Completion::fail("not understood: " + to_json(found).substr(0, 200));
+    return Completion::fail(not_understood_error + to_json(found).substr(0, 200));
   return Completion::ok(value->is_text() ? observed_value(value->as_text()) : *value);
 }
 
@@ -34,7 +35,7 @@ Completion rethinkdb_written(const ReqlResult& result, const Op& op) {
   const Value& counts = result.atom_value();
   const Value* errors = counts.find("errors");
   if (errors == nullptr || !errors->is_int())
-    return Completion::info("not understood: " + to_json(counts).substr(0, 200));
+    return Completion::info(not_understood_error + to_json(counts).substr(0, 200));
   const Value *skipped = counts.find("skipped"), *why = counts.find("first_error");
   const bool was_missing = op.f == "cas" && skipped != nullptr && *skipped == Value(1);
   if (was_missing || (why != nullptr && *why == Value(std::string(reql::refusal))))

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "harness/error.h"
+#include "harness/net/protocol_error.h"
 #include "harness/systems/access.h"
 #include "harness/systems/client_connection.h"
 #include "harness/systems/stored_value.h"
@@ -54,7 +55,7 @@ Completion selected_value(const SqlResult& result) {
   if (!result.is_done()) return Completion::fail(result.error);
   if (result.found.empty()) return Completion::ok(Value());
   if (result.found.size() != 1 || result.found[0].size() != 1 || !result.found[0][0])
-    return Completion::fail("not understood: " + std::to_string(result.found.size()) + " rows");
+    return Completion::fail(not_understood_error + std::to_string(result.found.size()) + " rows");
   return Completion::ok(observed_value(*result.found[0][0]));
 }
 

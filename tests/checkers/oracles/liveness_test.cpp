@@ -227,20 +227,5 @@ TEST_F(LivenessRun, AScanOfOutcomesSeesNoMoreInAShortHistoryThanInALongOne) {
   EXPECT_EQ(OfOutcomes().check(history, run_).value_or(Verdict()).reason, "n1");
 }
 
-TEST_F(LivenessRun, ExcusedPanicsAndReportsOfTornFilesAreListedAsNotTested) {
-  const auto gaps = [&] {
-    Coverage coverage;
-    oracle_named("server-health")->cover(run_, coverage);
-    return coverage.untested.size();
-  };
-  run_.alarms.emplace_back().of_data = true;
-  add_fault("power-loss", 1, 2);
-  EXPECT_EQ(gaps(), 0U);
-  run_.faults.back().parameters = {{"kept", "0.5"}};
-  EXPECT_EQ(gaps(), 1U);
-  add_fault("disk", 3, 4).kind = "write-error";
-  EXPECT_EQ(gaps(), 2U);
-}
-
 }  // namespace
 }  // namespace clew

@@ -94,7 +94,7 @@ TEST_F(Rejoin, AMembershipChangeThatSentNothingIsNoExcuse) {
   change.due = seconds(8);
   change.error = "could not be applied: no leader was known";
   EXPECT_TRUE(is_violated(5, 99, 50));
-  change.hit = Value::object({{"nodes", Value::List{"n3"}}});
+  change.hit = Value::object({{"nodes", Value::List{"n2"}}});
   EXPECT_FALSE(is_violated(5, 99, 50));
 }
 
@@ -121,12 +121,10 @@ TEST_F(Rejoin, ANodeMustServeReadsWhileWritesArePaused) {
   EXPECT_FALSE(is_violated(5, 50, 60)) << "it had only 30 s since its restart";
 }
 
-TEST_F(Rejoin, ADiskErrorIsNoExcuseOnceTheServerWasRestarted) {
+TEST_F(Rejoin, AHealedDiskErrorIsNoExcuse) {
   FaultRecord& fault = run_.faults.front();
   fault.fault = "disk";
   fault.kind = "write-error";
-  EXPECT_FALSE(is_violated(5, 99, 50));
-  fault.parameters = {{"restart", "true"}};
   EXPECT_TRUE(is_violated(5, 99, 50));
 }
 

@@ -1,19 +1,39 @@
-#include "harness/checks/crashes/crashes.h"
-
 #include <gtest/gtest.h>
+
+#include "checkers/oracles/excuses.h"
+#include "checkers/oracles/oracle.h"
+#include "checkers/oracles/tolerance.h"
+#include "harness/checks/exit_incident.h"
 
 namespace clew {
 namespace {
 
-// By a fault on n2 from second 5 to second 10.
-bool crash_is_explained(const char* fault, const char* kind, const char* node, int second) {
-  using std::chrono::seconds;
-  return is_explained({.time = seconds(second), .node = node, .ending = "killed by SIGSEGV"},
-                      {{.fault = fault,
-                        .kind = kind,
-                        .applied = seconds(5),
-                        .healed = seconds(10),
-                        .hit = Value::object({{"nodes", Value::List{"n2"}}})}});
+using std::chrono::seconds;
+
+constexpr const char *plain_exit = "exited with 1", *aborted = "killed by SIGABRT",
+                     *segfault = "killed by SIGSEGV";
+
+// On n2, from second 5 to second 10.
+FaultRecord fault_on_n2(const char* fault, const char* kind = "") {
+  return {.id = "a#1",
+          .fault = fault,
+          .kind = kind,
+          .due = seconds(5),
+          .applied = seconds(5),
+          .healing = seconds(10),
+          .healed = seconds(10),
+          .hit = Value::object({{"nodes", Value::List{"n2"}}})};
+}
+
+ServerExit exit_at(int second, const char* ending = plain_exit, int started = 0) {
+  return {.time = seconds(second), .node = "n2", .ending = ending, .started = seconds(started)};
+}
+
+// The rule that tolerates it, or else the outcome.
+std::string ruling(const ServerExit& exit, const std::vector<FaultRecord>& faults) {
+  const Ruling found = rule_on(incident_of(exit), faults);
+  EXPECT_TRUE(found.outcome == Outcome::invalid || !is_certain_finding(incident_of(exit), faults));
+  return found.outcome == Outcome::valid ? found.rule : std::string(to_string(found.outcome));
 }
 
 TEST(Crashes, APlainExitIsNone) {
@@ -23,34 +43,98 @@ TEST(Crashes, APlainExitIsNone) {
   EXPECT_FALSE(is_crash({.ending = "killed by SIGTERM"}));
 }
 
-TEST(Crashes, APowerLossOrRemovalExplainsOneOnlyOnItsNodeAndWhileItLasts) {
-  for (const auto& [fault, kind] : {std::pair{"power-loss", ""}, {"membership", "remove"}}) {
-    EXPECT_TRUE(crash_is_explained(fault, kind, "n2", 7)) << fault;
-    EXPECT_FALSE(crash_is_explained(fault, kind, "n1", 7)) << fault;
-    EXPECT_FALSE(crash_is_explained(fault, kind, "n2", 11)) << fault;
+TEST(Tolerance, AServerMayStopOnADiskErrorButNotCrash) {
+  const FaultRecord full = fault_on_n2("disk", "full");
+  EXPECT_EQ(ruling(exit_at(7), {full}), "disk-error");
+  EXPECT_EQ(ruling(exit_at(7, segfault), {full}), "invalid");
+  ServerExit exit = exit_at(7, aborted);
+  EXPECT_EQ(ruling(exit, {full}), "disk-error");
+  exit.last_words = "free(): invalid pointer";
+  EXPECT_EQ(ruling(exit, {full}), "invalid");
+}
+
+TEST(Tolerance, AnExcuseEndsWithItsProcess) {
+  const FaultRecord full = fault_on_n2("disk", "full");
+  EXPECT_EQ(ruling(exit_at(4), {full}), "invalid");
+  EXPECT_EQ(ruling(exit_at(11), {full}), "disk-error");
+  EXPECT_EQ(ruling(exit_at(30), {full}), "unknown");
+  EXPECT_EQ(ruling(exit_at(11, plain_exit, 10), {full}), "invalid");
+}
+
+TEST(Tolerance, AFaultThatRefusedNoCallExcusesNothing) {
+  for (const char* kind : {"full", "bit-rot"}) {
+    FaultRecord idle = fault_on_n2("disk", kind);
+    idle.spared = {"n2"};
+    EXPECT_EQ(ruling(exit_at(7), {idle}), "invalid") << kind;
   }
-  EXPECT_FALSE(crash_is_explained("partition", "", "n2", 7));
-  EXPECT_FALSE(crash_is_explained("shutdown", "", "n2", 7));
+  for (const char* kind : {"slow-fsync", "hanging-fsync", "lying-fsync"})
+    EXPECT_EQ(ruling(exit_at(7), {fault_on_n2("disk", kind)}), "invalid") << kind;
+  for (const char* fault : {"partition", "power-loss"})
+    EXPECT_EQ(ruling(exit_at(7), {fault_on_n2(fault)}), "invalid") << fault;
 }
 
-TEST(Crashes, CorruptedDataExplainsLaterOnesOnly) {
-  EXPECT_TRUE(crash_is_explained("disk", "bit-rot", "n2", 30));
-  EXPECT_FALSE(crash_is_explained("disk", "bit-rot", "n2", 4));
+TEST(Tolerance, AShutdownExplainsNoAbort) {
+  EXPECT_EQ(ruling(exit_at(7), {fault_on_n2("shutdown")}), "shutdown");
+  EXPECT_EQ(ruling(exit_at(7, aborted), {fault_on_n2("shutdown")}), "invalid");
 }
 
-TEST(Crashes, OneLongAfterADiskErrorIsUnknown) {
-  using std::chrono::seconds;
-  const auto outcome = [](const char* node, int second) {
-    return outcome_of({.time = seconds(second), .node = node, .ending = "killed by SIGSEGV"},
-                      {{.fault = "disk",
-                        .kind = "full",
-                        .applied = seconds(5),
-                        .healed = seconds(10),
-                        .hit = Value::object({{"nodes", Value::List{"n2"}}})}});
+TEST(Tolerance, CorruptedDataExplainsAllThatFollowsOnItsNode) {
+  ServerExit crash = exit_at(30, segfault, 20);
+  EXPECT_EQ(ruling(crash, {fault_on_n2("disk", "bit-rot")}), "corrupted-data");
+  EXPECT_EQ(ruling(crash, {fault_on_n2("disk", "lying-fsync"), fault_on_n2("power-loss")}),
+            "corrupted-data");
+  crash.node = "n1";
+  EXPECT_EQ(ruling(crash, {fault_on_n2("disk", "bit-rot")}), "invalid");
+}
+
+TEST(Tolerance, AfterAFailedRemovalTheMemberListsDecide) {
+  FaultRecord removal = fault_on_n2("membership", "remove");
+  EXPECT_EQ(ruling(exit_at(7), {removal}), "removed-member");
+  EXPECT_EQ(ruling(exit_at(30), {removal}), "invalid");
+  removal.applied = never;
+  removal.error = "timed out";
+  EXPECT_EQ(ruling(exit_at(30), {removal}), "unknown");
+  EXPECT_FALSE(excuse_for_silence({removal}, 3).empty());
+  removal.verified_healed = true;
+  removal.heal_code = "members-kept";
+  EXPECT_EQ(ruling(exit_at(7), {removal}), "invalid");
+  EXPECT_TRUE(excuse_for_silence({removal}, 3).empty());
+}
+
+TEST(Tolerance, ARunDoesNotStopAtWhatAFaultMayYetExplain) {
+  const Incident exit = incident_of(exit_at(7));
+  EXPECT_TRUE(is_certain_finding(exit, {{.fault = "partition", .due = seconds(1)}}));
+  EXPECT_FALSE(
+      is_certain_finding(exit, {{.fault = "membership", .kind = "remove", .due = seconds(1)}}));
+  EXPECT_FALSE(is_certain_finding(exit, {{.fault = "wipe", .due = seconds(1)}}));
+}
+
+TEST(Tolerance, GroupsAreBoundedAndLoseNoCount) {
+  std::vector<Tolerated> all;
+  for (int i = 0; i < 100; ++i) add_tolerated(all, {"disk-error", std::to_string(i)});
+  EXPECT_EQ(all.size(), 21U);
+  EXPECT_EQ(all.back().count, 80U);
+}
+
+TEST(Incidents, ASilenceThatNoOtherCheckReportsIsNoPass) {
+  RunEvidence run;
+  run.records.set<Incident>({{Incident::Kind::silence, seconds(9), "n2", "n2 served nothing"}});
+  const auto outcome = [&] {
+    return oracle_named("incidents")->check({}, run).value_or(Verdict{}).outcome;
   };
-  EXPECT_EQ(outcome("n2", 11), Outcome::valid);
-  EXPECT_EQ(outcome("n2", 30), Outcome::unknown);
-  EXPECT_EQ(outcome("n1", 30), Outcome::invalid);
+  run.verdicts = {{.checker = "rejoin", .outcome = Outcome::invalid, .onset = Onset{.node = "n1"}}};
+  EXPECT_EQ(outcome(), Outcome::unknown);
+  run.verdicts[0].onset = Onset{.node = "n2"};
+  EXPECT_EQ(outcome(), Outcome::valid);
+}
+
+TEST(Incidents, APanicStandsOnlyForTheExitOfItsOwnProcess) {
+  RunEvidence run{.alarms = {{"panic: "}}};
+  run.records.set<PanicTime>({{seconds(7), "n2", seconds(0)}});
+  run.records.set<ServerExit>({exit_at(7)});
+  EXPECT_FALSE(oracle_named("incidents")->check({}, run));
+  run.records.set<ServerExit>({exit_at(8, plain_exit, 8)});
+  EXPECT_EQ(oracle_named("incidents")->check({}, run).value_or(Verdict{}).anomaly, "exited");
 }
 
 }  // namespace

@@ -1,18 +1,19 @@
-#include "harness/checks/server_health/server_health.h"
-
 #include <gtest/gtest.h>
 
 #include "harness/checks/server_health/alarm_search.h"
 #include "harness/known_issue.h"
 #include "harness/systems/runtime_alarms.h"
 #include "harness/util/text.h"
+#include "harness/util/text_pattern.h"
+#include "tests/support/logged_alarms.h"
 
 namespace clew {
 namespace {
 
-ServerHealth listening() {
-  return ServerHealth({{.text = "corrupt cluster", .anomaly = "says-corrupt", .of_data = true},
-                       {.text = "panic: ", .anomaly = "panicked"}});
+testing::LoggedAlarms listening() {
+  return testing::LoggedAlarms(
+      {{.text = "corrupt cluster", .anomaly = "says-corrupt", .of_data = true},
+       {.text = "panic: ", .anomaly = "panicked"}});
 }
 
 FaultRecord disk(const std::string& kind, const std::string& node) {
@@ -39,8 +40,8 @@ TEST(AlarmSearch, FindsAnAlarmOfAnyLengthAtAnyPlace) {
 
 TEST(ServerHealth, ARuntimeErrorIsNamedWithItsSite) {
   const auto text_of = [](const std::string& log) {
-    ServerHealth health(runtime_alarms());
-    for (const std::string& line : split_by(log, "\n")) health.read_log_line("n1", line, true);
+    testing::LoggedAlarms health(runtime_alarms());
+    for (const std::string& line : split_by(log, "\n")) health.hear("n1", line);
     return text_pattern(health.verdict({}).symptoms.at(0).text);
   };
   const std::string nil = "panic: runtime error: invalid memory address";
@@ -70,14 +71,14 @@ TEST(ServerHealth, AnAnswerThatCallsTheClusterCorruptIsAFindingHoweverOftenItIsG
     op.error = "etcdserver: corrupt cluster";
     ops.push_back(op);
   }
-  ServerHealth health = listening();
+  testing::LoggedAlarms health = listening();
   health.hear(History(std::move(ops)));
   const Verdict verdict = health.verdict({});
   EXPECT_EQ(verdict.outcome, Outcome::invalid);
   EXPECT_EQ(verdict.anomaly, "says-corrupt");
-  EXPECT_EQ(
-      verdict.reason,
-      "Servers report corruption or a panic: n2 reported 'etcdserver: corrupt cluster', 3 times");
+  EXPECT_EQ(verdict.reason,
+            "Servers report corruption or a panic: n2 reported 'etcdserver: corrupt cluster', 3 "
+            "times in all");
 }
 
 TEST(ServerHealth, AServerMayReportAFileThatAPowerLossHasJustTorn) {
@@ -85,7 +86,8 @@ TEST(ServerHealth, AServerMayReportAFileThatAPowerLossHasJustTorn) {
     FaultRecord loss = disk("", "n1");
     loss.fault = "power-loss";
     loss.parameters = {{"kept", kept}};
-    ServerHealth health({{.text = "crc mismatch", .anomaly = "says-corrupt", .of_data = true}});
+    testing::LoggedAlarms health(
+        {{.text = "crc mismatch", .anomaly = "says-corrupt", .of_data = true}});
     for (int i = 0; i < times; ++i) health.hear("n1", "snap: crc mismatch");
     const auto logged_at = [&](const auto&, const auto&) {
       return std::chrono::seconds(logged_after);
@@ -99,13 +101,13 @@ TEST(ServerHealth, AServerMayReportAFileThatAPowerLossHasJustTorn) {
 }
 
 TEST(ServerHealth, ServersThatSayNothingOfTheKindAreWell) {
-  ServerHealth health = listening();
+  testing::LoggedAlarms health = listening();
   health.hear("n1", "lost the leader");
   EXPECT_EQ(health.verdict({}).outcome, Outcome::valid);
 }
 
 TEST(ServerHealth, AServerMayEndItselfWhenItsOwnDiskFails) {
-  ServerHealth health = listening();
+  testing::LoggedAlarms health = listening();
   health.hear("n1", "panic: cannot write");
   EXPECT_EQ(health.verdict({}).outcome, Outcome::invalid);
   EXPECT_EQ(health.verdict({disk("write-error", "n1")}).outcome, Outcome::valid);
@@ -115,24 +117,28 @@ TEST(ServerHealth, AServerMayEndItselfWhenItsOwnDiskFails) {
 
 TEST(ServerHealth, ARemovalExcusesNoPanicBeforeOrLongAfterIt) {
   using std::chrono::seconds;
-  ServerHealth health = listening();
+  testing::LoggedAlarms health = listening();
   health.hear("n1", "panic: it was removed");
   health.hear("n1", "panic: index out of range");
   FaultRecord removal = disk("remove", "n1");
   removal.fault = "membership";
   removal.due = removal.applied = seconds(10);
   removal.healed = seconds(12);
-  EXPECT_EQ(health.verdict({removal}, {{"n1", {seconds(11)}}}).outcome, Outcome::valid);
+  EXPECT_EQ(health.verdict({removal}, {{"n1", {seconds(11), seconds(11)}}}).outcome,
+            Outcome::valid);
+  EXPECT_EQ(health.verdict({removal}, {{"n1", {seconds(11)}}}).outcome, Outcome::unknown)
+      << "the second has no time";
   EXPECT_EQ(health.verdict({removal}, {{"n1", {seconds(5)}}}).outcome, Outcome::invalid);
   EXPECT_EQ(health.verdict({removal}, {{"n1", {seconds(11), seconds(20)}}}).outcome,
             Outcome::invalid);
-  EXPECT_NE(health.verdict({removal}, {{"n1", {seconds(20)}}}).reason.find("index out of range"),
+  EXPECT_NE(health.verdict({removal}, {{"n1", {seconds(11), seconds(20)}}})
+                .reason.find("index out of range"),
             std::string::npos);
 }
 
 TEST(ServerHealth, OfSeveralPanicsTheOneThatNoRemovalExplainsIsQuoted) {
   using std::chrono::seconds;
-  ServerHealth health = listening();
+  testing::LoggedAlarms health = listening();
   std::vector<FaultRecord> removals;
   for (const int at : {10, 30}) {
     FaultRecord& removal = removals.emplace_back(disk("remove", "n1"));
@@ -150,7 +156,7 @@ TEST(ServerHealth, OfSeveralPanicsTheOneThatNoRemovalExplainsIsQuoted) {
 }
 
 TEST(ServerHealth, AMemberThatWasRemovedMayEndItself) {
-  ServerHealth health = listening();
+  testing::LoggedAlarms health = listening();
   health.hear("n1", "panic: failed to find local ID in cluster members");
   const auto membership = [](const std::string& kind, const std::string& node) {
     return FaultRecord{.id = "membership#1",
@@ -165,11 +171,12 @@ TEST(ServerHealth, AMemberThatWasRemovedMayEndItself) {
 }
 
 TEST(ServerHealth, AMemberThatWasRemovedByAFaultThatThenFailedMayEndItselfAndNoOther) {
-  ServerHealth health = listening();
+  testing::LoggedAlarms health = listening();
   health.hear("n5", "panic: failed to find local ID in cluster members");
   FaultRecord failed{.id = "membership#1",
                      .fault = "membership",
                      .kind = "learner",
+                     .due = Nanos{1},
                      .error = "could not be applied: n5 was not added again: no leader was known"};
   EXPECT_EQ(health.verdict({failed}).outcome, Outcome::invalid) << "it got to nobody";
   failed.hit = Value::object({{"nodes", Value::List{"n5"}}});
@@ -179,7 +186,7 @@ TEST(ServerHealth, AMemberThatWasRemovedByAFaultThatThenFailedMayEndItselfAndNoO
 }
 
 TEST(ServerHealth, DataThatWasRuinedOnPurposeProvesNothingAndIsNoPass) {
-  ServerHealth health = listening();
+  testing::LoggedAlarms health = listening();
   health.hear("n1", "corrupt cluster");
   EXPECT_EQ(health.verdict({disk("bit-rot", "n3")}).outcome, Outcome::unknown);
   EXPECT_EQ(health.verdict({disk("full", "n1")}).outcome, Outcome::invalid)
@@ -187,7 +194,7 @@ TEST(ServerHealth, DataThatWasRuinedOnPurposeProvesNothingAndIsNoPass) {
 }
 
 TEST(ServerHealth, ARemovalThatWasOnlyAskedForExcusesNoPanic) {
-  ServerHealth health = listening();
+  testing::LoggedAlarms health = listening();
   health.hear("n1", "panic: tocommit(9) is out of range");
   FaultRecord shrink{.id = "membership#1",
                      .fault = "membership",
@@ -201,38 +208,15 @@ TEST(ServerHealth, ARemovalThatWasOnlyAskedForExcusesNoPanic) {
   EXPECT_EQ(health.verdict({shrink}).outcome, Outcome::valid);
 }
 
-TEST(ServerHealth, ARunStopsOnlyAtAPanicThatNoFaultCanExcuseLater) {
-  const Nanos now = std::chrono::seconds(10);
-  EXPECT_TRUE(is_inexcusable_panic("n1", now, {}));
-  FaultRecord error = disk("fsync-error", "n1");
-  error.due = error.applied;
-  EXPECT_FALSE(is_inexcusable_panic("n1", now, {error}));
-  EXPECT_TRUE(is_inexcusable_panic("n2", now, {error}));
-
-  FaultRecord removal{.fault = "membership", .kind = "remove", .due = Nanos{1}};
-  EXPECT_FALSE(is_inexcusable_panic("n1", now, {removal})) << "it may yet name this node";
-  EXPECT_FALSE(is_inexcusable_panic("n1", now, {{.fault = "wipe", .due = Nanos{1}}}))
-      << "it excuses one if it fails";
-  removal.applied = removal.due;
-  removal.healed = now / 2;
-  removal.hit = error.hit;
-  EXPECT_TRUE(is_inexcusable_panic("n1", now, {removal}));
-  ServerHealth health = listening();
-  health.hear("n1", "panic: no");
-  EXPECT_EQ(health.verdict({removal}, {{"n1", {now}}}).outcome, Outcome::invalid);
-}
-
 TEST(ServerHealth, ADiskErrorExcusesAPanicOnlyNearItsTime) {
   using std::chrono::seconds;
-  ServerHealth health = listening();
+  testing::LoggedAlarms health = listening();
   health.hear("n1", "panic: log not found");
   FaultRecord error = disk("write-error", "n1");
   error.due = error.applied = seconds(10);
   error.healed = seconds(12);
   const auto outcome = [&](int second) {
-    const Outcome found = health.verdict({error}, {{"n1", {seconds(second)}}}).outcome;
-    EXPECT_TRUE(found == Outcome::invalid || !is_inexcusable_panic("n1", seconds(second), {error}));
-    return found;
+    return health.verdict({error}, {{"n1", {seconds(second)}}}).outcome;
   };
   EXPECT_EQ(outcome(5), Outcome::invalid);
   EXPECT_EQ(outcome(14), Outcome::valid);
@@ -243,13 +227,12 @@ TEST(ServerHealth, ADiskErrorExcusesAPanicOnlyNearItsTime) {
 }
 
 TEST(ServerHealth, AFaultExcusesNoPanicOfTheProcessThatItsHealHasStarted) {
-  ServerHealth health = listening();
+  testing::LoggedAlarms health = listening();
   health.hear("n1", "panic: tocommit(6292) is out of range");
   FaultRecord error = disk("fsync-error", "n1"), removal = disk("remove", "n1");
   error.parameters = {{"restart", "true"}};
   removal.fault = "membership";
   const Nanos soon = std::chrono::milliseconds(170);
-  EXPECT_EQ(health.verdict({removal}, {{"n1", {soon}}}).outcome, Outcome::valid);
   removal.verified_healed = true;
   for (const FaultRecord& fault : {error, removal})
     EXPECT_EQ(health.verdict({fault}, {{"n1", {soon}}}).outcome, Outcome::invalid) << fault.fault;
@@ -258,7 +241,7 @@ TEST(ServerHealth, AFaultExcusesNoPanicOfTheProcessThatItsHealHasStarted) {
 TEST(ServerHealth, AShutdownExplainsAPanicButNoRuntimeError) {
   FaultRecord shutdown = disk("", "n1");
   shutdown.fault = "shutdown";
-  ServerHealth health = listening();
+  testing::LoggedAlarms health = listening();
   health.hear("n1", "panic: stopped");
   EXPECT_EQ(health.verdict({shutdown}).outcome, Outcome::valid);
   health.hear("n1", "panic: runtime error: nil pointer dereference");
@@ -273,10 +256,11 @@ TEST(ServerHealth, AnExplainedPanicNamesTheFaultOfItsTime) {
   FaultRecord earlier = disk("", "n1"), then = disk("write-error", "n1");
   earlier.id = earlier.fault = "shutdown";
   then.applied = then.healed = std::chrono::seconds(30);
-  ServerHealth health = listening();
+  testing::LoggedAlarms health = listening();
   health.hear("n1", "panic: input/output error");
-  const std::string reason = health.verdict({earlier, then}, {{"n1", {then.applied}}}).reason;
-  EXPECT_TRUE(reason.ends_with("after disk#1 had hit it")) << reason;
+  const std::string reason =
+      health.verdict({earlier, then}, {{"n1", {then.applied}}}).tolerated.at(0).example;
+  EXPECT_TRUE(reason.ends_with("after disk#1")) << reason;
 }
 
 }  // namespace

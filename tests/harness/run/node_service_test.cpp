@@ -56,18 +56,5 @@ TEST_F(NodeServiceTest, AStartDoesNotExcuseANodeForever) {
   EXPECT_FALSE(service_.is_starting("n2", std::chrono::seconds(7)));
 }
 
-TEST_F(NodeServiceTest, AMajorityIsLateOnlyWhileAnotherNodeTakesWrites) {
-  for (const char* node : {"n1", "n2", "n3"}) serve(node, {"read", "write"}, 1);
-  FaultRecord kill{.fault = "kill", .applied = Nanos(5), .healing = Nanos(6)};
-  kill.hit = Value::object({{"nodes", Value::List{"n2", "n3"}}});
-  service_.see(kill);
-  EXPECT_EQ(service_.late_majority(Nanos(20), Nanos(10)), Names{}) << "the cluster may be stuck";
-  serve("n1", {"write"}, 15);
-  EXPECT_EQ(service_.late_majority(Nanos(15), Nanos(10)), Names{});
-  EXPECT_EQ(service_.late_majority(Nanos(20), Nanos(10)), (Names{"n2", "n3"}));
-  serve("n3", {"read"}, 19);
-  EXPECT_EQ(service_.late_majority(Nanos(20), Nanos(10)), Names{});
-}
-
 }  // namespace
 }  // namespace clew

@@ -4,11 +4,11 @@
 #include <map>
 #include <set>
 
-#include "harness/checks/server_health/server_health.h"
 #include "harness/error.h"
 #include "harness/nemesis.h"
 #include "nemesis/schedule/plan.h"
 #include "nemesis/schedule/scenarios.h"
+#include "tests/support/logged_alarms.h"
 #include "tests/support/sleepers.h"
 
 namespace clew {
@@ -70,7 +70,7 @@ std::string flags_of(const FaultRecord& record) {
 }
 
 TEST(FaultEffects, ADeclaredEffectChangesWhatAnOracleExcuses) {
-  ServerHealth health({Alarm{.text = "panic: ", .anomaly = "panicked"}});
+  testing::LoggedAlarms health({Alarm{.text = "panic: ", .anomaly = "panicked"}});
   health.hear("n1", "panic: too many open files");
   const auto outcome = [&](const char* fault, const char* node) {
     const Value hit = Value::object({{"nodes", Value::List{node}}});
@@ -92,7 +92,7 @@ TEST(FaultEffects, OfTheShippedFaults) {
       {"cpu", ""},
       {"damage", "restarts corrupts"},
       {"defragment", ""},
-      {"disk", "restarts crashes"},
+      {"disk", "restarts"},
       {"hold", ""},
       {"kill", "stops restarts"},
       {"large-values", "clients large"},
@@ -143,8 +143,9 @@ TEST(FaultEffects, AnExistingClusterGetsOnlyFaultsThatDeclareToSpareIt) {
 TEST(FaultEffects, DependOnKindParametersAndOutcome) {
   const std::vector<std::pair<FaultRecord, std::string>> expected{
       {{.fault = "disk", .kind = "slow-fsync"}, "restarts"},
-      {{.fault = "disk", .kind = "bit-rot"}, "restarts crashes corrupts"},
-      {{.fault = "disk", .kind = "lying-fsync"}, "restarts crashes corrupts"},
+      {{.fault = "disk", .kind = "full"}, "restarts crashes"},
+      {{.fault = "disk", .kind = "bit-rot"}, "restarts corrupts"},
+      {{.fault = "disk", .kind = "lying-fsync"}, "restarts corrupts"},
       {{.fault = "membership", .kind = "transfer"}, "restarts"},
       {{.fault = "kill", .parameters = {{"storm", "50ms"}}}, "stops intermittent restarts"},
       {{.fault = "hold", .parameters = {{"drip", "2ms"}}}, "fast"},

@@ -92,7 +92,7 @@ class Diagnosis : public ::testing::Test {
 TEST_F(Diagnosis, WithoutLaterReadsNothingIsClaimed) {
   old_value_is_read();
   EXPECT_EQ(check(), "");
-  EXPECT_EQ(title(), "Stale read or lost write");
+  EXPECT_EQ(title(), "Stale read");
   EXPECT_EQ(lost().lost, 0U);
   EXPECT_EQ(lost().unconfirmed, 1U);
 }
@@ -119,7 +119,7 @@ TEST_F(Diagnosis, AWriteThatAppearsLaterWasAStaleRead) {
   old_value_is_read();
   op("n1", "read", 2);
   EXPECT_EQ(check(), "");
-  EXPECT_EQ(title(), "Stale read or replica divergence");
+  EXPECT_EQ(title(), "Stale read");
   op("n3", "read", 2);
   EXPECT_EQ(check(), "stale-read");
   EXPECT_EQ(title(), "Stale read");

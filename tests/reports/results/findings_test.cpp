@@ -5,11 +5,11 @@
 #include "checkers/oracles/log_quote.h"
 #include "checkers/oracles/oracle.h"
 #include "harness/checks/replicas/equal_members.h"
-#include "harness/checks/server_health/server_health.h"
 #include "reports/html/svg.h"
 #include "reports/reporter.h"
 #include "reports/results/reigns.h"
 #include "reports/results/story.h"
+#include "tests/support/logged_alarms.h"
 #include "tests/support/sample_results.h"
 
 namespace clew {
@@ -212,7 +212,8 @@ TEST(Findings, ADrawingNamesTheFaultsThatItOmits) {
 }
 
 TEST(Findings, AStructuredPanicIsQuotedOnceByItsMessage) {
-  ServerHealth health(std::vector<Alarm>{{.text = R"("level":"panic")", .anomaly = "panicked"}});
+  testing::LoggedAlarms health(
+      std::vector<Alarm>{{.text = R"("level":"panic")", .anomaly = "panicked"}});
   for (const char* node : {"n1", "n2"})
     health.hear(node, R"({"level":"panic","caller":")" + std::string(300, 'x') +
                           R"(","msg":"no \"log\"","error":"gone"})");

@@ -130,9 +130,34 @@ bool await_writes(Checkup& checkup) {
          eventually(2 * checkup.start_patience(), [&] { return checkup.find_writer(); });
 }
 
+// A node may refuse reads, or lag behind. One that goes on to deny a write holds data of its own.
+bool replicates(Checkup& checkup) {
+  const std::string key = checkup.fresh_key();
+  const Exchange write =
+      checkup.caller(checkup.writer).ask({.f = "write", .key = key, .value = kept_value});
+  if (!write.is_ok()) return true;
+  for (const Node& node : checkup.cluster.nodes()) {
+    Caller& caller = checkup.caller(node);
+    if (eventually(2 * settling_time, [&] {
+          const Exchange& read = caller.ask({.f = "read", .key = key});
+          return !read.is_ok() || read.done.value == Value(kept_value);
+        }))
+      continue;
+    Line line = checkup.wrong("[service]", "service.command",
+                              "a write to " + write.node.name + " did not reach " + node.name +
+                                  " within " + format_duration(2 * settling_time) +
+                                  "; check the list of peers, or state that there are no replicas");
+    line.evidence = {write.text(), caller.last().text()};
+    line.toml = {"single-server = true"};
+    checkup.report(std::move(line));
+    return false;
+  }
+  return true;
+}
+
 bool give_up(Checkup& checkup, const std::string& outage) {
   checkup.need_running();
-  checkup.report({.status = Status::untried,
+  checkup.report({.status = Status::wrong,
                   .table = "outages",
                   .number = checkup.file.line_of("service"),
                   .text = "the cluster does not serve " + outage + "; a run would show why"});
@@ -145,6 +170,7 @@ bool check_outages(Checkup& checkup, const Announce& announce) {
   RuleAudit audit(checkup);
   const std::span<const Node> nodes = checkup.cluster.nodes();
   if (nodes.size() > 1 && checkup.has_registers()) {
+    if (!replicates(checkup)) return false;
     announce("pausing the followers");
     pause_followers(checkup, audit);
     if (!await_writes(checkup)) return give_up(checkup, "after a pause of the followers");

@@ -1,0 +1,48 @@
+#include "checkers/oracles/ledger.h"
+
+#include <algorithm>
+
+#include "checkers/oracles/log_quote.h"
+#include "checkers/oracles/symptoms.h"
+#include "harness/util/text_pattern.h"
+
+namespace clew {
+
+void Ledger::add(const Incident& incident, const std::string& anomaly, std::string sentence,
+                 Ruling ruling) {
+  if (!ruling.fault.empty()) sentence += ", after " + ruling.fault;
+  if (ruling.outcome == Outcome::unknown &&
+      (run_.waivers.waive("unknown-" + ruling.cause.code(), incident.text) ||
+       (!anomaly.empty() && run_.waivers.waive(anomaly, incident.text))))
+    ruling = {.outcome = Outcome::valid, .rule = "known-issue"};
+  verdict_.outcome = std::max(verdict_.outcome, ruling.outcome);
+  if (ruling.outcome == Outcome::valid)
+    return add_tolerated(verdict_.tolerated,
+                         {ruling.rule, text_pattern(with_readable_log(incident.text)), sentence});
+
+  const bool is_finding = ruling.outcome == Outcome::invalid;
+  findings_ += is_finding ? 1 : 0;
+  if (!is_finding && verdict_.cause.empty())
+    verdict_.cause = {ruling.cause.code(), ruling.cause + ": " + sentence};
+  add_symptom(
+      is_finding ? verdict_.symptoms : doubts_,
+      {anomaly, incident.text, sentence, {.first_symptom = incident.time, .node = incident.node}});
+}
+
+// An invalid verdict keeps the cause of its doubts, which remain if its findings are waived.
+std::optional<Verdict> Ledger::verdict() const {
+  Verdict verdict = verdict_;
+  if (verdict.outcome == Outcome::valid) {
+    verdict.reason = "a rule tolerates each incident";
+    return verdict.tolerated.empty() ? std::nullopt : std::optional(verdict);
+  }
+  const std::vector<Symptom>& shown = findings_ > 0 ? verdict.symptoms : doubts_;
+  for (const Symptom& symptom : shown)
+    verdict.reason += (verdict.reason.empty() ? "" : "; ") + symptom.sentence;
+  verdict.onset =
+      std::ranges::min(shown, {}, [](const Symptom& it) { return it.onset.first_symptom; }).onset;
+  if (findings_ > 0) verdict.anomaly = shown.front().anomaly;
+  return verdict;
+}
+
+}  // namespace clew

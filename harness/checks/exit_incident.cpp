@@ -1,0 +1,43 @@
+#include "harness/checks/exit_incident.h"
+
+#include <algorithm>
+
+#include "harness/known_issue.h"
+
+namespace clew {
+namespace {
+
+Incident::Kind kind_of_exit(const ServerExit& exit) {
+  using Kind = Incident::Kind;
+  const auto says = [&](const char* words) {
+    return exit.last_words.find(words) != std::string::npos;
+  };
+  const bool has_aborted =
+      exit.ending.starts_with("killed by SIGABRT") || exit.ending == "exited with 134";
+  if (exit.ending.starts_with("killed by SIGBUS")) return Kind::bus_error;
+  if (is_crash(exit) && (!has_aborted || std::ranges::any_of(memory_error_words, says)))
+    return Kind::crash;
+  if (exit.is_by_design) return Kind::designed_exit;
+  if (exit.ending == "killed by SIGKILL") return Kind::foreign_kill;
+  return has_aborted ? Kind::abort : Kind::exit;
+}
+
+}  // namespace
+
+// Every failed assertion ends in the same signal, so the ending alone names no bug.
+Incident incident_of(const ServerExit& exit) {
+  return {kind_of_exit(exit), exit.time, exit.node,
+          (exit.last_words.empty() ? no_reason_logged : exit.last_words) + "; " + exit.ending,
+          exit.started};
+}
+
+std::string exit_sentence(const ServerExit& exit) {
+  std::string sentence = exit.node + (exit.service.empty() ? "" : "/" + exit.service) +
+                         (is_crash(exit) ? " crashed" : " ended") + " after " +
+                         format_duration(exit.time) + ": " + exit.ending;
+  if (!exit.last_words.empty()) return sentence + ", with '" + exit.last_words + "'";
+  return exit.last_line.empty() ? sentence
+                                : sentence + "; its last line was '" + exit.last_line + "'";
+}
+
+}  // namespace clew

@@ -1,0 +1,129 @@
+// Accounts for all that is abnormal and that no other check has reported.
+
+#include <algorithm>
+#include <set>
+
+#include "checkers/oracles/excuses.h"
+#include "checkers/oracles/ledger.h"
+#include "checkers/oracles/scanning_oracle.h"
+#include "harness/checks/exit_incident.h"
+#include "harness/net/protocol_error.h"
+#include "harness/store/incident_journal.h"
+#include "harness/systems/alarm_match.h"
+#include "harness/util/excerpt.h"
+
+namespace clew {
+namespace {
+
+constexpr const char* no_restart_anomaly = "no-restart";
+
+// A server that was asked to stop, and did.
+bool is_requested_exit(const ServerExit& exit, const Ruling& ruling) {
+  return (ruling.rule == "shutdown" || ruling.rule == "upgrade" ||
+          ruling.rule == "removed-member") &&
+         (exit.ending == "exited with 0" || exit.ending == "exited with 143" ||
+          exit.ending == "killed by SIGTERM");
+}
+
+// Whether an oracle for that claim has not passed, for this node or for the whole cluster.
+bool is_reported_under(std::string_view claim, const std::string& node, const RunEvidence& run) {
+  const auto concerns = [&](const Onset& onset) {
+    return node.empty() || onset.node.empty() || onset.node == node;
+  };
+  return std::ranges::any_of(run.verdicts, [&](const Verdict& verdict) {
+    return verdict.outcome != Outcome::valid && oracle_named(verdict.checker)->claim() == claim &&
+           (concerns(verdict.onset.value_or(Onset{})) ||
+            std::ranges::any_of(verdict.symptoms, concerns, &Symptom::onset));
+  });
+}
+
+// Then the panic stands for it, and one waiver covers both.
+bool follows_panic(const ServerExit& exit, const RunEvidence& run) {
+  constexpr Nanos polling_lag = std::chrono::seconds(2);
+  if (const Alarm* alarm = alarm_in(exit.last_words, run.alarms);
+      alarm != nullptr && alarm->of_data)
+    return is_reported_under(claim_name::health, exit.node, run);
+  return !run.alarms.empty() &&
+         std::ranges::any_of(run.records.all<PanicTime>(), [&](const PanicTime& panic) {
+           return panic.node == exit.node && panic.time >= exit.started &&
+                  panic.process_start < exit.time &&
+                  std::chrono::abs(panic.time - exit.time) <= polling_lag;
+         });
+}
+
+class IncidentScan final : public VerdictScan {
+ public:
+  explicit IncidentScan(const RunEvidence& run) : run_(run), ledger_(run) {}
+
+  void see(const ClientEvent& event) override {
+    const Op& op = event.op;
+    const bool is_of_client = op.error.ends_with(client_was_replaced);
+    if (!is_of_client && (op.error.empty() || !is_malformed(op.error))) return;
+    ledger_.add({is_of_client ? Incident::Kind::broken_client : Incident::Kind::malformed_response,
+                 op.time, op.node, op.error},
+                "",
+                "a client of " + op.node + " got '" + excerpt(op.error, 200) + "' at " +
+                    format_duration(op.time));
+  }
+
+  std::optional<Verdict> verdict(const History& /*outline*/) override {
+    for (const ServerExit& exit : run_.records.all<ServerExit>())
+      if (!is_crash(exit) && !follows_panic(exit, run_)) add_exit(exit);
+    for (const Incident& incident : run_.records.all<Incident>()) add_unless_reported(incident);
+    // A run that was cut short leaves faults in force, and is no pass anyway.
+    for (const FaultRecord& fault : run_.faults)
+      if (run_.why_incomplete.empty() &&
+          (is_unsettled_change(fault) || (fault.applied != never && fault.healed == never)))
+        add_unless_reported(
+            {Incident::Kind::failed_fault, fault.healing, "",
+             fault.id + " " + (fault.error.empty() ? "was not healed" : fault.error)});
+    return ledger_.verdict();
+  }
+
+ private:
+  void add_exit(const ServerExit& exit) {
+    const Incident incident = incident_of(exit);
+    Ruling ruling = rule_on(incident, run_.faults);
+    if (is_requested_exit(exit, ruling)) return;
+    // Older runs did not record whether an exit was by design.
+    if (!exit.started && ruling.outcome == Outcome::invalid)
+      ruling = {.outcome = Outcome::unknown, .cause = {"exit", "a server ended by itself"}};
+    if (ruling.outcome == Outcome::invalid) exited_.insert(exit.node);
+    ledger_.add(incident, exited_anomaly, exit_sentence(exit), ruling);
+  }
+
+  void add_unless_reported(const Incident& incident) {
+    using enum Incident::Kind;
+    const bool is_dead = incident.kind == failed_start;
+    if ((is_dead || incident.kind == silence || incident.kind == failed_fault) &&
+        is_reported_under(claim_name::progress, incident.node, run_))
+      return;
+    if (is_dead && exited_.contains(incident.node)) return;
+    ledger_.add(incident, is_dead ? no_restart_anomaly : "", incident.text);
+  }
+
+  const RunEvidence& run_;
+  Ledger ledger_;
+  std::set<std::string> exited_{};
+};
+
+struct IncidentOracle final : ScanningOracle {
+  static constexpr std::string_view name = "incidents";
+  static constexpr std::string_view summary =
+      "anything abnormal that no other check reports is tolerated by a named rule";
+  static constexpr int rank = 15;  // After the oracles whose verdicts it reads.
+
+  std::unique_ptr<VerdictScan> scan(const RunEvidence& run) const override {
+    return std::make_unique<IncidentScan>(run);
+  }
+  Needs needs() const override { return Needs::evidence_and_outcomes; }
+  std::string_view headline(const Verdict& invalid) const override {
+    return invalid.anomaly == exited_anomaly ? "A SERVER EXITED" : "A SERVER DOES NOT START AGAIN";
+  }
+  const char* claim() const override { return claim_name::health; }
+};
+
+const Register<Oracle, IncidentOracle> incident_oracle_registered;
+
+}  // namespace
+}  // namespace clew

@@ -1,0 +1,84 @@
+#include "harness/cli/simulated/timer_check.h"
+
+#include <algorithm>
+
+#include "checkers/oracles/oracle.h"
+#include "harness/rng.h"
+#include "harness/secrets/redact.h"
+#include "harness/sim/kernel/world.h"
+#include "reports/results/causes.h"
+#include "reports/results/waivers.h"
+
+namespace clew {
+namespace {
+
+// Whether each violation is of one of these claims, and none is of wrong data.
+bool refutes_only(const Results& failure, std::initializer_list<std::string_view> claims) {
+  return std::ranges::all_of(failure.verdicts, [&](const Verdict& verdict) {
+    if (verdict.outcome != Outcome::invalid) return true;
+    const auto oracle = oracle_named(verdict.checker);
+    return oracle && std::ranges::count(claims, oracle->refuted_claim(verdict)) > 0 &&
+           std::ranges::none_of(verdict.symptoms, [](const Symptom& it) {
+             return it.anomaly == "says-corrupt" || it.anomaly == "data-race";
+           });
+  });
+}
+
+}  // namespace
+
+TimerCheck::TimerCheck(const TestArguments& test, System& system, const RunSpec& spec,
+                       std::filesystem::path folder)
+    : folder_(std::move(folder)) {
+  constexpr std::size_t most_runs = 5;
+  const auto is_coarse = [](std::uint64_t seed) { return sim::World::draw(seed).slows_polling; };
+  if (test.has_true_timers || !is_coarse(spec.seed)) return;
+  TestArguments punctual = test;
+  punctual.has_true_timers = true;
+  runs_.emplace_back(punctual, system, spec, folder_);
+  for (Rng seeds = Rng::stream(spec.seed, "timer check"); runs_.size() < most_runs;)
+    if (const std::uint64_t seed = seeds.next(); is_coarse(seed)) {
+      runs_.emplace_back(test, system, spec, folder_, std::nullopt, seed);
+      runs_.emplace_back(punctual, system, spec, folder_, std::nullopt, seed);
+    }
+}
+
+Results TimerCheck::try_next(const Judge& judge, const std::stop_token& stop) {
+  Results results;
+  try {
+    Observer nobody;
+    results = judge(folder_, runs_.at(next_++).run(nobody, stop).ending.recorded);
+  } catch (const std::runtime_error& e) { results.cause = {"run-error", redacted(e.what())}; }
+  std::error_code ignored;
+  std::filesystem::remove_all(folder_, ignored);
+  return results;
+}
+
+TimerCheck::Answer TimerCheck::run(const Results& failure, const Judge& judge,
+                                   const std::stop_token& stop) {
+  if (is_waived(failure)) return {};
+  if (refutes_only(failure, {claim_name::progress}))
+    return {"The stall outlasted true timers, quick links and disks, and longer client timeouts."};
+  if (runs_.empty()) return {};
+  const bool may_blame = refutes_only(failure, {claim_name::progress, claim_name::health});
+  for (;;) {
+    const Results punctual = try_next(judge, stop);
+    if (stop.stop_requested()) return {};
+    if (fail_alike(failure, punctual)) return {"It also fails with --true-timers."};
+    if (punctual.outcome == Outcome::invalid)
+      return {"With --true-timers it fails in another way."};
+    if (punctual.outcome == Outcome::unknown)
+      return {"A run with --true-timers had no verdict: " + punctual.cause + "."};
+    if (!may_blame)
+      return {"A run with --true-timers passed, so it depends on timing; no timing excuses it."};
+    if (next_ == runs_.size())
+      return {
+          "It failed in three runs with coarse timers, and in none of three with --true-timers.",
+          true};
+    if (!fail_alike(failure, try_next(judge, stop)))
+      return {
+          "It depends on timing: a run with --true-timers passed, and another with coarse timers "
+          "did not show it either."};
+  }
+}
+
+}  // namespace clew

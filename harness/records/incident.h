@@ -1,0 +1,80 @@
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "harness/fault_record.h"
+
+namespace clew {
+
+// Something abnormal that a run saw. checkers/oracles/tolerance.h decides what becomes of it.
+struct Incident {
+  enum class Kind : std::uint8_t {
+    exit,
+    abort,          // By SIGABRT, as a server may choose to end.
+    bus_error,      // How Linux reports a failed access to a mapped file.
+    crash,          // By a memory error or an illegal instruction.
+    foreign_kill,   // By a SIGKILL that clew did not send.
+    designed_exit,  // See SystemFacts::exits_by_design.
+    panic,          // A server logged that it cannot go on.
+    runtime_error,  // Its runtime or a sanitizer reported a defect, such as a nil dereference.
+    corruption,     // It called its data corrupt.
+    failed_start,   // It did not stay up, however often the healed cluster started it.
+    silence,        // A node, or the cluster, was given its full time and did not serve.
+    short_stall,    // It served again within its time.
+    manual_recovery,
+    malformed_response,
+    broken_client,  // A client program ended or broke its protocol, and was replaced.
+    failed_fault,   // A fault was not healed, or no more could be injected.
+    failed_check,
+    skipped_check,  // One that cannot run on every correct system, such as one that needs an
+                    // election.
+    spared_data,    // The servers keep their data where no power loss reaches it.
+    spared_files,   // They keep some files there.
+    coarse_timers,  // The run fails only with the simulator's coarse timers.
+  };
+
+  Kind kind = Kind::exit;
+  Nanos time = never;  // `never`: not known.
+  std::string node{};  // Empty: it concerns no single one.
+  std::string text{};  // With the server's own words, where it had any.
+  std::optional<Nanos> process_start{};
+};
+
+// By Incident::Kind. Journals and cause codes have them, so they never change.
+inline constexpr std::array incident_codes{"exit",
+                                           "abort",
+                                           "bus-error",
+                                           "crash",
+                                           "foreign-kill",
+                                           "designed-exit",
+                                           "panic",
+                                           "runtime-error",
+                                           "corruption",
+                                           "failed-start",
+                                           "silence",
+                                           "short-stall",
+                                           "manual-recovery",
+                                           "malformed-response",
+                                           "broken-client",
+                                           "failed-fault",
+                                           "failed-check",
+                                           "skipped-check",
+                                           "spared-data",
+                                           "spared-files",
+                                           "coarse-timers"};
+static_assert(incident_codes.size() == static_cast<std::size_t>(Incident::Kind::coarse_timers) + 1);
+inline const char* code_of(Incident::Kind kind) {
+  return incident_codes.at(static_cast<std::size_t>(kind));
+}
+
+// A line of alarms.jsonl: when a server logged a panic. Its own log has no time of the run.
+struct PanicTime {
+  Nanos time{};
+  std::string node{};
+  std::optional<Nanos> process_start{};
+};
+
+}  // namespace clew

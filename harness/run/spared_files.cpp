@@ -1,0 +1,88 @@
+#include "harness/run/spared_files.h"
+
+#include <algorithm>
+#include <set>
+
+#include "harness/fault_effects.h"
+#include "harness/util/excerpt.h"
+#include "harness/util/nearest.h"
+#include "harness/util/text.h"
+
+namespace clew {
+
+void SparedFiles::start() {
+  files_at_first_ = files_outside_data();
+  calls_at_first_ = disk_calls();
+}
+
+void SparedFiles::on(const OperationEvent& event) {
+  if (event.is_write && event.op.kind == Kind::ok) ++writes_;
+}
+
+std::uint64_t SparedFiles::disk_calls() const {
+  std::uint64_t calls = 0;
+  for (const Node& node : run_.setting.cluster.nodes())
+    if (Disk* disk = run_.setting.cluster.disk(node)) {
+      const DiskCounts counts = disk->counts();
+      calls += counts.writes + counts.fsyncs + counts.lost_pages + counts.lost_names;
+    }
+  return calls;
+}
+
+// None where the nodes are other machines.
+SparedFiles::Stamps SparedFiles::files_outside_data() const {
+  constexpr std::size_t most_files = 1000;
+  Cluster& cluster = run_.setting.cluster;
+  Stamps files;
+  for (const Node& node : cluster.nodes()) {
+    std::vector<std::string> ours{"data",        "disk",         "disk.log",   "data-at-violation",
+                                  "clients.txt", "settings.txt", "stacks.txt", "joined-as",
+                                  "added-by"};
+    for (const Service& service : run_.setting.system.services(cluster, node)) {
+      ours.push_back(Machine::log_of(service.name));
+      for (const ServiceFile& file : service.files) ours.push_back(file.path);
+    }
+    const std::filesystem::path folder = cluster.machine(node).folder();
+    std::error_code error, gone;
+    for (std::filesystem::recursive_directory_iterator it(folder, error), end;
+         !error && it != end && files.size() < most_files; it.increment(error)) {
+      const std::string name = it->path().lexically_relative(folder);
+      if (contains(ours, name) || name.starts_with('.') || name.starts_with("assertions-") ||
+          name.starts_with("crash-"))
+        it.disable_recursion_pending();
+      else if (it->is_regular_file(gone))
+        files[{node.name, name}] = {it->file_size(gone), it->last_write_time(gone)};
+    }
+  }
+  return files;
+}
+
+void SparedFiles::finish(const std::stop_token& /*hurry*/) try {
+  // Even with batching, replicas that keep their log in "data" write to it more often than this.
+  constexpr std::uint64_t most_writes_in_a_call = 20;
+  const auto has_lost_power = [](const std::vector<FaultRecord>& faults) {
+    return std::ranges::any_of(faults, [](const FaultRecord& it) {
+      return it.verified && effects_of(it).loses_unsynced_writes;
+    });
+  };
+  if (writes_ == 0 || !run_.test_faults(has_lost_power)) return;
+  std::set<std::string> changed;
+  for (const auto& [place, stamp] : files_outside_data())
+    if (!files_at_first_.contains(place) || files_at_first_.at(place) != stamp)
+      changed.insert(place.second);
+  const std::string names = excerpt(join({changed.begin(), changed.end()}, ", "));
+  const std::uint64_t calls = disk_calls() - calls_at_first_;
+  const bool is_in_memory = contains(run_.setting.system.facts().lacks, "persistence");
+  if (changed.empty() ? calls == 0 && !is_in_memory : calls * most_writes_in_a_call < writes_)
+    run_.report(Incident::Kind::spared_data,
+                changed.empty()
+                    ? "they wrote nothing to {data}; keep their files there, or state [facts] "
+                      "lacks = [\"persistence\"]"
+                    : "they wrote to " + names +
+                          " in {folder}, and hardly to {data}; keep their files in {data}");
+  else if (!changed.empty())
+    run_.report(Incident::Kind::spared_files,
+                "power losses spared " + names + ", which the servers wrote outside {data}");
+} catch (const EnvironmentError&) { return; }  // The run reports a disk that is gone.
+
+}  // namespace clew

@@ -1,0 +1,34 @@
+#pragma once
+
+#include <atomic>
+#include <filesystem>
+#include <map>
+
+#include "harness/checks/probe.h"
+
+namespace clew {
+
+// A power loss reaches only the folder "data". This reports what servers keep elsewhere, such as
+// under a relative path, since a missing fsync cannot show there.
+class SparedFiles final : public Probe {
+ public:
+  using Probe::Probe;
+
+  void start() override;
+  void on(const OperationEvent& event) override;
+  void finish(const std::stop_token& hurry) override;
+
+ private:
+  // By node and path in its folder.
+  using Stamps = std::map<std::pair<std::string, std::string>,
+                          std::pair<std::uintmax_t, std::filesystem::file_time_type>>;
+
+  Stamps files_outside_data() const;
+  std::uint64_t disk_calls() const;
+
+  Stamps files_at_first_{};
+  std::uint64_t calls_at_first_ = 0;
+  std::atomic<std::uint64_t> writes_{0};
+};
+
+}  // namespace clew

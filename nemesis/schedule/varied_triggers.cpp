@@ -1,0 +1,45 @@
+#include "nemesis/schedule/varied_triggers.h"
+
+#include <algorithm>
+#include <cmath>
+
+#include "harness/rng.h"
+
+namespace clew {
+namespace {
+
+// Other events with a count of one, such as an election or a heal, may come only once.
+bool has_variable_count(const Trigger& trigger) {
+  return trigger.count > 1 || trigger.event == "fsync";
+}
+
+void vary(Trigger& trigger, Rng& rng) {
+  constexpr int further_events = 4;  // An edit may add a few, however small the count is.
+  // The first fsync of a rare file may be its only one, so half of the runs keep that.
+  if (has_variable_count(trigger) && (trigger.count > 1 || rng.chance(0.5)))
+    trigger.count = static_cast<int>(std::min<std::int64_t>(
+        INT32_MAX, rng.between(trigger.count - trigger.count / 2,
+                               2 * std::int64_t{trigger.count} + further_events)));
+  trigger.delay = std::chrono::duration_cast<Nanos>(trigger.delay * std::exp2(2 * rng.unit() - 1));
+}
+
+}  // namespace
+
+void vary_triggers(std::vector<FaultRecord>& schedule, std::uint64_t seed) {
+  for (FaultRecord& fault : schedule) {
+    // By its id, so that it stays when other faults are minimized away.
+    Rng rng = Rng::stream(seed, "triggers of " + fault.id);
+    vary(fault.on, rng);
+    vary(fault.until, rng);
+  }
+}
+
+bool has_variable_triggers(const std::vector<FaultRecord>& schedule) {
+  const auto is_variable = [](const Trigger& it) {
+    return has_variable_count(it) || it.delay > Nanos{0};
+  };
+  return std::ranges::any_of(schedule, is_variable, &FaultRecord::on) ||
+         std::ranges::any_of(schedule, is_variable, &FaultRecord::until);
+}
+
+}  // namespace clew

@@ -1,0 +1,40 @@
+#include "reports/results/tolerated.h"
+
+#include <algorithm>
+
+#include "checkers/oracles/tolerance.h"
+#include "reports/wording.h"
+
+namespace clew {
+
+void merge_tolerated(std::vector<Tolerated>& all, const std::vector<Tolerated>& more) {
+  for (const Tolerated& each : more) add_tolerated(all, each);
+}
+
+std::vector<std::string> tolerated_lines(const std::vector<Tolerated>& all, std::size_t most) {
+  std::vector<Tolerated> groups;
+  for (Tolerated each : all) {
+    if (all.size() > most) each.text.clear();
+    add_tolerated(groups, std::move(each));
+  }
+  std::ranges::stable_sort(groups, {}, &Tolerated::rule);
+  std::vector<std::string> lines;
+  lines.reserve(groups.size());
+  for (const Tolerated& group : groups)
+    lines.push_back(plain(group.rule, 40) +
+                    (group.count == 1 ? "" : " " + grouped(group.count) + " times, such as") +
+                    ": " + plain(group.example, 400));
+  return lines;
+}
+
+Value tolerated_value(const std::vector<Tolerated>& all) {
+  Value::List list;
+  for (const Tolerated& it : all)
+    list.push_back(Value::object({{"rule", it.rule},
+                                  {"text", it.text},
+                                  {"example", it.example},
+                                  {"count", static_cast<std::int64_t>(it.count)}}));
+  return list;
+}
+
+}  // namespace clew

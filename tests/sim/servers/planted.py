@@ -1,0 +1,151 @@
+"""A cluster with one planted symptom on n3. planted.py SYMPTOM NODE FOLDER
+
+Its nodes keep their state in one shared folder, so without a symptom it is correct under any fault. Each also writes
+a journal to its own disk, and stops cleanly if that fails. n1 always leads.
+"""
+
+import _signal
+import _socket
+import _thread
+import os
+import sys
+import time
+
+SYMPTOM, NODE, FOLDER = sys.argv[1:]
+SHARED = FOLDER + "/../shared/"
+ONSET = 4  # Seconds into the load.
+os.makedirs(SHARED, exist_ok=True)
+HAS_RESTARTED = os.path.exists(FOLDER + "/data/journal")
+
+
+def load(name):
+    try:
+        with open(SHARED + name) as file:
+            return file.read()
+    except FileNotFoundError:
+        return ""
+
+
+def store(name, text):
+    draft = f"{SHARED}.{NODE}-{_thread.get_ident()}"
+    with open(draft, "w") as file:
+        file.write(text)
+    os.rename(draft, SHARED + name)
+
+
+def log(line):
+    os.write(2, line.encode() + b"\n")
+
+
+def stop(reason):
+    log(reason)
+    os._exit(1)
+
+
+def shows(symptom, once=False):
+    if (SYMPTOM, NODE) != (symptom, "n3") or time.monotonic() < float(load("zero") or "inf") + ONSET:
+        return False
+    if load("planted"):
+        return not once
+    store("planted", "yes")
+    log("planted")
+    return True
+
+
+def append_to_journal():
+    try:
+        with open(FOLDER + ("/journal" if SYMPTOM == "outside" else "/data/journal"), "ab+", 0) as journal:
+            journal.write(b"x" * 64)
+            os.fsync(journal.fileno())
+            os.pread(journal.fileno(), 64, 0)
+    except OSError as error:
+        if SYMPTOM == "careless":
+            _signal.raise_signal(_signal.SIGSEGV)
+        stop(f"cannot write the journal: {error}")
+
+
+def show_symptoms():
+    if shows("dead") or shows("exit", once=True):
+        stop("error: the log has a gap")
+    if shows("crash", once=True):
+        _signal.raise_signal(_signal.SIGSEGV)
+    if shows("killed", once=True):
+        os.kill(os.getpid(), _signal.SIGKILL)
+    if shows("panic", once=True):
+        log("\x1b[31mpanic: runtime error: index out of range\x1b[0m")
+    if shows("race", once=True):
+        log("WARNING: DATA RACE")
+    if shows("stall"):
+        time.sleep(1000)
+
+
+def administer(method, path):
+    if path == "/status":
+        return 200, '{"leader": "n1"}'
+    if method != "GET" and SYMPTOM == "refuses":
+        return 403, "no change is allowed"
+    if method != "GET":
+        store("removed-" + path[-2:], "yes" if method == "DELETE" else "")
+    return 200, str([node for node in ("n1", "n2", "n3") if not load("removed-" + node)]).replace("'", '"')
+
+
+def write(key, value):
+    if SYMPTOM == "slow" and HAS_RESTARTED:
+        time.sleep(2.5)
+    append_to_journal()
+    is_refused = NODE != "n1" and SYMPTOM.startswith(("hint", "redirect"))
+    if not shows("lost-write") and (not is_refused or SYMPTOM.endswith("applied")):
+        store(key, value)
+    if is_refused:
+        return (421 if SYMPTOM.startswith("hint") else f"307 -\r\nLocation: http://10.88.0.1:8080/kv/{key}\r\nX:"), '{"leader": "n1"}'
+    return 200, "{}"
+
+
+def respond(method, path, body):
+    if load("removed-" + NODE):
+        stop("error: this member was removed")
+    if not path.startswith("/kv/"):
+        return administer(method, path)
+    key = path[4:]
+    if key.startswith("k") and not load("zero"):
+        store("zero", str(time.monotonic()))
+    show_symptoms()
+    if method == "PUT":
+        return write(key, body)
+    if shows("garbage", once=True):
+        return 200, '{"done": true}'
+    if shows("divergence"):
+        return 200, '{"value": null}'
+    return 200, '{"value": %s}' % (load(key) or "null")
+
+
+def serve(connection):
+    try:
+        while request := os.read(connection, 4096).decode():
+            status, body = respond(*request.split()[:2], request.partition("\r\n\r\n")[2])
+            os.write(connection, f"HTTP/1.1 {status} -\r\nContent-Length: {len(body)}\r\n\r\n{body}".encode())
+    except ConnectionError:
+        pass
+    os.close(connection)
+
+
+def recover_page_by_page():
+    import ctypes
+
+    began = time.monotonic()
+    for _ in range(4096):  # Under a second on Linux.
+        ctypes.CDLL(None).usleep(10)
+        if SYMPTOM == "watchdog" and time.monotonic() > began + 3:
+            stop("error: the recovery timed out")
+
+
+if shows("dead"):
+    stop("error: the log has a gap")
+if SYMPTOM in ("paced", "watchdog") and HAS_RESTARTED:
+    recover_page_by_page()
+listener = _socket.socket()  # The modules socket and threading take longer to load than a run takes.
+listener.setsockopt(_socket.SOL_SOCKET, _socket.SO_REUSEADDR, 1)
+listener.bind(("", 8080))
+listener.listen(128)
+while True:
+    _thread.start_new_thread(serve, listener._accept()[:1])

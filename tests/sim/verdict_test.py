@@ -1,0 +1,149 @@
+"""The whole verdict: no planted symptom passes under any fault, and a sound cluster is never accused."""
+
+import itertools
+import json
+import os
+import random
+import shutil
+
+from simulator_test import CLEW, HERE, Case, run, setUpModule  # noqa: F401
+from support.seeds import seed_for
+
+SYMPTOMS = ["none", "dead", "exit", "crash", "panic", "stall", "lost-write", "divergence"]
+# Those that the simulator can aim at a node of any system with members.
+FAULTS = ["kill", "pause", "shutdown", "power-loss", "partition", "hold", "packet:delay", "packet:loss", "cpu", "stall",
+          "connection:reset", "clock:jump", "disk:slow-fsync", "disk:hanging-fsync", "disk:lying-fsync",
+          "disk:fsync-error", "disk:write-error", "disk:read-error", "disk:full", "disk:bit-rot", "damage", "erase",
+          "wipe", "membership:remove", "membership:replace"]
+# Symptoms begin after 4 s, on n3.
+PLACES = {"before": ("n3", "1s", "1s"), "during": ("n3", "3500ms", "1500ms"), "elsewhere": ("n2", "3500ms", "1500ms")}
+LENGTHS = [7, 50]
+
+# Where a symptom may pass, and the rule that must then be named: symptoms, faults, places.
+EXCEPTIONS = {
+    "corrupted-data": ({"dead", "exit", "crash", "panic", "stall"}, {"disk:bit-rot", "damage", "erase"}, {"before", "during"}),
+    "removed-member": ({"exit"}, {"membership:replace"}, {"during"}),
+}
+
+
+class Planted(Case):
+    def setUp(self):
+        super().setUp()
+        for name in "planted.py", "planted.toml":
+            shutil.copy(HERE / "servers" / name, self.home)
+
+    def add_to_file(self, line):
+        file = self.home / "planted.toml"
+        file.write_text(line + "\n" + file.read_text())
+
+    def words(self, symptom, fault, target="n3", at="1s", lasts="1s", length=7):
+        name, _, kind = fault.partition(":")
+        more = (f'kind = "{kind}"\n' if kind else "") + ("share = 1\n" if name in ("disk", "damage") else "")
+        (self.home / "faults.toml").write_text(f'[[fault]]\nfault = "{name}"\ntarget = "{target}"\nat = "{at}"\nlasts = "{lasts}"\n{more}')
+        return ["planted.toml", "--cluster=sim", f"--symptom={symptom}", f"--time-limit={length}", "--keys=2",
+                "--schedule=faults.toml" if fault else "--nemesis=none"]
+
+    def play(self, symptom, fault="", *more, code, **when):
+        said = self.clew("test", *self.words(symptom, fault, **when), *more, code=code)
+        self.clew("check", "latest", code=code)
+        return said
+
+    def rules(self):
+        return {it["rule"] for it in self.recorded("results.json")["tolerated"]}
+
+
+class Property(Planted):
+    def check(self, symptom):
+        cases = list(itertools.product(FAULTS, PLACES, LENGTHS))
+        if os.environ.get("CLEW_TEST_TIER") != "nightly":
+            cases = random.Random(seed_for(symptom)).sample(cases, 4)
+        for fault, place, length in cases:
+            seed = seed_for(f"{symptom} {fault} {place} {length}")
+            with self.subTest(fault=fault, place=place, length=length, seed=seed):
+                done = run(CLEW, "__trial", *self.words(symptom, fault, *PLACES[place], length), f"--seed={seed}", cwd=self.home)
+                self.assertIn(done.returncode, (0, 1, 2), done.stderr)
+                results = self.recorded("results.json")
+                # A fault without effect makes any run unknown, which would say nothing of the symptom.
+                has_passed = all(it["verdict"] == "valid" for it in results["checkers"])
+                if symptom == "none":
+                    self.assertTrue(has_passed, results["sentence"])
+                elif has_passed:
+                    allowed = {rule for rule, (symptoms, faults, places) in EXCEPTIONS.items()
+                               if symptom in symptoms and fault in faults and place in places}
+                    self.assertTrue(allowed & self.rules(), results["tolerated"])
+
+
+for each in SYMPTOMS:
+    setattr(Property, "test_" + each.replace("-", "_"), lambda self, symptom=each: self.check(symptom))
+
+
+class Incidents(Planted):
+    def test_a_clean_stop_on_a_disk_error_is_shown_and_a_segfault_fails(self):
+        self.assertRegex(self.play("none", "disk:write-error", code=0), "tolerated disk-error.*cannot write the journal")
+        for file in "junit.xml", "summary.md", "report.html":
+            self.assertIn("disk-error", (self.latest() / file).read_text())
+        self.assertIn("A SERVER CRASHED", self.play("careless", "disk:write-error", code=1))
+
+    def test_an_exit_fails_unless_the_file_expects_it(self):
+        self.assertRegex(self.play("exit", code=1), r"(?s)A SERVER EXITED.*the log has a gap")
+        self.add_to_file('facts.exits-by-design = ["has a gap"]')
+        self.assertIn("tolerated exits-by-design", self.play("exit", code=0))
+        self.assertIn("its log: nodes/n3/log", self.play("dead", code=1))
+
+    def test_a_short_run_waits_for_a_silent_node(self):
+        self.assertIn("A NODE STALLS", self.play("stall", code=1))
+
+    def test_what_nothing_explains_is_unknown_unless_it_is_waived(self):
+        self.assertIn("not by clew", self.play("killed", code=2))
+        self.assertIn('{"done": true}', self.play("garbage", code=2))
+        self.add_to_file('known_issue = [{ fingerprint = "*:unknown-malformed-response:*", reason = "ticket" }]')
+        self.assertIn("tolerated known-issue", self.play("garbage", code=0))
+
+    def test_a_refused_removal_has_changed_nothing(self):
+        self.assertIn("no fault took effect", self.play("refuses", "membership:remove", code=2))
+        self.assertEqual(self.faults()[0]["heal_code"], "members-kept")
+
+    def test_a_search_shows_what_it_tolerated_and_how_thin_it_is(self):
+        said = self.clew("explore", "planted.toml", "--nemesis=disk:write-error", "--budget=15s", "--jobs=1")
+        self.assertRegex(said, r"(?s)NO FINDING IN .*\d+ RUN.*No .*snapshot installation.*\[log].*tolerated disk-error")
+        junit, = self.home.glob("store/explore/2*/junit.xml")
+        self.assertIn("cannot write the journal", junit.read_text())
+
+
+class Evidence(Planted):
+    def test_a_secret_hides_no_panic(self):
+        (self.home / "level.txt").write_text("error")
+        self.add_to_file('service.environment = { LOG_LEVEL = "{file:level.txt}" }')
+        self.assertIn("reported 'panic: runtime error: index out of range'", self.play("panic", code=1))
+
+    def test_a_list_of_alarms_hides_no_data_race(self):
+        self.add_to_file('broken = ["corrupt"]')
+        self.assertIn("DATA RACE", self.play("race", code=1))
+
+    def test_a_refusal_that_names_the_leader_is_an_operation_of_its_own(self):
+        for way in "hint", "redirect":
+            self.play(way, code=0)
+            history = map(json.loads, (self.latest() / "history.jsonl").read_text().splitlines())
+            outcomes = [op["type"] for op in history if (op["f"], op.get("node")) == ("write", "n3")]
+            self.assertGreater(outcomes.count("ok"), outcomes.count("fail"))
+            self.play(way + "-applied", "", "--concurrency=30", "--rate=100", code=1)
+
+    def test_a_power_loss_names_its_files_and_those_out_of_its_reach(self):
+        self.play("none", "power-loss", "--rate=200", code=0, length=3)
+        self.assertIn("lost journal (1 page", self.faults()[0]["evidence"])
+        self.assertIn("they wrote to journal in {folder}", self.play("outside", "power-loss", code=2))
+
+
+class Handicaps(Planted):
+    COARSE = "--seed=1"  # Its world has coarse timers.
+
+    def test_a_stalled_server_gets_true_timers(self):
+        self.assertRegex(self.play("paced", "kill", self.COARSE, code=0), "tolerated short-stall.*true timers")
+        self.assertNotIn("short-stall", self.play("paced", "kill", self.COARSE, "--true-timers", code=0))
+
+    def test_clients_wait_for_a_server_that_has_become_slow(self):
+        self.assertRegex(self.play("slow", "kill", target="all", at="3s", code=0), "tolerated short-stall.*--op-timeout")
+
+    def test_only_a_failure_that_needs_coarse_timers_is_unknown(self):
+        self.assertIn("none of three with --true-timers", self.play("watchdog", "kill", self.COARSE, "--fail-fast", code=2))
+        self.assertIn("also fails with --true-timers", self.play("crash", "kill", self.COARSE, code=1))
