@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <optional>
 #include <span>
+#include <cctype>
 
 #include "harness/analysis/later_reads.h"
 #include "harness/analysis/waive.h"
@@ -13,8 +14,9 @@ namespace clew {
 namespace {
 
 // "Stale read on key k3: ..." with another title.
-void retitle(std::string& sentence, const std::string& title) {
-  const std::size_t end = std::min(sentence.find(" on key "), sentence.find(": "));
+void retitle(std::string& sentence, std::string title) {
+ title.front() = static_cast<char>(std::toupper(title.front()));
+ const std::size_t end = std::min(sentence.find(" on key "), sentence.find(": "));
   if (end != std::string::npos) sentence.replace(0, end, title);
 }
 
@@ -67,9 +69,7 @@ void diagnose_counterexample(RunFinding& finding, Counterexample& shown, const L
     finding.at = finding.window.to = first->returned;
   }
   if (found->last_good != never) finding.window.from = std::min(found->last_good, finding.at);
-  // Without a diagnosis it keeps the name of its anomaly, and the evidence says what is open.
-  if (!found->name.empty()) retitle(shown.sentence, found->title);
-}
+  }
 
 void diagnose_oracle(RunFinding& finding, const Verdict& verdict, const LastSuccess& last_success,
                      const Results& results) {
@@ -109,7 +109,10 @@ void diagnose(Results& results, const History& history, const std::vector<Cluste
     }
     for (Counterexample& shown : verdict.counterexamples) {
       results.findings.push_back(finding_of(verdict, shown));
-      if (reads) diagnose_counterexample(results.findings.back(), shown, *reads, results);
+      RunFinding& finding = results.findings.back();
+      if (reads) diagnose_counterexample(finding, shown, *reads, results);
+      // Without a diagnosis it keeps the name of its anomaly, and the evidence says what is open.
+      if (!finding.diagnosis.empty()) retitle(shown.sentence, finding_name(finding));
     }
     if (const std::size_t count = verdict.counterexamples.size(); count > 0) {
       put_gravest_first(verdict.counterexamples, std::span(results.findings).last(count));
