@@ -16,6 +16,12 @@ inline constexpr Nanos progress_limit = std::chrono::seconds(60);
 
 inline constexpr Nanos never = Nanos::max();  // It has not happened.
 
+namespace trigger_event {
+inline constexpr const char *ack = "ack", *log = "log", *fsync = "fsync", *leader = "leader",
+                            *applied = "applied", *healed = "healed", *reached = "reached",
+                            *send = "send";
+}  // namespace trigger_event
+
 // What a fault waits for before it begins or is healed: the `count`-th of these
 // events, and `delay` after it. With no event: nothing but the clock.
 //
@@ -34,6 +40,11 @@ struct Trigger {
   int count = 1;
   Nanos delay{};
 
+  // What `match` is: the id of a fault, or a regular expression.
+  bool names_fault() const {
+    return event == trigger_event::applied || event == trigger_event::healed;
+  }
+  bool has_pattern() const { return event == trigger_event::log || event == trigger_event::fsync; }
   bool operator==(const Trigger&) const = default;
 };
 

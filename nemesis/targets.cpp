@@ -126,22 +126,6 @@ std::vector<Node> each_of(const Arena& arena, const std::string& target, Rng& rn
   return nodes;
 }
 
-// "A->B" or "A<->B".
-struct LinkEnds {
-  std::string from{}, to{};
-  bool both = false;
-};
-
-std::optional<LinkEnds> ends_of(const std::string& text) {
-  const std::size_t both = text.find("<->");
-  const std::size_t arrow = both != std::string::npos ? both : text.find("->");
-  if (arrow == std::string::npos) return std::nullopt;
-  const std::size_t length = both != std::string::npos ? 3 : 2;
-  return LinkEnds{.from = text.substr(0, arrow),
-                  .to = text.substr(arrow + length),
-                  .both = both != std::string::npos};
-}
-
 std::vector<int> ids_of(std::span<const Node> nodes) {
   std::vector<int> ids;
   for (const Node& node : nodes) ids.push_back(node.id);
@@ -257,6 +241,21 @@ Network& need_network(const Arena& arena, const char* shaped) {
   throw EnvironmentError(std::string("this cluster's links cannot be ") + shaped);
 }
 
+TargetParts::TargetParts(const std::string& text) : is_two_way(text.find("<->") != text.npos) {
+  const std::string_view arrow = is_two_way ? "<->" : "->";
+  const std::size_t at = text.find(arrow);
+  from = split_by(text.substr(0, at), "+");
+  if (at != text.npos) to = split_by(text.substr(at + arrow.size()), "+");
+}
+
+std::string TargetParts::text() const {
+  return join(from, "+") + (to.empty() ? "" : (is_two_way ? "<->" : "->") + join(to, "+"));
+}
+
+bool TargetParts::has(std::string_view word) const {
+  return contains(from, word) || contains(to, word);
+}
+
 std::optional<HitTarget> parse_hit_target(const std::string& text) {
   for (const std::string_view prefix : {"hit:", "not-hit:"})
     if (text.starts_with(prefix))
@@ -291,13 +290,14 @@ std::vector<std::string> link_targets() {
 }
 
 bool is_link_target(const std::string& text, std::span<const std::string> nodes) {
-  const auto ends = ends_of(text);
-  if (!ends) return false;
-  for (const std::string& end : {ends->from, ends->to})
+  const TargetParts ends(text);
+  if (ends.to.empty()) return false;
+  for (const std::string& end : {join(ends.from, "+"), join(ends.to, "+")})
     if (end != "others" && end != "clients" && !are_nodes(end, nodes) && !has_words(end) &&
         !contains(node_targets(), end))
       return false;
-  return !(ends->from == ends->to && (ends->from == "others" || ends->from == "clients"));
+  return !(join(ends.from, "+") == join(ends.to, "+") &&
+           (join(ends.from, "+") == "others" || join(ends.from, "+") == "clients"));
 }
 
 PickedLinks pick_links(const Arena& arena, const std::string& target, Rng& rng, Deadline deadline) {
@@ -309,11 +309,12 @@ PickedLinks pick_links(const Arena& arena, const std::string& target, Rng& rng, 
     rng.shuffle(links);
     const auto most = static_cast<std::int64_t>(std::max<std::size_t>(links.size() / 2, 1));
     links.resize(std::min(links.size(), static_cast<std::size_t>(rng.between(1, most))));
-  } else if (const auto ends = ends_of(target)) {
-    picked.nodes = end_of(arena, ends->from, ends->to, rng, deadline);
-    const std::vector<int> to = end_of(arena, ends->to, ends->from, rng, deadline);
+  } else if (const TargetParts ends(target); !ends.to.empty()) {
+    picked.nodes = end_of(arena, join(ends.from, "+"), join(ends.to, "+"), rng, deadline);
+    const std::vector<int> to =
+        end_of(arena, join(ends.to, "+"), join(ends.from, "+"), rng, deadline);
     connect(links, picked.nodes, to);
-    if (ends->both) connect(links, to, picked.nodes);
+    if (ends.is_two_way) connect(links, to, picked.nodes);
   } else {
     picked.nodes = ids_of(pick_nodes(arena, target, rng, deadline));
     connect(links, picked.nodes, all);

@@ -45,6 +45,16 @@ struct HitTarget {
 };
 std::optional<HitTarget> parse_hit_target(const std::string& text);
 
+// Any other target: "leader+n2", or of links "leader+n2->others" and "n1<->n2".
+struct TargetParts {
+  explicit TargetParts(const std::string& text);
+  std::string text() const;
+  bool has(std::string_view word) const;
+
+  std::vector<std::string> from{}, to{};  // `to` is empty unless it aims at links.
+  bool is_two_way = false;
+};
+
 // Whether `word` is one of a fault's targets(), or nodes or links where it takes such.
 bool is_target(const std::vector<std::string>& targets, const std::string& word,
                std::span<const std::string> nodes);

@@ -10,6 +10,7 @@
 #include "checkers/oracles/oracle.h"
 #include "harness/analysis/tally_scan.h"
 #include "harness/fault_state/round_step.h"
+#include "harness/util/exit_codes.h"
 #include "harness/util/text.h"
 #include "harness/verbs.h"
 #include "reports/results/fault_shortfall.h"
@@ -414,11 +415,12 @@ void conclude(Results& results, bool faults_were_asked_for) {
           covered(results) + "." + gate_sentence(results.gates) + what_was_promised(results);
       break;
     case Outcome::invalid:
-      results.exit_code = 1;
+      results.exit_code = exit_violation;
       results.sentence = what_is_wrong(results) + what_was_promised(results);
       break;
     case Outcome::unknown:
-      results.exit_code = results.cause.is(cause_code::internal_error) ? 255 : 2;
+      results.exit_code =
+          results.cause.is(cause_code::internal_error) ? exit_internal : exit_unknown;
       results.sentence = undecided(results, only_faults_missing) + what_was_promised(results);
       break;
   }
@@ -442,7 +444,9 @@ void interrupt(Results& results, int exit_code) {
 }
 
 int worse_exit_code(int a, int b) {
-  static constexpr std::array order{1, 130, 143, 255, 254, 4, 2, 3, 0};
+  static constexpr std::array order{exit_violation, exit_sigint,      exit_sigterm,
+                                    exit_internal,  exit_usage,       exit_environment,
+                                    exit_unknown,   exit_gate_failed, exit_valid};
   const auto rank = [](int code) {
     const auto at = std::find(order.begin(), order.end(), code);
     return at == order.end() ? order.begin() + 3 : at;

@@ -9,6 +9,7 @@
 #include "harness/error.h"
 #include "harness/io/regular_file.h"
 #include "harness/store/phases.h"
+#include "harness/util/exit_codes.h"
 
 namespace clew {
 namespace {
@@ -60,7 +61,7 @@ std::string why_older_run_incomplete(const History& history, const Results& plan
     return ends_with_final_reads(history, plan) ? "" : no_end;
   try {
     const Results before = results_from_json(read_regular_file(results_file));
-    if (before.exit_code == 130 || before.exit_code == 143) return "it was interrupted";
+    if (is_interrupt(before.exit_code)) return "it was interrupted";
     if (is_incomplete(before) || std::find(before.warnings.begin(), before.warnings.end(),
                                            old_warning) != before.warnings.end())
       return no_end;

@@ -59,6 +59,7 @@ clew_library(clew_cli
     check/packed_check.cpp
     options/completion.cpp
     options/recorded_arguments.cpp
+    options/run_command.cpp
     check/proofs.cpp
     check/quick_checks.cpp
     reproduction.cpp

@@ -12,6 +12,7 @@
 #include "harness/error.h"
 #include "harness/io/atomic_file.h"
 #include "harness/io/ordered_events.h"
+#include "harness/util/exit_codes.h"
 #include "harness/util/heap.h"
 #include "harness/util/memory_guard.h"
 #include "harness/util/program_name.h"
@@ -43,7 +44,7 @@ std::string summary_for(const Results& results, const std::filesystem::path& run
   // Without a run there may be no report to leave the proof to.
   if (voice.verbose || run_dir.empty() || results.system.empty())
     return text_summary(results, run_dir, colour, utf8_locale());
-  const bool can_shrink = results.exit_code == 1 && !results.faults.empty();
+  const bool can_shrink = results.exit_code == exit_violation && !results.faults.empty();
   return brief_summary(
       results, run_dir, colour, utf8_locale(),
       can_shrink ? shell_command({std::string(program_name()), "minimize", run_dir.string()}) : "");
@@ -119,13 +120,13 @@ int deliver(const Results& results, const RunDir& dir, const Voice& voice) {
     write_reports(dir, results, voice.report_max_mb * 1'000'000);
   } catch (const EnvironmentError& e) {
     problem = e.what();
-    code = worse_exit_code(code, 4);
+    code = worse_exit_code(code, exit_environment);
   } catch (const std::bad_alloc&) {
     problem = out_of_memory_message();
-    code = worse_exit_code(code, 2);
+    code = worse_exit_code(code, exit_unknown);
   } catch (const std::exception& e) {
     problem = std::string("internal error in a report: ") + e.what();
-    code = worse_exit_code(code, 255);
+    code = worse_exit_code(code, exit_internal);
   }
   if (!is_long) print_results(results, dir.path(), voice);
   if (!problem.empty())

@@ -4,12 +4,13 @@
 #include <system_error>
 
 #include "harness/error.h"
+#include "harness/util/exit_codes.h"
 #include "harness/util/memory_guard.h"
 
 namespace clew {
 
 ErrorExit error_exit() try { throw; } catch (const UsageError& e) {
-  return {254, e.what()};
+  return {exit_usage, e.what()};
 } catch (const EnvironmentError& e) { return {4, e.what()}; } catch (const std::bad_alloc&) {
   return {2, out_of_memory_message()};
 } catch (const std::exception& e) {
@@ -18,7 +19,7 @@ ErrorExit error_exit() try { throw; } catch (const UsageError& e) {
   if (system != nullptr && system->code() == std::errc::resource_unavailable_try_again &&
       memory_is_limited())
     return {2, out_of_memory_message()};
-  return {255, std::string("internal error: ") + e.what()};
+  return {exit_internal, std::string("internal error: ") + e.what()};
 }
 
 int report_error(const ErrorExit& error) {

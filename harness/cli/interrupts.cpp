@@ -6,6 +6,8 @@
 
 #include <string_view>
 
+#include "harness/util/exit_codes.h"
+
 namespace clew {
 namespace {
 
@@ -41,7 +43,7 @@ void Interrupts::wait_for_signals() {
   for (int count = 0; !ending_;) {
     int number = 0;
     if (sigwait(&set, &number) != 0 || number == SIGUSR1) continue;
-    const int code = number == SIGINT ? 130 : 143;
+    const int code = number == SIGINT ? exit_sigint : exit_sigterm;
     if (only_judging_ && !judging_.stop_requested()) {
       if (count == 0) exit_code_ = code;
       count = 2;

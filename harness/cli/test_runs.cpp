@@ -39,6 +39,7 @@
 #include "harness/systems/described/has_description.h"
 #include "harness/systems/servers.h"
 #include "harness/util/cpu_model.h"
+#include "harness/util/exit_codes.h"
 #include "nemesis/schedule/plan.h"
 #include "nemesis/schedule/schedule_file.h"
 #include "reports/results/remarks.h"
@@ -276,7 +277,7 @@ std::vector<FinishedRun> run_tests(TestArguments test, const Voice& voice,
     ci.tell_run(runs.back().folder);
     if (!test.notify.on_finish.empty())
       run_on_finish(test.notify.on_finish, finish_of(runs.back().folder, code), finish_limit);
-    if (code == 130 || code == 143) break;
+    if (is_interrupt(code)) break;
     if (test.keep.is_given()) prune_job(test, voice);
   }
   return runs;

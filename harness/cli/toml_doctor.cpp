@@ -25,6 +25,7 @@
 #include "harness/systems/described/described_system.h"
 #include "harness/systems/described/doctor/doctor.h"
 #include "harness/systems/described/plain_system.h"
+#include "harness/util/exit_codes.h"
 #include "harness/util/program_name.h"
 #include "harness/util/text.h"
 #include "reports/wording.h"
@@ -233,7 +234,7 @@ int toml_doctor(TestArguments test, const Voice& voice) {
     else
       std::printf("Found %s.\n", counted(mistakes, "mistake").c_str());
   }
-  return mistakes == 0 ? 0 : 254;
+  return mistakes == 0 ? 0 : exit_usage;
 }
 
 }  // namespace clew

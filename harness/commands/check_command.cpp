@@ -22,6 +22,7 @@
 #include "harness/io/input.h"
 #include "harness/io/read_limits.h"
 #include "harness/store/history_folder.h"
+#include "harness/util/exit_codes.h"
 #include "harness/util/memory_guard.h"
 #include "harness/util/nearest.h"
 #include "reports/results/gates.h"
@@ -218,13 +219,13 @@ class CheckCommand final : public Subcommand {
         code = worse_exit_code(code, tell_limit(input, limit));
       } catch (const std::bad_alloc&) {
         std::fprintf(stderr, "clew: %s\n", out_of_memory_message());
-        code = worse_exit_code(code, 2);
+        code = worse_exit_code(code, exit_unknown);
       } catch (const UsageError& e) {
         if (check.inputs.size() == 1) throw;
         std::fprintf(stderr, "clew: %s\n", e.what());  // It must not hide what the others show.
-        code = worse_exit_code(code, 254);
+        code = worse_exit_code(code, exit_usage);
       }
-      if (interrupts.exit_code() != 0) return code == 1 ? 1 : interrupts.exit_code();
+      if (interrupts.exit_code() != 0) return code == exit_violation ? 1 : interrupts.exit_code();
     }
     return code;
   }

@@ -3,11 +3,12 @@
 #include "harness/cli/error_exit.h"
 #include "harness/cli/options/arguments.h"
 #include "harness/error.h"
+#include "harness/util/exit_codes.h"
 
 int main(int argc, char** argv) try {
   if (argc < 2) {  // Shows what there is. But no job may pass because its command got lost.
     clew::parse_arguments({"clew", "--help"});
-    return 254;
+    return exit_usage;
   }
   const auto arguments = clew::parse_arguments({argv, argv + argc});
   if (!arguments) return 0;

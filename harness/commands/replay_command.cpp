@@ -6,6 +6,7 @@
 #include "harness/campaigns/bugs/verify_replay.h"
 #include "harness/cli/deliver.h"
 #include "harness/cli/options/quantities.h"
+#include "harness/cli/options/run_command.h"
 #include "harness/cli/options/whereabouts.h"
 #include "harness/cli/reproduction.h"
 #include "harness/cli/simulated/changed_inputs.h"
@@ -203,8 +204,8 @@ class ReplayCommand final : public Subcommand {
       return replay_until(again, dir.path(), need_duration("--stop-at", stop_at_), call.voice);
     again.test_count = count_;
     again.store = store_;
-    for (std::string& word : again.given)  // For the printed command: the first file may be gone.
-      if (again.simulated && word.starts_with("--schedule=")) word = "--schedule=" + again.schedule;
+    if (again.simulated && again.is_given("schedule"))  // For printing: the first file may be gone.
+      again.given = RunCommand(again).set("schedule", again.schedule).stored_options();
     Replays replays{.recorded = results_in(dir.path())};
     const std::vector<FinishedRun> runs = run_tests(again, call.voice, info.argv);
     for (const FinishedRun& each : runs) replays.runs.push_back(results_in(each.folder));

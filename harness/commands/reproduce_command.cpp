@@ -16,6 +16,7 @@
 #include "harness/io/atomic_file.h"
 #include "harness/io/regular_file.h"
 #include "harness/systems/described/described_system.h"
+#include "harness/util/exit_codes.h"
 #include "harness/util/nearest.h"
 #include "harness/util/text.h"
 #include "reports/wording.h"
@@ -33,8 +34,8 @@ Attempts count_attempts(const PublishedBug& bug, const std::vector<FinishedRun>&
   Attempts attempts{.runs = std::ssize(runs)};
   for (const FinishedRun& run : runs) {
     if (run.exit_code == 0) ++attempts.passed;
-    if (run.exit_code == 130 || run.exit_code == 143) attempts.interrupted = true;
-    if (run.exit_code != 1) continue;
+    if (is_interrupt(run.exit_code)) attempts.interrupted = true;
+    if (run.exit_code != exit_violation) continue;
     const Results results = results_from_json(read_regular_file(run.folder / "results.json"));
     ++(bug.shows_in(results) ? attempts.reproduced : attempts.other_failures);
   }
@@ -48,7 +49,9 @@ std::vector<FinishedRun> search_seeds(const PublishedBug& bug, TestArguments tes
   std::vector<FinishedRun> runs;
   for (test.seed = 1; test.seed <= last_seed; ++*test.seed) {
     runs.push_back(run_tests(test, voice, words).front());
-    if (runs.back().exit_code > 3 || count_attempts(bug, {runs.back()}).reproduced > 0) break;
+    if (runs.back().exit_code > exit_gate_failed ||
+        count_attempts(bug, {runs.back()}).reproduced > 0)
+      break;
   }
   return runs;
 }
@@ -146,20 +149,20 @@ class ReproduceCommand final : public Subcommand {
       throw UsageError("--fixed: no cure of " + bug.name + " is known; leave it out, or add --bin");
   }
 
+  RunCommand command_of(const RegressionTest& test) const {
+    RunCommand command = command_for(test.bug, fixed_, test.file);
+    if (cluster_ == "sim") command.set("cluster", "sim");
+    if (const auto* own = command.find("cluster");
+        cluster_ == "lab" && own != nullptr && own->value == "sim")
+      command.erase({"cluster", "latency", "fsync-time", "true-timers"});
+    if (!seed_.empty()) command.set("seed", seed_);
+    if (bin_.empty()) return command;
+    const TestArguments named = parse_options(command.arguments({"clew", "test"}), test.file);
+    return command.set_program(named, bin_);
+  }
+
   std::vector<std::string> words_of(const RegressionTest& test, const Invocation& call) const {
-    std::vector<std::string> words = test_words(test.bug, fixed_, test.file);
-    if (cluster_ == "sim") replace_option(words, "--cluster", "sim");
-    if (cluster_ == "lab" && contains(words, "--cluster=sim"))
-      for (const char* option : {"--cluster", "--latency", "--fsync-time", "--true-timers"})
-        replace_option(words, option, "");
-    if (!seed_.empty()) replace_option(words, "--seed", seed_);
-    words.insert(words.begin(), program_word(call.words));
-    if (bin_.empty()) return words;
-    const TestArguments named = parse_options(words, test.file);
-    const bool has_option = std::ranges::count(named.rows, "bin", &OptionRow::name) > 0;
-    words.at(2) = named.system + (has_option ? "" : "@" + std::filesystem::absolute(bin_).string());
-    if (has_option) replace_option(words, "--bin", bin_);
-    return words;
+    return command_of(test).arguments({program_word(call.words), "test"});
   }
 
   // Neither a pass nor another failure shows that the bug is gone.
@@ -191,7 +194,7 @@ class ReproduceCommand final : public Subcommand {
       verify(test, call);
       write_file_atomically(junit_file(), regression_junit(tests));
       worst = worse_exit_code(worst, test.exit_code);
-      if (const int code = test.verification->error_code; code == 130 || code == 143) break;
+      if (const int code = test.verification->error_code; is_interrupt(code)) break;
     }
     if (call.voice.json) return worst;
     std::fputs("\n", stdout);
@@ -204,11 +207,11 @@ class ReproduceCommand final : public Subcommand {
     Verification& done =
         test.verification.emplace(test.bug.recorded, static_cast<std::uint64_t>(count_));
     FixCheck check{.bug_file = test.file,
-                   .words = words_of(test, call),
+                   .program = program_word(call.words),
+                   .command = command_of(test),
                    .shows_bug = std::bind_front(&PublishedBug::shows_in, &test.bug),
                    .seed = seed_.empty() ? random_seed() : need_seed("--seed", seed_),
                    .store = store_};
-    replace_option(check.words, "--seed", "");
     if (!call.voice.quiet)
       std::fprintf(stderr, "clew: %s, seed %s\n", plain(test.file.string()).c_str(),
                    std::to_string(check.seed).c_str());

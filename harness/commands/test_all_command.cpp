@@ -14,6 +14,7 @@
 #include "harness/cli/deliver.h"
 #include "harness/cli/error_exit.h"
 #include "harness/cli/options/quantities.h"
+#include "harness/cli/options/run_command.h"
 #include "harness/cli/preflight.h"
 #include "harness/cli/shell.h"
 #include "harness/cli/status/ci.h"
@@ -23,6 +24,7 @@
 #include "harness/error.h"
 #include "harness/io/atomic_file.h"
 #include "harness/systems/described/described_system.h"
+#include "harness/util/exit_codes.h"
 #include "harness/util/fd.h"
 #include "harness/util/program_name.h"
 #include "harness/util/text.h"
@@ -46,8 +48,6 @@ struct TestAllArguments {
   std::optional<Nanos> budget{};
   Notify notify{};
 };
-
-bool interrupted(int code) { return code == 130 || code == 143; }
 
 // While it lives, what a run prints goes nowhere: it is told in another form.
 class SilentStdout {
@@ -115,12 +115,12 @@ Ended run_one(const TestArguments& test, Voice voice, const std::vector<std::str
       ended.results = results_from_json(read_file(ended.folder / "results.json"));
     } catch (const UsageError& e) {
       ended.trouble = e.what();
-      ended.exit_code = worse_exit_code(ended.exit_code, 255);
+      ended.exit_code = worse_exit_code(ended.exit_code, exit_internal);
     }
   } else if (ended.trouble.empty()) {
     ended.trouble = "it ended with exit code " + std::to_string(ended.exit_code) +
                     " before it had results; see stderr";
-    if (ended.exit_code == 0) ended.exit_code = 255;
+    if (ended.exit_code == 0) ended.exit_code = exit_internal;
   }
   return ended;
 }
@@ -198,7 +198,7 @@ class TestAll {
       folder.add(run);
       if (!run.folder.empty()) publisher_.publish(run.folder);
       count_in(run);
-      if (stop_ || interrupted(run.exit_code)) break;
+      if (stop_ || is_interrupt(run.exit_code)) break;
       if (run.counted_exit_code() != 0 && !arguments_.keep_going) break;
     }
     if (beyond.runs > 0) folder.end_at_budget(batch_, beyond);
@@ -293,9 +293,9 @@ class TestAll {
     if (!run.results) return run;
     run.job = job_name(*run.results);
     // A batch lists it as a failure that is waived.
-    if (run.exit_code == 0 && is_waived(*run.results)) run.exit_code = 1;
+    if (run.exit_code == 0 && is_waived(*run.results)) run.exit_code = exit_violation;
     classify(run, planned.of_plan);
-    if (run.exit_code == 1 && !run.excused() && arguments_.rerun_on_fail > 0 &&
+    if (run.exit_code == exit_violation && !run.excused() && arguments_.rerun_on_fail > 0 &&
         has_time_for(planned.length()))
       run.reproduction = reproduce(run, test, planned);
     return run;
@@ -330,16 +330,15 @@ class TestAll {
     repeat_run(test, read_run_info(run.folder), run.folder);
     if (!test.schedule.empty()) {
       // Its own command to repeat it, which also keeps it out of the history of the plan.
-      std::erase_if(test.given,
-                    [](const std::string& word) { return word.starts_with("--nemesis="); });
-      test.given.push_back("--schedule=" + (fs::path(run.folder) / "schedule.toml").string());
+      const fs::path schedule = fs::path(run.folder) / "schedule.toml";
+      test.given = RunCommand(test).erase({"nemesis"}).set("schedule", schedule).stored_options();
     }
     Reproduction again;
     for (int i = 0; i < arguments_.rerun_on_fail && has_time_for(planned.length()); ++i) {
       if (!voice_.quiet)
         std::fprintf(stderr, "clew: again, %d of %d\n", i + 1, arguments_.rerun_on_fail);
       const Ended ended = run_one(test, voice_, planned.words);
-      if (interrupted(ended.exit_code)) {
+      if (is_interrupt(ended.exit_code)) {
         batch_.exit_code = worse_exit_code(batch_.exit_code, ended.exit_code);
         stop_ = true;
         break;
@@ -385,10 +384,10 @@ class TestAll {
 
   Finish finish_of_batch() const {
     Finish finish{.run = folder_, .verdict = "error", .exit_code = batch_.exit_code};
-    if (batch_.exit_code == 0 || batch_.exit_code == 3) finish.verdict = "valid";
-    if (batch_.exit_code == 1) finish.verdict = "invalid";
-    if (batch_.exit_code == 2) finish.verdict = "unknown";
-    if (interrupted(batch_.exit_code)) finish.verdict = "interrupted";
+    if (batch_.exit_code == 0 || batch_.exit_code == exit_gate_failed) finish.verdict = "valid";
+    if (batch_.exit_code == exit_violation) finish.verdict = "invalid";
+    if (batch_.exit_code == exit_unknown) finish.verdict = "unknown";
+    if (is_interrupt(batch_.exit_code)) finish.verdict = "interrupted";
     finish.report = folder_ / "summary.md";
     finish.results = folder_ / "batch.jsonl";
     return finish;

@@ -32,7 +32,7 @@ bool needs_lacking_feature(const std::string& scenario, const SystemFacts& facts
                              [&](const std::string& aim) { return lacks(facts, aim); }) ||
          std::ranges::any_of(required_steps(scenario), [&](const FaultRecord& step) {
            return lacks(facts, step.fault) ||
-                  (step.on.event == "reached" && lacks(facts, step.on.match));
+                  (step.on.event == trigger_event::reached && lacks(facts, step.on.match));
          });
 }
 

@@ -357,7 +357,8 @@ std::vector<FaultRecord> Steering::play_from(std::size_t first, std::vector<Faul
   std::optional<FsyncWatch> fsyncs;
   const bool finds_snapshots = !feedback_.situations.logs_snapshots();
   const bool waits = std::ranges::any_of(round, [&](const FaultRecord& step) {
-    return step.on.event == "fsync" || (finds_snapshots && step.on.match == "snapshot-taken");
+    return step.on.event == trigger_event::fsync ||
+           (finds_snapshots && step.on.match == "snapshot-taken");
   });
   if (waits && cluster_.disk(cluster_.nodes().front()) != nullptr)
     fsyncs.emplace(cluster_,

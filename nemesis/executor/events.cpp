@@ -35,14 +35,14 @@ void Events::expect_round(const std::vector<FaultRecord>& round, std::size_t fir
 
 void Events::expect(const FaultRecord& fault, const Trigger& trigger, Edge edge) {
   Expectation expectation{.trigger = trigger, .owner = fault.id, .edge = edge};
-  if (trigger.event == "log" || trigger.event == "fsync") {
-    (trigger.event == "log" ? wants_logs_ : wants_fsyncs_) = true;
+  if (trigger.has_pattern()) {
+    (trigger.event == trigger_event::log ? wants_logs_ : wants_fsyncs_) = true;
     expectation.line.emplace(trigger.match, "fault " + fault.id);
   }
   if (edge == Edge::on) expectation.latest = fault.latest;
-  if (trigger.event == "ack") ++acks_awaited_;
-  if (trigger.event == "leader") wants_leaders_ = true;
-  if (trigger.event == "reached") wants_situations_ = true;
+  if (trigger.event == trigger_event::ack) ++acks_awaited_;
+  if (trigger.event == trigger_event::leader) wants_leaders_ = true;
+  if (trigger.event == trigger_event::reached) wants_situations_ = true;
   expectations_.push_back(std::move(expectation));
   fired_.emplace_back();
 }
@@ -128,7 +128,8 @@ void Events::sent(const std::string& node, const std::string& message, Nanos tim
 bool Events::awaits_message() const {
   const std::lock_guard lock(mutex_);
   return std::ranges::any_of(expectations_, [&](const Expectation& it) {
-    return it.trigger.event == "send" && !it.fired && is_armed(it) && now_() < it.latest;
+    return it.trigger.event == trigger_event::send && !it.fired && is_armed(it) &&
+           now_() < it.latest;
   });
 }
 
@@ -164,7 +165,7 @@ void Events::fsync(const std::string& node, const std::string& path) {
   lock.lock();
   settled_.wait_for(lock, settle_patience, [&] {
     return std::all_of(expectations_.begin(), expectations_.end(), [](const Expectation& each) {
-      return each.trigger.event != "fsync" || !each.fired || each.settled;
+      return each.trigger.event != trigger_event::fsync || !each.fired || each.settled;
     });
   });
 }
@@ -198,13 +199,12 @@ bool Events::matches(const Expectation& expectation, const Event& event) const {
   const Trigger& trigger = expectation.trigger;
   if (trigger.event != event.kind || !is_armed(expectation)) return false;
   if (!trigger.node.empty() && !is_at(trigger.node, event.node)) return false;
-  if (trigger.event == "fsync" && trigger.match == "rare") return event.is_rare;
-  if (trigger.event == "log" || trigger.event == "fsync")
-    return expectation.line->search(event.subject).has_value();
+  if (trigger.event == trigger_event::fsync && trigger.match == "rare") return event.is_rare;
+  if (trigger.has_pattern()) return expectation.line->search(event.subject).has_value();
   // Older messages are reported late.
-  if (trigger.event == "send")
+  if (trigger.event == trigger_event::send)
     return trigger.match == event.subject && event.time >= armed_at(expectation);
-  if (trigger.event == "ack" && was_in_flight(expectation, event)) return false;
+  if (trigger.event == trigger_event::ack && was_in_flight(expectation, event)) return false;
   if (trigger.match == "change" && event.changes) return true;
   return trigger.match == "any" || trigger.match == event.subject;
 }
@@ -221,8 +221,8 @@ Nanos Events::armed_at(const Expectation& expectation) const {
 // What ends a fault counts from when it was applied. A step of a round is healed only once, so a
 // later step that is slow to start must not miss that.
 bool Events::is_armed(const Expectation& expectation) const {
-  const bool comes_once =
-      expectation.trigger.event == "healed" && !round_of({.id = expectation.owner}).empty();
+  const bool comes_once = expectation.trigger.event == trigger_event::healed &&
+                          !round_of({.id = expectation.owner}).empty();
   if (expectation.edge == Edge::until && !comes_once && !hit_.contains(expectation.owner))
     return false;
   return expectation.trigger.after.empty() || hit_.contains(expectation.trigger.after);

@@ -45,8 +45,8 @@ std::string failure_of(const Step& step) {
 }
 
 bool aims_at_leader(const FaultRecord& plan) {
-  return !parse_hit_target(plan.target) && (plan.target.find("leader") != std::string::npos ||
-                                            plan.target.find("follower") != std::string::npos);
+  const TargetParts target(plan.target);
+  return target.has("leader") || target.has("follower");
 }
 
 // Until when inject() may take. What needs a leader waits for one, rather than being lost; nor is a
@@ -173,7 +173,7 @@ Order FaultExecutor::order_of(std::size_t index, const FaultRecord& plan) const 
   Order order{
       .id = plan.id, .kind = plan.kind, .target = target_at(plan.target, entry(index).node)};
   // Who was just elected is hit before all others know of it.
-  const std::string elected = plan.on.event == "leader" ? entry(index).node : "";
+  const std::string elected = plan.on.event == trigger_event::leader ? entry(index).node : "";
   if (plan.target == "leader" && is_target(entry(index).fault->targets(), elected, {}))
     order.target = elected;
   const auto target = parse_hit_target(plan.target);
@@ -243,7 +243,7 @@ void FaultExecutor::watch(std::size_t index, const std::stop_token& stop) {
       !await_done(fault, stop) && fault.overtime() >= ProgressWait::in_partial_network;
   // What lasts until another fault is healed shares that one's overtime.
   const auto is_awaited = [&] { return !events_.await(index, Events::Edge::until, now_(), stop); };
-  if (record(index).until.event == "healed")
+  if (record(index).until.event == trigger_event::healed)
     while (overtime_ > 0 && is_awaited() && sleep_until(now_() + look_every, stop)) {}
   look(true);
 }

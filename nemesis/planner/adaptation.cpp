@@ -7,6 +7,7 @@
 #include "nemesis/planner/snapshot_absence.h"
 #include "nemesis/planner/tuning.h"
 #include "nemesis/schedule/rounds.h"
+#include "nemesis/targets.h"
 
 namespace clew {
 namespace {
@@ -40,7 +41,7 @@ void vary(std::vector<FaultRecord>& steps, const ScenarioTraits& traits, bool ag
     }
     // Which fsync is the critical one differs from system to system. A kill keeps what was
     // written, so it tries the last one first.
-    if (step.on.event == "fsync" && step.on.count > 1 &&
+    if (step.on.event == trigger_event::fsync && step.on.count > 1 &&
         (again || effects_of(step).loses_unsynced_writes))
       step.on.count = static_cast<int>(rng.between(1, step.on.count));
     if (again && rng.chance(planning::varied_share)) step.fault = lossy_form(step.fault);
@@ -54,13 +55,14 @@ void vary(std::vector<FaultRecord>& steps, const ScenarioTraits& traits, bool ag
   if (again && run.nodes >= with_one_more_spare && effects_of(first).only_cuts_links &&
       (first.target == "leader" || first.target == "follower<->others") &&
       rng.chance(planning::varied_share))
-    first.target = first.target.substr(0, first.target.find('<')) + "+follower<->others";
+    first.target = TargetParts(first.target).from[0] + "+follower<->others";
 }
 
 // Of fewer than five nodes, those outside a pair can elect nobody.
 void keep_cut_side_a_minority(std::vector<FaultRecord>& steps, std::size_t nodes) {
   const auto awaits_others = [&](const FaultRecord& step) {
-    return step.on.event == "leader" || step.until.node == "not-hit:" + steps.front().id;
+    return step.on.event == trigger_event::leader ||
+           step.until.node == "not-hit:" + steps.front().id;
   };
   if (nodes < 5 && steps.front().target == "leader+follower<->others" &&
       std::ranges::any_of(steps, awaits_others))
@@ -73,7 +75,7 @@ void wait_only_for_the_observable(std::vector<FaultRecord>& steps, bool is_first
   if (!run.is_observable("snapshot-transfer"))
     std::erase_if(steps, [](const auto& step) { return step.on.match == "snapshot-transfer"; });
   for (FaultRecord& step : steps)
-    if (step.on.event == "reached" && !run.is_observable(step.on.match) &&
+    if (step.on.event == trigger_event::reached && !run.is_observable(step.on.match) &&
         (step.on.match != "snapshot-taken" || !is_first))  // The disk may show that.
       step.on = {.event = "healed", .match = step.on.after, .delay = planning::blind_delay};
 }

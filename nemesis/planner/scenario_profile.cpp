@@ -4,6 +4,7 @@
 #include "nemesis/planner/tuning.h"
 #include "nemesis/schedule/optional_steps.h"
 #include "nemesis/schedule/scenarios.h"
+#include "nemesis/targets.h"
 
 namespace clew {
 
@@ -12,7 +13,7 @@ double ScenarioProfile::length_in_elections() const {
 }
 
 std::string system_trigger(const FaultRecord& step) {
-  return step.on.event == "reached" || step.on.event == "fsync"
+  return step.on.event == trigger_event::reached || step.on.event == trigger_event::fsync
              ? step.on.event + " " + step.on.match
              : "";
 }
@@ -21,7 +22,7 @@ ScenarioProfile scenario_profile(const std::string& name) {
   ScenarioProfile profile;
   for (const FaultRecord& step : scenario_at(name, name, {})) {
     const FaultEffects effects = effects_of(step);
-    const bool hits_leader = step.target.starts_with("leader") || step.target == "all";
+    const bool hits_leader = TargetParts(step.target).from[0] == "leader" || step.target == "all";
     const bool disrupts = !effects.clients_only && !effects.floods && !effects.compacts;
     const Nanos lasts = step.on.event.empty() ? step.planned_heal - step.planned : step.lasts;
     profile.faults.insert(step.fault + ":" + step.kind);

@@ -12,7 +12,8 @@ void bypass(Trigger& trigger, const FaultRecord& omitted) {
   if (trigger.after == omitted.id)
     trigger.after = omitted.on.after.empty() ? omitted.on.match : omitted.on.after;
   if (trigger.match != omitted.id) return;
-  const Nanos delay = trigger.delay + (trigger.event == "healed" ? omitted.lasts : Nanos{0});
+  const Nanos delay =
+      trigger.delay + (trigger.event == trigger_event::healed ? omitted.lasts : Nanos{0});
   trigger = omitted.on;
   trigger.delay += delay;
 }

@@ -54,10 +54,10 @@ void check_trigger(const Trigger& trigger, const std::vector<FaultRecord>& sched
   if (trigger.event.empty()) return;
   if (!contains(trigger_events(), trigger.event))
     throw UsageError(unknown_name("event", trigger.event, trigger_events()));
-  if (trigger.event == "applied" || trigger.event == "healed") need_id(trigger.match, schedule);
-  if (trigger.event == "reached" && !contains(situation_events(), trigger.match))
+  if (trigger.names_fault()) need_id(trigger.match, schedule);
+  if (trigger.event == trigger_event::reached && !contains(situation_events(), trigger.match))
     throw UsageError(unknown_name("situation", trigger.match, situation_events()));
-  if (trigger.event == "send" && !contains(message_kinds(), trigger.match))
+  if (trigger.event == trigger_event::send && !contains(message_kinds(), trigger.match))
     throw UsageError(unknown_name("message", trigger.match, message_kinds()));
   if (!trigger.after.empty()) need_id(trigger.after, schedule);
   if (!trigger.node.empty() && !names_hit(trigger.node, schedule) &&
@@ -137,7 +137,7 @@ std::string why_impossible(const FaultRecord& entry, const Cluster& cluster, con
 }
 
 bool needs_lossy_disks(const FaultRecord& entry) {
-  return entry.on.event == "fsync" || entry.until.event == "fsync" ||
+  return entry.on.event == trigger_event::fsync || entry.until.event == trigger_event::fsync ||
          has_need(entry, Need::lossy_disks);
 }
 
@@ -178,7 +178,7 @@ const std::vector<std::string>& message_kinds() {
 }
 
 bool waits_for_message(const FaultRecord& entry) {
-  return entry.on.event == "send" || entry.until.event == "send";
+  return entry.on.event == trigger_event::send || entry.until.event == trigger_event::send;
 }
 
 std::string target_at(const std::string& target, const std::string& node) {
@@ -188,20 +188,21 @@ std::string target_at(const std::string& target, const std::string& node) {
 std::string sentence_of(const Trigger& trigger) {
   const std::string which = trigger.count == 1 ? "" : ordinal(trigger.count) + " ";
   std::string text;
-  if (trigger.event == "ack")
+  if (trigger.event == trigger_event::ack)
     text =
         "the " + which + "acknowledged " + (trigger.match == "any" ? "operation" : trigger.match);
-  if (trigger.event == "fsync")
+  if (trigger.event == trigger_event::fsync)
     text =
         "the " + which +
         (trigger.match == "rare" ? "rare fsync" : "fsync of a file like '" + trigger.match + "'");
-  if (trigger.event == "log") text = "the " + which + "log line like '" + trigger.match + "'";
-  if (trigger.event == "send")
+  if (trigger.event == trigger_event::log)
+    text = "the " + which + "log line like '" + trigger.match + "'";
+  if (trigger.event == trigger_event::send)
     text = "the " + which + (trigger.match == "any" ? "write" : trigger.match) + " to a peer";
-  if (trigger.event == "leader") text = "the " + which + "new leader";
-  if (trigger.event == "reached") text = "the " + which + "situation " + trigger.match;
-  if (trigger.event == "applied") text = trigger.match + " being applied";
-  if (trigger.event == "healed") text = trigger.match + " being healed";
+  if (trigger.event == trigger_event::leader) text = "the " + which + "new leader";
+  if (trigger.event == trigger_event::reached) text = "the " + which + "situation " + trigger.match;
+  if (trigger.event == trigger_event::applied) text = trigger.match + " being applied";
+  if (trigger.event == trigger_event::healed) text = trigger.match + " being healed";
   if (const auto hit = parse_hit_target(trigger.node)) {
     text += " at a node that " + hit->id + (hit->others ? " did not hit" : " hit");
   } else if (!trigger.node.empty()) {

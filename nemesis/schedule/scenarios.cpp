@@ -55,8 +55,7 @@ void put_behind(const std::string& round, std::string& where) {
 }
 
 void put_behind(const std::string& round, Trigger& trigger) {
-  if (trigger.event == "applied" || trigger.event == "healed")
-    trigger.match = round + "/" + trigger.match;
+  if (trigger.names_fault()) trigger.match = round + "/" + trigger.match;
   if (!trigger.after.empty()) trigger.after = round + "/" + trigger.after;
   put_behind(round, trigger.node);
 }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "harness/util/exit_codes.h"
 #include "reports/results/main_gaps.h"
 #include "reports/results/story.h"
 #include "reports/results/tolerated.h"
@@ -44,30 +45,31 @@ bool Exploration::has_abnormal_run() const {
 // A pass needs a verdict from most runs: the others may have failed unseen. And one run in which
 // a server hung or died for an unclear reason may be the only sign of a rare bug.
 int Exploration::exit_code() const {
-  if (failed > 0 || !findings.empty()) return 1;
+  if (failed > 0 || !findings.empty()) return exit_violation;
   if (interrupt != 0) return interrupt;
-  if (std::ranges::count(troubles, 255, &ExploredTrouble::exit_code) > 0) return 255;
-  if (!missing.empty()) return 4;
-  return is_finished && passed > inconclusive && !has_abnormal_run() ? 0 : 2;
+  if (std::ranges::count(troubles, exit_internal, &ExploredTrouble::exit_code) > 0)
+    return exit_internal;
+  if (!missing.empty()) return exit_environment;
+  return is_finished && passed > inconclusive && !has_abnormal_run() ? exit_valid : exit_unknown;
 }
 
 Headline exploration_headline(const Exploration& exploration) {
   const std::size_t count = exploration.findings.size();
   switch (exploration.exit_code()) {
-    case 0:
+    case exit_valid:
       return {Standing::pass, std::string("NO FINDING IN ") +
                                   (exploration.passed < fewest_ample_runs ? "ONLY " : "") +
                                   grouped(exploration.passed) +
                                   (exploration.passed == 1 ? " RUN" : " RUNS")};
-    case 1:
+    case exit_violation:
       return {Standing::violation, std::to_string(count) + (count == 1 ? " FINDING" : " FINDINGS")};
-    case 2:
+    case exit_unknown:
       if (exploration.has_overdue_run()) return {Standing::unknown, "A RUN DID NOT END"};
       if (exploration.is_finished && exploration.passed > exploration.inconclusive)
         return {Standing::unknown, "UNDECIDED RUNS"};
       return {Standing::unknown, exploration.is_finished ? "TOO FEW VERDICTS" : "NOT FINISHED"};
-    case 4: return {Standing::error, "SHARDS ARE MISSING"};
-    case 255: return {Standing::error, "INTERNAL ERROR"};
+    case exit_environment: return {Standing::error, "SHARDS ARE MISSING"};
+    case exit_internal: return {Standing::error, "INTERNAL ERROR"};
     default: return {Standing::interrupted, "INTERRUPTED"};
   }
 }

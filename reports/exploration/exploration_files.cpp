@@ -1,5 +1,6 @@
 // A search as JSON and as JUnit's XML.
 
+#include "harness/util/exit_codes.h"
 #include "harness/value.h"
 #include "reports/exploration/exploration.h"
 #include "reports/files/junit_suite.h"
@@ -133,13 +134,13 @@ std::string exploration_junit(const Exploration& it) {
   xml.raw("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n").open("testsuites").raw("\n");
   for (const ExploredFinding& finding : it.findings)
     write_suite(xml, {.name = name + ": " + finding.cause,
-                      .exit_code = 1,
+                      .exit_code = exit_violation,
                       .results = &finding.results,
                       .attachment = finding.folder.empty() ? "" : finding.folder / "report.html"});
   for (const std::string& shard : it.missing)
-    write_suite(
-        xml,
-        {.name = name + ": " + shard.substr(0, shard.find(';')), .exit_code = 4, .trouble = shard});
+    write_suite(xml, {.name = name + ": " + shard.substr(0, shard.find(';')),
+                      .exit_code = exit_environment,
+                      .trouble = shard});
   if (it.findings.empty() && it.missing.empty())
     write_suite(xml, {.name = name,
                       .exit_code = it.exit_code(),
@@ -149,7 +150,7 @@ std::string exploration_junit(const Exploration& it) {
     write_suite(xml, {.name = name + ": tolerated", .tolerated = it.tolerated});
   for (const ExploredTrouble& trouble : it.troubles) {
     const bool is_tolerated = !trouble.is_abnormal && trouble.pattern != ExploredTrouble::overdue &&
-                              trouble.exit_code != 255 && it.passed > it.inconclusive;
+                              trouble.exit_code != exit_internal && it.passed > it.inconclusive;
     write_suite(xml, {.name = name + ", no verdict: " + trouble.pattern,
                       .exit_code = trouble.exit_code,
                       .trouble = counted(trouble.runs, "run") + ": " + trouble.text + "\n" +

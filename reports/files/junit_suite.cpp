@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "harness/util/exit_codes.h"
 #include "reports/reporter.h"
 #include "reports/results/fingerprint.h"
 #include "reports/results/gates.h"
@@ -60,10 +61,9 @@ Ending ending_of(const JunitRun& run) {
   const std::string broken = "exit-" + std::to_string(run.exit_code);
   if (run.results == nullptr) return {.type = broken, .message = run.trouble};
   const Results& results = *run.results;
-  if (run.exit_code == 1) return violation(results);
-  if (run.exit_code == 3) return failed_gate(results);
-  if (run.exit_code == 130 || run.exit_code == 143)
-    return {.type = "interrupted", .message = results.sentence};
+  if (run.exit_code == exit_violation) return violation(results);
+  if (run.exit_code == exit_gate_failed) return failed_gate(results);
+  if (is_interrupt(run.exit_code)) return {.type = "interrupted", .message = results.sentence};
   // What was judged is well, and something else went wrong.
   if (results.outcome == Outcome::valid)
     return {.type = broken, .message = run.trouble.empty() ? results.sentence : run.trouble};

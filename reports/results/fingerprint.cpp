@@ -7,6 +7,7 @@
 #include "checkers/oracles/oracle.h"
 #include "harness/fault_effects.h"
 #include "harness/records/diagnoses.h"
+#include "harness/util/exit_codes.h"
 #include "reports/results/causes.h"
 #include "reports/results/gates.h"
 #include "reports/results/story.h"
@@ -187,8 +188,7 @@ std::vector<Violation> violations(const Results& results) {
 std::vector<std::string> fingerprints(const Results& results) {
   Collector collector(results);
   // A violation or a signal often cuts the run short: that is no failure of its own.
-  const bool cut_short =
-      is_violated(results) || results.exit_code == 130 || results.exit_code == 143;
+  const bool cut_short = is_violated(results) || is_interrupt(results.exit_code);
   bool passed_over = false;
   for (const Verdict& verdict : results.verdicts) {
     const Outcome outcome = counted_outcome(results, verdict);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "checkers/oracles/oracle.h"
+#include "harness/util/exit_codes.h"
 #include "reports/results/waivers.h"
 
 namespace clew {
@@ -11,14 +12,14 @@ namespace {
 Standing standing(const Results* results, int exit_code) {
   // A violation is never masked, whatever went wrong afterwards.
   if (results != nullptr && results->outcome == Outcome::invalid &&
-      (exit_code == 1 || !is_waived(*results)))
+      (exit_code == exit_violation || !is_waived(*results)))
     return Standing::violation;
   switch (exit_code) {
-    case 0: return results != nullptr ? Standing::pass : Standing::error;
-    case 2: return Standing::unknown;
-    case 3: return Standing::gate_failed;
-    case 130:
-    case 143: return Standing::interrupted;
+    case exit_valid: return results != nullptr ? Standing::pass : Standing::error;
+    case exit_unknown: return Standing::unknown;
+    case exit_gate_failed: return Standing::gate_failed;
+    case exit_sigint:
+    case exit_sigterm: return Standing::interrupted;
     default: return Standing::error;
   }
 }

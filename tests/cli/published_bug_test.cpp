@@ -48,14 +48,15 @@ std::string refusal_of_bug(const std::string& text) {
 TEST(PublishedBug, TheCureReplacesOptionsOfTheSameName) {
   const PublishedBug bug = parse_bug(std::string(one_node_bug), "bugs/etcd-1.toml");
   EXPECT_EQ(bug.name, "etcd-1");
-  EXPECT_EQ(join(test_words(bug, true, "bugs/etcd-1.toml"), " "),
+  EXPECT_EQ(join(command_for(bug, true, "bugs/etcd-1.toml").arguments({"test"}), " "),
             "test etcd --nodes=1 --rate=200 --node-arg=--quota-backend-bytes=90000000 "
             "--time-limit=1 --nemesis=none");
 }
 
 TEST(PublishedBug, ADescriptionLiesBesideTheFileWhichIsTheSchedule) {
   const std::string text = changed_bug("\"etcd\"", "\"my.toml@2\"") + std::string(erase_fault);
-  const auto words = test_words(parse_bug(text, "bugs/my-1.toml"), false, "bugs/my-1.toml");
+  const auto words =
+      command_for(parse_bug(text, "bugs/my-1.toml"), false, "bugs/my-1.toml").arguments({"test"});
   EXPECT_EQ(words.at(1), "bugs/my.toml@2");
   EXPECT_EQ(words.back(), "--schedule=bugs/my-1.toml");
 }
@@ -106,7 +107,8 @@ TEST(PublishedBug, EachOfTheCollectionIsARunThatClewAccepts) {
     EXPECT_NE(bug.affected.system.find('@'), std::string::npos) << bug.name << " pins no version";
     for (const bool fixed : {false, true}) {
       if (fixed && bug.cure_text().empty()) continue;
-      std::vector<std::string> words = test_words(bug, fixed, unpack_bug(bug.name, folder.path()));
+      std::vector<std::string> words =
+          command_for(bug, fixed, unpack_bug(bug.name, folder.path())).arguments({"test"});
       words.emplace_back("--dry-run");
       const CommandResult result = testing::clew(words, folder.path());
       constexpr int machine_lacks_something = 4;  // Such as FUSE or Java.

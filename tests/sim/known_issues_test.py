@@ -39,6 +39,18 @@ class OneBug(Case):
         return "\n".join(lines) + "\n"
 
 
+class Names(OneBug):
+    def test_a_file_may_be_named_after_a_command(self):
+        (self.home / "test.toml").write_text(SYSTEM)
+        self.clew("test", "test.toml", "--cluster=sim", "--nemesis=none", "--time-limit=1")
+        self.assertIn("trace: identical", self.clew("replay", "latest", "--system", "test.toml"))
+
+    def test_an_option_may_begin_with_one_of_clew(self):
+        (self.home / "my.toml").write_text(SYSTEM.replace("mode", "cluster-name"))
+        said = self.clew("explore", "my.toml", "--cluster-name", "abort", "--nemesis=kill", "--fail-fast", "--minimize-for=0", "--jobs=1", code=1)
+        self.assertIn("A SERVER CRASHED", said)
+
+
 class Waivers(OneBug):
     def covers_only(self, mode, *others):
         self.assertIn("KNOWN ISSUES ONLY", self.play(mode, seed=2, code=0))

@@ -16,6 +16,7 @@
 #include "harness/error.h"
 #include "harness/io/atomic_file.h"
 #include "harness/io/regular_file.h"
+#include "harness/util/exit_codes.h"
 #include "harness/util/program_name.h"
 #include "harness/util/text.h"
 #include "harness/value.h"
@@ -39,7 +40,7 @@ std::string shard_folder(const std::string& shard) {
   return shard.empty() ? "1-of-1" : shard.substr(0, slash) + "-of-" + shard.substr(slash + 1);
 }
 
-bool is_interrupted(const BatchRun& run) { return run.exit_code == 130 || run.exit_code == 143; }
+bool is_interrupted(const BatchRun& run) { return is_interrupt(run.exit_code); }
 
 // The runs that batch.jsonl tells of. A line that was cut short is as if it were not there.
 std::vector<BatchRun> runs_in(const fs::path& folder, const fs::path& store) {

@@ -1,7 +1,9 @@
 #include "harness/campaigns/bugs/bug_writer.h"
 
 #include "harness/campaigns/bugs/published_bug.h"
+#include "harness/cli/options/masked_options.h"
 #include "harness/cli/options/test_arguments.h"
+#include "harness/cli/shell.h"
 #include "harness/util/text.h"
 #include "nemesis/schedule/schedule_file.h"
 #include "reports/results/causes.h"
@@ -37,11 +39,8 @@ std::set<std::string> symptoms_of(const Results& results) {
 
 std::string bug_file_text(const TestArguments& test, const RunPlan& plan, const Results& example,
                           const RecordedRate& rate) {
-  std::vector<std::string> options = plan_command("clew", test, plan, "-");
-  std::erase_if(options, [](const std::string& word) {
-    return !word.starts_with("--") || word.starts_with("--seed=") ||
-           word.starts_with("--schedule=");
-  });
+  const auto stored = command_for(test, plan, "-").erase({"seed", "schedule"}).stored_options();
+  const auto options = OptionMasker(shell_command(stored)).words(stored, test);
   std::filesystem::path system = test.asked_system();
   if (system.is_absolute()) system = system.filename();
   std::string text =

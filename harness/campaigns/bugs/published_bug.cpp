@@ -19,8 +19,6 @@
 namespace clew {
 namespace {
 
-std::string option_name(const std::string& word) { return word.substr(0, word.find('=')); }
-
 bool is_version_range(const std::string& range) {
   const std::vector<std::string> bounds = split_by(range, "..");
   const auto is_number = [](const std::string& part) {
@@ -83,7 +81,7 @@ class BugTable {
   PublishedBug::Setup setup() const {
     PublishedBug::Setup setup{.system = text("system"), .options = texts("options")};
     for (const std::string& word : setup.options)
-      if (!word.starts_with("--") || option_name(word).find(' ') != std::string::npos)
+      if (!word.starts_with("--") || word.find(' ') < word.find('='))
         fail(*table_->get("options"), "write '" + word + "' as \"--name=value\"");
     return setup;
   }
@@ -134,7 +132,7 @@ toml::table parse_bug_toml(const std::string& text, const std::string& file) try
 // The same however the file is laid out. Files record it, so it must not change.
 std::string plan_hash(std::vector<std::string> options, const toml::node* faults) {
   constexpr std::size_t digits = 12;
-  replace_option(options, "--bin", "");
+  options = RunCommand("", options).erase({"bin"}).stored_options();
   std::ranges::sort(options);
   std::ostringstream text;
   text << join(options, " ");
@@ -162,12 +160,11 @@ std::string located_system(const std::string& system, const std::filesystem::pat
 }  // namespace
 
 PublishedBug::Setup PublishedBug::fixed() const {
-  Setup setup{.system = cure.system.empty() ? affected.system : cure.system};
-  for (const std::string& word : affected.options)
-    if (std::ranges::count(cure.options, option_name(word), option_name) == 0)
-      setup.options.push_back(word);
-  setup.options.insert(setup.options.end(), cure.options.begin(), cure.options.end());
-  return setup;
+  RunCommand command("", affected.options);
+  const RunCommand changes("", cure.options);
+  for (const auto& option : changes.options) command.erase({option.name});
+  return {cure.system.empty() ? affected.system : cure.system,
+          command.add(changes).stored_options()};
 }
 
 std::string PublishedBug::why_rate_is_void(bool is_simulated) const {
@@ -237,22 +234,11 @@ bool is_bug_file(const std::filesystem::path& file) {
   return parse_bug_toml(bug_text_of(file), file.string()).contains("bug");
 }
 
-void replace_option(std::vector<std::string>& words, const std::string& name,
-                    const std::string& value) {
-  std::erase_if(words, [&](const std::string& word) { return option_name(word) == name; });
-  if (!value.empty()) words.push_back(name + "=" + value);
-}
-
-std::vector<std::string> test_words(const PublishedBug& bug, bool fixed,
-                                    const std::filesystem::path& file) {
+RunCommand command_for(const PublishedBug& bug, bool fixed, const std::filesystem::path& file) {
   const PublishedBug::Setup setup = fixed ? bug.fixed() : bug.affected;
-  std::vector<std::string> words{"test", located_system(setup.system, file)};
-  words.insert(words.end(), setup.options.begin(), setup.options.end());
-  if (bug.has_faults)
-    words.push_back("--schedule=" + file.string());
-  else if (std::ranges::count(setup.options, "--nemesis", option_name) == 0)
-    words.emplace_back("--nemesis=none");
-  return words;
+  RunCommand command(located_system(setup.system, file), setup.options);
+  if (bug.has_faults) return command.set("schedule", file);
+  return command.find("nemesis") == nullptr ? command.set("nemesis", "none") : command;
 }
 
 }  // namespace clew

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "harness/campaigns/bugs/recorded_rate.h"
+#include "harness/cli/options/run_command.h"
 #include "reports/results/results.h"
 
 namespace clew {
@@ -43,13 +44,8 @@ PublishedBug parse_bug(const std::string& text, const std::filesystem::path& fil
 PublishedBug read_bug(const std::filesystem::path& file);
 bool is_bug_file(const std::filesystem::path& file);  // Throws UsageError if it is not TOML.
 
-// The words after `clew`. A description of the system is looked for beside `file`, in the folder
+// A description of the system is looked for beside `file`, in the folder
 // above, and in the current one.
-std::vector<std::string> test_words(const PublishedBug& bug, bool fixed,
-                                    const std::filesystem::path& file);
-
-// Replaces the option `name`, such as "--bin", among `words`. An empty `value` only removes it.
-void replace_option(std::vector<std::string>& words, const std::string& name,
-                    const std::string& value);
+RunCommand command_for(const PublishedBug& bug, bool fixed, const std::filesystem::path& file);
 
 }  // namespace clew

@@ -3,6 +3,7 @@
 #include <set>
 
 #include "harness/error.h"
+#include "harness/util/exit_codes.h"
 #include "harness/util/text.h"
 #include "reports/files/junit_suite.h"
 #include "reports/wording.h"
@@ -36,7 +37,7 @@ std::string regression_junit(const std::vector<RegressionTest>& tests) {
   xml.raw("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n").open("testsuites").raw("\n");
   for (const RegressionTest& test : tests) {
     JunitRun run{.name = plain(test.bug.name), .exit_code = test.exit_code, .trouble = test.result};
-    if (test.exit_code == 1) {
+    if (test.exit_code == exit_violation) {
       const Verification::FailedRun& failure = test.verification.value().failure.value();
       run.results = &failure.results;
       if (!failure.folder.empty()) run.attachment = failure.folder / "report.html";

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "harness/util/exit_codes.h"
 #include "reports/wording.h"
 
 namespace clew {
@@ -44,7 +45,7 @@ void Verification::see(std::uint64_t seed, const ChildRun& run, bool shows_bug) 
       doubt("the run with " + which + " did not end; a server may be in an endless loop");
     if (run.outcome == ChildOutcome::failed) doubt("the run with " + which + " lost its results");
     if (run.outcome == ChildOutcome::not_started && passed == 0)
-      error_code = run.exit_code.value_or(4);
+      error_code = run.exit_code.value_or(exit_environment);
   }
 }
 
@@ -54,7 +55,7 @@ std::optional<Nanos> Verification::time_needed() const {
 }
 
 std::string Verification::obstacle() const {
-  if (error_code == 130 || error_code == 143) return "interrupted after " + progress();
+  if (is_interrupt(error_code)) return "interrupted after " + progress();
   if (error_code != 0 || has_too_many_unknown())
     return counted(unknown, "run") + " had no verdict; " + last_unknown_;
   if (!doubt_.empty()) return doubt_;

@@ -13,6 +13,7 @@
 #include "harness/cli/test_runs.h"
 #include "harness/io/atomic_file.h"
 #include "harness/systems/described/described_system.h"
+#include "harness/util/exit_codes.h"
 #include "nemesis/schedule/schedule_file.h"
 #include "nemesis/schedule/varied_triggers.h"
 
@@ -37,18 +38,18 @@ class FixRuns {
     while (out_.wants_run(0) && Clock::now() < end_) {
       const std::uint64_t seed = next_seed();
       const ChildRun run = stored_run(seed);
-      if (run.exit_code == 130 || run.exit_code == 143) out_.error_code = *run.exit_code;
+      if (is_interrupt(run.exit_code.value_or(exit_valid))) out_.error_code = *run.exit_code;
       see(seed, run);
     }
   }
 
   void simulate(const TestArguments& test, unsigned jobs) {
     const CampaignScratch scratch;
-    trial_words_.assign(check_.words.begin() + 2, check_.words.end());
+    trial_system_ = check_.command.system;
     if (is_described(test.system)) {  // A replay has only the description that its run kept.
       const auto copy = scratch.path() / std::filesystem::path(test.system).filename();
       write_file_atomically(copy, description_to_keep(test.system));
-      trial_words_.front() = copy.string() + (test.versions ? "@" + *test.versions : "");
+      trial_system_ = copy.string() + (test.versions ? "@" + *test.versions : "");
     }
     sigset_t signals{};
     pthread_sigmask(SIG_BLOCK, nullptr, &signals);
@@ -74,9 +75,9 @@ class FixRuns {
     return seed;
   }
 
-  void add_options_of(std::uint64_t seed, std::vector<std::string>& words) const {
-    words.push_back("--seed=" + std::to_string(seed));
-    if (varied_seeds_.contains(seed)) words.emplace_back("--vary-triggers");
+  RunCommand command_with(std::uint64_t seed, const std::string& system) const {
+    RunCommand command = RunCommand(system).add(check_.command).set("seed", std::to_string(seed));
+    return varied_seeds_.contains(seed) ? command.set("vary-triggers") : command;
   }
 
   void see(std::uint64_t seed, const ChildRun& run) {
@@ -88,8 +89,7 @@ class FixRuns {
     if (!out_.wants_run(under_way_) || stop_.stop_requested() || Clock::now() >= end_) return false;
     const std::uint64_t seed = next_seed();
     ChildCommand command = simulation_limits(end_);
-    command.words = trial_words_;
-    add_options_of(seed, command.words);
+    command.words = command_with(seed, trial_system_).arguments();
     ++under_way_;
     lock.unlock();
     ChildRun run = launch_trial(command, CampaignScratch().path(), stop_.get_token());
@@ -102,8 +102,8 @@ class FixRuns {
   }
 
   ChildRun stored_run(std::uint64_t seed) const {
-    std::vector<std::string> words = check_.words;
-    add_options_of(seed, words);
+    const auto words =
+        command_with(seed, check_.command.system).arguments({check_.program, "test"});
     TestArguments test = parse_test(words);
     test.store = check_.store;
     const FinishedRun run = run_tests(test, voice_, words).front();
@@ -123,7 +123,7 @@ class FixRuns {
   Deadline next_line_ = start_;
   TrialWorkers workers_;
   std::stop_source stop_;
-  std::vector<std::string> trial_words_{};
+  std::string trial_system_{};
   std::uint64_t begun_ = 0, under_way_ = 0;
   bool adds_varied_runs_ = false;
   std::set<std::uint64_t> varied_seeds_{};
@@ -142,7 +142,7 @@ Nanos VerifyOptions::budget() const { return need_duration("--budget", budget_te
 void verify_fix(const FixCheck& check, const VerifyOptions& options, const Voice& voice,
                 Verification& verification) {
   if (verification.wants_run(0)) {
-    const TestArguments test = parse_test(check.words);
+    const TestArguments test = check.command.parse();
     (void)prepared_system(test, voice);  // So a download takes none of the budget.
     FixRuns runs(check, voice, verification, options.budget());
     const PublishedBug bug = read_bug(check.bug_file);

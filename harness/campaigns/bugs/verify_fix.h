@@ -8,6 +8,7 @@
 
 #include "harness/campaigns/bugs/verification.h"
 #include "harness/cli/options/option_set.h"
+#include "harness/cli/options/run_command.h"
 
 namespace clew {
 
@@ -22,7 +23,8 @@ struct VerifyOptions {
 
 struct FixCheck {
   std::filesystem::path bug_file{};
-  std::vector<std::string> words{};  // The command `clew test` of that file, without a seed.
+  std::string program{};  // As printed commands name clew.
+  RunCommand command;     // Of that file.
   std::function<bool(const Results&)> shows_bug{};
   std::uint64_t seed = 0;
   std::string store{};

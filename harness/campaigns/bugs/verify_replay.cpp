@@ -14,15 +14,14 @@ std::optional<Verification> verify_replay(const InexactReplay& run, const Verify
   if (!bug.recorded.is_known()) return std::nullopt;
 
   FixCheck check{.bug_file = file,
-                 .words = test_words(bug, false, file),
+                 .program = program_word(run.info.argv),
+                 .command = command_for(bug, false, file).erase({"bin"}),
                  .shows_bug = [&](const Results& it) { return fail_alike(run.recorded, it); },
                  .seed = run.info.seed,
                  .store = run.test.store};
-  check.words.at(1) = run.test.asked_system();
-  check.words.insert(check.words.begin(), program_word(run.info.argv));
-  replace_option(check.words, "--bin", "");
-  for (const std::string& word : run.test.given)
-    if (word.starts_with("--bin=")) check.words.push_back(word);
+  const RunCommand replayed(run.test);
+  check.command.system = replayed.system;
+  if (const auto* bin = replayed.find("bin")) check.command.options.push_back(*bin);
 
   Verification verification(bug.recorded, 1);
   if (run.has_same_servers)

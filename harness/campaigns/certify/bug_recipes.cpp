@@ -14,16 +14,8 @@
 namespace clew {
 namespace {
 
-std::string flag_of(const std::string& word) { return word.substr(0, word.find('=')); }
-
-// Null if `words` do not have that option.
-const std::string* word_for(const std::string& flag, const std::vector<std::string>& words) {
-  const auto found = std::ranges::find(words, flag, flag_of);
-  return found == words.end() ? nullptr : &*found;
-}
-
-const OptionRow* row_for(const std::string& flag, const TestArguments& test) {
-  const auto found = std::ranges::find(test.rows, flag.substr(2), &OptionRow::name);
+const OptionRow* row_for(const std::string& name, const TestArguments& test) {
+  const auto found = std::ranges::find(test.rows, name, &OptionRow::name);
   return found == test.rows.end() ? nullptr : &*found;
 }
 
@@ -40,15 +32,14 @@ std::vector<std::string> versions_in(const std::string& text) {
 
 // A bug that a setting cures is held only against a system with the affected setting.
 bool has_affected_settings(const PublishedBug& bug, const TestArguments& test) {
-  return !bug.cure.system.empty() ||
-         std::ranges::all_of(bug.cure.options, [&](const std::string& cure) {
-           const std::string flag = flag_of(cure);
-           const std::string* affected = word_for(flag, bug.affected.options);
-           if (affected == nullptr) return !contains(test.given, cure);
-           const OptionRow* row = row_for(flag, test);
-           return contains(test.given, *affected) || (row != nullptr && row->values.empty() &&
-                                                      flag + "=" + row->fallback == *affected);
-         });
+  const RunCommand given(test), affected("", bug.affected.options), cures("", bug.cure.options);
+  return !bug.cure.system.empty() || std::ranges::all_of(cures.options, [&](const auto& cure) {
+    const auto* setting = affected.find(cure.name);
+    if (setting == nullptr) return std::ranges::count(given.options, cure) == 0;
+    const OptionRow* row = row_for(cure.name, test);
+    return std::ranges::count(given.options, *setting) > 0 ||
+           (row != nullptr && row->values.empty() && row->fallback == setting->value);
+  });
 }
 
 std::vector<std::string> applicable_claims(const PublishedBug& bug,
@@ -75,10 +66,11 @@ std::optional<CampaignBug> bug_for_campaign(const PublishedBug& bug, const TestA
       (is_described(system) || is_shipped(system)) != is_toml_system(test.system) ||
       (!certain && !versions.empty()) || !has_affected_settings(bug, test))
     return std::nullopt;
-  const std::string* workload = word_for("--workload", bug.affected.options);
+  const RunCommand affected("", bug.affected.options);
+  const auto* workload = affected.find("workload");
   std::vector<std::string> claims = applicable_claims(bug, subject);
-  if (claims.empty() || (workload != nullptr &&
-                         !contains(subject.workloads, workload->substr(workload->find('=') + 1)))) {
+  if (claims.empty() ||
+      (workload != nullptr && !contains(subject.workloads, workload->value.value_or("")))) {
     subject.left_out.push_back(
         named_gap("published bug", bug.name, bug.title + "; no claim that applies covers this"));
     return std::nullopt;
@@ -93,37 +85,29 @@ std::optional<CampaignBug> bug_for_campaign(const PublishedBug& bug, const TestA
 
 Recipe recipe_of(const PublishedBug& bug, const TestArguments& test) {
   if (!test.existing.empty()) throw UsageError("clew runs it only on servers that it starts");
-  std::vector<std::string> words{"clew", "test", test.system};
-  words.insert(words.end(), bug.affected.options.begin(), bug.affected.options.end());
-  const TestArguments written = parse_test(words);
+  RunCommand command(test.system, bug.affected.options);
+  const TestArguments written = command.parse();
+  if (!bug.has_faults && command.find("nemesis") == nullptr) command.set("nemesis", "none");
   if (!has_own_nodes(test) && written.nodes.size() != test.nodes.size())
     throw UsageError("it needs a cluster of " + std::to_string(written.nodes.size()));
   Recipe recipe{.name = CampaignBug{.name = bug.name}.recipe(),
-                .options = bug.affected.options,
+                .options = command.erase({"nodes", "time-limit"}).stored_options(),
                 .sizes = {static_cast<int>(written.nodes.size())},
                 .shortest = std::chrono::ceil<std::chrono::seconds>(written.time_limit),
                 .longest = std::chrono::ceil<std::chrono::seconds>(written.time_limit),
                 .weight = 0,
                 .bug = bug.name};
-  std::erase_if(recipe.options, [](const std::string& word) {
-    return flag_of(word) == "--nodes" || flag_of(word) == "--time-limit";
-  });
-  if (bug.has_faults) {
+  if (bug.has_faults)
     recipe.schedule = [name = bug.name](int /*nodes*/) { return published_bug_text(name); };
-  } else if (word_for("--nemesis", recipe.options) == nullptr) {
-    recipe.options.emplace_back("--nemesis=none");
-  }
   return recipe;
 }
 
-std::vector<std::string> options_beside(const Recipe& recipe, const TestArguments& test) {
-  std::vector<std::string> given = test.given;
-  std::erase_if(given, [&](const std::string& word) {
-    const std::string flag = flag_of(word);
-    if (flag == "--nodes" || flag == "--nodes-file") return has_own_nodes(test);
-    const OptionRow* row = row_for(flag, test);
-    return word_for(flag, recipe.options) != nullptr && (row == nullptr || !row->many);
-  });
+RunCommand options_beside(const Recipe& recipe, const TestArguments& test) {
+  RunCommand given(test);
+  if (has_own_nodes(test)) given.erase({"nodes", "nodes-file"});
+  for (const auto& option : RunCommand("", recipe.options).options)
+    if (const OptionRow* row = row_for(option.name, test); row == nullptr || !row->many)
+      given.erase({option.name});
   return given;
 }
 

@@ -6,6 +6,7 @@
 
 #include "harness/campaigns/bugs/published_bug.h"
 #include "harness/campaigns/certify/recipes.h"
+#include "harness/cli/options/run_command.h"
 #include "harness/cli/options/test_arguments.h"
 
 namespace clew {
@@ -22,7 +23,7 @@ std::optional<CampaignBug> bug_for_campaign(const PublishedBug& bug, const TestA
 Recipe recipe_of(const PublishedBug& bug, const TestArguments& test);
 
 // The user's options, without those that the bug's recipe sets.
-std::vector<std::string> options_beside(const Recipe& recipe, const TestArguments& test);
+RunCommand options_beside(const Recipe& recipe, const TestArguments& test);
 
 // Whether clew makes the nodes, so that there can be as many as a bug needs.
 bool has_own_nodes(const TestArguments& test);

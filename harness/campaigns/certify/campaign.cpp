@@ -27,6 +27,7 @@
 #include "harness/io/atomic_file.h"
 #include "harness/io/regular_file.h"
 #include "harness/rng.h"
+#include "harness/util/exit_codes.h"
 #include "harness/util/program_name.h"
 #include "harness/util/text.h"
 #include "reports/wording.h"
@@ -186,7 +187,7 @@ class Campaign {
       } else {
         play(step);
         const JournalRun& run = journal().runs.back();
-        errors = run.exit_code == 4 || run.exit_code >= 254 ? errors + 1 : 0;
+        errors = run.exit_code == exit_environment || run.exit_code >= exit_usage ? errors + 1 : 0;
         if (errors == most_errors_in_a_row)
           throw EnvironmentError(std::to_string(errors) + " runs in a row failed: " + run.trouble);
       }
@@ -216,7 +217,7 @@ class Campaign {
       JournalRun& run = journal().runs.emplace_back(
           JournalRun{.number = static_cast<int>(journal().runs.size()) + 1,
                      .recipe = simulated_recipe,
-                     .exit_code = 1,
+                     .exit_code = exit_violation,
                      .minimized = "by the search, to " + counted(finding.faults, "fault")});
       shard_.runs.emplace_back();
       save();
@@ -251,15 +252,13 @@ class Campaign {
     say("run " + id + ": " + run.recipe + ", " + std::to_string(run.nodes) + " nodes, " +
         format_duration(run.load) + " (" + step.why + "); " + format_duration(left(end_)) +
         " left");
-    std::vector<std::string> words =
-        target_.command(*step.recipe, run.nodes, run.load, folder_ / "schedules");
+    RunCommand command = target_.command(*step.recipe, run.nodes, run.load, folder_ / "schedules");
     if (!step.scenarios.empty())
-      words.push_back("--nemesis=scenario:" + join(step.scenarios, ",scenario:"));
-    words.insert(words.end(), {"--seed=" + std::to_string(run.seed), "--ci=none",
-                               "--store=" + (folder_ / "runs").string(),
-                               "--name=" + fs::path(run.folder()).filename().string()});
+      command.set("nemesis", "scenario:" + join(step.scenarios, ",scenario:"));
+    command.set("seed", std::to_string(run.seed)).set("ci", "none");
+    command.set("store", folder_ / "runs").set("name", fs::path(run.folder()).filename());
     const Deadline start = Clock::now();
-    const ChildRun child = launch_clew({.words = words,
+    const ChildRun child = launch_clew({.words = command.arguments({"test"}),
                                         .latest = folder_ / run.folder() / "latest",
                                         .start_limit = longest_overrun,
                                         .limit = run.load + longest_overrun,
@@ -271,7 +270,7 @@ class Campaign {
       run.trouble = stop_.stop_requested() ? "it was interrupted"
                                            : "it was stopped " + format_duration(child.took) +
                                                  " after its start; the cluster may have hung";
-    } else if (run.exit_code < 0 || run.exit_code > 3) {
+    } else if (run.exit_code < 0 || run.exit_code > exit_gate_failed) {
       run.trouble = child.message;
     }
     settle(start);
@@ -314,9 +313,9 @@ class Campaign {
                      .deadline = hard_end_},
                     stop_);
     if (stop_.stop_requested()) return;
-    run.minimized = child.exit_code == 0   ? parse_json(child.output).find("summary")->as_text()
-                    : child.exit_code == 2 ? "the failure did not come back"
-                                           : "no result: " + child.message;
+    run.minimized = child.exit_code == 0 ? parse_json(child.output).find("summary")->as_text()
+                    : child.exit_code == exit_unknown ? "the failure did not come back"
+                                                      : "no result: " + child.message;
     save();
     say("minimizing run " + id + ": " + run.minimized);
   }

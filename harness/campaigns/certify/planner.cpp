@@ -7,6 +7,7 @@
 #include "harness/campaigns/certify/claims.h"
 #include "harness/campaigns/certify/scenario_evidence.h"
 #include "harness/rng.h"
+#include "harness/util/exit_codes.h"
 #include "harness/util/nearest.h"
 
 namespace clew {
@@ -155,8 +156,8 @@ class CampaignPlanner {
     std::size_t count = 0;
     for (std::size_t i = 0; i < shard_.runs.size(); ++i) {
       const JournalRun& run = shard_.journal.runs[i];
-      if (run.recipe == recipe.name && awaits_repetition(shard_, i) && run.exit_code != 130 &&
-          run.exit_code != 143 && run.took > Nanos{0})
+      if (run.recipe == recipe.name && awaits_repetition(shard_, i) &&
+          !is_interrupt(run.exit_code) && run.took > Nanos{0})
         ++count;
     }
     return count;

@@ -4,6 +4,7 @@
 
 #include "checkers/oracles/oracle.h"
 #include "harness/fault_effects.h"
+#include "harness/util/exit_codes.h"
 #include "harness/util/nearest.h"
 #include "nemesis/networks.h"
 #include "nemesis/schedule/scenarios.h"
@@ -289,7 +290,7 @@ void classify_run(RunSummary& summary, const CampaignJournal& journal, const Jou
     if (!all_valid) return;
     row.detail.clear();
     if (!is_of_bug) count_evidence(summary, results, journal.subject.upgrades);
-  } else if (run.exit_code == 2 && all_valid &&
+  } else if (run.exit_code == exit_unknown && all_valid &&
              (results.vacuous == std::vector<std::string>{"no fault took effect"} ||
               (results.vacuous.size() == 1 && fault_shortfall(results)))) {
     row.status = RunStatus::no_evidence;
@@ -341,7 +342,8 @@ void classify_control(DossierRun& row, const JournalRun& run, const RunFiles& fi
 bool is_control(const std::string& recipe) { return recipe.starts_with("control-"); }
 
 std::string certificate_conflict(const VerifierAnswer& answer, const Results& results) {
-  if (answer.exit_code == 1) return "clew-verify rejects its certificate: " + answer.text;
+  if (answer.exit_code == exit_violation)
+    return "clew-verify rejects its certificate: " + answer.text;
   if (answer.exit_code != 0) return {};
   // The certificate is that of the workload's first checker.
   const Outcome proven = answer.text.starts_with("valid") ? Outcome::valid : Outcome::invalid;
@@ -392,7 +394,7 @@ RunSummary summarize_run(const CampaignJournal& journal, const JournalRun& run,
   }
   if (row.detail.empty() && row.status == RunStatus::no_verdict)
     row.detail = "it ended with exit code " + std::to_string(run.exit_code);
-  if (run.exit_code == 1 && !is_control(run.recipe) && summary.violated.empty() &&
+  if (run.exit_code == exit_violation && !is_control(run.recipe) && summary.violated.empty() &&
       summary.waived.empty()) {
     // Losing its results does not undo a violation, but leaves open which claim it was of.
     damage = "it reported a violation, and " + (damage.empty() ? "its results have none" : damage);

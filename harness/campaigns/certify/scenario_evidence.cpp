@@ -11,14 +11,15 @@
 #include "nemesis/schedule/optional_steps.h"
 #include "nemesis/schedule/recovery_check.h"
 #include "nemesis/schedule/scenarios.h"
+#include "nemesis/targets.h"
 
 namespace clew {
 namespace {
 
 bool provokes_election(const FaultRecord& step, const FaultEffects& effects) {
-  const bool hits_leader = step.target.starts_with("leader") || step.target == "all";
-  return step.on.event == "leader" || step.until.event == "leader" || effects.needs_voter ||
-         (hits_leader && !effects.clients_only && !effects.compacts);
+  const bool hits_leader = TargetParts(step.target).from[0] == "leader" || step.target == "all";
+  return step.on.event == trigger_event::leader || step.until.event == trigger_event::leader ||
+         effects.needs_voter || (hits_leader && !effects.clients_only && !effects.compacts);
 }
 
 bool has_gap(const RunSummary& run, const std::string& code) {

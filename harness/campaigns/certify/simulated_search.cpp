@@ -8,16 +8,14 @@
 
 namespace clew {
 
-SimulatedSearch search_in_simulator(std::vector<std::string> command, Nanos budget,
-                                    std::uint64_t seed, const std::filesystem::path& store,
+SimulatedSearch search_in_simulator(RunCommand command, Nanos budget, std::uint64_t seed,
+                                    const std::filesystem::path& store,
                                     const std::stop_token& stop) {
   namespace fs = std::filesystem;
   constexpr Nanos time_to_store = std::chrono::minutes(2);
-  command.insert(
-      command.end(),
-      {"--budget=" + std::to_string(std::chrono::ceil<std::chrono::seconds>(budget).count()),
-       "--seed=" + std::to_string(seed), "--store=" + fs::absolute(store).string()});
-  const ChildRun child = launch_clew({.words = command,
+  command.set("budget", std::to_string(std::chrono::ceil<std::chrono::seconds>(budget).count()));
+  command.set("seed", std::to_string(seed)).set("store", fs::absolute(store));
+  const ChildRun child = launch_clew({.words = command.arguments({"explore"}),
                                       .deadline = Clock::now() + budget + time_to_store,
                                       .time_to_save = time_to_store},
                                      stop);

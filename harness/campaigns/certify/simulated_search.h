@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/cli/options/run_command.h"
 #include "reports/exploration/exploration.h"
 
 namespace clew {
@@ -15,8 +16,8 @@ struct SimulatedSearch {
 };
 
 // Runs `command`, one of clew explore, with its files in `store`.
-SimulatedSearch search_in_simulator(std::vector<std::string> command, Nanos budget,
-                                    std::uint64_t seed, const std::filesystem::path& store,
+SimulatedSearch search_in_simulator(RunCommand command, Nanos budget, std::uint64_t seed,
+                                    const std::filesystem::path& store,
                                     const std::stop_token& stop);
 
 }  // namespace clew

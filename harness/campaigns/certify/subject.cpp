@@ -158,9 +158,7 @@ CampaignTarget::CampaignTarget(const std::string& system, const std::vector<std:
 
 // Those of a default run that is long enough for all.
 void CampaignTarget::list_scenarios() try {
-  std::vector<std::string> words = command({}, 5, std::chrono::minutes(10), {});
-  words.insert(words.begin(), "clew");
-  const TestArguments test = parse_test(words);
+  const TestArguments test = command({}, 5, std::chrono::minutes(10), {}).parse();
   const auto system = make_system(test);
   add_scenarios(subject_, resolve(test, *system, PlannedCluster(test), 0));
 } catch (const UsageError& e) {
@@ -189,11 +187,9 @@ std::string CampaignTarget::obstacle_to(Recipe& recipe) const {
   const CampaignScratch scratch;
   std::string why;
   std::erase_if(recipe.sizes, [&](int nodes) {
-    std::vector<std::string> words = command(recipe, nodes, recipe.longest, scratch.path());
-    words.insert(words.begin(), "clew");
-    words.push_back("--store=" + scratch.path().string());
+    RunCommand run = command(recipe, nodes, recipe.longest, scratch.path());
     try {
-      check_tests(parse_test(words), 0);
+      check_tests(run.set("store", scratch.path()).parse(), 0);
       return false;
     } catch (const UsageError& e) { why = e.what(); } catch (const EnvironmentError& e) {
       why = e.what();
@@ -224,30 +220,26 @@ void CampaignTarget::keep_possible(std::vector<Recipe> recipes) {
   }
 }
 
-std::vector<std::string> CampaignTarget::command(const Recipe& recipe, int nodes, Nanos load,
-                                                 const fs::path& folder) const {
-  std::vector<std::string> words{"test", recipe.upgrades ? test_.asked_system() : last_version_};
+RunCommand CampaignTarget::command(const Recipe& recipe, int nodes, Nanos load,
+                                   const fs::path& folder) const {
   const bool is_bug = !recipe.bug.empty();
-  const std::vector<std::string> given = is_bug ? options_beside(recipe, test_) : test_.given;
-  words.insert(words.end(), given.begin(), given.end());
-  words.insert(words.end(), recipe.options.begin(), recipe.options.end());
-  if (!fixed_nodes_ || (is_bug && has_own_nodes(test_)))
-    words.push_back("--nodes=" + std::to_string(nodes));
-  if (expects_promised_ && !is_bug) words.emplace_back("--expect=promised");
-  words.push_back("--time-limit=" + std::to_string(load / std::chrono::seconds(1)));
+  RunCommand run(recipe.upgrades ? test_.asked_system() : last_version_);
+  run.add(is_bug ? options_beside(recipe, test_) : RunCommand(test_))
+      .add(RunCommand("", recipe.options));
+  if (!fixed_nodes_ || (is_bug && has_own_nodes(test_))) run.set("nodes", std::to_string(nodes));
+  if (expects_promised_ && !is_bug) run.set("expect", "promised");
+  run.set("time-limit", std::to_string(load / std::chrono::seconds(1)));
   if (recipe.schedule) {
     const fs::path file = folder / (recipe.name + "-" + std::to_string(nodes) + ".toml");
     write_file_atomically(file, recipe.schedule(nodes));
-    words.push_back("--schedule=" + file.string());
+    run.set("schedule", file);
   }
-  return words;
+  return run;
 }
 
-std::vector<std::string> CampaignTarget::search_command() const {
-  std::vector<std::string> words{"explore", last_version_};
-  words.insert(words.end(), test_.given.begin(), test_.given.end());
-  if (expects_promised_) words.emplace_back("--expect=promised");
-  return words;
+RunCommand CampaignTarget::search_command() const {
+  RunCommand search(last_version_, test_.given);
+  return expects_promised_ ? search.set("expect", "promised") : search;
 }
 
 void CampaignTarget::prepare(bool quiet) {

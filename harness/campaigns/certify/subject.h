@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "harness/campaigns/certify/recipes.h"
+#include "harness/cli/options/run_command.h"
 #include "harness/cli/options/test_arguments.h"
 
 namespace clew {
@@ -25,9 +26,9 @@ class CampaignTarget {
   const std::vector<Recipe>& recipes() const { return recipes_; }
 
   // "test", the system and its options. A schedule is written into `folder`.
-  std::vector<std::string> command(const Recipe& recipe, int nodes, Nanos load,
-                                   const std::filesystem::path& folder) const;
-  std::vector<std::string> search_command() const;  // Of clew explore.
+  RunCommand command(const Recipe& recipe, int nodes, Nanos load,
+                     const std::filesystem::path& folder) const;
+  RunCommand search_command() const;  // Of clew explore.
 
  private:
   void keep_possible(std::vector<Recipe> recipes);

@@ -29,7 +29,7 @@ Nanos draw_scenario(Draft& draft, const std::string& name, int number) {
   for (FaultRecord& step : draft.steps) {
     scale_times(step, Nanos{0}, state.time_scale(run));
     for (Trigger* trigger : {&step.on, &step.until})
-      if (trigger->event == "ack")
+      if (trigger->event == trigger_event::ack)
         trigger->count = std::min(trigger->count, tuning::most_awaited_acks);
   }
   return in_elections(scenario_profile(name).length_in_elections(),

@@ -15,6 +15,7 @@
 #include "harness/error.h"
 #include "harness/io/atomic_file.h"
 #include "harness/records/incident.h"
+#include "harness/util/exit_codes.h"
 #include "nemesis/schedule/schedule_file.h"
 #include "reports/results/causes.h"
 
@@ -126,7 +127,7 @@ class Search {
 
   // A trial keeps no logs, so one that ends the search is repeated as a stored run.
   [[noreturn]] void fail_with_logs(const RunPlan& plan, const TrialResult& trial, Lock& lock) {
-    if (trial.exit_code == 254) throw UsageError(trial.message);
+    if (trial.exit_code == exit_usage) throw UsageError(trial.message);
     const CampaignScratch scratch;
     const fs::path schedule = scratch.path() / "schedule.toml";
     save(plan, schedule);

@@ -8,6 +8,7 @@
 #include "harness/error.h"
 #include "harness/io/atomic_file.h"
 #include "harness/io/regular_file.h"
+#include "harness/util/exit_codes.h"
 #include "reports/wording.h"
 
 namespace clew::explore {
@@ -122,7 +123,7 @@ int publish_search(const Exploration& exploration, const fs::path& folder, bool 
   try {
     write_as_latest(exploration, folder);
   } catch (const EnvironmentError& error) {
-    if (exploration.exit_code() != 1) throw;  // Nothing masks a violation.
+    if (exploration.exit_code() != exit_violation) throw;  // Nothing masks a violation.
     std::fprintf(stderr, "clew: %s\n", error.what());
   }
   return exploration.exit_code();

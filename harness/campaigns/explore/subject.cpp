@@ -4,6 +4,7 @@
 
 #include "harness/campaigns/explore/tuning.h"
 #include "harness/checks/check.h"
+#include "harness/cli/options/run_command.h"
 #include "harness/cli/shell.h"
 #include "harness/cli/test_runs.h"
 #include "harness/error.h"
@@ -15,6 +16,7 @@
 #include "harness/util/nearest.h"
 #include "harness/util/text.h"
 #include "nemesis/schedule/optional_steps.h"
+#include "nemesis/targets.h"
 #include "reports/wording.h"
 
 namespace clew::explore {
@@ -33,10 +35,10 @@ void refuse_options_of_single_runs(const TestArguments& test) {
         throw UsageError("--" + row.name + " is for clew test, not for a search; leave it out");
 }
 
-TestArguments parse_simulated(Words words, const Words& more = {}) {
-  if (std::ranges::any_of(words, [](const auto& word) { return word.starts_with("--cluster"); }))
-    throw UsageError("--cluster: a search is always simulated; leave it out");
-  words.insert(words.end(), more.begin(), more.end());
+TestArguments parse_simulated(Words words) {
+  for (const std::string& word : words)
+    if (word.starts_with("--") && RunCommand("", {word}).find("cluster") != nullptr)
+      throw UsageError("--cluster: a search is always simulated; leave it out");
   words.emplace_back("--cluster=sim");
   return parse_test(std::move(words));
 }
@@ -44,7 +46,8 @@ TestArguments parse_simulated(Words words, const Words& more = {}) {
 // It is written for a cluster in which two nodes are a minority.
 bool aims_at_two_nodes(const std::string& scenario) {
   return std::ranges::any_of(required_steps(scenario), [](const FaultRecord& step) {
-    return step.target.find('+') != std::string::npos;
+    const TargetParts target(step.target);
+    return target.from.size() > 1 || target.to.size() > 1;
   });
 }
 
@@ -62,7 +65,7 @@ Subject::Subject(const Words& words, const Voice& voice)
   for (const std::size_t nodes : {4U, 3U}) try {
       if (nodes >= test_.nodes.size()) continue;
       Palette fewer =
-          palette_for(parse_simulated(words, {"--nodes=" + std::to_string(nodes)}), *system_);
+          palette_for(RunCommand(test_).set("nodes", std::to_string(nodes)).parse(), *system_);
       std::erase_if(fewer.scenarios, aims_at_two_nodes);
       if (!fewer.faults.empty() || !fewer.scenarios.empty())
         palettes_.insert(palettes_.begin(), std::move(fewer));
@@ -93,7 +96,7 @@ const Palette& Subject::draw_palette(std::uint64_t seed) const {
 bool Subject::can_play(const Palette& palette, const std::vector<FaultRecord>& schedule) const {
   return std::ranges::none_of(schedule, [&](const FaultRecord& step) {
     const auto is_missing = [&](const std::string& node) {
-      return !contains(palette.nodes, node) && step.target.find(node) != std::string::npos;
+      return !contains(palette.nodes, node) && TargetParts(step.target).has(node);
     };
     const std::string name = step_of(step).scenario;
     return std::ranges::any_of(test_.nodes, is_missing) ||

@@ -10,6 +10,7 @@
 #include "harness/fault_effects.h"
 #include "harness/util/text.h"
 #include "nemesis/schedule/plan.h"
+#include "nemesis/targets.h"
 
 namespace clew::explore {
 namespace {
@@ -37,7 +38,7 @@ class SuccessionDraw {
       for (const FaultRecord& fault : reign.others)
         place(fault, i == 0 ? nullptr : &reigns[i - 1], end);
       end += reign.fall.planned + draft_.election;
-      if (reign.fall.until.event == "ack") add_aftermath(reign.fall, end);
+      if (reign.fall.until.event == trigger_event::ack) add_aftermath(reign.fall, end);
     }
     return end;
   }
@@ -112,7 +113,8 @@ class SuccessionDraw {
       if (fault.lasts != never) continue;
       // Then nobody repairs what its late messages do.
       const bool ends_at_fall =
-          fault.planned < reign.fall.planned && !fault.target.ends_with("->leader") && by_chance();
+          fault.planned < reign.fall.planned &&
+          TargetParts(fault.target).to != std::vector<std::string>{"leader"} && by_chance();
       fault.until = ends_at_fall  ? Trigger{.event = "applied", .match = reign.fall.id}
                     : by_chance() ? moved_on
                                   : Trigger{.event = "healed", .match = reign.fall.id};

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "harness/known_issue.h"
+#include "harness/util/exit_codes.h"
 #include "reports/results/main_gaps.h"
 #include "reports/results/tolerated.h"
 #include "reports/results/waivers.h"
@@ -40,7 +41,7 @@ void add_coverage(Exploration& exploration, const Results& results) {
 }
 
 int exit_code_of(const ChildRun& run) {
-  return run.outcome == ChildOutcome::overdue ? 2 : run.exit_code.value_or(255);
+  return run.outcome == ChildOutcome::overdue ? 2 : run.exit_code.value_or(exit_internal);
 }
 
 // Such as a cluster that did not start, or a crash that a fault may or may not explain.

@@ -10,7 +10,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// A failure that is stored runs twice.
+// A failure that is stored runs again, and with true timers.
 constexpr Nanos longest_stored_run = 3 * longest_simulation;
 
 }  // namespace
@@ -28,10 +28,9 @@ ChildRun run_and_store(const Subject& subject, const RunPlan& plan, const fs::pa
                        const std::stop_token& stop) {
   const TestArguments& test = subject.test();
   const std::string job = job_folder(test);
-  std::vector<std::string> words = plan_words(test, plan, schedule);
-  words.insert(words.begin(), "test");
-  words.insert(words.end(), {"--store=" + test.store, "--name=" + job, "--ci=none"});
-  return launch_clew({.words = words,
+  RunCommand command = command_for(test, plan, schedule);
+  command.set("store", test.store).set("name", job).set("ci", "none");
+  return launch_clew({.words = command.arguments({"test"}),
                       .latest = fs::path(test.store) / job / "latest",
                       .start_limit = longest_simulation,
                       .limit = longest_stored_run,

@@ -12,6 +12,7 @@
 #include "harness/node/process.h"
 #include "harness/rng.h"
 #include "harness/secrets/redact.h"
+#include "harness/util/exit_codes.h"
 #include "harness/util/fd.h"
 #include "harness/util/text.h"
 #include "reports/wording.h"
@@ -46,11 +47,12 @@ std::optional<Results> results_of_child(const fs::path& folder) try {
 } catch (const UsageError&) { return std::nullopt; }  // It did not get that far.
 
 ChildOutcome outcome_by_exit(const ChildRun& run) {
-  const int code = run.exit_code.value_or(255);
+  const int code = run.exit_code.value_or(exit_internal);
   if (code == 0) return ChildOutcome::passed;
-  if (code == 1) return ChildOutcome::failed;
-  return (code == 4 || code == 254) && !run.results ? ChildOutcome::not_started
-                                                    : ChildOutcome::unknown;
+  if (code == exit_violation) return ChildOutcome::failed;
+  return (code == exit_environment || code == exit_usage) && !run.results
+             ? ChildOutcome::not_started
+             : ChildOutcome::unknown;
 }
 
 // Without the clauses that name a file in `folder`, which is about to be deleted.

@@ -32,7 +32,7 @@ void visit_ids(std::string& target, const IdVisitor& visit) {
 void visit_ids(Trigger& trigger, const IdVisitor& visit) {
   visit_ids(trigger.node, visit);
   if (!trigger.after.empty()) visit(trigger.after);
-  if (trigger.event == "applied" || trigger.event == "healed") visit(trigger.match);
+  if (trigger.names_fault()) visit(trigger.match);
 }
 
 void visit_ids(FaultRecord& fault, const IdVisitor& visit) {
@@ -105,11 +105,10 @@ void detach(FaultRecord& fault, const FaultRecord& played, Nanos episode_start,
   }
   if (needs_dropped(fault.target)) fault.target = role_of(played);
   if (needs_dropped(fault.on)) {
-    const bool is_directed = fault.target.find("->") != std::string::npos;
-    const bool is_receiver = is_directed && fault.target.ends_with(trigger_node);
-    fault.target = target_at(fault.target, fault.on.event == "leader" ? "leader"
-                                           : is_receiver              ? "one"
-                                                                      : role_of(played));
+    const bool is_receiver = std::ranges::count(TargetParts(fault.target).to, trigger_node) > 0;
+    fault.target = target_at(fault.target, fault.on.event == trigger_event::leader ? "leader"
+                                           : is_receiver                           ? "one"
+                                                         : role_of(played));
     fault.on = {};
     fault.planned = to_microseconds(std::max(played.applied - episode_start, Nanos{0}));
   }

@@ -10,6 +10,7 @@
 #include "harness/error.h"
 #include "harness/io/regular_file.h"
 #include "harness/store/coverage_file.h"
+#include "harness/util/exit_codes.h"
 #include "harness/util/text.h"
 #include "nemesis/schedule/schedule_file.h"
 #include "reports/results/story.h"
@@ -24,7 +25,7 @@ Results results_of_failed_run(const fs::path& folder) {
   if (!fs::exists(folder / "results.json"))
     throw UsageError(folder.string() + " has no results.json; clew check writes it");
   Results results = results_from_json(read_regular_file(folder / "results.json"));
-  if (results.exit_code != 1)
+  if (results.exit_code != exit_violation)
     throw UsageError(folder.string() + " shows no violation (exit code " +
                      std::to_string(results.exit_code) + "); name a run that exited with 1");
   return results;

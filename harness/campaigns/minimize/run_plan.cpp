@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cmath>
-#include <set>
 
 #include "harness/cli/options/masked_options.h"
 #include "harness/cli/options/test_arguments.h"
@@ -20,34 +19,24 @@ const FaultRecord* FailedPlan::applied(const std::string& id) const {
   return found == played.end() || found->applied == never ? nullptr : &*found;
 }
 
-std::vector<std::string> plan_words(const TestArguments& test, const RunPlan& plan,
-                                    const std::filesystem::path& schedule) {
-  static const std::set<std::string> left_out{"nemesis",   "schedule", "rounds", "vary-triggers",
-                                              "fail-fast", "gate",     "capture"};
+RunCommand command_for(const TestArguments& test, const RunPlan& plan,
+                       const std::filesystem::path& schedule) {
+  RunCommand command(test);
+  command.erase({"nemesis", "rounds", "vary-triggers", "fail-fast", "gate", "capture"});
   std::map<std::string, std::string> added = plan.options;
-  added.insert(
-      {{"time-limit", milliseconds_text(plan.time_limit)}, {"seed", std::to_string(plan.seed)}});
-  if (plan.schedule.empty()) {
-    added["nemesis"] = "none";
-    added.erase("rounds");
-    added.erase("vary-triggers");
-  } else {
-    added["schedule"] = schedule.string();
-  }
-  std::vector<std::string> words{test.asked_system()};
-  for (const std::string& word : test.given)
-    if (const std::string name = word.substr(2, word.find('=') - 2);
-        !added.contains(name) && !left_out.contains(name))
-      words.push_back(word);
-  for (const auto& [option, value] : added) words.push_back("--" + option + "=" + value);
-  if (plan.fails_fast && test.expect != "promised") words.emplace_back("--fail-fast");
-  return words;
+  added.insert({{"time-limit", milliseconds_text(plan.time_limit)},
+                {"seed", std::to_string(plan.seed)},
+                {"schedule", schedule}});
+  for (const auto& [option, value] : added) command.set(option, value);
+  if (plan.schedule.empty())
+    command.erase({"schedule", "rounds", "vary-triggers"}).set("nemesis", "none");
+  if (plan.fails_fast && test.expect != "promised") command.set("fail-fast");
+  return command;
 }
 
 std::vector<std::string> plan_command(const std::string& program, const TestArguments& test,
                                       const RunPlan& plan, const std::filesystem::path& schedule) {
-  std::vector<std::string> all = plan_words(test, plan, schedule);
-  all.insert(all.begin(), {program, "test"});
+  const auto all = command_for(test, plan, schedule).arguments({program, "test"});
   return OptionMasker(shell_command(all)).words(all, test);
 }
 

@@ -6,11 +6,10 @@
 #include <string>
 #include <vector>
 
+#include "harness/cli/options/run_command.h"
 #include "harness/fault_record.h"
 
 namespace clew {
-
-struct TestArguments;
 
 // One run of a search or a minimization: what it adds to the options that the user gave.
 struct RunPlan {
@@ -36,9 +35,9 @@ struct FailedPlan {
   const FaultRecord* applied(const std::string& id) const;  // Null if that fault was not.
 };
 
-// What follows `clew test`. `schedule`: the file that has the plan's, if it has one.
-std::vector<std::string> plan_words(const TestArguments& test, const RunPlan& plan,
-                                    const std::filesystem::path& schedule);
+// `schedule`: the file that has the plan's, if it has one.
+RunCommand command_for(const TestArguments& test, const RunPlan& plan,
+                       const std::filesystem::path& schedule);
 // The whole command as it may be shown and stored, without credentials.
 std::vector<std::string> plan_command(const std::string& program, const TestArguments& test,
                                       const RunPlan& plan, const std::filesystem::path& schedule);

@@ -16,21 +16,22 @@ namespace {
 // "n1+n2", or "n1+n2->n3" of a fault that was aimed at links.
 std::string named_target(const FaultRecord& played) {
   const Value* links = played.hit.find("links");
-  const std::vector<std::string> nodes = nodes_hit(played.hit);
-  if (played.target.find("->") == std::string::npos) return join(nodes, "+");
+  TargetParts target(played.target);
+  target.from = nodes_hit(played.hit);
+  if (target.to.empty()) return target.text();
   if (links == nullptr || !links->is_list()) return {};
   std::set<std::string> receivers;
   for (const Value& link : links->as_list())
-    if (const auto ends = split_by(link.as_text(), "->"); std::ranges::count(nodes, ends[0]) > 0)
-      receivers.insert(ends.back());
-  return join(nodes, "+") + (played.target.find("<->") == std::string::npos ? "->" : "<->") +
-         join({receivers.begin(), receivers.end()}, "+");
+    if (const TargetParts ends(link.as_text()); std::ranges::count(target.from, ends.from[0]) > 0)
+      receivers.insert(ends.to.begin(), ends.to.end());
+  target.to.assign(receivers.begin(), receivers.end());
+  return receivers.empty() ? "" : target.text();
 }
 
 bool is_drawn_target(const std::string& target) {
   return std::ranges::any_of(
-      std::array{"one", "follower", "minority", "majority", "halves"},
-      [&](const char* word) { return target.find(word) != std::string::npos; });
+      std::array{"one", "follower", "minority", "majority", "halves", "one-way", "majority-ring"},
+      [&](const char* word) { return TargetParts(target).has(word); });
 }
 
 // Names are right only under the same leader, so that node is elected first.
@@ -124,8 +125,7 @@ std::vector<PlanVariant> denser_variants(const PlanVariant& variant, const RunPl
   bool had_delay = false;
   for (Episode& episode : sooner.episodes)
     for (FaultRecord& fault : episode.faults)
-      if (fault.on.event != "applied" && fault.on.event != "healed")
-        had_delay |= std::exchange(fault.on.delay, Nanos{0}) > Nanos{0};
+      if (!fault.on.names_fault()) had_delay |= std::exchange(fault.on.delay, Nanos{0}) > Nanos{0};
   if (had_delay) variants.push_back(std::move(sooner));
   return variants;
 }

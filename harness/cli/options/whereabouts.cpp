@@ -4,6 +4,7 @@
 #include <cstdio>
 
 #include "harness/cli/options/chosen_system.h"
+#include "harness/cli/options/run_command.h"
 #include "harness/cli/options/shipped_systems.h"
 #include "harness/cli/simulated/guest_places.h"
 #include "harness/error.h"
@@ -74,8 +75,7 @@ class MovedRun {
     const bool has_option = std::ranges::count(test.rows, "bin", &OptionRow::name) > 0;
     const auto system = make_system(test);
     const auto* versions = dynamic_cast<const HasVersions*>(system.get());
-    std::string* word = system_word();
-    if (word == nullptr || (!has_option && versions == nullptr))
+    if (!has_option && versions == nullptr)
       throw UsageError("--bin: " + run_.system + " takes no other program" +
                        (is_toml_system(test.system) ? "; name its file by --system FILE" : ""));
     if (versions != nullptr && (versions->servers().steps().size() > 1 ||
@@ -83,13 +83,9 @@ class MovedRun {
       throw UsageError("--bin: the run had several versions, " + *test.versions + "; leave it out");
     const std::string path = in_normal_form(found_in_path(program));
     if (!is_present(path)) throw UsageError("--bin: there is no " + program);
-    *word = has_option ? test.system : test.system + "@" + path;
-    if (!has_option) return;
-    std::vector<std::string>& words = run_.argv;
-    if (const auto it = std::ranges::find(words, "--bin"); words.end() - it > 1)
-      words.erase(it, it + 2);
-    std::erase_if(words, [](const std::string& it) { return it.starts_with("--bin="); });
-    words.push_back("--bin=" + path);
+    RunCommand command(test);
+    if (!test.name.empty()) command.set("name", test.name);
+    run_.argv = command.set_program(test, path).arguments({run_.argv.front(), "test"});
   }
 
  private:
@@ -99,11 +95,13 @@ class MovedRun {
     return error ? file : folder / file.filename();
   }
 
+  // The options of a TOML file cannot be parsed until that is loaded, so it is found by its name.
   std::string* system_word() const {
-    for (std::size_t i = 1; i < run_.argv.size(); ++i)
-      if (const std::string& before = run_.argv[i - 1];
-          title_of(read_system(run_.argv[i]).name) == run_.system && run_.argv[i][0] != '-' &&
-          before != "--name" && before != "--store" && before != "--bin" && before != "--schedule")
+    for (std::size_t i = 2; i < run_.argv.size(); ++i)
+      if (const std::string name = read_system(run_.argv[i]).name, &before = run_.argv[i - 1];
+          (is_described(name) || is_shipped(name)) && title_of(name) == run_.system &&
+          name[0] != '-' && before != "--name" && before != "--store" && before != "--bin" &&
+          before != "--schedule")
         return &run_.argv[i];
     return nullptr;
   }

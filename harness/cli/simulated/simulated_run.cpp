@@ -19,6 +19,7 @@
 #include "harness/sim/file_view.h"
 #include "harness/sim/kernel/world.h"
 #include "harness/systems/described/described_system.h"
+#include "harness/util/exit_codes.h"
 #include "harness/util/polling.h"
 
 extern char** environ;
@@ -56,8 +57,8 @@ SimulatedEnding play_in_simulation(const TestArguments& test, System& system, co
   for (std::size_t at = 0; (at = message.find(inside, at)) != std::string::npos;
        at += folder.string().size())
     message.replace(at, inside.size(), folder);
-  if (error.code == 254) throw UsageError(message);
-  if (error.code != 255) throw EnvironmentError(message);
+  if (error.code == exit_usage) throw UsageError(message);
+  if (error.code != exit_internal) throw EnvironmentError(message);
   throw HarnessError(message.starts_with(internal) ? message.substr(internal.size()) : message);
 }
 
@@ -108,14 +109,15 @@ SimulatedRun::Outcome SimulatedRun::run(Observer& observer, const std::stop_toke
       simulation_.run([&](std::string_view message) { receiver.receive(message); }, stop);
   if (fs::exists(folder_ / activity_folder))
     redact_files(folder_ / activity_folder);  // File names.
-  if (!report.error.empty()) throw_again({report.is_our_bug ? 255 : 4, report.error}, folder_);
+  if (!report.error.empty())
+    throw_again({report.is_our_bug ? exit_internal : exit_environment, report.error}, folder_);
   if (!receiver.ending() && !report.has_stopped)
     throw HarnessError("the simulated harness ended with the wait status " +
                        std::to_string(report.status));
   Outcome outcome{.ending = receiver.ending().value_or(SimulatedEnding{}),
                   .has_stopped = report.has_stopped};
   if (std::optional<ErrorExit>& error = outcome.ending.error) {
-    if (error->code == 4 && !report.death_after_refusal.empty())
+    if (error->code == exit_environment && !report.death_after_refusal.empty())
       error->message += "; " + report.death_after_refusal;
     throw_again(*error, folder_);
   }

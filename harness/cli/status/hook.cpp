@@ -9,6 +9,7 @@
 #include "harness/error.h"
 #include "harness/io/atomic_file.h"
 #include "harness/node/process.h"
+#include "harness/util/exit_codes.h"
 #include "harness/util/fd.h"
 #include "reports/results/results.h"
 
@@ -29,7 +30,7 @@ std::string verdict_of(const fs::path& results, int exit_code) {
       return std::string(to_string(results_from_json(read_file(results)).outcome));
     } catch (const UsageError&) {}  // Cut short: as if it were not there.
   }
-  return exit_code == 130 || exit_code == 143 ? "interrupted" : "error";
+  return is_interrupt(exit_code) ? "interrupted" : "error";
 }
 
 }  // namespace
