@@ -4,7 +4,6 @@ clew_library(clew_run
     baseline.cpp
     baseline_requests.cpp
     batched_reads.cpp
-    calibrator.cpp
     clean_up.cpp
     concessions.cpp
     cpu_wait_watch.cpp
@@ -17,11 +16,10 @@ clew_library(clew_run
     last_words.cpp
     live_judge.cpp
     live_oracles.cpp
-    load_bursts.cpp
+    load_controller.cpp
     load_end.cpp
+    load_fitting.cpp
     load_phase.cpp
-    load_relief.cpp
-    load_tuner.cpp
     log_trimmer.cpp
     manual_recovery.cpp
     message_watch.cpp
@@ -35,10 +33,10 @@ clew_library(clew_run
     scenario_limits.cpp
     server_settings.cpp
     setup.cpp
-    slow_system.cpp spec.cpp stack_dumps.cpp
+     spec.cpp stack_dumps.cpp
     spared_files.cpp
     stall_watch.cpp
-    steering.cpp
+    steering.cpp steering_calibration.cpp steering_gaps.cpp steering_recovery.cpp
     recovery.cpp
     watchers.cpp
   HOT_SOURCES bounded_stream.cpp recorder.cpp runner.cpp

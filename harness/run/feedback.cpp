@@ -14,7 +14,7 @@ std::vector<std::string> names_of_nodes(const Cluster& cluster) {
 }  // namespace
 
 Feedback::Feedback(const LiveRun& run, const RunSpec& spec)
-    : calibrator(spec.rate, spec.calibrates_timeouts, spec.calibration, spec.burst_gap),
+    : load(spec, run.setting.verbs),
       // Only registers are sure to be read and written through every node all the time.
       service(has_registers(run.setting.verbs) ? run.setting.verbs : std::vector<Verb>{},
               run.setting.system.facts().slowest_start),
@@ -24,20 +24,16 @@ Feedback::Feedback(const LiveRun& run, const RunSpec& spec)
                    triggers_->reached(name, node);
                  }),
       run_(run),
-      spec_(spec),
-      has_faults_(spec.is_steered() || !spec.schedule.empty()) {
-  if (spec.calibration && spec.calibration->rate < spec.rate) relief.enable();
-}
+      has_faults_(spec.is_steered() || !spec.schedule.empty()) {}
 
 void Feedback::connect(Runner& clients, Events& triggers, const Baseline& baseline) {
   clients_ = &clients;
   triggers_ = &triggers;
-  tuner.emplace(spec_, static_cast<int>(run_.setting.cluster.nodes().size()), baseline,
-                [this](const FittedLoad& load) {
-                  clients_->set_timeouts(load.least_timeout, load.op_timeout);
-                  clients_->limit_workers(static_cast<std::size_t>(load.clients));
-                  calibrator.set_rate(load.rate);
-                });
+  load.start(static_cast<int>(run_.setting.cluster.nodes().size()), baseline,
+             [this](const FittedLoad& fitted) {
+               clients_->set_timeouts(fitted.least_timeout, fitted.op_timeout);
+               clients_->limit_workers(static_cast<std::size_t>(fitted.clients));
+             });
   triggers.on_recovery([this] {
     clients_->end_backoff();
     burst();
@@ -45,7 +41,7 @@ void Feedback::connect(Runner& clients, Events& triggers, const Baseline& baseli
 }
 
 void Feedback::burst() {
-  if (calibrator.bursts().see_change(run_.now())) clients_->end_waits();
+  if (load.begin_burst(run_.now())) clients_->end_waits();
 }
 
 void Feedback::on(const OperationEvent& event) {
@@ -60,13 +56,12 @@ void Feedback::on(const OperationEvent& event) {
 void Feedback::on(const FaultEvent& event) {
   const FaultRecord& fault = event.fault;
   situations.see(fault);
-  relief.see(fault);
+  load.see(fault);
   service.see(fault);
   if (fault.applied == never || fault.healed != never) return;
-  tuner->see_fault();
   burst();
   if (event.place.scenario == calibration_scenario && !fault.verified && fault.healing == never)
-    calibrator.await_write_after(fault.applied);
+    load.await_write_after(fault.applied);
 }
 
 void Feedback::on(const LeaderEvent& event) {

@@ -4,9 +4,7 @@
 
 #include "harness/checks/probe.h"
 #include "harness/fault_state/calibration_round.h"
-#include "harness/run/calibrator.h"
-#include "harness/run/load_relief.h"
-#include "harness/run/load_tuner.h"
+#include "harness/run/load_controller.h"
 #include "harness/run/node_service.h"
 #include "harness/run/runner.h"
 #include "harness/run/spec.h"
@@ -28,9 +26,7 @@ class Feedback final : public Subscriber {
   void on(const LeaderEvent& event) override;
   void on(const LogEvent& event) override;
 
-  Calibrator calibrator;
-  std::optional<LoadTuner> tuner{};  // Once it is connected.
-  LoadRelief relief{};
+  LoadController load;
   WriteProgress writes{};
   NodeService service;
   Situations situations;
@@ -39,7 +35,6 @@ class Feedback final : public Subscriber {
   void burst();
 
   const LiveRun& run_;
-  const RunSpec& spec_;
   const bool has_faults_;
   Runner* clients_ = nullptr;
   Events* triggers_ = nullptr;

@@ -4,6 +4,7 @@
 
 #include "checkers/oracles/tolerance.h"
 #include "harness/error.h"
+#include "harness/run/manual_recovery.h"
 
 namespace clew {
 namespace {
@@ -42,6 +43,30 @@ std::string await_recovery(Cluster& cluster, System& system, const std::vector<F
         return e.what();
     }
   }
+}
+
+// One that needs an operator after it has lost its majority is slow on any machine.
+Nanos slow_restart_time(const System& system, Nanos start) {
+  constexpr Nanos slow_start = std::chrono::seconds(3);
+  const bool needs_operator = dynamic_cast<const HasManualRecovery*>(&system) != nullptr;
+  return start >= slow_start || needs_operator ? std::max(start, slow_start) : Nanos{0};
+}
+
+void await_slow_system(LiveRun& run, const LoadController& load, Nanos restart,
+                       const std::stop_token& stop) {
+  constexpr Nanos slow_restart = std::chrono::seconds(2), poll = std::chrono::milliseconds(50);
+  if (const auto measured = load.calibration(); measured && measured->restart > Nanos{0})
+    restart = measured->restart;
+  if (restart < slow_restart) return;
+  const auto is_in_force = [](const FaultRecord& it) {
+    return it.due != never && it.healed == never && it.error.empty();
+  };
+  while (run.test_faults([&](const auto& all) { return std::ranges::any_of(all, is_in_force); }))
+    if (!sleep_for(poll, stop)) return;
+  if (load.has_recovered(run.now(), restart)) return;
+  ManualRecovery person(run.setting.cluster, run.setting.system);
+  while (sleep_for(poll, stop) && !load.has_recovered(run.now(), restart)) {}
+  for (const std::string& help : person.stop()) run.report(Incident::Kind::manual_recovery, help);
 }
 
 }  // namespace clew

@@ -22,8 +22,8 @@
 #include "harness/run/keepalive_stalls.h"
 #include "harness/run/live_judge.h"
 #include "harness/run/live_oracles.h"
+#include "harness/run/load_load.h"
 #include "harness/run/load_phase.h"
-#include "harness/run/load_relief.h"
 #include "harness/run/manual_recovery.h"
 #include "harness/run/message_watch.h"
 #include "harness/run/recorder.h"
@@ -33,7 +33,6 @@
 #include "harness/run/seat_asker.h"
 #include "harness/run/server_settings.h"
 #include "harness/run/setup.h"
-#include "harness/run/slow_system.h"
 #include "harness/run/spared_files.h"
 #include "harness/run/stack_dumps.h"
 #include "harness/run/stall_watch.h"
@@ -148,10 +147,7 @@ class Run final : LiveRun, Subscriber {
     const std::jthread slow_start = lift_handicaps_of_slow_start(cluster_);
     for (const Node& node : cluster_.nodes()) system_.start(cluster_, node);
     system_.await_ready(cluster_, Clock::now() + start_patience);
-    if (const Nanos took = Clock::now() - began;
-        plan_.waits_for_slow_system &&
-        (plan_.is_steered() || SlowSystem::starts_slowly(system_, took)))
-      stream_.subscribe(slow_system_.emplace(live(), took));
+    slow_restart_ = slow_restart_time(system_, Clock::now() - began);
     baseline_ = await_baseline({.cluster = cluster_,
                                 .system = system_,
                                 .operations = client_operations(),
@@ -211,7 +207,7 @@ class Run final : LiveRun, Subscriber {
   }
 
   void prepare_faults() {
-    const auto on_join = [this](const Node& node) { feedback_.relief.see_start(node.name, now()); };
+    const auto on_join = [this](const Node& node) { feedback_.load.see_start(node.name, now()); };
     faults_.emplace(
         Arena{.cluster = cluster_, .system = system_, .asker = clients(), .on_join = on_join},
         journal_.emplace(folder_ / "schedule.jsonl"), clock(), plan_.seed,
@@ -226,16 +222,17 @@ class Run final : LiveRun, Subscriber {
                                           after_round);
     else
       pacer_ = timeline();
-    if (slow_system_)
-      pacer_->hold_back_by(std::bind_front(&SlowSystem::await_recovery, &*slow_system_));
+    if (plan_.waits_for_slow_system && (plan_.is_steered() || slow_restart_ > Nanos{0}))
+      pacer_->hold_back_by([this](const std::stop_token& stop) {
+        await_slow_system(live(), feedback_.load, slow_restart_, stop);
+      });
     if (messages_) sends_ = messages_->report_to(faults_->events(), zero_);
   }
 
   std::unique_ptr<Pacer> timeline() {
     auto pacer = std::make_unique<TimelinePacer>(*faults_, plan_.schedule);
     if (plan_.waits_for_slow_system)
-      pacer->postpone_while(
-          [this] { return now() < longest_hold(plan_) && feedback_.tuner->is_tuning(now()); });
+      pacer->postpone_while([this] { return feedback_.load.is_fitting(now()); });
     return pacer;
   }
 
@@ -255,16 +252,15 @@ class Run final : LiveRun, Subscriber {
       keepalives = shorten_keepalive_stalls(cluster_, feedback_.service, clock());
     shortens_keepalives_ = keepalives.joinable();
     load_ = workload_.load();
-    LoadPhase load(
-        {.spec = plan_,
-         .load = *load_,
-         .runner = *runner_,
-         .faults = *faults_,
-         .writes = feedback_.writes,
-         .now = clock(),
-         .rate = [this] { return feedback_.tuner->fitted().value_or(FittedLoad{}).rate; },
-         .outlasts_outages =
-             plan_.is_steered() && dynamic_cast<HasManualRecovery*>(&system_) == nullptr});
+    LoadPhase load({.spec = plan_,
+                    .load = *load_,
+                    .runner = *runner_,
+                    .faults = *faults_,
+                    .writes = feedback_.writes,
+                    .now = clock(),
+                    .rate = [this] { return feedback_.load.fitted().value_or(FittedLoad{}).rate; },
+                    .outlasts_outages = plan_.is_steered() &&
+                                        dynamic_cast<HasManualRecovery*>(&system_) == nullptr});
     run_load(load, [&] { return faults_->is_in_overtime() || pacer_->awaits_node(); });
     ends_stalled_ = pacer_->awaits_node() && !end_load_.stop_requested();
     if (ends_stalled_ || load.has_stalled()) stacks_->take_if_harmless();
@@ -384,7 +380,7 @@ class Run final : LiveRun, Subscriber {
   LiveRun& live() { return *this; }
   Deadline zero() const override { return zero_; }
   Asker* clients() override { return &*asker_; }
-  std::optional<Calibration> calibration() const override { return feedback_.calibrator.known(); }
+  std::optional<Calibration> calibration() const override { return feedback_.load.calibration(); }
   bool test_faults(const FaultTest& test) const override { return faults_->inspect(test); }
   void publish(const RunEvent& event) override { stream_.publish(event); }
   void announce(const std::string& activity) override { observer_.phase(activity); }
@@ -440,7 +436,7 @@ class Run final : LiveRun, Subscriber {
   bool save_coverage(std::vector<Untested> untested) try {
     write_coverage_file(folder_, {{feedback_.situations.all(), std::move(untested)},
                                   calibration(),
-                                  feedback_.tuner->fitted()});
+                                  feedback_.load.fitted()});
     return true;
   } catch (const EnvironmentError&) { return false; }
 
@@ -506,15 +502,10 @@ class Run final : LiveRun, Subscriber {
   void run_load(LoadPhase& load, const std::function<bool()>& is_stalled) {
     const std::stop_callback interrupted(stop_, [this] { end_load_.request_stop(); });
     const std::jthread watch([this](const std::stop_token& stop) { watch_machines(stop); });
-    load.run(
-        until([this](const Op& /*any*/) { return pacer_->ends_load(); }, paced(borrow(*load_))),
-        end_load_.get_token());
+    load.run(until([this](const Op& /*any*/) { return pacer_->ends_load(); },
+                   feedback_.load.pace(borrow(*load_))),
+             end_load_.get_token());
     load.outlast(is_stalled, end_load_.get_token());
-  }
-
-  Gen paced(Gen load) {
-    return feedback_.relief.apply_to(
-        feedback_.calibrator.pace(feedback_.tuner->watch(std::move(load)), verbs_));
   }
 
   // One that is gone ends the load: need_machines() will tell, and no verdict could come of it.
@@ -536,6 +527,7 @@ class Run final : LiveRun, Subscriber {
   const std::stop_token& stop_ = setting.stop;
   Baseline baseline_{};
   Deadline zero_{};
+  Nanos slow_restart_{};
   RunEnding ending_ = RunEnding::complete;
   bool large_values_ = false, failed_trial_ = false, shortens_keepalives_ = false,
        needs_healing_ = false, ends_stalled_ = false;
@@ -565,7 +557,6 @@ class Run final : LiveRun, Subscriber {
   std::vector<std::unique_ptr<Probe>> probes_{};
   std::optional<Watchers> watchers_{};
   std::optional<StackDumps> stacks_{};
-  std::optional<SlowSystem> slow_system_{};
   std::shared_ptr<void> sends_{};
   std::unique_ptr<Pacer> pacer_{};
 };

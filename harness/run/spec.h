@@ -83,8 +83,8 @@ struct RunSpec {
   bool calibrates_timeouts = false, calibrates_rate = false;
   bool lifts_read_timeout = false;  // The calibrated one replaces the client's, not just caps it.
   bool described = false;           // The system is defined by a TOML file.
-  bool waits_for_slow_system = false;  // See SlowSystem. Not where the user has chosen the faults.
-  bool runs_already = false;           // Somebody else runs it.
+  bool waits_for_slow_system = false;             // Not where the user has chosen the faults.
+  bool runs_already = false;                      // Somebody else runs it.
   std::optional<Calibration> calibration{};       // Given, and not measured.
   std::vector<ServerSetting> restart_settings{};  // Drawn again at each restart.
   bool scenarios_use_lossy_disks = false;         // Even if a short `schedule` has none that does.
@@ -93,7 +93,7 @@ struct RunSpec {
   std::vector<std::string> optional_checks{};  // Those with a CheckOption that take part.
   std::vector<Untested> unplayable_scenarios{};
   std::vector<std::string> omitted_steps{};  // See optional_steps().
-  std::optional<Nanos> burst_gap{};          // See LoadBursts.
+  std::optional<Nanos> burst_gap{};          // The least between two bursts.
   Waivers waivers{};                         // What they waive does not end the run.
   bool in_rounds =
       false;  // The rounds of `schedule` follow each other, and the load ends with them.

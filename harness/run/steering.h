@@ -35,6 +35,11 @@ class Steering final : public Pacer {
   bool ends_load() const override { return ends_load_; }
 
  private:
+  static constexpr Nanos status_interval = std::chrono::milliseconds(10);
+
+  Nanos next_millisecond() const {
+    return std::chrono::ceil<std::chrono::milliseconds>(run_.now());
+  }
   void steer(const std::stop_token& stop);
   void replay(const std::stop_token& stop);
   void play_given_rounds(const std::stop_token& stop);

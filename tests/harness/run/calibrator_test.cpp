@@ -1,7 +1,6 @@
-#include "harness/run/calibrator.h"
-
 #include <gtest/gtest.h>
 
+#include "harness/run/load_controller.h"
 #include "harness/store/coverage_file.h"
 #include "tests/support/temporary_folder.h"
 
@@ -32,13 +31,13 @@ TEST(Calibration, ARecordedOneSetsTheRateAndTheReadTimeoutOfALoad) {
   const TemporaryFolder folder;
   const Calibration recorded = calibrate({milliseconds(90), seconds(1), {}, 500}, 3000, true);
   write_coverage_file(folder.path(), {.calibration = recorded});
-  Calibrator calibrator(3000, true, read_coverage_file(folder.path()).calibration);
-  EXPECT_EQ(calibrator.known(), recorded);
-
-  const Gen load = calibrator.pace(repeat([](const Context& context) {
-                                     return Op{.f = context.worker == 0 ? "read" : "write"};
-                                   }),
-                                   {});
+  RunSpec spec{.rate = 3000};
+  spec.calibrates_timeouts = true;
+  spec.calibration = read_coverage_file(folder.path()).calibration;
+  LoadController controller(spec, {});
+  EXPECT_EQ(controller.calibration(), recorded);
+  const Gen load = controller.pace(repeat(
+      [](const Context& context) { return Op{.f = context.worker == 0 ? "read" : "write"}; }));
   Rng rng(1);
   Nanos last{};
   for (int i = 0; i < 4500; ++i)

@@ -1,7 +1,6 @@
-#include "harness/run/load_relief.h"
-
 #include <gtest/gtest.h>
 
+#include "harness/run/load_controller.h"
 #include "nemesis/targets.h"
 
 namespace clew {
@@ -27,14 +26,15 @@ class LoadReliefTest : public ::testing::Test {
     return count;
   }
 
-  LoadRelief relief_;
-  Gen load_ = relief_.apply_to(repeat([](const Context& /*context*/) { return Op{.f = "read"}; }));
+  const RunSpec spec_{.rate = 0};
+  LoadController relief_{spec_, {}};
+  Gen load_ = relief_.pace(repeat([](const Context& /*context*/) { return Op{.f = "read"}; }));
   Rng rng_{1};
   Nanos now_ = std::chrono::seconds(5);
 };
 
 TEST_F(LoadReliefTest, OthersSendFewRequestsUntilTheRestartedNodeServes) {
-  relief_.enable();
+  relief_.see_saturation();
   heal_at_n1("kill");
   EXPECT_EQ(requests_at("n2"), 10);
   EXPECT_EQ(requests_at("n1"), 100);
@@ -45,7 +45,7 @@ TEST_F(LoadReliefTest, OthersSendFewRequestsUntilTheRestartedNodeServes) {
 }
 
 TEST_F(LoadReliefTest, AFloodGetsTheMachine) {
-  relief_.enable();
+  relief_.see_saturation();
   FaultRecord flood{.id = "flood#1", .fault = "flood", .applied = now_};
   relief_.see(flood);
   EXPECT_EQ(requests_at("n2"), 10);
@@ -55,7 +55,7 @@ TEST_F(LoadReliefTest, AFloodGetsTheMachine) {
 }
 
 TEST_F(LoadReliefTest, ANodeThatNeverServesDoesNotStarveTheLoad) {
-  relief_.enable();
+  relief_.see_saturation();
   heal_at_n1("kill");
   now_ += std::chrono::seconds(2);
   EXPECT_EQ(requests_at("n2"), 100);
@@ -64,25 +64,26 @@ TEST_F(LoadReliefTest, ANodeThatNeverServesDoesNotStarveTheLoad) {
 TEST_F(LoadReliefTest, OnlyRestartsOnASaturatedMachineCount) {
   heal_at_n1("kill");
   EXPECT_EQ(requests_at("n2"), 100);
-  relief_.enable();
+  relief_.see_saturation();
   heal_at_n1("pause");
   EXPECT_EQ(requests_at("n2"), 100);
 }
 
 TEST_F(LoadReliefTest, ANewVoterAndARestartAfterADiskFaultCountToo) {
-  relief_.enable();
+  relief_.see_saturation();
   relief_.see_start("n1", now_);
   EXPECT_EQ(requests_at("n2"), 10);
   now_ += std::chrono::seconds(2);
   relief_.see({.fault = "disk",
                .parameters = {{"restart", "true"}},
+               .applied = now_,
                .healed = now_,
                .hit = hit_nodes({{.id = 1, .name = "n1"}})});
   EXPECT_EQ(requests_at("n2"), 10);
 }
 
 TEST_F(LoadReliefTest, ARecoveryGetsAModerateLoadForALimitedTime) {
-  relief_.enable();
+  relief_.see_saturation();
   relief_.begin_recovery(now_);
   EXPECT_EQ(requests_at("n1"), 100);
   EXPECT_EQ(requests_at("n1"), 33);

@@ -1,7 +1,6 @@
-#include "harness/run/load_tuner.h"
-
 #include <gtest/gtest.h>
 
+#include "harness/run/load_controller.h"
 #include "harness/store/coverage_file.h"
 #include "tests/support/temporary_folder.h"
 
@@ -13,8 +12,10 @@ using namespace std::chrono_literals;
 class LoadTunerTest : public ::testing::Test {
  protected:
   void begin(Nanos idle_write) {
-    tuner_.emplace(spec_, 5, Baseline{.write = "write", .latency = idle_write},
-                   [this](const FittedLoad& load) { applied_ = load; });
+    spec_.time_limit = 60s;
+    tuner_.emplace(spec_, std::vector<Verb>{})
+        .start(5, Baseline{.write = "write", .latency = idle_write},
+               [this](const FittedLoad& load) { applied_ = load; });
   }
   // A little over a second, with 100 writes on each of `nodes`.
   void sample(Kind kind, Nanos latency, const std::vector<std::string>& nodes = {"n1"}) {
@@ -30,7 +31,7 @@ class LoadTunerTest : public ::testing::Test {
   RunSpec spec_{.concurrency = 20,
                 .rate = 1000,
                 .tunable = {.op_timeout = true, .rate = true, .clients = true}};
-  std::optional<LoadTuner> tuner_;
+  std::optional<LoadController> tuner_;
   FittedLoad applied_;
   Nanos now_ = 1s;
 };
@@ -38,9 +39,9 @@ class LoadTunerTest : public ::testing::Test {
 TEST_F(LoadTunerTest, AQuickSystemKeepsTheDefaultsEvenAfterAColdStart) {
   begin(5ms);
   sample(Kind::ok, 150ms);
-  EXPECT_TRUE(tuner_->is_tuning(now_));
+  EXPECT_TRUE(tuner_->is_fitting(now_));
   sample(Kind::ok, 10ms);
-  EXPECT_FALSE(tuner_->is_tuning(now_));
+  EXPECT_FALSE(tuner_->is_fitting(now_));
   for (int i = 0; i < 3; ++i) sample(Kind::info, 200ms);
   EXPECT_FALSE(tuner_->fitted());
   EXPECT_EQ(applied_, (FittedLoad{.op_timeout = 2s, .rate = 1000, .clients = 20}));
@@ -65,7 +66,7 @@ TEST_F(LoadTunerTest, AQueueThatBuildsUpHoldsTheFaultsBackAndLowersTheRate) {
   begin(100ms);
   for (Nanos latency = 100ms; now_ < 2s; now_ += 100ms, latency += 30ms)
     write("n1", Kind::ok, latency);
-  EXPECT_TRUE(tuner_->is_tuning(now_));
+  EXPECT_TRUE(tuner_->is_fitting(now_));
   sample(Kind::info, 400ms);
   EXPECT_LT(applied_.rate, 100);
 }
@@ -81,7 +82,7 @@ TEST_F(LoadTunerTest, ALowerRateThatDoesNotHelpIsTakenBack) {
   begin(5ms);
   for (int i = 0; i < 9; ++i) sample(Kind::ok, 150ms);
   EXPECT_EQ(applied_.rate, 1000);
-  EXPECT_FALSE(tuner_->is_tuning(now_));
+  EXPECT_FALSE(tuner_->is_fitting(now_));
 }
 
 TEST_F(LoadTunerTest, TimeoutsChangeAllThatTheUserLeftOpen) {
@@ -111,7 +112,7 @@ TEST_F(LoadTunerTest, FollowersThatNeverRespondAreNoOverload) {
 TEST_F(LoadTunerTest, AStallAfterAFaultKeepsItsLoad) {
   begin(5ms);
   write("n1", Kind::ok, 5ms);
-  tuner_->see_fault();
+  tuner_->see(FaultRecord{.applied = now_});
   for (int i = 0; i < 5; ++i) sample(Kind::info, 200ms);
   EXPECT_FALSE(tuner_->fitted());
 }
@@ -120,7 +121,7 @@ TEST_F(LoadTunerTest, AnOverloadFromBeforeTheFirstFaultIsStillRelieved) {
   begin(100ms);
   for (; now_ < 1700ms; now_ += 10ms) write("n1", Kind::ok, 500ms);
   EXPECT_EQ(applied_.rate, 1000);
-  tuner_->see_fault();
+  tuner_->see(FaultRecord{.applied = now_});
   for (int i = 0; i < 2; ++i) sample(Kind::info, 400ms);
   EXPECT_LT(applied_.rate, 100);
 }

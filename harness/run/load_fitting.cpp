@@ -1,8 +1,10 @@
-#include "harness/run/load_tuner.h"
+// The part of LoadController that measures the system, and fits the load to it.
 
 #include <algorithm>
 #include <cmath>
 #include <utility>
+
+#include "harness/run/load_controller.h"
 
 namespace clew {
 namespace {
@@ -26,39 +28,51 @@ constexpr int samples_to_drain = 4;  // A queue outlasts the load that built it 
 constexpr double least_rate = 5;
 constexpr int least_clients_per_node = 2;  // One reads while the other writes.
 
+// The times in the scenario files fit a system that is no slower than this.
+constexpr Nanos scenario_election = std::chrono::milliseconds(600);
+constexpr Nanos scenario_restart = std::chrono::seconds(1);
+constexpr double largest_time_scale = 20;
+
+// A read at a follower crosses the slow links of a scenario four times.
+constexpr Nanos shortest_read_timeout = std::chrono::milliseconds(100);
+constexpr int read_timeout_in_latencies = 3;
+// A deposed leader must get several reads before it notices.
+constexpr int reads_per_election = 5;
+
+// A saturated machine has no time left for restarts and elections.
+constexpr double headroom = 0.9, lowest_rate = 100;
+
 Nanos median_of(std::vector<Nanos> times) {
   if (times.empty()) return {};
   std::ranges::sort(times);
   return times[times.size() / 2];
 }
 
-class Watched final : public Generator {
- public:
-  Watched(LoadTuner& tuner, Gen load) : tuner_(tuner), load_(std::move(load)) {}
-
-  Next next(const Context& context) override { return load_->next(context); }
-  void update(const Op& invocation, const Op& completion) override {
-    load_->update(invocation, completion);
-    tuner_.see(invocation, completion);
-  }
-  Nanos patience(int worker) const override { return load_->patience(worker); }
-
- private:
-  LoadTuner& tuner_;
-  const Gen load_;
-};
-
 }  // namespace
 
-LoadTuner::LoadTuner(const RunSpec& spec, int nodes, const Baseline& baseline, Apply apply)
-    : tunable_(spec.tunable),
-      nodes_(nodes),
-      baseline_(baseline),
-      apply_(std::move(apply)),
-      load_(spec.fitted_load.value_or(FittedLoad{
-          .op_timeout = spec.op_timeout, .rate = spec.rate, .clients = spec.concurrency})),
-      is_settled_(spec.fitted_load.has_value()) {
-  load_.clients = std::min(load_.clients, spec.concurrency);
+Calibration calibrate(const Measured& measured, double rate, bool may_lower_rate) {
+  const auto ratio = [](Nanos a, Nanos b) { return std::chrono::duration<double>(a) / b; };
+  const double scale = std::max(ratio(measured.election, scenario_election),
+                                ratio(measured.restart, scenario_restart));
+  const bool saturated = may_lower_rate && measured.served < headroom * rate;
+  return {.latency = measured.latency,
+          .election = measured.election,
+          .restart = measured.restart,
+          .read_timeout = std::max({shortest_read_timeout, measured.election / reads_per_election,
+                                    read_timeout_in_latencies * measured.latency}),
+          .rate = saturated ? std::clamp(std::round(headroom * measured.served),
+                                         std::min(lowest_rate, rate), rate)
+                            : rate,
+          .time_scale = std::clamp(std::round(10 * scale) / 10, 1.0, largest_time_scale)};
+}
+
+void LoadController::start(int nodes, const Baseline& baseline, Apply apply) {
+  const std::lock_guard lock(mutex_);
+  nodes_ = nodes;
+  baseline_ = baseline;
+  apply_ = std::move(apply);
+  is_settled_ = spec_.fitted_load.has_value();
+  load_.clients = std::min(load_.clients, spec_.concurrency);
   if (!is_settled_ && baseline.latency >= slow_idle_write) {
     raise_timeouts(least_timeout_in_latencies * baseline.latency);
     load_.why = "a write took " + format_duration(baseline.latency) + " in the idle cluster";
@@ -66,56 +80,47 @@ LoadTuner::LoadTuner(const RunSpec& spec, int nodes, const Baseline& baseline, A
   apply_(load_);
 }
 
-Gen LoadTuner::watch(Gen load) { return std::make_unique<Watched>(*this, std::move(load)); }
-
-void LoadTuner::see(const Op& invocation, const Op& completion) {
-  const std::lock_guard lock(mutex_);
-  if (!sample_) sample_ = {.from = began_ = invocation.time};
-  if (!may_change(completion.time)) return;
-  Sample& sample = *sample_;
+void LoadController::fit(const Op& invocation, const Op& completion) {
+  if (!writes_) writes_ = {.from = began_ = invocation.time};
+  if (!may_fit(completion.time)) return;
+  Sample& sample = *writes_;
   ++sample.responses;
   // An earlier write says nothing about the present choice.
   if (invocation.f != baseline_.write || invocation.time < sample.from) return;
   const Nanos took = completion.time - invocation.time;
   if (completion.kind == Kind::ok || completion.error == compare_failed) {
     had_write_ = true;
-    ++sample.by_node[invocation.node].prompt;
+    ++sample.surplus[invocation.node];
     sample.latencies.push_back(took);
   } else if (took >= shortest_timeout) {
-    ++sample.by_node[invocation.node].timed_out;
+    --sample.surplus[invocation.node];
     sample.timeouts.push_back(took);
   }
   const std::size_t writes = sample.latencies.size() + sample.timeouts.size();
   const Nanos length = writes >= writes_in_sample ? sample_length : 3 * sample_length;
   if (writes >= most_in_sample || (writes > 0 && completion.time - sample.from >= length))
-    judge(std::exchange(sample, {.from = completion.time}), completion.time);
+    fit(std::exchange(sample, {.from = completion.time}), completion.time);
 }
 
-void LoadTuner::see_fault() {
+bool LoadController::is_fitting(Nanos now) const {
   const std::lock_guard lock(mutex_);
-  // Faults that the user chose do not wait for a slow system, and are not what overloaded it.
-  const bool is_overloaded = had_bad_sample_ && !load_.why.empty();
-  if (!is_overloaded) had_fault_ = true;
+  return had_bad_sample_ && may_fit(now) &&
+         now < std::min(began_ + longest_tuning, spec_.time_limit / 4);
 }
 
-bool LoadTuner::is_tuning(Nanos now) const {
-  const std::lock_guard lock(mutex_);
-  return had_bad_sample_ && may_change(now) && now < began_ + longest_tuning;
-}
-
-std::optional<FittedLoad> LoadTuner::fitted() const {
+std::optional<FittedLoad> LoadController::fitted() const {
   const std::lock_guard lock(mutex_);
   return load_.why.empty() ? std::nullopt : std::optional(load_);
 }
 
-bool LoadTuner::may_change(Nanos now) const {
+bool LoadController::may_fit(Nanos now) const {
   return !is_settled_ && (!had_write_ || (!had_fault_ && now < began_ + longest_tuning));
 }
 
-void LoadTuner::judge(Sample sample, Nanos now) {
+void LoadController::fit(Sample sample, Nanos now) {
   // Where only the leader serves, the other nodes may let every write time out.
-  const bool times_out = std::ranges::none_of(
-      sample.by_node, [](const auto& node) { return node.second.prompt > node.second.timed_out; });
+  const bool times_out =
+      std::ranges::none_of(sample.surplus, [](const auto& node) { return node.second > 0; });
   const auto third = (std::ssize(sample.latencies) + 2) / 3;
   const Nanos early = median_of({sample.latencies.begin(), sample.latencies.begin() + third});
   const Nanos late = median_of({sample.latencies.end() - third, sample.latencies.end()});
@@ -146,9 +151,13 @@ void LoadTuner::judge(Sample sample, Nanos now) {
   const FittedLoad old = load_;
   if (!times_out) rate_before_ = load_.rate;
   raise_timeouts(times_out ? 2 * median_of(sample.timeouts) : 2 * latency);
-  lower_rate(static_cast<double>(sample.responses) /
-             std::chrono::duration<double>(now - sample.from).count());
-  if (times_out) lower_clients();
+  const double sent = static_cast<double>(sample.responses) /
+                      std::chrono::duration<double>(now - sample.from).count();
+  if (spec_.tunable.rate && load_.rate > least_rate)
+    load_.rate = std::max(least_rate, std::round(std::min(load_.rate, sent) / 2));
+  if (spec_.tunable.clients && times_out)
+    load_.clients = std::min(load_.clients,
+                             nodes_ * std::max(least_clients_per_node, load_.clients / nodes_ / 2));
   is_settled_ = load_ == old;
   if (is_settled_) return;
   load_.why = times_out ? "most writes timed out under more load"
@@ -157,23 +166,43 @@ void LoadTuner::judge(Sample sample, Nanos now) {
   apply_(load_);
 }
 
-void LoadTuner::raise_timeouts(Nanos least) {
+void LoadController::raise_timeouts(Nanos least) {
   least = std::chrono::ceil<std::chrono::milliseconds>(least);
-  if (tunable_.op_timeout)
+  if (spec_.tunable.op_timeout)
     load_.op_timeout =
         std::max(load_.op_timeout, std::min(op_timeout_in_least * least, longest_op_timeout));
   load_.least_timeout = std::clamp(least, load_.least_timeout, load_.op_timeout);
 }
 
-void LoadTuner::lower_rate(double sent) {
-  if (tunable_.rate && load_.rate > least_rate)
-    load_.rate = std::max(least_rate, std::round(std::min(load_.rate, sent) / 2));
+Measured LoadController::take_sample(Nanos now) {
+  const std::lock_guard lock(mutex_);
+  const Sample sample = std::exchange(operations_, {.from = now});
+  if (now <= sample.from) return {};
+  const std::chrono::duration<double> span = now - sample.from;
+  return {.latency = median_of(sample.latencies),
+          .served = static_cast<double>(sample.latencies.size()) / span.count()};
 }
 
-void LoadTuner::lower_clients() {
-  if (tunable_.clients)
-    load_.clients = std::min(load_.clients,
-                             nodes_ * std::max(least_clients_per_node, load_.clients / nodes_ / 2));
+void LoadController::await_write_after(Nanos time) {
+  const std::lock_guard lock(mutex_);
+  write_after_ = time;
+  write_acknowledged_.reset();
+}
+
+std::optional<Nanos> LoadController::write_acknowledged() const {
+  const std::lock_guard lock(mutex_);
+  return write_acknowledged_;
+}
+
+void LoadController::set_calibration(const Calibration& calibration) {
+  const std::lock_guard lock(mutex_);
+  calibration_ = calibration;
+  operations_ = {};
+}
+
+std::optional<Calibration> LoadController::calibration() const {
+  const std::lock_guard lock(mutex_);
+  return calibration_;
 }
 
 }  // namespace clew

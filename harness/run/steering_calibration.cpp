@@ -1,0 +1,90 @@
+// The first seconds of a steered run, which measure latency, elections and restarts.
+
+#include <algorithm>
+
+#include "harness/fault_state/calibration_round.h"
+#include "harness/run/steering.h"
+#include "harness/util/nearest.h"
+
+namespace clew {
+namespace {
+
+constexpr Nanos warm_up = std::chrono::milliseconds(500), sample_time = std::chrono::seconds(1);
+constexpr Nanos longest_election = std::chrono::seconds(15);
+constexpr Nanos longest_restart = std::chrono::seconds(10);
+// Election timeouts are random, so a quick system is measured twice.
+constexpr Nanos quick_failover = std::chrono::milliseconds(1500);
+// Unless it is so quick that no scenario would be scaled anyway.
+constexpr Nanos unscaled_election = std::chrono::milliseconds(200);
+constexpr Nanos status_timeout = std::chrono::milliseconds(250);
+
+// A leader that keeps its data in memory is paused instead.
+FaultRecord kill_of_leader(int number, Nanos start, const SystemFacts& facts) {
+  const std::string id =
+      std::string(calibration_scenario) + "#" + std::to_string(number) + "/leader";
+  return {.id = id,
+          .fault = contains(facts.lacks, "persistence") ? "pause" : "kill",
+          .target = "leader",
+          .planned = start,
+          .planned_heal = start + longest_election,
+          .until = {.event = "ack", .match = "change", .node = "not-hit:" + id, .count = 20}};
+}
+
+}  // namespace
+
+// The workload's own writes must succeed too, and their cold start is no measure.
+bool Steering::await_first_write(const std::stop_token& stop) {
+  LoadController& load = feedback_.load;
+  load.await_write_after(Nanos{0});
+  while (!load.calibration() && !load.write_acknowledged())
+    if (!sleep_for(status_interval, stop)) return false;
+  return true;
+}
+
+Calibration Steering::measure(const std::stop_token& stop) {
+  LoadController& load = feedback_.load;
+  if (!await_first_write(stop)) return {};
+  sleep_for(warm_up, stop);
+  Measured measured;
+  // Again if the rate has changed, or may yet.
+  for (bool is_stale = true; is_stale && !stop.stop_requested();) {
+    const double rate = load.rate();
+    load.take_sample(run_.now());
+    sleep_for(sample_time, stop);
+    measured = load.take_sample(run_.now());
+    is_stale = load.rate() != rate || load.is_fitting(run_.now());
+  }
+  if (calibrate(measured, load.rate(), spec_.calibrates_rate).rate < spec_.rate)
+    load.see_saturation();
+  int samples = 0;
+  for (int number = 1; number <= 2 && measured.election + measured.restart < quick_failover;
+       ++number) {
+    if (!await_calm({}, stop)) break;
+    const FaultRecord kill =
+        play({kill_of_leader(number, next_millisecond(), system_.facts())}, stop).front();
+    const std::optional<Nanos> acknowledged = load.write_acknowledged();
+    if (kill.applied == never || !acknowledged) break;  // Some clusters need every node.
+    measured.election += *acknowledged - kill.applied;
+    measured.restart += await_restart(kill, stop);
+    ++samples;
+    if (measured.election < unscaled_election) break;
+  }
+  measured.election /= std::max(samples, 1);
+  measured.restart /= std::max(samples, 1);
+  return calibrate(measured, load.rate(), spec_.calibrates_rate);
+}
+
+// Zero if the node never reports: then it says nothing about the system's speed.
+Nanos Steering::await_restart(const FaultRecord& kill, const std::stop_token& stop) const {
+  auto& primary = dynamic_cast<HasPrimary&>(system_);
+  const std::string server = nodes_hit(kill.hit).at(0);
+  const Node& node = cluster_.node(server.substr(0, server.find('/')));
+  while (kill.healing != never && run_.now() < kill.healing + longest_restart) {
+    if (primary.leadership(cluster_, node, Clock::now() + status_timeout))
+      return run_.now() - kill.healing;
+    if (!sleep_for(status_interval, stop)) break;
+  }
+  return {};
+}
+
+}  // namespace clew

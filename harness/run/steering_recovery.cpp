@@ -1,0 +1,121 @@
+// Between two rounds, a steered run waits for the cluster to recover, and checks that it has.
+
+#include <algorithm>
+
+#include "checkers/oracles/excuses.h"
+#include "harness/run/steering.h"
+#include "harness/util/nearest.h"
+#include "nemesis/leader_agreement.h"
+#include "nemesis/progress_wait.h"
+#include "nemesis/schedule/recovery_check.h"
+
+namespace clew {
+namespace {
+
+// A node that is still starting does not respond, and must not hold up the run.
+constexpr Nanos survey_timeout = std::chrono::milliseconds(80);
+// A slower system may need more time to catch up than a bare majority is given.
+constexpr Nanos slowest_checked_restart = std::chrono::seconds(3);
+constexpr Nanos harmless_check = std::chrono::milliseconds(200);
+constexpr Nanos short_quiet = std::chrono::milliseconds(50);
+constexpr Nanos quick_start = std::chrono::milliseconds(400);
+constexpr int pause_in_percent = 4;  // Of --nemesis-interval, between rounds.
+constexpr Nanos longest_leader_dispute = std::chrono::milliseconds(1500);
+
+}  // namespace
+
+void Steering::adapt_to(const Calibration& calibration, bool may_check_recovery) {
+  checks_recovery_ = may_check_recovery && calibration.restart < slowest_checked_restart;
+  // Then await_service() waits for each node that has started.
+  if (checks_recovery_) calm_.limit_straggler_wait(std::max(quick_start, 3 * calibration.restart));
+}
+
+// The next fault might cure a cluster that is stuck. False after a stop or a freeze.
+bool Steering::await_next_write(const std::stop_token& stop) {
+  Calm writes(faults_);
+  writes.limit_straggler_wait({});
+  writes.await("", {}, stop);
+  if (hold_back_) hold_back_(stop);
+  return !stop.stop_requested() && !faults_.frozen().stop_requested();
+}
+
+// False after a stop or a freeze.
+bool Steering::recover_from(const std::vector<FaultRecord>& round, const std::stop_token& stop) {
+  if (!settle(round, stop)) return false;
+  check_recovery(round, stop);
+  after_round_(round, stop);
+  sleep_for(feedback_.load.end_recovery(), stop);
+  if (hold_back_) hold_back_(stop);
+  return true;
+}
+
+bool Steering::checks_after(const std::vector<FaultRecord>& round) const {
+  return checks_recovery_ && !has_stalled_ && (spec_.in_rounds || needs_recovery_check(round));
+}
+
+// The pause after a round. False after a stop or a freeze.
+bool Steering::settle(const std::vector<FaultRecord>& round, const std::stop_token& stop) {
+  const Nanos end = run_.now(), pause = spec_.nemesis_interval * pause_in_percent / 100;
+  if (!checks_recovery_) return await_calm(pause, stop);
+  // The wait for each node proves progress itself, and counts as part of the pause.
+  if (!checks_after(round))
+    return await_calm(pause - harmless_check, stop, short_quiet) && await_service(end, stop);
+  feedback_.load.begin_recovery(end);
+  if (!await_calm(pause - harmless_check, stop, {}) || !await_service(end, stop)) return false;
+  // A node that its leader ignores may have served by redirecting to the previous one.
+  return follow_one_leader(stop) || await_service(run_.now(), stop);
+}
+
+bool Steering::await_calm(Nanos pause, const std::stop_token& stop, Nanos quiet) {
+  if (faults_.sleep_until(faults_.last_heal() + pause, stop)) calm_.await("", quiet, stop);
+  calm_.excuse_stragglers();
+  return !stop.stop_requested() && !faults_.frozen().stop_requested();
+}
+
+// The next restart or election would cure a node that is deadlocked or ignores its leader. Left
+// alone, it fails the rejoin check at the end. False if it stayed so until then.
+bool Steering::await_service(Nanos since, const std::stop_token& stop) {
+  auto& primary = dynamic_cast<HasPrimary&>(system_);
+  for (const std::string& name : feedback_.service.silent_since(since)) {
+    const Node& node = cluster_.node(name);
+    if (feedback_.service.is_starting(name, run_.now()) &&
+        !primary.leadership(cluster_, node, Clock::now() + survey_timeout))
+      continue;
+    const auto is_excused = [&](const auto& faults) {
+      return is_excused_from_serving(name, faults);
+    };
+    if (faults_.inspect(is_excused)) continue;
+    const Nanos begin = run_.now();
+    awaits_node_ = true;
+    while (contains(feedback_.service.silent_since(since), name) &&
+           cluster_.status(node).life != Life::gone &&
+           sleep_for(poll_pause(status_interval, run_.now() - begin), stop)) {}
+    awaits_node_ = false;
+  }
+  return !stop.stop_requested();
+}
+
+// In some systems followers never name their leader, so it gives up after a few times.
+bool Steering::follow_one_leader(const std::stop_token& stop) {
+  if (leader_disputes_ >= 2) return true;
+  const bool agree = await_same_leader(cluster_, dynamic_cast<HasPrimary&>(system_), survey_timeout,
+                                       Clock::now() + longest_leader_dispute, stop);
+  leader_disputes_ = agree ? 0 : leader_disputes_ + 1;
+  return agree;
+}
+
+void Steering::check_recovery(const std::vector<FaultRecord>& round, const std::stop_token& stop) {
+  if (!checks_after(round)) return;
+  ++recovery_checks_;
+  for (const bool is_second : {false, true}) {
+    const Nanos start = next_millisecond();
+    const FaultRecord check =
+        play({recovery_check(recovery_checks_, is_second, start)}, stop).front();
+    has_stalled_ = run_.now() >= start + ProgressWait::in_bare_majority;
+    // The nodes that were left out for so long have begun an election.
+    if (run_.now() > start + harmless_check && !await_calm({}, stop)) return;
+    if (check.applied == never || has_stalled_ || stop.stop_requested()) return;
+  }
+}
+
+}  // namespace clew
