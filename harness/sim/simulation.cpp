@@ -116,7 +116,10 @@ Report Simulation::run(const Send& on_message, const std::stop_token& stop) {
   }
   try {
     return WireReader(report).get<Report>();
-  } catch (const WireError&) { throw EnvironmentError("the simulator ended without a result"); }
+  } catch (const WireError&) {
+    // Such as by a broken invariant, which it has printed.
+    return {.error = "the simulator ended without a result", .is_our_bug = true};
+  }
 }
 
 std::string why_no_simulation() try {

@@ -4,6 +4,7 @@
 #include "harness/sim/intercept/memory_map.h"
 #include "harness/sim/kernel/call_table.h"
 #include "harness/sim/kernel/kernel.h"
+#include "harness/util/check.h"
 
 namespace clew::sim {
 namespace {
@@ -39,6 +40,7 @@ Answer begin_futex_wait(Call& call, Address word, int operation, std::uint32_t e
   // The real kernel walks the robust list of a thread that dies, but knows none of our waiters.
   if ((operation & FUTEX_PRIVATE_FLAG) == 0 && (expected & FUTEX_WAITERS) != 0)
     call.note_unmodelled("the death of a robust mutex's owner");
+  CLEW_CHECK(!call.is_woken);
   call.kernel.futexes.add(call.thread, key, bits);
   return 0;
 }

@@ -4,6 +4,8 @@
 #include <deque>
 #include <string>
 
+#include "harness/util/check.h"
+
 namespace clew::sim {
 
 // Bytes in the order of their arrival, which remember the pieces that they came in.
@@ -11,7 +13,10 @@ class ByteQueue {
  public:
   bool empty() const { return pieces_.empty(); }
   std::size_t size() const { return size_; }
-  std::size_t first_piece_size() const { return pieces_.front().size() - taken_; }
+  std::size_t first_piece_size() const {
+    CLEW_CHECK(!pieces_.empty() && taken_ <= pieces_.front().size());
+    return pieces_.front().size() - taken_;
+  }
 
   void push(std::string piece) {
     size_ += piece.size();
@@ -22,6 +27,7 @@ class ByteQueue {
     std::string bytes;
     for (auto piece = pieces_.begin(); piece != pieces_.end() && bytes.size() < most; ++piece)
       bytes.append(*piece, piece == pieces_.begin() ? taken_ : 0, most - bytes.size());
+    CLEW_CHECK(bytes.size() == std::min(most, size_));
     return bytes;
   }
 
@@ -29,9 +35,11 @@ class ByteQueue {
     size_ -= first_piece_size();
     taken_ = 0;
     pieces_.pop_front();
+    CLEW_CHECK(!pieces_.empty() || size_ == 0);
   }
 
   void drop(std::size_t count) {
+    CLEW_CHECK(count <= size_);
     for (; count > 0 && count >= first_piece_size(); drop_first_piece())
       count -= first_piece_size();
     taken_ += count;

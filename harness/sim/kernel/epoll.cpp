@@ -2,10 +2,13 @@
 
 #include <algorithm>
 
+#include "harness/util/check.h"
+
 namespace clew::sim {
 
 Epoll::~Epoll() {
   while (!watches_.empty()) remove(watches_.begin());
+  CLEW_CHECK(queue_.empty());
 }
 
 std::uint32_t Epoll::readiness() {
@@ -38,6 +41,7 @@ std::vector<epoll_event> Epoll::take_events(std::size_t most) {
   for (std::size_t left = queue_.size(); left > 0 && found.size() < most; --left) {
     Watch& watch = *queue_.front();
     queue_.pop_front();
+    CLEW_CHECK(watch.is_queued);
     const std::uint32_t events = watch.file->readiness() & watch.events;
     watch.is_queued = events != 0 && (watch.events & (EPOLLET | EPOLLONESHOT)) == 0;
     if (watch.is_queued) queue_.push_back(&watch);
@@ -65,6 +69,7 @@ Epoll::Watches::iterator Epoll::first_watch_of(const OpenFile& file) {
 void Epoll::queue(Watch& watch) {
   if (!std::exchange(watch.is_queued, true)) queue_.push_back(&watch);
   notify(EPOLLIN | EPOLLRDNORM);
+  CLEW_CHECK(queue_.size() <= watches_.size());
 }
 
 void Epoll::remove(Watches::iterator watch) {

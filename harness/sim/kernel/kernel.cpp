@@ -11,6 +11,7 @@
 #include "harness/node/clock/clock_course.h"
 #include "harness/sim/intercept/call_names.h"
 #include "harness/sim/kernel/call_table.h"
+#include "harness/util/check.h"
 
 namespace clew::sim {
 namespace {
@@ -56,7 +57,9 @@ Kernel::Kernel(Interceptor& of, std::uint64_t seed, int nodes)
 std::optional<int> Kernel::run(const std::function<int()>& first_guest, Nanos stop_at) {
   processes.add_harness(interceptor.start(first_guest));
   timers.at(stop_at, [] {});
-  while (!ending_ && timers.now() < stop_at) {
+  for (Nanos before = timers.now(); !ending_ && timers.now() < stop_at;) {
+    CLEW_CHECK(timers.now() >= before);
+    before = timers.now();
     trace.advance_to(timers.now());
     timers.fire_due();
     Thread* thread = scheduler.choose();
@@ -80,6 +83,8 @@ std::optional<int> Kernel::run(const std::function<int()>& first_guest, Nanos st
 
 // From one shared call of the thread to its next one.
 void Kernel::step(Thread& thread) {
+  CLEW_CHECK(!thread.has_ended && !thread.is_waiting && !thread.is_stalled);
+  CLEW_CHECK(!thread.process->is_stopped && !thread.process->ending);
   Answer answer = Answer::Kind::done;
   if (thread.call) {
     if (stalls.hold(thread)) return;
@@ -99,6 +104,7 @@ void Kernel::step(Thread& thread) {
 }
 
 Answer Kernel::attempt(Call& call) try {
+  CLEW_CHECK(call.thread.process == &call.process);
   const auto handler = CallTable::instance().find(call.raw.number).handler;
   if (call.raw.number > newest_call) return -ENOSYS;
   if (handler == nullptr) throw Unsupported("calls " + call_name(call.raw.number));
@@ -144,6 +150,7 @@ void Kernel::record(const Call& call, const Answer& answer) {
 }
 
 Stop Kernel::run_guest(Thread& thread, const Answer& answer) {
+  CLEW_CHECK(answer.kind != Answer::Kind::wait);
   const Host& host = node(thread.process->node);
   const ClockOffsets offsets = host.clock_offsets(timers.now());
   interceptor.clock().monotonic_offset = (host.uptime + offsets.monotonic).count();

@@ -4,6 +4,7 @@
 #include "harness/sim/file_view.h"
 #include "harness/sim/intercept/memory_map.h"
 #include "harness/sim/kernel/kernel.h"
+#include "harness/util/check.h"
 
 namespace clew::sim {
 namespace {
@@ -96,6 +97,7 @@ Nanos NodeDisk::end_of(const Call& call, Fsync& fsync) {
   const Nanos now = kernel_.timers.now();
   if (now < fsync.announced_until) return fsync.announced_until;
   if (!fsync.end) {
+    CLEW_CHECK(kernel_.node(call.process.node).disk.get() == this);
     const bool is_slow =
         rules_.slow_fsync > Nanos{0} && fsync.path.find(rules_.slow_files) != std::string::npos;
     fsync.end = now + fsync_time(kernel_, call.process.node) + rules_.slow_fsync * is_slow;

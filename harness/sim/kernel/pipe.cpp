@@ -4,6 +4,7 @@
 
 #include "harness/sim/kernel/byte_queue.h"
 #include "harness/sim/kernel/kernel.h"
+#include "harness/util/check.h"
 
 namespace clew::sim {
 namespace {
@@ -79,6 +80,7 @@ class PipeWriter final : public PipeEnd {
       pipe_->bytes.push(call.gather(from, call.progress, fits));
       pipe_->reader->notify(EPOLLIN | EPOLLRDNORM);
       call.progress += fits;
+      CLEW_CHECK(pipe_->bytes.size() <= pipe_capacity && call.progress <= size);
     }
     if (call.progress == size) return size;
     const Answer blocked = would_block(call);

@@ -6,6 +6,7 @@
 
 #include "harness/node/program_variables.h"
 #include "harness/sim/kernel/kernel.h"
+#include "harness/util/check.h"
 
 namespace clew::sim {
 
@@ -54,6 +55,7 @@ Process& ProcessTable::add_harness(pid_t id) {
 
 Process& ProcessTable::add_child(Thread& creator, pid_t id) {
   const Process& parent = *creator.process;
+  CLEW_CHECK(!parent.ending && id != parent.id);
   Process& child = add(id);
   child.parent = parent.id;
   child.creator = creator.id;
@@ -98,6 +100,7 @@ void ProcessTable::end(Process& process, int status) {
 }
 
 void ProcessTable::bury(Process& process, int status) {
+  CLEW_CHECK(!process.ending);
   if (kernel_.net.activity) kernel_.net.activity->see_exit(process, status);
   process.ending = status;
   process.is_stopped = false;
@@ -129,6 +132,7 @@ void ProcessTable::tell_parent(Process& process, int status) {
 }
 
 void ProcessTable::release(const Process& zombie) {
+  CLEW_CHECK(zombie.ending.has_value());
   if (auto entry = processes_.extract(zombie.id)) released_.push_back(std::move(entry.mapped()));
 }
 

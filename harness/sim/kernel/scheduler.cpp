@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "harness/util/check.h"
+
 namespace clew::sim {
 
 void WaitQueue::add(Scheduler& scheduler, Tid thread) {
@@ -17,6 +19,7 @@ void WaitQueue::wake_all() {
 }
 
 Thread& Scheduler::add(Tid id, Process& process) {
+  CLEW_CHECK(!threads_.contains(id) && !process.ending);
   Thread& thread = *(threads_[id] = std::make_unique<Thread>());
   thread.id = id;
   thread.process = &process;
@@ -26,6 +29,7 @@ Thread& Scheduler::add(Tid id, Process& process) {
 }
 
 void Scheduler::remove(Thread& thread) {
+  CLEW_CHECK(!thread.has_ended && find(thread.id) == &thread);
   thread.has_ended = true;
   cancel_alarm(thread);
   update(thread);
@@ -40,6 +44,7 @@ Thread* Scheduler::find(Tid id) {
 }
 
 void Scheduler::sleep(Thread& thread, Nanos until) {
+  CLEW_CHECK(!thread.has_ended && !thread.alarm);
   thread.is_waiting = true;
   if (until != forever) thread.alarm = timers_.at(until, [this, &thread] { wake(thread); });
   update(thread);
@@ -58,12 +63,14 @@ void Scheduler::update(Thread& thread) {
   if (is_ready) {
     ready_.push_back(&thread);
   } else {
-    std::erase(ready_, &thread);
+    const std::size_t listed = std::erase(ready_, &thread);
+    CLEW_CHECK(listed == 1);
   }
 }
 
 Thread* Scheduler::choose() {
   ended_.clear();
+  CLEW_CHECK(ready_.size() <= threads_.size());
   if (ready_.empty()) return nullptr;
   if (ready_.size() == 1) return last_ = ready_.front();
   if (last_ != nullptr && last_->is_listed && !rng_.chance(switch_chance_)) return last_;

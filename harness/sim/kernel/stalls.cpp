@@ -1,6 +1,7 @@
 #include "harness/sim/kernel/stalls.h"
 
 #include "harness/sim/intercept/call_names.h"
+#include "harness/util/check.h"
 
 namespace clew::sim {
 
@@ -22,6 +23,7 @@ bool Stalls::take(Thread& thread) {
   if (thread.process->is_harness) return false;
   for (auto& [owner, stall] : stalls_) {
     if (stall.thread != 0 || stall.node != thread.process->node || stall.skip-- > 0) continue;
+    CLEW_CHECK(!thread.is_stalled);
     stall.thread = thread.id;
     stall.call = thread.call->raw.number;
     thread.is_stalled = true;

@@ -7,6 +7,7 @@
 
 #include "harness/clock.h"
 #include "harness/sim/intercept/interceptor.h"
+#include "harness/util/check.h"
 
 namespace clew::sim {
 
@@ -18,7 +19,10 @@ class Timers {
   explicit Timers(GuestClock& clock) : clock_(clock) {}
 
   Nanos now() const { return Nanos(clock_.now); }
-  void advance(Nanos by) { clock_.now += by.count(); }
+  void advance(Nanos by) {
+    CLEW_CHECK(by >= Nanos{0});
+    clock_.now += by.count();
+  }
 
   Id at(Nanos when, std::function<void()> action) {
     return pending_.emplace(Id{when, ++last_number_}, std::move(action)).first->first;
@@ -27,7 +31,6 @@ class Timers {
     return at(now() + delay, std::move(action));
   }
   void cancel(const Id& id) { pending_.erase(id); }  // Harmless if it has fired.
-  void cancel_all() { std::exchange(pending_, {}); }
 
   void fire_due() {
     while (!pending_.empty() && pending_.begin()->first.first <= now())

@@ -2,6 +2,7 @@
 
 #include "harness/sim/net/internet.h"
 #include "harness/sim/net/stream_socket.h"
+#include "harness/util/check.h"
 
 namespace clew::sim {
 namespace {
@@ -83,6 +84,7 @@ void Connection::arrive_syn() {
 }
 
 void Connection::write(Side side, std::string bytes) {
+  CLEW_CHECK(!ends_[side].is_closed && !ends_[side].has_shut_down);
   net_.trace.add(ends_[side].node, bytes);
   if (!ends_[side].lane) return arrive(other(side), std::move(bytes));
   net_.tap.see(*this, side, bytes, net_.timers.now());
@@ -94,6 +96,7 @@ void Connection::write(Side side, std::string bytes) {
 }
 
 void Connection::transmit(Side side, std::string bytes) {
+  CLEW_CHECK(ends_[side].lane != nullptr);
   const auto send_segment = [&](std::string segment) {
     const std::size_t size = segment.size();
     carry(side, size, [this, side, segment = std::move(segment)]() mutable {
@@ -110,6 +113,7 @@ void Connection::arrive(Side at, std::string bytes) {
   if (end.lane && end.stops_reading && end.has_shut_down) reset(at);  // RFC 1122, 4.2.2.13.
   if (end.is_closed || end.state == State::reset) return refuse(at);
   if (net_.activity) net_.activity->see_arrival(*this, other(at), bytes.size());
+  CLEW_CHECK(!end.has_eof);
   end.received.push(std::move(bytes));
   notify(end, EPOLLIN | EPOLLRDNORM);
 }
@@ -164,6 +168,7 @@ void Connection::refuse(Side at) {
 // The end forgets the connection without a word. The other one finds out only if it sends: now, if
 // it has something to repeat, or later.
 void Connection::abandon(Side side, int error) {
+  CLEW_CHECK(ends_[side].lane != nullptr);
   const auto self = shared_from_this();
   reset(side, error);
   ends_[side].lane->clear();

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "harness/util/check.h"
+
 namespace clew::sim {
 namespace {
 
@@ -38,6 +40,7 @@ void Links::send(const SharedLane& lane, std::size_t size, std::function<void()>
                   retransmission_timeout * ((1 << losses) - 1);
   }
   if (!lane->packets.empty()) packet.due = std::max(packet.due, lane->packets.back().due);
+  CLEW_CHECK(packet.due >= packet.sent);
   pump_at(packet.due, lane);
   lane->bytes += size;
   lane->packets.push_back(std::move(packet));
@@ -85,14 +88,18 @@ void Links::pump(const SharedLane& lane) {
 }
 
 void Links::deliver_first(Lane& lane) {
+  CLEW_CHECK(!lane.packets.empty() && lane.packets.front().size <= lane.bytes);
+  CLEW_CHECK(lane.from == lane.to || !link(lane.from, lane.to).hole);
   const Lane::Packet packet = std::move(lane.packets.front());
   lane.packets.pop_front();
   lane.bytes -= packet.size;
+  CLEW_CHECK(!lane.packets.empty() || lane.bytes == 0);
   if (packet.was_lost) ++state(lane.from, lane.to).count.frames;
   packet.arrive();
 }
 
 void Links::set(const LinkMatrix& links) {
+  CLEW_CHECK(links.nodes() == matrix_.nodes());
   matrix_ = links;
   for (int from = 0; from <= links.nodes(); ++from)
     for (int to = 0; to <= links.nodes(); ++to) {
