@@ -13,6 +13,7 @@ clew_library(clew_io HOT
     read_limits.cpp
     regular_file.cpp
     sha256.cpp
+    toml_file.cpp
     spill_file.cpp
     json_lines.cpp
   USES clew_harness

@@ -109,8 +109,10 @@ void LogTrimmer::trim(const fs::path& file, Log& log) const {
       next.hole_end += line.size();
     };
     if (text.size() == log_piece && text.find('\n') == std::string::npos) {
-      take(text, true);  // A line longer than a piece stays whole.
-      next.lines_to_keep = std::max(next.lines_to_keep, 1);
+      // The pieces of a longer line overlap, so that no alarm falls between two.
+      constexpr std::size_t overlap = 4096;
+      next.lines_to_keep = std::min(next.lines_to_keep, 1);
+      take(std::string_view(text).substr(0, log_piece - overlap), keeps(next, text));
     }
     for (std::size_t at = 0, stop = 0; (stop = text.find('\n', at)) != std::string::npos;
          at = stop + 1) {

@@ -96,6 +96,7 @@ std::string target_text(const std::string& where, const toml::node& node) {
 
 const toml::table& part_named(const std::string& name) {
   static const std::map<std::string, std::string_view> files{
+#include "harness/io/toml_file.h"
 #include "part_files.inc"
   };
   static const toml::table parts = toml::parse(files.at("parts.toml"));
@@ -302,7 +303,7 @@ std::string trigger_text(const Trigger& trigger) {
 
 std::vector<FaultRecord> read_schedule(const std::filesystem::path& file,
                                        std::span<const std::string> nodes) {
-  return parse_schedule(read_file(file), file.string(), nodes);
+  return parse_schedule(read_toml_file(file), file.string(), nodes);
 }
 
 std::vector<FaultRecord> parse_schedule(const std::string& text, const std::string& where,

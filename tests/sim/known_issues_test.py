@@ -1,6 +1,7 @@
 """A waiver covers its own bug under other seeds, and no other bug."""
 
 import json
+import os
 import re
 import shlex
 import tomllib
@@ -49,6 +50,18 @@ class Names(OneBug):
         (self.home / "my.toml").write_text(SYSTEM.replace("mode", "cluster-name"))
         said = self.clew("explore", "my.toml", "--cluster-name", "abort", "--nemesis=kill", "--fail-fast", "--minimize-for=0", "--jobs=1", code=1)
         self.assertIn("A SERVER CRASHED", said)
+
+
+class Limits(OneBug):
+    def test_each_toml_file_is_refused_by_its_true_cause(self):
+        file = self.home / "bad.toml"
+        commands = [["test"], ["test-all"], ["reproduce"], ["test", "my.toml", "--schedule"], ["test", "--config"]]
+        file.write_text(f"a = '{'.' * 200}'  # {'[' * 200}\n[{'a.' * 50_000}a]")
+        for command in commands:
+            self.assertIn("bad.toml:2: this is nested", self.clew(*command, "bad.toml", code=254))
+        os.truncate(file, 3 << 30)
+        for command in commands:
+            self.assertRegex(self.clew(*command, "bad.toml", code=254), r"bad.toml.* \d+ MiB")
 
 
 class Waivers(OneBug):

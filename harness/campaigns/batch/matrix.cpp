@@ -12,6 +12,7 @@
 #include "harness/cli/options/toml_text.h"
 #include "harness/error.h"
 #include "harness/io/atomic_file.h"
+#include "harness/io/toml_file.h"
 #include "harness/rng.h"
 #include "harness/secrets/toml_values.h"
 #include "harness/systems/described/known_issue_table.h"
@@ -318,7 +319,7 @@ ShardNumber parse_shard(const std::string& text) {
 Matrix read_matrix(const std::filesystem::path& file, std::optional<std::uint64_t> seed,
                    const std::optional<std::string>& store, const std::string& batch) {
   try {
-    const std::string source = read_file(file);
+    const std::string source = read_toml_file(file);
     const toml::table root = toml::parse(source, file.string());
     return MatrixReader(file.string(), source, root, batch).read(seed, store);
   } catch (const toml::parse_error& e) { throw UsageError(describe(file.string(), e)); }

@@ -11,6 +11,7 @@
 #include "harness/error.h"
 #include "harness/io/regular_file.h"
 #include "harness/io/sha256.h"
+#include "harness/io/toml_file.h"
 #include "harness/systems/described/described_system.h"
 #include "harness/systems/servers.h"
 #include "harness/util/nearest.h"
@@ -123,6 +124,7 @@ class BugTable {
 };
 
 toml::table parse_bug_toml(const std::string& text, const std::string& file) try {
+  need_shallow_keys(text, file);
   return toml::parse(text, file);
 } catch (const toml::parse_error& e) {
   throw UsageError(file + ":" + std::to_string(e.source().begin.line) + ": " +

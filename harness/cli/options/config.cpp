@@ -13,6 +13,7 @@
 #include "harness/cli/options/whereabouts.h"
 #include "harness/error.h"
 #include "harness/io/atomic_file.h"
+#include "harness/io/toml_file.h"
 #include "harness/util/nearest.h"
 
 namespace clew {
@@ -226,7 +227,7 @@ Config Config::find(const std::vector<std::string>& words) {
   if (!typed && !std::filesystem::exists("clew.toml", error)) return config;
   config.file_ = typed.value_or("clew.toml");
   try {
-    config.text_ = read_file(config.file_);
+    config.text_ = read_toml_file(config.file_);
   } catch (const UsageError& e) {
     throw UsageError((typed ? "--config: " : "") + std::string(e.what()));
   }

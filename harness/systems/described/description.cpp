@@ -6,6 +6,7 @@
 #include <charconv>
 
 #include "harness/io/atomic_file.h"
+#include "harness/io/toml_file.h"
 #include "harness/net/dial.h"
 #include "harness/systems/described/described_isolation.h"
 #include "harness/systems/described/described_verb.h"
@@ -424,7 +425,7 @@ std::string Description::client_address(const Node& node) const {
 
 Description read_description(const std::filesystem::path& file) {
   Description out{.file = file, .folder = std::filesystem::absolute(file).parent_path()};
-  out.text = read_file(file);
+  out.text = read_toml_file(file);
   try {
     const toml::table root = toml::parse(out.text, file.string());
     note_lines(out, "", root);

@@ -57,6 +57,14 @@ TEST_F(TrimmedLog, OneBelowTheLimitIsUntouched) {
   EXPECT_EQ(read_file(file_), before);
 }
 
+TEST_F(TrimmedLog, OneLongLineIsTrimmedTooAndKeepsItsAlarm) {
+  const std::string half(std::size_t{20} << 20U, 'x');
+  log(half + "panic: in the middle" + half);
+  EXPECT_NE(trimmer_.finish(), "");
+  EXPECT_LT(std::filesystem::file_size(file_), half.size() / 4);
+  EXPECT_EQ(count("panic: in the middle"), 1U);
+}
+
 TEST_F(TrimmedLog, KeepsBothEndsAndWhatOraclesReadAndCountsTheRest) {
   for (int term = 0; term < 30; ++term) {
     log_noise(1000);
