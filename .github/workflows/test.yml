@@ -34,7 +34,12 @@ jobs:
           key: test-${{ github.sha }}
           restore-keys: test-
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: .ci/run
+      - uses: ./.github/actions/histories
+        with:
+          url: ${{ vars.CLEW_HISTORIES_URL }}
+      - name: Run .ci/run, with the seeds of this commit
+        shell: bash
+        run: CLEW_TEST_SEED=$((16#${GITHUB_SHA:0:7})) .ci/run
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
@@ -42,3 +47,4 @@ jobs:
           path: |
             build/*.log
             build/release/Testing/Temporary/LastTest.log
+            /tmp/clew-test-*

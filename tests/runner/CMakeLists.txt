@@ -1,1 +1,2 @@
 clew_python_test(Runner runner_test.py)
+clew_python_test(Nightly nightly_test.py)
