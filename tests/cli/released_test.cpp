@@ -158,7 +158,9 @@ INSTANTIATE_TEST_SUITE_P(
         ReleasedJob{"9e40eaa", "txn", 0, 238}, ReleasedJob{"9e40eaa", "described", 0, 341},
         ReleasedJob{"04ced59", "steered", 0, 363}, ReleasedJob{"04ced59", "simulated", 0, 523},
         ReleasedJob{"04ced59", "etcd-register", 1, 128},
-        ReleasedJob{"04ced59", "described", 0, 284}));
+        ReleasedJob{"04ced59", "described", 0, 284}, ReleasedJob{"c5516dd", "steered", 0, 465},
+        ReleasedJob{"c5516dd", "simulated", 0, 535}, ReleasedJob{"c5516dd", "etcd-register", 1, 95},
+        ReleasedJob{"c5516dd", "described", 0, 275}));
 
 TEST(ReleasedCompressedRun, IsCheckedReportedAndExportedWithEveryOperation) {
   const TemporaryFolder folder;
@@ -199,6 +201,18 @@ TEST(ReleasedSearch, IsReadWithItsFindingAndItsCorpus) {
       home / "corpus.json", "etcd register --nodes 3 --nemesis partition", {"n1", "n2", "n3"}));
 }
 
+TEST(ReleasedSearch, KeepsItsFieldsAndItsBugFile) {
+  const TemporaryFolder folder;
+  const fs::path home = testing::unpack_release("c5516dd", folder.path());
+  const std::string stored = testing::whole(home / "store/explore/latest/exploration.json");
+  expect_fields_kept(parse_json(stored),
+                     parse_json(exploration_json(exploration_from_json(stored))), "exploration");
+  const CommandResult result =
+      testing::clew({"reproduce", "store/etcd-register/latest/bug.toml", "--dry-run"}, home);
+  EXPECT_EQ(result.exit_code, 0) << result.err;
+  EXPECT_EQ(occurrences(result.out, "--bursts=647ms"), 1) << result.out;
+}
+
 using Names = std::vector<std::string>;
 
 // Each way to type something that `clew manual --json` lists: "test", "test --data=disk".
@@ -222,8 +236,8 @@ Names offers_of(const Value& manual) {
 
 TEST(ReleasedOptions, NoCommandFlagOrChoiceDisappears) {
   const Names now = offers_of(parse_json(testing::clew({"manual", "--json"}).out));
-  for (const char* file :
-       {"54d633f-options.json", "9e40eaa-options.json", "04ced59-options.json"}) {
+  for (const char* file : {"54d633f-options.json", "9e40eaa-options.json", "04ced59-options.json",
+                           "c5516dd-options.json"}) {
     const Names released = offers_of(parse_json(testing::whole(testing::released_data() / file)));
     ASSERT_GT(released.size(), 200U);
     for (const std::string& offer : released)
