@@ -30,8 +30,8 @@ PUBLISHED = {
     "pysyncobj-84": "pysyncobj.toml@0.3.15",
 }
 BUGS = RAFT | PUBLISHED | {"etcd-20418": "etcd@3.4.23"}  # The last takes minutes, so it is in neither set.
-HELD_OUT = [name for name in RAFT if int(name[1:]) % 3 == 0] + list(PUBLISHED)[2::3]
-SETS = {"held-out": HELD_OUT, "tuning": [name for name in RAFT | PUBLISHED if name not in HELD_OUT]}
+SAMPLE = [name for name in RAFT if int(name[1:]) % 3 == 0] + list(PUBLISHED)[2::3]
+SETS = {"sample": SAMPLE, "tuning": [name for name in RAFT | PUBLISHED if name not in SAMPLE]}
 EXAMPLES = Path(__file__).resolve().parents[2] / "harness/systems/described/example"
 WALL_PER_CPU = 10  # Ends a search that hangs.
 
@@ -103,7 +103,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("builds", nargs="+", type=Path, help="programs clew-subjects; the ratios are to the first")
     parser.add_argument("--bugs", nargs="+", default=["tuning"], metavar="BUG",
-                        help="tuning (default), held-out, names such as M4 and etcd-20418, or a system with its "
+                        help="tuning (default), sample, names such as M4 and etcd-20418, or a system with its "
                              "options, such as 'etcd --bin FILE'")
     parser.add_argument("--seeds", nargs="+", type=int, default=[1, 2, 3])
     parser.add_argument("--budget", type=int, default=120, help="CPU seconds for each search")

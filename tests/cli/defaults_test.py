@@ -4,11 +4,12 @@ import json
 import os
 import subprocess
 import sys
-import tempfile
 import unittest
 from pathlib import Path
 
+from support.folders import run_folder
 from support.machine import require_cluster
+from support.seeds import seeded
 
 CLEW = Path(os.environ["CLEW_BINARY"]).resolve()
 
@@ -71,7 +72,7 @@ def setUpModule():
 
 class Case(unittest.TestCase):
     def setUp(self):
-        self.home = Path(self.enterContext(tempfile.TemporaryDirectory())).resolve()
+        self.home = run_folder()
         (self.home / "my.toml").write_text(SYSTEM)
         (self.home / "kill.toml").write_text(KILL)
         self.serve()
@@ -81,7 +82,8 @@ class Case(unittest.TestCase):
             SERVER.replace("START", start).replace("WRITE", write).replace("READ", read))
 
     def clew(self, code, *words):
-        done = subprocess.run([CLEW, *words], cwd=self.home, capture_output=True, text=True, timeout=600, check=False)
+        done = subprocess.run([CLEW, *seeded(self, words)], cwd=self.home, capture_output=True, text=True,
+                              timeout=600, check=False)
         self.assertEqual(done.returncode, code, done.stdout + done.stderr)
         return done.stdout + done.stderr
 

@@ -11,7 +11,9 @@ import tomllib
 import unittest
 from pathlib import Path
 
+from support.folders import run_folder
 from support.machine import require_cluster
+from support.seeds import seeded
 
 CLEW = Path(os.environ["CLEW_BINARY"]).resolve()
 HERE = Path(__file__).resolve().parent
@@ -21,11 +23,12 @@ SIMULATED = ["--cluster=sim", "--time-limit=20", "--rate=20"]
 
 class Case(unittest.TestCase):
     def setUp(self):
-        self.home = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.home = run_folder()
         shutil.copy(HERE / "maelstrom/node.py", self.home / "node")
 
     def clew(self, code, *words, command="test"):
-        done = subprocess.run([CLEW, command, "maelstrom", *words], cwd=self.home, capture_output=True, text=True, timeout=600,
+        words = seeded(self, [command, "maelstrom", *words])
+        done = subprocess.run([CLEW, *words], cwd=self.home, capture_output=True, text=True, timeout=600,
                               check=False, env={**os.environ, "CLEW_CACHE": str(self.home / "cache")})
         if done.returncode == 4:
             require_cluster("simulator")

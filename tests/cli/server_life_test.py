@@ -4,11 +4,12 @@ import json
 import os
 import shutil
 import subprocess
-import tempfile
 import unittest
 from pathlib import Path
 
+from support.folders import run_folder
 from support.machine import require_cluster
+from support.seeds import seeded
 
 CLEW = Path(os.environ["CLEW_BINARY"]).resolve()
 HERE = Path(__file__).resolve().parent
@@ -18,15 +19,15 @@ LEADER = '[leader]\noperation = "status"\nleader = "/leader"\nterm = "/term"\n'
 
 class Case(unittest.TestCase):
     def setUp(self):
-        self.home = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.home = run_folder()
         shutil.copytree(HERE / "server_life", self.home, dirs_exist_ok=True)
         shutil.copytree(HERE.parents[1] / "harness/systems/examples", self.home / "library")
         self.file, self.latest = (self.home / "my.toml").read_text(), self.home / "store/latest"
         self.environment = dict(os.environ)
 
     def clew(self, *words, code=0):
-        done = subprocess.run([CLEW, *words], cwd=self.home, capture_output=True, text=True, timeout=400, check=False,
-                              env=self.environment)
+        done = subprocess.run([CLEW, *seeded(self, words)], cwd=self.home, capture_output=True, text=True,
+                              timeout=400, check=False, env=self.environment)
         if done.returncode == 4 != code:
             require_cluster("/dev/fuse", "simulator")
         self.assertEqual(done.returncode, code, done.stderr + done.stdout)

@@ -4,9 +4,11 @@ import os
 import re
 import shutil
 import subprocess
-import tempfile
 import unittest
 from pathlib import Path
+
+from support.folders import run_folder
+from support.seeds import seeded
 
 CLEW = Path(os.environ["CLEW_BINARY"]).resolve()
 FILES = Path(__file__).resolve().parent / "toml_forms"
@@ -29,7 +31,7 @@ class StoreCase(unittest.TestCase):
     maxDiff = None
 
     def setUp(self):
-        self.home = Path(self.enterContext(tempfile.TemporaryDirectory())).resolve()
+        self.home = run_folder()
         shutil.copytree(FILES, self.home, dirs_exist_ok=True)
         self.latest = self.home / "store/latest"
 
@@ -38,7 +40,8 @@ class StoreCase(unittest.TestCase):
 
     def clew(self, file, *words, code=0, **environment):
         (self.home / "my.toml").write_text(file)
-        done = subprocess.run([CLEW, *words], cwd=self.home, capture_output=True, text=True, timeout=600, check=False,
+        done = subprocess.run([CLEW, *seeded(self, words)], cwd=self.home, capture_output=True, text=True,
+                              timeout=600, check=False,
                               env=os.environ | {"TMPDIR": str(self.home), "LC_ALL": "C.UTF-8"} | environment)
         self.assertEqual(done.returncode, code, done.stderr[-3000:] + done.stdout[:6000])
         return done

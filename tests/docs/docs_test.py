@@ -243,7 +243,11 @@ class RealRuns(unittest.TestCase):
         if words[0] in SCRIPT_COMMANDS or "--publish" in words:
             return
         self.assertFalse({"--existing", "ssh"} & set(words), f"{line} would reach other machines")
-        expected = {0, 1} if line.endswith("# exit 0 or 1") else {stated_exit_code(line)}
+        if line.endswith("# exit 0 or 1"):
+            # Debian's etcd has published bugs. In one that has their fixes, a finding is a false alarm.
+            words, expected = ["etcd@3.7.5" if word == "etcd" else word for word in words], {0}
+        else:
+            expected = {stated_exit_code(line)}
         if 0 in expected and words[0] in self.SHORTER and not self.AS_WRITTEN & set(words):
             words = with_options(words, self.SHORTER[words[0]])
             expected.add(UNKNOWN)  # The time may be too short for a verdict.

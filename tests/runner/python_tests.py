@@ -36,6 +36,7 @@ def main():
     if len(sys.argv) < 2:
         return __doc__
     result = unittest.main(load(Path(sys.argv[1]).resolve()), argv=sys.argv[1:], exit=False).result
+    importlib.import_module("support.folders").clean_up(result.wasSuccessful())
     for _, reason in result.skipped:
         print("skipped:", reason)
     if result.wasSuccessful() and result.skipped:

@@ -18,7 +18,6 @@ EXPECTED = {
     "files of /proc": ["TestDirFSReadFileProc", "TestReadFileProc"],
     "named pipes": ["TestFIFONonBlockingEOF", "TestFifoEOF"],
     "splice fails with EINVAL, and Go then copies": ["TestSplice"],
-    "passing descriptors": ["*SCMRights*", "SendRecvFdsTests"],
     "UDP-Lite": ["*UDPLITE*"],
     "also fails on Linux if Python imports threading at its start": ["ThreadTests.test_import_from_another_thread"],
 }

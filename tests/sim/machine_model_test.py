@@ -4,11 +4,12 @@ import ctypes
 import json
 import os
 import subprocess
-import tempfile
 import unittest
 from pathlib import Path
 
+from support.folders import run_folder
 from support.machine import require_cluster
+from support.seeds import seeded
 
 SERVERS = Path(__file__).resolve().parent / "servers"
 CLEW = Path(os.environ["CLEW_BINARY"]).resolve()
@@ -22,13 +23,13 @@ class Verdicts:
 
     def setUp(self):
         require_cluster(self.NEEDS)
-        self.home = Path(self.enterContext(tempfile.TemporaryDirectory())).resolve()
+        self.home = run_folder()
 
     def run_server(self, system, mode, faults, seconds, *words, code):
         (self.home / "faults.toml").write_text(f"fault = [{faults}]")
-        done = subprocess.run([CLEW, "test", SERVERS / f"{system}.toml", f"--mode={mode}", "--schedule=faults.toml",
-                               f"--time-limit={seconds}", *self.OPTIONS, *words],
-                              cwd=self.home, capture_output=True, text=True, timeout=600, check=False)
+        words = seeded(self, ["test", SERVERS / f"{system}.toml", f"--mode={mode}", "--schedule=faults.toml",
+                              f"--time-limit={seconds}", *self.OPTIONS, *words])
+        done = subprocess.run([CLEW, *words], cwd=self.home, capture_output=True, text=True, timeout=600, check=False)
         self.assertEqual(done.returncode, code, done.stdout + done.stderr)
         return " ".join((done.stdout + done.stderr).split())
 

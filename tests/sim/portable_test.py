@@ -5,11 +5,12 @@ import os
 import re
 import shutil
 import subprocess
-import tempfile
 import unittest
 from pathlib import Path
 
+from support.folders import run_folder
 from support.machine import require_cluster, require_download
+from support.seeds import seeded
 
 CLEW = Path(os.environ["CLEW_BINARY"]).resolve()
 SHORT = ["--cluster=sim", "--nodes=1", "--nemesis=none", "--time-limit=1", "--rate=50", "--concurrency=2"]
@@ -33,12 +34,12 @@ class Case(unittest.TestCase):
     maxDiff = None
 
     def setUp(self):
-        self.top = Path(self.enterContext(tempfile.TemporaryDirectory())).resolve()
+        self.top = run_folder()
         self.env = {"PATH": "/usr/bin:/bin", "HOME": str(self.top / "ci")}
         self.program, self.user = CLEW, {}
 
     def clew(self, folder, *words, code=0):
-        done = subprocess.run([self.program, *words], cwd=folder, env=self.env, capture_output=True, text=True,
+        done = subprocess.run([self.program, *seeded(self, words)], cwd=folder, env=self.env, capture_output=True, text=True,
                               timeout=600, check=False, **self.user)
         require_download(done)
         self.assertEqual(done.returncode, code, done.stderr[-2000:] + done.stdout[:2000])

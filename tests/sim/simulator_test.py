@@ -16,7 +16,9 @@ import unittest.mock
 from pathlib import Path
 
 import calls
+from support.folders import run_folder
 from support.machine import capabilities, require_cluster
+from support.seeds import seeded
 
 HERE = Path(__file__).resolve().parent
 CLEW = Path(os.environ["CLEW_BINARY"]).resolve()
@@ -52,10 +54,10 @@ class Case(unittest.TestCase):
     maxDiff = None
 
     def setUp(self):
-        self.home = Path(self.enterContext(tempfile.TemporaryDirectory())).resolve()
+        self.home = run_folder()
 
     def clew(self, *words, code=0):
-        done = run(CLEW, *words, cwd=self.home)
+        done = run(CLEW, *seeded(self, words), cwd=self.home)
         self.assertEqual(done.returncode, code, done.stderr[-2000:] + done.stdout[:4000])
         return done.stdout + done.stderr
 
@@ -479,6 +481,16 @@ class Ending(Case):
             return True
 
         self.await_that(lambda: all(map(is_gone, started)))
+
+    def test_a_broken_invariant_of_the_simulator_is_an_internal_error(self):
+        clew = self.start()
+        statuses = "".join(Path(f"/proc/{pid}/status").read_text() for pid in self.descendants(clew.pid))
+        supervisor = int(re.search(r"TracerPid:\s+([1-9]\d*)", statuses)[1])
+        self.assertIn(supervisor, self.descendants(clew.pid))
+        os.kill(supervisor, signal.SIGKILL)  # It ends as abruptly as after a failed check.
+        said = clew.communicate(timeout=300)[0]
+        self.assertEqual(clew.returncode, 255, said)
+        self.assertIn("the simulator ended without a result", said)
 
     def test_an_interrupted_run_is_checked_and_replayed_exactly(self):
         clew = self.start()
