@@ -89,7 +89,8 @@ class ElectionWorkload final : public Workload {
   static constexpr std::string_view summary =
       "elect leaders through a record: one at a time, and every client sees the same one";
   static constexpr std::array<OptionSpec, 3> options{{
-      {"offices", OptionSpec::Kind::number, "3", "that have a leader each"},
+      {"offices", OptionSpec::Kind::number, "3",
+       "how many separate elections the clients take part in"},
       {"hold", OptionSpec::Kind::duration, "50ms", "a leader resigns after up to this long"},
       {"lease", OptionSpec::Kind::duration, "1s",
        "a leader that is silent for so long is replaced"},

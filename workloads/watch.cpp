@@ -90,7 +90,7 @@ class WatchWorkload final : public Workload {
   static constexpr std::string_view summary =
       "watches must deliver each write once, in order, without a gap";
   static constexpr std::array<OptionSpec, 1> options{{
-      {"watched-keys", OptionSpec::Kind::number, "5", "that are written"},
+      {"watched-keys", OptionSpec::Kind::number, "5", "how many keys are written and watched"},
   }};
 
   explicit WatchWorkload(const Options& given) : keys_(given.number("watched-keys")) {

@@ -332,18 +332,16 @@ ReadDiagnosis LaterReads::describe(const KeyReads& key, const KeyRead& read, std
   const KeyWrite& wanted = key.writes()[write];
   const std::string what = write_words(wanted);
   ReadDiagnosis out{.op = read.request->index};
-  const auto say = [&](const char* name, const char* title, std::string evidence) {
+  const auto say = [&](const char* name, std::string evidence) {
     out.name = name;
-    out.title = title;
     out.evidence = std::move(evidence);
     return out;
   };
   if (trace.fate == Fate::open && returns_pending_write(key, read, wanted))
-    return say("", "",
-               "The old value's write was still pending when " + what +
-                   " replaced it. Too few later reads show which of them stays.");
+    return say("", "The old value's write was still pending when " + what +
+                       " replaced it. Too few later reads show which of them stays.");
   if (trace.fate == Fate::open)
-    return say("", "", "The later reads do not show whether " + what + " was lost or only late.");
+    return say("", "The later reads do not show whether " + what + " was lost or only late.");
   if (trace.fate == Fate::late) {
     // A newer value on the same node shows that it caught up, too.
     const bool recovered = std::ranges::any_of(key.reads(), [&](const KeyRead& later) {
@@ -353,18 +351,18 @@ ReadDiagnosis LaterReads::describe(const KeyReads& key, const KeyRead& read, std
     const std::string kept = "The " + std::string(read.request->f == "cas" ? "CAS" : "read") +
                              through({read.server()}) + " missed " + what + ", which " +
                              read_words(*trace.seen_again) + " shows.";
-    if (recovered) return say("stale-read", "Stale read", kept);
-    return say("", "", kept + " No later read shows whether " + read.server() + " caught up.");
+    if (recovered) return say("stale-read", kept);
+    return say("", kept + " No later read shows whether " + read.server() + " caught up.");
   }
   const std::string misses = counted(trace.misses, "read") + through(trace.missing) +
                              ", the last at " + format_duration(trace.last_miss->returned) +
                              (trace.misses == 1 ? ", misses " : ", miss ") + what;
   if (trace.fate == Fate::lost && wanted.acknowledged == never)
-    return say("dirty-read", "Dirty read",
+    return say("dirty-read",
                "A write was visible but never acknowledged, and then vanished: " + misses + ".");
   const auto gone = std::ranges::find(gone_, &wanted, &GoneWrite::write);
   if (trace.fate == Fate::lost && gone != gone_.end() && reapplied(*gone))
-    return say("applied-twice", "Write applied twice",
+    return say("applied-twice",
                "The old value's write was still pending, and was seen both before and after " +
                    what + ": " + misses + ". No other write was lost at that time.");
   const std::string held = trace.fate == Fate::lost
@@ -372,9 +370,9 @@ ReadDiagnosis LaterReads::describe(const KeyReads& key, const KeyRead& read, std
                                : ", while reads" + through(trace.holding) + " show it.";
   if (gone != gone_.end())
     if (const std::string sides = other_side(wanted, trace.missing); !sides.empty())
-      return say("split-brain", "Split brain", sides + misses + held);
-  if (trace.fate == Fate::lost) return say("lost-write", "Lost write", misses + held);
-  return say("replica-divergence", "Replica divergence", misses + held);
+      return say("split-brain", sides + misses + held);
+  if (trace.fate == Fate::lost) return say("lost-write", misses + held);
+  return say("replica-divergence", misses + held);
 }
 
 std::optional<ReadDiagnosis> LaterReads::diagnose_miss(const KeyReads& key,
@@ -420,7 +418,6 @@ std::optional<ReadDiagnosis> LaterReads::diagnose_count(const KeyReads& key,
   const Nanos began = read.request->time;
   if (read.count >= count_before(acknowledged, began)) return std::nullopt;
   ReadDiagnosis out{
-      .title = "",
       .evidence = "The later reads do not show whether an increment was lost or only late.",
       .last_good = acknowledged[static_cast<std::size_t>(read.count)],
       .op = read.request->index};
@@ -429,7 +426,6 @@ std::optional<ReadDiagnosis> LaterReads::diagnose_count(const KeyReads& key,
   if (traced.fate != Fate::open) {
     const bool all = traced.fate == Fate::lost;
     out.name = all ? "lost-write" : "replica-divergence";
-    out.title = all ? "Lost write" : "Replica divergence";
     out.evidence = "The last reads" + through(traced.missing) + ", up to " +
                    format_duration(traced.last_miss->returned) + ", are still short by " +
                    counted(static_cast<std::uint64_t>(lost), "increment") +
@@ -447,7 +443,6 @@ std::optional<ReadDiagnosis> LaterReads::diagnose_count(const KeyReads& key,
         later.count < count_before(acknowledged, later.request->time))
       continue;
     out.name = "stale-read";
-    out.title = "Stale read";
     out.evidence = "No increment was lost: " + read_words(later) + " has them all.";
     break;
   }
@@ -490,7 +485,6 @@ std::optional<ReadDiagnosis> LaterReads::disagreement(const Counterexample& show
   for (const auto& [node, other] : last)
     if (other->request->f == "read" && !same(*other) && other->newest < read->request->time)
       return ReadDiagnosis{.name = "replica-divergence",
-                           .title = "Replica divergence",
                            .evidence = "The value stays on its node: " + read_words(*kept) +
                                        " still returns it, but " + read_words(*other) +
                                        " returns an older one.",

@@ -107,9 +107,10 @@ class ClientCheckCommand final : public Subcommand {
              "a program that implements docs/reference/client-protocol.md, and its arguments; "
              "put -- before a program that has options")
         .required();
-    options.add("--address", &address_, "HOST:PORT",
-                "a running store to write to and read from; without one, only mock stores are "
-                "used, which refuse, stall, disconnect or send garbage");
+    options.add(
+        "--address", &address_, "ADDRESS",
+        "HOST:PORT of a running store to write to and read from; without one, only mock stores are "
+        "used, which refuse, stall, disconnect or send garbage");
     options.footer(
         "Exit code 0: no problem was found; 1: problems, one per line. It writes keys that begin "
         "with 'check' to the store.");

@@ -8,7 +8,7 @@
 int main(int argc, char** argv) try {
   if (argc < 2) {  // Shows what there is. But no job may pass because its command got lost.
     clew::parse_arguments({"clew", "--help"});
-    return exit_usage;
+    return clew::exit_usage;
   }
   const auto arguments = clew::parse_arguments({argv, argv + argc});
   if (!arguments) return 0;

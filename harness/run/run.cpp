@@ -22,7 +22,7 @@
 #include "harness/run/keepalive_stalls.h"
 #include "harness/run/live_judge.h"
 #include "harness/run/live_oracles.h"
-#include "harness/run/load_load.h"
+#include "harness/run/load_controller.h"
 #include "harness/run/load_phase.h"
 #include "harness/run/manual_recovery.h"
 #include "harness/run/message_watch.h"

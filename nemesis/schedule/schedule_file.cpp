@@ -10,6 +10,7 @@
 
 #include "harness/error.h"
 #include "harness/io/atomic_file.h"
+#include "harness/io/toml_file.h"
 #include "harness/util/nearest.h"
 #include "harness/util/text.h"
 #include "nemesis/schedule/plan.h"
@@ -96,7 +97,6 @@ std::string target_text(const std::string& where, const toml::node& node) {
 
 const toml::table& part_named(const std::string& name) {
   static const std::map<std::string, std::string_view> files{
-#include "harness/io/toml_file.h"
 #include "part_files.inc"
   };
   static const toml::table parts = toml::parse(files.at("parts.toml"));

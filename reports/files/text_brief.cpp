@@ -30,7 +30,7 @@ void add_brief_window(std::vector<std::string>& out, std::vector<WindowLine> lin
   for (const WindowLine& line : lines) {
     const std::string time = at_second(line.at);
     out.push_back(std::string(time_width - std::min(time.size(), time_width), ' ') + time + "  " +
-                  plain(line.text, 200));
+                  plain(line.text, 320));
   }
 }
 

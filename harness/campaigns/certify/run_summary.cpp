@@ -342,8 +342,7 @@ void classify_control(DossierRun& row, const JournalRun& run, const RunFiles& fi
 bool is_control(const std::string& recipe) { return recipe.starts_with("control-"); }
 
 std::string certificate_conflict(const VerifierAnswer& answer, const Results& results) {
-  if (answer.exit_code == exit_violation)
-    return "clew-verify rejects its certificate: " + answer.text;
+  if (answer.exit_code == 1) return "clew-verify rejects its certificate: " + answer.text;
   if (answer.exit_code != 0) return {};
   // The certificate is that of the workload's first checker.
   const Outcome proven = answer.text.starts_with("valid") ? Outcome::valid : Outcome::invalid;

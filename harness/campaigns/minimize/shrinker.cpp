@@ -15,6 +15,19 @@ constexpr std::uint64_t fewest_seeds = 8, most_seeds = 24, most_lab_misses = 6;
 constexpr std::size_t recent_episodes = 4, most_single_faults = 48;
 constexpr Nanos shortest_margin = std::chrono::milliseconds(500);
 
+// Chances are relative to 1, that of an arbitrary cut. They are estimates that only order the
+// runs: a wrong one costs time, and cannot give a plan that does not fail.
+constexpr double chance_of_suspects = 3;  // The finding itself points at these faults.
+// Once a plan is accepted, it is better to cut it down than to guess anew.
+constexpr double later_chance_of_suspects = 0.5, later_chance_without_faults = 0.2;
+constexpr double chance_without_last_episodes = 0.3;  // They mostly hold the cause.
+
+// A reader gains more from one fault less, so these equal the saving of one fault in 17 to 50.
+constexpr double gain_of_few_clients = 0.06;    // Two halvings in one run.
+constexpr double gain_of_half_the_time = 0.04;  // It also makes every later run cheaper.
+constexpr double gain_of_half_the_clients = 0.03;
+constexpr double gain_of_fewer_nodes = 0.02;  // Other quorums are the likeliest to lose the bug.
+
 double size_of(const RunPlan& plan) { return static_cast<double>(plan.schedule.size() + 1); }
 
 // Not every symptom has a time. A run in rounds ends with its last one, long before its limit.
@@ -89,7 +102,8 @@ void PlanShrinker::add_fewer_episodes(const Episodes& all) {
        !accepted_.empty() && part > 1 && part * most_parts > all.size();) {
     part = (part + 1) / 2;
     for (std::size_t from = 0; from < all.size(); from += part)
-      add_ages(from == 0 ? 0.3 : 1, [&](std::size_t it) { return it <= from || it > from + part; });
+      add_ages(from == 0 ? chance_without_last_episodes : 1,
+               [&](std::size_t it) { return it <= from || it > from + part; });
   }
 }
 
@@ -98,16 +112,16 @@ void PlanShrinker::add_fewer_faults(const Episodes& all) {
     return keeping(all, best(),
                    [&](const FaultRecord& fault, std::size_t /*at*/) { return stays(fault.id); });
   };
-  add({}, accepted_.empty() ? 1 : 0.2);
+  add({}, accepted_.empty() ? 1 : later_chance_without_faults);
   for (const std::vector<std::string>& ids : best().suspects) {
     Episodes guess = only([&](const std::string& id) { return contains(ids, id); });
     if (guess.empty()) continue;
-    add(guess, accepted_.empty() ? 3 : 0.5);
+    add(guess, accepted_.empty() ? chance_of_suspects : later_chance_of_suspects);
     // Without the scenario that kept it away, a node that was spared often brings the writes back.
     FaultRecord& fault = guess.front().faults.front();
     if (ids.size() > 1 || !effects_of(fault).loses_unsynced_writes) continue;
     fault.target = "all";
-    add(guess, accepted_.empty() ? 3 : 0.5);
+    add(guess, accepted_.empty() ? chance_of_suspects : later_chance_of_suspects);
   }
   if (accepted_.empty() || best().plan.schedule.size() > most_single_faults) return;
   for (const Episode& episode : all)
@@ -124,16 +138,17 @@ void PlanShrinker::add_smaller_runs(const Episodes& all) {
     add(std::move(smaller), all, gain);
   };
   // Few bugs need a crowd, so one leap mostly saves several halvings.
-  if (nodes > 0 && clients > 4 * nodes) add_with({{"concurrency", 2 * nodes}}, 0.06);
-  if (clients > std::max(nodes, 1)) add_with({{"concurrency", std::max(nodes, clients / 2)}}, 0.03);
+  if (nodes > 0 && clients > 4 * nodes) add_with({{"concurrency", 2 * nodes}}, gain_of_few_clients);
+  if (clients > std::max(nodes, 1))
+    add_with({{"concurrency", std::max(nodes, clients / 2)}}, gain_of_half_the_clients);
   if (nodes >= 3)
     add_with({{"nodes", nodes - 2}, {"concurrency", std::max(1, clients / nodes) * (nodes - 2)}},
-             0.02);
+             gain_of_fewer_nodes);
   RunPlan shorter = plan;
   shorter.margin /= 2;
   if (all.empty()) shorter.time_limit /= 2;
   if (all.empty() ? shorter.time_limit > shortest_margin : shorter.margin >= shortest_margin)
-    add(all.empty() ? shorter : with_episodes(shorter, all), all, 0.04);
+    add(all.empty() ? shorter : with_episodes(shorter, all), all, gain_of_half_the_time);
 }
 
 void PlanShrinker::add(const Episodes& episodes, double chance) {

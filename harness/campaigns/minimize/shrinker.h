@@ -23,6 +23,16 @@ struct TrialSetting {
 };
 
 // Proposes smaller plans that may fail in the same way. Several may be tried at once.
+//
+// Runs are expensive, and a smaller plan is another run, in which a race may not come back. So one
+// pass does not rule a candidate out, as it would in delta debugging. Each run goes to the
+// candidate that promises most for its cost:
+//
+//   worth = chance that it fails * log(size now / its size) / (its episodes + 1)
+//
+// The logarithm makes one cut to a quarter worth two halvings, and the episodes stand for the
+// length of the run. Each pass lowers a candidate's priority, until it has used up its misses. A
+// candidate that fails becomes the best plan, and all candidates are listed anew.
 class PlanShrinker {
  public:
   struct Step {

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A client for clew, of the small store that comes with it. Change perform() to what yours speaks;
+"""A client program for clew's example store. Change perform() to your store's protocol;
 clew client-check tells what is wrong. The rules are in docs/reference/client-protocol.md."""
 import http.client, json, os, select, sys, time
 
@@ -7,14 +7,14 @@ store = None  # The connection.
 
 
 class NotSent(Exception):
-    """Certainly not one byte left: the operation failed."""
+    """No byte was sent, so the operation failed."""
 
 
 def ask(method, path, body, deadline):
-    """One request, never a second one. Returns the status and what came with it."""
+    """Sends one request, and never retries. Returns the status and the body."""
     global store
     if store and (not store.sock or select.select([store.sock], [], [], 0)[0]):
-        store = None  # The server closed the connection while nothing was asked.
+        store = None  # The server closed the idle connection.
     if not store:
         fresh = http.client.HTTPConnection(os.environ["CLEW_ADDRESS"], timeout=deadline - time.monotonic())
         try:
@@ -29,7 +29,7 @@ def ask(method, path, body, deadline):
 
 
 def perform(f, key, value, deadline):
-    """What became of one operation."""
+    """Performs one operation, and returns its outcome."""
     method = {"read": "GET", "write": "PUT", "cas": "POST"}[f]
     body = {"old": value[0], "new": value[1]} if f == "cas" else value
     status, said = ask(method, "/kv/" + key, body, deadline)
@@ -48,7 +48,7 @@ print(json.dumps({"clew": 1, "verbs": ["read", "write", "cas"]}), flush=True)
 process = None
 for line in sys.stdin:
     op = json.loads(line)
-    if op["process"] != process:  # Another client from here on.
+    if op["process"] != process:  # A new process gets a new connection.
         process, store = op["process"], None
     try:
         answer = perform(op["f"], op["key"], op["value"], time.monotonic() + op["timeout"])

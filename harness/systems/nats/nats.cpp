@@ -33,7 +33,7 @@ class Nats final : public System,
  public:
   static constexpr std::string_view name = "nats";
   static constexpr std::string_view summary =
-      "NATS JetStream's key-value buckets, 2.11 to 2.15: written to the disk every two minutes";
+      "NATS JetStream's key-value buckets, 2.11 to 2.15; by default it syncs every two minutes";
   static constexpr std::array<OptionSpec, 5> options{{
       {"bin", OptionSpec::Kind::text, "", "a server of yours to test; default 2.15.1, fetched"},
       {"consistency", OptionSpec::Kind::text, "quorum",

@@ -46,7 +46,7 @@ class Tidb final : public System,
  public:
   static constexpr std::string_view name = "tidb";
   static constexpr std::string_view summary =
-      "TiDB's SQL, one server with the store that it carries along, tried with January 2022";
+      "one TiDB server with its embedded store, tried with the source of January 2022";
   static constexpr std::array<OptionSpec, 6> options{{
       {"bin", OptionSpec::Kind::text, "",
        "a tidb-server of yours; default one that is built once, in some six minutes"},
