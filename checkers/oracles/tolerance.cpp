@@ -40,7 +40,7 @@ Ruling without_any_fault(IncidentKind kind) {
     case spared_files: return tolerated_by("files-outside-data");
     case foreign_kill: return unknown("a server was killed, and not by clew");
     case silence: return unknown("a node or the cluster did not recover");
-    case malformed_response: return unknown("a response was malformed");
+    case bad_response: return unknown("a response was malformed");
     case failed_fault: return unknown("the faults did not go as planned");
     case failed_check: return unknown("a check could not run");
     case spared_data: return unknown("no power loss reached the servers' data");
@@ -148,8 +148,8 @@ std::optional<Ruling> by_clean_stop(const Suspicion& it) {
 // A body without a length ends with its connection, and so with its server.
 std::optional<Ruling> by_cut_off_response(const Suspicion& it) {
   constexpr Nanos in_transit = std::chrono::seconds(1);
-  if (it.incident.kind == IncidentKind::malformed_response && it.is_on_node &&
-      it.effects.stops_nodes && it.effects.restarts_servers && it.is_within({}) &&
+  if (it.incident.kind == IncidentKind::bad_response && it.is_on_node && it.effects.stops_nodes &&
+      it.effects.restarts_servers && it.is_within({}) &&
       (it.effects.intermittent || it.incident.time - in_transit <= it.fault.applied))
     return tolerated_by("cut-off-response");
   return std::nullopt;

@@ -25,7 +25,7 @@ struct Incident {
     silence,        // A node, or the cluster, was given its full time and did not serve.
     short_stall,    // It served again within its time.
     manual_recovery,
-    malformed_response,
+    bad_response,
     broken_client,  // A client program ended or broke its protocol, and was replaced.
     failed_fault,   // A fault was not healed, or no more could be injected.
     failed_check,

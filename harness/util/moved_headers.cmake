@@ -16,6 +16,13 @@ foreach(moved_header
     harness/fault_state/heal_codes.h
     harness/fault_state/round_step.h
     harness/fault_state/sleeps.h
+    harness/io/atomic_file.h
+    harness/io/event_reader.h
+    harness/io/history_file.h
+    harness/io/input.h
+    harness/io/json_lines.h
+    harness/io/read_limits.h
+    harness/io/regular_file.h
     harness/records/calibration.h
     harness/records/diagnoses.h
     harness/records/key_kinds.h
@@ -25,8 +32,14 @@ foreach(moved_header
     harness/records/revision.h
     harness/records/server_exit.h
     harness/records/timestamp_log.h
+    harness/store/store.h
     harness/systems/alarm_match.h
     harness/systems/convert_strings.h
+    harness/util/check.h
+    harness/util/fd.h
+    harness/util/huge_pages.h
+    harness/util/nearest.h
+    harness/util/priority.h
     nemesis/needs_by_kind.h
     workloads/owed_operations.h)
   if(NOT EXISTS ${PROJECT_SOURCE_DIR}/${moved_header})

@@ -6,7 +6,7 @@
 #include <string>
 #include <type_traits>
 
-#include "checkers/linearizable.h"
+#include "checkers/key_judge.h"
 #include "released/model.h"
 #include "reports/reporter.h"
 #include "reports/results/findings.h"

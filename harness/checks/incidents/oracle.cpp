@@ -59,7 +59,7 @@ class IncidentScan final : public VerdictScan {
     const Op& op = event.op;
     const bool is_of_client = op.error.ends_with(client_was_replaced);
     if (!is_of_client && (op.error.empty() || !is_malformed(op.error))) return;
-    ledger_.add({is_of_client ? Incident::Kind::broken_client : Incident::Kind::malformed_response,
+    ledger_.add({is_of_client ? Incident::Kind::broken_client : Incident::Kind::bad_response,
                  op.time, op.node, op.error},
                 "",
                 "a client of " + op.node + " got '" + excerpt(op.error, 200) + "' at " +
