@@ -59,6 +59,7 @@ struct RunEvidence {
   std::function<bool(const std::string& f)> is_write() const {
     return [this](const std::string& f) { return changes(verbs, f); };
   }
+  bool was_aborted = false;  // clew was killed, or its environment failed.
 };
 
 // A check of every run, whatever its workload: one file here that ends with a Register<Oracle, X>.

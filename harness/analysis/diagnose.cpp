@@ -1,9 +1,9 @@
 #include "harness/analysis/diagnose.h"
 
 #include <algorithm>
+#include <cctype>
 #include <optional>
 #include <span>
-#include <cctype>
 
 #include "harness/analysis/later_reads.h"
 #include "harness/analysis/waive.h"
@@ -15,8 +15,8 @@ namespace {
 
 // "Stale read on key k3: ..." with another title.
 void retitle(std::string& sentence, std::string title) {
- title.front() = static_cast<char>(std::toupper(title.front()));
- const std::size_t end = std::min(sentence.find(" on key "), sentence.find(": "));
+  title.front() = static_cast<char>(std::toupper(title.front()));
+  const std::size_t end = std::min(sentence.find(" on key "), sentence.find(": "));
   if (end != std::string::npos) sentence.replace(0, end, title);
 }
 
@@ -69,7 +69,7 @@ void diagnose_counterexample(RunFinding& finding, Counterexample& shown, const L
     finding.at = finding.window.to = first->returned;
   }
   if (found->last_good != never) finding.window.from = std::min(found->last_good, finding.at);
-  }
+}
 
 void diagnose_oracle(RunFinding& finding, const Verdict& verdict, const LastSuccess& last_success,
                      const Results& results) {

@@ -86,6 +86,7 @@ void add_run_end(RunEvidence& evidence, StoredRun& run, const std::optional<RunP
     return note_incomplete(evidence,
                            why_older_run_incomplete(outline, results, run.folder / "results.json"),
                            outline, results);
+  evidence.was_aborted = !phases->end;
   if (phases->end)
     results.warnings.insert(results.warnings.begin(), phases->end->warnings.begin(),
                             phases->end->warnings.end());

@@ -105,7 +105,7 @@ void LogTrimmer::trim(const fs::path& file, Log& log) const {
         next.removed = 0;
       }
       if (keep) kept += line;
-      next.removed += keep ? 0 : 1;
+      if (!keep && (line.ends_with('\n') || next.removed == 0)) ++next.removed;
       next.hole_end += line.size();
     };
     if (text.size() == log_piece && text.find('\n') == std::string::npos) {

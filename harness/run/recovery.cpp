@@ -58,6 +58,7 @@ void await_slow_system(LiveRun& run, const LoadController& load, Nanos restart,
   if (const auto measured = load.calibration(); measured && measured->restart > Nanos{0})
     restart = measured->restart;
   if (restart < slow_restart) return;
+  restart += restart / 4;  // The next start may take a little longer than the measured one.
   const auto is_in_force = [](const FaultRecord& it) {
     return it.due != never && it.healed == never && it.error.empty();
   };

@@ -133,10 +133,11 @@ TEST_P(ReleasedRun, IsReplayed) {
                  home_.string());
     std::ofstream(run_ / "system.toml") << toml;
   }
-  const std::string info =
-      replace_all(testing::whole(run_ / "run.json"), "/opt/example/bin",
-                  (fetch_debian_package("etcd-server", cache()) / "usr/bin").string());
-  std::ofstream(run_ / "run.json") << info;
+  for (const char* file : {"run.json", "simulation.json"})
+    if (const std::string text = testing::whole(run_ / file); !text.empty())
+      std::ofstream(run_ / file) << replace_all(
+          text, "/opt/example/bin",
+          (fetch_debian_package("etcd-server", cache()) / "usr/bin").string());
   const CommandResult result = clew({"replay", run_, "--store", "again", "-q"});
   // Whether a read is stale depends on timing.
   EXPECT_TRUE(result.exit_code == 0 ||
@@ -207,8 +208,8 @@ TEST(ReleasedSearch, KeepsItsFieldsAndItsBugFile) {
   const std::string stored = testing::whole(home / "store/explore/latest/exploration.json");
   expect_fields_kept(parse_json(stored),
                      parse_json(exploration_json(exploration_from_json(stored))), "exploration");
-  const CommandResult result =
-      testing::clew({"reproduce", "store/etcd-register/latest/bug.toml", "--dry-run"}, home);
+  const CommandResult result = testing::clew(
+      {"reproduce", "store/etcd-register/latest/bug.toml", "--bin=/bin/true", "--dry-run"}, home);
   EXPECT_EQ(result.exit_code, 0) << result.err;
   EXPECT_EQ(occurrences(result.out, "--bursts=647ms"), 1) << result.out;
 }

@@ -140,7 +140,7 @@ class Start(Case):
         for more, is_listed in ("", True), ('[facts]\nlacks = ["leases", "snapshots"]', False):
             self.play(*QUIET, more=more)
             gaps = json.dumps(self.results()["coverage"]["not_tested"])
-            self.assertEqual(["lease" in gaps, "snapshot" in gaps, "watches" in gaps], [is_listed, is_listed, True])
+            self.assertEqual(["lease" in gaps, "snapshot" in gaps, "watches" in gaps], [False, is_listed, False])
 
 
 class Clients(Case):

@@ -86,7 +86,8 @@ class Forms(StoreCase):
                 "leaders": sorted({(it["term"], it["node"]) for it in results["leaders"]})}
 
     def history(self):
-        return (self.latest / "history.jsonl").read_text().splitlines()
+        # Each rule words a refusal in its own way.
+        return [json.loads(line) | {"error": None} for line in (self.latest / "history.jsonl").read_text().splitlines()]
 
     def test_other_rules_for_the_same_responses_give_the_same_history(self):
         # A follower that names its leader may do so a moment before the leader has been asked, which shifts all times.

@@ -1,13 +1,14 @@
 // A report that uses what the released plug-ins do not reach: their model, and declarations that
 // differ between releases.
 
+#include <released/model.h>
+
 #include <array>
 #include <optional>
 #include <string>
 #include <type_traits>
 
 #include "checkers/key_judge.h"
-#include "released/model.h"
 #include "reports/reporter.h"
 #include "reports/results/findings.h"
 #include "reports/results/fingerprint.h"

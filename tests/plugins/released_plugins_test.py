@@ -42,5 +42,7 @@ class Runs(unittest.TestCase):
                          ["the pointer and the optional name one leader", "the model accepts 2 and rejects 1"])
 
     def test_a_check_with_a_probe(self):
-        self.assertIn("released-transfers", json.dumps(self.results_of("etcd")))
+        # Its probe takes part only in a steered run of the lab.
+        self.clew("test", "etcd", "--nodes=3", "--time-limit=10")
+        self.assertIn("released-transfers", (self.latest / "released.json").read_text())
         self.assertTrue((self.latest / "released-transfers.jsonl").read_text())

@@ -82,15 +82,15 @@ class Folder(Project):
     def test_a_bug_that_has_moved_past_its_trigger_still_fails(self):
         kill = 'on = { fsync = "log", count = 5 }'
         (self.home / "bugs/first.toml").write_text(BUG.replace('at = "500ms"', kill))
-        # It fails only if the kill leaves so many records of the load.
-        self.build("'fatal-1' if Path(sys.argv[2], 'log').exists() and Path(sys.argv[2], 'log').read_text().count('[\"k') > 7 else 'none'")
+        # It fails only if the kill leaves more records than the fifth fsync does.
+        self.build("'fatal-1' if Path(sys.argv[2], 'log').exists() and Path(sys.argv[2], 'log').stat().st_size > 64 * 9 else 'none'")
         self.assertIn("--vary-triggers", (self.failed_run() / "run.json").read_text())
 
     def test_a_rate_holds_only_for_its_own_plan_and_number_of_runs(self):
         self.build("'none'")
         self.assertIn("not seen in 4 runs", self.clew("reproduce", "bugs/first.toml", "--fixed", "--test-count=1"))
         (self.home / "bugs/first.toml").write_text(BUG.replace("runs = 12", 'runs = 12, plan = "another"'))
-        self.assertIn("have changed since its rate was measured", self.clew("reproduce", "bugs", "--fixed", code=2))
+        self.assertIn("its options or faults have changed", self.clew("reproduce", "bugs", "--fixed", code=2))
 
     def test_a_folder_without_bugs_is_no_pass(self):
         self.assertIn("no TOML file with a [bug] table", self.clew("reproduce", ".", "--fixed", code=254))

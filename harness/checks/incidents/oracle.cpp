@@ -85,8 +85,9 @@ class IncidentScan final : public VerdictScan {
     const Incident incident = incident_of(exit);
     Ruling ruling = rule_on(incident, run_.faults);
     if (is_requested_exit(exit, ruling)) return;
-    // Older runs did not record whether an exit was by design.
-    if (!exit.started && ruling.outcome == Outcome::invalid)
+    // Older runs did not record whether an exit was by design. And what aborted a run, such as the
+    // loss of a disk, may have ended its servers.
+    if ((!exit.started || run_.was_aborted) && ruling.outcome == Outcome::invalid)
       ruling = {.outcome = Outcome::unknown, .cause = {"exit", "a server ended by itself"}};
     if (ruling.outcome == Outcome::invalid) exited_.insert(exit.node);
     ledger_.add(incident, exited_anomaly, exit_sentence(exit), ruling);

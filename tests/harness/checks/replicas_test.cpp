@@ -169,7 +169,11 @@ class ReplicaCheck : public ::testing::Test {
   std::vector<std::string> finish() {
     replicas_->end_load();
     replicas_->examine();
-    return live_.warnings;
+    std::vector<std::string> problems = live_.warnings;
+    const RunEvidence evidence = live_.evidence();
+    for (const Incident& incident : evidence.records.all<Incident>())
+      problems.push_back(incident.text);
+    return problems;
   }
   Verdict verdict() const {
     return oracle_named("replicas")

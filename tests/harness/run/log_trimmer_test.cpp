@@ -109,13 +109,14 @@ TEST_F(TrimmedLog, AFloodOfAlarmsStaysBounded) {
   EXPECT_EQ(lines_accounted_for(), lines_);
 }
 
-TEST_F(TrimmedLog, AHugeLineStaysWhole) {
+TEST_F(TrimmedLog, AHugeLineIsCutAndKeepsItsAlarm) {
   log_noise(1000);
   const std::string huge = std::string(2'500'000, 'x') + " panic: at its end";
   log(huge);
   log_noise(20'000);
   trimmer_.finish();
-  EXPECT_EQ(count("\n" + huge + "\n"), 1U);
+  EXPECT_EQ(count("x panic: at its end\n"), 1U);
+  EXPECT_LT(std::filesystem::file_size(file_), huge.size() / 2);
   EXPECT_EQ(lines_accounted_for(), lines_);
 }
 

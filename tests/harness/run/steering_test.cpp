@@ -152,8 +152,7 @@ TEST_F(SteeringTest, TheLoadGoesOnWhileANodeHasNotServedAgain) {
   EXPECT_FALSE(ends_while({"n1", "n2"}, 12s));
   EXPECT_TRUE(steering_->awaits_node());
   ASSERT_TRUE(ends_while(all_));
-  ASSERT_EQ(run_.warnings.size(), 1U);
-  EXPECT_TRUE(run_.warnings[0].starts_with("n3 served no reads or no writes for "));
+  EXPECT_FALSE(steering_->awaits_node());
 }
 
 TEST_F(SteeringTest, ASystemThatIsSparedRecoveryChecksIsNotWaitedFor) {

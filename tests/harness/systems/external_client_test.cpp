@@ -107,16 +107,19 @@ TEST(ExternalClient, ALateAnswerIsNotTakenForTheNextOperations) {
 
 TEST(ExternalClient, SaysInOneLineWhatIsWrongWithAnAnswer) {
   EXPECT_EQ(told("echo hello"),
-            "client sh client printed 'hello', which is not a response; log to standard error");
+            "client sh client printed 'hello', which is not a response; log to standard error; it "
+            "was replaced");
   EXPECT_EQ(told(R"(echo '{"id":9,"type":"ok","value":1}')"),
-            "client sh client responded with id 9 to request id 1");
+            "client sh client responded with id 9 to request id 1; it was replaced");
   EXPECT_EQ(
       told(R"(echo '{"id":1,"type":"ok"}')"),
       "client sh client printed '{\"id\":1,\"type\":\"ok\"}': ok without a \"value\"; null says "
-      "that there is none");
+      "that there is none; it was replaced");
   EXPECT_EQ(told("sleep 60", 200ms), "client sh client did not respond within 200 ms");
-  EXPECT_EQ(told("echo bad news >&2; exit 3"), "client sh client exited with 3: bad news");
-  EXPECT_EQ(told("exec >&-; sleep 60"), "client sh client closed its standard output");
+  EXPECT_EQ(told("echo bad news >&2; exit 3"),
+            "client sh client exited with 3: bad news; it was replaced");
+  EXPECT_EQ(told("exec >&-; sleep 60"),
+            "client sh client closed its standard output; it was replaced");
 }
 
 TEST(ExternalClient, SaysInOneLineWhyItIsNone) {

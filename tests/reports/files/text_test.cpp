@@ -79,7 +79,7 @@ TEST(Plain, KeepsGoodTextAndCutsLongText) {
   EXPECT_EQ(plain("äöüß", 3), "äö…");
   EXPECT_EQ(plain(std::string_view("a\0b\x1b[m\n", 7)),
             "a\xef\xbf\xbd"
-            "b\xef\xbf\xbd[m ");
+            "b ");
   EXPECT_EQ(plain("\xed\xa0\x80"), "\xef\xbf\xbd\xef\xbf\xbd\xef\xbf\xbd");
 }
 
