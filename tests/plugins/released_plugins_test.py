@@ -43,6 +43,6 @@ class Runs(unittest.TestCase):
 
     def test_a_check_with_a_probe(self):
         # Its probe takes part only in a steered run of the lab.
-        self.clew("test", "etcd", "--nodes=3", "--time-limit=10")
+        self.clew("test", "etcd", "--nodes=3", "--time-limit=10", "--nemesis=scenario:idle-follower")
         self.assertIn("released-transfers", (self.latest / "released.json").read_text())
         self.assertTrue((self.latest / "released-transfers.jsonl").read_text())

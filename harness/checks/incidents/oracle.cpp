@@ -81,13 +81,19 @@ class IncidentScan final : public VerdictScan {
   }
 
  private:
+  // What aborted a run, such as the loss of clew's own disk, may have ended its servers too.
+  Ruling ruling_on(const Incident& incident) const {
+    Ruling ruling = rule_on(incident, run_.faults);
+    if (!run_.was_aborted || ruling.outcome != Outcome::invalid) return ruling;
+    return {.outcome = Outcome::unknown, .cause = {"exit", "a server was down in an aborted run"}};
+  }
+
   void add_exit(const ServerExit& exit) {
     const Incident incident = incident_of(exit);
-    Ruling ruling = rule_on(incident, run_.faults);
+    Ruling ruling = ruling_on(incident);
     if (is_requested_exit(exit, ruling)) return;
-    // Older runs did not record whether an exit was by design. And what aborted a run, such as the
-    // loss of a disk, may have ended its servers.
-    if ((!exit.started || run_.was_aborted) && ruling.outcome == Outcome::invalid)
+    // Older runs did not record whether an exit was by design.
+    if (!exit.started && ruling.outcome == Outcome::invalid)
       ruling = {.outcome = Outcome::unknown, .cause = {"exit", "a server ended by itself"}};
     if (ruling.outcome == Outcome::invalid) exited_.insert(exit.node);
     ledger_.add(incident, exited_anomaly, exit_sentence(exit), ruling);
@@ -100,7 +106,7 @@ class IncidentScan final : public VerdictScan {
         is_reported_under(claim_name::progress, incident.node, run_))
       return;
     if (is_dead && exited_.contains(incident.node)) return;
-    ledger_.add(incident, is_dead ? no_restart_anomaly : "", incident.text);
+    ledger_.add(incident, is_dead ? no_restart_anomaly : "", incident.text, ruling_on(incident));
   }
 
   const RunEvidence& run_;
