@@ -288,7 +288,7 @@ class Run final : LiveRun, Subscriber {
     final_reads(alive);
     if (recovered)
       for (const auto& probe : probes_) probe->examine();
-    ends_stalled_ = (ends_stalled_ || !recovered) && !stop_.stop_requested();
+    ends_stalled_ = !recovered && !stop_.stop_requested();
     if (stop_.stop_requested()) ending_ = RunEnding::interrupted;
   }
 
