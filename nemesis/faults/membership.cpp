@@ -167,6 +167,7 @@ class Membership final : public Fault {
     if (!newcomer_.has_left(members)) return newcomer_.let_run(arena);  // Nothing came of it.
     if (member_on(members, node_.name) == nullptr || newcomer_.is_kept_down(arena))
       newcomer_.join(arena, false, deadline);
+    newcomer_.let_run(arena);  // A learner may have given up its start while it was cut off.
     try_until(deadline, node_.name + " was not promoted", [&](std::string& why) {
       const std::vector<Member> now = members_of(arena, deadline);
       const Member* member = member_on(now, node_.name);
