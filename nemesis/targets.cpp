@@ -296,8 +296,8 @@ bool is_link_target(const std::string& text, std::span<const std::string> nodes)
     if (end != "others" && end != "clients" && !are_nodes(end, nodes) && !has_words(end) &&
         !contains(node_targets(), end))
       return false;
-  return !(join(ends.from, "+") == join(ends.to, "+") &&
-           (join(ends.from, "+") == "others" || join(ends.from, "+") == "clients"));
+  const std::string from = join(ends.from, "+");
+  return !(ends.from == ends.to && (from == "others" || from == "clients"));
 }
 
 PickedLinks pick_links(const Arena& arena, const std::string& target, Rng& rng, Deadline deadline) {
