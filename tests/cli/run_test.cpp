@@ -93,12 +93,17 @@ class RunTest : public ::testing::Test {
     return names;
   }
 
+  // A process in the middle of an exec has no command line, so one empty look proves nothing.
   bool nothing_left() const {
     const Deadline deadline = Clock::now() + std::chrono::seconds(30);
-    while (!left_over().empty() && Clock::now() < deadline)
+    std::set<std::string> found;
+    for (int empty_looks = 0; empty_looks < 10 && Clock::now() < deadline;) {
       std::this_thread::sleep_for(std::chrono::milliseconds(20));
-    for (const std::string& each : left_over()) ADD_FAILURE() << "left behind: " << each;
-    return left_over().empty();
+      found = left_over();
+      empty_looks = found.empty() ? empty_looks + 1 : 0;
+    }
+    for (const std::string& each : found) ADD_FAILURE() << "left behind: " << each;
+    return found.empty();
   }
 
   TemporaryFolder folder_;

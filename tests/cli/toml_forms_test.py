@@ -156,7 +156,7 @@ class Forms(StoreCase):
                 "[client.transact]": f'request = "POST /transact/{{key}}"\nbody = "{{value}}"\nvalue = {result}',
             }), "test", "my.toml", "--cluster=sim", "--nodes=3", "--rate=200", "--seed=1", "--time-limit=4",
                 "--schedule=aim.toml", "--operations=all", "-q")
-            histories.append([json.loads(line) for line in self.history()])
+            histories.append(self.history())
             self.assertEqual(histories[-1], histories[0], items)
         self.assertLessEqual({"range", "scan", "delete-range", "transact"},
                              {op["f"] for op in histories[0] if op["type"] == "ok" and op["value"]})
