@@ -69,6 +69,12 @@ def quick_command() -> tuple[str, ...]:
     return "clang-tidy-22", f"--checks=-*,{','.join(checks)}"
 
 
+def analyzer_command() -> tuple[str, ...]:
+    """With its default limit, and the standard library inlined, it would take hours."""
+    limits = "-Xclang", "-analyzer-config", "-Xclang", "max-nodes=5000,c++-stdlib-inlining=false"
+    return "clang-tidy-22", "--checks=-*,clang-analyzer-core*,clang-analyzer-cplusplus*", *(f"--extra-arg={it}" for it in limits)
+
+
 @functools.cache
 def linter_hash(program: str) -> str:
     version = subprocess.check_output([program, "--version"], text=True)
@@ -110,7 +116,7 @@ class Linter:
     def lint(self, files: list[Path]) -> tuple[str, list[Path]]:
         """What clang-tidy objects to, and the files left for another batch because their names clash."""
         with tempfile.TemporaryDirectory() as folder:
-            main = Path(folder, "unified.cpp")
+            main = Path(folder, "UnifiedSource.cpp")  # By this name, the analyzer looks at what it includes.
             main.write_text(unified_source(files))
             done = self.run(main if len(files) > 1 else files[0], files)
         if done.returncode != 0 and len(files) == 1:
@@ -146,19 +152,19 @@ def split(files: list[Path], size: int) -> list[list[Path]]:
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--thorough", action="store_true", help="each file by itself, and with the static analyzer")
+    parser.add_argument("--thorough", action="store_true", help="run the static analyzer instead")
     parser.add_argument("database", type=Path, help="compile_commands.json of a build without unity files")
     parser.add_argument("files", type=Path, nargs="+")
     arguments = parser.parse_args()
     known = read_flags(arguments.database)
     files = sorted({each.resolve() for each in arguments.files})
-    command = ("clang-tidy",) if arguments.thorough else quick_command()
+    command = analyzer_command() if arguments.thorough else quick_command()
     linter = Linter(command, {file: flags_of(file, known) for file in files})
     files = [file for file in files if not linter.pass_mark(file).exists()]
     objections = ""
     with ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
         while files:
-            batches, files = linter.batches(files, 1 if arguments.thorough else BATCH_SIZE), []
+            batches, files = linter.batches(files, BATCH_SIZE), []
             for said, left in pool.map(linter.lint, batches):
                 print(said, end="", flush=True)
                 objections += said
