@@ -1,5 +1,6 @@
 clew_library(clew_net
   SOURCES
+    content_coding.cpp
     dial.cpp
     http.cpp
     resolve.cpp
@@ -11,5 +12,5 @@ clew_library(clew_net
     relay.cpp
     scram.cpp
   USES clew_io
-  PRIVATE OpenSSL::SSL OpenSSL::Crypto nghttp2)
+  PRIVATE OpenSSL::SSL OpenSSL::Crypto nghttp2 ZLIB::ZLIB)
 set_source_files_properties(redis_connection.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)  # Its `Broken` is not that of http.cpp.

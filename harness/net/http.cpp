@@ -13,6 +13,7 @@
 #include <utility>
 
 #include "harness/error.h"
+#include "harness/net/content_coding.h"
 #include "harness/util/text.h"
 
 namespace clew {
@@ -55,6 +56,13 @@ bool is_complete_json(const std::string& body) {
          nlohmann::json::accept(body);
 }
 
+// Such a server begins with a SETTINGS or GOAWAY frame on stream 0.
+bool is_http2(std::string_view bytes) {
+  return bytes.starts_with("HTTP/2") ||
+         (bytes.size() >= 9 && bytes[0] == 0 && (bytes[3] == 4 || bytes[3] == 7) &&
+          bytes.substr(5, 4) == std::string(4, '\0'));
+}
+
 // Feeds the bytes of one response to Beast's parser, within the limits and the deadline.
 class ResponseReader {
  public:
@@ -77,7 +85,8 @@ class ResponseReader {
     const bool streams = on_piece_ && (parser_->chunked() || (until_close && result.status == 200));
     read_body(streams);
     result.body = std::move(parser_->get().body());
-    if (!until_close || streams || is_complete_json(result.body)) return result;
+    const bool has_checksum = unpack(result.body, until_close);
+    if (!until_close || streams || has_checksum || is_complete_json(result.body)) return result;
     // A server that is starting may report that in any form; its next response may be usable.
     const bool temporary = result.status >= 500;
     return {
@@ -97,6 +106,21 @@ class ResponseReader {
 
  private:
   std::string_view pending() const { return std::string_view(buffer_).substr(position_); }
+
+  // False if it is not compressed.
+  bool unpack(std::string& body, bool may_be_cut_off) const {
+    const std::string coding =
+        ascii_lower(std::string(parser_->get()[boost::beast::http::field::content_encoding]));
+    if (coding == "br" || coding == "zstd")
+      throw malformed("Content-Encoding " + coding + "; send the header Accept-Encoding: gzip");
+    if (body.empty() || (coding != "gzip" && coding != "x-gzip" && coding != "deflate"))
+      return false;
+    std::optional<std::string> text = inflated(body, limits_.body_bytes);
+    if (!text && may_be_cut_off) throw Broken{"connection closed in the middle of the response"};
+    if (!text) throw malformed("its " + coding + " body is damaged or too long");
+    body = *std::move(text);
+    return true;
+  }
 
   // False at the end of the stream. A reset is an error, never an end.
   bool receive() {
@@ -150,6 +174,10 @@ class ResponseReader {
     static constexpr std::string_view version = "HTTP/1.";
     constexpr std::size_t code_end = std::string_view("HTTP/1.1 200").size();
     for (;; need_more()) {
+      if (is_http2(pending()))
+        throw malformed(
+            "the server speaks HTTP/2, as for gRPC, and these requests are HTTP/1.1; use a client "
+            "program");
       if (!version.starts_with(pending().substr(0, version.size())))
         throw malformed(in_quotes(pending()) + " is not an HTTP/1.x status line");
       if (pending().size() > code_end) break;
@@ -221,13 +249,17 @@ class ResponseReader {
 };
 
 std::string text_of(const HttpRequest& request, const std::string& host) {
-  std::string head = request.method + " " + request.path + " HTTP/1.1\nHost: " + host;
+  const auto own_host = std::ranges::find(
+      request.headers, "host", [](const auto& header) { return ascii_lower(header.first); });
+  std::string head = request.method + " " + request.path + " HTTP/1.1\nHost: " +
+                     (own_host == request.headers.end() ? host : own_host->second);
   std::ptrdiff_t breaks = 1;
   if (!request.body.empty() || request.method == "PUT" || request.method == "POST") {
     head += "\nContent-Length: " + std::to_string(request.body.size());
     ++breaks;
   }
   for (const auto& [name, value] : request.headers) {
+    if (ascii_lower(name) == "host") continue;
     head += "\n" + name + ": " + value;
     ++breaks;
   }

@@ -82,6 +82,30 @@ TEST(Http, APutCarriesItsHeadersAndIsToldThoseOfTheAnswer) {
             "X-Token: secret\r\n\r\n42");
 }
 
+TEST(Http, AGivenHostReplacesOurs) {
+  const HttpServer server([](Peer& peer) {
+    peer.read_request();
+    peer.send(plain);
+  });
+  connect(server).send({.method = "GET", .path = "/", .headers = {{"host", "kv.example"}}}, soon());
+  EXPECT_EQ(server.requests().at(0), "GET / HTTP/1.1\r\nHost: kv.example\r\n\r\n");
+}
+
+TEST(Http, GzipIsUnpackedOnlyWholeAndWithinTheLimit) {
+  const std::string response = "HTTP/1.1 200 OK\r\nContent-Encoding: gzip\r\n\r\n" +
+                               std::string(
+                                   "\x1f\x8b\x08\x00\x00\x00\x00\x00\x02\x03\x33\x37"
+                                   "\xa7\x3d\x00\x00\xdd\xa0\xe7\xe5\x64\x00\x00\x00",
+                                   24);
+  EXPECT_EQ(after(response).body, std::string(100, '7'));
+  EXPECT_EQ(after(response.substr(0, response.size() - 1)).fate, Fate::lost);
+  EXPECT_EQ(after(response, {.body_bytes = 99}).fate, Fate::lost);
+}
+
+TEST(Http, NamesHttp2) {
+  EXPECT_NE(after(std::string("\0\0\0\4\0\0\0\0\0", 9)).error.find("HTTP/2"), std::string::npos);
+}
+
 TEST(Http, ALineBreakInARequestIsRefused) {
   const HttpServer server([](Peer& peer) { peer.await_close(); });
   auto connection = connect(server);
