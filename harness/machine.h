@@ -31,6 +31,8 @@ struct Command {
   // sent it, and wherever the words above name it they mean that copy.
   std::filesystem::path installation{};
   std::vector<ProgramVariable> variables{};  // Only on this machine.
+  bool shares_tmp =
+      false;  // With the clients; otherwise a node of the lab or the simulator has its own.
 };
 
 enum class Life : std::uint8_t {

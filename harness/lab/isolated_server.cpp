@@ -12,6 +12,7 @@
 
 #include "harness/lab/mounts.h"
 #include "harness/lab/open_watch.h"
+#include "harness/lab/private_tmp.h"
 #include "harness/node/descriptors.h"
 #include "harness/node/process.h"
 
@@ -36,6 +37,12 @@ void isolate(const IsolatedServer& server) {
                "mount(MS_BIND)");
   set_read_only("/", true);
   set_read_only(server.seen_at, false);
+  PrivateTmp tmp;
+  tmp.share({server.seen_at});
+  for (const Command& command : server.commands) {
+    tmp.share(command.argv);
+    tmp.share(command.env);
+  }
 }
 
 // Their folders in /proc. With those of its descendants, as it may be a wrapper script.

@@ -9,6 +9,7 @@
 #include "harness/error.h"
 #include "harness/lab/keepalive_probes.h"
 #include "harness/lab/mounts.h"
+#include "harness/lab/private_tmp.h"
 #include "harness/lab/sandbox.h"
 #include "harness/lab/tcp_sockets.h"
 #include "harness/net/dial.h"
@@ -45,6 +46,7 @@ Lab::Lab(int nodes, const fs::path& nodes_dir, const LabOptions& options)
                                   .folder = nodes_dir_ / node.name,
                                   .netns = netns(id),
                                   .pipe_logs = options.pipe_logs};
+    setting.mounts = std::bind_front(&NodeMounts::for_server, std::make_shared<NodeMounts>());
     const fs::path data = setting.folder / "data";
     make_folder(data);
     const fs::path bytes = options.lossy_disks ? setting.folder / "disk" : data;

@@ -7,6 +7,7 @@
 
 #include <array>
 #include <cerrno>
+#include <fstream>
 
 #include "harness/error.h"
 
@@ -25,6 +26,17 @@ void set_read_only(const std::filesystem::path& mount, bool read_only) {
   if (::syscall(SYS_mount_setattr, AT_FDCWD, mount.c_str(), recursive, set_and_clear.data(),
                 sizeof set_and_clear) != 0)
     throw EnvironmentError(errno_text("mount_setattr()", errno));
+}
+
+void bind_mount(const std::filesystem::path& from, const std::filesystem::path& at) {
+  std::error_code error;
+  if (std::filesystem::is_directory(from, error)) {
+    std::filesystem::create_directories(at, error);
+  } else if (!std::filesystem::exists(at, error)) {
+    std::ofstream{at};
+  }
+  if (::mount(from.c_str(), at.c_str(), nullptr, MS_BIND | MS_REC, nullptr) != 0)
+    throw EnvironmentError(errno_text("mount(MS_BIND, " + at.string() + ")", errno));
 }
 
 }  // namespace clew

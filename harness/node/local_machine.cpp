@@ -10,6 +10,7 @@
 #include "harness/node/clock/clock_look.h"
 #include "harness/regex.h"
 #include "harness/rng.h"
+#include "harness/util/tmp_entries.h"
 
 namespace clew {
 
@@ -45,6 +46,10 @@ void LocalMachine::put(const std::string& file, std::string_view text) {
   out.write(text.data(), static_cast<std::streamsize>(text.size()));
   out.close();
   if (!out) throw EnvironmentError(errno_text("cannot write " + at(file).string(), errno));
+  for (const std::string& name : tmp_entries_in(text)) {
+    const std::lock_guard lock(mutex_);
+    tmp_paths_.insert("/tmp/" + name);
+  }
 }
 
 std::string LocalMachine::read(const std::string& file, std::uint64_t from,
@@ -122,6 +127,15 @@ void LocalMachine::start(const std::string& service, const Command& command) {
     options.out = options.err = log_pipes_.try_emplace(service, options.log).first->second.in();
   options.cwd = setting_.folder;
   options.netns = setting_.netns;
+  if (setting_.mounts && !command.shares_tmp) {
+    std::vector<std::string> mentions(tmp_paths_.begin(), tmp_paths_.end());
+    for (const auto* texts : {&command.argv, &command.env})
+      mentions.insert(mentions.end(), texts->begin(), texts->end());
+    mentions.push_back(setting_.folder);
+    options.mounts = setting_.mounts(mentions, std::ranges::none_of(processes_, [](const auto& it) {
+                                       return is_alive(it.second->status().life);
+                                     }));
+  }
   if (bender_) options.at_exec = [this](pid_t pid) { bender_->bend_new(pid); };
   Running process =
       setting_.spawn ? setting_.spawn(options) : std::make_shared<const Process>(options);

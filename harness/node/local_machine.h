@@ -5,6 +5,7 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -31,6 +32,8 @@ class LocalMachine final : public Machine {
     bool pipe_logs = false;          // Servers print into pipes, see LogPipe, not into files.
     // Null: in the thread that calls start().
     std::function<Running(const SpawnOptions&)> spawn{};
+    // The mount namespace with its own /tmp, for a server that is given these texts. Null: ours.
+    std::function<int(const std::vector<std::string>& mentions, bool is_idle)> mounts{};
   };
   explicit LocalMachine(Setting setting) : setting_(std::move(setting)) {}
   // Kills every process group and waits for them, a few seconds at most.
@@ -80,6 +83,7 @@ class LocalMachine final : public Machine {
   std::unique_ptr<ClockBender> bender_;
   std::map<std::string, MemoryLimit> limits_;
   std::vector<WrongBits> damages_;
+  std::set<std::string> tmp_paths_;  // Those that put() has written into files.
   std::map<std::string, LogPipe> log_pipes_;
 };
 

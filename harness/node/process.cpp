@@ -54,13 +54,14 @@ constexpr std::size_t output_limit = 1 << 20;
 
 // What the child could not do between fork and exec.
 struct SetupError {
-  enum class Step : int { none, netns, cwd, stdio, fds, trace } step = Step::none;
+  enum class Step : int { none, netns, mounts, cwd, stdio, fds, trace } step = Step::none;
   int error_number = 0;
 };
 
 std::string describe(const SetupError& error, const SpawnOptions& options) {
   switch (error.step) {
     case SetupError::Step::netns: return errno_text("setns(network)", error.error_number);
+    case SetupError::Step::mounts: return errno_text("setns(mounts)", error.error_number);
     case SetupError::Step::cwd:
       return errno_text("chdir(" + options.cwd.string() + ")", error.error_number);
     case SetupError::Step::stdio: return errno_text("dup2()", error.error_number);
@@ -76,7 +77,7 @@ std::string describe(const SetupError& error, const SpawnOptions& options) {
 struct ChildSetup : bp::extend::handler {
   char** env = nullptr;
   const char* cwd = nullptr;
-  int in = -1, out = -1, err = -1, netns = -1, sync_calls_to = -1;
+  int in = -1, out = -1, err = -1, netns = -1, mounts = -1, sync_calls_to = -1;
   int report = -1;  // Where a SetupError goes.
   pid_t parent = 0;
   bool die_with_thread = false;
@@ -103,6 +104,7 @@ struct ChildSetup : bp::extend::handler {
       if (::getppid() != parent) ::_exit(127);  // It died before prctl().
     }
     if (netns >= 0 && ::setns(netns, CLONE_NEWNET) != 0) give_up(SetupError::Step::netns);
+    if (mounts >= 0 && ::setns(mounts, CLONE_NEWNS) != 0) give_up(SetupError::Step::mounts);
     if (sync_calls_to >= 0) hand_over_sync_calls(sync_calls_to);
     if (cwd != nullptr && ::chdir(cwd) != 0) give_up(SetupError::Step::cwd);
     if (::dup2(in, 0) < 0 || ::dup2(out, 1) < 0 || ::dup2(err, 2) < 0)
@@ -219,6 +221,7 @@ pid_t spawn(const SpawnOptions& options) {
   setup.out = options.out >= 0 ? options.out : sink.get();
   setup.err = options.err >= 0 ? options.err : sink.get();
   setup.netns = options.netns;
+  setup.mounts = options.mounts;
   setup.sync_calls_to = options.sync_calls_to;
   setup.report = report_out.get();
   setup.parent = ::getpid();

@@ -45,6 +45,7 @@ struct SpawnOptions {
   AtExec at_exec{};
   std::vector<ProgramVariable> variables{};  // Set at that moment, too.
   int sync_calls_to = -1;                    // Borrowed; a socket for hand_over_sync_calls().
+  int mounts = -1;  // Borrowed; the mount namespace that the child enters. It needs a `cwd`.
 };
 
 // A child process and its process group. Its pid is not reaped before this

@@ -22,6 +22,7 @@ if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|amd64|AMD64)$")
     intercept/spin_probe.cpp
     intercept/tracee.cpp
     intercept/watchdog.cpp
+    kernel/aio_context.cpp
     kernel/counters.cpp
     kernel/host_files.cpp
     kernel/node_disk.cpp
@@ -30,6 +31,7 @@ if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|amd64|AMD64)$")
     kernel/process_table.cpp
     kernel/signals.cpp
     kernel/stalls.cpp
+    calls/aio.cpp
     calls/control_messages.cpp
     calls/descriptor.cpp
     calls/file_content.cpp
@@ -38,6 +40,7 @@ if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|amd64|AMD64)$")
     calls/folder_listing.cpp
     calls/machine.cpp
     calls/memory.cpp
+    calls/posix_timer.cpp
     calls/process.cpp
     calls/remote.cpp
     calls/signal.cpp

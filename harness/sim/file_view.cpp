@@ -1,5 +1,6 @@
 #include "harness/sim/file_view.h"
 
+#include <sched.h>
 #include <sys/mount.h>
 #include <sys/stat.h>
 
@@ -38,14 +39,7 @@ class Covered {
 
   void show() const { show_at(path_); }
   void show_at(const fs::path& at) const {
-    const std::string from = "/proc/self/fd/" + std::to_string(fd_.get());
-    if (fs::is_directory(from)) {
-      fs::create_directories(at);
-    } else {
-      std::ofstream{at};
-    }
-    if (::mount(from.c_str(), at.c_str(), nullptr, MS_BIND | MS_REC, nullptr) != 0)
-      throw EnvironmentError(errno_text("mount(MS_BIND, " + path_.string() + ")", errno));
+    bind_mount("/proc/self/fd/" + std::to_string(fd_.get()), at);
   }
 
  private:
@@ -68,6 +62,42 @@ std::vector<Covered> mentioned_in(const std::string& folder,
   }
   std::ranges::sort(paths);
   return {paths.begin(), paths.end()};
+}
+
+struct NodeTmps {
+  std::vector<Fd> namespaces{};       // By node, from n1.
+  std::vector<std::string> shared{};  // The entries that are the same for all.
+};
+
+NodeTmps& node_tmps() {
+  static NodeTmps all;
+  return all;
+}
+
+fs::path tmp_folder(int node) { return fs::path(simulated_root) / "tmp" / std::to_string(node); }
+
+// The last step, since later mounts would not reach these namespaces.
+void make_node_tmps(int nodes) {
+  NodeTmps& tmps = node_tmps();
+  for (const fs::directory_entry& entry : fs::directory_iterator("/tmp"))
+    tmps.shared.push_back(entry.path().filename());
+  const Fd ours = open_or_throw("/proc/self/ns/mnt", O_RDONLY);
+  for (int node = 1; node <= nodes; ++node) {
+    mount_scratch(tmp_folder(node), tmp_bytes);
+    if (::unshare(CLONE_NEWNS) != 0) throw EnvironmentError(errno_text("unshare()", errno));
+    tmps.namespaces.push_back(open_or_throw("/proc/self/ns/mnt", O_RDONLY));
+    const Fd common = open_or_throw("/tmp", O_PATH);
+    bind_mount(tmp_folder(node), "/tmp");
+    for (const std::string& name : tmps.shared) {
+      // Moving is much quicker than copying the mirrors, but the host's own mounts are locked.
+      const std::string from = "/proc/self/fd/" + std::to_string(common.get()) + "/" + name,
+                        to = "/tmp/" + name;
+      if (to != simulated_root || !fs::create_directory(to) ||
+          ::mount(from.c_str(), to.c_str(), nullptr, MS_MOVE, nullptr) != 0)
+        bind_mount(from, to);
+    }
+    if (::setns(ours.get(), CLONE_NEWNS) != 0) throw EnvironmentError(errno_text("setns()", errno));
+  }
 }
 
 void replace_dev() {
@@ -121,6 +151,7 @@ void enter_file_view(const fs::path& folder, int nodes, const std::vector<std::s
     write_stand_ins();
     mount_mirrors(*view);
   }
+  make_node_tmps(nodes);
   fs::current_path(working_folder);
 } catch (const fs::filesystem_error& e) {
   throw EnvironmentError("cannot set up the simulator's files: " + std::string(e.what()));
@@ -128,6 +159,27 @@ void enter_file_view(const fs::path& folder, int nodes, const std::vector<std::s
 
 bool is_simulated_device(dev_t device) {
   return std::ranges::count(simulated_devices(), device) > 0;
+}
+
+int mounts_of(int node) {
+  return node_tmps().namespaces.at(static_cast<std::size_t>(node - 1)).get();
+}
+
+std::string path_outside_node(int node, const std::string& path) {
+  constexpr std::string_view tmp = "/tmp/";
+  if (!path.starts_with(tmp) ||
+      std::ranges::count(node_tmps().shared,
+                         path.substr(tmp.size(), path.find('/', tmp.size()) - tmp.size())) > 0)
+    return path == "/tmp" ? tmp_folder(node).string() : path;
+  return tmp_folder(node).string() + path.substr(tmp.size() - 1);
+}
+
+void tidy_tmp(int node) {
+  std::error_code ignored;
+  if (fs::space(tmp_folder(node), ignored).free > tmp_bytes / 2) return;
+  for (const fs::directory_entry& entry : fs::directory_iterator(tmp_folder(node), ignored))
+    if (std::ranges::count(node_tmps().shared, entry.path().filename().string()) == 0)
+      fs::remove_all(entry, ignored);
 }
 
 }  // namespace clew::sim

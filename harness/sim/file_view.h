@@ -36,4 +36,9 @@ void enter_file_view(const std::filesystem::path& folder, int nodes,
 // Whether it is one of the file systems that enter_file_view() has made.
 bool is_simulated_device(dev_t device);
 
+// Each node has a mount namespace with a /tmp of its own.
+int mounts_of(int node);
+std::string path_outside_node(int node, const std::string& path);  // An absolute one in there.
+void tidy_tmp(int node);  // Empties it, as a reboot would, if it is half full.
+
 }  // namespace clew::sim

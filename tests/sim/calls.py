@@ -20,6 +20,8 @@ import termios
 import threading
 import time
 
+import linux_aio
+
 libc = ctypes.CDLL(None, use_errno=True)
 GROUPS = {}
 HOME = "127.0.0.1"
@@ -555,6 +557,52 @@ def files():
         os._exit(0)
     time.sleep(0.05)
     show("awaits the range", lambda: (os.waitpid(child, os.WNOHANG), os.close(fd), os.waitpid(child, 0)[1]))
+
+
+@group
+def asynchronous_io():
+    context, fd, bell = linux_aio.Context(), os.open("aio", os.O_RDWR | os.O_CREAT), os.eventfd(0)
+    show("nothing yet", context.results, 1, 20)
+    show("two writes", lambda: [context.submit(linux_aio.WRITE, fd, b"abc", at, os.RWF_DSYNC, bell) for at in (0, 5)])
+    show("both", context.results, 2)
+    show("rung", os.eventfd_read, bell)
+    show("short read", context.perform, linux_aio.READ, fd, bytes(9), 1)
+    show("closed", context.submit, linux_aio.FSYNC, 99)
+    show("no eventfd", context.submit, linux_aio.WRITE, fd, b"x", 0, 0, fd)
+    show("no such request", context.submit, 77, fd)
+    show("destroy", context.destroy)
+    show("again", context.destroy)
+
+
+@group
+def posix_timers():
+    def create(how, number=0, function=0):
+        timer = ctypes.c_void_p()
+        if libc.timer_create(time.CLOCK_MONOTONIC, struct.pack("qiiq40x", 7, number, how, function), ctypes.byref(timer)):
+            raise OSError(ctypes.get_errno(), "")
+        return timer
+
+    def arm(timer, first, interval=0, flags=0):
+        old = ctypes.create_string_buffer(32)
+        libc.timer_settime(timer, flags, struct.pack("4q", 0, interval, *divmod(first, 10**9)), old)
+        return struct.unpack("4q", old)[1], any(old[16:])
+
+    signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGRTMIN])
+    timer = create(0, signal.SIGRTMIN)
+    show("idle", arm, timer, time.monotonic_ns() + 10**7, 0, 1)
+    show("code and value", lambda: signal.sigwaitinfo([signal.SIGRTMIN])[1::4])
+    show("only once", signal.sigtimedwait, [signal.SIGRTMIN], 0.03)
+    show("expired", arm, timer, 10**6, 10**7)
+    time.sleep(0.1)
+    show("overruns", lambda: (signal.sigwait([signal.SIGRTMIN]), libc.timer_getoverrun(timer) >= 8))
+    show("running", arm, timer, 0)
+    show("deleted", lambda: (libc.timer_delete(timer), libc.timer_delete(timer)))
+    show("no such signal", create, 0, 99)
+    called = threading.Event()
+    function = ctypes.CFUNCTYPE(None, ctypes.c_long)(lambda value: value == 7 and called.set())
+    arm(create(2, function=ctypes.cast(function, ctypes.c_void_p).value), 10**6)
+    show("in a thread", called.wait, 30)
+    show("timeout", subprocess.call, ["timeout", "0.05", "sleep", "30"])
 
 
 if __name__ == "__main__":

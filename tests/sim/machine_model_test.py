@@ -103,8 +103,8 @@ class Simulated(Verdicts, unittest.TestCase):
         self.store("rocksdb", "bad-rocksdb")
 
     def test_a_server_that_dies_of_a_refused_call_has_it_named(self):
-        self.assertRegex(self.run_server("disk", "aio", POWER, 5, code=4),
-                         "does not stay up.* the simulator had refused the system call io_setup")
+        self.assertRegex(self.run_server("disk", "io-uring", POWER, 5, code=4),
+                         "does not stay up.* the simulator had refused the system call io_uring_setup")
 
     def test_keepalives_alone_give_up_a_connection_that_is_cut(self):
         self.run_server("net", "keepalive", '{ fault = "partition", target = "n3", at = "2s", lasts = "5s" }', 9, code=0)

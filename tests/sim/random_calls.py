@@ -19,6 +19,8 @@ import termios
 import time
 import zlib
 
+import linux_aio
+
 libc = ctypes.CDLL(None, use_errno=True)
 PAGE = 4096
 KEEP_SIZE, PUNCH_HOLE, ZERO_RANGE = 1, 2, 16
@@ -50,6 +52,7 @@ class Files:
 
     def __init__(self, rng):
         self.rng, self.fds, self.maps = rng, {}, {}
+        self.context = linux_aio.Context()
 
     def step(self):
         rng = self.rng
@@ -73,6 +76,7 @@ class Files:
             (2, self.map, slot % 2, slot, rng.random() < 0.3), (0.3, self.unmap, slot % 2),
             (5, self.store, slot % 2, at, size, letter), (1, self.load, slot % 2),
             (2, self.msync, slot % 2, at // PAGE * PAGE, size, rng.choice([1, 4, 4, 4])),
+            (3, self.aio, slot, rng.choice([0, 1, 1, 1, 2, 3]), at, size, letter, rng.choice([0, 0, os.RWF_DSYNC])),
         ]
         return show(*rng.choices(choices, [it[0] for it in choices])[0][1:])
 
@@ -87,6 +91,11 @@ class Files:
 
     def pwrite(self, slot, at, size, letter, flags):
         return os.pwritev(self.fds[slot], [bytes([letter]) * size], at, flags)
+
+    def aio(self, slot, kind, at, size, letter, flags):
+        transfer = (bytes([letter]) * size, at, flags) if kind <= linux_aio.WRITE else ()
+        result, data = self.context.perform(kind, self.fds[slot], *transfer)
+        return result, summary(data)
 
     def read(self, slot, size):
         return summary(os.read(self.fds[slot], size))

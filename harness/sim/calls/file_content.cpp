@@ -238,11 +238,9 @@ void add_file_content_calls(CallTable& table) {
   table.emulate<sys_syncfs>(SYS_syncfs);
   // Callers fall back to read and write, as they must for many kinds of file.
   table.refuse<EINVAL>({SYS_splice, SYS_tee, SYS_vmsplice});
-  table.refuse<ENOSYS>({SYS_copy_file_range, SYS_io_setup, SYS_io_destroy, SYS_io_submit,
-                        SYS_io_cancel, SYS_io_getevents, SYS_io_pgetevents, SYS_io_uring_setup,
-                        SYS_io_uring_enter, SYS_io_uring_register, SYS_inotify_init,
-                        SYS_inotify_init1, SYS_inotify_add_watch, SYS_inotify_rm_watch,
-                        SYS_fanotify_init});
+  table.refuse<ENOSYS>({SYS_copy_file_range, SYS_io_uring_setup, SYS_io_uring_enter,
+                        SYS_io_uring_register, SYS_inotify_init, SYS_inotify_init1,
+                        SYS_inotify_add_watch, SYS_inotify_rm_watch, SYS_fanotify_init});
   // Hints for the page cache. None of them makes anything durable on Linux either.
   table.leave_native({SYS_fadvise64, SYS_readahead, SYS_sync_file_range});
   table.leave_native({SYS_lseek});

@@ -55,6 +55,12 @@ Answer sys_execve(Call& call, Address path) {
 
 Answer sys_execveat(Call& /*call*/) { return pass_on; }
 
+Answer sys_setns(Call& call) {
+  if (!call.process.is_harness) throw Unsupported("calls setns");
+  call.process.has_own_tmp = true;
+  return pass_on;
+}
+
 Answer sys_set_tid_address(Call& call, Address word) {
   call.thread.clear_on_exit = word;
   return pass_on;
@@ -187,6 +193,7 @@ void add_process_calls(CallTable& table) {
   table.emulate<sys_vfork>(SYS_vfork);
   table.emulate<sys_execve>(SYS_execve);
   table.emulate<sys_execveat>(SYS_execveat);
+  table.emulate<sys_setns>(SYS_setns, Scope::local);
   table.emulate<sys_set_tid_address>(SYS_set_tid_address, Scope::local);
   table.emulate<sys_exit>(SYS_exit);
   table.emulate<sys_exit_group>(SYS_exit_group);

@@ -25,7 +25,12 @@ SimulatedMachine::SimulatedMachine(const Node& node, bool lossy_disk)
       local_({.name = node.name,
               .folder = node_folder(node.id),
               .disk = lossy_disk ? std::make_unique<SimulatedDisk>(node.id) : nullptr,
-              .spawn = [this](const SpawnOptions& options) { return spawn(options); }}) {
+              .spawn = [this](const SpawnOptions& options) { return spawn(options); },
+              .mounts =
+                  [id = node.id](const auto& /*mentions*/, bool is_idle) {
+                    if (is_idle) in_supervisor([](Call& /*call*/, int of) { tidy_tmp(of); }, id);
+                    return mounts_of(id);
+                  }}) {
   fs::create_directories(kept_log("").parent_path());
 }
 

@@ -212,9 +212,14 @@ class PtraceInterceptor final : public Interceptor {
   SignalSets signals_of(Tid thread) override { return tracee::signals(thread); }
 
   void send_signal(pid_t process, Tid thread, const siginfo_t& signal) override {
-    processes_.at(process).senders[signal.si_signo] = signal;
-    if (thread == 0) return void(::kill(process, signal.si_signo));
-    ::syscall(SYS_tgkill, process, thread, signal.si_signo);
+    // Only such a code may be sent as it is, and then sigwaitinfo() sees it too.
+    const bool is_queued = signal.si_code == SI_TIMER;
+    if (!is_queued) processes_.at(process).senders[signal.si_signo] = signal;
+    if (thread == 0)
+      return void(
+          ::syscall(is_queued ? SYS_rt_sigqueueinfo : SYS_kill, process, signal.si_signo, &signal));
+    ::syscall(is_queued ? SYS_rt_tgsigqueueinfo : SYS_tgkill, process, thread, signal.si_signo,
+              &signal);
     // Older kernels restart a call whose reply comes before its thread has gone back to sleep.
     if (threads_.at(thread).notification)
       await_state(thread, [](char state) { return state != 'R'; });

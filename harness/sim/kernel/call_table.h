@@ -81,6 +81,7 @@ class CallTable {
 };
 
 // Each is in the file of its name in calls/.
+void add_aio_calls(CallTable& table);
 void add_descriptor_calls(CallTable& table);
 void add_file_content_calls(CallTable& table);
 void add_file_name_calls(CallTable& table);
@@ -90,6 +91,7 @@ void add_futex_calls(CallTable& table);
 void add_machine_calls(CallTable& table);
 void add_memory_calls(CallTable& table);
 void add_poll_calls(CallTable& table);
+void add_posix_timer_calls(CallTable& table);
 void add_process_calls(CallTable& table);
 void add_remote_calls(CallTable& table);
 void add_signal_calls(CallTable& table);

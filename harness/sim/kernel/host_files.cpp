@@ -34,7 +34,7 @@ std::string path_for_supervisor(const Call& call, int folder, const std::string&
                                        {"/dev/stderr", "/fd/2"}})
     if (path.starts_with(alias) && (path.size() == alias.size() || path[alias.size()] == '/'))
       return self + meaning + path.substr(alias.size());
-  return path;
+  return call.process.has_own_tmp ? path_outside_node(call.process.node, path) : path;
 }
 
 HostFiles::HostFiles() {
@@ -76,8 +76,10 @@ void HostFiles::hide_origin(struct stat& status, std::string_view name) {
   status.st_blksize = 4096;
   if (S_ISDIR(status.st_mode)) status.st_size = status.st_blksize;
   status.st_blocks = (status.st_size + 511) / 512;
-  // Python would take its libraries' bytecode for stale, and compile them at each start.
-  if (!name.ends_with(".py")) status.st_mtim = to_timespec(boot_date - std::chrono::days(1));
+  // Python would take its libraries' bytecode for stale, and compile them at each start. A JVM
+  // would ignore its class archive.
+  if (!name.ends_with(".py") && !name.ends_with(".jar"))
+    status.st_mtim = to_timespec(boot_date - std::chrono::days(1));
 }
 
 std::optional<std::string> HostFiles::stand_in(const std::string& path) const {

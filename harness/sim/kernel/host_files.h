@@ -11,7 +11,7 @@
 
 namespace clew::sim {
 
-// A path of the calling guest as the supervisor, which has the same mounts, can use it.
+// A path of the calling guest as the supervisor can use it.
 // `folder`: a descriptor or AT_FDCWD.
 std::string path_for_supervisor(const Call& call, int folder, const std::string& path);
 

@@ -48,13 +48,19 @@ std::string NodeDisk::path_of(int fd) const {
 }
 
 Answer NodeDisk::sync(Call& call, int fd, bool data_only, FileRange range) {
-  const auto [it, is_new] = fsyncs_.try_emplace(call.thread.id);
-  if (is_new) it->second = begin_fsync(call, fd);
-  call.deadline = end_of(call, it->second);
-  if (kernel_.timers.now() < call.deadline) {
-    call.wake_on(waiters_);
-    return Answer::Kind::wait;
-  }
+  CLEW_CHECK(call.process.node == node_);
+  if (const auto result = try_sync(call.thread.id, fd, data_only, range, call.deadline))
+    return *result;
+  call.wake_on(waiters_);
+  return Answer::Kind::wait;
+}
+
+std::optional<int> NodeDisk::try_sync(Tid request, int fd, bool data_only, FileRange range,
+                                      Nanos& next_try) {
+  const auto [it, is_new] = fsyncs_.try_emplace(request);
+  if (is_new) it->second = begin_fsync(request, fd);
+  next_try = end_of(it->second);
+  if (kernel_.timers.now() < next_try) return std::nullopt;
   const std::string path = std::move(fsyncs_.extract(it).mapped().path);
   return fd < 0 ? model_.sync_all({}) : model_.sync(fd, {}, data_only, path, range);
 }
@@ -82,25 +88,24 @@ void NodeDisk::note_errors_in_maps() {
     kernel_.unmodelled.note(node_, "disk errors in a memory map");
 }
 
-NodeDisk::Fsync NodeDisk::begin_fsync(const Call& call, int fd) {
+NodeDisk::Fsync NodeDisk::begin_fsync(Tid owner, int fd) {
   Fsync fsync;
   if (fd >= 0 && (bell_ || !rules_.slow_files.empty())) fsync.path = path_of(fd);
   if (bell_) {
     fsync.announced_until = kernel_.timers.now() + longest_announcement;
-    announcements_.push_back({call.thread.id, fsync.path});
+    announcements_.push_back({owner, fsync.path});
     bell_->add(1);
   }
   return fsync;
 }
 
-Nanos NodeDisk::end_of(const Call& call, Fsync& fsync) {
+Nanos NodeDisk::end_of(Fsync& fsync) {
   const Nanos now = kernel_.timers.now();
   if (now < fsync.announced_until) return fsync.announced_until;
   if (!fsync.end) {
-    CLEW_CHECK(kernel_.node(call.process.node).disk.get() == this);
     const bool is_slow =
         rules_.slow_fsync > Nanos{0} && fsync.path.find(rules_.slow_files) != std::string::npos;
-    fsync.end = now + fsync_time(kernel_, call.process.node) + rules_.slow_fsync * is_slow;
+    fsync.end = now + fsync_time(kernel_, node_) + rules_.slow_fsync * is_slow;
     slowed_ += is_slow ? 1 : 0;
     hung_ += rules_.hanging_fsync ? 1 : 0;
   }
@@ -127,7 +132,8 @@ void NodeDisk::set(const DiskRules& rules) {
 }
 
 DiskCounts NodeDisk::counts() {
-  std::erase_if(fsyncs_, [&](const auto& it) { return !kernel_.scheduler.find(it.first); });
+  std::erase_if(fsyncs_,
+                [&](const auto& it) { return it.first > 0 && !kernel_.scheduler.find(it.first); });
   model_.find_mapped_writes();
   DiskCounts counts = model_.counts();
   counts.slowed = slowed_;

@@ -31,6 +31,11 @@ class NodeDisk {
 
   // Of `fd`, or of the whole disk if that is negative. It uses Call::deadline.
   Answer sync(Call& call, int fd, bool data_only, FileRange range = {});
+  // The same for a request that no thread waits in. Nothing until it has ended, which it does not
+  // before `next_try` unless the disk's rules change.
+  std::optional<int> try_sync(Tid request, int fd, bool data_only, FileRange range,
+                              Nanos& next_try);
+  Tid new_request() { return --last_request_; }
   void end_sync(Tid thread) { fsyncs_.erase(thread); }  // Its file was unmapped while it waited.
 
   // A store into a shared map makes no call, so the model must watch each file that is mapped for
@@ -58,8 +63,8 @@ class NodeDisk {
   };
 
   std::string path_of(int fd) const;
-  Fsync begin_fsync(const Call& call, int fd);
-  Nanos end_of(const Call& call, Fsync& fsync);
+  Fsync begin_fsync(Tid owner, int fd);
+  Nanos end_of(Fsync& fsync);
   void flush_if_due();
 
   void note_errors_in_maps();
@@ -71,6 +76,7 @@ class NodeDisk {
   dev_t device_ = 0;
   DiskRules rules_{};
   bool has_maps_ = false;
+  Tid last_request_ = 0;
   Nanos held_until_{}, flushed_{};
   std::uint64_t slowed_ = 0, hung_ = 0;
   std::map<Tid, Fsync> fsyncs_{};  // Under way, or of threads that were killed in one.

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <csignal>
 #include <map>
 #include <memory>
 #include <optional>
@@ -7,6 +8,7 @@
 #include <vector>
 
 #include "harness/machine.h"
+#include "harness/sim/kernel/aio_context.h"
 #include "harness/sim/kernel/call.h"
 #include "harness/sim/kernel/counters.h"
 #include "harness/sim/kernel/descriptors.h"
@@ -41,6 +43,15 @@ struct Thread {
   std::string remote_response{};  // That was too long for its buffer.
 };
 
+// One of timer_create().
+struct PosixTimer {
+  clockid_t clock = 0;
+  sigevent event{};
+  std::unique_ptr<IntervalTimer> timer{};
+  bool is_queued = false;                  // Its last signal may still be pending.
+  int overruns = 0, earlier_overruns = 0;  // Of that signal, and of the one before.
+};
+
 // The simulator keeps the family tree itself, so the real kernel sends a guest no SIGCHLD.
 struct Process {
   pid_t id = 0;
@@ -52,6 +63,7 @@ struct Process {
   Descriptors descriptors{};
   IdleFileWatch idle_files{};
   mode_t umask = 022;
+  bool has_own_tmp = false;  // That of its node.
   Nanos processor_time{};
   std::map<std::string, Nanos> refusals{};  // With the processor time at the last of each kind.
 
@@ -66,6 +78,9 @@ struct Process {
   int parent_death_signal = 0;
   std::vector<ProgramVariable> variables{};  // To be set at its exec.
   std::unique_ptr<IntervalTimer> alarm{};
+  std::map<int, PosixTimer> posix_timers{};
+  int next_posix_timer = 0;
+  std::map<Address, std::shared_ptr<AioContext>> aio_contexts{};
 };
 
 }  // namespace clew::sim

@@ -66,6 +66,7 @@ Process& ProcessTable::add_child(Thread& creator, pid_t id) {
   child.program = parent.program;
   child.descriptors = parent.descriptors;
   child.umask = parent.umask;
+  child.has_own_tmp = parent.has_own_tmp;
   if (std::optional<Placement> placement = std::exchange(creator.next_child, std::nullopt)) {
     child.node = placement->node;
     child.variables = std::move(placement->variables);
@@ -78,6 +79,8 @@ void ProcessTable::after_exec(Process& process) {
   while (!process.threads.empty()) remove_thread(*process.threads.back());
   kernel_.scheduler.add(process.id, process).may_have_signal = true;
   process.is_harness = false;
+  process.posix_timers.clear();
+  process.aio_contexts.clear();
   std::erase_if(process.descriptors.entries,
                 [&](const auto& entry) { return !is_open(process.id, entry.first); });
   process.program = std::filesystem::read_symlink("/proc/" + std::to_string(process.id) + "/exe");
@@ -107,6 +110,8 @@ void ProcessTable::bury(Process& process, int status) {
   while (!process.threads.empty()) remove_thread(*process.threads.back());
   process.descriptors = {};
   process.alarm.reset();
+  process.posix_timers.clear();
+  process.aio_contexts.clear();
   note_death_after_refusal(kernel_, process, status);
   if (NodeDisk* disk = kernel_.node(process.node).disk.get()) disk->forget_unmapped_files();
   kernel_.trace.add(process.node, static_cast<std::uint64_t>(status));

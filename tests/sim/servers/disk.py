@@ -32,8 +32,8 @@ def log():
     os.posix_fallocate(fd, 0, size + page)
     if mode == "zero-range":
         need(libc.fallocate(fd, 0x10, Long(size), Long(page)) == 0)
-    if mode == "aio":
-        need(libc.syscall(206, 8, ctypes.byref(Long())) == 0)
+    if mode == "io-uring":
+        need(libc.syscall(425, 8, ctypes.create_string_buffer(120)) >= 0)
     sync("log")
     sync(".")
     while len(it := os.pread(fd, page, end).rstrip(b"\0").split()) == 3 and it[2] == b"%d" % zlib.crc32(it[0] + it[1]):
