@@ -1,5 +1,6 @@
 #pragma once
 
+#include <atomic>
 #include <concepts>
 #include <cstddef>
 #include <cstdint>
@@ -68,6 +69,10 @@ struct Arena {
   Asker* asker = nullptr;
   // If set, is told when the server of a new voter starts.
   std::function<void(const Node&)> on_join{};
+  // How many times slower the system is than the waits of faults assume.
+  std::shared_ptr<std::atomic<int>> slowness = std::make_shared<std::atomic<int>>(1);
+
+  Nanos stretched(Nanos wait) const { return wait * slowness->load(); }
 };
 
 // One entry of a schedule, as its fault sees it when its turn has come.

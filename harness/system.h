@@ -84,6 +84,9 @@ class System {
   // Cheap: connects at the first call of the client, not here.
   virtual std::unique_ptr<Client> connect(Cluster& cluster, const Node& node) = 0;
 
+  // The timeout of the run's operations, which await_ready() must allow its own requests too.
+  virtual void allow_response_time(Nanos /*time*/) {}
+
   // start() calls it first, for a node that has run before. Not while a node is being started.
   void before_restart(std::function<void(const Node&)> hook) { before_restart_ = std::move(hook); }
 
@@ -152,6 +155,9 @@ class HasMembership {
                                   Deadline deadline) = 0;
   // From now on start() makes `node` join the cluster that these are the members of.
   virtual void will_join(const Node& node, const std::vector<Member>& members) = 0;
+  // Whether a new member must run, with an empty disk, before add_member() can succeed. Either way
+  // it may be listed as a learner first, and is then promoted.
+  virtual bool starts_before_add() const { return false; }
 };
 
 // What came of one piece of upkeep.

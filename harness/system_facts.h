@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -61,6 +62,7 @@ struct SystemFacts {
   // A server ends by design after it has logged one of these texts, or with such an ending as
   // "exited with 75".
   std::vector<std::string> exits_by_design{};
+  std::optional<Nanos> restart_after{};  // Such an exit. Without it, the server stays down.
 };
 
 }  // namespace clew

@@ -28,7 +28,9 @@ std::string last_adder(const Arena& arena, const Node& node) {
   return arena.cluster.machine(node).read(added_by, 0, longest_id);
 }
 
-Deadline soon(Deadline deadline) { return std::min(deadline, Clock::now() + answer_patience); }
+Deadline soon(const Arena& arena, Deadline deadline) {
+  return std::min(deadline, Clock::now() + arena.stretched(answer_patience));
+}
 
 // Until the nodes that `node` reaches list it as `member`. A new etcd member asks any of them for
 // its own id, and keeps that of its predecessor if that one lags.
@@ -50,9 +52,13 @@ void await_listed(const Arena& arena, const Node& node, const Member& member, De
 }  // namespace
 
 const Member* member_on(const std::vector<Member>& members, const std::string& node) {
-  const auto it = std::find_if(members.begin(), members.end(),
-                               [&](const Member& member) { return member.node == node; });
-  return it == members.end() ? nullptr : &*it;
+  // A join that broke off may have left a learner there.
+  const Member* found = nullptr;
+  for (const Member& member : members)
+    if (member.node == node &&
+        (found == nullptr || (found->learner && !member.learner && !node.empty())))
+      found = &member;
+  return found;
 }
 
 const Member* member_with(const std::vector<Member>& members, const std::string& id) {
@@ -172,7 +178,8 @@ void Newcomer::remove(Arena& arena, Deadline deadline, Nanos grace) {
   if (add_sent_) return;  // The old id may be the new member's.
   try_until(deadline, node_.name + " was not seen to be removed", [&](std::string& why) {
     const Node via = another_node(arena);
-    why = membership_of(arena).remove_member(arena.cluster, via, old_, soon(deadline));
+    why = membership_of(arena).remove_member(arena.cluster, via, old_, soon(arena, deadline));
+    removal_accepted_ = removal_accepted_ || why.empty();
     return has_left(members_of(arena, std::max(deadline, Clock::now() + grace)));
   });
   seen_removed_ = true;
@@ -191,38 +198,103 @@ Node Newcomer::another_node(const Arena& arena) const {
 }
 
 void Newcomer::join(Arena& arena, bool learner, Deadline deadline) {
+  const bool starts_first = membership_of(arena).starts_before_add();
+  if (starts_first) deadline += arena.system.facts().slowest_start;
   arena.downs->take(node_.name, id_);
   try_until(deadline, node_.name + " was not added again", [&](std::string& why) {
     // Another fault must not add and start the node between the list and the wipe.
     static std::mutex one_by_one;
     const std::unique_lock lock(one_by_one, std::try_to_lock);
-    if (!lock) return false;
-    std::vector<Member> members = members_of(arena, deadline);
-    // Another fault may have added it again, under the old id.
-    if (!has_left(members) && last_adder(arena, node_) == old_adder_)
-      throw HarnessError("it is still a member");
-    // etcd allows one learner, and its new members must be told all others.
-    if (const Member* absent = absent_learner_in(arena, members)) {
-      why = membership_of(arena).remove_member(arena.cluster, another_node(arena), *absent,
-                                               soon(deadline));
-      return false;
-    }
-    if (member_on(members, node_.name) == nullptr) {
-      why = add(arena, learner, deadline);
-      members = members_of(arena, deadline);
-    }
-    if (!seen_added_ && is_stale(arena, members)) members = settled_members(arena, deadline);
-    const Member* now = member_on(members, node_.name);
-    if (now == nullptr) return false;
-    if (has_never_run(arena, *now)) {
-      make_empty_for(arena, *now, members, deadline);
-      await_listed(arena, node_, *now, soon(deadline));
-    }
-    seen_added_ = *now;
-    if (!learner && arena.on_join) arena.on_join(node_);
-    let_run(arena);
-    return true;
+    return lock && (starts_first ? start_and_add(arena, learner, deadline, why)
+                                 : add_and_start(arena, learner, deadline, why));
   });
+  if (!learner && seen_added_->learner)
+    promote(arena, deadline + arena.system.facts().slowest_start);
+}
+
+void Newcomer::promote(Arena& arena, Deadline deadline) const {
+  try_until(deadline, node_.name + " was not promoted", [&](std::string& why) {
+    const std::vector<Member> members = members_of(arena, deadline);
+    const Member* member = member_on(members, node_.name);
+    if (member != nullptr && member->learner)  // Refused until it has caught up.
+      why = membership_of(arena).promote_member(arena.cluster, find_leader(arena, deadline),
+                                                *member, soon(arena, deadline));
+    return member != nullptr && !member->learner;
+  });
+}
+
+// A leader may list a removal that it never commits. A later write proves the commit, and so do the
+// lists of all members. Where neither can be had, the response to the request must do.
+void Newcomer::need_final_removal(const Arena& arena, Deadline deadline) const {
+  const auto knows_of_it = [&](const Member& other) {
+    if (other.learner || other.node.empty()) return other.learner;
+    const auto list = membership_of(arena).members(arena.cluster, arena.cluster.node(other.node),
+                                                   Clock::now() + answer_patience / 8);
+    return list && has_left(*list);
+  };
+  std::optional<Deadline> gone_since;
+  try_until(deadline, "its removal is not known to be committed", [&](std::string& /*why*/) {
+    const bool is_proven =
+        gone_since && ((arena.asker != nullptr && arena.asker->changed_since(*gone_since)) ||
+                       (removal_accepted_ && Clock::now() > *gone_since + 2 * answer_patience));
+    const std::vector<Member> members = members_of(arena, deadline);
+    gone_since =
+        has_left(members) ? std::optional(gone_since.value_or(Clock::now())) : std::nullopt;
+    return gone_since && (is_proven || std::ranges::all_of(members, knows_of_it));
+  });
+}
+
+bool Newcomer::start_and_add(Arena& arena, bool learner, Deadline deadline, std::string& why) {
+  // Only once, whichever fault does it: from its start on, the new member may be counted on.
+  if (last_adder(arena, node_) == old_adder_) {
+    need_final_removal(arena, deadline);
+    const std::vector<Member> others = members_of(arena, deadline);
+    stop(arena, soon(arena, Deadline::max()));
+    arena.cluster.wipe(node_);
+    arena.cluster.machine(node_).put(added_by, id_);
+    membership_of(arena).will_join(node_, others);
+  }
+  add_sent_ = add_accepted_ = true;  // Whoever is listed from now on is the new member.
+  let_run(arena);
+  std::vector<Member> members = members_of(arena, deadline);
+  if (member_on(members, node_.name) == nullptr) {
+    why = membership_of(arena).add_member(arena.cluster, another_node(arena), node_, learner,
+                                          soon(arena, deadline));
+    members = members_of(arena, deadline);
+  }
+  const Member* now = member_on(members, node_.name);
+  if (now == nullptr) return false;
+  seen_added_ = *now;
+  if (!learner && arena.on_join) arena.on_join(node_);
+  return true;
+}
+
+bool Newcomer::add_and_start(Arena& arena, bool learner, Deadline deadline, std::string& why) {
+  std::vector<Member> members = members_of(arena, deadline);
+  // Another fault may have added it again, under the old id.
+  if (!has_left(members) && last_adder(arena, node_) == old_adder_)
+    throw HarnessError("it is still a member");
+  // etcd allows one learner, and its new members must be told all others.
+  if (const Member* absent = absent_learner_in(arena, members)) {
+    why = membership_of(arena).remove_member(arena.cluster, another_node(arena), *absent,
+                                             soon(arena, deadline));
+    return false;
+  }
+  if (member_on(members, node_.name) == nullptr) {
+    why = add(arena, learner, deadline);
+    members = members_of(arena, deadline);
+  }
+  if (!seen_added_ && is_stale(arena, members)) members = settled_members(arena, deadline);
+  const Member* now = member_on(members, node_.name);
+  if (now == nullptr) return false;
+  if (has_never_run(arena, *now)) {
+    make_empty_for(arena, *now, members, deadline);
+    await_listed(arena, node_, *now, soon(arena, deadline));
+  }
+  seen_added_ = *now;
+  if (!learner && arena.on_join) arena.on_join(node_);
+  let_run(arena);
+  return true;
 }
 
 // "" if the request was accepted, else why not.
@@ -234,7 +306,7 @@ std::string Newcomer::add(Arena& arena, bool learner, Deadline deadline) {
   stopped_pid_ = arena.cluster.status(node_).pid;
   add_sent_ = true;
   std::string why =
-      membership_of(arena).add_member(arena.cluster, via, node_, learner, soon(deadline));
+      membership_of(arena).add_member(arena.cluster, via, node_, learner, soon(arena, deadline));
   add_accepted_ = add_accepted_ || why.empty();
   return why;
 }

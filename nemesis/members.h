@@ -34,9 +34,9 @@ void try_until(Deadline deadline, const std::string& what,
 // A node that leaves the cluster as one member, and comes back without data as another one, by the
 // system's own calls.
 //
-// Its data is wiped only once the leader's list says that the old member is gone for good, and that
-// the node was added as a new one: a member that forgets what it has voted for would be a fault of
-// ours, not of the system. Whatever goes wrong before, the node has all that it had.
+// Its data is wiped only once the old member is gone for good: a member that forgets what it has
+// voted for would be a fault of ours, not of the system. That the node was added again proves it.
+// Where it must start before that, see need_final_removal().
 //
 // Some systems give a rejoining member a new id, and others keep the old one. So the id identifies
 // the old member only until it was seen to be gone.
@@ -62,6 +62,7 @@ class Newcomer {
   // called again. `grace`: how long a sent request may take to show, even past the deadline.
   void remove(Arena& arena, Deadline deadline, Nanos grace = {});
   void join(Arena& arena, bool learner, Deadline deadline);
+  void promote(Arena& arena, Deadline deadline) const;  // Unless it is a voter.
   // Starts its server, unless another fault keeps it down.
   void let_run(Arena& arena) const;
   bool is_kept_down(const Arena& arena) const;  // By this.
@@ -70,6 +71,9 @@ class Newcomer {
  private:
   bool is_stale(const Arena& arena, const std::vector<Member>& members) const;
   Node another_node(const Arena& arena) const;
+  bool add_and_start(Arena& arena, bool learner, Deadline deadline, std::string& why);
+  bool start_and_add(Arena& arena, bool learner, Deadline deadline, std::string& why);
+  void need_final_removal(const Arena& arena, Deadline deadline) const;
   std::string add(Arena& arena, bool learner, Deadline deadline);
   bool has_never_run(const Arena& arena, const Member& member) const;
   void make_empty_for(Arena& arena, const Member& member, const std::vector<Member>& members,
@@ -81,7 +85,7 @@ class Newcomer {
   Member old_{};
   std::string old_adder_{};  // The fault that had added the old member, if one had.
   std::optional<Member> seen_added_{};
-  bool seen_removed_ = false;
+  bool seen_removed_ = false, removal_accepted_ = false;
   bool add_sent_ = false;  // Only ever after the old member was seen to be gone.
   bool add_accepted_ = false;
   pid_t stopped_pid_ = 0;  // The node's last process when the add request was sent.

@@ -19,6 +19,7 @@
 #include "harness/lab/lab.h"
 #include "harness/lab/sandbox.h"
 #include "harness/run/clean_up.h"
+#include "harness/run/restarter.h"
 #include "harness/secrets/redact.h"
 #include "harness/sim/cluster/simulated_cluster.h"
 #include "harness/sim/file_view.h"
@@ -80,6 +81,7 @@ int examine_in_lab(const TestArguments& test, System& system, const std::filesys
   const int code = run_in_sandbox({}, [&] {
     redacting_errors([&] {
       Lab lab(static_cast<int>(test.nodes.size()), folder / "nodes");
+      const Restarter restarter(lab, system);
       write_file_atomically(file, doctor::lines_to_json(doctor::examine(system, lab, announce)));
     });
     return 0;
@@ -103,6 +105,7 @@ DoctorLines examine_in_simulator(const TestArguments& test, System& system,
           spawn_into(view.value());
           const auto cluster = sim::SimulatedCluster::make(nodes, false);
           const std::stop_callback too_slow(cluster->interrupts(), [] { ::_exit(0); });
+          const Restarter restarter(*cluster, system);
           send(doctor::lines_to_json(doctor::examine(system, *cluster, [](const std::string&) {})));
         } catch (const std::exception&) {
           send(doctor::lines_to_json({{.status = doctor::Status::wrong,

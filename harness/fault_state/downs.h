@@ -13,7 +13,7 @@ namespace clew {
 class Downs {
  public:
   void take(const std::string& place, const std::string& id) {
-    const std::lock_guard lock(mutex_);
+    const std::lock_guard no_start(starting_), lock(mutex_);
     holders_[place].insert(id);
   }
   // Harmless where it did not hold.
@@ -32,6 +32,12 @@ class Downs {
     return frozen_ || others_hold(place, id) || others_hold(place.substr(0, place.find('/')), id);
   }
 
+  // Nobody can take the place until `start` has returned.
+  void unless_held(const std::string& place, const auto& start) {
+    const std::lock_guard lock(starting_);
+    if (!is_held(place, "")) start();
+  }
+
   // From now on nobody is started.
   void freeze() {
     const std::lock_guard lock(mutex_);
@@ -44,7 +50,7 @@ class Downs {
     return it != holders_.end() && it->second.size() > it->second.count(id);
   }
 
-  mutable std::mutex mutex_;
+  mutable std::mutex mutex_, starting_;
   std::map<std::string, std::set<std::string>> holders_;
   bool frozen_ = false;
 };

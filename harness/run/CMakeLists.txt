@@ -28,6 +28,7 @@ clew_library(clew_run
     operations.cpp
     read_retries.cpp
     replication_readiness.cpp
+    restarter.cpp
     run.cpp
     run_schedule.cpp
     scenario_limits.cpp

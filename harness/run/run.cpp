@@ -28,6 +28,7 @@
 #include "harness/run/message_watch.h"
 #include "harness/run/recorder.h"
 #include "harness/run/recovery.h"
+#include "harness/run/restarter.h"
 #include "harness/run/run_stream.h"
 #include "harness/run/runner.h"
 #include "harness/run/seat_asker.h"
@@ -39,6 +40,7 @@
 #include "harness/run/steering.h"
 #include "harness/run/watchers.h"
 #include "harness/secrets/redact.h"
+#include "harness/start_limit.h"
 #include "harness/store/coverage_file.h"
 #include "harness/store/failed_trial.h"
 #include "harness/util/program_name.h"
@@ -53,7 +55,6 @@
 namespace clew {
 namespace {
 
-constexpr auto start_patience = std::chrono::seconds(60);  // Five Javas on a busy machine.
 constexpr auto setup_patience = std::chrono::seconds(20);
 
 // "applied", "healed" ...; empty of one that is planned only: nothing happened yet.
@@ -145,6 +146,9 @@ class Run final : LiveRun, Subscriber {
       if (Disk* disk = cluster_.disk(node)) disk->follow(plan_.disk_model);
     const Deadline began = Clock::now();
     const std::jthread slow_start = lift_handicaps_of_slow_start(cluster_);
+    const Nanos start_patience = start_limit(system_.facts(), plan_.op_timeout);
+    system_.allow_response_time(plan_.op_timeout);
+    const Restarter restarter(cluster_, system_);
     for (const Node& node : cluster_.nodes()) system_.start(cluster_, node);
     system_.await_ready(cluster_, Clock::now() + start_patience);
     slow_restart_ = slow_restart_time(system_, Clock::now() - began);
@@ -153,6 +157,7 @@ class Run final : LiveRun, Subscriber {
                                 .operations = client_operations(),
                                 .concurrency = plan_.concurrency,
                                 .op_timeout = plan_.op_timeout,
+                                .patience = start_patience,
                                 .is_toml_system = plan_.described},
                                stop_);
     // What is tested is the load, not a power cut in the middle of an installation.
@@ -203,6 +208,7 @@ class Run final : LiveRun, Subscriber {
     for (const auto& probe : probes_) probe->start();
     watchers_.emplace(live(), faults_->events(), plan_.is_steered() || plan_.burst_gap);
     stacks_.emplace(live(), watchers_->exits);
+    restarter_.emplace(cluster_, system_, faults_->arena().downs);
     faults_->on_stall([this] { stacks_->take_and_go_on(); });
   }
 
@@ -212,6 +218,7 @@ class Run final : LiveRun, Subscriber {
         Arena{.cluster = cluster_, .system = system_, .asker = clients(), .on_join = on_join},
         journal_.emplace(folder_ / "schedule.jsonl"), clock(), plan_.seed,
         [this](const FaultRecord& fault) { publish(FaultEvent{fault}); });
+    faults_->allow_for(plan_.op_timeout / 2);
     feedback_.connect(*runner_, faults_->events(), baseline_);
     const auto after_round = [this](const auto& round, const std::stop_token& stop) {
       for (const auto& probe : probes_) probe->after_round(round, stop);
@@ -240,7 +247,8 @@ class Run final : LiveRun, Subscriber {
   void play() {
     if (Gen setup = workload_.setup(); setup && !ended_early()) {  // Or the servers are frozen.
       announce("set-up");
-      set_up(*runner_, *recorder_, std::move(setup), setup_patience, stop_);
+      set_up(*runner_, *recorder_, std::move(setup), faults_->arena().stretched(setup_patience),
+             stop_);
     }
     announce("load");
     record(phase_journal, {now(), RunPhase::load});
@@ -324,6 +332,7 @@ class Run final : LiveRun, Subscriber {
   void finish() {
     end_fail_fast();
     if (failed_trial_) end_load_.request_stop();
+    restarter_.reset();
     pacer_->stop();
     stalls_.stop();
     runner_->close_clients();
@@ -557,6 +566,7 @@ class Run final : LiveRun, Subscriber {
   std::vector<std::unique_ptr<Probe>> probes_{};
   std::optional<Watchers> watchers_{};
   std::optional<StackDumps> stacks_{};
+  std::optional<Restarter> restarter_{};
   std::shared_ptr<void> sends_{};
   std::unique_ptr<Pacer> pacer_{};
 };

@@ -42,8 +42,9 @@ std::optional<Untested> ScenarioLimits::why_not(const FaultRecord& step) const {
   const auto fault = make_fault(step);
   if (const std::string why = fault->why_not(system, step.kind); !why.empty())
     return Untested{.why = "the system does not support " + step.fault + ": " + why};
-  if (effects_of(step).restarts_servers && !options.is_given("nemesis") &&
-      contains(system.facts().lacks, "persistence"))
+  // A new member starts without state in any system.
+  if (effects_of(step).restarts_servers && step.fault != "membership" &&
+      !options.is_given("nemesis") && contains(system.facts().lacks, "persistence"))
     return Untested{.why = "a server that restarts has lost its state", .enable = "--nemesis all"};
   if (!fault->why_not_on(options.nodes.size()).empty()) return too_few_nodes();
   if (options.over_ssh && needs_the_lab(step))

@@ -79,7 +79,8 @@ Nanos Steering::await_restart(const FaultRecord& kill, const std::stop_token& st
   auto& primary = dynamic_cast<HasPrimary&>(system_);
   const std::string server = nodes_hit(kill.hit).at(0);
   const Node& node = cluster_.node(server.substr(0, server.find('/')));
-  while (kill.healing != never && run_.now() < kill.healing + longest_restart) {
+  while (kill.healing != never &&
+         run_.now() < kill.healing + std::max(longest_restart, system_.facts().slowest_start)) {
     if (primary.leadership(cluster_, node, Clock::now() + status_timeout))
       return run_.now() - kill.healing;
     if (!sleep_for(status_interval, stop)) break;

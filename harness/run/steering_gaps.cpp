@@ -42,8 +42,7 @@ void Steering::report_gaps() const {
                          join(std::vector(omitted_steps_.begin(), omitted_steps_.end()), ", "),
                      ""});
   if (planner_ && !checks_recovery_) {
-    const char* why =
-        spec_.checks_recovery ? "the system restarts too slowly" : why_no_recovery_check;
+    const char* why = why_no_recovery_check;
     run_.not_tested({"whether each node can form a quorum after a restart", why, ""});
     std::vector<std::string> spared = spec_.chosen_scenarios(true);
     std::erase_if(spared, [&](const std::string& name) { return contains(scenarios, name); });

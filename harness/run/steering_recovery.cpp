@@ -14,8 +14,6 @@ namespace {
 
 // A node that is still starting does not respond, and must not hold up the run.
 constexpr Nanos survey_timeout = std::chrono::milliseconds(80);
-// A slower system may need more time to catch up than a bare majority is given.
-constexpr Nanos slowest_checked_restart = std::chrono::seconds(3);
 constexpr Nanos harmless_check = std::chrono::milliseconds(200);
 constexpr Nanos short_quiet = std::chrono::milliseconds(50);
 constexpr Nanos quick_start = std::chrono::milliseconds(400);
@@ -25,7 +23,8 @@ constexpr Nanos longest_leader_dispute = std::chrono::milliseconds(1500);
 }  // namespace
 
 void Steering::adapt_to(const Calibration& calibration, bool may_check_recovery) {
-  checks_recovery_ = may_check_recovery && calibration.restart < slowest_checked_restart;
+  checks_recovery_ = may_check_recovery;
+  faults_.allow_for(std::max(calibration.election, calibration.restart));
   // Then await_service() waits for each node that has started.
   if (checks_recovery_) calm_.limit_straggler_wait(std::max(quick_start, 3 * calibration.restart));
 }

@@ -46,4 +46,8 @@ std::map<std::string, std::string> defaults_of_system(const std::string& system)
   return loaded_or_empty(system).defaults;
 }
 
+std::map<std::string, std::vector<std::string>> aliases_of_system(const std::string& system) {
+  return loaded_or_empty(system).aliases;
+}
+
 }  // namespace clew

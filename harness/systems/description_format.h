@@ -18,6 +18,7 @@ class DescriptionFormat {
     std::string to_keep{};                 // See description_to_keep().
     std::vector<KnownIssue> known_issues{};
     std::map<std::string, std::string> defaults{};
+    std::map<std::string, std::vector<std::string>> aliases{};
   };
 
   virtual ~DescriptionFormat() = default;

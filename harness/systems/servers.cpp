@@ -123,11 +123,10 @@ void run_fetch_command(const ServerSource& source, const fs::path& root,
   fs::remove_all(root);
   fs::create_directories(root);
   // The function is an argument, so that the shell's messages have the lines of the command.
-  fetch_step(
-      {"/usr/bin/env", "CLEW_DESTINATION=" + fs::absolute(destination).string(),
-       "TMPDIR=" + fs::absolute(root.parent_path()).string(), "/bin/sh", "-ec",
-       R"(eval "$1"; shift; )" + std::string(source.main), "sh", std::string(conda_function())},
-      root, deadline);
+  fetch_step({"/usr/bin/env", "CLEW_DESTINATION=" + fs::absolute(destination).string(),
+              "TMPDIR=" + fs::absolute(root.parent_path()).string(), "/bin/sh", "-ec",
+              R"(eval "$1"; shift; )" + std::string(source.main), "sh", fetch_functions()},
+             root, deadline);
   if (fs::exists(root / source.program)) need_hash(root / source.program, source.sha256);
 }
 

@@ -51,11 +51,11 @@ bool aims_at_leader(const FaultRecord& plan) {
 
 // Until when inject() may take. What needs a leader waits for one, rather than being lost; nor is a
 // short step of a scenario lost, and all that waits for it, because the machine is busy.
-Nanos latest_start(const FaultRecord& plan, const Fault& fault) {
+Nanos latest_start(const FaultRecord& plan, const Fault& fault, const Arena& arena) {
   if (plan.planned_heal == never) return never;
   const double time = static_cast<double>((plan.planned_heal - plan.due).count());
   return plan.due + Nanos(static_cast<std::int64_t>(time * fault.inject_share())) +
-         (aims_at_leader(plan) ? leader_patience : Nanos{0}) +
+         (aims_at_leader(plan) ? arena.stretched(leader_patience) : Nanos{0}) +
          (round_of(plan).empty() ? Nanos{0} : step_patience);
 }
 
@@ -111,6 +111,12 @@ std::size_t FaultExecutor::add(const std::vector<FaultRecord>& faults) {
   return first;
 }
 
+void FaultExecutor::allow_for(Nanos failover) {
+  constexpr Nanos::rep slowest = 10;
+  *arena_.slowness = std::max(arena_.slowness->load(),
+                              static_cast<int>(std::min(1 + failover / leader_patience, slowest)));
+}
+
 void FaultExecutor::make_due(std::size_t index, Nanos late) {
   update(index, "", [&](FaultRecord& changed) {
     changed.due = changed.planned + late;
@@ -156,7 +162,7 @@ void FaultExecutor::leave_out(std::size_t index, const std::string& why) {
 void FaultExecutor::execute(std::size_t index, const std::stop_token& stop,
                             std::function<Nanos()> next_due) {
   if (frozen_) return;
-  if (now_() >= latest_start(record(index), *entry(index).fault))
+  if (now_() >= latest_start(record(index), *entry(index).fault, arena_))
     return leave_out(index, "the one before it had taken too long");
   // It would hide what the other one has more time for.
   if (overtime_ > 0) return leave_out(index, "another one was not done yet");
@@ -190,8 +196,8 @@ Order FaultExecutor::order_of(std::size_t index, const FaultRecord& plan) const 
 bool FaultExecutor::inject(std::size_t index) {
   const FaultRecord plan = record(index);
   const Deadline deadline =
-      Clock::now() + std::clamp<Nanos>(latest_start(plan, *entry(index).fault) - now_(), Nanos{0},
-                                       inject_patience);
+      Clock::now() + std::clamp<Nanos>(latest_start(plan, *entry(index).fault, arena_) - now_(),
+                                       Nanos{0}, arena_.stretched(inject_patience));
   // A stream for each: what one fault met does not change what the next one draws.
   Rng rng = Rng::stream(seed_, "fault " + plan.id);
   Value hit;
@@ -284,7 +290,8 @@ void FaultExecutor::heal(std::size_t index) {
   std::string error;
   const bool was_frozen = frozen_;
   for (int tries = 0; tries < heal_tries; ++tries) {
-    error = failure_of([&] { entry(index).fault->heal(arena_, Clock::now() + heal_patience); });
+    error = failure_of(
+        [&] { entry(index).fault->heal(arena_, Clock::now() + arena_.stretched(heal_patience)); });
     if (error.empty() || (frozen_ && !was_frozen)) break;  // Frozen servers cannot help.
   }
   const Nanos healed = now_();
@@ -316,7 +323,7 @@ void FaultExecutor::heal(std::size_t index) {
 
 // Not cut short by a stop: the last faults of a run are healed only then.
 Evidence FaultExecutor::await_healed(std::size_t index) {
-  const Nanos began = now_(), full_wait = began + heal_evidence_patience;
+  const Nanos began = now_(), full_wait = began + arena_.stretched(heal_evidence_patience);
   const auto& next_due = entry(index).next_due;
   const Nanos give_up = next_due ? std::min(full_wait, next_due()) : full_wait;
   const std::stop_source nobody;

@@ -89,6 +89,8 @@ class FaultExecutor {
   // What goes on in the run is told here, for the faults that wait for it.
   Events& events() { return events_; }
   const Arena& arena() const { return arena_; }
+  // Stretches the waits of all faults for a system whose election or restart takes so long.
+  void allow_for(Nanos failover);
   Nanos now() const { return now_(); }
   bool sleep_until(Nanos when, const std::stop_token& stop) const;
 

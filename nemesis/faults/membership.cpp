@@ -99,12 +99,13 @@ class Membership final : public Fault {
     if (kind_ == "transfer") return transfer(arena, order, rng, deadline);
     if (kind_ == "shrink") return shrink(arena, order, rng, deadline);
     if (kind_ == "repeat") return repeat(arena, order, rng, deadline);
-    deadline = at_least(change_timeout, deadline);
+    deadline = at_least(arena.stretched(change_timeout), deadline);
     node_ = pick_one_node(arena, order.target, rng, deadline);
     newcomer_ = Newcomer(arena, node_, order.id, deadline);
-    newcomer_.remove(arena, deadline, election_timeout);
+    newcomer_.remove(arena, deadline, arena.stretched(election_timeout));
     if (kind_ != "remove") {
-      newcomer_.join(arena, kind_ == "learner", at_least(change_timeout, deadline));
+      newcomer_.join(arena, kind_ == "learner",
+                     at_least(arena.stretched(change_timeout), deadline));
       await_start(arena, Deadline::max());
     }
     return hit_nodes({node_});
@@ -168,16 +169,7 @@ class Membership final : public Fault {
     if (member_on(members, node_.name) == nullptr || newcomer_.is_kept_down(arena))
       newcomer_.join(arena, false, deadline);
     newcomer_.let_run(arena);  // A learner may have given up its start while it was cut off.
-    try_until(deadline, node_.name + " was not promoted", [&](std::string& why) {
-      const std::vector<Member> now = members_of(arena, deadline);
-      const Member* member = member_on(now, node_.name);
-      if (member != nullptr && !member->learner) return true;
-      if (member != nullptr)  // Refused until it has caught up.
-        why = membership_of(arena).promote_member(arena.cluster, find_leader(arena, deadline),
-                                                  *member,
-                                                  std::min(deadline, Clock::now() + look_patience));
-      return false;
-    });
+    newcomer_.promote(arena, deadline);
     await_start(arena, deadline);
   }
 
@@ -210,7 +202,7 @@ class Membership final : public Fault {
   // The evidence may be looked at only once, right after inject() or heal(). Another fault may
   // keep the node from starting, so a timeout is no error here.
   void await_start(Arena& arena, Deadline deadline) const {
-    deadline = std::min(deadline, Clock::now() + start_timeout);
+    deadline = std::min(deadline, Clock::now() + arena.stretched(start_timeout));
     try {
       while (left(deadline) > Nanos{0} && is_running(arena.cluster.status(node_).life)) {
         const std::vector<Member> members = members_of(arena, deadline);

@@ -42,11 +42,20 @@ double RoundPlanner::score(const Candidate& candidate) {
   double gain = 0;
   for (const auto& [goal, worth] : goals(candidate))
     gain += worth * std::pow(1 + rounds_[goal], -planning::decay);
-  std::chrono::duration<double> cost = planning::pause + profile.elections * setting_.election +
-                                       profile.restarts * setting_.restart +
-                                       profile.timers * candidate.time_scale(setting_);
-  if (candidate.measured) cost = std::max<Nanos>(*candidate.measured, planning::pause);
-  return gain / cost.count() * std::pow(planning::noise, rng_.unit());
+  return gain / cost(candidate).count() * std::pow(planning::noise, rng_.unit());
+}
+
+std::chrono::duration<double> RoundPlanner::cost(const Candidate& candidate) const {
+  if (candidate.measured) return std::max<Nanos>(*candidate.measured, planning::pause);
+  const ScenarioProfile& profile = candidate.profile;
+  return planning::pause + profile.elections * setting_.election +
+         profile.restarts * setting_.restart + profile.timers * candidate.time_scale(setting_);
+}
+
+bool RoundPlanner::is_time_scarce(Nanos end) const {
+  std::chrono::duration<double> needed{};
+  for (const Candidate& candidate : candidates_) needed += cost(candidate);
+  return setting_.time_scale > 1 && end < planning::scarce_time * needed;
 }
 
 // A situation may yet be reached by other rounds, as the log grows.
@@ -70,9 +79,12 @@ std::vector<FaultRecord> RoundPlanner::next(Nanos start, Nanos end) {
   current_ = nullptr;
   current_start_ = start;
   double best = -1;
+  const bool by_lot = ++rounds_begun_ % planning::rounds_in_a_lot == 0 && is_time_scarce(end);
   for (Candidate& candidate : candidates_) {
     if (!can_start(candidate, end - start)) continue;
-    if (const double its = score(candidate); its > best) current_ = &candidate, best = its;
+    double its = score(candidate);
+    if (by_lot && its > 0) its = rng_.unit() + (candidate.plays == 0 ? 1 : 0);
+    if (its > best) current_ = &candidate, best = its;
   }
   if (current_ == nullptr) return {};
   ++current_->plays;

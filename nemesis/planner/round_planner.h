@@ -35,6 +35,8 @@ class RoundPlanner {
   std::vector<std::string> missing_situations(const Candidate& candidate) const;
   std::map<std::string, double> goals(const Candidate& candidate) const;  // With their worth.
   double score(const Candidate& candidate);
+  std::chrono::duration<double> cost(const Candidate& candidate) const;
+  bool is_time_scarce(Nanos end) const;
   bool waits_in_vain(const Candidate& candidate) const;
   bool can_start(const Candidate& candidate, Nanos time_left) const;
   std::vector<FaultRecord> ordinary_faults(Nanos start);
@@ -48,6 +50,7 @@ class RoundPlanner {
   Candidate* current_ = nullptr;
   Nanos current_start_{};
   std::size_t schedule_used_ = 0;
+  int rounds_begun_ = 0;
   int absence_ = 1;  // How many times longer than written a node must be away to need a snapshot.
 };
 

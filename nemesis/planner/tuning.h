@@ -61,6 +61,10 @@ inline constexpr double decay = 8;
 inline constexpr double doubtful_round = 0.45;
 // Scores vary by up to this factor, so that seeds leave out different scenarios.
 inline constexpr double noise = 2;
+// A run that has time for less than this share of its scenarios would play the same ones under
+// every seed. So it draws some of its rounds by lot.
+inline constexpr double scarce_time = 0.4;
+inline constexpr int rounds_in_a_lot = 2;
 // A node that stalls this long may have been cured by chance, so the round does not count, once.
 inline constexpr auto notable_stall = 500ms;
 

@@ -42,6 +42,35 @@ class Case(unittest.TestCase):
         return [json.loads(line) for line in (self.home / "store/latest" / name).read_text().splitlines()]
 
 
+class AsInMaelstrom(Case):
+    QUICK = "--cluster=sim", "--nemesis=none", "--time-limit=2"
+    NODE = """#!/usr/bin/python3 -u
+import json, sys, traceback
+values = {}
+for message in map(json.loads, sys.stdin):
+    body = message["body"]
+    reply = {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"]}
+    try:
+        %s
+        print(json.dumps({"src": message["dest"], "dest": message["src"], "body": reply}))
+    except Exception:
+        traceback.print_exc()
+"""
+
+    def test_its_options_and_a_relative_script(self):
+        self.clew(0, "-w", "lin-kv", "--bin", "/usr/bin/python3", "--args=node", "--node-count", "2", "--log-stderr", *self.QUICK)
+        self.assertEqual({it["node"] for it in self.lines("history.jsonl")}, {"n1", "n2"})
+
+    def test_node_count_names_from_n0_and_an_exception_at_the_start_is_shown(self):
+        self.script(self.NODE % 'raise ValueError(body["node_ids"])')
+        self.assertIn("ValueError: ['n0', 'n1']", self.clew(4, "--bin=./node", "--node-count=2", *self.QUICK))
+
+    def test_an_absent_key_with_another_code_is_explained(self):
+        self.script(self.NODE % ('values.update({body["key"]: body["value"]} if "value" in body else {}); reply.update({} if "key" '
+                                 'not in body else {"value": values[body["key"]]} if body["key"] in values else {"type": "error", "code": 13})'))
+        self.assertRegex(self.clew(254, "--bin=./node", "--nodes=1", *self.QUICK), "read of an absent key.*is = 20")
+
+
 class Options(Case):
     def test_the_node_must_be_named(self):
         self.assertIn("maelstrom needs --bin PROGRAM", self.clew(254))

@@ -28,12 +28,14 @@ READINGS = {
         'leader = "/leading"', 'leader = { at = "/role", is = "leader" }',
         'leader = [{ at = "/role", is = "primary" }, { text = "leading" }]', 'leader = "/leader_id"\nme = "/id"')],
     "[client.read]": [READ + keys for keys in (
+        r"""value = { regex = '"value": (\w+)' }""" + "\nabsent = { status = 404, missing = { regex = 'value' } }",
         'value = "/text"\nabsent = { text = "no such key" }',
         'value = "/by_key/{key}"\nabsent = { status = 404, missing = "/by_key/{key}" }\nok = { at = "/by_key/{key}" }',
         'value = { at = "/base64", base64 = true }\nabsent = { status = 404, missing = "/value" }',
         'value = { at = "/value" }\nabsent = { status = 404, at = "/found", is = false }',
         'value = "/value"\nabsent = [410, { at = "/error", is = "no such key" }]\nok = { at = "/value" }')],
     "[client.write]": [WRITE + keys for keys in (
+        f"fail = [{NO_LEADER}, {{ status = 307, leader = {{ regex = '(n[0-9])' }} }}]",
         'fail = { text = "no leader" }\nok = 200',
         f'fail = [{NO_LEADER}, {{ status = 307, leader = "/leader" }}]',
         f'fail = [{NO_LEADER}, {{ text = "not leader", leader = "X-Leader" }}]')],

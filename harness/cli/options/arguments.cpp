@@ -81,7 +81,8 @@ Origins add_system_defaults(std::vector<std::string>& words, const std::string& 
 
 }  // namespace
 
-std::optional<Arguments> parse_arguments(const std::vector<std::string>& words) {
+std::optional<Arguments> parse_arguments(const std::vector<std::string>& typed) {
+  std::vector<std::string> words = typed;
   // `clew help [COMMAND]` is `clew [COMMAND] --help`.
   if (words.at(1) == "help")
     return parse_arguments({words[0], words.size() > 2 ? words[2] : "--help", "--help"});
@@ -91,8 +92,10 @@ std::optional<Arguments> parse_arguments(const std::vector<std::string>& words) 
   Config config = Config::find(words);
   // An alias is known only to its command, and a file may have options of any.
   const bool is_named = SubcommandRegistry::instance().entries().contains(words[1]);
-  const std::string_view only = is_named ? std::string_view(words[1]) : std::string_view();
-  const ChosenPlugins chosen = chosen_plugins(table_of(CommandLine({}, only).app), words, config);
+  const std::string_view only = is_named ? std::string_view(typed[1]) : std::string_view();
+  const CommandTable table = table_of(CommandLine({}, only).app);
+  words = without_aliases(table, words);
+  const ChosenPlugins chosen = chosen_plugins(table, words, config);
   CommandLine line(chosen, config.file().empty() ? only : std::string_view());
   if (is_named && std::ranges::count(words, "--help-all") > 0) {
     std::fputs(help_text(row_of(*line.app.get_subcommand(words[1]))).c_str(), stdout);

@@ -155,4 +155,32 @@ std::string belongs_elsewhere(const std::string& option) {
   return who.empty() ? "" : "--" + option + " is an option of " + who + " and means nothing here";
 }
 
+std::vector<std::string> without_aliases(const CommandTable& table,
+                                         const std::vector<std::string>& words) {
+  if (!contains({"test", "doctor", "certify"}, words.at(1))) return words;
+  const CommandRow* command = table.find(words[1]);
+  if (command == nullptr) return words;
+  const std::string system = typed_plugins(*command, words).system;
+  load_system(system);
+  const auto aliases = aliases_of_system(system);
+  std::vector<std::string> out;
+  for (auto word = words.begin(); word != words.end(); ++word) {
+    const auto first = word;
+    TypedOption option =
+        word->size() > 1 && word->front() == '-' ? read_option(*command, *word) : TypedOption{};
+    if (word->starts_with("-w")) option.flag = "--workload";
+    if (aliases.contains(*word))
+      option.value_follows = join(aliases.at(*word), " ").find("{value}") != std::string::npos;
+    if (option.value_follows && word + 1 != words.end()) option.value = *++word;
+    auto alias = aliases.find(option.flag + "=" + option.value);
+    if (alias == aliases.end()) alias = aliases.find(option.flag);
+    if (alias == aliases.end())
+      out.insert(out.end(), first, word + 1);
+    else
+      for (const std::string& text : alias->second)
+        out.push_back(replace_all(text, "{value}", option.value));
+  }
+  return out;
+}
+
 }  // namespace clew

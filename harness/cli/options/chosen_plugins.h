@@ -39,4 +39,8 @@ void add_rows_of_all(CommandTable& table);
 // "--hold is an option of lock and means nothing here"; empty if no system and no workload has it.
 std::string belongs_elsewhere(const std::string& option);
 
+// The words with the [aliases] of their system replaced.
+std::vector<std::string> without_aliases(const CommandTable& table,
+                                         const std::vector<std::string>& words);
+
 }  // namespace clew

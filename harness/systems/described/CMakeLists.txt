@@ -17,6 +17,7 @@ clew_library(clew_described PLUGINS
     known_issue_table.cpp
     led_system.cpp
     masked_description.cpp
+    membered_system.cpp
     node_requests.cpp
     node_sections.cpp
     optional_sections.cpp

@@ -8,6 +8,7 @@
 #include "harness/io/base64.h"
 #include "harness/secrets/excerpt.h"
 #include "harness/secrets/redact.h"
+#include "harness/util/text.h"
 
 namespace clew {
 namespace {
@@ -80,6 +81,20 @@ std::optional<Value> decoded(std::optional<Value> found, bool base64) {
   return bytes ? std::optional(value_in_text(*bytes)) : std::nullopt;
 }
 
+// The only group of the match, or the list of its groups. Without a group, all of it.
+std::optional<Value> captured(const Regex& regex, std::string_view line) {
+  if (line.ends_with('\r')) line.remove_suffix(1);
+  const auto groups = regex.groups(line);
+  if (!groups) return std::nullopt;
+  if (groups->empty()) return Value(std::string(*regex.search(line)));
+  Value::List values;
+  for (const std::string_view group : *groups) {
+    const Value text{std::string(group)}, parsed = value_in_text(text.as_text());
+    values.push_back(parsed.is_int() || parsed.is_bool() ? parsed : text);
+  }
+  return values.size() == 1 ? values.front() : Value(values);
+}
+
 std::optional<Value> item_of(const Value& entry, const DescribedVerb& verb,
                              const std::string& prefix) {
   const ItemPlaces& places = *verb.items;
@@ -89,7 +104,7 @@ std::optional<Value> item_of(const Value& entry, const DescribedVerb& verb,
       places.key_base64 ? base64_decode(written->as_text()) : written->as_text();
   // An item without a value is an observation that the checker must see.
   std::optional<Value> value =
-      decoded(value_at(entry, verb.value_at).value_or(Value()), verb.value_base64);
+      decoded(value_at(entry, verb.value_at.text).value_or(Value()), verb.value_base64);
   if (!key || !value) return std::nullopt;
   Value::List item{key->starts_with(prefix) ? key->substr(prefix.size()) : *key, std::move(*value)};
   if (!places.modified_at.empty())
@@ -144,12 +159,30 @@ std::optional<Value> value_at(const Value& whole, std::string_view pointer,
   return place == nullptr ? std::nullopt : std::optional(*place);
 }
 
-std::optional<Value> StoreAnswer::at(std::string_view pointer) const {
-  return json() ? value_at(*json(), pointer, key_) : std::nullopt;
+bool StoreAnswer::can_search(const ResponsePlace& place) const {
+  constexpr std::size_t longest_line = 4096;  // std::regex recurses at each byte.
+  if (!place.regex) return json().has_value();
+  return std::ranges::all_of(split_by(body_, "\n"),
+                             [](const std::string& line) { return line.size() <= longest_line; });
 }
 
-std::optional<std::int64_t> StoreAnswer::number(std::string_view pointer) const {
-  return number_of(at(pointer));
+std::optional<Value> StoreAnswer::list_at(const ResponsePlace& place) const {
+  if (!can_search(place)) return std::nullopt;
+  if (!place.regex) return value_at(*json(), place.text, key_);
+  Value::List entries;
+  for (const std::string& line : split_by(body_, "\n"))
+    if (auto entry = captured(*place.regex, line)) entries.push_back(*std::move(entry));
+  return Value(std::move(entries));
+}
+
+std::optional<Value> StoreAnswer::at(const ResponsePlace& place) const {
+  std::optional<Value> found = list_at(place);
+  if (!place.regex || !found) return found;
+  return found->as_list().empty() ? std::nullopt : std::optional(found->as_list().front());
+}
+
+std::optional<std::int64_t> StoreAnswer::number(const ResponsePlace& place) const {
+  return number_of(at(place));
 }
 
 bool StoreAnswer::fits(const AnswerRule& rule) const {
@@ -158,8 +191,7 @@ bool StoreAnswer::fits(const AnswerRule& rule) const {
   if (!status_matches(rule, status_)) return false;
   if (body_.find(rule.text) == std::string::npos) return false;
   if (rule.at.empty() && !rule.is && !rule.something) return true;
-  // Of an answer that is no JSON nobody knows what it lacks.
-  if (!json()) return false;
+  if (!can_search(rule.at)) return false;  // Nobody knows what it lacks.
   const std::optional<Value> there = at(rule.at);
   if (rule.missing || !there) return rule.missing && !there;
   if (rule.something && there->is_nil()) return false;
@@ -195,8 +227,8 @@ std::optional<Value> StoreAnswer::value(const DescribedVerb& verb) const {
 
 std::optional<Value> StoreAnswer::items(const DescribedVerb& verb,
                                         const std::string& prefix) const {
-  if (!json()) return std::nullopt;
-  const Value entries = at(verb.items->each_at).value_or(Value());
+  if (!can_search(verb.items->each_at)) return std::nullopt;
+  const Value entries = list_at(verb.items->each_at).value_or(Value());
   if (entries.is_nil()) return Value(Value::List{});  // Many servers omit an empty list.
   if (!entries.is_list()) return std::nullopt;
   Value::List items;

@@ -36,9 +36,11 @@ class StoreAnswer {
   // Of rules that do not match: whether one was probably meant to, and needs a status for that.
   bool lacks_only_status(const std::vector<AnswerRule>& rules) const;
   // What stands at that place of the body, nothing where there is none; "" is the whole body.
-  std::optional<Value> at(std::string_view pointer) const;
+  std::optional<Value> at(const ResponsePlace& place) const;
+  // The same for a list. A regular expression gives an entry for each line that it matches.
+  std::optional<Value> list_at(const ResponsePlace& place) const;
   // The same of a whole number, which may be written as a text.
-  std::optional<std::int64_t> number(std::string_view pointer) const;
+  std::optional<std::int64_t> number(const ResponsePlace& place) const;
   // The value that `verb` has it hold; nothing where it cannot be found.
   std::optional<Value> value(const DescribedVerb& verb) const;
   // The items of a range read as [suffix, value] or [suffix, value, modified]; nothing where the
@@ -56,6 +58,7 @@ class StoreAnswer {
 
  private:
   bool fits(const AnswerRule& rule) const;
+  bool can_search(const ResponsePlace& place) const;
   const std::optional<Value>& json() const;
 
   int status_ = 0;         // 0: not over HTTP.

@@ -4,6 +4,7 @@
 #include <array>
 #include <sstream>
 #include <string_view>
+#include <thread>
 
 #include "harness/records/server_exit.h"
 #include "harness/secrets/redact.h"
@@ -17,8 +18,9 @@ constexpr std::size_t longest_complaint = 300;
 constexpr std::size_t tail_bytes = 8192;
 
 bool sounds_bad(const std::string& line) {
-  static constexpr std::array<std::string_view, 9> words{
-      "rror", "ERROR", "anic", "atal", "FATAL", "denied", "in use", "cannot", "No such"};
+  static constexpr std::array<std::string_view, 10> words{"Exception", "rror",   "ERROR",  "anic",
+                                                          "atal",      "FATAL",  "denied", "in use",
+                                                          "cannot",    "No such"};
   return std::any_of(words.begin(), words.end(),
                      [&](std::string_view word) { return line.find(word) != line.npos; });
 }
@@ -46,11 +48,19 @@ std::string complaint(const Machine& machine, const std::string& service) {
   for (std::string line; std::getline(tail, line);) {
     if (line.find_first_not_of(" \t\r") == line.npos) continue;
     last = redacted(without_colours(line)).substr(0, longest_complaint);
-    if (sounds_bad(line)) worst = last;
+    if (sounds_bad(line) && !line.starts_with("\tat ")) worst = last;
   }
   const std::string& told = worst.empty() ? last : worst;
   return (told.empty() ? "; it wrote nothing" : ": " + told) +
          "; its log: " + machine.kept_log(service).string();
+}
+
+bool comes_back(const Cluster& cluster, const Node& node, pid_t ended, const SystemFacts& facts) {
+  if (!facts.restart_after) return false;
+  const Deadline deadline = Clock::now() + *facts.restart_after + std::chrono::seconds(3);
+  while (cluster.status(node).pid == ended && left(deadline) > Nanos{0})
+    std::this_thread::sleep_for(std::chrono::milliseconds(20));
+  return cluster.status(node).pid != ended;
 }
 
 }  // namespace clew

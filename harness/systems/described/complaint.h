@@ -6,6 +6,7 @@
 #include "harness/alarm.h"
 #include "harness/cluster.h"
 #include "harness/machine.h"
+#include "harness/system_facts.h"
 
 namespace clew {
 
@@ -15,5 +16,8 @@ std::string complaint(const Machine& machine, const std::string& service);
 
 // Whether a server of the node has ended by a signal such as SIGSEGV, or has logged an alarm.
 bool has_crashed(Cluster& cluster, const Node& node, const std::vector<Alarm>& alarms);
+
+// Waits for the restart of a server that has ended, if the system has such restarts.
+bool comes_back(const Cluster& cluster, const Node& node, pid_t ended, const SystemFacts& facts);
 
 }  // namespace clew

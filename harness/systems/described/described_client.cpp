@@ -74,13 +74,13 @@ bool serves_at(const Description& system, const Cluster& cluster, Node node,
 
 // The node that a definite refusal names as the leader; empty if it names none of the cluster.
 std::string hinted_leader(const DescribedReply& reply, const DescribedVerb& verb,
-                          const Cluster& cluster) {
+                          const Cluster& cluster, bool has_fresh_ids) {
   for (const AnswerRule& rule : verb.fail) {
-    if (rule.leader.empty() || !reply.answer || !reply.answer->fits(std::vector{rule})) continue;
-    if (rule.leader.starts_with('/'))
-      return node_named(reply.answer->at(rule.leader).value_or(Value()), cluster);
-    if (reply.headers.contains(rule.leader))
-      return node_named(reply.headers.at(rule.leader), cluster);
+    if (!rule.names_leader() || !reply.answer || !reply.answer->fits(std::vector{rule})) continue;
+    if (!rule.leader_at.empty())
+      return node_named(reply.answer->at(rule.leader_at).value_or(Value()), cluster, has_fresh_ids);
+    if (reply.headers.contains(rule.leader_header))
+      return node_named(reply.headers.at(rule.leader_header), cluster, has_fresh_ids);
   }
   return {};
 }
@@ -198,7 +198,7 @@ DescribedReply DescribedClient::ask(const Op& op, const DescribedVerb& verb, Dea
     DescribedReply reply = connection->ask(verb.request, own, others_, deadline, to);
     reply.node = connection->node().name;
     if (reply.answer) reply.answer->set_key(op.key);
-    if (const std::string leader = hinted_leader(reply, verb, cluster_);
+    if (const std::string leader = hinted_leader(reply, verb, cluster_, system_.has_fresh_ids);
         !leader.empty() && op.f != local_read && hops < most_hops) {
       to = {.address = system_.client_address(cluster_.node(leader))};
       if (!is_recorded_mutation(op)) continue;
@@ -274,7 +274,7 @@ Completion DescribedClient::judge(const Op& op, const DescribedVerb& verb,
       return Completion::ok(std::move(*value));
     understood_ = false;
     if (verb.items) return unknown("no list of items with keys in " + answer.text());
-    return unknown("no " + (verb.value_at.empty() ? "value" : verb.value_at) + " in " +
+    return unknown("no " + (verb.value_at.empty() ? "value" : verb.value_at.text) + " in " +
                    answer.text());
   }
   understood_ = false;

@@ -10,8 +10,8 @@
 #include "harness/secrets/credentials.h"
 #include "harness/systems/described/description.h"
 #include "harness/systems/described/guarded_system.h"
-#include "harness/systems/described/led_system.h"
 #include "harness/systems/described/masked_description.h"
+#include "harness/systems/described/membered_system.h"
 #include "harness/systems/described/versioned_system.h"
 #include "harness/systems/description_format.h"
 
@@ -103,7 +103,7 @@ class TomlFormat final : public DescriptionFormat {
   Loaded load(const std::string& system, const fs::path& file) const override {
     const Kept& kept = register_description(system, file);
     return {kept.description.existing, text_to_keep(kept), kept.description.known_issues,
-            kept.description.defaults};
+            kept.description.defaults, kept.description.aliases};
   }
 };
 

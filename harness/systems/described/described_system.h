@@ -49,5 +49,6 @@ bool is_toml_system(const std::string& system);
 
 // The [defaults] of its file, by option.
 std::map<std::string, std::string> defaults_of_system(const std::string& system);
+std::map<std::string, std::vector<std::string>> aliases_of_system(const std::string& system);
 
 }  // namespace clew

@@ -45,12 +45,14 @@ AnswerRule rule_in(const TomlSection& section, const toml::node& node, const std
     } else if (name.str() == "text") {
       rule.text = section.text(value, "text");
     } else if (name.str() == "at" || name.str() == "missing") {
-      rule.at = pointer_in(section, value, std::string(name.str()));
+      rule.at = place_in(section, value, std::string(name.str()));
       rule.missing = name.str() == "missing";
     } else if (name.str() == "leader") {
-      rule.leader = section.text(value, "leader");
-      if (!rule.leader.starts_with('/')) rule.leader = ascii_lower(rule.leader);
-      if (key != "fail" || rule.leader.empty())
+      if (is_regex(value) || section.text(value, "leader").starts_with('/'))
+        rule.leader_at = place_in(section, value, "leader");
+      else
+        rule.leader_header = ascii_lower(section.text(value, "leader"));
+      if (key != "fail" || !rule.names_leader())
         section.fail(value,
                      "leader belongs in a fail rule, and is a place in the body, such as "
                      "\"/leader\", or the name of a header");
@@ -62,7 +64,7 @@ AnswerRule rule_in(const TomlSection& section, const toml::node& node, const std
     }
   }
   // It would match a success, and the write would be sent again.
-  if (!rule.leader.empty() && rule.status == 0 && rule.text.empty() && rule.at.empty())
+  if (rule.names_leader() && rule.status == 0 && rule.text.empty() && rule.at.empty())
     section.fail(
         node, "a rule with leader must also say which responses it matches, such as status = 503");
   if (rule.is && (rule.at.empty() || rule.missing))
@@ -161,8 +163,9 @@ std::vector<AnswerRule> rules_in(const TomlSection& section, const std::string& 
   const toml::node* node = section.find(key);
   if (node == nullptr) return {};
   const auto one = [&](const toml::node& written) {
-    // A Redis reply with the role and the term is a list, whose parts only a table can name.
-    const bool is_reply = redis && !(key == "leader" && written.is_table());
+    // Only a table can name a part of a Redis reply, which has no status.
+    const bool is_reply = redis && (!written.is_table() ||
+                                    (key != "leader" && written.as_table()->contains("status")));
     AnswerRule rule = (is_reply ? redis_rule_in : rule_in)(section, written, key);
     rule.line = static_cast<int>(written.source().begin.line);
     return rule;
@@ -206,25 +209,30 @@ void widen_named_errors(DescribedVerb& verb) {
 }
 
 // "/value", or { at = "/value", base64 = true }. False if there is no such key.
-bool place_in(const TomlSection& section, const std::string& key, std::string& pointer,
-              bool& base64) {
+bool encoded_place_in(const TomlSection& section, const std::string& key, ResponsePlace& place,
+                      bool& base64) {
   const toml::node* node = section.find(key);
   if (node == nullptr) return false;
-  if (node->as_table() == nullptr) {
-    pointer = pointer_in(section, *node, key);
+  if (node->as_table() == nullptr || is_regex(*node)) {
+    place = place_in(section, *node, key);
     return true;
   }
   const TomlSection inner(section.sections(key).front());
-  inner.need_known({"at", "base64"});
-  pointer = optional_pointer_in(inner, "at");
+  inner.need_known({"at", "base64", "regex"});
+  place = optional_place_in(inner, "at");
   base64 = inner.flag("base64");
   return true;
 }
 
-std::optional<ItemPlaces> items_in(const TomlSection& section) {
-  ItemPlaces items{.each_at = optional_pointer_in(section, "each"),
+std::optional<ItemPlaces> items_in(const TomlSection& section, const ResponsePlace& value) {
+  ItemPlaces items{.each_at = optional_place_in(section, "each"),
                    .modified_at = optional_pointer_in(section, "modified")};
-  const bool has_key = place_in(section, "key", items.key_at, items.key_base64);
+  ResponsePlace key;
+  const bool has_key = encoded_place_in(section, "key", key, items.key_base64);
+  items.key_at = key.text;
+  if (has_key && (key.regex || value.regex))
+    section.fail(
+        R"(takes a regex only in each; key and value then name its groups, "/0" and "/1")");
   if (!has_key && items.each_at.empty() && items.modified_at.empty()) return std::nullopt;
   if (!has_key || section.find("value") == nullptr)
     section.fail(
@@ -238,6 +246,27 @@ std::optional<ItemPlaces> items_in(const TomlSection& section) {
 std::string optional_pointer_in(const TomlSection& section, const std::string& key) {
   const toml::node* node = section.find(key);
   return node == nullptr ? "" : pointer_in(section, *node, key);
+}
+
+bool is_regex(const toml::node& node) {
+  return node.is_table() && node.as_table()->contains("regex");
+}
+
+ResponsePlace place_in(const TomlSection& section, const toml::node& node, const std::string& key) {
+  if (!is_regex(node)) return pointer_in(section, node, key);
+  const TomlSection inner = section.part(key, *node.as_table());
+  inner.need_known({"regex"});
+  ResponsePlace place(inner.text("regex"));
+  if (place.empty()) inner.fail("has an empty regex, which matches every line");
+  try {
+    place.regex.emplace(place.text, key);
+  } catch (const UsageError& e) { section.fail(node, e.what()); }
+  return place;
+}
+
+ResponsePlace optional_place_in(const TomlSection& section, const std::string& key) {
+  const toml::node* node = section.find(key);
+  return node == nullptr ? ResponsePlace() : place_in(section, *node, key);
 }
 
 std::string missing_part(const std::string& name, const DescribedVerb& verb,
@@ -279,11 +308,11 @@ DescribedVerb verb_in(const TomlSection& section, const std::string& verb,
   add_usual_answers(out, verb == "read" || verb == local_read);
   widen_named_errors(out);
   need_clear(section, out);
-  out.has_value = place_in(section, "value", out.value_at, out.value_base64) ||
+  out.has_value = encoded_place_in(section, "value", out.value_at, out.value_base64) ||
                   is_read_only(verb) || verb == "dequeue" || verb == "add-and-get" ||
                   verb == "send" || verb == "txn" || has_txn_steps(verb);
-  out.revision_at = optional_pointer_in(section, "revision");
-  out.items = items_in(section);
+  out.revision_at = optional_place_in(section, "revision");
+  out.items = items_in(section, out.value_at);
   if (const toml::node* timeout = section.find("timeout")) {
     const auto duration = parse_duration(section.text(*timeout, "timeout"));
     if (!duration || *duration <= Nanos{0})

@@ -16,6 +16,10 @@ namespace clew {
 std::string pointer_in(const TomlSection& section, const toml::node& node, const std::string& key);
 // The same, or "" where there is no such key.
 std::string optional_pointer_in(const TomlSection& section, const std::string& key);
+// The same, or { regex = '...' }.
+ResponsePlace place_in(const TomlSection& section, const toml::node& node, const std::string& key);
+ResponsePlace optional_place_in(const TomlSection& section, const std::string& key);
+bool is_regex(const toml::node& node);
 // What an answer is known by: 404, { status = 200, text = "no leader" }, or a list of such. Of
 // `redis`: 0, "READONLY", "nil".
 std::vector<AnswerRule> rules_in(const TomlSection& section, const std::string& key, bool redis);

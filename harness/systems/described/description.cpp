@@ -17,6 +17,7 @@
 #include "harness/systems/described/toml_section.h"
 #include "harness/systems/runtime_alarms.h"
 #include "harness/util/text.h"
+#include "harness/util/tmp_entries.h"
 
 namespace clew {
 namespace {
@@ -26,20 +27,55 @@ const std::vector<std::string> taken_names{"node", "number", "address", "data", 
                                            "here", "nodes",  "joining", "key",     "value",
                                            "old",  "new",    "id",      "program", "version"};
 
+// Of a path in /tmp that does not exist yet, such as a server's socket.
+bool names_new_tmp_file(const toml::node& node) {
+  if (const toml::array* list = node.as_array())
+    return std::any_of(list->begin(), list->end(), names_new_tmp_file);
+  if (const toml::table* table = node.as_table())
+    for (const auto& [key, inner] : *table)
+      if (names_new_tmp_file(inner)) return true;
+  std::error_code error;
+  return std::ranges::any_of(
+      tmp_entries_in(node.value_or(std::string())),
+      [&](const std::string& name) { return !std::filesystem::exists("/tmp/" + name, error); });
+}
+
+// Clients and commands run with the host's /tmp, so they could not meet a server in its own.
+bool names_tmp_beside_services(const toml::table& root) {
+  for (const auto& [key, node] : root)
+    if (key != "service" && key != "versions" && key != "folder" && names_new_tmp_file(node))
+      return true;
+  return false;
+}
+
+// Directly, or through [variables].
+bool services_use_id(const Description& system) {
+  std::vector<Template> texts;
+  for (const DescribedVariable& variable : system.variables) texts.push_back(variable.others);
+  for (const DescribedService& service : system.services) {
+    for (const auto* words : {&service.command, &service.setup})
+      texts.insert(texts.end(), words->begin(), words->end());
+    for (const auto* named : {&service.environment, &service.files})
+      for (const auto& [name, text] : *named) texts.push_back(text);
+  }
+  return std::ranges::any_of(texts,
+                             [](const Template& text) { return contains(text.names(), "id"); });
+}
+
 class DescriptionReader {
  public:
   DescriptionReader(Description& out, const toml::table& root)
       : out_(out), root_(out, "a TOML-defined system", root) {}
 
   void read() {
-    root_.need_known({"summary",       "version",       "versions",  "folder",        "broken",
-                      "options",       "lists",         "service",   "existing",      "nodes",
-                      "client",        "leader",        "members",   "promises",      "state",
-                      "log",           "settings",      "compact",   "snapshot",      "defragment",
-                      "largest-value", "raised-load",   "isolation", "single-server", "tls",
-                      "edge-cases",    "log-segment",   "verified",  "known_issue",   "witnesses",
-                      "facts",         "setup",         "ready",     "stacks",        "defaults",
-                      "variables",     "start-in-order"});
+    root_.need_known({"summary",       "version",        "versions",  "folder",        "broken",
+                      "options",       "lists",          "service",   "existing",      "nodes",
+                      "client",        "leader",         "members",   "promises",      "state",
+                      "log",           "settings",       "compact",   "snapshot",      "defragment",
+                      "largest-value", "raised-load",    "isolation", "single-server", "tls",
+                      "edge-cases",    "log-segment",    "verified",  "known_issue",   "witnesses",
+                      "facts",         "setup",          "ready",     "stacks",        "defaults",
+                      "variables",     "start-in-order", "aliases"});
     out_.summary = root_.text("summary", "defined by " + out_.file.string());
     if (const toml::node* folder = root_.find("folder")) {
       out_.folder = root_.text(*folder, "folder");
@@ -72,6 +108,14 @@ class DescriptionReader {
     out_.isolation = isolation_in(root_, out_.options);
     out_.single_server = root_.flag("single-server");
     read_optional_sections(out_, root_);
+    out_.has_fresh_ids = services_use_id(out_);
+    for (const TomlSection& section : root_.sections("aliases"))
+      for (const auto& [option, node] : section.members()) {
+        const std::vector<std::string>& words = out_.aliases[option] = section.texts(option);
+        const auto is_option = [](const std::string& word) { return word.starts_with("--"); };
+        if (!is_option(option) || !std::ranges::all_of(words, is_option))
+          section.fail(*node, R"(write an alias as "--node-count" = ["--nodes={value}"])");
+      }
   }
 
  private:
@@ -128,7 +172,7 @@ class DescriptionReader {
       if (table == nullptr)
         root_.fail(*node, "write an option as " + name + " = { flag = \"--it\", help = \"...\" }");
       const TomlSection option(out_, "the option " + name, *table);
-      option.need_known({"flag", "default", "program", "help"});
+      option.need_known({"flag", "default", "program", "script", "help"});
       if ((option.find("flag") != nullptr) ==
           (option.find("default") != nullptr || option.flag("program")))
         root_.fail(*node, "the option " + name + " needs either flag, what {" + name +
@@ -138,24 +182,26 @@ class DescriptionReader {
                               .help = option.text("help", "an option of the TOML-defined system"),
                               .flag = flag,
                               .value = option.text(flag ? "flag" : "default"),
-                              .program = option.flag("program")});
+                              .program = option.flag("program"),
+                              .script = option.flag("script")});
       option_names_.push_back(name);
     }
   }
 
   void lists() {
-    std::vector<std::string> known{"node", "number", "index", "address"};
+    std::vector<std::string> known{"node", "number", "index", "address", "id"};
     known.insert(known.end(), option_names_.begin(), option_names_.end());
     for (const auto& [name, node] : root_.members("lists")) {
       DescribedList list{.name = name};
       if (const toml::table* table = node->as_table()) {
         const TomlSection section(out_, "the list " + name, *table);
-        section.need_known({"each", "between", "others"});
+        section.need_known({"each", "between", "others", "voters"});
         const toml::node* each = section.find("each");
         if (each == nullptr) section.fail("has no each, such as each = \"{address}:9000\"");
         list.each = section.filled(*each, "each", known);
         list.between = section.text("between", ",");
         list.others = section.flag("others");
+        list.voters = section.flag("voters");
       } else {
         list.each = root_.filled(*node, name, known);
       }
@@ -198,8 +244,8 @@ class DescriptionReader {
   }
 
   void service(const TomlSection& section) {
-    section.need_known(
-        {"name", "command", "environment", "files", "globals", "ready-port", "setup"});
+    section.need_known({"name", "command", "environment", "files", "globals", "ready-port", "setup",
+                        "private-tmp"});
     const std::vector<std::string> known = out_.node_variables();
     DescribedService service{.name = section.text("name"),
                              .ready_port = section.port("ready-port"),
@@ -220,6 +266,9 @@ class DescriptionReader {
     }
     service.globals = globals_in(section, known);
     service.setup = words_in(section, "setup", known);
+    service.shares_tmp = section.find("private-tmp") == nullptr
+                             ? names_tmp_beside_services(root_.table())
+                             : !section.flag("private-tmp");
     if (!service.setup.empty() && !service.globals.empty())
       section.fail("has setup and globals, which exclude each other: remove one");
     need_own_name(section, service);
@@ -377,12 +426,17 @@ std::string AnswerRule::toml() const {
   if (something) return "any reply but nil or an error";
   if (!words.empty()) return to_json(words);
   if (is && at.empty()) return is->is_nil() ? "\"nil\"" : to_json(*is);
+  const auto written = [](const ResponsePlace& place) {
+    return place.regex ? "{ regex = " + to_json(place.text) + " }" : to_json(place.text);
+  };
   std::vector<std::string> parts;
   if (status != 0) parts.push_back("status = " + std::to_string(status));
   if (!text.empty()) parts.push_back("text = " + to_json(text));
-  if (!at.empty()) parts.push_back((missing ? "missing = " : "at = ") + to_json(at));
+  if (!at.empty()) parts.push_back((missing ? "missing = " : "at = ") + written(at));
   if (is) parts.push_back("is = " + to_json(*is));
-  if (!leader.empty()) parts.push_back("leader = " + to_json(leader));
+  if (names_leader())
+    parts.push_back("leader = " +
+                    (leader_at.empty() ? to_json(leader_header) : written(leader_at)));
   return status != 0 && parts.size() == 1 ? std::to_string(status)
                                           : "{ " + join(parts, ", ") + " }";
 }
@@ -405,8 +459,8 @@ bool RequestTemplate::uses(std::string_view variable) const {
 }
 
 std::vector<std::string> Description::node_variables() const {
-  std::vector<std::string> known{"node", "number", "address", "data",  "folder",
-                                 "here", "nodes",  "joining", "first", "index"};
+  std::vector<std::string> known{"node",  "number",  "address", "data",  "folder", "here",
+                                 "nodes", "joining", "first",   "index", "id"};
   for (const DescribedOption& option : options) known.push_back(option.name);
   for (const DescribedList& list : lists) known.push_back(list.name);
   for (const DescribedVariable& variable : variables) known.push_back(variable.name);

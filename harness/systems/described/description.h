@@ -1,5 +1,6 @@
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <filesystem>
 #include <map>
@@ -14,6 +15,7 @@
 #include "harness/promise.h"
 #include "harness/system.h"
 #include "harness/systems/described/described_tls.h"
+#include "harness/systems/described/response_place.h"
 #include "harness/systems/described/template_text.h"
 #include "harness/systems/existing_cluster.h"
 #include "harness/value.h"
@@ -29,19 +31,20 @@ struct AnswerRule {
     any,
   };
 
-  int status = 0;             // 0: those of `reach`.
-  std::string text{};         // Somewhere in the body.
-  std::string words{};        // Of Redis: how an error begins, or all of an answer that is none.
-  std::string at{};           // A place in the body, as a JSON pointer; empty: all of it.
+  int status = 0;       // 0: those of `reach`.
+  std::string text{};   // Somewhere in the body.
+  std::string words{};  // Of Redis: how an error begins, or all of an answer that is none.
+  ResponsePlace at{};
   bool missing = false;       // There is nothing at that place.
   bool something = false;     // It is not nil.
   std::optional<Value> is{};  // What is there; nothing: whatever it is.
   Reach reach = Reach::success;
-  // Of a `fail` rule: where the response names the leader. A JSON pointer, or a header in lower
-  // case.
-  std::string leader{};
-  int line = 0;  // 0: it is a default.
+  // Of a `fail` rule: where the response names the leader.
+  ResponsePlace leader_at{};
+  std::string leader_header{};  // In lower case.
+  int line = 0;                 // 0: it is a default.
 
+  bool names_leader() const { return !leader_at.empty() || !leader_header.empty(); }
   // Whether it identifies a response by a message or a code, not just by its shape.
   bool names_error() const { return !text.empty() || (is && !is->is_bool()); }
   // As a file would have it: 404, or { status = 200, missing = "/kvs" }.
@@ -63,9 +66,9 @@ struct RequestTemplate {
   bool uses(std::string_view variable) const;
 };
 
-// Where the response to a range read has its items, and each item its parts: JSON pointers.
+// Where the response to a range read has its items, and each item its parts.
 struct ItemPlaces {
-  std::string each_at{};  // Empty: the whole body.
+  ResponsePlace each_at{};
   std::string key_at{};
   bool key_base64 = false;
   std::string modified_at{};  // Empty: not reported.
@@ -79,12 +82,12 @@ struct DescribedVerb {
   std::vector<AnswerRule> refused{};  // The comparison of a cas did not hold.
   std::vector<AnswerRule> absent{};   // There is no such key.
   std::vector<AnswerRule> ok{};
-  std::string value_at{};  // Where the answer has the value, as a JSON pointer; empty: all of it.
+  ResponsePlace value_at{};
   bool value_base64 = false;
   bool has_value = false;  // Else the answer to a change is what was asked for.
   Nanos timeout{};         // 0: only the run's own.
   int line = 0;
-  std::string revision_at{};          // Empty: not reported.
+  ResponsePlace revision_at{};        // Empty: not reported.
   std::optional<ItemPlaces> items{};  // Of a range read; `value_at` is then within each item.
   bool keeps_empty_text = false;      // Otherwise "" means that there is no value.
 };
@@ -100,8 +103,8 @@ inline bool is_read_only(std::string_view verb) {
 // How a node reports what its replica holds.
 struct StateRequest {
   RequestTemplate request{};
-  // JSON pointers. Without `hash_at` the whole body is the state.
-  std::string hash_at{}, revision_at{}, compacted_at{};
+  // Without `hash_at` the whole body is the state.
+  ResponsePlace hash_at{}, revision_at{}, compacted_at{};
   int line = 0;
 };
 
@@ -114,6 +117,7 @@ struct DescribedService {
   std::uint16_t ready_port = 0;  // The next service waits until somebody listens there; 0: no.
   int line = 0;
   std::vector<Template> setup{};  // Runs on the node before a start with an empty data folder.
+  bool shares_tmp = false;
 };
 
 // A [[setup]] or a [ready]: it is tried after the first start until it succeeds.
@@ -136,6 +140,7 @@ struct DescribedList {
   Template each{};
   std::string between = ",";
   bool others = false;  // Of the other nodes only.
+  bool voters = false;  // In a membership change, of the voters that it leaves.
 };
 
 // A variable that differs between the node that founds the cluster and those that join it.
@@ -150,6 +155,8 @@ struct DescribedOption {
   bool flag = false;
   std::string value{};   // Of a flag: when it is given. Else what it has by default.
   bool program = false;  // It names one, as in the user's shell, and a run needs it.
+  bool script =
+      false;  // It has arguments, of which the first may name a script in the current folder.
 };
 
 // A version of the server, and where it is: {program}.
@@ -162,18 +169,27 @@ struct DescribedVersion {
 
 struct LeaderQuestion {
   RequestTemplate request{};
-  std::string term_at{};    // A JSON pointer, as the next two.
-  std::string leader_at{};  // Who leads, by name or address; true: who was asked.
-  std::string me_at{};      // Who was asked, as the answer calls the leader; empty: not told.
+  ResponsePlace term_at{};
+  ResponsePlace leader_at{};  // Who leads, by name or address; true: who was asked.
+  ResponsePlace me_at{};      // Who was asked, as the answer calls the leader; empty: not told.
   std::vector<AnswerRule> leads{};  // Or: who answers so leads.
 };
+
+enum class JoinOrder : std::uint8_t { add_then_start, start_then_add, by_itself };
+inline constexpr std::array join_order_names{"add-then-start", "start-then-add", "by-itself"};
+
+// {id} grows by this much each time that a node joins, so that it still tells the node.
+inline constexpr std::int64_t fresh_id_step = 1000;
 
 // Who belongs to the cluster, and how that is changed while it runs.
 struct MembersQuestion {
   RequestTemplate list{};
-  // JSON pointers: where the answer lists the members, and of each its id, its node's address or
-  // name, and what is there only of a learner, or only once it has started; empty: not told.
-  std::string each_at{}, id_at{}, node_at{}, learner_at{}, started_at{};
+  ResponsePlace each_at{};
+  ResponsePlace voters_at{};  // A list of ids; the other members are learners. Empty: not told.
+  // JSON pointers in each entry: its id, its node's address or name, and what is there only of a
+  // learner, or only once it has started. Empty: not told.
+  std::string id_at{}, node_at{}, learner_at{}, started_at{};
+  JoinOrder join = JoinOrder::add_then_start;
   std::map<std::string, RequestTemplate> changes{};  // add, add-learner, promote, remove, transfer
   std::string joining{};  // {joining} of who joins others; of the rest it is empty.
 };
@@ -237,6 +253,9 @@ struct Description {
   std::vector<std::pair<std::string, Template>> client_environment{};
   std::map<std::string, std::string> defaults{};  // Of options of clew test.
 
+  // What stands for an option of another tool, by "--name" or "--name=value".
+  std::map<std::string, std::vector<std::string>> aliases{};
+  bool has_fresh_ids = false;          // Its servers are told their {id}.
   std::map<std::string, int> lines{};  // Of each table and key: "client.read.value", "setup.0.ok".
 
   // The line of a key of `lines`, or of the nearest table around it; 0 if there is none.

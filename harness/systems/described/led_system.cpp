@@ -6,24 +6,11 @@
 #include "harness/systems/described/node_named.h"
 
 namespace clew {
-namespace {
-
-std::string plain_text(const Value& value) {
-  return value.is_text() ? value.as_text() : to_json(value);
-}
-
-// What is there says so: not nil, false, 0 or an empty text, as servers leave out or write no.
-bool says_yes(const std::optional<Value>& value) {
-  return value && !value->is_nil() && *value != Value(false) && *value != Value(0) &&
-         *value != Value("");
-}
-
-}  // namespace
 
 std::string LedSystem::node_called(const Value& id, const Cluster& cluster) {
   const std::lock_guard lock(mutex_);
-  const auto known = names_.find(to_json(id));
-  return known != names_.end() ? known->second : node_named(id, cluster);
+  const auto known = names_.find(plain_text(id));
+  return known != names_.end() ? known->second : node_named(id, cluster, what().has_fresh_ids);
 }
 
 std::optional<Leadership> LedSystem::leadership(Cluster& cluster, const Node& node,
@@ -55,7 +42,7 @@ std::optional<Leadership> LedSystem::leadership_in(const StoreAnswer& answer,
   const auto me = question.me_at.empty() ? std::nullopt : answer.at(question.me_at);
   if (me && term && answer.is_good()) {
     const std::lock_guard lock(mutex_);
-    names_[to_json(*me)] = node.name;
+    names_[plain_text(*me)] = node.name;
   }
   if (!question.leads.empty()) {
     const bool leads = answer.is_good() && answer.fits(question.leads);
@@ -72,7 +59,7 @@ std::optional<Leadership> LedSystem::leadership_in(const StoreAnswer& answer,
   if (leader.is_nil() || leader.is_bool())
     return leadership_by_role(cluster, node, leader == Value(true), term);
   // Ids of the system's own may be small numbers, but need not be those of the nodes.
-  if (me && node_named(*me, cluster) != node.name && leader.is_int()) {
+  if (me && node_named(*me, cluster, what().has_fresh_ids) != node.name && leader.is_int()) {
     const std::lock_guard lock(mutex_);
     if (!names_.contains(to_json(leader))) return Leadership{.term = *term};
   }
@@ -102,113 +89,6 @@ Leadership LedSystem::leadership_by_role(const Cluster& cluster, const Node& nod
     });
   if (leading.size() == 1) claim.leader = leading.begin()->first;
   return claim;
-}
-
-// A request without the member only makes the leader step down.
-SystemFacts MemberedSystem::facts() const {
-  SystemFacts facts = what().facts;
-  facts.promises_transfers &=
-      can(MemberChange::transfer) && what().members->changes.at("transfer").uses("id");
-  facts.tolerates_absent_learner &=
-      can(MemberChange::learner) && !what().members->learner_at.empty();
-  return facts;
-}
-
-bool MemberedSystem::can(MemberChange change) const {
-  const auto knows = [this](const char* name) { return what().members->changes.contains(name); };
-  switch (change) {
-    case MemberChange::remove:
-    case MemberChange::replace: return knows("add") && knows("remove");
-    case MemberChange::learner:
-      return knows("add-learner") && knows("promote") && knows("remove") && knows("add");
-    case MemberChange::transfer: return knows("transfer");
-  }
-  return false;
-}
-
-std::optional<std::vector<Member>> MemberedSystem::members(Cluster& cluster, const Node& via,
-                                                           Deadline deadline) {
-  const MembersQuestion& question = *what().members;
-  const DescribedReply reply = requests_to(cluster, via).ask(question.list, {}, deadline);
-  if (!reply.answer || !reply.answer->is_good()) return std::nullopt;
-  const auto list = reply.answer->at(question.each_at);
-  if (!list || !list->is_list()) return std::nullopt;
-  std::vector<Member> members;
-  for (const Value& each : list->as_list()) {
-    const auto id = value_at(each, question.id_at), node = value_at(each, question.node_at);
-    if (!id || !node || (question.id_at.empty() && each.is_object())) return std::nullopt;
-    members.push_back(
-        {.id = plain_text(*id),
-         .node = node_called(*node, cluster),
-         .learner = !question.learner_at.empty() && says_yes(value_at(each, question.learner_at)),
-         .started = question.started_at.empty() || says_yes(value_at(each, question.started_at))});
-  }
-  return members;
-}
-
-// Sends a request that changes something; "" if it was accepted. Some stores take it only where the
-// leader is: refused elsewhere it is sent there.
-std::string MemberedSystem::order(Cluster& cluster, const Node& via, const std::string& change,
-                                  const Variables& own, Deadline deadline) {
-  const auto told = [&](const Node& node) {
-    NodeRequests requests = requests_to(cluster, node);
-    requests.variables.emplace("via", node.address);
-    return requests.ask(what().members->changes.at(change), own, deadline);
-  };
-  DescribedReply reply = told(via);
-  if (reply.answer && !reply.answer->is_good())
-    if (const auto claim = leadership(cluster, via, deadline);
-        claim && !claim->leader.empty() && claim->leader != via.name)
-      reply = told(cluster.node(claim->leader));
-  if (!reply.answer) return via.name + ": " + reply.error;
-  return reply.answer->is_good() ? "" : via.name + ": " + reply.answer->text();
-}
-
-std::string MemberedSystem::remove_member(Cluster& cluster, const Node& via, const Member& member,
-                                          Deadline deadline) {
-  return order(cluster, via, "remove", {{"id", member.id}}, deadline);
-}
-
-std::string MemberedSystem::add_member(Cluster& cluster, const Node& via, const Node& node,
-                                       bool learner, Deadline deadline) {
-  return order(
-      cluster, via, learner ? "add-learner" : "add",
-      {{"node", node.name}, {"address", node.address}, {"number", std::to_string(node.id)}},
-      deadline);
-}
-
-std::string MemberedSystem::promote_member(Cluster& cluster, const Node& via, const Member& member,
-                                           Deadline deadline) {
-  return order(cluster, via, "promote", {{"id", member.id}}, deadline);
-}
-
-std::string MemberedSystem::move_leader(Cluster& cluster, const Node& leader, const Member& to,
-                                        Deadline deadline) {
-  return order(cluster, leader, "transfer", {{"id", to.id}}, deadline);
-}
-
-void MemberedSystem::will_join(const Node& node, const std::vector<Member>& members) {
-  const std::lock_guard lock(mutex_);
-  std::vector<std::string>& names = joins_[node.id];
-  names.clear();
-  for (const Member& member : members) names.push_back(member.node);
-}
-
-std::vector<Node> MemberedSystem::listed(const Cluster& cluster, const Node& node) {
-  std::vector<Node> nodes = LedSystem::listed(cluster, node);
-  const std::lock_guard lock(mutex_);
-  const auto known = joins_.find(node.id);
-  if (known != joins_.end())
-    std::erase_if(nodes, [&](const Node& each) {
-      return std::find(known->second.begin(), known->second.end(), each.name) ==
-             known->second.end();
-    });
-  return nodes;
-}
-
-bool MemberedSystem::has_joined(const Node& node) {
-  const std::lock_guard lock(mutex_);
-  return joins_.contains(node.id);
 }
 
 }  // namespace clew

@@ -38,35 +38,4 @@ class LedSystem : public PlainSystem, public HasPrimary {
   std::map<std::string, std::int64_t> leading_{};  // The term of each that last said that it leads.
 };
 
-// One whose members change while it runs, too.
-class MemberedSystem : public LedSystem, public HasMembership {
- public:
-  using LedSystem::LedSystem;
-
-  SystemFacts facts() const override;
-  bool can(MemberChange change) const override;
-  std::optional<std::vector<Member>> members(Cluster& cluster, const Node& via,
-                                             Deadline deadline) override;
-  std::string remove_member(Cluster& cluster, const Node& via, const Member& member,
-                            Deadline deadline) override;
-  std::string add_member(Cluster& cluster, const Node& via, const Node& node, bool learner,
-                         Deadline deadline) override;
-  std::string promote_member(Cluster& cluster, const Node& via, const Member& member,
-                             Deadline deadline) override;
-  std::string move_leader(Cluster& cluster, const Node& leader, const Member& to,
-                          Deadline deadline) override;
-  void will_join(const Node& node, const std::vector<Member>& members) override;
-
- protected:
-  std::vector<Node> listed(const Cluster& cluster, const Node& node) override;
-  bool has_joined(const Node& node) override;
-
- private:
-  std::string order(Cluster& cluster, const Node& via, const std::string& change,
-                    const Variables& own, Deadline deadline);
-
-  std::mutex mutex_{};
-  std::map<int, std::vector<std::string>> joins_{};  // By node id: the members when it joined.
-};
-
 }  // namespace clew

@@ -71,12 +71,12 @@ MemberState NodeRequests::state(std::int64_t revision, Deadline deadline) const 
   const StoreAnswer& answer = *reply.answer;
   const std::optional<Value> held = answer.at(what.hash_at);
   if (!held && !what.hash_at.empty())
-    return {.error = "no " + what.hash_at + " in " + answer.text()};
+    return {.error = "no " + what.hash_at.text + " in " + answer.text()};
   MemberState state{.digest = to_hex(sha256(held ? canonical_json(*held) : answer.body()))};
   if (!what.compacted_at.empty()) state.compacted = answer.number(what.compacted_at).value_or(0);
   if (what.revision_at.empty()) return state;
   const std::optional<std::int64_t> current = answer.number(what.revision_at);
-  if (!current) return {.error = "no number at " + what.revision_at + " in " + answer.text()};
+  if (!current) return {.error = "no number at " + what.revision_at.text + " in " + answer.text()};
   const bool past = revision != 0 && what.request.uses("revision");
   if (past && *current < revision)
     return {.error = "it has not reached revision " + std::to_string(revision)};

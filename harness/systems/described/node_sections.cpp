@@ -23,15 +23,15 @@ LeaderQuestion leader_in(Description& out, const TomlSection& section) {
   groups_in(out, section);
   LeaderQuestion question{
       .request = node_request_in(out, section, {"leader", "me", "term", "groups"}),
-      .term_at = optional_pointer_in(section, "term"),
-      .me_at = optional_pointer_in(section, "me")};
+      .term_at = optional_place_in(section, "term"),
+      .me_at = optional_place_in(section, "me")};
   if (section.find("groups") != nullptr && !question.request.uses("group"))
     section.fail("has groups, so its request must name one: write {group} in it");
   const toml::node* leader = section.find("leader");
-  if (leader != nullptr && !leader->is_string())
+  if (leader != nullptr && !leader->is_string() && !is_regex(*leader))
     question.leads = rules_in(section, "leader", question.request.is_redis());
   else
-    question.leader_at = optional_pointer_in(section, "leader");
+    question.leader_at = optional_place_in(section, "leader");
   if (leader == nullptr)
     section.fail(
         "needs leader: its place in the response, such as leader = \"/leader\", or "
@@ -39,18 +39,28 @@ LeaderQuestion leader_in(Description& out, const TomlSection& section) {
   return question;
 }
 
+JoinOrder join_order_in(const TomlSection& section) {
+  const std::vector<std::string> names(join_order_names.begin(), join_order_names.end());
+  const std::string name = section.text("join", names.front());
+  if (!contains(names, name))
+    section.fail(*section.find("join"), unknown_name("value of join", name, names));
+  return static_cast<JoinOrder>(std::ranges::find(names, name) - names.begin());
+}
+
 MembersQuestion members_in(const Description& system, const TomlSection& section) {
   if (!system.leader)
     section.fail("needs [leader], too: the member list is requested from the leader");
   MembersQuestion question{
       .list = node_request_in(system, section,
-                              {"each", "id", "node", "learner", "started", "joining", "add",
-                               "add-learner", "promote", "remove", "transfer"}),
-      .each_at = optional_pointer_in(section, "each"),
+                              {"each", "id", "node", "learner", "started", "voters", "join",
+                               "joining", "add", "add-learner", "promote", "remove", "transfer"}),
+      .each_at = optional_place_in(section, "each"),
+      .voters_at = optional_place_in(section, "voters"),
       .id_at = optional_pointer_in(section, "id"),
       .node_at = optional_pointer_in(section, "node"),
       .learner_at = optional_pointer_in(section, "learner"),
       .started_at = optional_pointer_in(section, "started"),
+      .join = join_order_in(section),
       .joining = section.text("joining")};
   if (question.id_at.empty() != question.node_at.empty())
     section.fail(
@@ -58,8 +68,7 @@ MembersQuestion members_in(const Description& system, const TomlSection& section
         "\"/address\"; for a plain list of ids, leave both out");
   for (const std::string change : {"add", "add-learner", "promote", "remove", "transfer"})
     for (const TomlSection& inner : section.sections(change))
-      question.changes[change] =
-          node_request_in(system, inner, {}, {change.starts_with("add") ? "via" : "id"});
+      question.changes[change] = node_request_in(system, inner, {}, {"via"});
   return question;
 }
 

@@ -68,9 +68,9 @@ void need_settings_used(const Description& out, const TomlSection& root) {
 StateRequest state_in(const Description& system, const TomlSection& section) {
   StateRequest state{
       .request = node_request_in(system, section, {"hash", "revision", "compacted"}, {"revision"}),
-      .hash_at = optional_pointer_in(section, "hash"),
-      .revision_at = optional_pointer_in(section, "revision"),
-      .compacted_at = optional_pointer_in(section, "compacted"),
+      .hash_at = optional_place_in(section, "hash"),
+      .revision_at = optional_place_in(section, "revision"),
+      .compacted_at = optional_place_in(section, "compacted"),
       .line = section.line()};
   if (state.request.uses("revision") && state.revision_at.empty())
     section.fail(
@@ -142,9 +142,9 @@ std::int64_t count_in(const TomlSection& section, const std::string& key, std::i
 
 void facts_in(Description& out, const TomlSection& section) {
   SystemFacts& facts = out.facts;
-  std::vector<std::string> known{"corrupt",        "stock-timers",          "slowest-start",
-                                 "version-batch",  "largest-routine-value", "lacks",
-                                 "exits-by-design"};
+  std::vector<std::string> known{"corrupt",         "stock-timers",          "slowest-start",
+                                 "version-batch",   "largest-routine-value", "lacks",
+                                 "exits-by-design", "restart-after"};
   for (const auto& [key, flag] : {std::pair{"leader-holds-no-data", &facts.leader_holds_no_data},
                                   {"promises-transfers", &facts.promises_transfers},
                                   {"tolerates-absent-learner", &facts.tolerates_absent_learner},
@@ -174,6 +174,15 @@ void facts_in(Description& out, const TomlSection& section) {
   if (contains(facts.exits_by_design, ""))
     section.fail(*section.find("exits-by-design"),
                  "exits-by-design has an empty text, which matches every line");
+  if (const toml::node* node = section.find("restart-after")) {
+    facts.restart_after = parse_duration(section.text("restart-after"));
+    if (!facts.restart_after)
+      section.fail(*node, "restart-after must be a duration, such as \"1s\"");
+    if (facts.exits_by_design.empty())
+      section.fail(
+          *node,
+          R"(restart-after needs the exits that it is for, such as exits-by-design = ["exited with 3"])");
+  }
   facts.lacks = section.texts("lacks");
   for (const std::string& name : facts.lacks)
     if (!contains(feature_names(), name))

@@ -10,6 +10,7 @@
 #include "harness/node/process.h"
 #include "harness/node/program_variables.h"
 #include "harness/regex.h"
+#include "harness/start_limit.h"
 #include "harness/store/failed_trial.h"
 #include "harness/systems/described/client_adapters.h"
 #include "harness/systems/described/complaint.h"
@@ -20,6 +21,7 @@
 #include "harness/systems/readiness.h"
 #include "harness/systems/setup_command.h"
 #include "harness/systems/txn_steps.h"
+#include "harness/util/code_file.h"
 #include "harness/util/nearest.h"
 #include "harness/util/text.h"
 
@@ -30,7 +32,6 @@ namespace fs = std::filesystem;
 
 constexpr auto unexplained_patience = std::chrono::seconds(5);
 constexpr auto answer_patience = std::chrono::seconds(1);
-constexpr auto ordered_start_timeout = std::chrono::seconds(60);
 constexpr auto version_patience = std::chrono::seconds(10);
 
 // Where the machines of a cluster look for programs.
@@ -46,6 +47,17 @@ std::string version_in(const std::string& line) {
 bool can_run(const fs::path& program) {
   std::error_code error;
   return ::access(program.c_str(), X_OK) == 0 && !fs::is_directory(program, error);
+}
+
+// A server starts in its own folder. Other relative paths may be meant to lie there.
+std::string with_absolute_script(const std::string& arguments) {
+  std::vector<std::string> words = split_by(arguments, " ");
+  if (const auto script =
+          std::ranges::find_if(words, [](const fs::path& it) { return is_code_file(it); });
+      script != words.end())
+    *script =
+        "'" + replace_all(fs::absolute(*script).lexically_normal().string(), "'", R"('\'')") + "'";
+  return join(words, " ");
 }
 
 // "n1, n3: HTTP 503; n2: connection refused"
@@ -84,6 +96,13 @@ PlainSystem::PlainSystem(const Description& what, const Options& given) : what_(
   for (const DescribedOption& option : what.options)
     if (std::string& name = options_[option.name]; option.program && !name.empty())
       name = found_in_path(name);
+    else if (option.script)
+      name = with_absolute_script(name);
+}
+
+void PlainSystem::allow_response_time(Nanos time) {
+  response_time_ = time;
+  rehearsal_.allow_response_time(time);
 }
 
 void PlainSystem::prepare(const fs::path& /*cache*/) {
@@ -161,7 +180,10 @@ std::string PlainSystem::list_text(const DescribedList& list, const Cluster& clu
   for (const Node& each : listed(cluster, node)) {
     if (list.others && each.id == node.id) continue;
     if (!text.empty()) text += list.between;
-    text += list.each.fill(variables(each, "", cluster.nodes().size()));
+    Variables values = variables(each, "", cluster.nodes().size());
+    if (!has_joined(node))
+      values["id"] = values["number"];  // A founder keeps its first command line.
+    text += list.each.fill(values);
   }
   return text;
 }
@@ -198,6 +220,7 @@ std::vector<Service> PlainSystem::services(Cluster& cluster, const Node& node) {
     Service service{.name = described.name};
     service.command.argv = command_words(described.command, values);
     service.command.argv.front() = program(described.line, service.command.argv.front());
+    service.command.shares_tmp = described.shares_tmp;
     if (std::vector<std::string> setup = command_words(described.setup, values); !setup.empty()) {
       setup.front() = program(described.line, setup.front());
       service.command.argv = after_setup(setup, service.command.argv, values.at("data"));
@@ -227,7 +250,7 @@ void PlainSystem::start(Cluster& cluster, const Node& node) {
   }
   if (!what_.starts_in_order || node.id <= started_in_order_) return;
   started_in_order_ = node.id;
-  const Deadline deadline = Clock::now() + ordered_start_timeout;
+  const Deadline deadline = Clock::now() + start_limit(what_.facts, response_time_);
   await_no(
       [&] {
         const std::string why = obstacle_to_next_start(cluster, node, deadline);
@@ -242,7 +265,7 @@ void PlainSystem::start(Cluster& cluster, const Node& node) {
 // A request may be lost in an election, or the store may be slow. So each timeout makes the next
 // longer.
 Completion PlainSystem::probe(Client& client, const Op& op, Deadline deadline) {
-  constexpr Nanos longest = std::chrono::seconds(10);
+  const Nanos longest = std::max<Nanos>(std::chrono::seconds(10), response_time_);
   const Deadline end = Clock::now() + probe_timeout_;
   client.lift_read_timeout();
   Completion done = client.invoke(op, std::min(deadline, end));
@@ -370,6 +393,7 @@ Variables PlainSystem::variables(const Node& node, const fs::path& folder,
                  {"nodes", std::to_string(nodes)}});
   values.merge(release(node));
   values.merge(settings_.of(node));
+  values.try_emplace("id", std::to_string(id_of(node)));
   values.try_emplace("index", std::to_string(node.id - 1));  // The file may have its own.
   return values;
 }
@@ -450,9 +474,34 @@ std::string PlainSystem::unanswered(const Node& node, const Client& client,
                    ", and nothing here says what that means: is it ok, absent or fail?");
 }
 
+// An error that lasts may be how the store says that a key does not exist. Then a key that does
+// exist can be read.
+void PlainSystem::need_absent_rule(Client& client, const Node& node, Deadline deadline) {
+  constexpr int reads_between_tries = 25;
+  const auto* described = dynamic_cast<const DescribedClient*>(&client);
+  const auto is_unexplained = [&] {
+    return described->answered() && described->in_trouble() && !described->understood();
+  };
+  if (described == nullptr || !is_unexplained() || !what_.existing.empty() ||
+      !what_.verbs.contains("write") || !what_.verbs.contains("read") ||
+      ++unexplained_reads_ % reads_between_tries != 0)
+    return;
+  const auto succeeds = [&](const char* f) {
+    return probe(client, {.f = f, .key = "clew-first", .value = 1}, deadline).kind == Kind::ok;
+  };
+  if (!succeeds("write") || !succeeds("read")) return;
+  const Completion absent = probe(client, readiness_probe(what_), deadline);
+  if (!is_unexplained() || !succeeds("read")) return;
+  const std::vector<AnswerRule>& rules = what_.verbs.at("read").absent;
+  throw UsageError(what_.place(what_.line_of("client.read.absent")) + ": " + node.name +
+                   " responds to the read of an absent key with " + absent.error +
+                   (rules.empty() ? "; write a rule for absent"
+                                  : "; that must match absent = " + rules.front().toml()));
+}
+
 void PlainSystem::need_running(Cluster& cluster, const Node& node) const {
   const ProcessStatus status = cluster.status(node);
-  if (status.life == Life::gone) {
+  if (status.life == Life::gone && !comes_back(cluster, node, status.pid, what_.facts)) {
     const std::string exit = node.name + " does not stay up: it " +
                              (status.ending.starts_with("killed") ? "was " : "") + status.ending +
                              complaint_of(cluster, node);
@@ -481,6 +530,7 @@ std::string PlainSystem::find_obstacle(Cluster& cluster, Deadline deadline) {
       throw EnvironmentError(trouble);  // The same would come of each operation.
     if (read.kind != Kind::ok && !rehearsed_ && supports_tls() && !refuses(cluster, node, *client))
       throw_if_access_denied(cluster, node, read.error);
+    if (read.kind != Kind::ok && !rehearsed_) need_absent_rule(*client, node, deadline);
     if (read.kind == Kind::ok)
       serving.insert(serving.begin(), &node);
     else if (silence.empty() && !refuses(cluster, node, *client))
@@ -501,7 +551,7 @@ std::string PlainSystem::find_obstacle(Cluster& cluster, Deadline deadline) {
 
 std::string PlainSystem::rehearse(Cluster& cluster, const Node& serving, Deadline deadline) {
   const Rehearsal::StateOf state_of = [&](const Node& node) {
-    return state(cluster, node, 0, std::min(deadline, Clock::now() + answer_patience));
+    return state(cluster, node, 0, std::min(deadline, Clock::now() + probe_timeout_));
   };
   const MemberState before = state_of(serving);
   const std::unique_ptr<Client> client = connect(cluster, serving);

@@ -51,6 +51,7 @@ class PlainSystem : public System,
   // Each node must answer a read, be it by a refusal that the description knows: followers may
   // refuse all. Then one that serves must do all that it is said to do.
   void await_ready(Cluster& cluster, Deadline deadline) override;
+  void allow_response_time(Nanos time) override;
   std::unique_ptr<Client> connect(Cluster& cluster, const Node& node) override;
 
   bool supports_tls() const override { return what_.client_command.empty(); }
@@ -98,14 +99,15 @@ class PlainSystem : public System,
   virtual std::vector<Node> listed(const Cluster& cluster, const Node& node);
   // Whether it was added to a cluster that ran already.
   virtual bool has_joined(const Node& /*node*/) { return false; }
+  virtual std::int64_t id_of(const Node& node) const { return node.id; }  // {id}
+  Variables variables(const Node& node, const std::filesystem::path& folder,
+                      std::size_t nodes) const;
   // {program} and {version} of one that is to be had in several.
   virtual Variables release(const Node& /*node*/) const { return {}; }
   // As the description's command prints it; `server`: {program}.
   std::string told_version(const std::filesystem::path& server) const;
 
  private:
-  Variables variables(const Node& node, const std::filesystem::path& folder,
-                      std::size_t nodes) const;
   std::string list_text(const DescribedList& list, const Cluster& cluster, const Node& node);
   Variables node_variables(const Cluster& cluster, const Node& node,
                            const std::filesystem::path& folder);
@@ -121,6 +123,7 @@ class PlainSystem : public System,
   std::string unanswered(const Node& node, const Client& client, const std::string& error);
   std::string find_obstacle(Cluster& cluster, Deadline deadline);
   std::string rehearse(Cluster& cluster, const Node& serving, Deadline deadline);
+  void need_absent_rule(Client& client, const Node& node, Deadline deadline);
 
   const Description& what_;
   SettingValues settings_{what_.settings};
@@ -134,6 +137,8 @@ class PlainSystem : public System,
   int started_in_order_ = 0;  // The id of the last.
   bool rehearsed_ = false;
   Nanos probe_timeout_ = std::chrono::seconds(1);
+  Nanos response_time_{};
+  int unexplained_reads_ = 0;
   bool lacks_cas_ = false;    // The file assumes it, but the client program has none.
   std::string failed_trial_;  // The request at which the last rehearsal stopped.
   std::optional<Deadline> unexplained_since_{};  // An answer that the description does not know.

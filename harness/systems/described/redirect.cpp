@@ -8,9 +8,10 @@ namespace clew {
 std::optional<Redirect> redirect_in(const RedisReply& reply, const std::string& here) {
   if (!reply.is(RedisReply::Kind::error)) return std::nullopt;
   std::istringstream words(reply.text);
-  std::string kind, slot, address;
-  if (!(words >> kind >> slot >> address) || (kind != "MOVED" && kind != "ASK"))
-    return std::nullopt;
+  std::string kind, address;
+  words >> kind >> address;
+  if (address.find(':') == std::string::npos) words >> address;  // That was the slot.
+  if (!words || (kind != "MOVED" && kind != "ASK")) return std::nullopt;
   if (address.rfind(':') == 0) address = here.substr(0, here.rfind(':')) + address;
   return Redirect{.address = address, .asking = kind == "ASK"};
 }

@@ -16,7 +16,6 @@ namespace clew {
 namespace {
 
 constexpr auto step_patience = std::chrono::seconds(2);
-constexpr auto slowest_response = std::chrono::seconds(10);
 constexpr auto error_patience = std::chrono::seconds(5);
 constexpr auto state_patience = std::chrono::seconds(15);  // A follower may have started late.
 constexpr auto read_again_after = std::chrono::milliseconds(10);
@@ -139,7 +138,7 @@ bool is_wanted(const TrialStep& step, const Completion& got) {
 Completion run_step(Client& client, const TrialStep& step, const std::string& key,
                     Deadline deadline) {
   const Op op{.f = step.verb, .key = key + step.suffix, .value = step.value};
-  Completion got = client.invoke(op, std::min(deadline, Clock::now() + slowest_response));
+  Completion got = client.invoke(op, deadline);
   const Deadline end = std::min(deadline, Clock::now() + step_patience);
   ResponseTap muted;  // The last try may get no response, and would hide that of the first.
   while (is_read_only(op.f) && got.kind == Kind::ok && !is_wanted(step, got)) {
@@ -171,7 +170,7 @@ std::string revision_problem(const Description& system, const TrialStep& step,
   if (found == system.verbs.end()) return {};
   const DescribedVerb& verb = found->second;
   if (writes && got.revision == 0 && !verb.revision_at.empty())
-    return "has no number at " + verb.revision_at + "; correct or remove revision";
+    return "has no number at " + verb.revision_at.text + "; correct or remove revision";
   if (verb.items && !verb.items->modified_at.empty())
     for (const Value& item : got.value.as_list())
       if (item.as_list().size() < 3)
@@ -203,7 +202,8 @@ std::string Rehearsal::play(Client& client, Deadline deadline, bool blames_syste
   bool has_written = false;
   for (const TrialStep& step : trial_steps(system_, has_cas_)) {
     ResponseTap tap;
-    const Completion got = run_step(client, step, key, deadline);
+    const Completion got =
+        run_step(client, step, key, std::min(deadline, Clock::now() + response_time_));
     const std::string place = system_.place(system_.speaks.at(step.verb)) + ": a ";
     const bool is_finding = blames_system && step.verb != local_read;  // That one may lag.
     if (is_wanted(step, got)) {
@@ -234,7 +234,7 @@ std::string Rehearsal::play(Client& client, Deadline deadline, bool blames_syste
 std::string Rehearsal::compare_states(std::span<const Node> nodes, const StateOf& state_of,
                                       const MemberState& before, Deadline deadline) const {
   if (!system_.speaks.contains("write")) return {};
-  const Deadline end = Clock::now() + state_patience;
+  const Deadline end = Clock::now() + std::max<Nanos>(state_patience, system_.facts.slowest_start);
   std::string problem = state_problem(nodes, state_of, before);
   while (!problem.empty()) {
     if (Clock::now() >= end)

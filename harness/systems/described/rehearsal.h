@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <functional>
 #include <optional>
 #include <span>
@@ -40,6 +41,7 @@ class Rehearsal {
 
   explicit Rehearsal(const Description& system) : system_(system) {}
   void leave_out_cas() { has_cas_ = false; }
+  void allow_response_time(Nanos time) { response_time_ = std::max(response_time_, time); }
 
   // "" when all of it went well, else what did not, which may be different the next time. Throws
   // UsageError with the line in question where an answer is wrong, or errors do not end. With
@@ -52,6 +54,7 @@ class Rehearsal {
  private:
   const Description& system_;
   int played_ = 0;
+  Nanos response_time_ = std::chrono::seconds(10);
   bool has_cas_ = true;
   std::optional<Deadline> wrong_since_{};
 };

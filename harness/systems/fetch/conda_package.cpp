@@ -24,6 +24,10 @@ std::string_view conda_file(std::string_view wanted) {
 
 std::string_view conda_function() { return conda_file("conda.sh"); }
 
+std::string fetch_functions() {
+  return std::string(conda_function()).append(conda_file("maven.sh"));
+}
+
 std::string_view conda_lock(const std::string& package, const std::string& version) {
   return conda_file(package + "-" + version + ".lock");
 }

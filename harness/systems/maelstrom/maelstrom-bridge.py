@@ -1,6 +1,6 @@
 """Runs a node of Maelstrom's lin-kv workload as a server: HTTP for clients, TCP for peers.
 
-Arguments: NAME n1=ADDRESS,n2=... FOLDER DATA PROGRAM [ARGUMENTS]
+Arguments: FIRST-NUMBER INDEX 0=ADDRESS,1=... FOLDER DATA PROGRAM [ARGUMENTS]
 This process becomes the node, so that faults and exit codes are the node's own. A child of it is the bridge.
 """
 
@@ -199,6 +199,20 @@ class NodeOutput(network.Lines):
         os._exit(0)
 
 
+async def await_init(reply: asyncio.Future[Json], folder: Path) -> None:
+    """A handler's exception often ends only its thread. At a restart, the log has older ones too."""
+    log, is_first_start, seconds_since_exception = folder / "log", (folder / ".starts").stat().st_size == 1, 0
+    for _ in range(START_WITHIN):
+        await asyncio.wait([reply], timeout=1)
+        if reply.done():
+            return
+        text = log.read_bytes()[-65536:].decode(errors="replace") if is_first_start and log.exists() else ""
+        if thrown := re.findall(r"^\S.*(?:\wError\b|\wException\b|panicked at).*", text, re.MULTILINE):
+            seconds_since_exception += 1
+            if seconds_since_exception == 3:
+                give_up(f"no reply to init after {thrown[-1][:200]}")
+
+
 async def serve(me: str, addresses: dict[str, str], folder: Path, node_input: int, node_output: int) -> None:
     loop = asyncio.get_running_loop()
     to_node, _ = await loop.connect_write_pipe(asyncio.Protocol, os.fdopen(node_input, "wb"))
@@ -206,7 +220,7 @@ async def serve(me: str, addresses: dict[str, str], folder: Path, node_input: in
     await loop.connect_read_pipe(lambda: NodeOutput(bridge.from_node), os.fdopen(node_output, "rb"))
     links = [asyncio.create_task(link.keep_connected()) for link in bridge.links.values()]
     reply = bridge.ask(bridge.take_client(), {"type": "init", "node_id": me, "node_ids": list(addresses)})
-    await asyncio.wait([reply], timeout=START_WITHIN)
+    await await_init(reply, folder)
     if not reply.done():
         give_up(f"no reply to init in {START_WITHIN} s; does the node flush each line, and set in_reply_to?")
     if reply.result().get("type") != "init_ok":
@@ -217,14 +231,16 @@ async def serve(me: str, addresses: dict[str, str], folder: Path, node_input: in
     await asyncio.gather(server.serve_forever(), *links)
 
 
-def main(me: str, peers: str, folder: str, data: str, program: str, arguments: str = "") -> None:
+def main(first: str, index: str, peers: str, folder: str, data: str, program: str, arguments: str = "") -> None:
+    me = f"n{int(first) + int(index)}"
+    addresses = {f"n{int(first) + int(at)}": address for at, address in (peer.split("=") for peer in peers.split(","))}
     (its_input, node_input), (node_output, its_output) = os.pipe(), os.pipe()
     if os.fork() == 0:
         os.close(its_input)
         os.close(its_output)
         signal.signal(signal.SIGTERM, signal.SIG_IGN)  # A node that shuts down may still send.
         try:
-            asyncio.run(serve(me, dict(peer.split("=") for peer in peers.split(",")), Path(folder), node_input, node_output))
+            asyncio.run(serve(me, addresses, Path(folder), node_input, node_output))
         except Exception as error:
             give_up(repr(error))
     os.dup2(its_input, 0)

@@ -33,7 +33,7 @@ def step(value: Json, request: Json) -> tuple[Json, Json]:
         return value, error(20, "key does not exist")
     if kind == "read":
         return value, {"type": "read_ok", "value": value}
-    if value is ABSENT or value == request.get("from"):
+    if value is ABSENT or json.dumps(value, sort_keys=True) == json.dumps(request.get("from"), sort_keys=True):  # 1 is not true.
         return request.get("to"), {"type": "cas_ok"}
     return value, error(22, f"current value {json.dumps(value)} is not {json.dumps(request.get('from'))}")
 

@@ -22,6 +22,9 @@ class Node:
     def __init__(self, options):
         self.name, self.host, self.file = options.name, options.listen, options.data + "/state"
         self.number = int(self.name[1:])
+        self.options = options
+        if not os.path.exists(self.file):
+            print(f"{options.id or self.name} has no data", flush=True)
         peers = dict(peer.split("=") for peer in options.peers.split(","))
         self.term, self.vote, self.leader, self.heir, self.silence = 0, None, None, None, 0
         self.state = {"stamp": [0, 0], "data": {}, "members": {} if options.join else peers, "learners": []}
@@ -177,6 +180,12 @@ class Node:
 
     def change_members(self, what, body):
         members, learners = self.state["members"], self.state["learners"]
+        if what == "set":
+            self.state["members"] = body
+            self.change()
+            return 200, {}
+        if "fresh" in body:
+            print(f"adding {body['fresh']}", flush=True)
         name = body.get("name") or f"n{int(body['id']) + 1}"
         if what == "transfer":
             self.heir = name
@@ -217,7 +226,23 @@ class Node:
         pages = {"/status": self.status(), "/health": {"up": True}, "/snapshot": {}, "/defragment": {}, "/stacks": "idle"}
         return (200, pages[path]) if path in pages else None
 
+    async def post(self, host, path, body):
+        """Whether it succeeded."""
+        with contextlib.suppress(*PEER_ERRORS):
+            reader, writer = await asyncio.wait_for(asyncio.open_connection(host, HTTP), 0.3)
+            with contextlib.closing(writer):
+                writer.write(f"POST {path} HTTP/1.1\r\nContent-Length: {len(json.dumps(body))}\r\n\r\n{json.dumps(body)}".encode())
+                return b" 200 " in await asyncio.wait_for(reader.readline(), 1)
+        return False
+
+    async def ask_to_join(self, host):
+        return await self.post(host, "/members/add", {"name": self.name, "address": f"{self.host}:{PEERS}"})
+
     async def respond(self, method, path, body):
+        if path == "/join":
+            return (200 if await self.ask_to_join(body["via"]) else 503), {}
+        if path == "/members/add" and self.options.adds_running and not await self.post(body["address"].split(":")[0], "/health", {}):
+            return 503, {"error": "it does not catch up"}
         if page := self.local_page(path):
             return page
         if not path.startswith(("/kv/", "/range/", "/transact/", "/members/", "/setup")):
@@ -280,6 +305,8 @@ class Node:
         print(f"{self.name} is serving", flush=True)
         while True:
             await asyncio.sleep(TICK)
+            if self.options.asks and not self.state["members"]:
+                await self.ask_to_join(self.options.asks)
             self.silence += self.leader != self.name
             if self.silence > 4 + 4 * self.number and self.name in self.voters():
                 await self.campaign()
@@ -290,6 +317,9 @@ async def main():
     for name in "name", "listen", "peers", "data":
         parser.add_argument("--" + name, required=True)
     parser.add_argument("--join", action="store_true")
+    parser.add_argument("--adds-running", action="store_true", help="only a node that runs can be added")
+    parser.add_argument("--asks", help="the host that a new node asks to add it")
+    parser.add_argument("--id")
     await Node(parser.parse_args()).run()
 
 asyncio.run(main())

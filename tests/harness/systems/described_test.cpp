@@ -6,6 +6,7 @@
 #include "harness/systems/described/answer.h"
 #include "harness/systems/described/description.h"
 #include "harness/systems/described/example.h"
+#include "harness/systems/described/redirect.h"
 #include "tests/support/temporary_folder.h"
 
 namespace clew {
@@ -227,6 +228,25 @@ TEST(Answers, AnErrorOfRedisMeansOnlyWhatIsSaidOfIt) {
   const Reply list{.kind = Reply::Kind::list,
                    .items = {{}, {.kind = Reply::Kind::text, .text = "7"}}};
   EXPECT_EQ(StoreAnswer(list).value({.value_at = "/1"}), Value(7));
+}
+
+TEST(StoreAnswer, ARegexReadsEachLineOfAText) {
+  ResponsePlace place("^id=(\\w+)( learner)?$");
+  place.regex.emplace(place.text, "");
+  const StoreAnswer answer(200, "term=3\r\nid=7\r\nid=b learner\r\n");
+  EXPECT_EQ(to_json(*answer.list_at(place)), R"([[7,""],["b"," learner"]])");
+  const std::vector<AnswerRule> absent{{.at = place, .missing = true}};
+  EXPECT_FALSE(answer.fits(absent));
+  EXPECT_TRUE(StoreAnswer(200, "none").fits(absent));
+  EXPECT_FALSE(StoreAnswer(200, "id=" + std::string(1'000'000, 'a')).fits(absent));
+}
+
+TEST(StoreAnswer, MovedNeedsNoSlot) {
+  for (const char* text : {"MOVED 10.0.0.2:6379", "MOVED 12 10.0.0.2:6379"})
+    EXPECT_EQ(redirect_in(RedisReply{.kind = RedisReply::Kind::error, .text = text}, "a:1")
+                  .value()
+                  .address,
+              "10.0.0.2:6379");
 }
 
 }  // namespace

@@ -75,6 +75,21 @@ TEST_F(RoundPlannerTest, NoRoundWaitsForAnEventThatNeverComes) {
   EXPECT_EQ(name_of(play(rounds)), "installed-crash");
 }
 
+TEST_F(RoundPlannerTest, OtherSeedsReachEachScenarioOfASlowSystem) {
+  election_ = seconds(2);
+  restart_ = seconds(6);
+  std::set<std::string> played;
+  for (std::uint64_t seed = 0; seed < 200; ++seed) {
+    RoundPlanner rounds = planner(scenario_names(), seed, 4);
+    for (int at = 0; at < 50; at += 5) {
+      const std::vector<FaultRecord> round = rounds.next(seconds(at), seconds(60));
+      played.insert(name_of(round));
+      rounds.learn(round);
+    }
+  }
+  EXPECT_EQ(played.size(), scenario_names().size());
+}
+
 TEST_F(RoundPlannerTest, ASlowStartLengthensNoPause) {
   election_ = milliseconds(1200);
   restart_ = seconds(6);

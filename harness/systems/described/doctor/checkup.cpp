@@ -101,7 +101,9 @@ void Checkup::need_running() const {
       const Machine& machine = cluster.machine(node);
       const std::string& service = file.services[i].name;
       const ProcessStatus status = machine.status(service);
-      if (status.life != Life::gone) continue;
+      if (status.life != Life::gone ||
+          comes_back(cluster, {node.id, node.name, node.address, service}, status.pid, file.facts))
+        continue;
       const std::string key = "service." + std::to_string(i);
       Line line = wrong("[service]", (file.lines.contains(key) ? key : "service") + ".command",
                         node.name + " " + status.ending + complaint(machine, service));

@@ -27,6 +27,7 @@ void try_tables(Checkup& checkup, const Announce& announce) {
   check_log(checkup);
   if (is_whole) check_members(checkup);
   list_missing(checkup);
+  suggest_jvm_flags(checkup);
 }
 
 }  // namespace

@@ -62,10 +62,10 @@ class Survey {
           question.request.port != 0 && !replies_[0].sent ? ".port" : request_key(question.request),
           "the request does not succeed on a majority");
     if (terms.empty() && !question.term_at.empty())
-      return wrong(".term", "no response has a number at " + question.term_at);
+      return wrong(".term", "no response has a number at " + question.term_at.text);
     if (leaders > 1) return wrong(".leader", std::to_string(leaders) + " nodes would lead at once");
     if (leaders == 1 && !terms.empty() && std::ranges::count(terms, terms[0]) != std::ssize(terms))
-      return wrong(".term", "the nodes have different numbers at " + question.term_at);
+      return wrong(".term", "the nodes have different numbers at " + question.term_at.text);
     const auto named =
         replies_[0].answer ? replies_[0].answer->at(question.leader_at) : std::nullopt;
     return wrong(!question.me_at.empty() && named ? ".me" : ".leader",

@@ -33,9 +33,12 @@ void list_missing(Checkup& checkup) {
     missing(checkup.has_registers() && !checkup.speaks(verb) && !file.verbs.contains(verb),
             checkup.table_of(verb), text);
   };
-  missing(is_ours && std::ranges::none_of(file.services, names_data_folder), "{data}",
-          "power loss and disk faults reach only the files in that folder");
-  missing(is_cluster && !file.leader, "[leader]", leader_benefit);
+  missing(
+      is_ours && may_have("persistence") && std::ranges::none_of(file.services, names_data_folder),
+      "{data}", "power loss and disk faults reach only the files in that folder");
+  missing(is_cluster && !file.leader && may_have("leader"), "[leader]", leader_benefit);
+  missing(is_ours && file.leader && !file.leader->request.command.empty(), "[leader] request",
+          "a request or an operation, in place of a command, makes a search several times faster");
   operation("cas", "finds updates that are not atomic; add it only if the store has one");
   operation("delete", "finds deleted keys that come back");
   missing(is_ours && !file.lines.contains("broken"), "broken",

@@ -19,7 +19,8 @@ std::string leader_hint_rule(const Checkup& checkup, const Exchange& exchange) {
   for (const auto& [pointer, value] : fields_of(*exchange.answer))
     if (const std::string node = node_named(value, checkup.cluster);
         !node.empty() && node != exchange.node.name && mentions(pointer, {"leader", "primary"}))
-      return "fail = " + AnswerRule{.status = exchange.answer->status(), .leader = pointer}.toml() +
+      return "fail = " +
+             AnswerRule{.status = exchange.answer->status(), .leader_at = pointer}.toml() +
              "  # only if it has done nothing";
   return {};
 }
@@ -303,7 +304,7 @@ Line explain_error(Checkup& checkup, const Exchange& exchange) {
   if (lacks_key && (answer.status() == 404 || answer.is_trouble()))
     return at("absent", "no rule explains the response for a key that was never written",
               answer.status() == 404 ? "absent = 404" : "");
-  if (const std::string& place = checkup.file.verbs.at(verb).value_at; exchange.by.key == "ok")
+  if (const std::string& place = checkup.file.verbs.at(verb).value_at.text; exchange.by.key == "ok")
     return lacks_key ? at("absent", "the response for a key that was never written has no " + place,
                           "absent = { status = " + status + ", missing = " + to_json(place) + " }")
                      : at("value", "the response lacks the value", "");

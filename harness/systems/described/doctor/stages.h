@@ -53,6 +53,7 @@ void check_state(Checkup& checkup);
 void check_upkeep(Checkup& checkup);  // And [stacks].
 void check_members(Checkup& checkup);
 
+void suggest_jvm_flags(Checkup& checkup);
 void list_missing(Checkup& checkup);
 void list_untried(Checkup& checkup);
 

@@ -4,6 +4,7 @@
 
 #include "harness/error.h"
 #include "harness/regex.h"
+#include "harness/start_limit.h"
 #include "harness/systems/described/complaint.h"
 #include "harness/systems/described/doctor/response_fields.h"
 #include "harness/systems/described/doctor/stages.h"
@@ -11,13 +12,11 @@
 namespace clew::doctor {
 namespace {
 
-constexpr Nanos longest_start = std::chrono::seconds(60);  // As in a run.
-
 // The patience counts from when every node listens somewhere.
 bool await_start(Checkup& checkup, const std::function<bool()>& is_done) {
   Deadline listening_since = Clock::now();
   bool done = false;
-  eventually(std::max(longest_start, checkup.start_patience()), [&] {
+  eventually(start_limit(checkup.file.facts, request_timeout), [&] {
     checkup.need_running();
     if (!std::ranges::all_of(checkup.cluster.nodes(),
                              [&](const Node& node) { return listens_anywhere(checkup, node); }))

@@ -14,11 +14,11 @@ import argparse, asyncio, json, os, random
 
 CLIENTS, PEERS = 8080, 9000  # Ports.
 PATIENCE = 0.5  # Seconds that a node waits for another one.
-REMEMBERED = 50  # Changes of a key, so that one that is tried again is not made twice.
+REMEMBERED = 50  # The latest changes of each key, so that a retry is not applied twice.
 
 
 class Shelf:
-    """What this node has promised and kept for each key. It survives a crash."""
+    """What this node has promised and accepted for each key. It survives a crash."""
 
     def __init__(self, path):
         self.keys = {}
@@ -47,7 +47,7 @@ class Shelf:
 
 
 class Peer:
-    """Another node. It answers, or the answer is empty."""
+    """A connection to another node. After a timeout or an error, the response is empty."""
 
     def __init__(self, address):
         self.address, self.idle = address, []
@@ -81,7 +81,7 @@ class Store:
         self.round = 0
 
     async def ask_all(self, key, ballot, state=None):
-        """What a majority had kept so far; None where no majority agreed."""
+        """What a majority of the nodes had accepted; None if no majority agreed."""
         asked = [asyncio.ensure_future(peer.ask(key, ballot, state)) for peer in self.peers]
         answers, agreed = [self.shelf.ask(key, ballot, state)], []
         coming = asyncio.as_completed(asked)
@@ -97,7 +97,7 @@ class Store:
         return None
 
     async def update(self, key, step):
-        """Has `step` make the next state of `key`, and returns its answer to the client."""
+        """Applies `step` to the state of `key` on a majority, and returns the response for the client."""
         change, first = os.urandom(6).hex(), None
         for attempt in range(20):
             self.round += 1
@@ -138,7 +138,7 @@ class Store:
                 return (409, "it holds something else"), None
             return (200, "done"), wanted["new"]
 
-        if method == "GET" and self.quick_reads:  # Saves asking the others, who may know better.
+        if method == "GET" and self.quick_reads:  # A local read, which may be stale.
             return read(self.shelf.kept(key)[1][1])[0]
         return await self.update(key, {"GET": read, "PUT": write, "POST": compare_and_swap}[method])
 

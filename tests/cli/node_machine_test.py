@@ -1,0 +1,63 @@
+"""A node is an ordinary machine: it has a /tmp of its own, and a service manager."""
+
+import json
+import tempfile
+from pathlib import Path
+
+from support.machine import require_cluster
+from toml_store import FILE, StoreCase
+
+
+def setUpModule():
+    require_cluster("simulator")
+
+
+def wrapped(script, keys=""):
+    return FILE.replace('command = ["python3"', f"{keys}\ncommand = ['sh', '-ec', '{script}', 'sh', 'python3'")
+
+
+class Case(StoreCase):
+    def play(self, file, cluster, *words, code=0):
+        self.clew(file, "test", "my.toml", f"--cluster={cluster}", "--nodes=3", "--rate=20", "-q",
+                  *(words or ["--nemesis=none", "--time-limit=1"]), code=code)
+
+
+class TemporaryFolder(Case):
+    def setUp(self):
+        super().setUp()
+        self.named = Path(self.enterContext(tempfile.TemporaryDirectory(dir="/tmp")))
+        self.own = Path(f"{self.named}-own")
+        self.addCleanup(self.own.unlink, missing_ok=True)
+        (self.named / "input").write_text("read from the host\n")
+
+    def test_each_node_has_its_own_and_named_paths_resolve(self):
+        for cluster in "lab", "sim":
+            self.play(wrapped(f'set -C; echo x >{self.own}; test -s {self.own}; cat {self.named}/input; exec "$@"'), cluster)
+            self.assertIn("read from the host", self.log_of("n3"))
+            self.assertFalse(self.own.exists())
+
+    def test_it_is_shared_with_a_command_that_names_it_or_on_request(self):
+        script = f'echo x >{self.own}; exec "$@"'
+        self.play(wrapped(script) + f'\n[[setup]]\ncommand = ["cat", "{self.own}"]\n', "sim")
+        self.play(wrapped(script, "private-tmp = false"), "lab")
+        self.assertTrue(self.own.exists())
+
+    def test_the_copy_of_a_crash_state_can_write_to_it(self):
+        require_cluster("/dev/fuse")
+        self.play(wrapped(f'echo x >{self.own}; exec "$@"'), "lab", "--crash-states=on", "--nemesis=none", "--time-limit=4")
+        situations = json.loads((self.latest / "results.json").read_text())["coverage"]["situations"]
+        self.assertGreater(next(it["count"] for it in situations if it["name"] == "crash-state"), 0)
+
+
+class Restarts(Case):
+    # n3 gives up its first start, and then ends every three seconds. `timeout` needs a POSIX timer.
+    SCRIPT = '[ {node} = n3 ] || exec "$@"; ! mkdir {data}/tried || exit 124; exec timeout --foreground 3 "$@"'
+    FACTS = '\n[facts]\nexits-by-design = ["exited with %d"]\nrestart-after = "100ms"\n'
+
+    def test_a_server_that_exits_by_design_is_started_again(self):
+        self.play(wrapped(self.SCRIPT) + self.FACTS % 124, "sim", "--nemesis=none", "--time-limit=10")
+        self.assertGreaterEqual(self.log_of("n3").count("is serving"), 3)
+        self.assertIn("exits-by-design", (self.latest / "results.json").read_text())
+
+    def test_no_other_exit_is(self):
+        self.play(wrapped(self.SCRIPT) + self.FACTS % 3, "sim", code=4)
