@@ -34,6 +34,7 @@ SAMPLE = [name for name in RAFT if int(name[1:]) % 3 == 0] + list(PUBLISHED)[2::
 SETS = {"sample": SAMPLE, "tuning": [name for name in RAFT | PUBLISHED if name not in SAMPLE]}
 EXAMPLES = Path(__file__).resolve().parents[2] / "harness/systems/described/example"
 WALL_PER_CPU = 10  # Ends a search that hangs.
+ELECTED = b" became leader at term ", b" leads in term ", b"to LEADER at term ", b"become leader of group, term="
 
 
 class Search:
@@ -85,17 +86,15 @@ def time_to_finding(search: Search) -> tuple[float, str]:
 def elections_per_minute(search: Search) -> tuple[float, str]:
     """Counted in the servers' logs, which are held open because the search deletes them after each run."""
     logs: dict[Path, BinaryIO] = {}
-    elections, spent = 0, 0.0
+    spent = 0.0
     for seconds in search.run():
+        spent = seconds
         for path in set(search.folder.glob("clew-*/store/*/2*/nodes/*/*log")) - set(logs):
             with contextlib.suppress(FileNotFoundError):
                 logs[path] = path.open("rb")
-        for path in [path for path in logs if not path.exists()]:
-            with logs.pop(path) as log:
-                elections += sum(b" became leader at term " in line or b" leads in term " in line for line in log)
-            spent = seconds
+    elections = sum(any(words in line for words in ELECTED) for log in logs.values() for line in log)
     if elections == 0:
-        sys.exit("no election was counted: only etcd and raft are understood, and the budget must last several runs")
+        sys.exit("no election was counted: only etcd, raft, Ratis and SOFAJRaft are understood, and the budget must last several runs")
     return 60 * elections / spent, f"{elections} in {spent:.0f} s"
 
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 
+#include "harness/campaigns/explore/costs.h"
 #include "harness/campaigns/explore/scenario_deck.h"
 #include "harness/campaigns/explore/schedules.h"
 #include "harness/campaigns/minimize/shrinker.h"
@@ -63,6 +64,35 @@ TEST(ExplorePlans, EachSeedDrawsAScheduleOfItsOwnThatCanBePlayed) {
   EXPECT_EQ(texts.size(), 100U);
   for (const char* event : {"", "ack", "applied", "fsync", "healed", "leader", "reached", "send"})
     EXPECT_TRUE(events.contains(event)) << event;
+}
+
+TEST(ExplorePlans, ACostlyStartBuysMoreFaults) {
+  const Palette palette = full_palette();
+  const auto share_of_crashes = [&](double start_cost) {
+    ScenarioDeck deck;
+    const auto schedule =
+        draw_rounds({palette, election, 50 * length, 1, &deck, false, start_cost});
+    expect_playable(schedule, palette);
+    const auto crashes = std::ranges::count(schedule, "power-loss", &FaultRecord::fault);
+    return static_cast<double>(crashes) / static_cast<double>(schedule.size());
+  };
+  EXPECT_GT(share_of_crashes(10), 0);
+  EXPECT_LT(5 * share_of_crashes(10), share_of_crashes(0));
+}
+
+TEST(ExplorePlans, OnlyACostlyStartIsPlannedForAndItsRunsFitTheBudget) {
+  using std::chrono::seconds;
+  const RunPlan plan{.schedule = {{.id = "last", .planned = seconds(10)}}};
+  ChildRun run{
+      .took = seconds(20), .results = Results{.faults = plan.schedule}, .start_cost = seconds(2)};
+  Costs costs;
+  costs.see(plan, run);
+  EXPECT_GT(costs.start(), 0);
+  EXPECT_GT(costs.length_within(seconds(600)), seconds(30));
+  EXPECT_LT(costs.length_within(seconds(30)), seconds(15));
+  run.start_cost = std::chrono::milliseconds(100);
+  costs.see(plan, run);
+  EXPECT_EQ(costs.start(), 0);
 }
 
 TEST(ExplorePlans, AVariationKeepsWhatBeganBeforeItsMoment) {

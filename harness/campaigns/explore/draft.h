@@ -40,6 +40,7 @@ struct Draft {
 };
 
 // The kinds of round, each in a file of its own. They return about how long it takes.
+Nanos draw_catch_up(Draft& draft);
 Nanos draw_chain(Draft& draft);  // It goes on from the steps that the draft has.
 Nanos draw_crashes(Draft& draft);
 Nanos draw_handovers(Draft& draft);

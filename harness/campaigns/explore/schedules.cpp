@@ -6,6 +6,7 @@
 #include "harness/fault_effects.h"
 #include "harness/fault_state/round_step.h"
 #include "nemesis/schedule/named_rounds.h"
+#include "nemesis/targets.h"
 
 namespace clew::explore {
 namespace {
@@ -14,6 +15,26 @@ struct RoundKind {
   const char* name;
   Nanos (*draw)(Draft&);  // Null: a scenario.
 };
+
+double nodes_in(const std::string& target, const std::vector<FaultRecord>& round, double all) {
+  if (const auto hit = parse_hit_target(target)) {
+    const auto step = std::ranges::find(round, hit->id, &FaultRecord::id);
+    const double count = step == round.end() ? 1 : nodes_in(step->target, round, all);
+    return hit->others ? all - count : count;
+  }
+  return target == "all" ? all : target == "majority" ? (all + 1) / 2 : 1;
+}
+
+double server_starts(const std::vector<FaultRecord>& round, std::size_t nodes) {
+  constexpr double in_a_storm = 4;
+  double starts = 0;
+  for (const FaultRecord& step : round)
+    if (const FaultEffects effects = effects_of(step);
+        (effects.restarts_servers || effects.may_crash_server) && step.kind != "transfer")
+      starts += nodes_in(step.target, round, static_cast<double>(nodes)) *
+                (effects.intermittent ? in_a_storm : 1);
+  return starts;
+}
 
 class ScheduleDraw {
  public:
@@ -24,18 +45,10 @@ class ScheduleDraw {
     for (auto left = rng_.between(tuning::fewest_kinds, tuning::most_kinds);
          left > 0 && !urn.empty(); --left)
       faults_.push_back(rng_.pick(urn));
-    const tuning::RoundOdds odds = setting.is_dense ? tuning::dense_rounds : tuning::mixed_rounds;
-    const auto add_kind = [this](bool is_possible, std::size_t times, RoundKind kind) {
-      if (is_possible) kinds_.insert(kinds_.end(), times, kind);
-    };
-    add_kind(!palette_.deposing.empty(), odds.successions, {"succession", draw_succession});
-    add_kind(palette_.may_transfer, odds.handovers, {"handovers", draw_handovers});
-    add_kind(setting.scenarios != nullptr && !palette_.scenarios.empty(), odds.scenarios, {});
-    add_kind(!palette_.crashing.empty(), odds.crashes, {"crashes", draw_crashes});
-    add_kind(!faults_.empty(), odds.chains, {"chain", draw_chain});
-    // Without scenarios, only chains bring most kinds of fault to their full length.
-    add_kind(palette_.scenarios.empty(), 4 * odds.chains, {"chain", draw_chain});
-    rng_.shuffle(kinds_);
+    kinds_ = kinds_by(setting.start_cost > 0 ? tuning::costly_rounds
+                      : setting.is_dense     ? tuning::dense_rounds
+                                             : tuning::mixed_rounds);
+    if (setting.start_cost > 0) free_kinds_ = kinds_by(tuning::free_rounds);
   }
 
   void keep(std::vector<FaultRecord> round, bool extends) {
@@ -51,13 +64,31 @@ class ScheduleDraw {
   }
 
   std::vector<FaultRecord> finish() {
-    do add_round();
+    do setting_.start_cost > 0 ? add_weighed_round() : add_round();
     while (start_ < setting_.length);
     if (!palette_.has_leader) aim_at_no_leader(schedule_, {});
     return std::move(schedule_);
   }
 
  private:
+  std::vector<RoundKind> kinds_by(const tuning::RoundOdds& odds) {
+    std::vector<RoundKind> kinds;
+    const auto add_kind = [&](bool is_possible, std::size_t times, RoundKind kind) {
+      if (is_possible) kinds.insert(kinds.end(), times, kind);
+    };
+    add_kind(!palette_.deposing.empty(), odds.successions, {"succession", draw_succession});
+    add_kind(palette_.may_transfer, odds.handovers, {"handovers", draw_handovers});
+    add_kind(setting_.scenarios != nullptr && !palette_.scenarios.empty(), odds.scenarios, {});
+    add_kind(!palette_.crashing.empty(), odds.crashes, {"crashes", draw_crashes});
+    add_kind(!faults_.empty(), odds.chains, {"chain", draw_chain});
+    // Without scenarios, only chains bring most kinds of fault to their full length.
+    add_kind(palette_.scenarios.empty(), 4 * odds.chains, {"chain", draw_chain});
+    add_kind(palette_.may_flood && !palette_.deposing.empty(), odds.catch_ups,
+             {"catch-up", draw_catch_up});
+    rng_.shuffle(kinds);
+    return kinds;
+  }
+
   Draft begin(const std::string& name) {
     return {palette_, faults_, setting_.election, rng_, name + "#" + std::to_string(++rounds_)};
   }
@@ -68,26 +99,48 @@ class ScheduleDraw {
     start_ += length + pause_;
   }
 
+  std::pair<Draft, Nanos> draw(const RoundKind& kind) {
+    const std::string name =
+        kind.draw != nullptr ? kind.name : setting_.scenarios->deal(palette_.scenarios, rng_);
+    Draft draft = begin(name);
+    const Nanos length =
+        kind.draw != nullptr ? kind.draw(draft) : draw_scenario(draft, name, rounds_);
+    return {std::move(draft), length};
+  }
+
   void add_round() {
-    const RoundKind kind = kinds_[static_cast<std::size_t>(rounds_) % kinds_.size()];
-    if (kind.draw == nullptr) {
-      const std::string name = setting_.scenarios->deal(palette_.scenarios, rng_);
-      Draft draft = begin(name);
-      return add(draft, draw_scenario(draft, name, rounds_));
+    auto [draft, length] = draw(kinds_[static_cast<std::size_t>(rounds_) % kinds_.size()]);
+    add(draft, length);
+  }
+
+  // After a round that starts servers, cheap ones follow until they have cost about as much.
+  void add_weighed_round() {
+    constexpr int most_tries = 20;
+    const bool is_free = debt_ > 0 && !free_kinds_.empty();
+    const RoundKind& kind = is_free ? rng_.pick(free_kinds_) : kinds_[turns_++ % kinds_.size()];
+    for (int tries = 1;; ++tries) {
+      auto [draft, length] = draw(kind);
+      const double starts = server_starts(draft.steps, palette_.nodes.size());
+      if (tries < most_tries && starts > 0 &&
+          (is_free || rng_.unit() * starts > tuning::usual_starts))
+        continue;
+      const double elections = 1.0 * length / setting_.election;
+      debt_ += is_free ? -elections : elections + starts * setting_.start_cost;
+      return add(draft, length);
     }
-    Draft draft = begin(kind.name);
-    add(draft, kind.draw(draft));
   }
 
   const ScheduleSetting& setting_;
   const Palette& palette_ = setting_.palette;
   Rng rng_ = Rng::stream(setting_.seed, "rounds");
   std::vector<const Palette::Faults*> faults_{};
-  std::vector<RoundKind> kinds_{};
+  std::vector<RoundKind> kinds_{}, free_kinds_{};
   std::vector<FaultRecord> schedule_{};
   const Nanos pause_ = in_elections(tuning::longest_moment, setting_.election);
   Nanos start_ = pause_;
   int rounds_ = 0;
+  std::size_t turns_ = 0;
+  double debt_ = 0;  // In elections.
 };
 
 }  // namespace

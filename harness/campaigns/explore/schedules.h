@@ -15,6 +15,7 @@ struct ScheduleSetting {
   std::uint64_t seed = 0;
   ScenarioDeck* scenarios = nullptr;  // Without one, no round is a scenario.
   bool is_dense = false;              // See tuning::dense_runs.
+  double start_cost = 0;              // See Costs::start().
 };
 
 std::vector<FaultRecord> draw_rounds(const ScheduleSetting& setting);

@@ -7,6 +7,7 @@
 #include "harness/campaigns/bugs/published_bug.h"
 #include "harness/campaigns/explore/confirm.h"
 #include "harness/campaigns/explore/corpus.h"
+#include "harness/campaigns/explore/costs.h"
 #include "harness/campaigns/explore/schedules.h"
 #include "harness/campaigns/explore/tally.h"
 #include "harness/campaigns/launcher/scratch.h"
@@ -28,10 +29,13 @@ using Lock = TrialWorkers::Lock;
 constexpr std::size_t most_findings = 50;
 constexpr int searching_per_minimizing = 2;  // Their shares of the time.
 constexpr Nanos shortest_election = std::chrono::milliseconds(200);
+constexpr Nanos shortest_overrun = std::chrono::seconds(5),
+                affordable_storing = std::chrono::seconds(30);
 
 // The work on one of Exploration::findings.
 struct FindingWork {
   Minimizer minimizer;
+  TrialResult trial;  // Of its smallest plan.
   std::optional<Deadline> begun{};
   Nanos spent{};  // By all jobs together.
   bool is_minimized = false;
@@ -77,7 +81,24 @@ class Search {
     });
   }
 
-  bool is_over() const { return setting_.stop.stop_requested() || Clock::now() >= end_; }
+  bool is_over() const { return setting_.stop.stop_requested() || Clock::now() >= end_of_trials(); }
+
+  Deadline end_of_storing() const { return end_ + std::max(out_.budget / 12, shortest_overrun); }
+
+  // To store a finding, it is run twice more, and once with true timers. Zero where that would take
+  // too much of the search: its trial is stored instead.
+  Nanos time_to_store(const FindingWork& work) const {
+    const Nanos time = 3 * work.trial.took;
+    return setting_.fail_fast || time < std::max(out_.budget / 10, affordable_storing) ? time
+                                                                                       : Nanos{0};
+  }
+
+  Deadline end_of_trials() const {
+    Deadline end = end_of_storing();
+    for (std::size_t index = stored_; index < work_.size(); ++index)
+      end -= time_to_store(work_[index]) * 3 / 2;
+    return std::min(end, end_);
+  }
 
   std::uint64_t next_seed() {
     return derived_seed(out_.seed, "run " + std::to_string(drawn_++) +
@@ -88,6 +109,9 @@ class Search {
     const std::uint64_t seed = next_seed();
     Rng rng = Rng::stream(seed, "corpus");
     const auto entry = corpus_ ? corpus_->pick(rng) : std::nullopt;
+    if (!entry && costs_.start() > 0)
+      return subject_.draw_weighed(out_.election, costs_.length_within(left(end_of_trials())),
+                                   costs_.start(), seed);
     return entry ? subject_.vary(entry->plan, entry->moment, out_.election, seed)
                  : subject_.draw(out_.election, seed);
   }
@@ -142,7 +166,7 @@ class Search {
     if (searching_.stop_requested()) return false;
     const RunPlan plan = next_plan();
     const std::stop_callback stopped(setting_.stop, [this] { searching_.request_stop(); });
-    const TrialResult trial = try_unlocked(plan, end_, searching_.get_token(), lock);
+    const TrialResult trial = try_unlocked(plan, end_of_trials(), searching_.get_token(), lock);
     credit_ += trial.took / searching_per_minimizing;
     if (corpus_ && trial.results && trial.outcome == ChildOutcome::passed) learn(plan, trial);
     see(plan, trial);
@@ -156,19 +180,26 @@ class Search {
     const Nanos budget = setting_.minimize_for * setting_.jobs;
     if (work->spent < budget && credit_ <= Nanos{0} && !searching_.stop_requested()) return false;
     if (!work->begun) work->begun = Clock::now();
-    const std::optional<Minimizer::Attempt> attempt = work->minimizer.next(std::max(
-        share_of(work->spent, budget), share_of(Clock::now() - *work->begun, end_ - *work->begun)));
+    const std::optional<Minimizer::Attempt> attempt = work->minimizer.next(
+        std::max(share_of(work->spent, budget),
+                 share_of(Clock::now() - *work->begun, end_of_trials() - *work->begun)));
     if (!attempt) return work->is_minimized = work->minimizer.is_done();
-    const TrialResult run = try_unlocked(
-        attempt->plan, std::min(end_, Clock::now() + setting_.minimize_for), setting_.stop, lock);
+    const TrialResult run =
+        try_unlocked(attempt->plan, std::min(end_of_trials(), Clock::now() + setting_.minimize_for),
+                     setting_.stop, lock);
     work_[index].spent += run.took;
     charge(run.took);
     const Trial trial = judge_trial(attempt->plan, run, out_.findings[index].results);
     work_[index].minimizer.see(*attempt, trial);
     if (trial.is_hit()) keep_schedule(index);
+    if (trial.is_hit() && run.files &&
+        subject_.command(attempt->plan, schedule_of(index)) == out_.findings[index].command &&
+        schedule_to_toml(attempt->plan.schedule) ==
+            schedule_to_toml(work_[index].smallest().schedule))
+      work_[index].trial = run;
     if (run.outcome == ChildOutcome::failed && run.results && !trial.is_hit() &&
         finding_with(out_.findings, *run.results) == nullptr)
-      add_finding(attempt->plan, *run.results);
+      add_finding(attempt->plan, run);
     return true;
   }
 
@@ -177,15 +208,32 @@ class Search {
     out_.minimizing += took / setting_.jobs;
   }
 
+  // The outcome is `stopped` if it was not run again to its end.
+  ChildRun store_unlocked(std::size_t index, Lock& lock) {
+    const RunPlan plan = work_[index].smallest();
+    const Nanos time = time_to_store(work_[index]);
+    const TrialResult trial = std::exchange(work_[index].trial, {});
+    const std::string command = out_.findings[index].command;
+    const Deadline end = end_of_storing();
+    lock.unlock();
+    ChildRun run{.outcome = ChildOutcome::stopped};
+    if (time > Nanos{0} && time < 2 * left(end))
+      run = run_and_store(subject_, plan, schedule_of(index), setting_.abandon, end);
+    if (run.outcome == ChildOutcome::stopped) {
+      if (std::error_code ignored; !run.folder.empty()) fs::remove_all(run.folder, ignored);
+      run.results = trial.results;
+      run.folder = store_trial(subject_, trial, command, setting_.abandon);
+    }
+    lock.lock();
+    return run;
+  }
+
   // One at a time, for a run is found by the link to the latest.
   bool store_one(Lock& lock) {
     if (is_storing_ || stored_ == work_.size() || !work_[stored_].is_minimized) return false;
     const std::size_t index = stored_++;
-    const RunPlan plan = work_[index].smallest();
     is_storing_ = true;
-    lock.unlock();
-    const ChildRun run = run_and_store(subject_, plan, schedule_of(index), setting_.abandon);
-    lock.lock();
+    const ChildRun run = store_unlocked(index, lock);
     is_storing_ = false;
     charge(run.took);
     ExploredFinding& finding = out_.findings[index];
@@ -194,7 +242,7 @@ class Search {
       work_[index].doubt = run.results->sentence;
     if (run.outcome != ChildOutcome::stopped)
       finding.repeats = repeats_failure(run, finding.results);
-    if (finding.repeats == true) {
+    if (run.results && finding.repeats != false) {
       finding.results = *run.results;
       finding.cause = identity_of(finding.results).name;
       const Minimizer& done = work_[index].minimizer;
@@ -222,23 +270,27 @@ class Search {
   void see(const RunPlan& plan, const TrialResult& trial) {
     const auto command = command_of(plan);
     count_run(out_, plan, trial, command);
+    costs_.see(plan, trial);
     if (!trial.results) return;
     if (trial.outcome != ChildOutcome::failed) return;
     if (setting_.fail_fast) searching_.request_stop();
     ExploredFinding* finding = finding_with(out_.findings, *trial.results);
-    if (finding == nullptr) return add_finding(plan, *trial.results);
+    if (finding == nullptr) return add_finding(plan, trial);
     ++finding->runs;
     if (finding->others.size() < OtherRun::most_kept)
       finding->others.push_back({trial.results->sentence, command()});
   }
 
-  void add_finding(const RunPlan& plan, const Results& results) {
+  void add_finding(const RunPlan& plan, const TrialResult& trial) {
+    const Results& results = *trial.results;
     const FailureIdentity identity = identity_of(results);
     if (identity.signs.empty() || (setting_.fail_fast && !work_.empty())) return;
     if (work_.size() == most_findings) return void(searching_.request_stop());
-    work_.push_back({Minimizer(
-        failure_of(plan, results),
-        {.is_deterministic = true, .is_first_known = true, .election = out_.election}, {})});
+    work_.push_back(
+        {Minimizer(failure_of(plan, results),
+                   {.is_deterministic = true, .is_first_known = true, .election = out_.election},
+                   {}),
+         trial});
     out_.findings.push_back({.cause = identity.name,
                              .results = results,
                              .found_after = out_.took,
@@ -299,6 +351,7 @@ class Search {
   std::stop_source searching_;
   std::deque<FindingWork> work_{};
   std::optional<Corpus> corpus_{};
+  Costs costs_{};
   Nanos corpus_saved_{};
   std::size_t drawn_ = 0, stored_ = 0;
   bool is_storing_ = false, has_news_ = false;

@@ -175,6 +175,17 @@ RunPlan Subject::draw(Nanos election, std::uint64_t seed) {
   return plan_for(draw_rounds(rounds), rounds, seed);
 }
 
+RunPlan Subject::draw_weighed(Nanos election, Nanos length, double start_cost, std::uint64_t seed) {
+  const ScheduleSetting rounds{draw_palette(seed),
+                               election,
+                               is_open("time-limit") ? length : test_.time_limit,
+                               seed,
+                               &deck_,
+                               is_dense(seed),
+                               start_cost};
+  return plan_for(draw_rounds(rounds), rounds, seed);
+}
+
 RunPlan Subject::vary(const RunPlan& earlier, Nanos moment, Nanos election, std::uint64_t seed) {
   if (moment >= earlier.time_limit)
     moment = in_elections(Rng::stream(seed, "variation").unit(), earlier.time_limit);

@@ -31,6 +31,8 @@ class Subject {
   // From the faults of that run. Nothing if no write succeeded without the leader.
   static std::optional<Nanos> measured_election(const std::vector<FaultRecord>& played);
   RunPlan draw(Nanos election, std::uint64_t seed);
+  // For servers that are costly to start: see Costs.
+  RunPlan draw_weighed(Nanos election, Nanos length, double start_cost, std::uint64_t seed);
   // The same cluster, load and faults up to just before `moment`, and other faults from there on.
   RunPlan vary(const RunPlan& earlier, Nanos moment, Nanos election, std::uint64_t seed);
   // What decides whether a plan fits. The version does not, so a corpus outlives a release.

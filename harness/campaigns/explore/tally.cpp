@@ -61,10 +61,12 @@ bool is_abnormal(const ChildRun& trial) {
 void add_trouble(Exploration& exploration, const ChildRun& trial,
                  const std::function<std::string()>& command) {
   const bool is_overdue = trial.outcome == ChildOutcome::overdue;
-  const std::string text = is_overdue ? "it had not ended after " + format_duration(trial.took) +
-                                            " of real time; a server may be in an endless loop"
-                           : trial.results ? trial.results->sentence
-                                           : trial.message;
+  const std::string text =
+      is_overdue ? "it had not ended after " + format_duration(trial.took) +
+                       " of real time; a server may be in an endless loop" +
+                       (exploration.runs.empty() ? ", or a run needs a longer --budget" : "")
+      : trial.results ? trial.results->sentence
+                      : trial.message;
   const std::string pattern =
       is_overdue ? ExploredTrouble::overdue
                  : text_pattern(trial.results ? trial.results->cause.code() : text);

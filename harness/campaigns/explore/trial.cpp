@@ -2,7 +2,12 @@
 
 #include "harness/campaigns/launcher/scratch.h"
 #include "harness/campaigns/minimize/trial.h"
+#include "harness/cli/shell.h"
 #include "harness/cli/test_runs.h"
+#include "harness/io/atomic_file.h"
+#include "harness/store/sparse_file.h"
+#include "harness/store/store.h"
+#include "harness/util/program_name.h"
 #include "reports/results/causes.h"
 
 namespace clew::explore {
@@ -17,15 +22,16 @@ constexpr Nanos longest_stored_run = 3 * longest_simulation;
 
 TrialResult run_trial(const Subject& subject, const RunPlan& plan, Deadline deadline,
                       const std::stop_token& stop, bool with_features) {
-  const CampaignScratch scratch;
+  const auto scratch = std::make_shared<const CampaignScratch>();
   TrialResult trial{
-      launch_plan(subject.test(), plan, scratch.path(), simulation_limits(deadline), stop)};
+      launch_plan(subject.test(), plan, scratch->path(), simulation_limits(deadline), stop)};
   if (with_features && trial.results) trial.features = features_of(*trial.results, trial.folder);
+  if (trial.outcome == ChildOutcome::failed) trial.files = scratch;
   return trial;
 }
 
 ChildRun run_and_store(const Subject& subject, const RunPlan& plan, const fs::path& schedule,
-                       const std::stop_token& stop) {
+                       const std::stop_token& stop, Deadline deadline) {
   const TestArguments& test = subject.test();
   const std::string job = job_folder(test);
   RunCommand command = command_for(test, plan, schedule);
@@ -34,8 +40,27 @@ ChildRun run_and_store(const Subject& subject, const RunPlan& plan, const fs::pa
                       .latest = fs::path(test.store) / job / "latest",
                       .start_limit = longest_simulation,
                       .limit = longest_stored_run,
+                      .deadline = deadline,
                       .time_to_save = Nanos{0}},
                      stop);
+}
+
+fs::path store_trial(const Subject& subject, const TrialResult& trial, const std::string& command,
+                     const std::stop_token& stop) {
+  const RunDir dir =
+      RunDir::create(subject.test().store, job_folder(subject.test()), trial.folder.filename());
+  fs::copy(trial.folder, dir.path(),
+           fs::copy_options::recursive | fs::copy_options::copy_symlinks |
+               fs::copy_options::skip_existing);
+  make_sparse(dir.file("nodes"));
+  Results results = *trial.results;
+  results.repeat_command = command;
+  results.check_command =
+      shell_command({std::string(program_name()), "check", dir.path().string()});
+  write_file_atomically(dir.file("results.json"), results_to_json(results));
+  dir.make_latest();
+  launch_clew({.words = {"report", dir.path().string()}, .start_limit = longest_simulation}, stop);
+  return dir.path();
 }
 
 bool repeats_failure(const ChildRun& run, const Results& first) {

@@ -1,16 +1,19 @@
 #pragma once
 
 #include <filesystem>
+#include <memory>
 #include <stop_token>
 
 #include "harness/campaigns/explore/novelty.h"
 #include "harness/campaigns/explore/subject.h"
 #include "harness/campaigns/launcher/launcher.h"
+#include "harness/campaigns/launcher/scratch.h"
 
 namespace clew::explore {
 
 struct TrialResult : ChildRun {
   Features features{};
+  std::shared_ptr<const CampaignScratch> files{};  // Of a failure: keeps its folder.
 };
 
 // Leaves no file behind.
@@ -19,7 +22,12 @@ TrialResult run_trial(const Subject& subject, const RunPlan& plan, Deadline dead
 
 // As an ordinary run of clew test in the user's store. `schedule` has the plan's already.
 ChildRun run_and_store(const Subject& subject, const RunPlan& plan,
-                       const std::filesystem::path& schedule, const std::stop_token& stop);
+                       const std::filesystem::path& schedule, const std::stop_token& stop,
+                       Deadline deadline = Deadline::max());
+// Where there is no time for that: copies a failed trial there, and writes its reports. `command`
+// repeats it. Returns the folder.
+std::filesystem::path store_trial(const Subject& subject, const TrialResult& trial,
+                                  const std::string& command, const std::stop_token& stop);
 
 // Whether it failed, and can stand for the run that has `first` as its results.
 bool repeats_failure(const ChildRun& run, const Results& first);

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <array>
+#include <chrono>
 #include <cstdint>
 #include <string_view>
 
@@ -54,16 +55,28 @@ inline constexpr std::array<Variation, 4> variations{{{"partition", "reset", "tr
 // ---- Rounds
 
 struct RoundOdds {
-  std::size_t successions, handovers, scenarios, crashes, chains;
+  std::size_t successions, handovers, scenarios, crashes, chains, catch_ups;
 };
 // A round of crashes costs as much as six changes of leader.
-inline constexpr RoundOdds dense_rounds{5, 5, 0, 1, 0}, mixed_rounds{1, 1, 8, 3, 1};
+inline constexpr RoundOdds dense_rounds{5, 5, 0, 1, 0, 0}, mixed_rounds{1, 1, 8, 3, 1, 1};
 inline constexpr int longest_round = 4;  // In leaders, crashes or faults of a chain.
 inline constexpr double shortest_moment = 0.003, longest_moment = 0.25;
 inline constexpr double shortest_fault = 0.02, longest_fault = 2;
 // Of a fault before the one that deposes the leader. A shorter one would catch no request, and a
 // longer one would depose by itself.
 inline constexpr double shortest_lead = 0.06, longest_lead = 0.6;
+
+// ---- Servers that are costly to start, such as a JVM
+
+// In CPU time. Below this, no measurement changes a plan, so a seed always draws the same runs.
+inline constexpr auto costly_start = std::chrono::milliseconds(800);
+// A start is followed by rounds without one: by an election's length for this much of its cost.
+inline constexpr auto start_cost_of_an_election = std::chrono::milliseconds(500);
+inline constexpr RoundOdds costly_rounds{0, 0, 3, 1, 1, 3}, free_rounds{1, 2, 0, 0, 0, 0};
+inline constexpr double usual_starts = 2;  // A round with n times as many is n times as rare.
+// A run takes this many times the start of one server, within the limit.
+inline constexpr int starts_in_a_run = 50;
+inline constexpr auto longest_costly_run = std::chrono::seconds(120);
 
 // ---- Feedback
 

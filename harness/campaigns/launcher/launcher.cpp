@@ -5,6 +5,7 @@
 #include <cerrno>
 #include <csignal>
 
+#include "harness/campaigns/launcher/process_tree.h"
 #include "harness/campaigns/launcher/scratch.h"
 #include "harness/error.h"
 #include "harness/io/atomic_file.h"
@@ -89,7 +90,7 @@ ChildRun launch_clew(const ChildCommand& command, const std::stop_token& stop) {
     return !run.folder.empty();
   };
   const Deadline start = Clock::now();
-  Deadline overdue = from_now(command.start_limit);
+  Deadline overdue = from_now(command.start_limit), next_listing = start;
   std::optional<ChildOutcome> cut_short;
   const Process child({.argv = argv,
                        .env = environment_with({}),
@@ -97,7 +98,16 @@ ChildRun launch_clew(const ChildCommand& command, const std::stop_token& stop) {
                        .out = out.get(),
                        .die_with_thread = true});
   while (!cut_short && !child.await(Life::gone, Clock::now() + child_poll)) {
-    if (run.folder.empty() && finds_folder()) overdue = from_now(command.limit);
+    if (run.folder.empty() && finds_folder()) {
+      overdue = from_now(command.limit);
+      for (const fs::path& process : tested_processes(child.pid()))
+        run.start_cost = std::max(run.start_cost, cpu_time_of(process));
+    }
+    if (command.lists_code && !run.folder.empty() && Clock::now() >= next_listing) {
+      next_listing = Clock::now() + std::chrono::seconds(1);
+      for (const fs::path& process : tested_processes(child.pid()))
+        run.loaded_code.merge(code_loaded_by(process));
+    }
     if (Clock::now() > overdue) cut_short = ChildOutcome::overdue;
     if (stop.stop_requested() || Clock::now() > command.deadline) cut_short = ChildOutcome::stopped;
   }

@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <optional>
+#include <set>
 #include <stop_token>
 #include <string>
 #include <vector>
@@ -21,6 +22,7 @@ struct ChildCommand {
   Deadline deadline = Deadline::max();       // Of the caller's budget.
   // After SIGINT, to check what it has recorded and remove what it has set up. Then it is killed.
   Nanos time_to_save = std::chrono::seconds(12);
+  bool lists_code = false;  // See ChildRun::loaded_code.
 };
 
 enum class ChildOutcome : std::uint8_t {
@@ -41,6 +43,8 @@ struct ChildRun {
   std::optional<Results> results{};
   std::string output{};   // Its standard output.
   std::string message{};  // For people: its last error, or how it was ended.
+  Nanos start_cost{};     // The CPU time of its costliest server when the load began.
+  std::set<std::filesystem::path> loaded_code{};  // By its servers, as seen once a second.
 };
 
 ChildRun launch_clew(const ChildCommand& command, const std::stop_token& stop);
