@@ -7,7 +7,8 @@ namespace claim_name {
 inline constexpr const char *linearizability = "linearizability", *durability = "durability",
                             *progress = "progress", *one_leader = "one-leader",
                             *convergence = "convergence", *membership = "membership",
-                            *upgrades = "upgrades", *health = "server-health";
+                            *upgrades = "upgrades", *health = "server-health",
+                            *recovery = "recovery";
 inline constexpr const char* every = "*";
 }  // namespace claim_name
 

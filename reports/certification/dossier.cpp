@@ -5,6 +5,7 @@
 
 #include "harness/util/text.h"
 #include "harness/value.h"
+#include "reports/certification/whole_words.h"
 #include "reports/results/tolerated.h"
 #include "reports/wording.h"
 
@@ -253,7 +254,8 @@ std::string dossier_text(const Dossier& dossier) {
     counts.reserve(claim.counts.size());
     for (const ClaimCount& count : claim.counts)
       counts.push_back(count.name + " " + grouped(count.count));
-    std::string detail = claim.reasons.empty() ? join(counts, ", ") : plain(claim.reasons[0], 160);
+    std::string detail =
+        claim.reasons.empty() ? join(counts, ", ") : whole_words(claim.reasons[0], 240);
     if (claim.reasons.size() > 1) detail += " (and " + grouped(claim.reasons.size() - 1) + " more)";
     text += "  " + padded_to(status_words(to_string(claim.status)), 16) +
             padded_to(claim.name, 17) + detail + "\n";
@@ -261,21 +263,22 @@ std::string dossier_text(const Dossier& dossier) {
   for (const DossierControl& control : dossier.controls)
     text += "  " + padded_to("control", 16) + padded_to(control.name, 17) +
             (dossier.shards.size() > 1 ? "shard " + control.shard + ": " : "") +
-            plain(control.outcome, 160) + "\n";
+            whole_words(control.outcome, 240) + "\n";
   for (const DossierBug& bug : dossier.bugs)
     text +=
-        "  " + padded_to("published bug", 16) + padded_to(bug.name, 17) + plain(bug.outcome, 160) +
+        "  " + padded_to("published bug", 16) + padded_to(bug.name, 17) +
+        whole_words(bug.outcome, 240) +
         (bug.reproduced && !bug.waived ? "; to accept it: --waive " + bug.name + "=REASON" : "") +
         "\n";
   for (const DossierWaiver& it : dossier.waivers)
     text += "  " + padded_to("waiver", 16) + padded_to(plain(it.waiver.what), 17) +
-            plain(it.waiver.reason, 160) + "\n";
+            whole_words(it.waiver.reason, 240) + "\n";
   for (const std::string& line : tolerated_lines(dossier.tolerated, 5))
     text += "  " + padded_to("tolerated", 16) + line + "\n";
   if (!dossier.shares.empty())
     text += "  " + padded_to("covered", 16) + shares_text(dossier) + "\n";
   for (const std::string& search : dossier.simulated)
-    text += "  " + padded_to("simulated", 16) + plain(search, 300) + "\n";
+    text += "  " + padded_to("simulated", 16) + whole_words(search, 300) + "\n";
   if (const std::string advice = dossier.budget_advice(); !advice.empty()) text += advice + "\n";
   return text;
 }

@@ -14,7 +14,7 @@ namespace clew {
 
 // A signed dossier must follow from its runs byte for byte, so a campaign records the edition of
 // the rules that it ran under. Edition 1 knew no published bugs, scenarios, waivers or shares.
-inline constexpr int first_dossier_edition = 1, dossier_edition = 2;
+inline constexpr int first_dossier_edition = 1, second_dossier_edition = 2, dossier_edition = 3;
 
 struct HashedFile {
   std::string path{}, sha256{};

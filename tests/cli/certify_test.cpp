@@ -24,7 +24,7 @@ using namespace std::chrono_literals;
 using Names = std::set<std::string>;
 
 const Names applicable{"convergence", "durability", "linearizability", "membership",
-                       "one-leader",  "progress",   "server-health"};
+                       "one-leader",  "progress",   "recovery",        "server-health"};
 
 FaultRecord fault_on(const std::string& id, const std::string& fault, Value::List nodes, Nanos at) {
   return {.id = id,
@@ -166,6 +166,29 @@ TEST(Claims, AreNotTestedWithoutEvidence) {
   for (FaultRecord& fault : without_effect.faults) fault.verified = false;
   add_run(shard, "membership", without_effect);
   EXPECT_EQ(not_tested(shard), Names{"membership"});
+}
+
+TEST(Claims, ThatNoRunCanTestAreNotTestedUnlessLackingOrWaived) {
+  CampaignShard shard = full_shard();
+  shard.journal.subject.has_membership = shard.journal.subject.has_alarms = false;
+  EXPECT_EQ(not_tested(shard), (Names{"membership", "server-health"}));
+  shard.journal.subject.lacks = {"membership"};
+  shard.journal.waivers = {{"server-health", "it logs nothing"}};
+  EXPECT_EQ(with_status(dossier_of(shard), ClaimStatus::waived), Names{"server-health"});
+  EXPECT_EQ(dossier_of(shard).exit_code(), 0);
+}
+
+TEST(Claims, ANodeThatCannotStartViolatesOnlyRecoveryAndItsRunStillCounts) {
+  CampaignShard shard = full_shard();
+  shard.runs.erase(shard.runs.begin() + 4);
+  shard.journal.runs.pop_back();
+  ASSERT_EQ(not_tested(shard), Names{"durability"});
+  Results red = violated(valid_run("power-loss", {"n1", "n2", "n3"}), {.checker = "crash-states"});
+  red.sentence = std::string(395, 'x') + " and its end.";
+  add_run(shard, "power-loss", red);
+  EXPECT_EQ(with_status(dossier_of(shard), ClaimStatus::violated), Names{"recovery"});
+  EXPECT_EQ(not_tested(shard), Names{});
+  EXPECT_EQ(shard.runs.back().row.detail, red.sentence);
 }
 
 TEST(Claims, OnlyFaultsOfTheClaimedSizeCount) {

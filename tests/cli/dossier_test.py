@@ -150,3 +150,5 @@ class Etcd(InFolder):
         for text in ("accepted until March", "The budget was too short", "clock:jump", "contested-votes", "0 of 55"):
             self.assertIn(text, above_signature)
         self.expect(0, "certify", "--verify", folder)
+        hashed = {Path(it["path"]).name: it for it in json.loads((folder / "certification.json").read_text())["tested_files"]}
+        self.assertEqual(hashed["libc.so.6"]["sha256"], sha256(Path(hashed["libc.so.6"]["path"])))

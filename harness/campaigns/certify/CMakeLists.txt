@@ -10,6 +10,7 @@ clew_library(clew_campaigns
     certificates.cpp
     claims.cpp
     journal.cpp
+    loaded_code.cpp
     planner.cpp
     recipe_schedules.cpp
     recipes.cpp

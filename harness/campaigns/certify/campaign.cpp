@@ -15,6 +15,7 @@
 #include "harness/campaigns/certify/campaign_folder.h"
 #include "harness/campaigns/certify/certificates.h"
 #include "harness/campaigns/certify/claims.h"
+#include "harness/campaigns/certify/loaded_code.h"
 #include "harness/campaigns/certify/planner.h"
 #include "harness/campaigns/certify/simulated_search.h"
 #include "harness/campaigns/certify/subject.h"
@@ -262,9 +263,11 @@ class Campaign {
                                         .latest = folder_ / run.folder() / "latest",
                                         .start_limit = longest_overrun,
                                         .limit = run.load + longest_overrun,
-                                        .deadline = hard_end_},
+                                        .deadline = hard_end_,
+                                        .lists_code = true},
                                        stop_);
     target_.need_unchanged();
+    add_loaded_code(journal(), child);
     run.exit_code = child.exit_code.value_or(JournalRun::lost);
     if (child.was_cut_short) {
       run.trouble = stop_.stop_requested() ? "it was interrupted"
@@ -325,6 +328,7 @@ class Campaign {
     Dossier part{.system = journal().subject.system,
                  .version = journal().subject.version,
                  .claims = assess_claims({&shard_, 1})};
+    mark_untestable_claims(part.claims, {&shard_, 1});
     for (const RunSummary& run : shard_.runs) part.runs.push_back(run.row);
     const int code = worse_exit_code(part.exit_code(), journal().finished ? 0 : 2);
     const std::string collect =
@@ -364,7 +368,8 @@ Waiver parse_waiver(const std::string& text) {
                      ": write a published bug or a fingerprint, then = and the reason");
   Waiver waiver{.what = text.substr(0, equals), .reason = plain(text.substr(equals + 1), 500)};
   try {
-    if (waiver.what.find(':') == std::string::npos) (void)published_bug_text(waiver.what);
+    if (waiver.what.find(':') == std::string::npos && !may_be_untestable(waiver.what))
+      (void)published_bug_text(waiver.what);
   } catch (const UsageError& e) { throw UsageError(std::string("--waive: ") + e.what()); }
   return waiver;
 }

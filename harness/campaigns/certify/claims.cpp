@@ -64,6 +64,10 @@ std::vector<DossierClaim> claims_to_test(const CampaignSubject& subject) {
   add(claim_name::health, "No server reports corruption, a panic or a failed assertion.",
       {{name_of::healthy_runs, "runs whose server logs were checked", 0, 1}}, {},
       subject.has_alarms ? "" : "clew knows no such messages of this system");
+  if (subject.edition > second_dossier_edition)
+    add(claim_name::recovery, "A server starts again after a crash.",
+        {{name_of::crashes, "crashes and power losses", 0, 3}}, {},
+        contains(subject.lacks, "persistence") ? "its servers keep nothing on disk" : "");
   return claims;
 }
 
@@ -105,7 +109,7 @@ void add_counts(DossierClaim& claim, std::span<const CampaignShard> shards,
   decltype(RunSummary::networks) networks;
   for (const CampaignShard& shard : shards)
     for (const RunSummary& run : shard.runs) {
-      if (!run.is_evidence) continue;
+      if (!run.is_evidence || run.violated.contains(claim.name)) continue;
       bool counted_in = std::ranges::any_of(attacks, [&](const ScenarioEvidence& it) {
         return run.scenarios.contains(it.scenario.name);
       });
@@ -224,6 +228,14 @@ void add_violations(DossierClaim& claim, std::span<const CampaignShard> shards) 
   if (!first_waived.empty()) claim.reasons.push_back(first_waived);
 }
 
+// For each claim that needs a part of the system's description: the feature, and that part.
+struct ClaimNeed {
+  std::string claim, feature, key;
+};
+const std::array<ClaimNeed, 3> claim_needs{{{claim_name::one_leader, "leader", "[leader]"},
+                                            {claim_name::membership, "membership", "[members]"},
+                                            {claim_name::health, "", "broken"}}};
+
 void add_new(std::vector<std::string>& list, const auto& more) {
   for (const std::string& item : more)
     if (std::ranges::count(list, item) == 0) list.push_back(item);
@@ -252,6 +264,31 @@ std::vector<DossierClaim> assess_claims(std::span<const CampaignShard> shards) {
     }
   }
   return claims;
+}
+
+bool may_be_untestable(const std::string& claim) {
+  return std::ranges::count(claim_needs, claim, &ClaimNeed::claim) > 0;
+}
+
+void mark_untestable_claims(std::vector<DossierClaim>& claims,
+                            std::span<const CampaignShard> shards) {
+  const CampaignJournal& journal = shards.front().journal;
+  if (journal.subject.edition <= second_dossier_edition) return;
+  for (const ClaimNeed& need : claim_needs) {
+    DossierClaim& claim = *std::ranges::find(claims, need.claim, &DossierClaim::name);
+    if (claim.status != ClaimStatus::not_applicable) continue;
+    const auto waiver = std::ranges::find(journal.waivers, need.claim, &Waiver::what);
+    if (contains(journal.subject.lacks, need.feature)) {
+      claim.reasons = {"the system has no " + need.feature + ", according to its facts"};
+    } else if (waiver != journal.waivers.end()) {
+      claim.status = ClaimStatus::waived;
+      claim.reasons.front().insert(0, "not tested, and waived: ");
+    } else {
+      claim.status = ClaimStatus::not_tested;
+      claim.reasons.front() +=
+          "; a TOML file needs " + need.key + ", or give --waive " + need.claim + "=REASON";
+    }
+  }
 }
 
 std::vector<DossierFailure> group_failures(std::span<const CampaignShard> shards) {
@@ -313,6 +350,11 @@ Dossier make_dossier(std::span<const CampaignShard> shards) {
       dossier.budget_needed = std::max(dossier.budget_needed, shard.journal.budget_needed);
   }
   add_coverage(dossier, shards);
+  mark_untestable_claims(dossier.claims, shards);
+  for (const CampaignShard& shard : shards)
+    for (const HashedFile& file : shard.journal.loaded)
+      if (std::ranges::count(dossier.files, file.sha256, &HashedFile::sha256) == 0)
+        dossier.files.push_back(file);
   return dossier;
 }
 

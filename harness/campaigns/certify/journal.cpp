@@ -63,6 +63,7 @@ void journal_fields(CampaignSubject& it, const auto& field) {
   field("workloads", it.workloads);
   field("recipes", it.recipes);
   field("network_sizes", it.network_sizes);
+  if (it.edition > second_dossier_edition) field("lacks", it.lacks);
 }
 
 void journal_fields(JournalRun& it, const auto& field) {
@@ -97,6 +98,7 @@ void journal_fields(CampaignJournal& it, const auto& field) {
   field("waivers", it.waivers);
   field("budget_needed_ns", it.budget_needed);
   field("simulated", it.simulated);
+  if (it.subject.edition > second_dossier_edition) field("loaded", it.loaded);
 }
 
 template <class T>

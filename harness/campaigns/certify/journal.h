@@ -43,6 +43,7 @@ struct CampaignSubject {
   std::vector<std::string> faults{};  // "kill", "disk:full"
   std::vector<std::string> workloads{}, recipes{};
   std::vector<int> network_sizes{};  // Of the clusters that get partial networks.
+  std::vector<std::string> lacks{};  // See SystemFacts.
 
   const CampaignBug* bug_of(const std::string& recipe) const;  // Null for any other recipe.
 };
@@ -91,6 +92,8 @@ struct CampaignJournal {
   std::vector<Waiver> waivers{};
   Nanos budget_needed{};    // See Dossier::budget_needed.
   std::string simulated{};  // What its search in the simulator did; empty: it has made none.
+  std::vector<HashedFile>
+      loaded{};  // The libraries and jars of its servers, besides the subject's files.
 
   std::string folder() const;            // "2-of-5"
   std::string run_id(int number) const;  // "7", or "2.7" in one of several shards.

@@ -8,6 +8,7 @@
 #include "harness/util/nearest.h"
 #include "nemesis/networks.h"
 #include "nemesis/schedule/scenarios.h"
+#include "reports/certification/whole_words.h"
 #include "reports/results/fault_shortfall.h"
 #include "reports/results/fingerprint.h"
 #include "reports/results/results.h"
@@ -29,8 +30,19 @@ const char* claim_of_checker(const std::string& checker) {
 
 const char* claim_of(const Verdict& verdict, int edition) {
   const std::unique_ptr<Oracle> oracle = oracle_named(verdict.checker);
-  return oracle && edition != first_dossier_edition ? oracle->refuted_claim(verdict)
-                                                    : claim_of_checker(verdict.checker);
+  if (!oracle || edition == first_dossier_edition) return claim_of_checker(verdict.checker);
+  const char* claim = oracle->refuted_claim(verdict);
+  if (edition == second_dossier_edition)
+    return claim == std::string_view(claim_name::recovery) ? claim_name::durability : claim;
+  return verdict.anomaly == "cannot-restart" || verdict.anomaly == "no-restart"
+             ? claim_name::recovery
+             : claim;
+}
+
+// Earlier editions cut a reason off after `old_limit` characters.
+std::string as_reason(const std::string& text, std::size_t old_limit, int edition) {
+  constexpr std::size_t limit = 2000;
+  return edition > second_dossier_edition ? whole_words(text, limit) : plain(text, old_limit);
 }
 
 bool is_crash(const FaultEffects& effects) {
@@ -175,6 +187,13 @@ RunSummary violation_of(const Verdict& verdict, const Results& results, int edit
     blame_faults(found, results, finding, claim);
   }
   if (!located) blame_faults(found, results, {.checker = verdict.checker}, claim);
+  if (edition > second_dossier_edition &&
+      (claim == claim_name::health || claim == claim_name::progress) &&
+      std::ranges::any_of(results.faults, [](const FaultRecord& it) {
+        return it.applied != never && is_crash(effects_of(it));
+      }))
+    found.doubts.emplace(claim_name::recovery,
+                         "has a server that failed after a crash, which may be its cause");
   return found;
 }
 
@@ -241,7 +260,7 @@ void note_violations(RunSummary& summary, const CampaignJournal& journal, const 
 }
 
 // Returns whether a check of the system could not decide.
-bool note_undecided(RunSummary& summary, const Results& results) {
+bool note_undecided(RunSummary& summary, const Results& results, int edition) {
   bool found = false;
   for (const Verdict& verdict : results.verdicts) {
     if (counted_outcome(results, verdict) != Outcome::unknown ||
@@ -252,7 +271,7 @@ bool note_undecided(RunSummary& summary, const Results& results) {
     if (verdict.checker == final_reads_checker && has_checked(results, completion_checker))
       continue;
     found = true;
-    const std::string why = "is undecided: " + plain(verdict.cause, 200);
+    const std::string why = "is undecided: " + as_reason(verdict.cause, 200, edition);
     summary.doubts.emplace(claim_of_checker(verdict.checker), why);
     blame_faults(summary, results, {.checker = verdict.checker}, claim_of_checker(verdict.checker));
   }
@@ -262,7 +281,8 @@ bool note_undecided(RunSummary& summary, const Results& results) {
 void classify_run(RunSummary& summary, const CampaignJournal& journal, const JournalRun& run,
                   const Results& results) {
   DossierRun& row = summary.row;
-  row.detail = plain(results.sentence, 400);
+  const int edition = journal.subject.edition;
+  row.detail = as_reason(results.sentence, 400, edition);
   // Its schedule and settings are made for one bug, so it is no evidence for a claim.
   const bool is_of_bug = journal.subject.bug_of(run.recipe) != nullptr;
   if (results.outcome == Outcome::invalid) {
@@ -270,16 +290,20 @@ void classify_run(RunSummary& summary, const CampaignJournal& journal, const Jou
     const bool is_waived = summary.violated.empty() && !summary.waived.empty();
     row.status = is_waived ? RunStatus::waived : RunStatus::violation;
     if (is_of_bug && !summary.known.empty()) return;  // It leaves other checks undecided.
-    note_undecided(summary, results);
-    if (is_waived && !is_of_bug && run.trouble.empty() && results.vacuous.empty() &&
+    note_undecided(summary, results, edition);
+    // If every check came to a verdict, the run is evidence for the claims that it has not
+    // violated.
+    if ((is_waived || edition > second_dossier_edition) && !is_of_bug && run.trouble.empty() &&
+        results.vacuous.empty() &&
         std::ranges::count(results.verdicts, Outcome::unknown, &Verdict::outcome) == 0)
       count_evidence(summary, results, journal.subject.upgrades);
     return;
   }
-  if (note_undecided(summary, results)) {
+  if (note_undecided(summary, results, edition)) {
     row.status = RunStatus::unknown;
     summary.violated.clear();
-    for (auto& [claim, why] : summary.doubts) why = "is undecided: " + plain(results.cause, 200);
+    for (auto& [claim, why] : summary.doubts)
+      why = "is undecided: " + as_reason(results.cause, 200, edition);
     return;
   }
   const auto is_valid = [](const Verdict& verdict) { return verdict.outcome == Outcome::valid; };
@@ -309,7 +333,7 @@ bool found_replayed_read(const Results& results, const std::set<std::int64_t>& r
   return false;
 }
 
-void classify_control(DossierRun& row, const JournalRun& run, const RunFiles& files) {
+void classify_control(DossierRun& row, const JournalRun& run, const RunFiles& files, int edition) {
   const Results& results = *files.results;
   bool acted = !files.replayed.empty(), intended = found_replayed_read(results, files.replayed);
   std::string found = "the checker found the replayed response";
@@ -327,13 +351,15 @@ void classify_control(DossierRun& row, const JournalRun& run, const RunFiles& fi
   if (!run.trouble.empty() && !(acted && intended)) return;  // It was cut short.
   if (results.outcome == Outcome::invalid) {
     row.status = acted && intended ? RunStatus::control_red : RunStatus::control_failed;
-    row.detail = acted && intended ? "red, as intended: " + found
-                                   : "red for another reason: " + plain(results.sentence, 300);
+    row.detail = acted && intended
+                     ? "red, as intended: " + found
+                     : "red for another reason: " + as_reason(results.sentence, 300, edition);
   } else if (acted && run.exit_code == 0) {
     row.status = RunStatus::control_failed;
     row.detail = "stayed green: the test did not notice the fault";
   } else {
-    row.detail = acted ? plain(results.sentence, 300) : "its fault did not take effect";
+    row.detail =
+        acted ? as_reason(results.sentence, 300, edition) : "its fault did not take effect";
   }
 }
 
@@ -376,7 +402,7 @@ RunSummary summarize_run(const CampaignJournal& journal, const JournalRun& run,
     for (const auto& [name, text] : results.environment)
       if (name == "server settings") row.settings = text;
     if (is_control(run.recipe)) {
-      classify_control(row, run, files);
+      classify_control(row, run, files, journal.subject.edition);
     } else {
       classify_run(summary, journal, run, results);
       if (run.recipe == simulated_recipe) {

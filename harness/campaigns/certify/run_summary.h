@@ -40,7 +40,7 @@ struct ScenarioRounds {
 // What a run means for a campaign.
 struct RunSummary {
   DossierRun row{};
-  // It is complete, valid but for waived violations, and no control or published bug.
+  // It is complete, each check has a verdict, and it is no control or published bug.
   bool is_evidence = false;
   // Of such a run only.
   std::string workload{};

@@ -60,7 +60,8 @@ CampaignScenario campaign_scenario(const std::string& name) {
   for (const FaultRecord& step : required_steps(name)) {
     const FaultEffects effects = effects_of(step);
     if (effects.restarts_servers || effects.may_crash_server)
-      claims.insert({claim_name::durability, claim_name::convergence, claim_name::health});
+      claims.insert({claim_name::recovery, claim_name::durability, claim_name::convergence,
+                     claim_name::health});
     if (effects.compacts) claims.insert(claim_name::convergence);
     if (effects.changes_membership) claims.insert(claim_name::membership);
     if (provokes_election(step, effects))

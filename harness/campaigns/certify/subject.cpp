@@ -26,8 +26,10 @@
 #include "harness/systems/described/described_system.h"
 #include "harness/systems/runtime_alarms.h"
 #include "harness/systems/servers.h"
+#include "harness/util/code_file.h"
 #include "harness/util/nearest.h"
 #include "harness/util/text.h"
+#include "reports/certification/whole_words.h"
 #include "reports/wording.h"
 #include "workloads/fit.h"
 #include "workloads/replayed_reads.h"
@@ -81,14 +83,6 @@ std::vector<std::string> workloads_to_try(const System& system, std::vector<Unte
   return workloads;
 }
 
-// Other files on a command line may hold credentials, whose hash must not be published.
-bool is_code(const fs::path& file) {
-  static const std::set<std::string> extensions{".jar", ".js", ".pl", ".py", ".rb", ".sh"};
-  std::error_code error;
-  return fs::is_regular_file(file, error) &&
-         (extensions.contains(file.extension().string()) || ::access(file.c_str(), X_OK) == 0);
-}
-
 // Of every version, and whatever else the command lines of the nodes name.
 std::vector<fs::path> server_programs(System& system, std::size_t nodes) {
   const CampaignScratch scratch;
@@ -96,7 +90,8 @@ std::vector<fs::path> server_programs(System& system, std::size_t nodes) {
                           scratch.path());
   std::vector<fs::path> programs;
   const auto add = [&](const fs::path& file) {
-    if (is_code(file) && std::ranges::count(programs, file) == 0) programs.push_back(file);
+    // Other files on a command line may hold credentials, whose hash must not be published.
+    if (is_code_file(file) && std::ranges::count(programs, file) == 0) programs.push_back(file);
   };
   auto* versions = dynamic_cast<HasVersions*>(&system);
   const std::size_t steps = versions == nullptr ? 1 : versions->servers().steps().size();
@@ -137,7 +132,8 @@ CampaignTarget::CampaignTarget(const std::string& system, const std::vector<std:
               .has_leader = dynamic_cast<const HasPrimary*>(made.get()) != nullptr,
               .has_membership = members != nullptr && (members->can(MemberChange::remove) ||
                                                        members->can(MemberChange::replace)),
-              .has_alarms = has_own_alarms(*made)};
+              .has_alarms = has_own_alarms(*made),
+              .lacks = made->facts().lacks};
   if (const auto* versions = dynamic_cast<const HasVersions*>(made.get())) {
     const std::vector<std::string> steps = versions->servers().steps();
     subject_.upgrades = static_cast<int>(steps.size()) - 1;
@@ -162,7 +158,7 @@ void CampaignTarget::list_scenarios() try {
   const auto system = make_system(test);
   add_scenarios(subject_, resolve(test, *system, PlannedCluster(test), 0));
 } catch (const UsageError& e) {
-  subject_.left_out.push_back({"scenarios", plain(redacted(e.what()), 300)});
+  subject_.left_out.push_back({"scenarios", whole_words(redacted(e.what()), 300)});
 }
 
 void CampaignTarget::choose_bugs(const std::string& version) {
@@ -177,7 +173,7 @@ void CampaignTarget::choose_bugs(const std::string& version) {
       Recipe recipe = recipe_of(published, test_);
       bug->obstacle = obstacle_to(recipe);
       if (bug->obstacle.empty()) recipes_.push_back(std::move(recipe));
-    } catch (const UsageError& e) { bug->obstacle = plain(redacted(e.what()), 300); }
+    } catch (const UsageError& e) { bug->obstacle = whole_words(redacted(e.what()), 300); }
     subject_.bugs.push_back(*std::move(bug));
   }
 }
@@ -197,7 +193,7 @@ std::string CampaignTarget::obstacle_to(Recipe& recipe) const {
     return true;
   });
   if (!recipe.sizes.empty()) return {};
-  return plain(redacted(replace_all(why, scratch.path().string() + "/", "")), 300);
+  return whole_words(redacted(replace_all(why, scratch.path().string() + "/", "")), 300);
 }
 
 void CampaignTarget::keep_possible(std::vector<Recipe> recipes) {

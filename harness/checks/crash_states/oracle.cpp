@@ -100,7 +100,7 @@ struct CrashStatesOracle final : EvidenceOracle, Check {
     };
     return !invalid.symptoms.empty() && std::ranges::all_of(invalid.symptoms, is_of_empty_node)
                ? claim()
-               : claim_name::durability;
+               : claim_name::recovery;
   }
   std::optional<CheckOption> option() const override {
     return {{.help = "start isolated copies of the servers from what a crash would have left on "
