@@ -208,8 +208,9 @@ void Newcomer::join(Arena& arena, bool learner, Deadline deadline) {
     return lock && (starts_first ? start_and_add(arena, learner, deadline, why)
                                  : add_and_start(arena, learner, deadline, why));
   });
-  if (!learner && seen_added_->learner)
-    promote(arena, deadline + arena.system.facts().slowest_start);
+  if (learner || !seen_added_->learner) return;
+  promote(arena, deadline + arena.system.facts().slowest_start);
+  seen_added_->learner = false;
 }
 
 void Newcomer::promote(Arena& arena, Deadline deadline) const {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/fd.h"
+#include "harness/util/fd.h"
 
 namespace clew {
 

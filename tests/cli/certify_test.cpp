@@ -296,8 +296,8 @@ TEST(Claims, AViolationNamesItsClaims) {
             {}},
            {"pause", "members", "", true, {"convergence"}, {}},
            {"kill", "leaders", "split-brain", true, {"one-leader"}, {}},
-           {"kill", "rejoin", "", true, {"progress"}, {}},
-           {"kill", "server-health", "", true, {"server-health"}, {}},
+           {"kill", "rejoin", "", true, {"progress"}, {"recovery"}},
+           {"kill", "server-health", "", true, {"server-health"}, {"recovery"}},
            {"membership", "leaders", "", true, {"one-leader", "membership"}, {}},
            {"membership", "leaders", "", false, {"one-leader"}, {"membership"}},
            {"upgrade", "progress", "", false, {"progress", "upgrades"}, {}},
@@ -334,7 +334,7 @@ TEST(Claims, ABrokenRuleOfRaftOrACrashStateCountsAgainstTheClaimThatItConcerns) 
            {"raft-messages", "lost-entries", "durability"},
            {"raft-messages", "commit-without-majority", "durability"},
            {"raft-messages", "log-mismatch", "convergence"},
-           {"crash-states", "cannot-restart", "durability"}}) {
+           {"crash-states", "cannot-restart", "recovery"}}) {
     Results results = violated(valid_run("pause", {"n1"}), {.checker = checker});
     results.verdicts[0] = {.checker = checker, .outcome = Outcome::invalid, .anomaly = anomaly};
     CampaignShard shard = full_shard();

@@ -35,7 +35,7 @@ Nanos draw_catch_up(Draft& draft) {
       is_replaced ? FaultSpec{.fault = "membership", .kind = "remove"} : rng.pick(palette.deposing),
       "flap");
   FaultRecord flood = draft.deal({.fault = "flood"});
-  away.target = "follower";
+  away.target = takes_target(away, "follower<->others") ? "follower<->others" : "follower";
   away.until = {.event = "healed", .match = flood.id};
   away.lasts = 2 * longest;
   flood.target = "not-hit:" + away.id;

@@ -88,6 +88,7 @@ FileRange SyncRanges::take(pid_t thread, int fd, bool data_only) {
     case SYS_pwrite64:
     case SYS_pwritev:
     case SYS_pwritev2:
+    case SYS_io_submit:
     case SYS_sendfile: return written ? written.mapped() : FileRange{};
     default: return {};
   }

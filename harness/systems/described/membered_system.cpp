@@ -98,7 +98,7 @@ std::optional<std::vector<Member>> MemberedSystem::members(Cluster& cluster, con
 Variables MemberedSystem::voter_lists(const Cluster& cluster, std::vector<Member> members,
                                       const Member& subject, bool votes) const {
   std::erase_if(members, [&](const Member& it) {
-    return it.learner || it.id == subject.id || (votes && it.node == subject.node);
+    return it.learner || (it.node == subject.node && (votes || it.id == subject.id));
   });
   if (votes) members.push_back(subject);
   Variables lists;
