@@ -110,9 +110,10 @@ std::vector<std::pair<std::string, std::string>> finding_facts(const Exploration
     facts.emplace_back("lab", "not tried: " + finding.why_not_in_lab);
   if (finding.repeats == false) facts.emplace_back("warning", "it did not fail in a second run");
   if (!finding.repeats && !finding.folder.empty())
-    facts.emplace_back("note",
-                       "there was no time to run it again; the repeat command draws its diagram, "
-                       "and tries true timers");
+    facts.emplace_back(
+        "note",
+        "there was no time to run it again; the repeat command records its messages, "
+        "and tries true timers");
   const bool is_plain = finding.folder.string().find_first_of(" \t\n\"'$&;|<>()*?`\\") ==
                         std::string::npos;  // Then a shell takes it as it is.
   facts.emplace_back("repeat", finding.repeats == true && is_plain

@@ -31,9 +31,11 @@ Nanos draw_catch_up(Draft& draft) {
   const Palette& palette = draft.palette;
   const Nanos longest = draft.elections(tuning::longest_round) + std::chrono::seconds(1);
   const bool is_replaced = !palette.replacing.empty() && rng.chance(0.5);
+  // What is sent to a node that is only paused or cut off may just arrive late.
+  const auto& absences = palette.crashing.empty() ? palette.deposing : palette.crashing;
   FaultRecord away = draft.deal(
-      is_replaced ? FaultSpec{.fault = "membership", .kind = "remove"} : rng.pick(palette.deposing),
-      "flap");
+      is_replaced ? FaultSpec{.fault = "membership", .kind = "remove"} : rng.pick(absences),
+      palette.crashing.empty() ? "flap" : "storm");
   FaultRecord flood = draft.deal({.fault = "flood"});
   away.target = takes_target(away, "follower<->others") ? "follower<->others" : "follower";
   away.until = {.event = "healed", .match = flood.id};
@@ -43,18 +45,19 @@ Nanos draw_catch_up(Draft& draft) {
   flood.until = {.event = "reached",
                  .match = "snapshot-taken",
                  .node = flood.target,
-                 .count = 2 * static_cast<int>(palette.nodes.size() - 1)};
+                 .count = static_cast<int>(rng.between(2, 5) * (std::ssize(palette.nodes) - 1))};
   flood.lasts = std::chrono::seconds(1);
   draft.add(flood, longest);
 
-  // A new member that is down could not finish its change.
-  const bool crashes = !is_replaced && !palette.crashing.empty();
+  const bool crashes = !palette.crashing.empty() && rng.chance(0.75);
   if (!crashes && !palette.may_elect) return longest;
   FaultRecord next =
       crashes ? draft.deal(rng.pick(palette.crashing), "storm") : draft.deal({.fault = "elect"});
   next.target = "hit:" + away.id;
-  next.on = crashes ? moment_of_catching_up(draft, away.id)
-                    : Trigger{.event = "healed", .match = away.id};
+  // A new member that is down could not finish its change.
+  next.on = crashes && !is_replaced
+                ? moment_of_catching_up(draft, away.id)
+                : Trigger{.event = "healed", .match = away.id, .delay = draft.delay()};
   next.lasts = draft.elections(crashes ? tuning::shortest_fault : 1);
   draft.add(next, 2 * longest);
   return longest;

@@ -176,6 +176,8 @@ RunPlan Subject::draw(Nanos election, std::uint64_t seed) {
 }
 
 RunPlan Subject::draw_weighed(Nanos election, Nanos length, double start_cost, std::uint64_t seed) {
+  if (!is_dense(seed) && !palettes_.front().deposing.empty())
+    length /= 2;  // It costs twice as much.
   const ScheduleSetting rounds{draw_palette(seed),
                                election,
                                is_open("time-limit") ? length : test_.time_limit,

@@ -5,6 +5,7 @@
 #include "harness/cli/shell.h"
 #include "harness/cli/test_runs.h"
 #include "harness/io/atomic_file.h"
+#include "harness/io/regular_file.h"
 #include "harness/store/sparse_file.h"
 #include "harness/store/store.h"
 #include "harness/util/program_name.h"
@@ -53,6 +54,9 @@ fs::path store_trial(const Subject& subject, const TrialResult& trial, const std
            fs::copy_options::recursive | fs::copy_options::copy_symlinks |
                fs::copy_options::skip_existing);
   make_sparse(dir.file("nodes"));
+  RunInfo info = run_info_from_json(read_regular_file(dir.file("run.json")));
+  info.repeat_command = command;
+  write_file_atomically(dir.file("run.json"), run_info_to_json(info));
   Results results = *trial.results;
   results.repeat_command = command;
   results.check_command =

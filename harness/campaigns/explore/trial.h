@@ -16,7 +16,7 @@ struct TrialResult : ChildRun {
   std::shared_ptr<const CampaignScratch> files{};  // Of a failure: keeps its folder.
 };
 
-// Leaves no file behind.
+// No file outlives the result.
 TrialResult run_trial(const Subject& subject, const RunPlan& plan, Deadline deadline,
                       const std::stop_token& stop, bool with_features = false);
 
