@@ -423,7 +423,7 @@ TEST(Waivers, ARunWhoseFindingsAllMatchAFingerprintIsStillEvidence) {
     add_run(shard, "membership", results);
     EXPECT_EQ(dossier_of(shard).exit_code(), code) << pattern;
     EXPECT_EQ(with_status(dossier_of(shard), ClaimStatus::waived),
-              code == 0 ? Names{"durability"} : Names{});
+              code == 0 ? Names{"recovery"} : Names{});
   }
 }
 
@@ -439,11 +439,11 @@ TEST(Waivers, AKnownIssueOfTheSystemIsOneAlthoughItsRunPassed) {
   CampaignShard shard = full_shard();
   add_run(shard, "default", results);
   EXPECT_EQ(dossier_of(shard).exit_code(), 0);
-  EXPECT_EQ(with_status(dossier_of(shard), ClaimStatus::waived), Names{"server-health"});
+  EXPECT_EQ(with_status(dossier_of(shard), ClaimStatus::waived), Names{"recovery"});
   EXPECT_TRUE(is_signed_for(dossier_of(shard), "DB-7"));
   symptom.onset.diagnosis.clear();
   add_run(shard, "default", results);
-  EXPECT_EQ(with_status(dossier_of(shard), ClaimStatus::violated), Names{"durability"});
+  EXPECT_EQ(with_status(dossier_of(shard), ClaimStatus::violated), Names{"recovery"});
 }
 
 // ---- What was not tested ----

@@ -88,7 +88,7 @@ TEST(ExplorePlans, OnlyACostlyStartIsPlannedForAndItsRunsFitTheBudget) {
   Costs costs;
   costs.see(plan, run);
   EXPECT_GT(costs.start(), 0);
-  EXPECT_GT(costs.length_within(seconds(600)), seconds(30));
+  EXPECT_EQ(costs.length_within(seconds(600)), seconds(30)) << "three times the longest run";
   EXPECT_LT(costs.length_within(seconds(30)), seconds(15));
   run.start_cost = std::chrono::milliseconds(100);
   costs.see(plan, run);

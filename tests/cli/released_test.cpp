@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <ostream>
+#include <set>
 #include <thread>
 
 #include "harness/campaigns/explore/corpus.h"
@@ -143,7 +144,13 @@ TEST_P(ReleasedRun, IsReplayed) {
   EXPECT_TRUE(result.exit_code == 0 ||
               ((GetParam().job == "stale" || GetParam().exit_code == 1) && result.exit_code == 1))
       << result.exit_code << result.out << result.err;
-  const Value again = parse_json(testing::whole(home_ / "again/latest/run.json"));
+  // The replay is the first run: if it is not identical and passes, others try new seeds.
+  std::set<fs::path> runs;
+  for (const auto& run :
+       fs::directory_iterator(fs::canonical(home_ / "again/latest").parent_path()))
+    if (fs::exists(run.path() / "run.json")) runs.insert(run.path());
+  ASSERT_FALSE(runs.empty());
+  const Value again = parse_json(testing::whole(*runs.begin() / "run.json"));
   for (const char* name : {"system", "workload", "seed", "nodes", "concurrency", "time_limit_ns"})
     EXPECT_EQ(to_json(*again.find(name)), to_json(*json("run.json").find(name))) << name;
 }

@@ -99,9 +99,9 @@ class Etcd(Drawn):
     def test_messages_have_their_raft_types_and_a_replay_has_them_too(self):
         (self.home / "cut.toml").write_text("""fault = [
             { fault = "kill", target = "leader", at = "100ms", lasts = "1s" },
-            { fault = "partition", target = "leader", at = "2s", lasts = "1s" }]""")
-        said = self.clew("test", "etcd", *SIM, "--serializable", "--schedule=cut.toml", "--time-limit=4", "--rate=40",
-                         "--keys=1", "--raft-messages=on", "--seed=1", code=1)
+            { fault = "partition", target = "leader", at = "2s", lasts = "3s" }]""")
+        said = self.clew("test", "etcd", *SIM, "--serializable", "--schedule=cut.toml", "--time-limit=6", "--rate=80",
+                         "--keys=1", "--raft-messages=on", code=1)
         self.assertIn("The failure is repeatable", said)
         self.assertLessEqual({"append", "append-ack", "heartbeat", "heartbeat-ack", "vote-request", "vote", "proposal"},
                              {it.get("what") for it in self.events("message")})

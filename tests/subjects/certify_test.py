@@ -90,7 +90,8 @@ class Campaigns(InFolder):
         dossier = json.loads((self.folder / "store/test-all/one/certification.json").read_text())
         self.assertEqual(statuses(dossier), {"not-tested"})
         self.assertEqual(dossier["shards"][0]["state"], "unfinished")
-        self.assertEqual([f["sha256"] for f in dossier["tested_files"]], [sha256(Path(dossier["tested_files"][0]["path"]))])
+        self.assertEqual([f["sha256"] for f in dossier["tested_files"]], [sha256(Path(f["path"])) for f in dossier["tested_files"]])
+        self.assertIn("raft", Path(dossier["tested_files"][0]["path"]).name)
         self.expect(0, "certify", "--verify", "store/test-all/one")
         self.assertIn("it had another", self.expect(254, *CERTIFY, "--batch=one", "--", "--bug=M4").stderr)
 

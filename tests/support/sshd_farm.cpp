@@ -101,7 +101,9 @@ SshdFarm::SshdFarm(int nodes, const fs::path& folder, const std::string& more)
 }
 
 void SshdFarm::boot(const Node& node) {
-  lab_.start(node, {.argv = {sshd, "-D", "-e", "-f", file("sshd_config").string()}});
+  // In our mount namespace, where state() sees the mounts that an agent leaves.
+  lab_.start(node,
+             {.argv = {sshd, "-D", "-e", "-f", file("sshd_config").string()}, .shares_tmp = true});
   const Deadline deadline = Clock::now() + std::chrono::seconds(20);
   std::string why;
   Fd socket;

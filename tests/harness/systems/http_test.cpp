@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 #include <poll.h>
+#include <sys/socket.h>
 
 #include <future>
 
@@ -346,8 +347,12 @@ TEST(Http, ARequestThatFindsNoTimeLeftIsNotSent) {
 TEST(Http, ABodyTheServerDoesNotReadIsLostAtTheDeadline) {
   std::promise<void> done;
   const HttpServer server([&done](Peer&) { done.get_future().wait(); });
-  auto connection = connect(server);
-  const std::string more_than_buffers_take(48U << 20, 'x');
+  // A small buffer, so that a body that overflows it is copied well before the deadline.
+  Fd fd = server.dial();
+  const int bytes = 4096;
+  ASSERT_EQ(::setsockopt(fd.get(), SOL_SOCKET, SO_SNDBUF, &bytes, sizeof bytes), 0);
+  HttpConnection connection(std::move(fd), "127.0.0.1");
+  const std::string more_than_buffers_take(2U << 20, 'x');
   const auto result = connection.post("/", more_than_buffers_take, Clock::now() + 1s);
   EXPECT_EQ(result.fate, Fate::lost);
   EXPECT_EQ(result.error, "timed out while sending");
