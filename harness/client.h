@@ -23,6 +23,8 @@ struct Completion {
   std::string error{};
   std::int64_t revision = 0;  // See Op::revision. Only of answers that promise the latest.
   std::string served_by{};    // The name of the node that answered; empty: the client's own.
+  // Of an info: the whole response has arrived, so the client may be used again.
+  bool is_reusable = false;
 
   static Completion ok(Value value) { return {.kind = Kind::ok, .value = std::move(value)}; }
   static Completion fail(std::string why) { return {.kind = Kind::fail, .error = std::move(why)}; }
@@ -36,7 +38,7 @@ class Client {
 
   // Performs `op` with at most one request on the wire: a client never retries
   // a mutation. Must return by `deadline`, connecting included. Throwing means
-  // info. Never called again after it answered info.
+  // info. Never called again after it answered info, unless that is_reusable.
   virtual Completion invoke(const Op& op, Deadline deadline) = 0;
 
   // From now on a read waits until its deadline, whatever the system's --read-timeout. A client

@@ -77,4 +77,14 @@ class Disk {
   }
 };
 
+// A disk that can stop a server before each of its file operations.
+class ReportsFileOperations {
+ public:
+  virtual ~ReportsFileOperations() = default;
+  // As Disk::watch_fsyncs(), which also ends it. `operation` is "create", "write", "truncate",
+  // "rename", "link", "unlink", "mkdir" or "fsync".
+  using OnOperation = std::function<void(const std::string& operation, const std::string& path)>;
+  virtual void watch_operations(OnOperation on_operation) = 0;
+};
+
 }  // namespace clew

@@ -16,10 +16,13 @@ inline constexpr Nanos progress_limit = std::chrono::seconds(60);
 
 inline constexpr Nanos never = Nanos::max();  // It has not happened.
 
+// The name of the rounds in which a run restarts or replaces a node after a finding.
+inline constexpr const char* restore_round = "restore";
+
 namespace trigger_event {
 inline constexpr const char *ack = "ack", *log = "log", *fsync = "fsync", *leader = "leader",
                             *applied = "applied", *healed = "healed", *reached = "reached",
-                            *send = "send";
+                            *send = "send", *file = "file";
 }  // namespace trigger_event
 
 // What a fault waits for before it begins or is healed: the `count`-th of these
@@ -28,6 +31,7 @@ inline constexpr const char *ack = "ack", *log = "log", *fsync = "fsync", *leade
 //   ack      a client's operation was acknowledged; `match`: its function, "change", "any"
 //   log      a line of a node's log; `match`: a regular expression, ECMAScript
 //   fsync    a node begins an fsync; `match`: a regular expression found in the file's path
+//   file     a node begins any change of its files; `match`: one found in "rename snap/1.tmp"
 //   leader   a node was seen to lead in a new term
 //   applied  a fault took hold; `match`: its id
 //   healed   a fault was healed; `match`: its id
@@ -44,7 +48,8 @@ struct Trigger {
   bool names_fault() const {
     return event == trigger_event::applied || event == trigger_event::healed;
   }
-  bool has_pattern() const { return event == trigger_event::log || event == trigger_event::fsync; }
+  bool has_pattern() const { return event == trigger_event::log || is_of_disk(); }
+  bool is_of_disk() const { return event == trigger_event::fsync || event == trigger_event::file; }
   bool operator==(const Trigger&) const = default;
 };
 

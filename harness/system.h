@@ -248,6 +248,7 @@ struct ServerSetting {
   std::vector<std::string> in_scenarios{};
   std::string unit{};     // What makes a value one of `option`: "ms".
   bool per_node = false;  // Nodes may differ in it: it is drawn again at each restart.
+  std::vector<std::string> in_simulator{};  // More values, which only a light load can bear.
 };
 
 // Optional face: systems whose servers behave differently with other settings. Mistakes hide where

@@ -116,7 +116,7 @@ std::vector<Member> agreed_members(const Arena& arena, Deadline deadline) try {
   return lists.front();
 }
 
-void try_until(Deadline deadline, const std::string& what,
+void try_until(const Arena& arena, Deadline deadline, const std::string& what,
                const std::function<bool(std::string& why)>& done) {
   std::string why;
   do {
@@ -127,7 +127,7 @@ void try_until(Deadline deadline, const std::string& what,
     // An attempt that ran out of time would hide why the earlier ones were refused.
     if (!latest.empty() && (why.empty() || left(deadline) > Nanos{0})) why = std::move(latest);
     std::this_thread::sleep_for(std::min<Nanos>(left(deadline), change_again_after));
-  } while (left(deadline) > Nanos{0});
+  } while (left(deadline) > Nanos{0} && !arena.downs->is_frozen());
   throw HarnessError(what + (why.empty() ? "" : ": " + why));
 }
 
@@ -176,7 +176,7 @@ std::vector<Member> Newcomer::settled_members(const Arena& arena, Deadline deadl
 void Newcomer::remove(Arena& arena, Deadline deadline, Nanos grace) {
   arena.downs->take(node_.name, id_);
   if (add_sent_) return;  // The old id may be the new member's.
-  try_until(deadline, node_.name + " was not seen to be removed", [&](std::string& why) {
+  try_until(arena, deadline, node_.name + " was not seen to be removed", [&](std::string& why) {
     const Node via = another_node(arena);
     why = membership_of(arena).remove_member(arena.cluster, via, old_, soon(arena, deadline));
     removal_accepted_ = removal_accepted_ || why.empty();
@@ -201,7 +201,7 @@ void Newcomer::join(Arena& arena, bool learner, Deadline deadline) {
   const bool starts_first = membership_of(arena).starts_before_add();
   if (starts_first) deadline += arena.system.facts().slowest_start;
   arena.downs->take(node_.name, id_);
-  try_until(deadline, node_.name + " was not added again", [&](std::string& why) {
+  try_until(arena, deadline, node_.name + " was not added again", [&](std::string& why) {
     // Another fault must not add and start the node between the list and the wipe.
     static std::mutex one_by_one;
     const std::unique_lock lock(one_by_one, std::try_to_lock);
@@ -214,7 +214,7 @@ void Newcomer::join(Arena& arena, bool learner, Deadline deadline) {
 }
 
 void Newcomer::promote(Arena& arena, Deadline deadline) const {
-  try_until(deadline, node_.name + " was not promoted", [&](std::string& why) {
+  try_until(arena, deadline, node_.name + " was not promoted", [&](std::string& why) {
     const std::vector<Member> members = members_of(arena, deadline);
     const Member* member = member_on(members, node_.name);
     if (member != nullptr && member->learner)  // Refused until it has caught up.
@@ -234,7 +234,7 @@ void Newcomer::need_final_removal(const Arena& arena, Deadline deadline) const {
     return list && has_left(*list);
   };
   std::optional<Deadline> gone_since;
-  try_until(deadline, "its removal is not known to be committed", [&](std::string& /*why*/) {
+  try_until(arena, deadline, "its removal is not known to be committed", [&](std::string& /*why*/) {
     const bool is_proven =
         gone_since && ((arena.asker != nullptr && arena.asker->changed_since(*gone_since)) ||
                        (removal_accepted_ && Clock::now() > *gone_since + 2 * answer_patience));
@@ -339,6 +339,11 @@ void Newcomer::stop(const Arena& arena, Deadline deadline) const {
   arena.cluster.signal(node_, SIGKILL);
   if (!arena.cluster.await(node_, Life::gone, deadline))
     throw HarnessError(node_.name + " did not end");
+}
+
+void Newcomer::keep_down(Arena& arena, Deadline deadline) const {
+  arena.downs->take(node_.name, id_);
+  stop(arena, deadline);
 }
 
 bool Newcomer::is_kept_down(const Arena& arena) const {

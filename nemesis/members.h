@@ -27,8 +27,9 @@ HasMembership& membership_of(const Arena& arena);
 // "" if the system can change its members so, else why not.
 std::string why_no_change(const System& system, MemberChange change);
 
-// Tries again until `done`; throws HarnessError with `what` and what was in the way last.
-void try_until(Deadline deadline, const std::string& what,
+// Tries again until `done`, or the servers are frozen; throws HarnessError with `what` and what was
+// in the way last.
+void try_until(const Arena& arena, Deadline deadline, const std::string& what,
                const std::function<bool(std::string& why)>& done);
 
 // A node that leaves the cluster as one member, and comes back without data as another one, by the
@@ -65,7 +66,8 @@ class Newcomer {
   void promote(Arena& arena, Deadline deadline) const;  // Unless it is a voter.
   // Starts its server, unless another fault keeps it down.
   void let_run(Arena& arena) const;
-  bool is_kept_down(const Arena& arena) const;  // By this.
+  void keep_down(Arena& arena, Deadline deadline) const;  // Ends its server.
+  bool is_kept_down(const Arena& arena) const;            // By this.
   Evidence is_member_again(const Arena& arena) const;
 
  private:

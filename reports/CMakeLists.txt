@@ -37,6 +37,7 @@ clew_library(clew_reports PLUGINS
     html/svg_narrow.cpp
     html/trend.cpp
     results/causes.cpp
+    results/circumstances.cpp
     results/client_lanes.cpp
     results/coverage_text.cpp
     results/digest.cpp

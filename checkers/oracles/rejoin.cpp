@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "checkers/oracles/excuses.h"
 #include "checkers/oracles/node_stalls.h"
@@ -9,6 +10,7 @@
 #include "checkers/oracles/scanning_oracle.h"
 #include "checkers/oracles/stall_limit.h"
 #include "harness/fault_effects.h"
+#include "harness/fault_state/round_step.h"
 
 namespace clew {
 namespace {
@@ -21,14 +23,14 @@ struct RequestsAtNode {
 
 // No verdict unless it is violated: most runs do not wait long enough to fail it.
 // No node has anything to rejoin before `resumed`.
-// With `pause`, it checks the run up to the end of that pause of the writes.
+// With `pause`, it checks the run up to the end of that pause of the writes. `until`: up to then.
 std::optional<Verdict> check_rejoin(const std::map<std::string, RequestsAtNode>& nodes,
                                     const char* request, std::size_t least_failures,
                                     const RunEvidence& run, Nanos resumed,
-                                    const FaultRecord* pause = nullptr) {
+                                    const FaultRecord* pause = nullptr, Nanos until = never) {
   Nanos first_fault = never, last_heal{};
   for (const FaultRecord& fault : run.faults) {
-    if (fault.applied == never) continue;
+    if (fault.applied >= until) continue;
     first_fault = std::min(first_fault, fault.applied);
     if (pause == nullptr || fault.due < pause->healing)
       last_heal = std::max(last_heal, &fault == pause ? fault.applied : fault.healed);
@@ -39,13 +41,15 @@ std::optional<Verdict> check_rejoin(const std::map<std::string, RequestsAtNode>&
     return it.second.first_success < first_fault;
   };
   if (!std::ranges::all_of(nodes, served_at_first)) return std::nullopt;
+  std::vector<FaultRecord> so_far = run.faults;
+  std::erase_if(so_far, [&](const FaultRecord& it) { return until != never && it.due >= until; });
   for (const auto& [node, service] : nodes) {
     const Nanos since = std::max({last_heal, resumed, service.last_success});
     const auto still_serves = [&](const auto& it) {
       return it.second.last_success > since + stall_limit;
     };
     if (service.last_failure < since + stall_limit || std::ranges::none_of(nodes, still_serves) ||
-        service.failures < least_failures || is_excused_from_serving(node, run.faults) ||
+        service.failures < least_failures || is_excused_from_serving(node, so_far) ||
         was_overloaded(since, service.last_failure, run.cpu_waits))
       continue;
     return Verdict{
@@ -69,6 +73,7 @@ class RejoinScan final : public VerdictScan {
       if (fault.applied == never) continue;
       last_heal_ = std::max(last_heal_, fault.healed);
       if (effects_of(fault).pauses_writes) pauses_.emplace(fault.healing, &fault);
+      if (step_of(fault).scenario == restore_round) restores_.insert(fault.due);
     }
   }
 
@@ -78,8 +83,10 @@ class RejoinScan final : public VerdictScan {
     stalls_.see(event);
     // The next write may cure the node.
     for (; !pauses_.empty() && pauses_.begin()->first <= op.time; pauses_.erase(pauses_.begin()))
-      if (!while_idle_)
-        while_idle_ = check_rejoin(reads_, "read", no_chance, run_, {}, pauses_.begin()->second);
+      if (!earlier_)
+        earlier_ = check_rejoin(reads_, "read", no_chance, run_, {}, pauses_.begin()->second);
+    for (; !restores_.empty() && *restores_.begin() <= op.time; restores_.erase(restores_.begin()))
+      if (!earlier_) earlier_ = check_all({}, *restores_.begin());
     if (resumed_ == Nanos{0} && event.changes && op.kind == Kind::ok && op.time >= last_heal_)
       resumed_ = op.time;
     count(op, nodes_[op.node]);
@@ -87,15 +94,21 @@ class RejoinScan final : public VerdictScan {
     count(op, (event.changes ? writes_ : reads_)[op.node]);
   }
   std::optional<Verdict> verdict(const History& outline) override {
-    if (while_idle_) return while_idle_;
-    if (auto found = check_rejoin(nodes_, "request", 1, run_, resumed_)) return found;
-    if (auto found = check_rejoin(reads_, "read", no_chance, run_, resumed_)) return found;
-    if (auto found = check_rejoin(writes_, "write", no_chance, run_, resumed_)) return found;
+    if (earlier_) return earlier_;
+    if (auto found = check_all(resumed_, never)) return found;
     return stalls_.verdict(outline);
   }
 
  private:
   static constexpr std::size_t no_chance = 20;  // So many failures in a row are no bad luck.
+
+  std::optional<Verdict> check_all(Nanos resumed, Nanos until) const {
+    if (auto found = check_rejoin(nodes_, "request", 1, run_, resumed, nullptr, until))
+      return found;
+    if (auto found = check_rejoin(reads_, "read", no_chance, run_, resumed, nullptr, until))
+      return found;
+    return check_rejoin(writes_, "write", no_chance, run_, resumed, nullptr, until);
+  }
 
   static void count(const Op& op, RequestsAtNode& node) {
     if (op.kind == Kind::ok) {
@@ -115,7 +128,8 @@ class RejoinScan final : public VerdictScan {
   const bool by_kind_ = has_registers(run_.verbs);
   std::map<std::string, RequestsAtNode> nodes_, reads_, writes_;
   std::multimap<Nanos, const FaultRecord*> pauses_;  // Of the writes, by their end.
-  std::optional<Verdict> while_idle_;
+  std::set<Nanos> restores_;                         // Of nodes that the run found stuck.
+  std::optional<Verdict> earlier_;
   Nanos last_heal_{}, resumed_{};  // The latter: the first acknowledged write since.
 };
 

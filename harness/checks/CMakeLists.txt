@@ -1,7 +1,7 @@
 # What checks share, and then a line for each.
 clew_library(clew_checks PLUGINS
   SOURCES
-    exit_incident.cpp member_agreement.cpp
+    backtrace.cpp exit_incident.cpp member_agreement.cpp
     crash_states/crash_trial.cpp crash_states/oracle.cpp crash_states/probe.cpp
     crashes/crashes.cpp
     incidents/oracle.cpp

@@ -26,9 +26,10 @@ Incident::Kind kind_of_exit(const ServerExit& exit) {
 
 // Every failed assertion ends in the same signal, so the ending alone names no bug.
 Incident incident_of(const ServerExit& exit) {
+  const std::string words =
+      (exit.last_words.empty() ? no_reason_logged : exit.last_words) + "; " + exit.ending;
   return {kind_of_exit(exit), exit.time, exit.node,
-          (exit.last_words.empty() ? no_reason_logged : exit.last_words) + "; " + exit.ending,
-          exit.started};
+          exit.site.empty() ? words : words_with_site(words, exit.site), exit.started};
 }
 
 std::string exit_sentence(const ServerExit& exit) {
@@ -36,6 +37,7 @@ std::string exit_sentence(const ServerExit& exit) {
                          (is_crash(exit) ? " crashed" : " ended") + " after " +
                          format_duration(exit.time) + ": " + exit.ending;
   if (!exit.last_words.empty()) return sentence + ", with '" + exit.last_words + "'";
+  if (!exit.site.empty()) return sentence + ", in " + exit.site;
   return exit.last_line.empty() ? sentence
                                 : sentence + "; its last line was '" + exit.last_line + "'";
 }

@@ -36,7 +36,7 @@ class SearchDisplay {
     const bool is_new = announced_ < now.findings.size();
     for (; announced_ < now.findings.size(); ++announced_)
       if (voice_.progress != ProgressStyle::json)
-        print("found " + plain(now.findings[announced_].cause) + "\n");
+        print("found " + plain(now.findings[announced_].title()) + "\n");
     if (voice_.progress == ProgressStyle::terminal) return print(exploration_progress(now));
     if (!is_new && now.took < printed_ + voice_.progress_interval) return;
     printed_ = now.took;

@@ -154,7 +154,7 @@ class ReproduceCommand final : public Subcommand {
     if (cluster_ == "sim") command.set("cluster", "sim");
     if (const auto* own = command.find("cluster");
         cluster_ == "lab" && own != nullptr && own->value == "sim")
-      command.erase({"cluster", "latency", "fsync-time", "true-timers"});
+      command.erase({"cluster", "latency", "fsync-time", "start-faults", "true-timers"});
     if (!seed_.empty()) command.set("seed", seed_);
     if (bin_.empty()) return command;
     const TestArguments named = parse_options(command.arguments({"clew", "test"}), test.file);

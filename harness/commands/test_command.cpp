@@ -100,6 +100,8 @@ class TestCommand final : public Subcommand, public TestArguments {
                 "50 to 500 us, by the seed");
     options.add("--fsync-time", &fsync_time_, "DURATION",
                 "likewise for an fsync; default: 0.1 to 1 ms, by the seed");
+    options.flag("--start-faults", has_start_faults,
+                 "in the simulator, a node crashes or is cut off while the cluster first forms");
     options.flag("--true-timers", has_true_timers,
                  "in the simulator, sleeps end as punctually as on Linux, which is slower; "
                  "default: coarse timers for most seeds");
@@ -174,6 +176,7 @@ class TestCommand final : public Subcommand, public TestArguments {
     if (in_rounds && schedule.empty()) throw UsageError("--rounds needs a --schedule");
     if (varies_triggers && schedule.empty()) throw UsageError("--vary-triggers needs a --schedule");
     if (has_true_timers && !simulated) throw UsageError("--true-timers needs --cluster sim");
+    if (has_start_faults && !simulated) throw UsageError("--start-faults needs --cluster sim");
     latency = simulated_time("--latency", latency_);
     fsync_time = simulated_time("--fsync-time", fsync_time_);
     nemesis_interval = need_duration("--nemesis-interval", nemesis_interval_);

@@ -38,6 +38,10 @@ class Downs {
     if (!is_held(place, "")) start();
   }
 
+  bool is_frozen() const {
+    const std::lock_guard lock(mutex_);
+    return frozen_;
+  }
   // From now on nobody is started.
   void freeze() {
     const std::lock_guard lock(mutex_);

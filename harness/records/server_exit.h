@@ -18,6 +18,7 @@ struct ServerExit {
   std::optional<Nanos> started{};  // Of that process. Runs before 0.5.0 did not record it.
   std::string last_line{};         // Of its log, if it has no last words.
   bool is_by_design = false;       // See SystemFacts::exits_by_design.
+  std::string site{};  // The top frames of a crash without last words, if it logged them.
 };
 
 // Such as by SIGSEGV or SIGABRT.

@@ -7,12 +7,14 @@ clew_library(clew_run
     clean_up.cpp
     concessions.cpp
     cpu_wait_watch.cpp
+    crashed_servers.cpp
     exit_watch.cpp
     feedback.cpp
     final_read_phase.cpp
     keepalive_stalls.cpp
     key_retries.cpp
     gaps.cpp
+    kept_data.cpp
     last_words.cpp
     live_judge.cpp
     live_oracles.cpp
@@ -37,7 +39,9 @@ clew_library(clew_run
      spec.cpp stack_dumps.cpp
     spared_files.cpp
     stall_watch.cpp
+    start_faults.cpp
     steering.cpp steering_calibration.cpp steering_gaps.cpp steering_recovery.cpp
+    steering_restore.cpp
     recovery.cpp
     watchers.cpp
   HOT_SOURCES bounded_stream.cpp recorder.cpp runner.cpp

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "checkers/oracles/log_quote.h"
+#include "harness/checks/backtrace.h"
 #include "harness/error.h"
 #include "harness/run/last_words.h"
 #include "harness/secrets/redact.h"
@@ -39,7 +40,7 @@ void ExitWatch::look_at(const Node& node) try {
   for (const Node& server : cluster_.servers(node)) {
     const Nanos time = now_();
     const ProcessStatus status = cluster_.status(server);
-    if (status.life != Life::gone) continue;
+    if (status.life != Life::gone || status.pid == 0) continue;
     const std::lock_guard lock(mutex_);
     if (std::exchange(last_ended_[server.text()], status.pid) == status.pid) continue;
     if (status.ending == "killed by SIGKILL" && cluster_.was_killed(server)) continue;
@@ -53,6 +54,7 @@ void ExitWatch::explain(ServerExit& exit, const std::string& log) const {
   constexpr std::size_t most_lines = 30, longest = 200;  // A server logs more while it shuts down.
   const std::vector<std::string> lines = last_lines_of(log, most_lines);
   exit.last_words = is_crash(exit) ? last_words_in(log) : exit_reason_in(log);
+  if (is_crash(exit) && exit.last_words.empty()) exit.site = top_frames(split_by(log, "\n"));
   exit.is_by_design = contains(by_design_, exit.ending);
   for (const std::string& line : lines)
     for (const std::string& words : by_design_)
@@ -74,7 +76,7 @@ void ExitWatch::before_start(const Node& server) try {
 
 // Without what earlier processes wrote. The mutex is held.
 std::string ExitWatch::end_of_log(const Node& server) {
-  constexpr std::uint64_t most_bytes = 16 << 10;
+  constexpr std::uint64_t most_bytes = 64 << 10;
   const Machine& machine = cluster_.machine(server);
   const std::string log = Machine::log_of(server.service);
   const std::uint64_t size = machine.size_of(log);

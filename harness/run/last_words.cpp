@@ -31,7 +31,7 @@ std::vector<std::string> last_lines_of(std::string_view log, std::size_t most) {
 }
 
 std::string exit_reason_in(std::string_view log) {
-  constexpr std::size_t most_lines = 3, longest = 200;
+  constexpr std::size_t most_lines = 8, longest = 200;
   for (const std::string& line : last_lines_of(log, most_lines))
     for (const char* word : {"fatal", "error", "exception", "fail", "cannot"})
       if (ascii_lower(line).find(word) != std::string::npos)

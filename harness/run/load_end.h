@@ -17,6 +17,7 @@ class LoadEnd {
 
   // `last_write` is negative if none has succeeded.
   void update(Nanos now, Nanos last_write, const std::vector<FaultRecord>& faults);
+  void move_limit(Nanos time_limit) { time_limit_ = time_limit; }  // Not during update().
   // This must outlive the result.
   Gen apply_to(Gen load) const;
 

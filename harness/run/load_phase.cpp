@@ -46,6 +46,8 @@ class WithOwedOperations final : public Generator {
 }  // namespace
 
 void LoadPhase::run(Gen paced_load, const std::stop_token& stop) {
+  end_.move_limit(setting_.spec.time_limit + setting_.extra_time());
+  end_.update(setting_.now(), Nanos{-1}, {});
   std::jthread outages;
   if (setting_.outlasts_outages)
     outages = std::jthread([this](const std::stop_token& own) {
@@ -54,7 +56,8 @@ void LoadPhase::run(Gen paced_load, const std::stop_token& stop) {
           end_.update(setting_.now(), setting_.writes.last_acknowledgement(), faults);
         });
     });
-  const std::jthread waking = wake_clients_at(setting_.spec.time_limit, setting_);
+  const std::jthread waking =
+      wake_clients_at(setting_.spec.time_limit + setting_.extra_time(), setting_);
   WithOwedOperations load(setting_.load, end_.apply_to(std::move(paced_load)));
   setting_.runner.run(load, stop);
 }

@@ -25,6 +25,7 @@ class LoadPhase {
     std::function<Nanos()> now{};
     std::function<double()> rate = [] { return 0.0; };  // What the system can take; 0: any.
     bool outlasts_outages = false;                      // See LoadEnd.
+    std::function<Nanos()> extra_time = [] { return Nanos{0}; };
   };
 
   explicit LoadPhase(Setting setting)

@@ -17,9 +17,11 @@
 #include "harness/run/bounded_stream.h"
 #include "harness/run/clean_up.h"
 #include "harness/run/concessions.h"
+#include "harness/run/crashed_servers.h"
 #include "harness/run/final_read_phase.h"
 #include "harness/run/gaps.h"
 #include "harness/run/keepalive_stalls.h"
+#include "harness/run/kept_data.h"
 #include "harness/run/live_judge.h"
 #include "harness/run/live_oracles.h"
 #include "harness/run/load_controller.h"
@@ -37,6 +39,7 @@
 #include "harness/run/spared_files.h"
 #include "harness/run/stack_dumps.h"
 #include "harness/run/stall_watch.h"
+#include "harness/run/start_faults.h"
 #include "harness/run/steering.h"
 #include "harness/run/watchers.h"
 #include "harness/secrets/redact.h"
@@ -106,7 +109,7 @@ class Run final : LiveRun, Subscriber {
     prepare();
     start_cluster();
     start_recording();
-    if (!failed_trial_) play();
+    if (!failed_start_) play();
     finish();
     return std::move(out_);
   }
@@ -129,6 +132,7 @@ class Run final : LiveRun, Subscriber {
     stream_.subscribe(*this);
     stream_.subscribe(feedback_);
     stream_.subscribe(stalls_);
+    stream_.subscribe(crashes_);
     if (plan_.described && plan_.uses_lossy_disks() && !cluster_.is_existing())
       stream_.subscribe(*probes_.emplace_back(std::make_unique<SparedFiles>(live())));
     each_check([&](const std::string& name, const Check& check) {
@@ -149,8 +153,15 @@ class Run final : LiveRun, Subscriber {
     const Nanos start_patience = start_limit(system_.facts(), plan_.op_timeout);
     system_.allow_response_time(plan_.op_timeout);
     const Restarter restarter(cluster_, system_);
-    for (const Node& node : cluster_.nodes()) system_.start(cluster_, node);
-    system_.await_ready(cluster_, Clock::now() + start_patience);
+    const auto start = [&] {
+      for (const Node& node : cluster_.nodes()) system_.start(cluster_, node);
+      system_.await_ready(cluster_, Clock::now() + start_patience);
+    };
+    if (!plan_.has_start_faults) {
+      start();
+    } else if (!start_under_faults(live(), start)) {
+      return skip_load();
+    }
     slow_restart_ = slow_restart_time(system_, Clock::now() - began);
     baseline_ = await_baseline({.cluster = cluster_,
                                 .system = system_,
@@ -164,9 +175,13 @@ class Run final : LiveRun, Subscriber {
     for (const Node& node : cluster_.nodes())
       if (Disk* disk = cluster_.disk(node)) disk->flush();
   } catch (const FailedTrial& trial) {
-    failed_trial_ = true;
-    ending_ = RunEnding::fail_fast;
+    skip_load();
     write_failed_trial(folder_, stored_text(trial.what()));
+  }
+
+  void skip_load() {
+    failed_start_ = true;
+    ending_ = RunEnding::fail_fast;
   }
 
   std::vector<std::string> client_operations() const {
@@ -194,11 +209,13 @@ class Run final : LiveRun, Subscriber {
     recorder_.emplace(folder_ / "history.jsonl", zero_, [this](const Op& op) {
       publish(OperationEvent{op, op.process >= 0 && changes(verbs_, op.f)});
     });
-    runner_.emplace(seats(), *recorder_,
-                    Runner::Settings{.seed = plan_.seed,
-                                     .op_timeout = plan_.op_timeout,
-                                     .asks = faults_ask_clients(),
-                                     .keeps_clients = workload_.needs_sessions()});
+    runner_.emplace(
+        seats(), *recorder_,
+        Runner::Settings{.seed = plan_.seed,
+                         .op_timeout = plan_.op_timeout,
+                         .asks = faults_ask_clients(),
+                         .keeps_clients = workload_.needs_sessions(),
+                         .reuses_clients = has_registers(verbs_) && !workload_.needs_sessions()});
     asker_.emplace(*runner_, system_, cluster_, feedback_.writes, feedback_.service, zero_);
     observer_.recording([this] {
       const RunCounts& counts = runner_->counts();
@@ -225,8 +242,9 @@ class Run final : LiveRun, Subscriber {
       save_coverage({});
     };
     if (plan_.is_steered())
-      pacer_ = std::make_unique<Steering>(live(), plan_, *faults_, feedback_, large_values_,
-                                          after_round);
+      pacer_ = std::make_unique<Steering>(
+          live(), plan_, *faults_, feedback_, large_values_, after_round,
+          Steering::Findings{crashes_, stalls_, [this] { stacks_->take_if_harmless(); }});
     else
       pacer_ = timeline();
     if (plan_.waits_for_slow_system && (plan_.is_steered() || slow_restart_ > Nanos{0}))
@@ -254,6 +272,9 @@ class Run final : LiveRun, Subscriber {
     record(phase_journal, {now(), RunPhase::load});
     needs_healing_ = true;
     stalls_.start(*runner_);
+    if (plan_.is_steered() && !cluster_.is_existing())
+      crashes_.start(faults_->arena().downs,
+                     [this] { freeze("since too many servers keep crashing"); });
     pacer_->start();
     std::jthread keepalives;
     if (plan_.is_steered())
@@ -267,8 +288,9 @@ class Run final : LiveRun, Subscriber {
                     .writes = feedback_.writes,
                     .now = clock(),
                     .rate = [this] { return feedback_.load.fitted().value_or(FittedLoad{}).rate; },
-                    .outlasts_outages = plan_.is_steered() &&
-                                        dynamic_cast<HasManualRecovery*>(&system_) == nullptr});
+                    .outlasts_outages =
+                        plan_.is_steered() && dynamic_cast<HasManualRecovery*>(&system_) == nullptr,
+                    .extra_time = [this] { return pacer_->extra_time(); }});
     run_load(load, [&] { return faults_->is_in_overtime() || pacer_->awaits_node(); });
     ends_stalled_ = pacer_->awaits_node() && !end_load_.stop_requested();
     if (ends_stalled_ || load.has_stalled()) stacks_->take_if_harmless();
@@ -331,7 +353,7 @@ class Run final : LiveRun, Subscriber {
 
   void finish() {
     end_fail_fast();
-    if (failed_trial_) end_load_.request_stop();
+    if (failed_start_) end_load_.request_stop();
     restarter_.reset();
     pacer_->stop();
     stalls_.stop();
@@ -359,7 +381,7 @@ class Run final : LiveRun, Subscriber {
                              "; free some space and repeat the run");
     judge_->finish();
     if (!judge_->trouble().empty()) warn("the live check ended early: " + judge_->trouble());
-    out_.violation = judge_->violation().has_value() || frozen_ || failed_trial_;
+    out_.violation = judge_->violation().has_value() || frozen_ || failed_start_;
     phase_journal.append(folder_,
                          {.time = now(), .end = {{ending_, recorder_->events(), out_.warnings}}});
   }
@@ -405,8 +427,13 @@ class Run final : LiveRun, Subscriber {
 
   void found_violation() override {
     judge_->note_violation();
+    if (plan_.fail_fast) freeze("at the first violation (--fail-fast)");
+  }
+
+  void freeze(const char* why) {
     const std::lock_guard lock(freezing_);
-    if (!plan_.fail_fast || load_over_ || std::exchange(frozen_, true)) return;
+    if (load_over_ || std::exchange(frozen_, true)) return;
+    why_frozen_ = why;
     faults_->freeze();
     for (const Node& node : cluster_.nodes()) {
       try {
@@ -438,6 +465,7 @@ class Run final : LiveRun, Subscriber {
 
   // After the load, nobody would wake the servers again.
   void end_fail_fast() {
+    crashes_.stop();
     const std::lock_guard lock(freezing_);
     load_over_ = true;
   }
@@ -481,17 +509,9 @@ class Run final : LiveRun, Subscriber {
   // The servers are stopped where they were: their files are as the violation left them.
   void keep_data() {
     observer_.phase("keeping the nodes' data");
-    for (const Node& node : cluster_.nodes()) {
-      const auto to = folder_ / "nodes" / node.name / "data-at-violation";
-      try {
-        cluster_.machine(node).fetch("data", to);
-      } catch (const EnvironmentError& e) {
-        warn("the data of " + node.name + " could not be kept: " + e.what());
-      }
-    }
-    warn(
-        "ended at the first violation (--fail-fast): the servers were stopped at once; their data "
-        "is in nodes/*/data-at-violation");
+    for (const Node& node : cluster_.nodes()) keep_data_of(live(), node);
+    warn("ended " + why_frozen_ +
+         ": the servers were stopped at once; their data is in nodes/*/data-at-violation");
   }
 
   std::vector<Seat> seats() {
@@ -511,10 +531,14 @@ class Run final : LiveRun, Subscriber {
   void run_load(LoadPhase& load, const std::function<bool()>& is_stalled) {
     const std::stop_callback interrupted(stop_, [this] { end_load_.request_stop(); });
     const std::jthread watch([this](const std::stop_token& stop) { watch_machines(stop); });
-    load.run(until([this](const Op& /*any*/) { return pacer_->ends_load(); },
-                   feedback_.load.pace(borrow(*load_))),
-             end_load_.get_token());
-    load.outlast(is_stalled, end_load_.get_token());
+    Nanos extra{};
+    do {
+      load.run(until([this](const Op& /*any*/) { return pacer_->ends_load(); },
+                     feedback_.load.pace(borrow(*load_))),
+               end_load_.get_token());
+      load.outlast(is_stalled, end_load_.get_token());
+    } while (std::exchange(extra, pacer_->extra_time()) != pacer_->extra_time() &&
+             !end_load_.stop_requested() && !pacer_->ends_load());
   }
 
   // One that is gone ends the load: need_machines() will tell, and no verdict could come of it.
@@ -538,12 +562,13 @@ class Run final : LiveRun, Subscriber {
   Deadline zero_{};
   Nanos slow_restart_{};
   RunEnding ending_ = RunEnding::complete;
-  bool large_values_ = false, failed_trial_ = false, shortens_keepalives_ = false,
+  bool large_values_ = false, failed_start_ = false, shortens_keepalives_ = false,
        needs_healing_ = false, ends_stalled_ = false;
   std::stop_source end_load_;
   std::atomic<bool> machine_lost_{false};
-  std::mutex freezing_;  // Guards the next two.
+  std::mutex freezing_;  // Guards the next three.
   bool load_over_ = false, frozen_ = false;
+  std::string why_frozen_{};
   std::mutex noting_;  // Guards the next three.
   Recorded out_;
   std::vector<Untested> gaps_{};
@@ -553,6 +578,7 @@ class Run final : LiveRun, Subscriber {
   RunStream stream_;
   Feedback feedback_{*this, plan_};
   StallWatch stalls_{*this};
+  CrashedServers crashes_{*this};
   Gen load_{};  // Goes on where the run needs more of it.
   std::optional<MessageWatch> messages_{};
   std::optional<RestartSettings> restart_settings_{};

@@ -146,7 +146,7 @@ void pace_by_rounds(RunSpec& spec, const RunOptions& options, const System& syst
 }  // namespace
 
 bool RunSpec::uses_lossy_disks() const {
-  return scenarios_use_lossy_disks || checks_use_lossy_disks ||
+  return scenarios_use_lossy_disks || checks_use_lossy_disks || has_start_faults ||
          std::ranges::any_of(schedule, needs_lossy_disks);
 }
 

@@ -180,10 +180,7 @@ bool Runner::perform(std::size_t worker, Op& op, Nanos patience, std::unique_ptr
                          std::max(patience, extended), reads_patiently);
   if (op.f == "read") last_read_failed_[worker] = done.kind != Kind::ok;
   if (done.kind == Kind::ok) last_ok_[worker].store(done.time, std::memory_order_relaxed);
-  if (done.kind == Kind::info) {
-    client.reset();  // A late answer must not be taken for the next one's.
-    process_[worker] += stride();
-  }
+  if (done.kind == Kind::info) process_[worker] += stride();
   const std::lock_guard lock(shared.mutex);
   shared.generator.update(op, done);
   return done.kind != Kind::fail || done.error == compare_failed || done.error == changed_meanwhile;
@@ -231,6 +228,10 @@ Op Runner::record(Op& op, const Seat& seat, std::unique_ptr<Client>& client, Nan
     case Kind::fail: ++counts_.fail; break;
     default: ++counts_.info;
   }
+  // A late answer must not be taken for the next one's. But applications keep a connection after an
+  // error response.
+  if (done.kind == Kind::info && !(completion.is_reusable && settings_.reuses_clients))
+    client.reset();
   return done;
 }
 

@@ -42,6 +42,7 @@ class Runner {
     Nanos op_timeout = std::chrono::seconds(2);
     bool asks = false;           // Whether ask() will be used: it takes process numbers of its own.
     bool keeps_clients = false;  // From one run() to the next, until close_clients().
+    bool reuses_clients = false;  // See Completion::is_reusable.
   };
 
   Runner(std::vector<Seat> seats, Recorder& recorder, const Settings& settings);

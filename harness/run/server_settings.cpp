@@ -51,6 +51,9 @@ std::vector<ServerSetting> randomized_settings(const System& system, const RunOp
     });
   for (ServerSetting& setting : settings)
     if (short_timers && !setting.in_scenarios.empty()) setting.values = setting.in_scenarios;
+  if (test.simulated)
+    for (ServerSetting& it : settings)
+      it.values.insert(it.values.end(), it.in_simulator.begin(), it.in_simulator.end());
   return settings;
 }
 

@@ -51,6 +51,7 @@ struct RunOptions {
   bool has_true_timers = false;                 // Likewise.
   bool varies_triggers = false;                 // --vary-triggers
   std::optional<FittedLoad> recorded_load{};    // Of the run that is replayed.
+  bool has_start_faults = false;                // --start-faults
 
   std::string asked_system() const { return system + (versions ? "@" + *versions : ""); }
   bool is_given(std::string_view option) const;
@@ -104,9 +105,9 @@ struct RunSpec {
   Tunable tunable{};
   std::optional<FittedLoad> fitted_load{};  // Given, and not measured.
 
-  // Or it is paced as such a run is.
-  bool varies_triggers = false;
+  bool varies_triggers = false, has_start_faults = false;
 
+  // Or it is paced as such a run is.
   bool is_steered() const { return !scenarios.empty() || calibration || in_rounds; }
   bool uses_lossy_disks() const;
   std::vector<std::string> chosen_scenarios(bool with_recovery_checks) const;

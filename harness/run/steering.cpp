@@ -22,24 +22,25 @@ constexpr Nanos quiet_at_end = std::chrono::seconds(1);
 constexpr Nanos longest_warm_up = std::chrono::milliseconds(1500);
 constexpr double checked_share = 0.25;  // Of the rounds of --rounds.
 
-// More faults could take the majority from a cluster that lacks a member.
-void need_all_members(const std::vector<FaultRecord>& round) {
-  for (const FaultRecord& step : round)
-    if (step.applied != never && !step.error.empty() && effects_of(step).changes_membership)
-      throw HarnessError(step.id + " " + step.error);
-}
-
 }  // namespace
 
 Steering::Steering(LiveRun& run, const RunSpec& spec, FaultExecutor& faults, Feedback& feedback,
-                   bool large_values, AfterRound after_round)
+                   bool large_values, AfterRound after_round, Findings findings)
     : run_(run),
       spec_(spec),
       faults_(faults),
       feedback_(feedback),
       large_values_(large_values),
-      after_round_(std::move(after_round)) {
+      after_round_(std::move(after_round)),
+      findings_(std::move(findings)) {
   if (spec.scenarios.empty() && !spec.in_rounds) faults.add(spec.schedule);
+}
+
+// More faults could take the majority from a cluster that lacks a member.
+void Steering::need_all_members(const std::vector<FaultRecord>& round) {
+  for (const FaultRecord& step : round)
+    if (step.applied != never && !step.error.empty() && effects_of(step).changes_membership)
+      throw HarnessError(step.id + " " + step.error);
 }
 
 void Steering::start() {
@@ -74,6 +75,7 @@ void Steering::replay(const std::stop_token& stop) {
     const std::vector<FaultRecord> played = play_from(first, std::move(round), late, stop);
     first += played.size();
     if (stop.stop_requested() || (!is_check && !settle(played, stop))) return;
+    stuck_nodes_.clear();
     after_round_(played, stop);
   }
 }
@@ -81,20 +83,20 @@ void Steering::replay(const std::stop_token& stop) {
 void Steering::play_given_rounds(const std::stop_token& stop) {
   adapt_to({}, spec_.checks_recovery);
   std::vector<std::vector<FaultRecord>> rounds = named_rounds(spec_.schedule);
-  bool goes_on = await_first_write(stop) && await_first_service(stop);
+  bool is_healthy = await_first_write(stop) && await_first_service(stop);
   auto round = rounds.begin();
-  for (; goes_on && round != rounds.end() && run_.now() < spec_.time_limit; ++round) {
+  for (; is_healthy && round != rounds.end() && run_.now() < time_limit(); ++round) {
     move_round(*round, next_millisecond() - start_of_round(*round));
     const std::vector<FaultRecord> played = play(*round, stop);
     if (!stop.stop_requested()) need_all_members(played);
     const bool is_checked = round + 1 == rounds.end() || is_sampled(played);
-    goes_on = is_checked ? recover_from(played, stop) : await_next_write(stop);
+    is_healthy = is_checked ? recover_from(played, stop) : await_next_write(stop);
   }
-  ends_load_ = goes_on;
+  if (is_healthy) ends_load_ = true;
   if (round == rounds.begin()) faults_.add(spec_.schedule);  // Without a fault it must not pass.
   if (round != rounds.end())
     run_.not_tested({"the schedule from " + round->front().id + " on", "the run ended before it",
-                     run_.now() >= spec_.time_limit ? "a longer --time-limit" : ""});
+                     run_.now() >= time_limit() ? "a longer --time-limit" : ""});
 }
 
 // Only a node that has served before the first fault must serve again after it.
@@ -142,7 +144,7 @@ void Steering::steer(const std::stop_token& stop) {
   std::vector<FaultRecord> last_round = faults_.records();
   while (recover_from(last_round, stop)) {
     std::vector<FaultRecord> round =
-        planner_->next(next_millisecond(), spec_.time_limit - quiet_at_end);
+        planner_->next(next_millisecond(), time_limit() - quiet_at_end);
     if (round.empty()) return;
     omitted_steps_.merge(omit_steps(round, omitted));
     last_round = play(std::move(round), stop);
@@ -173,15 +175,19 @@ std::vector<FaultRecord> Steering::play_from(std::size_t first, std::vector<Faul
   std::optional<FsyncWatch> fsyncs;
   const bool finds_snapshots = !feedback_.situations.logs_snapshots();
   const bool waits = std::ranges::any_of(round, [&](const FaultRecord& step) {
-    return step.on.event == trigger_event::fsync ||
+    return step.on.is_of_disk() || step.until.is_of_disk() ||
            (finds_snapshots && step.on.match == "snapshot-taken");
   });
   if (waits && cluster_.disk(cluster_.nodes().front()) != nullptr)
-    fsyncs.emplace(cluster_,
-                   [this, finds_snapshots](const std::string& node, const std::string& path) {
-                     if (finds_snapshots) feedback_.situations.see_fsync(node, path);
-                     faults_.events().fsync(node, path);
-                   });
+    fsyncs.emplace(
+        cluster_,
+        [this, finds_snapshots](const std::string& node, const std::string& path) {
+          if (finds_snapshots) feedback_.situations.see_fsync(node, path);
+          faults_.events().fsync(node, path);
+        },
+        std::ranges::any_of(round, waits_for_file)
+            ? std::bind_front(&Events::file_operation, &faults_.events())
+            : FsyncWatch::OnOperation{});
   return player_.play(std::move(round), first, late, stop);
 }
 

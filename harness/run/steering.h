@@ -9,7 +9,9 @@
 #include <thread>
 #include <vector>
 
+#include "harness/run/crashed_servers.h"
 #include "harness/run/feedback.h"
+#include "harness/run/stall_watch.h"
 #include "nemesis/executor/calm.h"
 #include "nemesis/executor/round_player.h"
 #include "nemesis/planner/round_planner.h"
@@ -25,14 +27,21 @@ class Steering final : public Pacer {
   using AfterRound =
       std::function<void(const std::vector<FaultRecord>& round, const std::stop_token& stop)>;
 
+  struct Findings {
+    const CrashedServers& crashes;
+    const StallWatch& stalls;
+    std::function<void()> on_stall;  // Before a stuck node is restarted.
+  };
+
   // `large_values`: the workload has them.
   Steering(LiveRun& run, const RunSpec& spec, FaultExecutor& faults, Feedback& feedback,
-           bool large_values, AfterRound after_round);
+           bool large_values, AfterRound after_round, Findings findings);
 
   void start() override;
   void stop() override;
   bool awaits_node() const override { return awaits_node_; }
   bool ends_load() const override { return ends_load_; }
+  Nanos extra_time() const override { return extra_time_; }
 
  private:
   static constexpr Nanos status_interval = std::chrono::milliseconds(10);
@@ -40,6 +49,9 @@ class Steering final : public Pacer {
   Nanos next_millisecond() const {
     return std::chrono::ceil<std::chrono::milliseconds>(run_.now());
   }
+  Nanos time_limit() const { return spec_.time_limit + extra_time(); }
+  static void need_all_members(const std::vector<FaultRecord>& round);
+
   void steer(const std::stop_token& stop);
   void replay(const std::stop_token& stop);
   void play_given_rounds(const std::stop_token& stop);
@@ -56,6 +68,13 @@ class Steering final : public Pacer {
   bool follow_one_leader(const std::stop_token& stop);
   bool await_service(Nanos since, const std::stop_token& stop);
   void check_recovery(const std::vector<FaultRecord>& round, const std::stop_token& stop);
+  bool is_stuck(const Node& node, Nanos since, const std::stop_token& stop);
+  bool goes_on(const std::stop_token& stop);
+
+  void restore_nodes(const std::stop_token& stop);
+  bool serves_after(const std::string& fault, const std::string& node, const std::stop_token& stop);
+  void make_up_for(Nanos lost);
+
   Calibration measure(const std::stop_token& stop);
   Nanos await_restart(const FaultRecord& kill, const std::stop_token& stop) const;
   std::vector<FaultRecord> play(std::vector<FaultRecord> round, const std::stop_token& stop);
@@ -68,6 +87,7 @@ class Steering final : public Pacer {
   Feedback& feedback_;
   const bool large_values_;
   const AfterRound after_round_;
+  const Findings findings_;
   Cluster& cluster_ = run_.setting.cluster;
   System& system_ = run_.setting.system;
   Calm calm_{faults_};
@@ -79,7 +99,9 @@ class Steering final : public Pacer {
   bool has_stalled_ = false;  // One finding is enough: each takes half a minute.
   std::atomic<bool> awaits_node_{false}, ends_load_{false};
   int leader_disputes_ = 0;  // In a row.
-  int recovery_checks_ = 0;
+  int recovery_checks_ = 0, restores_ = 0;
+  std::atomic<Nanos> extra_time_{};
+  std::set<std::string> stuck_nodes_{}, abandoned_nodes_{};
   bool has_stopped_ = false;
   std::set<std::string> omitted_steps_{};
   std::jthread thread_;  // Last: it ends before the rest goes.

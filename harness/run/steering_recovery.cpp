@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "checkers/oracles/excuses.h"
+#include "checkers/oracles/node_stalls.h"
 #include "harness/run/steering.h"
 #include "harness/util/nearest.h"
 #include "nemesis/leader_agreement.h"
@@ -29,18 +30,29 @@ void Steering::adapt_to(const Calibration& calibration, bool may_check_recovery)
   if (checks_recovery_) calm_.limit_straggler_wait(std::max(quick_start, 3 * calibration.restart));
 }
 
+// With --fail-fast, a stall that has had its time ends the load.
+bool Steering::goes_on(const std::stop_token& stop) {
+  const Nanos silence =
+      run_.now() - std::max(feedback_.writes.last_acknowledgement(), faults_.last_heal());
+  if (spec_.fail_fast && spec_.waivers.issues.empty() &&
+      (!stuck_nodes_.empty() || silence > progress_limit))
+    ends_load_ = true;
+  return !ends_load_ && !stop.stop_requested() && !faults_.frozen().stop_requested();
+}
+
 // The next fault might cure a cluster that is stuck. False after a stop or a freeze.
 bool Steering::await_next_write(const std::stop_token& stop) {
   Calm writes(faults_);
   writes.limit_straggler_wait({});
   writes.await("", {}, stop);
   if (hold_back_) hold_back_(stop);
-  return !stop.stop_requested() && !faults_.frozen().stop_requested();
+  return goes_on(stop);
 }
 
 // False after a stop or a freeze.
 bool Steering::recover_from(const std::vector<FaultRecord>& round, const std::stop_token& stop) {
   if (!settle(round, stop)) return false;
+  restore_nodes(stop);
   check_recovery(round, stop);
   after_round_(round, stop);
   sleep_for(feedback_.load.end_recovery(), stop);
@@ -68,11 +80,11 @@ bool Steering::settle(const std::vector<FaultRecord>& round, const std::stop_tok
 bool Steering::await_calm(Nanos pause, const std::stop_token& stop, Nanos quiet) {
   if (faults_.sleep_until(faults_.last_heal() + pause, stop)) calm_.await("", quiet, stop);
   calm_.excuse_stragglers();
-  return !stop.stop_requested() && !faults_.frozen().stop_requested();
+  return goes_on(stop);
 }
 
-// The next restart or election would cure a node that is deadlocked or ignores its leader. Left
-// alone, it fails the rejoin check at the end. False if it stayed so until then.
+// The next restart or election would cure a node that is deadlocked or ignores its leader. So it is
+// left alone until it serves, or fails the rejoin check.
 bool Steering::await_service(Nanos since, const std::stop_token& stop) {
   auto& primary = dynamic_cast<HasPrimary&>(system_);
   for (const std::string& name : feedback_.service.silent_since(since)) {
@@ -83,15 +95,40 @@ bool Steering::await_service(Nanos since, const std::stop_token& stop) {
     const auto is_excused = [&](const auto& faults) {
       return is_excused_from_serving(name, faults);
     };
-    if (faults_.inspect(is_excused)) continue;
+    if (abandoned_nodes_.contains(name) || stuck_nodes_.contains(name) ||
+        faults_.inspect(is_excused))
+      continue;
     const Nanos begin = run_.now();
     awaits_node_ = true;
-    while (contains(feedback_.service.silent_since(since), name) &&
-           cluster_.status(node).life != Life::gone &&
-           sleep_for(poll_pause(status_interval, run_.now() - begin), stop)) {}
+    if (is_stuck(node, since, stop)) {
+      stuck_nodes_.insert(name);
+      make_up_for(run_.now() - begin);
+      // Whatever the oracles make of it, restoring the node must not lead to a pass.
+      run_.report(Incident::Kind::silence,
+                  name + " did not serve for " + format_duration(run_.now() - since) + " from " +
+                      format_duration(since) + " on",
+                  name);
+      findings_.on_stall();
+    }
     awaits_node_ = false;
   }
-  return !stop.stop_requested();
+  return goes_on(stop);
+}
+
+// Waits until that is decided. A node is not to blame while the whole cluster is down.
+bool Steering::is_stuck(const Node& node, Nanos since, const std::stop_token& stop) {
+  constexpr Nanos margin = std::chrono::seconds(5);
+  const Nanos begin = run_.now();
+  Nanos writing_since = stuck_nodes_.empty() ? begin : since;
+  while (contains(feedback_.service.silent_since(since), node.name) &&
+         cluster_.status(node).life != Life::gone) {
+    const Nanos now = run_.now();
+    if (now - feedback_.writes.last_acknowledgement() > stall_limit / 2) writing_since = now;
+    if (now > writing_since + stall_limit + margin && !findings_.stalls.awaits_node(since))
+      return true;
+    if (!sleep_for(poll_pause(status_interval, now - begin), stop) || !goes_on(stop)) break;
+  }
+  return false;
 }
 
 // In some systems followers never name their leader, so it gives up after a few times.

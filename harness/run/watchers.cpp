@@ -31,7 +31,9 @@ Watchers::Watchers(LiveRun& run, Events& triggers, bool hears_elections)
   start_hook = run.setting.cluster.before_each_start(
       [this, &run](const Node& server) { last_starts.at(server.name) = run.now(); });
   if (triggers.wants_fsyncs())
-    fsyncs.emplace(run.setting.cluster, std::bind_front(&Events::fsync, &triggers));
+    fsyncs.emplace(run.setting.cluster, std::bind_front(&Events::fsync, &triggers),
+                   triggers.wants_files() ? std::bind_front(&Events::file_operation, &triggers)
+                                          : FsyncWatch::OnOperation{});
 }
 
 }  // namespace clew

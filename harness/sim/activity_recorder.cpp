@@ -67,7 +67,7 @@ class BoundedRecorder final : public ActivityRecorder {
   void see_attempt(const Call& call, const Answer& answer) override {
     if (call.process.node == 0 || call.process.is_harness) return;
     if (answer.kind == Answer::Kind::wait) {
-      if (waits_for_disk(call) && !fsyncs_.contains(call.thread.id))
+      if (!call.is_held && waits_for_disk(call) && !fsyncs_.contains(call.thread.id))
         fsyncs_[call.thread.id] = add({.kind = NodeActivity::Kind::fsync,
                                        .node = call.process.node,
                                        .what = call.real ? file_of(call).filename().string() : ""});

@@ -1,6 +1,7 @@
 #include "nemesis/executor/events.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "harness/error.h"
 #include "harness/fault_state/round_step.h"
@@ -43,6 +44,7 @@ void Events::expect(const FaultRecord& fault, const Trigger& trigger, Edge edge)
   if (trigger.event == trigger_event::ack) ++acks_awaited_;
   if (trigger.event == trigger_event::leader) wants_leaders_ = true;
   if (trigger.event == trigger_event::reached) wants_situations_ = true;
+  if (trigger.event == trigger_event::file) wants_files_ = true;
   expectations_.push_back(std::move(expectation));
   fired_.emplace_back();
 }
@@ -155,18 +157,39 @@ void Events::fsync(const std::string& node, const std::string& path) {
   std::unique_lock lock(mutex_);
   const bool is_rare = fsyncs_.is_rare_after_counting(path);
   lock.unlock();
-  if (!tell({.kind = "fsync",
-             .subject = path,
-             .node = node,
-             .text = "fsync of " + path + " at " + node,
-             .time = now_(),
-             .is_rare = is_rare}))
-    return;
-  lock.lock();
+  tell_and_wait({.kind = "fsync",
+                 .subject = path,
+                 .node = node,
+                 .text = "fsync of " + path + " at " + node,
+                 .time = now_(),
+                 .is_rare = is_rare});
+}
+
+// A crash right after a rare operation is one before the next.
+void Events::file_operation(const std::string& node, const std::string& operation,
+                            const std::string& path) {
+  const std::string subject = operation + " " + path;
+  std::unique_lock lock(mutex_);
+  const bool is_rare = (operation != "write" && operation != "fsync") ||
+                       (operation == "fsync" && file_operations_.is_rare_after_counting(path));
+  const bool follows_rare = std::exchange(follows_rare_operation_[node], is_rare);
+  lock.unlock();
+  tell_and_wait({.kind = trigger_event::file,
+                 .subject = subject,
+                 .node = node,
+                 .text = node + " was about to " + subject,
+                 .time = now_(),
+                 .is_rare = is_rare || follows_rare});
+}
+
+void Events::tell_and_wait(Event event) {
+  if (!tell(std::move(event))) return;
+  std::unique_lock lock(mutex_);
   settled_.wait_for(lock, settle_patience, [&] {
-    return std::all_of(expectations_.begin(), expectations_.end(), [](const Expectation& each) {
-      return each.trigger.event != trigger_event::fsync || !each.fired || each.settled;
-    });
+    return std::all_of(expectations_.begin() + static_cast<std::ptrdiff_t>(first_open_),
+                       expectations_.end(), [](const Expectation& each) {
+                         return !each.trigger.is_of_disk() || !each.fired || each.settled;
+                       });
   });
 }
 
@@ -199,7 +222,7 @@ bool Events::matches(const Expectation& expectation, const Event& event) const {
   const Trigger& trigger = expectation.trigger;
   if (trigger.event != event.kind || !is_armed(expectation)) return false;
   if (!trigger.node.empty() && !is_at(trigger.node, event.node)) return false;
-  if (trigger.event == trigger_event::fsync && trigger.match == "rare") return event.is_rare;
+  if (trigger.is_of_disk() && trigger.match == "rare") return event.is_rare;
   if (trigger.has_pattern()) return expectation.line->search(event.subject).has_value();
   // Older messages are reported late.
   if (trigger.event == trigger_event::send)

@@ -29,7 +29,7 @@ struct Event {
   Nanos time{};
   bool changes = false;  // An acknowledged operation that does.
   Nanos invoked{};       // When that operation began.
-  bool is_rare = false;  // Of an fsync; see FsyncCounts.
+  bool is_rare = false;  // Of a file operation; see FsyncCounts.
 };
 
 // Where everything that happens in a run is told, and faults wait for their turn.
@@ -56,6 +56,9 @@ class Events {
   // A node begins an fsync of that file. Returns when all that this set off has been
   // done, or after two seconds: the fault strikes while the fsync goes on.
   void fsync(const std::string& node, const std::string& path);
+  // The same before any operation that changes a file, an fsync too.
+  void file_operation(const std::string& node, const std::string& operation,
+                      const std::string& path);
   // What begins (or ends) fault `index` has been done, or has failed.
   void settled(std::size_t index, Edge edge);
 
@@ -78,6 +81,7 @@ class Events {
   bool wants_logs() const { return wants_logs_; }
   bool wants_situations() const { return wants_situations_; }
   bool wants_fsyncs() const { return wants_fsyncs_; }
+  bool wants_files() const { return wants_files_; }
 
  private:
   struct Expectation {
@@ -93,6 +97,7 @@ class Events {
 
   void expect(const FaultRecord& fault, const Trigger& trigger, Edge edge);
   bool tell(Event event);  // Whether it set something off.
+  void tell_and_wait(Event event);
   bool matches(const Expectation& expectation, const Event& event) const;
   Nanos track_request(const Op& op);
   bool was_in_flight(const Expectation& expectation, const Event& ack) const;
@@ -103,7 +108,7 @@ class Events {
   std::function<Nanos()> now_;
   std::function<void()> on_recovery_ = [] {}, on_arming_ = [] {};
   std::atomic<bool> wants_leaders_ = false, wants_logs_ = false, wants_fsyncs_ = false;
-  std::atomic<bool> wants_situations_ = false;
+  std::atomic<bool> wants_situations_ = false, wants_files_ = false;
   std::atomic<int> acks_awaited_{0};
 
   mutable std::mutex mutex_;  // Guards all below.
@@ -116,7 +121,8 @@ class Events {
   std::map<std::string, std::vector<std::string>> hit_;        // By id, once applied.
   std::map<std::string, Nanos> applied_;                       // By id.
   std::map<std::int64_t, Nanos> invoked_;                      // The open requests, by process.
-  FsyncCounts fsyncs_{};
+  FsyncCounts fsyncs_{}, file_operations_{};
+  std::map<std::string, bool> follows_rare_operation_{};  // By node.
   std::string leader_;
   std::set<std::pair<std::int64_t, std::string>> elected_{};  // Terms, and who led in them.
 };

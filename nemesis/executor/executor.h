@@ -35,6 +35,8 @@ class Pacer {
   // Whether the load must go on past its time limit, to show a stall.
   virtual bool awaits_node() const { return false; }
   virtual bool ends_load() const { return false; }  // Before its time limit.
+  // What the load gets beyond its time limit, for the time that findings have taken.
+  virtual Nanos extra_time() const { return {}; }
   // Before start(): each round, or each fault on the clock, is postponed until `wait` returns.
   void hold_back_by(std::function<void(const std::stop_token&)> wait) {
     hold_back_ = std::move(wait);

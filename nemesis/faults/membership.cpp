@@ -51,12 +51,14 @@ class Membership final : public Fault {
   static constexpr std::string_view name = "membership";
   static constexpr std::string_view summary =
       "removes, replaces and adds members, moves the leader";
-  static constexpr std::array<OptionSpec, 3> options{{
+  static constexpr std::array<OptionSpec, 4> options{{
       {"every", OptionSpec::Kind::duration, "",
        "for a transfer: the request is repeated at this interval until the leader has handed over"},
       {"may-fail", OptionSpec::Kind::flag, "",
        "for a transfer: one request is enough, whatever comes of it"},
       {"keep-target", OptionSpec::Kind::flag, "", "for a shrink: no node of the target is removed"},
+      {"returns", OptionSpec::Kind::flag, "",
+       "for a removal: the removed member restarts with its old data"},
   }};
 
   // A removed member has nothing to go on with, and etcd's may panic. A shrink requests the removal
@@ -72,7 +74,8 @@ class Membership final : public Fault {
   explicit Membership(const Options& given)
       : every_(duration_of_at_least(given, "every", shortest_every)),
         may_fail_(given.flag("may-fail")),
-        keeps_target_(given.flag("keep-target")) {}
+        keeps_target_(given.flag("keep-target")),
+        returns_(given.flag("returns")) {}
 
   std::vector<std::string> kinds() const override {
     return {"remove", "replace", "learner", "transfer", "shrink", "repeat"};
@@ -100,13 +103,17 @@ class Membership final : public Fault {
     if (kind_ == "shrink") return shrink(arena, order, rng, deadline);
     if (kind_ == "repeat") return repeat(arena, order, rng, deadline);
     deadline = at_least(arena.stretched(change_timeout), deadline);
-    node_ = pick_one_node(arena, order.target, rng, deadline);
+    node_ = pick_member(arena, order.target, rng, deadline);
     newcomer_ = Newcomer(arena, node_, order.id, deadline);
     newcomer_.remove(arena, deadline, arena.stretched(election_timeout));
     if (kind_ != "remove") {
       newcomer_.join(arena, kind_ == "learner",
                      at_least(arena.stretched(change_timeout), deadline));
       await_start(arena, Deadline::max());
+    } else if (returns_) {
+      has_returned_ = true;
+      newcomer_.keep_down(arena, Clock::now() + start_timeout);
+      newcomer_.let_run(arena);
     }
     return hit_nodes({node_});
   }
@@ -164,6 +171,7 @@ class Membership final : public Fault {
     if (!repeated_.empty()) return remove_duplicate(arena, deadline);
     const std::string& old = newcomer_.old().id;
     if (kind_ == "transfer" || old.empty()) return;
+    if (std::exchange(has_returned_, false)) newcomer_.keep_down(arena, deadline);
     const std::vector<Member> members = newcomer_.settled_members(arena, deadline);
     if (!newcomer_.has_left(members)) return newcomer_.let_run(arena);  // Nothing came of it.
     if (member_on(members, node_.name) == nullptr || newcomer_.is_kept_down(arena))
@@ -197,6 +205,18 @@ class Membership final : public Fault {
 
   static Deadline at_least(Nanos time, Deadline deadline) {
     return std::max(deadline, Clock::now() + time);
+  }
+
+  // A node that was removed may still run.
+  static Node pick_member(const Arena& arena, const std::string& target, Rng& rng,
+                          Deadline deadline) {
+    Node node = pick_one_node(arena, target, rng, deadline);
+    if (target != "one" && target != "follower") return node;
+    std::vector<Member> members = members_of(arena, deadline);
+    if (member_on(members, node.name) != nullptr) return node;
+    const std::string leader = find_leader(arena, deadline).name;
+    std::erase_if(members, [&](const Member& it) { return it.node.empty() || it.node == leader; });
+    return members.empty() ? node : arena.cluster.node(rng.pick(members).node);
   }
 
   // The evidence may be looked at only once, right after inject() or heal(). Another fault may
@@ -263,7 +283,7 @@ class Membership final : public Fault {
 
   // A system that lists a second member on the node has done as it was told. It must not stay.
   void remove_duplicate(Arena& arena, Deadline deadline) const {
-    try_until(deadline, node_.name + " is listed twice", [&](std::string& why) {
+    try_until(arena, deadline, node_.name + " is listed twice", [&](std::string& why) {
       std::vector<Member> members = members_of(arena, deadline);
       if (std::erase_if(members, [&](const Member& it) { return it.id == repeated_; }) == 0)
         return true;  // It was replaced.
@@ -341,6 +361,8 @@ class Membership final : public Fault {
   Nanos every_;
   bool may_fail_;
   bool keeps_target_;
+  bool returns_;
+  bool has_returned_ = false;
   bool awaits_response_ = false;  // Of a repeat whose first request got one.
   std::string kind_;
   std::string repeated_;  // Of a repeat: the member's id.

@@ -48,7 +48,12 @@ class Wipe final : public Fault {
   Value inject(Arena& arena, const Order& order, Rng& rng, Deadline deadline) override {
     if (arena.cluster.nodes().size() < 3)
       throw HarnessError("it needs at least 3 nodes, so that the others can remove the member");
-    const Node node = pick_nodes(arena, order.target, rng, deadline, is_alive).front();
+    // A node that is named may have died by itself.
+    const auto fits = [&](Life life) {
+      return is_alive(life) ||
+             (are_nodes(order.target, {}) && !arena.downs->is_held(order.target, order.id));
+    };
+    const Node node = pick_nodes(arena, order.target, rng, deadline, fits).front();
     newcomer_ = Newcomer(arena, node, order.id, deadline);
     pid_ = arena.cluster.status(node).pid;
     arena.downs->take(node.name, order.id);

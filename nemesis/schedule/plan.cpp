@@ -40,10 +40,10 @@ void check_target(const Fault& fault, const FaultRecord& entry,
   if (hits_nodes && names_hit(entry.target, schedule)) return;
   const std::string example = target_at(entry.target, nodes.empty() ? "n1" : nodes.front());
   if (example != entry.target &&
-      !contains(Names{"ack", "log", "fsync", "leader", "reached", "send"}, entry.on.event))
+      !contains(Names{"ack", "log", "fsync", "leader", "reached", "send", "file"}, entry.on.event))
     throw UsageError(
         "the target 'trigger' is the node of an event; give on with ack, log, fsync, "
-        "leader, reached or send");
+        "file, leader, reached or send");
   if (is_target(known, example, nodes)) return;
   if (hits_nodes) known.insert(known.end(), nodes.begin(), nodes.end());
   throw UsageError(unknown_name("target of " + entry.fault, entry.target, known));
@@ -124,6 +124,9 @@ std::string why_impossible(const FaultRecord& entry, const Cluster& cluster, con
   if (const std::string why = cluster.why_not(Need::single_connections);
       waits_for_message(entry) && !why.empty())
     return what + " cannot wait for a message here: " + why;
+  if (const std::string why = cluster.why_not(Need::stall_threads);
+      waits_for_file(entry) && !why.empty())
+    return what + " cannot wait for a file operation here: " + why;
   if (cluster.is_existing() && !effects_of(entry).spares_servers)
     return what + " cannot be used here: the system runs already, and this fault could change it";
   if (const std::string why = fault->why_not(system, entry.kind); !why.empty())
@@ -137,8 +140,7 @@ std::string why_impossible(const FaultRecord& entry, const Cluster& cluster, con
 }
 
 bool needs_lossy_disks(const FaultRecord& entry) {
-  return entry.on.event == trigger_event::fsync || entry.until.event == trigger_event::fsync ||
-         has_need(entry, Need::lossy_disks);
+  return entry.on.is_of_disk() || entry.until.is_of_disk() || has_need(entry, Need::lossy_disks);
 }
 
 void draw_known_kinds(std::vector<FaultRecord>& schedule, const std::vector<FaultSpec>& specs,
@@ -167,8 +169,8 @@ void give_up_impossible_parameters(std::vector<FaultRecord>& schedule, const Clu
 }
 
 const std::vector<std::string>& trigger_events() {
-  static const Names events{"ack",     "log",    "fsync",   "leader",
-                            "applied", "healed", "reached", "send"};
+  static const Names events{"ack",    "log",     "fsync", "leader", "applied",
+                            "healed", "reached", "send",  "file"};
   return events;
 }
 
@@ -179,6 +181,10 @@ const std::vector<std::string>& message_kinds() {
 
 bool waits_for_message(const FaultRecord& entry) {
   return entry.on.event == trigger_event::send || entry.until.event == trigger_event::send;
+}
+
+bool waits_for_file(const FaultRecord& entry) {
+  return entry.on.event == trigger_event::file || entry.until.event == trigger_event::file;
 }
 
 std::string target_at(const std::string& target, const std::string& node) {
@@ -195,6 +201,10 @@ std::string sentence_of(const Trigger& trigger) {
     text =
         "the " + which +
         (trigger.match == "rare" ? "rare fsync" : "fsync of a file like '" + trigger.match + "'");
+  if (trigger.event == trigger_event::file)
+    text = "the " + which +
+           (trigger.match == "rare" ? "rare file operation"
+                                    : "file operation like '" + trigger.match + "'");
   if (trigger.event == trigger_event::log)
     text = "the " + which + "log line like '" + trigger.match + "'";
   if (trigger.event == trigger_event::send)

@@ -47,6 +47,7 @@ const std::vector<std::string>& trigger_events();
 // What a `send` trigger may wait for: any write to another server, or a kind of Raft message.
 const std::vector<std::string>& message_kinds();
 bool waits_for_message(const FaultRecord& entry);
+bool waits_for_file(const FaultRecord& entry);
 
 // In a target, the node of the event that set the fault off: "trigger", "others->trigger".
 inline constexpr const char* trigger_node = "trigger";

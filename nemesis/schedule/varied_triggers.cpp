@@ -10,7 +10,7 @@ namespace {
 
 // Other events with a count of one, such as an election or a heal, may come only once.
 bool has_variable_count(const Trigger& trigger) {
-  return trigger.count > 1 || trigger.event == trigger_event::fsync;
+  return trigger.count > 1 || trigger.is_of_disk();
 }
 
 void vary(Trigger& trigger, Rng& rng) {

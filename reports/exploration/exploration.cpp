@@ -154,7 +154,7 @@ std::string exploration_text(const Exploration& it, const std::filesystem::path&
             labelled("repeat", trouble.command);
   text += labelled("report", (folder / "report.html").string());
   for (const ExploredFinding& finding : it.findings) {
-    text += "\n" + headline(finding.results).words + "  " + plain(finding.cause) + "\n  " +
+    text += "\n" + headline(finding.results).words + "  " + plain(finding.title()) + "\n  " +
             plain(with_fault_labels(finding.results, finding.results.sentence), 600) + "\n";
     for (const auto& [label, fact] : finding_facts(it, finding)) text += labelled(label, fact);
     if (!finding.folder.empty())

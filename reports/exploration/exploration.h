@@ -22,7 +22,7 @@ struct OtherRun {
   std::string text{}, command{};
 };
 
-// The runs of a search that have failed for one cause.
+// The runs of a search that have failed for one cause, in the same circumstances.
 struct ExploredFinding {
   std::string cause{};  // "stale-read"
   Results results{};    // Of the stored run; until there is one, of the first.
@@ -36,6 +36,9 @@ struct ExploredFinding {
   std::string why_not_in_lab{};
   std::vector<OtherRun> others{};
   std::optional<Rate> bug_rate{};  // Of the bug file in `folder`, if there is one.
+  std::string circumstances{};     // Of its first run; see circumstances_of().
+
+  std::string title() const { return cause + (circumstances.empty() ? "" : " " + circumstances); }
 };
 
 // The runs that have ended without a verdict for one reason.
@@ -92,8 +95,10 @@ struct Exploration {
   int exit_code() const;
 };
 
-// The finding that a run with this failure belongs to; null if it is a new one.
-ExploredFinding* finding_with(std::vector<ExploredFinding>& findings, const Results& run);
+// The finding that a run with this failure belongs to; null if it is a new one. Without
+// `circumstances`, any will do.
+ExploredFinding* finding_with(std::vector<ExploredFinding>& findings, const Results& run,
+                              const std::optional<std::string>& circumstances = {});
 
 // Adds the counts, coverage and findings of a search that ran beside it.
 void merge(Exploration& all, const Exploration& part);

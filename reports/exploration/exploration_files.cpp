@@ -33,6 +33,7 @@ Value other_run_value(const OtherRun& it) {
 Value finding_value(const ExploredFinding& it) {
   return Value::object(
       {{"cause", it.cause},
+       {"circumstances", it.circumstances},
        {"sentence", it.results.sentence},
        {"fingerprints", list_of(fingerprints(it.results), [](auto& each) { return Value(each); })},
        {"found_after_ns", it.found_after.count()},
@@ -133,7 +134,7 @@ std::string exploration_junit(const Exploration& it) {
   Markup xml;
   xml.raw("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n").open("testsuites").raw("\n");
   for (const ExploredFinding& finding : it.findings)
-    write_suite(xml, {.name = name + ": " + finding.cause,
+    write_suite(xml, {.name = name + ": " + finding.title(),
                       .exit_code = exit_violation,
                       .results = &finding.results,
                       .attachment = finding.folder.empty() ? "" : finding.folder / "report.html"});

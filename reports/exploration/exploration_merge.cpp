@@ -23,7 +23,7 @@ void add_examples(std::vector<OtherRun>& all, OtherRun first, const std::vector<
 }
 
 void merge_finding(std::vector<ExploredFinding>& all, ExploredFinding finding) {
-  ExploredFinding* same = finding_with(all, finding.results);
+  ExploredFinding* same = finding_with(all, finding.results, finding.circumstances);
   if (same == nullptr) return all.push_back(std::move(finding));
   if (is_better(finding, *same) &&
       stands_for(identity_of(finding.results), identity_of(same->results)))
@@ -59,10 +59,12 @@ void merge_coverage(Exploration& all, const Exploration& part) {
 
 }  // namespace
 
-ExploredFinding* finding_with(std::vector<ExploredFinding>& findings, const Results& run) {
+ExploredFinding* finding_with(std::vector<ExploredFinding>& findings, const Results& run,
+                              const std::optional<std::string>& circumstances) {
   const FailureIdentity identity = identity_of(run);
   const auto found = std::ranges::find_if(findings, [&](const ExploredFinding& finding) {
-    return stands_for(identity_of(finding.results), identity);
+    return (!circumstances || finding.circumstances == circumstances) &&
+           stands_for(identity_of(finding.results), identity);
   });
   return found == findings.end() ? nullptr : &*found;
 }

@@ -44,7 +44,7 @@ void write_other_runs(Markup& page, const std::vector<OtherRun>& others) {
 
 void write_finding(Markup& page, const Exploration& exploration, const ExploredFinding& finding,
                    const fs::path& folder) {
-  page.element("h2", headline(finding.results).words + ": " + finding.cause);
+  page.element("h2", headline(finding.results).words + ": " + finding.title());
   if (const auto shown = leading_findings(finding.results); !shown.empty())
     page.open("p").element("strong", cause_line(finding.results, shown.front())).close();
   page.element("p", lead_sentence(finding.results)).open("ul");

@@ -72,7 +72,8 @@ ExploredFinding finding_from(const Members& it) {
           .others = other_runs_from(it),
           .bug_rate = it.has("bug_runs")
                           ? std::optional(Rate{it.count("bug_failures"), it.count("bug_runs")})
-                          : std::nullopt};
+                          : std::nullopt,
+          .circumstances = it.has("circumstances") ? it.text("circumstances") : ""};
 }
 
 void read_coverage(const Members& all, Exploration& out) {

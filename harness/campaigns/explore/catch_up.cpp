@@ -1,5 +1,7 @@
 // A catch-up: a node is away or removed while the others take snapshots. When it returns and needs
-// one, it crashes or has to lead.
+// one, that comes late or meets a crash or administration.
+
+#include <utility>
 
 #include "harness/campaigns/explore/draft.h"
 #include "harness/campaigns/explore/tuning.h"
@@ -8,59 +10,126 @@
 namespace clew::explore {
 namespace {
 
-// Some moment of the installation, or soon after the node's return where the logs show none.
-Trigger moment_of_catching_up(Draft& draft, const std::string& away) {
-  const std::string node = "hit:" + away;
-  std::vector<Trigger> moments;
-  for (const char* situation : {"snapshot-transfer", "snapshot-installed"})
-    if (!contains(draft.palette.unobservable, situation))
-      moments.push_back({.event = "reached",
-                         .match = situation,
-                         .node = node,
-                         .after = away,
-                         .delay = draft.delay()});
-  if (moments.empty())
-    return {.event = "healed", .match = away, .delay = draft.between(tuning::shortest_moment, 1)};
-  return draft.rng.pick(moments);
-}
+class CatchUpDraw {
+ public:
+  explicit CatchUpDraw(Draft& draft) : draft_(draft) {}
+
+  Nanos draw() {
+    fall_behind();
+    std::vector<void (CatchUpDraw::*)()> moves{&CatchUpDraw::administer};
+    if (!palette_.crashing.empty()) moves.insert(moves.end(), 3, &CatchUpDraw::crash);
+    if (!palette_.delaying.empty()) moves.push_back(&CatchUpDraw::delay_snapshot);
+    for (auto left = rng_.between(1, 2); left > 0; --left) (this->*rng_.pick(moves))();
+    if (palette_.may_elect && rng_.chance(0.5))
+      add(draft_.deal({.fault = "elect"}), node_,
+          {.event = "healed", .match = away_, .delay = draft_.between(tuning::longest_moment, 1)},
+          draft_.election);
+    return longest_;
+  }
+
+ private:
+  FaultRecord draw_absence() {
+    if (!palette_.replacing.empty() && rng_.chance(0.35)) {
+      draft_.changes_members = true;
+      return draft_.deal({.fault = "membership", .kind = "remove", .target = "follower"});
+    }
+    // What is sent to a node that is only paused or cut off may just arrive late.
+    const bool crashes = !palette_.crashing.empty() && rng_.chance(0.6);
+    FaultRecord away = draft_.deal(
+        crashes ? rng_.pick(palette_.crashing) : FaultSpec{.fault = "partition"}, "storm");
+    if (!crashes) away.parameters = {{"reset", "true"}};
+    // A leader leaves entries behind, and clients that wait for them.
+    away.target = rng_.chance(crashes ? 0.7 : 0.3) ? "follower"
+                  : crashes || rng_.chance(0.3)    ? "leader"
+                                                   : "others->leader";
+    if (away.target == "follower" && !crashes) away.target = "follower<->others";
+    return away;
+  }
+
+  void fall_behind() {
+    FaultRecord away = draw_absence(), flood = draft_.deal({.fault = "flood"});
+    away.until = {.event = "healed", .match = flood.id};
+    away.lasts = 2 * longest_;
+    away_ = draft_.add(away, longest_);
+    // A fault of links hits their senders.
+    const bool hits_others = away.target == "others->leader";
+    node_ = (hits_others ? "not-hit:" : "hit:") + away_;
+    others_ = (hits_others ? "hit:" : "not-hit:") + away_;
+    flood.until = {
+        .event = "reached",
+        .match = "snapshot-taken",
+        .node = others_,
+        .count = static_cast<int>(rng_.between(2, 5) * (std::ssize(palette_.nodes) - 1))};
+    flood_ =
+        add(flood, others_, {.event = "ack", .match = "change", .node = others_, .after = away_},
+            std::chrono::seconds(1));
+    if (palette_.may_compact)
+      add(draft_.deal({.fault = "compact"}, "keep"), others_,
+          {.event = "applied", .match = flood_, .delay = draft_.moment()}, draft_.moment());
+  }
+
+  // Some moment of the installation, or soon after the node's return where the logs show none.
+  Trigger while_catching_up() {
+    std::vector<Trigger> moments{{.event = "healed", .match = away_, .delay = draft_.moment()}};
+    for (const char* situation : {"snapshot-transfer", "snapshot-installed"})
+      if (!contains(palette_.unobservable, situation))
+        moments.insert(moments.end(), 2,
+                       {.event = "reached",
+                        .match = situation,
+                        .node = node_,
+                        .after = away_,
+                        .delay = draft_.delay()});
+    return rng_.pick(moments);
+  }
+
+  // For a new member, that may be in its first start.
+  void crash() {
+    const Trigger on =
+        rng_.chance(0.5) ? draft_.file_operation(node_, flood_) : while_catching_up();
+    draft_.add_crash(rng_.chance(0.8) ? node_ : "leader", on, longest_);
+  }
+
+  void administer() {
+    const Trigger on = while_catching_up();
+    draft_.add_upkeep(rng_.chance(0.7) ? node_ : "leader", on, longest_);
+  }
+
+  // Its first responses make the leader send it. If it is late enough it finds a candidate, or
+  // comes after that of the next leader. If the response is late, it is sent twice.
+  void delay_snapshot() {
+    const Trigger on{.event = "send",
+                     .match = "any",
+                     .node = node_,
+                     .after = flood_,
+                     .count = static_cast<int>(log_uniform(1, 12, rng_))};
+    const std::string links = rng_.pick(
+        std::vector<std::string>{"others->trigger", "leader->trigger", "trigger->others"});
+    FaultRecord lag = draft_.deal(rng_.pick(palette_.delaying), "clients");
+    const std::string late =
+        add(std::move(lag), links, on, draft_.between(1, tuning::longest_fault));
+    if (palette_.may_elect && rng_.chance(0.5))
+      add(draft_.deal({.fault = "elect"}), others_,
+          {.event = "applied", .match = late, .delay = draft_.elections(tuning::longest_moment)},
+          draft_.election);
+  }
+
+  std::string add(FaultRecord fault, const std::string& target, const Trigger& on, Nanos lasts) {
+    fault.target = target;
+    fault.on = on;
+    fault.lasts = lasts;
+    return draft_.add(std::move(fault), on.names_fault() ? 2 * longest_ : longest_);
+  }
+
+  Draft& draft_;
+  Rng& rng_ = draft_.rng;
+  const Palette& palette_ = draft_.palette;
+  const Nanos longest_ = draft_.elections(tuning::longest_round) + std::chrono::seconds(1);
+  std::string away_{}, flood_{};   // Ids of steps.
+  std::string node_{}, others_{};  // Targets.
+};
 
 }  // namespace
 
-Nanos draw_catch_up(Draft& draft) {
-  Rng& rng = draft.rng;
-  const Palette& palette = draft.palette;
-  const Nanos longest = draft.elections(tuning::longest_round) + std::chrono::seconds(1);
-  const bool is_replaced = !palette.replacing.empty() && rng.chance(0.5);
-  // What is sent to a node that is only paused or cut off may just arrive late.
-  const auto& absences = palette.crashing.empty() ? palette.deposing : palette.crashing;
-  FaultRecord away = draft.deal(
-      is_replaced ? FaultSpec{.fault = "membership", .kind = "remove"} : rng.pick(absences),
-      palette.crashing.empty() ? "flap" : "storm");
-  FaultRecord flood = draft.deal({.fault = "flood"});
-  away.target = takes_target(away, "follower<->others") ? "follower<->others" : "follower";
-  away.until = {.event = "healed", .match = flood.id};
-  away.lasts = 2 * longest;
-  flood.target = "not-hit:" + away.id;
-  flood.on = {.event = "applied", .match = draft.add(away, longest)};
-  flood.until = {.event = "reached",
-                 .match = "snapshot-taken",
-                 .node = flood.target,
-                 .count = static_cast<int>(rng.between(2, 5) * (std::ssize(palette.nodes) - 1))};
-  flood.lasts = std::chrono::seconds(1);
-  draft.add(flood, longest);
-
-  const bool crashes = !palette.crashing.empty() && rng.chance(0.75);
-  if (!crashes && !palette.may_elect) return longest;
-  FaultRecord next =
-      crashes ? draft.deal(rng.pick(palette.crashing), "storm") : draft.deal({.fault = "elect"});
-  next.target = "hit:" + away.id;
-  // A new member that is down could not finish its change.
-  next.on = crashes && !is_replaced
-                ? moment_of_catching_up(draft, away.id)
-                : Trigger{.event = "healed", .match = away.id, .delay = draft.delay()};
-  next.lasts = draft.elections(crashes ? tuning::shortest_fault : 1);
-  draft.add(next, 2 * longest);
-  return longest;
-}
+Nanos draw_catch_up(Draft& draft) { return CatchUpDraw(draft).draw(); }
 
 }  // namespace clew::explore

@@ -3,6 +3,7 @@
 
 #include "harness/campaigns/explore/draft.h"
 #include "harness/campaigns/explore/tuning.h"
+#include "nemesis/schedule/plan.h"
 
 namespace clew::explore {
 namespace {
@@ -30,6 +31,8 @@ class CrashDraw {
   std::vector<Interlude> interludes() const {
     std::vector<Interlude> all{&CrashDraw::crash_in_recovery};
     if (palette_.may_flood) all.push_back(&CrashDraw::take_snapshot);
+    if (palette_.may_flood || !palette_.upkeep.empty())
+      all.push_back(&CrashDraw::crash_in_snapshot);
     if (palette_.may_flood && has_quorum_) all.push_back(&CrashDraw::install_snapshot);
     if (!palette_.failing.empty()) all.push_back(&CrashDraw::fail_disk);
     if (!palette_.replacing.empty() && !draft_.changes_members)
@@ -37,14 +40,27 @@ class CrashDraw {
     return all;
   }
 
-  // Their first fsyncs are those of the recovery, and later ones those of new writes.
+  // Their first file operations are those of the recovery, and later ones those of new writes.
   void crash_in_recovery() {
-    const bool at_fsync = palette_.keeps_writes && rng_.chance(0.7);
-    add_crash(victims_, {.event = at_fsync ? "fsync" : "ack",
-                         .match = at_fsync ? "." : "change",
-                         .node = victims_,
-                         .after = last_,
-                         .count = at_fsync ? static_cast<int>(log_uniform(1, 16, rng_)) : 1});
+    if (palette_.keeps_writes && rng_.chance(0.7)) {
+      Trigger moment = draft_.file_operation(victims_, last_);
+      moment.match = ".";  // A recovery may have no rare one.
+      if (rng_.chance(0.5)) moment.event = trigger_event::fsync;
+      return add_crash(victims_, moment);
+    }
+    add_crash(victims_, {.event = "ack", .match = "change", .node = victims_, .after = last_});
+  }
+
+  // The next step need not wait for a crash whose file operation never comes.
+  void crash_in_snapshot() {
+    if (palette_.upkeep.empty() || (palette_.may_flood && rng_.chance(0.5))) {
+      add_flood("all", victims_);
+    } else {
+      end_ += draft_.election / 2;
+      last_ = draft_.add_upkeep(victims_, write_after_last(), 3 * end_);
+    }
+    draft_.add_crash(trigger_node, draft_.file_operation(victims_, last_), 2 * end_);
+    add_crash(victims_, after_last(draft_.election));
   }
 
   void take_snapshot() {
@@ -96,9 +112,8 @@ class CrashDraw {
   }
 
   void add_crash(const std::string& target, const Trigger& on) {
-    FaultRecord crash = draft_.deal(rng_.pick(palette_.crashing), "storm");
-    crash.lasts = draft_.elections(tuning::shortest_fault);
-    add(crash, target, on);
+    end_ += draft_.election / 2;
+    last_ = draft_.add_crash(target, on, 3 * end_);
   }
 
   // Writes until `watched` have taken snapshots, if they do so soon.

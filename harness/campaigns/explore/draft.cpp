@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "harness/campaigns/explore/tuning.h"
+#include "harness/campaigns/minimize/run_plan.h"
 #include "harness/fault_effects.h"
 #include "nemesis/schedule/fault_deck.h"
 #include "nemesis/schedule/plan.h"
@@ -68,6 +69,36 @@ std::string Draft::add(FaultRecord fault, Nanos latest) {
   else
     fault.latest = latest;
   return steps.emplace_back(std::move(fault)).id;
+}
+
+std::string Draft::add_crash(const std::string& target, const Trigger& on, Nanos latest) {
+  FaultRecord crash = deal(rng.pick(palette.crashing), "storm");
+  crash.target = target;
+  crash.on = on;
+  crash.lasts = elections(tuning::shortest_fault);
+  return add(std::move(crash), latest);
+}
+
+std::string Draft::add_upkeep(const std::string& target, const Trigger& on, Nanos latest) {
+  std::vector<FaultSpec> specs = palette.upkeep;
+  if (palette.may_transfer) specs.push_back({.fault = "membership", .kind = "transfer"});
+  if (specs.empty()) return {};
+  FaultRecord step = deal(rng.pick(specs));
+  step.lasts = between(tuning::longest_moment, 1);
+  step.parameters = {
+      {"every", milliseconds_text(std::max<Nanos>(step.lasts / 4, std::chrono::milliseconds(10)))}};
+  if (step.kind == "transfer") step.parameters = {{"may-fail", "true"}};
+  step.target = target;
+  step.on = on;
+  return add(std::move(step), latest);
+}
+
+Trigger Draft::file_operation(const std::string& node, const std::string& after) const {
+  return {.event = trigger_event::file,
+          .match = rng.chance(0.75) ? "rare" : ".",
+          .node = node,
+          .after = after,
+          .count = static_cast<int>(log_uniform(1, 24, rng))};
 }
 
 }  // namespace clew::explore

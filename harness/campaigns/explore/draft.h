@@ -37,13 +37,23 @@ struct Draft {
   // A fault with `lasts`. It waits for its event until `latest`, or comes at `planned` if it has
   // none. Returns its id.
   std::string add(FaultRecord fault, Nanos latest);
+
+  // ---- Moves that several kinds of round combine. Each returns the id of its step.
+  std::string add_crash(const std::string& target, const Trigger& on,
+                        Nanos latest);  // With a quick restart.
+  // A compaction, a defragmentation or a transfer, at `target`. Empty if the system has none.
+  std::string add_upkeep(const std::string& target, const Trigger& on, Nanos latest);
+  // One of the next file operations of `node`, mostly a rare one such as a rename.
+  Trigger file_operation(const std::string& node, const std::string& after) const;
 };
 
 // The kinds of round, each in a file of its own. They return about how long it takes.
+Nanos draw_administration(Draft& draft);
 Nanos draw_catch_up(Draft& draft);
 Nanos draw_chain(Draft& draft);  // It goes on from the steps that the draft has.
 Nanos draw_crashes(Draft& draft);
 Nanos draw_handovers(Draft& draft);
+Nanos draw_member_walk(Draft& draft);
 Nanos draw_succession(Draft& draft);
 Nanos draw_scenario(Draft& draft, const std::string& name, int number);
 

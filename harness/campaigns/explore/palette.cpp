@@ -1,6 +1,7 @@
 #include "harness/campaigns/explore/palette.h"
 
 #include <algorithm>
+#include <set>
 
 #include "harness/campaigns/explore/draft.h"
 #include "harness/campaigns/explore/tuning.h"
@@ -118,6 +119,14 @@ Palette palette_for(const TestArguments& test, const System& system) {
   palette.failing = open_specs(palette, std::array{"disk"});
   palette.may_elect = !is_named && test.nodes.size() > 2 && is_possible({.fault = "elect"});
   palette.may_flood = !is_named && is_possible({.fault = "flood"});
+  palette.may_idle = !is_named && is_possible({.fault = "write-pause"});
+  palette.may_delete = palette.may_ask && contains(system.speaks(), "delete");
+  palette.batches_requests = system.batches_requests();
+  if (palette.may_flood) palette.loads = {{.fault = "flood"}};
+  if (palette.may_flood && palette.has_large_values)
+    palette.loads.push_back({.fault = "large-values"});
+  palette.upkeep = open_specs(palette, tuning::upkeep);
+  palette.slowing = open_specs(palette, tuning::slowing);
   palette.crashing = open_specs(palette, tuning::crashing);
   palette.delaying = open_specs(palette, tuning::delaying);
   if (palette.has_leader && test.nodes.size() > 2) {
@@ -126,6 +135,21 @@ Palette palette_for(const TestArguments& test, const System& system) {
   }
   if (palette.faults.empty() && palette.scenarios.empty())
     throw UsageError("--nemesis: a search needs faults that this cluster can have; leave it out");
+  return palette;
+}
+
+Palette narrowed(Palette palette, Rng& rng) {
+  std::set<std::string> omitted;
+  for (const Palette::Faults& each : palette.faults)
+    if (rng.chance(0.5)) omitted.insert(each.specs.front().fault);
+  const auto is_omitted = [&](const FaultSpec& spec) { return omitted.contains(spec.fault); };
+  // Each role keeps a fault, or its rounds could not be drawn.
+  for (auto* specs : {&palette.deposing, &palette.delaying, &palette.crashing, &palette.slowing})
+    if (!std::ranges::all_of(*specs, is_omitted)) std::erase_if(*specs, is_omitted);
+  if (omitted.size() < palette.faults.size())
+    std::erase_if(palette.faults,
+                  [&](const Palette::Faults& it) { return is_omitted(it.specs.front()); });
+  palette.may_transfer = palette.may_transfer && !omitted.contains("membership");
   return palette;
 }
 

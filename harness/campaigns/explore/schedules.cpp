@@ -45,9 +45,11 @@ class ScheduleDraw {
     for (auto left = rng_.between(tuning::fewest_kinds, tuning::most_kinds);
          left > 0 && !urn.empty(); --left)
       faults_.push_back(rng_.pick(urn));
-    kinds_ = kinds_by(setting.start_cost > 0 ? tuning::costly_rounds
-                      : setting.is_dense     ? tuning::dense_rounds
-                                             : tuning::mixed_rounds);
+    kinds_ = kinds_by(setting.start_cost > 0             ? tuning::costly_rounds
+                      : setting.style == RunStyle::dense ? tuning::dense_rounds
+                      : setting.style == RunStyle::mixed ? tuning::mixed_rounds
+                                                         : tuning::upkeep_rounds);
+    if (kinds_.empty()) kinds_ = kinds_by(tuning::mixed_rounds);
     if (setting.start_cost > 0) free_kinds_ = kinds_by(tuning::free_rounds);
   }
 
@@ -65,7 +67,7 @@ class ScheduleDraw {
 
   std::vector<FaultRecord> finish() {
     do setting_.start_cost > 0 ? add_weighed_round() : add_round();
-    while (start_ < setting_.length);
+    while (start_ < setting_.length || schedule_.empty());
     if (!palette_.has_leader) aim_at_no_leader(schedule_, {});
     return std::move(schedule_);
   }
@@ -85,6 +87,10 @@ class ScheduleDraw {
     add_kind(palette_.scenarios.empty(), 4 * odds.chains, {"chain", draw_chain});
     add_kind(palette_.may_flood && !palette_.deposing.empty(), odds.catch_ups,
              {"catch-up", draw_catch_up});
+    add_kind(palette_.may_flood && !palette_.replacing.empty() && !palette_.deposing.empty(),
+             odds.walks, {"walk", draw_member_walk});
+    add_kind(palette_.may_flood && !palette_.slowing.empty(), odds.administrations,
+             {"administration", draw_administration});
     rng_.shuffle(kinds);
     return kinds;
   }
@@ -108,9 +114,13 @@ class ScheduleDraw {
     return {std::move(draft), length};
   }
 
+  bool is_avoided(const Draft& draft) {
+    return setting_.repeats != nullptr && avoiding_.unit() > setting_.repeats->weight(draft.steps);
+  }
+
   void add_round() {
     auto [draft, length] = draw(kinds_[static_cast<std::size_t>(rounds_) % kinds_.size()]);
-    add(draft, length);
+    if (!is_avoided(draft)) add(draft, length);
   }
 
   // After a round that starts servers, cheap ones follow until they have cost about as much.
@@ -124,6 +134,7 @@ class ScheduleDraw {
       if (tries < most_tries && starts > 0 &&
           (is_free || rng_.unit() * starts > tuning::usual_starts))
         continue;
+      if (is_avoided(draft)) return;
       const double elections = 1.0 * length / setting_.election;
       debt_ += is_free ? -elections : elections + starts * setting_.start_cost;
       return add(draft, length);
@@ -133,6 +144,7 @@ class ScheduleDraw {
   const ScheduleSetting& setting_;
   const Palette& palette_ = setting_.palette;
   Rng rng_ = Rng::stream(setting_.seed, "rounds");
+  Rng avoiding_ = Rng::stream(setting_.seed, "avoided rounds");
   std::vector<const Palette::Faults*> faults_{};
   std::vector<RoundKind> kinds_{}, free_kinds_{};
   std::vector<FaultRecord> schedule_{};

@@ -4,7 +4,15 @@
 #include <vector>
 
 #include "harness/campaigns/explore/draft.h"
+#include "harness/campaigns/explore/repeats.h"
 #include "harness/campaigns/explore/scenario_deck.h"
+
+enum class RunStyle : std::uint8_t {
+  mixed,   // Mostly scenarios.
+  dense,   // It only changes the leader and crashes nodes, on three nodes and with small values.
+  upkeep,  // Snapshots, membership changes and other administration.
+  tiny,    // The same on one node or two.
+};
 
 // Random schedules for --rounds.
 namespace clew::explore {
@@ -14,8 +22,9 @@ struct ScheduleSetting {
   Nanos election{}, length{};
   std::uint64_t seed = 0;
   ScenarioDeck* scenarios = nullptr;  // Without one, no round is a scenario.
-  bool is_dense = false;              // See tuning::dense_runs.
-  double start_cost = 0;              // See Costs::start().
+  RunStyle style = RunStyle::mixed;
+  double start_cost = 0;  // See Costs::start().
+  const Repeats* repeats = nullptr;
 };
 
 std::vector<FaultRecord> draw_rounds(const ScheduleSetting& setting);

@@ -10,15 +10,19 @@
 #include "harness/campaigns/explore/costs.h"
 #include "harness/campaigns/explore/schedules.h"
 #include "harness/campaigns/explore/tally.h"
+#include "harness/campaigns/explore/tuning.h"
 #include "harness/campaigns/launcher/scratch.h"
 #include "harness/campaigns/launcher/workers.h"
 #include "harness/campaigns/minimize/minimizer.h"
 #include "harness/error.h"
 #include "harness/io/atomic_file.h"
 #include "harness/records/incident.h"
+#include "harness/sim/kernel/world.h"
 #include "harness/util/exit_codes.h"
 #include "nemesis/schedule/schedule_file.h"
 #include "reports/results/causes.h"
+#include "reports/results/circumstances.h"
+#include "reports/results/waivers.h"
 
 namespace clew::explore {
 namespace {
@@ -29,8 +33,7 @@ using Lock = TrialWorkers::Lock;
 constexpr std::size_t most_findings = 50;
 constexpr int searching_per_minimizing = 2;  // Their shares of the time.
 constexpr Nanos shortest_election = std::chrono::milliseconds(200);
-constexpr Nanos shortest_overrun = std::chrono::seconds(5),
-                affordable_storing = std::chrono::seconds(30);
+constexpr Nanos shortest_overrun = std::chrono::seconds(5);
 
 // The work on one of Exploration::findings.
 struct FindingWork {
@@ -85,19 +88,22 @@ class Search {
 
   Deadline end_of_storing() const { return end_ + std::max(out_.budget / 12, shortest_overrun); }
 
-  // To store a finding, it is run twice more, and once with true timers. Zero where that would take
-  // too much of the search: its trial is stored instead.
+  // To store a finding, it is run twice more, and once with true timers. Zero where all findings
+  // would take more than a tenth of the search: its trial is stored instead, which the rest of that
+  // tenth is for.
   Nanos time_to_store(const FindingWork& work) const {
     const Nanos time = 3 * work.trial.took;
-    return setting_.fail_fast || time < std::max(out_.budget / 10, affordable_storing) ? time
-                                                                                       : Nanos{0};
+    return setting_.fail_fast ||
+                   storing_ + time < std::max(out_.budget * setting_.jobs / 16, shortest_overrun)
+               ? time
+               : Nanos{0};
   }
 
   Deadline end_of_trials() const {
     Deadline end = end_of_storing();
     for (std::size_t index = stored_; index < work_.size(); ++index)
-      end -= time_to_store(work_[index]) * 3 / 2;
-    return std::min(end, end_);
+      end -= std::max<Nanos>(time_to_store(work_[index]) * 3 / 2, std::chrono::milliseconds(500));
+    return std::clamp(end, setting_.fail_fast ? Deadline::min() : end_ - out_.budget / 10, end_);
   }
 
   std::uint64_t next_seed() {
@@ -106,14 +112,16 @@ class Search {
   }
 
   RunPlan next_plan() {
-    const std::uint64_t seed = next_seed();
-    Rng rng = Rng::stream(seed, "corpus");
-    const auto entry = corpus_ ? corpus_->pick(rng) : std::nullopt;
-    if (!entry && costs_.start() > 0)
-      return subject_.draw_weighed(out_.election, costs_.length_within(left(end_of_trials())),
-                                   costs_.start(), seed);
-    return entry ? subject_.vary(entry->plan, entry->moment, out_.election, seed)
-                 : subject_.draw(out_.election, seed);
+    while (true) {
+      std::uint64_t seed = next_seed();
+      Rng rng = Rng::stream(seed, "corpus");
+      if (const auto entry = corpus_ ? corpus_->pick(rng) : std::nullopt)
+        return subject_.vary(entry->plan, entry->moment, out_.election, seed);
+      if (rng.chance(tuning::more_processors))
+        while (sim::World::draw(seed).processors == 1) seed = next_seed();
+      RunPlan plan = subject_.draw(out_.election, seed, repeats_, costs_, left(end_of_trials()));
+      if (rng.unit() <= repeats_.weight(plan)) return plan;
+    }
   }
 
   void learn(RunPlan plan, const TrialResult& trial) {
@@ -189,7 +197,11 @@ class Search {
                      setting_.stop, lock);
     work_[index].spent += run.took;
     charge(run.took);
-    const Trial trial = judge_trial(attempt->plan, run, out_.findings[index].results);
+    Trial trial = judge_trial(attempt->plan, run, out_.findings[index].results);
+    // In other circumstances it may be an easier bug, which must not take this one's place.
+    if (const std::string& first = out_.findings[index].circumstances;
+        trial.is_hit() && !first.empty() && circumstances_of(*run.results) != first)
+      trial.outcome = Trial::Outcome::milder;
     work_[index].minimizer.see(*attempt, trial);
     if (trial.is_hit()) keep_schedule(index);
     if (trial.is_hit() && run.files &&
@@ -233,9 +245,11 @@ class Search {
     if (is_storing_ || stored_ == work_.size() || !work_[stored_].is_minimized) return false;
     const std::size_t index = stored_++;
     is_storing_ = true;
+    const Deadline began = Clock::now();
     const ChildRun run = store_unlocked(index, lock);
     is_storing_ = false;
-    charge(run.took);
+    storing_ += Clock::now() - began;
+    charge(Clock::now() - began);
     ExploredFinding& finding = out_.findings[index];
     if (run.results) finding.folder = run.folder;
     if (run.results && run.results->cause.is(code_of(Incident::Kind::coarse_timers)))
@@ -268,13 +282,23 @@ class Search {
   }
 
   void see(const RunPlan& plan, const TrialResult& trial) {
+    if (const auto gap = subject_.see_start(plan, trial)) {
+      if (out_.untested) out_.untested->push_back(*gap);
+      return;
+    }
     const auto command = command_of(plan);
+    const std::size_t troubles = out_.troubles.size();
     count_run(out_, plan, trial, command);
     costs_.see(plan, trial);
-    if (!trial.results) return;
-    if (trial.outcome != ChildOutcome::failed) return;
+    if (trial.outcome != ChildOutcome::failed || !trial.results)
+      return repeats_.see(plan, trial,
+                          trial.outcome == ChildOutcome::passed
+                              ? trial.results && is_waived(*trial.results)
+                              : out_.troubles.size() == troubles);
     if (setting_.fail_fast) searching_.request_stop();
-    ExploredFinding* finding = finding_with(out_.findings, *trial.results);
+    ExploredFinding* finding = finding_with(
+        out_.findings, *trial.results, setting_.fail_fast ? "" : circumstances_of(*trial.results));
+    repeats_.see(plan, trial, finding != nullptr);
     if (finding == nullptr) return add_finding(plan, trial);
     ++finding->runs;
     if (finding->others.size() < OtherRun::most_kept)
@@ -294,7 +318,8 @@ class Search {
     out_.findings.push_back({.cause = identity.name,
                              .results = results,
                              .found_after = out_.took,
-                             .faults_at_first = plan.schedule.size()});
+                             .faults_at_first = plan.schedule.size(),
+                             .circumstances = setting_.fail_fast ? "" : circumstances_of(results)});
     keep_schedule(work_.size() - 1);
   }
 
@@ -352,7 +377,8 @@ class Search {
   std::deque<FindingWork> work_{};
   std::optional<Corpus> corpus_{};
   Costs costs_{};
-  Nanos corpus_saved_{};
+  Repeats repeats_{};
+  Nanos corpus_saved_{}, storing_{};
   std::size_t drawn_ = 0, stored_ = 0;
   bool is_storing_ = false, has_news_ = false;
   Nanos credit_{};  // The time for minimizing that the search has earned.

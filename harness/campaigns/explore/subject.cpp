@@ -18,6 +18,7 @@
 #include "nemesis/schedule/optional_steps.h"
 #include "nemesis/targets.h"
 #include "reports/wording.h"
+#include "workloads/fit.h"
 
 namespace clew::explore {
 namespace {
@@ -60,16 +61,61 @@ Subject::Subject(const Words& words, const Voice& voice)
   if (const std::string why = sim::why_no_simulation(); !why.empty())
     throw EnvironmentError("cannot simulate here: " + why);
   system_ = prepared_system(test_, voice);
-  palettes_.push_back(palette_for(test_, *system_));
-  if (!is_open("nodes") || !is_open("nodes-file")) return;
-  for (const std::size_t nodes : {4U, 3U}) try {
-      if (nodes >= test_.nodes.size()) continue;
-      Palette fewer =
-          palette_for(RunCommand(test_).set("nodes", std::to_string(nodes)).parse(), *system_);
-      std::erase_if(fewer.scenarios, aims_at_two_nodes);
-      if (!fewer.faults.empty() || !fewer.scenarios.empty())
-        palettes_.insert(palettes_.begin(), std::move(fewer));
-    } catch (const UsageError&) {}  // The system, or a fault that was named, needs more.
+  sizes_.push_back({test_, palette_for(test_, *system_)});
+  add_variants();
+}
+
+// Nothing if the system, or an option that was given, does not go with it.
+std::optional<Subject::Variant> Subject::variant_with(std::size_t nodes,
+                                                      const std::string& workload) const try {
+  RunCommand command(test_);
+  if (nodes != test_.nodes.size()) command.set("nodes", std::to_string(nodes));
+  const TestArguments test = command.set("workload", workload).parse();
+  Palette palette = palette_for(test, *system_);
+  if (nodes < test_.nodes.size())
+    std::erase_if(palette.scenarios,
+                  [&](const auto& it) { return nodes < 3 || aims_at_two_nodes(it); });
+  if (palette.faults.empty() && palette.scenarios.empty()) return std::nullopt;
+  return Variant{test, std::move(palette)};
+} catch (const UsageError&) { return std::nullopt; }
+
+void Subject::add_variants() {
+  const bool is_consensus = sizes_.front().palette.has_leader && !system_->promise(true).weaker();
+  for (const std::size_t nodes : {4U, 3U, 2U, 1U}) {
+    if (nodes >= test_.nodes.size() || !is_open("nodes") || !is_open("nodes-file")) continue;
+    if (nodes < 3 && (!is_consensus || !is_open("nemesis") || system_->facts().witnesses > 0))
+      continue;
+    std::vector<Variant>& variants = nodes < 3 ? tiny_ : sizes_;
+    if (auto fewer = variant_with(nodes, test_.workload))
+      variants.insert(variants.begin(), *std::move(fewer));
+  }
+  // A known bug would come back under another workload, and another name.
+  if (!is_open("workload") || !is_consensus ||
+      std::ranges::any_of(known_issues_of(test_.system), [&](const KnownIssue& it) {
+        return it.text.empty() || it.fingerprint.find(test_.workload) != std::string::npos;
+      }))
+    return;
+  for (const std::string& name : fitting_workloads(*system_))
+    if (name != test_.workload && std::ranges::count(tuning::undrawn_workloads, name) == 0)
+      if (auto other = variant_with(sizes_.front().test.nodes.size(), name))
+        workloads_.push_back(*std::move(other));
+}
+
+std::optional<Untested> Subject::see_start(const RunPlan& plan, const ChildRun& run) {
+  const bool has_workload = plan.options.contains("workload");
+  const bool is_tiny = plan.number("nodes") == 1 || plan.number("nodes") == 2;
+  if (!has_workload && !is_tiny) return std::nullopt;
+  const std::string option = has_workload ? "workload" : "nodes", value = plan.options.at(option);
+  std::vector<Variant>& variants = has_workload ? workloads_ : tiny_;
+  const auto variant = std::ranges::find(variants, value, [&](const Variant& it) {
+    return has_workload ? it.test.workload : std::to_string(it.test.nodes.size());
+  });
+  if (variant != variants.end()) variant->has_started = variant->has_started || run.results;
+  if (run.outcome != ChildOutcome::not_started ||
+      (variant != variants.end() && variant->has_started))
+    return std::nullopt;
+  if (variant != variants.end()) variants.erase(variant);
+  return Untested{"--" + option + " " + value, "it did not start: " + run.message};
 }
 
 bool Subject::is_open(const std::string& option) const {
@@ -81,16 +127,27 @@ void Subject::set(RunPlan& plan, const std::string& option, std::string value) c
   if (is_open(option)) plan.options[option] = std::move(value);
 }
 
-bool Subject::is_dense(std::uint64_t seed) const {
-  return !palettes_.front().deposing.empty() &&
-         Rng::stream(seed, "density").chance(tuning::dense_runs);
+RunStyle Subject::draw_style(std::uint64_t seed) const {
+  const Palette& palette = sizes_.front().palette;
+  const double lot = Rng::stream(seed, "density").unit();
+  const RunStyle usual = palette.deposing.empty() ? RunStyle::mixed : RunStyle::dense;
+  if (lot < tuning::dense_runs) return usual;
+  if (lot < tuning::dense_runs + tuning::upkeep_runs)
+    return palette.may_flood ? RunStyle::upkeep : usual;
+  if (lot < 1 - tuning::tiny_runs) return RunStyle::mixed;
+  return tiny_.empty() ? usual : RunStyle::tiny;
 }
 
-const Palette& Subject::draw_palette(std::uint64_t seed) const {
-  if (is_dense(seed)) return palettes_.front();
+const Subject::Variant& Subject::draw_variant(std::uint64_t seed) const {
+  const RunStyle style = draw_style(seed);
   Rng rng = Rng::stream(seed, "nodes");
-  if (rng.chance(tuning::five_nodes)) return palettes_.back();
-  return palettes_[rng.chance(tuning::four_nodes) ? palettes_.size() / 2 : 0];
+  if (style == RunStyle::tiny) return rng.chance(tuning::two_nodes) ? tiny_.back() : tiny_.front();
+  if (style != RunStyle::mixed && !workloads_.empty() && rng.chance(tuning::other_workloads))
+    return rng.pick(workloads_);
+  if (style == RunStyle::dense || (style == RunStyle::upkeep && rng.chance(0.5)))
+    return sizes_.front();
+  if (rng.chance(tuning::five_nodes)) return sizes_.back();
+  return sizes_[rng.chance(tuning::four_nodes) ? sizes_.size() / 2 : 0];
 }
 
 bool Subject::can_play(const Palette& palette, const std::vector<FaultRecord>& schedule) const {
@@ -99,8 +156,13 @@ bool Subject::can_play(const Palette& palette, const std::vector<FaultRecord>& s
       return !contains(palette.nodes, node) && TargetParts(step.target).has(node);
     };
     const std::string name = step_of(step).scenario;
+    const FaultEffects effects = effects_of(step);
     return std::ranges::any_of(test_.nodes, is_missing) ||
-           (contains(palettes_.back().scenarios, name) && !contains(palette.scenarios, name));
+           (effects.pauses_writes && !palette.may_idle) ||
+           (step.fault == "ask" && !palette.may_ask) ||
+           (palette.nodes.size() < 3 && name != "crashes" && name != "administration") ||
+           (palette.nodes.size() < 3 && (effects.changes_membership || step.fault == "elect")) ||
+           (contains(sizes_.back().palette.scenarios, name) && !contains(palette.scenarios, name));
   });
 }
 
@@ -109,8 +171,8 @@ Nanos Subject::next_length(Nanos election) {
   return is_open("time-limit") ? in_elections(length, election) : test_.time_limit;
 }
 
-RunPlan Subject::plan_for(std::vector<FaultRecord> schedule, const ScheduleSetting& rounds,
-                          std::uint64_t seed) const {
+RunPlan Subject::plan_for(const Variant& variant, std::vector<FaultRecord> schedule,
+                          const ScheduleSetting& rounds, std::uint64_t seed) const {
   // The load ends with the last round, so only a cluster that is stuck takes this long.
   const Nanos limit = 3 * rounds.length + std::chrono::seconds(15);
   RunPlan plan{.seed = seed,
@@ -136,15 +198,26 @@ RunPlan Subject::plan_for(std::vector<FaultRecord> schedule, const ScheduleSetti
   };
   set(plan, "latency", up_to(tuning::most_latency));
   if (rng.chance(0.5)) set(plan, "fsync-time", up_to(tuning::slowest_fsync));
+  if (variant.test.workload != test_.workload) set(plan, "workload", variant.test.workload);
   draw_load(plan, rounds, rng);
+  std::erase_if(plan.options, [&](const auto& it) {
+    return std::ranges::count(variant.test.rows, it.first, &OptionRow::name) == 0;
+  });
+  // A size or a workload must first have started without them.
+  const bool is_usual = variant.test.workload == test_.workload && rounds.style != RunStyle::tiny;
+  if ((is_usual || variant.has_started) && is_open("nemesis") && rounds.palette.keeps_writes &&
+      rng.chance(tuning::start_faults))
+    set(plan, "start-faults", "true");
   return plan;
 }
 
 RunPlan Subject::first_run(Nanos guess, std::uint64_t seed) {
-  const Palette& palette = palettes_.front();
-  const ScheduleSetting rounds{palette, guess,  next_length(guess),
-                               seed,    &deck_, !palette.deposing.empty()};
-  RunPlan plan = plan_for(draw_rounds(rounds), rounds, seed);
+  const Palette& palette = sizes_.front().palette;
+  const ScheduleSetting rounds{
+      palette, guess,  next_length(guess),
+      seed,    &deck_, palette.deposing.empty() ? RunStyle::mixed : RunStyle::dense};
+  RunPlan plan = plan_for(sizes_.front(), draw_rounds(rounds), rounds, seed);
+  plan.options.erase("start-faults");
   set(plan, "latency", "3ms");  // The guess may be far too long.
   if (palette.nodes.size() <= 2) return plan;
   // No client may be stuck in a request while the others could serve it.
@@ -169,23 +242,20 @@ std::optional<Nanos> Subject::measured_election(const std::vector<FaultRecord>& 
   return step->healed - step->applied;
 }
 
-RunPlan Subject::draw(Nanos election, std::uint64_t seed) {
-  const ScheduleSetting rounds{draw_palette(seed), election, next_length(election), seed, &deck_,
-                               is_dense(seed)};
-  return plan_for(draw_rounds(rounds), rounds, seed);
-}
-
-RunPlan Subject::draw_weighed(Nanos election, Nanos length, double start_cost, std::uint64_t seed) {
-  if (!is_dense(seed) && !palettes_.front().deposing.empty())
-    length /= 2;  // It costs twice as much.
-  const ScheduleSetting rounds{draw_palette(seed),
-                               election,
-                               is_open("time-limit") ? length : test_.time_limit,
-                               seed,
-                               &deck_,
-                               is_dense(seed),
-                               start_cost};
-  return plan_for(draw_rounds(rounds), rounds, seed);
+RunPlan Subject::draw(Nanos election, std::uint64_t seed, const Repeats& repeats,
+                      const Costs& costs, Nanos time_left) {
+  const Variant& variant = draw_variant(seed);
+  const RunStyle style = draw_style(seed);
+  Nanos length = next_length(election);
+  if (costs.start() > 0 && is_open("time-limit"))  // Other styles cost twice as much.
+    length = costs.length_within(time_left) /
+             (style == RunStyle::dense || sizes_.front().palette.deposing.empty() ? 1 : 2);
+  Rng rng = Rng::stream(seed, "swarm");
+  const Palette palette =
+      rng.chance(tuning::narrow_runs) ? narrowed(variant.palette, rng) : variant.palette;
+  const ScheduleSetting rounds{palette, election, length,        seed,
+                               &deck_,  style,    costs.start(), &repeats};
+  return plan_for(variant, draw_rounds(rounds), rounds, seed);
 }
 
 RunPlan Subject::vary(const RunPlan& earlier, Nanos moment, Nanos election, std::uint64_t seed) {
@@ -193,14 +263,15 @@ RunPlan Subject::vary(const RunPlan& earlier, Nanos moment, Nanos election, std:
     moment = in_elections(Rng::stream(seed, "variation").unit(), earlier.time_limit);
   moment = std::min(moment, in_elections(tuning::longest_run, election));
   // A corpus may be of a release whose seeds drew other clusters.
-  const Palette& drawn = draw_palette(earlier.seed);
-  const ScheduleSetting rounds{can_play(drawn, earlier.schedule) ? drawn : palettes_.back(),
+  const Variant& drawn = draw_variant(earlier.seed);
+  const Variant& variant = can_play(drawn.palette, earlier.schedule) ? drawn : sizes_.back();
+  const ScheduleSetting rounds{variant.palette,
                                election,
                                moment + in_elections(tuning::shortest_run / 2, election),
                                seed,
                                &deck_,
-                               is_dense(earlier.seed)};
-  return plan_for(redraw_rounds(earlier.schedule, moment, rounds), rounds, earlier.seed);
+                               draw_style(earlier.seed)};
+  return plan_for(variant, redraw_rounds(earlier.schedule, moment, rounds), rounds, earlier.seed);
 }
 
 std::string Subject::title() const {
@@ -220,18 +291,21 @@ void Subject::draw_load(RunPlan& plan, const ScheduleSetting& rounds, Rng& rng) 
   // An impatient client reaches a new leader soon, and a patient one gets late responses.
   const bool is_patient = rng.chance(0.6);
   if (is_patient) set(plan, "patient-writers", "1");
-  set(plan, "op-timeout", time_between(tuning::longest_fault, 2 * tuning::longest_fault));
+  set(plan, "op-timeout",
+      time_between(tuning::longest_fault,
+                   (rounds.style == RunStyle::upkeep ? 5 : 2) * tuning::longest_fault));
   set(plan, "read-timeout", time_between(tuning::longest_moment, tuning::longest_fault));
-  if (test_.workload == "register") {
+  if (test_.workload == "register" && !plan.options.contains("workload")) {
     set(plan, "keys", rng.pick(Words{"1", "2", "3"}));
     set(plan, "mix",
         rng.pick(contains(system_->speaks(), "cas") ? Words{"2:2:1", "1:3:1"}
                                                     : Words{"2:3:0", "1:4:0"}));
-    if ((rounds.is_dense || !rng.chance(tuning::large_values)) &&
+    if ((rounds.style != RunStyle::mixed || !rng.chance(tuning::large_values)) &&
         std::ranges::none_of(plan.schedule,
                              [](const auto& it) { return effects_of(it).writes_large_values; }))
       set(plan, "largest-value", "1");
-    if (!rounds.is_dense && rng.chance(tuning::all_operations) && !system_->promise(true).weaker())
+    if (rounds.style != RunStyle::dense && rng.chance(tuning::all_operations) &&
+        !system_->promise(true).weaker())
       set(plan, "operations", "all");
   }
   // A node has a reader and a writer besides the patient one. Further operations bring their own.

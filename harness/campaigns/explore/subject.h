@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/campaigns/explore/costs.h"
 #include "harness/campaigns/explore/palette.h"
 #include "harness/campaigns/explore/schedules.h"
 #include "harness/campaigns/minimize/run_plan.h"
@@ -30,9 +31,11 @@ class Subject {
   RunPlan first_run(Nanos guess, std::uint64_t seed);
   // From the faults of that run. Nothing if no write succeeded without the leader.
   static std::optional<Nanos> measured_election(const std::vector<FaultRecord>& played);
-  RunPlan draw(Nanos election, std::uint64_t seed);
-  // For servers that are costly to start: see Costs.
-  RunPlan draw_weighed(Nanos election, Nanos length, double start_cost, std::uint64_t seed);
+  RunPlan draw(Nanos election, std::uint64_t seed, const Repeats& repeats, const Costs& costs,
+               Nanos time_left);
+  // If the plan has a size or a workload that the system may not support, and that has never
+  // started, no other will have it. Returns the gap then.
+  std::optional<Untested> see_start(const RunPlan& plan, const ChildRun& run);
   // The same cluster, load and faults up to just before `moment`, and other faults from there on.
   RunPlan vary(const RunPlan& earlier, Nanos moment, Nanos election, std::uint64_t seed);
   // What decides whether a plan fits. The version does not, so a corpus outlives a release.
@@ -42,15 +45,24 @@ class Subject {
   std::string command(const RunPlan& plan, const std::filesystem::path& schedule) const;
 
  private:
+  // A number of nodes and a workload.
+  struct Variant {
+    TestArguments test;
+    Palette palette;
+    bool has_started = false;
+  };
+
+  std::optional<Variant> variant_with(std::size_t nodes, const std::string& workload) const;
+  void add_variants();
   bool is_open(const std::string& option) const;
   void set(RunPlan& plan, const std::string& option, std::string value) const;
-  bool is_dense(std::uint64_t seed) const;
-  const Palette& draw_palette(std::uint64_t seed) const;
+  RunStyle draw_style(std::uint64_t seed) const;
+  const Variant& draw_variant(std::uint64_t seed) const;
   bool can_play(const Palette& palette, const std::vector<FaultRecord>& schedule) const;
   Nanos next_length(Nanos election);
   // `seed` draws the cluster and the load.
-  RunPlan plan_for(std::vector<FaultRecord> schedule, const ScheduleSetting& rounds,
-                   std::uint64_t seed) const;
+  RunPlan plan_for(const Variant& variant, std::vector<FaultRecord> schedule,
+                   const ScheduleSetting& rounds, std::uint64_t seed) const;
   void draw_load(RunPlan& plan, const ScheduleSetting& rounds, Rng& rng) const;
 
   const std::string program_;
@@ -58,7 +70,8 @@ class Subject {
   std::unique_ptr<System> system_{};
   ScenarioDeck deck_;
   int drawn_ = 0;
-  std::vector<Palette> palettes_{};  // By the number of nodes, the fewest first.
+  std::vector<Variant> sizes_{};  // Three nodes or more, the fewest first.
+  std::vector<Variant> tiny_{}, workloads_{};
 };
 
 }  // namespace clew::explore

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "harness/known_issue.h"
+#include "harness/run/start_faults.h"
 #include "harness/util/exit_codes.h"
 #include "reports/results/main_gaps.h"
 #include "reports/results/tolerated.h"
@@ -46,7 +47,8 @@ int exit_code_of(const ChildRun& run) {
 
 // Such as a cluster that did not start, or a crash that a fault may or may not explain.
 bool is_abnormal(const ChildRun& trial) {
-  if (!trial.results) return true;
+  // No system promises that its set-up needs no operator after a crash.
+  if (!trial.results) return trial.message.find(did_not_form) == std::string::npos;
   const Results& results = *trial.results;
   return std::ranges::any_of(results.verdicts, [&](const Verdict& verdict) {
     const Cause& cause = verdict.cause;
@@ -67,9 +69,10 @@ void add_trouble(Exploration& exploration, const ChildRun& trial,
                        (exploration.runs.empty() ? ", or a run needs a longer --budget" : "")
       : trial.results ? trial.results->sentence
                       : trial.message;
-  const std::string pattern =
-      is_overdue ? ExploredTrouble::overdue
-                 : text_pattern(trial.results ? trial.results->cause.code() : text);
+  const std::string pattern = is_overdue ? ExploredTrouble::overdue
+                                         : text_pattern(trial.results ? trial.results->cause.code()
+                                                        : is_abnormal(trial) ? text
+                                                                             : did_not_form);
   auto& troubles = exploration.troubles;
   auto same = std::ranges::find(troubles, pattern, &ExploredTrouble::pattern);
   if (same == troubles.end() && troubles.size() >= most_troubles && !is_overdue &&

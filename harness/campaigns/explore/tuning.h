@@ -14,11 +14,16 @@ namespace clew::explore::tuning {
 // The start and end of a run cost as much as four elections. But many bugs need a certain setting,
 // so the first runs are short, and each is one election longer than the one before.
 inline constexpr double shortest_run = 8, longest_run = 28;
-// Dense runs only change the leader and crash nodes, on three nodes and with small values. They
-// cost two thirds as much.
-inline constexpr double dense_runs = 0.75;
-// Of the other runs. Each of these about doubles the cost.
-inline constexpr double five_nodes = 0.4, four_nodes = 0.1, all_operations = 0.35,
+// The shares of the styles; see RunStyle. The rest are mixed. Dense and tiny runs cost the least.
+inline constexpr double dense_runs = 0.47, upkeep_runs = 0.23, tiny_runs = 0.1;
+inline constexpr double two_nodes = 0.3;  // Of the tiny runs.
+// Of all runs. One seed in nine has several processors anyway, at twice the cost.
+inline constexpr double start_faults = 0.25, other_workloads = 0.15, narrow_runs = 0.25,
+                        more_processors = 0.08;
+// Locks and leases fail by design under pauses and skewed clocks, and the last is a control.
+inline constexpr std::array undrawn_workloads{"lock", "discovery", "replayed-reads"};
+// Of the runs that are not dense. Each of these about doubles the cost.
+inline constexpr double five_nodes = 0.4, four_nodes = 0.25, all_operations = 0.35,
                         large_values = 0.25;
 
 // A slow network or disk widens every race, so a light load has requests in flight at a fault.
@@ -41,6 +46,8 @@ inline constexpr std::array deposing{"partition", "partition", "hold", "pause",
                                      "pause",     "pause",     "kill", "power-loss"};
 inline constexpr std::array delaying{"hold", "hold", "hold", "partition", "overtake", "overtake"};
 inline constexpr std::array crashing{"kill", "power-loss", "power-loss", "power-loss"};
+inline constexpr std::array upkeep{"compact", "compact", "defragment"},
+    slowing{"cpu", "stall", "hold"};
 
 // Parameters that Fault::draw() leaves at their defaults.
 struct Variation {
@@ -55,10 +62,11 @@ inline constexpr std::array<Variation, 4> variations{{{"partition", "reset", "tr
 // ---- Rounds
 
 struct RoundOdds {
-  std::size_t successions, handovers, scenarios, crashes, chains, catch_ups;
+  std::size_t successions, handovers, scenarios, crashes, chains, catch_ups, walks, administrations;
 };
 // A round of crashes costs as much as six changes of leader.
-inline constexpr RoundOdds dense_rounds{5, 5, 0, 1, 0, 0}, mixed_rounds{1, 1, 8, 3, 1, 1};
+inline constexpr RoundOdds dense_rounds{5, 5, 0, 1, 0, 0, 0, 0},
+    mixed_rounds{1, 1, 8, 2, 1, 0, 0, 0}, upkeep_rounds{0, 0, 0, 2, 0, 3, 2, 2};
 inline constexpr int longest_round = 4;  // In leaders, crashes or faults of a chain.
 inline constexpr double shortest_moment = 0.003, longest_moment = 0.25;
 inline constexpr double shortest_fault = 0.02, longest_fault = 2;
@@ -72,13 +80,16 @@ inline constexpr double shortest_lead = 0.06, longest_lead = 0.6;
 inline constexpr auto costly_start = std::chrono::milliseconds(800);
 // A start is followed by rounds without one: by an election's length for this much of its cost.
 inline constexpr auto start_cost_of_an_election = std::chrono::milliseconds(500);
-inline constexpr RoundOdds costly_rounds{0, 0, 3, 1, 1, 3}, free_rounds{1, 2, 0, 0, 0, 0};
+inline constexpr RoundOdds costly_rounds{0, 0, 3, 1, 1, 4, 1, 1},
+    free_rounds{1, 2, 0, 0, 0, 0, 0, 0};
 inline constexpr double usual_starts = 2;  // A round with n times as many is n times as rare.
 // A run takes this many times the start of one server, within the limit.
 inline constexpr int starts_in_a_run = 50;
 inline constexpr auto longest_costly_run = std::chrono::seconds(120);
 
 // ---- Feedback
+// What keeps leading to a known failure is drawn less often, but other bugs may need it too.
+inline constexpr double least_weight = 0.15;
 
 inline constexpr double varied_runs = 0.5;  // At most; the others are new seeds.
 inline constexpr std::size_t largest_corpus = 500, most_features = 50'000;

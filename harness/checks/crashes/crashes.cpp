@@ -14,6 +14,7 @@ void fields(JsonFields& json, ServerExit& it) {
       .optional("started", it.started);
   json.optional("last_line", it.last_line, !it.last_line.empty());
   json.optional("by_design", it.is_by_design, it.is_by_design);
+  json.optional("site", it.site, !it.site.empty());
 }
 
 namespace {

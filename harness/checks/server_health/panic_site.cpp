@@ -1,5 +1,9 @@
 #include "harness/checks/server_health/panic_site.h"
 
+#include <algorithm>
+#include <array>
+#include <cctype>
+
 namespace clew {
 namespace {
 
@@ -34,8 +38,21 @@ std::string site_before_panic(std::string_view line) {
 }
 
 std::string site_in_frame(std::string_view line) {
+  if (line.starts_with("\tat "))
+    return std::string(line.starts_with("\tat java.") ? "" : line.substr(4, line.find('(') - 4));
   const std::string_view function = sanitizer_function(line);
   return std::string(function.empty() ? go_function(line) : function);
+}
+
+bool is_banner(std::string_view line, std::string_view alarm) {
+  const auto is_letter = [](unsigned char c) { return std::isalpha(c) != 0; };
+  return std::ranges::count_if(line, is_letter) == std::ranges::count_if(alarm, is_letter) &&
+         std::ranges::none_of(line, [](unsigned char c) { return std::islower(c) != 0; });
+}
+
+bool reports_segfault(std::string_view line) {
+  return std::ranges::any_of(std::array{"SIGSEGV", "Segmentation fault", "signal 11", "signal: 11"},
+                             [&](const char* words) { return line.find(words) != line.npos; });
 }
 
 }  // namespace clew

@@ -2,6 +2,7 @@
 
 #include "checkers/oracles/tolerance.h"
 #include "harness/checks/probe.h"
+#include "harness/checks/server_health/panic_site.h"
 #include "harness/systems/alarm_match.h"
 #include "harness/systems/runtime_alarms.h"
 
@@ -29,6 +30,8 @@ class PanicProbe final : public Probe {
     const Incident panic{kind_of_alarm(*alarm, log.line), run_.now(), log.node, redacted(log.line),
                          log.process_start};
     run_.record(panic_journal, {panic.time, panic.node, panic.process_start});
+    // A waiver may quote what follows it.
+    if (is_banner(log.line, alarm->text) && !run_.setting.waivers.issues.empty()) return;
     if (!run_.setting.waivers.waive(alarm->anomaly, panic.text) &&
         run_.test_faults([&](const auto& faults) { return is_certain_finding(panic, faults); }))
       run_.found_violation();

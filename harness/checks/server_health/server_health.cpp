@@ -11,6 +11,7 @@
 #include "checkers/oracles/ledger.h"
 #include "checkers/oracles/log_quote.h"
 #include "checkers/oracles/symptoms.h"
+#include "harness/checks/backtrace.h"
 #include "harness/checks/check.h"
 #include "harness/checks/server_health/alarm_search.h"
 #include "harness/checks/server_health/panic_site.h"
@@ -47,7 +48,7 @@ std::string reported_by(const std::string& node, const std::string& words) {
 // A line of a log, or an error of a client, that has an alarm.
 struct AlarmReport {
   Incident incident{};
-  std::string anomaly{}, words{};
+  std::string anomaly{}, words{}, site{};
 };
 
 AlarmReport report_of(const Alarm& alarm, const std::string& node, std::string_view text,
@@ -64,10 +65,14 @@ class LoggedAlarms {
   void read(const std::string& node, std::string_view line, const Alarm* alarm) {
     constexpr int most_lines_to_frame = 20;
     static const std::vector<Alarm> of_runtimes = runtime_alarms();
+    if (alarm != nullptr) end_report();
+    if (is_in_report_) read_report(line);
     if (alarm != nullptr) {
       // Past the limit the last one stands for the rest. It has no time, so it is no pass.
       if (reports.size() > most_lines_of_a_node) reports.pop_back();
       reports.push_back(report_of(*alarm, node, line, never));
+      is_in_report_ = !alarm->of_data;
+      follows_banner_ = is_banner(line, alarm->text);
       if (lines_to_frame_ == 0 && !alarm->of_data &&
           (is_runtime_error(line) || alarm_in(line, of_runtimes) != nullptr)) {
         first_without_site_ = reports.size() - 1;
@@ -78,9 +83,39 @@ class LoggedAlarms {
     site_before_ = site_before_panic(line);
   }
 
+  // The lines after the last alarm have all been read. An assertion names its own place.
+  void end_report() {
+    const std::vector<std::string> lines = std::exchange(following_, {});
+    if (!std::exchange(is_in_report_, false) || lines.empty()) return;
+    AlarmReport& report = reports.back();
+    std::string site = top_frames(lines);
+    // That of a child process leaves no other trace.
+    if (!site.empty() && (reports_segfault(report.words) || reports_segfault(lines.front())))
+      report.incident.kind = Incident::Kind::runtime_error;
+    for (auto it = lines.begin(); site.empty() && it != lines.end() && it->starts_with("\tat ");
+         ++it)
+      site = site_in_frame(*it);
+    if (site.empty() || report.incident.text.starts_with("in ") ||
+        ascii_lower(report.words).find("assertion ") != std::string::npos)
+      return;
+    report.incident.text = words_with_site(report.incident.text, site);
+    report.site = site;
+  }
+
   std::vector<AlarmReport> reports{};
 
  private:
+  void read_report(std::string_view line) {
+    constexpr std::size_t most_lines = 30;
+    following_.push_back(kept_words(line));
+    if (follows_banner_ && !is_banner(line, "")) {
+      follows_banner_ = false;
+      for (std::string* text : {&reports.back().incident.text, &reports.back().words})
+        text->append(": ").append(line.substr(0, most_words));
+    }
+    if (following_.size() == most_lines) end_report();
+  }
+
   void add_site(const std::string& site) {
     lines_to_frame_ = site.empty() ? lines_to_frame_ - 1 : 0;
     if (site.empty()) return;
@@ -89,6 +124,8 @@ class LoggedAlarms {
         report.incident.text = words_with_site(report.incident.text, site);
   }
 
+  std::vector<std::string> following_{};  // The last alarm.
+  bool is_in_report_ = false, follows_banner_ = false;
   std::size_t first_without_site_ = 0;
   int lines_to_frame_ = 0;
   std::string site_before_{};  // What the last line said of a panic that follows it.
@@ -111,6 +148,7 @@ class HealthScan final : public VerdictScan {
       logs[node].read(node, line, may_match ? alarm_in(line, run.alarms) : nullptr);
     });
     for (auto& [node, log] : logs) {
+      log.end_report();
       add_corruption(log.reports);
       add_panics(node, log.reports);
     }
@@ -135,7 +173,9 @@ class HealthScan final : public VerdictScan {
 
  private:
   void add(const AlarmReport& report) {
-    ledger_.add(report.incident, report.anomaly, reported_by(report.incident.node, report.words));
+    ledger_.add(report.incident, report.anomaly,
+                reported_by(report.incident.node, report.words) +
+                    (report.site.empty() ? "" : " in " + report.site));
   }
 
   // The log dates only the first line with given words, and each look-up reads all of it. A server

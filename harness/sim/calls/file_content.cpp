@@ -49,6 +49,7 @@ Answer write_to_disk(Call& call, RealFile& file, const Buffers& from, off_t at, 
   const int flags = status_flags_of(file) | more_flags;
   if (call.is_first_attempt) {
     if ((flags & O_ACCMODE) == O_RDONLY) return -EBADF;
+    if (file.disk->holds(call, "write", fd)) return Answer::Kind::wait;
     const std::string bytes = call.gather(from, 0, std::min(size_of(from), longest_transfer));
     if (bytes.empty()) return 0;
     struct stat status {};
@@ -164,8 +165,9 @@ RealFile* file_to_change(Call& call, int fd) {
 
 Answer sys_ftruncate(Call& call, int fd, off_t size) {
   RealFile* file = file_to_change(call, fd);
-  return file == nullptr || size < 0 ? Answer(pass_on)
-                                     : file->disk->model().truncate(file->shared.get(), size);
+  if (file == nullptr || size < 0) return pass_on;
+  if (file->disk->holds(call, "truncate", file->shared.get())) return Answer::Kind::wait;
+  return file->disk->model().truncate(file->shared.get(), size);
 }
 
 // Logs reserve tens of megabytes at each start. On a tmpfs they stay holes, which read the same.

@@ -16,6 +16,10 @@ namespace {
 
 UndoDisk& disk_model(const Call& call) { return call.kernel.node(call.process.node).disk->model(); }
 
+bool is_held(Call& call, const char* operation, const std::optional<std::string>& path) {
+  return path && call.kernel.node(call.process.node).disk->holds(call, operation, *path);
+}
+
 // Nothing unless the path leads onto the caller's NodeDisk.
 std::optional<std::string> on_disk(const Call& call, int folder, const std::string& path,
                                    bool follows_link = false) {
@@ -36,11 +40,13 @@ Answer open_on_disk(Call& call, const std::string& path, int flags, mode_t mode)
   if (::lstat(disk.real(path).c_str(), &found) == 0) {
     const bool is_refused = (flags & O_CREAT) != 0 && (flags & O_EXCL) != 0;
     if ((flags & O_TRUNC) == 0 || is_refused || !S_ISREG(found.st_mode)) return pass_on;
+    if (is_held(call, "truncate", path)) return Answer::Kind::wait;
     const Fd file(::open(disk.real(path).c_str(), O_RDWR | O_CLOEXEC));
     const int error = file ? disk.truncate(file.get(), 0) : -errno;
     return error != 0 ? Answer(error) : pass_on;
   }
   if ((flags & O_CREAT) == 0) return pass_on;
+  if (is_held(call, "create", path)) return Answer::Kind::wait;
   const int created = disk.create(path, flags, mode & ~call.process.umask);
   if (created < 0) return created;
   ::close(created);
@@ -100,6 +106,7 @@ Answer sys_creat(Call& call, Address name, mode_t mode) {
 Answer sys_truncate(Call& call, Address name, off_t size) {
   const auto path = on_disk(call, AT_FDCWD, call.get_path(name), true);
   if (!path || size < 0) return pass_on;
+  if (is_held(call, "truncate", path)) return Answer::Kind::wait;
   const Fd file(::open(disk_model(call).real(*path).c_str(), O_RDWR | O_CLOEXEC));
   return file ? disk_model(call).truncate(file.get(), size) : -errno;
 }
@@ -108,6 +115,7 @@ Answer sys_mkdirat(Call& call, int folder, Address name, mode_t mode) {
   const std::string given = call.get_path(name);
   if (call.kernel.host_files.stand_in(given)) return -EROFS;
   const auto path = on_disk(call, folder, given);
+  if (is_held(call, "mkdir", path)) return Answer::Kind::wait;
   return path ? Answer(disk_model(call).make_folder(*path, mode & ~call.process.umask)) : pass_on;
 }
 
@@ -126,6 +134,7 @@ Answer sys_mknod(Call& call, Address name, mode_t mode) {
 
 Answer sys_unlinkat(Call& call, int folder, Address name, int flags) {
   const auto path = on_disk(call, folder, call.get_path(name));
+  if (is_held(call, "unlink", path)) return Answer::Kind::wait;
   return path ? Answer(disk_model(call).remove(*path, (flags & AT_REMOVEDIR) != 0)) : pass_on;
 }
 
@@ -140,6 +149,7 @@ Answer sys_renameat2(Call& call, int from_folder, Address from, int to_folder, A
   const auto old_path = on_disk(call, from_folder, call.get_path(from));
   const auto new_path = on_disk(call, to_folder, call.get_path(to));
   if (!old_path || !new_path) return pass_on;
+  if (is_held(call, "rename", old_path)) return Answer::Kind::wait;
   return disk_model(call).rename(*old_path, *new_path, flags);
 }
 
@@ -155,6 +165,7 @@ Answer sys_linkat(Call& call, int from_folder, Address from, int to_folder, Addr
   const auto old_path =
       on_disk(call, from_folder, call.get_path(from), (flags & AT_SYMLINK_FOLLOW) != 0);
   const auto new_path = on_disk(call, to_folder, call.get_path(to));
+  if (is_held(call, "link", new_path)) return Answer::Kind::wait;
   return old_path && new_path ? Answer(disk_model(call).link(*old_path, *new_path)) : pass_on;
 }
 
@@ -164,6 +175,7 @@ Answer sys_link(Call& call, Address from, Address to) {
 
 Answer sys_symlinkat(Call& call, Address target, int folder, Address name) {
   const auto path = on_disk(call, folder, call.get_path(name));
+  if (is_held(call, "link", path)) return Answer::Kind::wait;
   return path ? Answer(disk_model(call).symlink(call.get_path(target), *path)) : pass_on;
 }
 

@@ -24,7 +24,9 @@ inline auto members(DiskCounts& it) {
 
 namespace clew::sim {
 
-inline auto members(NodeDisk::Announcement& it) { return std::tie(it.thread, it.path); }
+inline auto members(NodeDisk::Announcement& it) {
+  return std::tie(it.thread, it.path, it.operation);
+}
 
 namespace {
 
@@ -77,17 +79,29 @@ void SimulatedDisk::follow(DiskModel model) {
 }
 
 void SimulatedDisk::watch_fsyncs(OnFsync on_fsync) {
+  if (!on_fsync) return watch({}, true);
+  watch([on_fsync](const std::string& /*operation*/, const std::string& path) { on_fsync(path); },
+        true);
+}
+
+void SimulatedDisk::watch_operations(OnOperation on_operation) {
+  watch(std::move(on_operation), false);
+}
+
+void SimulatedDisk::watch(OnOperation on_operation, bool only_fsyncs) {
   watch_ = {};
-  in_supervisor([](Call& call, int id,
-                   int bell) { call.kernel.node(id).disk->announce_to(Bell::at(call, bell)); },
-                node_, on_fsync ? bell_.descriptor() : -1);
-  if (!on_fsync) return;
-  watch_ = bell_.listen([this, on_fsync = std::move(on_fsync)] {
+  in_supervisor(
+      [](Call& call, int id, int bell, bool only) {
+        call.kernel.node(id).disk->announce_to(Bell::at(call, bell), only);
+      },
+      node_, on_operation ? bell_.descriptor() : -1, only_fsyncs);
+  if (!on_operation) return;
+  watch_ = bell_.listen([this, on_operation = std::move(on_operation)] {
     const auto next = [](NodeDisk& disk) { return disk.take_announcement(); };
     const auto resume = [](NodeDisk& disk, Tid thread) { disk.resume(thread); };
-    while (const auto fsync = on_node_disk(node_, next)) {
-      on_fsync(fsync->path);
-      on_node_disk(node_, resume, fsync->thread);
+    while (const auto held = on_node_disk(node_, next)) {
+      on_operation(held->operation, held->path);
+      on_node_disk(node_, resume, held->thread);
     }
   });
 }

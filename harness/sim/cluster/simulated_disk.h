@@ -8,7 +8,7 @@
 namespace clew::sim {
 
 // The harness's side of a NodeDisk.
-class SimulatedDisk final : public Disk {
+class SimulatedDisk final : public Disk, public ReportsFileOperations {
  public:
   explicit SimulatedDisk(int node);
 
@@ -17,10 +17,13 @@ class SimulatedDisk final : public Disk {
   void flush() override;
   void hold_fsyncs(Nanos at_most) override;
   void watch_fsyncs(OnFsync on_fsync) override;
+  void watch_operations(OnOperation on_operation) override;
   DiskCounts lose(double kept, std::uint64_t seed) override;
   void follow(DiskModel model) override;
 
  private:
+  void watch(OnOperation on_operation, bool only_fsyncs);
+
   const int node_;
   const Bell bell_{};
   std::jthread watch_{};

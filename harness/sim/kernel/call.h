@@ -109,6 +109,7 @@ class Call {
 
   // Kept from one attempt to the next.
   bool is_first_attempt = true, is_woken = false;
+  bool is_held = false;  // By its disk, before it has done anything: the next attempt is the first.
   Nanos deadline = forever;
   std::size_t progress = 0;  // Bytes so far, or the step.
   FileRange written{};

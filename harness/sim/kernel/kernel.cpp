@@ -110,7 +110,7 @@ Answer Kernel::attempt(Call& call) try {
   if (call.raw.number > newest_call) return -ENOSYS;
   if (handler == nullptr) throw Unsupported("calls " + call_name(call.raw.number));
   const Answer answer = handler(call);
-  call.is_first_attempt = false;
+  call.is_first_attempt = call.is_held;
   return answer;
 } catch (const CallError& error) { return -error.number; }
 

@@ -47,6 +47,27 @@ std::string NodeDisk::path_of(int fd) const {
   return relative("/proc/self/fd/" + std::to_string(fd), true).value_or("");
 }
 
+bool NodeDisk::holds(Call& call, const char* operation, const std::string& path) {
+  if (!call.is_held) {
+    if (only_fsyncs_ || call.process.is_harness) return false;
+    call.deadline = kernel_.timers.now() + longest_announcement;
+    held_.insert(call.thread.id);
+    announcements_.push_back({call.thread.id, path, operation});
+    bell_->add(1);
+  }
+  call.is_held = held_.contains(call.thread.id) && kernel_.timers.now() < call.deadline;
+  if (call.is_held) {
+    call.wake_on(waiters_);
+  } else {
+    call.deadline = forever;
+  }
+  return call.is_held;
+}
+
+bool NodeDisk::holds(Call& call, const char* operation, int fd) {
+  return holds(call, operation, only_fsyncs_ || call.is_held ? "" : path_of(fd));
+}
+
 Answer NodeDisk::sync(Call& call, int fd, bool data_only, FileRange range) {
   CLEW_CHECK(call.process.node == node_);
   if (const auto result = try_sync(call.thread.id, fd, data_only, range, call.deadline))
@@ -153,7 +174,9 @@ DiskCounts NodeDisk::lose(double kept, std::uint64_t seed) {
   return lost;
 }
 
-void NodeDisk::announce_to(std::shared_ptr<EventCounter> bell) {
+void NodeDisk::announce_to(std::shared_ptr<EventCounter> bell, bool only_fsyncs) {
+  only_fsyncs_ = only_fsyncs || !bell;
+  held_.clear();
   bell_ = std::move(bell);
   announcements_.clear();
   for (auto& [thread, fsync] : fsyncs_) fsync.announced_until = {};
@@ -168,6 +191,7 @@ std::optional<NodeDisk::Announcement> NodeDisk::take_announcement() {
 }
 
 void NodeDisk::resume(Tid thread) {
+  held_.erase(thread);
   if (const auto fsync = fsyncs_.find(thread); fsync != fsyncs_.end())
     fsync->second.announced_until = {};
   waiters_.wake_all();

@@ -4,6 +4,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -16,10 +17,10 @@ namespace clew::sim {
 // waits in virtual time, and reaches the model when it ends.
 class NodeDisk {
  public:
-  // An fsync that waits for resume().
+  // An operation that waits for resume().
   struct Announcement {
     Tid thread = 0;
-    std::string path{};
+    std::string path{}, operation = "fsync";
   };
 
   NodeDisk(Kernel& kernel, int node);
@@ -28,6 +29,11 @@ class NodeDisk {
   dev_t device() const { return device_; }
   // In the data folder; nothing if it is elsewhere. The last part of `path` may be missing.
   std::optional<std::string> relative(const std::string& path, bool follows_link) const;
+
+  // Before a call changes a file: whether it must wait, because the harness wants to hear of it
+  // first.
+  bool holds(Call& call, const char* operation, const std::string& path);
+  bool holds(Call& call, const char* operation, int fd);
 
   // Of `fd`, or of the whole disk if that is negative. It uses Call::deadline.
   Answer sync(Call& call, int fd, bool data_only, FileRange range = {});
@@ -51,7 +57,7 @@ class NodeDisk {
   DiskCounts counts();
   void hold_fsyncs(Nanos at_most);
   DiskCounts lose(double kept, std::uint64_t seed);
-  void announce_to(std::shared_ptr<EventCounter> bell);  // Null: to nobody.
+  void announce_to(std::shared_ptr<EventCounter> bell, bool only_fsyncs);  // Null: to nobody.
   std::optional<Announcement> take_announcement();
   void resume(Tid thread);
 
@@ -75,11 +81,12 @@ class NodeDisk {
   UndoDisk model_;
   dev_t device_ = 0;
   DiskRules rules_{};
-  bool has_maps_ = false;
+  bool has_maps_ = false, only_fsyncs_ = true;
   Tid last_request_ = 0;
   Nanos held_until_{}, flushed_{};
   std::uint64_t slowed_ = 0, hung_ = 0;
   std::map<Tid, Fsync> fsyncs_{};  // Under way, or of threads that were killed in one.
+  std::set<Tid> held_{};
   WaitQueue waiters_{};
   std::shared_ptr<EventCounter> bell_{};
   std::vector<Announcement> announcements_{};

@@ -249,6 +249,7 @@ Completion DescribedClient::perform(const Op& op, Deadline deadline) {
       has_wrong_shape(system_, verb->second, *reply.answer))
     done.error.insert(0, not_understood_error);
   if (answered()) done.served_by = reply.node;
+  done.is_reusable = answered();
   if (done.kind == Kind::ok && !verb->second.revision_at.empty())
     if (const auto revision = reply.answer->number(verb->second.revision_at))
       done.revision = recorded_revision(*revision);

@@ -251,14 +251,19 @@ void PlainSystem::start(Cluster& cluster, const Node& node) {
   if (!what_.starts_in_order || node.id <= started_in_order_) return;
   started_in_order_ = node.id;
   const Deadline deadline = Clock::now() + start_limit(what_.facts, response_time_);
-  await_no(
-      [&] {
-        const std::string why = obstacle_to_next_start(cluster, node, deadline);
-        return why.empty() ? why
-                           : why + "; start-in-order (" +
-                                 what_.place(what_.line_of("start-in-order")) + ") waits for it";
-      },
-      node, deadline);
+  try {
+    await_no(
+        [&] {
+          const std::string why = obstacle_to_next_start(cluster, node, deadline);
+          return why.empty() ? why
+                             : why + "; start-in-order (" +
+                                   what_.place(what_.line_of("start-in-order")) + ") waits for it";
+        },
+        node, deadline);
+  } catch (const EnvironmentError&) {
+    started_in_order_ = node.id - 1;  // Another attempt must wait for it again.
+    throw;
+  }
   unexplained_since_.reset();
 }
 

@@ -125,7 +125,7 @@ class Etcd final : public System,
 
   void prepare(const fs::path& cache) override {
     servers_.prepare(cache);
-    flags_ = find_etcd_flags(servers_);
+    flags_ = find_etcd_flags(servers_, known_bugs_);
     limits_.prepare(servers_);
     if (known_bugs_) return;
     client_.avoided = {};
@@ -197,6 +197,8 @@ class Etcd final : public System,
 
   std::vector<ServerSetting> settings() const override {
     std::vector<ServerSetting> all = etcd_settings(heartbeat_, election_, flags_);
+    for (ServerSetting& it : all)  // A short run fills no larger batch.
+      if (known_bugs_ && it.name == flags_.compaction_batch) it.in_simulator = {"1", "1", "2"};
     std::ranges::copy(limits_.settings(client_.avoided), std::back_inserter(all));
     return all;
   }

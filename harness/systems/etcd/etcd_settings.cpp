@@ -4,7 +4,7 @@
 
 namespace clew {
 
-EtcdFlags find_etcd_flags(const Servers& servers) {
+EtcdFlags find_etcd_flags(const Servers& servers, bool with_known_bugs) {
   if (servers.text().find('=') != std::string::npos || servers.steps().size() > 1) return {};
   const std::string program = servers.program({.id = 1, .name = "n1"}).string();
   const auto find = [&](const std::string& name) {
@@ -15,7 +15,7 @@ EtcdFlags find_etcd_flags(const Servers& servers) {
     return std::string();
   };
   // 3.4 can panic during a compaction ("tx closed"), so it keeps its short compactions.
-  if (!servers.text().empty() && older(servers.text(), "3.5.0")) return {};
+  if (!with_known_bugs && !servers.text().empty() && older(servers.text(), "3.5.0")) return {};
   return {find("snapshot-catchup-entries"), find("compaction-batch-limit"),
           find("watch-progress-notify-interval"), find("compaction-sleep-interval")};
 }

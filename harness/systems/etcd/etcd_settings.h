@@ -13,7 +13,7 @@ namespace clew {
 struct EtcdFlags {
   std::string catch_up{}, compaction_batch{}, progress_interval{}, compaction_sleep{};
 };
-EtcdFlags find_etcd_flags(const Servers& servers);
+EtcdFlags find_etcd_flags(const Servers& servers, bool with_known_bugs = false);
 
 // The settings that a run randomizes, given the timers that were asked for.
 std::vector<ServerSetting> etcd_settings(std::chrono::milliseconds heartbeat,

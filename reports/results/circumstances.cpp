@@ -1,0 +1,53 @@
+#include "reports/results/circumstances.h"
+
+#include <algorithm>
+
+#include "harness/fault_effects.h"
+#include "harness/util/text.h"
+#include "reports/results/fingerprint.h"
+#include "reports/results/reigns.h"
+#include "reports/results/waivers.h"
+
+namespace clew {
+namespace {
+
+// Whether such a fault was in force at the first symptom, or had been healed just before it.
+template <class Fits>
+bool follows_fault(const Results& results, const RunFinding& finding, const Fits& fits) {
+  constexpr Nanos recently = std::chrono::seconds(3);  // An election, and a read after it.
+  return std::ranges::any_of(results.faults, [&](const FaultRecord& fault) {
+    return !fault.hit.is_nil() && std::min(fault.due, fault.applied) <= finding.at &&
+           fault.healed >= finding.at - recently && fits(fault, effects_of(fault));
+  });
+}
+
+std::string kind_of_node(const Results& results, const RunFinding& finding) {
+  if (follows_fault(results, finding, [&](const FaultRecord& fault, const FaultEffects& effects) {
+        return effects.stops_nodes && effects.restarts_servers && fault.healing <= finding.at &&
+               contains(nodes_hit(fault.hit), finding.node);
+      }))
+    return "restarted node";
+  return role_of(results, finding).name;
+}
+
+}  // namespace
+
+std::string circumstances_of(const Results& results) {
+  std::vector<Violation> all = violations(results);
+  std::erase_if(all, [&](const Violation& it) { return waiver_of(results, it) != nullptr; });
+  const auto first = std::ranges::min_element(all, {}, &Violation::at);
+  if (first == all.end() || first->at == never || !first->signature.text.empty()) return {};
+  const auto finding = std::ranges::find(results.findings, first->at, &RunFinding::at);
+  if (finding == results.findings.end()) return {};
+  std::vector<std::string> parts;
+  if (const std::string node = kind_of_node(results, *finding); !node.empty())
+    parts.push_back("at a " + node);
+  if (follows_fault(results, *finding,
+                    [](const FaultRecord& /*fault*/, const FaultEffects& effects) {
+                      return effects.changes_membership;
+                    }))
+    parts.emplace_back("after a membership change");
+  return join(parts, ", ");
+}
+
+}  // namespace clew

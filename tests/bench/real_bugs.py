@@ -1,0 +1,116 @@
+#!/usr/bin/env python3
+"""Reports which real bugs a default `clew explore` finds, and after how much CPU time.
+
+FOLDER has builds of other people's servers, and a file bugs.toml:
+
+    [[build]]
+    name = "1.2"
+    system = ["kv.toml", "--bin", "{folder}/1.2/kv"]   # the words after `clew explore`
+    fixed = ["kv.toml", "--bin", "{folder}/1.3/kv"]    # optional; a bug may have its own
+    [[build.bug]]
+    issue = "kv 17"
+    symptom = "lost-write|split-brain"                 # a regex for a finding's name and sentence
+    log = "term went back"                             # optional: one for its servers' logs
+
+Each bug needs a finding of its own. It is `found` if the finding's command passes on the fixed build, or fails
+otherwise. Without such a build it is `matched`, and counts only once somebody has traced its cause.
+Give the search an idle core, since its budget is wall time.
+"""
+
+import argparse
+import json
+import os
+import re
+import resource
+import shlex
+import subprocess
+import sys
+import tomllib
+from pathlib import Path
+from typing import Any
+
+Table = dict[str, Any]
+LONGEST_RUN = 900
+
+
+def words_of(words: list[str], folder: Path) -> list[str]:
+    return [word.replace("{folder}", str(folder)) for word in words]
+
+
+def search(command: list[str], folder: Path, store: Path, budget: int) -> Table:
+    """Its exploration.json, with its CPU seconds. A search that `store` has already is not repeated."""
+    measured = store / "measured.json"
+    if not measured.exists():
+        before = sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2])
+        done = subprocess.run([*command, f"--budget={budget}s", "--jobs=1", "--minimize-for=0", f"--store={store}", "--config=none"],
+                              cwd=folder, capture_output=True, text=True, timeout=budget + LONGEST_RUN, check=False)
+        if done.returncode not in (0, 1, 2):
+            sys.exit(f"{shlex.join(command)} exited with {done.returncode}: {done.stderr[-500:]}")
+        cpu = sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2]) - before
+        measured.write_text(json.dumps(json.loads((store / "explore/latest/exploration.json").read_text()) | {"cpu": cpu}))
+    return dict(json.loads(measured.read_text()))
+
+
+def shows(finding: Table, bug: Table) -> bool:
+    if not re.search(bug["symptom"], f"{finding['cause']} {finding.get('circumstances', '')}: {finding['sentence']}", re.IGNORECASE):
+        return False
+    logs = Path(finding["folder"]).glob("nodes/*/*log") if finding["folder"] else []
+    return "log" not in bug or any(re.search(bug["log"], log.read_text(errors="replace")) for log in logs)
+
+
+def is_removed_by_fix(finding: Table, clew: Path, changes: dict[str, str], folder: Path, store: Path) -> bool:
+    words = shlex.split(finding["command"])[1:]
+    fixed = words
+    for old, new in changes.items():
+        fixed = [word.replace(old, new) for word in fixed]
+    if fixed == words:
+        sys.exit(f"`fixed` changes nothing in: {finding['command']}")
+    done = subprocess.run([clew, *fixed, f"--store={store}", "--config=none"], cwd=folder, capture_output=True, timeout=LONGEST_RUN, check=False)
+    if done.returncode != 1:
+        return done.returncode == 0
+    again = {it["anomaly"] for it in json.loads((store / "latest/results.json").read_text())["findings"]}
+    return not again & {it.split(":")[3] for it in finding["fingerprints"]}
+
+
+def judge(build: Table, result: Table, clew: Path, folder: Path, store: Path) -> list[str]:
+    """Prints a line for each bug, and returns their outcomes."""
+    findings, outcomes = list(result["findings"]), []
+    for bug in build["bug"]:
+        fixed = bug.get("fixed", build.get("fixed"))
+        changes = dict(zip(words_of(build["system"], folder), words_of(fixed, folder), strict=True)) if fixed else {}
+        hit = next((it for it in findings if shows(it, bug)
+                    and (not fixed or is_removed_by_fix(it, clew, changes, folder, store / "fixed"))), None)
+        outcomes.append("missed" if hit is None else "found" if fixed else "matched")
+        seconds = result["cpu"] * (hit["found_after_ns"] / result["took_ns"] if hit else 1)
+        print(f"{build['name']:14} {bug['issue']:32} {outcomes[-1]:8}{seconds:5.0f} s  {hit['cause'][:80] if hit else ''}", flush=True)
+        if hit:
+            findings.remove(hit)
+    return outcomes
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("clew", type=Path)
+    parser.add_argument("folder", type=Path)
+    parser.add_argument("--store", type=Path, required=True, help="keeps the searches; a second call goes on from them")
+    parser.add_argument("--budget", type=int, default=300, help="seconds for each bug of a build")
+    parser.add_argument("--seed", type=int, default=1)
+    parser.add_argument("--only", nargs="+", metavar="BUILD")
+    arguments = parser.parse_args()
+    clew, folder = arguments.clew.resolve(), arguments.folder.resolve()
+    os.sched_setaffinity(0, {max(os.sched_getaffinity(0))})
+    outcomes, cpu = [], 0.0
+    for number, build in enumerate(tomllib.loads((folder / "bugs.toml").read_text())["build"]):
+        if arguments.only and build["name"] not in arguments.only:
+            continue
+        store = arguments.store.resolve() / build["name"]
+        # With one seed for all builds, a lucky first run would count for each.
+        command = [str(clew), "explore", *words_of(build["system"], folder), f"--seed={100 * arguments.seed + number}"]
+        result = search(command, folder, store, arguments.budget * len(build["bug"]))
+        outcomes += judge(build, result, clew, folder, store)
+        cpu += result["cpu"]
+    print(f"{outcomes.count('found')} found and {outcomes.count('matched')} matched of {len(outcomes)}, in {cpu / 60:.0f} CPU minutes")
+
+
+if __name__ == "__main__":
+    main()
