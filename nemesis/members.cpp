@@ -119,6 +119,7 @@ std::vector<Member> agreed_members(const Arena& arena, Deadline deadline) try {
 void try_until(const Arena& arena, Deadline deadline, const std::string& what,
                const std::function<bool(std::string& why)>& done) {
   std::string why;
+  const Deadline began = Clock::now();
   do {
     std::string latest;
     try {
@@ -126,7 +127,8 @@ void try_until(const Arena& arena, Deadline deadline, const std::string& what,
     } catch (const HarnessError& e) { latest = e.what(); }
     // An attempt that ran out of time would hide why the earlier ones were refused.
     if (!latest.empty() && (why.empty() || left(deadline) > Nanos{0})) why = std::move(latest);
-    std::this_thread::sleep_for(std::min<Nanos>(left(deadline), change_again_after));
+    std::this_thread::sleep_for(
+        std::min(left(deadline), poll_pause(change_again_after, Clock::now() - began)));
   } while (left(deadline) > Nanos{0} && !arena.downs->is_frozen());
   throw HarnessError(what + (why.empty() ? "" : ": " + why));
 }
@@ -282,7 +284,10 @@ bool Newcomer::add_and_start(Arena& arena, bool learner, Deadline deadline, std:
     return false;
   }
   if (member_on(members, node_.name) == nullptr) {
-    why = add(arena, learner, deadline);
+    // A second voter would take the quorum away until it runs.
+    why = add(arena,
+              learner || (members.size() == 1 && membership_of(arena).can(MemberChange::learner)),
+              deadline);
     members = members_of(arena, deadline);
   }
   if (!seen_added_ && is_stale(arena, members)) members = settled_members(arena, deadline);

@@ -1,6 +1,7 @@
 #include "harness/checks/backtrace.h"
 
 #include <algorithm>
+#include <array>
 #include <optional>
 #include <vector>
 
@@ -28,6 +29,12 @@ std::optional<NativeFrame> native_frame(const std::string& line) {
   return NativeFrame{name, name.empty() || name == "abort" || name == "raise" || name == "gsignal"};
 }
 
+bool only_reports(const std::string& function) {
+  return std::ranges::any_of(std::array{"assert", "panic", "logmessage"}, [&](const char* word) {
+    return ascii_lower(function).find(word) != std::string::npos;
+  });
+}
+
 }  // namespace
 
 std::string top_frames(std::span<const std::string> lines) {
@@ -48,7 +55,8 @@ std::string top_frames(std::span<const std::string> lines) {
   if (frame == frames.end() || frame - frames.begin() > most_handler_frames) frame = frames.begin();
   std::vector<std::string> names;
   for (; frame != frames.end() && names.size() < 2; ++frame)
-    if (!frame->is_in_libc && !frame->function.empty()) names.push_back(frame->function);
+    if (!frame->is_in_libc && !frame->function.empty() && !only_reports(frame->function))
+      names.push_back(frame->function);
   return join(names, " from ");
 }
 

@@ -177,7 +177,7 @@ class HttpReader {
       if (!parser_) parser_.emplace().body_limit(std::numeric_limits<std::uint64_t>::max());
       const bool is_new = !parser_->is_header_done();
       boost::beast::error_code error;
-      used += parser_->put(boost::asio::buffer(unparsed_) + used, error);
+      used += parser_->put(boost::asio::const_buffer(boost::asio::buffer(unparsed_) + used), error);
       if (error && error != boost::beast::http::error::need_more)
         throw HarnessError("HTTP: " + error.message());
       if (parser_->is_header_done()) take(*parser_, is_new);

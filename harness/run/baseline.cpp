@@ -165,6 +165,7 @@ class BaselineWait {
                   : "");
     }
     for (std::size_t i = nodes_; i < clients_.size(); ++i)
+      // NOLINTNEXTLINE(clang-analyzer-core.DivideZero): a cluster has a node.
       if (clients_[i % nodes_].serves && !clients_[i].has_served)
         return name_of(i) + " gets no response: " + clients_[i].error;
     return {};

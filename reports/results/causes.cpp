@@ -76,6 +76,11 @@ FailureIdentity identity_of(const Results& results) {
     std::erase_if(all, [&](const Violation& it) { return waiver_of(results, it) != nullptr; });
   if (all.empty()) return {};
   std::ranges::stable_sort(all, {}, &Violation::at);
+  // Logs are polled, so a server's report of its crash may be seen after its exit.
+  if (const auto report = std::ranges::find(all, "server-health", &Violation::checker);
+      report != all.end() && all.front().checker == "crashes" &&
+      report->at - std::chrono::seconds(1) < all.front().at)
+    std::rotate(all.begin(), report, report + 1);
   const bool begins_with_data = shows_wrong_data(results, all.front());
   FailureIdentity identity;
   for (const Violation& violation : all) {

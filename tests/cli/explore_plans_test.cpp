@@ -34,6 +34,11 @@ Palette full_palette() {
   palette.crashing = parse_nemesis("kill,power-loss");
   palette.failing = parse_nemesis("disk:write-error");
   palette.replacing = parse_nemesis("membership:replace");
+  palette.upkeep = parse_nemesis("compact,defragment");
+  palette.slowing = parse_nemesis("cpu,stall,hold");
+  palette.loads = parse_nemesis("flood,large-values");
+  palette.may_idle = palette.may_delete = palette.batches_requests = true;
+  palette.fewest_voters = 1;
   palette.scenarios = scenario_names();
   return palette;
 }
@@ -41,7 +46,11 @@ Palette full_palette() {
 // Every third is dense, where that is possible.
 std::vector<FaultRecord> drawn(const Palette& palette, std::uint64_t seed) {
   ScenarioDeck deck;
-  return draw_rounds({palette, election, length, seed, &deck, seed % 3 == 0 && palette.has_leader});
+  return draw_rounds(
+      {palette, election, length, seed, &deck,
+       !palette.has_leader
+           ? RunStyle::mixed
+           : std::array{RunStyle::dense, RunStyle::mixed, RunStyle::upkeep}.at(seed % 3)});
 }
 
 // Reading checks targets, events and ids.
@@ -62,7 +71,8 @@ TEST(ExplorePlans, EachSeedDrawsAScheduleOfItsOwnThatCanBePlayed) {
     for (const FaultRecord& fault : schedule) events.insert(fault.on.event);
   }
   EXPECT_EQ(texts.size(), 100U);
-  for (const char* event : {"", "ack", "applied", "fsync", "healed", "leader", "reached", "send"})
+  for (const char* event :
+       {"", "ack", "applied", "file", "fsync", "healed", "leader", "reached", "send"})
     EXPECT_TRUE(events.contains(event)) << event;
 }
 
@@ -71,7 +81,7 @@ TEST(ExplorePlans, ACostlyStartBuysMoreFaults) {
   const auto share_of_crashes = [&](double start_cost) {
     ScenarioDeck deck;
     const auto schedule =
-        draw_rounds({palette, election, 50 * length, 1, &deck, false, start_cost});
+        draw_rounds({palette, election, 50 * length, 1, &deck, RunStyle::mixed, start_cost});
     expect_playable(schedule, palette);
     const auto crashes = std::ranges::count(schedule, "power-loss", &FaultRecord::fault);
     return static_cast<double>(crashes) / static_cast<double>(schedule.size());
@@ -113,16 +123,59 @@ TEST(ExplorePlans, AVariationKeepsWhatBeganBeforeItsMoment) {
   }
 }
 
-TEST(ExplorePlans, ARandomRoundChangesTheMembersAtMostOnce) {
+TEST(ExplorePlans, OnlyAWalkChangesTheMembersMoreThanOnce) {
   Palette palette = full_palette();
   palette.scenarios.clear();
   std::ptrdiff_t most = 0;
   for (std::uint64_t seed = 0; seed < 100; ++seed)
     for (const auto& round : named_rounds(drawn(palette, seed)))
-      most = std::max(most, std::ranges::count_if(round, [](const FaultRecord& step) {
-                        return effects_of(step).changes_membership;
-                      }));
+      if (step_of(round.front()).scenario != "walk")
+        most = std::max(most, std::ranges::count_if(round, [](const FaultRecord& step) {
+                          return effects_of(step).changes_membership;
+                        }));
   EXPECT_EQ(most, 1);
+}
+
+TEST(ExplorePlans, NoTwoChangesOfAWalkWaitForTheSameEvent) {
+  const Palette palette = full_palette();
+  std::size_t longest = 0;
+  for (std::uint64_t seed = 0; seed < 100; ++seed)
+    for (const auto& round : named_rounds(drawn(palette, seed))) {
+      if (step_of(round.front()).scenario != "walk") continue;
+      std::set<std::string> events;
+      for (const FaultRecord& step : round) {
+        if (step.kind != "remove") continue;
+        Trigger end = step.until;
+        if (end.after.empty() && !end.names_fault()) end.after = step.id;
+        for (const Trigger& it : {step.on, end})
+          EXPECT_TRUE(events.insert(it.match + it.after).second) << schedule_to_toml(round);
+      }
+      longest = std::max(longest, events.size());
+    }
+  EXPECT_EQ(longest, 8U);
+}
+
+TEST(ExplorePlans, WhatKeepsLeadingToAKnownFailureBecomesRare) {
+  const RunPlan small{.options = {{"initial-settings", "log=1 tick=5"}}},
+      large{.options = {{"initial-settings", "log=9 tick=5"}}};
+  const FaultRecord harmless{.id = "succession#1/a", .fault = "pause", .due = election},
+      fatal{.id = "crashes#2/a", .fault = "disk", .due = 2 * election};
+  Repeats repeats;
+  const auto disk_faults = [&] {
+    return std::ranges::count(draw_rounds({full_palette(), election, 100 * length, 1, nullptr,
+                                           RunStyle::upkeep, 0, &repeats}),
+                              "disk", &FaultRecord::fault);
+  };
+  const auto at_first = disk_faults();
+  for (int i = 0; i < 5; ++i) {
+    repeats.see(small, {.results = Results{.faults = {harmless, fatal}}}, true);
+    repeats.see(large, {.results = Results{.faults = {harmless}}}, false);
+  }
+  EXPECT_EQ(repeats.weight(large), 1);
+  EXPECT_LT(repeats.weight(small), 0.2);
+  EXPECT_EQ(repeats.weight(std::vector{harmless}), 1);
+  EXPECT_LT(3 * disk_faults(), at_first);
+  EXPECT_GT(disk_faults(), 0);
 }
 
 TEST(ExplorePlans, ADenseRunOnlyChangesTheLeaderAndCrashesNodes) {

@@ -304,7 +304,8 @@ TEST(LibraryOwnModel, ShowsTheFirstWrongResponseOfALongHistory) {
     history.invoke("push", i).ok();
     history.invoke("pop").ok(i == 2500 ? 7 : i);
   }
-  const clew::Result result = clew::check(history, Stack{});
+  // Under a sanitizer the explanation takes longer than the default allows.
+  const clew::Result result = clew::check(history, Stack{}, {.time = std::chrono::minutes(20)});
   expect_result(result, Verdict::not_linearizable, "push 2500  => [2500]");
   expect_result(result, Verdict::not_linearizable, "[10002, 10003] client 0: pop -> 7: ");
   EXPECT_LT(std::ranges::count(result.message, '\n'), 30);

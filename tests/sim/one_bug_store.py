@@ -9,15 +9,34 @@ import threading
 from pathlib import Path
 
 MODE = sys.argv[1]
+FORMAT = Path(sys.argv[2], "format")
+if MODE == "first-start" and not FORMAT.exists():
+    FORMAT.write_text("1")
+if MODE == "first-start" and not FORMAT.read_text():
+    os.abort()
 LOG = Path(sys.argv[2], "log").open("ab+", 0)  # noqa: SIM115
 LOG.seek(0)
 RECORDS = [json.loads(line) for line in LOG.read().splitlines()]
 HAS_RESTARTED = bool(RECORDS)
+if MODE == "dead" and HAS_RESTARTED:
+    os.abort()
 if MODE == "lose" and len(RECORDS) > 10:
     del RECORDS[-3:]
     LOG.truncate(64 * len(RECORDS))
 STARTED_WITH = len(RECORDS)
 VALUES, BEFORE, LOCK = dict(RECORDS), {}, threading.Lock()
+
+
+def rewrite_log():
+    path, copy = Path(LOG.name), Path(LOG.name + ".new")
+    with copy.open("ab+", 0) as file:
+        file.truncate(0)
+        file.write(path.read_bytes())
+        os.fsync(file.fileno())
+        if "gap" in MODE:
+            path.unlink()
+        copy.rename(path)
+        os.dup2(file.fileno(), LOG.fileno())
 
 
 def write(key, value):
@@ -29,6 +48,11 @@ def write(key, value):
             print(json.dumps({"pid": os.getpid(), "msg": "Fatal assertion", "msgid": int(name)}), flush=True)
         if kind == "abort":
             os.abort()
+        if kind == "segfault":
+            print(f"store({name}+0x1)[0x10]", flush=True)
+            ctypes.string_at(0)
+    if MODE.startswith("rewrite") and len(RECORDS) % 10 == 9:
+        rewrite_log()
     RECORDS.append((key, value))
     LOG.write(json.dumps(RECORDS[-1]).encode().ljust(63) + b"\n")
     os.fsync(LOG.fileno())

@@ -14,19 +14,25 @@ namespace {
 Nanos administer_idle_cluster(Draft& draft) {
   const Nanos latest = draft.elections(tuning::longest_fault);
   FaultRecord pause = draft.deal({.fault = "write-pause"});
-  pause.lasts = 2 * latest;
+  pause.on = {.event = "ack", .match = "write"};
+  pause.lasts = 2 * latest + std::chrono::seconds(2);
   std::string last = draft.add(pause, latest);
-  Trigger next{.event = "applied", .match = last, .delay = draft.elections(tuning::longest_moment)};
+  draft.add_upkeep("one", {.event = "applied", .match = last}, latest);
+  // Clients still send the writes that they had planned.
+  Trigger next{.event = "applied", .match = last, .delay = draft.election};
   if (draft.palette.may_delete && draft.rng.chance(0.7)) {
     FaultRecord deletion = draft.deal({.fault = "ask", .target = "one"});
     deletion.parameters = {{"f", "write"}};
-    deletion.on = {.event = "ack", .match = "read", .after = last, .delay = next.delay};
+    deletion.on = pause.on;  // For its key.
+    deletion.on.delay = next.delay;
     deletion.lasts = draft.moment();
     last = draft.add(deletion, latest);
     next = {.event = "healed", .match = last};
   }
-  if (const std::string upkeep = draft.add_upkeep("one", next, latest); !upkeep.empty())
-    next = {.event = "applied", .match = upkeep, .delay = draft.between(tuning::shortest_fault, 1)};
+  if (const std::string upkeep = draft.add_upkeep("one", next, 2 * latest); !upkeep.empty())
+    next = {.event = "applied",
+            .match = upkeep,
+            .delay = draft.between(tuning::shortest_lead, tuning::longest_lead)};
   last = draft.add_crash("all", next, 2 * latest);
   draft.steps.front().until = {.event = "ack", .match = "read", .after = last, .count = 2};
   return latest;
@@ -49,7 +55,7 @@ void add_heavy_load(Draft& draft, const Trigger& on) {
 Nanos draw_administration(Draft& draft) {
   Rng& rng = draft.rng;
   const Palette& palette = draft.palette;
-  if (palette.may_idle && !palette.crashing.empty() && rng.chance(0.4))
+  if (palette.may_idle && !palette.crashing.empty() && rng.chance(0.5))
     return administer_idle_cluster(draft);
   const Nanos length = draft.between(1, tuning::longest_fault);
   FaultRecord slow = draft.deal(!palette.failing.empty() && rng.chance(0.4)

@@ -5,6 +5,7 @@
 
 #include "harness/campaigns/explore/draft.h"
 #include "harness/campaigns/explore/tuning.h"
+#include "harness/campaigns/minimize/run_plan.h"
 #include "harness/util/text.h"
 
 namespace clew::explore {
@@ -46,10 +47,21 @@ class CatchUpDraw {
     return away;
   }
 
+  // So that the leader leaves with entries that the others have, and that it has not committed.
+  Nanos slow_down_responses() {
+    FaultRecord lag = draft_.deal({.fault = "packet", .kind = "delay"});
+    lag.parameters = {{"delay", milliseconds_text(draft_.between(tuning::shortest_fault,
+                                                                 tuning::shortest_lead))}};
+    const Nanos lasts = draft_.between(tuning::shortest_lead, tuning::longest_moment);
+    add(std::move(lag), "others->leader", {}, 2 * lasts);
+    return lasts;
+  }
+
   void fall_behind() {
     FaultRecord away = draw_absence(), flood = draft_.deal({.fault = "flood"});
     away.until = {.event = "healed", .match = flood.id};
     away.lasts = 2 * longest_;
+    if (away.target.ends_with("leader") && rng_.chance(0.7)) away.planned = slow_down_responses();
     away_ = draft_.add(away, longest_);
     // A fault of links hits their senders.
     const bool hits_others = away.target == "others->leader";

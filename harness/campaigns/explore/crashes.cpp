@@ -57,9 +57,10 @@ class CrashDraw {
       add_flood("all", victims_);
     } else {
       end_ += draft_.election / 2;
-      last_ = draft_.add_upkeep(victims_, write_after_last(), 3 * end_);
+      last_ = draft_.add_upkeep(victims_, write_after_last(), latest());
     }
-    draft_.add_crash(trigger_node, draft_.file_operation(victims_, last_), 2 * end_);
+    draft_.add_crash(trigger_node, draft_.file_operation(victims_, last_),
+                     2 * end_ + std::chrono::seconds(1));
     add_crash(victims_, after_last(draft_.election));
   }
 
@@ -98,6 +99,8 @@ class CrashDraw {
     add_crash(victims_, after_last());
   }
 
+  // A restart may take longer than an election.
+  Nanos latest() const { return 3 * end_ + std::chrono::seconds(3); }
   Nanos a_while() const { return draft_.between(tuning::longest_moment, 1); }
   Trigger write_after_last() const { return {.event = "ack", .match = "change", .after = last_}; }
   Trigger after_last(Nanos delay = {}) const {
@@ -108,12 +111,12 @@ class CrashDraw {
     fault.target = target;
     fault.on = on;
     end_ += draft_.election / 2;
-    last_ = draft_.add(std::move(fault), 3 * end_);
+    last_ = draft_.add(std::move(fault), latest());
   }
 
   void add_crash(const std::string& target, const Trigger& on) {
     end_ += draft_.election / 2;
-    last_ = draft_.add_crash(target, on, 3 * end_);
+    last_ = draft_.add_crash(target, on, latest());
   }
 
   // Writes until `watched` have taken snapshots, if they do so soon.

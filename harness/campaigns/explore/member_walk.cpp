@@ -18,7 +18,7 @@ class MemberWalk {
     draft_.changes_members = true;
     for (auto removals = rng_.between(2, tuning::longest_round); removals > 0 || !out_.empty();) {
       end_ += draft_.election;
-      if (removals > 0 && voters() > 1 && (out_.empty() || rng_.chance(0.7))) {
+      if (removals > 0 && voters() > palette_.fewest_voters && (out_.empty() || rng_.chance(0.7))) {
         shrink();
         --removals;
       } else {
@@ -39,7 +39,7 @@ class MemberWalk {
   void shrink() {
     FaultRecord removal = draft_.deal({.fault = "membership", .kind = "remove"});
     // A leader that leaves a pair may be gone before the other learns of it, which Raft allows.
-    removal.target = voters() > 2 ? "one" : "follower";
+    removal.target = voters() > 2 && rng_.chance(0.15) ? "leader" : "follower";
     if (!palette_.crashing.empty() && rng_.chance(0.5)) removal.parameters = {{"returns", "true"}};
     removal.on = next_;
     removal.lasts = latest();

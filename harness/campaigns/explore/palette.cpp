@@ -121,6 +121,9 @@ Palette palette_for(const TestArguments& test, const System& system) {
   palette.may_flood = !is_named && is_possible({.fault = "flood"});
   palette.may_idle = !is_named && is_possible({.fault = "write-pause"});
   palette.may_delete = palette.may_ask && contains(system.speaks(), "delete");
+  if (const auto* members = dynamic_cast<const HasMembership*>(&system);
+      members != nullptr && (members->starts_before_add() || members->can(MemberChange::learner)))
+    palette.fewest_voters = 1;
   palette.batches_requests = system.batches_requests();
   if (palette.may_flood) palette.loads = {{.fault = "flood"}};
   if (palette.may_flood && palette.has_large_values)

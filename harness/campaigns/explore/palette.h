@@ -30,6 +30,7 @@ struct Palette {
   bool may_pause_clients = false, may_ask = false, may_compact = false, may_flood = false,
        may_transfer = false, may_elect = false, may_idle = false, may_delete = false,
        batches_requests = false;
+  std::size_t fewest_voters = 2;  // From which it can grow again.
 };
 
 // All that --nemesis names; without it, all that the system and the simulator allow, except faults

@@ -18,7 +18,7 @@ constexpr const char* any_run = "run";
 std::set<std::string> traits_of(const std::vector<FaultRecord>& round) {
   std::set<std::string> traits{"round " + step_of(round.front()).scenario};
   for (const FaultRecord& step : round)
-    if (!effects_of(step).observes_only) traits.insert(step.fault + ":" + step.kind);
+    if (!effects_of(step).observes_only) traits.insert({step.fault, step.fault + ":" + step.kind});
   return traits;
 }
 
@@ -32,8 +32,9 @@ std::set<std::string> traits_of(const RunPlan& plan) {
   return traits;
 }
 
+// A run has several rounds, and its first failure wastes the rest.
 double weight_for(double share_of_news) {
-  return std::max(share_of_news * share_of_news, tuning::least_weight);
+  return std::max(std::pow(share_of_news, 3), tuning::least_weight);
 }
 
 }  // namespace

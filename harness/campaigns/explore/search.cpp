@@ -117,8 +117,10 @@ class Search {
       Rng rng = Rng::stream(seed, "corpus");
       if (const auto entry = corpus_ ? corpus_->pick(rng) : std::nullopt)
         return subject_.vary(entry->plan, entry->moment, out_.election, seed);
-      if (rng.chance(tuning::more_processors))
-        while (sim::World::draw(seed).processors == 1) seed = next_seed();
+      const int processors = rng.chance(tuning::more_processors) ? 2 : 1;
+      for (++planned_;
+           sim::World::draw(seed).processors < processors || !subject_.is_due(seed, planned_);)
+        seed = next_seed();
       RunPlan plan = subject_.draw(out_.election, seed, repeats_, costs_, left(end_of_trials()));
       if (rng.unit() <= repeats_.weight(plan)) return plan;
     }
@@ -379,7 +381,7 @@ class Search {
   Costs costs_{};
   Repeats repeats_{};
   Nanos corpus_saved_{}, storing_{};
-  std::size_t drawn_ = 0, stored_ = 0;
+  std::size_t drawn_ = 0, planned_ = 0, stored_ = 0;
   bool is_storing_ = false, has_news_ = false;
   Nanos credit_{};  // The time for minimizing that the search has earned.
 };

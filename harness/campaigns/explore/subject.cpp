@@ -1,6 +1,8 @@
 #include "harness/campaigns/explore/subject.h"
 
 #include <algorithm>
+#include <cmath>
+#include <numbers>
 
 #include "harness/campaigns/explore/tuning.h"
 #include "harness/checks/check.h"
@@ -127,10 +129,20 @@ void Subject::set(RunPlan& plan, const std::string& option, std::string value) c
   if (is_open(option)) plan.options[option] = std::move(value);
 }
 
+bool Subject::is_due(std::uint64_t seed, std::size_t number) const {
+  return draw_style(seed) ==
+         style_for(std::fmod(static_cast<double>(number) * std::numbers::phi, 1));
+}
+
 RunStyle Subject::draw_style(std::uint64_t seed) const {
+  return style_for(Rng::stream(seed, "density").unit());
+}
+
+RunStyle Subject::style_for(double lot) const {
   const Palette& palette = sizes_.front().palette;
-  const double lot = Rng::stream(seed, "density").unit();
-  const RunStyle usual = palette.deposing.empty() ? RunStyle::mixed : RunStyle::dense;
+  const RunStyle usual = !palette.deposing.empty()                 ? RunStyle::dense
+                         : palette.has_leader && palette.may_flood ? RunStyle::upkeep
+                                                                   : RunStyle::mixed;
   if (lot < tuning::dense_runs) return usual;
   if (lot < tuning::dense_runs + tuning::upkeep_runs)
     return palette.may_flood ? RunStyle::upkeep : usual;
@@ -142,8 +154,11 @@ const Subject::Variant& Subject::draw_variant(std::uint64_t seed) const {
   const RunStyle style = draw_style(seed);
   Rng rng = Rng::stream(seed, "nodes");
   if (style == RunStyle::tiny) return rng.chance(tuning::two_nodes) ? tiny_.back() : tiny_.front();
-  if (style != RunStyle::mixed && !workloads_.empty() && rng.chance(tuning::other_workloads))
+  if (style != RunStyle::mixed && !workloads_.empty() && rng.chance(tuning::other_workloads)) {
+    for (const Variant& it : workloads_)
+      if (it.test.workload == tuning::favoured_workload && rng.chance(0.5)) return it;
     return rng.pick(workloads_);
+  }
   if (style == RunStyle::dense || (style == RunStyle::upkeep && rng.chance(0.5)))
     return sizes_.front();
   if (rng.chance(tuning::five_nodes)) return sizes_.back();
@@ -293,10 +308,12 @@ void Subject::draw_load(RunPlan& plan, const ScheduleSetting& rounds, Rng& rng) 
   if (is_patient) set(plan, "patient-writers", "1");
   set(plan, "op-timeout",
       time_between(tuning::longest_fault,
-                   (rounds.style == RunStyle::upkeep ? 5 : 2) * tuning::longest_fault));
+                   (rounds.style == RunStyle::upkeep ? 3 : 2) * tuning::longest_fault));
   set(plan, "read-timeout", time_between(tuning::longest_moment, tuning::longest_fault));
   if (test_.workload == "register" && !plan.options.contains("workload")) {
-    set(plan, "keys", rng.pick(Words{"1", "2", "3"}));
+    // With more keys, a write that was lost or refused is read before the next one covers it.
+    set(plan, "keys",
+        rng.pick(rounds.style == RunStyle::upkeep ? Words{"2", "4", "6"} : Words{"1", "2", "3"}));
     set(plan, "mix",
         rng.pick(contains(system_->speaks(), "cas") ? Words{"2:2:1", "1:3:1"}
                                                     : Words{"2:3:0", "1:4:0"}));

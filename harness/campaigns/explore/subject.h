@@ -31,6 +31,9 @@ class Subject {
   RunPlan first_run(Nanos guess, std::uint64_t seed);
   // From the faults of that run. Nothing if no write succeeded without the leader.
   static std::optional<Nanos> measured_election(const std::vector<FaultRecord>& played);
+  // Whether the seed has the style that is due for the run of that number. So even a few runs have
+  // all styles.
+  bool is_due(std::uint64_t seed, std::size_t number) const;
   RunPlan draw(Nanos election, std::uint64_t seed, const Repeats& repeats, const Costs& costs,
                Nanos time_left);
   // If the plan has a size or a workload that the system may not support, and that has never
@@ -56,6 +59,7 @@ class Subject {
   void add_variants();
   bool is_open(const std::string& option) const;
   void set(RunPlan& plan, const std::string& option, std::string value) const;
+  RunStyle style_for(double lot) const;
   RunStyle draw_style(std::uint64_t seed) const;
   const Variant& draw_variant(std::uint64_t seed) const;
   bool can_play(const Palette& palette, const std::vector<FaultRecord>& schedule) const;

@@ -18,10 +18,13 @@ inline constexpr double shortest_run = 8, longest_run = 28;
 inline constexpr double dense_runs = 0.47, upkeep_runs = 0.23, tiny_runs = 0.1;
 inline constexpr double two_nodes = 0.3;  // Of the tiny runs.
 // Of all runs. One seed in nine has several processors anyway, at twice the cost.
-inline constexpr double start_faults = 0.25, other_workloads = 0.15, narrow_runs = 0.25,
+inline constexpr double start_faults = 0.25, other_workloads = 0.2, narrow_runs = 0.25,
                         more_processors = 0.08;
 // Locks and leases fail by design under pauses and skewed clocks, and the last is a control.
 inline constexpr std::array undrawn_workloads{"lock", "discovery", "replayed-reads"};
+// Its reads show the order of all writes, and its requests have several steps. It gets half of
+// those runs.
+inline constexpr const char* favoured_workload = "list-append";
 // Of the runs that are not dense. Each of these about doubles the cost.
 inline constexpr double five_nodes = 0.4, four_nodes = 0.25, all_operations = 0.35,
                         large_values = 0.25;
@@ -89,7 +92,7 @@ inline constexpr auto longest_costly_run = std::chrono::seconds(120);
 
 // ---- Feedback
 // What keeps leading to a known failure is drawn less often, but other bugs may need it too.
-inline constexpr double least_weight = 0.15;
+inline constexpr double least_weight = 0.1;
 
 inline constexpr double varied_runs = 0.5;  // At most; the others are new seeds.
 inline constexpr std::size_t largest_corpus = 500, most_features = 50'000;

@@ -60,6 +60,28 @@ TEST(ServerHealth, ARuntimeErrorIsNamedWithItsSite) {
       << "--fail-fast sees the first line alone";
 }
 
+TEST(ServerHealth, ABannerIsToldApartByWhatFollowsIt) {
+  const auto text_of = [](const std::string& log) {
+    testing::LoggedAlarms health({{.text = "BUG REPORT", .anomaly = "says-broken"}});
+    for (const std::string& line : split_by(log, "\n")) health.hear("n1", line);
+    return health.verdict({}).symptoms.at(0).text;
+  };
+  const std::string crash = text_of(
+      "BUG REPORT begins\nkv(on_signal+0x1)[0x1]\n/lib/libc.so.6(+0x3)[0x2]\n"
+      "kv(kv_assert+0x2)[0x3]\nkv(append+0x2)[0x3]\nkv(+0x9)[0x4]\nkv(apply+0x2)[0x5]\nkv(main+0x2)"
+      "[0x6]\n/lib/libc.so.6(+0x3)[0x7]");
+  EXPECT_EQ(crash, "in append from apply: BUG REPORT begins");
+  EXPECT_TRUE(has_quoted_part(crash, "BUG REPORT begins")) << "an older waiver";
+  EXPECT_EQ(text_of("BUG REPORT begins\n    @     0x7f (unknown)\n    @     0x55 kv::Log::cut()\n  "
+                    "  @     0x56 main"),
+            "in kv::Log::cut from main: BUG REPORT begins");
+  EXPECT_EQ(text_of("BUG REPORT\n!!!!\n\nlog is short\nbye"), "BUG REPORT: log is short");
+  EXPECT_EQ(
+      text_of("BUG REPORT: null\n\tat java.util.Map.get(Map.java:1)\n\tat kv.Log.cut(Log.java:7)"),
+      "in kv.Log.cut: BUG REPORT: null");
+  EXPECT_EQ(text_of("BUG REPORT: no log\nbye"), "BUG REPORT: no log");
+}
+
 TEST(ServerHealth, AnAnswerThatCallsTheClusterCorruptIsAFindingHoweverOftenItIsGiven) {
   std::vector<Op> ops;
   for (std::int64_t i = 0; i < 3; ++i) {

@@ -45,7 +45,9 @@ class SteeringTest : public ::testing::Test, Asker {
     faults_.emplace(Arena{.cluster = cluster_, .system = system_, .asker = this}, journal_,
                     run_.clock(), spec_.seed,
                     [this](const FaultRecord& fault) { feedback_->service.see(fault); });
-    steering_.emplace(run_, spec_, *faults_, *feedback_, false, [](const auto&, const auto&) {});
+    steering_.emplace(
+        run_, spec_, *faults_, *feedback_, false, [](const auto&, const auto&) {},
+        Steering::Findings{crashes_, stalls_, [] {}});
     steering_->start();
   }
 
@@ -95,6 +97,8 @@ class SteeringTest : public ::testing::Test, Asker {
                 .calibration = Calibration{},
                 .in_rounds = true};
   FaultJournal journal_{folder_.path() / "schedule.jsonl"};
+  CrashedServers crashes_{run_};
+  StallWatch stalls_{run_};
   std::optional<Feedback> feedback_;
   std::optional<FaultExecutor> faults_;
   std::optional<Steering> steering_;

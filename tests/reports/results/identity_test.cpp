@@ -4,6 +4,7 @@
 
 #include "reports/exploration/exploration.h"
 #include "reports/results/causes.h"
+#include "reports/results/circumstances.h"
 
 namespace clew {
 namespace {
@@ -42,6 +43,34 @@ bool are_alike(const std::vector<Seen>& one, const std::vector<Seen>& other) {
   const bool alike = fail_alike(failing_with(one), failing_with(other));
   EXPECT_EQ(fail_alike(failing_with(other), failing_with(one)), alike);
   return alike;
+}
+
+TEST(SameFailure, ASearchKeepsWrongReadsApartByTheirCircumstances) {
+  using std::chrono::seconds;
+  Results run = failing_with({stale});
+  run.findings[0].at = seconds(20);
+  run.findings[0].node = "n1";
+  run.findings[0].op = 1;
+  const auto fault = [](const char* name, const char* node, int at) {
+    return FaultRecord{.fault = name,
+                       .applied = seconds(at),
+                       .healing = seconds(at),
+                       .healed = seconds(at),
+                       .hit = Value::object({{"nodes", Value::List{node}}})};
+  };
+  run.faults = {fault("kill", "n1", 5), fault("kill", "n2", 19), fault("wipe", "n2", 21)};
+  EXPECT_EQ(circumstances_of(run), "");
+  run.leaders = {{"n1", 1, seconds(0), seconds(20)}, {"n2", 2, seconds(18), seconds(20)}};
+  EXPECT_EQ(circumstances_of(run), "at a deposed leader");
+  run.faults = {fault("kill", "n1", 19), fault("wipe", "n2", 18)};
+  EXPECT_EQ(circumstances_of(run), "at a restarted node, after a membership change");
+
+  Exploration all{.findings = {{.results = run, .circumstances = "at a new leader"}}};
+  merge(all, Exploration(all));
+  merge(all, {.findings = {{.results = run}}});
+  ASSERT_EQ(all.findings.size(), 2U);
+  EXPECT_EQ(exploration_from_json(exploration_json(all)).findings[0].circumstances,
+            "at a new leader");
 }
 
 TEST(SameFailure, ASharedConsequenceIsNotEnough) {

@@ -1,0 +1,124 @@
+"""Faults while a cluster forms, between file operations and among removed members, and runs that go on past a finding."""
+
+import os
+import subprocess
+import sys
+
+from explore_test import Search
+from known_issues_test import OneBug
+from simulator_test import HERE, PYTHON, setUpModule  # noqa: F401
+
+# The nodes share their registers as files. Each serves nothing after its first restart.
+SHARING_NODE = """
+import http.server, os, pathlib, socketserver, sys
+with open(sys.argv[1] + "/starts", "a") as starts:
+    starts.write(".")
+    is_stuck = starts.tell() == 2
+class Node(http.server.BaseHTTPRequestHandler):
+    def do_GET(self):
+        file = pathlib.Path("/tmp" + self.path)
+        body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+        if self.command == "PUT" and not is_stuck:
+            file.with_suffix("." + sys.argv[2]).write_bytes(body)
+            file.with_suffix("." + sys.argv[2]).rename(file)
+        text = b'{"leader": "n1", "value": %s}' % (file.read_bytes() if file.exists() else b"null")
+        self.wfile.write(b"HTTP/1.0 %d X\\r\\nContent-Length: %d\\r\\n\\r\\n%s" % (503 if is_stuck else 200, len(text), text))
+    do_PUT = do_GET
+socketserver.TCPServer.allow_reuse_address = True
+socketserver.TCPServer(("", 8080), Node).serve_forever()
+"""
+SHARING_SYSTEM = f"""
+service = {{ command = ["{PYTHON}", "-BS", "{{here}}/node.py", "{{data}}", "{{node}}"], private-tmp = false }}
+leader = {{ request = "GET /status", leader = "/leader" }}
+[client]
+port = 8080
+read = {{ request = "GET /{{key}}", value = "/value" }}
+write = {{ request = "PUT /{{key}}", body = "{{value}}", fail = 503 }}
+"""
+
+
+class Life(OneBug):
+    def schedule(self, *faults):
+        (self.home / "kill.toml").write_text("fault = [" + ",".join(f"{{ {it} }}" for it in faults) + "]")
+
+
+class FileOperations(Life):
+    def test_a_crash_strikes_between_two_operations_without_an_fsync(self):
+        self.schedule('fault = "kill", target = "trigger", on = { file = "^rename log", count = 5 }, lasts = "100ms"')
+        self.assertIn("NOT LINEARIZABLE", self.play("rewrite-with-gap", code=1))
+        self.assertIn("trace: identical", self.clew("replay", "latest", code=1))
+        self.play("rewrite", code=0)
+        self.assertIn("n1 was about to rename log.new", (self.home / "store/latest/schedule.jsonl").read_text())
+        self.assertIn("cannot wait for a file operation", self.clew("test", "my.toml", "--schedule=kill.toml", code=4))
+
+    def test_the_benchmark_counts_a_bug_only_if_its_fix_removes_the_finding(self):
+        (self.home / "bugs.toml").write_text("""[[build]]
+            name = "b"
+            system = ["my.toml", "--fail-fast", "--mode=rewrite-with-gap"]
+            bug = [{ issue = "unfixed", symptom = ".", fixed = ["my.toml", "--fail-fast", "--mode=rewrite-with-gap "] },
+                   { issue = "other", symptom = "crashed" },
+                   { issue = "gap", symptom = ".", fixed = ["my.toml", "--fail-fast", "--mode=rewrite"] },
+                   { issue = "twin", symptom = "." }]""")
+        said = subprocess.check_output([sys.executable, HERE.parent / "bench/real_bugs.py", os.environ["CLEW_BINARY"], self.home,
+                                        "--store", self.home / "store", "--budget=150"], text=True)
+        self.assertEqual([line.split()[2] for line in said.splitlines()[:4]], ["missed", "missed", "found", "missed"])
+
+
+class FirstStart(Life):
+    def test_a_half_made_file_is_found_and_a_sound_start_passes(self):
+        words = ["test", "my.toml", "--cluster=sim", "--start-faults", "--nemesis=none", "--time-limit=1", "--seed=1", "--verbose"]
+        said = self.clew(*words, "--mode=first-start", "--test-count=12", code=1)
+        self.assertRegex(said, "A SERVER CRASHED(.|\n)*while the cluster formed, n1 .* about to .* (format|log)")
+        self.assertIn("while the cluster formed", self.clew(*words, "--test-count=6"))
+        self.assertIn("needs --cluster sim", self.clew("test", "my.toml", "--start-faults", code=254))
+
+
+class PastAFinding(Life):
+    def setUp(self):
+        super().setUp()
+        self.schedule('id = "a#1/x", fault = "kill", target = "n1", at = "0s", lasts = "10ms"',
+                      *(f'id = "b#{n}/x", fault = "pause", target = "n1", at = "0s", lasts = "10ms"' for n in range(2, 30)))
+
+    def test_a_crashed_server_is_restarted_and_its_data_kept(self):
+        said = self.play("segfault-append", "--rounds", code=1, seconds=30)
+        self.assertIn("killed by SIGSEGV, in append", said)
+        self.assertIn("crashes in all", said)
+        self.assertTrue((self.home / "store/latest/nodes/n1/data-at-violation/log").exists())
+
+    def test_a_dead_majority_ends_the_run_with_the_crash_as_its_headline(self):
+        said = self.play("dead", "--rounds", code=1, seconds=600)
+        self.assertRegex(said, r"✗ A SERVER CRASHED .* ops in (\d\.\d+ s|\d+ ms)")
+        self.assertIn("too many servers keep crashing", said)
+
+
+class TopFrames(Life):
+    def test_a_waiver_covers_one_site_and_an_older_one_all(self):
+        self.waive(self.suggested("segfault-append"))
+        self.play("segfault-append", code=0)
+        self.play("segfault-rotate", code=1)
+        self.waive('[[known_issue]]\nfingerprint = "*:crashed:*"\ntext = "no reason logged; killed by SIGSEGV"\nreason = "old"')
+        self.play("segfault-rotate", code=0)
+
+
+class RemovedMembers(Search):
+    def test_members_leave_one_by_one_and_return_with_their_old_data(self):
+        (self.home / "walk.toml").write_text("""fault = [
+            { id = "a", fault = "membership", kind = "remove", target = "follower", returns = true, at = "0s", until = { healed = "b" } },
+            { id = "b", fault = "membership", kind = "remove", target = "follower", on = { applied = "a" }, until = { healed = "c" } },
+            { id = "c", fault = "membership", kind = "remove", target = "follower", on = { applied = "b" }, lasts = "1s" }]""")
+        self.subjects("test", "raft", "--cluster=sim", "--rate=30", "--rounds", "--schedule=walk.toml", code=0)
+        self.assertEqual(len({it["hit"]["nodes"][0] for it in self.faults() if it["fault"] == "membership" and it["verified"]}), 3)
+
+
+class StuckNode(Life):
+    def test_it_fails_the_run_which_restarts_it_and_goes_on(self):
+        (self.home / "node.py").write_text(SHARING_NODE)
+        (self.home / "my.toml").write_text(SHARING_SYSTEM)
+        self.schedule('id = "a#1/x", fault = "kill", target = "n2", at = "0s", lasts = "10ms"',
+                      *(f'id = "b#{n}/x", fault = "pause", target = "n3", at = "0s", lasts = "10ms"' for n in range(2, 30)))
+        said = self.clew("test", "my.toml", "--cluster=sim", "--nodes=3", "--rate=40", "--rounds", "--schedule=kill.toml", "--time-limit=30",
+                         "--seed=1", "--verbose", code=1)
+        self.assertIn("A NODE DOES NOT REJOIN", said)
+        self.assertIn("n2 was stuck, and was restarted", said)
+        self.assertIn("b#29/x", [it["id"] for it in self.faults() if it["verified"]])
+        self.assertEqual((self.latest() / "nodes/n2/data-at-violation/starts").read_text(), "..")
