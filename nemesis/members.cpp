@@ -127,8 +127,10 @@ void try_until(const Arena& arena, Deadline deadline, const std::string& what,
     } catch (const HarnessError& e) { latest = e.what(); }
     // An attempt that ran out of time would hide why the earlier ones were refused.
     if (!latest.empty() && (why.empty() || left(deadline) > Nanos{0})) why = std::move(latest);
-    std::this_thread::sleep_for(
-        std::min(left(deadline), poll_pause(change_again_after, Clock::now() - began)));
+    // Each attempt asks every node several times.
+    const Nanos pause = std::clamp<Nanos>((Clock::now() - began) / 4, change_again_after,
+                                          routine(4 * change_again_after));
+    std::this_thread::sleep_for(std::min(left(deadline), pause));
   } while (left(deadline) > Nanos{0} && !arena.downs->is_frozen());
   throw HarnessError(what + (why.empty() ? "" : ": " + why));
 }

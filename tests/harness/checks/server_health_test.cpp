@@ -62,7 +62,8 @@ TEST(ServerHealth, ARuntimeErrorIsNamedWithItsSite) {
 
 TEST(ServerHealth, ABannerIsToldApartByWhatFollowsIt) {
   const auto text_of = [](const std::string& log) {
-    testing::LoggedAlarms health({{.text = "BUG REPORT", .anomaly = "says-broken"}});
+    testing::LoggedAlarms health(
+        std::vector<Alarm>{{.text = "BUG REPORT", .anomaly = "says-broken"}});
     for (const std::string& line : split_by(log, "\n")) health.hear("n1", line);
     return health.verdict({}).symptoms.at(0).text;
   };
