@@ -12,7 +12,7 @@
 #include "harness/error.h"
 #include "harness/network.h"
 #include "harness/rng.h"
-#include "harness/systems/described/complaint.h"
+#include "harness/systems/complaint.h"
 #include "harness/util/text.h"
 #include "nemesis/executor/fsync_watch.h"
 

@@ -20,7 +20,7 @@ clew_library(clew_system_tools
     txn_parts.cpp
     txn_steps.cpp
     access.cpp
-    client_connection.cpp
+    client_connection.cpp complaint.cpp
   USES clew_net clew_node clew_secrets
   PRIVATE nlohmann_json::nlohmann_json)
 # Their `Kind` is an operation's, that of servers.cpp a server's.

@@ -105,7 +105,8 @@ void Subject::add_variants() {
 
 std::optional<Untested> Subject::see_start(const RunPlan& plan, const ChildRun& run) {
   const bool has_workload = plan.options.contains("workload");
-  const bool is_tiny = plan.number("nodes") == 1 || plan.number("nodes") == 2;
+  const bool is_tiny = plan.options.contains("nodes") &&
+                       plan.number("nodes") < std::ssize(sizes_.front().test.nodes);
   if (!has_workload && !is_tiny) return std::nullopt;
   const std::string option = has_workload ? "workload" : "nodes", value = plan.options.at(option);
   std::vector<Variant>& variants = has_workload ? workloads_ : tiny_;

@@ -6,7 +6,6 @@ clew_library(clew_described PLUGINS
     ${example_files}
     answer.cpp
     client_adapters.cpp
-    complaint.cpp
     described_client.cpp
     described_connection.cpp
     described_isolation.cpp

@@ -4,7 +4,7 @@
 #include <thread>
 
 #include "harness/error.h"
-#include "harness/systems/described/complaint.h"
+#include "harness/systems/complaint.h"
 #include "harness/systems/log_fields.h"
 #include "harness/util/nearest.h"
 

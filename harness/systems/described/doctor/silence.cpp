@@ -6,7 +6,7 @@
 #include <sstream>
 
 #include "harness/regex.h"
-#include "harness/systems/described/complaint.h"
+#include "harness/systems/complaint.h"
 #include "harness/systems/described/doctor/stages.h"
 #include "harness/util/text.h"
 

@@ -5,7 +5,7 @@
 #include "harness/error.h"
 #include "harness/regex.h"
 #include "harness/start_limit.h"
-#include "harness/systems/described/complaint.h"
+#include "harness/systems/complaint.h"
 #include "harness/systems/described/doctor/response_fields.h"
 #include "harness/systems/described/doctor/stages.h"
 

@@ -1,4 +1,4 @@
-#include "harness/systems/described/complaint.h"
+#include "harness/systems/complaint.h"
 
 #include <algorithm>
 #include <array>
