@@ -182,8 +182,8 @@ void Events::file_operation(const std::string& node, const std::string& operatio
                  .is_rare = is_rare || follows_rare});
 }
 
-void Events::tell_and_wait(Event event) {
-  if (!tell(std::move(event))) return;
+void Events::tell_and_wait(const Event& event) {
+  if (!tell(event)) return;
   std::unique_lock lock(mutex_);
   settled_.wait_for(lock, settle_patience, [&] {
     return std::all_of(expectations_.begin() + static_cast<std::ptrdiff_t>(first_open_),
@@ -201,7 +201,7 @@ void Events::settled(std::size_t index, Edge edge) {
   settled_.notify_all();
 }
 
-bool Events::tell(Event event) {
+bool Events::tell(const Event& event) {
   const std::lock_guard lock(mutex_);
   bool fired = false;
   for (std::size_t i = first_open_; i < expectations_.size(); ++i) {

@@ -96,8 +96,8 @@ class Events {
   };
 
   void expect(const FaultRecord& fault, const Trigger& trigger, Edge edge);
-  bool tell(Event event);  // Whether it set something off.
-  void tell_and_wait(Event event);
+  bool tell(const Event& event);  // Whether it set something off.
+  void tell_and_wait(const Event& event);
   bool matches(const Expectation& expectation, const Event& event) const;
   Nanos track_request(const Op& op);
   bool was_in_flight(const Expectation& expectation, const Event& ack) const;
