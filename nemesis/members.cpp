@@ -10,6 +10,7 @@
 #include "harness/capabilities/absent_learner.h"
 #include "harness/error.h"
 #include "harness/fault_state/heal_codes.h"
+#include "harness/util/polling.h"
 #include "nemesis/servers.h"
 #include "nemesis/targets.h"
 

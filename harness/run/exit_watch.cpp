@@ -10,6 +10,7 @@
 #include "harness/secrets/redact.h"
 #include "harness/util/excerpt.h"
 #include "harness/util/nearest.h"
+#include "harness/util/text.h"
 
 namespace clew {
 

@@ -3,9 +3,10 @@
 #include <algorithm>
 
 #include "checkers/oracles/excuses.h"
-#include "checkers/oracles/node_stalls.h"
+#include "checkers/oracles/stall_limit.h"
 #include "harness/run/steering.h"
 #include "harness/util/nearest.h"
+#include "harness/util/polling.h"
 #include "nemesis/leader_agreement.h"
 #include "nemesis/progress_wait.h"
 #include "nemesis/schedule/recovery_check.h"

@@ -4,6 +4,7 @@
 #include "harness/clock.h"
 #include "harness/run/kept_data.h"
 #include "harness/run/steering.h"
+#include "harness/util/polling.h"
 #include "harness/util/text.h"
 #include "nemesis/schedule/plan.h"
 

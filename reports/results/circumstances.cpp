@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "harness/fault_effects.h"
+#include "harness/util/nearest.h"
 #include "harness/util/text.h"
 #include "reports/results/fingerprint.h"
 #include "reports/results/reigns.h"
@@ -27,7 +28,10 @@ std::string kind_of_node(const Results& results, const RunFinding& finding) {
                contains(nodes_hit(fault.hit), finding.node);
       }))
     return "restarted node";
-  return role_of(results, finding).name;
+  if (NodeRole role = role_of(results, finding); !role.name.empty()) return std::move(role.name);
+  RunFinding at_leader = finding;  // A follower may only have passed the request on.
+  at_leader.node = finding.leader;
+  return role_of(results, at_leader).name;
 }
 
 }  // namespace
