@@ -22,16 +22,30 @@ bool follows_fault(const Results& results, const RunFinding& finding, const Fits
   });
 }
 
+// A poll may see an election only after its first symptom.
+std::string kind_of_leader(const Results& results, const std::string& node, Nanos at) {
+  constexpr Nanos polling_lag = std::chrono::seconds(1);
+  std::vector<LeaderSpan> all = reigns(results);
+  std::erase_if(all, [&](const LeaderSpan& it) { return it.from > at + polling_lag; });
+  if (all.size() < 2) return {};
+  const LeaderSpan& newest = *std::ranges::max_element(
+      all, {}, [](const LeaderSpan& it) { return std::pair(it.term, it.from); });
+  if (newest.node == node) return newest.from > at - polling_lag ? "new leader" : "";
+  const auto still_leads = [&](const LeaderSpan& it) {
+    return it.node == node && it.to > at - polling_lag;
+  };
+  return std::ranges::any_of(all, still_leads) ? "deposed leader" : "";
+}
+
 std::string kind_of_node(const Results& results, const RunFinding& finding) {
   if (follows_fault(results, finding, [&](const FaultRecord& fault, const FaultEffects& effects) {
         return effects.stops_nodes && effects.restarts_servers && fault.healing <= finding.at &&
                contains(nodes_hit(fault.hit), finding.node);
       }))
     return "restarted node";
-  if (NodeRole role = role_of(results, finding); !role.name.empty()) return std::move(role.name);
-  RunFinding at_leader = finding;  // A follower may only have passed the request on.
-  at_leader.node = finding.leader;
-  return role_of(results, at_leader).name;
+  // A follower may only have passed the request on.
+  const std::string own = kind_of_leader(results, finding.node, finding.at);
+  return own.empty() ? kind_of_leader(results, finding.leader, finding.at) : own;
 }
 
 }  // namespace

@@ -64,7 +64,7 @@ std::vector<LeaderSpan> reigns(const Results& results) {
   return all;
 }
 
-NodeRole role_of(const Results& results, const RunFinding& finding) {
+std::string role_sentence(const Results& results, const RunFinding& finding) {
   constexpr Nanos recently = std::chrono::seconds(1);
   if (finding.op < 0 || finding.at == never) return {};
   const std::vector<LeaderSpan> all = reigns(results);
@@ -79,13 +79,12 @@ NodeRole role_of(const Results& results, const RunFinding& finding) {
   const std::string before =
       format_duration(finding.at - newest->from) + " before the first symptom.";
   if (newest->term > own->term)
-    return {"deposed leader",
-            plain(own->node, 40) + (own->to >= finding.at ? " still claimed to lead" : " had led") +
-                " term " + std::to_string(own->term) + ", but " + won + " already " + before};
+    return plain(own->node, 40) + (own->to >= finding.at ? " still claimed to lead" : " had led") +
+           " term " + std::to_string(own->term) + ", but " + won + " already " + before;
   // The first poll is no election.
   const bool is_new = newest == own && finding.at - own->from < recently &&
                       elections_of_findings(results).contains({own->from, own->node, own->term});
-  return is_new ? NodeRole{"new leader", won + " only " + before} : NodeRole{};
+  return is_new ? won + " only " + before : "";
 }
 
 }  // namespace clew

@@ -11,14 +11,8 @@ namespace clew {
 // One that no poll saw lasts until the next election, a stop of its node or the finding. By time.
 std::vector<LeaderSpan> reigns(const Results& results);
 
-// Empty unless the node of a wrong response was a new leader or a deposed one.
-struct NodeRole {
-  std::string name{};      // "new leader"
-  std::string sentence{};  // "n3 had won term 5 only 4 ms before the first symptom."
-};
-NodeRole role_of(const Results& results, const RunFinding& finding);
-inline std::string role_sentence(const Results& results, const RunFinding& finding) {
-  return role_of(results, finding).sentence;
-}
+// "n3 had won term 5 only 4 ms before the first symptom." Empty unless the node of a wrong response
+// was a new leader or a deposed one.
+std::string role_sentence(const Results& results, const RunFinding& finding);
 
 }  // namespace clew

@@ -62,6 +62,9 @@ TEST(SameFailure, ASearchKeepsWrongReadsApartByTheirCircumstances) {
   EXPECT_EQ(circumstances_of(run), "");
   run.leaders = {{"n1", 1, seconds(0), seconds(20)}, {"n2", 2, seconds(18), seconds(20)}};
   EXPECT_EQ(circumstances_of(run), "at a deposed leader");
+  run.leaders = {{"n2", 1, seconds(0), seconds(17)},
+                 {"n1", 2, std::chrono::milliseconds(20'500), seconds(22)}};
+  EXPECT_EQ(circumstances_of(run), "at a new leader") << "which a poll saw only later";
   run.faults = {fault("kill", "n1", 19), fault("wipe", "n2", 18)};
   EXPECT_EQ(circumstances_of(run), "at a restarted node, after a membership change");
 
