@@ -11,7 +11,7 @@
 namespace clew {
 namespace {
 
-constexpr int crashes_of_the_dead = 3;
+constexpr int most_crashes_in_a_row = 3;
 constexpr Nanos shortest_life = std::chrono::seconds(10);
 
 }  // namespace
@@ -38,7 +38,7 @@ std::set<std::string> CrashedServers::dead_nodes() const {
   std::set<std::string> dead;
   std::unique_lock lock(mutex_);
   for (const auto& [node, it] : crashes_)
-    if (it.is_finding && it.in_a_row >= crashes_of_the_dead) dead.insert(node);
+    if (it.is_finding && it.in_a_row >= most_crashes_in_a_row) dead.insert(node);
   lock.unlock();
   const Cluster& cluster = run_.setting.cluster;
   std::erase_if(dead, [&](const std::string& name) {
@@ -72,8 +72,8 @@ void CrashedServers::restart(const Crashes& crashes, Downs& downs) {
   // It would come back without its votes.
   if (contains(it.system.facts().lacks, "persistence")) {
     const std::lock_guard lock(mutex_);
-    crashes_[server.name].in_a_row = crashes_of_the_dead;
-  } else if (crashes.in_a_row < crashes_of_the_dead) {
+    crashes_[server.name].in_a_row = most_crashes_in_a_row;
+  } else if (crashes.in_a_row < most_crashes_in_a_row) {
     downs.unless_held(server.text(), [&] {
       if (it.cluster.status(server).life == Life::gone) it.system.start(it.cluster, server);
     });

@@ -88,9 +88,9 @@ class Search {
 
   Deadline end_of_storing() const { return end_ + std::max(out_.budget / 12, shortest_overrun); }
 
-  // To store a finding, it is run twice more, and once with true timers. Zero where all findings
-  // would take more than a tenth of the search: its trial is stored instead, which the rest of that
-  // tenth is for.
+  // To store a finding, it is run twice more, and once with true timers. Zero if its trial is
+  // stored instead. These runs get a sixteenth of the budget, so that all storing takes about a
+  // tenth.
   Nanos time_to_store(const FindingWork& work) const {
     const Nanos time = 3 * work.trial.took;
     return setting_.fail_fast ||
@@ -283,6 +283,11 @@ class Search {
     };
   }
 
+  // With --fail-fast there is one finding, so nothing needs to be told apart.
+  std::string circumstances(const Results& results) const {
+    return setting_.fail_fast ? "" : circumstances_of(results);
+  }
+
   void see(const RunPlan& plan, const TrialResult& trial) {
     if (const auto gap = subject_.see_start(plan, trial)) {
       if (out_.untested) out_.untested->push_back(*gap);
@@ -298,8 +303,8 @@ class Search {
                               ? trial.results && is_waived(*trial.results)
                               : out_.troubles.size() == troubles);
     if (setting_.fail_fast) searching_.request_stop();
-    ExploredFinding* finding = finding_with(
-        out_.findings, *trial.results, setting_.fail_fast ? "" : circumstances_of(*trial.results));
+    ExploredFinding* finding =
+        finding_with(out_.findings, *trial.results, circumstances(*trial.results));
     repeats_.see(plan, trial, finding != nullptr);
     if (finding == nullptr) return add_finding(plan, trial);
     ++finding->runs;
@@ -321,7 +326,7 @@ class Search {
                              .results = results,
                              .found_after = out_.took,
                              .faults_at_first = plan.schedule.size(),
-                             .circumstances = setting_.fail_fast ? "" : circumstances_of(results)});
+                             .circumstances = circumstances(results)});
     keep_schedule(work_.size() - 1);
   }
 

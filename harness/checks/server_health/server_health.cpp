@@ -89,7 +89,7 @@ class LoggedAlarms {
     if (!std::exchange(is_in_report_, false) || lines.empty()) return;
     AlarmReport& report = reports.back();
     std::string site = top_frames(lines);
-    // That of a child process leaves no other trace.
+    // The segfault of a child process leaves no other trace.
     if (!site.empty() && (reports_segfault(report.words) || reports_segfault(lines.front())))
       report.incident.kind = Incident::Kind::runtime_error;
     for (auto it = lines.begin(); site.empty() && it != lines.end() && it->starts_with("\tat ");
@@ -124,7 +124,7 @@ class LoggedAlarms {
         report.incident.text = words_with_site(report.incident.text, site);
   }
 
-  std::vector<std::string> following_{};  // The last alarm.
+  std::vector<std::string> following_{};  // The lines after the last alarm.
   bool is_in_report_ = false, follows_banner_ = false;
   std::size_t first_without_site_ = 0;
   int lines_to_frame_ = 0;
