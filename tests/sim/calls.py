@@ -567,6 +567,7 @@ def asynchronous_io():
     show("both", context.results, 2)
     show("rung", os.eventfd_read, bell)
     show("short read", context.perform, linux_aio.READ, fd, bytes(9), 1)
+    show("long write", lambda: context.perform(linux_aio.WRITE, os.memfd_create("long"), bytes(33 << 20))[0])
     show("closed", context.submit, linux_aio.FSYNC, 99)
     show("no eventfd", context.submit, linux_aio.WRITE, fd, b"x", 0, 0, fd)
     show("no such request", context.submit, 77, fd)

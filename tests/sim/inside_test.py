@@ -189,6 +189,24 @@ class Functions(Inside):
         self.assertIn("<code>store::Log::unused</code> main.cpp:7", (folder / "report.html").read_text())
         self.assertRegex((folder / "functions.lcov").read_text(), "FNDA:0,store::Log::unused\nFNDA:1,store::Log::in_child\n")
 
+    def test_split_debug_information_is_read_or_missed_by_name(self):
+        self.build_native("-g", "-gsplit-dwarf")
+        functions = self.search()[1]
+        self.assertEqual((functions["store::Log::in_child"], functions["store::Log::unused"]), (True, False))
+        for file in self.home.glob("*.dwo"):
+            file.unlink()
+        self.assertIn("a .dwo file is missing", self.search()[0])
+
+    def test_a_module_with_a_dot_has_its_root_package_and_paths_from_its_folder(self):
+        (self.home / "server").mkdir()
+        for name, text in {"go.mod": "module example.test/kv.go\ngo 1.18\n", "my.toml": CACHED_SYSTEM, "server/cached.go": FIXED,
+                           "kv.go": 'package kv\n//go:noinline\nfunc Open() { println("open") }',
+                           "server/open.go": 'package main\nimport "example.test/kv.go"\nfunc init() { kv.Open() }'}.items():
+            (self.home / name).write_text(text)
+        self.tool(GO, "build", "-buildvcs=false", "-trimpath", "-o", "program", "./server")
+        self.assertTrue(self.search()[1]["kv.go.Open"])
+        self.assertIn("SF:server/cached.go\n", (self.home / "store/explore/latest/functions.lcov").read_text())
+
     def test_rust_has_a_list_without_its_standard_library(self):
         (self.home / "main.rs").write_text("""
             #[inline(never)] fn unused() { println!("never") }

@@ -15,7 +15,7 @@
 namespace clew::sim {
 namespace {
 
-constexpr std::size_t longest_aio = std::size_t{32} << 20U;
+constexpr std::size_t longest_aio = 0x7ffff000;  // As for each read and write of Linux.
 
 AioContext& aio_context_of(Call& call, Address id) {
   const auto found = call.process.aio_contexts.find(id);
@@ -80,16 +80,23 @@ bool aio_transfer(Call& call, const iocb& asked, AioContext::Request& request) {
   const bool reads = kind == IOCB_CMD_PREAD || kind == IOCB_CMD_PREADV;
   if ((flags & O_ACCMODE) == (reads ? O_WRONLY : O_RDONLY)) throw CallError{EBADF};
   if (asked.aio_offset < 0) throw CallError{EINVAL};
-  // A submission never waits here, as RWF_NOWAIT demands. RWF_HIPRI only asks to poll the device.
+  // RWF_HIPRI only asks to poll the device.
   if ((more & ~(RWF_NOWAIT | RWF_HIPRI | RWF_SYNC | RWF_DSYNC | RWF_APPEND)) != 0)
     throw CallError{EOPNOTSUPP};
   const Buffers buffers = kind == IOCB_CMD_PREADV || kind == IOCB_CMD_PWRITEV
                               ? call.get_buffers(asked.aio_buf, asked.aio_nbytes)
                               : one_buffer(asked.aio_buf, asked.aio_nbytes);
   struct stat status {};
-  const bool appends = !reads && ((flags & O_APPEND) != 0 || (more & RWF_APPEND) != 0) &&
-                       ::fstat(copy.get(), &status) == 0;
+  ::fstat(copy.get(), &status);
+  const bool appends = !reads && ((flags & O_APPEND) != 0 || (more & RWF_APPEND) != 0);
   const off_t at = appends ? status.st_size : asked.aio_offset;
+  // As on ext4, only a direct write within the file can do without waiting.
+  if (const bool is_direct = (flags & O_DIRECT) != 0;
+      !reads && (more & RWF_NOWAIT) != 0 &&
+      (!is_direct || std::cmp_greater(size_of(buffers), status.st_size - at))) {
+    request.completion.result = is_direct ? -EAGAIN : -EOPNOTSUPP;
+    return false;
+  }
   const long moved = request.completion.result =
       (reads ? aio_read_into : aio_write_from)(call, *call.real, copy.get(), buffers, at);
   request.range = {at, at + moved};

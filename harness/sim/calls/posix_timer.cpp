@@ -35,6 +35,7 @@ void note_deliveries(Kernel& kernel, Process& process, int signal) {
 
 // A timer has at most one signal pending, and counts the other expirations.
 void expire(Kernel& kernel, Process& process, int id) {
+  constexpr int first_realtime_signal = 32;
   PosixTimer& timer = process.posix_timers.at(id);
   Thread* thread = thread_for(kernel, process, timer.event);
   if (timer.event.sigev_notify == SIGEV_NONE || thread == nullptr) return;
@@ -43,6 +44,11 @@ void expire(Kernel& kernel, Process& process, int id) {
     ++timer.overruns;
     return kernel.unmodelled.note(process.node, "si_overrun in the signal of a timer");
   }
+  // Linux would deliver both, but the signals that we send merge unless they are real-time ones.
+  if (const int number = timer.event.sigev_signo;
+      number < first_realtime_signal &&
+      (pending_signals(kernel, *thread).pending & signal_bit(number)) != 0)
+    kernel.unmodelled.note(process.node, "a timer's signal while the same signal is pending");
   siginfo_t signal = signal_from(process, timer.event.sigev_signo, SI_TIMER);
   signal.si_timerid = id;
   signal.si_value = timer.event.sigev_value;

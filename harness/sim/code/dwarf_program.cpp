@@ -54,11 +54,17 @@ class DwarfProgram final : public Program {
       throw UnreadableCode("has no debug information; build it with -g, and do not strip it");
     const std::unique_ptr<Dwarf, int (*)(Dwarf*)> dwarf(
         dwarf_begin_elf(image_.handle(), DWARF_C_READ, nullptr), dwarf_end);
-    Dwarf_Die unit{};
+    Dwarf_Die unit{}, split{};
+    std::uint8_t type = 0;
     int status = 0;
     for (Dwarf_CU* it = nullptr;
-         (status = dwarf_get_units(dwarf.get(), it, &it, nullptr, nullptr, &unit, nullptr)) == 0;)
-      read_unit(unit);
+         (status = dwarf_get_units(dwarf.get(), it, &it, nullptr, &type, &unit, &split)) == 0;) {
+      if (type == DW_UT_skeleton && split.addr == nullptr)
+        throw UnreadableCode(
+            "was built with -gsplit-dwarf, and a .dwo file is missing; keep them where the "
+            "compiler wrote them");
+      read_unit(type == DW_UT_skeleton ? split : unit);
+    }
     if (status < 0) throw_damaged(dwarf_errmsg(-1));
   }
 

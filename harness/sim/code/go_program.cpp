@@ -5,6 +5,7 @@
 #include "harness/rng.h"
 #include "harness/sim/code/go_sites.h"
 #include "harness/sim/code/program.h"
+#include "harness/util/text.h"
 
 namespace clew::sim {
 namespace {
@@ -41,7 +42,7 @@ class GoProgram final : public Program {
       const auto [first, last] = std::ranges::minmax(lines, {}, &GoTable::Line::number);
       const auto copy = inlined[first.file].lower_bound(first.number);
       all.push_back(
-          {{std::string(it.package()), short_name(it.name), std::string(first.file), first.number},
+          {{unescaped(it.package()), short_name(it.name), source_path(first.file), first.number},
            {offset(it.begin)},
            (copy != inlined[first.file].end() && *copy <= last.number) ||
                it.end - it.begin <= largest_traceless_function});
@@ -102,6 +103,19 @@ class GoProgram final : public Program {
     throw_damaged("a Go function is outside its code");
   }
 
+  // Go escapes the dots in the last part of a package's path.
+  static std::string unescaped(std::string_view name) {
+    return replace_all(std::string(name), "%2e", ".");
+  }
+
+  // After -trimpath a file begins with its module, and tools look for it from that module's folder.
+  std::string source_path(std::string_view file) const {
+    const std::string module = table_.main_module() + "/";
+    const bool is_local =
+        is_in_module(file) && file.starts_with(module) && file.find('@') == file.npos;
+    return std::string(file.substr(is_local ? module.size() : 0));
+  }
+
   static std::string without_types(std::string_view name) {
     const std::size_t open = name.find('[');
     return std::string(name.substr(0, open))
@@ -110,6 +124,7 @@ class GoProgram final : public Program {
 
   static bool has_name(const Function& function, const std::string& wanted) {
     return ends_with_name(without_types(function.outer_name()), wanted) ||
+           ends_with_name(unescaped(without_types(function.outer_name())), wanted) ||
            short_name(function.outer_name()) == wanted;
   }
 
@@ -120,7 +135,7 @@ class GoProgram final : public Program {
         dot != whole.npos && whole[slash + 1] == 'v' && dot > slash + 2 &&
         whole.find_first_not_of("0123456789", slash + 2) == dot)
       whole.erase(slash, dot - slash);
-    return whole.substr(whole.rfind('/') + 1);
+    return unescaped(whole.substr(whole.rfind('/') + 1));
   }
 
   bool is_in_module(std::string_view path) const {
@@ -145,10 +160,11 @@ class GoProgram final : public Program {
   }
 
   bool is_own(const Function& function) const {
-    const std::string_view package = function.package(), file = table_.file_of(function);
+    const std::string_view file = table_.file_of(function);
     if (!is_ordinary(function) || file.find(".pb.") != file.npos) return false;
+    const std::string package = unescaped(function.package());
     if (!own_.empty()) return has_part_of(package, own_) || has_part_of(file, own_);
-    return package == "main" || is_in_module(package) || is_consensus_code(std::string(package));
+    return package == "main" || is_in_module(package) || is_consensus_code(package);
   }
 
   // Inlined code of the standard library, such as a lock, goes by the line that calls it.
