@@ -16,9 +16,10 @@ clew_library(clew_formats HOT
     lines.cpp
     missing_processes.cpp
     poll_results.cpp
+    porcupine_operations.cpp
     processes.cpp
     quick_edn.cpp
     refusals.cpp
     utf16.cpp
   USES clew_io)
-clew_batch_sources(clew_formats_all 10)  # line_import.cpp would inline all of import_edn.cpp.
+clew_batch_sources(clew_formats_all 11)  # line_import.cpp would inline all of import_edn.cpp.

@@ -115,7 +115,7 @@ std::string other_form_with(const std::vector<std::string>& members) {
   if (has({"logger_name"}))
     return "this is a log in JSON (--logging-json); give history.edn beside it, or its folder";
   if (has({"call"}) && has({"return"}) && has({"input"}))
-    return "this is Porcupine's Operation, with call and return in one record" + remedy;
+    return "this is Porcupine's Operation, which clew reads only from JSON that has nothing else";
   if (has({"kind"}) && has({"id"}) && has({"value"})) return "this is Porcupine's Event" + remedy;
   if (has({"call", "start", "start_time", "begin", "invoke", "invoked", "invoke_time"}) &&
       has({"return", "end", "end_time", "finish", "complete", "completed", "complete_time"}))

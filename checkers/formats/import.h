@@ -67,6 +67,7 @@ struct Imported {
   std::string names{};
   // Who went on after an unknown outcome, under another number.
   History::Heirs heirs{};
+  std::string model{};  // That the format implies; empty if it does not.
 };
 
 // The options as they are typed: `fail_means` is "absent", "observed" or empty.

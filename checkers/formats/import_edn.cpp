@@ -157,9 +157,12 @@ class EdnHistory {
     if (event.kind != Edn::Kind::map)
       reject(event, "an event must be a map, such as {:process 0 ...}");
     found_ = {};
+    bool has_process = false;
+    for (std::size_t i = 0; i < event.items.size() && !has_process; i += 2)
+      has_process = same_word(event.items[i].text, "process");
     for (std::size_t i = 0; i < event.items.size(); i += 2) {
       const Edn& name = event.items[i];
-      const Edn** const place = is_word(name) ? found_.place(name.text) : nullptr;
+      const Edn** const place = is_word(name) ? found_.place(name.text, has_process) : nullptr;
       if (place == nullptr) {
         if (messaging::move_recorded_by(name.text).empty())
           ++unknown_[(name.kind == Edn::Kind::keyword ? ":" : "") + text_of(&name)];

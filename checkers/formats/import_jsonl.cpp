@@ -4,6 +4,7 @@
 #include "checkers/formats/comments.h"
 #include "checkers/formats/import_formats.h"
 #include "checkers/formats/json_split.h"
+#include "checkers/formats/porcupine_operations.h"
 #include "checkers/formats/processes.h"
 #include "checkers/formats/words.h"
 #include "harness/error.h"
@@ -109,8 +110,11 @@ class PlainEvent {
   }
 
   void find_members(std::map<std::string, std::size_t>& unknown) {
+    const bool has_process = std::ranges::any_of(event_.as_object(), [](const auto& member) {
+      return same_word(without_colon(member.first), "process");
+    });
     for (const auto& [name, item] : event_.as_object()) {
-      const Value** const place = found_.place(without_colon(name));
+      const Value** const place = found_.place(without_colon(name), has_process);
       if (place == nullptr) {
         if (messaging::move_recorded_by(without_colon(name)).empty()) ++unknown[name];
         continue;
@@ -265,6 +269,10 @@ class JsonlHistory {
   // False if the quick reader does not take it and the plain one is not `allowed` to.
   bool event(std::string_view text, bool allowed) {
     limits_.check_at(at_, next_look_);
+    if (imported_.ops.empty() && (!operations_.empty() || PorcupineOperations::is_one(text))) {
+      if (allowed) operations_.add(text, number_);
+      return allowed;
+    }
     make_room(imported_.ops, at_, text_.size());
     Op& op = imported_.ops.emplace_back();
     if (!quick_.read(text, op)) {
@@ -312,6 +320,11 @@ class JsonlHistory {
   }
 
   Imported finish() {
+    if (!operations_.empty()) {
+      operations_.move_into(imported_);
+      comments_.report(imported_.lost);
+      return std::move(imported_);
+    }
     for (const auto& [name, count] : quick_.unknown()) unknown_[name] += count;
     tell_unknown(unknown_, imported_.lost);
     place_in_time();
@@ -377,6 +390,7 @@ class JsonlHistory {
                      .indexes_are_places = true,
                      .verbatim = true};
   EventReader quick_{};
+  PorcupineOperations operations_{};
   Processes processes_{};
   std::map<std::string, std::size_t> unknown_{};
   std::map<std::string, std::ptrdiff_t> odd_keys_{};

@@ -47,7 +47,8 @@ struct Members {
   const Form* served_by = nullptr;
 
   // Where to put the member `name`; nullptr if events have none of that name.
-  const Form** place(std::string_view name) {
+  const Form** place(std::string_view name, bool has_process) {
+    if (!has_process && same_word(name, "client")) return &process;
     const std::array<std::pair<std::string_view, const Form**>, 11> all{
         {{"process", &process},
          {"type", &type},

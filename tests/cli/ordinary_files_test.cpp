@@ -72,7 +72,7 @@ TEST_F(OrdinaryFiles, GetTheRightResultAsFileGzipAndAfterConversion) {
       {"queue-drain.edn", 0, "", "--model unordered-queue"},
       {"queue-drain.edn", 0, "", "--workload queue"},
       {"queue-drain.edn", 254, "--model fifo-queue or unordered-queue"},
-      {"one-line-an-operation.jsonl", 254, "line 1: this is Porcupine's Operation"},
+      {"one-line-an-operation.jsonl", 0, "", "--model kv"},
       {"tuple-answer-missing.edn", 254, "line 4: this read of the key 2 returned nil"},
       {"text-for-number.txt", 1, "differ only in type"},
       {"own-write-accused.edn", 1, "Stale read: client 1", "--model multi-register"},
@@ -89,6 +89,46 @@ TEST_F(OrdinaryFiles, GetTheRightResultAsFileGzipAndAfterConversion) {
       expect("\"$clew\" " + command + " -o other" + file + row.import_options + " && " + check +
                  " other",
              row.exit_code, row.says);
+  }
+}
+
+TEST_F(OrdinaryFiles, PorcupinesOperationsGetPorcupinesVerdict) {
+  const auto check = [&](const std::string& put, int code, const std::string& says) {
+    write(
+        "h",
+        R"([{"ClientId":0,"Input":{"Op":0,"Key":"a","Value":""},"Call":30,"Output":{"Value":""},"Return":40},)"
+        "\n{\"Call\":10," +
+            put + "}]");
+    expect(R"("$clew" check h)", code, says);
+  };
+  const std::string input = R"("Input":{"Op":1,"Key":"a","Value":"x"},)";
+  check(input + R"("Return":29)", 1, "1 as put");
+  check(input + R"("Return":30)", 0, "numbered anew");
+  check(input + R"("Return":9223372036854775807)", 0, "");
+  check(input + R"("Return":29,"Output":{"Unknown":true})", 0, "");
+  check(input + R"("Return":29,"Output":{"Ok":false})", 254,
+        "line 2: clew does not know what \"Ok\"");
+  check(input + R"("Return":0)", 254, "never returned");
+  check(R"("Input":{"Op":0,"Key":"a","Value":"x"},"Return":29)", 254, "0 for a get");
+  check(R"("Input":{},"Return":29)", 254, "start with a capital");
+}
+
+TEST_F(OrdinaryFiles, ClientStandsForProcessWhereThereIsNone) {
+  write("h.edn",
+        "{:client 7 :type :invoke :f :read}\n{:client 1 :process 7 :type :ok :f :read :value 1}\n");
+  write(
+      "h.json",
+      R"({"client":7,"type":"invoke","f":"read"}{"Client":1,"process":7,"type":"ok","f":"read","value":1})");
+  for (const std::string file : {"h.edn", "h.json"})
+    expect("\"$clew\" check " + file, 1, "client 7");
+}
+
+TEST_F(OrdinaryFiles, MaelstromsWeakWorkloadsAreNamedAndGetNoModel) {
+  for (const auto& [f, name] :
+       {std::pair{"broadcast", "broadcast"}, {"add", "g-counter"}, {"generate", "unique-ids"}}) {
+    write("h", "{:process 1 :type :invoke :f :read}\n{:process 0 :type :invoke :value 1 :f :" +
+                   std::string(f) + "}\n");
+    expect(R"("$clew" check h)", 254, "Maelstrom's " + std::string(name));
   }
 }
 

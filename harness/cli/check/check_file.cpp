@@ -116,6 +116,7 @@ int check_file(CheckArguments check, const Voice& voice, const std::string& path
   complete_poll_results(imported, path, options.limits);
   refuse_idle_options(check, path, imported);
   if (imported.format == Format::plume) fit_options_to_plume(check);
+  if (built_in && check.model.empty() && check.workload.empty()) check.model = imported.model;
   const EventLines lines(imported);
   History history = of_file(path, [&] { return history_of(imported); });
   const std::int64_t doubtful = imported.ambiguous_end ? last_completed(history) : -1;

@@ -72,12 +72,29 @@ class CommandAlone final : public Workload {
   std::vector<Verb> verbs_;
 };
 
+// By their operations. A linearizable model would accuse a valid run of these.
+void refuse_weak_workloads(const std::set<std::string_view>& asked) {
+  for (const auto& [f, workload] :
+       {std::pair{"broadcast", "broadcast"}, {"generate", "unique-ids"}, {"echo", "echo"}})
+    if (asked.contains(f))
+      throw UsageError(
+          "this looks like Maelstrom's " + std::string(workload) +
+          " workload, which does not test linearizability and so is outside clew's subject");
+  if (asked == std::set<std::string_view>{"add", "read"})
+    throw UsageError(
+        "this is a history of a counter or a set. Maelstrom's g-counter, pn-counter and g-set "
+        "allow stale reads, "
+        "and so are outside clew's subject. Only for a linearizable one, choose a --model from "
+        "clew list models");
+}
+
 // Throws UsageError, with the models that fit, where the history is none of a register.
 void need_register(const History& history) {
   std::set<std::string_view> asked;
   for (const Op& op : history.ops())
     if (op.kind == Kind::invoke && op.process >= 0) asked.insert(op.f);
   if (asked.erase("drain") > 0) asked.insert("dequeue");
+  refuse_weak_workloads(asked);
   std::string fitting;
   for (const ModelEntry& model : models()) {
     const auto knows = [&](std::string_view f) {
