@@ -41,14 +41,13 @@ Capability disk_program() {
 }
 
 Capability simulator() {
-  const std::string why = sim::why_no_simulation(), limits = sim::limits_without_namespaces(),
-                    caveat = limits.empty() ? sim::why_not_always_repeatable()
-                                            : "without namespaces " + limits;
+  const std::string why = sim::why_no_simulation(), limits = sim::limits_without_namespaces();
   return {.name = "simulator",
           .available = why.empty(),
-          .found = !why.empty()     ? why
-                   : caveat.empty() ? "a process ran in virtual time"
-                                    : "a process ran in virtual time, but " + caveat,
+          .found = !why.empty() ? why
+                   : limits.empty()
+                       ? "a process ran in virtual time"
+                       : "a process ran in virtual time, but without namespaces " + limits,
           .cost = "no --cluster sim",
           .mend = "x86-64, Linux 5.19 or later, ptrace and seccomp notifications"};
 }

@@ -19,6 +19,7 @@ if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|amd64|AMD64)$")
     intercept/core_file.cpp
     intercept/filter.cpp
     intercept/memory_map.cpp
+    intercept/random_traps.cpp
     intercept/shared_code.cpp
     intercept/shortcuts.cpp
     intercept/spin_probe.cpp
@@ -60,6 +61,7 @@ if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|amd64|AMD64)$")
     net/unix_datagram_socket.cpp
     code/dwarf_program.cpp
     code/elf_image.cpp
+    code/function_ranges.cpp
     code/go_program.cpp
     code/go_sites.cpp
     probes/breakpoints.cpp
@@ -71,6 +73,7 @@ if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|amd64|AMD64)$")
     calls/futex.cpp
     calls/poll.cpp
     code/go_table.cpp
+    code/random_sites.cpp
     intercept/instructions.cpp
     intercept/listener.cpp
     intercept/ptrace_interceptor.cpp

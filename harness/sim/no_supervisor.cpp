@@ -12,7 +12,7 @@ constexpr const char* only_x86 = "the simulator runs only on x86-64";
 }  // namespace
 
 bool is_built_in() { return false; }
-std::string why_not_always_repeatable() { return {}; }
+bool traps_cpuid() { return false; }
 
 Report supervise(const Setting& /*setting*/, const std::function<int()>& /*first_guest*/,
                  std::FILE* /*call_log*/) {

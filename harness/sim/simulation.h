@@ -20,8 +20,8 @@ namespace clew::sim {
 
 // Why this machine cannot simulate, with the remedy; empty if it can. It tries.
 std::string why_no_simulation();
-// Why some programs may not repeat exactly on this machine; empty if there is no reason.
-std::string why_not_always_repeatable();
+// Otherwise a guest can find out on which of the machine's cores it runs.
+bool traps_cpuid();
 // What the simulator loses on this machine for lack of namespaces; empty if it has them.
 std::string limits_without_namespaces();
 bool is_built_in();  // Not on other processors than x86-64, and not in clew-etcd.
@@ -54,7 +54,8 @@ struct Report {
   std::uint64_t calls = 0;
   int processors = 0;
   std::optional<Nanos> interrupted_at{};
-  std::optional<Nanos> inexact_from{};  // See Kernel.
+  std::optional<Nanos> inexact_from{};       // See Kernel.
+  std::vector<std::string> unseeded_code{};  // See Interceptor.
   // See Trace.
   std::string digest{};
   Nanos checkpoint_interval{};

@@ -94,12 +94,7 @@ void simulate(Kernel& kernel, const Setting& setting, const std::function<int()>
 
 bool is_built_in() { return true; }
 
-std::string why_not_always_repeatable() {
-  return TrappedInstructions::can_trap_cpuid()
-             ? ""
-             : "this processor cannot trap cpuid, so a program that uses rdrand or rdseed, as "
-               "std::random_device does, gets other numbers in each run";
-}
+bool traps_cpuid() { return TrappedInstructions::can_trap_cpuid(); }
 
 // Nothing is torn down, for the sandbox ends with this process.
 Report supervise(const Setting& setting, const std::function<int()>& first_guest,
@@ -142,6 +137,7 @@ Report supervise(const Setting& setting, const std::function<int()>& first_guest
   report.calls = kernel->calls;
   report.processors = kernel->world.processors;
   report.inexact_from = kernel->inexact_from;
+  report.unseeded_code = kernel->interceptor.unseeded_code();
   report.interrupted_at = kernel->interrupt_at;
   report.digest = kernel->trace.digest();
   report.checkpoint_interval = kernel->trace.interval();

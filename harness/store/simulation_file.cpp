@@ -89,6 +89,9 @@ SimulationRecord parse_simulation(const Value& file) {
   record.inputs = simulation_table(file, "inputs");
   if (file.find("platform") != nullptr) record.platform = simulation_table(file, "platform");
   if (file.find("folder") != nullptr) record.folder = text("folder");
+  if (file.find("unseeded_code") != nullptr)
+    record.unseeded_code = simulation_texts(file, "unseeded_code");
+  if (file.find("difference") != nullptr) record.difference = text("difference");
   if (const Value* view = file.find("view")) {
     record.view = {parse_places(*view, "places"), parse_places(*view, "programs"),
                    simulation_texts(*view, "environment"), simulation_texts(*view, "unrecorded")};
@@ -135,6 +138,11 @@ std::string path_for_guests(const SimulationRecord& record, const std::string& i
   return found == record.guest_paths.end() ? input : found->second;
 }
 
+std::string platform_fact(const SimulationRecord& record, const char* name) {
+  const auto it = record.platform.find(name);
+  return it == record.platform.end() ? "" : it->second;
+}
+
 std::string likely_cause(const SimulationRecord& first, const SimulationRecord& again) {
   std::vector<std::string> changed;
   if (first.clew != again.clew) changed.emplace_back("clew itself");
@@ -150,8 +158,7 @@ std::string likely_cause(const SimulationRecord& first, const SimulationRecord& 
   }
   if (!changed.empty()) return "these have changed: " + join(changed, ", ");
   for (const SimulationRecord* run : {&first, &again})
-    if (const auto it = run->platform.find(isolation_fact);
-        it != run->platform.end() && it->second == without_namespaces)
+    if (platform_fact(*run, isolation_fact) == without_namespaces)
       return "without namespaces, process ids, addresses and paths differ between runs, so rely on "
              "the rate in a bug file";
   if (first.machine != again.machine)
@@ -159,10 +166,20 @@ std::string likely_cause(const SimulationRecord& first, const SimulationRecord& 
   if (const auto time = first.inexact_from ? first.inexact_from : again.inexact_from)
     return "at " + format_duration(std::max(*time - first.zero, Nanos{0})) +
            " a thread computed for so long that it had to be preempted, which is not exact";
+  if (platform_fact(first, cpuid_fact) != platform_fact(again, cpuid_fact))
+    return "only one of the runs could trap the cpuid instruction";
+  if (!again.unseeded_code.empty())
+    return again.unseeded_code.front() +
+           " may use rdrand or rdseed in bytes that clew cannot tell from data; build it with "
+           "symbols or unwind tables";
   for (const auto& [path, sum] : again.inputs)
     if (!sums.contains(path_for_guests(again, path))) return "only this run has read " + path;
   return "no file that both read has changed; a schedule, an environment variable, the names in a "
-         "folder, or something that is not simulated may differ (docs/guides/simulator.md)";
+         "folder, or something that is not simulated may differ, such as " +
+         std::string(platform_fact(again, cpuid_fact) == native_cpuid
+                         ? "the number of the core from cpuid, which is not trapped here, or "
+                         : "") +
+         "rdrand in code that a server generates (docs/guides/simulator.md)";
 }
 
 }  // namespace
@@ -190,6 +207,10 @@ void write_simulation_file(const std::filesystem::path& run_folder,
   }
   if (record.interrupted_at) file.emplace_back("interrupted_ns", record.interrupted_at->count());
   if (record.inexact_from) file.emplace_back("inexact_from_ns", record.inexact_from->count());
+  if (!record.unseeded_code.empty())
+    file.emplace_back("unseeded_code",
+                      Value::List(record.unseeded_code.begin(), record.unseeded_code.end()));
+  if (!record.difference.empty()) file.emplace_back("difference", record.difference);
   write_file_atomically(run_folder / simulation_file,
                         to_json(Value::object(std::move(file))) + "\n");
 }

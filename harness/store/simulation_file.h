@@ -13,9 +13,10 @@
 namespace clew {
 
 inline constexpr const char* simulation_file = "simulation.json";
-// A key and a value of SimulationRecord::platform.
+// Keys and values of SimulationRecord::platform.
 inline constexpr const char *isolation_fact = "isolation",
                             *without_namespaces = "without namespaces";
+inline constexpr const char *cpuid_fact = "cpuid instruction", *native_cpuid = "native";
 
 // What tells one simulated run from another: "schema":"clew.simulation/1". Times are virtual, and
 // count from the start of the simulation.
@@ -38,6 +39,10 @@ struct SimulationRecord {
   std::map<std::string, std::string> guest_paths{};  // Of the inputs that guests saw elsewhere.
   std::map<std::string, std::string> platform{};     // Such as "C library": "glibc 2.36".
   std::string folder{};                              // Where the run was recorded.
+  std::vector<std::string> unseeded_code{};  // Files whose rdrand or rdseed may have run natively.
+  // Of a failure: where and why a second run differed. Empty if it was identical, or there was
+  // none.
+  std::string difference{};
 };
 
 void write_simulation_file(const std::filesystem::path& run_folder, const SimulationRecord& record);

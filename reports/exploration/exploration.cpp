@@ -124,6 +124,8 @@ std::vector<std::pair<std::string, std::string>> finding_facts(const Exploration
   else if (!finding.why_not_in_lab.empty())
     facts.emplace_back("lab", "not tried: " + finding.why_not_in_lab);
   if (finding.repeats == false) facts.emplace_back("warning", "it did not fail in a second run");
+  if (!finding.difference.empty())
+    facts.emplace_back("warning", "the run does not repeat exactly: " + finding.difference);
   if (!finding.repeats && !finding.folder.empty())
     facts.emplace_back(
         "note",

@@ -40,6 +40,7 @@ struct ExploredFinding {
   std::string circumstances{};     // Of its first run; see circumstances_of().
   // If no run showed it first: the failure before it. `results` then has only its own verdicts.
   std::string follows{};
+  std::string difference{};  // Where a second run differed, with the likeliest cause.
 
   std::string title() const { return cause + (circumstances.empty() ? "" : " " + circumstances); }
 };

@@ -45,6 +45,7 @@ Value finding_value(const ExploredFinding& it) {
        {"command", it.command},
        {"folder", it.folder.empty() ? Value() : Value(it.folder.string())},
        {"repeats", it.repeats ? Value(*it.repeats) : Value()},
+       {"difference", it.difference},
        {"lab_failures", count_value(it.in_lab.hits)},
        {"lab_runs", count_value(it.in_lab.tries)},
        {"bug_failures", it.bug_rate ? count_value(it.bug_rate->hits) : Value()},

@@ -74,7 +74,8 @@ ExploredFinding finding_from(const Members& it) {
                           ? std::optional(Rate{it.count("bug_failures"), it.count("bug_runs")})
                           : std::nullopt,
           .circumstances = it.has("circumstances") ? it.text("circumstances") : "",
-          .follows = it.has("follows") ? it.text("follows") : ""};
+          .follows = it.has("follows") ? it.text("follows") : "",
+          .difference = it.has("difference") ? it.text("difference") : ""};
 }
 
 void read_coverage(const Members& all, Exploration& out) {

@@ -17,7 +17,7 @@ from pathlib import Path
 
 import calls
 from support.folders import run_folder
-from support.machine import capabilities, require_cluster
+from support.machine import require_cluster
 from support.seeds import seeded
 
 HERE = Path(__file__).resolve().parent
@@ -112,8 +112,19 @@ class Guests(Case):
         self.assertEqual([done.stderr for done in runs if done.returncode != 0], [])
 
     def test_instructions_give_the_same_in_each_run(self):
-        for what in ["counter"] + (["rdrand"] if "rdrand" not in capabilities()["simulator"]["found"] else []):
+        for what in "counter", "rdrand":
             self.assertEqual(self.outcome(GUEST, what, seed=1), self.outcome(GUEST, what, seed=1))
+
+    def test_a_write_that_must_not_wait_is_refused_as_on_ext4(self):
+        script = f"""if True:
+            import os, sys
+            sys.path.append("{HERE}")
+            import linux_aio
+            context, plain, direct = linux_aio.Context(), os.open("a", os.O_RDWR | os.O_CREAT), os.open("a", os.O_RDWR | os.O_DIRECT)
+            os.write(plain, bytes(4096))
+            for fd, at in (plain, 0), (direct, 4096), (direct, 0):
+                print(context.perform(linux_aio.WRITE, fd, bytes(4096), at, os.RWF_NOWAIT)[0])"""
+        self.assertEqual(self.outcome(PYTHON, "-c", script, seed=1)[0].split(), ["-95", "-11", "4096"])
 
     def test_polls_that_find_nothing_mostly_need_no_stop(self):
         script = """if True:

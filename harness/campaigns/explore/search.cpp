@@ -253,6 +253,9 @@ class Search {
     ChildRun run{.outcome = ChildOutcome::stopped};
     if (time > Nanos{0} && time < 2 * left(end))
       run = run_and_store(subject_, plan, schedule_of(index), setting_.abandon, end);
+    // A plan may have been shortened since its trial, so they are compared only if it did not fail.
+    const std::string difference =
+        difference_of(run, run.outcome == ChildOutcome::passed ? &trial : nullptr);
     // Where replays are not exact, the second run may pass. The trial is the evidence then.
     if (run.outcome == ChildOutcome::stopped || run.outcome == ChildOutcome::passed) {
       if (std::error_code ignored; !run.folder.empty()) fs::remove_all(run.folder, ignored);
@@ -260,6 +263,7 @@ class Search {
       run.folder = store_trial(subject_, trial, command, setting_.abandon);
     }
     lock.lock();
+    out_.findings[index].difference = difference;
     return run;
   }
 

@@ -7,6 +7,7 @@
 #include "harness/io/atomic_file.h"
 #include "harness/io/regular_file.h"
 #include "harness/ssh/agent/wire.h"
+#include "harness/store/simulation_file.h"
 #include "harness/store/sparse_file.h"
 #include "harness/store/store.h"
 #include "harness/util/program_name.h"
@@ -73,6 +74,14 @@ fs::path store_trial(const Subject& subject, const TrialResult& trial, const std
   dir.make_latest();
   launch_clew({.words = {"report", dir.path().string()}, .start_limit = longest_simulation}, stop);
   return dir.path();
+}
+
+std::string difference_of(const ChildRun& stored, const TrialResult* trial) {
+  const auto again = stored.results ? read_simulation_file(stored.folder) : std::nullopt;
+  if (!again) return {};
+  const auto first = trial != nullptr ? read_simulation_file(trial->folder) : std::nullopt;
+  return first && again->difference.empty() ? describe_difference(*first, *again)
+                                            : again->difference;
 }
 
 bool repeats_failure(const ChildRun& run, const Results& first) {

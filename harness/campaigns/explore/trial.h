@@ -32,6 +32,10 @@ ChildRun run_and_store(const Subject& subject, const RunPlan& plan,
 std::filesystem::path store_trial(const Subject& subject, const TrialResult& trial,
                                   const std::string& command, const std::stop_token& stop);
 
+// Where and why `stored` differs from its own second run, or from the trial that it repeats. Empty
+// if they are identical.
+std::string difference_of(const ChildRun& stored, const TrialResult* trial);
+
 // Whether it failed, and can stand for the run that has `first` as its results.
 bool repeats_failure(const ChildRun& run, const Results& first);
 

@@ -72,7 +72,7 @@ std::map<std::string, std::string> platform_facts() {
   rlimit open_files{};
   ::getrlimit(RLIMIT_NOFILE, &open_files);
   return {{"processor", cpu_model()},
-          {"cpuid instruction", sim::why_not_always_repeatable().empty() ? "trapped" : "native"},
+          {cpuid_fact, sim::traps_cpuid() ? "trapped" : native_cpuid},
           {isolation_fact, why_no_sandbox().empty() ? "by namespaces" : without_namespaces},
           {"kernel", std::string("Linux ") + name.release},
           {"C library", library.data()},

@@ -147,6 +147,8 @@ SimulatedRun::Outcome SimulatedRun::run(Observer& observer, const std::stop_toke
                     .checkpoints = std::move(report.checkpoints),
                     .view = view_,
                     .folder = fs::canonical(folder_)};
+  for (const std::string& file : report.unseeded_code)
+    outcome.record.unseeded_code.push_back(view_ ? view_->host_path(file) : file);
   add_input_hashes(outcome.record, report.inputs);
   write_simulation_file(folder_, outcome.record);
   return outcome;
@@ -168,8 +170,12 @@ std::string confirm_failure(const SimulationRecord& first, SimulatedRun& again,
     const SimulationRecord second = again.run(nobody, stop).record;
     if (!stop.stop_requested()) difference = describe_difference(first, second);
   } catch (const std::runtime_error& e) { difference = redacted(e.what()); }
-  if (!difference.empty())
+  if (!difference.empty()) {
+    SimulationRecord noted = first;
+    noted.difference = difference;
+    write_simulation_file(its_folder.parent_path(), noted);
     return "The failure is not repeatable: in a second run, " + difference + ".";
+  }
   std::error_code ignored;
   if (!stop.stop_requested())
     fs::rename(its_folder / activity_folder, its_folder.parent_path() / activity_folder, ignored);

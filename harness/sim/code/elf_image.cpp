@@ -33,6 +33,18 @@ ElfImage::Section ElfImage::section(std::string_view name) const {
   return {};
 }
 
+std::vector<ElfImage::Section> ElfImage::executable_parts() const {
+  std::vector<Section> parts;
+  for (Elf_Scn* it = nullptr; (it = elf_nextscn(handle(), it)) != nullptr;)
+    if (GElf_Shdr header{};
+        gelf_getshdr(it, &header) != nullptr && (header.sh_flags & SHF_EXECINSTR) != 0)
+      parts.push_back({header.sh_addr, at(header.sh_addr).substr(0, header.sh_size)});
+  if (!parts.empty()) return parts;
+  for (const GElf_Phdr& it : segments_)
+    if ((it.p_flags & PF_X) != 0) parts.push_back({it.p_vaddr, at(it.p_vaddr)});
+  return parts;
+}
+
 std::string ElfImage::relocated(const Section& data) const {
   std::string bytes(data.bytes);
   if (bytes.size() < sizeof(Elf64_Addr)) return bytes;

@@ -47,6 +47,8 @@ class ElfImage {
   explicit ElfImage(const std::string& path);
 
   Elf* handle() const { return elf_.get(); }
+  // Where instructions can be: its executable sections, or without any its executable segments.
+  std::vector<Section> executable_parts() const;
   Section section(std::string_view name) const;      // Empty if there is none.
   std::string relocated(const Section& data) const;  // With its pointers filled in.
   std::string_view at(

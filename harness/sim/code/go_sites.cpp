@@ -1,9 +1,9 @@
 #include "harness/sim/code/go_sites.h"
 
-#include <capstone/capstone.h>
-
 #include <algorithm>
 #include <cstdlib>
+
+#include "harness/sim/code/disassembler.h"
 
 namespace clew::sim {
 namespace {
@@ -38,27 +38,16 @@ Sides sides_of_instruction(std::string_view mnemonic, std::string_view operands)
   return {is_atomic, is_atomic && !mnemonic.ends_with("cmpxchg")};
 }
 
-csh disassembler() {
-  static const csh handle = [] {
-    csh opened = 0;
-    if (cs_open(CS_ARCH_X86, CS_MODE_64, &opened) != CS_ERR_OK)
-      throw EnvironmentError("this Capstone cannot read x86-64");
-    return opened;
-  }();
-  return handle;
-}
-
 }  // namespace
 
 std::optional<std::vector<SyncSite>> sync_sites(const ElfImage& image, const GoTable& table,
                                                 const GoTable::Function& function) {
   const std::string_view bytes = image.at(function.begin).substr(0, function.end - function.begin);
-  const auto* code = reinterpret_cast<const std::uint8_t*>(bytes.data());
-  std::size_t left = bytes.size();
   std::vector<SyncSite> sites;
   cs_insn it{};
   for (std::uint64_t next = function.begin;
-       cs_disasm_iter(disassembler(), &code, &left, &next, &it);) {
+       disassemble(bytes.substr(next - function.begin), next, it);) {
+    next += it.size;
     const std::string_view callee =
         it.id == X86_INS_CALL ? table.name_at(std::strtoull(it.op_str, nullptr, 0)) : "";
     // The runtime does not check for these before it lets a debugger make a call.
@@ -67,7 +56,7 @@ std::optional<std::vector<SyncSite>> sync_sites(const ElfImage& image, const GoT
     const Sides sides =
         callee.empty() ? sides_of_instruction(it.mnemonic, it.op_str) : sides_of_call(callee);
     if (sides.before) sites.push_back({it.address, it.address});
-    if (sides.after && left > 0) sites.push_back({next, it.address});
+    if (sides.after && next < function.begin + bytes.size()) sites.push_back({next, it.address});
   }
   return sites;
 }

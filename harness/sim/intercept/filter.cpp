@@ -22,6 +22,9 @@ constexpr unsigned long wait_killable_after_receive = 1UL << 5;
 sock_filter load_field(std::size_t offset) {
   return {BPF_LD | BPF_W | BPF_ABS, 0, 0, static_cast<std::uint32_t>(offset)};
 }
+sock_filter load_argument(std::size_t index) {
+  return load_field(offsetof(seccomp_data, args) + index * sizeof(std::uint64_t));
+}
 sock_filter skip_unless(long value, std::uint8_t instructions) {
   return {BPF_JMP | BPF_JEQ | BPF_K, 0, instructions, static_cast<std::uint32_t>(value)};
 }
@@ -34,9 +37,10 @@ int install_filter(const std::vector<long>& native_calls) {
                                    {BPF_JMP | BPF_JEQ | BPF_K, 1, 0, AUDIT_ARCH_X86_64},
                                    decide(SECCOMP_RET_USER_NOTIF),
                                    load_field(offsetof(seccomp_data, nr)),
-                                   // TrappedInstructions must know the handler of SIGSEGV.
-                                   skip_unless(SYS_rt_sigaction, 4),
-                                   load_field(offsetof(seccomp_data, args)),
+                                   // Our own traps can reset the actions of these two signals.
+                                   skip_unless(SYS_rt_sigaction, 5),
+                                   load_argument(0),
+                                   {BPF_JMP | BPF_JEQ | BPF_K, 1, 0, SIGTRAP},
                                    skip_unless(SIGSEGV, 1),
                                    decide(SECCOMP_RET_TRACE),
                                    decide(SECCOMP_RET_ALLOW)};
@@ -46,21 +50,26 @@ int install_filter(const std::vector<long>& native_calls) {
   };
   add({SYS_futex, SYS_epoll_pwait, SYS_nanosleep, SYS_read, SYS_write}, SECCOMP_RET_USER_NOTIF);
   const auto stop_only_with = [&](long number, std::size_t argument, std::uint32_t bit) {
-    program.insert(program.end(),
-                   {skip_unless(number, 4),
-                    load_field(offsetof(seccomp_data, args) + argument * sizeof(std::uint64_t)),
-                    {BPF_JMP | BPF_JSET | BPF_K, 0, 1, bit},
-                    decide(SECCOMP_RET_USER_NOTIF),
-                    decide(SECCOMP_RET_ALLOW)});
+    program.insert(program.end(), {skip_unless(number, 4),
+                                   load_argument(argument),
+                                   {BPF_JMP | BPF_JSET | BPF_K, 0, 1, bit},
+                                   decide(SECCOMP_RET_USER_NOTIF),
+                                   decide(SECCOMP_RET_ALLOW)});
   };
+  // RandomTraps must see each private map of a file's code.
+  program.insert(program.end(), {skip_unless(SYS_mmap, 6),
+                                 load_argument(3),
+                                 {BPF_JMP | BPF_JSET | BPF_K, 3, 0, MAP_SHARED | MAP_ANONYMOUS},
+                                 load_argument(2),
+                                 {BPF_JMP | BPF_JSET | BPF_K, 0, 1, PROT_EXEC},
+                                 decide(SECCOMP_RET_TRACE),
+                                 load_field(offsetof(seccomp_data, nr))});
   // Only these can let a guest write to a file without a call.
   stop_only_with(SYS_mmap, 3, MAP_SHARED);
   stop_only_with(SYS_mprotect, 2, PROT_WRITE);
   program.insert(program.end(),
-                 {skip_unless(SYS_sendmsg, 4),
-                  load_field(offsetof(seccomp_data, args) + 3 * sizeof(std::uint64_t)),
-                  skip_unless(unfiltered_message, 1), decide(SECCOMP_RET_ALLOW),
-                  decide(SECCOMP_RET_USER_NOTIF)});
+                 {skip_unless(SYS_sendmsg, 4), load_argument(3), skip_unless(unfiltered_message, 1),
+                  decide(SECCOMP_RET_ALLOW), decide(SECCOMP_RET_USER_NOTIF)});
   add({SYS_clone, SYS_fork, SYS_vfork}, SECCOMP_RET_TRACE);
   add({SYS_shmat, SYS_arch_prctl}, SECCOMP_RET_ALLOW);  // The interceptor injects these.
   add(native_calls, SECCOMP_RET_ALLOW);

@@ -5,8 +5,10 @@
 #include <sys/ptrace.h>
 #include <sys/syscall.h>
 
+#include <cstdlib>
 #include <string_view>
 
+#include "harness/sim/intercept/random_traps.h"
 #include "harness/sim/intercept/tracee.h"
 
 namespace clew::sim {
@@ -28,26 +30,30 @@ void restore_handler(Tid thread, const SignalAction& handler) {
 }
 
 bool allow_own_cpuid(bool allowed) {
-  return ::syscall(SYS_arch_prctl, ARCH_SET_CPUID, allowed ? 1 : 0) == 0;
+  static const bool is_off = std::getenv(native_cpuid_variable) != nullptr;
+  return !is_off && ::syscall(SYS_arch_prctl, ARCH_SET_CPUID, allowed ? 1 : 0) == 0;
 }
 
 }  // namespace
 
-bool TrappedInstructions::can_trap_cpuid() { return allow_own_cpuid(true); }
+bool TrappedInstructions::can_trap_cpuid() {
+  static const bool can = allow_own_cpuid(true);
+  return can;
+}
 
 void TrappedInstructions::trap_own_cpuid() {
   // If a library asks the processor after all, its instruction runs again. A real fault recurs.
   struct sigaction action {};
   action.sa_handler = [](int) { allow_own_cpuid(true); };
   action.sa_flags = static_cast<int>(SA_RESETHAND);
-  if (allow_own_cpuid(false)) ::sigaction(SIGSEGV, &action, nullptr);
+  if (can_trap_cpuid() && allow_own_cpuid(false)) ::sigaction(SIGSEGV, &action, nullptr);
 }
 
 void TrappedInstructions::trap_cpuid(Tid thread) {
-  tracee::inject(thread, SYS_arch_prctl, {ARCH_SET_CPUID, 0});
+  if (can_trap_cpuid()) tracee::inject(thread, SYS_arch_prctl, {ARCH_SET_CPUID, 0});
 }
 
-bool TrappedInstructions::emulate(Tid thread, GuestClock& clock,
+bool TrappedInstructions::emulate(Tid thread, GuestClock& clock, Rng& rng,
                                   const std::optional<SignalAction>& handler) {
   using namespace std::string_view_literals;
   tracee::Registers registers = tracee::registers(thread);
@@ -65,6 +71,8 @@ bool TrappedInstructions::emulate(Tid thread, GuestClock& clock,
         cpuid(static_cast<unsigned>(registers.rax), static_cast<unsigned>(registers.rcx));
     std::tie(registers.rax, registers.rbx, registers.rcx, registers.rdx) = std::tuple_cat(leaf);
     registers.rip += 2;
+  } else if (RandomTraps::emulate(thread, SIGSEGV, rng)) {
+    registers = tracee::registers(thread);
   } else {
     return false;
   }

@@ -6,15 +6,19 @@
 #include <optional>
 #include <utility>
 
+#include "harness/rng.h"
 #include "harness/sim/intercept/interceptor.h"
 
 namespace clew::sim {
+
+// If this variable is set, cpuid is not trapped, as on a processor that cannot do so.
+inline constexpr const char* native_cpuid_variable = "CLEW_SIM_NATIVE_CPUID";
 
 // The argument of rt_sigaction.
 using SignalAction = std::array<std::uint64_t, 4>;
 
 // Emulates the instructions whose results differ between runs. The processor raises SIGSEGV for
-// them: always for rdtsc, and for cpuid if it can. cpuid then denies that there is an rdrand.
+// them: always for rdtsc, for cpuid if it can, and for an rdrand that RandomTraps has patched.
 class TrappedInstructions {
  public:
   static bool can_trap_cpuid();
@@ -25,7 +29,7 @@ class TrappedInstructions {
 
   // For a thread that is about to get a SIGSEGV. False if the signal is a real one.
   // `handler`: the one that its process has installed.
-  bool emulate(Tid thread, GuestClock& clock, const std::optional<SignalAction>& handler);
+  bool emulate(Tid thread, GuestClock& clock, Rng& rng, const std::optional<SignalAction>& handler);
 
  private:
   using Leaf = std::array<unsigned, 4>;  // eax, ebx, ecx, edx

@@ -11,6 +11,7 @@
 #include <memory>
 #include <span>
 #include <stdexcept>
+#include <string>
 #include <vector>
 
 #include "harness/util/fd.h"
@@ -75,6 +76,8 @@ class Interceptor {
 
   virtual GuestClock& clock() = 0;
   virtual IdleFiles& idle_files() = 0;
+  // Programs and libraries that may have an rdrand or rdseed which the seed does not decide.
+  virtual std::vector<std::string> unseeded_code() const = 0;
 
   // A fork of this process that will run `body`. It may compute and block for as long as it likes.
   virtual Tid start(const std::function<int()>& body) = 0;

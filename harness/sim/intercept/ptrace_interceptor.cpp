@@ -27,6 +27,7 @@
 #include "harness/sim/intercept/interceptor.h"
 #include "harness/sim/intercept/listener.h"
 #include "harness/sim/intercept/memory_map.h"
+#include "harness/sim/intercept/random_traps.h"
 #include "harness/sim/intercept/shortcuts.h"
 #include "harness/sim/intercept/spin_probe.h"
 #include "harness/sim/intercept/tracee.h"
@@ -38,7 +39,6 @@ namespace {
 constexpr int trace_options = PTRACE_O_EXITKILL | PTRACE_O_TRACESECCOMP | PTRACE_O_TRACECLONE |
                               PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK | PTRACE_O_TRACEEXEC |
                               PTRACE_O_TRACESYSGOOD;
-constexpr int syscall_stop = SIGTRAP | 0x80;
 
 int ptrace_event(int status) { return status >> 16; }
 
@@ -89,10 +89,16 @@ void await_state(Tid thread, const Condition& is_reached) {
 class PtraceInterceptor final : public Interceptor {
  public:
   PtraceInterceptor(std::vector<long> native_calls, std::uint64_t seed)
-      : native_calls_(std::move(native_calls)), rng_(Rng::stream(seed, "AT_RANDOM")) {}
+      : native_calls_(std::move(native_calls)),
+        rng_(Rng::stream(seed, "AT_RANDOM")),
+        rdrand_(Rng::stream(seed, "rdrand")),
+        first_guest_rdrand_(Rng::stream(seed, "rdrand of the harness")) {}
 
   GuestClock& clock() override { return clock_page_.clock(); }
   IdleFiles& idle_files() override { return shortcuts_.idle_files(); }
+  std::vector<std::string> unseeded_code() const override {
+    return {random_traps_.untrapped_files().begin(), random_traps_.untrapped_files().end()};
+  }
 
   Tid start(const std::function<int()>& body) override {
     std::array<int, 2> ends{};
@@ -119,6 +125,7 @@ class PtraceInterceptor final : public Interceptor {
       throw EnvironmentError(errno_text("recvmsg()", errno));
     listener_.emplace(message.take());
     clock_page_.install(first_guest_, auxiliary_value(first_guest_, AT_SYSINFO_EHDR));
+    random_traps_.see_program(first_guest_, processes_.at(first_guest_).watched);
     return first_guest_;
   }
 
@@ -126,7 +133,7 @@ class PtraceInterceptor final : public Interceptor {
     bool& is_parked = threads_.at(thread).is_parked;
     is_parked = is_parked && !has_signal(thread) && still_spins(thread);
     if (is_parked) return {.kind = Stop::Kind::spin};
-    tracee::request(PTRACE_CONT, thread);
+    go_on(thread);
     return run(thread);
   }
 
@@ -136,15 +143,18 @@ class PtraceInterceptor final : public Interceptor {
       reply_and_stop(thread, result);
       shortcuts_.add(processes_.at(traced.process).patches, thread, traced.call_number,
                      traced.returns_to);
-      tracee::request(PTRACE_CONT, thread);
+      go_on(thread);
     } else {
+      if (lacks_breakpoints(traced)) stop_after_call(thread);
       listener_->reply(take_notification(thread), result);
     }
     return run(thread);
   }
 
   Stop pass_call_on(Tid thread) override {
-    threads_.at(thread).wants_shortcut = false;
+    TracedThread& traced = threads_.at(thread);
+    traced.wants_shortcut = false;
+    if (lacks_breakpoints(traced)) stop_after_call(thread);
     listener_->pass_on(take_notification(thread));
     return run(thread);
   }
@@ -204,7 +214,7 @@ class PtraceInterceptor final : public Interceptor {
     };
     tracee::request(PTRACE_SYSCALL, thread);
     const int status = tracee::await(thread);
-    if (status >> 8 == syscall_stop) {
+    if (status >> 8 == tracee::syscall_stop) {
       restore_arguments(thread);
       return static_cast<Tid>(tracee::registers(thread).rax);
     }
@@ -217,9 +227,7 @@ class PtraceInterceptor final : public Interceptor {
     const pid_t parent = threads_.at(thread).process;
     add_thread(child, is_thread ? parent : child);
     if (is_thread) return child;
-    processes_.at(child).segv_handler = processes_.at(parent).segv_handler;
-    processes_.at(child).patches = processes_.at(parent).patches;
-    processes_.at(child).loader = processes_.at(parent).loader;
+    static_cast<Inherited&>(processes_.at(child)) = processes_.at(parent);
     return child;
   }
 
@@ -240,7 +248,12 @@ class PtraceInterceptor final : public Interceptor {
     reap(process);
   }
 
-  SignalSets signals_of(Tid thread) override { return tracee::signals(thread); }
+  SignalSets signals_of(Tid thread) override {
+    SignalSets sets = tracee::signals(thread);
+    if (processes_.at(threads_.at(thread).process).ignores_sigtrap)
+      sets.ignored |= 1U << (SIGTRAP - 1U);
+    return sets;
+  }
 
   void send_signal(pid_t process, Tid thread, const siginfo_t& signal) override {
     // Only such a code may be sent as it is, and then sigwaitinfo() sees it too.
@@ -270,15 +283,20 @@ class PtraceInterceptor final : public Interceptor {
     long call_number = 0;                         // Of that notification, as is the next.
     Address returns_to = 0;
     bool wants_shortcut = false, is_parked = false;
-    bool is_overdue = false;  // The next interrupt preempts it.
-    Nanos computed{};         // See Watchdog.
+    bool is_overdue = false;      // The next interrupt preempts it.
+    Nanos computed{};             // See Watchdog.
+    std::size_t breakpoints = 0;  // How many of its process's `watched` it has.
   };
-  struct TracedProcess {
-    std::vector<Tid> threads{};
-    Fd handle{};
+  struct Inherited {               // By a fork.
+    bool ignores_sigtrap = false;  // Linux forgets this at each of our breakpoints.
     std::optional<SignalAction> segv_handler{};
     Shortcuts::Patches patches{};
     Mapping loader{};
+    RandomTraps::Watched watched{};
+  };
+  struct TracedProcess : Inherited {
+    std::vector<Tid> threads{};
+    Fd handle{};
     std::map<int, siginfo_t> senders{};  // What a handler is to see in place of our kill().
   };
 
@@ -296,10 +314,28 @@ class PtraceInterceptor final : public Interceptor {
     return std::exchange(threads_.at(thread).notification, std::nullopt).value();
   }
 
-  // ptrace holds the thread afterwards.
-  void reply_and_stop(Tid thread, long result) {
+  // Each thread has its own hardware breakpoints, and gets them only while ptrace holds it.
+  bool lacks_breakpoints(const TracedThread& traced) const {
+    return traced.breakpoints != processes_.at(traced.process).watched.size();
+  }
+
+  void go_on(Tid thread, int signal = 0) {
+    if (TracedThread& traced = threads_.at(thread); lacks_breakpoints(traced)) {
+      const RandomTraps::Watched& watched = processes_.at(traced.process).watched;
+      RandomTraps::arm(thread, watched);
+      traced.breakpoints = watched.size();
+    }
+    tracee::request(PTRACE_CONT, thread, 0, static_cast<std::uintptr_t>(signal));
+  }
+
+  static void stop_after_call(Tid thread) {
     tracee::request(PTRACE_INTERRUPT, thread);
     await_state(thread, [](char state) { return state != 'R'; });
+  }
+
+  // ptrace holds the thread afterwards.
+  void reply_and_stop(Tid thread, long result) {
+    stop_after_call(thread);
     listener_->reply(take_notification(thread), result);
     tracee::await(thread);
   }
@@ -376,10 +412,12 @@ class PtraceInterceptor final : public Interceptor {
     switch (ptrace_event(status)) {
       case PTRACE_EVENT_EXEC: prepare_program(process); return Stop{.kind = Stop::Kind::exec};
       case PTRACE_EVENT_SECCOMP:
-        if (const SystemCall call = traced_call(running); call.number != SYS_rt_sigaction)
+        if (const SystemCall call = traced_call(running); call.number == SYS_mmap)
+          random_traps_.see_mmap(running, call, processes_.at(process).watched);
+        else if (call.number != SYS_rt_sigaction)
           return Stop{.call = call};
         else if (call.args[1] != 0)
-          note_segv_handler(running, call.args[1]);
+          note_action(running, static_cast<int>(call.args[0]), call.args[1]);
         break;
       case PTRACE_EVENT_STOP:
         if (threads_.at(running).is_overdue) return Stop{.kind = Stop::Kind::preemption};
@@ -394,7 +432,7 @@ class PtraceInterceptor final : public Interceptor {
         if (answer == TrapAnswer::stop) return Stop{.kind = Stop::Kind::breakpoint};
         if (answer == TrapAnswer::deliver) signal = signal_to_deliver(running, WSTOPSIG(status));
     }
-    tracee::request(PTRACE_CONT, running, 0, static_cast<std::uintptr_t>(signal));
+    go_on(running, signal);
     return std::nullopt;
   }
 
@@ -409,20 +447,26 @@ class PtraceInterceptor final : public Interceptor {
     return {static_cast<long>(r.orig_rax), {r.rdi, r.rsi, r.rdx, r.r10, r.r8, r.r9}};
   }
 
-  void note_segv_handler(Tid thread, Address action) {
+  void note_action(Tid thread, int signal, Address action) {
     constexpr std::uint64_t ignore = 1;  // SIG_DFL is 0.
     SignalAction handler{};
     if (!tracee::read(thread, action, &handler, sizeof handler)) return;
-    processes_.at(threads_.at(thread).process).segv_handler =
-        handler[0] > ignore ? std::optional(handler) : std::nullopt;
+    TracedProcess& process = processes_.at(threads_.at(thread).process);
+    if (signal == SIGTRAP) process.ignores_sigtrap = handler[0] == ignore;
+    if (signal == SIGSEGV)
+      process.segv_handler = handler[0] > ignore ? std::optional(handler) : std::nullopt;
   }
 
   int signal_to_deliver(Tid thread, int signal) {
     TracedProcess& process = processes_.at(threads_.at(thread).process);
     siginfo_t info{};
     tracee::request(PTRACE_GETSIGINFO, thread, 0, &info);
+    Rng& rdrand = threads_.at(thread).process == first_guest_ ? first_guest_rdrand_ : rdrand_;
+    if (signal == SIGTRAP && info.si_code == TRAP_HWBKPT)
+      return RandomTraps::emulate(thread, signal, rdrand), 0;  // Unless its library was unloaded.
+    if (signal == SIGTRAP && info.si_code <= SI_USER && process.ignores_sigtrap) return 0;
     if (signal == SIGSEGV && info.si_code == SI_KERNEL &&
-        instructions_.emulate(thread, clock(), process.segv_handler))
+        instructions_.emulate(thread, clock(), rdrand, process.segv_handler))
       return 0;
     const bool is_ours = info.si_code == SI_USER || info.si_code == SI_TKILL;
     if (const auto sent = process.senders.find(signal); is_ours && sent != process.senders.end())
@@ -437,8 +481,9 @@ class PtraceInterceptor final : public Interceptor {
     traced.segv_handler.reset();
     if (process == first_guest_) first_guest_ = 0;
     add_thread(process, process);
-    do tracee::request(PTRACE_SYSCALL, process);
-    while (tracee::await(process) >> 8 != syscall_stop);
+    tracee::finish_call(process);
+    traced.watched.clear();
+    random_traps_.see_program(process, traced.watched);
     const std::array random{rng_.next(), rng_.next()};
     tracee::write(process, auxiliary_value(process, AT_RANDOM), &random, sizeof random);
     const Address vdso = auxiliary_value(process, AT_SYSINFO_EHDR);  // Libraries will be near it.
@@ -449,11 +494,12 @@ class PtraceInterceptor final : public Interceptor {
   }
 
   const std::vector<long> native_calls_;
-  Rng rng_;
+  Rng rng_, rdrand_, first_guest_rdrand_;
   ClockPage clock_page_;
   Shortcuts shortcuts_;
   bool has_preempted_ = false;
   TrappedInstructions instructions_;
+  RandomTraps random_traps_;
   std::optional<Listener> listener_;
   pid_t first_guest_ = 0;  // As long as it runs our own code.
   std::unordered_map<Tid, TracedThread> threads_;

@@ -11,6 +11,7 @@
 #include <string_view>
 
 #include "harness/error.h"
+#include "harness/sim/code/random_sites.h"
 #include "harness/sim/intercept/tracee.h"
 
 namespace clew::sim {
@@ -21,20 +22,20 @@ constexpr std::size_t longest_cycle = 2000;  // Instructions.
 // The registers, and a hash of the top of the stack: a loop may call one function several times.
 using LoopState = std::array<std::uint64_t, 18>;
 
-// By an instruction's first two bytes. A step over pushf or popf can leave the trap flag with the
-// guest, which then dies of SIGTRAP.
-bool can_step_over(std::uint16_t code) {
-  constexpr unsigned system_call = 0x050f, pushf = 0x9c, popf = 0x9d, int3 = 0xcc;
-  const unsigned first = code & 0xffU;
-  return code != system_call && first != pushf && first != popf && first != int3;
+// A step over pushf or popf can leave the trap flag with the guest, which then dies of SIGTRAP. One
+// over rdrand would pass its hardware breakpoint.
+bool can_step_over(std::string_view code) {
+  constexpr char pushf = '\x9c', popf = '\x9d', int3 = '\xcc';
+  constexpr std::string_view system_call = "\x0f\x05";
+  return !code.empty() && !code.starts_with(system_call) && code[0] != pushf && code[0] != popf &&
+         code[0] != int3 && !RandomInstruction::decode(code);
 }
 
 // Nothing in a system call, or before an instruction that must not be stepped over.
 std::optional<LoopState> loop_state(Tid thread) {
   const tracee::Registers r = tracee::registers(thread);
-  std::uint16_t next = 0;
-  if (static_cast<long>(r.orig_rax) >= 0 || !tracee::read(thread, r.rip, &next, sizeof next) ||
-      !can_step_over(next))
+  if (static_cast<long>(r.orig_rax) >= 0 ||
+      !can_step_over(tracee::code_at(thread, r.rip, RandomInstruction::max_size)))
     return std::nullopt;
   std::array<char, 512> stack{};
   tracee::read(thread, r.rsp - 128, stack.data(), stack.size());

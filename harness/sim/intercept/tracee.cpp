@@ -28,6 +28,11 @@ int await(Tid thread) {
   return status;
 }
 
+void finish_call(Tid thread) {
+  do request(PTRACE_SYSCALL, thread);
+  while (await(thread) >> 8 != syscall_stop);
+}
+
 Registers registers(Tid thread) {
   Registers registers{};
   request(PTRACE_GETREGS, thread, 0, &registers);
@@ -50,6 +55,12 @@ bool read(Tid thread, Address from, void* to, std::size_t size) {
 bool write(Tid thread, Address to, const void* from, std::size_t size) {
   const iovec ours{const_cast<void*>(from), size}, theirs = range(to, size);
   return ::process_vm_writev(thread, &ours, 1, &theirs, 1, 0) == static_cast<ssize_t>(size);
+}
+
+std::string code_at(Tid thread, Address from, std::size_t size) {
+  std::string code(size, '\0');
+  while (!code.empty() && !read(thread, from, code.data(), code.size())) code.pop_back();
+  return code;
 }
 
 std::uint64_t patch(Tid thread, Address at, std::uint64_t word, std::uint64_t mask) {
