@@ -1,3 +1,5 @@
+find_library(PCRE2_LIBRARY libpcre2-8.a REQUIRED)  # Static, for the agent.
+
 # The plug-in interfaces and their vocabulary.
 clew_library(clew_harness
   SOURCES
@@ -11,10 +13,12 @@ clew_library(clew_harness
     fault_effects.cpp
     footprint.cpp
     known_issue.cpp
+    regex.cpp
+    util/pcre_syntax.cpp
     system.cpp
     system_facts.cpp
-  HOT_SOURCES clock.cpp generator.cpp history.cpp op.cpp rng.cpp value.cpp value_json.cpp verbs.cpp regex.cpp
-  PRIVATE nlohmann_json::nlohmann_json)
+  HOT_SOURCES clock.cpp generator.cpp history.cpp op.cpp rng.cpp value.cpp value_json.cpp verbs.cpp
+  PRIVATE nlohmann_json::nlohmann_json ${PCRE2_LIBRARY})
 
 foreach(folder util io store net node lab sim raft ssh secrets systems checks run analysis cli campaigns commands)
   add_subdirectory(${folder})

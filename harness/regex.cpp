@@ -1,36 +1,122 @@
 #include "harness/regex.h"
 
-#include <regex>
+#define PCRE2_CODE_UNIT_WIDTH 8
+#include <pcre2.h>
+
+#include <array>
+#include <atomic>
+#include <mutex>
+#include <utility>
 
 #include "harness/error.h"
+#include "harness/util/pcre_syntax.h"
 
 namespace clew {
+namespace {
 
+template <class T>
+using PcreObject = std::unique_ptr<T, void (*)(T*)>;
+
+// In steps of backtracking, so that a busy machine changes no result. The latter takes about 1 s.
+constexpr std::uint32_t quick_match_limit = 50'000, match_limit = 50'000'000;
+constexpr std::uint32_t match_memory_kib = 64 << 10;
+
+std::mutex regex_failure_mutex;
+std::string regex_failure;
+
+PcreObject<pcre2_code> compile_pcre(const std::string& pattern) {
+  const std::string whole = "(*ANYCRLF)" + pattern;  // A dot matches neither \r nor \n.
+  int error = 0;
+  PCRE2_SIZE offset = 0;
+  PcreObject<pcre2_code> code(
+      pcre2_compile(reinterpret_cast<PCRE2_SPTR>(whole.data()), whole.size(),
+                    PCRE2_ANCHORED | PCRE2_ALLOW_EMPTY_CLASS | PCRE2_ALT_BSUX |
+                        PCRE2_DOLLAR_ENDONLY |
+                        PCRE2_NO_AUTO_POSSESS,  // A possessive scan would count as one step.
+                    &error, &offset, nullptr),
+      pcre2_code_free);
+  if (code) return code;
+  std::array<PCRE2_UCHAR, 256> message{};
+  pcre2_get_error_message(error, message.data(), message.size());
+  throw std::invalid_argument(reinterpret_cast<const char*>(message.data()));
+}
+
+}  // namespace
+
+// The patterns skip to the match by themselves, as PCRE2 would count its limit anew at each byte.
 struct Regex::Compiled {
-  std::regex regex;
+  Compiled(const std::string& pattern, std::string its_name) : name(std::move(its_name)) {
+    compile_pcre(pattern);  // Our parentheses could balance wrong ones.
+    finder = compile_pcre(R"([\s\S]*?\K(?:)" + pattern + ")");
+    tester = compile_pcre(R"([\s\S]*?(?:)" + pattern + ")");
+  }
+
+  // The match and its groups; empty if there is none.
+  std::vector<std::string_view> match(std::string_view text) const {
+    if (has_given_up) return {};
+    const auto* bytes = reinterpret_cast<PCRE2_SPTR>(text.empty() ? "" : text.data());
+    const PcreObject<pcre2_match_data> found(
+        pcre2_match_data_create_from_pattern(finder.get(), nullptr), pcre2_match_data_free);
+    const PcreObject<pcre2_match_context> limits(pcre2_match_context_create(nullptr),
+                                                 pcre2_match_context_free);
+    if (!found || !limits) throw std::bad_alloc();
+    pcre2_set_heap_limit(limits.get(), match_memory_kib);
+    const auto backtrack = [&](std::uint32_t steps) {
+      pcre2_set_match_limit(limits.get(), steps);
+      return pcre2_match(finder.get(), bytes, text.size(), 0, 0, found.get(), limits.get());
+    };
+    int count = backtrack(quick_match_limit);
+    if (count < PCRE2_ERROR_NOMATCH) {
+      // Backtracking mostly explodes where nothing matches. The DFA shows that in one pass.
+      std::array<int, 2000> states;
+      count = pcre2_dfa_match(tester.get(), bytes, text.size(), 0, PCRE2_DFA_SHORTEST, found.get(),
+                              limits.get(), states.data(), states.size());
+      if (count != PCRE2_ERROR_NOMATCH) count = backtrack(match_limit);
+    }
+    if (count < PCRE2_ERROR_NOMATCH) give_up(text.size());
+    if (count < 0) return {};
+    std::vector<std::string_view> parts(pcre2_get_ovector_count(found.get()));
+    const PCRE2_SIZE* ends = pcre2_get_ovector_pointer(found.get());
+    for (std::size_t i = 0; std::cmp_less(i, count); ++i)
+      if (ends[2 * i] != PCRE2_UNSET)
+        parts[i] = text.substr(ends[2 * i], ends[2 * i + 1] - ends[2 * i]);
+    return parts;
+  }
+
+  void give_up(std::size_t bytes) const {
+    has_given_up = true;
+    const std::lock_guard lock(regex_failure_mutex);
+    regex_failure = name + " takes too long on a text of " + std::to_string(bytes) +
+                    " bytes; avoid a repetition inside another, such as (a+)+";
+  }
+
+  const std::string name;
+  PcreObject<pcre2_code> finder{nullptr, nullptr}, tester{nullptr, nullptr};
+  mutable std::atomic<bool> has_given_up{false};
 };
 
 Regex::Regex(const std::string& text, const std::string& where) try
-    : compiled_(std::make_shared<Compiled>(Compiled{std::regex(text)})) {
-} catch (const std::regex_error& e) {
+    : compiled_(std::make_shared<Compiled>(to_pcre_syntax(text), where + ": '" + text + "'")) {
+} catch (const std::invalid_argument& e) {
   throw UsageError(where + ": '" + text + "' is not a regular expression: " + e.what());
 }
 
 std::optional<std::string_view> Regex::search(std::string_view text) const {
-  std::cmatch found;
-  if (!std::regex_search(text.data(), text.data() + text.size(), found, compiled_->regex))
-    return std::nullopt;
-  return std::string_view(found[0].first, found[0].second);
+  const std::vector<std::string_view> parts = compiled_->match(text);
+  return parts.empty() ? std::nullopt : std::optional(parts.front());
 }
 
 std::optional<std::vector<std::string_view>> Regex::groups(std::string_view text) const {
-  std::cmatch found;
-  if (!std::regex_search(text.data(), text.data() + text.size(), found, compiled_->regex))
-    return std::nullopt;
-  std::vector<std::string_view> groups;
-  for (std::size_t i = 1; i < found.size(); ++i)
-    groups.emplace_back(found[i].first, found[i].second);
-  return groups;
+  const std::vector<std::string_view> parts = compiled_->match(text);
+  if (parts.empty()) return std::nullopt;
+  return std::vector(parts.begin() + 1, parts.end());
+}
+
+bool Regex::has_given_up() const { return compiled_->has_given_up; }
+
+void Regex::throw_if_any_gave_up() {
+  const std::lock_guard lock(regex_failure_mutex);
+  if (!regex_failure.empty()) throw UsageError(std::exchange(regex_failure, {}));
 }
 
 }  // namespace clew

@@ -15,9 +15,7 @@ struct LoggedKind {
   std::optional<Regex> regex{};  // None for plain words, which are found far sooner without.
 
   bool matches(std::string_view line) const {
-    constexpr std::size_t longest = 2000;  // The search recurses for each character.
-    return regex ? regex->search(line.substr(0, longest)).has_value()
-                 : line.find(pattern) != line.npos;
+    return regex ? regex->search(line).has_value() : line.find(pattern) != line.npos;
   }
 };
 

@@ -8,6 +8,7 @@ set(headers
   fuse3/fuse.h=libfuse3-dev
   msgpack.hpp=libmsgpack-cxx-dev
   nghttp2/nghttp2.h=libnghttp2-dev
+  pcre2.h=libpcre2-dev
   protozero/pbf_reader.hpp=libprotozero-dev
   simdjson.h=libsimdjson-dev
   libssh/libssh.h=libssh-dev

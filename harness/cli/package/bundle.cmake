@@ -34,7 +34,7 @@ endif()
 
 # Debian packages whose code is compiled or linked into the programs.
 set(packages libarchive-dev libboost-dev libc6 libcli11-dev libfuse3-dev libmsgpack-cxx-dev libprotozero-dev
-  nlohmann-json3-dev)
+  libpcre2-dev nlohmann-json3-dev)
 foreach(library ${libraries})
   cmake_path(GET library FILENAME name)
   execute_process(COMMAND dpkg-query --search */${name} OUTPUT_VARIABLE owner ERROR_QUIET)

@@ -3,7 +3,7 @@ clew_library(clew_agent_protocol SOURCES frames.cpp USES clew_node)
 clew_program(clew-agent STATIC SOURCES agent.cpp agent_main.cpp USES clew_agent_protocol clew_peer_links)
 
 # For nodes with the other processor: cmake --build build/release --target clew-agent-aarch64. Its compiler is
-# Debian's g++-aarch64-linux-gnu, or g++-x86-64-linux-gnu.
+# Debian's g++-aarch64-linux-gnu, or g++-x86-64-linux-gnu. It needs libpcre2-dev of that architecture.
 if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|amd64|AMD64)$")
   set(other aarch64)
   set(other_arch no_arch.cpp)
@@ -11,7 +11,7 @@ else()
   set(other x86_64)
   set(other_arch x86_64.cpp)
 endif()
-set(files util/check.cpp clock.cpp error.cpp regex.cpp rng.cpp)
+set(files util/check.cpp util/pcre_syntax.cpp clock.cpp error.cpp regex.cpp rng.cpp)
 list(TRANSFORM files PREPEND ${PROJECT_SOURCE_DIR}/harness/)
 foreach(target clew_node clew_node_hot clew_peer_links clew_agent_protocol clew-agent)
   get_target_property(folder ${target} SOURCE_DIR)
@@ -26,5 +26,5 @@ string(JOIN "" includes ${files})
 file(CONFIGURE OUTPUT other_agent.cpp CONTENT "${includes}" @ONLY)
 add_custom_target(clew-agent-${other}
   COMMAND ${other}-linux-gnu-g++ -std=c++20 -O1 -static -s -Wno-stringop-overread -I${PROJECT_SOURCE_DIR}
-    other_agent.cpp -o ${PROJECT_BINARY_DIR}/clew-agent-${other}
+    other_agent.cpp -lpcre2-8 -o ${PROJECT_BINARY_DIR}/clew-agent-${other}
   VERBATIM)

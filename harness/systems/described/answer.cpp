@@ -160,10 +160,7 @@ std::optional<Value> value_at(const Value& whole, std::string_view pointer,
 }
 
 bool StoreAnswer::can_search(const ResponsePlace& place) const {
-  constexpr std::size_t longest_line = 4096;  // std::regex recurses at each byte.
-  if (!place.regex) return json().has_value();
-  return std::ranges::all_of(split_by(body_, "\n"),
-                             [](const std::string& line) { return line.size() <= longest_line; });
+  return place.regex ? !place.regex->has_given_up() : json().has_value();
 }
 
 std::optional<Value> StoreAnswer::list_at(const ResponsePlace& place) const {
@@ -172,7 +169,7 @@ std::optional<Value> StoreAnswer::list_at(const ResponsePlace& place) const {
   Value::List entries;
   for (const std::string& line : split_by(body_, "\n"))
     if (auto entry = captured(*place.regex, line)) entries.push_back(*std::move(entry));
-  return Value(std::move(entries));
+  return can_search(place) ? std::optional(Value(std::move(entries))) : std::nullopt;
 }
 
 std::optional<Value> StoreAnswer::at(const ResponsePlace& place) const {
@@ -191,8 +188,8 @@ bool StoreAnswer::fits(const AnswerRule& rule) const {
   if (!status_matches(rule, status_)) return false;
   if (body_.find(rule.text) == std::string::npos) return false;
   if (rule.at.empty() && !rule.is && !rule.something) return true;
-  if (!can_search(rule.at)) return false;  // Nobody knows what it lacks.
   const std::optional<Value> there = at(rule.at);
+  if (!can_search(rule.at)) return false;  // Nobody knows what it lacks.
   if (rule.missing || !there) return rule.missing && !there;
   if (rule.something && there->is_nil()) return false;
   return !rule.is || *there == *rule.is;
@@ -227,8 +224,8 @@ std::optional<Value> StoreAnswer::value(const DescribedVerb& verb) const {
 
 std::optional<Value> StoreAnswer::items(const DescribedVerb& verb,
                                         const std::string& prefix) const {
-  if (!can_search(verb.items->each_at)) return std::nullopt;
   const Value entries = list_at(verb.items->each_at).value_or(Value());
+  if (!can_search(verb.items->each_at)) return std::nullopt;
   if (entries.is_nil()) return Value(Value::List{});  // Many servers omit an empty list.
   if (!entries.is_list()) return std::nullopt;
   Value::List items;
