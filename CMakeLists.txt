@@ -3,7 +3,7 @@ if(NOT CMAKE_SOURCE_DIR STREQUAL CMAKE_CURRENT_SOURCE_DIR)  # FetchContent or ad
   include(checkers/library/subproject.cmake)
   return()
 endif()
-project(clew VERSION 0.5.0 LANGUAGES CXX)
+project(clew VERSION 0.6.0 LANGUAGES CXX)
 
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)

@@ -1,5 +1,9 @@
 #pragma once
 
+#include <filesystem>
+#include <string>
+#include <vector>
+
 #include "harness/clock.h"
 
 namespace clew {
@@ -10,5 +14,9 @@ struct CpuWait {
   Nanos from{}, to{};
   Nanos mean{};
 };
+
+// For plug-ins: a line of cpu-wait.jsonl, and all of that file.
+std::string cpu_wait_line(const CpuWait& wait);
+std::vector<CpuWait> read_cpu_waits(const std::filesystem::path& file);
 
 }  // namespace clew

@@ -29,6 +29,8 @@ bool was_left_out(const FaultRecord& fault) {
   return fault.applied == never && fault.healing == never;
 }
 
+bool concerns_clients_only(const FaultRecord& fault) { return effects_of(fault).clients_only; }
+
 // One that failed half way names whom it got to.
 bool has_affected(const FaultRecord& fault, const std::string& node) {
   const std::vector<std::string> hit = nodes_hit(fault.hit);
@@ -82,6 +84,17 @@ bool may_end_server_later(const FaultRecord& fault, const std::string& node) {
          (effects_of(fault).corrupts_data || is_unsettled_change(fault));
 }
 
+bool is_remote_cause(const FaultRecord& fault, const std::string& node, Nanos time) {
+  // A server does not give up in the same instant, and its exit is polled.
+  constexpr Nanos time_to_give_up = std::chrono::seconds(5);
+  return !ruins_data(fault, node) && time - time_to_give_up > fault.healed;
+}
+
+Cause crash_after_fault() {
+  return {"a-server-crashed,-but-after-a-fault",
+          "a server crashed, but an earlier fault may have harmed it"};
+}
+
 Cause excuse_for_silence(const std::vector<FaultRecord>& faults, std::size_t nodes, Nanos until) {
   std::set<std::string> ruined;
   std::string by;
@@ -121,6 +134,15 @@ bool is_excused_from_serving(const std::string& node, const std::vector<FaultRec
     return may_end_server_later(fault, node) ||
            (has_affected(fault, node) && (is_in_force || bends_timers(fault)));
   });
+}
+
+bool is_excused_from_serving(const std::string& node, std::vector<FaultRecord> faults,
+                             std::size_t nodes) {
+  std::erase_if(faults, [&](const FaultRecord& fault) {
+    return effects_of(fault).changes_membership && fault.applied == never &&
+           fault.healed != never && !has_affected(fault, node);
+  });
+  return !excuse_for_silence(faults, nodes).empty();
 }
 
 }  // namespace clew

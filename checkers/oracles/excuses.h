@@ -17,6 +17,9 @@ std::string names_listed(const std::vector<std::string>& nodes);  // "n1, n2 and
 // Whether nothing was ever done for `fault`: its turn did not come.
 bool was_left_out(const FaultRecord& fault);
 
+// Whether `fault` only tells clients what to do, and breaks nothing of the system.
+bool concerns_clients_only(const FaultRecord& fault);
+
 // Whether `fault` has hit `node`, and is not known to have been without effect there.
 bool has_affected(const FaultRecord& fault, const std::string& node);
 
@@ -39,6 +42,9 @@ Verdict unless_data_was_corrupted(Verdict finding, const Cause& what,
 // it.
 bool may_end_server(const FaultRecord& fault, const std::string& node);
 bool may_end_server_later(const FaultRecord& fault, const std::string& node);
+// Whether it is no more than a possible cause of a crash at `time`, as it was healed long before.
+bool is_remote_cause(const FaultRecord& fault, const std::string& node, Nanos time);
+Cause crash_after_fault();  // For a crash that has only remote causes.
 
 // Why a cluster of `nodes` need not take changes any more, though everything was healed:
 // "damage#1 ruined the data of n1, n2 and n3". Empty: it must. A fault that was planned for after
@@ -48,5 +54,8 @@ Cause excuse_for_silence(const std::vector<FaultRecord>& faults, std::size_t nod
 
 // Whether `node` need not serve although others do.
 bool is_excused_from_serving(const std::string& node, const std::vector<FaultRecord>& faults);
+// Also if the whole cluster of `nodes` need not serve.
+bool is_excused_from_serving(const std::string& node, std::vector<FaultRecord> faults,
+                             std::size_t nodes);
 
 }  // namespace clew

@@ -168,7 +168,9 @@ INSTANTIATE_TEST_SUITE_P(
         ReleasedJob{"04ced59", "etcd-register", 1, 128},
         ReleasedJob{"04ced59", "described", 0, 284}, ReleasedJob{"c5516dd", "steered", 0, 465},
         ReleasedJob{"c5516dd", "simulated", 0, 535}, ReleasedJob{"c5516dd", "etcd-register", 1, 95},
-        ReleasedJob{"c5516dd", "described", 0, 275}));
+        ReleasedJob{"c5516dd", "described", 0, 275}, ReleasedJob{"1171891", "steered", 0, 445},
+        ReleasedJob{"1171891", "simulated", 0, 561}, ReleasedJob{"1171891", "etcd-register", 1, 60},
+        ReleasedJob{"1171891", "described", 0, 283}));
 
 TEST(ReleasedCompressedRun, IsCheckedReportedAndExportedWithEveryOperation) {
   const TemporaryFolder folder;
@@ -221,6 +223,18 @@ TEST(ReleasedSearch, KeepsItsFieldsAndItsBugFile) {
   EXPECT_EQ(occurrences(result.out, "--bursts=647ms"), 1) << result.out;
 }
 
+TEST(ReleasedSearch, KeepsItsIncidentsAndItsFunctions) {
+  const TemporaryFolder folder;
+  const fs::path home = testing::unpack_release("1171891", folder.path());
+  const Value stored = parse_json(testing::whole(home / "store/explore/latest/exploration.json"));
+  const Exploration search = exploration_from_json(to_json(stored));
+  EXPECT_FALSE(search.tolerated.empty());
+  EXPECT_FALSE(search.code.functions.empty());
+  const Value again = parse_json(exploration_json(search));
+  expect_fields_kept(stored, again, "exploration");
+  EXPECT_TRUE(*stored.find("code") == *again.find("code"));
+}
+
 using Names = std::vector<std::string>;
 
 // Each way to type something that `clew manual --json` lists: "test", "test --data=disk".
@@ -245,7 +259,7 @@ Names offers_of(const Value& manual) {
 TEST(ReleasedOptions, NoCommandFlagOrChoiceDisappears) {
   const Names now = offers_of(parse_json(testing::clew({"manual", "--json"}).out));
   for (const char* file : {"54d633f-options.json", "9e40eaa-options.json", "04ced59-options.json",
-                           "c5516dd-options.json"}) {
+                           "c5516dd-options.json", "1171891-options.json"}) {
     const Names released = offers_of(parse_json(testing::whole(testing::released_data() / file)));
     ASSERT_GT(released.size(), 200U);
     for (const std::string& offer : released)

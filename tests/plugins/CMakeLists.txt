@@ -10,3 +10,4 @@ target_include_directories(clew-released SYSTEM PRIVATE ${CMAKE_CURRENT_BINARY_D
 set_target_properties(clew-released PROPERTIES UNITY_BUILD OFF)
 
 clew_python_test(ReleasedPlugins released_plugins_test.py RUNS clew clew-released)
+clew_script_test(ReleasedPlugins.declarations stable_declarations.py ${PROJECT_BINARY_DIR} ${CMAKE_CXX_COMPILER})
