@@ -46,7 +46,8 @@ Lab::Lab(int nodes, const fs::path& nodes_dir, const LabOptions& options)
                                   .folder = nodes_dir_ / node.name,
                                   .netns = netns(id),
                                   .pipe_logs = options.pipe_logs};
-    setting.mounts = std::bind_front(&NodeMounts::for_server, std::make_shared<NodeMounts>());
+    setting.mounts = std::bind_front(&NodeMounts::for_server,
+                                     mounts_.emplace_back(std::make_shared<NodeMounts>()));
     const fs::path data = setting.folder / "data";
     make_folder(data);
     const fs::path bytes = options.lossy_disks ? setting.folder / "disk" : data;
@@ -91,6 +92,10 @@ std::string Lab::why_not(Need need) const {
   const std::string why = why_clocks_cannot_be_bent();
   return why.empty() ? why
                      : why + "; " + std::string(program_name()) + " doctor shows what is missing";
+}
+
+std::set<std::string> Lab::written_in_tmp(const Node& node) const {
+  return mounts_.at(static_cast<std::size_t>(node.id - 1))->written_in_tmp();
 }
 
 void Lab::send_keepalives() {

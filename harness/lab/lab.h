@@ -11,8 +11,10 @@
 #include "harness/capabilities/absent_learner.h"
 #include "harness/capabilities/keepalives.h"
 #include "harness/capabilities/machine_model.h"
+#include "harness/capabilities/private_tmp.h"
 #include "harness/cluster.h"
 #include "harness/lab/port.h"
+#include "harness/lab/private_tmp.h"
 #include "harness/lab/switch.h"
 #include "harness/node/local_machine.h"
 
@@ -40,6 +42,7 @@ struct LabOptions {
 class Lab final : public Cluster,
                   public SendsKeepalives,
                   public ForgetsConnections,
+                  public HasPrivateTmp,
                   public HasUnusedAddresses {
  public:
   // Only inside run_in_sandbox(), else HarnessError. Throws EnvironmentError
@@ -56,6 +59,7 @@ class Lab final : public Cluster,
   Fd dial(const Node& node, std::uint16_t port, Deadline deadline, std::string& why) override;
   Network* network() override { return switch_.get(); }
   void send_keepalives() override;
+  std::set<std::string> written_in_tmp(const Node& node) const override;
   void forget_connections(const Node& node) override;
   std::optional<Node> absent_node(Rng& rng) const override;
 
@@ -72,6 +76,7 @@ class Lab final : public Cluster,
   std::vector<Node> nodes_;
   std::vector<Port> ports_;
   std::unique_ptr<Switch> switch_;
+  std::vector<std::shared_ptr<NodeMounts>> mounts_;
   std::vector<std::unique_ptr<LocalMachine>> machines_;
 };
 

@@ -71,6 +71,18 @@ bool PrivateTmp::is_half_full() const {
   return ::fstatvfs(memory_.get(), &room) == 0 && room.f_bfree < room.f_blocks / 2;
 }
 
+std::set<std::string> PrivateTmp::written() const {
+  std::set<std::string> names;
+  std::error_code error;
+  for (const char* folder : {"/.upper", ""})  // The latter if there is no overlay.
+    for (const auto& entry :
+         std::filesystem::directory_iterator(path_through(memory_) + folder, error))
+      if (const std::string name = entry.path().filename();
+          name != ".upper" && name != ".work" && !shared_.contains(name))
+        names.insert(name);
+  return names;
+}
+
 int NodeMounts::for_server(const std::vector<std::string>& mentions, bool is_idle) {
   // Killed servers leave their files behind. A reboot would remove them too.
   if (tmp_ && is_idle && tmp_->is_half_full()) tmp_.reset();

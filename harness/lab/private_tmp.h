@@ -18,6 +18,8 @@ class PrivateTmp {
   // The host's own entries that these texts name take their place, with all mounts below them.
   void share(const std::vector<std::string>& mentions);
   bool is_half_full() const;
+  std::set<std::string> written()
+      const;  // The names in /tmp that nobody else sees as they are here.
 
  private:
   Fd host_, memory_{};
@@ -29,6 +31,9 @@ class NodeMounts {
  public:
   // See LocalMachine::Setting::mounts.
   int for_server(const std::vector<std::string>& mentions, bool is_idle);
+  std::set<std::string> written_in_tmp() const {
+    return tmp_ ? tmp_->written() : std::set<std::string>{};
+  }
 
  private:
   Fd namespace_{};

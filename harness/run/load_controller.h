@@ -11,6 +11,7 @@
 #include "harness/generator.h"
 #include "harness/run/baseline.h"
 #include "harness/run/spec.h"
+#include "harness/verbs.h"
 
 namespace clew {
 

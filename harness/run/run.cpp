@@ -13,6 +13,7 @@
 #include "harness/error.h"
 #include "harness/io/atomic_file.h"
 #include "harness/nemesis.h"
+#include "harness/regex.h"
 #include "harness/run/baseline.h"
 #include "harness/run/bounded_stream.h"
 #include "harness/run/clean_up.h"
@@ -28,6 +29,7 @@
 #include "harness/run/load_phase.h"
 #include "harness/run/manual_recovery.h"
 #include "harness/run/message_watch.h"
+#include "harness/run/private_tmp_hint.h"
 #include "harness/run/recorder.h"
 #include "harness/run/recovery.h"
 #include "harness/run/restarter.h"
@@ -177,6 +179,14 @@ class Run final : LiveRun, Subscriber {
   } catch (const FailedTrial& trial) {
     skip_load();
     write_failed_trial(folder_, stored_text(trial.what()));
+  } catch (const EnvironmentError& e) {
+    Regex::throw_if_any_gave_up();
+    const std::string hint = plan_.described ? private_tmp_hint(cluster_, 1) : "";
+    if (hint.empty()) throw;
+    throw EnvironmentError(e.what() + ("; " + hint));
+  } catch (const UsageError&) {
+    Regex::throw_if_any_gave_up();
+    throw;
   }
 
   void skip_load() {
@@ -381,12 +391,15 @@ class Run final : LiveRun, Subscriber {
     if (!save_coverage(gaps_)) warn("coverage.json could not be written");
     recorder_->finish();
     need_machines();
+    Regex::throw_if_any_gave_up();
     if (!lost_record_.empty())
       throw EnvironmentError("an event could not be recorded: " + lost_record_ +
                              "; free some space and repeat the run");
     judge_->finish();
     if (!judge_->trouble().empty()) warn("the live check ended early: " + judge_->trouble());
     out_.violation = judge_->violation().has_value() || frozen_ || failed_start_;
+    if (out_.violation && plan_.described)
+      if (const std::string hint = private_tmp_hint(cluster_, 2); !hint.empty()) warn(hint);
     phase_journal.append(folder_,
                          {.time = now(), .end = {{ending_, recorder_->events(), out_.warnings}}});
   }

@@ -194,12 +194,20 @@ std::string path_outside_node(int node, const std::string& path) {
   return tmp_folder(node).string() + path.substr(tmp.size() - 1);
 }
 
+std::set<std::string> own_tmp_entries(int node) {
+  std::set<std::string> names;
+  std::error_code ignored;
+  for (const fs::directory_entry& entry : fs::directory_iterator(tmp_folder(node), ignored))
+    names.insert(entry.path().filename());
+  for (const std::string& name : node_tmps().shared) names.erase(name);
+  return names;
+}
+
 void tidy_tmp(int node) {
   std::error_code ignored;
   if (bytes_in_tmp(node) < tmp_bytes / 2) return;
-  for (const fs::directory_entry& entry : fs::directory_iterator(tmp_folder(node), ignored))
-    if (std::ranges::count(node_tmps().shared, entry.path().filename().string()) == 0)
-      fs::remove_all(entry, ignored);
+  for (const std::string& name : own_tmp_entries(node))
+    fs::remove_all(tmp_folder(node) / name, ignored);
 }
 
 }  // namespace clew::sim

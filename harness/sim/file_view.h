@@ -4,6 +4,7 @@
 
 #include <filesystem>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -26,5 +27,6 @@ bool is_simulated_device(dev_t device);
 int mounts_of(int node);
 std::string path_outside_node(int node, const std::string& path);  // An absolute one in there.
 void tidy_tmp(int node);  // Empties it, as a reboot would, if it is half full.
+std::set<std::string> own_tmp_entries(int node);  // The names that only its /tmp has.
 
 }  // namespace clew::sim

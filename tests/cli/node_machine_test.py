@@ -18,8 +18,8 @@ def wrapped(script, keys=""):
 
 class Case(StoreCase):
     def play(self, file, cluster, *words, code=0):
-        self.clew(file, "test", "my.toml", f"--cluster={cluster}", "--nodes=3", "--rate=20", "-q",
-                  *(words or ["--nemesis=none", "--time-limit=1"]), code=code)
+        return self.clew(file, "test", "my.toml", f"--cluster={cluster}", "--nodes=3", "--rate=20", "-q",
+                         *(words or ["--nemesis=none", "--time-limit=1"]), code=code)
 
 
 class TemporaryFolder(Case):
@@ -41,6 +41,12 @@ class TemporaryFolder(Case):
         self.play(wrapped(script) + f'\n[[setup]]\ncommand = ["cat", "{self.own}"]\n', "sim")
         self.play(wrapped(script, "private-tmp = false"), "lab")
         self.assertTrue(self.own.exists())
+
+    def test_scripts_that_expect_to_meet_there_are_told_what_to_add(self):
+        script = f'echo x >>{self.own}; sleep 2; test $(wc -l <{self.own}) = 3; exec "$@"'
+        for cluster in "lab", "sim":
+            self.assertIn(f"{self.own}, add private-tmp = false to [service]", self.play(wrapped(script), cluster, code=4))
+        self.play(wrapped(script, "private-tmp = false"), "sim")
 
     def test_the_copy_of_a_crash_state_can_write_to_it(self):
         require_cluster("/dev/fuse")

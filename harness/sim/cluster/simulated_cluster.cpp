@@ -5,11 +5,13 @@
 #include "harness/capabilities/keepalives.h"
 #include "harness/capabilities/log_announcements.h"
 #include "harness/capabilities/machine_model.h"
+#include "harness/capabilities/private_tmp.h"
 #include "harness/net/dial.h"
 #include "harness/sim/cluster/bell.h"
 #include "harness/sim/cluster/simulated_machine.h"
 #include "harness/sim/cluster/simulated_network.h"
 #include "harness/sim/cluster/stream_tap.h"
+#include "harness/sim/file_view.h"
 #include "harness/sim/kernel/kernel.h"
 #include "harness/sim/remote_call.h"
 #include "harness/util/check.h"
@@ -43,6 +45,7 @@ class ClusterInSimulation final : public SimulatedCluster,
                                   public ForgetsConnections,
                                   public SendsKeepalives,
                                   public HasHandicaps,
+                                  public HasPrivateTmp,
                                   public ListsUnmodelled {
  public:
   ClusterInSimulation(int nodes, bool lossy_disks) : network_(nodes) {
@@ -89,6 +92,10 @@ class ClusterInSimulation final : public SimulatedCluster,
 
   void lift_handicaps(bool is_lifted) override {
     in_supervisor([](Call& call, bool given) { call.kernel.lift_handicaps(given); }, is_lifted);
+  }
+
+  std::set<std::string> written_in_tmp(const Node& node) const override {
+    return has_namespaces() ? own_tmp_entries(node.id) : std::set<std::string>{};
   }
 
   void send_keepalives() override {
