@@ -101,7 +101,7 @@ class Consul final : public System,
                  // Its own 30 s would be the time to start, and to come back.
                  "-retry-interval=200ms",
                  // Nobody asks for names, and there is no other data center.
-                 "-dns-port=-1", "-serf-wan-port=-1",
+                 "-dns-port=-1", "-serf-wan-port=-1", "-hcl=disable_update_check = true",
                  "-hcl=performance { raft_multiplier = " + std::to_string(multiplier_) + " }"}};
     // Not itself: a server that reaches only itself would think that it has joined.
     for (const Node& other : cluster.nodes())
