@@ -61,6 +61,19 @@ for message in map(json.loads, sys.stdin):
         self.clew(0, "-w", "lin-kv", "--bin", "/usr/bin/python3", "--args=node", "--node-count", "2", "--log-stderr", *self.QUICK)
         self.assertEqual({it["node"] for it in self.lines("history.jsonl")}, {"n1", "n2"})
 
+    def test_latency_is_in_milliseconds(self):
+        self.clew(0, "--bin=node", "--latency", "10", "--key-count", "2", *self.QUICK)
+        self.assertIn("--latency=10ms", (self.home / "store/latest/run.json").read_text())
+
+    def test_what_clew_lacks_is_refused_with_the_reason(self):
+        for words, reason in {"--topology line": "lin-kv has no topology", "-w broadcast": "outside clew's subject",
+                              "--log-net-send": "--capture", "quickly": "--args=", "--availability total": "--gate"}.items():
+            self.assertRegex(self.clew(254, "--bin", "./node", *words.split()), f"{words.split()[0]}.*: .*{reason}")
+
+    def test_a_relative_path_that_the_node_misses_is_named(self):
+        (self.home / "node.json").touch()
+        self.assertIn(f"write node.json in --args as {self.home}/node.json", self.clew(4, "--bin=/bin/cat", "--args=node.json", *self.QUICK))
+
     def test_node_count_names_from_n0_and_an_exception_at_the_start_is_shown(self):
         self.script(self.NODE % 'raise ValueError(body["node_ids"])')
         self.assertIn("ValueError: ['n0', 'n1']", self.clew(4, "--bin=./node", "--node-count=2", *self.QUICK))

@@ -133,6 +133,7 @@ std::optional<Untested> Subject::see_start(const RunPlan& plan, const ChildRun& 
 }
 
 bool Subject::is_open(const std::string& option) const {
+  if (option == "nodes" && test_.has_default_nodes) return true;
   const auto row = std::ranges::find(test_.rows, option, &OptionRow::name);
   return row != test_.rows.end() && row->values.empty();
 }

@@ -7,6 +7,7 @@
 #include "harness/cli/options/chosen_plugins.h"
 #include "harness/cli/options/manual.h"
 #include "harness/cli/options/parse_error.h"
+#include "harness/cli/options/test_arguments.h"
 #include "harness/error.h"
 #include "harness/systems/described/described_system.h"
 
@@ -109,7 +110,10 @@ std::optional<Arguments> parse_arguments(const std::vector<std::string>& typed) 
   if (const Origins added = add_system_defaults(all, name == "test" ? chosen.system : "", options);
       !added.empty())
     try {
-      return parse_arguments(all);
+      std::optional<Arguments> parsed = parse_arguments(all);
+      if (auto* test = parsed ? dynamic_cast<TestArguments*>(parsed->command.get()) : nullptr)
+        test->has_default_nodes = added.contains("nodes");
+      return parsed;
     } catch (const UsageError& e) { throw UsageError(located(added, e.what())); }
   Invocation call{.words = config.words(words, name), .origins = config.origins(name)};
   try {

@@ -163,8 +163,10 @@ std::vector<std::string> without_aliases(const CommandTable& table,
   const std::string system = typed_plugins(*command, words).system;
   load_system(system);
   const auto aliases = aliases_of_system(system);
-  std::vector<std::string> out;
-  for (auto word = words.begin(); word != words.end(); ++word) {
+  if (aliases.empty()) return words;
+  std::vector<std::string> out(words.begin(), words.begin() + 2);
+  bool has_system = false, follows_bare_option = false;
+  for (auto word = words.begin() + 2; word != words.end(); ++word) {
     const auto first = word;
     TypedOption option =
         word->size() > 1 && word->front() == '-' ? read_option(*command, *word) : TypedOption{};
@@ -173,9 +175,20 @@ std::vector<std::string> without_aliases(const CommandTable& table,
       option.value_follows = join(aliases.at(*word), " ").find("{value}") != std::string::npos;
     if (option.value_follows && word + 1 != words.end()) option.value = *++word;
     auto alias = aliases.find(option.flag + "=" + option.value);
+    if (alias == aliases.end() && !option.value.empty() &&
+        option.value.find_first_not_of("0123456789") == std::string::npos)
+      alias = aliases.find(option.flag + "={integer}");
     if (alias == aliases.end()) alias = aliases.find(option.flag);
+    // A word after an option that is not known here may be its value.
+    const bool is_argument = has_system && words[1] == "test" &&
+                             (first[-1] == "--" || (option.flag.empty() && !follows_bare_option));
+    if (is_argument) alias = aliases.find("{argument}");
+    has_system = has_system || (option.flag.empty() && read_system(*first).name == system);
+    follows_bare_option = alias == aliases.end() && !option.flag.empty() && option.value.empty();
     if (alias == aliases.end())
       out.insert(out.end(), first, word + 1);
+    else if (contains(alias->second, refused_alias))
+      throw UsageError(join({first, word + 1}, " ") + ": " + alias->second.back());
     else
       for (const std::string& text : alias->second)
         out.push_back(replace_all(text, "{value}", option.value));

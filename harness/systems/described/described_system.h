@@ -50,5 +50,7 @@ bool is_toml_system(const std::string& system);
 // The [defaults] of its file, by option.
 std::map<std::string, std::string> defaults_of_system(const std::string& system);
 std::map<std::string, std::vector<std::string>> aliases_of_system(const std::string& system);
+// In place of its options, an alias may have this word and the reason.
+inline constexpr const char* refused_alias = "refuse";
 
 }  // namespace clew

@@ -9,6 +9,7 @@
 #include "harness/io/toml_file.h"
 #include "harness/net/dial.h"
 #include "harness/systems/described/described_isolation.h"
+#include "harness/systems/described/described_system.h"
 #include "harness/systems/described/described_verb.h"
 #include "harness/systems/described/described_version.h"
 #include "harness/systems/described/known_issue_table.h"
@@ -111,6 +112,12 @@ class DescriptionReader {
     out_.has_fresh_ids = services_use_id(out_);
     for (const TomlSection& section : root_.sections("aliases"))
       for (const auto& [option, node] : section.members()) {
+        if (node->is_table()) {
+          const TomlSection refusal = section.sections(option).front();
+          refusal.need_known({"refuse"});
+          out_.aliases[option] = {refused_alias, refusal.text("refuse")};
+          continue;
+        }
         const std::vector<std::string>& words = out_.aliases[option] = section.texts(option);
         const auto is_option = [](const std::string& word) { return word.starts_with("--"); };
         if (!is_option(option) || !std::ranges::all_of(words, is_option))

@@ -60,6 +60,17 @@ std::string with_absolute_script(const std::string& arguments) {
   return join(words, " ");
 }
 
+// For a server that did not start. Empty if no other word names a path in the working folder.
+std::string relative_path_hint(const std::string& option, const std::string& arguments) {
+  std::error_code error;
+  for (const std::string& word : split_by(arguments, " "))
+    if (const fs::path path = word.substr(word.find('=') + 1);
+        path.is_relative() && fs::exists(path, error))
+      return "; a node starts in its own folder, so write " + path.string() + " in --" + option +
+             " as " + fs::absolute(path).lexically_normal().string();
+  return {};
+}
+
 // "n1, n3: HTTP 503; n2: connection refused"
 std::string errors_by_node(const std::vector<std::pair<std::string, std::string>>& errors) {
   std::vector<std::string> parts, told;
@@ -98,6 +109,8 @@ PlainSystem::PlainSystem(const Description& what, const Options& given) : what_(
       name = found_in_path(name);
     else if (option.script)
       name = with_absolute_script(name);
+  for (const DescribedOption& option : what.options)
+    if (option.script) path_hint_ += relative_path_hint(option.name, options_[option.name]);
 }
 
 void PlainSystem::allow_response_time(Nanos time) {
@@ -320,7 +333,8 @@ void PlainSystem::await_no(const std::function<std::string()>& find, const Node&
 } catch (const UsageError& e) {
   throw UsageError(e.what() + start_steps_.setup_responses());
 } catch (const EnvironmentError& e) {
-  throw EnvironmentError(e.what() + (rehearsed_ ? "" : start_steps_.setup_responses()));
+  throw EnvironmentError(e.what() +
+                         (rehearsed_ ? "" : start_steps_.setup_responses() + path_hint_));
 }
 
 std::unique_ptr<Client> PlainSystem::connect(Cluster& cluster, const Node& node) {

@@ -141,6 +141,7 @@ class PlainSystem : public System,
   int unexplained_reads_ = 0;
   bool lacks_cas_ = false;    // The file assumes it, but the client program has none.
   std::string failed_trial_;  // The request at which the last rehearsal stopped.
+  std::string path_hint_{};   // Ends the message of a failed start.
   std::optional<Deadline> unexplained_since_{};  // An answer that the description does not know.
 };
 
