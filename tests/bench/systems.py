@@ -2,12 +2,16 @@
 """Does each system keep its promise, is each weaker mode found, and what does a run cost?
 
     tests/bench/systems.py [REGEX] [--seeds 1-10] [--write]
+    tests/bench/systems.py --survey [REGEX] [--seeds 1] [--skip SYSTEM]
 
 Runs the rows below that fit REGEX on real servers, 60 s with each seed. Results are kept in a file, a line
 a run, and what stands there is not run again. A run that ends otherwise than it should keeps its folder.
 --write puts the tables into docs/reference/measurements.md. RethinkDB is the one that PATH has.
 
 Exit code: 1 if a promise was not kept, or a weaker mode was found in less than nine of ten runs.
+
+With --survey, each built-in system gets a short default test, a short search and a replay instead.
+That exits with 1 on any finding that survey.toml does not expect, and on any run without a verdict.
 """
 import argparse
 import concurrent.futures
@@ -22,6 +26,9 @@ import sys
 import tempfile
 import threading
 import time
+
+sys.dont_write_bytecode = True
+import survey
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 README = ROOT / "docs/reference/measurements.md"
@@ -144,23 +151,40 @@ def tables(results):
 def arguments():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("regex", nargs="?", default="", help="of the rows to run; default: all")
-    parser.add_argument("--seeds", default="1-10", help="as 7 or 1-10")
+    parser.add_argument("--seeds", help="as 7 or 1-10; default: 1-10, and 1 for the survey")
     parser.add_argument("--rate", type=int, default=200, help="operations a second; default 200")
     parser.add_argument("--side-by-side", type=int, default=2, help="runs at a time; default 2")
-    parser.add_argument("--results", type=pathlib.Path, default=ROOT / "store/systems.jsonl")
+    parser.add_argument("--results", type=pathlib.Path, help="default: store/systems.jsonl, or store/survey/survey.jsonl")
     parser.add_argument("--binary", default=str(ROOT / "build/release/clew"))
     parser.add_argument("--write", action="store_true", help="put the tables into docs/reference/measurements.md")
-    return parser.parse_args()
+    parser.add_argument("--survey", action="store_true")
+    parser.add_argument("--skip", action="append", default=[], metavar="SYSTEM", help="leave it out of the survey")
+    given = parser.parse_args()
+    given.results = given.results or ROOT / ("store/survey/survey.jsonl" if given.survey else "store/systems.jsonl")
+    first, _, last = (given.seeds or ("1" if given.survey else "1-10")).partition("-")
+    given.seeds = range(int(first), int(last or first) + 1)
+    return given
+
+
+def publish(given, text):
+    print(text)
+    if given.write:
+        before, _, rest = README.read_text().partition(BEGIN)
+        README.write_text(before + BEGIN + text + END + rest.partition(END)[2])
 
 
 def main():
     given = arguments()
     given.results.parent.mkdir(parents=True, exist_ok=True)
     given.results.touch()
+    if given.survey:
+        text, problems = survey.run(given)
+        publish(given, text)
+        print(*problems, f"{len(problems)} problems", sep="\n")
+        return int(bool(problems))
     results = [json.loads(line) for line in given.results.read_text().splitlines()]
     done = {(r["row"], r["seed"]) for r in results}
-    first, _, last = given.seeds.partition("-")
-    jobs = [(row, seed) for seed in range(int(first), int(last or first) + 1) for row in PROMISED + WEAKER
+    jobs = [(row, seed) for seed in given.seeds for row in PROMISED + WEAKER
             if re.search(given.regex, row) and (row, seed) not in done]
     lock = threading.Lock()
 
@@ -174,10 +198,7 @@ def main():
 
     with concurrent.futures.ThreadPoolExecutor(given.side_by_side) as pool:
         list(pool.map(play, jobs))
-    print(tables(results))
-    if given.write:
-        before, _, rest = README.read_text().partition(BEGIN)
-        README.write_text(before + BEGIN + tables(results) + END + rest.partition(END)[2])
+    publish(given, tables(results))
     shares = {row: statistics.mean([as_it_should(r) for r in results if r["row"] == row] or [1])
               for row in PROMISED + WEAKER}
     return int(any(share < (0.9 if row in WEAKER else 1) for row, share in shares.items()))
