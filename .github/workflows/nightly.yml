@@ -49,7 +49,6 @@ jobs:
       - uses: ./.github/actions/histories
         with:
           url: ${{ vars.CLEW_HISTORIES_URL }}
-      - run: apt-get update && apt-get install -y maven openjdk-17-jdk-headless
       - uses: mamba-org/setup-micromamba@v2
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: .ci/nightly ${{ matrix.step }}

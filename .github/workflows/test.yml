@@ -41,13 +41,15 @@ jobs:
         shell: bash
         run: CLEW_TEST_SEED=$((16#${GITHUB_SHA:0:7})) .ci/run
       - if: failure()
+        run: tar --ignore-failed-read -czSf build/runs.tar.gz /tmp/clew-test-* # An artifact takes no sockets or links.
+      - if: failure()
         uses: actions/upload-artifact@v4
         with:
           name: logs
           path: |
             build/*.log
             build/release/Testing/Temporary/LastTest.log
-            /tmp/clew-test-*
+            build/runs.tar.gz
 
   # The README's commands, with no setting of the machine changed but where it says so.
   first-commands:

@@ -10,12 +10,12 @@ import shutil
 import socket
 import ssl
 import subprocess
-import tempfile
 import threading
 import time
 import unittest
 from pathlib import Path
 
+from support.folders import run_folder
 from support.machine import require_cluster, require_download
 
 CLEW = Path(os.environ["CLEW_BINARY"]).resolve()
@@ -61,7 +61,7 @@ def make_certificates(folder):
 class Case(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        cls.home = Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
+        cls.home = run_folder()
         make_certificates(cls.home)
         (cls.home / "token").write_text(SECRET + "\n")
         (cls.home / "login").write_text(f"tester:{SECRET}\n")

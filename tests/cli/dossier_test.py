@@ -7,10 +7,10 @@ import shutil
 import signal
 import subprocess
 import tarfile
-import tempfile
 import unittest
 from pathlib import Path
 
+from support.folders import run_folder
 from support.machine import require_cluster, require_download
 
 CLEW = str(Path(os.environ["CLEW_BINARY"]).resolve())
@@ -27,7 +27,7 @@ def hashes(folder):
 
 class InFolder(unittest.TestCase):
     def setUp(self):
-        self.home = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.home = run_folder()
 
     def clew(self, *words):
         return subprocess.run([CLEW, *words], cwd=self.home, capture_output=True, text=True, timeout=300, check=False)

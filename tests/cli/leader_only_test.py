@@ -4,10 +4,11 @@ import http.server
 import json
 import os
 import subprocess
-import tempfile
 import threading
 import unittest
 from pathlib import Path
+
+from support.folders import run_folder
 
 CLEW = Path(os.environ["CLEW_BINARY"]).resolve()
 SYSTEM = """
@@ -54,7 +55,7 @@ class Writes(unittest.TestCase):
     system = SYSTEM
 
     def setUp(self):
-        self.home = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.home = run_folder()
         self.data, self.lock, self.nodes, self.hint = {}, threading.Lock(), [], None
         for host in "127.0.0.1", "127.0.0.2", "127.0.0.3":
             server = self.enterContext(http.server.ThreadingHTTPServer((host, 0), Node))

@@ -4,9 +4,10 @@ import json
 import os
 import subprocess
 import sys
-import tempfile
 import unittest
 from pathlib import Path
+
+from support.folders import run_folder
 
 CLEW = Path(os.environ["CLEW_BINARY"]).resolve()
 
@@ -52,7 +53,7 @@ verbs = ["read", "write", "cas"]
 
 class Case(unittest.TestCase):
     def setUp(self):
-        self.home = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.home = run_folder()
 
     def run_clew(self, code, *words, flaw="pass", start="pass", clients=6):
         (self.home / "client.py").write_text(CLIENT.replace("FLAW", flaw).replace("START", start))

@@ -6,11 +6,12 @@ import json
 import os
 import subprocess
 import sys
-import tempfile
 import threading
 import time
 import unittest
 from pathlib import Path
+
+from support.folders import run_folder
 
 CLEW = Path(os.environ["CLEW_BINARY"]).resolve()
 VERBS = {"log": ["send", "poll"], "total-queue": ["enqueue", "dequeue"]}
@@ -82,7 +83,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
 
 class Case(unittest.TestCase):
     def setUp(self):
-        self.home = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.home = run_folder()
         self.server = self.enterContext(http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler))
         self.address = f"127.0.0.1:{self.server.server_port}"
         threading.Thread(target=self.server.serve_forever, args=[0.05]).start()

@@ -11,11 +11,11 @@ import shutil
 import signal
 import subprocess
 import tarfile
-import tempfile
 import time
 import unittest
 from pathlib import Path
 
+from support.folders import run_folder
 from support.machine import require_cluster, require_download
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -39,7 +39,7 @@ class Case(unittest.TestCase):
     maxDiff = 2000
 
     def setUp(self):
-        self.home = Path(self.enterContext(tempfile.TemporaryDirectory())).resolve()
+        self.home = run_folder()
         self.store = self.home / "store"
 
     def release(self, commit="54d633f"):

@@ -4,10 +4,10 @@ import csv
 import json
 import os
 import subprocess
-import tempfile
 import unittest
 from pathlib import Path
 
+from support.folders import run_folder
 from support.machine import require_cluster, require_download
 
 CLEW = Path(os.environ["CLEW_BINARY"]).resolve()
@@ -22,7 +22,7 @@ class FailedGate(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         require_cluster()
-        cls.home = Path(cls.enterClassContext(tempfile.TemporaryDirectory())).resolve()
+        cls.home = run_folder()
         (cls.home / "summary").write_text("# before\n")
         cls.done = cls.clew("test", "etcd", "--nodes=1", "--rate=100", "--time-limit=2", "--nemesis=none", "--data=disk",
                             "--mix=1:1:4", "--gate=p99<1us", "--on-finish=env >told; cat >stdin; exit 7",

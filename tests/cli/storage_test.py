@@ -4,10 +4,10 @@ import json
 import os
 import re
 import subprocess
-import tempfile
 import unittest
 from pathlib import Path
 
+from support.folders import run_folder
 from support.machine import require_cluster
 
 CLEW = Path(os.environ["CLEW_BINARY"]).resolve()
@@ -147,7 +147,7 @@ term = "/term"
 
 class Case(unittest.TestCase):
     def setUp(self):
-        self.home = Path(self.enterContext(tempfile.TemporaryDirectory())).resolve()
+        self.home = run_folder()
         (self.home / "server.py").write_text(SERVER)
         (self.home / "my.toml").write_text(SYSTEM)
 

@@ -16,6 +16,7 @@ import unittest
 import urllib.parse
 from pathlib import Path
 
+from support.folders import run_folder
 from support.machine import require_cluster, require_download
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -228,7 +229,7 @@ class RealRuns(unittest.TestCase):
 
     def setUp(self):
         require_cluster("simulator", "/dev/fuse")
-        self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.folder = run_folder()
 
     def lines_of(self, page):
         return commands(read(ROOT / page), self.folder, real_runs=True)

@@ -3,6 +3,7 @@
 import os
 import shutil
 import subprocess
+import tarfile
 import unittest
 from pathlib import Path
 
@@ -26,6 +27,22 @@ class Steps(unittest.TestCase):
 
     def test_a_failed_command_fails_its_step_and_no_other(self):
         self.assertRegex(self.nightly("fuzz", "asan", code=1), r"fuzz \| failed with 1 .*\n\| asan \| passed")
+
+    def test_a_failed_step_keeps_its_runs(self):
+        run = run_folder()
+        (run / "history.jsonl").touch()
+        (self.top / "clew").write_text(f"#!/bin/sh\necho kept: {run}; exit 1")
+        self.assertIn("| asan | failed with 1 (short)", self.nightly("--short", "asan", code=1))
+        with tarfile.open(self.top / "build/nightly/asan-runs.tar.gz") as kept:
+            self.assertIn(f"{run}/history.jsonl"[1:], kept.getnames())
+
+    def test_detection_fails_if_no_run_has_a_verdict(self):
+        for mistake, ending, code in ("none", 0, 0), ("none", 2, 2), ("none", 255, 2), ("M1", 1, 0), ("M1", 255, 2):
+            (self.top / "clew").write_text(f"#!/bin/sh\nexit {ending}")
+            done = subprocess.run([Path(__file__).parents[1] / "subjects/detect.py", mistake, "--binary", self.top / "clew",
+                                   "--results", self.top / f"{mistake}-{ending}"], env=os.environ | {"TMPDIR": str(self.top)},
+                                  capture_output=True, timeout=120, check=False)
+            self.assertEqual(done.returncode, code, (mistake, ending))
 
     def test_a_step_that_did_not_run_is_no_pass(self):
         self.nightly("asan", code=0)

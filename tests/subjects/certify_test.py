@@ -10,12 +10,12 @@ import os
 import shutil
 import signal
 import subprocess
-import tempfile
 import threading
 import time
 import unittest
 from pathlib import Path
 
+from support.folders import run_folder
 from support.machine import require_cluster
 
 CLEW = str(Path(os.environ["CLEW_BINARY"]).resolve().with_name("clew-subjects"))
@@ -68,7 +68,7 @@ def sha256(file):
 
 class InFolder(unittest.TestCase):
     def setUp(self):
-        self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.folder = run_folder()
 
     def expect(self, code, *words):
         result = clew(self.folder, *words)

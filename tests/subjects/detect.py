@@ -9,8 +9,8 @@ test raft --bug M4 --fail-fast` on real servers, several runs side by side. Resu
 line a run, and what stands there is not run again: a matrix may take several nights. --write
 puts the table into docs/reference/measurements.md. With --system a mistake is the path of a server that makes one.
 
-Exit code: 1 if `none`, which makes no mistake, was found guilty; 3 if a mode found a smaller share of
-its runs than --at-least asks for; 0 otherwise.
+Exit code: 1 if `none`, which makes no mistake, was found guilty; 2 if it got no verdict, or any run
+ended with an error; 3 if a mode found a smaller share of its runs than --at-least asks for; 0 otherwise.
 """
 import argparse
 import collections
@@ -63,7 +63,7 @@ def run_once(given, mistake, mode, faults, seed):
                    "by": [each["name"] for each in told["checkers"] if each["verdict"] == "invalid"]}
     except (OSError, ValueError):
         result["sentence"] = ended.stderr[-500:]
-    if given.keep or (ended.returncode != 0 and mistake == "none"):
+    if given.keep or ended.returncode not in ((0,) if mistake == "none" else (0, 1)):
         result["kept"] = str(store)
     else:
         shutil.rmtree(store, ignore_errors=True)
@@ -159,6 +159,8 @@ def main():
         README.write_text(before + BEGIN + text + END + rest.partition(END)[2])
     if any(r["exit"] == 1 for r in results if r["mistake"] == "none"):
         return 1
+    if not results or any(r["exit"] not in ((0,) if r["mistake"] == "none" else (0, 1, 2)) for r in results):
+        return 2
     return 3 if any(share_found(results, mode) < given.at_least for mode in modes) else 0
 
 

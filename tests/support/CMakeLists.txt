@@ -1,3 +1,4 @@
+clew_library(clew_test_main SOURCES test_main.cpp USES GTest::gtest)
 clew_library(clew_test_support
   SOURCES http_server.cpp loopback_cluster.cpp timeline.cpp
   USES clew_base)
