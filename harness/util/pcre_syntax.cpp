@@ -1,6 +1,7 @@
 #include "harness/util/pcre_syntax.h"
 
 #include <cctype>
+#include <regex>
 #include <stdexcept>
 #include <vector>
 
@@ -72,10 +73,23 @@ class PatternRewriter {
     if (replace("[:w:]", "\\w") || replace("[:d:]", "\\d") || replace("[:s:]", "\\s")) return;
     if (const std::size_t end = rest_.find(":]"); rest_.starts_with("[:") && end != rest_.npos)
       return void(keep(rest_.substr(0, end + 2)));
-    if (rest_.starts_with("[.") || rest_.starts_with("[="))
-      throw std::invalid_argument("write the character itself in place of [.x.] or [=x=]");
+    if (rest_.starts_with("[.") || rest_.starts_with("[=")) return collating_element();
     if (next_is_in("[:.=")) out_ += '\\';
     character();
+  }
+
+  // [.hyphen.] is that character, and [=a=] is that letter in either case.
+  void collating_element() {
+    const std::size_t end = rest_.find(std::string{rest_[1], ']'}, 2);
+    const std::string_view name = end == rest_.npos ? "" : rest_.substr(2, end - 2);
+    const std::string found =
+        std::regex_traits<char>().lookup_collatename(name.begin(), name.end());
+    if (found.empty()) throw std::invalid_argument("no character has the name after [. or [=");
+    if (std::isalnum(found[0]) == 0) out_ += '\\';
+    out_ += found;
+    if (rest_[1] == '=' && std::isalpha(found[0]) != 0)
+      out_ += static_cast<char>(found[0] ^ 'a' ^ 'A');
+    rest_.remove_prefix(end + 2);
   }
 
   // An escaped letter without a meaning is that letter.
