@@ -1,0 +1,56 @@
+"""What fails the survey, on the runs that a release has stored."""
+
+import json
+import sys
+import tarfile
+import unittest
+from pathlib import Path
+
+from support.folders import run_folder
+
+TESTS = Path(__file__).resolve().parents[1]
+sys.path.append(str(TESTS / "bench"))
+import survey_report  # noqa: E402
+
+STALE = {"system": "etcd", "finding": "^linearizable/stale-read", "kind": "by design", "evidence": "The run has --serializable."}
+
+
+class Report(unittest.TestCase):
+    def setUp(self):
+        self.home = run_folder()
+        with tarfile.open(TESTS / "data/released/1171891.tar.gz") as archive:
+            archive.extractall(self.home)
+        self.store = self.home / "1171891/store"
+
+    def problems(self, job, code, *expected, part="test", systems=("etcd",)):
+        skip = {it: "not stored" for it in survey_report.PARTS if it != part}
+        result = {"system": "etcd", "part": part, "exit": code, "store": self.store / job, "cpu": 60}
+        self.table, problems = survey_report.report(systems, [result], {"expected": expected, "systems": {"etcd": {"skip": skip}}})
+        return "".join(problems)
+
+    def test_only_a_listed_finding_with_its_evidence_passes(self):
+        self.assertEqual(self.problems("etcd-register", 1, STALE), "")
+        self.assertIn("| violation | skipped |  | 1 by design |", self.table)
+        for other in {"system": "nats"}, {"finding": "lost-write"}, {"log": "no such line"}, {"fault": "erase"}:
+            self.assertIn("not expected: linearizable/stale-read", self.problems("etcd-register", 1, STALE | other))
+        for other in {"kind": "false alarm"}, {"evidence": ""}:
+            self.assertIn("needs evidence, and a kind", self.problems("etcd-register", 1, STALE | other))
+
+    def test_a_search_is_checked_by_its_stored_findings(self):
+        file = self.store / "explore/latest/exploration.json"
+        search = json.loads(file.read_text())
+        search["findings"][0] |= {"folder": str(self.store / "etcd-register/latest"), "difference": ""}
+        file.write_text(json.dumps(search))
+        self.assertEqual(self.problems("", 1, STALE, part="search"), "")
+        self.assertIn("not expected", self.problems("", 1, part="search"))
+
+    def test_an_error_a_missing_system_and_another_trace_fail(self):
+        self.assertEqual(self.problems("steered", 0), "")
+        for job, code in ("steered", 2), ("steered", 255), ("none", 0), ("none", 4):
+            self.assertIn("has no verdict", self.problems(job, code))
+        self.assertIn("nats: the test was skipped without a reason", self.problems("steered", 0, systems=("etcd", "nats")))
+        for again, is_identical in ("simulated", True), ("etcd-register", False):
+            link = self.store / "simulated/again"
+            link.symlink_to(self.store / again)
+            self.assertEqual(self.problems("simulated", 0, part="replay") == "", is_identical)
+            link.unlink()
