@@ -459,6 +459,10 @@ class Systems(Case):
         self.assertTrue(any(re.search("no space left.*Server is ready", log.read_text(), re.DOTALL)
                             for log in self.latest().glob("nodes/*/log")))
 
+    def test_the_bootstrap_of_galera_is_no_exit_of_a_server(self):
+        (self.home / "stop.toml").write_text('fault = [{fault = "shutdown", target = "all", grace = "10s", at = "1s", lasts = "1s"}]')
+        self.assertIn("tolerated manual-recovery", self.clew("test", "galera", *SIM, "--rate=20", "--schedule=stop.toml", "--time-limit=5"))
+
     def test_consul_with_its_udp(self):
         self.passes_twice_alike("consul", "--nemesis=kill", "--rate=10", "--raft-multiplier=1")
 

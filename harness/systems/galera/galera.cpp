@@ -41,7 +41,8 @@ if [ -d "$store" ]; then
     sed -n 's/.*WSREP: Recovered position: *//p')
   at=$(echo "$position" | grep -v '^00000000-')
   case $begins in
-    position) [ -n "$position" ] && echo "$position" >"$store/position"; exit ;;
+    # It waits for clew to kill it, since an exit would count as the server's.
+    position) echo "$position" >"${0%/*}/position"; exec sleep 600 ;;
     again) sed -i 's/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/' "$store/grastate.dat"
       set -- "$@" $begin ;;
   esac
@@ -268,22 +269,29 @@ class Galera final : public System,
   // Throws where one does not tell how far it got; each is down then.
   std::string restart(Cluster& cluster) {
     const auto nodes = cluster.nodes();
-    const auto await_end = [&] {
+    const auto kill_all = [&] {
+      for (const Node& node : nodes) cluster.signal(node, SIGKILL);
       const Deadline patience = Clock::now() + std::chrono::seconds(20);
       for (const Node& node : nodes)
         if (!cluster.await(node, Life::gone, patience))
           throw EnvironmentError(node.name + " does not end");
     };
-    for (const Node& node : nodes) cluster.signal(node, SIGKILL);
-    await_end();
-    for (const Node& node : nodes) cluster.start(node, server(cluster, node, "position").command);
-    await_end();
+    kill_all();
+    for (const Node& node : nodes) {
+      cluster.machine(node).put("position", "");
+      cluster.start(node, server(cluster, node, "position").command);
+    }
+    const Deadline deadline = Clock::now() + std::chrono::seconds(20);
+    for (const Node& node : nodes)
+      while (cluster.machine(node).size_of("position") == 0 && Clock::now() < deadline &&
+             !cluster.await(node, Life::gone, Clock::now() + std::chrono::milliseconds(100))) {}
+    kill_all();
     const Node* first = nullptr;
     std::int64_t farthest = 0;
     for (const Node& node : nodes) {
-      const std::string told = cluster.machine(node).read("data/mysql/position", 0, 100);
+      const std::string told = cluster.machine(node).read("position", 0, 100);
       const std::size_t colon = told.find(':');
-      if (cluster.status(node).ending != "exited with 0" || colon == std::string::npos)
+      if (colon == std::string::npos)
         throw EnvironmentError(node.name + " does not report its position");
       const std::int64_t position = std::strtoll(told.c_str() + colon + 1, nullptr, 10);
       if (first == nullptr || position > farthest) first = &node, farthest = position;
