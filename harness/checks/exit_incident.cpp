@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "harness/known_issue.h"
+#include "harness/systems/runtime_alarms.h"
 
 namespace clew {
 namespace {
@@ -17,6 +18,9 @@ Incident::Kind kind_of_exit(const ServerExit& exit) {
   if (exit.ending.starts_with("killed by SIGBUS")) return Kind::bus_error;
   if (is_crash(exit) && (!has_aborted || std::ranges::any_of(memory_error_words, says)))
     return Kind::crash;
+  if (exit.ending != "killed by SIGKILL" && exit.ending != "exited with 0" &&
+      is_runtime_error(exit.last_words))
+    return Kind::runtime_error;
   if (exit.is_by_design) return Kind::designed_exit;
   if (exit.ending == "killed by SIGKILL") return Kind::foreign_kill;
   return has_aborted ? Kind::abort : Kind::exit;

@@ -19,6 +19,13 @@ std::vector<Alarm> runtime_alarms() {
     alarms.push_back({.text = text, .anomaly = "panicked"});
   for (const char* text : {"WARNING: DATA RACE", "WARNING: ThreadSanitizer: data race"})
     alarms.push_back({.text = text, .anomaly = "data-race"});
+  // The first match counts, so the wider texts come last. GCC's UBSan prints no summary. The quote
+  // ends the name of a Java thread that has died of the exception.
+  for (const char* text :
+       {": runtime error: ", "WARNING: ThreadSanitizer: ", "`Option::unwrap()` on a `None` value",
+        "\" java.lang.NullPointerException", "\" java.lang.ArrayIndexOutOfBoundsException",
+        "\" java.lang.IndexOutOfBoundsException", "\" java.lang.AssertionError"})
+    alarms.push_back({.text = text, .anomaly = "panicked"});
   return alarms;
 }
 

@@ -8,8 +8,8 @@
 
 namespace clew {
 
-// How Go, Rust and the sanitizers report a defect, for a server whose language is not known. Such a
-// server ends with a plain exit code, or goes on.
+// How Go, Rust, Java and the sanitizers report a defect, for a server whose language is not known.
+// Such a server ends with a plain exit code, or goes on.
 std::vector<Alarm> runtime_alarms();
 
 // Whether clew knows more than those about how this system reports a defect.
@@ -17,9 +17,17 @@ bool has_own_alarms(const System& system);
 
 // A server may choose to panic when it cannot go on. No program chooses these.
 inline constexpr std::array runtime_error_words{
-    "runtime error: ",  " closed channel",     "concurrent map ",
-    "entry in nil map", "index out of bounds", " with overflow",
-    "Sanitizer: ",      "DATA RACE",           "SIGSEGV: "};
+    // Go, and the sanitizers.
+    "runtime error: ", " closed channel", "concurrent map ", "entry in nil map",
+    "SIGSEGV: ", "Sanitizer: ", "DATA RACE",
+    // Rust.
+    "index out of bounds", " with overflow", "on a `None` value", "entered unreachable code",
+    "assertion failed: ", "assertion `left ",
+    // assert() of glibc and of musl.
+    ": Assertion `", "Assertion failed: ",
+    // Java and Python.
+    "NullPointerException", "IndexOutOfBoundsException", "AssertionError", "'NoneType' object ",
+    "IndexError: "};
 bool is_runtime_error(std::string_view text);
 
 }  // namespace clew

@@ -95,7 +95,7 @@ class Incidents(Planted):
 
     def test_what_nothing_explains_is_unknown_unless_it_is_waived(self):
         self.assertIn("not by clew", self.play("killed", code=2))
-        self.assertIn('{"done": true}', self.play("garbage", code=2))
+        self.assertIn('{"done": true, "error": null}', self.play("garbage", code=2))
         self.add_to_file('known_issue = [{ fingerprint = "*:unknown-malformed-response:*", reason = "ticket" }]')
         self.assertIn("tolerated known-issue", self.play("garbage", code=0))
 
@@ -111,6 +111,10 @@ class Incidents(Planted):
 
 
 class Evidence(Planted):
+    def test_a_pattern_that_gives_up_leaves_no_verdict(self):
+        self.add_to_file(r"log.snapshot-taken = '((.+)+)+\1\d{9}'")
+        self.assertIn("takes too long on a text of", self.clew("test", *self.words("panic", ""), code=254))
+
     def test_a_secret_hides_no_panic(self):
         (self.home / "level.txt").write_text("error")
         self.add_to_file('service.environment = { LOG_LEVEL = "{file:level.txt}" }')

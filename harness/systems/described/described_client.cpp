@@ -11,6 +11,7 @@
 #include "harness/store/raw_response.h"
 #include "harness/systems/described/answer.h"
 #include "harness/systems/described/node_named.h"
+#include "harness/util/nearest.h"
 #include "harness/util/text.h"
 
 namespace clew {
@@ -94,13 +95,25 @@ bool names_only_server(const DescribedReply& reply) {
          (reply.redirect->path.empty() || reply.redirect->path == reply.path);
 }
 
+// An empty member, such as "error": null, is only a part of the envelope.
+bool reports_an_error(const Value& part) {
+  if (part.is_list()) return std::ranges::any_of(part.as_list(), reports_an_error);
+  if (part.is_object())
+    return std::ranges::any_of(part.as_object(), [](const auto& member) {
+      return !contains({"null", "false", "0", "\"\"", "[]", "{}"}, to_json(member.second)) &&
+             (reports_an_error(member.first) || reports_an_error(member.second));
+    });
+  const std::string text = part.is_text() ? ascii_lower(part.as_text()) : "";
+  return text.find("err") != text.npos || text.find("exception") != text.npos;
+}
+
 // Many servers report an error with a good status, and a file leaves those indeterminate by giving
 // no rule. A response is malformed if it names no error, and has none of the members by which the
 // file knows a success, or those of another operation.
 bool has_wrong_shape(const Description& system, const DescribedVerb& verb,
                      const StoreAnswer& answer) {
-  const std::string body = ascii_lower(answer.body());
-  if (!answer.is_good() || body.find("err") != body.npos || body.find("exception") != body.npos)
+  if (!answer.is_good() ||
+      reports_an_error(answer.at(ResponsePlace("")).value_or(Value(answer.body()))))
     return false;
   const auto is_lacking = [&](const AnswerRule& rule) {
     return !rule.at.empty() && !answer.at(rule.at);

@@ -53,6 +53,22 @@ TEST(Tolerance, AServerMayStopOnADiskErrorButNotCrash) {
   EXPECT_EQ(ruling(exit, {full}), "invalid");
 }
 
+TEST(Tolerance, ADefectIsNoCleanStopInAnyLanguage) {
+  const std::vector faults{fault_on_n2("disk", "full")};
+  ServerExit exit = exit_at(7);
+  exit.last_words = "java.io.IOException: No space left on device";
+  EXPECT_EQ(ruling(exit, faults), "disk-error");
+  for (const char* words : {"store: log.c:88: truncate: Assertion `index < next' failed.",
+                            "java.lang.NullPointerException",
+                            "AttributeError: 'NoneType' object has no attribute 'close'",
+                            "called `Option::unwrap()` on a `None` value"})
+    for (const bool is_by_design : {false, true}) {
+      exit.last_words = words;
+      exit.is_by_design = is_by_design;
+      EXPECT_EQ(ruling(exit, faults), "invalid") << words;
+    }
+}
+
 TEST(Tolerance, AnExcuseEndsWithItsProcess) {
   const FaultRecord full = fault_on_n2("disk", "full");
   EXPECT_EQ(ruling(exit_at(4), {full}), "invalid");

@@ -38,6 +38,22 @@ TEST(AlarmSearch, FindsAnAlarmOfAnyLengthAtAnyPlace) {
   }
 }
 
+TEST(ServerHealth, ADefectCountsThoughItsProcessSurvives) {
+  const auto outcome_of = [](const std::string& line) {
+    testing::LoggedAlarms health(runtime_alarms());
+    health.hear("n1", line);
+    return health.verdict({}).outcome;
+  };
+  for (const char* line : {R"(Exception in thread "apply" java.lang.NullPointerException)",
+                           "called `Option::unwrap()` on a `None` value",
+                           "log.c:12:9: runtime error: signed integer overflow",
+                           "WARNING: ThreadSanitizer: heap-use-after-free"})
+    EXPECT_EQ(outcome_of(line), Outcome::invalid) << line;
+  for (const char* line : {R"(Exception in thread "send" java.io.IOException: Broken pipe)",
+                           "called `Result::unwrap()` on an `Err` value: ConnectionRefused"})
+    EXPECT_EQ(outcome_of(line), Outcome::valid) << line;
+}
+
 TEST(ServerHealth, ARuntimeErrorIsNamedWithItsSite) {
   const auto text_of = [](const std::string& log) {
     testing::LoggedAlarms health(runtime_alarms());

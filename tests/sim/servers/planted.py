@@ -113,7 +113,7 @@ def respond(method, path, body):
     if method == "PUT":
         return write(key, body)
     if shows("garbage", once=True):
-        return 200, '{"done": true}'
+        return 200, '{"done": true, "error": null}'
     if shows("divergence"):
         return 200, '{"value": null}'
     return 200, '{"value": %s}' % (load(key) or "null")
