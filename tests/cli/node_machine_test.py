@@ -45,7 +45,7 @@ class TemporaryFolder(Case):
     def test_scripts_that_expect_to_meet_there_are_told_what_to_add(self):
         script = f'echo x >>{self.own}; sleep 2; test $(wc -l <{self.own}) = 3; exec "$@"'
         for cluster in "lab", "sim":
-            self.assertIn(f"{self.own}, add private-tmp = false to [service]", self.play(wrapped(script), cluster, code=4))
+            self.assertIn(f"{self.own}, add private-tmp = false to [service]", self.play(wrapped(script), cluster, code=4).stderr)
         self.play(wrapped(script, "private-tmp = false"), "sim")
 
     def test_the_copy_of_a_crash_state_can_write_to_it(self):
