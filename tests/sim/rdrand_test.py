@@ -7,6 +7,7 @@ import subprocess
 import unittest.mock
 
 from explore_test import Search
+from inside_test import GO, Inside
 from known_issues_test import SYSTEM
 from simulator_test import setUpModule, simulate  # noqa: F401
 
@@ -82,6 +83,14 @@ class Seeded(Programs):
     def test_an_ignored_sigtrap_stays_ignored_after_a_breakpoint(self):
         source = DRAW + "#include <signal.h>\nint main() { signal(SIGTRAP, SIG_IGN); draw(); raise(SIGTRAP); }"
         self.assertRegex(self.output(self.build(source, *BARE)), DRAWN)
+
+
+class Fips(Inside):
+    def test_a_module_that_hashes_its_own_code_is_seeded_and_intact(self):
+        (self.home / "main.go").write_text('package main\nimport "crypto/rand"\nfunc main() { b := [4]byte{}; rand.Read(b[:]); println(b[0], b[1], b[2], b[3]) }')
+        self.tool(GO, "build", "-ldflags=-s", "main.go", GOEXPERIMENT="boringcrypto")
+        first, again = (simulate(self.home / "main") for _ in range(2))
+        self.assertEqual((first.returncode, first.stdout), (0, again.stdout), first.stdout[:200])
 
 
 class Unseeded(Programs):

@@ -91,7 +91,12 @@ CodeAddresses possible_starts(const ElfImage& image, std::uint64_t lowest, std::
 
 // The FIPS modules of BoringSSL and its forks hash their own code, and abort if it has changed.
 bool hashes_own_code(const ElfImage& image) {
-  return image.section(".rodata").bytes.find("FIPS integrity test") != std::string_view::npos;
+  std::vector<ElfImage::Section> parts =
+      image.executable_parts();  // A static one has its texts there.
+  parts.push_back(image.section(".rodata"));
+  return std::ranges::any_of(parts, [](const auto& it) {
+    return it.bytes.find("FIPS integrity test") != std::string_view::npos;
+  });
 }
 
 class RandomSiteFinder {
