@@ -146,6 +146,10 @@ class Guests(Case):
             last_possible, last = map(int, simulate(PYTHON, "-c", program, seed=seed).stdout.split()[:2])
             self.assertLessEqual(last, last_possible)
 
+    def test_a_link_into_the_private_tmp_is_followed(self):
+        script = "mkdir /tmp/own; echo abc >/tmp/own/a; ln -s /tmp/own link; stat -c %s link/a $PWD/link/a; test ! -e link/b"
+        self.assertEqual(self.outcome("/bin/sh", "-ec", script, seed=1)[0], "4\n4\n")
+
     def test_sleep_is_skipped(self):
         done = simulate("/bin/sh", "-c", "date -u +%FT%R; sleep 1h; date -u +%FT%R")
         self.assertEqual(done.stdout, "2027-01-15T08:00\n2027-01-15T09:00\n")

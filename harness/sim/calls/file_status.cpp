@@ -1,5 +1,6 @@
 // stat and its kin, whose real results depend on the wall clock and on the host.
 
+#include <linux/openat2.h>
 #include <sys/statfs.h>
 #include <sys/syscall.h>
 #include <sys/time.h>
@@ -18,6 +19,23 @@ std::string status_path(const Call& call, int folder, const std::string& name) {
   return path_for_supervisor(call, folder, name);
 }
 
+// A link may lead into the node's own /tmp, which only the guest's root has at that path.
+bool status_from_guest_root(const Call& call, int folder, const std::string& name,
+                            struct stat& status, bool follows_link) {
+  std::error_code error;
+  const auto base = name.starts_with('/') ? ""
+                                          : std::filesystem::read_symlink(
+                                                path_for_supervisor(call, folder, ""), error);
+  const Fd root(
+      ::open(("/proc/" + std::to_string(call.thread.id) + "/root").c_str(), O_PATH | O_CLOEXEC));
+  open_how how{};
+  how.flags = O_PATH | O_CLOEXEC | (follows_link ? 0 : O_NOFOLLOW);
+  how.resolve = RESOLVE_IN_ROOT;
+  const Fd file(static_cast<int>(
+      ::syscall(SYS_openat2, root.get(), (base / name).c_str(), &how, sizeof how)));
+  return !error && file && ::fstat(file.get(), &status) == 0;
+}
+
 Answer put_status(Call& call, int folder, const std::string& name, Address to, bool follows_link) {
   struct stat status {};
   if (const OpenFile* file = name.empty() ? emulated_file(call, folder) : nullptr) {
@@ -29,9 +47,15 @@ Answer put_status(Call& call, int folder, const std::string& name, Address to, b
   } else {
     HostFiles& files = call.kernel.host_files;
     const std::string path = status_path(call, folder, name);
-    // A recorded PATH may lead into the home of another user.
-    if (!status_of(files.stand_in(path).value_or(path), status, follows_link || name.empty()))
-      return errno == EACCES && files.is_portable ? -ENOENT : -errno;
+    const std::optional<std::string> stand_in = files.stand_in(path);
+    if (!status_of(stand_in.value_or(path), status, follows_link || name.empty())) {
+      // A recorded PATH may lead into the home of another user.
+      if (errno != ENOENT) return errno == EACCES && files.is_portable ? -ENOENT : -errno;
+      if (stand_in || !call.process.has_own_tmp || name.starts_with("/proc/") ||
+          name.starts_with("/dev/") ||
+          !status_from_guest_root(call, folder, name, status, follows_link))
+        return -ENOENT;
+    }
     files.normalize(status, name, call.kernel.read_clock(call.process, CLOCK_REALTIME));
   }
   call.put(to, status);
