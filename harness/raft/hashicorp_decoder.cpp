@@ -8,6 +8,7 @@
 #include <deque>
 #include <msgpack/unpack.hpp>
 #include <optional>
+#include <utility>
 
 #include "harness/error.h"
 #include "harness/raft/raft_decoder.h"

@@ -8,7 +8,6 @@
 #include "harness/error.h"
 #include "harness/run/last_words.h"
 #include "harness/secrets/redact.h"
-#include "harness/systems/runtime_alarms.h"
 #include "harness/util/excerpt.h"
 #include "harness/util/nearest.h"
 #include "harness/util/text.h"
@@ -62,8 +61,7 @@ void ExitWatch::explain(ServerExit& exit, const std::string& log) const {
     for (const std::string& words : by_design_)
       if (!exit.is_by_design && line.find(words) != std::string::npos) {
         exit.is_by_design = true;
-        if (!is_crash(exit) && !is_runtime_error(exit.last_words))
-          exit.last_words = excerpt(with_readable_log(line), longest);
+        if (!is_crash(exit)) exit.last_words = excerpt(with_readable_log(line), longest);
       }
   if (exit.last_words.empty() && !lines.empty())
     exit.last_line = excerpt(with_readable_log(lines.front()), longest);
