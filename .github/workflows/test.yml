@@ -41,7 +41,7 @@ jobs:
         shell: bash
         run: CLEW_TEST_SEED=$((16#${GITHUB_SHA:0:7})) .ci/run
       - if: failure()
-        run: tar --ignore-failed-read -czSf build/runs.tar.gz /tmp/clew-test-* # An artifact takes no sockets or links.
+        run: tar --ignore-failed-read -czSf build/runs.tar.gz /tmp/clew-test-* /dev/shm/clew-test-* # An artifact takes no sockets or links.
       - if: failure()
         uses: actions/upload-artifact@v4
         with:

@@ -4,6 +4,7 @@ import os
 import platform
 import re
 import select
+import shutil
 import subprocess
 import tempfile
 import tomllib
@@ -100,6 +101,8 @@ class Fetch(unittest.TestCase):
         self.assertEqual((self.home / "seen").read_text(), "it's $one\ntwo\\n\n")
 
     def test_other_jars_are_refused(self):
+        if not shutil.which("java"):
+            self.skipTest("there is no java")
         self.stand_in("python3", "")
         self.stand_in("mvn", "mkdir libs; echo >libs/kafka.jar")
         self.assertIn("the jars differ", self.failure("kafka"))

@@ -111,8 +111,10 @@ TEST(PublishedBug, EachOfTheCollectionIsARunThatClewAccepts) {
           command_for(bug, fixed, unpack_bug(bug.name, folder.path())).arguments({"test"});
       words.emplace_back("--dry-run");
       const CommandResult result = testing::clew(words, folder.path());
-      constexpr int machine_lacks_something = 4;  // Such as FUSE or Java.
-      EXPECT_TRUE(result.exit_code == 0 || result.exit_code == machine_lacks_something)
+      constexpr int machine_lacks_something = 4;  // Such as FUSE.
+      const bool lacks_java = result.err.find("there is no program 'java'") != std::string::npos;
+      EXPECT_TRUE(result.exit_code == 0 || result.exit_code == machine_lacks_something ||
+                  lacks_java)
           << bug.name << ": " << result.err;
     }
   }
