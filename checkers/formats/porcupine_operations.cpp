@@ -51,7 +51,8 @@ std::string porcupine_function(const Value& op, const Value& argument) {
             : i <= 2 && op == Value(static_cast<int>(i)) && is_go_zero(argument) == (i == 0))
       return std::string(known[i]);
   throw UsageError(
-      "\"Op\" in Input must be get, put, append, delete, read or write, or else 0 for a get, and 1 "
+      "\"Op\" in Porcupine's Input must be get, put, append, delete, read or write, or else 0 for "
+      "a get, and 1 "
       "or 2 "
       "for a put or an append of a value. Go writes only the fields that start with a capital");
 }

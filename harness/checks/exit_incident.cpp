@@ -18,9 +18,10 @@ Incident::Kind kind_of_exit(const ServerExit& exit) {
   if (exit.ending.starts_with("killed by SIGBUS")) return Kind::bus_error;
   if (is_crash(exit) && (!has_aborted || std::ranges::any_of(memory_error_words, says)))
     return Kind::crash;
-  if (exit.ending != "killed by SIGKILL" && exit.ending != "exited with 0" &&
-      is_runtime_error(exit.last_words))
-    return Kind::runtime_error;
+  // A plain exit that the system's file lists stays its author's choice.
+  const bool has_failed = !exit.is_by_design && exit.ending.starts_with("exited with ") &&
+                          exit.ending != "exited with 0" && exit.ending != "exited with 143";
+  if ((has_aborted || has_failed) && is_runtime_error(exit.last_words)) return Kind::runtime_error;
   if (exit.is_by_design) return Kind::designed_exit;
   if (exit.ending == "killed by SIGKILL") return Kind::foreign_kill;
   return has_aborted ? Kind::abort : Kind::exit;

@@ -65,6 +65,7 @@ TEST(Tolerance, ADefectIsNoCleanStopInAnyLanguage) {
     for (const bool is_by_design : {false, true}) {
       exit.last_words = words;
       exit.is_by_design = is_by_design;
+      exit.ending = is_by_design ? aborted : plain_exit;
       EXPECT_EQ(ruling(exit, faults), "invalid") << words;
     }
 }
