@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <span>
 
 #include "harness/campaigns/minimize/stall_places.h"
 #include "harness/fault_effects.h"
