@@ -7,6 +7,7 @@
 #include "harness/run/spec.h"
 #include "harness/system.h"
 #include "harness/systems/described/described_system.h"
+#include "harness/util/text.h"
 #include "workloads/workload.h"
 
 namespace clew {
