@@ -20,7 +20,7 @@ namespace fs = std::filesystem;
 constexpr std::array<ServerSource, 1> galera_sources{
     {{.versions = "10.11",
       .package = "mariadb-server-core mariadb-server galera-4 mariadb-client mariadb-client-core "
-                 "liburing2 libaio1 libnuma1 libedit2 libncurses6",
+                 "liburing2 libaio1 libnuma1 libedit2 libbsd0 libncurses6 libssl3",
       .program = "usr/sbin/mariadbd",
       .suite = "bookworm"}}};
 constexpr ServerTable galera_table{.system = "galera",

@@ -20,7 +20,7 @@ namespace {
 // Debian's server is a link to a program of redis-tools.
 constexpr std::array<ServerSource, 2> redis_sources{
     {{.versions = "7.0.15",
-      .package = "redis-server redis-tools libjemalloc2 liblzf1 libatomic1",
+      .package = "redis-server redis-tools libjemalloc2 liblzf1 libssl3 libatomic1",
       .program = "usr/bin/redis-server",
       .suite = "bookworm"},
      {.kind = ServerSource::Kind::conda,
