@@ -126,6 +126,8 @@ void download_from_suite(const std::string& packages, const std::string& suite,
   std::vector<std::string> get = private_apt(folder);
   get.insert(get.end(), {"-o", "Dir::Etc::sourcelist=" + sources.string(), "-o",
                          "Dir::Etc::sourceparts=/dev/null"});
+  // Otherwise apt prefers a newer version that is installed here, and cannot download it.
+  get.insert(get.end(), {"-o", "Dir::State::status=/dev/null"});
   const std::string error = update_lists(get, folder, deadline);
   const bool is_retired =
       error.find("Release file") != error.npos || error.find(" 404 ") != error.npos;
