@@ -337,7 +337,9 @@ def some_queue_explains(calls, late):
 class BruteForce(Case):
     def compare(self, workload, generate, verdict_of):
         seen = collections.Counter()
-        for seed in range(FIRST_SEED, FIRST_SEED + ROUNDS):
+        for seed in range(FIRST_SEED, FIRST_SEED + 3 * ROUNDS):  # Until each verdict has had its share.
+            if seen.total() >= ROUNDS and min(seen[0], seen[1]) > ROUNDS / 5 and seen[2] > 0:
+                break
             calls = generate(random.Random(seed))
             self.write(calls)
             verdict = verdict_of(calls)

@@ -26,7 +26,8 @@ TEST(RandomTransactions, EveryLevelAgreesWithBruteForce) {
 TEST(RandomTransactions, LongerHistoriesGetVerifiedCertificates) {
   TxnFuzzCount count;
   const std::uint64_t histories = property_cases(100);
-  for (std::uint64_t i = 0; i < histories; ++i) {
+  // Proofs by cases are rare, so some seeds need more histories to have enough of them.
+  for (std::uint64_t i = 0; i < (count.with_cases > histories / 80 ? 1U : 10U) * histories; ++i) {
     Rng rng = Rng::stream(property_seed(2), std::to_string(i));
     ASSERT_EQ(certify_simulation(rng, count), "") << "history " << i;
   }
