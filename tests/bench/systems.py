@@ -1,12 +1,12 @@
 #!/usr/bin/env python3
 """Does each system keep its promise, is each weaker mode found, and what does a run cost?
 
-    tests/bench/systems.py [REGEX] [--seeds 1-10] [--write]
-    tests/bench/systems.py --survey [REGEX] [--seeds 1] [--skip SYSTEM]
+    tests/bench/systems.py [REGEX] [--seeds 1-10]
+    tests/bench/systems.py --survey [REGEX] [--seeds 1] [--skip SYSTEM] [--write]
 
 Runs the rows below that fit REGEX on real servers, 60 s with each seed. Results are kept in a file, a line
 a run, and what stands there is not run again. A run that ends otherwise than it should keeps its folder.
---write puts the tables into docs/reference/measurements.md. RethinkDB is the one that PATH has.
+RethinkDB is the one that PATH has.
 
 Exit code: 1 if a promise was not kept, or a weaker mode was found in less than nine of ten runs.
 
@@ -156,10 +156,12 @@ def arguments():
     parser.add_argument("--side-by-side", type=int, default=2, help="runs at a time; default 2")
     parser.add_argument("--results", type=pathlib.Path, help="default: store/systems.jsonl, or store/survey/survey.jsonl")
     parser.add_argument("--binary", default=str(ROOT / "build/release/clew"))
-    parser.add_argument("--write", action="store_true", help="put the tables into docs/reference/measurements.md")
+    parser.add_argument("--write", action="store_true", help="put the survey's table into docs/reference/measurements.md")
     parser.add_argument("--survey", action="store_true")
     parser.add_argument("--skip", action="append", default=[], metavar="SYSTEM", help="leave it out of the survey")
     given = parser.parse_args()
+    if given.write and not given.survey:
+        parser.error("--write needs --survey")
     given.results = given.results or ROOT / ("store/survey/survey.jsonl" if given.survey else "store/systems.jsonl")
     first, _, last = (given.seeds or ("1" if given.survey else "1-10")).partition("-")
     given.seeds = range(int(first), int(last or first) + 1)
@@ -198,7 +200,7 @@ def main():
 
     with concurrent.futures.ThreadPoolExecutor(given.side_by_side) as pool:
         list(pool.map(play, jobs))
-    publish(given, tables(results))
+    print(tables(results))
     shares = {row: statistics.mean([as_it_should(r) for r in results if r["row"] == row] or [1])
               for row in PROMISED + WEAKER}
     return int(any(share < (0.9 if row in WEAKER else 1) for row, share in shares.items()))
