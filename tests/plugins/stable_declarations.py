@@ -29,7 +29,7 @@ def skip(reason):
 try:
     from declaration_uses import PRELUDE, uses_by_header
 except ModuleNotFoundError:
-    skip("libclang is missing: apt-get install python3-clang-22")
+    skip("libclang is missing: apt-get install python3-clang-19")
 
 
 def flags(root):
