@@ -184,6 +184,7 @@ struct Tolerated {
   std::string text{};     // What they have in common.
   std::string example{};  // The first, with its node and time.
   std::uint64_t count = 1;
+  std::string command{};  // In a search: repeats the run of the example.
 };
 
 struct Verdict {

@@ -76,6 +76,9 @@ struct FaultEffects {
   bool fails_disk_calls = false;
   bool limits_memory = false;
   bool corrupts_at_power_loss = false;  // It corrupts data only if a power loss follows.
+
+  // The nodes that it hit may be slow or fail, and nothing disturbs the others or their links.
+  bool impairs_nodes = false;
 };
 
 // The effects that the fault of this record declares; none if no such fault is linked. The record

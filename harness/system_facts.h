@@ -8,6 +8,7 @@
 
 #include "harness/alarm.h"
 #include "harness/clock.h"
+#include "harness/known_issue.h"
 
 namespace clew {
 
@@ -67,6 +68,11 @@ struct SystemFacts {
   // Parts of the names of its own packages or source files, which the simulator watches and stalls.
   // Empty: it guesses.
   std::vector<std::string> own_code{};
+
+  // A finding that matches one of these is named by its reason, and still fails the run.
+  std::vector<KnownIssue> known_bugs{};
+  // Waived in a run with the default faults, which cannot avoid them.
+  std::vector<KnownIssue> default_waivers{};
 };
 
 }  // namespace clew

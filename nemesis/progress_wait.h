@@ -10,7 +10,7 @@ namespace clew {
 // Keeps a partial network in force until a write succeeds in it.
 class ProgressWait {
  public:
-  // Each a little longer than it takes to become a finding: checkers/oracles/connectivity.h.
+  // Each a little longer than it takes to become a finding: checkers/oracles/stall_limit.h.
   static constexpr Nanos in_partial_network = std::chrono::seconds(16);
   static constexpr Nanos in_bare_majority = std::chrono::seconds(36);
 

@@ -8,6 +8,7 @@
 #include "checkers/linearizable.h"
 #include "checkers/models/append_list.h"
 #include "workloads/keyed_workload.h"
+#include "workloads/typed_responses.h"
 #include "workloads/with_stats.h"
 
 namespace clew {
@@ -24,6 +25,9 @@ class AppendWorkload final : public KeyedWorkload {
 
   std::vector<Verb> verbs() const override {
     return {{.name = "read", .shows = true}, {.name = "append", .changes = true}};
+  }
+  std::unique_ptr<Client> adapt(std::unique_ptr<Client> client) const override {
+    return with_typed_responses<AppendList>(std::move(client));
   }
   std::vector<std::unique_ptr<Checker>> checkers() const override {
     return with_stats(linearizable<AppendList>());

@@ -8,6 +8,7 @@
 
 #include "checkers/linearizable.h"
 #include "workloads/keyed_workload.h"
+#include "workloads/typed_responses.h"
 #include "workloads/with_stats.h"
 
 namespace clew {
@@ -24,6 +25,9 @@ class CounterWorkload final : public KeyedWorkload {
 
   std::vector<Verb> verbs() const override {
     return {{.name = "read", .shows = true}, {.name = "increment", .changes = true}};
+  }
+  std::unique_ptr<Client> adapt(std::unique_ptr<Client> client) const override {
+    return with_typed_responses<Counter>(std::move(client));
   }
   std::vector<std::unique_ptr<Checker>> checkers() const override {
     return with_stats(linearizable<Counter>());

@@ -11,6 +11,7 @@
 #include "checkers/linearizable.h"
 #include "checkers/models/fifo_queue.h"
 #include "workloads/keyed_workload.h"
+#include "workloads/typed_responses.h"
 #include "workloads/with_stats.h"
 
 namespace clew {
@@ -68,6 +69,9 @@ class QueueWorkload final : public KeyedWorkload {
             {.name = "enqueue", .changes = true}};
   }
   Gen final_reads() override { return std::make_unique<Drain>(load_.keys_used()); }
+  std::unique_ptr<Client> adapt(std::unique_ptr<Client> client) const override {
+    return with_typed_responses<FifoQueue>(std::move(client));
+  }
   std::vector<std::unique_ptr<Checker>> checkers() const override {
     return with_stats(linearizable<FifoQueue>());
   }

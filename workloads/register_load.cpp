@@ -26,6 +26,7 @@ constexpr int silence_of_usual = 4;
 constexpr int patience_of_usual = 8;
 constexpr int timeouts_to_double = 4;  // In a row.
 constexpr int most_timeouts = 32;
+constexpr int lasting_failures = 3;  // Of the writes of one key, while those of others succeed.
 
 // Two large values are so far apart on average, and a hundredth of the time that has gone by: some
 // 25 in the first minute, 300 in the first hour. More of them starve all else on two cores.
@@ -53,24 +54,35 @@ Next RegisterLoad::next(const Context& context) {
   if (waiting_since_ &&
       context.now - *waiting_since_ > std::max(silence, silence_of_usual * usual_)) {
     for (std::size_t i = keys_.size() / 2; i < keys_.size(); ++i) give_up(keys_[i]);
+    for (Key& each : keys_)
+      each.awaits_read = each.changed > Nanos{0} && !settings_.change && settings_.mix.read > 0;
     waiting_since_ = Nanos::max();  // Once, until one is answered.
   }
   const bool changes = !context.reads_only && may_change(place, context);
-  Key& key = keys_[context.rng.below(keys_.size())];
+  Key& key = choose_key(context.rng);
   const std::optional<Op> cold = cold_operation(changes, context.rng);
-  Op op = cold ? *cold : operation_on(key, changes, context);
-  if (context.large_value && changes && has_large_values())
+  Op op = cold ? *cold : operation_on(key, changes && !key.awaits_read, context);
+  if (context.large_value && changes && (cold || !key.awaits_read) && has_large_values())
     op = {
         .f = "write", .key = op.key, .value = large_value(++last_value_, settings_.largest_value)};
   if (is_change(op)) {
     place.changing[context.worker] = true;
     if (!waiting_since_) waiting_since_ = context.now;
-  } else if (auto old = old_key(place, context.rng)) {
+  } else if (auto old = key.awaits_read ? std::nullopt : old_key(place, context.rng)) {
     op.key = std::move(*old);
     return op;
   }
-  if (!cold && ++key.given == settings_.ops_per_key) give_up(key);
+  if (!cold && ++key.given >= settings_.ops_per_key && key.failed_writes < lasting_failures)
+    give_up(key);
   return op;
+}
+
+// During an outage a read of a key that awaits one would show too little, so the fresh ones get
+// its turn.
+RegisterLoad::Key& RegisterLoad::choose_key(Rng& rng) {
+  const std::size_t chosen = rng.below(keys_.size()), half = keys_.size() / 2;
+  const bool must_wait = keys_[chosen].awaits_read && waiting_since_ == Nanos::max();
+  return keys_[must_wait ? half + chosen % (keys_.size() - half) : chosen];
 }
 
 // Where this client is, which has nothing in flight now.
@@ -191,8 +203,12 @@ void RegisterLoad::update(const Op& invocation, const Op& completion) {
                                 [&](const Key& each) { return each.name == invocation.key; });
   const bool in_use = key != keys_.end();
   if (is_change(invocation)) {
-    if (answered(completion)) waiting_since_.reset();
-    if (completion.kind == Kind::ok) changed_last_ = invocation.key;
+    if (answered(completion) && std::exchange(waiting_since_, {}) == Nanos::max())
+      resumed_ = completion.time;
+    if (completion.kind == Kind::ok) {
+      changed_last_ = invocation.key;
+      changed_last_at_ = invocation.node;
+    }
     if (place != places_.end())
       learn_time(place->second, completion.time - invocation.time, answered(completion));
   } else if (completion.kind != Kind::ok && !in_use && place != places_.end() &&
@@ -207,8 +223,16 @@ void RegisterLoad::update(const Op& invocation, const Op& completion) {
 void RegisterLoad::learn_of(Key& key, const Op& invocation, const Op& completion) {
   if (completion.kind == Kind::info && invocation.f == "write" && key.changed > invocation.time)
     give_up(key);
-  if (completion.kind != Kind::ok) return;
-  if (is_change(invocation)) key.changed = invocation.time;
+  if (completion.kind != Kind::ok) {
+    if (invocation.f == "write" && invocation.node == changed_last_at_) ++key.failed_writes;
+    return;
+  }
+  if (is_change(invocation)) {
+    key.changed = invocation.time;
+    key.failed_writes = 0;
+  } else if (waiting_since_ != Nanos::max() && invocation.time >= resumed_) {
+    key.awaits_read = false;
+  }
   if (invocation.f == "cas") {
     key.seen = invocation.value.as_list().at(1);
   } else if (completion.value.is_int() || is_large_value(completion.value) || settings_.change ||

@@ -6,21 +6,21 @@ clew_library(clew_oracles PLUGINS
     completion.cpp
     connectivity.cpp
     dead_keys.cpp
+    duties.cpp duty_scan.cpp
     excuses.cpp
     final_reads.cpp
     lease_expiry.cpp
     ledger.cpp
     log_quote.cpp
-    majority_progress.cpp
     joins.cpp
     overload.cpp
     power_losses.cpp
     progress.cpp
     rejections.cpp
-    silences.cpp
+    rejoin.cpp
     tolerance.cpp
     trial_requests.cpp
-  HOT_SOURCES kept_revisions.cpp node_stalls.cpp rejoin.cpp revisions.cpp scanning_oracle.cpp
+  HOT_SOURCES kept_revisions.cpp revisions.cpp scanning_oracle.cpp service_tracker.cpp
   LATER
     timestamps.cpp
   USES clew_checkers)

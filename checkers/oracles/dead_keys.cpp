@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "checkers/oracles/duty_scan.h"
 #include "checkers/oracles/excuses.h"
 #include "checkers/oracles/keys_used.h"
 #include "checkers/oracles/overload.h"
@@ -75,19 +76,20 @@ std::string dead_keys_text(const std::vector<DeadKey>& dead) {
   return others.empty() ? text : text + "; likewise " + names_listed(others);
 }
 
-struct DeadKeysOracle final : EvidenceOracle {
-  static constexpr std::string_view name = "dead-keys";
-  static constexpr std::string_view summary = "liveness: every key is served after the last heal";
-  static constexpr int rank = 6;
+constexpr const char* unwritable_key_anomaly = "unwritable-key";
+
+class KeyScan final : public DutyScan {
+ public:
+  using DutyScan::DutyScan;
 
   // No verdict without a dead key: `final-reads` counts the others.
-  std::optional<Verdict> check(const History& /*history*/, const RunEvidence& run) const override {
-    const std::vector<DeadKey>& dead = run.final_reads.dead;
-    if (dead.empty()) return std::nullopt;
+  std::optional<Verdict> verdict(const History& outline) override {
+    const std::vector<DeadKey>& dead = run_.final_reads.dead;
+    if (dead.empty()) return DutyScan::verdict(outline);
     const DeadKey& first = dead.front();
-    Cause excuse = excuse_for_data(run.faults);
-    if (excuse.empty()) excuse = excuse_for_silence(run.faults, run.nodes.size());
-    if (excuse.empty() && was_overloaded(first.since, first.until, run.cpu_waits))
+    Cause excuse = excuse_for_data(run_.faults);
+    if (excuse.empty()) excuse = excuse_for_silence(run_.faults, run_.nodes.size());
+    if (excuse.empty() && was_overloaded(first.since, first.until, run_.cpu_waits))
       excuse = Cause::from_message("this machine was overloaded");
     if (!excuse.empty())
       return Verdict{.outcome = Outcome::unknown,
@@ -98,8 +100,33 @@ struct DeadKeysOracle final : EvidenceOracle {
                    .anomaly = "dead-key",
                    .onset = Onset{.last_good = first.first_failure, .first_symptom = first.since}};
   }
-  std::string_view headline(const Verdict& /*invalid*/) const override {
-    return "A KEY IS NEVER SERVED AGAIN";
+
+ private:
+  std::optional<Charge> charge_for(const Stall& missed) const override {
+    if (missed.scope != Stall::Scope::key || !run_.knows_all_faults) return std::nullopt;
+    return Charge{unwritable_key_anomaly,
+                  "No write of key " + missed.what + " succeeded for " +
+                      format_duration(missed.length()) + " from " +
+                      format_duration(missed.duty.from) + " on ('" + missed.error +
+                      "'); demanded: one within " + format_duration(missed.limit) +
+                      ", since no fault was active and the same nodes took writes of other keys",
+                  {.first_symptom = missed.duty.from},
+                  excuse_for_part(missed)};
+  }
+};
+
+struct DeadKeysOracle final : ScanningOracle {
+  static constexpr std::string_view name = "dead-keys";
+  static constexpr std::string_view summary = "liveness: every key is served after the last heal";
+  static constexpr int rank = 6;
+
+  std::unique_ptr<VerdictScan> scan(const RunEvidence& run) const override {
+    return std::make_unique<KeyScan>(run);
+  }
+  Needs needs() const override { return Needs::evidence_and_outcomes; }
+  std::string_view headline(const Verdict& invalid) const override {
+    return invalid.anomaly == unwritable_key_anomaly ? "A KEY CANNOT BE WRITTEN"
+                                                     : "A KEY IS NEVER SERVED AGAIN";
   }
   bool fails_if_writes_are_lost() const override { return true; }
   const char* claim() const override { return claim_name::progress; }

@@ -24,10 +24,11 @@ bool is_unhealed(const FaultRecord& fault) {
 
 // The requests in a user's description may be wrong, unless they have worked.
 bool has_proven_requests(const FaultRecord& change, const RunEvidence& run) {
-  return !run.is_toml_system || std::ranges::any_of(run.faults, [&](const FaultRecord& other) {
-    return other.fault == change.fault && other.kind == change.kind && other.verified_healed &&
-           other.error.empty();
-  });
+  return !run.is_toml_system || has_flag(change, "verified") ||
+         std::ranges::any_of(run.faults, [&](const FaultRecord& other) {
+           return other.fault == change.fault && other.kind == change.kind &&
+                  other.verified_healed && other.error.empty();
+         });
 }
 
 // By the faults outside its round, or by another change that failed and so left other members.

@@ -4,9 +4,40 @@
 
 #include "checkers/oracles/log_quote.h"
 #include "checkers/oracles/symptoms.h"
+#include "harness/records/server_exit.h"
 #include "harness/util/text_pattern.h"
 
 namespace clew {
+
+namespace {
+
+// Then servers can do without it.
+bool was_survived(const std::string& call, Nanos before, const RunEvidence& run) {
+  return std::ranges::any_of(run.records.all<RefusedCall>(), [&](const RefusedCall& it) {
+    return it.call == call && it.time < before &&
+           std::ranges::none_of(run.records.all<ServerExit>(), [&](const ServerExit& exit) {
+             return exit.node == it.node && exit.time >= it.time &&
+                    exit.time <= it.time + std::chrono::seconds(1);
+           });
+  });
+}
+
+}  // namespace
+
+Incident with_origin(Incident incident, const RunEvidence& run, Nanos window) {
+  using enum Incident::Kind;
+  // It is recorded when the wait for the node is over.
+  if (incident.kind == failed_start) window = 2 * progress_limit;
+  if (incident.origin != Incident::Origin::server || incident.kind == corruption) return incident;
+  for (const RefusedCall& it : run.records.all<RefusedCall>())
+    if ((incident.node.empty() || incident.node == it.node) && it.time <= incident.time &&
+        it.time >= incident.time - window && !was_survived(it.call, incident.time - window, run)) {
+      incident.origin = Incident::Origin::simulator;
+      incident.text = "the simulator had refused " + it.call + " on " + it.node;
+      break;
+    }
+  return incident;
+}
 
 void Ledger::add(const Incident& incident, const std::string& anomaly, std::string sentence,
                  Ruling ruling) {

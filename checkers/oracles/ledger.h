@@ -9,6 +9,11 @@
 
 namespace clew {
 
+// Makes it the simulator's doing if that refused a call of its node at most `window` before, and
+// then names the call in its text.
+Incident with_origin(Incident incident, const RunEvidence& run,
+                     Nanos window = std::chrono::seconds(1));
+
 // Turns the incidents that one oracle has seen into its verdict, so that none is dropped.
 class Ledger {
  public:
@@ -16,7 +21,7 @@ class Ledger {
 
   // `anomaly` is its name if it is a finding, and `sentence` describes it.
   void add(const Incident& incident, const std::string& anomaly, const std::string& sentence) {
-    add(incident, anomaly, sentence, rule_on(incident, run_.faults));
+    add(incident, anomaly, sentence, rule_on(with_origin(incident, run_), run_.faults));
   }
   void add(const Incident& incident, const std::string& anomaly, std::string sentence,
            Ruling ruling);

@@ -1,33 +1,18 @@
-#include "checkers/oracles/progress.h"
+// Liveness of the cluster: a dead one breaks no order, so no model sees it.
 
 #include <algorithm>
 
-#include "checkers/oracles/connectivity.h"
+#include "checkers/oracles/duty_scan.h"
 #include "checkers/oracles/excuses.h"
-#include "checkers/oracles/majority_progress.h"
-#include "checkers/oracles/overload.h"
 #include "checkers/oracles/scanning_oracle.h"
 #include "harness/fault_effects.h"
+#include "harness/util/excerpt.h"
 
 namespace clew {
 namespace {
 
+constexpr const char* dead_operation_anomaly = "dead-operation";
 constexpr std::size_t most_named = 6;
-
-struct Changes final : EventScan {
-  Nanos acknowledged = never;  // The last one.
-  Nanos last_try{};
-  std::size_t since = 0;  // Asked for after that.
-
-  void see(const ClientEvent& event) override {
-    if (!event.changes) return;
-    last_try = event.op.time;
-    if (event.op.kind == Kind::invoke) ++since;
-    if (event.op.kind != Kind::ok) return;
-    acknowledged = event.op.time;
-    since = 0;
-  }
-};
 
 // "kill#1, partition#2 and 3 others"
 std::string names_of(const std::vector<FaultRecord>& faults) {
@@ -40,75 +25,93 @@ std::string names_of(const std::vector<FaultRecord>& faults) {
   return names;
 }
 
-std::optional<Verdict> check_recovery(const Changes& found, const std::vector<FaultRecord>& faults,
-                                      std::size_t nodes) {
-  if (found.acknowledged == never) return std::nullopt;
-  Nanos healed{};
-  for (const FaultRecord& fault : faults) {
-    if (fault.healed != never) healed = std::max(healed, fault.healed);
-    // It is in force still: the run was cut short, or this is what excuses the system.
-    if (fault.healed == never && fault.applied != never) healed = std::max(healed, fault.applied);
-  }
-  Verdict verdict{.checker = "progress"};
-  if (found.acknowledged >= healed && found.last_try - found.acknowledged < progress_limit) {
-    verdict.reason = "writes succeed after the last heal";
-    return verdict;
-  }
-  const Nanos silent_since = std::max(healed, found.acknowledged);
-  if (found.last_try - silent_since < progress_limit) return std::nullopt;
-  const std::string done = names_of(faults);
-  verdict.reason = "Writes stopped succeeding: the last one did after " +
-                   format_duration(found.acknowledged) + ", " + std::to_string(found.since) +
-                   " were attempted since, and for the last " +
-                   format_duration(found.last_try - silent_since) + " no fault was active" +
-                   (done.empty() ? "" : "; before that: " + done);
-  verdict.onset = Onset{.last_good = found.acknowledged, .first_symptom = silent_since};
-  verdict.cause = excuse_for_silence(faults, nodes);
-  if (verdict.cause.empty()) {
-    verdict.outcome = Outcome::invalid;
-    verdict.anomaly = "no-recovery";
-  } else {
-    verdict.outcome = Outcome::unknown;
-    verdict.cause = {"no-recovery", "no recovery: " + verdict.cause + ", which may be the reason"};
-  }
-  return verdict;
-}
-
-class ProgressScan final : public VerdictScan {
+class ProgressScan final : public DutyScan {
  public:
-  explicit ProgressScan(const RunEvidence& run) : run_(run), majority_(run.faults, run.nodes) {}
+  using DutyScan::DutyScan;
 
-  void see(const ClientEvent& event) override {
-    if (!event.changes) return;
-    majority_.see(event);
-    changes_.see(event);
-    silences_.see(event);
-  }
   std::optional<Verdict> verdict(const History& outline) override {
-    auto verdict = majority_.verdict(outline);
-    if (auto after = check_recovery(changes_, run_.faults, run_.nodes.size()))
-      if (!verdict || after->outcome == Outcome::invalid) verdict = std::move(after);
-    return excuse_by_overload(std::move(verdict), silences_.found(), run_.cpu_waits);
+    if (auto missed = DutyScan::verdict(outline)) return missed;
+    const auto is_later = [last = tracker_.last_write()](const FaultRecord& it) {
+      return it.applied != never && (it.healed == never ? it.applied : it.healed) > last;
+    };
+    if (tracker_.last_write() < Nanos{0} || std::ranges::any_of(run_.faults, is_later))
+      return std::nullopt;
+    return Verdict{.reason = "writes succeed after the last heal"};
   }
 
  private:
-  const RunEvidence& run_;
-  MajorityProgress majority_;
-  Changes changes_;
-  Silences silences_{connectivity_limit};
+  std::optional<Charge> charge_for(const Stall& missed) const override {
+    if (missed.scope == Stall::Scope::operation && run_.knows_all_faults)
+      return dead_operation(missed);
+    if (missed.scope != Stall::Scope::cluster || missed.duty.network != nullptr)
+      return std::nullopt;
+    return missed.duty.faults.empty() && missed.is_last && missed.served_again == never
+               ? no_recovery(missed)
+               : no_progress(missed);
+  }
+
+  Charge no_recovery(const Stall& missed) const {
+    const std::string done = names_of(run_.faults);
+    Cause excuse = excuse_for_silence(run_.faults, run_.nodes.size());
+    if (!excuse.empty())
+      excuse = {"no-recovery", "no recovery: " + excuse + ", which may be the reason"};
+    return {"no-recovery",
+            "Writes stopped succeeding: the last one did after " +
+                format_duration(missed.last_success) + ", " + std::to_string(missed.all_tries) +
+                " were attempted since, and for the last " + format_duration(missed.length()) +
+                " no fault was active" + (done.empty() ? "" : "; before that: " + done) +
+                "; demanded: a write within " + format_duration(missed.limit) + " of the last heal",
+            {.last_good = missed.last_success, .first_symptom = missed.duty.from},
+            excuse,
+            true};
+  }
+
+  Charge no_progress(const Stall& missed) const {
+    const Duty& duty = missed.duty;
+    return {"no-progress",
+            "No write succeeded for " + format_duration(missed.length()) + " from " +
+                format_duration(duty.from) + " on, though no fault kept " +
+                names_listed(names_in(run_, duty.majority)) +
+                ", a majority, from running and reaching each other" + demand_of_majority(missed),
+            {.last_good = missed.last_success, .first_symptom = duty.from},
+            excuse_for_silence(run_.faults, run_.nodes.size(), duty.from + missed.limit)};
+  }
+
+  Charge dead_operation(const Stall& missed) const {
+    return {dead_operation_anomaly,
+            "No " + missed.what + " succeeded for " + format_duration(missed.length()) + " from " +
+                format_duration(missed.duty.from) + " on ('" + excerpt(missed.error) +
+                "'); demanded: one within " + format_duration(missed.limit) +
+                ", since it had succeeded before, no fault was active and the same nodes took "
+                "other writes",
+            {.last_good = missed.last_success, .first_symptom = missed.duty.from},
+            excuse_for_part(missed)};
+  }
 };
 
 struct ProgressOracle final : ScanningOracle {
   static constexpr std::string_view name = "progress";
   static constexpr std::string_view summary =
-      "liveness: writes succeed with any connected majority, and after the last heal";
+      "liveness: writes succeed with any connected majority, and each operation without a fault";
   static constexpr int rank = 1;
 
   std::unique_ptr<VerdictScan> scan(const RunEvidence& run) const override {
     return std::make_unique<ProgressScan>(run);
   }
   Needs needs() const override { return Needs::evidence_and_outcomes; }
+  void cover(const RunEvidence& run, Coverage& coverage) const override {
+    Nanos end{}, without_duty{};
+    for (const FaultRecord& it : run.faults)
+      if (it.healed != never) end = std::max(end, it.healed);
+    for (const Duty& duty : duties_between(run, {}, end))
+      if (duty.majority.none()) without_duty += duty.to - duty.from;
+    if (without_duty >= std::chrono::seconds(1))
+      coverage.untested.push_back({"progress under some faults",
+                                   "for " + format_duration(without_duty) +
+                                       " no majority was known to be unimpaired and connected"});
+  }
   std::string_view headline(const Verdict& invalid) const override {
+    if (invalid.anomaly == dead_operation_anomaly) return "AN OPERATION IS NOT SERVED";
     return invalid.anomaly == "no-progress" ? "MAKES NO PROGRESS" : "DOES NOT RECOVER";
   }
   const char* claim() const override { return claim_name::progress; }
@@ -117,13 +120,4 @@ struct ProgressOracle final : ScanningOracle {
 const Register<Oracle, ProgressOracle> progress_oracle_registered;
 
 }  // namespace
-
-std::optional<Verdict> judge_progress(const History& history,
-                                      const std::vector<FaultRecord>& faults, std::size_t nodes,
-                                      const std::function<bool(const std::string&)>& changes) {
-  Changes found;
-  Scans(changes, found).see_all(history);
-  return check_recovery(found, faults, nodes);
-}
-
 }  // namespace clew

@@ -20,6 +20,8 @@ class OutcomesOnly final : public EventScan {
   ClientEvent outcome_of(const ClientEvent& event) {
     op_.time = event.op.time;
     op_.kind = event.op.kind;
+    op_.f = event.op.f;
+    op_.key = event.op.key;
     op_.node = event.op.node;
     op_.error = event.op.error;
     invocation_.time = event.invocation.time;

@@ -6,6 +6,7 @@
 
 #include "checkers/oracles/excuses.h"
 #include "harness/fault_effects.h"
+#include "harness/util/nearest.h"
 
 namespace clew {
 namespace {
@@ -38,6 +39,8 @@ Ruling without_any_fault(IncidentKind kind) {
     case broken_client: return tolerated_by("client-restart");
     case skipped_check: return tolerated_by("optional-check");
     case spared_files: return tolerated_by("files-outside-data");
+    case uncaught_exception: return tolerated_by("uncaught-exception");
+    case not_formed: return unknown("the cluster did not form");
     case foreign_kill: return unknown("a server was killed, and not by clew");
     case silence: return unknown("a node or the cluster did not recover");
     case bad_response: return unknown("a response was malformed");
@@ -124,6 +127,20 @@ bool has_felt_fault(const Suspicion& it) {
          !(it.effects.ends_with_restart || it.effects.changes_membership);
 }
 
+// That a server may stop does not show that this is why it did.
+std::optional<Ruling> by_last_words(const Incident& stop, const char* rule) {
+  const std::string_view reason = std::string_view(rule) == "upgrade" ? "shutdown" : rule;
+  // Nothing is known of the error that a plug-in's fault injects.
+  if (!stop.named_reasons || contains(*stop.named_reasons, reason) || reason == "fatal-fault" ||
+      stop.kind == IncidentKind::bus_error)
+    return tolerated_by(rule);
+  // Nothing has failed in a removal or a shutdown, so a panic or an abort is a broken invariant.
+  if (stop.kind != IncidentKind::exit && (reason == "shutdown" || reason == "removed-member"))
+    return std::nullopt;
+  return undecided_for(
+      {"unexplained-stop", "a server stopped, and its last words do not name the fault"});
+}
+
 std::optional<Ruling> by_clean_stop(const Suspicion& it) {
   using enum Incident::Kind;
   const char* rule = rule_for_stopping(it.effects);
@@ -138,7 +155,7 @@ std::optional<Ruling> by_clean_stop(const Suspicion& it) {
   // Linux seldom refuses memory, and few programs check for it.
   if (is_one_of(kind, {crash, runtime_error}) && it.effects.limits_memory) return perhaps_harmed();
   if (!is_clean) return std::nullopt;
-  if (it.is_within(time_to_give_up)) return tolerated_by(rule);
+  if (it.is_within(time_to_give_up)) return by_last_words(it.incident, rule);
   // A member that has joined, or a server that has been upgraded, keeps no harm.
   if (it.incident.time != never && (it.effects.changes_membership || it.effects.upgrades))
     return std::nullopt;
@@ -169,6 +186,9 @@ Ruling rule_on(const Incident& incident, const std::vector<FaultRecord>& faults)
         mildest.fault = fault.id;
       }
   }
+  if (mildest.outcome == Outcome::invalid && incident.origin != Incident::Origin::server)
+    return undecided_for(
+        {"refused-call", incident.text + "; if the server needs that, test it in the lab"});
   return mildest;
 }
 

@@ -9,10 +9,10 @@ namespace {
 
 constexpr std::size_t outcome_chunk_bytes = std::size_t{256} << 10;
 
-// The node and the error follow it.
+// The function, the key, the node and the error follow it.
 struct LoggedOutcome {
   std::int64_t time, invoked;
-  std::uint32_t node_bytes, error_bytes;
+  std::uint32_t f_bytes, key_bytes, node_bytes, error_bytes;
   Kind kind;
   bool changes, shows, unanswered;
 };
@@ -28,6 +28,8 @@ void replay_chunk(std::string_view bytes, const std::vector<EventScan*>& scans) 
     LoggedOutcome logged{};
     std::memcpy(&logged, bytes.data(), sizeof logged);
     bytes.remove_prefix(sizeof logged);
+    take(op.f, logged.f_bytes);
+    take(op.key, logged.key_bytes);
     take(op.node, logged.node_bytes);
     take(op.error, logged.error_bytes);
     op.time = Nanos(logged.time);
@@ -46,6 +48,8 @@ void OutcomeLog::add(const ClientEvent& event, bool unanswered) {
   const Op& op = event.op;
   const LoggedOutcome logged{.time = op.time.count(),
                              .invoked = event.invocation.time.count(),
+                             .f_bytes = static_cast<std::uint32_t>(op.f.size()),
+                             .key_bytes = static_cast<std::uint32_t>(op.key.size()),
                              .node_bytes = static_cast<std::uint32_t>(op.node.size()),
                              .error_bytes = static_cast<std::uint32_t>(op.error.size()),
                              .kind = op.kind,
@@ -55,7 +59,7 @@ void OutcomeLog::add(const ClientEvent& event, bool unanswered) {
   const std::size_t at = buffer_.size();
   buffer_.resize(at + sizeof logged);
   std::memcpy(buffer_.data() + at, &logged, sizeof logged);
-  buffer_.append(op.node).append(op.error);
+  buffer_.append(op.f).append(op.key).append(op.node).append(op.error);
   if (buffer_.size() < outcome_chunk_bytes) return;
   chunks_.push_back(file_.append(buffer_));
   buffer_.clear();

@@ -9,8 +9,9 @@
 
 namespace clew {
 
-// Keeps each event's times, kind, node and error on disk, for scans that cannot begin before the
-// faults are known. Replaying them is several times faster than reading the history again.
+// Keeps each event's times, kind, function, key, node and error on disk, for scans that cannot
+// begin before the faults are known. Replaying them is several times faster than reading the
+// history again.
 class OutcomeLog final : public EventScan {
  public:
   explicit OutcomeLog(const std::filesystem::path& folder) : file_(folder) {}

@@ -7,12 +7,17 @@
 #include "harness/analysis/node_events.h"
 #include "harness/defaults.h"
 #include "harness/store/failed_trial.h"
+#include "harness/store/incident_journal.h"
 #include "harness/store/node_files.h"
+#include "harness/store/roster_journals.h"
 #include "harness/store/run_journals.h"
 #include "harness/system.h"
 #include "harness/systems/described/described_system.h"
+#include "harness/util/nearest.h"
 #include "harness/util/text.h"
+#include "harness/util/text_pattern.h"
 #include "reports/results/findings.h"
+#include "reports/results/fingerprint.h"
 #include "reports/results/node_logs.h"
 #include "reports/results/story.h"
 
@@ -119,6 +124,28 @@ void add_logged_events(StoredRun& run) {
   if (run.results.findings.empty()) return;
   if (const std::unique_ptr<System> system = system_of(run))
     add_node_events(run.results, run.folder, system->facts().log_patterns);
+}
+
+void name_known_bugs(StoredRun& run) {
+  Results& results = run.results;
+  results.known_bugs.clear();
+  const std::vector<Violation> found = violations(results);
+  const std::unique_ptr<System> system =
+      found.empty() && results.known_issues.empty() ? nullptr : system_of(run);
+  for (const KnownIssue& bug : system ? system->facts().known_bugs : std::vector<KnownIssue>{}) {
+    const auto is_found = [&](const Violation& it) {
+      return issue_matching({bug}, it.signature) != nullptr;
+    };
+    const auto is_waived = [&](const Tolerated& it) {
+      return it.rule == "known-issue" && !bug.text.empty() && has_quoted_part(it.example, bug.text);
+    };
+    if (contains(results.known_bugs, bug.reason) ||
+        (std::ranges::none_of(found, is_found) &&
+         std::ranges::none_of(results.tolerated, is_waived)))
+      continue;
+    results.known_bugs.push_back(bug.reason);
+    results.warnings.insert(results.warnings.begin(), "this looks like a known bug: " + bug.reason);
+  }
 }
 
 }  // namespace clew

@@ -20,4 +20,7 @@ void update_elections(StoredRun& run);
 // Adds to the run's findings what their nodes had last logged, such as a snapshot.
 void add_logged_events(StoredRun& run);
 
+// Names the bugs that the system's facts know, and that a finding or a waived incident matches.
+void name_known_bugs(StoredRun& run);
+
 }  // namespace clew

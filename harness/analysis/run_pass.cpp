@@ -94,6 +94,7 @@ void RunPass::finish(StoredRun& run, RunEvidence& evidence, const Limits& limits
                   [&] { return elections_of(run); });
   add_logged_events(run);
   quote_first_exception(results, run.folder);
+  name_known_bugs(run);
   add_shown_responses(results, run.folder);
 }
 

@@ -17,6 +17,12 @@ inline constexpr std::array memory_error_words{
     "double free",   "corrupted size", "corrupted double-linked",
     " detected ***", "Sanitizer: ",    "Problematic frame"};
 
+// It ended as a server does that is asked to.
+inline bool is_orderly(const ServerExit& exit) {
+  return exit.ending == "exited with 0" || exit.ending == "exited with 143" ||
+         exit.ending == "killed by SIGTERM";
+}
+
 Incident incident_of(const ServerExit& exit);
 std::string exit_sentence(const ServerExit& exit);
 

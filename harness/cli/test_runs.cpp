@@ -114,15 +114,13 @@ void choose_waivers(RunSpec& spec, const TestArguments& test, const RunInfo& inf
   const std::string today =
       info.started.substr(0, 4) + "-" + info.started.substr(4, 2) + "-" + info.started.substr(6, 2);
   spec.waivers = {.system = info.system, .workload = info.workload};
-  for (const auto& issues : {known_issues_of(test.system), test.known_issues}) {
-    for (const KnownIssue& issue : issues) {
-      if (!issue.is_for_options(info.compared_options.value_or(""))) continue;
-      if (issue.has_expired(today)) {
-        spec.warnings.push_back("the known issue " + issue.fingerprint + " (" + issue.reason +
-                                ") expired on " + issue.expires);
-      } else {
-        spec.waivers.issues.push_back(issue);
-      }
+  for (const KnownIssue& issue : known_issues_for(test)) {
+    if (!issue.is_for_options(info.compared_options.value_or(""))) continue;
+    if (issue.has_expired(today)) {
+      spec.warnings.push_back("the known issue " + issue.fingerprint + " (" + issue.reason +
+                              ") expired on " + issue.expires);
+    } else {
+      spec.waivers.issues.push_back(issue);
     }
   }
 }
@@ -149,6 +147,10 @@ FinishedRun one_run(const TestArguments& test, const Voice& voice, System& syste
     write_file_atomically(dir.file("system.toml"), kept);
   store_schedule(dir, spec);
   for (const KnownIssue& issue : spec.waivers.issues) known_issue_journal.append(dir.path(), issue);
+  // Only the final check gets these, as a run with waivers is slower to fail fast.
+  if (spec.waits_for_slow_system)
+    for (const KnownIssue& issue : system.facts().default_waivers)
+      known_issue_journal.append(dir.path(), issue);
   if (!voice.quiet)
     std::fprintf(stderr,
                  "clew %s: %s%s%s, %zu node%s, workload %s, nemesis %s, seed %llu%s\nclew: "
@@ -217,6 +219,7 @@ std::unique_ptr<System> checked_system(const TestArguments& test) {
   auto system = make_system(test);
   warn_of_unused_operations(test);
   need_secrets(test);
+  (void)known_issues_for(test);
   (void)resolve(test, *system, PlannedCluster(test), 0);
   redacting_errors([&] { need_local_programs(test, *system); });
   return system;

@@ -126,6 +126,8 @@ class TestCommand final : public Subcommand, public TestArguments {
                 "check list-append and rw-register against this level, such as "
                 "snapshot-isolation; default: the mode's own with --expect promised, else "
                 "strict-serializable");
+    options.add("--known-issues", &known_issues_file, "FILE",
+                "waive the findings that the [[known_issue]] tables of this TOML file name");
     options.flag("--fail-fast", fail_fast,
                  "stop at the first violation, freeze the cluster and keep its logs and data");
     options.flag(

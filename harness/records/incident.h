@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "harness/fault_record.h"
 
@@ -34,14 +35,38 @@ struct Incident {
     spared_data,    // The servers keep their data where no power loss reaches it.
     spared_files,   // They keep some files there.
     coarse_timers,  // The run fails only with the simulator's coarse timers.
+    not_formed,     // The cluster did not form after a fault in its first start.
+    uncaught_exception,
+    missed_duty,  // See checkers/oracles/service_tracker.h.
   };
+  // Whose doing it is. Only a server's own can be a finding.
+  enum class Origin : std::uint8_t { server, clew, simulator, machine };
 
   Kind kind = Kind::exit;
   Nanos time = never;  // `never`: not known.
   std::string node{};  // Empty: it concerns no single one.
   std::string text{};  // With the server's own words, where it had any.
   std::optional<Nanos> process_start{};
+  // Of a stop: the reasons that its last words name. Runs before 0.6.0 did not record them.
+  std::optional<std::vector<std::string>> named_reasons{};
+  Origin origin = usual_origin(kind);
+
+  static constexpr Origin usual_origin(Kind kind) {
+    switch (kind) {
+      case Kind::broken_client:
+      case Kind::failed_fault:
+      case Kind::failed_check:
+      case Kind::skipped_check:
+      case Kind::spared_data:
+      case Kind::spared_files: return Origin::clew;
+      case Kind::coarse_timers: return Origin::simulator;
+      case Kind::foreign_kill: return Origin::machine;
+      default: return Origin::server;
+    }
+  }
 };
+
+inline constexpr std::array origin_codes{"server", "clew", "simulator", "machine"};
 
 // By Incident::Kind. Journals and cause codes have them, so they never change.
 inline constexpr std::array incident_codes{"exit",
@@ -64,11 +89,21 @@ inline constexpr std::array incident_codes{"exit",
                                            "skipped-check",
                                            "spared-data",
                                            "spared-files",
-                                           "coarse-timers"};
-static_assert(incident_codes.size() == static_cast<std::size_t>(Incident::Kind::coarse_timers) + 1);
+                                           "coarse-timers",
+                                           "not-formed",
+                                           "uncaught-exception",
+                                           "missed-duty"};
+static_assert(incident_codes.size() == static_cast<std::size_t>(Incident::Kind::missed_duty) + 1);
 inline const char* code_of(Incident::Kind kind) {
   return incident_codes.at(static_cast<std::size_t>(kind));
 }
+
+// A line of refusals.jsonl: the simulator refused a call that no server had tried while the cluster
+// first started. So it is not a routine probe, which servers are seen to do without.
+struct RefusedCall {
+  Nanos time{};
+  std::string node{}, call{};
+};
 
 // A line of alarms.jsonl: when a server logged a panic. Its own log has no time of the run.
 struct PanicTime {

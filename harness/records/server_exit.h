@@ -4,6 +4,7 @@
 #include <array>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "harness/clock.h"
 
@@ -18,7 +19,9 @@ struct ServerExit {
   std::optional<Nanos> started{};  // Of that process. Runs before 0.5.0 did not record it.
   std::string last_line{};         // Of its log, if it has no last words.
   bool is_by_design = false;       // See SystemFacts::exits_by_design.
-  std::string site{};  // The top frames of a crash without last words, if it logged them.
+  std::string site{};         // The top frames of a crash without last words, if it logged them.
+  std::string first_error{};  // Of those that end its log, unless that is `last_words`.
+  std::optional<std::vector<std::string>> named_reasons{};  // See Incident.
 };
 
 // Such as by SIGSEGV or SIGABRT.

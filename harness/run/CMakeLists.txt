@@ -18,6 +18,7 @@ clew_library(clew_run
     last_words.cpp
     live_judge.cpp
     live_oracles.cpp
+    live_service.cpp
     load_controller.cpp
     load_end.cpp
     load_fitting.cpp
@@ -25,8 +26,6 @@ clew_library(clew_run
     log_trimmer.cpp
     manual_recovery.cpp
     message_watch.cpp
-    node_service.cpp
-    open_stalls.cpp
     operations.cpp
     read_retries.cpp
     replication_readiness.cpp

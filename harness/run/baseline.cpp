@@ -5,6 +5,7 @@
 #include <memory>
 #include <optional>
 #include <thread>
+#include <utility>
 
 #include "harness/error.h"
 #include "harness/run/baseline_requests.h"
@@ -26,6 +27,7 @@ struct BaselineClient {
   const Node* node = nullptr;
   std::unique_ptr<Client> client{};
   bool has_served = false, serves = false, has_written = false;  // `serves`: in this round.
+  bool reads = false, writes = false;                            // Likewise.
   std::string error{}, write_error{};
   Nanos quickest_write = Nanos::max();
 };
@@ -69,15 +71,47 @@ class BaselineWait {
   // The writes so far were cold, and competed with each other. So if none was quick, one client
   // sends a few more.
   Baseline measure() {
+    Baseline found = find_servers();
     BaselineClient& it = *std::ranges::min_element(clients_, {}, &BaselineClient::quickest_write);
     const std::string write = requests_.lasting_write();
-    if (write.empty() || !it.has_written) return {};
+    if (write.empty() || !it.has_written) return found;
     for (int i = 0; i < most_timed_writes && it.quickest_write > quick_write; ++i)
       if (stop_.stop_requested() || !writes(it, round_++ * std::ssize(clients_))) break;
-    return {.write = write, .latency = it.quickest_write};
+    found.write = write;
+    found.latency = it.quickest_write;
+    return found;
   }
 
  private:
+  // A request may fail by chance, and the leader may change between two. So unless all nodes serve
+  // but the witnesses, two rounds must agree.
+  Baseline find_servers() {
+    constexpr int most_rounds = 2;
+    const std::size_t all = nodes_ - std::min(nodes_, setting_.system.facts().witnesses);
+    Baseline last = servers_of_round();
+    for (int i = 0; i < most_rounds && !stop_.stop_requested(); ++i) {
+      if ((last.readers.size() >= all || !requests_.can_read()) &&
+          (last.writers.size() >= all || !requests_.can_write()))
+        return last;
+      for_all_at_once([this](std::size_t client) { probe(client, true); });
+      ++round_;
+      const Baseline before = std::exchange(last, servers_of_round());
+      if (before.readers == last.readers && before.writers == last.writers) return last;
+    }
+    for (std::vector<std::string>* servers : {&last.readers, &last.writers})
+      if (servers->size() < all) servers->clear();
+    return last;
+  }
+
+  Baseline servers_of_round() const {
+    Baseline found;
+    for (std::size_t i = 0; i < nodes_; ++i) {
+      if (clients_[i].reads) found.readers.push_back(clients_[i].node->name);
+      if (clients_[i].writes) found.writers.push_back(clients_[i].node->name);
+    }
+    return found;
+  }
+
   template <class Task>
   void for_all_at_once(const Task& task) {
     std::vector<std::jthread> threads;
@@ -136,10 +170,11 @@ class BaselineWait {
     BaselineClient& it = clients_[index];
     const bool is_first = index < nodes_;
     if (!is_first && it.has_served) return;
-    it.serves = requests_.can_read() && succeeds(it, requests_.read(round_));
+    it.serves = it.reads = requests_.can_read() && succeeds(it, requests_.read(round_));
+    it.writes = false;
     if (requests_.can_write() && (!it.serves || (is_first && needs_write))) {
       const auto number = round_ * std::ssize(clients_) + static_cast<std::int64_t>(index);
-      const bool wrote = writes(it, number);
+      const bool wrote = it.writes = writes(it, number);
       if (!wrote) it.write_error = it.error;
       it.has_written = it.has_written || wrote;
       it.serves = it.serves || wrote;
@@ -182,6 +217,13 @@ class BaselineWait {
 };
 
 }  // namespace
+
+Roster roster_after(const Baseline& baseline, const System& system, Nanos start_time) {
+  const SystemFacts facts = system.facts();
+  return {baseline.readers, baseline.writers, facts.witnesses,
+          std::max(facts.slowest_start, start_time),
+          dynamic_cast<const HasPrimary*>(&system) != nullptr && !facts.leader_holds_no_data};
+}
 
 Baseline await_baseline(const BaselineSetting& setting, const std::stop_token& stop) try {
   if (stop.stop_requested()) return {};

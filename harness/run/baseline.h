@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "harness/cluster.h"
+#include "harness/records/roster.h"
 #include "harness/system.h"
 
 namespace clew {
@@ -24,7 +25,10 @@ struct BaselineSetting {
 struct Baseline {
   std::string write{};  // The operation that it wrote with; empty if none leaves a lasting value.
   Nanos latency{};      // Of its quickest write.
+  std::vector<std::string> readers{}, writers{};  // The nodes that served one, all at one time.
 };
+
+Roster roster_after(const Baseline& baseline, const System& system, Nanos start_time);
 
 // Waits until the run's clients have started, each node is ready and a write has succeeded. A fault
 // before that would be blamed for a cold start. Its requests use keys of their own, outside the

@@ -5,6 +5,8 @@
 
 #include "checkers/oracles/log_quote.h"
 #include "harness/checks/backtrace.h"
+#include "harness/checks/exit_incident.h"
+#include "harness/checks/stop_reasons.h"
 #include "harness/error.h"
 #include "harness/run/last_words.h"
 #include "harness/secrets/redact.h"
@@ -13,6 +15,22 @@
 #include "harness/util/text.h"
 
 namespace clew {
+
+namespace {
+
+std::vector<std::string> reasons_of(const ServerExit& exit, const std::string& log) {
+  constexpr std::size_t own_lines = 5, nearby_lines = 30;
+  const Incident::Kind kind = incident_of(exit).kind;
+  // A server that chose to exit may say why before its last error.
+  std::string own = exit.last_words;
+  if (kind == Incident::Kind::exit) own += join(last_messages_of(log, own_lines), "\n");
+  std::vector<std::string> reasons =
+      reasons_named(own, join(last_messages_of(log, nearby_lines), "\n"));
+  if (is_orderly(exit)) reasons.insert(reasons.end(), {"removed-member", "shutdown"});
+  return reasons;
+}
+
+}  // namespace
 
 ExitWatch::ExitWatch(Cluster& cluster, std::function<Nanos()> now,
                      std::function<void(const ServerExit&)> on_exit,
@@ -65,6 +83,8 @@ void ExitWatch::explain(ServerExit& exit, const std::string& log) const {
       }
   if (exit.last_words.empty() && !lines.empty())
     exit.last_line = excerpt(with_readable_log(lines.front()), longest);
+  if (!is_crash(exit)) exit.first_error = first_error_before(exit.last_words, log);
+  exit.named_reasons = reasons_of(exit, log);
 }
 
 void ExitWatch::before_start(const Node& server) try {

@@ -15,16 +15,14 @@ std::vector<std::string> names_of_nodes(const Cluster& cluster) {
 
 Feedback::Feedback(const LiveRun& run, const RunSpec& spec)
     : load(spec, run.setting.verbs),
-      // Only registers are sure to be read and written through every node all the time.
-      service(has_registers(run.setting.verbs) ? run.setting.verbs : std::vector<Verb>{},
+      service(names_of_nodes(run.setting.cluster), run.setting.verbs,
               run.setting.system.facts().slowest_start),
       situations(names_of_nodes(run.setting.cluster), run.setting.system.facts().log_patterns,
                  run.clock(),
                  [this](const std::string& name, const std::string& node) {
                    triggers_->reached(name, node);
                  }),
-      run_(run),
-      has_faults_(spec.is_steered() || !spec.schedule.empty()) {}
+      run_(run) {}
 
 void Feedback::connect(Runner& clients, Events& triggers, const Baseline& baseline) {
   clients_ = &clients;
@@ -45,11 +43,8 @@ void Feedback::burst() {
 }
 
 void Feedback::on(const OperationEvent& event) {
-  if (has_faults_) service.see(event.op);
-  if (event.is_write) {
-    situations.see_write(event.op);
-    writes.see(event.op);
-  }
+  service.see(event.op);
+  if (event.is_write) situations.see_write(event.op);
   triggers_->told(event.op, event.is_write && event.op.kind == Kind::ok);
 }
 
@@ -66,6 +61,7 @@ void Feedback::on(const FaultEvent& event) {
 
 void Feedback::on(const LeaderEvent& event) {
   situations.see(event.span);
+  service.see(event.span);
   triggers_->leader(event.span);
 }
 

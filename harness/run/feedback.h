@@ -4,11 +4,10 @@
 
 #include "harness/checks/probe.h"
 #include "harness/fault_state/calibration_round.h"
+#include "harness/run/live_service.h"
 #include "harness/run/load_controller.h"
-#include "harness/run/node_service.h"
 #include "harness/run/runner.h"
 #include "harness/run/spec.h"
-#include "harness/run/write_progress.h"
 #include "nemesis/executor/events.h"
 #include "nemesis/schedule/situations.h"
 
@@ -27,15 +26,13 @@ class Feedback final : public Subscriber {
   void on(const LogEvent& event) override;
 
   LoadController load;
-  WriteProgress writes{};
-  NodeService service;
+  LiveService service;
   Situations situations;
 
  private:
   void burst();
 
   const LiveRun& run_;
-  const bool has_faults_;
   Runner* clients_ = nullptr;
   Events* triggers_ = nullptr;
 };

@@ -7,7 +7,7 @@
 
 namespace clew {
 
-std::jthread shorten_keepalive_stalls(Cluster& cluster, const NodeService& service,
+std::jthread shorten_keepalive_stalls(Cluster& cluster, const LiveService& service,
                                       std::function<Nanos()> now) {
   auto* sender = dynamic_cast<SendsKeepalives*>(&cluster);
   if (sender == nullptr) return {};

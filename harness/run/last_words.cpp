@@ -2,11 +2,14 @@
 
 #include <algorithm>
 #include <array>
+#include <cstdint>
 #include <vector>
 
 #include "checkers/oracles/log_quote.h"
+#include "harness/systems/stacks.h"
 #include "harness/util/excerpt.h"
 #include "harness/util/text.h"
+#include "harness/util/text_pattern.h"
 
 namespace clew {
 namespace {
@@ -20,6 +23,15 @@ constexpr std::array crash_reasons{
 constexpr std::array libc_reasons{
     "free(): ", "malloc(): ", "realloc(): ", "double free", "corrupted ", " detected ***"};
 
+bool has_any_word(const std::string& line, std::initializer_list<const char*> words) {
+  const std::string lower = ascii_lower(line);
+  return std::ranges::any_of(words, [&](const char* it) { return lower.find(it) != lower.npos; });
+}
+
+bool names_error(const std::string& line) {
+  return has_any_word(line, {"fatal", "error", "exception", "fail", "cannot"});
+}
+
 }  // namespace
 
 std::vector<std::string> last_lines_of(std::string_view log, std::size_t most) {
@@ -30,12 +42,42 @@ std::vector<std::string> last_lines_of(std::string_view log, std::size_t most) {
   return lines;
 }
 
+std::vector<std::string> last_messages_of(std::string_view log, std::size_t most) {
+  std::vector<std::string> lines = last_lines_of(log, SIZE_MAX);
+  std::erase_if(lines, [](const std::string& line) {
+    return is_stack_line(line) || line.starts_with("  ") || line.find("\"frame\":") != line.npos;
+  });
+  lines.resize(std::min(lines.size(), most));
+  return lines;
+}
+
+std::string first_error_before(const std::string& last_words, std::string_view log) {
+  constexpr std::ptrdiff_t most_errors = 6;
+  constexpr std::size_t most_lines = 20, longest = 200;
+  const auto shortened = [](const std::string& it) {
+    return excerpt(with_readable_log(it), longest);
+  };
+  // Those name their own cause.
+  const auto is_exception = [](const std::string& it) {
+    return it.find("Exception") != it.npos || it.find("Error: ") != it.npos;
+  };
+  const std::vector<std::string> lines = last_messages_of(log, most_lines);
+  auto last = std::ranges::find(lines, last_words, shortened);
+  if (last == lines.end() || is_exception(*last) || has_any_word(*last, {"panic"})) return {};
+  std::string first;
+  for (auto it = last + 1; it != lines.end() && it - last <= most_errors; ++it) {
+    // A server logs these whenever a peer is away.
+    if (has_any_word(*it, {"connect", "socket", "timeout", "timed out", "unreachable"})) break;
+    if (!names_error(*it) && it - last > 2) break;
+    if (names_error(*it) && (is_exception(*it) || !is_exception(first))) first = shortened(*it);
+  }
+  return text_pattern(first) == text_pattern(last_words) ? "" : first;
+}
+
 std::string exit_reason_in(std::string_view log) {
   constexpr std::size_t most_lines = 8, longest = 200;
   for (const std::string& line : last_lines_of(log, most_lines))
-    for (const char* word : {"fatal", "error", "exception", "fail", "cannot"})
-      if (ascii_lower(line).find(word) != std::string::npos)
-        return excerpt(with_readable_log(line), longest);
+    if (names_error(line)) return excerpt(with_readable_log(line), longest);
   return last_words_in(log);
 }
 

@@ -75,22 +75,23 @@ bool LoadPhase::needs_write() const {
 
 bool LoadPhase::has_stalled() const {
   const Nanos last = setting_.writes.last_acknowledgement();
-  return last >= Nanos{0} && last + progress_limit < setting_.now();
+  return last >= Nanos{0} && last + setting_.writes.longest_outage() < setting_.now();
 }
 
 bool LoadPhase::await_write(bool was_repaired, const std::stop_token& stop) {
   const Nanos last = setting_.writes.last_acknowledgement();
+  const Nanos longest = setting_.writes.longest_outage();
   const auto is_silent = [&] { return setting_.writes.last_acknowledgement() == last; };
   const bool had_its_time = setting_.outlasts_outages && !was_repaired &&
-                            std::max(last, last_heal()) + progress_limit < setting_.now();
-  send_slowly_while(
-      is_silent,
-      (had_its_time ? notable_outage : progress_limit) + 2 * setting_.runner.op_timeout(), stop);
+                            std::max(last, last_heal()) + longest < setting_.now();
+  send_slowly_while(is_silent,
+                    (had_its_time ? notable_outage : longest) + 2 * setting_.runner.op_timeout(),
+                    stop);
   return !is_silent() || stop.stop_requested();
 }
 
 void LoadPhase::await_nodes(const std::function<bool()>& is_open, const std::stop_token& stop) {
-  send_slowly_while(is_open, 2 * progress_limit, stop);
+  send_slowly_while(is_open, 2 * setting_.writes.longest_outage(), stop);
 }
 
 void LoadPhase::send_slowly_while(const std::function<bool()>& condition, Nanos limit,

@@ -4,10 +4,10 @@
 #include <stop_token>
 #include <utility>
 
+#include "harness/run/live_service.h"
 #include "harness/run/load_end.h"
 #include "harness/run/runner.h"
 #include "harness/run/spec.h"
-#include "harness/run/write_progress.h"
 #include "nemesis/executor/executor.h"
 
 namespace clew {
@@ -21,7 +21,7 @@ class LoadPhase {
     Generator& load;
     Runner& runner;
     const FaultExecutor& faults;
-    const WriteProgress& writes;
+    const LiveService& writes;
     std::function<Nanos()> now{};
     std::function<double()> rate = [] { return 0.0; };  // What the system can take; 0: any.
     bool outlasts_outages = false;                      // See LoadEnd.

@@ -35,4 +35,10 @@ std::vector<std::string> ManualRecovery::stop() {
           ", as its manual says; the last time " + done_};
 }
 
+void with_operator(LiveRun& run, const std::function<void()>& wait) {
+  ManualRecovery person(run.setting.cluster, run.setting.system);
+  wait();
+  for (const std::string& help : person.stop()) run.report(Incident::Kind::manual_recovery, help);
+}
+
 }  // namespace clew

@@ -1,9 +1,11 @@
 #pragma once
 
+#include <functional>
 #include <string>
 #include <thread>
 #include <vector>
 
+#include "harness/checks/probe.h"
 #include "harness/system.h"
 
 namespace clew {
@@ -25,5 +27,8 @@ class ManualRecovery {
   int count_ = 0;
   std::jthread thread_;  // Last: it uses the others.
 };
+
+// Has that person at hand during `wait`, in which no fault is in force, and reports the help.
+void with_operator(LiveRun& run, const std::function<void()>& wait);
 
 }  // namespace clew

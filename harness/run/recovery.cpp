@@ -5,6 +5,7 @@
 #include "checkers/oracles/tolerance.h"
 #include "harness/error.h"
 #include "harness/run/manual_recovery.h"
+#include "harness/util/polling.h"
 
 namespace clew {
 namespace {
@@ -65,9 +66,16 @@ void await_slow_system(LiveRun& run, const LoadController& load, Nanos restart,
   while (run.test_faults([&](const auto& all) { return std::ranges::any_of(all, is_in_force); }))
     if (!sleep_for(poll, stop)) return;
   if (load.has_recovered(run.now(), restart)) return;
-  ManualRecovery person(run.setting.cluster, run.setting.system);
-  while (sleep_for(poll, stop) && !load.has_recovered(run.now(), restart)) {}
-  for (const std::string& help : person.stop()) run.report(Incident::Kind::manual_recovery, help);
+  with_operator(run, [&] {
+    while (sleep_for(poll, stop) && !load.has_recovered(run.now(), restart)) {}
+  });
+}
+
+void await_failing_nodes(const LiveRun& run, const LiveService& service,
+                         const std::stop_token& stop) {
+  const Nanos begin = run.now();
+  while (service.awaits_service(begin, run.now()) && run.now() < begin + service.longest_outage())
+    if (!sleep_for(poll_pause(std::chrono::milliseconds(10), run.now() - begin), stop)) return;
 }
 
 }  // namespace clew

@@ -6,6 +6,7 @@
 
 #include "harness/checks/probe.h"
 #include "harness/fault_record.h"
+#include "harness/run/live_service.h"
 #include "harness/run/load_controller.h"
 #include "harness/system.h"
 
@@ -23,5 +24,9 @@ Nanos slow_restart_time(const System& system, Nanos start);
 // the rest of the run. So this waits, and meanwhile does what its manual asks of an operator.
 void await_slow_system(LiveRun& run, const LoadController& load, Nanos restart,
                        const std::stop_token& stop);
+
+// The next fault might cure a node that does not serve. So it waits until that is decided.
+void await_failing_nodes(const LiveRun& run, const LiveService& service,
+                         const std::stop_token& stop);
 
 }  // namespace clew

@@ -48,6 +48,7 @@
 #include "harness/start_limit.h"
 #include "harness/store/coverage_file.h"
 #include "harness/store/failed_trial.h"
+#include "harness/store/roster_journals.h"
 #include "harness/util/program_name.h"
 #include "harness/util/text.h"
 #include "harness/verbs.h"
@@ -111,6 +112,7 @@ class Run final : LiveRun, Subscriber {
     prepare();
     start_cluster();
     start_recording();
+    if (!not_formed_.empty()) report(Incident::Kind::not_formed, not_formed_);
     if (!failed_start_) play();
     finish();
     return std::move(out_);
@@ -164,7 +166,8 @@ class Run final : LiveRun, Subscriber {
     } else if (!start_under_faults(live(), start)) {
       return skip_load();
     }
-    slow_restart_ = slow_restart_time(system_, Clock::now() - began);
+    const Nanos start_time = Clock::now() - began;
+    slow_restart_ = slow_restart_time(system_, start_time);
     baseline_ = await_baseline({.cluster = cluster_,
                                 .system = system_,
                                 .operations = client_operations(),
@@ -173,14 +176,21 @@ class Run final : LiveRun, Subscriber {
                                 .patience = start_patience,
                                 .is_toml_system = plan_.described},
                                stop_);
+    const Roster roster = roster_after(baseline_, system_, start_time);
+    feedback_.service.add(roster);
+    record(roster_journal, roster);
     // What is tested is the load, not a power cut in the middle of an installation.
     for (const Node& node : cluster_.nodes())
       if (Disk* disk = cluster_.disk(node)) disk->flush();
   } catch (const FailedTrial& trial) {
     skip_load();
     write_failed_trial(folder_, stored_text(trial.what()));
+  } catch (const NotFormed& e) {
+    failed_start_ = true;
+    not_formed_ = e.what();
   } catch (const EnvironmentError& e) {
     Regex::throw_if_any_gave_up();
+    if (plan_.in_rounds && has_crashed_server(cluster_, system_)) return skip_load();
     const std::string hint = plan_.described ? private_tmp_hint(cluster_, 1) : "";
     if (hint.empty()) throw;
     throw EnvironmentError(e.what() + ("; " + hint));
@@ -226,7 +236,7 @@ class Run final : LiveRun, Subscriber {
                          .asks = faults_ask_clients(),
                          .keeps_clients = workload_.needs_sessions(),
                          .reuses_clients = has_registers(verbs_) && !workload_.needs_sessions()});
-    asker_.emplace(*runner_, system_, cluster_, feedback_.writes, feedback_.service, zero_);
+    asker_.emplace(*runner_, system_, cluster_, feedback_.service, zero_);
     observer_.recording([this] {
       const RunCounts& counts = runner_->counts();
       return RunState{now(), counts.ok, counts.fail, counts.info, judge_->sentence()};
@@ -257,12 +267,13 @@ class Run final : LiveRun, Subscriber {
     if (plan_.is_steered())
       pacer_ = std::make_unique<Steering>(
           live(), plan_, *faults_, feedback_, large_values_, after_round,
-          Steering::Findings{crashes_, stalls_, [this] { stacks_->take_if_harmless(); }});
+          Steering::Findings{crashes_, [this] { stacks_->take_if_harmless(); }});
     else
       pacer_ = timeline();
-    if (plan_.waits_for_slow_system && (plan_.is_steered() || slow_restart_ > Nanos{0}))
+    if (plan_.waits_for_slow_system)
       pacer_->hold_back_by([this](const std::stop_token& stop) {
         await_slow_system(live(), feedback_.load, slow_restart_, stop);
+        if (!plan_.is_steered()) await_failing_nodes(live(), feedback_.service, stop);
       });
     if (messages_) sends_ = messages_->report_to(faults_->events(), zero_);
   }
@@ -300,7 +311,7 @@ class Run final : LiveRun, Subscriber {
                     .load = *load_,
                     .runner = *runner_,
                     .faults = *faults_,
-                    .writes = feedback_.writes,
+                    .writes = feedback_.service,
                     .now = clock(),
                     .rate = [this] { return feedback_.load.fitted().value_or(FittedLoad{}).rate; },
                     .outlasts_outages =
@@ -319,7 +330,8 @@ class Run final : LiveRun, Subscriber {
       alive = load.await_write(was_repaired, stop_);
     }
     if (alive && !cluster_.is_existing())
-      load.await_nodes([this, end = now()] { return stalls_.awaits_node(end); }, stop_);
+      load.await_nodes([this, end = now()] { return feedback_.service.awaits_service(end, now()); },
+                       stop_);
     const bool has_stalled = stalls_.end_load(stop_.stop_requested());
     const bool recovered = alive && !has_stalled && !stop_.stop_requested() && recovers();
     if (!alive && !has_stalled)
@@ -579,6 +591,7 @@ class Run final : LiveRun, Subscriber {
   Baseline baseline_{};
   Deadline zero_{};
   Nanos slow_restart_{};
+  std::string not_formed_{};  // Why.
   RunEnding ending_ = RunEnding::complete;
   bool large_values_ = false, failed_start_ = false, shortens_keepalives_ = false,
        needs_healing_ = false, ends_stalled_ = false;
@@ -595,7 +608,7 @@ class Run final : LiveRun, Subscriber {
   // Each of these uses some of those above it.
   RunStream stream_;
   Feedback feedback_{*this, plan_};
-  StallWatch stalls_{*this};
+  StallWatch stalls_{*this, feedback_.service};
   CrashedServers crashes_{*this};
   Gen load_{};  // Goes on where the run needs more of it.
   std::optional<MessageWatch> messages_{};

@@ -4,9 +4,8 @@
 #include <utility>
 
 #include "harness/nemesis.h"
-#include "harness/run/node_service.h"
+#include "harness/run/live_service.h"
 #include "harness/run/runner.h"
-#include "harness/run/write_progress.h"
 #include "harness/system.h"
 
 namespace clew {
@@ -14,14 +13,9 @@ namespace clew {
 // Gives faults access to the clients of a run.
 class SeatAsker final : public Asker {
  public:
-  SeatAsker(Runner& runner, System& system, Cluster& cluster, const WriteProgress& writes,
-            const NodeService& service, Deadline zero)
-      : runner_(runner),
-        system_(system),
-        cluster_(cluster),
-        writes_(writes),
-        service_(service),
-        zero_(zero) {}
+  SeatAsker(Runner& runner, System& system, Cluster& cluster, const LiveService& service,
+            Deadline zero)
+      : runner_(runner), system_(system), cluster_(cluster), service_(service), zero_(zero) {}
 
   Op ask(const Node& node, Op op) override {
     const Seat seat{.node = node.name,
@@ -44,8 +38,10 @@ class SeatAsker final : public Asker {
   bool owes_large_value(int client) const override {
     return runner_.owes_large_value(static_cast<std::size_t>(client));
   }
-  Nanos last_change() const override { return writes_.last_acknowledgement(); }
-  bool changed_since(Deadline time) const override { return writes_.has_succeeded_since(time); }
+  Nanos last_change() const override { return service_.last_acknowledgement(); }
+  bool changed_since(Deadline time) const override {
+    return service_.has_succeeded_since(time - zero_);
+  }
   bool all_answered_since(Nanos time) const override { return runner_.all_answered_since(time); }
   void pause_writes(bool paused) override { runner_.pause_writes(paused); }
   Deadline last_write_due() const override { return zero_ + runner_.last_write_due(); }
@@ -57,8 +53,7 @@ class SeatAsker final : public Asker {
   Runner& runner_;
   System& system_;
   Cluster& cluster_;
-  const WriteProgress& writes_;
-  const NodeService& service_;
+  const LiveService& service_;
   Deadline zero_;  // Of the run's clock.
 };
 

@@ -3,12 +3,26 @@
 #include <algorithm>
 #include <set>
 
+#include "harness/capabilities/private_tmp.h"
 #include "harness/fault_effects.h"
 #include "harness/util/excerpt.h"
 #include "harness/util/nearest.h"
 #include "harness/util/text.h"
 
 namespace clew {
+
+namespace {
+
+std::set<std::string> files_in_tmp(const Cluster& cluster) {
+  std::set<std::string> paths;
+  if (const auto* tmp = dynamic_cast<const HasPrivateTmp*>(&cluster))
+    for (const Node& node : cluster.nodes())
+      for (const std::string& name : tmp->written_in_tmp(node))
+        if (!name.starts_with("hsperfdata_")) paths.insert("/tmp/" + name);  // Each JVM has that.
+  return paths;
+}
+
+}  // namespace
 
 void SparedFiles::start() {
   files_at_first_ = files_outside_data();
@@ -47,8 +61,7 @@ SparedFiles::Stamps SparedFiles::files_outside_data() const {
     for (std::filesystem::recursive_directory_iterator it(folder, error), end;
          !error && it != end && files.size() < most_files; it.increment(error)) {
       const std::string name = it->path().lexically_relative(folder);
-      if (contains(ours, name) || name.starts_with('.') || name.starts_with("assertions-") ||
-          name.starts_with("crash-"))
+      if (contains(ours, name) || name.starts_with("assertions-") || name.starts_with("crash-"))
         it.disable_recursion_pending();
       else if (it->is_regular_file(gone))
         files[{node.name, name}] = {it->file_size(gone), it->last_write_time(gone)};
@@ -70,16 +83,18 @@ void SparedFiles::finish(const std::stop_token& /*hurry*/) try {
   for (const auto& [place, stamp] : files_outside_data())
     if (!files_at_first_.contains(place) || files_at_first_.at(place) != stamp)
       changed.insert(place.second);
+  const bool is_in_memory = contains(run_.setting.system.facts().lacks, "persistence");
+  const bool has_files_in_folder = !changed.empty();
+  if (!is_in_memory) changed.merge(files_in_tmp(run_.setting.cluster));
   const std::string names = excerpt(join({changed.begin(), changed.end()}, ", "));
   const std::uint64_t calls = disk_calls() - calls_at_first_;
-  const bool is_in_memory = contains(run_.setting.system.facts().lacks, "persistence");
   if (changed.empty() ? calls == 0 && !is_in_memory : calls * most_writes_in_a_call < writes_)
     run_.report(Incident::Kind::spared_data,
                 changed.empty()
                     ? "they wrote nothing to {data}; keep their files there, or state [facts] "
                       "lacks = [\"persistence\"]"
-                    : "they wrote to " + names +
-                          " in {folder}, and hardly to {data}; keep their files in {data}");
+                    : "they wrote to " + names + (has_files_in_folder ? " in {folder}" : "") +
+                          ", and hardly to {data}; keep their files in {data}");
   else if (!changed.empty())
     run_.report(Incident::Kind::spared_files,
                 "power losses spared " + names + ", which the servers wrote outside {data}");

@@ -45,7 +45,7 @@ struct RunOptions {
   bool simulated = false;                       // --cluster sim
   std::string disk_model = "ext4";              // or posix
   std::optional<Nanos> burst_gap{};             // --bursts
-  std::vector<KnownIssue> known_issues{};       // Those of a matrix.
+  std::vector<KnownIssue> known_issues{};       // Those of a matrix or of --known-issues.
   bool in_rounds = false;                       // --rounds
   Nanos latency{}, fsync_time{};                // Of the simulator. Zero: the seed decides.
   bool has_true_timers = false;                 // Likewise.

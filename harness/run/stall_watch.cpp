@@ -1,9 +1,14 @@
 #include "harness/run/stall_watch.h"
 
+#include <algorithm>
 #include <array>
 #include <utility>
 
+#include "checkers/oracles/stall_limit.h"
 #include "harness/capabilities/machine_model.h"
+#include "harness/capabilities/voters.h"
+#include "harness/store/roster_journals.h"
+#include "harness/util/nearest.h"
 
 namespace clew {
 namespace {
@@ -11,6 +16,21 @@ namespace {
 // In these seconds of a stall, requests wait until the window's end. Each ends a few seconds before
 // a liveness limit (15, 35 and 60 s), so a request that was lost cannot hide a recovery.
 constexpr std::array<std::pair<int, int>, 3> patient_windows{{{7, 12}, {17, 30}, {38, 55}}};
+
+constexpr Nanos stall_poll = std::chrono::milliseconds(500);
+
+// Empty if the system lists none, or the node does not respond.
+std::vector<std::string> voters_of(Cluster& cluster, System& system, const Node& node,
+                                   Deadline deadline) try {
+  std::vector<std::string> voters;
+  if (auto* listing = dynamic_cast<ListsVoters*>(&system))
+    return listing->voters(cluster, node, deadline).value_or(voters);
+  if (auto* membership = dynamic_cast<HasMembership*>(&system))
+    for (const Member& it :
+         membership->members(cluster, node, deadline).value_or(std::vector<Member>{}))
+      if (!it.learner) voters.push_back(it.node);
+  return voters;
+} catch (const std::exception&) { return {}; }
 
 Nanos end_of_patience(Nanos since, Nanos now) {
   using std::chrono::seconds;
@@ -24,50 +44,65 @@ Nanos end_of_patience(Nanos since, Nanos now) {
 void StallWatch::start(Runner& clients) {
   clients_ = &clients;
   thread_ = std::jthread([this](const std::stop_token& stop) {
-    while (sleep_for(std::chrono::milliseconds(500), stop)) look();
+    while (sleep_for(stall_poll, stop)) look();
   });
 }
 
-void StallWatch::on(const OperationEvent& event) {
+void StallWatch::on(const ServerExit& exit) {
+  service_.add(exit);
   const std::lock_guard lock(mutex_);
-  if (has_load_) stalls_.see(event.op);
-}
-
-void StallWatch::on(const FaultEvent& event) {
-  const std::lock_guard lock(mutex_);
-  stalls_.see(event.fault, run_.now());
+  exited_.insert(exit.node);
 }
 
 void StallWatch::look() try {
-  constexpr Nanos worth_a_look = std::chrono::seconds(1);
-  Cluster& cluster = run_.setting.cluster;
-  const Nanos now = run_.now();
+  const Nanos now = run_.now(), last_write = service_.last_acknowledgement();
   std::unique_lock lock(mutex_);
-  const Nanos since = stalls_.oldest(now);
-  clients_->be_patient_until(has_load_ ? end_of_patience(since, now) : Nanos{0});
+  const bool has_load = has_load_;
+  const Nanos since = has_load ? service_.oldest_stall(now) : last_write;
+  clients_->be_patient_until(has_load ? end_of_patience(since, now) : Nanos{0});
+  record_restarts();
   lock.unlock();
-  report(false);
-  const bool is_stalled = since <= now - OpenStalls::notable;
-  if (auto* handicapped = dynamic_cast<HasHandicaps*>(&cluster);
-      handicapped != nullptr && std::exchange(are_handicaps_lifted_, is_stalled) != is_stalled)
+  const bool is_stalled = since <= now - notable_stall;
+  if (auto* handicapped = dynamic_cast<HasHandicaps*>(&run_.setting.cluster);
+      handicapped != nullptr && (std::exchange(are_handicaps_lifted_, is_stalled) || is_stalled))
     handicapped->lift_handicaps(is_stalled);
-  if (since > now - worth_a_look) return;
-  for (const Node& node : cluster.nodes())
-    if (cluster.status(node).life == Life::gone) {
-      const std::lock_guard again(mutex_);
-      stalls_.forget(node.name);
-    }
+  if (!has_load) return;
+  report(false);
+  if (last_write < now - notable_stall && next_voters_ <= now) {
+    next_voters_ = now + voter_list_interval * 3 / 4;
+    record_voters();
+  }
 } catch (const EnvironmentError&) { return; }  // A lost machine ends the run without a verdict.
 
-bool StallWatch::awaits_node(Nanos failing_at) const {
-  const std::lock_guard lock(mutex_);
-  return stalls_.awaits_node(failing_at, run_.now());
+void StallWatch::record_restarts() {
+  const Cluster& cluster = run_.setting.cluster;
+  std::erase_if(exited_, [&](const std::string& node) {
+    if (cluster.status(cluster.node(node)).life == Life::gone) return false;
+    const SeenRestart restart{run_.now(), node};
+    service_.add(restart);
+    run_.record(restart_journal, restart);
+    return true;
+  });
+}
+
+void StallWatch::record_voters() {
+  const LiveRun::Setting& it = run_.setting;
+  const Deadline deadline = Clock::now() + std::chrono::seconds(1);
+  std::vector<std::jthread> requests;
+  for (const Node& node : it.cluster.nodes())
+    requests.emplace_back([&] {
+      const VoterList list{run_.now(), node.name, voters_of(it.cluster, it.system, node, deadline)};
+      const auto votes = [&](const Node& each) { return contains(list.voters, each.name); };
+      if (list.voters.empty() || (list.voters.size() == it.cluster.nodes().size() &&
+                                  std::ranges::all_of(it.cluster.nodes(), votes)))
+        return;
+      service_.add(list);
+      run_.record(voter_journal, list);
+    });
 }
 
 bool StallWatch::report(bool is_over) {
-  std::unique_lock lock(mutex_);
-  std::vector<Incident> ended = stalls_.take(is_over);
-  lock.unlock();
+  std::vector<Incident> ended = service_.take_incidents(is_over);
   const bool had_handicaps = dynamic_cast<HasHandicaps*>(&run_.setting.cluster) != nullptr;
   for (Incident& stall : ended) {
     // Others run such a cluster, and may have injected faults.
@@ -78,7 +113,7 @@ bool StallWatch::report(bool is_over) {
     stall.text = redacted(stall.text);
     run_.record(incident_journal, stall);
   }
-  return !ended.empty();
+  return std::ranges::count(ended, Incident::Kind::silence, &Incident::kind) > 0;
 }
 
 bool StallWatch::end_load(bool was_cut_short) {
@@ -95,9 +130,8 @@ std::jthread lift_handicaps_of_slow_start(Cluster& cluster) {
   auto* handicapped = dynamic_cast<HasHandicaps*>(&cluster);
   if (handicapped == nullptr) return {};
   return std::jthread([handicapped](const std::stop_token& stop) {
-    if (!sleep_for(2 * OpenStalls::notable, stop)) return;
-    handicapped->lift_handicaps(true);
-    sleep_until(Deadline::max(), stop);
+    if (!sleep_for(2 * notable_stall, stop)) return;
+    do { handicapped->lift_handicaps(true); } while (sleep_for(stall_poll, stop));
     handicapped->lift_handicaps(false);
   });
 }

@@ -80,14 +80,18 @@ class StartFault {
 
 }  // namespace
 
+bool has_crashed_server(Cluster& cluster, const System& system) {
+  return std::ranges::any_of(cluster.nodes(), [&](const Node& node) {
+    return !cluster.machine(node).services().empty() && cluster.status(node).life == Life::gone &&
+           has_crashed(cluster, node, system.facts().alarms);
+  });
+}
+
 bool start_under_faults(LiveRun& run, const std::function<void()>& start) {
   constexpr int most_restarts = 3;  // A server may give up while its peer is down.
   Cluster& cluster = run.setting.cluster;
   const auto is_down = [&](const Node& node) {
     return !cluster.machine(node).services().empty() && cluster.status(node).life == Life::gone;
-  };
-  const auto is_broken = [&](const Node& node) {
-    return is_down(node) && has_crashed(cluster, node, run.setting.system.facts().alarms);
   };
   const auto try_to_start = [&]() -> std::string {
     try {
@@ -111,10 +115,10 @@ bool start_under_faults(LiveRun& run, const std::function<void()>& start) {
   }
   run.warn("while the cluster formed, " + story + " (--start-faults)");
   for (int restarts = 0; std::ranges::any_of(cluster.nodes(), is_down); ++restarts) {
-    if (restarts == most_restarts || std::ranges::any_of(cluster.nodes(), is_broken)) return false;
+    if (restarts == most_restarts || has_crashed_server(cluster, run.setting.system)) return false;
     error = try_to_start();
   }
-  if (!error.empty()) throw EnvironmentError(did_not_form + (": " + story) + ", and then " + error);
+  if (!error.empty()) throw NotFormed(story + ", and then " + error);
   return true;
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <functional>
+#include <stdexcept>
 
 #include "harness/checks/probe.h"
 
@@ -11,9 +12,14 @@ namespace clew {
 // `start` is called again, as an operator would.
 //
 // False if a server has crashed by itself or does not stay up. It is left down, so that the run
-// records its exit. Throws EnvironmentError if the servers run, but form no cluster.
+// records its exit. Throws NotFormed if the servers run, but form no cluster.
 bool start_under_faults(LiveRun& run, const std::function<void()>& start);
 
-inline constexpr const char* did_not_form = "the cluster did not form under --start-faults";
+struct NotFormed : std::runtime_error {
+  using std::runtime_error::runtime_error;
+};
+
+// By a signal, or after words that report a defect.
+bool has_crashed_server(Cluster& cluster, const System& system);
 
 }  // namespace clew

@@ -19,7 +19,6 @@ namespace clew {
 namespace {
 
 constexpr Nanos quiet_at_end = std::chrono::seconds(1);
-constexpr Nanos longest_warm_up = std::chrono::milliseconds(1500);
 constexpr double checked_share = 0.25;  // Of the rounds of --rounds.
 
 }  // namespace
@@ -83,7 +82,7 @@ void Steering::replay(const std::stop_token& stop) {
 void Steering::play_given_rounds(const std::stop_token& stop) {
   adapt_to({}, spec_.checks_recovery);
   std::vector<std::vector<FaultRecord>> rounds = named_rounds(spec_.schedule);
-  bool is_healthy = await_first_write(stop) && await_first_service(stop);
+  bool is_healthy = await_first_write(stop);
   auto round = rounds.begin();
   for (; is_healthy && round != rounds.end() && run_.now() < time_limit(); ++round) {
     move_round(*round, next_millisecond() - start_of_round(*round));
@@ -97,15 +96,6 @@ void Steering::play_given_rounds(const std::stop_token& stop) {
   if (round != rounds.end())
     run_.not_tested({"the schedule from " + round->front().id + " on", "the run ended before it",
                      run_.now() >= time_limit() ? "a longer --time-limit" : ""});
-}
-
-// Only a node that has served before the first fault must serve again after it.
-bool Steering::await_first_service(const std::stop_token& stop) const {
-  const Nanos began = run_.now();
-  while (!feedback_.service.all_served_at_first(cluster_.nodes().size()) &&
-         run_.now() < began + longest_warm_up)
-    if (!sleep_for(routine(status_interval), stop)) return false;
-  return true;
 }
 
 // A full recovery takes as long as a round, and keeps faults from meeting a node that is still

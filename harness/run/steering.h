@@ -11,7 +11,6 @@
 
 #include "harness/run/crashed_servers.h"
 #include "harness/run/feedback.h"
-#include "harness/run/stall_watch.h"
 #include "nemesis/executor/calm.h"
 #include "nemesis/executor/round_player.h"
 #include "nemesis/planner/round_planner.h"
@@ -29,7 +28,6 @@ class Steering final : public Pacer {
 
   struct Findings {
     const CrashedServers& crashes;
-    const StallWatch& stalls;
     std::function<void()> on_stall;  // Before a stuck node is restarted.
   };
 
@@ -55,7 +53,6 @@ class Steering final : public Pacer {
   void steer(const std::stop_token& stop);
   void replay(const std::stop_token& stop);
   void play_given_rounds(const std::stop_token& stop);
-  bool await_first_service(const std::stop_token& stop) const;
   bool is_sampled(const std::vector<FaultRecord>& round) const;
   bool await_next_write(const std::stop_token& stop);
   bool recover_from(const std::vector<FaultRecord>& round, const std::stop_token& stop);

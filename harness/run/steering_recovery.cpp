@@ -4,6 +4,7 @@
 
 #include "checkers/oracles/excuses.h"
 #include "checkers/oracles/stall_limit.h"
+#include "harness/run/manual_recovery.h"
 #include "harness/run/steering.h"
 #include "harness/util/nearest.h"
 #include "harness/util/polling.h"
@@ -34,9 +35,9 @@ void Steering::adapt_to(const Calibration& calibration, bool may_check_recovery)
 // With --fail-fast, a stall that has had its time ends the load.
 bool Steering::goes_on(const std::stop_token& stop) {
   const Nanos silence =
-      run_.now() - std::max(feedback_.writes.last_acknowledgement(), faults_.last_heal());
+      run_.now() - std::max(feedback_.service.last_acknowledgement(), faults_.last_heal());
   if (spec_.fail_fast && spec_.waivers.issues.empty() &&
-      (!stuck_nodes_.empty() || silence > progress_limit))
+      (!stuck_nodes_.empty() || silence > feedback_.service.longest_outage()))
     ends_load_ = true;
   return !ends_load_ && !stop.stop_requested() && !faults_.frozen().stop_requested();
 }
@@ -45,7 +46,7 @@ bool Steering::goes_on(const std::stop_token& stop) {
 bool Steering::await_next_write(const std::stop_token& stop) {
   Calm writes(faults_);
   writes.limit_straggler_wait({});
-  writes.await("", {}, stop);
+  with_operator(run_, [&] { writes.await("", {}, stop); });
   if (hold_back_) hold_back_(stop);
   return goes_on(stop);
 }
@@ -79,7 +80,8 @@ bool Steering::settle(const std::vector<FaultRecord>& round, const std::stop_tok
 }
 
 bool Steering::await_calm(Nanos pause, const std::stop_token& stop, Nanos quiet) {
-  if (faults_.sleep_until(faults_.last_heal() + pause, stop)) calm_.await("", quiet, stop);
+  if (faults_.sleep_until(faults_.last_heal() + pause, stop))
+    with_operator(run_, [&] { calm_.await("", quiet, stop); });
   calm_.excuse_stragglers();
   return goes_on(stop);
 }
@@ -124,8 +126,8 @@ bool Steering::is_stuck(const Node& node, Nanos since, const std::stop_token& st
   while (contains(feedback_.service.silent_since(since), node.name) &&
          cluster_.status(node).life != Life::gone) {
     const Nanos now = run_.now();
-    if (now - feedback_.writes.last_acknowledgement() > stall_limit / 2) writing_since = now;
-    if (now > writing_since + stall_limit + margin && !findings_.stalls.awaits_node(since))
+    if (now - feedback_.service.last_acknowledgement() > stall_limit / 2) writing_since = now;
+    if (now > writing_since + stall_limit + margin && !feedback_.service.awaits_service(since, now))
       return true;
     if (!sleep_for(poll_pause(status_interval, now - begin), stop) || !goes_on(stop)) break;
   }

@@ -1,6 +1,7 @@
 // A steered run goes on past a node that is stuck or dead. It restarts or replaces it, as an
 // operator would, once the finding is certain.
 
+#include "checkers/oracles/stall_limit.h"
 #include "harness/clock.h"
 #include "harness/run/kept_data.h"
 #include "harness/run/steering.h"
@@ -47,8 +48,7 @@ bool Steering::serves_after(const std::string& fault, const std::string& node,
   const std::vector<FaultRecord> played = play({step}, stop);
   if (stop.stop_requested()) return false;
   need_all_members(played);
-  const Nanos healed = run_.now(),
-              end = healed + OpenStalls::notable + system_.facts().slowest_start;
+  const Nanos healed = run_.now(), end = healed + notable_stall + system_.facts().slowest_start;
   const auto is_silent = [&] { return contains(feedback_.service.silent_since(healed), node); };
   while (is_silent() && run_.now() < end && sleep_for(routine(status_interval), stop)) {}
   make_up_for(run_.now() - start);

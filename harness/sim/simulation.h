@@ -45,6 +45,13 @@ struct Setting {
   std::optional<WatchedFiles> watched{};  // Without it, no function is watched.
 };
 
+// A call of a server that failed because the simulator lacks it.
+struct Refusal {
+  Nanos time{};
+  int node = 0;
+  std::string what{};
+};
+
 struct Report {
   std::string error{};       // Why the simulator gave up; empty if it did not.
   bool is_our_bug = false;   // Otherwise the environment is to blame for the error.
@@ -64,6 +71,7 @@ struct Report {
   // A sentence on the last guest that failed just after a refused call; empty if none did.
   std::string death_after_refusal{};
   WatchedFiles watched{};
+  std::vector<Refusal> refusals{};  // In order. Of each process, the first of each kind.
 };
 
 // Sends a message out of the simulation, without any effect on it. Thread-safe.

@@ -34,6 +34,14 @@ std::vector<KnownIssue> known_issues_of(const std::string& system) {
   return loaded_or_empty(system).known_issues;
 }
 
+std::vector<KnownIssue> read_known_issues(const std::string& file) {
+  if (file.empty()) return {};
+  return Registry<DescriptionFormat>::instance()
+      .find("format", "toml")
+      .make({})
+      ->known_issues_in(file);
+}
+
 std::string description_to_keep(const std::string& system) {
   return loaded_or_empty(system).to_keep;
 }

@@ -24,6 +24,8 @@ class DescriptionFormat {
   virtual ~DescriptionFormat() = default;
   // Adds `system` to the SystemRegistry. Throws UsageError.
   virtual Loaded load(const std::string& system, const std::filesystem::path& file) const = 0;
+  // The [[known_issue]] tables of a file, which may have other keys too. Throws UsageError.
+  virtual std::vector<KnownIssue> known_issues_in(const std::filesystem::path& file) const = 0;
 };
 
 }  // namespace clew

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <utility>
 
 #include "harness/fault_state/round_step.h"
 #include "harness/util/priority.h"
@@ -120,6 +121,9 @@ void TimelinePacer::await_calm(const FaultRecord& plan) {
   // At each look, so that faults which wait for an event give up later.
   calm_.await(round_of(plan), Calm::usual_quiet, stop_,
               [&] { late_ = faults_.now() - plan.planned; });
+  if (!hold_back_ || round_of(plan) == std::exchange(held_round_, round_of(plan))) return;
+  hold_back_(stop_);
+  late_ = std::max(late_.load(), faults_.now() - plan.planned);
 }
 
 Nanos TimelinePacer::next_of_class(const FaultRecord& plan) const {

@@ -47,6 +47,7 @@ class TimelinePacer final : public Pacer {
   std::vector<Lane> lanes_{};
   Nanos end_{};  // When all that comes on the clock is healed, as planned.
   bool in_rounds_ = false;
+  std::string held_round_{};           // The last one that was held back. Under `recovering_`.
   std::atomic<Nanos> late_{};          // How much later than planned the next faults come.
   std::atomic<Nanos> latest_round_{};  // The planned time of the round that began last.
   std::mutex recovering_;              // Guards the next.

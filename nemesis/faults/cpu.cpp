@@ -31,6 +31,8 @@ class Cpu final : public Fault {
       {"every", OptionSpec::Kind::duration, "20ms", "how often it is stopped"},
   }};
 
+  static FaultEffects effects(const FaultRecord& /*record*/) { return {.impairs_nodes = true}; }
+
   explicit Cpu(const Options& given)
       : share_(share_of(given)), every_(duration_of_at_least(given, "every", shortest_period)) {
     if (share_ >= 1) throw UsageError("share: must be below 1, or nothing is slower");

@@ -57,7 +57,8 @@ class DiskFault final : public Fault {
             .loses_failed_writes = record.kind == "fsync-error",
             .ends_with_restart = has_flag(record, "restart") || has_flag(record, "power-loss"),
             .fails_disk_calls = fails_calls,
-            .corrupts_at_power_loss = record.kind == "lying-fsync"};
+            .corrupts_at_power_loss = record.kind == "lying-fsync",
+            .impairs_nodes = true};
   }
 
   explicit DiskFault(const Options& given)

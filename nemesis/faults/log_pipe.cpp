@@ -20,6 +20,8 @@ class UnreadLogs final : public Fault {
       "the servers' output is not read, so its pipe fills up";
   static constexpr std::array<OptionSpec, 0> options{};
 
+  static FaultEffects effects(const FaultRecord& /*record*/) { return {.impairs_nodes = true}; }
+
   explicit UnreadLogs(const Options& /*given*/) {}
 
   std::vector<std::string> targets() const override { return node_targets(); }

@@ -52,7 +52,7 @@ class Membership final : public Fault {
   static constexpr std::string_view name = "membership";
   static constexpr std::string_view summary =
       "removes, replaces and adds members, moves the leader";
-  static constexpr std::array<OptionSpec, 4> options{{
+  static constexpr std::array<OptionSpec, 5> options{{
       {"every", OptionSpec::Kind::duration, "",
        "for a transfer: the request is repeated at this interval until the leader has handed over"},
       {"may-fail", OptionSpec::Kind::flag, "",
@@ -60,6 +60,8 @@ class Membership final : public Fault {
       {"keep-target", OptionSpec::Kind::flag, "", "for a shrink: no node of the target is removed"},
       {"returns", OptionSpec::Kind::flag, "",
        "for a removal: the removed member restarts with its old data"},
+      {"verified", OptionSpec::Kind::flag, "",
+       "such a change has worked in another run, so a failure is no mistake in the TOML file"},
   }};
 
   // A removed member has nothing to go on with, and etcd's may panic. A shrink requests the removal

@@ -28,7 +28,10 @@ class Memory final : public Fault {
   }};
 
   static FaultEffects effects(const FaultRecord& /*record*/) {
-    return {.restarts_servers = true, .may_crash_server = true, .limits_memory = true};
+    return {.restarts_servers = true,
+            .may_crash_server = true,
+            .limits_memory = true,
+            .impairs_nodes = true};
   }
 
   explicit Memory(const Options& given) : room_(given.number("room")) {

@@ -11,11 +11,13 @@
 
 #include "nemesis/faults/packet.h"
 
+#include <algorithm>
 #include <array>
 #include <cmath>
 
 #include "harness/error.h"
 #include "harness/nemesis.h"
+#include "harness/util/text.h"
 #include "nemesis/needs_by_kind.h"
 #include "nemesis/parameters.h"
 #include "nemesis/targets.h"
@@ -23,6 +25,17 @@
 
 namespace clew {
 namespace {
+
+bool has_only_links_of_hit_nodes(const Value& hit) {
+  const Value* links = hit.is_object() ? hit.find("links") : nullptr;
+  const std::vector<std::string> nodes = nodes_hit(hit);
+  return links != nullptr && links->is_list() &&
+         std::ranges::all_of(links->as_list(), [&](const Value& link) {
+           const std::vector<std::string> ends =
+               split_by(link.is_text() ? link.as_text() : "", "->");
+           return std::ranges::find_first_of(ends, nodes) != ends.end();
+         });
+}
 
 class Packet final : public Fault, public HasNeedsByKind {
  public:
@@ -36,7 +49,9 @@ class Packet final : public Fault, public HasNeedsByKind {
       {"rate", OptionSpec::Kind::number, "1000", "kbit a second, of kind rate"},
   }};
 
-  static FaultEffects effects(const FaultRecord& /*record*/) { return {.needs_fast_links = true}; }
+  static FaultEffects effects(const FaultRecord& record) {
+    return {.needs_fast_links = true, .impairs_nodes = has_only_links_of_hit_nodes(record.hit)};
+  }
 
   explicit Packet(const Options& given)
       : delay_(given.duration("delay")),

@@ -28,7 +28,10 @@ class Wipe final : public Fault {
   static constexpr std::string_view name = "wipe";
   static constexpr std::string_view summary =
       "a node dies with its disk, and joins again without data";
-  static constexpr std::array<OptionSpec, 0> options{};
+  static constexpr std::array<OptionSpec, 1> options{{
+      {"verified", OptionSpec::Kind::flag, "",
+       "such a change has worked in another run, so a failure is no mistake in the TOML file"},
+  }};
 
   // If its removal was not seen to succeed, the node runs again as it was, and may be no member.
   static FaultEffects effects(const FaultRecord& record) {

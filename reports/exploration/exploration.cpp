@@ -107,6 +107,7 @@ std::vector<std::pair<std::string, std::string>> finding_facts(const Exploration
                      (finding.faults == finding.faults_at_first
                           ? ", not minimized"
                           : ", minimized from " + std::to_string(finding.faults_at_first))}};
+  for (const std::string& bug : finding.results.known_bugs) facts.emplace_back("known bug", bug);
   if (!finding.follows.empty())
     facts.emplace_back("follows", plain(finding.follows) +
                                       "; fix or waive that before you minimize or verify this one");
@@ -167,6 +168,7 @@ std::string exploration_text(const Exploration& it, const std::filesystem::path&
     text += labelled("waived", counted(runs, "run") + ": " + reason);
   for (const std::string& line : tolerated_lines(it.tolerated, 10))
     text += labelled("tolerated", line);
+  if (!it.tolerated.empty()) text += labelled("", "the report has a command that repeats each");
   for (const ExploredTrouble& trouble : it.troubles)
     text += labelled("unknown", counted(trouble.runs, "run") + ": " + plain(trouble.text, 600)) +
             labelled("repeat", trouble.command);

@@ -36,6 +36,7 @@ Value finding_value(const ExploredFinding& it) {
       {{"cause", it.cause},
        {"circumstances", it.circumstances},
        {"follows", it.follows},
+       {"known_bugs", list_of(it.results.known_bugs, [](auto& each) { return Value(each); })},
        {"sentence", it.results.sentence},
        {"fingerprints", list_of(fingerprints(it.results), [](auto& each) { return Value(each); })},
        {"found_after_ns", it.found_after.count()},

@@ -76,10 +76,10 @@ void write_tolerated(Markup& page, const Exploration& it) {
   std::vector<std::vector<std::string>> rows;
   rows.reserve(it.tolerated.size());
   for (const Tolerated& group : it.tolerated)
-    rows.push_back({group.rule, grouped(group.count), group.example});
+    rows.push_back({group.rule, grouped(group.count), group.example, group.command});
   std::ranges::sort(rows);
   page.element("h2", "Tolerated");
-  write_rows(page, {"rule", "times", "first time"}, rows);
+  write_rows(page, {"rule", "times", "first time", "repeat"}, rows);
 }
 
 // A step for each situation, at the time of the search when it was first reached.

@@ -149,7 +149,8 @@ Exploration exploration_from_json(const std::string& text) {
   });
   if (all.has("tolerated"))
     out.tolerated = all.objects("tolerated", [](const Members& it) {
-      return Tolerated{it.text("rule"), it.text("text"), it.text("example"), it.count("count")};
+      return Tolerated{it.text("rule"), it.text("text"), it.text("example"), it.count("count"),
+                       it.has("command") ? it.text("command") : ""};
     });
   if (all.has("minimizing_ns")) out.minimizing = all.time("minimizing_ns");
   out.waived = all.counts("waived");

@@ -143,6 +143,7 @@ struct Results {
       files{};                             // Name in the run's folder -> "sha256:...", where known.
   std::vector<ShownResponse> responses{};  // Of a TOML-defined system, in order of invocation.
   std::vector<Tolerated> tolerated{};
+  std::vector<std::string> known_bugs{};  // Those of SystemFacts that its findings match.
 };
 
 // What counts: the verdict as it stands, or what the promise of the mode makes of it.

@@ -439,6 +439,7 @@ void fields(A& a, T& t) {
   a.optional("calibration", t.calibration);
   a("warnings", t.warnings);
   a("tolerated", t.tolerated);
+  a("known_bugs", t.known_bugs);
   a("perf", t.performance);
   a("recovery", t.recovery);
   a("gates", t.gates);

@@ -29,11 +29,14 @@ std::vector<std::string> tolerated_lines(const std::vector<Tolerated>& all, std:
 
 Value tolerated_value(const std::vector<Tolerated>& all) {
   Value::List list;
-  for (const Tolerated& it : all)
-    list.push_back(Value::object({{"rule", it.rule},
-                                  {"text", it.text},
-                                  {"example", it.example},
-                                  {"count", static_cast<std::int64_t>(it.count)}}));
+  for (const Tolerated& it : all) {
+    Value::Object group{{"rule", it.rule},
+                        {"text", it.text},
+                        {"example", it.example},
+                        {"count", static_cast<std::int64_t>(it.count)}};
+    if (!it.command.empty()) group.emplace_back("command", it.command);
+    list.push_back(Value::object(std::move(group)));
+  }
   return list;
 }
 

@@ -6,7 +6,7 @@
 #include <array>
 #include <utility>
 
-#include "checkers/oracles/connectivity.h"
+#include "checkers/oracles/stall_limit.h"
 #include "nemesis/schedule/plan.h"
 
 namespace clew {

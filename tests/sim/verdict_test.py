@@ -9,21 +9,40 @@ import shutil
 from simulator_test import CLEW, HERE, Case, run, setUpModule  # noqa: F401
 from support.seeds import seed_for
 
-SYMPTOMS = ["none", "dead", "exit", "crash", "panic", "stall", "lost-write", "divergence"]
+# Each with the checks of which one must fail. With one serving node, its silence is that of the cluster.
+SYMPTOMS = {"none": set(), "dead": {"incidents"}, "exit": {"incidents"}, "crash": {"crashes"}, "panic": {"server-health"},
+            "stall": {"rejoin"}, "lost-write": {"linearizable"}, "divergence": {"linearizable"},
+            "outage": {"progress"}, "no-writes": {"rejoin"}, "no-reads": {"progress"}, "locked-key": {"dead-keys"}}
+# Each with what the system's file says of it.
+SHAPES = {"all": "", "leader": "", "witness": "witnesses = 1", "non-voter": "", "slow-start": 'facts.slowest-start = "60s"'}
 # Those that the simulator can aim at a node of any system with members.
 FAULTS = ["kill", "pause", "shutdown", "power-loss", "partition", "hold", "packet:delay", "packet:loss", "cpu", "stall",
           "connection:reset", "clock:jump", "disk:slow-fsync", "disk:hanging-fsync", "disk:lying-fsync",
           "disk:fsync-error", "disk:write-error", "disk:read-error", "disk:full", "disk:bit-rot", "damage", "erase",
           "wipe", "membership:remove", "membership:replace"]
 # Symptoms begin after 4 s, on n3.
-PLACES = {"before": ("n3", "1s", "1s"), "during": ("n3", "3500ms", "1500ms"), "elsewhere": ("n2", "3500ms", "1500ms")}
+PLACES = {"before": ("n3", "1s", "1s"), "during": ("n3", "3500ms", "1500ms"), "elsewhere": ("n2", "3500ms", "1500ms"),
+          "long": ("n3", "1s", "70s"), "all": ("all", "1s", "2s")}
 LENGTHS = [7, 50]
+MEMBERSHIP = {"wipe", "membership:remove", "membership:replace"}
+# No system has to survive these, or a server may stop for them. A symptom may then be unknown, or another check's.
+EXCUSING = MEMBERSHIP | {"disk:lying-fsync", "disk:bit-rot", "damage", "erase", "shutdown", "disk:fsync-error", "disk:write-error",
+                         "disk:read-error", "disk:full"}
 
 # Where a symptom may pass, and the rule that must then be named: symptoms, faults, places.
 EXCEPTIONS = {
-    "corrupted-data": ({"dead", "exit", "crash", "panic", "stall"}, {"disk:bit-rot", "damage", "erase"}, {"before", "during"}),
-    "removed-member": ({"exit"}, {"membership:replace"}, {"during"}),
+    "corrupted-data": ({"dead", "exit", "crash", "panic", "stall", "no-writes"}, {"disk:bit-rot", "damage", "erase"},
+                       {"before", "during", "long", "all"}),
 }
+
+
+def is_possible(symptom, shape, fault, place):
+    if fault in MEMBERSHIP and (shape != "all" or place in ("long", "all")):
+        return False
+    if place == "all":
+        return fault in ("kill", "pause", "shutdown", "power-loss")
+    # In a slow start, n3 may not get as far as its symptom.
+    return not (shape == "slow-start" and symptom in ("lost-write", "divergence") and place != "elsewhere")
 
 
 class Planted(Case):
@@ -54,23 +73,35 @@ class Planted(Case):
 
 class Property(Planted):
     def check(self, symptom):
-        cases = list(itertools.product(FAULTS, PLACES, LENGTHS))
-        if os.environ.get("CLEW_TEST_TIER") != "nightly":
-            cases = random.Random(seed_for(symptom)).sample(cases, 4)
-        for fault, place, length in cases:
-            seed = seed_for(f"{symptom} {fault} {place} {length}")
-            with self.subTest(fault=fault, place=place, length=length, seed=seed):
-                done = run(CLEW, "__trial", *self.words(symptom, fault, *PLACES[place], length), f"--seed={seed}", cwd=self.home)
-                self.assertIn(done.returncode, (0, 1, 2), done.stderr)
-                results = self.recorded("results.json")
-                # A fault without effect makes any run unknown, which would say nothing of the symptom.
-                has_passed = all(it["verdict"] == "valid" for it in results["checkers"])
-                if symptom == "none":
-                    self.assertTrue(has_passed, results["sentence"])
-                elif has_passed:
-                    allowed = {rule for rule, (symptoms, faults, places) in EXCEPTIONS.items()
-                               if symptom in symptoms and fault in faults and place in places}
-                    self.assertTrue(allowed & self.rules(), results["tolerated"])
+        cases = [it for it in itertools.product(SHAPES, FAULTS, PLACES, LENGTHS) if is_possible(symptom, *it[:3])]
+        rng = random.Random(seed_for(symptom))
+        each = int(os.environ.get("CLEW_TEST_SCALE", "1")) * (2 if symptom == "none" else 1)
+        for shape in SHAPES:
+            for case in rng.sample([it for it in cases if it[0] == shape], each):
+                seed = seed_for(f"{symptom} {case}")
+                with self.subTest(case=case, seed=seed):
+                    self.check_case(symptom, *case, seed)
+
+    def check_case(self, symptom, shape, fault, place, length, seed):
+        shutil.copy(HERE / "servers/planted.toml", self.home)
+        self.add_to_file(SHAPES[shape])
+        words = self.words(symptom, fault, *PLACES[place], 78 if place == "long" else length)
+        done = run(CLEW, "__trial", *words, f"--shape={shape}", "--ops-per-key=10000", "--rate=15", f"--seed={seed}", cwd=self.home)
+        self.assertIn(done.returncode, (0, 1, 2), done.stderr)
+        results = self.recorded("results.json")
+        # A fault without effect makes any run unknown, which would say nothing of the symptom.
+        failed = {it["name"] for it in results["checkers"] if it["verdict"] == "invalid"}
+        doubts = {it["name"] for it in results["checkers"] if it["verdict"] == "unknown"}
+        if symptom == "none":
+            self.assertEqual(failed | doubts - {"activity"}, set(), results["sentence"])
+        elif fault not in EXCUSING:
+            checks = {"progress"} if shape == "leader" and SYMPTOMS[symptom] == {"rejoin"} else SYMPTOMS[symptom]
+            self.assertEqual(done.returncode, 1, results["sentence"])
+            self.assertLessEqual(checks, failed, results["sentence"])
+        elif not failed | doubts:
+            allowed = {rule for rule, (symptoms, faults, places) in EXCEPTIONS.items()
+                       if symptom in symptoms and fault in faults and place in places}
+            self.assertTrue(allowed & self.rules(), results["tolerated"])
 
 
 for each in SYMPTOMS:

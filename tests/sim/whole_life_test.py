@@ -108,10 +108,9 @@ class SmallClusters(Search):
         self.interrupt_when(lambda _: "SIGABRT" in str(self.exploration()), "my.toml", "--jobs=1", "--time-limit=1", "--minimize-for=0")
         return self.exploration()
 
-    def test_a_size_that_never_starts_is_not_tested(self):
+    def test_a_size_that_always_crashes_is_no_pass(self):
         search = self.search("True")
-        self.assertRegex(str(search["not_tested"]), "--nodes [12].*SIGABRT")
-        self.assertNotIn("SIGABRT", str(search["troubles"] + search["findings"]))
+        self.assertIn("SIGABRT", str([it for it in search["troubles"] if it["abnormal"]] + search["findings"]))
 
     def test_a_crash_at_some_starts_is_no_unsupported_size(self):
         search = self.search("sys.argv[4] != '0'")

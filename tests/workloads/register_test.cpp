@@ -64,6 +64,29 @@ std::vector<Op> run(Generator& generator, int count, Register& system) {
   return ops;
 }
 
+TEST(RegisterWorkload, AfterAnOutageNoKeyIsOverwrittenBeforeItWasRead) {
+  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+    const auto workload = make("5", "1000", "1:3:1");
+    const Gen load = workload->load();
+    Register store;
+    Rng rng(seed);
+    std::set<std::string> unread;
+    for (int step = 0; step < 300; ++step) {
+      const Nanos now = std::chrono::milliseconds(10 * step);
+      Op op = std::get<Op>(load->next({.now = now, .worker = 0, .workers = 1, .rng = rng}));
+      op.time = now;
+      const bool is_down = step >= 100 && step < 200;
+      Op done = is_down ? op : store.answer(op);
+      if (is_down) done.kind = Kind::fail;
+      load->update(op, done);
+      if (step < 100 && op.f != "read") unread.insert(op.key);
+      if (step < 200) continue;
+      if (op.f == "read") unread.erase(op.key);
+      ASSERT_FALSE(unread.contains(op.key)) << op.f << " of " << op.key << ", seed " << seed;
+    }
+  }
+}
+
 TEST(RegisterWorkload, NoValueIsWrittenTwiceInARun) {
   const auto workload = make("3", "50", "2:2:1");
   Register system;

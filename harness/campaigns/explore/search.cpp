@@ -13,6 +13,7 @@
 #include "harness/campaigns/explore/schedules.h"
 #include "harness/campaigns/explore/tally.h"
 #include "harness/campaigns/explore/tuning.h"
+#include "harness/campaigns/explore/verified_changes.h"
 #include "harness/campaigns/launcher/scratch.h"
 #include "harness/campaigns/launcher/workers.h"
 #include "harness/campaigns/minimize/minimizer.h"
@@ -20,6 +21,7 @@
 #include "harness/io/atomic_file.h"
 #include "harness/records/incident.h"
 #include "harness/sim/kernel/world.h"
+#include "harness/systems/described/described_system.h"
 #include "harness/util/exit_codes.h"
 #include "nemesis/schedule/schedule_file.h"
 #include "reports/results/causes.h"
@@ -43,7 +45,7 @@ struct FindingWork {
   TrialResult trial;  // Of its smallest plan.
   std::optional<Deadline> begun{};
   Nanos spent{};  // By all jobs together.
-  bool is_minimized = false;
+  bool is_minimized = false, needs_confirmation = false;
   std::string doubt{};  // Why it is no finding after all.
 
   const RunPlan& smallest() const { return minimizer.smallest().failure.plan; }
@@ -51,6 +53,22 @@ struct FindingWork {
 
 double share_of(Nanos part, Nanos whole) {
   return part >= whole ? 1 : static_cast<double>(part.count()) / static_cast<double>(whole.count());
+}
+
+RunPlan with_true_timers(RunPlan plan) {
+  plan.options["true-timers"] = "true";
+  return plan;
+}
+
+// Why a finding of liveness or health does not count, after its command ran `again`; or empty.
+std::string doubt_after(const ChildRun& again, const Results& first) {
+  if (again.outcome == ChildOutcome::failed) return {};
+  if (again.outcome == ChildOutcome::passed)
+    return "its command did not show this again: " + first.sentence;
+  if (!again.results) return "there was no time to confirm this: " + first.sentence;
+  for (const Verdict& verdict : again.results->verdicts)
+    if (verdict.cause.is(code_of(Incident::Kind::coarse_timers))) return verdict.cause;
+  return again.results->sentence;
 }
 
 class Search {
@@ -106,9 +124,19 @@ class Search {
 
   Deadline end_of_trials() const {
     Deadline end = end_of_storing() - time_to_copy * masked_.size();
-    for (std::size_t index = stored_; index < work_.size(); ++index)
+    Deadline before_confirming = end_of_storing();
+    for (std::size_t index = stored_; index < work_.size(); ++index) {
       end -= std::max<Nanos>(time_to_store(work_[index]) * 3 / 2, time_to_copy);
-    return std::clamp(end, setting_.fail_fast ? Deadline::min() : end_ - out_.budget / 10, end_);
+      if (must_confirm(index)) before_confirming -= work_[index].trial.took * 2 + time_to_copy;
+    }
+    return std::min(
+        before_confirming,
+        std::clamp(end, setting_.fail_fast ? Deadline::min() : end_ - out_.budget / 10, end_));
+  }
+
+  // A run shows a later failure only beside the first, which is confirmed.
+  bool must_confirm(std::size_t index) const {
+    return out_.findings[index].follows.empty() && work_[index].needs_confirmation;
   }
 
   std::uint64_t next_seed() {
@@ -191,9 +219,20 @@ class Search {
 
   bool explore(Lock& lock) {
     if (searching_.stop_requested()) return false;
-    const RunPlan plan = next_plan();
+    RunPlan plan = next_plan();
+    verified_changes_.mark(plan.schedule);
     const std::stop_callback stopped(setting_.stop, [this] { searching_.request_stop(); });
-    const TrialResult trial = try_unlocked(plan, end_of_trials(), searching_.get_token(), lock);
+    // One run must not take the time of all the others.
+    const Nanos share = std::max(out_.budget / 4, longest_usual_run(out_) + shortest_overrun);
+    TrialResult trial = try_unlocked(plan, std::min(end_of_trials(), Clock::now() + share),
+                                     searching_.get_token(), lock);
+    if (trial.was_cut_short && trial.took > shortest_overrun && !searching_.stop_requested()) {
+      lock.unlock();
+      check_cut_off_trial(trial, setting_.stop);
+      lock.lock();
+    }
+    if (trial.results && is_toml_system(subject_.test().system))
+      verified_changes_.see(trial.results->faults);
     credit_ += trial.took / searching_per_minimizing;
     if (corpus_ && trial.results && trial.outcome == ChildOutcome::passed) learn(plan, trial);
     if (trial.outcome == ChildOutcome::not_started && subject_.may_be_unsupported(plan))
@@ -249,13 +288,20 @@ class Search {
     const TrialResult trial = std::exchange(work_[index].trial, {});
     const std::string command = out_.findings[index].command;
     const Deadline end = end_of_storing();
+    const bool is_in_doubt = must_confirm(index);
+    const Results first = out_.findings[index].results;
     lock.unlock();
+    // One run with true timers is the quickest proof. A stored one takes longer, and shows more.
+    const bool is_confirmed =
+        is_in_doubt && (time == Nanos{0} || 2 * time > left(end)) &&
+        repeats_failure(run_trial(subject_, with_true_timers(plan), end, setting_.abandon), first);
     ChildRun run{.outcome = ChildOutcome::stopped};
-    if (time > Nanos{0} && time < 2 * left(end))
+    if ((time > Nanos{0} || (is_in_doubt && !is_confirmed)) && 3 * trial.took < 2 * left(end))
       run = run_and_store(subject_, plan, schedule_of(index), setting_.abandon, end);
     // A plan may have been shortened since its trial, so they are compared only if it did not fail.
     const std::string difference =
         difference_of(run, run.outcome == ChildOutcome::passed ? &trial : nullptr);
+    const std::string doubt = is_in_doubt && !is_confirmed ? doubt_after(run, first) : "";
     // Where replays are not exact, the second run may pass. The trial is the evidence then.
     if (run.outcome == ChildOutcome::stopped || run.outcome == ChildOutcome::passed) {
       if (std::error_code ignored; !run.folder.empty()) fs::remove_all(run.folder, ignored);
@@ -264,6 +310,7 @@ class Search {
     }
     lock.lock();
     out_.findings[index].difference = difference;
+    work_[index].doubt = doubt;
     return run;
   }
 
@@ -279,8 +326,6 @@ class Search {
     charge(Clock::now() - began);
     ExploredFinding& finding = out_.findings[index];
     if (run.results) finding.folder = run.folder;
-    if (run.results && run.results->cause.is(code_of(Incident::Kind::coarse_timers)))
-      work_[index].doubt = run.results->sentence;
     if (run.outcome != ChildOutcome::stopped)
       finding.repeats = repeats_failure(run, finding.results);
     if (run.results && (finding.repeats != false || run.outcome == ChildOutcome::passed)) {
@@ -356,6 +401,7 @@ class Search {
                    {.is_deterministic = true, .is_first_known = true, .election = out_.election},
                    {}),
          trial});
+    work_.back().needs_confirmation = needs_confirmation(finding.results);
     finding.faults_at_first = plan.schedule.size();
     out_.findings.push_back(std::move(finding));
     keep_schedule(work_.size() - 1);
@@ -379,8 +425,13 @@ class Search {
     return subject_.command(plan, file);
   }
 
-  // Only a stored run is tried with true timers too.
   void withdraw_doubted_findings() {
+    for (std::size_t later = 0; later < work_.size(); ++later)
+      for (std::size_t first = 0; first < later; ++first)
+        if (out_.findings[first].cause == out_.findings[later].follows &&
+            !work_[first].doubt.empty())
+          work_[later].doubt =
+              "it follows an undecided failure: " + out_.findings[later].results.sentence;
     for (std::size_t index = work_.size(); index-- > 0;) {
       if (work_[index].doubt.empty()) continue;
       const auto finding = out_.findings.begin() + static_cast<std::ptrdiff_t>(index);
@@ -394,6 +445,8 @@ class Search {
                                .is_abnormal = true});
       out_.findings.erase(finding);
     }
+    // Those that were not grouped with any finding.
+    if (out_.findings.empty() && !work_.empty()) out_.inconclusive += std::exchange(out_.failed, 0);
   }
 
   void confirm(Lock& lock) {
@@ -418,6 +471,7 @@ class Search {
   Costs costs_{};
   Repeats repeats_{};
   MaskedFailures masked_{};
+  VerifiedChanges verified_changes_{};
   Nanos corpus_saved_{}, storing_{};
   std::size_t drawn_ = 0, planned_ = 0, stored_ = 0;
   bool is_storing_ = false, has_news_ = false;

@@ -97,7 +97,7 @@ void Subject::add_variants() {
   }
   // A known bug would come back under another workload, and another name.
   if (!is_open("workload") || !is_consensus ||
-      std::ranges::any_of(known_issues_of(test_.system), [&](const KnownIssue& it) {
+      std::ranges::any_of(known_issues_for(test_), [&](const KnownIssue& it) {
         return it.text.empty() || it.fingerprint.find(test_.workload) != std::string::npos;
       }))
     return;

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "harness/known_issue.h"
-#include "harness/run/start_faults.h"
 #include "harness/util/exit_codes.h"
 #include "reports/results/main_gaps.h"
 #include "reports/results/tolerated.h"
@@ -37,7 +36,6 @@ void add_coverage(Exploration& exploration, const Results& results) {
       gap.enable = "a longer --budget, with the default --nemesis";
     gaps.push_back(std::move(gap));
   }
-  merge_tolerated(exploration.tolerated, results.tolerated);
   merge_gaps(exploration, gaps);
 }
 
@@ -47,8 +45,7 @@ int exit_code_of(const ChildRun& run) {
 
 // Such as a cluster that did not start, or a crash that a fault may or may not explain.
 bool is_abnormal(const ChildRun& trial) {
-  // No system promises that its set-up needs no operator after a crash.
-  if (!trial.results) return trial.message.find(did_not_form) == std::string::npos;
+  if (!trial.results) return true;
   const Results& results = *trial.results;
   return std::ranges::any_of(results.verdicts, [&](const Verdict& verdict) {
     const Cause& cause = verdict.cause;
@@ -69,10 +66,9 @@ void add_trouble(Exploration& exploration, const ChildRun& trial,
                        (exploration.runs.empty() ? ", or a run needs a longer --budget" : "")
       : trial.results ? trial.results->sentence
                       : trial.message;
-  const std::string pattern = is_overdue ? ExploredTrouble::overdue
-                                         : text_pattern(trial.results ? trial.results->cause.code()
-                                                        : is_abnormal(trial) ? text
-                                                                             : did_not_form);
+  const std::string pattern =
+      is_overdue ? ExploredTrouble::overdue
+                 : text_pattern(trial.results ? trial.results->cause.code() : text);
   auto& troubles = exploration.troubles;
   auto same = std::ranges::find(troubles, pattern, &ExploredTrouble::pattern);
   if (same == troubles.end() && troubles.size() >= most_troubles && !is_overdue &&
@@ -86,20 +82,21 @@ void add_trouble(Exploration& exploration, const ChildRun& trial,
   same->is_abnormal = same->is_abnormal || is_abnormal(trial);
 }
 
-bool took_far_too_long(const Exploration& exploration, Nanos took) {
+}  // namespace
+
+Nanos longest_usual_run(const Exploration& exploration) {
   constexpr int overdue_factor = 5;
   // The first few runs may all have been light.
   Nanos longest = std::chrono::seconds(exploration.runs.empty() ? 12 : 4);
-  for (const Exploration::Run& run : exploration.runs) longest = std::max(longest, run.took);
-  return took > overdue_factor * longest;
+  for (const Exploration::Run& run : exploration.runs)
+    if (run.exit_code != exit_unknown) longest = std::max(longest, run.took);
+  return overdue_factor * longest;
 }
-
-}  // namespace
 
 void count_run(Exploration& exploration, const RunPlan& plan, ChildRun trial,
                const std::function<std::string()>& command) {
   if (trial.outcome == ChildOutcome::stopped) {
-    if (!took_far_too_long(exploration, trial.took)) return void(++exploration.cut_off);
+    if (trial.took <= longest_usual_run(exploration)) return void(++exploration.cut_off);
     trial.outcome = ChildOutcome::overdue;
   }
   if (trial.outcome == ChildOutcome::passed) {
@@ -119,6 +116,9 @@ void count_run(Exploration& exploration, const RunPlan& plan, ChildRun trial,
   exploration.elections += static_cast<std::uint64_t>(results.leader_changes);
   if (is_waived(results)) ++exploration.waived[waiver_reasons(results)];
   add_coverage(exploration, results);
+  merge_tolerated(exploration.tolerated, results.tolerated);
+  for (Tolerated& group : exploration.tolerated)
+    if (group.command.empty()) group.command = command();
 }
 
 }  // namespace clew::explore

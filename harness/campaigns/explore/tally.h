@@ -11,4 +11,7 @@ namespace clew::explore {
 void count_run(Exploration& exploration, const RunPlan& plan, ChildRun trial,
                const std::function<std::string()>& command);
 
+// A run that takes longer in real time is overdue.
+Nanos longest_usual_run(const Exploration& exploration);
+
 }  // namespace clew::explore

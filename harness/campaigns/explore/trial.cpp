@@ -1,5 +1,7 @@
 #include "harness/campaigns/explore/trial.h"
 
+#include <algorithm>
+
 #include "harness/campaigns/launcher/scratch.h"
 #include "harness/campaigns/minimize/trial.h"
 #include "harness/cli/shell.h"
@@ -12,6 +14,8 @@
 #include "harness/store/store.h"
 #include "harness/util/program_name.h"
 #include "reports/results/causes.h"
+#include "reports/results/fingerprint.h"
+#include "reports/results/waivers.h"
 
 namespace clew::explore {
 namespace {
@@ -36,8 +40,30 @@ TrialResult run_trial(const Subject& subject, const RunPlan& plan, Deadline dead
   TrialResult trial{launch_plan(subject.test(), plan, scratch->path(), command, stop)};
   if (fs::exists(news)) trial.watched = WireReader(read_file(news)).get<sim::WatchedFiles>();
   if (with_features && trial.results) trial.features = features_of(*trial.results, trial.folder);
-  if (trial.outcome == ChildOutcome::failed) trial.files = scratch;
+  if (trial.outcome == ChildOutcome::failed || trial.was_cut_short) trial.files = scratch;
   return trial;
+}
+
+void check_cut_off_trial(TrialResult& trial, const std::stop_token& stop) {
+  constexpr Nanos longest_check = std::chrono::seconds(4);
+  if (trial.folder.empty() || trial.results) return;
+  launch_clew({.words = {"check", trial.folder.string()},
+               .start_limit = longest_check,
+               .time_to_save = Nanos{0}},
+              stop);
+  ChildRun checked = finished_run(exit_violation, trial.folder);
+  if (!checked.results || checked.results->exit_code != exit_violation) return;
+  trial.outcome = ChildOutcome::failed;
+  trial.exit_code = exit_violation;
+  trial.results = std::move(checked.results);
+}
+
+bool needs_confirmation(const Results& failure) {
+  return std::ranges::none_of(violations(failure), [&](const Violation& it) {
+    return waiver_of(failure, it) == nullptr &&
+           (shows_wrong_data(failure, it) || it.anomaly == "says-corrupt" ||
+            it.anomaly == "data-race");
+  });
 }
 
 ChildRun run_and_store(const Subject& subject, const RunPlan& plan, const fs::path& schedule,

@@ -15,6 +15,8 @@ void fields(JsonFields& json, ServerExit& it) {
   json.optional("last_line", it.last_line, !it.last_line.empty());
   json.optional("by_design", it.is_by_design, it.is_by_design);
   json.optional("site", it.site, !it.site.empty());
+  json.optional("first_error", it.first_error, !it.first_error.empty());
+  json.optional("named_reasons", it.named_reasons);
 }
 
 namespace {

@@ -21,8 +21,7 @@ constexpr const char* no_restart_anomaly = "no-restart";
 bool is_requested_exit(const ServerExit& exit, const Ruling& ruling) {
   return (ruling.rule == "shutdown" || ruling.rule == "upgrade" ||
           ruling.rule == "removed-member") &&
-         (exit.ending == "exited with 0" || exit.ending == "exited with 143" ||
-          exit.ending == "killed by SIGTERM");
+         is_orderly(exit);
 }
 
 // Whether an oracle for that claim has not passed, for this node or for the whole cluster.
@@ -83,7 +82,7 @@ class IncidentScan final : public VerdictScan {
  private:
   // What aborted a run, such as the loss of clew's own disk, may have ended its servers too.
   Ruling ruling_on(const Incident& incident) const {
-    Ruling ruling = rule_on(incident, run_.faults);
+    Ruling ruling = rule_on(with_origin(incident, run_), run_.faults);
     if (!run_.was_aborted || ruling.outcome != Outcome::invalid) return ruling;
     return {.outcome = Outcome::unknown, .cause = {"exit", "a server was down in an aborted run"}};
   }
@@ -95,7 +94,8 @@ class IncidentScan final : public VerdictScan {
     // Older runs did not record whether an exit was by design.
     if (!exit.started && ruling.outcome == Outcome::invalid)
       ruling = {.outcome = Outcome::unknown, .cause = {"exit", "a server ended by itself"}};
-    if (ruling.outcome == Outcome::invalid) exited_.insert(exit.node);
+    if (ruling.outcome == Outcome::invalid || ruling.cause.is("refused-call"))
+      exited_.insert(exit.node);
     ledger_.add(incident, exited_anomaly, exit_sentence(exit), ruling);
   }
 

@@ -16,6 +16,8 @@
 #include "harness/checks/server_health/alarm_search.h"
 #include "harness/checks/server_health/panic_site.h"
 #include "harness/checks/server_health/probe.h"
+#include "harness/checks/server_health/uncaught_exceptions.h"
+#include "harness/checks/stop_reasons.h"
 #include "harness/known_issue.h"
 #include "harness/systems/alarm_match.h"
 #include "harness/systems/runtime_alarms.h"
@@ -72,6 +74,8 @@ class LoggedAlarms {
       if (reports.size() > most_lines_of_a_node) reports.pop_back();
       reports.push_back(report_of(*alarm, node, line, never));
       is_in_report_ = !alarm->of_data;
+      own_words_ = with_readable_log(without_colours(line));
+      nearby_ = join({preceding_.begin(), preceding_.end()}, "\n").append(line);
       follows_banner_ = is_banner(line, alarm->text);
       if (lines_to_frame_ == 0 && !alarm->of_data &&
           (is_runtime_error(line) || alarm_in(line, of_runtimes) != nullptr)) {
@@ -81,13 +85,18 @@ class LoggedAlarms {
     }
     if (lines_to_frame_ > 0) add_site(site_before_.empty() ? site_in_frame(line) : site_before_);
     site_before_ = site_before_panic(line);
+    preceding_[lines_++ % preceding_.size()].assign(line.substr(0, longest_structured_line));
   }
 
   // The lines after the last alarm have all been read. An assertion names its own place.
   void end_report() {
     const std::vector<std::string> lines = std::exchange(following_, {});
-    if (!std::exchange(is_in_report_, false) || lines.empty()) return;
+    if (!std::exchange(is_in_report_, false)) return;
     AlarmReport& report = reports.back();
+    // Rust has its message on the next line.
+    if (own_words_.ends_with(':') && !lines.empty()) own_words_ += lines.front();
+    report.incident.named_reasons = reasons_named(own_words_, nearby_ + join(lines, "\n"));
+    if (lines.empty()) return;
     std::string site = top_frames(lines);
     // The segfault of a child process leaves no other trace.
     if (!site.empty() && (reports_segfault(report.words) || reports_segfault(lines.front())))
@@ -124,7 +133,10 @@ class LoggedAlarms {
         report.incident.text = words_with_site(report.incident.text, site);
   }
 
-  std::vector<std::string> following_{};  // The lines after the last alarm.
+  std::vector<std::string> following_{};     // The lines after the last alarm.
+  std::array<std::string, 10> preceding_{};  // The last lines, in no order.
+  std::size_t lines_ = 0;
+  std::string own_words_{}, nearby_{};  // Of the last alarm; see reasons_named().
   bool is_in_report_ = false, follows_banner_ = false;
   std::size_t first_without_site_ = 0;
   int lines_to_frame_ = 0;
@@ -143,15 +155,19 @@ class HealthScan final : public VerdictScan {
                         });
     if (run.alarms.empty()) return;
     std::map<std::string, LoggedAlarms> logs;
+    UncaughtExceptions uncaught;
     run.read_logs([&](const auto& node, const auto& line) {
       const bool may_match = search_.may_match(line) && !dumped.contains(line);
-      logs[node].read(node, line, may_match ? alarm_in(line, run.alarms) : nullptr);
+      const Alarm* alarm = may_match ? alarm_in(line, run.alarms) : nullptr;
+      logs[node].read(node, line, alarm);
+      uncaught.read(node, line, alarm != nullptr);
     });
     for (auto& [node, log] : logs) {
       log.end_report();
       add_corruption(log.reports);
       add_panics(node, log.reports);
     }
+    uncaught.add_to(ledger_, run);
   }
 
   void see(const ClientEvent& event) override {

@@ -64,9 +64,12 @@ std::vector<TransferAttempt> try_transfers(const Arena& arena, Nanos timeout,
 void TransferProbe::examine() try {
   const LiveRun::Setting& it = run_.setting;
   const std::optional<Calibration> calibration = run_.calibration();
-  if (!calibration || it.cluster.nodes().size() < 2 || !it.system.facts().promises_transfers ||
-      !must_agree_on_members(run_))
-    return;
+  if (it.cluster.nodes().size() < 2 || !it.system.facts().promises_transfers) return;
+  if (!calibration || !must_agree_on_members(run_))
+    return run_.not_tested({"the check of leadership transfers",
+                            calibration
+                                ? "a fault may have left the members in doubt"
+                                : "it needs the election time that a default run measures"});
   run_.announce("transferring the leadership");
   const Nanos timeout = std::max<Nanos>(std::chrono::seconds(2), 4 * calibration->election);
   auto attempts =

@@ -12,9 +12,9 @@ class App;
 namespace clew {
 
 // Of `clew test`. They came after the first release, so a system's own option of that name wins.
-inline constexpr std::array<std::string_view, 9> younger_options{
-    "bursts",       "disk-model",  "fsync-time",    "latency", "rounds",
-    "start-faults", "true-timers", "vary-triggers", "verbose"};
+inline constexpr std::array<std::string_view, 10> younger_options{
+    "bursts", "disk-model",   "fsync-time",  "known-issues",  "latency",
+    "rounds", "start-faults", "true-timers", "vary-triggers", "verbose"};
 
 // Groups of options that change nothing about what a run tests. They are younger than the first
 // release, so a plug-in may have an option of the same name, which then hides clew's own.

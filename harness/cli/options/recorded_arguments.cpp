@@ -1,6 +1,7 @@
 // The arguments of a run that is over, from what its run.json tells.
 
 #include <map>
+#include <utility>
 
 #include "harness/cli/options/arguments.h"
 #include "harness/cli/options/chosen_system.h"
@@ -9,6 +10,7 @@
 #include "harness/cli/options/tested_options.h"
 #include "harness/error.h"
 #include "harness/run/server_settings.h"
+#include "harness/store/run_journals.h"
 #include "harness/systems/described/described_system.h"
 
 namespace clew {
@@ -40,6 +42,13 @@ TestArguments parse_test(std::vector<std::string> words) {
   return std::move(*test);
 }
 
+std::vector<KnownIssue> known_issues_for(const TestArguments& test) {
+  std::vector<KnownIssue> all = known_issues_of(test.system);
+  for (const auto& more : {read_known_issues(test.known_issues_file), test.known_issues})
+    all.insert(all.end(), more.begin(), more.end());
+  return all;
+}
+
 TestArguments arguments_of(const RunInfo& run, const std::filesystem::path& folder) {
   if (run.argv.empty()) throw UsageError("the run was not recorded by clew test");
   // Of a described system the run has kept the description.
@@ -54,6 +63,9 @@ TestArguments arguments_of(const RunInfo& run, const std::filesystem::path& fold
   for (const auto& [name, text] : defaults) words.push_back("--" + name + "=" + text);
   TestArguments test = parse_test(words);
   test.given = typed.given;
+  // The file may have changed or be gone.
+  if (!std::exchange(test.known_issues_file, {}).empty())
+    test.known_issues = known_issue_journal.read(folder);
   test.rows = with_defaults_of({.defaults = defaults}, typed.rows);
   return test;
 }

@@ -37,6 +37,7 @@ struct TestArguments : RunOptions {
   std::string store = "store";
   std::string name{};
   std::vector<std::string> gates{};
+  std::string known_issues_file{};
   std::string expect = "linearizable";  // or promised
   std::string isolation{};              // Of transactions; empty: not given.
   Limits check{};
@@ -52,6 +53,9 @@ struct TestArguments : RunOptions {
   // Of a search: a file of sim::WatchedFiles. The run answers in one with ".news" added.
   std::string watched{};
 };
+
+// Those of the system's file, of --known-issues and of a matrix. Throws UsageError.
+std::vector<KnownIssue> known_issues_for(const TestArguments& test);
 
 // Parses a `clew test` command line, without a configuration file. Throws UsageError.
 TestArguments parse_test(std::vector<std::string> words);

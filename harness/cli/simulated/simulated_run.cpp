@@ -5,6 +5,7 @@
 #include <array>
 #include <cstdio>
 #include <cstdlib>
+#include <map>
 
 #include "harness/cli/cache.h"
 #include "harness/cli/simulated/guest_environment.h"
@@ -21,6 +22,8 @@
 #include "harness/sim/file_view.h"
 #include "harness/sim/kernel/world.h"
 #include "harness/ssh/agent/wire.h"
+#include "harness/store/incident_journal.h"
+#include "harness/store/roster_journals.h"
 #include "harness/systems/described/described_system.h"
 #include "harness/util/exit_codes.h"
 #include "harness/util/polling.h"
@@ -66,6 +69,20 @@ SimulatedEnding play_in_simulation(const TestArguments& test, System& system, co
 }
 
 }  // namespace
+
+// What servers tried in a start that succeeded is a routine probe, and excuses nothing.
+void record_refusals(const sim::Report& report, Nanos zero, const fs::path& folder) {
+  constexpr int most_of_a_call = 200;
+  const bool has_started = fs::exists(folder / roster_journal.file);
+  std::map<std::string, int> counts{{"IPv6", most_of_a_call}};
+  for (const auto& [time, node, call] : report.refusals) {
+    if (time < zero && (has_started || report.death_after_refusal.find(call) == std::string::npos))
+      counts[call] = most_of_a_call;
+    if (counts[call]++ < most_of_a_call)
+      refusal_journal.append(folder,
+                             {std::max(time - zero, Nanos{0}), "n" + std::to_string(node), call});
+  }
+}
 
 std::vector<std::string> mentions_of(const TestArguments& test) {
   std::vector<std::string> texts = test.given;
@@ -133,8 +150,6 @@ SimulatedRun::Outcome SimulatedRun::run(Observer& observer, const std::stop_toke
       error->message += "; " + report.death_after_refusal;
     throw_again(*error, folder_);
   }
-  if (!report.death_after_refusal.empty())
-    outcome.ending.recorded.warnings.push_back(report.death_after_refusal);
   outcome.record = {.zero = std::max(outcome.ending.recorded.zero - sim::boot_date, Nanos{0}),
                     .end = report.virtual_time,
                     .wall_time = report.wall_time,
@@ -149,6 +164,7 @@ SimulatedRun::Outcome SimulatedRun::run(Observer& observer, const std::stop_toke
                     .folder = fs::canonical(folder_)};
   for (const std::string& file : report.unseeded_code)
     outcome.record.unseeded_code.push_back(view_ ? view_->host_path(file) : file);
+  record_refusals(report, outcome.record.zero, folder_);
   add_input_hashes(outcome.record, report.inputs);
   write_simulation_file(folder_, outcome.record);
   return outcome;

@@ -102,7 +102,8 @@ Nanos Call::time_left() const { return std::max(deadline - kernel.timers.now(), 
 
 int Call::refuse(const std::string& what, int error) const {
   if (process.is_harness) return -error;
-  kernel.unmodelled.note_refusal(process.node, what);
+  if (!process.refusals.contains(what))
+    kernel.unmodelled.note_refusal(kernel.timers.now(), process.node, what);
   process.refusals[what] = process.processor_time;
   return -error;
 }

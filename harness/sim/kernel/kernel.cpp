@@ -228,9 +228,20 @@ void Kernel::set_latencies(Nanos of_peers, Nanos of_fsyncs) {
 }
 
 void Kernel::lift_handicaps(bool is_lifted) {
+  constexpr double free_calls = 50'000, most_slowdown = 4;
+  if (is_lifted && lifted_at_) {
+    const auto [time, before] = *lifted_at_;
+    const double usual_calls =
+        static_cast<double>(before) * (std::chrono::duration<double>(timers.now() - time) / time);
+    has_spun_ |= static_cast<double>(calls - before) > free_calls + most_slowdown * usual_calls;
+  } else {
+    has_spun_ = false;
+    lifted_at_ = is_lifted ? std::optional(std::pair(timers.now(), calls)) : std::nullopt;
+  }
+  const bool is_quick = is_lifted && !has_spun_;
   world = is_lifted ? drawn_world.with_true_timers() : drawn_world;
-  world.fsync_latency = std::min(fsync_latency, is_lifted ? world.fsync_latency : forever);
-  net.links.set_peer_latency(std::min(peer_latency, is_lifted ? world.link_latency : forever));
+  world.fsync_latency = std::min(fsync_latency, is_quick ? world.fsync_latency : forever);
+  net.links.set_peer_latency(std::min(peer_latency, is_quick ? world.link_latency : forever));
 }
 
 Nanos Kernel::idle_pause(Thread& thread) {

@@ -57,7 +57,9 @@ class Kernel {
   static Nanos idle_pause(Thread& thread);
   // Zero keeps what the seed has decided.
   void set_latencies(Nanos of_peers, Nanos of_fsyncs);
-  // While they are lifted, timers are true and those latencies are the seed's at most.
+  // While they are lifted, timers are true and those latencies are the seed's at most. A server
+  // that retries at once then spins, so a repeated call restores the latencies if they have become
+  // that costly.
   void lift_handicaps(bool is_lifted);
 
   Interceptor& interceptor;
@@ -84,6 +86,9 @@ class Kernel {
   std::shared_ptr<EventCounter> log_bell{};  // Rung when a server prints.
 
  private:
+  std::optional<std::pair<Nanos, std::uint64_t>> lifted_at_{};  // The time, and `calls` then.
+  bool has_spun_ = false;                                       // Since then.
+
   void step(Thread& thread);
   Answer attempt(Call& call);
   bool is_local(const Call& call) const;

@@ -8,6 +8,7 @@
 #include <nlohmann/json.hpp>
 #include <set>
 
+#include "harness/capabilities/voters.h"
 #include "harness/error.h"
 #include "harness/net/dial.h"
 #include "harness/node/process.h"
@@ -41,6 +42,7 @@ class Consul final : public System,
                      public SupportsAccess,
                      public HasPrimary,
                      public HasVersions,
+                     public ListsVoters,
                      public ReadsLocally {
  public:
   static constexpr std::string_view name = "consul";
@@ -138,6 +140,24 @@ class Consul final : public System,
     return claim;
   }
 
+  // Its autopilot removes a dead server, and adds it again as a non-voter.
+  std::optional<std::vector<std::string>> voters(Cluster& cluster, const Node& via,
+                                                 Deadline deadline) override {
+    const HttpResult result = ask_once(cluster, via, consul_http_port,
+                                       {.path = "/v1/operator/raft/configuration?stale"}, deadline);
+    const auto listed = nlohmann::json::parse(result.body, nullptr, false);
+    if (!listed.is_object() || !listed.contains("Servers")) return std::nullopt;
+    std::vector<std::string> names;
+    for (const nlohmann::json& server : listed["Servers"]) {
+      if (!server.value("Voter", false)) continue;
+      std::string& voter = names.emplace_back();
+      for (const Node& each : cluster.nodes())
+        if (text_at(server, "/Address").starts_with(url_host(each.address) + ":"))
+          voter = each.name;
+    }
+    return names;
+  }
+
   Servers& servers() override { return servers_; }
   std::string why_no_step(const std::string& from, const std::string& to) const override {
     return older(to, from) ? "Consul does not support a downgrade from " + from + " to " + to : "";
@@ -149,7 +169,12 @@ class Consul final : public System,
   }
 
   SystemFacts facts() const override {
-    return {.alarms = consul_alarms(), .stock_timers = {{"raft-multiplier", "5"}}};
+    return {.alarms = consul_alarms(),
+            .stock_timers = {{"raft-multiplier", "5"}},
+            .known_bugs = {
+                {.fingerprint = "*",
+                 .reason = "a failed disk write leaves a gap in the log (hashicorp/raft issue 429)",
+                 .text = "log not found"}}};
   }
 
  private:

@@ -10,6 +10,7 @@
 #include "harness/secrets/credentials.h"
 #include "harness/systems/described/description.h"
 #include "harness/systems/described/guarded_system.h"
+#include "harness/systems/described/known_issue_table.h"
 #include "harness/systems/described/masked_description.h"
 #include "harness/systems/described/membered_system.h"
 #include "harness/systems/described/versioned_system.h"
@@ -104,6 +105,9 @@ class TomlFormat final : public DescriptionFormat {
     const Kept& kept = register_description(system, file);
     return {kept.description.existing, text_to_keep(kept), kept.description.known_issues,
             kept.description.defaults, kept.description.aliases};
+  }
+  std::vector<KnownIssue> known_issues_in(const fs::path& file) const override {
+    return known_issues_in_file(file);
   }
 };
 

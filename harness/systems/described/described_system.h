@@ -39,6 +39,8 @@ std::vector<ExistingNode> existing_nodes(const std::string& system);
 
 // The [[known_issue]] tables of its file.
 std::vector<KnownIssue> known_issues_of(const std::string& system);
+// Those of --known-issues; none for an empty name. Throws UsageError.
+std::vector<KnownIssue> read_known_issues(const std::string& file);
 
 // The description as a run keeps it: without credentials, and to be read from another folder; "" of
 // a system that has none.

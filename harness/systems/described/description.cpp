@@ -76,7 +76,7 @@ class DescriptionReader {
                       "largest-value", "raised-load",    "isolation", "single-server", "tls",
                       "edge-cases",    "log-segment",    "verified",  "known_issue",   "witnesses",
                       "facts",         "setup",          "ready",     "stacks",        "defaults",
-                      "variables",     "start-in-order", "aliases"});
+                      "variables",     "start-in-order", "aliases",   "known_bug"});
     out_.summary = root_.text("summary", "defined by " + out_.file.string());
     if (const toml::node* folder = root_.find("folder")) {
       out_.folder = root_.text(*folder, "folder");
@@ -89,6 +89,8 @@ class DescriptionReader {
       for (const Alarm& alarm : runtime_alarms()) out_.facts.alarms.push_back(alarm);
     for (const TomlSection& section : root_.sections("known_issue"))
       out_.known_issues.push_back(known_issue_in(section.table(), out_.file.string()));
+    for (const TomlSection& section : root_.sections("known_bug"))
+      out_.facts.known_bugs.push_back(known_issue_in(section.table(), out_.file.string()));
     options();
     lists();
     settings();

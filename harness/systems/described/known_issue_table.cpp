@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "harness/error.h"
+#include "harness/io/toml_file.h"
 #include "harness/records/diagnoses.h"
 #include "harness/util/nearest.h"
 
@@ -47,6 +48,21 @@ KnownIssue known_issue_in(const toml::table& entry, const std::string& file) {
     issue.expires = (std::ostringstream() << *day).str();
   }
   return issue;
+}
+
+std::vector<KnownIssue> known_issues_in_file(const std::filesystem::path& file) try {
+  const toml::table root = toml::parse(read_toml_file(file), file.string());
+  if (root.empty()) return {};
+  const toml::array* entries = root.get_as<toml::array>("known_issue");
+  if (entries == nullptr || !entries->is_array_of_tables())
+    throw UsageError(file.string() + ": it has no table [[known_issue]]; copy one from a report");
+  std::vector<KnownIssue> issues;
+  for (const toml::node& entry : *entries)
+    issues.push_back(known_issue_in(*entry.as_table(), file.string()));
+  return issues;
+} catch (const toml::parse_error& e) {
+  throw UsageError(file.string() + ":" + std::to_string(e.source().begin.line) + ": " +
+                   std::string(e.description()));
 }
 
 }  // namespace clew

@@ -541,6 +541,10 @@ std::string PlainSystem::find_obstacle(Cluster& cluster, Deadline deadline) {
   std::vector<const Node*> serving;
   std::string silence;  // Of the first node that does not even refuse.
   std::vector<std::pair<std::string, std::string>> errors;  // Of the others.
+  // A witness may have no port for clients. Any other node has responded by the end of its start.
+  if (!first_look_) first_look_ = Clock::now();
+  std::size_t witnesses =
+      Clock::now() > *first_look_ + what_.facts.slowest_start ? what_.facts.witnesses : 0;
   for (const Node& node : cluster.nodes()) {
     need_running(cluster, node);
     const std::unique_ptr<Client> client = plain_client(cluster, node);
@@ -552,7 +556,7 @@ std::string PlainSystem::find_obstacle(Cluster& cluster, Deadline deadline) {
     if (read.kind != Kind::ok && !rehearsed_) need_absent_rule(*client, node, deadline);
     if (read.kind == Kind::ok)
       serving.insert(serving.begin(), &node);
-    else if (silence.empty() && !refuses(cluster, node, *client))
+    else if (silence.empty() && !refuses(cluster, node, *client) && witnesses-- == 0)
       silence = unanswered(node, *client, read.error) + complaint_of(cluster, node);
     else
       errors.emplace_back(node.name, read.error);

@@ -318,6 +318,14 @@ class Etcd final : public System,
         .largest_routine_value = client_.avoided.slow_log_repair ? 32'000 : largest_value()};
     // etcdmain/etcd.go: a new member exits if the others are out of reach, or list other members.
     facts.exits_by_design = {"discovery failed"};
+    facts.known_bugs = {{.fingerprint = "*",
+                         .reason = "a removed member panics on a request (etcd issue 21966)",
+                         .text = "failed to find local ID"},
+                        {.fingerprint = "*",
+                         .reason = "etcd 3.4 can panic in a compaction after a restart",
+                         .text = "tx closed"}};
+    // Clients cannot know when a removal takes effect.
+    if (!known_bugs_) facts.default_waivers = {facts.known_bugs.front()};
     facts.own_code = {"go.etcd.io/etcd", "go.etcd.io/raft"};
     // It rejects a transaction that writes a key twice.
     if (!gateway_)

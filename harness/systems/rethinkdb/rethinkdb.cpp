@@ -131,7 +131,10 @@ class RethinkDb final : public System, public HasPrimary, public TransfersLeader
 
   SystemFacts facts() const override {
     // errors.cc report_fatal_error: an assertion did not hold, or a file is not what was written.
-    return {.alarms = {{.text = "Error in thread ", .anomaly = "panicked"}}};
+    return {.alarms = {{.text = "Error in thread ", .anomaly = "panicked"}},
+            .known_bugs = {{.fingerprint = "*",
+                            .reason = "a broken handshake leaves a peer without an address",
+                            .text = "peer.ips().size() > 0"}}};
   }
 
  private:

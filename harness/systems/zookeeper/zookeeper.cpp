@@ -209,7 +209,20 @@ class Zookeeper final : public System,
   }
 
   SystemFacts facts() const override {
-    return {.alarms = zookeeper_alarms(), .stock_timers = {{"tick", "2s"}}};
+    return {.alarms = zookeeper_alarms(),
+            .stock_timers = {{"tick", "2s"}},
+            .known_bugs = {{.fingerprint = "*",
+                            .reason = "a crash between a snapshot and its epoch (ZOOKEEPER-2354)",
+                            .text = "is older than the last zxid"},
+                           {.fingerprint = "*",
+                            .reason = "a torn log write prevents the start (ZOOKEEPER-2994)",
+                            .text = "CRC check failed"},
+                           {.fingerprint = "*",
+                            .reason = "a log file without its header prevents the start",
+                            .text = "invalid magic number"},
+                           {.fingerprint = "*",
+                            .reason = "a hole in the log prevents the start",
+                            .text = "Committed proposal cached out of order"}}};
   }
 
  private:

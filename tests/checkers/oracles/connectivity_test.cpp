@@ -1,6 +1,7 @@
-#include "checkers/oracles/connectivity.h"
-
 #include <gtest/gtest.h>
+
+#include "harness/records/roster.h"
+#include "tests/support/liveness.h"
 
 namespace clew {
 namespace {
@@ -53,8 +54,7 @@ const std::vector<Value::List> star{
     {"n1", "n3"}, {"n2", "n3"}, {"n1", "n2", "n3", "n4", "n5"}, {"n3", "n4"}, {"n3", "n5"}};
 
 std::optional<Verdict> judged(const History& history, const std::vector<FaultRecord>& faults) {
-  return judge_connectivity(history, faults, five,
-                            [](const std::string& f) { return f == "write"; });
+  return oracle_named("connectivity")->check(history, testing::five_nodes(faults));
 }
 
 TEST(Connectivity, AWholeMajorityThatTakesNoChangeIsAFinding) {
@@ -164,6 +164,17 @@ TEST(Connectivity, ABareMajorityCountsFromTheHealThatHandsOverToIt) {
   EXPECT_EQ(judged(silent_between(5, 41, 45), {damage, quorum})->outcome, Outcome::unknown);
   cut.healed = seconds(8);
   EXPECT_EQ(judged(silent_between(5, 41, 45), {cut, quorum})->outcome, Outcome::valid);
+}
+
+TEST(Connectivity, ANonVoterMakesNoMajority) {
+  const auto outcome = [](const std::string& node, const Names& voters) {
+    RunEvidence run = testing::five_nodes({network(17, 5, 21, whole)});
+    run.records.set<VoterList>({{seconds(12), node, voters}});
+    return oracle_named("connectivity")->check(silent_between(5, 21, 30), run)->outcome;
+  };
+  EXPECT_EQ(outcome("n3", {"n1", "n2", "n3", "n4"}), Outcome::valid);
+  EXPECT_EQ(outcome("n3", {"n1", "n3", "n4", "n5"}), Outcome::invalid);
+  EXPECT_EQ(outcome("n2", {"n1", "n2", "n3", "n4"}), Outcome::invalid) << "n2 is cut off";
 }
 
 TEST(Connectivity, TellsWhichNetworksWereSeen) {

@@ -7,6 +7,7 @@
 #include "checkers/oracles/overload.h"
 #include "checkers/oracles/scanning_oracle.h"
 #include "harness/records/server_exit.h"
+#include "harness/records/roster.h"
 #include "tests/support/temporary_folder.h"
 
 namespace clew {
@@ -105,13 +106,15 @@ TEST_F(NodeStall, OnlyAnEarlierFaultExcusesIt) {
 
 TEST_F(NodeStall, NotWhereSomethingElseMayBeTheCause) {
   run_.cpu_waits = {{seconds(10), seconds(45), overload_wait}};
-  EXPECT_EQ(with_n2_silent(10, 52), "");
+  EXPECT_EQ(with_n2_silent(10, 52), "unknown");
   run_.cpu_waits.clear();
   run_.knows_all_faults = false;
   EXPECT_EQ(with_n2_silent(10, 52), "");
   run_.knows_all_faults = true;
   run_.records.set<ServerExit>({{seconds(10), "n2", "", "exited with 1"}});
   EXPECT_EQ(with_n2_silent(10, 52), "") << "nobody restarted it";
+  run_.records.set<SeenRestart>({{seconds(11), "n2"}});
+  EXPECT_EQ(with_n2_silent(10, 52), "node-stall");
 }
 
 TEST_F(NodeStall, AFormerLeaderNeedNotServe) {
@@ -126,6 +129,40 @@ TEST_F(NodeStall, AnOutageOfTheClusterIsNotThatOfTheLastNodeToReturn) {
     return second >= 10 && second < (op.node == "n2" ? 55 : 30) ? "no leader" : "";
   });
   EXPECT_EQ(verdict_of("rejoin"), "");
+}
+
+TEST_F(NodeStall, AFaultOnAnotherNodeOrAWitnessIsNoExcuse) {
+  add_fault("kill", 5, 59).hit = Value::object({{"nodes", Value::List{"n3"}}});
+  run_.records.set<Roster>({{{"n1", "n2"}, {"n1", "n2"}, 1}});
+  load(0, 60, [](const Op& op, int second) {
+    return op.node == "n3" || (op.node == "n2" && second > 10) ? "no" : "";
+  });
+  EXPECT_EQ(verdict_of("rejoin"), "node-stall");
+  EXPECT_TRUE(says("demanded of n2 within 35")) << last_.reason;
+}
+
+TEST_F(NodeStall, APartThatMovesToAnotherNodeIsStillServed) {
+  run_.records.set<Roster>({{{"n1", "n2"}, {"n1", "n2"}, 1}});
+  load(0, 60, [](const Op& op, int second) { return op.node == (second < 5 ? "n3" : "n2") ? "no" : ""; });
+  EXPECT_EQ(verdict_of("rejoin"), "");
+}
+
+TEST_F(LivenessRun, EachOperationAndEachKeyMustBeServed) {
+  const auto fail_until = [&](int end, const std::string& f, const std::string& key) {
+    load(0, 60, [&](const Op& op, int second) {
+      return second >= 10 && second < end && op.f == f && op.key.starts_with(key) ? "locked" : "";
+    });
+  };
+  fail_until(50, "read", "k");
+  EXPECT_EQ(verdict_of("progress"), "dead-operation");
+  fail_until(40, "read", "k");
+  EXPECT_EQ(verdict_of("progress"), "");
+  fail_until(50, "write", "k3");
+  EXPECT_EQ(verdict_of("dead-keys"), "unwritable-key");
+  fail_until(40, "write", "k3");
+  EXPECT_EQ(verdict_of("dead-keys"), "");
+  fail_until(60, "write", "k");
+  EXPECT_EQ(verdict_of("dead-keys"), "") << "that is an outage of the cluster";
 }
 
 class DeadKeys : public LivenessRun {
@@ -211,7 +248,7 @@ TEST_F(NearlyEmpty, ALightLoadAShortRunAndMinutesOfServiceAreNot) {
 
 TEST_F(LivenessRun, AScanOfOutcomesSeesNoMoreInAShortHistoryThanInALongOne) {
   struct KeyScan final : VerdictScan {
-    void see(const ClientEvent& event) override { seen = event.op.node + event.op.key; }
+    void see(const ClientEvent& event) override { seen = event.op.node + event.op.key + to_json(event.op.value); }
     std::optional<Verdict> verdict(const History& /*outline*/) override {
       return Verdict{.reason = seen};
     }
@@ -223,8 +260,8 @@ TEST_F(LivenessRun, AScanOfOutcomesSeesNoMoreInAShortHistoryThanInALongOne) {
     }
     Needs needs() const override { return Needs::evidence_and_outcomes; }
   };
-  const History history({{.f = "read", .key = "k", .node = "n1"}});
-  EXPECT_EQ(OfOutcomes().check(history, run_).value_or(Verdict()).reason, "n1");
+  const History history({{.f = "read", .key = "k", .value = 7, .node = "n1"}});
+  EXPECT_EQ(OfOutcomes().check(history, run_).value_or(Verdict()).reason, "n1knull");
 }
 
 }  // namespace

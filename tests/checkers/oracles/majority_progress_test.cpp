@@ -1,6 +1,7 @@
-#include "checkers/oracles/majority_progress.h"
-
 #include <gtest/gtest.h>
+
+#include "harness/records/roster.h"
+#include "tests/support/liveness.h"
 
 namespace clew {
 namespace {
@@ -47,8 +48,10 @@ Value sides(std::initializer_list<Value::List> groups) {
 }
 
 std::optional<Verdict> judged(const History& history, const std::vector<FaultRecord>& faults) {
-  return judge_majority_progress(history, faults, five,
-                                 [](const std::string& f) { return f == "write"; });
+  RunEvidence run = testing::five_nodes(faults);
+  run.records.set<Roster>({{.has_one_leader = true}});
+  const std::optional<Verdict> verdict = oracle_named("progress")->check(history, run);
+  return verdict && verdict->outcome != Outcome::valid ? verdict : std::nullopt;
 }
 
 TEST(MajorityProgress, AMajorityThatIsWholeAndTakesNoChangeForAMinuteIsAFinding) {
@@ -94,6 +97,19 @@ TEST(MajorityProgress, AMajorityThatKeepsChangingHasItsTimeEachTime) {
               Value::object({{"nodes", Value::List{five[static_cast<std::size_t>(i)],
                                                    five[static_cast<std::size_t>(i + 1)]}}})));
   EXPECT_FALSE(judged(silent_between(20, 95, 120), kills));
+}
+
+TEST(MajorityProgress, ASlowedFollowerOnlyLeavesTheMajority) {
+  FaultRecord slow = fault("cpu", 20, 95, Value::object({{"nodes", Value::List{"n2"}}}));
+  slow.leader = "n1";
+  const auto verdict = judged(silent_between(20, 95, 120), {slow});
+  ASSERT_TRUE(verdict);
+  EXPECT_TRUE(verdict->reason.ends_with("nothing was demanded of n2")) << verdict->reason;
+  slow.leader = "n2";
+  EXPECT_FALSE(judged(silent_between(20, 95, 120), {slow}));
+  Coverage coverage;
+  oracle_named("progress")->cover(testing::five_nodes({slow}), coverage);
+  EXPECT_TRUE(coverage.untested.at(0).why.starts_with("for 75.0 s ")) << coverage.untested[0].why;
 }
 
 TEST(MajorityProgress, AShortSilenceIsNone) {

@@ -1,8 +1,8 @@
-#include "checkers/oracles/progress.h"
-
 #include <gtest/gtest.h>
 
-#include "checkers/oracles/connectivity.h"
+#include "tests/support/liveness.h"
+#include "harness/records/roster.h"
+#include "harness/records/incident.h"
 #include "checkers/oracles/overload.h"
 
 namespace clew {
@@ -10,7 +10,9 @@ namespace {
 
 using std::chrono::seconds;
 
-bool is_write(const std::string& f) { return f == "write"; }
+std::optional<Verdict> judged(const History& history, const std::vector<FaultRecord>& faults) {
+  return oracle_named("progress")->check(history, testing::five_nodes(faults));
+}
 
 // Writes once a second and reads in between; from second `dead` on no write is acknowledged.
 History writes(int dead, int end) {
@@ -42,12 +44,10 @@ FaultRecord fault(const std::string& id, int from, int to, Value::List nodes = {
 
 TEST(Progress, NobodyIsAccusedOfASilenceMostOfWhichTheMachineWasOverloaded) {
   const History history = writes(20, 95);
-  Silences silences(connectivity_limit);
-  Scans(is_write, silences).see_all(history);
   const auto outcome = [&](int from, int to, Nanos wait) {
-    return excuse_by_overload(judge_progress(history, {fault("kill#1", 20, 30)}, 5, is_write),
-                              silences.found(), {{seconds(from), seconds(to), wait}})
-        ->outcome;
+    RunEvidence run = testing::five_nodes({fault("kill#1", 20, 30)});
+    run.cpu_waits = {{seconds(from), seconds(to), wait}};
+    return oracle_named("progress")->check(history, run)->outcome;
   };
   EXPECT_EQ(outcome(50, 95, overload_wait), Outcome::unknown);
   EXPECT_EQ(outcome(0, 50, overload_wait), Outcome::invalid) << "it had time enough after that";
@@ -55,37 +55,37 @@ TEST(Progress, NobodyIsAccusedOfASilenceMostOfWhichTheMachineWasOverloaded) {
 }
 
 TEST(Progress, AClusterThatTakesNoWriteAfterEverythingWasHealedIsDeadThoughItAnswersReads) {
-  const auto verdict = judge_progress(writes(20, 95), {fault("kill#1", 20, 30)}, 5, is_write);
+  const auto verdict = judged(writes(20, 95), {fault("kill#1", 20, 30)});
   ASSERT_TRUE(verdict);
   EXPECT_EQ(verdict->outcome, Outcome::invalid);
   EXPECT_EQ(verdict->anomaly, "no-recovery");
   EXPECT_EQ(verdict->reason,
             "Writes stopped succeeding: the last one did after 19.0 s, 75 were attempted since, "
-            "and for the last 64.0 s no fault was active; before that: kill#1");
+            "and for the last 64.0 s no fault was active; before that: kill#1; demanded: a write within 60.0 s of the last heal");
 }
 
 TEST(Progress, OneThatDiesWithoutAnyFaultIsFoundToo) {
-  const auto verdict = judge_progress(writes(20, 95), {}, 5, is_write);
+  const auto verdict = judged(writes(20, 95), {});
   ASSERT_TRUE(verdict);
   EXPECT_EQ(verdict->outcome, Outcome::invalid);
 }
 
 TEST(Progress, WhoWritesAgainAfterTheLastHealIsAlive) {
-  const auto verdict = judge_progress(writes(40, 45), {fault("kill#1", 20, 30)}, 5, is_write);
+  const auto verdict = judged(writes(40, 45), {fault("kill#1", 20, 30)});
   ASSERT_TRUE(verdict);
   EXPECT_EQ(verdict->outcome, Outcome::valid);
 }
 
 TEST(Progress, NothingIsSaidWhereNobodyAskedForLongEnough) {
-  EXPECT_FALSE(judge_progress(writes(20, 60), {fault("kill#1", 20, 30)}, 5, is_write));
-  EXPECT_FALSE(judge_progress(writes(0, 95), {}, 5, is_write))
+  EXPECT_FALSE(judged(writes(20, 60), {fault("kill#1", 20, 30)}));
+  EXPECT_FALSE(judged(writes(0, 95), {}))
       << "where no write ever succeeded, the cluster need not be the reason";
 }
 
 TEST(Progress, AClusterWhoseDataWasRuinedIsNotAccusedAndDoesNotPass) {
   const History dead = writes(20, 95);
   const auto ruined = [&](Value::List nodes) {
-    return judge_progress(dead, {fault("damage#1", 20, 30, std::move(nodes))}, 5, is_write);
+    return judged(dead, {fault("damage#1", 20, 30, std::move(nodes))});
   };
   EXPECT_EQ(ruined({"n1", "n2", "n3"})->outcome, Outcome::unknown);
   EXPECT_EQ(ruined({"n1", "n2", "n3"})->cause,
@@ -97,15 +97,27 @@ TEST(Progress, ALeaderThatDidNotHandOverIsNoExcuse) {
   FaultRecord change = fault("membership#1", 20, 30);
   change.error = "could not be applied: no answer";
   change.kind = "transfer";
-  EXPECT_EQ(judge_progress(writes(20, 95), {change}, 5, is_write)->outcome, Outcome::invalid);
+  EXPECT_EQ(judged(writes(20, 95), {change})->outcome, Outcome::invalid);
   change.kind = "replace";
-  EXPECT_EQ(judge_progress(writes(20, 95), {change}, 5, is_write)->outcome, Outcome::unknown);
+  EXPECT_EQ(judged(writes(20, 95), {change})->outcome, Outcome::unknown);
 }
 
 TEST(Progress, WhatCouldNotBeHealedIsAnExcuse) {
   FaultRecord cut = fault("partition#1", 20, 30);
   cut.healed = never;
-  EXPECT_EQ(judge_progress(writes(20, 95), {cut}, 5, is_write)->outcome, Outcome::unknown);
+  EXPECT_FALSE(judged(writes(20, 95), {cut})) << "the check of incidents reports it";
+}
+
+TEST(Progress, TheLimitFollowsASlowStartAndARefusedCallIsNotTheServersDoing) {
+  RunEvidence run = testing::five_nodes({fault("kill#1", 20, 30)});
+  run.records.set<Roster>({{.start_time = seconds(90)}});
+  EXPECT_FALSE(oracle_named("progress")->check(writes(20, 140), run));
+  EXPECT_EQ(oracle_named("progress")->check(writes(20, 160), run)->outcome, Outcome::invalid);
+  run.records.set<RefusedCall>({{seconds(31), "n1", "splice"}});
+  EXPECT_TRUE(oracle_named("progress")->check(writes(20, 160), run)->cause.is("refused-call"));
+  run.records.set<RefusedCall>({{seconds(2), "n2", "splice"}, {seconds(31), "n1", "splice"}});
+  EXPECT_EQ(oracle_named("progress")->check(writes(20, 160), run)->outcome, Outcome::invalid)
+      << "n2 went on without it";
 }
 
 }  // namespace

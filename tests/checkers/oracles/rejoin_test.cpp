@@ -38,7 +38,7 @@ class Rejoin : public ::testing::Test {
 TEST_F(Rejoin, ANodeThatServesNothingLongAfterTheLastHealIsAViolation) {
   EXPECT_TRUE(is_violated(5, 99, 50));
   EXPECT_FALSE(is_violated(5, 99, 42)) << "it was not given 35 s";
-  EXPECT_FALSE(is_violated(5, 50, 60)) << "no write showed that the cluster was steady";
+  EXPECT_TRUE(is_violated(5, 50, 60)) << "that it recovered later does not matter";
 }
 
 TEST_F(Rejoin, ANodeMustServeBothReadsAndWrites) {

@@ -54,6 +54,24 @@ TEST(ServerHealth, ADefectCountsThoughItsProcessSurvives) {
     EXPECT_EQ(outcome_of(line), Outcome::valid) << line;
 }
 
+TEST(ServerHealth, OtherUncaughtExceptionsAreListedInGroups) {
+  testing::LoggedAlarms health(runtime_alarms());
+  const auto raise = [&](const std::string& exception) {
+    for (const char* line : {"Traceback (most recent call last):", "  File \"a.py\", line 1"})
+      health.hear("n1", line);
+    health.hear("n1", exception);
+  };
+  raise("OSError: [Errno 9] fd 7");
+  raise("OSError: [Errno 9] fd 8");
+  const Verdict listed = health.verdict({});
+  EXPECT_EQ(listed.outcome, Outcome::valid);
+  ASSERT_EQ(listed.tolerated.size(), 1U);
+  EXPECT_EQ(listed.tolerated[0].rule, "uncaught-exception");
+  EXPECT_EQ(listed.tolerated[0].count, 2U);
+  raise("AttributeError: 'NoneType' object has no attribute 'close'");
+  EXPECT_EQ(health.verdict({}).outcome, Outcome::invalid);
+}
+
 TEST(ServerHealth, ARuntimeErrorIsNamedWithItsSite) {
   const auto text_of = [](const std::string& log) {
     testing::LoggedAlarms health(runtime_alarms());

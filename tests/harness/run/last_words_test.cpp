@@ -14,6 +14,18 @@ TEST(LastWords, AreTheReasonAndNotTheStackBelowIt) {
   EXPECT_EQ(last_words_in("started\nfree(): invalid pointer\n"), "free(): invalid pointer");
 }
 
+TEST(LastWords, AnExitIsAlsoNamedByTheErrorThatLedToIt) {
+  const auto first_error = [](const std::string& log) {
+    return first_error_before(exit_reason_in(log), log);
+  };
+  const std::string generic = "ERROR Exiting JVM with code 1\n";
+  EXPECT_EQ(first_error("ERROR Unable to load\njava.io.EOFException: null\n\tat a.B.c(B.java)\n" + generic),
+            "java.io.EOFException: null");
+  EXPECT_EQ(first_error("error: no header\nerror: open failed\n" + generic), "error: no header");
+  EXPECT_EQ(first_error("error: cannot connect to n2\n" + generic), "");
+  EXPECT_EQ(first_error("error: old\nserving\nserving\nserving\n" + generic), "");
+}
+
 TEST(LastWords, AreNoneIfTheLogGivesNoReason) {
   EXPECT_EQ(last_words_in(""), "");
   EXPECT_EQ(last_words_in("skipped a corrupted snapshot\nstarted\n"), "");

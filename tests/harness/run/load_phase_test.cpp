@@ -21,7 +21,7 @@ struct AcceptingClient final : Client {
 class LoadPhaseTest : public ::testing::Test {
  protected:
   LoadPhase after_last_write_at(Nanos time) {
-    writes_.see({.time = time, .kind = Kind::ok});
+    writes_.see(Op{.time = time, .process = 0, .kind = Kind::ok, .f = "write"});
     return LoadPhase({.spec = spec_,
                       .load = *load_,
                       .runner = runner_,
@@ -36,7 +36,7 @@ class LoadPhaseTest : public ::testing::Test {
   LoopbackCluster cluster_{1, folder_.path()};
   Sleepers system_;
   RunSpec spec_;
-  WriteProgress writes_;
+  LiveService writes_{{"n1"}, {{.name = "write", .changes = true}}, {}};
   Gen load_ = repeat([](const Context& /*context*/) { return Op{.f = "write"}; });
   Recorder recorder_{folder_.path() / "history.jsonl", Clock::now() - 130s,
                      [this](const Op& op) { writes_.see(op); }};

@@ -42,12 +42,13 @@ class SteeringTest : public ::testing::Test, Asker {
     run_.began = Clock::now();
     last_write_ = -1ns;
     feedback_.emplace(run_, spec_);
+    feedback_->service.add(Roster{all_, all_});
     faults_.emplace(Arena{.cluster = cluster_, .system = system_, .asker = this}, journal_,
                     run_.clock(), spec_.seed,
                     [this](const FaultRecord& fault) { feedback_->service.see(fault); });
     steering_.emplace(
         run_, spec_, *faults_, *feedback_, false, [](const auto&, const auto&) {},
-        Steering::Findings{crashes_, stalls_, [] {}});
+        Steering::Findings{crashes_, [] {}});
     steering_->start();
   }
 
@@ -98,7 +99,6 @@ class SteeringTest : public ::testing::Test, Asker {
                 .in_rounds = true};
   FaultJournal journal_{folder_.path() / "schedule.jsonl"};
   CrashedServers crashes_{run_};
-  StallWatch stalls_{run_};
   std::optional<Feedback> feedback_;
   std::optional<FaultExecutor> faults_;
   std::optional<Steering> steering_;
@@ -116,13 +116,6 @@ class SteeringTest : public ::testing::Test, Asker {
   std::atomic<Nanos> last_write_{};
   std::atomic<bool> is_paused_ = false;
 };
-
-TEST_F(SteeringTest, TheFirstRoundWaitsAWhileForEachNodeToServe) {
-  add_rounds(1, 1);
-  start();
-  EXPECT_FALSE(strikes_while({"n1", "n2"}, 1, 700ms));
-  EXPECT_TRUE(ends_while({"n1", "n2"})) << "in some systems a node never serves";
-}
 
 TEST_F(SteeringTest, SomeRoundsAndTheLastAreCheckedWhateverOthersAreRemoved) {
   add_rounds(1, 40);

@@ -1,7 +1,13 @@
-"""A cluster with one planted symptom on n3. planted.py SYMPTOM NODE FOLDER
+"""A cluster with one planted symptom on n3. planted.py SYMPTOM NODE FOLDER SHAPE
 
 Its nodes keep their state in one shared folder, so without a symptom it is correct under any fault. Each also writes
-a journal to its own disk, and stops cleanly if that fails. n1 always leads.
+a journal to its own disk, and stops cleanly if that fails. n1 always leads. The shapes are:
+
+all         each node serves
+leader      only n3 does
+witness     n2 never serves
+non-voter   n2 has no vote, so writes need both n1 and n3
+slow-start  a restart takes 45 s
 """
 
 import _signal
@@ -11,7 +17,7 @@ import os
 import sys
 import time
 
-SYMPTOM, NODE, FOLDER = sys.argv[1:]
+SYMPTOM, NODE, FOLDER, SHAPE = sys.argv[1:]
 SHARED = FOLDER + "/../shared/"
 ONSET = 4  # Seconds into the load.
 os.makedirs(SHARED, exist_ok=True)
@@ -42,8 +48,8 @@ def stop(reason):
     os._exit(1)
 
 
-def shows(symptom, once=False):
-    if (SYMPTOM, NODE) != (symptom, "n3") or time.monotonic() < float(load("zero") or "inf") + ONSET:
+def shows(symptom, once=False, where="n3"):
+    if (SYMPTOM, NODE) != (symptom, where) or time.monotonic() < float(load("zero") or "inf") + ONSET:
         return False
     if load("planted"):
         return not once
@@ -86,7 +92,25 @@ def administer(method, path):
         return 403, "no change is allowed"
     if method != "GET":
         store("removed-" + path[-2:], "yes" if method == "DELETE" else "")
-    return 200, str([node for node in ("n1", "n2", "n3") if not load("removed-" + node)]).replace("'", '"')
+    members = [node for node in ("n1", "n2", "n3") if not load("removed-" + node)]
+    voters = [node for node in members if (SHAPE, node) != ("non-voter", "n2")]
+    return 200, str({"members": members, "voters": voters}).replace("'", '"')
+
+
+def beat():
+    while True:
+        store("beat-" + NODE, str(time.monotonic()))
+        time.sleep(0.5)
+
+
+def refuses(method, key):
+    if (SHAPE, NODE) in (("leader", "n1"), ("leader", "n2"), ("witness", "n2")):
+        return True
+    if method == "GET":
+        return shows("no-reads", where=NODE)
+    if SHAPE == "non-voter" and any(float(load("beat-" + it) or 0) < time.monotonic() - 2 for it in ("n1", "n3")):
+        return True
+    return shows("outage", where=NODE) or shows("no-writes") or (key == "k0" and shows("locked-key", where=NODE))
 
 
 def write(key, value):
@@ -110,6 +134,8 @@ def respond(method, path, body):
     if key.startswith("k") and not load("zero"):
         store("zero", str(time.monotonic()))
     show_symptoms()
+    if refuses(method, key):
+        return 503, "{}"
     if method == "PUT":
         return write(key, body)
     if shows("garbage", once=True):
@@ -143,6 +169,10 @@ if shows("dead"):
     stop("error: the log has a gap")
 if SYMPTOM in ("paced", "watchdog") and HAS_RESTARTED:
     recover_page_by_page()
+if SHAPE == "slow-start" and HAS_RESTARTED:
+    time.sleep(45)
+if SHAPE == "non-voter":
+    _thread.start_new_thread(beat, ())
 listener = _socket.socket()  # The modules socket and threading take longer to load than a run takes.
 listener.setsockopt(_socket.SOL_SOCKET, _socket.SO_REUSEADDR, 1)
 listener.bind(("", 8080))

@@ -1,0 +1,56 @@
+#pragma once
+
+#include <bitset>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "checkers/oracles/oracle.h"
+#include "harness/records/roster.h"
+
+namespace clew {
+
+using NodeSet = std::bitset<256>;  // By the places in RunEvidence::nodes.
+
+NodeSet node_set(const RunEvidence& run, const std::vector<std::string>& names);
+std::vector<std::string> names_in(const RunEvidence& run, const NodeSet& set);
+
+// Voters of which a majority is needed. A cluster may have several such groups.
+struct Quorum {
+  NodeSet voters{};
+  std::size_t size = 0;  // With those that are on no node.
+};
+
+// Who must serve in a time in which no fault begins or ends.
+struct Duty {
+  Nanos from{}, to{};
+  // They run unimpaired, all reach each other and have every quorum, so writes must succeed. Empty
+  // if there are no such nodes, or if that is not known.
+  NodeSet majority{};
+  NodeSet nodes{};  // Each must serve its own clients, provided that the cluster takes writes.
+
+  std::vector<const FaultRecord*> faults{};  // Those in force that disturb servers or links.
+  const FaultRecord* network = nullptr;      // A partial network, if nothing else disturbs it.
+  const FaultRecord* write_pause = nullptr;
+
+  // What `majority` is derived from. `candidates` is empty if the effect of a fault is not known.
+  NodeSet candidates{};
+  std::vector<NodeSet> cut{};  // Whom each node does not reach.
+  std::vector<Quorum> quorums{};
+};
+
+// The duties from `from` to `to`, in order. They follow from the faults, the servers' exits and the
+// voters that the system listed in that time. A fault that is not healed yet stays in force.
+std::vector<Duty> duties_between(const RunEvidence& run, Nanos from, Nanos to);
+
+// The first of `duties`, prolonged for as long as the same nodes stay a majority.
+Duty longest_majority(std::span<const Duty> duties);
+
+// Older runs recorded none, and get the defaults.
+const Roster& roster_of(const RunEvidence& run);
+
+// How long a duty that begins at `from` may go unmet. That is `usual`, or more after a restart of a
+// system that is slow to start. An empty `node` stands for any.
+Nanos limit_of_duty(const RunEvidence& run, Nanos usual, Nanos from, const std::string& node);
+
+}  // namespace clew

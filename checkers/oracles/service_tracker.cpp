@@ -1,0 +1,265 @@
+#include "checkers/oracles/service_tracker.h"
+
+#include <algorithm>
+
+#include "checkers/oracles/stall_limit.h"
+#include "harness/verbs.h"
+
+namespace clew {
+namespace {
+
+using Scope = Stall::Scope;
+
+const std::array<std::string, 3> request_names{"request", "read", "write"};
+constexpr Nanos shortest_outage = std::chrono::seconds(5);
+constexpr std::size_t beyond_chance = 20;  // So many failures in a row are no bad luck.
+constexpr int enough_shared_turns = 3;
+
+ServiceTracker::Request request_named(const std::string& name) {
+  return static_cast<ServiceTracker::Request>(std::ranges::find(request_names, name) -
+                                              request_names.begin());
+}
+
+Nanos usual_limit(const Stall& stall) {
+  if (stall.scope != Scope::cluster) return stall_limit;
+  if (stall.duty.network == nullptr) return progress_limit;
+  return stall.duty.network->hit.find("network") != nullptr &&
+                 *stall.duty.network->hit.find("network") != Value(0)
+             ? connectivity_limit
+             : bare_majority_limit;
+}
+
+}  // namespace
+
+void ServiceTracker::Silence::add_try(const ClientEvent& event, std::size_t node) {
+  constexpr std::size_t most_tries = 1 << 14;
+  if (tries.size() == most_tries)  // A count is then too low, which accuses nobody.
+    std::erase_if(tries, [i = 0](const auto& /*it*/) mutable { return ++i % 2 == 0; });
+  tries.emplace_back(event.invocation.time, node);
+  ++count;
+  last_try = event.op.time;
+  if (event.op.kind != Kind::invoke) error = event.op.error;
+}
+
+void ServiceTracker::Outages::see(const ClientEvent& event) {
+  const bool has_failed = event.op.kind != Kind::ok;
+  if (is_open && has_failed && event.invocation.time - shortest_outage <= times.back().second)
+    return void(times.back().second = event.op.time);
+  if (is_open && times.back().second - times.back().first < shortest_outage) times.pop_back();
+  is_open = has_failed;
+  // From its end, since one slow failure among successes is no outage.
+  if (has_failed) times.emplace_back(event.op.time, event.op.time);
+}
+
+ServiceTracker::ServiceTracker(const RunEvidence& run)
+    : run_(run),
+      has_registers_(has_registers(run.verbs)),
+      nodes_(std::min(run.nodes.size(), NodeSet().size())) {}
+
+void ServiceTracker::see(const ClientEvent& event) {
+  const Op& op = event.op;
+  // A stuck node may still serve a watch of its old events.
+  if (!event.changes && (op.kind == Kind::invoke || (!event.shows && !run_.verbs.empty()))) return;
+  const auto node =
+      static_cast<std::size_t>(std::ranges::find(run_.nodes, op.node) - run_.nodes.begin());
+  // A write that hangs in a partial network may still succeed after it, so invocations count.
+  if (op.kind == Kind::invoke) return cluster_.add_try(event, node);
+  if (event.changes && op.kind == Kind::ok) {
+    end(cluster_, op.time, Scope::cluster, request_names[write]);
+    last_write_request_ = std::max(last_write_request_, event.invocation.time);
+  } else if (event.changes) {
+    cluster_.last_try = op.time;
+    cluster_.error = op.error;
+  }
+  if (node >= nodes_.size()) return;
+  if (has_registers_) see_operation_and_key(event, node);
+  if (op.error == compare_failed) return;
+  see_at_node(event, node, any);
+  if (has_registers_) see_at_node(event, node, event.changes ? write : read);
+  outages_[0].see(event);
+  if (event.changes) outages_[1].see(event);
+}
+
+void ServiceTracker::see_at_node(const ClientEvent& event, std::size_t node, Request request) {
+  constexpr Nanos one_turn = std::chrono::seconds(2);
+  Silence& silence = nodes_[node][request];
+  if (event.op.kind != Kind::ok) return silence.add_try(event, node);
+  if (silence.shared_turns < enough_shared_turns) {
+    for (; known_faults_ < run_.faults.size(); ++known_faults_)
+      first_fault_ = std::min(first_fault_, run_.faults[known_faults_].applied);
+    if (event.op.time < first_fault_ && last_to_serve_[request] != node &&
+        silence.last_success > event.op.time - one_turn)
+      ++silence.shared_turns;
+  }
+  last_to_serve_[request] = node;
+  end(silence, event.op.time, Scope::node, request_names[request], node);
+}
+
+void ServiceTracker::see_operation_and_key(const ClientEvent& event, std::size_t node) {
+  constexpr std::size_t most_keys = 1000;
+  const Op& op = event.op;
+  if (op.kind == Kind::ok || op.error == compare_failed) {
+    end(operations_[op.f], op.time, Scope::operation, op.f);
+    if (keys_.empty() || op.kind != Kind::ok || !event.changes) return;
+    if (auto key = keys_.extract(op.key)) end(key.mapped(), op.time, Scope::key, op.key);
+    return;
+  }
+  // Only a node that takes other writes shows that the failure is one of this operation or key.
+  if (nodes_[node][write].last_success < op.time - shortest_outage) return;
+  if (const auto served = operations_.find(op.f); served != operations_.end())
+    served->second.add_try(event, node);
+  if (op.f != request_names[write] || op.key.empty()) return;
+  if (keys_.size() >= most_keys)
+    keys_.erase(
+        std::ranges::min_element(keys_, {}, [](const auto& it) { return it.second.last_try; }));
+  keys_[op.key].add_try(event, node);
+}
+
+void ServiceTracker::end(Silence& silence, Nanos time, Scope scope, const std::string& what,
+                         std::size_t node) {
+  const bool is_cluster = scope == Scope::cluster;
+  if (silence.count > 0 &&
+      (is_cluster ? silence.last_success : silence.tries.front().first) <= time - notable_stall)
+    for (Stall& stall :
+         stalls_in(silence, is_cluster ? time : silence.last_try, scope, what, node)) {
+      stall.served_again = time;
+      if (stall.length() >= notable_stall) ended_.push_back(std::move(stall));
+    }
+  silence.last_success = time;
+  silence.tries.clear();
+  silence.count = 0;
+}
+
+std::vector<Stall> ServiceTracker::open(Nanos now) const {
+  std::vector<Stall> all;
+  const auto add = [&](const Silence& it, Scope scope, const std::string& what, std::size_t node) {
+    if (it.count > 0)
+      std::ranges::move(stalls_in(it, std::max(now, it.last_try), scope, what, node),
+                        std::back_inserter(all));
+  };
+  add(cluster_, Scope::cluster, request_names[write], 0);
+  for (const Request request : {any, read, write})
+    for (std::size_t node = 0; node < nodes_.size(); ++node)
+      add(nodes_[node][request], Scope::node, request_names[request], node);
+  // A single failure is routine, and a key that is no longer written cannot show more.
+  for (const auto& [scope, silences] :
+       {std::pair{Scope::operation, &operations_}, std::pair{Scope::key, &keys_}})
+    for (const auto& [what, it] : *silences)
+      if (it.count >= 3 && it.last_try + 2 * shortest_outage >= now) add(it, scope, what, 0);
+  return all;
+}
+
+std::vector<Stall> ServiceTracker::stalls_in(const Silence& silence, Nanos to, Scope scope,
+                                             const std::string& what, std::size_t node) const {
+  if (scope == Scope::node && !servers_of(request_named(what))[node]) return {};
+  const Stall blank{.scope = scope,
+                    .node = scope == Scope::node ? run_.nodes[node] : "",
+                    .what = what,
+                    .last_success = silence.last_success,
+                    .all_tries = silence.count,
+                    .error = silence.error};
+  std::vector<Stall> stalls = scope == Scope::cluster
+                                  ? cluster_stalls(blank, to)
+                                  : partial_stalls(blank, silence.tries.front().first, to, node);
+  for (Stall& stall : stalls) {
+    const Duty& duty = stall.duty;
+    stall.is_last = duty.to == to;
+    stall.limit = limit_of_duty(run_, usual_limit(stall), duty.from, stall.node);
+    stall.tries = static_cast<std::size_t>(std::ranges::count_if(silence.tries, [&](auto& it) {
+      return duty.from <= it.first && it.first <= duty.to &&
+             (scope != Scope::cluster || duty.faults.empty() ||
+              (it.second < nodes_.size() && duty.majority[it.second]));
+    }));
+    // Requests that hang are few, and a key gets only a part of the writes.
+    stall.least_tries = what == request_names[any] && scope == Scope::node ? beyond_chance / 4
+                        : scope == Scope::key                              ? beyond_chance / 2
+                                                                           : beyond_chance;
+    stall.is_served_elsewhere = is_served_elsewhere(stall, node);
+  }
+  return stalls;
+}
+
+// Each time without a fault or with one partial network, and each with a lasting majority.
+std::vector<Stall> ServiceTracker::cluster_stalls(const Stall& blank, Nanos to) const {
+  const bool has_written = blank.last_success != Nanos::min();
+  // A write that was requested before a partial network says nothing about it.
+  const std::vector<Duty> duties =
+      duties_between(run_, std::clamp(last_write_request_, Nanos{0}, to), to);
+  std::vector<Stall> stalls;
+  const auto add = [&](Duty duty) {
+    if (duty.network == nullptr) duty.from = std::max(duty.from, blank.last_success);
+    if (duty.from <= duty.to && (has_written || duty.network != nullptr))
+      stalls.emplace_back(blank).duty = std::move(duty);
+  };
+  for (auto it = duties.begin(); it != duties.end();) {
+    Duty duty = *it;
+    for (++it; it != duties.end() && it->faults == duty.faults && it->network == duty.network &&
+               it->majority == duty.majority;
+         ++it)
+      duty.to = it->to;
+    if (duty.majority.any() && (duty.faults.empty() || duty.network != nullptr)) add(duty);
+  }
+  if (!has_written || to - blank.last_success < progress_limit / 2) return stalls;
+  Nanos covered = Nanos::min();
+  for (auto it = duties.begin(); it != duties.end() && covered < to; ++it) {
+    if (it->majority.none() || it->to < blank.last_success) continue;
+    const Duty duty = longest_majority({it, duties.end()});
+    if (std::exchange(covered, std::max(covered, duty.to)) < duty.to && !duty.faults.empty())
+      add(duty);
+  }
+  return stalls;
+}
+
+// Of a node, an operation or a key. Its time begins anew with each fault, heal and outage.
+std::vector<Stall> ServiceTracker::partial_stalls(const Stall& blank, Nanos from, Nanos to,
+                                                  std::size_t node) const {
+  std::vector<std::pair<Nanos, Nanos>> outages;
+  for (const Outages& each : outages_)
+    std::ranges::copy_if(each.times, std::back_inserter(outages), [&](const auto& it) {
+      return it.second > from && it.second - it.first >= shortest_outage;
+    });
+  std::ranges::sort(outages);
+  std::vector<Stall> stalls;
+  for (Duty duty : duties_between(run_, from, to)) {
+    if (blank.scope == Scope::node ? !duty.nodes[node] : duty.nodes.count() < nodes_.size())
+      continue;
+    for (const auto& [begin, end] : outages) {
+      if (end <= duty.from || begin >= duty.to) continue;
+      if (begin > duty.from) {
+        stalls.emplace_back(blank).duty = duty;
+        stalls.back().duty.to = begin;
+      }
+      duty.from = end;
+    }
+    if (duty.from <= duty.to) stalls.emplace_back(blank).duty = std::move(duty);
+  }
+  return stalls;
+}
+
+bool ServiceTracker::is_served_elsewhere(const Stall& stall, std::size_t node) const {
+  const Nanos due = stall.duty.from + stall.limit;
+  if (stall.scope != Scope::node) return stall.scope == Scope::cluster || last_write() >= due;
+  const Request request = request_named(stall.what);
+  std::size_t others = 0;
+  for (std::size_t other = 0; other < nodes_.size(); ++other)
+    if (other != node && last_success(other, request) >= due) ++others;
+  // If as many serve as at first, its part has moved to another node.
+  return others > 0 && others < servers_of(request).count();
+}
+
+NodeSet ServiceTracker::servers_of(Request request) const {
+  if (request != any && !has_registers_) return {};
+  const Roster& roster = roster_of(run_);
+  NodeSet servers = node_set(run_, request == read ? roster.readers : roster.writers);
+  if (request == any && has_registers_ && roster.readers.size() > 1)
+    servers |= node_set(run_, roster.readers);
+  if (servers.count() > 1) return servers;
+  // Older runs have no roster, and a baseline may fail by chance. Where only the leader serves, no
+  // node does so both just before and just after another.
+  for (std::size_t node = 0; node < nodes_.size(); ++node)
+    servers[node] = nodes_[node][request].shared_turns >= enough_shared_turns;
+  return servers.count() > 1 && servers.count() + roster.witnesses >= nodes_.size() ? servers
+                                                                                    : NodeSet();
+}
+
+}  // namespace clew

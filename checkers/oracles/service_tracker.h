@@ -1,0 +1,107 @@
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <map>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "checkers/oracles/duties.h"
+#include "checkers/scan.h"
+
+namespace clew {
+
+// A time in which something had to be served, was requested, and was not served.
+struct Stall {
+  enum class Scope : std::uint8_t { cluster, node, operation, key };
+
+  Scope scope = Scope::cluster;
+  std::string node{};
+  std::string what{};  // "read", "write" or "request"; an operation's function; a key.
+  Duty duty{};         // Its times are those of the stall.
+  Nanos limit{};
+  std::size_t tries = 0, least_tries = 0;  // Fewer failures than that may be bad luck.
+  bool is_served_elsewhere = true;         // After the limit, by other nodes or for other keys.
+
+  // Of the whole time without a success, which faults may divide into several stalls.
+  Nanos last_success = Nanos::min(), served_again = never;
+  std::size_t all_tries = 0;
+  bool is_last = false;  // It lasts to the end of that time.
+  std::string error{};   // The last one.
+
+  Nanos length() const { return duty.to - duty.from; }
+  bool is_missed_duty() const {
+    return length() >= limit && tries >= least_tries && is_served_elsewhere;
+  }
+};
+
+// Follows what was served when, and holds each long time without a success against the duties.
+// A run asks it what is still undecided, and the liveness checks ask it what was missed.
+class ServiceTracker final : public EventScan {
+ public:
+  enum Request : std::uint8_t { any, read, write };
+
+  // `run` must outlive it, and may grow meanwhile. A Stall points to its faults.
+  explicit ServiceTracker(const RunEvidence& run);
+
+  void see(const ClientEvent& event) override;
+
+  // The notable stalls that a success has ended since the last call.
+  std::vector<Stall> take_ended() { return std::exchange(ended_, {}); }
+  // The others, however short. They end at `now`, or else with their last request.
+  std::vector<Stall> open(Nanos now = Nanos::min()) const;
+
+  // The nodes that must each serve this. None if only the leader does.
+  NodeSet servers_of(Request request) const;
+  Nanos last_success(std::size_t node, Request request) const {
+    return nodes_.at(node).at(request).last_success;
+  }
+  Nanos last_write() const { return cluster_.last_success; }
+  Nanos last_write_request() const { return last_write_request_; }  // Of those that succeeded.
+
+ private:
+  // The requests for one thing since it was last served.
+  struct Silence {
+    Nanos last_success = Nanos::min(), last_try = Nanos::min();
+    std::vector<std::pair<Nanos, std::size_t>> tries{};  // When each began, and at which node.
+    std::size_t count = 0;
+    std::string error{};
+    int shared_turns = 0;  // Of a node; see servers_of().
+
+    void add_try(const ClientEvent& event, std::size_t node);
+  };
+  // Times in which nothing but failures came. No single node or key is to blame for those.
+  struct Outages {
+    std::vector<std::pair<Nanos, Nanos>> times{};
+    bool is_open = false;  // The last one, which may yet turn out too short to keep.
+
+    void see(const ClientEvent& event);
+  };
+
+  void see_at_node(const ClientEvent& event, std::size_t node, Request request);
+  void see_operation_and_key(const ClientEvent& event, std::size_t node);
+  void end(Silence& silence, Nanos time, Stall::Scope scope, const std::string& what,
+           std::size_t node = 0);
+  std::vector<Stall> stalls_in(const Silence& silence, Nanos to, Stall::Scope scope,
+                               const std::string& what, std::size_t node) const;
+  std::vector<Stall> cluster_stalls(const Stall& blank, Nanos to) const;
+  std::vector<Stall> partial_stalls(const Stall& blank, Nanos from, Nanos to,
+                                    std::size_t node) const;
+  bool is_served_elsewhere(const Stall& stall, std::size_t node) const;
+
+  const RunEvidence& run_;
+  // Elsewhere a write may fail for good reasons, such as a lock that another client holds.
+  const bool has_registers_;
+  Silence cluster_{};  // Of writes.
+  Nanos last_write_request_ = Nanos::min();
+  std::vector<std::array<Silence, 3>> nodes_;  // By Request.
+  std::array<std::size_t, 3> last_to_serve_{};
+  std::map<std::string, Silence> operations_{}, keys_{};  // Only the keys whose last write failed.
+  std::array<Outages, 2> outages_{};                      // Of all requests, and of writes.
+  std::vector<Stall> ended_{};
+  Nanos first_fault_ = never;
+  std::size_t known_faults_ = 0;
+};
+
+}  // namespace clew

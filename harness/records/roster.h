@@ -1,0 +1,37 @@
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <vector>
+
+#include "harness/clock.h"
+
+namespace clew {
+
+// What a run learns of its nodes. With the faults, it decides who must serve: see duties.h.
+
+// The one line of roster.jsonl.
+struct Roster {
+  // The nodes that served the baseline's read, and its write.
+  std::vector<std::string> readers{}, writers{};
+  std::size_t witnesses = 0;
+  Nanos start_time{};           // The longer of the declared and the measured one.
+  bool has_one_leader = false;  // All data has the same leader, and it is known.
+};
+
+inline constexpr Nanos voter_list_interval = std::chrono::seconds(10);
+
+// A line of voters.jsonl: while no write succeeded, a node listed other voters than all nodes.
+struct VoterList {
+  Nanos time{};
+  std::string node{};
+  std::vector<std::string> voters{};  // Empty names stand for members on no node of the cluster.
+};
+
+// A line of restarts.jsonl: a node whose server had ended by itself was seen to run again.
+struct SeenRestart {
+  Nanos time{};
+  std::string node{};
+};
+
+}  // namespace clew

@@ -1,0 +1,171 @@
+#include "harness/run/live_service.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "checkers/oracles/stall_limit.h"
+#include "harness/fault_effects.h"
+#include "harness/util/excerpt.h"
+#include "harness/util/nearest.h"
+#include "harness/verbs.h"
+
+namespace clew {
+namespace {
+
+// The checks must have seen all of the limit, and they count only up to the last failure.
+bool has_had_its_time(const Stall& stall) {
+  constexpr std::size_t more_tries = 5;
+  return stall.length() >= stall.limit + std::chrono::seconds(3) &&
+         stall.tries >= stall.least_tries + more_tries;
+}
+
+std::string subject_of(const Stall& stall) {
+  if (stall.scope == Stall::Scope::key) return "key " + stall.what + " got no write";
+  return (stall.node.empty() ? "the cluster" : stall.node) + " served no " + stall.what;
+}
+
+}  // namespace
+
+LiveService::LiveService(std::vector<std::string> nodes, std::vector<Verb> verbs,
+                         Nanos slowest_start)
+    : run_{.nodes = std::move(nodes), .verbs = std::move(verbs)},
+      slowest_start_(slowest_start),
+      restarts_(run_.nodes.size()) {}
+
+void LiveService::see(const Op& op) {
+  if (op.process < 0) return;
+  const std::lock_guard lock(mutex_);
+  Op invocation{.time = op.time};
+  if (op.kind == Kind::invoke) {
+    invoked_[op.process] = op.time;
+  } else if (const auto open = invoked_.extract(op.process)) {
+    invocation.time = open.mapped();
+  }
+  if (op.kind == Kind::info && changes(run_.verbs, op.f)) last_unanswered_ = op.time;
+  events_.see(op, invocation);
+  for (const Stall& stall : tracker_.take_ended()) note(stall, false);
+}
+
+void LiveService::see(const FaultRecord& fault) {
+  const std::lock_guard lock(mutex_);
+  const auto known = std::find_if(run_.faults.rbegin(), run_.faults.rend(),
+                                  [&](const FaultRecord& it) { return it.id == fault.id; });
+  (known == run_.faults.rend() ? run_.faults.emplace_back() : *known) = fault;
+  if (fault.applied == never || fault.healing == never || !effects_of(fault).restarts_servers)
+    return;
+  const std::vector<std::string> hit = nodes_hit(fault.hit);
+  for (std::size_t node = 0; node < restarts_.size(); ++node)
+    if (contains(hit, run_.nodes[node]))
+      restarts_[node] = {fault.healing, fault.healing + slowest_start_};
+}
+
+void LiveService::see(const LeaderSpan& leader) {
+  const std::lock_guard lock(mutex_);
+  run_.leaders.push_back(leader);
+  run_.leaders.back().to = leader.from;
+}
+
+Nanos LiveService::last_acknowledgement() const {
+  const std::lock_guard lock(mutex_);
+  return std::max(tracker_.last_write(), Nanos{-1});
+}
+
+Nanos LiveService::last_unanswered() const {
+  const std::lock_guard lock(mutex_);
+  return last_unanswered_;
+}
+
+bool LiveService::has_succeeded_since(Nanos time) const {
+  const std::lock_guard lock(mutex_);
+  return tracker_.last_write_request() > time;
+}
+
+Nanos LiveService::longest_outage() const {
+  const std::lock_guard lock(mutex_);
+  return std::max(progress_limit, roster_of(run_).start_time + progress_limit / 2);
+}
+
+bool LiveService::lacks(std::size_t node, ServiceTracker::Request request, Nanos since) const {
+  return std::max(tracker_.last_success(node, request), Nanos{0}) < since &&
+         tracker_.servers_of(request)[node];
+}
+
+std::vector<std::string> LiveService::silent_since(Nanos time) const {
+  const std::lock_guard lock(mutex_);
+  std::vector<std::string> silent;
+  for (std::size_t node = 0; node < run_.nodes.size(); ++node)
+    if (lacks(node, ServiceTracker::read, time) || lacks(node, ServiceTracker::write, time))
+      silent.push_back(run_.nodes[node]);
+  return silent;
+}
+
+bool LiveService::all_read_since(Nanos time) const {
+  const std::lock_guard lock(mutex_);
+  for (std::size_t node = 0; node < run_.nodes.size(); ++node)
+    if (lacks(node, ServiceTracker::read, time)) return false;
+  return true;
+}
+
+bool LiveService::is_starting(std::size_t node, Nanos now) const {
+  const auto [restart, due] = restarts_.at(node);
+  return now < due && has_registers(run_.verbs) &&
+         tracker_.last_success(node, ServiceTracker::any) < restart;
+}
+
+bool LiveService::is_starting(const std::string& node, Nanos now) const {
+  const std::lock_guard lock(mutex_);
+  return is_starting(
+      static_cast<std::size_t>(std::ranges::find(run_.nodes, node) - run_.nodes.begin()), now);
+}
+
+bool LiveService::is_any_starting(Nanos now) const {
+  const std::lock_guard lock(mutex_);
+  for (std::size_t node = 0; node < run_.nodes.size(); ++node)
+    if (is_starting(node, now)) return true;
+  return false;
+}
+
+Nanos LiveService::oldest_stall(Nanos now) const {
+  const std::lock_guard lock(mutex_);
+  if (tracker_.last_write() < Nanos{0}) return {};
+  Nanos since = now;
+  for (const Stall& stall : tracker_.open(now))
+    // Under most faults only the longest limit applies, that of a connected majority.
+    if (stall.is_last && (stall.duty.faults.empty() || stall.limit < progress_limit ||
+                          stall.length() > progress_limit / 2))
+      since = std::min(since, stall.duty.from);
+  return since;
+}
+
+bool LiveService::awaits_service(Nanos time, Nanos now) const {
+  const std::lock_guard lock(mutex_);
+  return std::ranges::any_of(tracker_.open(now), [&](const Stall& it) {
+    return it.scope != Stall::Scope::cluster && it.is_last && it.duty.faults.empty() &&
+           it.last_success < time && !has_had_its_time(it);
+  });
+}
+
+void LiveService::note(const Stall& stall, bool is_over) {
+  // Where reads and writes are told apart, they report it.
+  if (stall.length() < notable_stall || stall.tries < 2 || !stall.duty.faults.empty() ||
+      (stall.scope == Stall::Scope::node && stall.what == "request" && has_registers(run_.verbs)) ||
+      (stall.scope > Stall::Scope::node && stall.tries < stall.least_tries / 2))
+    return;
+  const bool is_short = !(is_over && stall.is_last) && !stall.is_missed_duty();
+  incidents_.push_back({is_short ? Incident::Kind::short_stall : Incident::Kind::silence,
+                        stall.duty.from, stall.node,
+                        subject_of(stall) + " for " + format_duration(stall.length()) + " from " +
+                            format_duration(stall.duty.from) + " on, with no fault active ('" +
+                            excerpt(stall.error) + "')"});
+}
+
+std::vector<Incident> LiveService::take_incidents(bool is_over) {
+  const std::lock_guard lock(mutex_);
+  if (is_over)
+    for (const Stall& stall : tracker_.open())
+      // A key that the load has stopped writing cannot be decided.
+      note(stall, stall.scope <= Stall::Scope::node);
+  return std::exchange(incidents_, {});
+}
+
+}  // namespace clew

@@ -1,0 +1,71 @@
+#pragma once
+
+#include <cstdint>
+#include <mutex>
+#include <string>
+#include <unordered_map>
+#include <vector>
+
+#include "checkers/oracles/service_tracker.h"
+#include "harness/records/incident.h"
+
+namespace clew {
+
+// The ServiceTracker of a run that is under way, with the evidence so far. For any thread.
+class LiveService {
+ public:
+  LiveService(std::vector<std::string> nodes, std::vector<Verb> verbs, Nanos slowest_start);
+
+  void see(const Op& op);
+  void see(const FaultRecord& fault);
+  void see(const LeaderSpan& leader);
+  // A Roster, ServerExit, VoterList or SeenRestart.
+  template <class Record>
+  void add(const Record& record) {
+    const std::lock_guard lock(mutex_);
+    std::vector<Record> all = run_.records.all<Record>();
+    all.push_back(record);
+    run_.records.set(std::move(all));
+  }
+
+  // ---- Writes
+  Nanos last_acknowledgement() const;  // Negative if there was none.
+  Nanos last_unanswered() const;       // Likewise, of an info.
+  bool has_succeeded_since(Nanos time) const;
+  Nanos longest_outage() const;  // That a heal may be followed by.
+
+  // ---- Nodes. Only registers are sure to be read and written through each all the time.
+  // Those that owe a read or a write, and have served none since `time`.
+  std::vector<std::string> silent_since(Nanos time) const;
+  bool all_read_since(Nanos time) const;
+  // Whether it has served nothing since a fault restarted it, and that is still a usual wait.
+  bool is_starting(const std::string& node, Nanos now) const;
+  bool is_any_starting(Nanos now) const;
+
+  // ---- Stalls
+  // Since when the oldest one has been without an explanation; `now` if there is none.
+  Nanos oldest_stall(Nanos now) const;
+  // Whether a node, operation or key that failed at `time` has neither been served since, nor had
+  // its full time.
+  bool awaits_service(Nanos time, Nanos now) const;
+  // The notable stalls without a fault that have ended since the last call. `is_over`: the others
+  // too.
+  std::vector<Incident> take_incidents(bool is_over);
+
+ private:
+  bool lacks(std::size_t node, ServiceTracker::Request request, Nanos since) const;
+  bool is_starting(std::size_t node, Nanos now) const;
+  void note(const Stall& stall, bool is_over);
+
+  mutable std::mutex mutex_;  // Guards all below.
+  RunEvidence run_;
+  ServiceTracker tracker_{run_};
+  Scans events_{run_.verbs, {&tracker_}};
+  const Nanos slowest_start_;
+  std::unordered_map<std::int64_t, Nanos> invoked_{};  // By process.
+  std::vector<std::pair<Nanos, Nanos>> restarts_;      // By node: the last, and when it is overdue.
+  Nanos last_unanswered_{-1};
+  std::vector<Incident> incidents_{};
+};
+
+}  // namespace clew

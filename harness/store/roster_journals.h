@@ -1,0 +1,23 @@
+#pragma once
+
+#include "harness/io/json_fields.h"
+#include "harness/records/roster.h"
+#include "harness/store/journal.h"
+
+namespace clew {
+
+inline void fields(JsonFields& json, Roster& it) {
+  json("readers", it.readers)("writers", it.writers)("witnesses", it.witnesses);
+  json("start_time", it.start_time)("one_leader", it.has_one_leader);
+}
+inline const ProbeJournal<Roster> roster_journal("roster.jsonl");
+
+inline void fields(JsonFields& json, VoterList& it) {
+  json("time", it.time)("node", it.node)("voters", it.voters);
+}
+inline const ProbeJournal<VoterList> voter_journal("voters.jsonl");
+
+inline void fields(JsonFields& json, SeenRestart& it) { json("time", it.time)("node", it.node); }
+inline const ProbeJournal<SeenRestart> restart_journal("restarts.jsonl");
+
+}  // namespace clew
