@@ -20,6 +20,7 @@
 #include "workloads/families.h"
 #include "workloads/mixed_load.h"
 #include "workloads/optional_cas.h"
+#include "workloads/reads_after_crashes.h"
 #include "workloads/register_load.h"
 #include "workloads/with_stats.h"
 #include "workloads/workload.h"
@@ -28,6 +29,7 @@ namespace clew {
 namespace {
 
 class RegisterWorkload final : public Workload,
+                               public ReadsAfterCrashes,
                                public TranslatesVerbs,
                                public WritesRoutineValues,
                                public HasOptionalCas {
@@ -102,6 +104,7 @@ class RegisterWorkload final : public Workload,
     load_.allow_large(std::min(bytes, static_cast<std::size_t>(largest_value_)));
     return load_.has_large_values();
   }
+  void see_crash() override { load_.see_crash(); }
   void limit_routine_values(std::size_t bytes) override { load_.limit_routine_values(bytes); }
   void leave_out_cas() override {
     load_.leave_out_cas();

@@ -54,15 +54,18 @@ Next RegisterLoad::next(const Context& context) {
   if (waiting_since_ &&
       context.now - *waiting_since_ > std::max(silence, silence_of_usual * usual_)) {
     for (std::size_t i = keys_.size() / 2; i < keys_.size(); ++i) give_up(keys_[i]);
-    for (Key& each : keys_)
-      each.awaits_read = each.changed > Nanos{0} && !settings_.change && settings_.mix.read > 0;
     waiting_since_ = Nanos::max();  // Once, until one is answered.
   }
-  const bool changes = !context.reads_only && may_change(place, context);
-  Key& key = choose_key(context.rng);
+  if (has_crashed_.exchange(false) && settings_.mix.read > 0) {
+    last_crash_ = context.now;
+    for (Key& each : keys_) each.awaits_read = each.changed > Nanos{0};
+  }
+  const bool may_write = !context.reads_only && may_change(place, context);
+  Key& key = keys_[context.rng.below(keys_.size())];
+  const bool changes = may_write && !key.awaits_read;
   const std::optional<Op> cold = cold_operation(changes, context.rng);
-  Op op = cold ? *cold : operation_on(key, changes && !key.awaits_read, context);
-  if (context.large_value && changes && (cold || !key.awaits_read) && has_large_values())
+  Op op = cold ? *cold : operation_on(key, changes, context);
+  if (context.large_value && changes && has_large_values())
     op = {
         .f = "write", .key = op.key, .value = large_value(++last_value_, settings_.largest_value)};
   if (is_change(op)) {
@@ -75,14 +78,6 @@ Next RegisterLoad::next(const Context& context) {
   if (!cold && ++key.given >= settings_.ops_per_key && key.failed_writes < lasting_failures)
     give_up(key);
   return op;
-}
-
-// During an outage a read of a key that awaits one would show too little, so the fresh ones get
-// its turn.
-RegisterLoad::Key& RegisterLoad::choose_key(Rng& rng) {
-  const std::size_t chosen = rng.below(keys_.size()), half = keys_.size() / 2;
-  const bool must_wait = keys_[chosen].awaits_read && waiting_since_ == Nanos::max();
-  return keys_[must_wait ? half + chosen % (keys_.size() - half) : chosen];
 }
 
 // Where this client is, which has nothing in flight now.
@@ -203,8 +198,7 @@ void RegisterLoad::update(const Op& invocation, const Op& completion) {
                                 [&](const Key& each) { return each.name == invocation.key; });
   const bool in_use = key != keys_.end();
   if (is_change(invocation)) {
-    if (answered(completion) && std::exchange(waiting_since_, {}) == Nanos::max())
-      resumed_ = completion.time;
+    if (answered(completion)) waiting_since_.reset();
     if (completion.kind == Kind::ok) {
       changed_last_ = invocation.key;
       changed_last_at_ = invocation.node;
@@ -225,12 +219,14 @@ void RegisterLoad::learn_of(Key& key, const Op& invocation, const Op& completion
     give_up(key);
   if (completion.kind != Kind::ok) {
     if (invocation.f == "write" && invocation.node == changed_last_at_) ++key.failed_writes;
+    // Writes must go on during an outage, so half of the keys give way to fresh ones.
+    if (key.awaits_read && &key >= &keys_[keys_.size() / 2]) give_up(key);
     return;
   }
   if (is_change(invocation)) {
     key.changed = invocation.time;
     key.failed_writes = 0;
-  } else if (waiting_since_ != Nanos::max() && invocation.time >= resumed_) {
+  } else if (invocation.time >= last_crash_) {
     key.awaits_read = false;
   }
   if (invocation.f == "cas") {

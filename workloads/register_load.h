@@ -1,5 +1,6 @@
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <deque>
 #include <functional>
@@ -23,9 +24,9 @@ namespace clew {
 //   - When no change is acknowledged for a moment, as while a leader is gone, half of the keys in
 //     use are given up at once: the next write would cover one that was lost. The others stay in
 //     use: one that is done twice shows only where another one came between. Most reads then ask
-//     for what was acknowledged last: a new leader that misses anything misses that. Those that
-//     stay in use are not overwritten until they have been read after the outage.
-//   - A key whose writes keep failing stays in use, until the liveness check has decided.
+//     for what was acknowledged last: a new leader that misses anything misses that.
+//   - After a crash, no key in use is written until it has been read.
+//   - A key whose writes keep failing stays in use, so that the liveness check can decide.
 //   - A key is given up, too, when a write of it stays unknown while a later one was acknowledged:
 //     if it is applied a second time, nothing covers that.
 //   - Some writes go to cold keys, each in its turn. A member that skips a few entries of its log
@@ -64,6 +65,7 @@ class RegisterLoad final : public Generator {
   void compare_with_absence() { compares_with_absence_ = true; }
   void use_unusual_values() { uses_unusual_values_ = true; }
   void leave_out_cas() { settings_.mix.write += std::exchange(settings_.mix.cas, 0); }
+  void see_crash() { has_crashed_ = true; }  // From any thread.
   bool has_large_values() const;
 
   Next next(const Context& context) override;
@@ -84,8 +86,8 @@ class RegisterLoad final : public Generator {
     std::int64_t given = 0;    // Operations so far.
     Value seen{};              // The last value anybody was seen to read or write.
     Nanos changed{};           // When the change that was acknowledged last had been invoked.
-    int failed_writes = 0;     // In a row.
-    bool awaits_read = false;  // An outage has come since its last change.
+    int failed_writes = 0;     // In a row, at nodes that take other writes.
+    bool awaits_read = false;  // Since a crash.
   };
   struct Place {                       // A node.
     std::map<int, bool> changing{};    // By worker: whether it asked for a change last.
@@ -99,7 +101,6 @@ class RegisterLoad final : public Generator {
   std::string name_of(std::int64_t key) const { return settings_.key_prefix + std::to_string(key); }
   Op look_at(std::string key) const;
   std::vector<Op> looks(std::int64_t first, std::int64_t end) const;
-  Key& choose_key(Rng& rng);
   Place& sit_down(const Context& context);
   bool may_change(const Place& place, const Context& context) const;
   std::optional<std::string> old_key(Place& place, Rng& rng) const;
@@ -122,11 +123,12 @@ class RegisterLoad final : public Generator {
   std::int64_t next_key_ = 0;
   std::int64_t last_value_ = 0;  // Of all keys: a value tells its write in the whole run.
   std::int64_t cold_writes_ = 0;
-  std::string changed_last_{};            // The key of the change that was acknowledged last.
-  std::string changed_last_at_{};         // Its node.
+  std::string changed_last_{};     // The key of the change that was acknowledged last.
+  std::string changed_last_at_{};  // Its node.
+  std::atomic<bool> has_crashed_{false};
+  Nanos last_crash_{};
   Nanos next_large_{};                    // When a value may be large again.
   std::optional<Nanos> waiting_since_{};  // For any change to be answered.
-  Nanos resumed_{};                       // When the last outage ended.
   Nanos usual_{};                         // What a change takes, about.
 };
 

@@ -78,14 +78,15 @@ class ProgressScan final : public DutyScan {
   }
 
   Charge dead_operation(const Stall& missed) const {
-    return {dead_operation_anomaly,
-            "No " + missed.what + " succeeded for " + format_duration(missed.length()) + " from " +
-                format_duration(missed.duty.from) + " on ('" + excerpt(missed.error) +
-                "'); demanded: one within " + format_duration(missed.limit) +
-                ", since it had succeeded before, no fault was active and the same nodes took "
-                "other writes",
-            {.last_good = missed.last_success, .first_symptom = missed.duty.from},
-            excuse_for_part(missed)};
+    return {
+        dead_operation_anomaly,
+        "No " + missed.what + " succeeded for " + format_duration(missed.length()) + " from " +
+            format_duration(missed.duty.from) + " on ('" + excerpt(missed.error) +
+            "'); demanded: one within " + format_duration(missed.limit) +
+            ", since no fault was active and the same nodes took "
+            "other writes",
+        {.last_good = std::max(missed.last_success, Nanos{0}), .first_symptom = missed.duty.from},
+        excuse_for_part(missed)};
   }
 };
 

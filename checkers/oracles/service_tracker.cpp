@@ -54,7 +54,10 @@ void ServiceTracker::Outages::see(const ClientEvent& event) {
 ServiceTracker::ServiceTracker(const RunEvidence& run)
     : run_(run),
       has_registers_(has_registers(run.verbs)),
-      nodes_(std::min(run.nodes.size(), NodeSet().size())) {}
+      nodes_(std::min(run.nodes.size(), NodeSet().size())) {
+  // Any other operation is owed once it has succeeded.
+  for (const char* f : {"read", "write", "cas"}) operations_.try_emplace(f);
+}
 
 void ServiceTracker::see(const ClientEvent& event) {
   const Op& op = event.op;

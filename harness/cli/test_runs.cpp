@@ -227,6 +227,13 @@ std::unique_ptr<System> checked_system(const TestArguments& test) {
 
 }  // namespace
 
+std::vector<KnownIssue> known_issues_for(const TestArguments& test) {
+  std::vector<KnownIssue> all = known_issues_of(test.system);
+  for (const auto& more : {read_known_issues(test.known_issues_file), test.known_issues})
+    all.insert(all.end(), more.begin(), more.end());
+  return all;
+}
+
 std::uint64_t random_seed() {
   std::random_device device;
   return (std::uint64_t{device()} << 32 | device()) % 1'000'000'000'000;  // Short enough to type.

@@ -125,6 +125,14 @@ bool LiveService::is_any_starting(Nanos now) const {
   return false;
 }
 
+bool LiveService::is_any_overdue(Nanos now) const {
+  const std::lock_guard lock(mutex_);
+  for (std::size_t node = 0; node < run_.nodes.size(); ++node)
+    if (now >= restarts_[node].second && lacks(node, ServiceTracker::any, restarts_[node].first))
+      return true;
+  return false;
+}
+
 Nanos LiveService::oldest_stall(Nanos now) const {
   const std::lock_guard lock(mutex_);
   if (tracker_.last_write() < Nanos{0}) return {};

@@ -41,6 +41,7 @@ class LiveService {
   // Whether it has served nothing since a fault restarted it, and that is still a usual wait.
   bool is_starting(const std::string& node, Nanos now) const;
   bool is_any_starting(Nanos now) const;
+  bool is_any_overdue(Nanos now) const;  // Likewise, if the usual wait is over.
 
   // ---- Stalls
   // Since when the oldest one has been without an explanation; `now` if there is none.

@@ -23,6 +23,14 @@ bool restart_exited_servers(Cluster& cluster, System& system) try {
   return any;
 } catch (const EnvironmentError&) { return false; }  // Its machine or disk is gone, by our doing.
 
+bool has_fault_in_force(const LiveRun& run) {
+  return run.test_faults([](const std::vector<FaultRecord>& all) {
+    return std::ranges::any_of(all, [](const FaultRecord& it) {
+      return it.due != never && it.healed == never && it.error.empty();
+    });
+  });
+}
+
 }  // namespace
 
 std::string await_recovery(Cluster& cluster, System& system, const std::vector<FaultRecord>& faults,
@@ -60,10 +68,7 @@ void await_slow_system(LiveRun& run, const LoadController& load, Nanos restart,
     restart = measured->restart;
   if (restart < slow_restart) return;
   restart += restart / 4;  // The next start may take a little longer than the measured one.
-  const auto is_in_force = [](const FaultRecord& it) {
-    return it.due != never && it.healed == never && it.error.empty();
-  };
-  while (run.test_faults([&](const auto& all) { return std::ranges::any_of(all, is_in_force); }))
+  while (has_fault_in_force(run))
     if (!sleep_for(poll, stop)) return;
   if (load.has_recovered(run.now(), restart)) return;
   with_operator(run, [&] {
@@ -74,7 +79,12 @@ void await_slow_system(LiveRun& run, const LoadController& load, Nanos restart,
 void await_failing_nodes(const LiveRun& run, const LiveService& service,
                          const std::stop_token& stop) {
   const Nanos begin = run.now();
-  while (service.awaits_service(begin, run.now()) && run.now() < begin + service.longest_outage())
+  // Nothing is decided beside other faults, so those end first.
+  const auto is_open = [&](Nanos now) {
+    return service.awaits_service(begin, now) ||
+           (service.is_any_overdue(now) && has_fault_in_force(run));
+  };
+  while (run.now() < begin + service.longest_outage() && is_open(run.now()))
     if (!sleep_for(poll_pause(std::chrono::milliseconds(10), run.now() - begin), stop)) return;
 }
 

@@ -11,6 +11,7 @@
 #include "harness/capabilities/routine_values.h"
 #include "harness/checks/check.h"
 #include "harness/error.h"
+#include "harness/fault_effects.h"
 #include "harness/io/atomic_file.h"
 #include "harness/nemesis.h"
 #include "harness/regex.h"
@@ -57,6 +58,7 @@
 #include "nemesis/schedule/varied_triggers.h"
 #include "workloads/families.h"
 #include "workloads/optional_cas.h"
+#include "workloads/reads_after_crashes.h"
 
 namespace clew {
 namespace {
@@ -425,6 +427,14 @@ class Run final : LiveRun, Subscriber {
   void on(const FaultEvent& event) override {
     record_fault(*recorder_, event.fault);
     observer_.fault(event.fault);
+    if (const FaultEffects effects = effects_of(event.fault);
+        event.fault.applied != never &&
+        (effects.loses_unsynced_writes || (effects.stops_nodes && effects.restarts_servers)))
+      see_crash();
+  }
+  void on(const ServerExit& /*exit*/) override { see_crash(); }
+  void see_crash() {
+    if (auto* reading = dynamic_cast<ReadsAfterCrashes*>(&workload_)) reading->see_crash();
   }
   void on(const LeaderEvent& event) override {
     if (!event.is_from_log) observer_.leader(event.span);

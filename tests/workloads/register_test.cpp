@@ -9,6 +9,7 @@
 #include "harness/systems/large_value.h"
 #include "tests/support/played.h"
 #include "workloads/at_each_node.h"
+#include "workloads/reads_after_crashes.h"
 #include "workloads/workload.h"
 
 namespace clew {
@@ -64,22 +65,23 @@ std::vector<Op> run(Generator& generator, int count, Register& system) {
   return ops;
 }
 
-TEST(RegisterWorkload, AfterAnOutageNoKeyIsOverwrittenBeforeItWasRead) {
+TEST(RegisterWorkload, AfterACrashNoKeyIsOverwrittenBeforeItWasRead) {
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
-    const auto workload = make("5", "1000", "1:3:1");
+    const auto workload = make("5", "1000", "1:3:0");
     const Gen load = workload->load();
     Register store;
     Rng rng(seed);
     std::set<std::string> unread;
     for (int step = 0; step < 300; ++step) {
       const Nanos now = std::chrono::milliseconds(10 * step);
+      if (step == 100) dynamic_cast<ReadsAfterCrashes&>(*workload).see_crash();
       Op op = std::get<Op>(load->next({.now = now, .worker = 0, .workers = 1, .rng = rng}));
       op.time = now;
       const bool is_down = step >= 100 && step < 200;
       Op done = is_down ? op : store.answer(op);
       if (is_down) done.kind = Kind::fail;
       load->update(op, done);
-      if (step < 100 && op.f != "read") unread.insert(op.key);
+      if (step > 0 && step < 100 && op.f != "read") unread.insert(op.key);
       if (step < 200) continue;
       if (op.f == "read") unread.erase(op.key);
       ASSERT_FALSE(unread.contains(op.key)) << op.f << " of " << op.key << ", seed " << seed;

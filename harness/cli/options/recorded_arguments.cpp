@@ -42,13 +42,6 @@ TestArguments parse_test(std::vector<std::string> words) {
   return std::move(*test);
 }
 
-std::vector<KnownIssue> known_issues_for(const TestArguments& test) {
-  std::vector<KnownIssue> all = known_issues_of(test.system);
-  for (const auto& more : {read_known_issues(test.known_issues_file), test.known_issues})
-    all.insert(all.end(), more.begin(), more.end());
-  return all;
-}
-
 TestArguments arguments_of(const RunInfo& run, const std::filesystem::path& folder) {
   if (run.argv.empty()) throw UsageError("the run was not recorded by clew test");
   // Of a described system the run has kept the description.
