@@ -6,8 +6,8 @@
 
 #include "checkers/oracles/overload.h"
 #include "checkers/oracles/scanning_oracle.h"
-#include "harness/records/server_exit.h"
 #include "harness/records/roster.h"
+#include "harness/records/server_exit.h"
 #include "tests/support/temporary_folder.h"
 
 namespace clew {
@@ -143,7 +143,8 @@ TEST_F(NodeStall, AFaultOnAnotherNodeOrAWitnessIsNoExcuse) {
 
 TEST_F(NodeStall, APartThatMovesToAnotherNodeIsStillServed) {
   run_.records.set<Roster>({{{"n1", "n2"}, {"n1", "n2"}, 1}});
-  load(0, 60, [](const Op& op, int second) { return op.node == (second < 5 ? "n3" : "n2") ? "no" : ""; });
+  load(0, 60,
+       [](const Op& op, int second) { return op.node == (second < 5 ? "n3" : "n2") ? "no" : ""; });
   EXPECT_EQ(verdict_of("rejoin"), "");
 }
 
@@ -248,7 +249,9 @@ TEST_F(NearlyEmpty, ALightLoadAShortRunAndMinutesOfServiceAreNot) {
 
 TEST_F(LivenessRun, AScanOfOutcomesSeesNoMoreInAShortHistoryThanInALongOne) {
   struct KeyScan final : VerdictScan {
-    void see(const ClientEvent& event) override { seen = event.op.node + event.op.key + to_json(event.op.value); }
+    void see(const ClientEvent& event) override {
+      seen = event.op.node + event.op.key + to_json(event.op.value);
+    }
     std::optional<Verdict> verdict(const History& /*outline*/) override {
       return Verdict{.reason = seen};
     }

@@ -1,9 +1,9 @@
 #include <gtest/gtest.h>
 
-#include "tests/support/liveness.h"
-#include "harness/records/roster.h"
-#include "harness/records/incident.h"
 #include "checkers/oracles/overload.h"
+#include "harness/records/incident.h"
+#include "harness/records/roster.h"
+#include "tests/support/liveness.h"
 
 namespace clew {
 namespace {
@@ -61,7 +61,8 @@ TEST(Progress, AClusterThatTakesNoWriteAfterEverythingWasHealedIsDeadThoughItAns
   EXPECT_EQ(verdict->anomaly, "no-recovery");
   EXPECT_EQ(verdict->reason,
             "Writes stopped succeeding: the last one did after 19.0 s, 75 were attempted since, "
-            "and for the last 64.0 s no fault was active; before that: kill#1; demanded: a write within 60.0 s of the last heal");
+            "and for the last 64.0 s no fault was active; before that: kill#1; demanded: a write "
+            "within 60.0 s of the last heal");
 }
 
 TEST(Progress, OneThatDiesWithoutAnyFaultIsFoundToo) {

@@ -3,8 +3,8 @@
 #include "checkers/oracles/excuses.h"
 #include "checkers/oracles/oracle.h"
 #include "checkers/oracles/tolerance.h"
-#include "harness/checks/stop_reasons.h"
 #include "harness/checks/exit_incident.h"
+#include "harness/checks/stop_reasons.h"
 
 namespace clew {
 namespace {
@@ -55,13 +55,15 @@ TEST(Tolerance, AServerMayStopOnADiskErrorButNotCrash) {
 }
 
 TEST(Tolerance, AStopIsCleanOnlyIfItsLastWordsNameTheFault) {
-  const auto ruling_on = [](const char* words, const FaultRecord& fault, const char* ending = plain_exit) {
+  const auto ruling_on = [](const char* words, const FaultRecord& fault,
+                            const char* ending = plain_exit) {
     ServerExit exit = exit_at(7, ending);
     exit.last_words = words;
     exit.named_reasons = reasons_named(words, "");
     return ruling(exit, {fault});
   };
-  const FaultRecord full = fault_on_n2("disk", "full"), removal = fault_on_n2("membership", "remove");
+  const FaultRecord full = fault_on_n2("disk", "full"),
+                    removal = fault_on_n2("membership", "remove");
   EXPECT_EQ(ruling_on("write: No space left on device", full), "disk-error");
   EXPECT_EQ(ruling_on("error: the log has a gap", full), "unknown");
   EXPECT_EQ(ruling_on("error: this member was removed", removal), "removed-member");

@@ -19,7 +19,8 @@ TEST(LastWords, AnExitIsAlsoNamedByTheErrorThatLedToIt) {
     return first_error_before(exit_reason_in(log), log);
   };
   const std::string generic = "ERROR Exiting JVM with code 1\n";
-  EXPECT_EQ(first_error("ERROR Unable to load\njava.io.EOFException: null\n\tat a.B.c(B.java)\n" + generic),
+  EXPECT_EQ(first_error("ERROR Unable to load\njava.io.EOFException: null\n\tat a.B.c(B.java)\n" +
+                        generic),
             "java.io.EOFException: null");
   EXPECT_EQ(first_error("error: no header\nerror: open failed\n" + generic), "error: no header");
   EXPECT_EQ(first_error("error: cannot connect to n2\n" + generic), "");
