@@ -71,7 +71,7 @@ struct SystemFacts {
 
   // A finding that matches one of these is named by its reason, and still fails the run.
   std::vector<KnownIssue> known_bugs{};
-  // Waived in a run with the default faults, which cannot avoid them.
+  // No run can avoid these, so they are waived except in a search.
   std::vector<KnownIssue> default_waivers{};
 };
 

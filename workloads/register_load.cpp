@@ -26,7 +26,7 @@ constexpr int silence_of_usual = 4;
 constexpr int patience_of_usual = 8;
 constexpr int timeouts_to_double = 4;  // In a row.
 constexpr int most_timeouts = 32;
-constexpr int lasting_failures = 3;  // Of the writes of one key, while those of others succeed.
+constexpr int lasting_failures = 2;  // Of the writes of one key, while those of others succeed.
 
 // Two large values are so far apart on average, and a hundredth of the time that has gone by: some
 // 25 in the first minute, 300 in the first hour. More of them starve all else on two cores.
@@ -75,8 +75,7 @@ Next RegisterLoad::next(const Context& context) {
     op.key = std::move(*old);
     return op;
   }
-  if (!cold && ++key.given >= settings_.ops_per_key && key.failed_writes < lasting_failures)
-    give_up(key);
+  if (!cold && ++key.given >= settings_.ops_per_key) give_up(key);
   return op;
 }
 
@@ -184,7 +183,7 @@ Value RegisterLoad::fresh_value(const Key& key, const Context& context) {
 
 // A fresh one takes its place. What is still in flight on it goes on.
 void RegisterLoad::give_up(Key& key) {
-  if (key.given == 0) return;
+  if (key.given == 0 || key.failed_writes >= lasting_failures) return;
   for (auto& [node, place] : places_) {
     place.unread.push_back(key.name);
     if (place.unread.size() > most_unread) place.unread.pop_front();
@@ -202,6 +201,7 @@ void RegisterLoad::update(const Op& invocation, const Op& completion) {
     if (completion.kind == Kind::ok) {
       changed_last_ = invocation.key;
       changed_last_at_ = invocation.node;
+      ++changes_;
     }
     if (place != places_.end())
       learn_time(place->second, completion.time - invocation.time, answered(completion));
@@ -218,9 +218,14 @@ void RegisterLoad::learn_of(Key& key, const Op& invocation, const Op& completion
   if (completion.kind == Kind::info && invocation.f == "write" && key.changed > invocation.time)
     give_up(key);
   if (completion.kind != Kind::ok) {
-    if (invocation.f == "write" && invocation.node == changed_last_at_) ++key.failed_writes;
+    if (invocation.f == "write" && invocation.node == changed_last_at_ &&
+        std::exchange(key.changes_at_failure, changes_) != changes_)
+      ++key.failed_writes;
     // Writes must go on during an outage, so half of the keys give way to fresh ones.
-    if (key.awaits_read && &key >= &keys_[keys_.size() / 2]) give_up(key);
+    if (key.awaits_read && &key >= &keys_[keys_.size() / 2]) {
+      key.failed_writes = 0;
+      give_up(key);
+    }
     return;
   }
   if (is_change(invocation)) {

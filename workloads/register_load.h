@@ -83,10 +83,11 @@ class RegisterLoad final : public Generator {
  private:
   struct Key {
     std::string name{};
-    std::int64_t given = 0;    // Operations so far.
-    Value seen{};              // The last value anybody was seen to read or write.
-    Nanos changed{};           // When the change that was acknowledged last had been invoked.
-    int failed_writes = 0;     // In a row, at nodes that take other writes.
+    std::int64_t given = 0;  // Operations so far.
+    Value seen{};            // The last value anybody was seen to read or write.
+    Nanos changed{};         // When the change that was acknowledged last had been invoked.
+    int failed_writes = 0;   // In a row, each after a change of another key at that node.
+    std::int64_t changes_at_failure = 0;
     bool awaits_read = false;  // Since a crash.
   };
   struct Place {                       // A node.
@@ -123,6 +124,7 @@ class RegisterLoad final : public Generator {
   std::int64_t next_key_ = 0;
   std::int64_t last_value_ = 0;  // Of all keys: a value tells its write in the whole run.
   std::int64_t cold_writes_ = 0;
+  std::int64_t changes_ = 0;       // That were acknowledged.
   std::string changed_last_{};     // The key of the change that was acknowledged last.
   std::string changed_last_at_{};  // Its node.
   std::atomic<bool> has_crashed_{false};

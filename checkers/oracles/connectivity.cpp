@@ -126,6 +126,10 @@ class ConnectivityScan final : public DutyScan {
   std::optional<Charge> charge_for(const Stall& missed) const override {
     const FaultRecord* network = missed.duty.network;
     if (missed.scope != Stall::Scope::cluster || network == nullptr) return std::nullopt;
+    // The fault waits a second longer than the limit, and a write in that time is enough.
+    if (missed.served_again <= network->healing &&
+        missed.length() < missed.limit + std::chrono::seconds(1))
+      return std::nullopt;
     const std::int64_t number = number_in(network->hit, "network");
     const Nanos from = missed.duty.from;
     std::vector<FaultRecord> suspects = run_.faults;

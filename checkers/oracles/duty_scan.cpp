@@ -60,8 +60,9 @@ Cause DutyScan::excuse_for_part(const Stall& missed) const {
 
 std::vector<FaultRecord> DutyScan::faults_until(Nanos time) const {
   std::vector<FaultRecord> earlier = run_.faults;
-  std::erase_if(earlier,
-                [&](const FaultRecord& it) { return std::min(it.due, it.applied) >= time; });
+  std::erase_if(earlier, [&](const FaultRecord& it) {
+    return std::min({it.due, it.applied, it.healed}) >= time;
+  });
   return earlier;
 }
 

@@ -1,6 +1,7 @@
 #include "checkers/oracles/ledger.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "checkers/oracles/log_quote.h"
 #include "checkers/oracles/symptoms.h"
@@ -20,6 +21,12 @@ bool was_survived(const std::string& call, Nanos before, const RunEvidence& run)
                     exit.time <= it.time + std::chrono::seconds(1);
            });
   });
+}
+
+// A known issue that quotes the words of such a stop supplies its evidence.
+bool lacks_only_words(Incident stop, const Ruling& ruling, const RunEvidence& run) {
+  return ruling.outcome == Outcome::invalid && std::exchange(stop.named_reasons, {}) &&
+         !run.waivers.issues.empty() && rule_on(stop, run.faults).outcome == Outcome::valid;
 }
 
 }  // namespace
@@ -42,7 +49,7 @@ Incident with_origin(Incident incident, const RunEvidence& run, Nanos window) {
 void Ledger::add(const Incident& incident, const std::string& anomaly, std::string sentence,
                  Ruling ruling) {
   if (!ruling.fault.empty()) sentence += ", after " + ruling.fault;
-  if (ruling.outcome == Outcome::unknown &&
+  if ((ruling.outcome == Outcome::unknown || lacks_only_words(incident, ruling, run_)) &&
       (run_.waivers.waive("unknown-" + ruling.cause.code(), incident.text) ||
        (!anomaly.empty() && run_.waivers.waive(anomaly, incident.text))))
     ruling = {.outcome = Outcome::valid, .rule = "known-issue"};

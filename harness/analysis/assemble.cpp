@@ -164,6 +164,9 @@ Cause cause_of_unknown(const Results& results) {
   for (const Verdict& verdict : results.verdicts) {
     if (counted_outcome(results, verdict) != Outcome::unknown) continue;
     if (verdict.cause.is(cause_code::internal_error)) return verdict.cause;
+    // These are why the run ended early, or had no load.
+    for (const char* code : {"refused-call", "coarse-timers", "not-formed"})
+      if (verdict.cause.is(code)) return verdict.cause;
     if (!cause.empty() && verdict.checker != completion_checker) continue;
     if (verdict.outcome == Outcome::unknown) {
       cause = verdict.cause.empty() ? Cause::from_message(verdict.reason) : verdict.cause;

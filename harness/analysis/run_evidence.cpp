@@ -60,7 +60,7 @@ void read_logs(const StoredRun& run, const RunEvidence::LogReader& read) {
   }
 }
 
-void add_system_evidence(RunEvidence& evidence, const StoredRun& run) {
+void add_system_evidence(RunEvidence& evidence, StoredRun& run) {
   evidence.folder = run.folder.string();
   // Each server that clew starts has a log.
   evidence.knows_all_faults = !server_logs_of(run).empty();
@@ -80,6 +80,13 @@ void add_system_evidence(RunEvidence& evidence, const StoredRun& run) {
   const std::unique_ptr<System> system = system_of(run);
   SystemFacts facts = system ? system->facts() : SystemFacts{};
   evidence.alarms = std::move(facts.alarms);
+  // Runs before 0.6.0 tolerated these, and did not record them.
+  if (evidence.records.all<Roster>().empty())
+    for (const KnownIssue& issue : facts.default_waivers)
+      if (std::ranges::count(run.results.known_issues, issue) == 0) {
+        run.results.known_issues.push_back(issue);
+        evidence.waivers.issues.push_back(issue);
+      }
   evidence.elected_words = std::move(facts.elected_words);
 }
 

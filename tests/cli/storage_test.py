@@ -26,6 +26,7 @@ def sync(fd):
     for _ in range(2 if "retries" in quirks else 1):
         with contextlib.suppress(OSError):
             return os.fsync(fd)
+    print("fsync failed: Input/output error", flush=True)
     os._exit(3)
 
 def sync_folder():

@@ -49,6 +49,8 @@ def wrapped_etcd(test, pattern, command):
     (test.home / "etcd").chmod(0o755)
     return [*words, "--bin=./etcd"]
 
+ETCD_ISSUES = f"--known-issues={HERE.parents[1]}/reports/examples/etcd-known-issues.toml"
+
 
 class Life(OneBug):
     def schedule(self, *faults):
@@ -173,7 +175,7 @@ class RemovedMembers(Search):
             { id = "a", fault = "membership", kind = "remove", target = "follower", at = "0s", until = { healed = "b" } },
             { id = "b", fault = "membership", kind = "remove", target = "follower", on = { applied = "a" }, lasts = "1s" }]""")
         self.clew("test", "etcd", "--cluster=sim", "--nodes=3", "--rate=20", "--rounds", "--schedule=walk.toml",
-                  "--node-arg=--strict-reconfig-check=false")
+                  "--node-arg=--strict-reconfig-check=false", ETCD_ISSUES)
         (last,) = (it for it in self.faults() if it["id"] == "b")
         self.assertLess(last["healed"] - last["healing"], 9e9)  # Its deadline is 10 s.
 
@@ -182,7 +184,7 @@ class RemovedMembers(Search):
         (self.home / "walk.toml").write_text("""fault = [
             { id = "a", fault = "membership", kind = "remove", target = "n3", at = "0s", lasts = "1s" },
             { id = "b", fault = "membership", kind = "remove", target = "n1", on = { healed = "a" }, lasts = "1s" }]""")
-        self.clew(*etcd, "--rounds", "--schedule=walk.toml", "--time-limit=60", "--node-arg=--strict-reconfig-check=false")
+        self.clew(*etcd, "--rounds", "--schedule=walk.toml", "--time-limit=60", "--node-arg=--strict-reconfig-check=false", ETCD_ISSUES)
         self.assertEqual([it["id"] for it in self.faults() if it["fault"] == "membership" and it["verified_healed"]], ["a", "b"])
 
 

@@ -238,6 +238,9 @@ void note_violations(RunSummary& summary, const CampaignJournal& journal, const 
   const int edition = journal.subject.edition;
   const CampaignBug* bug = journal.subject.bug_of(summary.row.recipe);
   std::set<std::string> unexplained;
+  // Those that let an incident pass.
+  for (const KnownIssue& issue : results.known_issues)
+    if (contains(results.known_bugs, issue.reason)) summary.waivers.insert(waiver_from(issue));
   for (const Verdict& verdict : results.verdicts) {
     if (counted_outcome(results, verdict) != Outcome::invalid) continue;
     RunSummary found = violation_of(verdict, results, edition);

@@ -66,8 +66,6 @@ std::string doubt_after(const ChildRun& again, const Results& first) {
   if (again.outcome == ChildOutcome::passed)
     return "its command did not show this again: " + first.sentence;
   if (!again.results) return "there was no time to confirm this: " + first.sentence;
-  for (const Verdict& verdict : again.results->verdicts)
-    if (verdict.cause.is(code_of(Incident::Kind::coarse_timers))) return verdict.cause;
   return again.results->sentence;
 }
 

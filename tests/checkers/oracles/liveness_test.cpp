@@ -169,7 +169,9 @@ TEST_F(LivenessRun, EachOperationAndEachKeyMustBeServed) {
 class DeadKeys : public LivenessRun {
  protected:
   std::string with_final_reads(int length, const std::function<bool(const Op&, int)>& fails) {
-    load(0, 60 + length, [&](const Op& op, int second) { return fails(op, second) ? "gone" : ""; });
+    load(0, 60 + length, [&](const Op& op, int second) {
+      return op.f == "read" && fails(op, second) ? "gone" : "";
+    });
     return verdict_of("dead-keys");
   }
   static bool k3_fails(const Op& op, int /*second*/) { return op.key == "k3"; }

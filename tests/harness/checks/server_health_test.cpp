@@ -165,7 +165,7 @@ TEST(ServerHealth, ServersThatSayNothingOfTheKindAreWell) {
 
 TEST(ServerHealth, AServerMayEndItselfWhenItsOwnDiskFails) {
   testing::LoggedAlarms health = listening();
-  health.hear("n1", "panic: cannot write");
+  health.hear("n1", "panic: cannot write: input/output error");
   EXPECT_EQ(health.verdict({}).outcome, Outcome::invalid);
   EXPECT_EQ(health.verdict({disk("write-error", "n1")}).outcome, Outcome::valid);
   EXPECT_EQ(health.verdict({disk("write-error", "n2")}).outcome, Outcome::invalid);
@@ -176,7 +176,7 @@ TEST(ServerHealth, ARemovalExcusesNoPanicBeforeOrLongAfterIt) {
   using std::chrono::seconds;
   testing::LoggedAlarms health = listening();
   health.hear("n1", "panic: it was removed");
-  health.hear("n1", "panic: index out of range");
+  health.hear("n1", "panic: removed again");
   FaultRecord removal = disk("remove", "n1");
   removal.fault = "membership";
   removal.due = removal.applied = seconds(10);
@@ -188,9 +188,9 @@ TEST(ServerHealth, ARemovalExcusesNoPanicBeforeOrLongAfterIt) {
   EXPECT_EQ(health.verdict({removal}, {{"n1", {seconds(5)}}}).outcome, Outcome::invalid);
   EXPECT_EQ(health.verdict({removal}, {{"n1", {seconds(11), seconds(20)}}}).outcome,
             Outcome::invalid);
-  EXPECT_NE(health.verdict({removal}, {{"n1", {seconds(11), seconds(20)}}})
-                .reason.find("index out of range"),
-            std::string::npos);
+  EXPECT_NE(
+      health.verdict({removal}, {{"n1", {seconds(11), seconds(20)}}}).reason.find("removed again"),
+      std::string::npos);
 }
 
 TEST(ServerHealth, OfSeveralPanicsTheOneThatNoRemovalExplainsIsQuoted) {
@@ -212,9 +212,9 @@ TEST(ServerHealth, OfSeveralPanicsTheOneThatNoRemovalExplainsIsQuoted) {
   EXPECT_EQ(verdict.onset.value_or(Onset{}).first_symptom, seconds(20));
 }
 
-TEST(ServerHealth, AMemberThatWasRemovedMayEndItself) {
+TEST(ServerHealth, AMemberThatWasRemovedMayEndItselfIfItSaysSo) {
   testing::LoggedAlarms health = listening();
-  health.hear("n1", "panic: failed to find local ID in cluster members");
+  health.hear("n1", "panic: this member was removed");
   const auto membership = [](const std::string& kind, const std::string& node) {
     return FaultRecord{.id = "membership#1",
                        .fault = "membership",
@@ -225,6 +225,8 @@ TEST(ServerHealth, AMemberThatWasRemovedMayEndItself) {
   EXPECT_EQ(health.verdict({membership("replace", "n1")}).outcome, Outcome::valid);
   EXPECT_EQ(health.verdict({membership("replace", "n2")}).outcome, Outcome::invalid);
   EXPECT_EQ(health.verdict({membership("transfer", "n1")}).outcome, Outcome::invalid);
+  health.hear("n1", "panic: failed to find local ID in cluster members");
+  EXPECT_EQ(health.verdict({membership("replace", "n1")}).outcome, Outcome::invalid);
 }
 
 TEST(ServerHealth, AMemberThatWasRemovedByAFaultThatThenFailedMayEndItselfAndNoOther) {
@@ -252,7 +254,7 @@ TEST(ServerHealth, DataThatWasRuinedOnPurposeProvesNothingAndIsNoPass) {
 
 TEST(ServerHealth, ARemovalThatWasOnlyAskedForExcusesNoPanic) {
   testing::LoggedAlarms health = listening();
-  health.hear("n1", "panic: tocommit(9) is out of range");
+  health.hear("n1", "panic: this member was removed");
   FaultRecord shrink{.id = "membership#1",
                      .fault = "membership",
                      .kind = "shrink",
@@ -268,6 +270,7 @@ TEST(ServerHealth, ARemovalThatWasOnlyAskedForExcusesNoPanic) {
 TEST(ServerHealth, ADiskErrorExcusesAPanicOnlyNearItsTime) {
   using std::chrono::seconds;
   testing::LoggedAlarms health = listening();
+  health.hear("n1", "write: input/output error");
   health.hear("n1", "panic: log not found");
   FaultRecord error = disk("write-error", "n1");
   error.due = error.applied = seconds(10);

@@ -103,6 +103,15 @@ def beat():
         time.sleep(0.5)
 
 
+def is_locked(key):
+    """One key is, or another one once the load has given that up."""
+    locked, _, last_write = load("locked").partition(" ")
+    if key.startswith("k") and (key == locked or float(last_write or 0) < time.monotonic() - 8):
+        store("locked", f"{key} {time.monotonic()}")
+        return True
+    return False
+
+
 def refuses(method, key):
     if (SHAPE, NODE) in (("leader", "n1"), ("leader", "n2"), ("witness", "n2")):
         return True
@@ -110,7 +119,7 @@ def refuses(method, key):
         return shows("no-reads", where=NODE)
     if SHAPE == "non-voter" and any(float(load("beat-" + it) or 0) < time.monotonic() - 2 for it in ("n1", "n3")):
         return True
-    return shows("outage", where=NODE) or shows("no-writes") or (key == "k0" and shows("locked-key", where=NODE))
+    return shows("outage", where=NODE) or shows("no-writes") or (shows("locked-key", where=NODE) and is_locked(key))
 
 
 def write(key, value):

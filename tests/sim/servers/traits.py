@@ -56,7 +56,7 @@ def respond(method, key, body):
         return 500, {"error": "stuck"}
     if method == "GET":
         value = read(key)
-        return 200, {"value": "OK" if TRAIT == "text-for-set" and key == "k1" else value}
+        return 200, {"value": "OK" if TRAIT == "text-for-set" and key[0] == "k" and os.urandom(1) < b"\x20" else value}
     if method == "PUT":
         return write(key, body)
     if method == "PATCH":
