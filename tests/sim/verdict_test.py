@@ -85,7 +85,8 @@ class Property(Planted):
     def check_case(self, symptom, shape, fault, place, length, seed):
         shutil.copy(HERE / "servers/planted.toml", self.home)
         self.add_to_file(SHAPES[shape])
-        words = self.words(symptom, fault, *PLACES[place], 78 if place == "long" else length)
+        length = (78 if place == "long" else length) + (40 if symptom == "locked-key" else 0)  # Its key needs a few writes.
+        words = self.words(symptom, fault, *PLACES[place], length)
         done = run(CLEW, "__trial", *words, f"--shape={shape}", "--ops-per-key=10000", "--rate=15", f"--seed={seed}", cwd=self.home)
         self.assertIn(done.returncode, (0, 1, 2), done.stderr)
         results = self.recorded("results.json")
