@@ -63,7 +63,9 @@ std::string first_error_before(const std::string& last_words, std::string_view l
   };
   const std::vector<std::string> lines = last_messages_of(log, most_lines);
   auto last = std::ranges::find(lines, last_words, shortened);
-  if (last == lines.end() || is_exception(*last) || has_any_word(*last, {"panic"})) return {};
+  if (last == lines.end() || is_exception(*last) ||
+      !has_any_word(*last, {"exit", "abort", "terminat", "shut", "stop", "giving up", "start"}))
+    return {};
   std::string first;
   for (auto it = last + 1; it != lines.end() && it - last <= most_errors; ++it) {
     // A server logs these whenever a peer is away.

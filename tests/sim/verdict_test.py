@@ -39,6 +39,8 @@ EXCEPTIONS = {
 def is_possible(symptom, shape, fault, place):
     if fault in MEMBERSHIP and (shape != "all" or place in ("long", "all")):
         return False
+    if (shape, place) == ("leader", "long"):  # No other node takes over.
+        return False
     if place == "all":
         return fault in ("kill", "pause", "shutdown", "power-loss")
     # In a slow start, n3 may not get as far as its symptom.
@@ -121,6 +123,10 @@ class Incidents(Planted):
         self.add_to_file('facts.exits-by-design = ["has a gap"]')
         self.assertIn("tolerated exits-by-design", self.play("exit", code=0))
         self.assertIn("its log: nodes/n3/log", self.play("dead", code=1))
+
+    def test_a_non_voter_makes_no_majority(self):
+        self.play("none", "kill", "--shape=non-voter", code=0, at="5s", lasts="70s", length=95)
+        self.assertIn("progress under some faults", str(self.recorded("results.json")["coverage"]["not_tested"]))
 
     def test_a_short_run_waits_for_a_silent_node(self):
         self.assertIn("A NODE STALLS", self.play("stall", code=1))

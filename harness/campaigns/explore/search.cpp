@@ -8,6 +8,7 @@
 #include "harness/campaigns/explore/confirm.h"
 #include "harness/campaigns/explore/corpus.h"
 #include "harness/campaigns/explore/costs.h"
+#include "harness/campaigns/explore/doubts.h"
 #include "harness/campaigns/explore/entered_functions.h"
 #include "harness/campaigns/explore/masked_failures.h"
 #include "harness/campaigns/explore/schedules.h"
@@ -53,20 +54,6 @@ struct FindingWork {
 
 double share_of(Nanos part, Nanos whole) {
   return part >= whole ? 1 : static_cast<double>(part.count()) / static_cast<double>(whole.count());
-}
-
-RunPlan with_true_timers(RunPlan plan) {
-  plan.options["true-timers"] = "true";
-  return plan;
-}
-
-// Why a finding of liveness or health does not count, after its command ran `again`; or empty.
-std::string doubt_after(const ChildRun& again, const Results& first) {
-  if (again.outcome == ChildOutcome::failed) return {};
-  if (again.outcome == ChildOutcome::passed)
-    return "its command did not show this again: " + first.sentence;
-  if (!again.results) return "there was no time to confirm this: " + first.sentence;
-  return again.results->sentence;
 }
 
 class Search {
@@ -289,17 +276,19 @@ class Search {
     const bool is_in_doubt = must_confirm(index);
     const Results first = out_.findings[index].results;
     lock.unlock();
-    // One run with true timers is the quickest proof. A stored one takes longer, and shows more.
-    const bool is_confirmed =
-        is_in_doubt && (time == Nanos{0} || 2 * time > left(end)) &&
-        repeats_failure(run_trial(subject_, with_true_timers(plan), end, setting_.abandon), first);
+    // A stored run shows more, but takes three times as long.
+    std::optional<std::string> doubt;
+    if (!is_in_doubt)
+      doubt = "";
+    else if (time == Nanos{0} || 2 * time > left(end))
+      doubt = confirm_quickly(subject_, plan, first, end, setting_.abandon);
     ChildRun run{.outcome = ChildOutcome::stopped};
-    if ((time > Nanos{0} || (is_in_doubt && !is_confirmed)) && 3 * trial.took < 2 * left(end))
+    if ((time > Nanos{0} || doubt != "") && 3 * trial.took < 2 * left(end))
       run = run_and_store(subject_, plan, schedule_of(index), setting_.abandon, end);
     // A plan may have been shortened since its trial, so they are compared only if it did not fail.
     const std::string difference =
         difference_of(run, run.outcome == ChildOutcome::passed ? &trial : nullptr);
-    const std::string doubt = is_in_doubt && !is_confirmed ? doubt_after(run, first) : "";
+    if (!doubt || (is_in_doubt && run.results)) doubt = doubt_after(run, first);
     // Where replays are not exact, the second run may pass. The trial is the evidence then.
     if (run.outcome == ChildOutcome::stopped || run.outcome == ChildOutcome::passed) {
       if (std::error_code ignored; !run.folder.empty()) fs::remove_all(run.folder, ignored);
@@ -308,7 +297,7 @@ class Search {
     }
     lock.lock();
     out_.findings[index].difference = difference;
-    work_[index].doubt = doubt;
+    work_[index].doubt = *doubt;
     return run;
   }
 

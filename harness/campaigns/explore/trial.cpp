@@ -1,7 +1,5 @@
 #include "harness/campaigns/explore/trial.h"
 
-#include <algorithm>
-
 #include "harness/campaigns/launcher/scratch.h"
 #include "harness/campaigns/minimize/trial.h"
 #include "harness/cli/shell.h"
@@ -14,8 +12,6 @@
 #include "harness/store/store.h"
 #include "harness/util/program_name.h"
 #include "reports/results/causes.h"
-#include "reports/results/fingerprint.h"
-#include "reports/results/waivers.h"
 
 namespace clew::explore {
 namespace {
@@ -56,14 +52,6 @@ void check_cut_off_trial(TrialResult& trial, const std::stop_token& stop) {
   trial.outcome = ChildOutcome::failed;
   trial.exit_code = exit_violation;
   trial.results = std::move(checked.results);
-}
-
-bool needs_confirmation(const Results& failure) {
-  return std::ranges::none_of(violations(failure), [&](const Violation& it) {
-    return waiver_of(failure, it) == nullptr &&
-           (shows_wrong_data(failure, it) || it.anomaly == "says-corrupt" ||
-            it.anomaly == "data-race");
-  });
 }
 
 ChildRun run_and_store(const Subject& subject, const RunPlan& plan, const fs::path& schedule,

@@ -26,9 +26,6 @@ TrialResult run_trial(const Subject& subject, const RunPlan& plan, Deadline dead
 // Checks what a trial had recorded when it was cut off. It has failed if that shows a violation.
 void check_cut_off_trial(TrialResult& trial, const std::stop_token& stop);
 
-// Whether it violates nothing but liveness and health, which clew itself can disturb.
-bool needs_confirmation(const Results& failure);
-
 // As an ordinary run of clew test in the user's store. `schedule` has the plan's already.
 ChildRun run_and_store(const Subject& subject, const RunPlan& plan,
                        const std::filesystem::path& schedule, const std::stop_token& stop,

@@ -25,8 +25,10 @@ void UncaughtExceptions::read(const std::string& node, std::string_view line, bo
           return line.find(it.text) != line.npos;
         }))
       return;
+    awaits_class_ = line.ends_with("last):");
     if (line.ends_with(':')) return void(awaited_in_ = has_alarm ? "" : node);
-  } else if (line.empty() || line.starts_with(' ')) {
+  } else if (line.empty() || (awaits_class_ && line.find(' ') < line.find(':'))) {
+    // A frame, or a line of another thread.
     return;
   }
   awaited_in_.clear();

@@ -21,7 +21,8 @@ class UncaughtExceptions {
   static const std::vector<Alarm>& beginnings();
 
   const AlarmSearch search_{beginnings()};
-  std::string awaited_in_{};  // The node whose next line that is not indented has the message.
+  std::string awaited_in_{};   // The node in whose log the message is still to come.
+  bool awaits_class_ = false;  // Python begins it with the name of one.
   std::vector<Incident> found_{};
   std::size_t defects_ = 0;
 };

@@ -1,10 +1,10 @@
 """A cluster with one planted symptom on n3. planted.py SYMPTOM NODE FOLDER SHAPE
 
 Its nodes keep their state in one shared folder, so without a symptom it is correct under any fault. Each also writes
-a journal to its own disk, and stops cleanly if that fails. n1 always leads. The shapes are:
+a journal to its own disk, and stops cleanly if that fails. The leader never changes. The shapes are:
 
 all         each node serves
-leader      only n3 does
+leader      only n3 does, and it leads in place of n1
 witness     n2 never serves
 non-voter   n2 has no vote, so writes need both n1 and n3
 slow-start  a restart takes 45 s
@@ -87,7 +87,7 @@ def show_symptoms():
 
 def administer(method, path):
     if path == "/status":
-        return 200, '{"leader": "n1"}'
+        return 200, '{"leader": "%s"}' % ("n3" if SHAPE == "leader" else "n1")
     if method != "GET" and SYMPTOM == "refuses":
         return 403, "no change is allowed"
     if method != "GET":

@@ -1,0 +1,20 @@
+#pragma once
+
+#include <string>
+
+#include "harness/campaigns/explore/trial.h"
+
+namespace clew::explore {
+
+// A search's probes and coarse timers can themselves crash or stall a server. So a failure of
+// nothing but liveness and health counts only once its command has shown it again.
+bool needs_confirmation(const Results& failure);
+
+// Why such a failure does not count after its command was run `again` and stored; empty if it does.
+std::string doubt_after(const ChildRun& again, const Results& first);
+
+// The same after a single trial.
+std::string confirm_quickly(const Subject& subject, RunPlan plan, const Results& first,
+                            Deadline deadline, const std::stop_token& stop);
+
+}  // namespace clew::explore
