@@ -25,7 +25,8 @@ std::vector<std::string> reasons_of(const ServerExit& exit, const std::string& l
   std::string own = exit.last_words;
   if (kind == Incident::Kind::exit) own += join(last_messages_of(log, own_lines), "\n");
   std::vector<std::string> reasons =
-      reasons_named(own, join(last_messages_of(log, nearby_lines), "\n"));
+      reasons_named(own, join(last_messages_of(log, own_lines), "\n") +
+                             join(last_errors_of(log, nearby_lines), "\n"));
   if (is_orderly(exit)) reasons.insert(reasons.end(), {"removed-member", "shutdown"});
   return reasons;
 }
@@ -97,7 +98,7 @@ void ExitWatch::before_start(const Node& server) try {
 
 // Without what earlier processes wrote. The mutex is held.
 std::string ExitWatch::end_of_log(const Node& server) {
-  constexpr std::uint64_t most_bytes = 64 << 10;
+  constexpr std::uint64_t most_bytes = 256 << 10;  // A backtrace can be long.
   const Machine& machine = cluster_.machine(server);
   const std::string log = Machine::log_of(server.service);
   const std::uint64_t size = machine.size_of(log);

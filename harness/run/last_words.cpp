@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <cstdint>
+#include <functional>
 #include <vector>
 
 #include "checkers/oracles/log_quote.h"
@@ -45,8 +46,16 @@ std::vector<std::string> last_lines_of(std::string_view log, std::size_t most) {
 std::vector<std::string> last_messages_of(std::string_view log, std::size_t most) {
   std::vector<std::string> lines = last_lines_of(log, SIZE_MAX);
   std::erase_if(lines, [](const std::string& line) {
-    return is_stack_line(line) || line.starts_with("  ") || line.find("\"frame\":") != line.npos;
+    return is_stack_line(line) || line.starts_with("  ") || line.starts_with('#') ||
+           line.find("\"frame\":") != line.npos;
   });
+  lines.resize(std::min(lines.size(), most));
+  return lines;
+}
+
+std::vector<std::string> last_errors_of(std::string_view log, std::size_t most) {
+  std::vector<std::string> lines = last_messages_of(log, SIZE_MAX);
+  std::erase_if(lines, std::not_fn(names_error));
   lines.resize(std::min(lines.size(), most));
   return lines;
 }

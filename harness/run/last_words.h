@@ -19,6 +19,9 @@ std::vector<std::string> last_lines_of(std::string_view log, std::size_t most);
 // The same without the frames of stack traces.
 std::vector<std::string> last_messages_of(std::string_view log, std::size_t most);
 
+// Of those, the ones that name an error.
+std::vector<std::string> last_errors_of(std::string_view log, std::size_t most);
+
 // The last error of a log is often one that follows any other, such as "Exiting with code 1". This
 // is the first of the errors just before `last_words`, or an exception among them; or empty.
 std::string first_error_before(const std::string& last_words, std::string_view log);

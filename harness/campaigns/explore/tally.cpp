@@ -88,8 +88,7 @@ Nanos longest_usual_run(const Exploration& exploration) {
   constexpr int overdue_factor = 5;
   // The first few runs may all have been light.
   Nanos longest = std::chrono::seconds(exploration.runs.empty() ? 12 : 4);
-  for (const Exploration::Run& run : exploration.runs)
-    if (run.exit_code != exit_unknown) longest = std::max(longest, run.took);
+  for (const Exploration::Run& run : exploration.runs) longest = std::max(longest, run.took);
   return overdue_factor * longest;
 }
 

@@ -1,9 +1,6 @@
 // Kubernetes: its control plane, without the controllers. Each node runs an API server and, behind
 // it, a member of one etcd cluster, as kubeadm sets them up.
 
-#include <openssl/evp.h>
-#include <openssl/pem.h>
-
 #include <algorithm>
 #include <array>
 #include <map>
@@ -13,6 +10,7 @@
 #include <set>
 
 #include "harness/error.h"
+#include "harness/io/base64.h"
 #include "harness/system.h"
 #include "harness/systems/etcd/etcd_client.h"
 #include "harness/systems/etcd/etcd_errors.h"
@@ -28,17 +26,16 @@ namespace clew {
 namespace {
 
 // Service accounts are signed with it; nobody uses any, but no API server starts without. It reads
-// this form only as both a private and a public key.
-std::string new_signing_key() {
-  const std::unique_ptr<EVP_PKEY, decltype(&EVP_PKEY_free)> key(EVP_EC_gen("P-256"), EVP_PKEY_free);
-  const std::unique_ptr<BIO, decltype(&BIO_free)> text(BIO_new(BIO_s_mem()), BIO_free);
-  if (!key || !text ||
-      PEM_write_bio_PrivateKey_traditional(text.get(), key.get(), nullptr, nullptr, 0, nullptr,
-                                           nullptr) != 1)
-    throw HarnessError("no key from OpenSSL");
-  const char* bytes = nullptr;
-  const long size = BIO_get_mem_data(text.get(), &bytes);
-  return {bytes, static_cast<std::size_t>(size)};
+// this form only as both a private and a public key. It is always the same, so that runs repeat,
+// and is no more secret than the token.
+std::string signing_key() {
+  using namespace std::string_literals;
+  // RFC 5915's ECPrivateKey, on the curve P-256.
+  const std::string der = "\x30\x31\x02\x01\x01\x04\x20"s + std::string(32, 'c') +
+                          "\xa0\x0a\x06\x08\x2a\x86\x48\xce\x3d\x03\x01\x07"s;
+  constexpr std::size_t line_length = 64;
+  return "-----BEGIN EC PRIVATE KEY-----\n" + base64_encode(der).insert(line_length, "\n") +
+         "\n-----END EC PRIVATE KEY-----\n";
 }
 
 class Kubernetes final : public System,
@@ -90,7 +87,6 @@ class Kubernetes final : public System,
   void prepare(const std::filesystem::path& cache) override {
     etcd_.prepare(cache);
     servers_.prepare(cache);
-    signing_key_ = new_signing_key();
   }
   std::string version() const override { return servers_.text() + " on etcd " + etcd_.text(); }
   std::vector<std::string> speaks() const override { return KubernetesClient::verbs(); }
@@ -105,7 +101,7 @@ class Kubernetes final : public System,
     return {{.name = "etcd", .command = etcd_command(cluster, node)},
             {.name = "apiserver",
              .command = api_command(cluster, node),
-             .files = {{.path = "signing.key", .text = signing_key_},
+             .files = {{.path = "signing.key", .text = signing_key()},
                        {.path = "tokens.csv",
                         .text = std::string(kubernetes_token) + ",clew,1,\"system:masters\"\n"}}}};
   }
@@ -282,7 +278,6 @@ class Kubernetes final : public System,
   const std::string asks_;  // --etcd-servers
   const std::vector<std::string> node_args_;
   const std::string kubeconfig_, context_, namespace_;
-  std::string signing_key_{};
   std::mutex mutex_{};
   std::map<std::string, std::string> members_{};  // Names of nodes, by the number that etcd gave.
 };
