@@ -107,11 +107,14 @@ void ServiceTracker::see_operation_and_key(const ClientEvent& event, std::size_t
     if (auto key = keys_.extract(op.key)) end(key.mapped(), op.time, Scope::key, op.key);
     return;
   }
+  // Some clients give a CAS whose condition did not hold an error of their own.
+  if (op.kind == Kind::fail && event.changes && event.shows) return;
   // Only a node that takes other writes shows that the failure is one of this operation or key.
   if (nodes_[node][write].last_success < op.time - shortest_outage) return;
   if (const auto served = operations_.find(op.f); served != operations_.end())
     served->second.add_try(event, node);
-  if (op.f != request_names[write] || op.key.empty()) return;
+  // In a sharded store, a write is often refused because another node has its key.
+  if (op.f != request_names[write] || op.key.empty() || op.kind == Kind::fail) return;
   if (keys_.size() >= most_keys)
     keys_.erase(
         std::ranges::min_element(keys_, {}, [](const auto& it) { return it.second.last_try; }));

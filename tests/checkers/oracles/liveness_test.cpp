@@ -32,7 +32,7 @@ class LivenessRun : public ::testing::Test {
       ops_.push_back(op);
       ++op.index;
       op.error = store(op, i / per_second);
-      op.kind = op.error.empty() ? Kind::ok : Kind::fail;
+      op.kind = op.error.empty() ? Kind::ok : op.error == "timeout" ? Kind::info : Kind::fail;
       ops_.push_back(op);
     }
   }
@@ -149,9 +149,10 @@ TEST_F(NodeStall, APartThatMovesToAnotherNodeIsStillServed) {
 }
 
 TEST_F(LivenessRun, EachOperationAndEachKeyMustBeServed) {
-  const auto fail_until = [&](int end, const std::string& f, const std::string& key) {
+  const auto fail_until = [&](int end, const std::string& f, const std::string& key,
+                              const char* error = "timeout") {
     load(0, 60, [&](const Op& op, int second) {
-      return second >= 10 && second < end && op.f == f && op.key.starts_with(key) ? "locked" : "";
+      return second >= 10 && second < end && op.f == f && op.key.starts_with(key) ? error : "";
     });
   };
   fail_until(50, "read", "k");
@@ -160,10 +161,30 @@ TEST_F(LivenessRun, EachOperationAndEachKeyMustBeServed) {
   EXPECT_EQ(verdict_of("progress"), "");
   fail_until(50, "write", "k3");
   EXPECT_EQ(verdict_of("dead-keys"), "unwritable-key");
+  fail_until(50, "write", "k3", "redirected");
+  EXPECT_EQ(verdict_of("dead-keys"), "");
   fail_until(40, "write", "k3");
   EXPECT_EQ(verdict_of("dead-keys"), "");
   fail_until(60, "write", "k");
   EXPECT_EQ(verdict_of("dead-keys"), "") << "that is an outage of the cluster";
+}
+
+TEST_F(LivenessRun, ACasThatKeepsBeingRefusedIsServed) {
+  const auto verdict_if_cas_ends = [&](Kind kind) {
+    std::vector<Op> ops;
+    for (int second = 0; second < 50; ++second)
+      for (const char* f : {"write", "cas"})
+        for (const Kind each : {Kind::invoke, f == std::string("cas") ? kind : Kind::ok})
+          ops.push_back({.index = std::ssize(ops),
+                         .time = seconds(second),
+                         .process = std::ssize(ops) / 2,
+                         .kind = each,
+                         .f = f,
+                         .node = "n1"});
+    return oracle_named("progress")->check(History(std::move(ops)), run_)->outcome;
+  };
+  EXPECT_EQ(verdict_if_cas_ends(Kind::fail), Outcome::valid);
+  EXPECT_EQ(verdict_if_cas_ends(Kind::info), Outcome::invalid);
 }
 
 class DeadKeys : public LivenessRun {

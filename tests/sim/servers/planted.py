@@ -112,14 +112,14 @@ def is_locked(key):
     return False
 
 
-def refuses(method, key):
+def refuses(method):
     if (SHAPE, NODE) in (("leader", "n1"), ("leader", "n2"), ("witness", "n2")):
         return True
     if method == "GET":
         return shows("no-reads", where=NODE)
     if SHAPE == "non-voter" and any(float(load("beat-" + it) or 0) < time.monotonic() - 2 for it in ("n1", "n3")):
         return True
-    return shows("outage", where=NODE) or shows("no-writes") or (shows("locked-key", where=NODE) and is_locked(key))
+    return shows("outage", where=NODE) or shows("no-writes")
 
 
 def write(key, value):
@@ -143,8 +143,10 @@ def respond(method, path, body):
     if key.startswith("k") and not load("zero"):
         store("zero", str(time.monotonic()))
     show_symptoms()
-    if refuses(method, key):
+    if refuses(method):
         return 503, "{}"
+    if method == "PUT" and shows("locked-key", where=NODE) and is_locked(key):
+        return 500, '{"error": "locked"}'
     if method == "PUT":
         return write(key, body)
     if shows("garbage", once=True):
