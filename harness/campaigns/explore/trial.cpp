@@ -10,6 +10,7 @@
 #include "harness/store/simulation_file.h"
 #include "harness/store/sparse_file.h"
 #include "harness/store/store.h"
+#include "harness/util/exit_codes.h"
 #include "harness/util/program_name.h"
 #include "reports/results/causes.h"
 
