@@ -42,13 +42,21 @@ void ServiceTracker::Silence::add_try(const ClientEvent& event, std::size_t node
 }
 
 void ServiceTracker::Outages::see(const ClientEvent& event) {
-  const bool has_failed = event.op.kind != Kind::ok;
-  if (is_open && has_failed && event.invocation.time - shortest_outage <= times.back().second)
-    return void(times.back().second = event.op.time);
-  if (is_open && times.back().second - times.back().first < shortest_outage) times.pop_back();
-  is_open = has_failed;
-  // From its end, since one slow failure among successes is no outage.
-  if (has_failed) times.emplace_back(event.op.time, event.op.time);
+  const Nanos begin = std::max(event.invocation.time, last_success), end = event.op.time;
+  const auto drop_if_short = [this] {
+    if (times.back().second - times.back().first < shortest_outage) times.pop_back();
+  };
+  // A request that hangs counts as long as it does, even if it succeeds then.
+  if (is_open && begin - shortest_outage <= times.back().second) {
+    times.back() = {std::min(times.back().first, begin), end};
+  } else {
+    if (is_open) drop_if_short();
+    times.emplace_back(begin, end);
+  }
+  is_open = event.op.kind != Kind::ok;
+  if (is_open) return;
+  last_success = end;
+  drop_if_short();
 }
 
 ServiceTracker::ServiceTracker(const RunEvidence& run)

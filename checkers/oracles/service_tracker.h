@@ -71,10 +71,12 @@ class ServiceTracker final : public EventScan {
 
     void add_try(const ClientEvent& event, std::size_t node);
   };
-  // Times in which nothing but failures came. No single node or key is to blame for those.
+  // Times in which requests were under way and none succeeded. No single node or key is to blame
+  // for those.
   struct Outages {
     std::vector<std::pair<Nanos, Nanos>> times{};
     bool is_open = false;  // The last one, which may yet turn out too short to keep.
+    Nanos last_success{};
 
     void see(const ClientEvent& event);
   };

@@ -131,6 +131,25 @@ TEST_F(NodeStall, AnOutageOfTheClusterIsNotThatOfTheLastNodeToReturn) {
   EXPECT_EQ(verdict_of("rejoin"), "");
 }
 
+TEST_F(NodeStall, WritesThatHangAndThenSucceedAreAnOutageToo) {
+  run_.records.set<Roster>({{run_.nodes, run_.nodes}});
+  std::vector<Op> ops;
+  const auto add = [&](int second, int process, Kind kind, const char* node) {
+    ops.push_back({.index = std::ssize(ops),
+                   .time = seconds(second),
+                   .process = process,
+                   .kind = kind,
+                   .f = "write",
+                   .node = node});
+  };
+  for (int second = 0; second < 50; ++second) {
+    if (second < 2 || second > 30) add(second, 100, Kind::invoke, "n1");
+    if (second < 1 || second >= 30) add(second, 100, Kind::ok, "n1");
+    for (const Kind kind : {Kind::invoke, Kind::fail}) add(second, second, kind, "n2");
+  }
+  EXPECT_FALSE(oracle_named("rejoin")->check(History(std::move(ops)), run_));
+}
+
 TEST_F(NodeStall, AFaultOnAnotherNodeOrAWitnessIsNoExcuse) {
   add_fault("kill", 5, 59).hit = Value::object({{"nodes", Value::List{"n3"}}});
   run_.records.set<Roster>({{{"n1", "n2"}, {"n1", "n2"}, 1}});
