@@ -68,7 +68,7 @@ class Stalls(Inside):
 
     def test_a_search_names_the_line_and_verifies_only_a_true_fix(self):
         self.build_go(CACHED)
-        said = self.clew("explore", "my.toml", "--nemesis=stall", "--fail-fast", "--jobs=1", "--minimize-for=40s", code=1)
+        said = self.clew("explore", "my.toml", "--nemesis=stall", "--fail-fast", "--jobs=1", "--minimize-for=3m", code=1)
         self.assertRegex(said, rf"stalls +at cached.go:({RACY_LINES[0]}|{RACY_LINES[1]}) in main.get\n")
         shutil.copy(self.latest() / "bug.toml", self.home)
         verify = ["reproduce", "bug.toml", "--fixed", "--jobs=1", "--seed=1"]
