@@ -142,8 +142,8 @@ class PlainSystem : public System,
   bool lacks_cas_ = false;    // The file assumes it, but the client program has none.
   std::string failed_trial_;  // The request at which the last rehearsal stopped.
   std::string path_hint_{};   // Ends the message of a failed start.
-  std::optional<Deadline> unexplained_since_{},
-      first_look_{};  // An answer that the description does not know.
+  std::optional<Deadline> unexplained_since_{};  // An answer that the description does not know.
+  std::optional<Deadline> first_look_{};         // The first call of find_obstacle().
 };
 
 }  // namespace clew
