@@ -9,6 +9,7 @@ namespace clew {
 
 // A command that runs `setup` if the folder `data` is empty, and then becomes `server`. So the
 // set-up works on any kind of machine, on all nodes at once, and again where a member is replaced.
+// One that was interrupted begins anew.
 std::vector<std::string> after_setup(const std::vector<std::string>& setup,
                                      const std::vector<std::string>& server,
                                      const std::string& data);
