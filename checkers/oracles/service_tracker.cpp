@@ -109,6 +109,7 @@ void ServiceTracker::see_at_node(const ClientEvent& event, std::size_t node, Req
 void ServiceTracker::see_operation_and_key(const ClientEvent& event, std::size_t node) {
   constexpr std::size_t most_keys = 1000;
   const Op& op = event.op;
+  names_failed_conditions_ |= op.error == compare_failed;
   if (op.kind == Kind::ok || op.error == compare_failed) {
     end(operations_[op.f], op.time, Scope::operation, op.f);
     if (keys_.empty() || op.kind != Kind::ok || !event.changes) return;
@@ -116,17 +117,22 @@ void ServiceTracker::see_operation_and_key(const ClientEvent& event, std::size_t
     return;
   }
   // Some clients give a CAS whose condition did not hold an error of their own.
-  if (op.kind == Kind::fail && event.changes && event.shows) return;
+  if (op.kind == Kind::fail && event.changes && event.shows && !names_failed_conditions_) return;
   // Only a node that takes other writes shows that the failure is one of this operation or key.
-  if (nodes_[node][write].last_success < op.time - shortest_outage) return;
+  NodeSet writers;
+  for (std::size_t each = 0; each < nodes_.size(); ++each)
+    writers[each] = last_success(each, write) >= op.time - shortest_outage;
+  if (!writers[node]) return;
   if (const auto served = operations_.find(op.f); served != operations_.end())
     served->second.add_try(event, node);
-  // In a sharded store, a write is often refused because another node has its key.
-  if (op.f != request_names[write] || op.key.empty() || op.kind == Kind::fail) return;
+  if (op.f != request_names[write] || op.key.empty()) return;
   if (keys_.size() >= most_keys)
     keys_.erase(
         std::ranges::min_element(keys_, {}, [](const auto& it) { return it.second.last_try; }));
-  keys_[op.key].add_try(event, node);
+  // In a sharded store, a write is often refused because another node has its key.
+  Silence& key = keys_[op.key];
+  if (op.kind != Kind::fail || (writers & ~key.failed_at.set(node)).none())
+    key.add_try(event, node);
 }
 
 void ServiceTracker::end(Silence& silence, Nanos time, Scope scope, const std::string& what,

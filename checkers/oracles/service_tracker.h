@@ -67,6 +67,7 @@ class ServiceTracker final : public EventScan {
     std::vector<std::pair<Nanos, std::size_t>> tries{};  // When each began, and at which node.
     std::size_t count = 0;
     std::string error{};
+    NodeSet failed_at{};   // Of a key.
     int shared_turns = 0;  // Of a node; see servers_of().
 
     void add_try(const ClientEvent& event, std::size_t node);
@@ -95,6 +96,7 @@ class ServiceTracker final : public EventScan {
   const RunEvidence& run_;
   // Elsewhere a write may fail for good reasons, such as a lock that another client holds.
   const bool has_registers_;
+  bool names_failed_conditions_ = false;
   Silence cluster_{};  // Of writes.
   Nanos last_write_request_ = Nanos::min();
   std::vector<std::array<Silence, 3>> nodes_;  // By Request.

@@ -61,11 +61,10 @@ class LivenessRun : public ::testing::Test {
                              {.name = "cas", .shows = true, .changes = true}},
                    .time_limit = seconds(60)};
   Verdict last_;
+  std::vector<Op> ops_;
 
  private:
   bool is_final(int second) const { return seconds(second) >= run_.time_limit; }
-
-  std::vector<Op> ops_;
 };
 
 class NodeStall : public LivenessRun {
@@ -180,8 +179,14 @@ TEST_F(LivenessRun, EachOperationAndEachKeyMustBeServed) {
   EXPECT_EQ(verdict_of("progress"), "");
   fail_until(50, "write", "k3");
   EXPECT_EQ(verdict_of("dead-keys"), "unwritable-key");
-  fail_until(50, "write", "k3", "redirected");
-  EXPECT_EQ(verdict_of("dead-keys"), "");
+  fail_until(50, "write", "k3", "locked");
+  EXPECT_EQ(verdict_of("dead-keys"), "unwritable-key");
+  load(0, 60, [](const Op& op, int /*second*/) {
+    return op.key == "k3" && op.node != "n1" ? "redirected" : "";
+  });
+  for (Op& op : ops_)
+    if (op.key == "k3" && op.node == "n1") op.key = "k4";
+  EXPECT_EQ(verdict_of("dead-keys"), "") << "the node that has the key was not asked";
   fail_until(40, "write", "k3");
   EXPECT_EQ(verdict_of("dead-keys"), "");
   fail_until(60, "write", "k");
@@ -189,7 +194,7 @@ TEST_F(LivenessRun, EachOperationAndEachKeyMustBeServed) {
 }
 
 TEST_F(LivenessRun, ACasThatKeepsBeingRefusedIsServed) {
-  const auto verdict_if_cas_ends = [&](Kind kind) {
+  const auto verdict_if_cas_ends = [&](Kind kind, const char* first_error = "") {
     std::vector<Op> ops;
     for (int second = 0; second < 50; ++second)
       for (const char* f : {"write", "cas"})
@@ -200,10 +205,13 @@ TEST_F(LivenessRun, ACasThatKeepsBeingRefusedIsServed) {
                          .kind = each,
                          .f = f,
                          .node = "n1"});
+    ops.at(3).error = first_error;
     return oracle_named("progress")->check(History(std::move(ops)), run_)->outcome;
   };
   EXPECT_EQ(verdict_if_cas_ends(Kind::fail), Outcome::valid);
   EXPECT_EQ(verdict_if_cas_ends(Kind::info), Outcome::invalid);
+  // This client has a name for a failed condition, so the other refusals are something else.
+  EXPECT_EQ(verdict_if_cas_ends(Kind::fail, std::string(compare_failed).c_str()), Outcome::invalid);
 }
 
 class DeadKeys : public LivenessRun {
