@@ -186,10 +186,12 @@ Ruling rule_on(const Incident& incident, const std::vector<FaultRecord>& faults)
         mildest.fault = fault.id;
       }
   }
-  if (mildest.outcome == Outcome::invalid && incident.origin != Incident::Origin::server)
-    return undecided_for(
-        {"refused-call", incident.text + "; if the server needs that, test it in the lab"});
-  return mildest;
+  if (mildest.outcome != Outcome::invalid || incident.origin == Incident::Origin::server)
+    return mildest;
+  if (incident.origin != Incident::Origin::simulator)
+    return undecided_for({code_of(incident.kind), "it was not the server's doing"});
+  return undecided_for(
+      {"refused-call", incident.text + "; if the server needs that, test it in the lab"});
 }
 
 bool is_certain_finding(const Incident& incident, const std::vector<FaultRecord>& faults) {

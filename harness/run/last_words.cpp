@@ -8,6 +8,7 @@
 
 #include "checkers/oracles/log_quote.h"
 #include "harness/systems/stacks.h"
+#include "harness/util/any_word.h"
 #include "harness/util/excerpt.h"
 #include "harness/util/text.h"
 #include "harness/util/text_pattern.h"
@@ -23,11 +24,6 @@ constexpr std::array crash_reasons{
 // What glibc says when it aborts by itself.
 constexpr std::array libc_reasons{
     "free(): ", "malloc(): ", "realloc(): ", "double free", "corrupted ", " detected ***"};
-
-bool has_any_word(const std::string& line, std::initializer_list<const char*> words) {
-  const std::string lower = ascii_lower(line);
-  return std::ranges::any_of(words, [&](const char* it) { return lower.find(it) != lower.npos; });
-}
 
 bool names_error(const std::string& line) {
   return has_any_word(line, {"fatal", "error", "exception", "fail", "cannot"});

@@ -210,13 +210,14 @@ class Galera final : public System,
   }
 
   SystemFacts facts() const override {
-    return {.alarms =
-                {// sql/signal_handler.cc handle_fatal_signal: a signal or an assertion.
-                 {.text = " got signal ", .anomaly = "panicked"},
-                 // galera/src/replicator_smm.cpp: what it holds is not what the others hold.
-                 {.text = "Inconsistency detected", .anomaly = "says-corrupt", .of_data = true}},
-            // It gives up its start without a primary component, or without a donor.
-            .exits_by_design = {"wsrep::connect", "Need to abort", "restart required"}};
+    return {
+        .alarms =
+            {// sql/signal_handler.cc handle_fatal_signal: a signal or an assertion.
+             {.text = " got signal ", .anomaly = "panicked"},
+             // galera/src/replicator_smm.cpp: what it holds is not what the others hold.
+             {.text = "Inconsistency detected", .anomaly = "says-corrupt", .of_data = true}},
+        // It gives up its start without a primary component, or without a donor.
+        .exits_by_design = {"failed to reach primary view", "Need to abort", "restart required"}};
   }
 
  private:
