@@ -246,7 +246,7 @@ class Run final : LiveRun, Subscriber {
     prepare_faults();
     for (const auto& probe : probes_) probe->start();
     watchers_.emplace(live(), faults_->events(), plan_.is_steered() || plan_.burst_gap);
-    stacks_.emplace(live(), watchers_->exits);
+    stacks_.emplace(live(), watchers_->exits, stalls_);
     restarter_.emplace(cluster_, system_, faults_->arena().downs);
     faults_->on_stall([this] { stacks_->take_and_go_on(); });
   }

@@ -57,7 +57,10 @@ void StackDumps::take(IfFatal if_fatal) try {
   if (if_fatal == IfFatal::restart && !ended.empty()) {
     run_.not_tested({"whether the stall at " + time + " ends by itself",
                      "the servers exited with their stack dumps, and were restarted"});
-    for (const Node& server : ended) run_.setting.system.start(run_.setting.cluster, server);
+    for (const Node& server : ended) {
+      run_.setting.system.start(run_.setting.cluster, server);
+      stalls_.see_restart(server.name);
+    }
   }
   is_taken_ = !dumps.empty() || !ended.empty();
   if (dumps.empty()) return;

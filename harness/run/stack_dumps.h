@@ -7,13 +7,15 @@
 
 #include "harness/checks/probe.h"
 #include "harness/run/exit_watch.h"
+#include "harness/run/stall_watch.h"
 
 namespace clew {
 
 // Keeps the stacks of all servers at the first stall of a run. Thread-safe.
 class StackDumps {
  public:
-  StackDumps(LiveRun& run, ExitWatch& exits) : run_(run), exits_(exits) {}
+  StackDumps(LiveRun& run, ExitWatch& exits, StallWatch& stalls)
+      : run_(run), exits_(exits), stalls_(stalls) {}
 
   // They differ for a server that exits with its dump, as one in Go does.
   void take_if_harmless() { take(IfFatal::spare); }
@@ -28,6 +30,7 @@ class StackDumps {
 
   LiveRun& run_;
   ExitWatch& exits_;
+  StallWatch& stalls_;
   std::atomic<bool> is_taken_{false};
 };
 

@@ -74,13 +74,17 @@ void StallWatch::look() try {
   }
 } catch (const EnvironmentError&) { return; }  // A lost machine ends the run without a verdict.
 
+void StallWatch::see_restart(const std::string& node) {
+  const SeenRestart restart{run_.now(), node};
+  service_.add(restart);
+  run_.record(restart_journal, restart);
+}
+
 void StallWatch::record_restarts() {
   const Cluster& cluster = run_.setting.cluster;
   std::erase_if(exited_, [&](const std::string& node) {
     if (cluster.status(cluster.node(node)).life == Life::gone) return false;
-    const SeenRestart restart{run_.now(), node};
-    service_.add(restart);
-    run_.record(restart_journal, restart);
+    see_restart(node);
     return true;
   });
 }

@@ -21,6 +21,7 @@ class StallWatch final : public Subscriber {
 
   void start(Runner& clients);
   void on(const ServerExit& exit) override;
+  void see_restart(const std::string& node);  // One that no fault has recorded.
 
   // After the last load, which gave each stall its time unless it `was_cut_short`. Returns whether
   // one has lasted. The checks that follow still get the handicaps lifted if they wait long.
