@@ -98,6 +98,10 @@ std::set<std::string> Lab::written_in_tmp(const Node& node) const {
   return mounts_.at(static_cast<std::size_t>(node.id - 1))->written_in_tmp();
 }
 
+std::set<std::string> Lab::lose_tmp(const Node& node) {
+  return mounts_.at(static_cast<std::size_t>(node.id - 1))->lose_tmp();
+}
+
 void Lab::send_keepalives() {
   for (const Node& node : nodes_) trigger_keepalives(ports_[static_cast<std::size_t>(node.id)]);
 }

@@ -60,6 +60,7 @@ class Lab final : public Cluster,
   Network* network() override { return switch_.get(); }
   void send_keepalives() override;
   std::set<std::string> written_in_tmp(const Node& node) const override;
+  std::set<std::string> lose_tmp(const Node& node) override;
   void forget_connections(const Node& node) override;
   std::optional<Node> absent_node(Rng& rng) const override;
 

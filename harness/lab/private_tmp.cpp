@@ -83,7 +83,23 @@ std::set<std::string> PrivateTmp::written() const {
   return names;
 }
 
+std::set<std::string> NodeMounts::written_in_tmp() const {
+  const std::lock_guard lock(mutex_);
+  std::set<std::string> names = lost_;
+  if (tmp_) names.merge(tmp_->written());
+  return names;
+}
+
+std::set<std::string> NodeMounts::lose_tmp() {
+  const std::lock_guard lock(mutex_);
+  std::set<std::string> names = tmp_ ? tmp_->written() : std::set<std::string>{};
+  if (!names.empty()) tmp_.reset();
+  lost_.insert(names.begin(), names.end());
+  return names;
+}
+
 int NodeMounts::for_server(const std::vector<std::string>& mentions, bool is_idle) {
+  const std::lock_guard lock(mutex_);
   // Killed servers leave their files behind. A reboot would remove them too.
   if (tmp_ && is_idle && tmp_->is_half_full()) tmp_.reset();
   std::async(std::launch::async, [&] {

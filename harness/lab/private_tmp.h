@@ -1,5 +1,6 @@
 #pragma once
 
+#include <mutex>
 #include <optional>
 #include <set>
 #include <string>
@@ -31,11 +32,13 @@ class NodeMounts {
  public:
   // See LocalMachine::Setting::mounts.
   int for_server(const std::vector<std::string>& mentions, bool is_idle);
-  std::set<std::string> written_in_tmp() const {
-    return tmp_ ? tmp_->written() : std::set<std::string>{};
-  }
+  // See HasPrivateTmp.
+  std::set<std::string> written_in_tmp() const;
+  std::set<std::string> lose_tmp();
 
  private:
+  mutable std::mutex mutex_;  // Guards all below.
+  std::set<std::string> lost_{};
   Fd namespace_{};
   std::optional<PrivateTmp> tmp_{};
 };

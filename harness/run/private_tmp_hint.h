@@ -14,8 +14,8 @@ inline std::string private_tmp_hint(const Cluster& cluster, int nodes) {
   if (tmp == nullptr) return {};
   std::map<std::string, int> writers;
   for (const Node& node : cluster.nodes())
-    for (const std::string& name : tmp->written_in_tmp(node))
-      if (!name.starts_with("hsperfdata_") && ++writers[name] >= nodes)  // Each JVM has that one.
+    for (const std::string& name : notable_in_tmp(tmp->written_in_tmp(node)))
+      if (++writers[name] >= nodes)
         return "each node has its own /tmp; if others must see its /tmp/" + name +
                ", add private-tmp = false to [service]";
   return {};

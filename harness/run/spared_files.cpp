@@ -17,8 +17,8 @@ std::set<std::string> files_in_tmp(const Cluster& cluster) {
   std::set<std::string> paths;
   if (const auto* tmp = dynamic_cast<const HasPrivateTmp*>(&cluster))
     for (const Node& node : cluster.nodes())
-      for (const std::string& name : tmp->written_in_tmp(node))
-        if (!name.starts_with("hsperfdata_")) paths.insert("/tmp/" + name);  // Each JVM has that.
+      for (const std::string& name : notable_in_tmp(tmp->written_in_tmp(node)))
+        paths.insert("/tmp/" + name);
   return paths;
 }
 
@@ -84,7 +84,7 @@ void SparedFiles::finish(const std::stop_token& /*hurry*/) try {
     if (!files_at_first_.contains(place) || files_at_first_.at(place) != stamp)
       changed.insert(place.second);
   const bool is_in_memory = contains(run_.setting.system.facts().lacks, "persistence");
-  const bool has_files_in_folder = !changed.empty();
+  const std::string spared = excerpt(join({changed.begin(), changed.end()}, ", "));
   if (!is_in_memory) changed.merge(files_in_tmp(run_.setting.cluster));
   const std::string names = excerpt(join({changed.begin(), changed.end()}, ", "));
   const std::uint64_t calls = disk_calls() - calls_at_first_;
@@ -93,11 +93,11 @@ void SparedFiles::finish(const std::stop_token& /*hurry*/) try {
                 changed.empty()
                     ? "they wrote nothing to {data}; keep their files there, or state [facts] "
                       "lacks = [\"persistence\"]"
-                    : "they wrote to " + names + (has_files_in_folder ? " in {folder}" : "") +
+                    : "they wrote to " + names + (spared.empty() ? "" : " in {folder}") +
                           ", and hardly to {data}; keep their files in {data}");
-  else if (!changed.empty())
+  else if (!spared.empty())
     run_.report(Incident::Kind::spared_files,
-                "power losses spared " + names + ", which the servers wrote outside {data}");
+                "power losses spared " + spared + ", which the servers wrote outside {data}");
 } catch (const EnvironmentError&) { return; }  // The run reports a disk that is gone.
 
 }  // namespace clew

@@ -203,11 +203,15 @@ std::set<std::string> own_tmp_entries(int node) {
   return names;
 }
 
-void tidy_tmp(int node) {
+std::vector<std::string> empty_tmp(int node) {
+  const std::set<std::string> names = own_tmp_entries(node);
   std::error_code ignored;
-  if (bytes_in_tmp(node) < tmp_bytes / 2) return;
-  for (const std::string& name : own_tmp_entries(node))
-    fs::remove_all(tmp_folder(node) / name, ignored);
+  for (const std::string& name : names) fs::remove_all(tmp_folder(node) / name, ignored);
+  return {names.begin(), names.end()};
+}
+
+void tidy_tmp(int node) {
+  if (bytes_in_tmp(node) >= tmp_bytes / 2) empty_tmp(node);
 }
 
 }  // namespace clew::sim

@@ -26,7 +26,8 @@ bool is_simulated_device(dev_t device);
 // Each node has a mount namespace with a /tmp of its own.
 int mounts_of(int node);
 std::string path_outside_node(int node, const std::string& path);  // An absolute one in there.
-void tidy_tmp(int node);  // Empties it, as a reboot would, if it is half full.
+std::vector<std::string> empty_tmp(int node);     // As a reboot would. Returns the names removed.
+void tidy_tmp(int node);                          // Empties it if it is half full.
 std::set<std::string> own_tmp_entries(int node);  // The names that only its /tmp has.
 
 }  // namespace clew::sim

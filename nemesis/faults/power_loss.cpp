@@ -13,6 +13,7 @@
 #include <array>
 
 #include "harness/capabilities/machine_model.h"
+#include "harness/capabilities/private_tmp.h"
 #include "harness/error.h"
 #include "harness/nemesis.h"
 #include "harness/util/polling.h"
@@ -72,6 +73,9 @@ class PowerLoss final : public Fault {
         cluster->forget_connections(victim.node);
       Disk& disk = *arena.cluster.disk(victim.node);
       victim.lost_files = disk.lose(kept_, rng.next()).lost_files;
+      if (auto* tmp = dynamic_cast<HasPrivateTmp*>(&arena.cluster))
+        for (const std::string& entry : notable_in_tmp(tmp->lose_tmp(victim.node)))
+          victim.lost_files += (victim.lost_files.empty() ? "/tmp/" : ", /tmp/") + entry;
     }
     return hit_nodes(nodes);
   }

@@ -1,5 +1,7 @@
 #include "harness/sim/cluster/simulated_cluster.h"
 
+#include <map>
+#include <mutex>
 #include <thread>
 
 #include "harness/capabilities/keepalives.h"
@@ -95,7 +97,20 @@ class ClusterInSimulation final : public SimulatedCluster,
   }
 
   std::set<std::string> written_in_tmp(const Node& node) const override {
-    return has_namespaces() ? own_tmp_entries(node.id) : std::set<std::string>{};
+    if (!has_namespaces()) return {};
+    std::set<std::string> names = own_tmp_entries(node.id);
+    const std::lock_guard lock(losing_tmp_);
+    if (const auto lost = lost_in_tmp_.find(node.id); lost != lost_in_tmp_.end())
+      names.insert(lost->second.begin(), lost->second.end());
+    return names;
+  }
+
+  std::set<std::string> lose_tmp(const Node& node) override {
+    const std::vector<std::string> names =
+        in_supervisor([](Call& /*call*/, int id) { return empty_tmp(id); }, node.id);
+    const std::lock_guard lock(losing_tmp_);
+    lost_in_tmp_[node.id].insert(names.begin(), names.end());
+    return {names.begin(), names.end()};
   }
 
   void send_keepalives() override {
@@ -128,6 +143,8 @@ class ClusterInSimulation final : public SimulatedCluster,
   SimulatedNetwork network_;
   std::vector<std::unique_ptr<SimulatedMachine>> machines_{};
   std::optional<StreamTap> tap_{};
+  mutable std::mutex losing_tmp_;
+  std::map<int, std::set<std::string>> lost_in_tmp_{};  // By node.
   std::stop_source interrupts_{};
   std::jthread interrupt_watch_{};
 };
