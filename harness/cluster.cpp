@@ -76,6 +76,14 @@ void Cluster::signal(const Node& node, int signal_number) {
   }
 }
 
+void Cluster::signal_first(const Node& node, int signal_number) {
+  const std::lock_guard lock(start_mutex(node));
+  for (const Node& server : servers(node)) {
+    if (signal_number == SIGKILL) set_killed(server, true);
+    machine(node).signal_first(server.service, signal_number);
+  }
+}
+
 void Cluster::set_killed(const Node& server, bool is_killed) {
   const std::lock_guard lock(killed_mutex_);
   if (is_killed) {

@@ -85,6 +85,7 @@ class Cluster {
   // executed.
   void start(const Node& node, const Command& command);
   void signal(const Node& node, int signal_number);
+  void signal_first(const Node& node, int signal_number);  // See Machine.
   // Only while `pid` is the server there: never the process that start() puts in its place.
   void signal_process(const Node& node, pid_t pid, int signal_number);
   // Whether signal() has sent SIGKILL to this server since its last start.

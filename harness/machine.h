@@ -118,8 +118,13 @@ class Machine {
   // No process of that service may be alive. EnvironmentError if the program cannot be executed.
   virtual void start(const std::string& service, const Command& command) = 0;
   virtual std::vector<std::string> services() const = 0;  // All that were started once, in order.
-  // To the whole process group; does nothing when no process is alive.
+  // SIGKILL, SIGSTOP and SIGCONT go to all that the service has started, and other signals to its
+  // process group. Does nothing when no process is alive.
   virtual void signal(const std::string& service, int signal_number) = 0;
+  // Only to the process that start() made.
+  virtual void signal_first(const std::string& /*service*/, int /*signal_number*/) {
+    throw EnvironmentError("this machine cannot signal a single process");
+  }
   virtual ProcessStatus status(const std::string& service) const = 0;
   // False when the deadline came first.
   virtual bool await(const std::string& service, Life wanted, Deadline deadline) const = 0;

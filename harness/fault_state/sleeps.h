@@ -32,6 +32,15 @@ class Sleeps {
     holders_[{node.text(), pid}].insert(id);
   }
 
+  // The same for the server's first process alone.
+  pid_t put_first(Cluster& cluster, const Node& node, const std::string& id) {
+    const std::lock_guard lock(mutex_);
+    cluster.signal_first(node, SIGSTOP);
+    const pid_t pid = cluster.status(node).pid;
+    holders_[{node.text(), pid}].insert(id);
+    return pid;
+  }
+
   // SIGCONT, where that process still is the node's and nobody else wants it stopped.
   // Harmless where it was not stopped.
   void wake(Cluster& cluster, const Node& node, pid_t pid, const std::string& id) {

@@ -3,6 +3,7 @@ clew_library(clew_net
     content_coding.cpp
     dial.cpp
     http.cpp
+    kernel_random.cpp
     resolve.cpp
     tls_context.cpp
   HOT_SOURCES byte_stream.cpp grpc.cpp wire.cpp

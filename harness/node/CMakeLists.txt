@@ -7,6 +7,7 @@ endif()
 clew_library(clew_node
   SOURCES
     clock/${arch}
+    descendants.cpp
     local_machine.cpp
     log_pipe.cpp
     memory_limit.cpp

@@ -116,7 +116,8 @@ void LocalMachine::start(const std::string& service, const Command& command) {
     if (before->second->status().life != Life::gone)
       throw HarnessError("cannot start a server on " + setting_.name + ": process " +
                          std::to_string(before->second->pid()) + " is still alive there");
-    before->second->signal(SIGKILL);  // What a wrapper left of its group.
+    before->second->signal(SIGKILL);  // What it has left behind.
+    before->second->await(Life::gone, Clock::now() + std::chrono::seconds(5));
   }
   SpawnOptions options;
   options.argv = command.argv;
@@ -127,6 +128,7 @@ void LocalMachine::start(const std::string& service, const Command& command) {
     options.out = options.err = log_pipes_.try_emplace(service, options.log).first->second.in();
   options.cwd = setting_.folder;
   options.netns = setting_.netns;
+  options.has_descendants = true;
   if (setting_.mounts && !command.shares_tmp) {
     std::vector<std::string> mentions(tmp_paths_.begin(), tmp_paths_.end());
     for (const auto* texts : {&command.argv, &command.env})
@@ -148,6 +150,10 @@ void LocalMachine::start(const std::string& service, const Command& command) {
 
 void LocalMachine::signal(const std::string& service, int signal_number) {
   if (const Running process = current(service)) process->signal(signal_number);
+}
+
+void LocalMachine::signal_first(const std::string& service, int signal_number) {
+  if (const Running process = current(service)) process->signal_first(signal_number);
 }
 
 ProcessStatus LocalMachine::status(const std::string& service) const {

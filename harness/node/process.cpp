@@ -13,13 +13,16 @@
 
 #include <algorithm>
 #include <array>
+#include <atomic>
 #include <cerrno>
 #include <csignal>
 #include <cstdlib>
 #include <fstream>
 #include <sstream>
+#include <thread>
 
 #include "harness/error.h"
+#include "harness/node/descendants.h"
 #include "harness/node/descriptors.h"
 #include "harness/node/disk/sync_calls.h"
 #include "harness/node/program_variables.h"
@@ -83,6 +86,7 @@ struct ChildSetup : bp::extend::handler {
   pid_t parent = 0;
   bool die_with_thread = false;
   bool stop_at_exec = false;
+  const Descendants* descendants = nullptr;
   pid_t* failed = nullptr;  // Boost.Process leaves a child whose exec failed unreaped.
 
   template <class Executor>
@@ -104,6 +108,7 @@ struct ChildSetup : bp::extend::handler {
       ::prctl(PR_SET_PDEATHSIG, SIGKILL);
       if (::getppid() != parent) ::_exit(127);  // It died before prctl().
     }
+    if (descendants != nullptr) descendants->mark_caller();
     if (netns >= 0 && ::setns(netns, CLONE_NEWNET) != 0) give_up(SetupError::Step::netns);
     if (mounts >= 0 && ::setns(mounts, CLONE_NEWNS) != 0) give_up(SetupError::Step::mounts);
     if (sync_calls_to >= 0) hand_over_sync_calls(sync_calls_to);
@@ -204,7 +209,7 @@ void run_at_exec(pid_t pid, const SpawnOptions& options) {
   }
 }
 
-pid_t spawn(const SpawnOptions& options) {
+pid_t spawn(const SpawnOptions& options, const Descendants* descendants) {
   if (options.argv.empty()) throw HarnessError("spawn: no program was given");
   const std::string program = resolve(options.argv[0]);
   std::vector<std::string> env = options.env;
@@ -228,6 +233,7 @@ pid_t spawn(const SpawnOptions& options) {
   setup.parent = ::getpid();
   setup.die_with_thread = options.die_with_thread;
   setup.stop_at_exec = options.at_exec || !options.variables.empty();
+  setup.descendants = descendants;
   setup.failed = &failed;
 
   const std::vector<std::string> arguments(options.argv.begin() + 1, options.argv.end());
@@ -292,7 +298,13 @@ std::string describe_ending(int code, int status) {
 struct Process::State {
   pid_t pid = -1;
   Fd pidfd;
+  std::unique_ptr<Descendants> descendants;
+  std::atomic<bool> are_killed{false}, are_frozen{false}, are_gone{false};  // The descendants.
 
+  bool has_survivors() {
+    if (are_killed && !are_gone) are_gone = descendants->are_gone();
+    return are_killed && !are_gone;
+  }
   // WNOWAIT: a zombie keeps pid and group from being given to somebody else.
   bool ended(siginfo_t& info) const {
     info = siginfo_t{};
@@ -311,7 +323,9 @@ struct Process::State {
 };
 
 Process::Process(const SpawnOptions& options) : state_(std::make_unique<State>()) {
-  state_->pid = spawn_rules ? spawn(under_rules(options, *spawn_rules)) : spawn(options);
+  if (options.has_descendants) state_->descendants = std::make_unique<Descendants>();
+  state_->pid =
+      spawn(spawn_rules ? under_rules(options, *spawn_rules) : options, state_->descendants.get());
   state_->pidfd = Fd(static_cast<int>(::syscall(SYS_pidfd_open, state_->pid, 0)));
   if (!state_->pidfd) {
     const int error = errno;
@@ -324,19 +338,31 @@ Process::Process(const SpawnOptions& options) : state_(std::make_unique<State>()
 Process::~Process() {
   signal(SIGKILL);
   // A process in uninterruptible sleep may outlast us; init will reap it.
-  if (state_->await_end(Clock::now() + std::chrono::seconds(5)))
+  if (await(Life::gone, Clock::now() + std::chrono::seconds(5)))
     ::waitpid(state_->pid, nullptr, WNOHANG);
 }
 
 pid_t Process::pid() const { return state_->pid; }
 
-void Process::signal(int signal_number) const { ::kill(-state_->pid, signal_number); }
+void Process::signal(int signal_number) const {
+  ::kill(-state_->pid, signal_number);
+  if (!state_->descendants || state_->are_gone ||
+      (signal_number != SIGKILL && signal_number != SIGSTOP && signal_number != SIGCONT))
+    return;
+  state_->are_frozen = signal_number == SIGSTOP;
+  state_->descendants->signal(signal_number);
+  if (signal_number == SIGKILL) state_->are_killed = true;
+}
+
+void Process::signal_first(int signal_number) const { ::kill(state_->pid, signal_number); }
 
 ProcessStatus Process::status() const {
   siginfo_t info;
-  if (state_->ended(info))
+  if (state_->ended(info) && !state_->has_survivors())
     return {Life::gone, state_->pid, describe_ending(info.si_code, info.si_status)};
-  return {is_stopped(state_->pid) ? Life::stopped : Life::running, state_->pid, {}};
+  const bool has_stopped =
+      is_stopped(state_->pid) && (!state_->are_frozen || state_->descendants->are_stopped());
+  return {has_stopped ? Life::stopped : Life::running, state_->pid, {}};
 }
 
 std::optional<int> Process::exit_code() const {
@@ -346,7 +372,12 @@ std::optional<int> Process::exit_code() const {
 }
 
 bool Process::await(Life wanted, Deadline deadline) const {
-  if (wanted == Life::gone) return state_->await_end(deadline);
+  if (wanted == Life::gone) {
+    if (!state_->await_end(deadline)) return false;
+    while (state_->has_survivors() && left(deadline) > Nanos{0})
+      std::this_thread::sleep_for(milliseconds(1));
+    return !state_->has_survivors();
+  }
   while (true) {
     const Life now = status().life;
     if (now == wanted) return true;

@@ -46,6 +46,7 @@ struct SpawnOptions {
   std::vector<ProgramVariable> variables{};  // Set at that moment, too.
   int sync_calls_to = -1;                    // Borrowed; a socket for hand_over_sync_calls().
   int mounts = -1;  // Borrowed; the mount namespace that the child enters. It needs a `cwd`.
+  bool has_descendants = false;  // That may leave its process group; see Process::signal().
 };
 
 // A child process and its process group. Its pid is not reaped before this
@@ -68,8 +69,10 @@ class Process {
   // Waits until the status is `wanted`; false when the deadline came first, or
   // the process is gone and will never be what was wanted.
   bool await(Life wanted, Deadline deadline) const;
-  // To every process of the group, also after its leader is gone.
+  // To every process of the group, also after its leader is gone. With `has_descendants`, SIGKILL,
+  // SIGSTOP and SIGCONT reach those outside it too, and the status changes once all have obeyed.
   void signal(int signal_number) const;
+  void signal_first(int signal_number) const;  // To no other process.
 
  private:
   struct State;

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "harness/clock.h"
+#include "harness/sim/child_crash.h"
 #include "harness/sim/function_watch.h"
 #include "harness/store/guest_view.h"
 #include "harness/util/fd.h"
@@ -72,6 +73,7 @@ struct Report {
   std::string death_after_refusal{};
   WatchedFiles watched{};
   std::vector<Refusal> refusals{};  // In order. Of each process, the first of each kind.
+  std::vector<ChildCrash> child_crashes{};
 };
 
 // Sends a message out of the simulation, without any effect on it. Thread-safe.

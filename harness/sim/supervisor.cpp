@@ -136,6 +136,7 @@ Report supervise(const Setting& setting, const std::function<int()>& first_guest
   report.death_after_refusal = kernel->death_after_refusal;
   for (const auto& [time, node, what] : kernel->unmodelled.refusals())
     report.refusals.push_back({time, node, what});
+  report.child_crashes = kernel->child_crashes;
   report.calls = kernel->calls;
   report.processors = kernel->world.processors;
   report.inexact_from = kernel->inexact_from;

@@ -17,7 +17,7 @@ inline auto members(Report& it) {  // For WireWriter.
   return std::tie(it.error, it.is_our_bug, it.has_stopped, it.status, it.virtual_time, it.wall_time,
                   it.calls, it.processors, it.interrupted_at, it.inexact_from, it.digest,
                   it.checkpoint_interval, it.checkpoints, it.inputs, it.death_after_refusal,
-                  it.watched, it.unseeded_code, it.refusals);
+                  it.watched, it.unseeded_code, it.refusals, it.child_crashes);
 }
 
 }  // namespace clew::sim

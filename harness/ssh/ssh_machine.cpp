@@ -238,6 +238,10 @@ void SshMachine::signal(const std::string& service, int signal_number) {
   agent_->call<calls::Signal>(service, signal_number);
 }
 
+void SshMachine::signal_first(const std::string& service, int signal_number) {
+  agent_->call<calls::SignalFirst>(service, signal_number);
+}
+
 ProcessStatus SshMachine::status(const std::string& service) const {
   return agent_->call<calls::Status>(service);
 }

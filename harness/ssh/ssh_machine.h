@@ -54,6 +54,7 @@ class SshMachine final : public Machine {
   void start(const std::string& service, const Command& command) override;
   std::vector<std::string> services() const override;
   void signal(const std::string& service, int signal_number) override;
+  void signal_first(const std::string& service, int signal_number) override;
   ProcessStatus status(const std::string& service) const override;
   bool await(const std::string& service, Life wanted, Deadline deadline) const override;
 

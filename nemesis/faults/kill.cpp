@@ -28,9 +28,10 @@ class Kill final : public Fault {
  public:
   static constexpr std::string_view name = "kill";
   static constexpr std::string_view summary = "SIGKILL, and a restart on heal";
-  static constexpr std::array<OptionSpec, 1> options{{
+  static constexpr std::array<OptionSpec, 2> options{{
       {"storm", OptionSpec::Kind::duration, "",
        "starts the victims again after this long, kills them after as long, and so on"},
+      first_process_option,
   }};
 
   static FaultEffects effects(const FaultRecord& record) {
@@ -40,7 +41,8 @@ class Kill final : public Fault {
   }
 
   explicit Kill(const Options& given)
-      : storm_(duration_of_at_least(given, "storm", shortest_storm)) {}
+      : storm_(duration_of_at_least(given, "storm", shortest_storm)),
+        spares_children_(given.flag("first-process")) {}
 
   Parameters draw(const std::string& /*kind*/, double strength, Rng& rng) const override {
     if (!rng.chance(strength / 4)) return {};
@@ -57,7 +59,7 @@ class Kill final : public Fault {
     for (const Node& node : nodes) arena.downs->take(node.text(), id_);
     for (const Node& server : servers_of(arena, nodes))
       victims_.push_back({server, arena.cluster.status(server).pid});
-    for (const Node& node : nodes) arena.cluster.signal(node, SIGKILL);
+    for (const Node& node : nodes) kill(arena.cluster, node);
     const Deadline dead_by = std::min(deadline, Clock::now() + death_patience);
     for (const Node& node : nodes) arena.cluster.await(node, Life::gone, dead_by);
     if (storm_ > Nanos{0})
@@ -128,6 +130,10 @@ class Kill final : public Fault {
   }
 
  private:
+  void kill(Cluster& cluster, const Node& node) const {
+    spares_children_ ? cluster.signal_first(node, SIGKILL) : cluster.signal(node, SIGKILL);
+  }
+
   void keep_storming(Arena& arena, const std::vector<Node>& nodes, const std::stop_token& stop) {
     for (bool up = true; sleep_for(storm_, stop); up = !up) {
       for (const Node& node : nodes) try {
@@ -139,7 +145,7 @@ class Kill final : public Fault {
 
   void kill_again(Arena& arena, const Node& node) {
     if (!is_alive(arena.cluster.status(node).life)) return;
-    arena.cluster.signal(node, SIGKILL);
+    kill(arena.cluster, node);
     if (arena.cluster.await(node, Life::gone, Clock::now() + death_patience) &&
         arena.cluster.status(node).ending == "killed by SIGKILL")
       ++kills_;
@@ -164,6 +170,7 @@ class Kill final : public Fault {
   std::vector<Victim> victims_;
   std::set<std::string> others_;  // Died by themselves; started again by heal().
   Nanos storm_;
+  bool spares_children_;
   std::atomic<int> kills_{0};  // Of the storm, after the first one.
   std::jthread storming_;      // Last: it ends before the rest goes.
 };

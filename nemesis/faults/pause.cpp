@@ -26,16 +26,18 @@ class Pause final : public Fault {
  public:
   static constexpr std::string_view name = "pause";
   static constexpr std::string_view summary = "SIGSTOP, and SIGCONT on heal";
-  static constexpr std::array<OptionSpec, 1> options{{
+  static constexpr std::array<OptionSpec, 2> options{{
       {"links", OptionSpec::Kind::flag, "",
        "hold the node's links too, as when a whole machine sleeps: nothing it was sent is lost"},
+      first_process_option,
   }};
 
   static FaultEffects effects(const FaultRecord& /*record*/) {
     return {.stops_nodes = true, .freezes = true};
   }
 
-  explicit Pause(const Options& given) : hold_links_(given.flag("links")) {}
+  explicit Pause(const Options& given)
+      : hold_links_(given.flag("links")), spares_children_(given.flag("first-process")) {}
 
   std::vector<std::string> targets() const override { return node_targets(); }
   std::vector<Need> needs() const override {
@@ -53,7 +55,9 @@ class Pause final : public Fault {
     id_ = order.id;
     if (hold_links_) hold_links(arena, nodes);
     for (const Node& server : servers_of(arena, nodes))
-      victims_.push_back({server, arena.sleeps->put(arena.cluster, server, id_)});
+      victims_.push_back({server, spares_children_
+                                      ? arena.sleeps->put_first(arena.cluster, server, id_)
+                                      : arena.sleeps->put(arena.cluster, server, id_)});
     const Deadline stopped_by = std::min(deadline, Clock::now() + stop_patience);
     for (const Node& node : nodes) arena.cluster.await(node, Life::stopped, stopped_by);
     return hit_nodes(nodes);
@@ -121,7 +125,7 @@ class Pause final : public Fault {
     evidence.add(victim.node.text() + ": process " + std::to_string(victim.pid) + " " + what);
   }
 
-  bool hold_links_;
+  bool hold_links_, spares_children_;
   bool holding_ = false;  // Our overlay is in force.
   std::string id_;
   std::vector<Victim> victims_;

@@ -16,6 +16,7 @@ namespace clew {
 namespace {
 
 constexpr const char* no_restart_anomaly = "no-restart";
+constexpr const char* child_crash_anomaly = "child-crashed";
 
 // A server that was asked to stop, and did.
 bool is_requested_exit(const ServerExit& exit, const Ruling& ruling) {
@@ -99,8 +100,23 @@ class IncidentScan final : public VerdictScan {
     ledger_.add(incident, exited_anomaly, exit_sentence(exit), ruling);
   }
 
+  // If it ends its server, as under a wrapper script, that exit stands for it.
+  void add_child_crash(Incident crash) {
+    if (std::ranges::any_of(run_.records.all<ServerExit>(), [&](const ServerExit& exit) {
+          return exit.node == crash.node && is_crash(exit) && exit.time >= crash.time &&
+                 exit.time - crash.time <= std::chrono::seconds(2);
+        }))
+      return;
+    crash.named_reasons.emplace();  // Its words cannot be told from those of other processes.
+    ledger_.add(crash, child_crash_anomaly,
+                "on " + crash.node + " " + crash.text + " after " + format_duration(crash.time),
+                ruling_on(crash));
+  }
+
   void add_unless_reported(const Incident& incident) {
     using enum Incident::Kind;
+    if (incident.kind == crash || incident.kind == bus_error || incident.kind == abort)
+      return add_child_crash(incident);
     const bool is_dead = incident.kind == failed_start;
     if ((is_dead || incident.kind == silence || incident.kind == failed_fault) &&
         is_reported_under(claim_name::progress, incident.node, run_))
@@ -125,6 +141,7 @@ struct IncidentOracle final : ScanningOracle {
   }
   Needs needs() const override { return Needs::evidence_and_outcomes; }
   std::string_view headline(const Verdict& invalid) const override {
+    if (invalid.anomaly == child_crash_anomaly) return "A SERVER'S CHILD PROCESS CRASHED";
     return invalid.anomaly == exited_anomaly ? "A SERVER EXITED" : "A SERVER DOES NOT START AGAIN";
   }
   const char* claim() const override { return claim_name::health; }

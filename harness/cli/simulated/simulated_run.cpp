@@ -16,6 +16,8 @@
 #include "harness/io/activity_file.h"
 #include "harness/io/atomic_file.h"
 #include "harness/lab/sandbox.h"
+#include "harness/net/kernel_random.h"
+#include "harness/node/signal_name.h"
 #include "harness/run/log_trimmer.h"
 #include "harness/secrets/redact.h"
 #include "harness/sim/cluster/simulated_cluster.h"
@@ -84,6 +86,16 @@ void record_refusals(const sim::Report& report, Nanos zero, const fs::path& fold
   }
 }
 
+void record_child_crashes(const sim::Report& report, Nanos zero, const fs::path& folder) {
+  for (const sim::ChildCrash& it : report.child_crashes)
+    incident_journal.append(
+        folder, {it.signal == SIGABRT  ? Incident::Kind::abort
+                 : it.signal == SIGBUS ? Incident::Kind::bus_error
+                                       : Incident::Kind::crash,
+                 std::max(it.time - zero, Nanos{0}), "n" + std::to_string(it.node),
+                 "a child process, " + it.program + ", was killed by " + signal_name(it.signal)});
+}
+
 std::vector<std::string> mentions_of(const TestArguments& test) {
   std::vector<std::string> texts = test.given;
   texts.insert(texts.end(), {test.asked_system(), cache_dir(), description_to_keep(test.system)});
@@ -126,6 +138,7 @@ SimulatedRun::SimulatedRun(const TestArguments& test, System& system, const RunS
                                         WireReader(read_file(watched_)).get<sim::WatchedFiles>())},
                   [&](const sim::Send& send) {
                     if (view_) spawn_into(*view_);
+                    use_kernel_random_for_tls();
                     ObserverSender(send, {}).end(play_in_simulation(test, system, spec, send));
                     return 0;
                   }) {}
@@ -165,6 +178,7 @@ SimulatedRun::Outcome SimulatedRun::run(Observer& observer, const std::stop_toke
   for (const std::string& file : report.unseeded_code)
     outcome.record.unseeded_code.push_back(view_ ? view_->host_path(file) : file);
   record_refusals(report, outcome.record.zero, folder_);
+  record_child_crashes(report, outcome.record.zero, folder_);
   add_input_hashes(outcome.record, report.inputs);
   write_simulation_file(folder_, outcome.record);
   return outcome;

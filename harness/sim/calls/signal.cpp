@@ -25,8 +25,12 @@ Answer signal_all_that(Call& call, int signal, const Fits& fits) {
 
 Answer sys_kill(Call& call, pid_t id, int signal) {
   const pid_t group = id == 0 ? call.process.group : -id;
+  // As Process::signal() promises.
+  const bool is_for_service = call.process.is_harness && id < -1 &&
+                              (signal == SIGKILL || signal == SIGSTOP || signal == SIGCONT);
   return signal_all_that(call, signal, [&](const Process& it) {
-    return id == -1 ? &it != &call.process : it.id == id || it.group == group;
+    if (id == -1) return &it != &call.process;
+    return it.id == id || it.group == group || (is_for_service && it.service == group);
   });
 }
 

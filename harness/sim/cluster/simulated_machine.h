@@ -29,6 +29,9 @@ class SimulatedMachine final : public Machine, public StallsThreads, public Stal
   void start(const std::string& service, const Command& command) override;
   std::vector<std::string> services() const override { return local_.services(); }
   void signal(const std::string& service, int number) override { local_.signal(service, number); }
+  void signal_first(const std::string& service, int number) override {
+    local_.signal_first(service, number);
+  }
   ProcessStatus status(const std::string& service) const override;
   bool await(const std::string& service, Life wanted, Deadline deadline) const override;
 

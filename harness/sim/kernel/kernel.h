@@ -8,6 +8,7 @@
 
 #include "harness/machine.h"
 #include "harness/rng.h"
+#include "harness/sim/child_crash.h"
 #include "harness/sim/kernel/futexes.h"
 #include "harness/sim/kernel/host_files.h"
 #include "harness/sim/kernel/node_disk.h"
@@ -78,7 +79,8 @@ class Kernel {
   Probes* probes = nullptr;  // Set before run().
 
   std::uint64_t calls = 0;
-  std::string death_after_refusal{};    // See Report.
+  std::string death_after_refusal{};  // See Report.
+  std::vector<ChildCrash> child_crashes{};
   std::FILE* call_log = nullptr;        // Gets a line for each call.
   std::optional<Nanos> inexact_from{};  // The first preemption; see Stop.
   std::optional<Nanos> interrupt_at{};  // When the harness is to end its load.

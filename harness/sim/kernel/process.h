@@ -56,8 +56,9 @@ struct PosixTimer {
 struct Process {
   pid_t id = 0;
   pid_t parent = 0, group = 0, session = 0;  // Parent 0: nobody will wait for it.
-  int node = 0;                              // 0: the clients' side.
-  bool is_harness = false;                   // Or a fork of it that has not called exec yet.
+  pid_t service = 0;        // The first process of the server that it descends from.
+  int node = 0;             // 0: the clients' side.
+  bool is_harness = false;  // Or a fork of it that has not called exec yet.
   std::string program{};
   std::vector<Thread*> threads{};
   Descriptors descriptors{};

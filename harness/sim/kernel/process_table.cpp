@@ -2,6 +2,8 @@
 
 #include <sys/wait.h>
 
+#include <algorithm>
+#include <array>
 #include <filesystem>
 
 #include "harness/node/program_variables.h"
@@ -25,6 +27,17 @@ void note_death_after_refusal(Kernel& kernel, const Process& process, int status
                                (process.node == 0 ? "" : " on n" + std::to_string(process.node)) +
                                " failed just after the simulator had refused " + refused +
                                "; if it needs that, test it without --cluster sim";
+}
+
+// The harness sees only how a server's first process ends.
+void note_crash_of_child(Kernel& kernel, const Process& process, int status) {
+  constexpr std::size_t most_crashes = 100;
+  constexpr std::array signals{SIGSEGV, SIGILL, SIGFPE, SIGBUS, SIGABRT};
+  if (process.service != 0 && process.service != process.id && WIFSIGNALED(status) &&
+      std::ranges::count(signals, WTERMSIG(status)) > 0 &&
+      kernel.child_crashes.size() < most_crashes)
+    kernel.child_crashes.push_back({kernel.timers.now(), process.node, WTERMSIG(status),
+                                    std::filesystem::path(process.program).filename()});
 }
 
 }  // namespace
@@ -62,6 +75,7 @@ Process& ProcessTable::add_child(Thread& creator, pid_t id) {
   child.creator = creator.id;
   child.group = parent.group;
   child.session = parent.session;
+  child.service = parent.service;
   child.node = parent.node;
   child.is_harness = parent.is_harness;
   child.program = parent.program;
@@ -69,6 +83,7 @@ Process& ProcessTable::add_child(Thread& creator, pid_t id) {
   child.umask = parent.umask;
   child.has_own_tmp = parent.has_own_tmp;
   if (std::optional<Placement> placement = std::exchange(creator.next_child, std::nullopt)) {
+    child.service = id;
     child.node = placement->node;
     child.variables = std::move(placement->variables);
     if (kernel_.net.activity) kernel_.net.activity->see_server_start(child);
@@ -117,6 +132,7 @@ void ProcessTable::bury(Process& process, int status) {
   process.posix_timers.clear();
   process.aio_contexts.clear();
   note_death_after_refusal(kernel_, process, status);
+  note_crash_of_child(kernel_, process, status);
   if (NodeDisk* disk = kernel_.node(process.node).disk.get()) disk->forget_unmapped_files();
   kernel_.trace.add(process.node, static_cast<std::uint64_t>(status));
   resume_creator(process);

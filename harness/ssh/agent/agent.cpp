@@ -152,6 +152,9 @@ void Agent::answer_machine() {
   on<calls::Services>([&machine] { return machine.services(); });
   on<calls::Signal>(
       [&machine](const std::string& service, int number) { machine.signal(service, number); });
+  on<calls::SignalFirst>([&machine](const std::string& service, int number) {
+    machine.signal_first(service, number);
+  });
   on<calls::Status>([&machine](const std::string& service) { return machine.status(service); });
   on<calls::Await>([&machine](const std::string& service, Life wanted, Nanos patience) {
     return machine.await(service, wanted, in(patience));

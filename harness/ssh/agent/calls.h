@@ -24,7 +24,7 @@ struct Call<which, R(A...)> {
 };
 
 // Both sides must have the same; an agent is sent by the clew that uses it.
-inline constexpr int agent_protocol = 3;
+inline constexpr int agent_protocol = 4;
 
 // What an agent says first, on a line of its own: whatever a login script printed comes before.
 // Its protocol's number follows.
@@ -98,6 +98,7 @@ struct Wipe : Call<8, void()> {};
 struct Start : Call<9, void(std::string service, Command)> {};
 struct Services : Call<10, std::vector<std::string>()> {};
 struct Signal : Call<11, void(std::string service, int number)> {};
+struct SignalFirst : Call<31, void(std::string service, int number)> {};
 struct Status : Call<12, ProcessStatus(std::string service)> {};
 struct Await : Call<13, bool(std::string service, Life, Nanos)> {};
 

@@ -51,6 +51,41 @@ TEST_F(Ssh, AnyUserStartsKillsAndPausesServersAndNothingStays) {
   });
 }
 
+// Its worker logs a dot every 10 ms.
+void expect_faults_to_reach_a_daemon(SshCluster& cluster, const std::string& before_worker) {
+  const Node& node = cluster.nodes()[0];
+  const auto works = [&](Nanos patience) {
+    const auto dots = [&] { return cluster.machine(node).size_of("log"); };
+    return eventually(patience, [&, before = dots()] { return dots() > before; });
+  };
+  cluster.start(
+      node, {.argv = {"/bin/sh", "-c",
+                      "(setsid " + before_worker +
+                          " sh -c 'while printf .; do sleep 0.01; done' &); exec sleep 31415"}});
+  EXPECT_TRUE(works(20s));
+  cluster.signal_first(node, SIGSTOP);
+  EXPECT_TRUE(cluster.await(node, Life::stopped, soon()) && works(20s));
+  cluster.signal(node, SIGSTOP);
+  EXPECT_TRUE(cluster.await(node, Life::stopped, soon()) && !works(200ms));
+  cluster.signal(node, SIGCONT);
+  EXPECT_TRUE(works(20s));
+  cluster.signal(node, SIGKILL);
+  EXPECT_TRUE(cluster.await(node, Life::gone, soon()) && !works(200ms));
+}
+
+TEST_F(Ssh, FaultsReachAWorkerThatHasBecomeADaemon) {
+  in_the_sandbox([] {
+    SshSite site(1);
+    // Root's worker also loses its limits, as under su.
+    for (const auto& [user, words] :
+         {std::pair{"root", "prlimit --locks=unlimited"}, {SshdFarm::plain_user, ""}}) {
+      SCOPED_TRACE(user);
+      SshCluster cluster = site.log_in(user);
+      expect_faults_to_reach_a_daemon(cluster, words);
+    }
+  });
+}
+
 TEST_F(Ssh, ProgramsOfThisMachineAreBroughtAndLogsComeBack) {
   in_the_sandbox([] {
     SshSite site(2);
