@@ -12,6 +12,10 @@
 
 namespace clew {
 
+inline constexpr OptionSpec verified_option{
+    "verified", OptionSpec::Kind::flag, "",
+    "such a change has worked in another run, so a failure is no mistake in the TOML file"};
+
 // The members as the leader lists them. Throws HarnessError if no leader has listed them by the
 // deadline.
 std::vector<Member> members_of(const Arena& arena, Deadline deadline);

@@ -12,8 +12,8 @@
 #include <vector>
 
 #include "harness/clock.h"
-#include "harness/sim/child_crash.h"
 #include "harness/sim/function_watch.h"
+#include "harness/sim/server_events.h"
 #include "harness/store/guest_view.h"
 #include "harness/util/fd.h"
 
@@ -44,13 +44,6 @@ struct Setting {
   bool has_true_timers = false;           // Otherwise the seed decides.
   std::vector<std::string> own_code{};    // See SystemFacts.
   std::optional<WatchedFiles> watched{};  // Without it, no function is watched.
-};
-
-// A call of a server that failed because the simulator lacks it.
-struct Refusal {
-  Nanos time{};
-  int node = 0;
-  std::string what{};
 };
 
 struct Report {

@@ -134,8 +134,7 @@ Report supervise(const Setting& setting, const std::function<int()>& first_guest
   if (kernel->probes != nullptr) report.watched = kernel->probes->news();
   report.virtual_time = kernel->timers.now();
   report.death_after_refusal = kernel->death_after_refusal;
-  for (const auto& [time, node, what] : kernel->unmodelled.refusals())
-    report.refusals.push_back({time, node, what});
+  report.refusals = kernel->unmodelled.refusals();
   report.child_crashes = kernel->child_crashes;
   report.calls = kernel->calls;
   report.processors = kernel->world.processors;

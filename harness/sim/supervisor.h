@@ -11,8 +11,6 @@ namespace clew::sim {
 Report supervise(const Setting& setting, const std::function<int()>& first_guest,
                  std::FILE* call_log);
 
-inline auto members(Refusal& it) { return std::tie(it.time, it.node, it.what); }
-
 inline auto members(Report& it) {  // For WireWriter.
   return std::tie(it.error, it.is_our_bug, it.has_stopped, it.status, it.virtual_time, it.wall_time,
                   it.calls, it.processors, it.interrupted_at, it.inexact_from, it.digest,

@@ -60,8 +60,7 @@ class Membership final : public Fault {
       {"keep-target", OptionSpec::Kind::flag, "", "for a shrink: no node of the target is removed"},
       {"returns", OptionSpec::Kind::flag, "",
        "for a removal: the removed member restarts with its old data"},
-      {"verified", OptionSpec::Kind::flag, "",
-       "such a change has worked in another run, so a failure is no mistake in the TOML file"},
+      verified_option,
   }};
 
   // A removed member has nothing to go on with, and etcd's may panic. A shrink requests the removal

@@ -29,8 +29,7 @@ class Wipe final : public Fault {
   static constexpr std::string_view summary =
       "a node dies with its disk, and joins again without data";
   static constexpr std::array<OptionSpec, 1> options{{
-      {"verified", OptionSpec::Kind::flag, "",
-       "such a change has worked in another run, so a failure is no mistake in the TOML file"},
+      verified_option,
   }};
 
   // If its removal was not seen to succeed, the node runs again as it was, and may be no member.

@@ -8,7 +8,6 @@
 
 #include "harness/machine.h"
 #include "harness/rng.h"
-#include "harness/sim/child_crash.h"
 #include "harness/sim/kernel/futexes.h"
 #include "harness/sim/kernel/host_files.h"
 #include "harness/sim/kernel/node_disk.h"
@@ -18,6 +17,7 @@
 #include "harness/sim/kernel/stalls.h"
 #include "harness/sim/kernel/trace.h"
 #include "harness/sim/net/internet.h"
+#include "harness/sim/server_events.h"
 
 namespace clew::sim {
 

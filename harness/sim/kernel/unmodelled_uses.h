@@ -2,29 +2,27 @@
 
 #include <map>
 #include <string>
-#include <tuple>
 #include <vector>
 
 #include "harness/clock.h"
 #include "harness/coverage.h"
+#include "harness/sim/server_events.h"
 
 namespace clew::sim {
 
 // What servers have asked of the simulator and did not get. Nothing here changes a run.
 class UnmodelledUses {
  public:
-  using Refusals = std::vector<std::tuple<Nanos, int, std::string>>;  // Each with time and node.
-
   // It was accepted, and has no effect. What the clients' side does is not under test.
   void note(int node, const std::string& what) { add(node, what, false); }
   // It failed, as it may on some real machine. The server's way around it is what the run tests.
   void note_refusal(Nanos time, int node, const std::string& what) {
     constexpr std::size_t most_refusals = 100'000;
     add(node, what, true);
-    if (node != 0 && refusals_.size() < most_refusals) refusals_.emplace_back(time, node, what);
+    if (node != 0 && refusals_.size() < most_refusals) refusals_.push_back({time, node, what});
   }
 
-  const Refusals& refusals() const { return refusals_; }
+  const std::vector<Refusal>& refusals() const { return refusals_; }
 
   std::vector<Untested> gaps() const {
     std::vector<Untested> all;
@@ -44,7 +42,7 @@ class UnmodelledUses {
   }
 
   std::map<std::string, bool> uses_{};
-  Refusals refusals_{};
+  std::vector<Refusal> refusals_{};
 };
 
 }  // namespace clew::sim
