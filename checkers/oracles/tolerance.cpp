@@ -130,6 +130,9 @@ bool has_felt_fault(const Suspicion& it) {
 // That a server may stop does not show that this is why it did.
 std::optional<Ruling> by_last_words(const Incident& stop, const char* rule) {
   const std::string_view reason = std::string_view(rule) == "upgrade" ? "shutdown" : rule;
+  // A removed member shuts down.
+  if (reason == "removed-member" && stop.named_reasons && contains(*stop.named_reasons, "shutdown"))
+    return tolerated_by(rule);
   // Nothing is known of the error that a plug-in's fault injects.
   if (!stop.named_reasons || contains(*stop.named_reasons, reason) || reason == "fatal-fault" ||
       stop.kind == IncidentKind::bus_error)

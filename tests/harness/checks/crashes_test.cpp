@@ -70,6 +70,7 @@ TEST(Tolerance, AStopIsCleanOnlyIfItsLastWordsNameTheFault) {
   EXPECT_EQ(ruling_on("error: the log has a gap", removal), "unknown");
   EXPECT_EQ(ruling_on("panic: failed to find local ID", removal), "invalid");
   EXPECT_EQ(ruling_on("", removal, aborted), "invalid");
+  EXPECT_EQ(ruling_on("fatal: listener failed: server is stopping", removal), "removed-member");
   EXPECT_EQ(ruling_on("error: cannot remove entry 7", removal), "unknown");
   const FaultRecord shutdown = fault_on_n2("shutdown", "");
   EXPECT_EQ(ruling_on("panic: http: Server closed", shutdown), "shutdown");
