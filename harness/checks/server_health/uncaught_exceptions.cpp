@@ -27,7 +27,8 @@ void UncaughtExceptions::read(const std::string& node, std::string_view line, bo
       return;
     awaits_class_ = line.ends_with("last):");
     if (line.ends_with(':')) return void(awaited_in_ = has_alarm ? "" : node);
-  } else if (line.empty() || (awaits_class_ && line.find(' ') < line.find(':'))) {
+  } else if (line.empty() ||
+             (awaits_class_ && (line.find(' ') < line.find(':') || line.starts_with('-')))) {
     // A frame, or a line of another thread.
     return;
   }

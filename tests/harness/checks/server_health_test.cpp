@@ -57,7 +57,7 @@ TEST(ServerHealth, ADefectCountsThoughItsProcessSurvives) {
 TEST(ServerHealth, OtherUncaughtExceptionsAreListedInGroups) {
   testing::LoggedAlarms health(runtime_alarms());
   const auto raise = [&](const std::string& exception) {
-    for (const char* line : {"Traceback (most recent call last):", "  File \"a.py\", line 1"})
+    for (const char* line : {"Traceback (most recent call last):", "  File \"a.py\", line 1", "--"})
       health.hear("n1", line);
     health.hear("n1", exception);
   };
