@@ -5,6 +5,7 @@
 #include "checkers/oracles/duty_scan.h"
 #include "checkers/oracles/excuses.h"
 #include "checkers/oracles/scanning_oracle.h"
+#include "checkers/oracles/stall_limit.h"
 #include "harness/fault_effects.h"
 #include "harness/util/excerpt.h"
 
@@ -31,6 +32,13 @@ class ProgressScan final : public DutyScan {
 
   std::optional<Verdict> verdict(const History& outline) override {
     if (auto missed = DutyScan::verdict(outline)) return missed;
+    if (!run_.why_incomplete.empty())
+      for (const Stall& it : tracker_.open())
+        if (it.is_last && it.length() >= notable_stall)
+          return Verdict{.outcome = Outcome::unknown,
+                         .cause = {"open-stall", "the run ended in a stall"},
+                         .reason = (it.node.empty() ? "The cluster" : it.node) +
+                                   " had been stalled for " + format_duration(it.length())};
     const auto is_later = [last = tracker_.last_write()](const FaultRecord& it) {
       return it.applied != never && (it.healed == never ? it.applied : it.healed) > last;
     };

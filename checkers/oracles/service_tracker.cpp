@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "checkers/oracles/stall_limit.h"
+#include "harness/redirect.h"
 #include "harness/verbs.h"
 
 namespace clew {
@@ -116,6 +117,7 @@ void ServiceTracker::see_operation_and_key(const ClientEvent& event, std::size_t
     if (auto key = keys_.extract(op.key)) end(key.mapped(), op.time, Scope::key, op.key);
     return;
   }
+  if (op.error.starts_with(redirected_to)) return;
   // Some clients give a CAS whose condition did not hold an error of their own.
   if (op.kind == Kind::fail && event.changes && event.shows && !names_failed_conditions_) return;
   // Only a node that takes other writes shows that the failure is one of this operation or key.

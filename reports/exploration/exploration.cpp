@@ -86,7 +86,7 @@ std::string exploration_totals(const Exploration& it) {
          whole_seconds(it.virtual_time) + " of virtual time, " +
          counted(it.operations, "operation") + ", " + counted(it.elections, "election") + ", " +
          coverage_count(it) + "." +
-         (it.cut_off == 0 ? "" : " Its end cut off " + counted(it.cut_off, "more run") + ".") +
+         (it.cut_off == 0 ? "" : " It cut off " + counted(it.cut_off, "more run") + ".") +
          (it.minimizing < std::chrono::seconds(1)
               ? ""
               : " Minimizing and storing took " + whole_seconds(it.minimizing) + " of that time.");

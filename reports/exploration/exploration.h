@@ -80,7 +80,7 @@ struct Exploration {
   int interrupt = 0;  // The exit code of a signal.
 
   std::uint64_t passed = 0, failed = 0, inconclusive = 0, operations = 0, elections = 0;
-  std::uint64_t cut_off = 0;  // Runs of ordinary length that were under way at the end.
+  std::uint64_t cut_off = 0;  // Runs that were under way at the end, or were only slow.
   std::vector<Run> runs{};
   std::vector<ExploredFinding> findings{};
   std::vector<ExploredTrouble> troubles{};

@@ -41,6 +41,15 @@ TEST(ExploreTally, AFirstRunThatHangsHasItsCommandToo) {
   EXPECT_TRUE(search.has_overdue_run());
 }
 
+TEST(ExploreTally, ARunThatWasOnlySlowIsCutOff) {
+  Exploration search = with_three_passes();
+  ChildRun slow = stopped_after(100);
+  slow.was_only_slow = true;
+  count_run(search, {}, slow, command);
+  EXPECT_EQ(search.cut_off, 1);
+  EXPECT_EQ(search.exit_code(), 0);
+}
+
 TEST(ExploreTally, OneAbnormalRunMakesASearchUnknownAndAnEmptyOneDoesNot) {
   Exploration search = with_three_passes();
   ChildRun empty{.outcome = ChildOutcome::unknown, .exit_code = 2};

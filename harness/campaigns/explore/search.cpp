@@ -165,10 +165,21 @@ class Search {
     return trial;
   }
 
+  TrialResult try_and_check(const RunPlan& plan, Deadline end, const std::stop_token& stop,
+                            Lock& lock) {
+    TrialResult trial = try_unlocked(plan, end, stop, lock);
+    if (trial.was_cut_short && trial.took > shortest_overrun && !stop.stop_requested()) {
+      lock.unlock();
+      check_cut_off_trial(trial, setting_.stop);
+      lock.lock();
+    }
+    return trial;
+  }
+
   void calibrate(Lock& lock) {
     out_.election = std::chrono::seconds(1);  // If no write succeeds without the leader.
     const RunPlan plan = subject_.first_run(out_.election, next_seed());
-    const TrialResult trial = try_unlocked(plan, end_, setting_.stop, lock);
+    const TrialResult trial = try_and_check(plan, end_, setting_.stop, lock);
     if (trial.outcome == ChildOutcome::not_started) fail_with_logs(plan, trial, lock);
     if (trial.results) {
       if (const auto election = Subject::measured_election(trial.results->faults))
@@ -209,13 +220,8 @@ class Search {
     const std::stop_callback stopped(setting_.stop, [this] { searching_.request_stop(); });
     // One run must not take the time of all the others.
     const Nanos share = std::max(out_.budget / 4, longest_usual_run(out_) + shortest_overrun);
-    TrialResult trial = try_unlocked(plan, std::min(end_of_trials(), Clock::now() + share),
-                                     searching_.get_token(), lock);
-    if (trial.was_cut_short && trial.took > shortest_overrun && !searching_.stop_requested()) {
-      lock.unlock();
-      check_cut_off_trial(trial, setting_.stop);
-      lock.lock();
-    }
+    const TrialResult trial = try_and_check(plan, std::min(end_of_trials(), Clock::now() + share),
+                                            searching_.get_token(), lock);
     if (trial.results && is_toml_system(subject_.test().system))
       verified_changes_.see(trial.results->faults);
     credit_ += trial.took / searching_per_minimizing;

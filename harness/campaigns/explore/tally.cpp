@@ -95,7 +95,8 @@ Nanos longest_usual_run(const Exploration& exploration) {
 void count_run(Exploration& exploration, const RunPlan& plan, ChildRun trial,
                const std::function<std::string()>& command) {
   if (trial.outcome == ChildOutcome::stopped) {
-    if (trial.took <= longest_usual_run(exploration)) return void(++exploration.cut_off);
+    if (trial.was_only_slow || trial.took <= longest_usual_run(exploration))
+      return void(++exploration.cut_off);
     trial.outcome = ChildOutcome::overdue;
   }
   if (trial.outcome == ChildOutcome::passed) {

@@ -1,5 +1,7 @@
 #include "harness/campaigns/explore/trial.h"
 
+#include <algorithm>
+
 #include "harness/campaigns/launcher/scratch.h"
 #include "harness/campaigns/minimize/trial.h"
 #include "harness/cli/shell.h"
@@ -22,6 +24,13 @@ namespace fs = std::filesystem;
 // A failure that is stored runs again, and with true timers.
 constexpr Nanos longest_stored_run = 3 * longest_simulation;
 
+bool lacks_only_its_end(const Results& results) {
+  return std::ranges::all_of(results.verdicts, [](const Verdict& it) {
+    return it.outcome == Outcome::valid || it.cause.is(cause_code::incomplete_run) ||
+           it.cause.is(cause_code::no_final_reads);
+  });
+}
+
 }  // namespace
 
 TrialResult run_trial(const Subject& subject, const RunPlan& plan, Deadline deadline,
@@ -42,14 +51,20 @@ TrialResult run_trial(const Subject& subject, const RunPlan& plan, Deadline dead
 }
 
 void check_cut_off_trial(TrialResult& trial, const std::stop_token& stop) {
-  constexpr Nanos longest_check = std::chrono::seconds(4);
+  constexpr Nanos longest_check = std::chrono::seconds(4),
+                  longest_silence = std::chrono::seconds(10);
   if (trial.folder.empty() || trial.results) return;
+  std::error_code none;
+  const bool was_recording = fs::last_write_time(trial.folder / "history.jsonl", none) >
+                             fs::file_time_type::clock::now() - longest_silence;
   launch_clew({.words = {"check", trial.folder.string()},
                .start_limit = longest_check,
                .time_to_save = Nanos{0}},
               stop);
   ChildRun checked = finished_run(exit_violation, trial.folder);
-  if (!checked.results || checked.results->exit_code != exit_violation) return;
+  if (!checked.results) return;
+  trial.was_only_slow = was_recording && lacks_only_its_end(*checked.results);
+  if (checked.results->exit_code != exit_violation) return;
   trial.outcome = ChildOutcome::failed;
   trial.exit_code = exit_violation;
   trial.results = std::move(checked.results);

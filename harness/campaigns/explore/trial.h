@@ -23,7 +23,8 @@ TrialResult run_trial(const Subject& subject, const RunPlan& plan, Deadline dead
                       const std::stop_token& stop, bool with_features = false,
                       const std::optional<sim::WatchedFiles>& watched = {});
 
-// Checks what a trial had recorded when it was cut off. It has failed if that shows a violation.
+// Checks what a trial had recorded when it was cut off. It has failed if that shows a violation,
+// and was only slow if it was still recording, without a stall or an incident.
 void check_cut_off_trial(TrialResult& trial, const std::stop_token& stop);
 
 // As an ordinary run of clew test in the user's store. `schedule` has the plan's already.

@@ -38,6 +38,7 @@ struct ChildRun {
   ChildOutcome outcome = ChildOutcome::unknown;
   std::optional<int> exit_code{};  // Nothing if a signal killed it.
   bool was_cut_short = false;
+  bool was_only_slow = false;  // Until it was cut short, it went on and showed nothing abnormal.
   Nanos took{};
   std::filesystem::path folder{};  // Empty if it made none.
   std::optional<Results> results{};

@@ -7,6 +7,7 @@
 #include "harness/error.h"
 #include "harness/net/protocol_error.h"
 #include "harness/records/revision.h"
+#include "harness/redirect.h"
 #include "harness/secrets/excerpt.h"
 #include "harness/store/raw_response.h"
 #include "harness/systems/described/answer.h"
@@ -230,7 +231,7 @@ DescribedReply DescribedClient::ask(const Op& op, const DescribedVerb& verb, Dea
     if (!is_refusal) continue;
     remember_server(op, to.address);
     reply.sent = false;  // By the protocol, it has done nothing.
-    reply.error = "redirected to " + to.address;
+    reply.error = redirected_to + to.address;
     return reply;
   }
   return {.error = "sent on more than " + std::to_string(most_hops) + " times, at last to " +

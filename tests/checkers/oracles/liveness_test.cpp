@@ -179,6 +179,8 @@ TEST_F(LivenessRun, EachOperationAndEachKeyMustBeServed) {
   EXPECT_EQ(verdict_of("progress"), "");
   fail_until(50, "write", "k3");
   EXPECT_EQ(verdict_of("dead-keys"), "unwritable-key");
+  fail_until(50, "write", "k3", "redirected to 10.88.0.2");
+  EXPECT_EQ(verdict_of("dead-keys"), "");
   fail_until(50, "write", "k3", "locked");
   EXPECT_EQ(verdict_of("dead-keys"), "unwritable-key");
   load(0, 60, [](const Op& op, int /*second*/) {
@@ -191,6 +193,19 @@ TEST_F(LivenessRun, EachOperationAndEachKeyMustBeServed) {
   EXPECT_EQ(verdict_of("dead-keys"), "");
   fail_until(60, "write", "k");
   EXPECT_EQ(verdict_of("dead-keys"), "") << "that is an outage of the cluster";
+}
+
+TEST_F(LivenessRun, ARunThatIsCutOffInAStallSaysSo) {
+  const auto with_stall_from = [&](int start) {
+    load(0, 30, [&](const Op& op, int second) {
+      return op.node == "n2" && second >= start ? "timeout" : "";
+    });
+    return verdict_of("progress");
+  };
+  EXPECT_EQ(with_stall_from(20), "");
+  run_.why_incomplete = "it was killed";
+  EXPECT_EQ(with_stall_from(20), "unknown");
+  EXPECT_EQ(with_stall_from(28), "");
 }
 
 TEST_F(LivenessRun, ACasThatKeepsBeingRefusedIsServed) {
