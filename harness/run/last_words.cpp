@@ -78,6 +78,10 @@ std::string first_error_before(const std::string& last_words, std::string_view l
     if (!names_error(*it) && it - last > 2) break;
     if (names_error(*it) && (is_exception(*it) || !is_exception(first))) first = shortened(*it);
   }
+  const auto is_fatal = [](const std::string& it) { return has_any_word(it, {"fatal"}); };
+  if (const auto fatal = std::find_if(last + 1, lines.end(), is_fatal);
+      first.empty() && fatal != lines.end())
+    first = shortened(*fatal);
   return text_pattern(first) == text_pattern(last_words) ? "" : first;
 }
 

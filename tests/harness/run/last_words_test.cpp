@@ -24,6 +24,8 @@ TEST(LastWords, AnExitIsAlsoNamedByTheErrorThatLedToIt) {
             "java.io.EOFException: null");
   EXPECT_EQ(first_error("error: no header\nerror: open failed\n" + generic), "error: no header");
   EXPECT_EQ(first_error("error: cannot connect to n2\n" + generic), "");
+  EXPECT_EQ(first_error("error: own address (FATAL)\nerror: cannot connect\n" + generic),
+            "error: own address (FATAL)");
   EXPECT_EQ(first_error("error: old\nserving\nserving\nserving\n" + generic), "");
 }
 
