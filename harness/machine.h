@@ -33,6 +33,7 @@ struct Command {
   std::vector<ProgramVariable> variables{};  // Only on this machine.
   bool shares_tmp =
       false;  // With the clients; otherwise a node of the lab or the simulator has its own.
+  std::string user{};  // It runs as this user, who owns the node's folder; empty: root.
 };
 
 enum class Life : std::uint8_t {

@@ -27,6 +27,15 @@ struct RaftLogPatterns {
   bool is_durable = false;  // A vote or a term is logged only once it is on disk.
 };
 
+// Nodes that run the same services, such as a coordinator's or a database's.
+struct Role {
+  std::string name{};
+  std::size_t count = 1;
+  std::size_t quorum = 0;  // So many must be up and connected for the system to serve.
+  bool has_clients = false;
+  bool has_leader = false;
+};
+
 // What a run must know of a system and cannot find out. A TOML file can set every member.
 struct SystemFacts {
   // Its logs.
@@ -73,6 +82,9 @@ struct SystemFacts {
   std::vector<KnownIssue> known_bugs{};
   // No run can avoid these, so they are waived except in a search.
   std::vector<KnownIssue> default_waivers{};
+
+  // The first has the nodes from n1 on, and so forth. Empty: all nodes are alike.
+  std::vector<Role> roles{};
 };
 
 }  // namespace clew

@@ -254,11 +254,12 @@ class DescriptionReader {
 
   void service(const TomlSection& section) {
     section.need_known({"name", "command", "environment", "files", "globals", "ready-port", "setup",
-                        "private-tmp"});
+                        "private-tmp", "user"});
     const std::vector<std::string> known = out_.node_variables();
     DescribedService service{.name = section.text("name"),
                              .ready_port = section.port("ready-port"),
-                             .line = section.line()};
+                             .line = section.line(),
+                             .user = section.text("user")};
     const toml::node* command = section.find("command");
     if (command == nullptr || command->as_array() == nullptr || command->as_array()->empty())
       section.fail(

@@ -118,6 +118,8 @@ struct DescribedService {
   int line = 0;
   std::vector<Template> setup{};  // Runs on the node before a start with an empty data folder.
   bool shares_tmp = false;
+  std::string user{};
+  std::vector<std::string> roles{};  // Empty: every node runs it.
 };
 
 // A [[setup]] or a [ready]: it is tried after the first start until it succeeds.
@@ -132,6 +134,7 @@ struct StartStep {
   bool via_first = false;  // The first node gets the request about each of those.
   int line = 0;
   bool is_setup = false;
+  std::string role{};  // `on` is among its nodes. Empty: those that have clients.
 };
 
 // What is said of each node, put together: {peers}.
@@ -141,6 +144,7 @@ struct DescribedList {
   std::string between = ",";
   bool others = false;  // Of the other nodes only.
   bool voters = false;  // In a membership change, of the voters that it leaves.
+  std::string role{};   // Of its nodes only.
 };
 
 // A variable that differs between the node that founds the cluster and those that join it.
@@ -239,8 +243,9 @@ struct Description {
   std::vector<Template> client_command{};  // A program that is the client; else there are requests:
   std::map<std::string, DescribedVerb> verbs{};
   std::vector<Template> login{};  // The first Redis command of each connection; empty: none.
-  std::optional<LeaderQuestion> leader{};
-  std::optional<MembersQuestion> members{};  // Only with a leader.
+  std::optional<LeaderQuestion> leader{};                // Of the nodes that have clients.
+  std::map<std::string, LeaderQuestion> role_leaders{};  // Of other roles.
+  std::optional<MembersQuestion> members{};              // Only with a leader.
   std::optional<StateRequest> state{};
   std::optional<RequestTemplate> compact{}, defragment{};
   std::vector<ServerSetting> settings{};  // The first value of each is its default.

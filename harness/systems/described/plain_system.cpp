@@ -234,6 +234,7 @@ std::vector<Service> PlainSystem::services(Cluster& cluster, const Node& node) {
     service.command.argv = command_words(described.command, values);
     service.command.argv.front() = program(described.line, service.command.argv.front());
     service.command.shares_tmp = described.shares_tmp;
+    service.command.user = described.user;
     if (std::vector<std::string> setup = command_words(described.setup, values); !setup.empty()) {
       setup.front() = program(described.line, setup.front());
       service.command.argv = after_setup(setup, service.command.argv, values.at("data"));
