@@ -14,6 +14,7 @@ clew_library(clew_harness
     footprint.cpp
     known_issue.cpp
     regex.cpp
+    roles.cpp
     util/pcre_syntax.cpp
     system.cpp
     system_facts.cpp

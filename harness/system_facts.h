@@ -28,7 +28,7 @@ struct RaftLogPatterns {
 };
 
 // Nodes that run the same services, such as a coordinator's or a database's.
-struct Role {
+struct NodeRole {
   std::string name{};
   std::size_t count = 1;
   std::size_t quorum = 0;  // So many must be up and connected for the system to serve.
@@ -84,7 +84,7 @@ struct SystemFacts {
   std::vector<KnownIssue> default_waivers{};
 
   // The first has the nodes from n1 on, and so forth. Empty: all nodes are alike.
-  std::vector<Role> roles{};
+  std::vector<NodeRole> roles{};
 };
 
 }  // namespace clew

@@ -10,13 +10,21 @@ namespace clew {
 
 // What a run learns of its nodes. With the faults, it decides who must serve: see duties.h.
 
+struct RosterRole {
+  std::string name{};
+  std::vector<std::string> nodes{};
+  std::size_t quorum = 0;  // So many of them are needed.
+  bool has_clients = false;
+};
+
 // The one line of roster.jsonl.
 struct Roster {
   // The nodes that served the baseline's read, and its write.
   std::vector<std::string> readers{}, writers{};
   std::size_t witnesses = 0;
-  Nanos start_time{};           // The longer of the declared and the measured one.
-  bool has_one_leader = false;  // All data has the same leader, and it is known.
+  Nanos start_time{};               // The longer of the declared and the measured one.
+  bool has_one_leader = false;      // All data has the same leader, and it is known.
+  std::vector<RosterRole> roles{};  // Empty: all nodes are alike.
 };
 
 inline constexpr Nanos voter_list_interval = std::chrono::seconds(10);

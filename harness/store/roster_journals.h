@@ -6,9 +6,13 @@
 
 namespace clew {
 
+inline void fields(JsonFields& json, RosterRole& it) {
+  json("name", it.name)("nodes", it.nodes)("quorum", it.quorum)("clients", it.has_clients);
+}
 inline void fields(JsonFields& json, Roster& it) {
   json("readers", it.readers)("writers", it.writers)("witnesses", it.witnesses);
   json("start_time", it.start_time)("one_leader", it.has_one_leader);
+  json.optional("roles", it.roles, !it.roles.empty());
 }
 inline const ProbeJournal<Roster> roster_journal("roster.jsonl");
 
