@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <sched.h>
 #include <sys/mount.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <array>
@@ -32,17 +33,22 @@ void need_success(long result, const char* call) {
 
 // For the calling thread and its next child.
 void isolate(const IsolatedServer& server) {
-  need_success(::unshare(CLONE_NEWNS | CLONE_NEWPID | CLONE_NEWIPC), "unshare()");
+  need_success(::unshare(CLONE_NEWNS | CLONE_NEWPID | CLONE_NEWIPC | CLONE_NEWUTS), "unshare()");
+  if (const std::string& name = server.names.own; !name.empty()) {
+    need_success(::sethostname(name.data(), name.size()), "sethostname()");
+    cover_host_names(server.names);
+  }
   need_success(::mount(server.folder.c_str(), server.seen_at.c_str(), nullptr, MS_BIND, nullptr),
                "mount(MS_BIND)");
   set_read_only("/", true);
   set_read_only(server.seen_at, false);
-  PrivateTmp tmp;
-  tmp.share({server.seen_at});
-  for (const Command& command : server.commands) {
-    tmp.share(command.argv);
-    tmp.share(command.env);
-  }
+  std::vector<std::string> mentions{server.seen_at};
+  for (const Command& command : server.commands)
+    for (const auto* texts : {&command.argv, &command.env})
+      mentions.insert(mentions.end(), texts->begin(), texts->end());
+  PrivateTmp().share(mentions);
+  MemoryFolder("/run", true).share(mentions);
+  MemoryFolder("/dev/shm", false).share(mentions);
 }
 
 // Their folders in /proc. With those of its descendants, as it may be a wrapper script.
@@ -120,11 +126,13 @@ IsolatedStart start_isolated(const IsolatedServer& server, Deadline deadline,
       const int sockets = tcp_sockets();
       const Process& process =
           processes.emplace_back(SpawnOptions{.argv = command.argv,
-                                              .env = server_environment(command),
+                                              .env = server_environment(command, server.seen_at),
                                               .cwd = server.seen_at,
                                               .out = log.get(),
                                               .err = log.get(),
-                                              .variables = command.variables});
+                                              .variables = command.variables,
+                                              .mounts_proc = true,
+                                              .user = command.user});
       if (server.yields) give_idle_priority(process);
       result = await_start(process, sockets, data, deadline, stop);
       if (!result.started) break;

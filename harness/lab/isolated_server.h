@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/lab/node_view.h"
 #include "harness/lab/port.h"
 #include "harness/machine.h"
 
@@ -16,6 +17,7 @@ struct IsolatedServer {
   std::filesystem::path folder{}, seen_at{};  // It sees `folder` at the path `seen_at`.
   std::filesystem::path log{};
   bool yields = false;  // It gets only spare processor time.
+  NodeNames names{};    // Empty: ours.
 };
 
 struct IsolatedStart {

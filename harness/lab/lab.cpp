@@ -9,12 +9,13 @@
 #include "harness/error.h"
 #include "harness/lab/keepalive_probes.h"
 #include "harness/lab/mounts.h"
-#include "harness/lab/private_tmp.h"
+#include "harness/lab/orphan_crashes.h"
 #include "harness/lab/sandbox.h"
 #include "harness/lab/tcp_sockets.h"
 #include "harness/net/dial.h"
 #include "harness/node/clock/clock_look.h"
 #include "harness/node/disk/fuse_disk.h"
+#include "harness/node/identity.h"
 #include "harness/util/check.h"
 #include "harness/util/program_name.h"
 
@@ -40,14 +41,16 @@ Lab::Lab(int nodes, const fs::path& nodes_dir, const LabOptions& options)
     throw EnvironmentError("no disk can lose anything here: " + why + "; " +
                            std::string(program_name()) + " doctor shows what is missing");
   ports_ = make_ports({port_kind_, nodes, options.tcp_fast_recovery});
-  for (int id = 1; id <= nodes; ++id) {
-    const Node& node = nodes_.emplace_back(Node{id, "n" + std::to_string(id), port_address(id)});
+  for (int id = 1; id <= nodes; ++id)
+    nodes_.push_back({id, "n" + std::to_string(id), port_address(id)});
+  for (const Node& node : nodes_) {
     LocalMachine::Setting setting{.name = node.name,
                                   .folder = nodes_dir_ / node.name,
-                                  .netns = netns(id),
+                                  .netns = netns(node.id),
                                   .pipe_logs = options.pipe_logs};
-    setting.mounts = std::bind_front(&NodeMounts::for_server,
-                                     mounts_.emplace_back(std::make_shared<NodeMounts>()));
+    spaces_.push_back(std::make_shared<NodeSpaces>(NodeNames{node.name, hosts_text(nodes_)}));
+    setting.boot = std::bind_front(&NodeSpaces::boot, spaces_.back());
+    setting.mounts = std::bind_front(&NodeSpaces::with_own_tmp, spaces_.back());
     const fs::path data = setting.folder / "data";
     make_folder(data);
     const fs::path bytes = options.lossy_disks ? setting.folder / "disk" : data;
@@ -95,11 +98,20 @@ std::string Lab::why_not(Need need) const {
 }
 
 std::set<std::string> Lab::written_in_tmp(const Node& node) const {
-  return mounts_.at(static_cast<std::size_t>(node.id - 1))->written_in_tmp();
+  return spaces_.at(static_cast<std::size_t>(node.id - 1))->written_in_tmp();
 }
 
 std::set<std::string> Lab::lose_tmp(const Node& node) {
-  return mounts_.at(static_cast<std::size_t>(node.id - 1))->lose_tmp();
+  return spaces_.at(static_cast<std::size_t>(node.id - 1))->lose_power();
+}
+
+std::vector<Lab::Crash> Lab::take_child_crashes() {
+  std::vector<Crash> crashes;
+  for (const OrphanCrash& it : take_orphan_crashes())
+    for (std::size_t i = 0; i < nodes_.size(); ++i)
+      if (machines_[i]->has_started(it.mark))
+        crashes.push_back({nodes_[i].name, it.program.data(), it.signal});
+  return crashes;
 }
 
 void Lab::send_keepalives() {

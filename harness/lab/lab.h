@@ -9,12 +9,13 @@
 #include <vector>
 
 #include "harness/capabilities/absent_learner.h"
+#include "harness/capabilities/child_crashes.h"
 #include "harness/capabilities/keepalives.h"
 #include "harness/capabilities/machine_model.h"
 #include "harness/capabilities/private_tmp.h"
 #include "harness/cluster.h"
+#include "harness/lab/node_spaces.h"
 #include "harness/lab/port.h"
-#include "harness/lab/private_tmp.h"
 #include "harness/lab/switch.h"
 #include "harness/node/local_machine.h"
 
@@ -43,6 +44,7 @@ class Lab final : public Cluster,
                   public SendsKeepalives,
                   public ForgetsConnections,
                   public HasPrivateTmp,
+                  public SeesChildCrashes,
                   public HasUnusedAddresses {
  public:
   // Only inside run_in_sandbox(), else HarnessError. Throws EnvironmentError
@@ -63,6 +65,7 @@ class Lab final : public Cluster,
   std::set<std::string> lose_tmp(const Node& node) override;
   void forget_connections(const Node& node) override;
   std::optional<Node> absent_node(Rng& rng) const override;
+  std::vector<Crash> take_child_crashes() override;  // Those of orphans.
 
   void tap(SendFrame see) { switch_->tap(std::move(see)); }  // See Switch.
 
@@ -77,7 +80,7 @@ class Lab final : public Cluster,
   std::vector<Node> nodes_;
   std::vector<Port> ports_;
   std::unique_ptr<Switch> switch_;
-  std::vector<std::shared_ptr<NodeMounts>> mounts_;
+  std::vector<std::shared_ptr<NodeSpaces>> spaces_;
   std::vector<std::unique_ptr<LocalMachine>> machines_;
 };
 

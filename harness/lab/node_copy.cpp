@@ -9,6 +9,7 @@
 
 #include "harness/error.h"
 #include "harness/lab/mounts.h"
+#include "harness/node/identity.h"
 #include "harness/service_files.h"
 
 namespace clew {
@@ -33,6 +34,7 @@ bool is_made_by_clew(const std::string& name, const Service& service) {
 
 NodeCopy::NodeCopy(Lab& lab, const Node& node, std::uint64_t seed)
     : node_(node),
+      names_{node.name, hosts_text(lab.nodes())},
       disk_(dynamic_cast<ServedDisk&>(*lab.disk(node))),
       port_(make_unplugged_port(node.id, {lab.port_kind(), static_cast<int>(lab.nodes().size())})),
       original_(lab.machine(node).folder()),
@@ -121,8 +123,8 @@ IsolatedStart NodeCopy::start(const std::vector<Service>& services, bool yields,
                               const std::stop_token& stop) {
   std::vector<Command> commands(services.size());
   std::ranges::transform(services, commands.begin(), &Service::command);
-  return start_isolated({commands, port_, folder_, original_, scratch_ / "log", yields}, deadline,
-                        stop);
+  return start_isolated({commands, port_, folder_, original_, scratch_ / "log", yields, names_},
+                        deadline, stop);
 }
 
 std::string NodeCopy::log() const {

@@ -1,13 +1,11 @@
 #include "harness/lab/private_tmp.h"
 
 #include <fcntl.h>
-#include <sched.h>
 #include <sys/mount.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 
 #include <filesystem>
-#include <future>
 
 #include "harness/error.h"
 #include "harness/lab/mounts.h"
@@ -81,38 +79,6 @@ std::set<std::string> PrivateTmp::written() const {
           name != ".upper" && name != ".work" && !shared_.contains(name))
         names.insert(name);
   return names;
-}
-
-std::set<std::string> NodeMounts::written_in_tmp() const {
-  const std::lock_guard lock(mutex_);
-  std::set<std::string> names = lost_;
-  if (tmp_) names.merge(tmp_->written());
-  return names;
-}
-
-std::set<std::string> NodeMounts::lose_tmp() {
-  const std::lock_guard lock(mutex_);
-  std::set<std::string> names = tmp_ ? tmp_->written() : std::set<std::string>{};
-  if (!names.empty()) tmp_.reset();
-  lost_.insert(names.begin(), names.end());
-  return names;
-}
-
-int NodeMounts::for_server(const std::vector<std::string>& mentions, bool is_idle) {
-  const std::lock_guard lock(mutex_);
-  // Killed servers leave their files behind. A reboot would remove them too.
-  if (tmp_ && is_idle && tmp_->is_half_full()) tmp_.reset();
-  std::async(std::launch::async, [&] {
-    if (::unshare(tmp_ ? CLONE_FS : CLONE_NEWNS) != 0 ||
-        (tmp_ && ::setns(namespace_.get(), CLONE_NEWNS) != 0))
-      throw EnvironmentError(errno_text("cannot give a node its own /tmp", errno));
-    if (!tmp_) {
-      namespace_ = open_or_throw("/proc/thread-self/ns/mnt", O_RDONLY);
-      tmp_.emplace();
-    }
-    tmp_->share(mentions);
-  }).get();
-  return namespace_.get();
 }
 
 }  // namespace clew

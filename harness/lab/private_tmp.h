@@ -1,7 +1,5 @@
 #pragma once
 
-#include <mutex>
-#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -25,22 +23,6 @@ class PrivateTmp {
  private:
   Fd host_, memory_{};
   std::set<std::string> shared_{};
-};
-
-// A mount namespace that differs from ours by a PrivateTmp.
-class NodeMounts {
- public:
-  // See LocalMachine::Setting::mounts.
-  int for_server(const std::vector<std::string>& mentions, bool is_idle);
-  // See HasPrivateTmp.
-  std::set<std::string> written_in_tmp() const;
-  std::set<std::string> lose_tmp();
-
- private:
-  mutable std::mutex mutex_;  // Guards all below.
-  std::set<std::string> lost_{};
-  Fd namespace_{};
-  std::optional<PrivateTmp> tmp_{};
 };
 
 }  // namespace clew

@@ -20,6 +20,7 @@
 #include <cstring>
 
 #include "harness/error.h"
+#include "harness/lab/orphan_crashes.h"
 #include "harness/lab/remedies.h"
 #include "harness/node/descriptors.h"
 #include "harness/node/signal_name.h"
@@ -133,6 +134,7 @@ class Init {
     const sigset_t forwarded = signal_set({SIGINT, SIGTERM});
     const timespec now{};
     while (::sigtimedwait(&forwarded, nullptr, &now) > 0) {}
+    open_orphan_crashes();
     harness_ = ::fork();
     if (harness_ < 0) fail(Report::Step::harness);
     if (harness_ == 0) {
@@ -180,8 +182,13 @@ class Init {
 
   // Orphans of the namespace end up as ours; the end of the harness is the end of all.
   void reap() const {
-    int status = 0;
-    for (pid_t pid = 0; (pid = ::waitpid(-1, &status, WNOHANG)) > 0;) {
+    while (true) {
+      siginfo_t ended{};
+      if (::waitid(P_ALL, 0, &ended, WEXITED | WNOHANG | WNOWAIT) != 0 || ended.si_pid == 0) return;
+      const pid_t pid = ended.si_pid;
+      if (pid != harness_ && ended.si_code != CLD_EXITED) tell_orphan_crash(pid, ended.si_status);
+      int status = 0;
+      ::waitpid(pid, &status, 0);
       if (pid != harness_) continue;
       if (WIFEXITED(status)) ::_exit(WEXITSTATUS(status));
       const int by = WTERMSIG(status);

@@ -13,6 +13,7 @@ clew_library(clew_node
     memory_limit.cpp
     process.cpp
     program_variables.cpp
+    server_user.cpp
     wrong_bits.cpp
     clock/clock_bender.cpp
     clock/clock_look.cpp

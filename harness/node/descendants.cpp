@@ -3,17 +3,20 @@
 #include <fcntl.h>
 #include <sched.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <csignal>
 #include <cstdlib>
 #include <filesystem>
+#include <fstream>
 #include <future>
 #include <random>
 #include <set>
 #include <string>
 #include <string_view>
 
+#include "harness/error.h"
 #include "harness/node/process.h"
 
 namespace clew {
@@ -36,6 +39,13 @@ bool are_all_threads_in(std::string_view states, const std::vector<pid_t>& proce
   });
 }
 
+pid_t parent_process_of(pid_t pid) {
+  std::ifstream status(folder_in_proc(pid) / "status");
+  for (std::string line; std::getline(status, line);)
+    if (line.starts_with("PPid:")) return std::stoi(line.substr(5));
+  return 0;
+}
+
 // Other copies of clew may run on this machine, so it must not follow from a seed.
 rlim_t unique_limit() {
   std::random_device device;
@@ -43,18 +53,27 @@ rlim_t unique_limit() {
 }
 
 // None without privileges.
-Fd new_namespace() {
-  return std::async(std::launch::async,
-                    [] {
-                      if (::unshare(CLONE_NEWUTS) != 0) return Fd();
-                      return Fd(::open("/proc/thread-self/ns/uts", O_RDONLY | O_CLOEXEC));
-                    })
+Fd new_namespace(const std::string& host_name) {
+  return std::async(
+             std::launch::async,
+             [&] {
+               if (::unshare(CLONE_NEWUTS) != 0) return Fd();
+               if (!host_name.empty() && ::sethostname(host_name.data(), host_name.size()) != 0)
+                 throw EnvironmentError(errno_text("sethostname()", errno));
+               return Fd(::open("/proc/thread-self/ns/uts", O_RDONLY | O_CLOEXEC));
+             })
       .get();
 }
 
 }  // namespace
 
-Descendants::Descendants() : limit_(unique_limit()), namespace_(new_namespace()) {}
+Descendants::Descendants(const std::string& host_name)
+    : limit_(unique_limit()), namespace_(new_namespace(host_name)) {}
+
+rlim_t Descendants::mark_of(pid_t pid) {
+  rlimit locks{};
+  return ::prlimit(pid, RLIMIT_LOCKS, nullptr, &locks) == 0 ? locks.rlim_cur : 0;
+}
 
 void Descendants::mark_caller() const {
   if (namespace_) ::setns(namespace_.get(), CLONE_NEWUTS);
@@ -72,12 +91,19 @@ std::vector<pid_t> Descendants::find() const {
   for (std::filesystem::directory_iterator it("/proc", error), end; !error && it != end;
        it.increment(error)) {
     const auto pid = static_cast<pid_t>(std::strtol(it->path().filename().c_str(), nullptr, 10));
-    if (rlimit locks{};
-        pid > 0 &&
-        ((::prlimit(pid, RLIMIT_LOCKS, nullptr, &locks) == 0 && locks.rlim_cur == limit_) ||
-         (has_namespace && namespace_at(it->path() / "ns/uts") == ours.st_ino)))
+    if (pid > 0 && (mark_of(pid) == limit_ ||
+                    (has_namespace && namespace_at(it->path() / "ns/uts") == ours.st_ino)))
       found.push_back(pid);
   }
+  return found;
+}
+
+std::vector<pid_t> Descendants::daemons(pid_t group) const {
+  const std::vector<pid_t> all = find();
+  std::vector<pid_t> found;
+  for (const pid_t pid : all)
+    if (::getpgid(pid) != group && std::ranges::count(all, parent_process_of(pid)) == 0)
+      found.push_back(pid);
   return found;
 }
 

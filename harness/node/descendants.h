@@ -3,6 +3,7 @@
 #include <sys/resource.h>
 #include <sys/types.h>
 
+#include <string>
 #include <vector>
 
 #include "harness/util/fd.h"
@@ -14,7 +15,7 @@ namespace clew {
 // resets.
 class Descendants {
  public:
-  Descendants();
+  explicit Descendants(const std::string& host_name = "");  // Empty: they have ours.
 
   void mark_caller() const;  // In the server's first process, between fork and exec.
 
@@ -23,9 +24,14 @@ class Descendants {
   bool are_stopped() const;
   bool are_gone() const;
 
- private:
   std::vector<pid_t> find() const;
+  // Those outside the process group `group` whose parent is none of them.
+  std::vector<pid_t> daemons(pid_t group) const;
 
+  rlim_t mark() const { return limit_; }
+  static rlim_t mark_of(pid_t pid);  // Also of a zombie; 0 if there is no such process.
+
+ private:
   rlim_t limit_;
   Fd namespace_;
 };

@@ -31,6 +31,13 @@ void copy_files(const fs::path& from, const fs::path& to, std::error_code& error
   }
 }
 
+ClockBender::Family family_of(const LocalMachine::Running& process) {
+  return [weak = std::weak_ptr(process)] {
+    const LocalMachine::Running it = weak.lock();
+    return it ? it->family() : std::vector<pid_t>{};
+  };
+}
+
 }  // namespace
 
 LocalMachine::~LocalMachine() {
@@ -75,10 +82,14 @@ void LocalMachine::fetch(const std::string& file, const fs::path& to) const {
 }
 
 void LocalMachine::wipe() {
-  for (const Running& process : all())
-    if (is_alive(process->status().life))
+  for (const Running& process : all()) {
+    const bool is_gone = !is_alive(process->status().life);
+    if (is_gone && !process->family().empty())
+      process->signal(SIGKILL);  // What it has left behind.
+    if (!is_gone || !process->await(Life::gone, Clock::now() + std::chrono::seconds(5)))
       throw HarnessError("the data of " + setting_.name +
                          " cannot be removed: its server is alive");
+  }
   for (const auto& entry : fs::directory_iterator(at("data"))) {
     std::error_code error;
     fs::remove_all(entry.path(), error);
@@ -108,6 +119,29 @@ std::vector<std::string> LocalMachine::services() const {
   return names;
 }
 
+// The mutex is held.
+void LocalMachine::choose_spaces(const Command& command, SpawnOptions& options) const {
+  std::vector<std::string> mentions(tmp_paths_.begin(), tmp_paths_.end());
+  for (const auto* texts : {&command.argv, &command.env})
+    mentions.insert(mentions.end(), texts->begin(), texts->end());
+  mentions.push_back(setting_.folder);
+  if (setting_.boot) {
+    const Spaces spaces = setting_.boot(mentions);
+    options.mounts = spaces.mounts;
+    options.ipc = spaces.ipc;
+    options.host_name = setting_.name;
+  }
+  if (setting_.mounts && !command.shares_tmp)
+    options.mounts = setting_.mounts(mentions, std::ranges::none_of(processes_, [](const auto& it) {
+                                       return is_alive(it.second->status().life);
+                                     }));
+}
+
+bool LocalMachine::has_started(std::uint64_t mark) const {
+  const std::lock_guard lock(mutex_);
+  return marks_.contains(mark);
+}
+
 void LocalMachine::start(const std::string& service, const Command& command) {
   const std::lock_guard lock(mutex_);
   const auto before = std::find_if(processes_.begin(), processes_.end(),
@@ -122,25 +156,20 @@ void LocalMachine::start(const std::string& service, const Command& command) {
   SpawnOptions options;
   options.argv = command.argv;
   options.variables = command.variables;
-  options.env = server_environment(command);
+  options.env = server_environment(command, setting_.folder);
   options.log = at(log_of(service));
   if (setting_.pipe_logs)
     options.out = options.err = log_pipes_.try_emplace(service, options.log).first->second.in();
   options.cwd = setting_.folder;
   options.netns = setting_.netns;
   options.has_descendants = true;
-  if (setting_.mounts && !command.shares_tmp) {
-    std::vector<std::string> mentions(tmp_paths_.begin(), tmp_paths_.end());
-    for (const auto* texts : {&command.argv, &command.env})
-      mentions.insert(mentions.end(), texts->begin(), texts->end());
-    mentions.push_back(setting_.folder);
-    options.mounts = setting_.mounts(mentions, std::ranges::none_of(processes_, [](const auto& it) {
-                                       return is_alive(it.second->status().life);
-                                     }));
-  }
+  options.user = command.user;
+  choose_spaces(command, options);
   if (bender_) options.at_exec = [this](pid_t pid) { bender_->bend_new(pid); };
   Running process =
       setting_.spawn ? setting_.spawn(options) : std::make_shared<const Process>(options);
+  marks_.insert(process->mark());
+  if (bender_) bender_->follow(family_of(process));
   if (before == processes_.end()) {
     processes_.emplace_back(service, std::move(process));
   } else {
@@ -180,6 +209,7 @@ void LocalMachine::bend_clocks(const ClockCourse& course, Deadline deadline) {
   try {
     for (const auto& [service, process] : processes_)
       if (is_alive(process->status().life)) bender->bend(process->pid(), deadline);
+    for (const auto& [service, process] : processes_) bender->follow(family_of(process));
   } catch (...) {
     bender->straighten(deadline);
     throw;

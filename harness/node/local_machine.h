@@ -24,6 +24,9 @@ class LocalMachine final : public Machine {
  public:
   using Running = std::shared_ptr<const Process>;
 
+  struct Spaces {
+    int mounts = -1, ipc = -1;  // Borrowed.
+  };
   struct Setting {
     std::string name{};              // For messages: "n2".
     std::filesystem::path folder{};  // Exists; where its servers start.
@@ -34,6 +37,9 @@ class LocalMachine final : public Machine {
     std::function<Running(const SpawnOptions&)> spawn{};
     // The mount namespace with its own /tmp, for a server that is given these texts. Null: ours.
     std::function<int(const std::vector<std::string>& mentions, bool is_idle)> mounts{};
+    // For a machine that has `name` as its host name: the namespaces of all its servers, unless
+    // `mounts` gives one another. Null: ours.
+    std::function<Spaces(const std::vector<std::string>& mentions)> boot{};
   };
   explicit LocalMachine(Setting setting) : setting_(std::move(setting)) {}
   // Kills every process group and waits for them, a few seconds at most.
@@ -70,9 +76,12 @@ class LocalMachine final : public Machine {
 
   Disk* disk() override { return setting_.disk.get(); }
 
+  bool has_started(std::uint64_t mark) const;  // Ever; see Process::mark().
+
  private:
   Running current(const std::string& service) const;
   std::vector<Running> all() const;
+  void choose_spaces(const Command& command, SpawnOptions& options) const;
   std::filesystem::path at(const std::string& file) const { return setting_.folder / file; }
 
   Setting setting_;
@@ -83,6 +92,7 @@ class LocalMachine final : public Machine {
   std::vector<std::pair<std::string, Running>> processes_;  // By service, in order of first start.
   std::unique_ptr<ClockBender> bender_;
   std::map<std::string, MemoryLimit> limits_;
+  std::set<std::uint64_t> marks_;
   std::vector<WrongBits> damages_;
   std::set<std::string> tmp_paths_;  // Those that put() has written into files.
   std::map<std::string, LogPipe> log_pipes_;

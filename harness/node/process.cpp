@@ -5,6 +5,7 @@
 #include <poll.h>
 #include <sched.h>
 #include <sys/ioctl.h>
+#include <sys/mount.h>
 #include <sys/prctl.h>
 #include <sys/ptrace.h>
 #include <sys/syscall.h>
@@ -25,7 +26,9 @@
 #include "harness/node/descendants.h"
 #include "harness/node/descriptors.h"
 #include "harness/node/disk/sync_calls.h"
+#include "harness/node/identity.h"
 #include "harness/node/program_variables.h"
+#include "harness/node/server_user.h"
 #include "harness/node/signal_name.h"
 #include "harness/node/spawn_rules.h"
 #include "harness/util/fd.h"
@@ -58,7 +61,18 @@ constexpr std::size_t output_limit = 1 << 20;
 
 // What the child could not do between fork and exec.
 struct SetupError {
-  enum class Step : int { none, netns, mounts, cwd, stdio, fds, trace } step = Step::none;
+  enum class Step : int {
+    none,
+    netns,
+    mounts,
+    ipc,
+    proc,
+    user,
+    cwd,
+    stdio,
+    fds,
+    trace
+  } step = Step::none;
   int error_number = 0;
 };
 
@@ -66,6 +80,12 @@ std::string describe(const SetupError& error, const SpawnOptions& options) {
   switch (error.step) {
     case SetupError::Step::netns: return errno_text("setns(network)", error.error_number);
     case SetupError::Step::mounts: return errno_text("setns(mounts)", error.error_number);
+    case SetupError::Step::ipc: return errno_text("setns(ipc)", error.error_number);
+    case SetupError::Step::proc: return errno_text("mount(/proc)", error.error_number);
+    case SetupError::Step::user:
+      return errno_text("the user " + options.user + " needs a user namespace",
+                        error.error_number) +
+             "; allow those on the node's machine, or leave out `user`";
     case SetupError::Step::cwd:
       return errno_text("chdir(" + options.cwd.string() + ")", error.error_number);
     case SetupError::Step::stdio: return errno_text("dup2()", error.error_number);
@@ -81,11 +101,13 @@ std::string describe(const SetupError& error, const SpawnOptions& options) {
 struct ChildSetup : bp::extend::handler {
   char** env = nullptr;
   const char* cwd = nullptr;
-  int in = -1, out = -1, err = -1, netns = -1, mounts = -1, sync_calls_to = -1;
+  int in = -1, out = -1, err = -1, netns = -1, mounts = -1, ipc = -1, sync_calls_to = -1;
   int report = -1;  // Where a SetupError goes.
   pid_t parent = 0;
   bool die_with_thread = false;
   bool stop_at_exec = false;
+  bool mounts_proc = false;
+  const ServerUser* user = nullptr;
   const Descendants* descendants = nullptr;
   pid_t* failed = nullptr;  // Boost.Process leaves a child whose exec failed unreaped.
 
@@ -111,7 +133,10 @@ struct ChildSetup : bp::extend::handler {
     if (descendants != nullptr) descendants->mark_caller();
     if (netns >= 0 && ::setns(netns, CLONE_NEWNET) != 0) give_up(SetupError::Step::netns);
     if (mounts >= 0 && ::setns(mounts, CLONE_NEWNS) != 0) give_up(SetupError::Step::mounts);
+    if (ipc >= 0 && ::setns(ipc, CLONE_NEWIPC) != 0) give_up(SetupError::Step::ipc);
+    if (mounts_proc && !mount_own_proc()) give_up(SetupError::Step::proc);
     if (sync_calls_to >= 0) hand_over_sync_calls(sync_calls_to);
+    if (user != nullptr && !user->become()) give_up(SetupError::Step::user);
     if (cwd != nullptr && ::chdir(cwd) != 0) give_up(SetupError::Step::cwd);
     if (::dup2(in, 0) < 0 || ::dup2(out, 1) < 0 || ::dup2(err, 2) < 0)
       give_up(SetupError::Step::stdio);
@@ -121,6 +146,10 @@ struct ChildSetup : bp::extend::handler {
       give_up(SetupError::Step::fds);
     if (stop_at_exec && ::ptrace(PTRACE_TRACEME, 0, nullptr, nullptr) != 0)
       give_up(SetupError::Step::trace);
+  }
+  static bool mount_own_proc() {
+    return ::unshare(CLONE_NEWNS) == 0 &&
+           ::mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, nullptr) == 0;
   }
   // As setsid(), but in our session: the kernel shares processors out by sessions first
   // (autogroup), and priorities count only within one.
@@ -219,6 +248,9 @@ pid_t spawn(const SpawnOptions& options, const Descendants* descendants) {
   const Fd sink = open_or_throw(log, O_WRONLY | O_APPEND | O_CREAT);
   auto [report_in, report_out] = make_pipe();
 
+  std::optional<ServerUser> user;
+  if (user_id(options.user) != 0) user.emplace(options.user, options.cwd);
+
   pid_t failed = -1;
   ChildSetup setup;
   setup.env = const_cast<char**>(envp.data());
@@ -228,6 +260,9 @@ pid_t spawn(const SpawnOptions& options, const Descendants* descendants) {
   setup.err = options.err >= 0 ? options.err : sink.get();
   setup.netns = options.netns;
   setup.mounts = options.mounts;
+  setup.ipc = options.ipc;
+  setup.mounts_proc = options.mounts_proc;
+  setup.user = user ? &*user : nullptr;
   setup.sync_calls_to = options.sync_calls_to;
   setup.report = report_out.get();
   setup.parent = ::getpid();
@@ -274,10 +309,10 @@ std::vector<std::string> environment_with(const std::vector<std::string>& more) 
   return merged_environment(more, inherited_environment());
 }
 
-std::vector<std::string> server_environment(const Command& command) {
+std::vector<std::string> server_environment(const Command& command, const std::string& home) {
   std::vector<std::string> all{"PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"};
   all.insert(all.end(), command.env.begin(), command.env.end());
-  return all;
+  return merged_environment(all, user_variables(command.user, home));
 }
 
 // It follows the name, which may hold anything.
@@ -299,11 +334,17 @@ struct Process::State {
   pid_t pid = -1;
   Fd pidfd;
   std::unique_ptr<Descendants> descendants;
-  std::atomic<bool> are_killed{false}, are_frozen{false}, are_gone{false};  // The descendants.
+  // Of the descendants.
+  std::atomic<bool> are_ending{false}, are_killed{false}, are_frozen{false}, are_gone{false};
 
   bool has_survivors() {
-    if (are_killed && !are_gone) are_gone = descendants->are_gone();
-    return are_killed && !are_gone;
+    if (!are_ending || are_gone) return false;
+    if (descendants->are_gone()) {
+      are_gone = true;
+    } else if (are_killed) {
+      descendants->signal(SIGKILL);  // A fork that was under way may have ended since.
+    }
+    return !are_gone;
   }
   // WNOWAIT: a zombie keeps pid and group from being given to somebody else.
   bool ended(siginfo_t& info) const {
@@ -323,7 +364,8 @@ struct Process::State {
 };
 
 Process::Process(const SpawnOptions& options) : state_(std::make_unique<State>()) {
-  if (options.has_descendants) state_->descendants = std::make_unique<Descendants>();
+  if (options.has_descendants)
+    state_->descendants = std::make_unique<Descendants>(options.host_name);
   state_->pid =
       spawn(spawn_rules ? under_rules(options, *spawn_rules) : options, state_->descendants.get());
   state_->pidfd = Fd(static_cast<int>(::syscall(SYS_pidfd_open, state_->pid, 0)));
@@ -345,13 +387,29 @@ Process::~Process() {
 pid_t Process::pid() const { return state_->pid; }
 
 void Process::signal(int signal_number) const {
+  // Before the signal makes more orphans.
+  const std::vector<pid_t> daemons = state_->descendants && signal_number == SIGTERM
+                                         ? state_->descendants->daemons(state_->pid)
+                                         : std::vector<pid_t>{};
   ::kill(-state_->pid, signal_number);
-  if (!state_->descendants || state_->are_gone ||
-      (signal_number != SIGKILL && signal_number != SIGSTOP && signal_number != SIGCONT))
-    return;
+  if (!state_->descendants || state_->are_gone) return;
+  if (signal_number == SIGTERM) {
+    state_->are_ending = true;
+    for (const pid_t daemon : daemons) ::kill(daemon, SIGTERM);
+  }
+  if (signal_number != SIGKILL && signal_number != SIGSTOP && signal_number != SIGCONT) return;
   state_->are_frozen = signal_number == SIGSTOP;
   state_->descendants->signal(signal_number);
-  if (signal_number == SIGKILL) state_->are_killed = true;
+  if (signal_number == SIGKILL) state_->are_ending = state_->are_killed = true;
+}
+
+std::vector<pid_t> Process::family() const {
+  return state_->descendants && !state_->are_gone ? state_->descendants->find()
+                                                  : std::vector<pid_t>{};
+}
+
+std::uint64_t Process::mark() const {
+  return state_->descendants ? state_->descendants->mark() : 0;
 }
 
 void Process::signal_first(int signal_number) const { ::kill(state_->pid, signal_number); }
@@ -375,7 +433,7 @@ bool Process::await(Life wanted, Deadline deadline) const {
   if (wanted == Life::gone) {
     if (!state_->await_end(deadline)) return false;
     while (state_->has_survivors() && left(deadline) > Nanos{0})
-      std::this_thread::sleep_for(milliseconds(1));
+      std::this_thread::sleep_for(milliseconds(state_->are_killed ? 1 : 10));
     return !state_->has_survivors();
   }
   while (true) {

@@ -24,7 +24,8 @@ using AtExec = std::function<void(pid_t)>;
 // Our own environment, with `more` ("NAME=value") in place of what has those names.
 std::vector<std::string> environment_with(const std::vector<std::string>& more);
 
-std::vector<std::string> server_environment(const Command& command);
+// `home` is that of Command::user.
+std::vector<std::string> server_environment(const Command& command, const std::string& home = "/");
 
 struct SpawnOptions {
   std::vector<std::string> argv{};  // Never a shell string; argv[0] is a path or found in PATH.
@@ -47,6 +48,10 @@ struct SpawnOptions {
   int sync_calls_to = -1;                    // Borrowed; a socket for hand_over_sync_calls().
   int mounts = -1;  // Borrowed; the mount namespace that the child enters. It needs a `cwd`.
   bool has_descendants = false;  // That may leave its process group; see Process::signal().
+  std::string host_name{};       // Needs `has_descendants` and privileges. Empty: ours.
+  int ipc = -1;                  // Borrowed; the IPC namespace that the child enters.
+  bool mounts_proc = false;      // For a child in another pid namespace than our /proc shows.
+  std::string user{};            // See ServerUser; its home is `cwd`. Empty: ours.
 };
 
 // A child process and its process group. Its pid is not reaped before this
@@ -71,8 +76,12 @@ class Process {
   bool await(Life wanted, Deadline deadline) const;
   // To every process of the group, also after its leader is gone. With `has_descendants`, SIGKILL,
   // SIGSTOP and SIGCONT reach those outside it too, and the status changes once all have obeyed.
+  // So does SIGTERM, but only to daemons: other children are left to their parents.
   void signal(int signal_number) const;
   void signal_first(int signal_number) const;  // To no other process.
+  // With `has_descendants`: itself and all that it has started, and their Descendants::mark_of().
+  std::vector<pid_t> family() const;
+  std::uint64_t mark() const;
 
  private:
   struct State;

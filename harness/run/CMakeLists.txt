@@ -4,6 +4,7 @@ clew_library(clew_run
     baseline.cpp
     baseline_requests.cpp
     batched_reads.cpp
+    child_crash_watch.cpp
     clean_up.cpp
     concessions.cpp
     cpu_wait_watch.cpp
@@ -42,6 +43,7 @@ clew_library(clew_run
     steering.cpp steering_calibration.cpp steering_gaps.cpp steering_recovery.cpp
     steering_restore.cpp
     recovery.cpp
+    survivors.cpp
     watchers.cpp
   HOT_SOURCES bounded_stream.cpp recorder.cpp runner.cpp
   USES clew_checks clew_lab clew_raft_traffic clew_schedule clew_secrets clew_system_tools clew_workloads)

@@ -17,6 +17,7 @@
 #include "harness/regex.h"
 #include "harness/run/baseline.h"
 #include "harness/run/bounded_stream.h"
+#include "harness/run/child_crash_watch.h"
 #include "harness/run/clean_up.h"
 #include "harness/run/concessions.h"
 #include "harness/run/crashed_servers.h"
@@ -44,6 +45,7 @@
 #include "harness/run/stall_watch.h"
 #include "harness/run/start_faults.h"
 #include "harness/run/steering.h"
+#include "harness/run/survivors.h"
 #include "harness/run/watchers.h"
 #include "harness/secrets/redact.h"
 #include "harness/start_limit.h"
@@ -139,6 +141,9 @@ class Run final : LiveRun, Subscriber {
     stream_.subscribe(feedback_);
     stream_.subscribe(stalls_);
     stream_.subscribe(crashes_);
+    stream_.subscribe(survivors_);
+    if (auto* seeing = dynamic_cast<SeesChildCrashes*>(&cluster_))
+      probes_.push_back(std::make_unique<ChildCrashWatch>(live(), *seeing));
     if (plan_.described && plan_.uses_lossy_disks() && !cluster_.is_existing())
       stream_.subscribe(*probes_.emplace_back(std::make_unique<SparedFiles>(live())));
     each_check([&](const std::string& name, const Check& check) {
@@ -237,7 +242,8 @@ class Run final : LiveRun, Subscriber {
                          .op_timeout = plan_.op_timeout,
                          .asks = faults_ask_clients(),
                          .keeps_clients = workload_.needs_sessions(),
-                         .reuses_clients = has_registers(verbs_) && !workload_.needs_sessions()});
+                         .reuses_clients = has_registers(verbs_) && !workload_.needs_sessions(),
+                         .on_success = std::bind_front(&Survivors::see_success, &survivors_)});
     asker_.emplace(*runner_, system_, cluster_, feedback_.service, zero_);
     observer_.recording([this] {
       const RunCounts& counts = runner_->counts();
@@ -388,6 +394,7 @@ class Run final : LiveRun, Subscriber {
     stalls_.stop();
     runner_->close_clients();
     if (const std::string rest = clean_up_->run(); !rest.empty()) warn(rest);
+    survivors_.refute(*faults_);
     out_.faults = faults_->records();
     for (const auto& gaps :
          {plan_.untested, coverage_gaps(plan_, system_, feedback_.situations, out_.faults),
@@ -620,6 +627,7 @@ class Run final : LiveRun, Subscriber {
   Feedback feedback_{*this, plan_};
   StallWatch stalls_{*this, feedback_.service};
   CrashedServers crashes_{*this};
+  Survivors survivors_{*this};
   Gen load_{};  // Goes on where the run needs more of it.
   std::optional<MessageWatch> messages_{};
   std::optional<RestartSettings> restart_settings_{};

@@ -220,8 +220,11 @@ Op Runner::record(Op& op, const Seat& seat, std::unique_ptr<Client>& client, Nan
   if (completion.kind == Kind::ok && (op.value.is_nil() || !completion.value.is_nil()))
     done.value = std::move(completion.value);
   done.revision = completion.revision;
+  const bool is_server_certain = !completion.served_by.empty() && !tap.last.place.empty();
   if (completion.served_by != op.node) done.served_by = std::move(completion.served_by);
   recorder_.complete(done);
+  if (done.kind == Kind::ok && settings_.on_success)
+    settings_.on_success(done, op.time, is_server_certain);
   recorder_.responses().add(op, done.kind, std::move(tap.last));
   switch (completion.kind) {
     case Kind::ok: ++counts_.ok; break;

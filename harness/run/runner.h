@@ -43,6 +43,8 @@ class Runner {
     bool asks = false;           // Whether ask() will be used: it takes process numbers of its own.
     bool keeps_clients = false;  // From one run() to the next, until close_clients().
     bool reuses_clients = false;  // See Completion::is_reusable.
+    // See Survivors::see_success().
+    std::function<void(const Op& done, Nanos invoked, bool is_server_certain)> on_success{};
   };
 
   Runner(std::vector<Seat> seats, Recorder& recorder, const Settings& settings);

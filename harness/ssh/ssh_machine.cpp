@@ -218,7 +218,7 @@ void SshMachine::start(const std::string& service, const Command& command) {
     if (!is_local(command.installation)) return path;
     return replace_all(path, command.installation.string(), bring(command.installation).string());
   };
-  Command theirs;
+  Command theirs{.user = command.user};
   for (const std::string& word : command.argv) {
     const std::size_t at = path_in(word);
     theirs.argv.push_back(word.substr(0, at) + there(word.substr(at)));

@@ -450,6 +450,16 @@ std::vector<std::string> FaultExecutor::heal_all() {
   return problems;
 }
 
+void FaultExecutor::refute(const std::string& id, const std::string& why) {
+  const std::lock_guard lock(mutex_);
+  for (FaultRecord& fault : records_) {
+    if (fault.id != id) continue;
+    fault.verified = false;
+    fault.evidence += "; but " + why;
+    journal_.write(fault, "failed", now_());
+  }
+}
+
 std::vector<FaultRecord> FaultExecutor::records() const {
   const std::lock_guard lock(mutex_);
   return records_;

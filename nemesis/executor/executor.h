@@ -82,6 +82,8 @@ class FaultExecutor {
   // not be put back, a server that had died by itself, a journal that could not be written.
   // Idempotent.
   std::vector<std::string> heal_all();
+  // After heal_all(): the run has shown that this fault's evidence was wrong.
+  void refute(const std::string& id, const std::string& why);
 
   // Whether a fault stays beyond its time, because it is not done.
   bool is_in_overtime() const { return overtime_ > 0; }

@@ -10,6 +10,7 @@
 
 #include <signal.h>
 
+#include <algorithm>
 #include <array>
 
 #include "harness/capabilities/machine_model.h"
@@ -29,6 +30,15 @@ constexpr auto fsync_patience = std::chrono::milliseconds(20);  // Of what was w
 // An idle victim must not delay the loss until the next election.
 constexpr auto wait_for_other_victims = std::chrono::milliseconds(80);
 constexpr auto look_every = std::chrono::milliseconds(1);
+
+// The services of a node share its disk, so none may run on while that is rolled back.
+std::vector<Node> machines_of(const Cluster& cluster, const std::vector<Node>& picked) {
+  std::vector<Node> machines;
+  for (const Node& it : picked)
+    if (std::ranges::count(machines, it.id, &Node::id) == 0)
+      machines.push_back(cluster.node(it.name));
+  return machines;
+}
 
 class PowerLoss final : public Fault {
  public:
@@ -57,7 +67,8 @@ class PowerLoss final : public Fault {
 
   Value inject(Arena& arena, const Order& order, Rng& rng, Deadline deadline) override {
     id_ = order.id;
-    const std::vector<Node> nodes = pick_nodes(arena, order.target, rng, deadline, is_alive);
+    const std::vector<Node> nodes =
+        machines_of(arena.cluster, pick_nodes(arena, order.target, rng, deadline, is_alive));
     for (const Node& node : nodes)
       if (arena.cluster.disk(node) == nullptr)
         throw EnvironmentError("the disk of " + node.name + " cannot lose anything");

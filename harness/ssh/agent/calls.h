@@ -24,7 +24,7 @@ struct Call<which, R(A...)> {
 };
 
 // Both sides must have the same; an agent is sent by the clew that uses it.
-inline constexpr int agent_protocol = 4;
+inline constexpr int agent_protocol = 5;
 
 // What an agent says first, on a line of its own: whatever a login script printed comes before.
 // Its protocol's number follows.
@@ -73,7 +73,7 @@ inline auto members(LinkCount& v) {
 }
 inline auto members(PeerLink& v) { return std::tie(v.id, v.in, v.out); }
 inline auto members(PeerCount& v) { return std::tie(v.id, v.in, v.out, v.held_in, v.held_out); }
-inline auto members(Command& v) { return std::tie(v.argv, v.env); }
+inline auto members(Command& v) { return std::tie(v.argv, v.env, v.user); }
 inline auto members(ProcessStatus& v) { return std::tie(v.life, v.pid, v.ending); }
 inline auto members(ClockCourse& v) { return std::tie(v.kind, v.by, v.every, v.rate, v.monotonic); }
 inline auto members(ClockOffsets& v) { return std::tie(v.realtime, v.monotonic); }

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/capabilities/client_port.h"
 #include "harness/system.h"
 #include "harness/systems/access.h"
 #include "harness/systems/described/description.h"
@@ -31,12 +32,14 @@ class PlainSystem : public System,
                     public ReadsLocally,
                     public HasUpkeep,
                     public HasSettings,
+                    public HasClientPort,
                     public DumpsStacks {
  public:
   PlainSystem(const Description& what, const Options& given);  // `what` outlives it.
 
   void prepare(const std::filesystem::path& cache) override;
   std::string version() const override { return version_; }
+  std::uint16_t client_port() const override { return what_.port; }
   std::vector<std::string> speaks() const override;
   Promise promise(bool power_fails) const override;
   std::vector<std::string> other_modes() const override;

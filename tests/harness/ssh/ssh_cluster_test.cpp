@@ -306,6 +306,20 @@ TEST_F(Ssh, ADiskThereLosesWhatWasNotFsyncedAndTheMachineSeesNoMount) {
   });
 }
 
+TEST_F(Ssh, AServerRunsAsAUserWhomTheMachineDoesNotKnow) {
+  in_the_sandbox([] {
+    SshSite site(1);
+    for (const char* login : {"root", SshdFarm::plain_user}) {
+      SshCluster cluster = site.log_in(login);
+      const Node& node = cluster.nodes()[0];
+      cluster.start(node, {.argv = {"/bin/sh", "-c", "echo $(id -un) $USER $(stat -c %U data)"},
+                           .user = "ariadne"});
+      EXPECT_TRUE(cluster.await(node, Life::gone, soon()));
+      EXPECT_EQ(cluster.machine(node).read("log", 0, 1000), "ariadne ariadne ariadne\n") << login;
+    }
+  });
+}
+
 TEST_F(Ssh, AnInstallationIsSentWholeWithWhatItsLinksLeadTo) {
   in_the_sandbox([] {
     SshSite site(1);

@@ -1,6 +1,7 @@
 // clew as a user starts it, against machines behind SSH.
 
 #include "harness/node/clock/arch.h"
+#include "harness/node/disk/fuse_disk.h"
 #include "tests/harness/ssh/site.h"
 
 namespace clew {
@@ -42,6 +43,50 @@ TEST_F(Ssh, MachinesWithIPv6AreTestedByIt) {
     const std::string text{std::istreambuf_iterator<char>(log), {}};
     EXPECT_NE(text.find("http://[fd58::1]:2380"), std::string::npos) << text;
     EXPECT_EQ(text.find("10.88."), std::string::npos) << text;
+  });
+}
+
+// A victim that served a request would make the run unknown; see harness/run/survivors.h.
+TEST_F(Ssh, NoOperationSucceedsOnADaemonDuringItsFaults) {
+  if (const std::string why = FuseDisk::why_not(); !why.empty()) GTEST_SKIP() << why;
+  in_the_sandbox([] {
+    SshSite site(1);
+    std::ofstream(site.folder / "daemon.py") << R"(
+import http.server, os, signal, sys
+class Handler(http.server.BaseHTTPRequestHandler):
+    def do_GET(self):
+        path = sys.argv[1] + self.path
+        self.respond(open(path, "rb").read() if os.path.exists(path) else b"null")
+    def do_PUT(self):
+        with open(sys.argv[1] + "/new", "wb") as file:
+            file.write(self.rfile.read(int(self.headers["Content-Length"])))
+        os.rename(file.name, sys.argv[1] + self.path)
+        os.sync()
+        self.respond(b"")
+    def respond(self, body):
+        self.wfile.write(b"HTTP/1.0 200 OK\r\nContent-Length: %d\r\n\r\n%s" % (len(body), body))
+if os.fork():
+    signal.pause()
+os.setsid()
+if not os.fork():
+    http.server.HTTPServer(("", 8080), Handler).serve_forever()
+)";
+    std::ofstream(site.folder / "daemon.toml") << R"(
+single-server = true
+service.command = ["/usr/bin/python3", "{here}/daemon.py", "{data}"]
+client.port = 8080
+client.read = { request = "GET /{key}", value = "" }
+client.write = { request = "PUT /{key}", body = "{value}" }
+)";
+    std::ofstream(site.folder / "faults.toml") << R"(fault = [
+  { fault = "pause", target = "all", at = "1s", lasts = "1s" },
+  { fault = "kill", target = "all", at = "3s", lasts = "1s" },
+  { fault = "power-loss", target = "all", at = "6s", lasts = "1s" }])";
+    const CommandResult test = run(site.clew(
+        {"test", site.folder / "daemon.toml", "--store=" + (site.folder / "store").string(),
+         "--schedule=" + (site.folder / "faults.toml").string(), "--rate=40", "--time-limit=9"}));
+    EXPECT_EQ(test.exit_code, 0) << test.err << test.out;
+    EXPECT_NE(test.out.find("3 faults took effect"), std::string::npos) << test.out;
   });
 }
 
