@@ -28,6 +28,14 @@ const NodeRole* client_role(const std::vector<NodeRole>& roles) {
   return found == roles.end() ? nullptr : &*found;
 }
 
+const NodeRole* leading_role(const std::vector<NodeRole>& roles) {
+  const NodeRole* leading = client_role(roles);
+  if (leading == nullptr || leading->has_leader) return leading;
+  for (const NodeRole& role : roles)
+    if (role.has_leader) leading = &role;
+  return leading;
+}
+
 std::size_t nodes_in_all(const std::vector<NodeRole>& roles) {
   std::size_t all = 0;
   for (const NodeRole& role : roles) all += role.count;
@@ -47,6 +55,17 @@ std::span<const Node> nodes_of_role(const std::vector<NodeRole>& roles, const Cl
 
 std::span<const Node> client_nodes(const System& system, const Cluster& cluster) {
   return nodes_of_role(system.facts().roles, cluster);
+}
+
+std::span<const Node> leading_nodes(const System& system, const Cluster& cluster) {
+  const std::vector<NodeRole> roles = system.facts().roles;
+  const NodeRole* role = leading_role(roles);
+  return role == nullptr ? cluster.nodes() : nodes_of_role(roles, cluster, role->name);
+}
+
+std::size_t count_leading_nodes(const std::vector<NodeRole>& roles, std::size_t nodes) {
+  const NodeRole* role = leading_role(roles);
+  return role == nullptr ? nodes : role->count;
 }
 
 std::size_t count_client_nodes(const std::vector<NodeRole>& roles, std::size_t nodes) {

@@ -17,6 +17,9 @@ class System;
 const NodeRole* role_of(const std::vector<NodeRole>& roles, int node_id);
 const NodeRole* role_named(const std::vector<NodeRole>& roles, std::string_view name);
 const NodeRole* client_role(const std::vector<NodeRole>& roles);
+// The role whose leader is the system's: that of the clients, unless only others have one. Then it
+// is the last of those, as behind a proxy.
+const NodeRole* leading_role(const std::vector<NodeRole>& roles);
 
 std::size_t nodes_in_all(const std::vector<NodeRole>& roles);
 
@@ -25,10 +28,12 @@ std::size_t nodes_in_all(const std::vector<NodeRole>& roles);
 std::span<const Node> nodes_of_role(const std::vector<NodeRole>& roles, const Cluster& cluster,
                                     std::string_view role = {});
 
-// The nodes that clients connect to, and among which the system's leader is.
+// The nodes that clients connect to, and those among which the system's leader is.
 std::span<const Node> client_nodes(const System& system, const Cluster& cluster);
+std::span<const Node> leading_nodes(const System& system, const Cluster& cluster);
 // How many those are in a cluster of that many nodes.
 std::size_t count_client_nodes(const std::vector<NodeRole>& roles, std::size_t nodes);
+std::size_t count_leading_nodes(const std::vector<NodeRole>& roles, std::size_t nodes);
 
 // Whether the system can serve without these nodes: each role keeps its quorum, or else a majority
 // is left.

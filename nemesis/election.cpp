@@ -132,6 +132,11 @@ void Election::end(const Arena& arena) const {
   if (Network* network = arena.cluster.network()) network->remove(owner);
 }
 
+std::string why_no_elections(const System& system) {
+  if (dynamic_cast<const HasPrimary*>(&system) == nullptr) return "it has no leader";
+  return system.facts().roles.empty() ? "" : "it has roles, so not all nodes vote";
+}
+
 void await_status(const Arena& arena, const Node& node, Deadline deadline) {
   auto& primary = dynamic_cast<HasPrimary&>(arena.system);
   while (!primary.leadership(arena.cluster, node, deadline)) {

@@ -29,6 +29,9 @@ struct Election {
   void end(const Arena& arena) const;
 };
 
+// "" if the links between all nodes decide who leads, else why not.
+std::string why_no_elections(const System& system);
+
 // Until the node reports its status. Throws HarnessError at the deadline.
 void await_status(const Arena& arena, const Node& node, Deadline deadline);
 

@@ -1,14 +1,19 @@
 #pragma once
 
 #include <optional>
+#include <span>
 #include <vector>
 
 #include "harness/system.h"
 
 namespace clew {
 
-// Asks all running nodes at once. In the order of the nodes; empty for one that did not respond.
+// Asks the running nodes of the leading role at once. In the order of all nodes; empty for one that
+// did not respond, or was not asked.
 std::vector<std::optional<Leadership>> leader_claims(Cluster& cluster, HasPrimary& system,
+                                                     Deadline deadline);
+std::vector<std::optional<Leadership>> leader_claims(Cluster& cluster, HasPrimary& system,
+                                                     std::span<const Node> asked,
                                                      Deadline deadline);
 
 }  // namespace clew

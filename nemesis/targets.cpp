@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "harness/error.h"
+#include "harness/roles.h"
 #include "harness/util/nearest.h"
 #include "harness/util/polling.h"
 #include "harness/util/text.h"
@@ -22,8 +23,33 @@ constexpr auto ask_again_after = std::chrono::milliseconds(20);
 
 using Claims = std::vector<std::optional<Leadership>>;  // By place of the node.
 
-Claims ask_all(const Arena& arena, HasPrimary& primary, Deadline deadline) {
-  return leader_claims(arena.cluster, primary, std::min(deadline, Clock::now() + ask_patience));
+Claims ask_all(const Arena& arena, HasPrimary& primary, std::span<const Node> asked,
+               Deadline deadline) {
+  return leader_claims(arena.cluster, primary, asked,
+                       std::min(deadline, Clock::now() + ask_patience));
+}
+
+// "leader@etcd"
+struct TargetWord {
+  explicit TargetWord(const std::string& text) : word(text.substr(0, text.find('@'))) {
+    if (word.size() < text.size()) role = text.substr(word.size() + 1);
+  }
+  std::string word, role{};
+};
+
+// The nodes of a role, and how many of them must name its leader.
+struct Electorate {
+  std::span<const Node> nodes{};
+  std::size_t quorum = 0;
+};
+
+// An empty `name` is the leading role.
+Electorate electorate_of(const Arena& arena, const std::string& name) {
+  const std::vector<NodeRole> roles = arena.system.facts().roles;
+  const NodeRole* role = name.empty() ? leading_role(roles) : role_named(roles, name);
+  if (role != nullptr) return {nodes_of_role(roles, arena.cluster, role->name), role->quorum};
+  if (!name.empty()) throw HarnessError("there is no role " + name);
+  return {arena.cluster.nodes(), arena.cluster.nodes().size() / 2 + 1};
 }
 
 struct Candidate {
@@ -35,7 +61,7 @@ struct Candidate {
 
 // Of the nodes that claim to lead, the one with the highest term. One that was just started may
 // lead for seconds before it answers any client: for it a majority speaks.
-Candidate best_candidate(const Arena& arena, const Claims& claims) {
+Candidate best_candidate(const Arena& arena, const Electorate& voters, const Claims& claims) {
   const std::span<const Node> nodes = arena.cluster.nodes();
   std::map<std::pair<std::string, std::int64_t>, std::size_t> named;
   for (const auto& claim : claims)
@@ -45,12 +71,12 @@ Candidate best_candidate(const Arena& arena, const Claims& claims) {
     std::optional<Leadership> claim = claims[i];
     if (!claim && arena.cluster.status(nodes[i]).life == Life::running)
       for (const auto& [reign, count] : named)
-        if (count > nodes.size() / 2) claim = {.leader = reign.first, .term = reign.second};
+        if (count > voters.nodes.size() / 2) claim = {.leader = reign.first, .term = reign.second};
     if (!claim || claim->leader != nodes[i].name) continue;
     const std::size_t supporters = named[{claim->leader, claim->term}];
     // Without terms, only its followers tell the new leader from a deposed one.
     if (std::pair(claim->term, supporters) <= std::pair(best.term, best.supporters)) continue;
-    best = {&nodes[i], claim->term, supporters > nodes.size() / 2, supporters};
+    best = {&nodes[i], claim->term, supporters >= voters.quorum, supporters};
   }
   return best;
 }
@@ -80,21 +106,28 @@ std::vector<Node> named_nodes(const Arena& arena, const std::string& names,
   return nodes;
 }
 
-// "leader+follower": several, and each a word of node_targets().
+// "leader+follower", "one@etcd": several words of node_targets(), or one with a role.
 bool has_words(const std::string& target) {
   const std::vector<std::string> parts = split_by(target, "+");
-  const auto is_word = [](const std::string& part) { return contains(node_targets(), part); };
-  return parts.size() > 1 && std::all_of(parts.begin(), parts.end(), is_word);
+  const auto is_word = [](const std::string& part) {
+    return contains(node_targets(), TargetWord(part).word) && !part.ends_with('@');
+  };
+  return !contains(node_targets(), target) && !parts.empty() &&
+         std::ranges::all_of(parts, is_word) && TargetParts(target).to.empty();
 }
 
 // By one word. Where there is a choice, others than were picked already.
-std::vector<Node> pick_others(const Arena& arena, const std::string& target, Rng& rng,
+std::vector<Node> pick_others(const Arena& arena, const std::string& text, Rng& rng,
                               Deadline deadline, const std::function<bool(Life)>& fit,
                               const std::map<int, Node>& picked) {
-  std::vector<Node> nodes(arena.cluster.nodes().begin(), arena.cluster.nodes().end());
+  const auto [target, role] = TargetWord(text);
+  const bool is_of_cluster = role.empty() && (target.empty() || target == "one" || target == "all");
+  const std::span<const Node> among =
+      is_of_cluster ? arena.cluster.nodes() : electorate_of(arena, role).nodes;
+  std::vector<Node> nodes(among.begin(), among.end());
   const std::size_t all = nodes.size();
   rng.shuffle(nodes);  // First of all: the draw does not depend on who is down.
-  if (target == "leader") return named_nodes(arena, find_leader(arena, deadline).name, fit);
+  if (target == "leader") return named_nodes(arena, find_leader(arena, role, deadline).name, fit);
   std::size_t count = 1;  // one, follower
   if (target == "minority") {
     count = std::max<std::size_t>((all - 1) / 2, 1);
@@ -103,7 +136,7 @@ std::vector<Node> pick_others(const Arena& arena, const std::string& target, Rng
   } else if (target == "all") {
     count = all;
   } else if (target == "follower") {
-    const Node leader = find_leader(arena, deadline);
+    const Node leader = find_leader(arena, role, deadline);
     std::erase_if(nodes, [&](const Node& node) { return node.id == leader.id; });
   } else if (target != "one" && !target.empty()) {
     return named_nodes(arena, target, fit);
@@ -154,11 +187,15 @@ void connect(DirectedLinks& links, const std::vector<int>& from, const std::vect
 
 }  // namespace
 
-Node find_leader(const Arena& arena, Deadline deadline) {
+Node find_leader(const Arena& arena, Deadline deadline) { return find_leader(arena, "", deadline); }
+
+Node find_leader(const Arena& arena, const std::string& role, Deadline deadline) {
   auto* primary = dynamic_cast<HasPrimary*>(&arena.system);
   if (primary == nullptr) throw HarnessError("this system has no leader to aim at");
-  const Claims quick = ask_all(arena, *primary, std::min(deadline, Clock::now() + first_patience));
-  Candidate best = best_candidate(arena, quick);
+  const Electorate voters = electorate_of(arena, role);
+  const Claims quick =
+      ask_all(arena, *primary, voters.nodes, std::min(deadline, Clock::now() + first_patience));
+  Candidate best = best_candidate(arena, voters, quick);
   // A leader that was too slow to confirm it may have been paused or deposed.
   if (best.by_majority && quick[static_cast<std::size_t>(best.node - arena.cluster.nodes().data())])
     return *best.node;
@@ -166,7 +203,8 @@ Node find_leader(const Arena& arena, Deadline deadline) {
   const Deadline began = Clock::now(), majority_by = began + 2 * ask_patience;
   do {
     // The last question may come too late for an answer: what was heard before still holds.
-    const Candidate heard = best_candidate(arena, ask_all(arena, *primary, deadline));
+    const Candidate heard =
+        best_candidate(arena, voters, ask_all(arena, *primary, voters.nodes, deadline));
     if (heard.by_majority) return *heard.node;
     if (Clock::now() > majority_by && leads_its_members(arena, heard, deadline)) return *heard.node;
     if (heard.node != nullptr) best = heard;
@@ -175,6 +213,39 @@ Node find_leader(const Arena& arena, Deadline deadline) {
   } while (left(deadline) > Nanos{0});
   if (best.node == nullptr) throw HarnessError("no leader was known");
   return *best.node;
+}
+
+std::vector<std::string> roles_in_target(const std::string& target) {
+  const TargetParts parts(target);
+  std::vector<std::string> roles;
+  for (const std::vector<std::string>& end : {parts.from, parts.to})
+    for (const std::string& part : end)
+      if (const TargetWord it(part); !it.role.empty() && !parse_hit_target(target))
+        roles.push_back(it.role);
+  return roles;
+}
+
+std::string why_no_role(const std::string& target, const System& system) {
+  const TargetParts parts(target);
+  for (const std::string& name : roles_in_target(target)) {
+    const std::vector<NodeRole> roles = system.facts().roles;
+    std::vector<std::string> known(roles.size());
+    std::ranges::transform(roles, known.begin(), &NodeRole::name);
+    const NodeRole* role = role_named(roles, name);
+    if (role == nullptr)
+      return roles.empty() ? "it has no roles" : unknown_name("role", name, known);
+    if (!role->has_leader && (parts.has("leader@" + name) || parts.has("follower@" + name)))
+      return "the role " + name + " has no leader";
+  }
+  return {};
+}
+
+std::vector<Node> with_clients(const Arena& arena, std::vector<Node> nodes) {
+  const std::span<const Node> served = client_nodes(arena.system, arena.cluster);
+  std::erase_if(nodes,
+                [&](const Node& it) { return std::ranges::count(served, it.id, &Node::id) == 0; });
+  if (nodes.empty()) nodes.assign(served.begin(), served.end());
+  return nodes;
 }
 
 std::vector<std::string> node_targets() {
@@ -202,15 +273,16 @@ std::vector<Node> pick_serving_nodes(const Arena& arena, const std::string& targ
   std::vector<Node> picked =
       pick_nodes(arena, target, rng, deadline, [](Life life) { return life == Life::running; });
   auto* primary = dynamic_cast<HasPrimary*>(&arena.system);
-  if (target != "one" || primary == nullptr) return picked;
-  const Claims claims = ask_all(arena, *primary, deadline);
+  if (target != "one" || primary == nullptr) return with_clients(arena, picked);
+  const Claims claims = ask_all(arena, *primary, electorate_of(arena, "").nodes, deadline);
   std::vector<Node> serving;
   for (std::size_t i = 0; i < claims.size(); ++i) {
     if (!claims[i] || claims[i]->leader.empty()) continue;
     serving.push_back(arena.cluster.nodes()[i]);
     if (serving.back().id == picked.front().id) return picked;
   }
-  return serving.empty() ? picked : std::vector{serving[rng.below(serving.size())]};
+  return serving.empty() ? with_clients(arena, picked)
+                         : std::vector{serving[rng.below(serving.size())]};
 }
 
 std::vector<std::string> client_targets() { return {"half", "one", "all"}; }
@@ -227,7 +299,8 @@ std::vector<int> pick_clients(const Arena& arena, const std::string& target, Rng
     clients.resize((clients.size() + 1) / 2);
   } else if (target != "all" && !target.empty()) {
     std::vector<std::string> nodes;
-    for (const Node& node : pick_nodes(arena, target, rng, deadline)) nodes.push_back(node.name);
+    for (const Node& node : with_clients(arena, pick_nodes(arena, target, rng, deadline)))
+      nodes.push_back(node.name);
     std::erase_if(clients, [&](int each) { return !contains(nodes, arena.asker->node_of(each)); });
     if (clients.empty()) throw HarnessError("no client is at " + target);
   }
@@ -255,7 +328,10 @@ std::string TargetParts::text() const {
 }
 
 bool TargetParts::has(std::string_view word) const {
-  return contains(from, word) || contains(to, word);
+  const auto is_it = [&](const std::string& it) {
+    return it == word || TargetWord(it).word == word;
+  };
+  return std::ranges::any_of(from, is_it) || std::ranges::any_of(to, is_it);
 }
 
 std::optional<HitTarget> parse_hit_target(const std::string& text) {

@@ -17,6 +17,13 @@ namespace clew {
 // claims the highest term for itself. Throws HarnessError if there is none either, or the system
 // has no leaders.
 Node find_leader(const Arena& arena, Deadline deadline);
+// The same among the nodes of one role, whose quorum is enough.
+Node find_leader(const Arena& arena, const std::string& role, Deadline deadline);
+
+// The roles that a target names, as "leader@etcd" does.
+std::vector<std::string> roles_in_target(const std::string& target);
+// "" if the system has them, and a leader where the target needs one.
+std::string why_no_role(const std::string& target, const System& system);
 
 // What may follow the colon where a fault hits nodes.
 std::vector<std::string> node_targets();
@@ -25,10 +32,14 @@ std::vector<std::string> node_targets();
 // names as "n1+n3", or "n1/sentinel" for one service of a node, or several of those words as
 // "leader+follower", of the nodes for which `fit` holds:
 // what is down already cannot be killed. So it may be fewer than asked for, never none: throws
-// HarnessError where no such node is left.
+// HarnessError where no such node is left. A word may have a role, as "one@etcd". Without one,
+// "one" and "all" are of the whole cluster, and the other words of the leading role.
 std::vector<Node> pick_nodes(
     const Arena& arena, const std::string& target, Rng& rng, Deadline deadline,
     const std::function<bool(Life)>& fit = [](Life) { return true; });
+
+// Those of `nodes` that have clients; if none has, all that do.
+std::vector<Node> with_clients(const Arena& arena, std::vector<Node> nodes);
 
 // One running node of the target; of several, one that does not lead.
 Node pick_one_node(const Arena& arena, const std::string& target, Rng& rng, Deadline deadline);

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "checkers/oracles/duties.h"
 #include "checkers/oracles/duty_scan.h"
 #include "checkers/oracles/excuses.h"
 #include "checkers/oracles/keys_used.h"
@@ -88,7 +89,7 @@ class KeyScan final : public DutyScan {
     if (dead.empty()) return DutyScan::verdict(outline);
     const DeadKey& first = dead.front();
     Cause excuse = excuse_for_data(run_.faults);
-    if (excuse.empty()) excuse = excuse_for_silence(run_.faults, run_.nodes.size());
+    if (excuse.empty()) excuse = excuse_for_silence(run_.faults, voting_nodes(run_));
     if (excuse.empty() && was_overloaded(first.since, first.until, run_.cpu_waits))
       excuse = Cause::from_message("this machine was overloaded");
     if (!excuse.empty())

@@ -55,6 +55,9 @@ void add_network(Duty& duty, const FaultRecord& network, const RunEvidence& run)
 // A leader that is slow, and yet leads, may hold up any cluster.
 bool hit_only_followers(const FaultRecord& fault, const Duty& duty, const RunEvidence& run) {
   const std::vector<std::string> hit = nodes_hit(fault.hit);
+  // Who leads the other roles is not recorded.
+  for (const RosterRole& role : roster_of(run).roles)
+    if (!role.has_clients && (node_set(run, role.nodes) & node_set(run, hit)).any()) return false;
   return roster_of(run).has_one_leader && !fault.leader.empty() && !contains(hit, fault.leader) &&
          std::ranges::none_of(run.leaders, [&](const LeaderSpan& it) {
            return it.to >= fault.applied && it.from <= duty.to && contains(hit, it.node);
@@ -127,6 +130,15 @@ void derive(Duty& duty, const std::vector<const FaultRecord*>& in_force, const N
   duty.majority = connected_majority(duty, duty.candidates);
 }
 
+std::vector<Quorum> usual_quorums(const RunEvidence& run) {
+  std::vector<Quorum> quorums;
+  for (const RosterRole& role : roster_of(run).roles)
+    if (role.quorum > 0) quorums.push_back({node_set(run, role.nodes), 2 * role.quorum - 1});
+  const NodeSet all = node_set(run, run.nodes);
+  if (quorums.empty()) quorums.push_back({all, all.count()});
+  return quorums;
+}
+
 // What nodes outside the majority list may be outdated.
 void add_listed_voters(Duty& duty, Nanos from, Nanos to, const RunEvidence& run) {
   from = std::max(from, duty.from - voter_list_interval);
@@ -177,7 +189,7 @@ std::vector<Duty> duties_between(const RunEvidence& run, Nanos from, Nanos to) {
   Duty undisturbed{.nodes = all,
                    .candidates = all,
                    .cut = std::vector<NodeSet>(all.count()),
-                   .quorums = {{all, all.count()}}};
+                   .quorums = usual_quorums(run)};
 
   std::vector<Duty> duties;
   for (auto time = times.begin(); duties.empty() || duties.back().to < to;) {
@@ -216,6 +228,14 @@ const Roster& roster_of(const RunEvidence& run) {
   static const Roster none;
   const std::vector<Roster>& recorded = run.records.all<Roster>();
   return recorded.empty() ? none : recorded.front();
+}
+
+std::size_t voting_nodes(const RunEvidence& run) {
+  std::size_t fewest = run.nodes.size();
+  for (const RosterRole& role : roster_of(run).roles)
+    if (role.quorum > 0 && role.quorum <= role.nodes.size())
+      fewest = std::min(fewest, 2 * (role.nodes.size() - role.quorum) + 1);
+  return fewest;
 }
 
 Nanos limit_of_duty(const RunEvidence& run, Nanos usual, Nanos from, const std::string& node) {

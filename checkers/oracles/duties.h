@@ -49,6 +49,9 @@ Duty longest_majority(std::span<const Duty> duties);
 // Older runs recorded none, and get the defaults.
 const Roster& roster_of(const RunEvidence& run);
 
+// The size of a cluster of equal nodes that can spare no more of them than each role of this one.
+std::size_t voting_nodes(const RunEvidence& run);
+
 // How long a duty that begins at `from` may go unmet. That is `usual`, or more after a restart of a
 // system that is slow to start. An empty `node` stands for any.
 Nanos limit_of_duty(const RunEvidence& run, Nanos usual, Nanos from, const std::string& node);

@@ -44,8 +44,9 @@ std::string DutyScan::demand_of_majority(const Stall& missed) const {
   const bool has_lists = duty.quorums.size() > 1;
   const NodeSet others = node_set(run_, run_.nodes) & ~duty.majority;
   return "; demanded: a write within " + format_duration(missed.limit) + ", since " +
-         (duty.faults.empty() ? "no fault was active"
-          : has_lists         ? "they are a majority of the voters that the system listed: " +
+         (duty.faults.empty()              ? "no fault was active"
+          : !roster_of(run_).roles.empty() ? "they have the quorum of each role"
+          : has_lists ? "they are a majority of the voters that the system listed: " +
                             names_listed(names_in(run_, duty.quorums.back().voters))
                       : "each node counts as a voter") +
          (others.none() ? "" : "; nothing was demanded of " + names_listed(names_in(run_, others)));
@@ -54,7 +55,7 @@ std::string DutyScan::demand_of_majority(const Stall& missed) const {
 Cause DutyScan::excuse_for_part(const Stall& missed) const {
   const std::vector<FaultRecord> earlier = faults_until(missed.duty.to);
   const Cause excuse = excuse_for_data(earlier);
-  return excuse.empty() ? excuse_for_silence(run_.faults, run_.nodes.size(), missed.duty.from)
+  return excuse.empty() ? excuse_for_silence(run_.faults, voting_nodes(run_), missed.duty.from)
                         : excuse;
 }
 

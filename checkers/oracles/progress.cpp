@@ -60,7 +60,7 @@ class ProgressScan final : public DutyScan {
 
   Charge no_recovery(const Stall& missed) const {
     const std::string done = names_of(run_.faults);
-    Cause excuse = excuse_for_silence(run_.faults, run_.nodes.size());
+    Cause excuse = excuse_for_silence(run_.faults, voting_nodes(run_));
     if (!excuse.empty())
       excuse = {"no-recovery", "no recovery: " + excuse + ", which may be the reason"};
     return {"no-recovery",
@@ -82,7 +82,7 @@ class ProgressScan final : public DutyScan {
                 names_listed(names_in(run_, duty.majority)) +
                 ", a majority, from running and reaching each other" + demand_of_majority(missed),
             {.last_good = missed.last_success, .first_symptom = duty.from},
-            excuse_for_silence(run_.faults, run_.nodes.size(), duty.from + missed.limit)};
+            excuse_for_silence(run_.faults, voting_nodes(run_), duty.from + missed.limit)};
   }
 
   Charge dead_operation(const Stall& missed) const {

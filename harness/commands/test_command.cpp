@@ -12,6 +12,7 @@
 #include "harness/cli/simulated/simulated_options.h"
 #include "harness/cli/subcommand.h"
 #include "harness/cli/test_runs.h"
+#include "harness/roles.h"
 #include "harness/run/server_settings.h"
 #include "reports/results/gates.h"
 #include "workloads/fit.h"
@@ -170,9 +171,7 @@ class TestCommand final : public Subcommand, public TestArguments {
     system_options = options.plugins.of(system_owner(system));
     leave_alone_what_runs(*this, nodes_, options);
     check_access_options(*this);
-    need_one_node_of_one_server(*this, options);
-    if (options.given("--concurrency"))
-      concurrency = parse_concurrency(concurrency_, static_cast<int>(nodes.size()));
+    fit_nodes_to_system(*this, options);
     time_limit = need_duration("--time-limit", time_limit_);
     if (options.given("--rate")) rate = need_rate("--rate", rate_);
     if (!bursts_.empty()) burst_gap = need_duration("--bursts", bursts_);
@@ -198,6 +197,9 @@ class TestCommand final : public Subcommand, public TestArguments {
     given = words_of(rows);
     if (simulated) use_stock_timers(*this);
     const auto made = make_system(*this);
+    if (options.given("--concurrency"))
+      concurrency = parse_concurrency(
+          concurrency_, static_cast<int>(count_client_nodes(made->facts().roles, nodes.size())));
     if (!initial_settings_.empty()) recorded_settings = parse_settings(initial_settings_, *made);
     if (fail_fast && expect == "promised" && made->promise(true).weaker())
       throw UsageError("--fail-fast ends a run at the first violation of linearizability, and " +

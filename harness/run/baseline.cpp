@@ -4,10 +4,12 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <span>
 #include <thread>
 #include <utility>
 
 #include "harness/error.h"
+#include "harness/roles.h"
 #include "harness/run/baseline_requests.h"
 #include "harness/run/replication_readiness.h"
 #include "harness/secrets/redact.h"
@@ -37,12 +39,12 @@ class BaselineWait {
   BaselineWait(const BaselineSetting& setting, const std::stop_token& stop)
       : setting_(setting),
         stop_(stop),
-        nodes_(setting.cluster.nodes().size()),
+        served_(client_nodes(setting.system, setting.cluster)),
+        nodes_(served_.size()),
         requests_(setting.operations, setting.system.speaks()),
         replication_(setting.cluster, setting.system),
         clients_(std::max(nodes_, static_cast<std::size_t>(setting.concurrency))) {
-    for (std::size_t i = 0; i < clients_.size(); ++i)
-      clients_[i].node = &setting.cluster.nodes()[i % nodes_];
+    for (std::size_t i = 0; i < clients_.size(); ++i) clients_[i].node = &served_[i % nodes_];
   }
 
   void start_clients() {
@@ -63,8 +65,9 @@ class BaselineWait {
       return "no write succeeds; " + clients_[0].node->name + ": " + clients_[0].write_error;
     if (!first_write_) first_write_ = Clock::now();
     const std::string found = requests_.can_write() || requests_.can_read() ? idle_node() : "";
-    std::vector<bool> serves(nodes_);
-    for (std::size_t i = 0; i < nodes_; ++i) serves[i] = clients_[i].serves;
+    std::vector<bool> serves(setting_.cluster.nodes().size());
+    for (std::size_t i = 0; i < nodes_; ++i)
+      serves[static_cast<std::size_t>(served_[i].id - 1)] = clients_[i].serves;
     return found.empty() ? replication_.obstacle(serves) : found;
   }
 
@@ -208,6 +211,7 @@ class BaselineWait {
 
   const BaselineSetting& setting_;
   const std::stop_token stop_;
+  const std::span<const Node> served_;
   const std::size_t nodes_;
   const BaselineRequests requests_;
   ReplicationReadiness replication_;
@@ -223,6 +227,16 @@ Roster roster_after(const Baseline& baseline, const System& system, Nanos start_
   return {baseline.readers, baseline.writers, facts.witnesses,
           std::max(facts.slowest_start, start_time),
           dynamic_cast<const HasPrimary*>(&system) != nullptr && !facts.leader_holds_no_data};
+}
+
+void add_roles(Roster& roster, const System& system, const Cluster& cluster) {
+  const std::vector<NodeRole> roles = system.facts().roles;
+  for (const NodeRole& role : roles) {
+    RosterRole& it = roster.roles.emplace_back(
+        RosterRole{.name = role.name, .quorum = role.quorum, .has_clients = role.has_clients});
+    for (const Node& node : nodes_of_role(roles, cluster, role.name)) it.nodes.push_back(node.name);
+    if (!role.has_clients) roster.witnesses += role.count;
+  }
 }
 
 Baseline await_baseline(const BaselineSetting& setting, const std::stop_token& stop) try {

@@ -29,6 +29,8 @@ struct Baseline {
 };
 
 Roster roster_after(const Baseline& baseline, const System& system, Nanos start_time);
+// Nodes that have no clients count as witnesses.
+void add_roles(Roster& roster, const System& system, const Cluster& cluster);
 
 // Waits until the run's clients have started, each node is ready and a write has succeeded. A fault
 // before that would be blamed for a cold start. Its requests use keys of their own, outside the

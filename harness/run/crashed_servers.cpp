@@ -5,6 +5,7 @@
 #include "checkers/oracles/tolerance.h"
 #include "harness/checks/exit_incident.h"
 #include "harness/clock.h"
+#include "harness/roles.h"
 #include "harness/run/kept_data.h"
 #include "harness/util/text.h"
 
@@ -21,7 +22,10 @@ void CrashedServers::start(std::shared_ptr<Downs> downs, std::function<void()> o
                           end = std::move(on_dead_majority)](const std::stop_token& stop) {
     while (sleep_for(std::chrono::milliseconds(250), stop)) try {
         look(*downs);
-        if (2 * dead_nodes().size() >= run_.setting.cluster.nodes().size()) return end();
+        const std::set<std::string> dead = dead_nodes();
+        if (!dead.empty() && !can_spare(run_.setting.system.facts().roles, run_.setting.cluster,
+                                        {dead.begin(), dead.end()}))
+          return end();
       } catch (const std::runtime_error&) {
         continue;
       }  // The run reports a failed start or a lost machine.

@@ -1,5 +1,6 @@
 #include "harness/run/feedback.h"
 
+#include "harness/roles.h"
 #include "harness/verbs.h"
 
 namespace clew {
@@ -27,8 +28,8 @@ Feedback::Feedback(const LiveRun& run, const RunSpec& spec)
 void Feedback::connect(Runner& clients, Events& triggers, const Baseline& baseline) {
   clients_ = &clients;
   triggers_ = &triggers;
-  load.start(static_cast<int>(run_.setting.cluster.nodes().size()), baseline,
-             [this](const FittedLoad& fitted) {
+  load.start(static_cast<int>(client_nodes(run_.setting.system, run_.setting.cluster).size()),
+             baseline, [this](const FittedLoad& fitted) {
                clients_->set_timeouts(fitted.least_timeout, fitted.op_timeout);
                clients_->limit_workers(static_cast<std::size_t>(fitted.clients));
              });

@@ -2,13 +2,16 @@
 
 #include <algorithm>
 
+#include "harness/roles.h"
 #include "harness/util/text.h"
 #include "nemesis/leader_claims.h"
 
 namespace clew {
 
 ReplicationReadiness::ReplicationReadiness(Cluster& cluster, System& system)
-    : cluster_(cluster), primary_(dynamic_cast<HasPrimary*>(&system)) {
+    : cluster_(cluster),
+      primary_(dynamic_cast<HasPrimary*>(&system)),
+      leading_(leading_nodes(system, cluster)) {
   const LogPatterns patterns = system.facts().log_patterns;
   if (patterns.snapshot_transfer.empty() || patterns.snapshot_installed.empty()) return;
   transfer_.emplace(patterns.snapshot_transfer, "the log pattern snapshot-transfer");
@@ -39,7 +42,8 @@ std::string ReplicationReadiness::node_without_leader(const std::vector<bool>& s
   const auto responses = std::ranges::count_if(claims, [](const auto& it) { return !!it; });
   const bool has_terms =
       std::ranges::any_of(claims, [](const auto& it) { return it && it->term > 0; });
-  for (std::size_t i = 0; i < nodes.size(); ++i) {
+  for (const Node& node : leading_) {
+    const auto i = static_cast<std::size_t>(&node - nodes.data());
     // It has no replica, and forwards its requests.
     if (serves[i] && has_terms && claims[i] && claims[i]->term == 0) continue;
     if (!claims[i] && responses > 1)

@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -32,6 +33,7 @@ class ReplicationReadiness {
 
   Cluster& cluster_;
   HasPrimary* primary_;
+  std::span<const Node> leading_;
   std::optional<Regex> transfer_{}, installed_{};  // Both or neither.
   std::map<std::string, LogState> logs_{};         // By node and service.
 };

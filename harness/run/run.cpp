@@ -15,6 +15,7 @@
 #include "harness/io/atomic_file.h"
 #include "harness/nemesis.h"
 #include "harness/regex.h"
+#include "harness/roles.h"
 #include "harness/run/baseline.h"
 #include "harness/run/bounded_stream.h"
 #include "harness/run/child_crash_watch.h"
@@ -183,7 +184,8 @@ class Run final : LiveRun, Subscriber {
                                 .patience = start_patience,
                                 .is_toml_system = plan_.described},
                                stop_);
-    const Roster roster = roster_after(baseline_, system_, start_time);
+    Roster roster = roster_after(baseline_, system_, start_time);
+    add_roles(roster, system_, cluster_);
     feedback_.service.add(roster);
     record(roster_journal, roster);
     // What is tested is the load, not a power cut in the middle of an installation.
@@ -281,7 +283,7 @@ class Run final : LiveRun, Subscriber {
     if (plan_.waits_for_slow_system)
       pacer_->hold_back_by([this](const std::stop_token& stop) {
         await_slow_system(live(), feedback_.load, slow_restart_, stop);
-        if (!plan_.is_steered()) await_failing_nodes(live(), feedback_.service, stop);
+        if (!plan_.checks_recovery) await_failing_nodes(live(), feedback_.service, stop);
       });
     if (messages_) sends_ = messages_->report_to(faults_->events(), zero_);
   }
@@ -563,7 +565,7 @@ class Run final : LiveRun, Subscriber {
 
   std::vector<Seat> seats() {
     std::vector<Seat> seats;
-    const auto nodes = cluster_.nodes();
+    const auto nodes = client_nodes(system_, cluster_);
     for (int w = 0; w < plan_.concurrency; ++w) {
       const Node& node = nodes[static_cast<std::size_t>(w) % nodes.size()];
       seats.push_back({.node = node.name, .connect = [this, &node] {

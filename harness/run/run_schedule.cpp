@@ -218,6 +218,7 @@ void resolve_schedule(RunSpec& spec, const RunOptions& options, const System& sy
   }
   draw_known_kinds(schedule, specs, system);
   if (dynamic_cast<const HasPrimary*>(&system) == nullptr) aim_at_no_leader(schedule, specs);
+  aim_at_roles(schedule, specs, system.facts().roles);
   spec.omitted_steps = optional_steps(impossible);
   omit_steps(schedule, spec.omitted_steps);
   if (spared) spare_disks(schedule);
@@ -227,7 +228,7 @@ void resolve_schedule(RunSpec& spec, const RunOptions& options, const System& sy
     return is_playable(name, spared, impossible);
   };
   // Upgrades need their fixed turns.
-  const bool can_steer = upgrades == 0 && dynamic_cast<const HasPrimary*>(&system) != nullptr;
+  const bool can_steer = upgrades == 0;
   if (can_steer && all_scenarios &&
       std::any_of(schedule.begin(), schedule.end(),
                   [](const FaultRecord& entry) { return !round_of(entry).empty(); })) {

@@ -3,12 +3,14 @@
 #include <algorithm>
 
 #include "harness/fault_effects.h"
+#include "harness/roles.h"
 #include "harness/systems/features.h"
 #include "harness/util/nearest.h"
 #include "nemesis/schedule/optional_steps.h"
 #include "nemesis/schedule/plan.h"
 #include "nemesis/schedule/rounds.h"
 #include "nemesis/schedule/scenarios.h"
+#include "nemesis/targets.h"
 
 namespace clew {
 namespace {
@@ -22,11 +24,20 @@ bool needs_the_lab(const FaultRecord& entry) {
          });
 }
 
+// Any node of a system without a leader is as good as a follower.
+bool needs_leader(const FaultRecord& step) {
+  return TargetParts(step.target).has("leader") || step.on.event == trigger_event::leader ||
+         step.until.event == trigger_event::leader;
+}
+
 Untested too_few_nodes() { return {.why = "too few nodes", .enable = "--nodes 5"}; }
 
 bool needs_lacking_feature(const std::string& scenario, const SystemFacts& facts) {
   if (facts.lacks.empty()) return false;
   const ScenarioTraits traits = scenario_traits(scenario);
+  if (contains(facts.lacks, "leader") &&
+      std::ranges::any_of(required_steps(scenario), needs_leader))
+    return true;
   return (traits.needs_snapshot && lacks(facts, "snapshot-installed")) ||
          std::ranges::any_of(traits.aims,
                              [&](const std::string& aim) { return lacks(facts, aim); }) ||
@@ -42,6 +53,8 @@ std::optional<Untested> ScenarioLimits::why_not(const FaultRecord& step) const {
   const auto fault = make_fault(step);
   if (const std::string why = fault->why_not(system, step.kind); !why.empty())
     return Untested{.why = "the system does not support " + step.fault + ": " + why};
+  if (dynamic_cast<const HasPrimary*>(&system) == nullptr && needs_leader(step))
+    return Untested{.why = "the system names no leader"};
   // A new member starts without state in any system.
   if (effects_of(step).restarts_servers && step.fault != "membership" &&
       !options.is_given("nemesis") && contains(system.facts().lacks, "persistence"))
@@ -62,8 +75,10 @@ std::optional<Untested> ScenarioLimits::why_not(const std::string& scenario) con
     return Untested{.why = "the system has no such feature"};
   for (const FaultRecord& step : simplest_form(scenario, !no_lossy_disks.empty()))
     if (auto obstacle = why_not(step)) return obstacle;
-  if (options.nodes.size() < 5 && scenario_traits(scenario).needs_two_spare_nodes)
-    return too_few_nodes();
+  const std::vector<NodeRole> roles = system.facts().roles;
+  if (count_leading_nodes(roles, options.nodes.size()) < 5 &&
+      scenario_traits(scenario).needs_two_spare_nodes)
+    return roles.empty() ? too_few_nodes() : Untested{.why = "the leader's role has too few nodes"};
   return std::nullopt;
 }
 

@@ -5,6 +5,7 @@
 #include "harness/capabilities/simulated_faults.h"
 #include "harness/checks/check.h"
 #include "harness/fault_effects.h"
+#include "harness/roles.h"
 #include "harness/run/operations.h"
 #include "harness/run/run_schedule.h"
 #include "harness/run/server_settings.h"
@@ -24,20 +25,15 @@ bool names_a_fault(const RunOptions& options, const Fits& fits) {
                      [&](const FaultSpec& spec) { return !spec.of_all && fits(spec); });
 }
 
-// Scenarios are about leaders, so a system without one gets none, unless they are all that was
-// named. One node has no links to cut either.
+// One node has no links to cut, and no part in a scenario.
 std::string nemesis_of(const RunOptions& options, const System& system) {
-  static constexpr std::string_view scenarios = "scenario,";
   const bool spares = !options.is_given("nemesis") && contains(system.facts().lacks, "persistence");
   if (options.nodes.size() == 1 && options.nemesis == usual_nemesis)
     return spares ? "pause" : "kill,pause";
   std::string nemesis = options.nemesis;
   if (options.simulated && nemesis == usual_nemesis && !options.is_given("nemesis"))
     nemesis += std::string(",") + simulated_nemesis;
-  if (spares) nemesis = replace_all(nemesis, "kill,", "");
-  return nemesis.starts_with(scenarios) && dynamic_cast<const HasPrimary*>(&system) == nullptr
-             ? nemesis.substr(scenarios.size())
-             : nemesis;
+  return spares ? replace_all(nemesis, "kill,", "") : nemesis;
 }
 
 // Each operation costs the simulator real time, and waiting costs it none. A schedule's triggers
@@ -60,7 +56,8 @@ void resolve_load(RunSpec& spec, const RunOptions& options, const System& system
     spec.burst_gap = std::chrono::seconds(2);
   // A replay has values that nobody typed.
   const int clients = options.is_given("concurrency") ? usual.concurrency : spec.concurrency;
-  if (clients != usual_clients_per_node * static_cast<int>(options.nodes.size()))
+  if (clients != usual_clients_per_node * static_cast<int>(count_client_nodes(
+                                              system.facts().roles, options.nodes.size())))
     spec.defaults["concurrency"] = std::to_string(clients);
   spec.defaults["rate"] =
       std::to_string(static_cast<int>(options.is_given("rate") ? usual.rate : spec.rate));
@@ -136,7 +133,8 @@ bool RunOptions::plays_scenarios_in_lab() const {
 Load default_load(const RunOptions& options, const System& system) {
   constexpr int raised_clients = 75, most_per_node = 15, raised_rate = 3000, added_rate = 500;
   constexpr int light_rate = 40;
-  const int nodes = static_cast<int>(options.nodes.size());
+  const auto nodes =
+      static_cast<int>(count_client_nodes(system.facts().roles, options.nodes.size()));
   const bool raised = !options.simulated && system.batches_requests() &&
                       options.plays_scenarios_in_lab() && options.workload == "register";
   int per_node = raised ? std::clamp(raised_clients / nodes, usual_clients_per_node, most_per_node)

@@ -5,9 +5,11 @@
 
 #include "harness/error.h"
 #include "harness/io/atomic_file.h"
+#include "harness/roles.h"
 #include "harness/util/nearest.h"
 #include "harness/util/polling.h"
 #include "nemesis/executor/fsync_watch.h"
+#include "nemesis/planner/essential_round.h"
 #include "nemesis/schedule/named_rounds.h"
 #include "nemesis/schedule/optional_steps.h"
 #include "nemesis/schedule/plan.h"
@@ -20,6 +22,12 @@ namespace {
 
 constexpr Nanos quiet_at_end = std::chrono::seconds(1);
 constexpr double checked_share = 0.25;  // Of the rounds of --rounds.
+
+std::vector<std::string> names_of(const Cluster& cluster) {
+  std::vector<std::string> names;
+  for (const Node& node : cluster.nodes()) names.push_back(node.name);
+  return names;
+}
 
 }  // namespace
 
@@ -113,11 +121,16 @@ void Steering::steer(const std::stop_token& stop) {
   feedback_.load.set_calibration(calibration);
   adapt_to(calibration, spec_.checks_recovery);
   const Situations& situations = feedback_.situations;
+  const std::vector<NodeRole> roles = system_.facts().roles;
+  const bool has_leader = dynamic_cast<HasPrimary*>(&system_) != nullptr;
+  const std::vector<FaultSpec> asked = parse_nemesis(spec_.nemesis, names_of(cluster_));
+  const std::vector<FaultRecord> essential =
+      essential_faults(spec_.names_scenarios ? std::vector<FaultSpec>{} : asked, roles, has_leader);
   planner_.emplace(RoundPlanner::Setting{
       .scenarios = spec_.chosen_scenarios(checks_recovery_),
       .schedule = spec_.schedule,
       .seed = spec_.seed,
-      .nodes = cluster_.nodes().size(),
+      .nodes = count_leading_nodes(roles, cluster_.nodes().size()),
       .time_scale = calibration.time_scale,
       .election = calibration.election,
       .restart = calibration.restart,
@@ -126,7 +139,9 @@ void Steering::steer(const std::stop_token& stop) {
           system_.facts().drops_log_on_restart && situations.is_observable("snapshot-taken"),
       .times_reached = [&](const std::string& name) { return situations.count(name); },
       .is_observable = [&](const std::string& name) { return situations.is_observable(name); },
-      .has_silent_node = [this] { return feedback_.service.is_any_starting(run_.now()); }});
+      .has_silent_node = [this] { return feedback_.service.is_any_starting(run_.now()); },
+      .missing_essentials = [=,
+                             this] { return missing_essentials(essential, faults_.records()); }});
   const std::vector<std::string> omitted = optional_steps([&](const FaultRecord& step) {
     return contains(spec_.omitted_steps, step.id) || (!checks_recovery_ && demands_recovery(step));
   });
@@ -137,6 +152,7 @@ void Steering::steer(const std::stop_token& stop) {
         planner_->next(next_millisecond(), time_limit() - quiet_at_end);
     if (round.empty()) return;
     omitted_steps_.merge(omit_steps(round, omitted));
+    if (!has_leader) aim_at_no_leader(round, asked);
     last_round = play(std::move(round), stop);
     planner_->learn(last_round);
     if (stop.stop_requested()) return;

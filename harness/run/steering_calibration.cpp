@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "harness/fault_state/calibration_round.h"
+#include "harness/roles.h"
 #include "harness/run/steering.h"
 #include "harness/util/nearest.h"
 
@@ -18,13 +19,18 @@ constexpr Nanos quick_failover = std::chrono::milliseconds(1500);
 constexpr Nanos unscaled_election = std::chrono::milliseconds(200);
 constexpr Nanos status_timeout = std::chrono::milliseconds(250);
 
-// A leader that keeps its data in memory is paused instead.
-FaultRecord kill_of_leader(int number, Nanos start, const SystemFacts& facts) {
-  const std::string id =
-      std::string(calibration_scenario) + "#" + std::to_string(number) + "/leader";
+// A leader that keeps its data in memory is paused instead. Without a leader, it hits any node that
+// has clients.
+FaultRecord kill_of_leader(int number, Nanos start, const System& system) {
+  const SystemFacts facts = system.facts();
+  const bool has_leader = dynamic_cast<const HasPrimary*>(&system) != nullptr;
+  const NodeRole* role = client_role(facts.roles);
+  const std::string any = role == nullptr ? "one" : "one@" + role->name;
+  const std::string id = std::string(calibration_scenario) + "#" + std::to_string(number) +
+                         (has_leader ? "/leader" : "/node");
   return {.id = id,
           .fault = contains(facts.lacks, "persistence") ? "pause" : "kill",
-          .target = "leader",
+          .target = has_leader ? "leader" : any,
           .planned = start,
           .planned_heal = start + longest_election,
           .until = {.event = "ack", .match = "change", .node = "not-hit:" + id, .count = 20}};
@@ -61,7 +67,7 @@ Calibration Steering::measure(const std::stop_token& stop) {
        ++number) {
     if (!await_calm({}, stop)) break;
     const FaultRecord kill =
-        play({kill_of_leader(number, next_millisecond(), system_.facts())}, stop).front();
+        play({kill_of_leader(number, next_millisecond(), system_)}, stop).front();
     const std::optional<Nanos> acknowledged = load.write_acknowledged();
     if (kill.applied == never || !acknowledged) break;  // Some clusters need every node.
     measured.election += *acknowledged - kill.applied;
@@ -76,12 +82,14 @@ Calibration Steering::measure(const std::stop_token& stop) {
 
 // Zero if the node never reports: then it says nothing about the system's speed.
 Nanos Steering::await_restart(const FaultRecord& kill, const std::stop_token& stop) const {
-  auto& primary = dynamic_cast<HasPrimary&>(system_);
+  auto* primary = dynamic_cast<HasPrimary*>(&system_);
   const std::string server = nodes_hit(kill.hit).at(0);
   const Node& node = cluster_.node(server.substr(0, server.find('/')));
   while (kill.healing != never &&
          run_.now() < kill.healing + std::max(longest_restart, system_.facts().slowest_start)) {
-    if (primary.leadership(cluster_, node, Clock::now() + status_timeout))
+    if (primary != nullptr
+            ? primary->leadership(cluster_, node, Clock::now() + status_timeout).has_value()
+            : !contains(feedback_.service.silent_since(kill.healing), node.name))
       return run_.now() - kill.healing;
     if (!sleep_for(status_interval, stop)) break;
   }

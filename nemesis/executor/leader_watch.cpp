@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "harness/roles.h"
 #include "harness/util/polling.h"
 
 namespace clew {
@@ -29,7 +30,7 @@ LeaderWatch::LeaderWatch(Cluster& cluster, System& system, std::function<Nanos()
     : cluster_(cluster), now_(std::move(now)), on_change_(std::move(on_change)) {
   auto* primary = dynamic_cast<HasPrimary*>(&system);
   if (primary == nullptr) return;
-  for (const Node& node : cluster.nodes())
+  for (const Node& node : leading_nodes(system, cluster))
     threads_.emplace_back(
         [this, primary, &node](const std::stop_token& stop) { watch(*primary, node, stop); });
 }

@@ -47,7 +47,8 @@ class Ask final : public Fault {
     const std::string acked = kind_of_key(order.key) == KeyKind::directory ? "k0" : order.key;
     const std::string key = key_.empty() ? acked : key_;
     if (key.empty()) throw HarnessError("which key? give one, or let an ack set it off");
-    const std::vector<Node> nodes = pick_nodes(arena, order.target, rng, deadline);
+    const std::vector<Node> nodes =
+        with_clients(arena, pick_nodes(arena, order.target, rng, deadline));
     for (const Node& node : nodes)  // One that does not answer delays no other.
       asking_.emplace_back([this, asker = arena.asker, node, key](const std::stop_token& stop) {
         for (std::int64_t i = 0; i < times_ && !stop.stop_requested(); ++i) {

@@ -14,6 +14,7 @@
 
 #include "harness/error.h"
 #include "harness/nemesis.h"
+#include "nemesis/election.h"
 #include "nemesis/networks.h"
 #include "nemesis/progress_wait.h"
 #include "nemesis/shapes.h"
@@ -52,7 +53,7 @@ class Connectivity final : public Fault {
   std::vector<std::string> targets() const override { return {"leader"}; }
   std::vector<Need> needs() const override { return {Need::cut_links}; }
   std::string why_not(const System& system, const std::string& /*kind*/) const override {
-    return dynamic_cast<const HasPrimary*>(&system) == nullptr ? "it has no leader" : "";
+    return why_no_elections(system);
   }
   std::string why_not_on(std::size_t nodes) const override {
     if (nodes >= fewest_networked && nodes <= most_networked) return {};

@@ -35,7 +35,7 @@ class Elect final : public Fault {
   bool in_all() const override { return false; }
   double inject_share() const override { return 1; }
   std::string why_not(const System& system, const std::string& /*kind*/) const override {
-    return dynamic_cast<const HasPrimary*>(&system) == nullptr ? "it has no leader" : "";
+    return why_no_elections(system);
   }
   std::string why_not_on(std::size_t nodes) const override {
     return nodes < 2 ? "it needs at least 2 nodes" : "";

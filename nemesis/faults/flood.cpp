@@ -49,7 +49,8 @@ class Flood final : public Fault {
   }
 
   Value inject(Arena& arena, const Order& order, Rng& rng, Deadline deadline) override {
-    const std::vector<Node> nodes = pick_nodes(arena, order.target, rng, deadline);
+    const std::vector<Node> nodes =
+        with_clients(arena, pick_nodes(arena, order.target, rng, deadline));
     const std::int64_t usual = arena.system.batches_requests() ? 128 : 4;
     for (std::int64_t i = 0; i < (writers_ > 0 ? writers_ : is_paced_ ? paced_writers : usual); ++i)
       threads_.emplace_back(

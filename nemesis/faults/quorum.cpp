@@ -73,7 +73,7 @@ class Quorum final : public Fault {
   std::vector<std::string> targets() const override { return {"one", "follower", "minority"}; }
   std::vector<Need> needs() const override { return {Need::hold_links}; }
   std::string why_not(const System& system, const std::string& /*kind*/) const override {
-    if (dynamic_cast<const HasPrimary*>(&system) == nullptr) return "it has no leader";
+    if (std::string why = why_no_elections(system); !why.empty()) return why;
     if (of_voters_ && dynamic_cast<const HasMembership*>(&system) == nullptr)
       return "it does not list its members";
     return system.facts().leader_holds_no_data ? "its data has other quorums than its leader" : "";

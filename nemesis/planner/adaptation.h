@@ -23,7 +23,8 @@ struct PlannerSetting {
   bool restart_shortens_log = false;  // See SystemFacts::drops_log_on_restart.
   std::function<std::uint64_t(const std::string& situation)> times_reached{};
   std::function<bool(const std::string& situation)> is_observable{};
-  std::function<bool()> has_silent_node{};  // One that is still starting.
+  std::function<bool()> has_silent_node{};                         // One that is still starting.
+  std::function<std::vector<FaultRecord>()> missing_essentials{};  // See essential_round.h.
 };
 
 // Stretches the times of a scenario's step that are about the election timeout.

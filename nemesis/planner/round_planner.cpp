@@ -4,7 +4,9 @@
 #include <cmath>
 
 #include "harness/fault_effects.h"
+#include "nemesis/planner/essential_round.h"
 #include "nemesis/planner/tuning.h"
+#include "nemesis/targets.h"
 
 namespace clew {
 
@@ -74,10 +76,25 @@ bool RoundPlanner::can_start(const Candidate& candidate, Nanos time_left) const 
                           (candidate.profile.length_in_elections() < 1 ? 1 : setting_.time_scale);
 }
 
+// On a quick system the scenarios bring them by themselves, but for those that aim at roles.
+std::vector<FaultRecord> RoundPlanner::essentials(Nanos start, Nanos end) {
+  if (has_played_essentials_ || !setting_.missing_essentials ||
+      end - start < planning::shortest_round)
+    return {};
+  std::vector<FaultRecord> missing = setting_.missing_essentials();
+  has_played_essentials_ =
+      start >= end / 2 || is_time_scarce(end) || std::ranges::any_of(missing, [](const auto& it) {
+        return !roles_in_target(it.target).empty();
+      });
+  if (!has_played_essentials_) return {};
+  return essential_round(std::move(missing), start, end, setting_.election);
+}
+
 std::vector<FaultRecord> RoundPlanner::next(Nanos start, Nanos end) {
   if (current_ != nullptr) current_->measured = start - current_start_;
   current_ = nullptr;
   current_start_ = start;
+  if (auto steps = essentials(start, end); !steps.empty()) return steps;
   double best = -1;
   const bool by_lot = ++rounds_begun_ % planning::rounds_in_a_lot == 0 && is_time_scarce(end);
   for (Candidate& candidate : candidates_) {
@@ -96,6 +113,7 @@ std::vector<FaultRecord> RoundPlanner::next(Nanos start, Nanos end) {
 }
 
 void RoundPlanner::learn(const std::vector<FaultRecord>& records) {
+  if (current_ == nullptr) return;
   Candidate& played = *current_;
   bool is_complete = true, has_stalled = false, had_no_snapshot = false;
   for (const FaultRecord& step : records) {

@@ -40,6 +40,7 @@ class RoundPlanner {
   bool waits_in_vain(const Candidate& candidate) const;
   bool can_start(const Candidate& candidate, Nanos time_left) const;
   std::vector<FaultRecord> ordinary_faults(Nanos start);
+  std::vector<FaultRecord> essentials(Nanos start, Nanos end);
 
   Setting setting_;
   Rng rng_;
@@ -51,6 +52,7 @@ class RoundPlanner {
   Nanos current_start_{};
   std::size_t schedule_used_ = 0;
   int rounds_begun_ = 0;
+  bool has_played_essentials_ = false;
   int absence_ = 1;  // How many times longer than written a node must be away to need a snapshot.
 };
 

@@ -71,6 +71,11 @@ inline constexpr auto notable_stall = 500ms;
 // After so many rounds have waited in vain for an event that never came, no other waits for it.
 inline constexpr int vain_waits = 3;
 
+// The essential faults get at most this share of the time that is left. One at the leader ends once
+// so many writes have succeeded elsewhere.
+inline constexpr double essential_share = 0.7;
+inline constexpr int writes_of_successor = 12;
+
 // ---- What a round costs before it has been measured ----
 
 inline constexpr auto pause = 500ms;           // Until the cluster has settled after it.

@@ -6,6 +6,7 @@
 #include "harness/error.h"
 #include "harness/nemesis.h"
 #include "harness/rng.h"
+#include "harness/roles.h"
 #include "harness/util/nearest.h"
 #include "harness/util/text.h"
 #include "nemesis/schedule/fault_deck.h"
@@ -143,6 +144,12 @@ void thin_out(std::map<std::string, std::vector<FaultSpec>>& classes, std::uint6
   for (const std::string& fault : left_out) classes.erase(fault);
 }
 
+bool has_asked_target(const FaultRecord& entry, const std::vector<FaultSpec>& specs) {
+  return round_of(entry).empty() && std::ranges::any_of(specs, [&](const FaultSpec& spec) {
+           return spec.fault == entry.fault && spec.target == entry.target;
+         });
+}
+
 std::vector<FaultRecord> in_order(std::vector<FaultRecord> schedule) {
   std::stable_sort(
       schedule.begin(), schedule.end(),
@@ -217,13 +224,31 @@ std::vector<FaultRecord> draw_schedule(const std::vector<FaultSpec>& specs, std:
 
 void aim_at_no_leader(std::vector<FaultRecord>& schedule, const std::vector<FaultSpec>& specs) {
   for (FaultRecord& entry : schedule) {
-    const bool asked = std::any_of(specs.begin(), specs.end(), [&](const FaultSpec& spec) {
-      return spec.fault == entry.fault && spec.target == entry.target;
-    });
-    if (asked || parse_hit_target(entry.target)) continue;
+    if (has_asked_target(entry, specs) || parse_hit_target(entry.target)) continue;
     for (const std::string_view word : {"leader", "follower"})
       for (std::size_t at = 0; (at = entry.target.find(word)) != std::string::npos;)
         entry.target.replace(at, word.size(), "one");
+  }
+}
+
+void aim_at_roles(std::vector<FaultRecord>& schedule, const std::vector<FaultSpec>& specs,
+                  const std::vector<NodeRole>& roles) {
+  const NodeRole* leading = leading_role(roles);
+  Names leaders{"leader"}, cuts;
+  for (const NodeRole& role : roles) {
+    if (&role == leading) continue;
+    if (role.has_leader) leaders.push_back("leader@" + role.name);
+    cuts.push_back("all@" + leading->name + "<->all@" + role.name);
+  }
+  if (cuts.empty()) return;
+  std::size_t next_leader = 0, next_cut = 0;
+  for (FaultRecord& entry : schedule) {
+    if (has_asked_target(entry, specs) || !round_of(entry).empty()) continue;
+    const Names targets = make_fault(entry)->targets();
+    if (entry.target == "leader" && is_target(targets, leaders.back(), {}))
+      entry.target = leaders[next_leader++ % leaders.size()];
+    else if (entry.target != "leader" && contains(targets, "links") && next_cut++ % 2 == 0)
+      entry.target = cuts[next_cut / 2 % cuts.size()];
   }
 }
 

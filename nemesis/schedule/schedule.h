@@ -8,6 +8,7 @@
 
 #include "harness/fault_record.h"
 #include "harness/system.h"
+#include "harness/system_facts.h"
 
 namespace clew {
 
@@ -62,5 +63,10 @@ std::vector<FaultRecord> draw_schedule(const std::vector<FaultSpec>& specs, std:
 
 // For a system without a leader: whatever drew one, and was not asked to, hits any node instead.
 void aim_at_no_leader(std::vector<FaultRecord>& schedule, const std::vector<FaultSpec>& specs);
+
+// Of the faults outside scenarios whose target was drawn, those at the leader take each role's
+// leader in turn, and every second one on other links is between two roles.
+void aim_at_roles(std::vector<FaultRecord>& schedule, const std::vector<FaultSpec>& specs,
+                  const std::vector<NodeRole>& roles);
 
 }  // namespace clew

@@ -60,7 +60,8 @@ PlanOptions options_in_force(const RecordedFailure& run, const fs::path& folder)
     options["bursts"] = milliseconds_text(*gap);
   // Machines and running servers are as many as they are.
   if (!test.over_ssh && test.existing.empty() && !test.is_given("nodes-file") &&
-      test.nodes.back() == "n" + std::to_string(test.nodes.size()))
+      test.nodes.back() == "n" + std::to_string(test.nodes.size()) &&
+      make_system(test)->facts().roles.empty())
     options["nodes"] = std::to_string(test.nodes.size());
   if (!run.info.server_settings.empty())
     options["initial-settings"] = join(run.info.server_settings, " ");

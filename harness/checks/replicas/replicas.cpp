@@ -8,6 +8,7 @@
 #include "harness/checks/replicas/equal_members.h"
 #include "harness/checks/replicas/replica_reads.h"
 #include "harness/error.h"
+#include "harness/roles.h"
 #include "harness/secrets/redact.h"
 #include "harness/store/run_journals.h"
 #include "harness/util/polling.h"
@@ -68,8 +69,8 @@ bool Replicas::can_read_keys() const {
     return false;
   // A read that may be stale says nothing about the leader's replica.
   return reader_.reads_locally() ||
-         (dynamic_cast<HasPrimary*>(&arena_.system) != nullptr &&
-          !arena_.system.facts().leader_holds_no_data && !arena_.system.promise(false).weaker());
+         (why_no_elections(arena_.system).empty() && !arena_.system.facts().leader_holds_no_data &&
+          !arena_.system.promise(false).weaker());
 }
 
 bool Replicas::has_fault(bool (*fits)(const FaultRecord&)) const {
@@ -139,11 +140,11 @@ std::optional<std::string> Replicas::take_request() {
 }
 
 void Replicas::watch(const std::stop_token& stop) {
-  const Cluster& cluster = arena_.cluster;
+  const auto nodes = client_nodes(arena_.system, arena_.cluster);
   Deadline next_turn = Clock::now() + routine(routine_interval);
   for (std::size_t turn = 0; sleep_for(routine(request_poll), stop);) {
     if (reader_.reads_locally() && Clock::now() >= next_turn) {
-      request(cluster.nodes()[turn++ % cluster.nodes().size()].name, Nanos{0});
+      request(nodes[turn++ % nodes.size()].name, Nanos{0});
       next_turn = Clock::now() + routine(routine_interval);
     }
     // An examination writes a marker, which could cure what only an idle cluster shows.
@@ -152,8 +153,8 @@ void Replicas::watch(const std::stop_token& stop) {
     if (!node) continue;
     Examination examination;
     try {
-      examination =
-          reader_.examine(cluster.node(*node), sample_size, Clock::now() + sample_timeout, stop);
+      examination = reader_.examine(arena_.cluster.node(*node), sample_size,
+                                    Clock::now() + sample_timeout, stop);
     } catch (const std::exception& e) { examination.error = e.what(); }
     if (examination.keys > 0) {
       record(examination);
@@ -254,7 +255,7 @@ Examination Replicas::examine_last(const Node& node, Deadline deadline,
 
 // The current leader needs no election.
 std::vector<Node> Replicas::leader_first() const {
-  const auto all = arena_.cluster.nodes();
+  const auto all = client_nodes(arena_.system, arena_.cluster);
   std::vector<Node> nodes(all.begin(), all.end());
   if (reader_.reads_locally()) return nodes;
   try {

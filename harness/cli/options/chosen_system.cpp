@@ -2,10 +2,12 @@
 
 #include "harness/cli/options/test_arguments.h"
 #include "harness/error.h"
+#include "harness/roles.h"
 #include "harness/secrets/references.h"
 #include "harness/systems/attached_system.h"
 #include "harness/systems/described/described_system.h"
 #include "harness/systems/servers.h"
+#include "harness/util/text.h"
 
 namespace clew {
 
@@ -28,9 +30,22 @@ Options expanded_options(const TestArguments& test) {
   return options;
 }
 
-void need_one_node_of_one_server(TestArguments& test, const OptionSet& command) {
-  const auto& entry = SystemRegistry::instance().find("system", test.system);
-  if (test.attach || !entry.make(expanded_options(test))->alone()) return;
+void fit_nodes_to_system(TestArguments& test, const OptionSet& command) {
+  if (test.attach) return;
+  const auto system =
+      SystemRegistry::instance().find("system", test.system).make(expanded_options(test));
+  if (const std::vector<NodeRole> roles = system->facts().roles;
+      !roles.empty() && test.nodes.size() != nodes_in_all(roles) &&
+      (command.given("--nodes") || command.given("--nodes-file"))) {
+    std::vector<std::string> counts;
+    for (const NodeRole& role : roles)
+      counts.push_back(std::to_string(role.count) + " " + role.name);
+    throw UsageError("--nodes: the roles of " + test.system + " need " +
+                     std::to_string(nodes_in_all(roles)) + " nodes (" + join(counts, ", ") +
+                     "), not " + std::to_string(test.nodes.size()) +
+                     "; leave it out, or change a count in [roles]");
+  }
+  if (!system->alone()) return;
   const bool typed = command.given("--nodes") || command.given("--nodes-file");
   if (typed && test.nodes.size() > 1)
     throw UsageError("--nodes: " + test.system +

@@ -24,8 +24,8 @@ SystemWord read_system(const std::string& word);
 Options expanded_options(const TestArguments& test);
 
 // A system that is one server gets one node where nobody says how many. Throws UsageError where
-// somebody wants more.
-void need_one_node_of_one_server(TestArguments& test, const OptionSet& command);
+// somebody wants more, or another number than a system's roles have.
+void fit_nodes_to_system(TestArguments& test, const OptionSet& command);
 
 // The system that is to be tested, in the versions that were asked for. Throws UsageError where
 // there is none, or they do not follow each other in an upgrade.

@@ -24,6 +24,7 @@ clew_library(clew_described PLUGINS
     programs.cpp
     redirect.cpp
     rehearsal.cpp
+    role_sections.cpp
     start_steps.cpp
     template_text.cpp
     described_tls.cpp

@@ -15,6 +15,7 @@
 #include "harness/systems/described/known_issue_table.h"
 #include "harness/systems/described/node_sections.h"
 #include "harness/systems/described/optional_sections.h"
+#include "harness/systems/described/role_sections.h"
 #include "harness/systems/described/toml_section.h"
 #include "harness/systems/runtime_alarms.h"
 #include "harness/util/text.h"
@@ -76,7 +77,7 @@ class DescriptionReader {
                       "largest-value", "raised-load",    "isolation", "single-server", "tls",
                       "edge-cases",    "log-segment",    "verified",  "known_issue",   "witnesses",
                       "facts",         "setup",          "ready",     "stacks",        "defaults",
-                      "variables",     "start-in-order", "aliases",   "known_bug"});
+                      "variables",     "start-in-order", "aliases",   "known_bug",     "roles"});
     out_.summary = root_.text("summary", "defined by " + out_.file.string());
     if (const toml::node* folder = root_.find("folder")) {
       out_.folder = root_.text(*folder, "folder");
@@ -91,6 +92,7 @@ class DescriptionReader {
       out_.known_issues.push_back(known_issue_in(section.table(), out_.file.string()));
     for (const TomlSection& section : root_.sections("known_bug"))
       out_.facts.known_bugs.push_back(known_issue_in(section.table(), out_.file.string()));
+    read_roles(out_, root_);
     options();
     lists();
     settings();
@@ -111,6 +113,7 @@ class DescriptionReader {
     out_.isolation = isolation_in(root_, out_.options);
     out_.single_server = root_.flag("single-server");
     read_optional_sections(out_, root_);
+    complete_roles(out_, root_);
     out_.has_fresh_ids = services_use_id(out_);
     for (const TomlSection& section : root_.sections("aliases"))
       for (const auto& [option, node] : section.members()) {
@@ -204,13 +207,14 @@ class DescriptionReader {
       DescribedList list{.name = name};
       if (const toml::table* table = node->as_table()) {
         const TomlSection section(out_, "the list " + name, *table);
-        section.need_known({"each", "between", "others", "voters"});
+        section.need_known({"each", "between", "others", "voters", "role"});
         const toml::node* each = section.find("each");
         if (each == nullptr) section.fail("has no each, such as each = \"{address}:9000\"");
         list.each = section.filled(*each, "each", known);
         list.between = section.text("between", ",");
         list.others = section.flag("others");
         list.voters = section.flag("voters");
+        list.role = role_in(out_, section);
       } else {
         list.each = root_.filled(*node, name, known);
       }
@@ -254,12 +258,17 @@ class DescriptionReader {
 
   void service(const TomlSection& section) {
     section.need_known({"name", "command", "environment", "files", "globals", "ready-port", "setup",
-                        "private-tmp", "user"});
+                        "private-tmp", "user", "role"});
     const std::vector<std::string> known = out_.node_variables();
     DescribedService service{.name = section.text("name"),
                              .ready_port = section.port("ready-port"),
                              .line = section.line(),
-                             .user = section.text("user")};
+                             .user = section.text("user"),
+                             .roles = roles_in(out_, section)};
+    if (service.user.starts_with('-') || service.user.size() > 32 ||
+        service.user.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-_") !=
+            std::string::npos)
+      section.fail(*section.find("user"), R"(user must be a name such as "postgres")");
     const toml::node* command = section.find("command");
     if (command == nullptr || command->as_array() == nullptr || command->as_array()->empty())
       section.fail(
@@ -294,7 +303,11 @@ class DescriptionReader {
         section.fail(service.name.empty()
                          ? "has no name: of several services of a node each needs one"
                          : "has the name of the service in line " + std::to_string(other.line));
-      if (other.ready_port != 0 && other.ready_port == service.ready_port)
+      const bool is_beside = out_.facts.roles.empty() ||
+                             std::ranges::any_of(out_.facts.roles, [&](const NodeRole& it) {
+                               return runs_on(other, &it) && runs_on(service, &it);
+                             });
+      if (is_beside && other.ready_port != 0 && other.ready_port == service.ready_port)
         section.fail("has the port of the service in line " + std::to_string(other.line));
     }
   }
@@ -307,6 +320,7 @@ class DescriptionReader {
                        "[client] port = 8080 and [client.read] request = \"GET /kv/{key}\"");
     const TomlSection& section = found.front();
     out_.port = section.port("port");
+    read_client_role(out_, section);
     std::vector<std::string> variables{"node", "address"};
     variables.insert(variables.end(), option_names_.begin(), option_names_.end());
     std::vector<std::string> in_headers = variables;
@@ -315,12 +329,12 @@ class DescriptionReader {
     if (section.find("command") != nullptr) return client_program(section);
     out_.login = words_in(section, "login", variables);
     for (const auto& [verb, node] : section.members()) {
-      if (verb == "port" || verb == "headers" || verb == "login") continue;
+      if (verb == "port" || verb == "headers" || verb == "login" || verb == "role") continue;
       const toml::table* table = node->as_table();
       if (table == nullptr)
-        section.fail(
-            *node, unknown_name("key of [client]", verb, {"port", "headers", "login", "command"}) +
-                       "; each operation is a table of its own, such as [client.read]");
+        section.fail(*node, unknown_name("key of [client]", verb,
+                                         {"port", "headers", "login", "command", "role"}) +
+                                "; each operation is a table of its own, such as [client.read]");
       out_.verbs[verb] =
           verb_in(TomlSection(out_, "[client." + verb + "]", *table), verb, option_names_, headers);
       const int line = out_.verbs[verb].line;
@@ -357,7 +371,7 @@ class DescriptionReader {
       if (node->is_table() && verb != "environment")
         section.fail(*node, "[client] has a command, which makes the requests: remove [client." +
                                 verb + "], or command");
-    section.need_known({"port", "command", "verbs", "environment"});
+    section.need_known({"port", "command", "verbs", "environment", "role"});
     std::vector<std::string> variables{"here"};
     variables.insert(variables.end(), option_names_.begin(), option_names_.end());
     if (!out_.versions.empty()) variables.insert(variables.end(), {"program", "version"});
@@ -431,6 +445,10 @@ void note_lines(Description& out, const std::string& key, const toml::node& node
 }
 
 }  // namespace
+
+bool runs_on(const DescribedService& service, const NodeRole* role) {
+  return role == nullptr || service.roles.empty() || contains(service.roles, role->name);
+}
 
 std::string AnswerRule::toml() const {
   if (something) return "any reply but nil or an error";

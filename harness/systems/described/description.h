@@ -122,6 +122,9 @@ struct DescribedService {
   std::vector<std::string> roles{};  // Empty: every node runs it.
 };
 
+// `role` is null where there are no roles.
+bool runs_on(const DescribedService& service, const NodeRole* role);
+
 // A [[setup]] or a [ready]: it is tried after the first start until it succeeds.
 struct StartStep {
   enum class On : std::uint8_t { first, any, others, all };
@@ -243,7 +246,7 @@ struct Description {
   std::vector<Template> client_command{};  // A program that is the client; else there are requests:
   std::map<std::string, DescribedVerb> verbs{};
   std::vector<Template> login{};  // The first Redis command of each connection; empty: none.
-  std::optional<LeaderQuestion> leader{};                // Of the nodes that have clients.
+  std::optional<LeaderQuestion> leader{};                // Of the leading role.
   std::map<std::string, LeaderQuestion> role_leaders{};  // Of other roles.
   std::optional<MembersQuestion> members{};              // Only with a leader.
   std::optional<StateRequest> state{};

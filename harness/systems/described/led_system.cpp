@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cctype>
 
+#include "harness/roles.h"
 #include "harness/systems/described/node_named.h"
 
 namespace clew {
@@ -13,8 +14,16 @@ std::string LedSystem::node_called(const Value& id, const Cluster& cluster) {
   return known != names_.end() ? known->second : node_named(id, cluster, what().has_fresh_ids);
 }
 
+// Null for a node whose role has no leader.
+const LeaderQuestion* LedSystem::question_for(const Node& node) const {
+  const NodeRole* role = role_of(what().facts.roles, node.id);
+  if (role == leading_role(what().facts.roles)) return &*what().leader;
+  return role != nullptr && role->has_leader ? &what().role_leaders.at(role->name) : nullptr;
+}
+
 std::optional<Leadership> LedSystem::leadership(Cluster& cluster, const Node& node,
                                                 Deadline deadline) {
+  if (question_for(node) == nullptr) return std::nullopt;
   const std::optional<StoreAnswer> status = status_of(cluster, node, deadline);
   return status ? leadership_in(*status, cluster, node) : std::nullopt;
 }
@@ -22,7 +31,7 @@ std::optional<Leadership> LedSystem::leadership(Cluster& cluster, const Node& no
 // Only the clients' port is known to serve several connections at once.
 std::optional<StoreAnswer> LedSystem::status_of(Cluster& cluster, const Node& node,
                                                 Deadline deadline) {
-  const RequestTemplate& request = what().leader->request;
+  const RequestTemplate& request = question_for(node)->request;
   NodeRequests requests = requests_to(cluster, node);
   if (request.port != 0) return requests.ask(request, {}, deadline).answer;
   return status_connections_.ask(
@@ -35,7 +44,7 @@ std::optional<StoreAnswer> LedSystem::status_of(Cluster& cluster, const Node& no
 
 std::optional<Leadership> LedSystem::leadership_in(const StoreAnswer& answer,
                                                    const Cluster& cluster, const Node& node) {
-  const LeaderQuestion& question = *what().leader;
+  const LeaderQuestion& question = *question_for(node);
   // Without terms, all claims are of term 0, and only a change of the node shows an election.
   const auto term =
       question.term_at.empty() ? std::optional<std::int64_t>(0) : answer.number(question.term_at);
@@ -77,6 +86,9 @@ Leadership LedSystem::leadership_by_role(const Cluster& cluster, const Node& nod
     if (leads) leading_[node.name] = *term;
     leading = leading_;
   }
+  std::erase_if(leading, [&](const auto& it) {
+    return question_for(cluster.node(it.first)) != question_for(node);
+  });
   if (leads) return {.leader = node.name, .term = *term};
   Leadership claim{.term = term.value_or(0)};
   if (!term)

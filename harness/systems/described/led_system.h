@@ -28,6 +28,7 @@ class LedSystem : public PlainSystem, public HasPrimary {
   std::string node_called(const Value& id, const Cluster& cluster);
 
  private:
+  const LeaderQuestion* question_for(const Node& node) const;
   Leadership leadership_by_role(const Cluster& cluster, const Node& node, bool leads,
                                 std::optional<std::int64_t> term);
   std::optional<StoreAnswer> status_of(Cluster& cluster, const Node& node, Deadline deadline);

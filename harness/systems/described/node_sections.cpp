@@ -1,7 +1,11 @@
 #include "harness/systems/described/node_sections.h"
 
+#include <utility>
+
 #include "harness/regex.h"
+#include "harness/roles.h"
 #include "harness/systems/described/described_verb.h"
+#include "harness/systems/described/role_sections.h"
 #include "harness/util/text.h"
 
 namespace clew {
@@ -22,7 +26,7 @@ void groups_in(Description& out, const TomlSection& section) {
 LeaderQuestion leader_in(Description& out, const TomlSection& section) {
   groups_in(out, section);
   LeaderQuestion question{
-      .request = node_request_in(out, section, {"leader", "me", "term", "groups"}),
+      .request = node_request_in(out, section, {"leader", "me", "term", "groups", "role"}),
       .term_at = optional_place_in(section, "term"),
       .me_at = optional_place_in(section, "me")};
   if (section.find("groups") != nullptr && !question.request.uses("group"))
@@ -37,6 +41,23 @@ LeaderQuestion leader_in(Description& out, const TomlSection& section) {
         "needs leader: its place in the response, such as leader = \"/leader\", or "
         "how to recognize a leader, such as leader = { at = \"/state\", is = \"Leader\" }");
   return question;
+}
+
+// Each role may have a [[leader]]. One without a role is that of the clients.
+void read_leaders(Description& out, const TomlSection& root) {
+  std::vector<NodeRole>& roles = out.facts.roles;
+  for (const TomlSection& section : root.sections("leader")) {
+    const std::string name = role_in(out, section);
+    out.leader = leader_in(out, section);
+    for (NodeRole& role : roles) {
+      if (name.empty() ? !role.has_clients : role.name != name) continue;
+      if (std::exchange(role.has_leader, true))
+        section.fail("is the second of the role " + role.name + ": give each its own role");
+      out.role_leaders[role.name] = *out.leader;
+    }
+  }
+  if (!out.role_leaders.empty())
+    out.leader = out.role_leaders.extract(leading_role(roles)->name).mapped();
 }
 
 JoinOrder join_order_in(const TomlSection& section) {
@@ -90,16 +111,18 @@ StartStep start_step_in(const Description& system, const TomlSection& section, b
                  .on = is_setup ? setup_nodes_in(section) : StartStep::On::all,
                  .via_first = section.flag("via-first"),
                  .line = section.line(),
-                 .is_setup = is_setup};
+                 .is_setup = is_setup,
+                 .role = role_in(system, section)};
   if (!is_setup && section.find("log") != nullptr) {
-    section.need_known({"log"});
+    section.need_known({"log", "role"});
     step.log = section.text("log");
     if (step.log.empty()) section.fail("has an empty log, which matches every line");
     (void)Regex(step.log, system.place(step.line));
     return step;
   }
-  step.request = is_setup ? node_request_in(system, section, {"ok", "on", "via-first", "each-node"})
-                          : node_request_in(system, section, {"ok", "log"});
+  step.request =
+      is_setup ? node_request_in(system, section, {"ok", "on", "via-first", "each-node", "role"})
+               : node_request_in(system, section, {"ok", "log", "role"});
   if (step.via_first && step.on != StartStep::On::others && step.on != StartStep::On::all)
     section.fail(*section.find("via-first"), R"(via-first needs on = "others" or on = "all")");
   step.ok = rules_in(section, "ok", step.request.is_redis());
@@ -168,7 +191,7 @@ void read_node_sections(Description& out, const TomlSection& root) {
   if (out.starts_in_order && !out.existing.empty())
     root.fail(*root.find("start-in-order"),
               "start-in-order is for servers that clew starts: remove it, or existing");
-  for (const TomlSection& section : root.sections("leader")) out.leader = leader_in(out, section);
+  read_leaders(out, root);
   for (const TomlSection& section : root.sections("members"))
     out.members = members_in(out, section);
   for (const bool is_setup : {true, false})

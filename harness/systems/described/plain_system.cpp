@@ -10,6 +10,7 @@
 #include "harness/node/process.h"
 #include "harness/node/program_variables.h"
 #include "harness/regex.h"
+#include "harness/roles.h"
 #include "harness/start_limit.h"
 #include "harness/store/failed_trial.h"
 #include "harness/systems/complaint.h"
@@ -192,6 +193,9 @@ std::string PlainSystem::list_text(const DescribedList& list, const Cluster& clu
   std::string text;
   for (const Node& each : listed(cluster, node)) {
     if (list.others && each.id == node.id) continue;
+    if (const NodeRole* role = role_of(what_.facts.roles, each.id);
+        role != nullptr && !list.role.empty() && role->name != list.role)
+      continue;
     if (!text.empty()) text += list.between;
     Variables values = variables(each, "", cluster.nodes().size());
     if (!has_joined(node))
@@ -218,7 +222,8 @@ Node PlainSystem::first_for(const Cluster& cluster, const Node& node) {
   if (has_joined(node))
     for (const Node& member : listed(cluster, node))
       if (member.id != node.id) return member;
-  return cluster.nodes().front();
+  const NodeRole* role = role_of(what_.facts.roles, node.id);
+  return nodes_of_role(what_.facts.roles, cluster, role == nullptr ? "" : role->name).front();
 }
 
 NodeRequests PlainSystem::requests_to(Cluster& cluster, const Node& node) {
@@ -230,6 +235,7 @@ std::vector<Service> PlainSystem::services(Cluster& cluster, const Node& node) {
   const Variables values = node_variables(cluster, node, cluster.machine(node).folder());
   std::vector<Service> services;
   for (const DescribedService& described : what_.services) {
+    if (!runs_on(described, role_of(what_.facts.roles, node.id))) continue;
     Service service{.name = described.name};
     service.command.argv = command_words(described.command, values);
     service.command.argv.front() = program(described.line, service.command.argv.front());
@@ -299,11 +305,14 @@ std::string PlainSystem::obstacle_to_next_start(Cluster& cluster, const Node& no
   const auto requests = [&](const Node& each) { return requests_to(cluster, each); };
   std::string step = start_steps_.advance(started, requests, deadline);
   const bool has_ready = !std::ranges::all_of(what_.start_steps, &StartStep::is_setup);
-  if (!step.empty() || has_ready) return step;
+  const std::span<const Node> served = client_nodes(*this, cluster);
+  if (!step.empty() || has_ready || std::ranges::count(served, node.id, &Node::id) == 0)
+    return step;
+  const bool is_first = node.id == served.front().id;
   const std::unique_ptr<Client> client = plain_client(cluster, node);
   const Completion read = probe(*client, readiness_probe(what_), deadline);
   if (read.kind == Kind::ok) {
-    if (node.id != 1 || !what_.speaks.contains("write")) return {};
+    if (!is_first || !what_.speaks.contains("write")) return {};
     // It may read from its own copy long before it leads.
     const Completion write =
         probe(*client, {.f = "write", .key = "clew-first", .value = 1}, deadline);
@@ -311,7 +320,7 @@ std::string PlainSystem::obstacle_to_next_start(Cluster& cluster, const Node& no
   }
   if (!refuses(cluster, node, *client)) return unanswered(node, *client, read.error);
   // A follower may always refuse, but nobody can join a first node that does not lead yet.
-  return node.id == 1 ? node.name + " does not read: " + read.error : "";
+  return is_first ? node.name + " does not read: " + read.error : "";
 }
 
 void PlainSystem::await_ready(Cluster& cluster, Deadline deadline) {
@@ -379,14 +388,16 @@ Upkeep PlainSystem::defragment(Cluster& cluster, const Node& node, Deadline dead
 
 std::optional<std::string> PlainSystem::stacks(Cluster& cluster, const Node& node,
                                                Deadline deadline) {
-  if (!what_.stacks) return std::nullopt;
+  if (!what_.stacks || std::ranges::count(leading_nodes(*this, cluster), node.id, &Node::id) == 0)
+    return std::nullopt;
   const DescribedReply reply = ask_for_stacks(cluster, node, deadline);
   return reply.answer ? reply.answer->body() : "[stacks] failed: " + reply.error + "\n";
 }
 
 DescribedReply PlainSystem::ask_for_stacks(Cluster& cluster, const Node& node, Deadline deadline) {
+  const std::vector<Node> servers = cluster.servers(node);
   const Variables own{
-      {"pid", std::to_string(cluster.machine(node).status(what_.services.back().name).pid)}};
+      {"pid", std::to_string(servers.empty() ? 0 : cluster.status(servers.back()).pid)}};
   return requests_to(cluster, node).need(*what_.stacks, own, deadline);
 }
 
@@ -396,7 +407,8 @@ std::unique_ptr<Client> PlainSystem::plain_client(Cluster& cluster, const Node& 
   ClientCommand command = client_program();
   command.log = cluster.machine(node).kept_log("").parent_path() / "clients.txt";
   command.node = node.name;
-  for (const Node& each : cluster.nodes()) command.addresses.push_back(what_.client_address(each));
+  for (const Node& each : client_nodes(*this, cluster))
+    command.addresses.push_back(what_.client_address(each));
   command.address = what_.client_address(node);
   return programs_.connect(command);
 }
@@ -404,6 +416,12 @@ std::unique_ptr<Client> PlainSystem::plain_client(Cluster& cluster, const Node& 
 Variables PlainSystem::variables(const Node& node, const fs::path& folder,
                                  std::size_t nodes) const {
   Variables values = options_;
+  int first = 1;  // Of its role.
+  if (const NodeRole* role = role_of(what_.facts.roles, node.id);
+      role != nullptr && nodes == nodes_in_all(what_.facts.roles)) {
+    nodes = role->count;
+    while (role_of(what_.facts.roles, first) != role) ++first;
+  }
   values.insert({{"node", node.name},
                  {"number", std::to_string(node.id)},
                  {"address", node.address},
@@ -414,7 +432,7 @@ Variables PlainSystem::variables(const Node& node, const fs::path& folder,
   values.merge(release(node));
   values.merge(settings_.of(node));
   values.try_emplace("id", std::to_string(id_of(node)));
-  values.try_emplace("index", std::to_string(node.id - 1));  // The file may have its own.
+  values.try_emplace("index", std::to_string(node.id - first));  // The file may have its own.
   return values;
 }
 
@@ -462,7 +480,9 @@ std::string PlainSystem::complaint_of(const Cluster& cluster, const Node& node) 
   std::string text;
   for (const DescribedService& service : what_.services) {
     const Machine& machine = cluster.machine(node);
-    if (is_alive(machine.status(service.name).life)) continue;
+    if (!runs_on(service, role_of(what_.facts.roles, node.id)) ||
+        is_alive(machine.status(service.name).life))
+      continue;
     text += complaint(machine, service.name);
   }
   return text;
@@ -546,8 +566,8 @@ std::string PlainSystem::find_obstacle(Cluster& cluster, Deadline deadline) {
   if (!first_look_) first_look_ = Clock::now();
   std::size_t witnesses =
       Clock::now() > *first_look_ + what_.facts.slowest_start ? what_.facts.witnesses : 0;
-  for (const Node& node : cluster.nodes()) {
-    need_running(cluster, node);
+  for (const Node& node : cluster.nodes()) need_running(cluster, node);
+  for (const Node& node : client_nodes(*this, cluster)) {
     const std::unique_ptr<Client> client = plain_client(cluster, node);
     const Completion read = probe(*client, readiness_probe(what_), deadline);
     if (const std::string trouble = programs_.trouble(); !trouble.empty() && !rehearsed_)

@@ -1,12 +1,24 @@
 #include "harness/systems/described/start_steps.h"
 
+#include <algorithm>
+
 #include "harness/regex.h"
+#include "harness/roles.h"
 #include "harness/systems/log_fields.h"
 
 namespace clew {
 
+std::span<const Node> in_role_of(const StartStep& step, const Description& system,
+                                 std::span<const Node> nodes) {
+  const std::vector<NodeRole>& roles = system.facts.roles;
+  const NodeRole* role = step.role.empty() ? client_role(roles) : role_named(roles, step.role);
+  const auto has_role = [&](const Node& node) { return role_of(roles, node.id) == role; };
+  const auto first = std::ranges::find_if(nodes, has_role);
+  return {first, std::find_if_not(first, nodes.end(), has_role)};
+}
+
 std::span<const Node> nodes_of(const StartStep& step, std::span<const Node> nodes) {
-  if (step.on == StartStep::On::all) return nodes;
+  if (step.on == StartStep::On::all || nodes.empty()) return nodes;
   return step.on == StartStep::On::others ? nodes.subspan(1) : nodes.first(1);
 }
 
@@ -23,8 +35,9 @@ std::string StartSteps::advance(std::span<const Node> started, const RequestsTo&
                                 Deadline deadline) {
   for (std::size_t i = 0; i < passed_.size(); ++i) {
     const StartStep& step = system_.start_steps[i];
-    for (const Node& node : nodes_of(step, started).subspan(passed_[i])) {
-      const NodeRequests requests = requests_for(step, node, started, tries_++, requests_to);
+    const std::span<const Node> nodes = in_role_of(step, system_, started);
+    for (const Node& node : nodes_of(step, nodes).subspan(passed_[i])) {
+      const NodeRequests requests = requests_for(step, node, nodes, tries_++, requests_to);
       const std::string why = obstacle(step, requests, step.is_setup && passed_[i] == 0, deadline);
       if (!why.empty())
         return step.name + " (" + system_.place(step.line) + ") on " + requests.node.name +

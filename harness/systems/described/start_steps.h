@@ -17,7 +17,10 @@ inline bool passes(const StartStep& step, const StoreAnswer& answer) {
 
 using RequestsTo = std::function<NodeRequests(const Node&)>;
 
-// Those of `nodes` for which the step must pass.
+// Those of `nodes` that have the step's role.
+std::span<const Node> in_role_of(const StartStep& step, const Description& system,
+                                 std::span<const Node> nodes);
+// Those of them for which the step must pass.
 std::span<const Node> nodes_of(const StartStep& step, std::span<const Node> nodes);
 // Where the step for one of them goes, after that many earlier tries.
 NodeRequests requests_for(const StartStep& step, const Node& node, std::span<const Node> nodes,

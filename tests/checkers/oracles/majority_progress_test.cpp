@@ -82,6 +82,18 @@ TEST(MajorityProgress, NothingIsDemandedWithoutOne) {
   EXPECT_FALSE(judged(silent, {down({"n1", "n2", "n3"})}));
 }
 
+TEST(MajorityProgress, WithRolesEachMustHaveItsQuorum) {
+  const auto is_demanded_without = [](const Value::List& nodes) {
+    RunEvidence run = testing::five_nodes({fault("kill", 20, 95, Value::object({{"nodes", nodes}}))});
+    run.records.set<Roster>({{.roles = {{"etcd", {"n1", "n2", "n3"}, 2}, {"db", {"n4", "n5"}, 1, true}}}});
+    const auto verdict = oracle_named("progress")->check(silent_between(20, 95, 120), run);
+    return verdict && verdict->outcome == Outcome::invalid;
+  };
+  EXPECT_TRUE(is_demanded_without({"n1", "n4"}));
+  EXPECT_FALSE(is_demanded_without({"n1", "n2"}));
+  EXPECT_FALSE(is_demanded_without({"n4", "n5"}));
+}
+
 TEST(MajorityProgress, NothingIsDemandedWhileAnythingElseMayBeInForce) {
   EXPECT_FALSE(judged(silent_between(20, 95, 120),
                       {fault("disk", 25, 90, Value::object({{"nodes", Value::List{"n1"}}}))}));

@@ -1,0 +1,120 @@
+"""Clusters whose nodes differ, and the faults that every default run has."""
+
+import json
+
+from support.machine import require_cluster
+from toml_store import StoreCase, file_with
+
+ALIKE = dict.fromkeys(["[log]", "[state]", "[members]", "[snapshot]", "[defragment]", "[stacks]"])
+STORE = '"python3", "-S", "{here}/store.py", "--name={node}", "--listen={address}", "--data={data}"'
+STATUS = 'request = "GET /status"\nleader = "/leader"\nterm = "/term"'
+
+# Two Raft groups that know nothing of each other: n1 to n3, and n4 to n6.
+TWO_ROLES = file_with(ALIKE | {
+    "[service]": None, "[leader]": None,
+    "[roles]": "coordinator = { count = 3 }\nstore = { count = 3 }",
+    "[lists]": 'coordinators = { role = "coordinator", each = "{node}={address}:9000" }\n'
+               'stores = { role = "store", each = "{node}={address}:9000" }\n'
+               'hosts = { role = "store", each = "{address}", between = " " }',
+    "[client]": 'role = "store"\nport = 8080',
+}) + f"""
+[[service]]
+name = "coordinator"
+role = "coordinator"
+command = [{STORE}, "--peers={{coordinators}}"]
+
+[[service]]
+name = "store"
+role = "store"
+command = [{STORE}, "--peers={{stores}}"]
+files.facts = "{{index}} of {{nodes}}"
+
+[[leader]]
+role = "store"
+{STATUS}
+
+[[leader]]
+role = "coordinator"
+{STATUS}
+"""
+WITH_PROXY = TWO_ROLES.replace("store = { count = 3 }", "store = { count = 3 }\nproxy = {}").replace(
+    'role = "store"\nport', 'role = "proxy"\nport').replace(
+    f'role = "coordinator"\n{STATUS}', "").removesuffix("[[leader]]\n\n") + """
+[[service]]
+name = "proxy"
+role = "proxy"
+command = ["sh", "-c", "exec python3 -S {here}/proxy.py {address} {hosts}"]
+"""
+COORDINATORS, STORES = {"n1", "n2", "n3"}, {"n4", "n5", "n6"}
+
+
+def setUpModule():
+    require_cluster("simulator")
+
+
+class Case(StoreCase):
+    def play(self, file, *words):
+        self.clew(file, "test", "my.toml", "--cluster=sim", "--rate=10", "-q", *words)
+        return json.loads((self.latest / "results.json").read_text())
+
+    def nodes_with_operations(self, kind):
+        return {op["node"] for op in map(json.loads, (self.latest / "history.jsonl").read_text().splitlines())
+                if op["type"] == kind and "node" in op and op["process"] != "nemesis"}
+
+
+class Roles(Case):
+    def test_a_default_run_cuts_the_roles_apart_and_hits_each_leader(self):
+        results = self.play(TWO_ROLES, "--time-limit=30")
+        hits = {it["target"]: it["hit"] for it in reversed(results["faults"]) if it["verified"]}
+        self.assertLess(set(hits["leader"]["nodes"]), STORES)
+        self.assertLess(set(hits["leader@coordinator"]["nodes"]), COORDINATORS)
+        self.assertEqual({frozenset(it.split("->")) for it in hits["all@store<->all@coordinator"]["links"]},
+                         {frozenset((a, b)) for a in STORES for b in COORDINATORS})
+        self.assertLessEqual({it["node"] for it in results["leaders"]}, STORES)
+        self.assertEqual(self.nodes_with_operations("invoke"), STORES)
+        self.assertEqual([it.name for it in (self.latest / "nodes/n1").glob("*.log")], ["coordinator.log"])
+
+    def test_behind_a_proxy_the_leader_is_that_of_the_store(self):
+        results = self.play(WITH_PROXY, "--time-limit=6", "--nemesis=pause:leader,pause:one@coordinator")
+        for fault in results["faults"]:
+            self.assertLess(set(fault["hit"]["nodes"]), STORES if fault["target"] == "leader" else COORDINATORS)
+        self.assertEqual({it["target"] for it in results["faults"]}, {"leader", "one@coordinator"})
+        self.assertIn("n7", self.nodes_with_operations("invoke"))
+
+    def test_variables_count_within_a_role(self):
+        self.play(TWO_ROLES + '\n[[ready]]\nrole = "store"\ncommand = ["grep", "-x", "[012] of 3", "{folder}/facts"]\n',
+                  "--time-limit=1", "--nemesis=none")
+
+    def test_each_mistake_gets_one_line(self):
+        for old, new, words, message in [
+            ("", "", ["--nodes=3"], "need 6 nodes (3 coordinator, 3 store), not 3"),
+            ("", "", ["--nemesis=kill:one@stor"], "did you mean 'store'"),
+            (f'[[leader]]\nrole = "coordinator"\n{STATUS}', "", ["--nemesis=kill:leader@coordinator"], "the role coordinator has no leader"),
+            ('role = "store"\nport', "port", [], "needs the role that clients connect to"),
+            ('name = "store"\nrole = "store"', 'name = "store"\nrole = "coordinator"', [], "the role store runs nothing"),
+            ('name = "store"\nrole = "store"', 'name = "store"\nrole = "stores"', [], "unknown role 'stores'"),
+            ("store = { count = 3 }", "store = { count = 3, quorum = 4 }", [], "quorum must be a number of nodes from 0 to 3"),
+            (f'role = "coordinator"\n{STATUS}', STATUS, [], "is the second of the role store"),
+            ("[roles]", '[log]\nelected = "x"\n[roles]', [], "log is for nodes that are all alike"),
+        ]:
+            with self.subTest(message):
+                code = 4 if any("@" in it for it in words) else 254
+                said = self.clew(TWO_ROLES.replace(old, new), "test", "my.toml", "--cluster=sim", *words, code=code).stderr
+                self.assertIn(message, said)
+                self.assertEqual(said.count("\n"), 1)
+
+
+class DefaultFaults(Case):
+    def kinds(self, results):
+        return {it["fault"].replace("power-loss", "kill") for it in results["faults"] if it["verified"]}
+
+    def test_a_system_without_a_leader_gets_the_rounds_that_need_none(self):
+        results = self.play(file_with(ALIKE | {"[leader]": None}), "--nodes=3", "--time-limit=40")
+        self.assertLessEqual({"partition", "kill", "pause"}, self.kinds(results))
+        self.assertTrue({it["id"].split("#")[0] for it in results["faults"] if "/" in it["id"]} - {"calibration", "essential"})
+        self.assertFalse([it for it in results["faults"] if "leader" in it["target"] or "follower" in it["target"]])
+
+    def test_a_system_that_is_slow_to_restart_gets_each_kind(self):
+        file = file_with(ALIKE).replace('command = ["python3"', "command = ['sh', '-c', 'sleep 8; exec \"$@\"', 'sh', 'python3'")
+        self.assertLessEqual({"partition", "kill", "pause"},
+                             self.kinds(self.play(file + '[facts]\nslowest-start = "15s"\n', "--nodes=3", "--time-limit=40")))

@@ -1,0 +1,24 @@
+"""proxy.py ADDRESS SERVER passes each connection to port 8080 on to that server."""
+
+import asyncio
+import contextlib
+import sys
+
+
+async def copy(reader, writer):
+    with contextlib.suppress(OSError), contextlib.closing(writer):
+        while data := await reader.read(65536):
+            writer.write(data)
+
+
+async def forward(reader, writer):
+    with contextlib.suppress(OSError), contextlib.closing(writer):
+        server_reader, server_writer = await asyncio.open_connection(sys.argv[2], 8080)
+        await asyncio.gather(copy(reader, server_writer), copy(server_reader, writer))
+
+
+async def main():
+    await (await asyncio.start_server(forward, sys.argv[1], 8080)).serve_forever()
+
+
+asyncio.run(main())
