@@ -73,8 +73,8 @@ clew_library(clew_cli
   USES clew_analysis clew_run tomlplusplus)
 set(systems ${PROJECT_SOURCE_DIR}/harness/systems)
 set(examples ${systems}/described/example)
-clew_embed_texts(clew_cli shipped_files ${systems}/kafka/* ${systems}/maelstrom/* ${systems}/mongodb/* ${systems}/rabbitmq/*
-  ${systems}/ratis/* ${systems}/examples/clew_client.py ${examples}/postgres* ${examples}/pysyncobj* ${examples}/redis-cluster.toml)
+clew_embed_texts(clew_cli shipped_files ${systems}/cassandra/* ${systems}/kafka/* ${systems}/maelstrom/* ${systems}/mongodb/*
+  ${systems}/patroni/* ${systems}/rabbitmq/* ${systems}/ratis/* ${systems}/examples/clew_client.py ${examples}/postgres* ${examples}/pysyncobj* ${examples}/redis-cluster.toml)
 target_link_libraries(clew_cli_all
   PUBLIC clew_described clew_doctor clew_messaging clew_model_command clew_models clew_reports_all clew_sim clew_ssh
     clew_transactions

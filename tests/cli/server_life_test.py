@@ -82,7 +82,7 @@ class Files(Case):
         self.environment["CLEW_CACHE"] = str(self.home / "cache")
         listed = self.clew("list", "systems")
         self.assertNotIn("cannot be used", listed)
-        for name in "kafka", "maelstrom", "mongodb", "postgres", "pysyncobj", "rabbitmq", "ratis", "redis-cluster":
+        for name in "cassandra", "kafka", "maelstrom", "mongodb", "patroni", "postgres", "pysyncobj", "rabbitmq", "ratis", "redis-cluster":
             self.assertIn(f"{name}.toml", self.clew("list", "systems", name).replace(" ", ""))
         self.assertRegex(self.clew("test", "kafka", "--print-config", "--keys=2"), "workload = .log.")
         self.clew("test", "mongodb@8.3.7", "--read-concern=local", "--dry-run")

@@ -81,7 +81,7 @@ install_examples(library checkers/library/example)
 install_examples(models checkers/custom/example)
 install_examples(schedules nemesis/schedules)
 install_examples(systems harness/systems/described/example)
-foreach(system kafka maelstrom mongodb rabbitmq ratis)
+foreach(system cassandra kafka maelstrom mongodb patroni rabbitmq ratis)
   install_examples(systems harness/systems/${system})
 endforeach()
 install(FILES ${PROJECT_SOURCE_DIR}/harness/systems/examples/clew_client.py

@@ -25,7 +25,9 @@ std::string_view conda_file(std::string_view wanted) {
 std::string_view conda_function() { return conda_file("conda.sh"); }
 
 std::string fetch_functions() {
-  return std::string(conda_function()).append(conda_file("maven.sh"));
+  return std::string(conda_function())
+      .append(conda_file("maven.sh"))
+      .append(conda_file("debian.sh"));
 }
 
 std::string_view conda_lock(const std::string& package, const std::string& version) {

@@ -10,7 +10,7 @@ namespace clew {
 
 // The text of conda.sh, which defines the shell function clew_conda.
 std::string_view conda_function();
-std::string fetch_functions();  // That one, and clew_maven.
+std::string fetch_functions();  // That one, clew_maven and clew_debian.
 
 // The hashes of a package and its libraries, from the folder `locks`; empty if it has none.
 std::string_view conda_lock(const std::string& package, const std::string& version);
