@@ -28,27 +28,35 @@ if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|amd64|AMD64)$")
     kernel/aio_context.cpp
     kernel/counters.cpp
     kernel/host_files.cpp
+    kernel/inotify.cpp
     kernel/node_disk.cpp
     kernel/pipe.cpp
     kernel/proc_files.cpp
+    kernel/process_files.cpp
     kernel/process_table.cpp
+    kernel/shared_memory.cpp
+    kernel/signal_file.cpp
     kernel/signals.cpp
     kernel/stalls.cpp
     calls/aio.cpp
     calls/control_messages.cpp
+    calls/credentials.cpp
     calls/descriptor.cpp
     calls/file_content.cpp
     calls/file_name.cpp
     calls/file_status.cpp
     calls/folder_listing.cpp
+    calls/inotify.cpp
     calls/machine.cpp
     calls/memory.cpp
     calls/posix_timer.cpp
     calls/process.cpp
     calls/remote.cpp
+    calls/shared_memory.cpp
     calls/signal.cpp
     calls/socket.cpp
     calls/socket_address.cpp
+    calls/splice.cpp
     calls/time.cpp
     net/connection_faults.cpp
     net/datagram_socket.cpp

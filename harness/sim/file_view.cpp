@@ -46,8 +46,8 @@ class Covered {
  public:
   explicit Covered(fs::path path) : path_(std::move(path)), fd_(open_or_throw(path_, O_PATH)) {}
 
-  void show() const {
-    unless_removed(source(), [this] { show_at(path_); });
+  void show(const std::string& below = {}) const {
+    unless_removed(source(), [&] { show_at(below + path_.string()); });
   }
   void show_at(const fs::path& at) const { bind_mount(source(), at); }
 
@@ -80,11 +80,42 @@ std::vector<Covered> mentioned_in(const std::string& folder,
 struct NodeTmps {
   std::vector<Fd> namespaces{};       // By node, from n1.
   std::vector<std::string> shared{};  // The entries that are the same for all.
+  std::set<fs::path> run_layout{};    // The subfolders and links of the host's /run.
 };
 
 NodeTmps& node_tmps() {
   static NodeTmps all;
   return all;
+}
+
+// Has the node's /run and /dev/shm below it.
+std::string memory_folder(int node) { return simulated_root() / "memory" / std::to_string(node); }
+
+// As a boot makes them. `shared`: what the nodes see of the host's.
+void make_memory_folders(int node, const std::vector<Covered>& shared) {
+  const std::string root = memory_folder(node);
+  mount_scratch(root);
+  for (const char* folder : {"/dev/shm", "/run"}) fs::create_directories(root + folder);
+  std::error_code gone;
+  for (const fs::path& entry : node_tmps().run_layout)
+    if (fs::is_symlink(entry, gone)) {
+      fs::copy_symlink(entry, root + entry.string(), gone);
+    } else {
+      fs::create_directory(root + entry.string());
+    }
+  for (const Covered& entry : shared) entry.show(root);
+}
+
+// Mounts in it are the host's.
+void empty_own_folder(const std::string& root, const fs::path& folder) {
+  std::error_code ignored;
+  const std::set<fs::path> entries(fs::directory_iterator(root + folder.string(), ignored), {});
+  for (const fs::path& entry : entries) {
+    struct stat status {};
+    if (::lstat(entry.c_str(), &status) != 0 || !is_simulated_device(status.st_dev)) continue;
+    if (S_ISDIR(status.st_mode)) empty_own_folder(root, folder / entry.filename());
+    if (!node_tmps().run_layout.contains(folder / entry.filename())) fs::remove(entry, ignored);
+  }
 }
 
 // The last step, since later mounts would not reach these namespaces.
@@ -97,6 +128,8 @@ void make_node_tmps(int nodes) {
     mount_scratch(tmp_folder(node), tmp_bytes);
     if (::unshare(CLONE_NEWNS) != 0) throw EnvironmentError(errno_text("unshare()", errno));
     tmps.namespaces.push_back(open_or_throw("/proc/self/ns/mnt", O_RDONLY));
+    for (const char* folder : {"/dev/shm", "/run"})
+      if (fs::is_directory(folder)) bind_mount(memory_folder(node) + folder, folder);
     const Fd common = open_or_throw("/tmp", O_PATH);
     bind_mount(tmp_folder(node), "/tmp");
     for (const std::string& name : tmps.shared) {
@@ -147,10 +180,17 @@ void enter_file_view(const fs::path& folder, int nodes, const std::vector<std::s
   }
   const Covered run(folder);
   const std::vector<Covered> in_tmp = mentioned_in("/tmp", wanted);
-  const std::vector<Covered> in_shm = mentioned_in("/dev/shm", wanted);
+  std::vector<Covered> in_memory = mentioned_in("/dev/shm", wanted);
   set_read_only("/", true);
   replace_dev();
-  for (const Covered& entry : in_shm) entry.show();
+  for (const Covered& entry : in_memory) entry.show();
+  std::error_code missing;
+  for (const fs::directory_entry& entry : fs::directory_iterator("/run", missing))
+    if (entry.is_symlink(missing) || entry.is_directory(missing))
+      node_tmps().run_layout.insert(entry);
+  for (const fs::path& entry : node_tmps().run_layout)
+    if (!fs::is_symlink(entry, missing))
+      std::ranges::move(mentioned_in(entry, wanted), std::back_inserter(in_memory));
   mount_scratch("/sys");
   write_sys_files("/sys");
   mount_scratch("/tmp");
@@ -162,12 +202,13 @@ void enter_file_view(const fs::path& folder, int nodes, const std::vector<std::s
     mount_scratch(disk_folder(node), node_disk_bytes);
     fs::create_directory(disk_folder(node) / "tree");
     Covered(disk_folder(node) / "tree").show_at(node_folder(node) / "data");
+    make_memory_folders(node, in_memory);
   }
+  write_stand_ins(nodes);
   if (view) {
     // Read-only like the real one, or all nodes would share a disk that loses nothing.
     mount_scratch(home_folder());
     set_read_only(home_folder(), true);
-    write_stand_ins();
     mount_mirrors(*view);
   }
   make_node_tmps(nodes);
@@ -186,12 +227,20 @@ int mounts_of(int node) {
 }
 
 std::string path_outside_node(int node, const std::string& path) {
-  constexpr std::string_view tmp = "/tmp/";
+  constexpr std::string_view tmp = "/tmp/", var = "/var";
+  if (is_at_or_below(path, "/dev/shm") || is_at_or_below(path, "/run"))
+    return memory_folder(node) + path;
+  if (is_at_or_below(path, "/var/run")) return memory_folder(node) + path.substr(var.size());
   if (!path.starts_with(tmp) ||
       std::ranges::count(node_tmps().shared,
                          path.substr(tmp.size(), path.find('/', tmp.size()) - tmp.size())) > 0)
     return path == "/tmp" ? tmp_folder(node).string() : path;
   return tmp_folder(node).string() + path.substr(tmp.size() - 1);
+}
+
+std::string path_inside_node(const std::string& path) {
+  const std::string root = simulated_root() / "memory/";
+  return path.starts_with(root) ? path.substr(path.find('/', root.size())) : path;
 }
 
 std::set<std::string> own_tmp_entries(int node) {
@@ -208,6 +257,10 @@ std::vector<std::string> empty_tmp(int node) {
   std::error_code ignored;
   for (const std::string& name : names) fs::remove_all(tmp_folder(node) / name, ignored);
   return {names.begin(), names.end()};
+}
+
+void empty_memory_folders(int node) {
+  for (const char* folder : {"/dev/shm", "/run"}) empty_own_folder(memory_folder(node), folder);
 }
 
 void tidy_tmp(int node) {

@@ -40,7 +40,7 @@ void enter_plain_view(int nodes) try {
   writable.insert(writable.end(), {run_folder(), "/dev/full", "/dev/null", "/dev/random",
                                    "/dev/urandom", "/dev/zero", "/proc"});
   ::mkdir(home_folder().c_str(), 0555);
-  write_stand_ins();
+  write_stand_ins(nodes);
   write_sys_files(simulated_root() / "sys");
   confine_to(writable);
 } catch (const fs::filesystem_error& e) {

@@ -1,10 +1,16 @@
 #include "harness/sim/stand_ins.h"
 
+#include <sys/mman.h>
+#include <sys/stat.h>
+
 #include <algorithm>
 #include <array>
 #include <fstream>
 
+#include "harness/error.h"
+#include "harness/node/identity.h"
 #include "harness/sim/file_view.h"
+#include "harness/sim/nodes.h"
 
 namespace clew::sim {
 namespace {
@@ -17,12 +23,14 @@ constexpr std::array replaced_files{"/etc/hosts",         "/etc/ld.so.cache", "/
 constexpr std::string_view bytecode_folder = "/__pycache__";
 
 // The user may have given names to the nodes' addresses.
-void write_hosts(const fs::path& file) {
+void write_hosts(const fs::path& file, int count) {
   std::ofstream out(file);
-  out << "127.0.0.1 localhost\n::1 localhost\n";
   std::ifstream real("/etc/hosts");
   for (std::string line; std::getline(real, line);)
     if (line.starts_with("10.88.")) out << line << '\n';
+  std::vector<Node> nodes;
+  for (int id = 1; id <= count; ++id) nodes.push_back(simulated_node(id));
+  out << hosts_text(nodes) << "::1 localhost\n";
 }
 
 // The loader maps it before the libraries, so its size moves them.
@@ -40,10 +48,10 @@ bool is_project_bytecode(const std::string& path) {
 
 }  // namespace
 
-void write_stand_ins() {
+void write_stand_ins(int nodes) {
   const fs::path etc = simulated_root() / "etc";
   fs::create_directory(etc);
-  write_hosts(etc / "hosts");
+  write_hosts(etc / "hosts", nodes);
   write_loader_cache(etc / "ld.so.cache");
   std::ofstream(etc / "nsswitch.conf") << "passwd: files\ngroup: files\nhosts: files\n";
   std::ofstream(etc / "resolv.conf") << "nameserver 127.0.0.1\n";
@@ -61,6 +69,22 @@ std::optional<std::string> stand_in_for(const std::string& path) {
       (has_namespaces() || !is_at_or_below(path, "/sys")))
     return std::nullopt;
   return simulated_root().native() + path;
+}
+
+UserFiles::UserFiles(const std::string& user, const std::string& home)
+    : passwd_(file_with_text(passwd_text(user, home))), group_(file_with_text(group_text(user))) {}
+
+std::optional<std::string> UserFiles::stand_in_for(const std::string& path) const {
+  if (path != "/etc/passwd" && path != "/etc/group") return std::nullopt;
+  return "/proc/self/fd/" + std::to_string((path == "/etc/passwd" ? passwd_ : group_).get());
+}
+
+Fd file_with_text(const std::string& text) {
+  Fd file(::memfd_create("text", MFD_CLOEXEC));
+  if (!file || ::pwrite(file.get(), text.data(), text.size(), 0) < 0 ||
+      ::fchmod(file.get(), 0644) != 0)
+    throw EnvironmentError(errno_text("memfd_create()", errno));
+  return file;
 }
 
 std::string source_of_bytecode(const std::string& path) {

@@ -2,7 +2,6 @@
 
 #include <sched.h>
 #include <sys/resource.h>
-#include <sys/syscall.h>
 
 #include <atomic>
 #include <csignal>
@@ -108,8 +107,7 @@ Report supervise(const Setting& setting, const std::function<int()>& first_guest
     if (has_namespaces() && ::unshare(CLONE_NEWIPC) != 0)
       throw EnvironmentError(errno_text("unshare()", errno));
     auto* breakpoints = new Breakpoints(setting.own_code);
-    std::vector<long> native_calls = CallTable::instance().native_calls();
-    if (!setting.view) native_calls.push_back(SYS_getdents64);
+    const std::vector<long>& native_calls = CallTable::instance().native_calls();
     Interceptor* interceptor = make_ptrace_interceptor(native_calls, setting.seed).release();
     ::umask(022);
     if (has_namespaces()) {

@@ -606,5 +606,158 @@ def posix_timers():
     show("timeout", subprocess.call, ["timeout", "0.05", "sleep", "30"])
 
 
+def bits_of(*signals):
+    return struct.pack("Q", sum(1 << number - 1 for number in signals))
+
+
+@group
+def signal_files():
+    def taken(room=1):
+        data = os.read(fd, 128 * room)
+        return [(signal.Signals(number).name, code, sender == os.getpid(), status)
+                for number, code, sender, status in struct.iter_unpack("I4xiI24xi84x", data)]
+
+    signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGURG, signal.SIGUSR1, signal.SIGCHLD])
+    show("bad flags", raw, 289, -1, bits_of(), 8, 1)
+    show("another kind", raw, 289, os.pipe()[0], bits_of(), 8, 0)
+    fd = raw(289, -1, bits_of(signal.SIGURG, signal.SIGCHLD), 8, os.O_NONBLOCK)
+    show("idle", events, fd)
+    show("idle", taken)
+    show("too short", os.read, fd, 127)
+    show("write", os.write, fd, b"x")
+    os.kill(os.getpid(), signal.SIGUSR1)
+    show("not in its mask", events, fd)
+    show("a new mask", lambda: raw(282, fd, bits_of(signal.SIGURG, signal.SIGUSR1, signal.SIGCHLD), 8) == fd)
+    for _ in range(2):
+        os.kill(os.getpid(), signal.SIGURG)
+    show("each once", lambda: (events(fd), taken(9), events(fd), signal.sigpending()))
+    with select.epoll() as poll:
+        poll.register(fd, select.EPOLLIN)
+        sender = later(os.kill, os.getpid(), signal.SIGURG)
+        show("epoll", lambda: (len(poll.poll(10)), len(poll.poll(0)), taken(), poll.poll(0)))
+    sender.join()
+    os.kill(os.getpid(), signal.SIGUSR1)
+    if (child := os.fork()) == 0:
+        show("a child has its own", events, fd)
+        time.sleep(0.05)
+        os._exit(3)
+    os.set_blocking(fd, True)
+    show("blocking", lambda: (taken(), taken(), os.waitpid(child, 0)[1]))
+
+
+@group
+def splicing():
+    (reads, writes), (reads_too, writes_too), (client, server) = os.pipe(), os.pipe(), tcp_pair()
+    file, plain = os.open("a", os.O_RDWR | os.O_CREAT | os.O_DSYNC), os.memfd_create("plain")
+    os.pwrite(file, b"abcdefgh", 0)
+    show("no pipe", os.splice, file, plain, 1)
+    show("wrong end", os.splice, file, reads, 1)
+    show("closed", os.splice, 99, writes, 1)
+    show("offset of a pipe", os.splice, reads, file, 1, 0)
+    show("empty", os.splice, reads, file, 1, None, None, os.SPLICE_F_NONBLOCK)
+    show("from a file", lambda: (os.splice(file, writes, 3), os.splice(file, writes, 9, 6), os.lseek(file, 0, os.SEEK_CUR)))
+    show("its end", os.splice, file, writes, 1, 8)
+    show("to itself", os.splice, reads, writes, 1)
+    show("appending", os.splice, reads, os.open("a", os.O_WRONLY | os.O_APPEND), 1)
+    show("between pipes", lambda: (os.splice(reads, writes_too, 4), os.read(reads, 9)))
+    show("to a socket", os.splice, reads_too, client.fileno(), 9)
+    show("from a socket", os.splice, server.fileno(), writes, 9)
+    show("to files", lambda: (os.splice(reads, plain, 1), os.splice(reads, file, 9, None, 7), os.pread(file, 99, 0), unread(reads)))
+    show("from memory", lambda: (os.splice(plain, writes, 9, 0), os.read(reads, 9)))
+    later(os.write, writes, b"late")
+    show("waits for the pipe", lambda: (os.splice(reads, file, 9), os.pread(file, 99, 0)))
+    later(client.send, b"late")
+    show("waits for the socket", lambda: (os.splice(server.fileno(), writes, 9), os.read(reads, 9)))
+    os.set_blocking(writes_too, False)
+    show("full", lambda: (fill(lambda data: os.write(writes_too, data)), os.splice(file, writes_too, 1, 0)))
+    os.close(writes)
+    show("no writer", os.splice, reads, file, 1)
+    os.close(reads_too)
+    show("no reader", os.splice, file, writes_too, 1, 0)
+
+
+@group
+def inotify():
+    changes, delete_self, move_self, only_folder, one_shot = 0x3ce, 0x400, 0x800, 1 << 24, 1 << 31
+
+    def news(room=4096):
+        data, found, cookies = os.read(fd, room), [], [0]
+        while data:
+            watch, mask, cookie, size = struct.unpack_from("iIII", data)
+            cookies += [cookie] * (cookie not in cookies)
+            found.append((watch, hex(mask), cookies.index(cookie), data[16:16 + size].rstrip(b"\0")))
+            data = data[16 + size:]
+        return found
+
+    def create(name):
+        with open(name, "wb", 0) as file:
+            file.write(b"a"), file.write(b"b")
+
+    fd = raw(294, os.O_NONBLOCK)
+    os.mkdir("d")
+    show("missing", raw, 254, fd, b"none", changes)
+    show("another kind", raw, 254, os.pipe()[0], b"d", changes)
+    show("watches", lambda: [raw(254, fd, name, changes) for name in (b"d", b"./d", b"/usr")])
+    show("idle", news)
+    create("d/a")
+    show("created", lambda: (events(fd), unread(fd), news(), events(fd)))
+    show("no folder", raw, 254, fd, b"d/a", changes | only_folder)
+    create("d/b"), os.chmod("d/b", 0o600), os.mkdir("d/c"), os.rmdir("d/c")
+    show("too short", os.read, fd, 16)
+    show("more", news)
+    os.rename("d/a", "d/b"), os.rename("d/b", "out"), os.rename("out", "d/a")
+    show("moved", news)
+    show("a file", raw, 254, fd, b"d/a", delete_self | move_self)
+    os.rename("d/a", "d/b"), os.unlink("d/b")
+    show("removed", lambda: sorted(news()))
+    subprocess.run("echo x >d/e", shell=True, check=True)
+    show("by a child", news)
+    raw(254, fd, b"d", changes | one_shot)
+    os.set_blocking(fd, True)
+    remover = later(os.unlink, "d/e")
+    show("blocking, once", lambda: (news(32), remover.join(), news()))
+    show("no such watch", raw, 255, fd, 1)
+    show("ended", lambda: (raw(255, fd, 2), news()))
+
+
+@group
+def proc():
+    def text(path):
+        with open(f"/proc/{path}") as file:
+            return file.read()
+
+    def fields(pid):
+        return ["", *text(f"{pid}/stat").split()]
+
+    def state(wanted):
+        deadline = time.monotonic() + 10
+        while fields(child.pid)[3] != wanted and time.monotonic() < deadline:
+            time.sleep(0.01)
+        return fields(child.pid)[3]
+
+    child = subprocess.Popen(["sleep", "100"], start_new_session=True)
+    booted = int(text("stat").partition("btime ")[2].split()[0])
+    show("sleeps", state, "S")
+    show("stat", lambda: (len(fields(child.pid)), fields(child.pid)[2], fields(child.pid)[20]))
+    show("family", lambda: list(map(int, fields(child.pid)[4:7])) == [os.getpid(), child.pid, child.pid])
+    show("started", lambda: abs(booted + int(fields(child.pid)[22]) / 100 - time.time()) < 30)
+    show("uptime", lambda: abs(booted + float(text("uptime").split()[0]) - time.time()) < 30)
+    show("command", lambda: (text(f"{child.pid}/cmdline"), text(f"{child.pid}/comm")))
+    status = dict(line.split(":", 1) for line in text("self/status").splitlines())
+    show("status", lambda: (status["State"], int(status["PPid"]) == os.getppid(), status["Uid"].split() == [str(os.getuid())] * 4))
+    show("thread", lambda: (os.listdir("/proc/self/task") == [str(os.getpid())], fields(f"self/task/{os.getpid()}")[3]))
+    show("relative", lambda: os.read(os.open("statm", os.O_RDONLY, dir_fd=os.open(f"/proc/{child.pid}", os.O_RDONLY)), 99).count(b" "))
+    show("listed", lambda: {str(child.pid), str(os.getpid()), "self", "stat"} <= set(os.listdir("/proc")))
+    show("root", lambda: [" / " in text(name) for name in ("mounts", "self/mounts", "self/mountinfo")])
+    show("name", lambda: text("sys/kernel/hostname").strip() == socket.gethostname())
+    child.send_signal(signal.SIGSTOP)
+    show("stopped", state, "T")
+    child.kill()
+    show("zombie", lambda: (state("Z"), text(f"{child.pid}/cmdline")))
+    child.wait()
+    show("gone", text, f"{child.pid}/stat")
+    show("gone", lambda: (os.path.exists(f"/proc/{child.pid}"), str(child.pid) in os.listdir("/proc")))
+
+
 if __name__ == "__main__":
     GROUPS[sys.argv[1]]()

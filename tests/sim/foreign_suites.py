@@ -17,7 +17,6 @@ EXPECTED = {
     "access times": ["TestRootChtimes", "TestChtimesOmit"],
     "files of /proc": ["TestDirFSReadFileProc", "TestReadFileProc"],
     "named pipes": ["TestFIFONonBlockingEOF", "TestFifoEOF"],
-    "splice fails with EINVAL, and Go then copies": ["TestSplice"],
     "UDP-Lite": ["*UDPLITE*"],
     "also fails on Linux if Python imports threading at its start": ["ThreadTests.test_import_from_another_thread"],
 }

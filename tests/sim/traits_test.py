@@ -36,7 +36,7 @@ class Runs(Traits):
         self.play("none", "kill", code=0)
 
     def test_a_refused_call_is_named_and_no_finding(self):
-        self.assertIn("refused the system call splice on n1", self.play("splices", "kill", code=2))
+        self.assertIn("refused the system call copy_file_range on n1", self.play("copies", "kill", code=2))
 
     def test_data_out_of_reach_of_a_power_loss_is_no_pass(self):
         self.assertIn("they wrote to /tmp/journal", self.play("journal-in-tmp", "power-loss", code=2, seconds=20))

@@ -1,5 +1,7 @@
 // Reading, writing and syncing. Real files are the real kernel's, unless they are on a NodeDisk.
 
+#include "harness/sim/calls/file_content.h"
+
 #include <sys/syscall.h>
 
 #include "harness/sim/file_view.h"
@@ -9,7 +11,6 @@
 namespace clew::sim {
 namespace {
 
-constexpr off_t at_offset = -1;  // Of the open file, which then advances.
 constexpr std::size_t longest_transfer = std::size_t{32} << 20U;
 
 int status_flags_of(const RealFile& file) { return ::fcntl(file.shared.get(), F_GETFL); }
@@ -30,20 +31,7 @@ Answer read_from_disk(Call& call, RealFile& file, const Buffers& to, off_t at) {
   return got;
 }
 
-Answer read_any(Call& call, int fd, const Buffers& to, off_t at) {
-  if (OpenFile* file = emulated_file(call, fd))
-    return at == at_offset ? file->read(call, to) : -ESPIPE;
-  RealFile* file = real_file(call, fd);
-  if (file != nullptr && file->is_random) {
-    const std::size_t size = std::min(size_of(to), longest_transfer);
-    call.scatter(to, 0, call.kernel.random_bytes(call.process, size));
-    return size;
-  }
-  return file != nullptr && file->disk != nullptr ? read_from_disk(call, *file, to, at) : pass_on;
-}
-
-// `more_flags`: what pwritev2 adds to those of the file. A synchronous write saves only its own
-// range, which Call::written keeps while it waits.
+// A synchronous write saves only its own range, which Call::written keeps while it waits.
 Answer write_to_disk(Call& call, RealFile& file, const Buffers& from, off_t at, int more_flags) {
   const int fd = file.shared.get();
   const int flags = status_flags_of(file) | more_flags;
@@ -66,16 +54,6 @@ Answer write_to_disk(Call& call, RealFile& file, const Buffers& from, off_t at, 
     if (synced.kind == Answer::Kind::wait || synced.is_error()) return synced;
   }
   return call.written.to - call.written.from;
-}
-
-Answer write_any(Call& call, int fd, const Buffers& from, off_t at, int more_flags = 0) {
-  if (OpenFile* file = emulated_file(call, fd))
-    return at == at_offset ? file->write(call, from) : -ESPIPE;
-  RealFile* file = real_file(call, fd);
-  if (file == nullptr) return pass_on;
-  note_change(call, *file);
-  if (call.kernel.log_bell && !is_simulated_device(file->device)) call.kernel.log_bell->add(1);
-  return file->disk == nullptr ? pass_on : write_to_disk(call, *file, from, at, more_flags);
 }
 
 Answer sys_read(Call& call, int fd, Address to, std::size_t size) {
@@ -220,6 +198,28 @@ Answer sys_syncfs(Call& call, int fd) {
 
 }  // namespace
 
+Answer read_any(Call& call, int fd, const Buffers& to, off_t at) {
+  if (OpenFile* file = emulated_file(call, fd))
+    return at == at_offset ? file->read(call, to) : -ESPIPE;
+  RealFile* file = real_file(call, fd);
+  if (file != nullptr && file->is_random) {
+    const std::size_t size = std::min(size_of(to), longest_transfer);
+    call.scatter(to, 0, call.kernel.random_bytes(call.process, size));
+    return size;
+  }
+  return file != nullptr && file->disk != nullptr ? read_from_disk(call, *file, to, at) : pass_on;
+}
+
+Answer write_any(Call& call, int fd, const Buffers& from, off_t at, int more_flags) {
+  if (OpenFile* file = emulated_file(call, fd))
+    return at == at_offset ? file->write(call, from) : -ESPIPE;
+  RealFile* file = real_file(call, fd);
+  if (file == nullptr) return pass_on;
+  note_change(call, *file);
+  if (call.kernel.log_bell && !is_simulated_device(file->device)) call.kernel.log_bell->add(1);
+  return file->disk == nullptr ? pass_on : write_to_disk(call, *file, from, at, more_flags);
+}
+
 void add_file_content_calls(CallTable& table) {
   table.emulate<sys_read>(SYS_read, Scope::by_descriptor);
   table.emulate<sys_readv>(SYS_readv, Scope::by_descriptor);
@@ -238,11 +238,7 @@ void add_file_content_calls(CallTable& table) {
   table.emulate<sys_fdatasync>(SYS_fdatasync, Scope::local);
   table.emulate<sys_sync>(SYS_sync);
   table.emulate<sys_syncfs>(SYS_syncfs);
-  // Callers fall back to read and write, as they must for many kinds of file.
-  table.refuse<EINVAL>({SYS_splice, SYS_tee, SYS_vmsplice});
-  table.refuse<ENOSYS>({SYS_copy_file_range, SYS_io_uring_setup, SYS_io_uring_enter,
-                        SYS_io_uring_register, SYS_inotify_init, SYS_inotify_init1,
-                        SYS_inotify_add_watch, SYS_inotify_rm_watch, SYS_fanotify_init});
+  table.refuse<ENOSYS>({SYS_copy_file_range, SYS_io_uring_setup, SYS_io_uring_enter, SYS_io_uring_register});
   // Hints for the page cache. None of them makes anything durable on Linux either.
   table.leave_native({SYS_fadvise64, SYS_readahead, SYS_sync_file_range});
   table.leave_native({SYS_lseek});

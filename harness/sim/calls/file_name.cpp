@@ -1,6 +1,5 @@
 // Opening, creating, renaming and removing files. On a NodeDisk its model does that.
 
-#include <sys/mman.h>
 #include <sys/syscall.h>
 
 #include <charconv>
@@ -73,22 +72,39 @@ Answer open_in_proc(Call& call, const std::string& path, int flags) {
                       std::errc{} &&
                   emulated_file(call, fd) != nullptr)
     return add_descriptor(call, call.file, (flags & O_CLOEXEC) != 0);
-  const bool is_own = path.starts_with(own);
-  if (is_own && is_steady_process_file(path.substr(own.size()))) return pass_on;
-  const std::optional<std::string> text =
-      proc_file_text(is_own ? "/proc/self/" + path.substr(own.size()) : path, call.kernel.world);
-  if (!text) return -ENOENT;
-  const Fd file(::memfd_create("proc", MFD_CLOEXEC));
-  if (::pwrite(file.get(), text->data(), text->size(), 0) < 0) return -errno;
-  return give_descriptor(call, file, flags);
+  if (is_of_foreign_process(call, path)) return -ENOENT;
+  if (const std::optional<std::string> text = proc_file_text(call, path))
+    return give_descriptor(call, file_with_text(*text), flags);
+  if (is_steady_proc_file(path)) return pass_on;
+  // Runtimes look for many that they can do without, so only a failure makes one worth a word.
+  if (!is_optional_proc_file(path) && ::access(path.c_str(), F_OK) == 0) {
+    const std::string name = path.starts_with(own) ? "/proc/self/" + path.substr(own.size()) : path;
+    call.process.refusals["the file " + name] = call.process.processor_time;
+  }
+  return -ENOENT;
+}
+
+// Its absolute path, if it is in /proc.
+std::optional<std::string> in_proc(const Call& call, int folder, const std::string& path,
+                                   std::string whole) {
+  if (path.empty()) return std::nullopt;
+  if (!path.starts_with('/')) {
+    std::error_code closed;
+    const std::string base =
+        std::filesystem::read_symlink(path_for_supervisor(call, folder, ""), closed);
+    if (!base.starts_with("/proc")) return std::nullopt;
+    whole = path_for_supervisor(call, AT_FDCWD, path == "." ? base : base + "/" + path);
+  }
+  if (whole == "/proc") whole += '/';
+  return whole.starts_with("/proc/") ? std::optional(whole) : std::nullopt;
 }
 
 Answer open_file(Call& call, int folder, const std::string& path, const std::string& whole,
                  int flags, mode_t mode) {
-  if (path.starts_with('/') && whole.starts_with("/proc/")) return open_in_proc(call, whole, flags);
-  if (const auto other = call.kernel.host_files.stand_in(whole)) {
+  if (const auto file = in_proc(call, folder, path, whole)) return open_in_proc(call, *file, flags);
+  if (const auto other = call.kernel.host_files.stand_in(call.process, whole)) {
     if ((flags & (O_ACCMODE | O_CREAT | O_TRUNC)) != O_RDONLY) return -EROFS;
-    return give_descriptor(call, Fd(::open(other->c_str(), flags | O_CLOEXEC, mode)), flags);
+    return give_descriptor(call, Fd(::open(other->c_str(), (flags & ~O_NOFOLLOW) | O_CLOEXEC, mode)), flags);
   }
   // The model knows no file without a name, and the lab's disk refuses one too.
   if ((flags & O_TMPFILE) == O_TMPFILE && on_disk(call, folder, path + "/x"))
@@ -141,7 +157,7 @@ Answer sys_truncate(Call& call, Address name, off_t size) {
 
 Answer sys_mkdirat(Call& call, int folder, Address name, mode_t mode) {
   const std::string given = call.get_path(name);
-  if (call.kernel.host_files.stand_in(given)) return -EROFS;
+  if (call.kernel.host_files.stand_in(call.process, given)) return -EROFS;
   if (is_in_shared_tmp(given) && ::access(given.c_str(), F_OK) != 0) return refuse_shared_tmp(call);
   const auto path = on_disk(call, folder, given);
   if (is_held(call, "mkdir", path)) return Answer::Kind::wait;

@@ -5,8 +5,11 @@
 #include <sys/syscall.h>
 #include <sys/time.h>
 
+#include <algorithm>
+
 #include "harness/sim/kernel/call_table.h"
 #include "harness/sim/kernel/kernel.h"
+#include "harness/sim/kernel/proc_files.h"
 #include "harness/sim/plain_view.h"
 
 namespace clew::sim {
@@ -16,7 +19,9 @@ namespace {
 std::string status_path(const Call& call, int folder, const std::string& name) {
   if (folder != AT_FDCWD && !name.starts_with('/') && !is_open(call.thread.id, folder))
     throw CallError{EBADF};
-  return path_for_supervisor(call, folder, name);
+  std::string path = path_for_supervisor(call, folder, name);
+  if (!call.process.is_harness && is_of_foreign_process(call, path)) throw CallError{ENOENT};
+  return path;
 }
 
 // A link may lead into the node's own /tmp, which only the guest's root has at that path.
@@ -36,27 +41,38 @@ bool status_from_guest_root(const Call& call, int folder, const std::string& nam
   return !error && file && ::fstat(file.get(), &status) == 0;
 }
 
+// As the real kernel has it, but for its owner. Throws CallError.
+struct stat real_status(const Call& call, int folder, const std::string& name, bool follows_link) {
+  const HostFiles& files = call.kernel.host_files;
+  const std::string path = status_path(call, folder, name);
+  const std::optional<std::string> stand_in = files.stand_in(call.process, path);
+  struct stat status {};
+  if (!status_of(stand_in.value_or(path), status, follows_link || name.empty() || stand_in)) {
+    // A recorded PATH may lead into the home of another user.
+    if (errno != ENOENT) throw CallError{errno == EACCES && files.is_portable ? ENOENT : errno};
+    if (stand_in || !call.process.has_own_tmp || name.starts_with("/proc/") ||
+        name.starts_with("/dev/") ||
+        !status_from_guest_root(call, folder, name, status, follows_link))
+      throw CallError{ENOENT};
+  }
+  files.show_owner(status, stand_in ? Credentials{} : call.process.credentials);
+  return status;
+}
+
 Answer put_status(Call& call, int folder, const std::string& name, Address to, bool follows_link) {
   struct stat status {};
   if (const OpenFile* file = name.empty() ? emulated_file(call, folder) : nullptr) {
     status.st_mode = file->type() | (file->type() == S_IFSOCK ? ACCESSPERMS : S_IRUSR | S_IWUSR);
     status.st_nlink = 1;
     status.st_blksize = 4096;
+    status.st_uid = call.process.credentials.user.for_files;
+    status.st_gid = call.process.credentials.group.for_files;
   } else if (call.process.is_harness) {
     return pass_on;
   } else {
-    HostFiles& files = call.kernel.host_files;
-    const std::string path = status_path(call, folder, name);
-    const std::optional<std::string> stand_in = files.stand_in(path);
-    if (!status_of(stand_in.value_or(path), status, follows_link || name.empty())) {
-      // A recorded PATH may lead into the home of another user.
-      if (errno != ENOENT) return errno == EACCES && files.is_portable ? -ENOENT : -errno;
-      if (stand_in || !call.process.has_own_tmp || name.starts_with("/proc/") ||
-          name.starts_with("/dev/") ||
-          !status_from_guest_root(call, folder, name, status, follows_link))
-        return -ENOENT;
-    }
-    files.normalize(status, name, call.kernel.read_clock(call.process, CLOCK_REALTIME));
+    status = real_status(call, folder, name, follows_link);
+    call.kernel.host_files.normalize(status, name,
+                                     call.kernel.read_clock(call.process, CLOCK_REALTIME));
   }
   call.put(to, status);
   return 0;
@@ -79,6 +95,43 @@ Answer sys_lstat(Call& call, Address name, Address to) {
 
 Answer sys_fstat(Call& call, int fd, Address to) {
   return fd < 0 ? -EBADF : put_status(call, fd, "", to, true);
+}
+
+// The real owner stays, since the namespace may have no other user.
+Answer change_owner(Call& call, int folder, const std::string& name, uid_t user, gid_t group,
+                    bool follows_link) {
+  if (call.process.is_harness) return pass_on;
+  if (name.empty() && emulated_file(call, folder) != nullptr) return 0;  // Nobody can open it.
+  const struct stat status = real_status(call, folder, name, follows_link);
+  if (!call.kernel.host_files.is_from_this_run(status)) return -EROFS;
+  if (user == static_cast<uid_t>(-1)) user = status.st_uid;
+  if (group == static_cast<gid_t>(-1)) group = status.st_gid;
+  const Credentials& who = call.process.credentials;
+  const bool is_own_group = group == status.st_gid || group == who.group.for_files ||
+                            std::ranges::count(who.groups, group) > 0;
+  if (!who.can(CAP_CHOWN) &&
+      (status.st_uid != who.user.for_files || user != status.st_uid || !is_own_group))
+    return -EPERM;
+  call.kernel.host_files.set_owner(status, user, group);
+  return 0;
+}
+
+Answer sys_fchownat(Call& call, int folder, Address name, uid_t user, gid_t group, int flags) {
+  const std::string path = call.get_path(name);
+  if (path.empty() && (flags & AT_EMPTY_PATH) == 0) return -ENOENT;
+  return change_owner(call, folder, path, user, group, (flags & AT_SYMLINK_NOFOLLOW) == 0);
+}
+
+Answer sys_chown(Call& call, Address name, uid_t user, gid_t group) {
+  return sys_fchownat(call, AT_FDCWD, name, user, group, 0);
+}
+
+Answer sys_lchown(Call& call, Address name, uid_t user, gid_t group) {
+  return sys_fchownat(call, AT_FDCWD, name, user, group, AT_SYMLINK_NOFOLLOW);
+}
+
+Answer sys_fchown(Call& call, int fd, uid_t user, gid_t group) {
+  return fd < 0 ? -EBADF : change_owner(call, fd, "", user, group, true);
 }
 
 // Every file system is a large, half empty ext4. That holds on a full disk too, as under a quota.
@@ -130,8 +183,12 @@ void add_file_status_calls(CallTable& table) {
   table.emulate<sys_utimensat>(SYS_utimensat, Scope::local);
   table.refuse_quietly<ENOSYS>({SYS_statx});
   // A power loss never undoes a mode or an owner. Linux may save them at once too.
+  table.emulate<sys_chown>(SYS_chown, Scope::local);
+  table.emulate<sys_lchown>(SYS_lchown, Scope::local);
+  table.emulate<sys_fchown>(SYS_fchown, Scope::local);
+  table.emulate<sys_fchownat>(SYS_fchownat, Scope::local);
   table.leave_native({SYS_access, SYS_faccessat, SYS_faccessat2, SYS_chmod, SYS_fchmod,
-                      SYS_fchmodat, SYS_chown, SYS_fchown, SYS_lchown, SYS_fchownat, SYS_getxattr,
+                      SYS_fchmodat, SYS_getxattr,
                       SYS_lgetxattr, SYS_fgetxattr, SYS_listxattr, SYS_llistxattr, SYS_flistxattr});
   table.refuse<EOPNOTSUPP>({SYS_setxattr, SYS_lsetxattr, SYS_fsetxattr, SYS_removexattr,
                             SYS_lremovexattr, SYS_fremovexattr});

@@ -1,4 +1,5 @@
 // The entries of the host's folders, sorted. Each copy of a folder has another order of its own.
+// /proc lists only the node's processes.
 
 #include <dirent.h>
 #include <sys/syscall.h>
@@ -8,6 +9,7 @@
 
 #include "harness/sim/kernel/call_table.h"
 #include "harness/sim/kernel/kernel.h"
+#include "harness/sim/kernel/proc_files.h"
 #include "harness/sim/plain_view.h"
 #include "harness/sim/stand_ins.h"
 
@@ -31,15 +33,20 @@ std::vector<ListedEntry> sorted_entries(const std::string& descriptor) {
 // The descriptor's offset counts the entries, so lseek works as it is.
 Answer sys_getdents64(Call& call, int fd, Address to, unsigned room) {
   RealFile* file = real_file(call, fd);
-  if (file == nullptr ||
-      !(call.kernel.host_files.is_host_device(file->device) || is_plain_device(file->device)))
+  if (file == nullptr) return pass_on;
+  const HostFiles& files = call.kernel.host_files;
+  const std::string descriptor = descriptor_path(call.thread.id, fd);
+  const bool is_proc =
+      files.is_proc_device(file->device) && std::filesystem::read_symlink(descriptor) == "/proc";
+  if (!is_proc &&
+      !(files.is_portable && (files.is_host_device(file->device) || is_plain_device(file->device))))
     return pass_on;
   const Fd shared = copy_descriptor(call, fd);
   off_t next = ::lseek(shared.get(), 0, SEEK_CUR);
   if (next < 0) return pass_on;
   // A guest that removes entries while it reads must miss none of the others.
   std::vector<ListedEntry>& entries = file->listing;
-  if (next == 0 || entries.empty()) entries = sorted_entries(descriptor_path(call.thread.id, fd));
+  if (next == 0 || entries.empty()) entries = is_proc ? proc_listing(call) : sorted_entries(descriptor);
   std::string bytes;
   for (; next < std::ssize(entries); ++next) {
     const auto& [name, inode, type] = entries[static_cast<std::size_t>(next)];

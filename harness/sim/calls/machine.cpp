@@ -10,6 +10,7 @@
 #include "harness/sim/kernel/call_table.h"
 #include "harness/sim/kernel/kernel.h"
 #include "harness/sim/kernel/proc_files.h"
+#include "harness/sim/nodes.h"
 
 namespace clew::sim {
 namespace {
@@ -24,7 +25,9 @@ Answer sys_getrandom(Call& call, Address to, std::size_t size) {
 }
 
 Answer sys_uname(Call& call, Address to) {
-  call.put(to, utsname{"Linux", "localhost", "6.1.0", "#1 SMP", "x86_64", "(none)"});
+  utsname names{"Linux", "", "6.1.0", "#1 SMP", "x86_64", "(none)"};
+  host_name(call.process.node).copy(names.nodename, sizeof names.nodename - 1);
+  call.put(to, names);
   return 0;
 }
 

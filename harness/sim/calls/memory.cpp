@@ -3,7 +3,6 @@
 #include <sys/mman.h>
 #include <sys/syscall.h>
 
-#include "harness/sim/folders.h"
 #include "harness/sim/intercept/memory_map.h"
 #include "harness/sim/kernel/call_table.h"
 #include "harness/sim/kernel/kernel.h"
@@ -89,9 +88,7 @@ void add_memory_calls(CallTable& table) {
                         SYS_process_vm_writev, SYS_process_madvise});
   // The model sees what these do to a file when it next compares it.
   table.leave_native({SYS_munmap, SYS_madvise, SYS_mremap});
-  table.leave_native({SYS_brk, SYS_mincore, SYS_membarrier, SYS_shmdt});
-  table.refuse<ENOSYS>({SYS_shmget, SYS_shmctl});  // The host's segments would outlive the run.
-  if (has_namespaces()) table.leave_native({SYS_shmget, SYS_shmctl});
+  table.leave_native({SYS_brk, SYS_mincore, SYS_membarrier});
 }
 
 }  // namespace clew::sim

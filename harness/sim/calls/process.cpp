@@ -31,6 +31,7 @@ Answer sys_clone(Call& call, std::uint64_t flags, Address /*stack*/, Address for
   Thread* thread = nullptr;
   if ((flags & CLONE_THREAD) != 0) {
     thread = &kernel.scheduler.add(id, call.process);
+    thread->may_have_signal = call.thread.may_have_signal;
   } else {
     Process& child = kernel.processes.add_child(call.thread, id);
     thread = child.threads.front();
@@ -166,6 +167,11 @@ Answer sys_prctl(Call& call, int option, std::uint64_t argument) {
       call.process.parent_death_signal = static_cast<int>(argument);
       return 0;
     case PR_GET_PDEATHSIG: call.put(argument, call.process.parent_death_signal); return 0;
+    case PR_SET_KEEPCAPS:
+      if (argument > 1) return -EINVAL;
+      call.process.credentials.keeps_capabilities = argument == 1;
+      return 0;
+    case PR_GET_KEEPCAPS: return call.process.credentials.keeps_capabilities ? 1 : 0;
     case PR_SET_TSC:
     case PR_SET_SECCOMP:
     case PR_SET_CHILD_SUBREAPER:
@@ -212,10 +218,7 @@ void add_process_calls(CallTable& table) {
   table.emulate<sys_setrlimit>(SYS_setrlimit, Scope::local);
   table.emulate<sys_prlimit64>(SYS_prlimit64, Scope::local);
   table.refuse_quietly<ENOSYS>({SYS_clone3});
-  table.leave_native({SYS_getpid, SYS_gettid, SYS_getuid, SYS_geteuid, SYS_getgid, SYS_getegid,
-                      SYS_getgroups, SYS_getresuid, SYS_getresgid, SYS_setuid, SYS_setgid,
-                      SYS_setreuid, SYS_setregid, SYS_setresuid, SYS_setresgid, SYS_setgroups,
-                      SYS_capget, SYS_getrlimit, SYS_personality});
+  table.leave_native({SYS_getpid, SYS_gettid, SYS_getrlimit, SYS_personality});
 }
 
 }  // namespace clew::sim

@@ -1,8 +1,10 @@
+#include <sys/signalfd.h>
 #include <sys/syscall.h>
 
 #include "harness/sim/calls/process_handle.h"
 #include "harness/sim/kernel/call_table.h"
 #include "harness/sim/kernel/kernel.h"
+#include "harness/sim/kernel/signal_file.h"
 
 namespace clew::sim {
 namespace {
@@ -26,11 +28,13 @@ Answer signal_all_that(Call& call, int signal, const Fits& fits) {
 Answer sys_kill(Call& call, pid_t id, int signal) {
   const pid_t group = id == 0 ? call.process.group : -id;
   // As Process::signal() promises.
-  const bool is_for_service = call.process.is_harness && id < -1 &&
-                              (signal == SIGKILL || signal == SIGSTOP || signal == SIGCONT);
+  const bool is_for_service = call.process.is_harness && id < -1;
+  const bool is_for_all = signal == SIGKILL || signal == SIGSTOP || signal == SIGCONT;
   return signal_all_that(call, signal, [&](const Process& it) {
     if (id == -1) return &it != &call.process;
-    return it.id == id || it.group == group || (is_for_service && it.service == group);
+    const bool is_daemon = it.parent == 0;
+    return it.id == id || it.group == group ||
+           (is_for_service && it.service == group && (is_for_all || (signal == SIGTERM && is_daemon)));
   });
 }
 
@@ -75,6 +79,21 @@ Answer sys_rt_sigsuspend(Call& call, Address set) {
 
 Answer sys_pause(Call& call) { return call.wait(0, OnSignal::fail); }
 
+Answer sys_signalfd4(Call& call, int fd, Address set, std::size_t set_size, int flags) {
+  if (set_size != sizeof(std::uint64_t) || (flags & ~(SFD_NONBLOCK | SFD_CLOEXEC)) != 0)
+    return -EINVAL;
+  const auto file =
+      fd == -1 ? std::make_shared<SignalFile>(call.kernel, flags)
+               : std::dynamic_pointer_cast<SignalFile>(call.process.descriptors.emulated(fd));
+  if (!file) return is_open(call.thread.id, fd) ? -EINVAL : -EBADF;
+  file->set_mask(call.get<std::uint64_t>(set));
+  return fd == -1 ? add_descriptor(call, file, (flags & SFD_CLOEXEC) != 0) : fd;
+}
+
+Answer sys_signalfd(Call& call, int fd, Address set, std::size_t set_size) {
+  return sys_signalfd4(call, fd, set, set_size, 0);
+}
+
 }  // namespace
 
 void add_signal_calls(CallTable& table) {
@@ -85,6 +104,8 @@ void add_signal_calls(CallTable& table) {
   table.emulate<sys_rt_sigtimedwait>(SYS_rt_sigtimedwait);
   table.emulate<sys_rt_sigsuspend>(SYS_rt_sigsuspend);
   table.emulate<sys_pause>(SYS_pause);
+  table.emulate<sys_signalfd>(SYS_signalfd);
+  table.emulate<sys_signalfd4>(SYS_signalfd4);
   table.leave_native({SYS_rt_sigaction, SYS_rt_sigprocmask, SYS_rt_sigreturn, SYS_rt_sigpending,
                       SYS_sigaltstack, SYS_restart_syscall});
 }

@@ -51,6 +51,7 @@ std::shared_ptr<Socket> make_socket(Call& call, int family, int type, int protoc
         family == AF_INET6 ? "IPv6" : "the address family " + std::to_string(family);
     throw CallError{-call.refuse(what, EAFNOSUPPORT)};
   }
+  call.process.fallbacks.emplace("IPv6");
   if (kind == SOCK_STREAM && (protocol == 0 || protocol == IPPROTO_TCP))
     return std::make_shared<StreamSocket>(net, call.process.node, family, type);
   if (kind == SOCK_DGRAM && (protocol == 0 || protocol == IPPROTO_UDP))

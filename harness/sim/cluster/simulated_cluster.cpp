@@ -15,6 +15,7 @@
 #include "harness/sim/cluster/stream_tap.h"
 #include "harness/sim/file_view.h"
 #include "harness/sim/kernel/kernel.h"
+#include "harness/sim/nodes.h"
 #include "harness/sim/remote_call.h"
 #include "harness/util/check.h"
 
@@ -28,10 +29,6 @@ namespace clew::sim {
 namespace {
 
 constexpr Nanos interrupt_poll = std::chrono::milliseconds(500);
-
-Node simulated_node(int id) {
-  return {id, "n" + std::to_string(id), "10.88.0." + std::to_string(id)};
-}
 
 // The moment is recorded, so that a replay is interrupted at the same one.
 bool is_interrupted() {
@@ -106,8 +103,13 @@ class ClusterInSimulation final : public SimulatedCluster,
   }
 
   std::set<std::string> lose_tmp(const Node& node) override {
-    const std::vector<std::string> names =
-        in_supervisor([](Call& /*call*/, int id) { return empty_tmp(id); }, node.id);
+    const std::vector<std::string> names = in_supervisor(
+        [](Call& call, int id) {
+          call.kernel.node(id).shared_memory.remove_all();
+          empty_memory_folders(id);
+          return empty_tmp(id);
+        },
+        node.id);
     const std::lock_guard lock(losing_tmp_);
     lost_in_tmp_[node.id].insert(names.begin(), names.end());
     return {names.begin(), names.end()};

@@ -78,6 +78,12 @@ std::string SimulatedMachine::read(const std::string& file, std::uint64_t from,
   return text;
 }
 
+void SimulatedMachine::wipe() {
+  for (const std::string& service : services())
+    if (!is_alive(status(service).life)) signal(service, SIGKILL);  // What it has left behind.
+  local_.wipe();
+}
+
 // ---- Processes ----
 
 // A log goes straight to the real disk, so that it outlasts a run that is killed.
@@ -91,11 +97,11 @@ void SimulatedMachine::start(const std::string& service, const Command& command)
 
 LocalMachine::Running SimulatedMachine::spawn(SpawnOptions options) {
   in_supervisor(
-      [](Call& call, int node, std::vector<ProgramVariable>& variables) {
-        call.thread.next_child = Placement{node, std::move(variables)};
+      [](Call& call, int node, std::vector<ProgramVariable>& variables, std::string& user) {
+        call.thread.next_child = Placement{node, std::move(variables), std::move(user)};
         if (NodeDisk* disk = call.kernel.node(node).disk.get()) disk->model().evict_failed_pages();
       },
-      node_.id, std::exchange(options.variables, {}));
+      node_.id, std::exchange(options.variables, {}), std::exchange(options.user, {}));
   if (!has_namespaces() &&
       std::ranges::none_of(options.env, [](const auto& it) { return it.starts_with("TMPDIR="); }))
     options.env.push_back("TMPDIR=" + tmp_folder(node_.id).native());

@@ -24,7 +24,7 @@ class SimulatedMachine final : public Machine, public StallsThreads, public Stal
   void fetch(const std::string& file, const std::filesystem::path& to) const override {
     local_.fetch(file, to);
   }
-  void wipe() override { local_.wipe(); }
+  void wipe() override;
 
   void start(const std::string& service, const Command& command) override;
   std::vector<std::string> services() const override { return local_.services(); }

@@ -9,6 +9,7 @@
 #include <filesystem>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <span>
 #include <stdexcept>
 #include <string>
@@ -107,6 +108,8 @@ class Interceptor {
   // Performs its clone, fork or vfork, and returns the stopped child or -errno. Either way the
   // caller goes on by resume(). The real kernel never reports a child to a guest.
   virtual Tid clone(Tid thread, std::uint64_t flags) = 0;
+  // Has the real kernel perform it, and returns the result. The caller goes on by resume().
+  virtual long perform_call(Tid thread) = 0;
   virtual void end_thread(Tid thread) = 0;  // Performs its exit, which is not the last one.
 
   // ---- For stopped threads and processes.
@@ -115,6 +118,7 @@ class Interceptor {
   virtual SignalSets signals_of(Tid thread) = 0;
   // It is delivered when the thread next runs. `thread` 0: any thread that unblocks it.
   virtual void send_signal(pid_t process, Tid thread, const siginfo_t& signal) = 0;
+  virtual std::optional<siginfo_t> last_signal(pid_t process, int number) const = 0;  // As sent.
   // The process cannot run afterwards.
   virtual void write_core(pid_t process, const std::filesystem::path& file) = 0;
 

@@ -231,6 +231,13 @@ class PtraceInterceptor final : public Interceptor {
     return child;
   }
 
+  long perform_call(Tid thread) override {
+    stop_after_call(thread);
+    listener_->pass_on(take_notification(thread));
+    tracee::await(thread);
+    return static_cast<long>(tracee::registers(thread).rax);
+  }
+
   // Returns when the kernel has cleared the word that pthread_join() waits on.
   void end_thread(Tid thread) override {
     listener_->pass_on(take_notification(thread));
@@ -267,6 +274,12 @@ class PtraceInterceptor final : public Interceptor {
     // Older kernels restart a call whose reply comes before its thread has gone back to sleep.
     if (threads_.at(thread).notification)
       await_state(thread, [](char state) { return state != 'R'; });
+  }
+
+  std::optional<siginfo_t> last_signal(pid_t process, int number) const override {
+    const std::map<int, siginfo_t>& senders = processes_.at(process).senders;
+    const auto sent = senders.find(number);
+    return sent == senders.end() ? std::nullopt : std::optional(sent->second);
   }
 
   void write_core(pid_t process, const std::filesystem::path& file) override {

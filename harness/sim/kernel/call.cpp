@@ -80,6 +80,7 @@ std::string Call::gather(const Buffers& from, std::size_t skip, std::size_t size
 }
 
 void Call::scatter(const Buffers& to, std::size_t skip, std::string_view bytes) const {
+  if (file_bytes) return void(file_bytes->replace(skip, bytes.size(), bytes));
   if (!kernel.interceptor.write(thread.id, skip == 0 ? to : without_first(to, skip), bytes))
     throw CallError{EFAULT};
 }

@@ -115,7 +115,8 @@ class Call {
   FileRange written{};
   std::shared_ptr<OpenFile> file{};  // Closing its descriptor meanwhile does not end the call.
   std::shared_ptr<RealFile> real{};  // Likewise.
-  std::optional<std::string> file_bytes{};  // Of sendfile: what gather() takes from.
+  // Of sendfile and splice: what gather() and scatter() use in place of the guest's memory.
+  mutable std::optional<std::string> file_bytes{};
   std::vector<pollfd> polled{};             // Of poll: the array as the guest has it.
 };
 

@@ -82,20 +82,24 @@ class CallTable {
 
 // Each is in the file of its name in calls/.
 void add_aio_calls(CallTable& table);
+void add_credentials_calls(CallTable& table);
 void add_descriptor_calls(CallTable& table);
 void add_file_content_calls(CallTable& table);
 void add_file_name_calls(CallTable& table);
 void add_file_status_calls(CallTable& table);
 void add_folder_listing_calls(CallTable& table);
 void add_futex_calls(CallTable& table);
+void add_inotify_calls(CallTable& table);
 void add_machine_calls(CallTable& table);
 void add_memory_calls(CallTable& table);
 void add_poll_calls(CallTable& table);
 void add_posix_timer_calls(CallTable& table);
 void add_process_calls(CallTable& table);
 void add_remote_calls(CallTable& table);
+void add_shared_memory_calls(CallTable& table);
 void add_signal_calls(CallTable& table);
 void add_socket_calls(CallTable& table);
+void add_splice_calls(CallTable& table);
 void add_time_calls(CallTable& table);
 
 }  // namespace clew::sim

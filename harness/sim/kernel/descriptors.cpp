@@ -6,6 +6,7 @@
 #include "harness/sim/folders.h"
 #include "harness/sim/kernel/epoll.h"
 #include "harness/sim/kernel/kernel.h"
+#include "harness/sim/kernel/signal_file.h"
 #include "harness/sim/plain_view.h"
 
 namespace clew::sim {
@@ -15,6 +16,7 @@ namespace {
 int placeholder_for(const OpenFile& file) {
   static const Pipe idle_pipe = make_pipe();
   static const Fd idle_epoll(::epoll_create1(EPOLL_CLOEXEC));
+  if (const auto* signals = dynamic_cast<const SignalFile*>(&file)) return signals->placeholder();
   return (dynamic_cast<const Epoll*>(&file) != nullptr ? idle_epoll : idle_pipe.reads).get();
 }
 

@@ -86,8 +86,23 @@ void HostFiles::hide_origin(struct stat& status, std::string_view name) {
     status.st_mtim = to_timespec(boot_date - std::chrono::days(1));
 }
 
-std::optional<std::string> HostFiles::stand_in(const std::string& path) const {
-  return is_portable ? stand_in_for(path) : std::nullopt;
+void HostFiles::show_owner(struct stat& status, const Credentials& asker) const {
+  if (status.st_dev != proc_device_ && !is_from_this_run(status)) return;
+  const auto given = owners_.find({status.st_dev, status.st_ino});
+  std::tie(status.st_uid, status.st_gid) =
+      given != owners_.end() ? given->second
+                             : std::pair(asker.user.for_files, asker.group.for_files);
+}
+
+void HostFiles::set_owner(const struct stat& status, uid_t user, gid_t group) {
+  owners_[{status.st_dev, status.st_ino}] = {user, group};
+}
+
+std::optional<std::string> HostFiles::stand_in(const Process& reader,
+                                               const std::string& path) const {
+  if (auto own = reader.user_files ? reader.user_files->stand_in_for(path) : std::nullopt)
+    return own;
+  return is_portable || path == "/etc/hosts" ? stand_in_for(path) : std::nullopt;
 }
 
 bool HostFiles::is_host_device(dev_t device) const {
@@ -106,7 +121,7 @@ void HostFiles::note_input(const std::string& path) {
     return;
   std::error_code gone;
   inputs_.insert(path.starts_with("/proc/") ? std::filesystem::canonical(path, gone).string()
-                                            : path);
+                                            : path_inside_node(path));
 }
 
 bool HostFiles::is_from_this_run(const struct stat& status) const {

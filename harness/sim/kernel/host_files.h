@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "harness/sim/kernel/call.h"
+#include "harness/sim/kernel/credentials.h"
 
 namespace clew::sim {
 
@@ -28,7 +29,14 @@ class HostFiles {
   void note_input(const std::string& path);
   const std::set<std::string>& inputs() const { return inputs_; }
 
-  std::optional<std::string> stand_in(const std::string& path) const;  // See stand_in_for().
+  // A file of the run belongs to whoever asks, until it is given to somebody.
+  void show_owner(struct stat& status, const Credentials& asker) const;
+  void set_owner(const struct stat& status, uid_t user, gid_t group);
+
+  // See stand_in_for().
+  std::optional<std::string> stand_in(const Process& reader, const std::string& path) const;
+  bool is_from_this_run(const struct stat& status) const;
+  bool is_proc_device(dev_t device) const { return device == proc_device_; }
   bool is_host_device(dev_t device) const;
 
   // Also the same for each copy of the files, and for each user. Older runs were recorded without.
@@ -42,13 +50,13 @@ class HostFiles {
   };
 
   void hide_origin(struct stat& status, std::string_view name);
-  bool is_from_this_run(const struct stat& status) const;
 
   Nanos start_{};  // By the wall clock.
   dev_t proc_device_ = 0;
   std::map<dev_t, dev_t> devices_{};
   std::map<FileId, ino_t> inodes_{};
   std::map<FileId, Change> changes_{};
+  std::map<FileId, std::pair<uid_t, gid_t>> owners_{};
   std::set<std::string> inputs_{};
 };
 

@@ -29,10 +29,10 @@ const CallTable& CallTable::instance() {
   static const CallTable table = [] {
     CallTable all;
     for (const auto add :
-         {add_aio_calls, add_descriptor_calls, add_file_content_calls, add_file_name_calls,
-          add_file_status_calls, add_folder_listing_calls, add_futex_calls, add_machine_calls,
+         {add_aio_calls, add_credentials_calls, add_descriptor_calls, add_file_content_calls, add_file_name_calls,
+          add_file_status_calls, add_folder_listing_calls, add_futex_calls, add_inotify_calls, add_machine_calls,
           add_memory_calls, add_poll_calls, add_posix_timer_calls, add_process_calls,
-          add_remote_calls, add_signal_calls, add_socket_calls, add_time_calls})
+          add_remote_calls, add_shared_memory_calls, add_signal_calls, add_socket_calls, add_splice_calls, add_time_calls})
       add(all);
     return all;
   }();
@@ -88,6 +88,7 @@ std::optional<int> Kernel::run(const std::function<int()>& first_guest, Nanos st
 void Kernel::step(Thread& thread) {
   CLEW_CHECK(!thread.has_ended && !thread.is_waiting && !thread.is_stalled);
   CLEW_CHECK(!thread.process->is_stopped && !thread.process->ending);
+  running = thread.id;
   Answer answer = Answer::Kind::done;
   if (thread.call) {
     if (stalls.hold(thread)) return;
@@ -100,21 +101,29 @@ void Kernel::step(Thread& thread) {
     thread.call.reset();
     if (answer.kind == Answer::Kind::done && thread.is_waiting) return;  // In vfork.
     see(thread, run_guest(thread, answer));
+    collect_file_events(Inotify::Cause::guest);
     if (thread.has_ended || !thread.call) return;
     if (!is_local(*thread.call)) break;
     answer = attempt(*thread.call);
   }
 }
 
-Answer Kernel::attempt(Call& call) try {
+Answer Kernel::attempt(Call& call) {
   CLEW_CHECK(call.thread.process == &call.process);
   const auto handler = CallTable::instance().find(call.raw.number).handler;
   if (call.raw.number > newest_call) return -ENOSYS;
   if (handler == nullptr) throw Unsupported("calls " + call_name(call.raw.number));
-  const Answer answer = handler(call);
+  Answer answer = 0;
+  try {
+    answer = handler(call);
+  } catch (const CallError& error) { answer = -error.number; }
   call.is_first_attempt = call.is_held;
+  const long number = call.raw.number;
+  collect_file_events(number == SYS_rename || number == SYS_renameat || number == SYS_renameat2
+                          ? Inotify::Cause::supervisor_renaming
+                          : Inotify::Cause::supervisor);
   return answer;
-} catch (const CallError& error) { return -error.number; }
+}
 
 bool Kernel::is_local(const Call& call) const {
   // Where the loader looks for a library depends on the host's cache and on its processor.

@@ -10,9 +10,11 @@
 #include "harness/rng.h"
 #include "harness/sim/kernel/futexes.h"
 #include "harness/sim/kernel/host_files.h"
+#include "harness/sim/kernel/inotify.h"
 #include "harness/sim/kernel/node_disk.h"
 #include "harness/sim/kernel/process_table.h"
 #include "harness/sim/kernel/scheduler.h"
+#include "harness/sim/kernel/shared_memory.h"
 #include "harness/sim/kernel/signals.h"
 #include "harness/sim/kernel/stalls.h"
 #include "harness/sim/kernel/trace.h"
@@ -30,6 +32,7 @@ struct Host {
   std::optional<ClockCourse> clock_course{};
   Nanos course_start{};
   std::unique_ptr<NodeDisk> disk{};  // Null: its disk loses nothing.
+  SharedMemory shared_memory{};
 
   ClockOffsets clock_offsets(Nanos now) const;
 };
@@ -62,6 +65,9 @@ class Kernel {
   // that retries at once then spins, so a repeated call restores the latencies if they have become
   // that costly.
   void lift_handicaps(bool is_lifted);
+  void collect_file_events(Inotify::Cause cause) const {
+    for (Inotify* inotify : inotifies) inotify->collect(cause);
+  }
 
   Interceptor& interceptor;
   World world;
@@ -75,7 +81,9 @@ class Kernel {
   UnmodelledUses unmodelled{};
   Internet net;
   HostFiles host_files{};
+  std::vector<Inotify*> inotifies{};  // All that are open.
   ProcessTable processes{*this};
+  Tid running = 0;
   Probes* probes = nullptr;  // Set before run().
 
   std::uint64_t calls = 0;

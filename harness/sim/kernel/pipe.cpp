@@ -14,6 +14,11 @@ struct PipeBuffer {
   OpenFile *reader = nullptr, *writer = nullptr;  // Null once closed.
 
   std::size_t room() const { return pipe_capacity - bytes.size(); }
+  void drop(std::size_t count) {
+    const bool was_full = room() < PIPE_BUF;
+    bytes.drop(std::min(count, bytes.size()));
+    if (was_full && writer != nullptr) writer->notify(EPOLLOUT | EPOLLWRNORM);
+  }
 };
 
 class PipeEnd : public OpenFile {
@@ -24,6 +29,7 @@ class PipeEnd : public OpenFile {
   Answer write(Call& /*call*/, const Buffers& /*from*/) override { return -EBADF; }
   long readable_bytes() const override { return static_cast<long>(pipe_->bytes.size()); }
   mode_t type() const override { return S_IFIFO; }
+  PipeBuffer& buffer() const { return *pipe_; }
 
  protected:
   const std::shared_ptr<PipeBuffer> pipe_;
@@ -45,11 +51,9 @@ class PipeReader final : public PipeEnd {
   Answer read(Call& call, const Buffers& to) override {
     if (size_of(to) == 0) return 0;
     if (pipe_->bytes.empty()) return pipe_->writer == nullptr ? 0 : would_block(call);
-    const bool was_full = pipe_->room() < PIPE_BUF;
     const std::string bytes = pipe_->bytes.peek(size_of(to));
     call.scatter(to, 0, bytes);
-    pipe_->bytes.drop(bytes.size());
-    if (was_full && pipe_->writer != nullptr) pipe_->writer->notify(EPOLLOUT | EPOLLWRNORM);
+    pipe_->drop(bytes.size());
     return bytes.size();
   }
 };
@@ -97,6 +101,18 @@ std::pair<std::shared_ptr<OpenFile>, std::shared_ptr<OpenFile>> open_pipe(int fl
   pipe->reader = reader.get();
   pipe->writer = writer.get();
   return {std::move(reader), std::move(writer)};
+}
+
+std::string peek_into_pipe(const OpenFile& reader, std::size_t most) {
+  return dynamic_cast<const PipeEnd&>(reader).buffer().bytes.peek(most);
+}
+
+void drop_from_pipe(OpenFile& reader, std::size_t count) {
+  dynamic_cast<PipeEnd&>(reader).buffer().drop(count);
+}
+
+bool are_ends_of_one_pipe(const OpenFile& reader, const OpenFile& writer) {
+  return dynamic_cast<const PipeEnd&>(reader).buffer().writer == &writer;
 }
 
 }  // namespace clew::sim

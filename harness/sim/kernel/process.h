@@ -4,6 +4,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -11,16 +12,20 @@
 #include "harness/sim/kernel/aio_context.h"
 #include "harness/sim/kernel/call.h"
 #include "harness/sim/kernel/counters.h"
+#include "harness/sim/kernel/credentials.h"
 #include "harness/sim/kernel/descriptors.h"
 #include "harness/sim/kernel/idle_file_watch.h"
 #include "harness/sim/kernel/timers.h"
 
 namespace clew::sim {
 
+class UserFiles;
+
 // How the harness wants a server started.
 struct Placement {
   int node = 0;
   std::vector<ProgramVariable> variables{};
+  std::string user{};  // See Command.
 };
 
 struct Thread {
@@ -60,6 +65,9 @@ struct Process {
   int node = 0;             // 0: the clients' side.
   bool is_harness = false;  // Or a fork of it that has not called exec yet.
   std::string program{};
+  Nanos started{};  // By the uptime of its node.
+  Credentials credentials{};
+  std::shared_ptr<const UserFiles> user_files{};  // Null: those of the host.
   std::vector<Thread*> threads{};
   Descriptors descriptors{};
   IdleFileWatch idle_files{};
@@ -67,6 +75,7 @@ struct Process {
   bool has_own_tmp = false;  // That of its node.
   Nanos processor_time{};
   std::map<std::string, Nanos> refusals{};  // With the processor time at the last of each kind.
+  std::set<std::string> fallbacks{};  // Those of them that it has found a way around.
 
   bool is_stopped = false;
   std::optional<int> ending{};      // As from wait(). It is a zombie then.

@@ -6,9 +6,12 @@
 #include <array>
 #include <filesystem>
 
+#include "harness/node/identity.h"
 #include "harness/node/program_variables.h"
+#include "harness/sim/folders.h"
 #include "harness/sim/kernel/kernel.h"
 #include "harness/sim/probes/probes.h"
+#include "harness/sim/stand_ins.h"
 #include "harness/util/check.h"
 
 namespace clew::sim {
@@ -18,10 +21,16 @@ namespace {
 // Runtimes try much that they can do without, so only a refusal just before a failure is suspect.
 void note_death_after_refusal(Kernel& kernel, const Process& process, int status) {
   constexpr Nanos shortly = std::chrono::milliseconds(1);  // A thousand calls.
+  constexpr std::size_t most_suspects = 3;
   if (status == 0 || status == SIGKILL || status == SIGTERM) return;
-  std::string refused;
+  std::vector<std::pair<Nanos, std::string>> suspects;
   for (const auto& [what, time] : process.refusals)
-    if (process.processor_time - time < shortly) refused += (refused.empty() ? "" : ", ") + what;
+    if (process.processor_time - time < shortly && !process.fallbacks.contains(what))
+      suspects.emplace_back(process.processor_time - time, what);
+  std::ranges::sort(suspects);  // The latest first.
+  suspects.resize(std::min(suspects.size(), most_suspects));
+  std::string refused;
+  for (const auto& [age, what] : suspects) refused += (refused.empty() ? "" : ", ") + what;
   if (refused.empty()) return;
   kernel.death_after_refusal = std::filesystem::path(process.program).filename().string() +
                                (process.node == 0 ? "" : " on n" + std::to_string(process.node)) +
@@ -64,6 +73,7 @@ Process& ProcessTable::add_harness(pid_t id) {
   Process& harness = add(id);
   harness.is_harness = true;
   harness.program = "clew";
+  harness.credentials = Credentials::of(::geteuid(), ::getegid());
   return harness;
 }
 
@@ -79,6 +89,8 @@ Process& ProcessTable::add_child(Thread& creator, pid_t id) {
   child.node = parent.node;
   child.is_harness = parent.is_harness;
   child.program = parent.program;
+  child.credentials = parent.credentials;
+  child.user_files = parent.user_files;
   child.descriptors = parent.descriptors;
   child.umask = parent.umask;
   child.has_own_tmp = parent.has_own_tmp;
@@ -86,8 +98,14 @@ Process& ProcessTable::add_child(Thread& creator, pid_t id) {
     child.service = id;
     child.node = placement->node;
     child.variables = std::move(placement->variables);
+    if (const uid_t user = user_id(placement->user); user != 0) {
+      child.credentials = Credentials::of(user, user);
+      child.credentials.groups = {user};
+      child.user_files = std::make_shared<UserFiles>(placement->user, node_folder(child.node));
+    }
     if (kernel_.net.activity) kernel_.net.activity->see_server_start(child);
   }
+  child.started = kernel_.read_clock(child, CLOCK_BOOTTIME);
   kernel_.probes->see_fork(parent, child);
   return child;
 }
@@ -96,6 +114,7 @@ void ProcessTable::after_exec(Process& process) {
   while (!process.threads.empty()) remove_thread(*process.threads.back());
   kernel_.scheduler.add(process.id, process).may_have_signal = true;
   process.is_harness = false;
+  process.credentials.after_exec();
   process.posix_timers.clear();
   process.aio_contexts.clear();
   std::erase_if(process.descriptors.entries,
@@ -128,6 +147,7 @@ void ProcessTable::bury(Process& process, int status) {
   process.is_stopped = false;
   while (!process.threads.empty()) remove_thread(*process.threads.back());
   process.descriptors = {};
+  kernel_.collect_file_events(Inotify::Cause::guest);
   process.alarm.reset();
   process.posix_timers.clear();
   process.aio_contexts.clear();

@@ -3,6 +3,7 @@
 #include <sys/wait.h>
 
 #include "harness/sim/kernel/kernel.h"
+#include "harness/sim/kernel/signal_file.h"
 
 namespace clew::sim {
 namespace {
@@ -35,6 +36,13 @@ void alert(Kernel& kernel, Thread& thread) {
   if (thread.call) kernel.scheduler.wake(thread);
 }
 
+// Only a blocked signal stays pending for them.
+void alert_signal_files(const Process& process, int signal, const SignalSets& sets) {
+  if ((sets.blocked & signal_bit(signal)) == 0) return;
+  for (const auto& [fd, entry] : process.descriptors.entries)
+    if (auto* file = dynamic_cast<SignalFile*>(entry.emulated.get())) file->see(signal);
+}
+
 }  // namespace
 
 siginfo_t signal_from(const Process& sender, int signal, int code) {
@@ -42,15 +50,17 @@ siginfo_t signal_from(const Process& sender, int signal, int code) {
   info.si_signo = signal;
   info.si_code = code;
   info.si_pid = sender.id;
+  info.si_uid = sender.credentials.user.real;
   return info;
 }
 
 void signal_thread(Kernel& kernel, Thread& thread, const siginfo_t& signal) {
   Process& process = *thread.process;
-  if (!needs_delivery(kernel, process, signal.si_signo, kernel.interceptor.signals_of(thread.id)))
-    return;
+  const SignalSets sets = kernel.interceptor.signals_of(thread.id);
+  if (!needs_delivery(kernel, process, signal.si_signo, sets)) return;
   kernel.interceptor.send_signal(process.id, thread.id, signal);
   alert(kernel, thread);
+  alert_signal_files(process, signal.si_signo, sets);
 }
 
 void signal_process(Kernel& kernel, Process& process, const siginfo_t& signal) {
@@ -65,6 +75,7 @@ void signal_process(Kernel& kernel, Process& process, const siginfo_t& signal) {
   if (!needs_delivery(kernel, process, signal.si_signo, sets)) return;
   kernel.interceptor.send_signal(process.id, 0, signal);
   for (Thread* thread : process.threads) alert(kernel, *thread);
+  alert_signal_files(process, signal.si_signo, sets);
 }
 
 SignalSets pending_signals(Kernel& kernel, Thread& thread) {

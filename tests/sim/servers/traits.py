@@ -23,8 +23,8 @@ def count_start():
 
 
 def start(number):
-    if TRAIT == "splices" and number > 1:
-        os.splice(os.open(JOURNAL, os.O_RDONLY), os.pipe()[1], 100)
+    if TRAIT == "copies" and number > 1:
+        os.copy_file_range(os.open(JOURNAL, os.O_RDONLY), os.memfd_create("copy"), 100)
     if TRAIT == "never-forms":  # A crash in its first start leaves a lock, on which each later start waits.
         while os.path.exists(DATA + "lock"):
             time.sleep(5)
