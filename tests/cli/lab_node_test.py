@@ -14,10 +14,10 @@ def setUpModule():
 
 
 class Case(StoreCase):
-    def play(self, script, *words, keys="", faults=(), file=FILE + IN_MEMORY, seconds=1, code=0):
+    def play(self, script, *words, keys="", faults=(), target="n3", file=FILE + IN_MEMORY, seconds=1, code=0):
         """`script` starts each server, whose command is "$@". A fault lasts 1 s, and one begins every 3 s."""
         (self.home / "start.sh").write_text(script)
-        steps = [f'{{ {it}, target = "n3", at = "{1 + 3 * i}s", lasts = "1s" }}' for i, it in enumerate(faults)]
+        steps = [f'{{ {it}, target = "{target}", at = "{1 + 3 * i}s", lasts = "1s" }}' for i, it in enumerate(faults)]
         (self.home / "faults.toml").write_text(f"fault = [{', '.join(steps)}]")
         file = file.replace('command = ["python3", "-S", "{here}/store', f'{keys}\ncommand = ["sh", "-e", "{{here}}/start.sh", "python3", "-S", "{{here}}/store')
         return self.clew(file, "test", "my.toml", "--cluster=lab", "--nodes=3", "--rate=100", "-q", *words,
@@ -83,16 +83,15 @@ class Children(Case):
 
 class Survivors(Case):
     # The server sheds both marks by which clew finds it, as one does that a service manager starts.
-    ESCAPE = """[ $(uname -n) = n3 ] || exec "$@"
-                ! mkdir data/escaped || (setsid unshare --uts prlimit --locks=unlimited "$@" &); exec sleep 1000"""
+    ESCAPE = '! mkdir data/escaped || (setsid unshare --uts prlimit --locks=unlimited "$@" &); exec sleep 1000'
     PROGRAM = file_with(client_program("read", "write", "cas")) + IN_MEMORY
 
     def verified(self):
         return [it["verified"] for it in self.results()["faults"]]
 
     def test_a_fault_whose_victim_still_serves_has_failed(self):
-        done = self.play(self.ESCAPE, faults=['fault = "pause"', 'fault = "kill"'], code=2)
-        self.assertRegex(done.stdout, r"did not take effect: n3 still acknowledged \d+ operation")
+        done = self.play(self.ESCAPE, faults=['fault = "pause"', 'fault = "kill"'], target="all", code=2)
+        self.assertRegex(done.stdout, r"did not take effect: n\d still acknowledged \d+ operation")
         self.assertEqual(self.verified(), [False, False])
 
     def test_so_has_a_kill_behind_a_client_program(self):
