@@ -76,6 +76,12 @@ class Children(Case):
             hours = [it.split()[1] for it in self.said("n3") if it.startswith(who)]
             self.assertEqual((hours[:1], hours[-1:]), (["1"], ["0"]), who)
 
+    def test_a_power_loss_spares_no_service_on_the_disk(self):
+        require("/dev/fuse")
+        file = FILE.replace("[service]", '[[service]]\nname = "idle"\ncommand = ["sleep", "1000"]\n\n[[service]]\nname = "store"')
+        self.play('echo said started; exec "$@"', faults=['fault = "power-loss"'], target="n3/idle", file=file + IN_MEMORY)
+        self.assertEqual((self.latest / "nodes/n3/store.log").read_text().count("said started"), 2)
+
     def test_the_crash_of_a_daemon_is_a_finding(self):
         done = self.play("""[ $(uname -n) != n2 ] || (setsid sh -c 'sleep 0.5; kill -SEGV $$' &); exec "$@" """, code=1)
         self.assertIn("on n2 a child process, sh, was killed by SIGSEGV", done.stdout)

@@ -80,7 +80,8 @@ std::string missing_for_farms() {
 }
 
 SshdFarm::SshdFarm(int nodes, const fs::path& folder, const std::string& more)
-    : folder_(folder), lab_(nodes, folder / "machines") {
+    // In our mount namespace, where state() sees the mounts that an agent leaves.
+    : folder_(folder), lab_(nodes, folder / "machines", {.shares_machine = true}) {
   for (const char* own : {"/run", "/var/tmp"}) mount_own("tmpfs", "tmpfs", own, 0);
   fs::create_directory("/run/sshd");
   fs::permissions("/var/tmp", fs::perms::all | fs::perms::sticky_bit);
@@ -101,9 +102,8 @@ SshdFarm::SshdFarm(int nodes, const fs::path& folder, const std::string& more)
 }
 
 void SshdFarm::boot(const Node& node) {
-  // In our mount namespace, where state() sees the mounts that an agent leaves.
   lab_.start(node,
-             {.argv = {sshd, "-D", "-e", "-f", file("sshd_config").string()}, .shares_tmp = true});
+             {.argv = {sshd, "-D", "-e", "-f", file("sshd_config").string()}});
   const Deadline deadline = Clock::now() + std::chrono::seconds(20);
   std::string why;
   Fd socket;

@@ -56,15 +56,15 @@ import http.server, os, signal, sys
 class Handler(http.server.BaseHTTPRequestHandler):
     def do_GET(self):
         path = sys.argv[1] + self.path
-        self.respond(open(path, "rb").read() if os.path.exists(path) else b"null")
+        self.respond(200, open(path, "rb").read()) if os.path.exists(path) else self.respond(404)
     def do_PUT(self):
         with open(sys.argv[1] + "/new", "wb") as file:
             file.write(self.rfile.read(int(self.headers["Content-Length"])))
         os.rename(file.name, sys.argv[1] + self.path)
         os.sync()
-        self.respond(b"")
-    def respond(self, body):
-        self.wfile.write(b"HTTP/1.0 200 OK\r\nContent-Length: %d\r\n\r\n%s" % (len(body), body))
+        self.respond(200)
+    def respond(self, status, body=b""):
+        self.wfile.write(b"HTTP/1.0 %d X\r\nContent-Length: %d\r\n\r\n%s" % (status, len(body), body))
 if os.fork():
     signal.pause()
 os.setsid()
@@ -75,8 +75,8 @@ if not os.fork():
 single-server = true
 service.command = ["/usr/bin/python3", "{here}/daemon.py", "{data}"]
 client.port = 8080
-client.read = { request = "GET /{key}", value = "" }
-client.write = { request = "PUT /{key}", body = "{value}" }
+client.read = { request = "GET /{key}", value = "/value", absent = 404 }
+client.write = { request = "PUT /{key}", body = '{"value": {value}}' }
 )";
     std::ofstream(site.folder / "faults.toml") << R"(fault = [
   { fault = "pause", target = "all", at = "1s", lasts = "1s" },
