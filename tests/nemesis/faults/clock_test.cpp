@@ -201,6 +201,7 @@ TEST(ClockPatch, AChildInheritsTheClockAndTheHostsStaysTrue) {
 TEST(ClockPatch, AProcessThatDiesMeanwhileIsNoTrouble) {
   CLEW_NEEDS_CLOCKS();
   const Teller teller(2);
+  ASSERT_TRUE(teller.hear());  // Its exec is complete.
   ClockPatch patch = ClockPatch::live(teller.pid(), {.realtime = hours(1)}, soon());
   teller.process().signal(SIGKILL);
   ASSERT_TRUE(teller.process().await(Life::gone, soon()));
