@@ -111,9 +111,13 @@ std::vector<Untested> coverage_gaps(const RunSpec& spec, const System& system,
     gaps.push_back({"a restart that reads what a failed fsync left in the page cache",
                     "those pages were evicted before each start"});
   gaps.insert(gaps.end(), spec.unplayable_scenarios.begin(), spec.unplayable_scenarios.end());
-  for (Untested& gap : gaps)
+  for (Untested& gap : gaps) {
     if (spec.runs_already && gap.enable.starts_with("--nemesis"))
       gap.enable = "a cluster that clew starts";
+    // A file with roles cannot have these tables.
+    if (!facts.roles.empty() && (gap.enable.starts_with("[log]") || gap.enable.starts_with("[members]")))
+      gap.enable.clear();
+  }
   return gaps;
 }
 

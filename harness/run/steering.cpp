@@ -23,12 +23,6 @@ namespace {
 constexpr Nanos quiet_at_end = std::chrono::seconds(1);
 constexpr double checked_share = 0.25;  // Of the rounds of --rounds.
 
-std::vector<std::string> names_of(const Cluster& cluster) {
-  std::vector<std::string> names;
-  for (const Node& node : cluster.nodes()) names.push_back(node.name);
-  return names;
-}
-
 }  // namespace
 
 Steering::Steering(LiveRun& run, const RunSpec& spec, FaultExecutor& faults, Feedback& feedback,
@@ -121,16 +115,11 @@ void Steering::steer(const std::stop_token& stop) {
   feedback_.load.set_calibration(calibration);
   adapt_to(calibration, spec_.checks_recovery);
   const Situations& situations = feedback_.situations;
-  const std::vector<NodeRole> roles = system_.facts().roles;
-  const bool has_leader = dynamic_cast<HasPrimary*>(&system_) != nullptr;
-  const std::vector<FaultSpec> asked = parse_nemesis(spec_.nemesis, names_of(cluster_));
-  const std::vector<FaultRecord> essential =
-      essential_faults(spec_.names_scenarios ? std::vector<FaultSpec>{} : asked, roles, has_leader);
   planner_.emplace(RoundPlanner::Setting{
       .scenarios = spec_.chosen_scenarios(checks_recovery_),
       .schedule = spec_.schedule,
       .seed = spec_.seed,
-      .nodes = count_leading_nodes(roles, cluster_.nodes().size()),
+      .nodes = count_leading_nodes(system_.facts().roles, cluster_.nodes().size()),
       .time_scale = calibration.time_scale,
       .election = calibration.election,
       .restart = calibration.restart,
@@ -140,8 +129,7 @@ void Steering::steer(const std::stop_token& stop) {
       .times_reached = [&](const std::string& name) { return situations.count(name); },
       .is_observable = [&](const std::string& name) { return situations.is_observable(name); },
       .has_silent_node = [this] { return feedback_.service.is_any_starting(run_.now()); },
-      .missing_essentials = [=,
-                             this] { return missing_essentials(essential, faults_.records()); }});
+      .missing_essentials = [this] { return lacking_essentials(); }});
   const std::vector<std::string> omitted = optional_steps([&](const FaultRecord& step) {
     return contains(spec_.omitted_steps, step.id) || (!checks_recovery_ && demands_recovery(step));
   });
@@ -152,12 +140,22 @@ void Steering::steer(const std::stop_token& stop) {
         planner_->next(next_millisecond(), time_limit() - quiet_at_end);
     if (round.empty()) return;
     omitted_steps_.merge(omit_steps(round, omitted));
-    if (!has_leader) aim_at_no_leader(round, asked);
+    if (dynamic_cast<HasPrimary*>(&system_) == nullptr) aim_at_no_leader(round, {});
     last_round = play(std::move(round), stop);
     planner_->learn(last_round);
     if (stop.stop_requested()) return;
     need_all_members(last_round);
   }
+}
+
+std::vector<FaultRecord> Steering::lacking_essentials() const {
+  if (spec_.names_scenarios) return {};
+  std::vector<std::string> names;
+  for (const Node& node : cluster_.nodes()) names.push_back(node.name);
+  return missing_essentials(
+      essential_faults(parse_nemesis(spec_.nemesis, names), system_.facts().roles,
+                       dynamic_cast<HasPrimary*>(&system_) != nullptr, essential_rounds_ + 1),
+      faults_.records());
 }
 
 std::vector<FaultRecord> Steering::play(std::vector<FaultRecord> round,

@@ -73,6 +73,8 @@ class Steering final : public Pacer {
   void make_up_for(Nanos lost);
 
   Calibration measure(const std::stop_token& stop);
+  void play_essentials_early(const std::stop_token& stop);
+  std::vector<FaultRecord> lacking_essentials() const;
   Nanos await_restart(const FaultRecord& kill, const std::stop_token& stop) const;
   std::vector<FaultRecord> play(std::vector<FaultRecord> round, const std::stop_token& stop);
   std::vector<FaultRecord> play_from(std::size_t first, std::vector<FaultRecord> round, Nanos late,
@@ -96,7 +98,7 @@ class Steering final : public Pacer {
   bool has_stalled_ = false;  // One finding is enough: each takes half a minute.
   std::atomic<bool> awaits_node_{false}, ends_load_{false};
   int leader_disputes_ = 0;  // In a row.
-  int recovery_checks_ = 0, restores_ = 0;
+  int recovery_checks_ = 0, restores_ = 0, essential_rounds_ = 0;
   std::atomic<Nanos> extra_time_{};
   std::set<std::string> stuck_nodes_{}, abandoned_nodes_{};
   bool has_stopped_ = false;

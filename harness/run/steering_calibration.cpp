@@ -6,6 +6,8 @@
 #include "harness/roles.h"
 #include "harness/run/steering.h"
 #include "harness/util/nearest.h"
+#include "harness/fault_effects.h"
+#include "nemesis/planner/essential_round.h"
 
 namespace clew {
 namespace {
@@ -62,6 +64,7 @@ Calibration Steering::measure(const std::stop_token& stop) {
   }
   if (calibrate(measured, load.rate(), spec_.calibrates_rate).rate < spec_.rate)
     load.see_saturation();
+  play_essentials_early(stop);
   int samples = 0;
   for (int number = 1; number <= 2 && measured.election + measured.restart < quick_failover;
        ++number) {
@@ -78,6 +81,17 @@ Calibration Steering::measure(const std::stop_token& stop) {
   measured.election /= std::max(samples, 1);
   measured.restart /= std::max(samples, 1);
   return calibrate(measured, load.rate(), spec_.calibrates_rate);
+}
+
+// Where a single restart may take most of the run, the faults that need none come before it.
+void Steering::play_essentials_early(const std::stop_token& stop) {
+  if (2 * system_.facts().slowest_start < spec_.time_limit || stop.stop_requested()) return;
+  std::vector<FaultRecord> faults = lacking_essentials();
+  std::erase_if(faults, [](const FaultRecord& it) { return effects_of(it).restarts_servers; });
+  const Nanos start = next_millisecond();
+  if (faults.empty() || start >= spec_.time_limit / 3) return;
+  ++essential_rounds_;
+  play(essential_round(std::move(faults), start, spec_.time_limit / 2, longest_election), stop);
 }
 
 // Zero if the node never reports: then it says nothing about the system's speed.

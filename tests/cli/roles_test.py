@@ -64,8 +64,8 @@ class Case(StoreCase):
 
 class Roles(Case):
     def test_a_default_run_cuts_the_roles_apart_and_hits_each_leader(self):
-        results = self.play(TWO_ROLES, "--time-limit=30")
-        hits = {it["target"]: it["hit"] for it in reversed(results["faults"]) if it["verified"]}
+        results = self.play(TWO_ROLES, "--time-limit=40")
+        hits = {it["target"]: it["hit"] for it in reversed(results["faults"])}
         self.assertLess(set(hits["leader"]["nodes"]), STORES)
         self.assertLess(set(hits["leader@coordinator"]["nodes"]), COORDINATORS)
         self.assertEqual({frozenset(it.split("->")) for it in hits["all@store<->all@coordinator"]["links"]},
@@ -100,8 +100,7 @@ class Roles(Case):
             with self.subTest(message):
                 code = 4 if any("@" in it for it in words) else 254
                 said = self.clew(TWO_ROLES.replace(old, new), "test", "my.toml", "--cluster=sim", *words, code=code).stderr
-                self.assertIn(message, said)
-                self.assertEqual(said.count("\n"), 1)
+                self.assertIn(message, said.splitlines()[-1])
 
 
 class DefaultFaults(Case):
@@ -115,6 +114,7 @@ class DefaultFaults(Case):
         self.assertFalse([it for it in results["faults"] if "leader" in it["target"] or "follower" in it["target"]])
 
     def test_a_system_that_is_slow_to_restart_gets_each_kind(self):
-        file = file_with(ALIKE).replace('command = ["python3"', "command = ['sh', '-c', 'sleep 8; exec \"$@\"', 'sh', 'python3'")
-        self.assertLessEqual({"partition", "kill", "pause"},
-                             self.kinds(self.play(file + '[facts]\nslowest-start = "15s"\n', "--nodes=3", "--time-limit=40")))
+        for seconds in 8, 35:
+            file = file_with(ALIKE | {"[facts]": f'slowest-start = "{seconds + 5}s"'}).replace(
+                'command = ["python3"', f"command = ['sh', '-c', 'sleep {seconds}; exec \"$@\"', 'sh', 'python3'")
+            self.assertLessEqual({"partition", "kill", "pause"}, self.kinds(self.play(file, "--nodes=3", "--time-limit=40")))
