@@ -10,6 +10,7 @@
 
 #include "harness/cli/deliver.h"
 #include "harness/cli/error_exit.h"
+#include "harness/cli/interrupts.h"
 #include "harness/cli/shell.h"
 #include "harness/cli/simulated/guest_environment.h"
 #include "harness/cli/simulated/lab_fallback.h"
@@ -38,9 +39,16 @@ namespace {
 
 using DoctorLines = std::vector<doctor::Line>;
 
+struct Examination {
+  DoctorLines lines{};
+  int exit_code = 0;    // Of an interrupt, or of a sandbox that has failed.
+  std::string error{};  // Why the simulator gave up.
+};
+
 bool is_wrong_line(const doctor::Line& line) { return line.status == doctor::Status::wrong; }
 
-// The servers' folders. They stay, without secrets, only if a line may refer to their logs.
+// The servers' folders. They stay, without secrets, only if a line may refer to their logs,
+// or after an interrupt.
 class DoctorFolder {
  public:
   DoctorFolder() {
@@ -67,35 +75,44 @@ class DoctorFolder {
   bool is_kept_ = false;
 };
 
-DoctorLines examine_existing(const TestArguments& test, System& system,
+Examination examine_existing(const TestArguments& test, System& system,
                              const std::filesystem::path& folder,
                              const doctor::Announce& announce) {
+  Interrupts interrupts;
+  interrupts.only_judging();
   ExistingCluster cluster(nodes_with_access(test), folder);
   const CleanUp clean_up(cluster, system, std::chrono::minutes(1), announce);
-  return doctor::examine(system, cluster, announce);
+  DoctorLines lines =
+      doctor::examine(system, cluster, {.announce = announce, .stop = interrupts.judging()});
+  return {std::move(lines), interrupts.exit_code()};
 }
 
-// The exit code of the sandbox; 0 if `lines` were filled.
-int examine_in_lab(const TestArguments& test, System& system, const std::filesystem::path& folder,
-                   const doctor::Announce& announce, DoctorLines& lines) {
+// An interrupt kills the sandbox at once, so the file always has what is known.
+Examination examine_in_lab(const TestArguments& test, System& system,
+                           const std::filesystem::path& folder, const doctor::Announce& announce) {
   const std::filesystem::path file = folder / "lines.json";
+  const auto keep = [&](const DoctorLines& lines) {
+    write_file_atomically(file, doctor::lines_to_json(lines));
+  };
+  keep({doctor::interruption("before the cluster was started")});
   const int code = run_in_sandbox({}, [&] {
     redacting_errors([&] {
       Lab lab(static_cast<int>(test.nodes.size()), folder / "nodes");
       const Restarter restarter(lab, system);
-      write_file_atomically(file, doctor::lines_to_json(doctor::examine(system, lab, announce)));
+      keep(doctor::examine(system, lab, {.announce = announce, .keep = keep}));
     });
     return 0;
   });
-  if (code == 0) lines = doctor::lines_from_json(read_file(file));
+  Examination done{doctor::lines_from_json(read_file(file)), code};
   std::filesystem::remove(file);
-  return code;
+  return done;
 }
 
-// Its lines, or in `error` why the simulator gave up.
-DoctorLines examine_in_simulator(const TestArguments& test, System& system,
-                                 const std::filesystem::path& folder, std::string& error) {
+Examination examine_in_simulator(const TestArguments& test, System& system,
+                                 const std::filesystem::path& folder,
+                                 const doctor::Announce& announce) {
   constexpr Nanos longest = std::chrono::minutes(2);  // Of real time.
+  static constexpr std::string_view unfinished = "so far: ";
   const int nodes = static_cast<int>(test.nodes.size());
   std::filesystem::create_directories(folder);
   const std::optional<GuestView> view = guest_view_of(test, system);
@@ -107,7 +124,10 @@ DoctorLines examine_in_simulator(const TestArguments& test, System& system,
           const auto cluster = sim::SimulatedCluster::make(nodes, false);
           const std::stop_callback too_slow(cluster->interrupts(), [] { ::_exit(0); });
           const Restarter restarter(*cluster, system);
-          send(doctor::lines_to_json(doctor::examine(system, *cluster, [](const std::string&) {})));
+          const auto keep = [&](const DoctorLines& lines) {
+            send(std::string(unfinished) + doctor::lines_to_json(lines));
+          };
+          send(doctor::lines_to_json(doctor::examine(system, *cluster, {.keep = keep})));
         } catch (const std::exception&) {
           send(doctor::lines_to_json({{.status = doctor::Status::wrong,
                                        .table = "[service]",
@@ -115,38 +135,62 @@ DoctorLines examine_in_simulator(const TestArguments& test, System& system,
         }
         return 0;
       });
+  Interrupts interrupts;
+  interrupts.only_judging();
   std::stop_source limit;
+  const std::stop_callback interrupted(interrupts.judging(), [&] { limit.request_stop(); });
   const std::jthread timer([&](const std::stop_token& done) {
-    if (sleep_for(longest, done)) limit.request_stop();
+    constexpr Nanos step = std::chrono::seconds(15);
+    for (Nanos waited = step; sleep_for(step, done); waited += step) {
+      if (waited >= longest) return void(limit.request_stop());
+      announce("waiting for the simulator (" + format_duration(waited) + " of at most " +
+               format_duration(longest) + ")");
+    }
   });
   std::string message;
-  error = simulation.run([&](std::string_view text) { message = text; }, limit.get_token()).error;
-  if (error.empty() && message.empty())
-    error = limit.stop_requested() ? "it did not finish within " + format_duration(longest)
-                                   : "the simulation ended early";
-  return error.empty() ? doctor::lines_from_json(
-                             replace_all(message, sim::run_folder().string(), folder.string()))
-                       : DoctorLines{};
+  Examination done;
+  done.error =
+      simulation.run([&](std::string_view text) { message = text; }, limit.get_token()).error;
+  done.exit_code = interrupts.exit_code();
+  const bool is_finished = !message.empty() && !message.starts_with(unfinished);
+  if (!message.empty())
+    done.lines =
+        doctor::lines_from_json(replace_all(message.substr(is_finished ? 0 : unfinished.size()),
+                                            sim::run_folder().string(), folder.string()));
+  if (done.exit_code != 0)
+    done.error.clear();
+  else if (done.error.empty() && !is_finished)
+    done.error = (limit.stop_requested() ? "it did not finish within " + format_duration(longest)
+                                         : "the simulation ended early") +
+                 (done.lines.empty() ? "" : ", " + done.lines.back().text);
+  return done;
 }
 
-DoctorLines examine_without_lab(const TestArguments& test, System& system,
-                                const std::filesystem::path& folder) {
+Examination examine_without_lab(const TestArguments& test, System& system,
+                                const std::filesystem::path& folder,
+                                const doctor::Announce& announce) {
   announce_lab_fallback();
-  std::string error;
-  DoctorLines lines = examine_in_simulator(test, system, folder, error);
-  if (!error.empty()) throw EnvironmentError(redacted(error));
-  return lines;
+  Examination done = examine_in_simulator(test, system, folder, announce);
+  if (!done.error.empty()) throw EnvironmentError(redacted(done.error));
+  return done;
 }
 
 // What works in the lab should work here too. If not, the file is still right.
 doctor::Line simulator_line(const TestArguments& test, System& system,
-                            const std::filesystem::path& folder, const DoctorLines& in_lab) {
+                            const std::filesystem::path& folder, const doctor::Announce& announce,
+                            Examination& in_lab) {
   doctor::Line line{.status = doctor::Status::untried, .table = "simulator"};
-  if (std::ranges::any_of(in_lab, is_wrong_line)) return line;
+  if (std::ranges::any_of(in_lab.lines, is_wrong_line)) return line;
   line.text = sim::why_no_simulation();
   if (!line.text.empty()) return line;
-  const DoctorLines lines = examine_in_simulator(test, system, folder, line.text);
-  line.text = redacted(line.text);
+  const Examination done = examine_in_simulator(test, system, folder, announce);
+  in_lab.exit_code = done.exit_code;
+  if (done.exit_code != 0) {
+    line.text = "interrupted";
+    return line;
+  }
+  const DoctorLines lines = done.error.empty() ? done.lines : DoctorLines{};
+  line.text = redacted(done.error);
   if (const auto wrong = std::ranges::find_if(lines, is_wrong_line); wrong != lines.end()) {
     line = *wrong;
     line.text = line.table + ": " + line.text;
@@ -209,26 +253,26 @@ int toml_doctor(TestArguments test, const Voice& voice) {
   const std::unique_ptr<System> system = prepared_system(test, voice);
   const auto& described = dynamic_cast<const PlainSystem&>(*system);
   const doctor::Announce announce = [&](const std::string& activity) {
-    if (!voice.quiet) std::fprintf(stderr, "clew: %s\n", activity.c_str());
+    if (!voice.quiet) std::fprintf(stderr, "clew: %s\n", plain(activity, 300).c_str());
   };
   DoctorFolder folder;
-  DoctorLines lines;
-  if (!test.existing.empty())
-    lines =
-        redacting_errors([&] { return examine_existing(test, *system, folder.path(), announce); });
-  else if (lacks_default_lab(test))
-    lines = examine_without_lab(test, *system, folder.path());
-  else if (const int code = examine_in_lab(test, *system, folder.path(), announce, lines);
-           code != 0)
-    return code;
+  Examination done = redacting_errors([&] {
+    const auto examine = !test.existing.empty()    ? examine_existing
+                         : lacks_default_lab(test) ? examine_without_lab
+                                                   : examine_in_lab;
+    return examine(test, *system, folder.path(), announce);
+  });
+  if (done.exit_code != 0 && !is_interrupt(done.exit_code)) return done.exit_code;
+  DoctorLines& lines = done.lines;
   mark_unknown_operations(lines, described);
   const auto mistakes = static_cast<std::uint64_t>(std::ranges::count_if(lines, is_wrong_line));
-  if (test.existing.empty() && !lacks_default_lab(test)) {
+  if (done.exit_code == 0 && test.existing.empty() && !lacks_default_lab(test)) {
     if (mistakes == 0) announce("the same in the simulator");
     lines.insert(std::ranges::find(lines, doctor::Status::missing, &doctor::Line::status),
-                 simulator_line(test, *system, folder.path() / "simulator", lines));
+                 simulator_line(test, *system, folder.path() / "simulator", announce, done));
   }
-  const bool keeps_logs = test.existing.empty() && std::ranges::any_of(lines, is_wrong_line);
+  const bool keeps_logs =
+      test.existing.empty() && (done.exit_code != 0 || std::ranges::any_of(lines, is_wrong_line));
   if (keeps_logs) folder.keep();
   const std::string file = described.what().file.string();
   if (voice.json) {
@@ -236,19 +280,23 @@ int toml_doctor(TestArguments test, const Voice& voice) {
         Value::object({{"schema", "clew.doctor/1"},
                        {"file", file},
                        {"lines", parse_json(doctor::lines_to_json(lines))},
+                       {"interrupted", done.exit_code != 0},
                        {"logs", keeps_logs ? Value(folder.path().string()) : Value()}});
     std::printf("%s\n", to_json(document).c_str());
   } else {
     print_doctor_lines(
         lines, is_described(test.system) ? file : described.what().file.filename().string());
     if (keeps_logs) std::printf("The servers' logs are in %s.\n", folder.path().c_str());
-    if (mistakes == 0)
+    if (done.exit_code != 0)
+      std::printf("Interrupted, with %s found so far.\n", counted(mistakes, "mistake").c_str());
+    else if (mistakes == 0)
       std::printf(
           "Nothing in the file is wrong. Next: %s\n",
           shell_command({std::string(program_name()), "test", test.asked_system()}).c_str());
     else
       std::printf("Found %s.\n", counted(mistakes, "mistake").c_str());
   }
+  if (done.exit_code != 0) return done.exit_code;
   return mistakes == 0 ? 0 : exit_usage;
 }
 

@@ -1,10 +1,14 @@
 """clew doctor on a TOML file: a right one, one that lacks tables, and ordinary mistakes."""
 
 import json
+import os
+import signal
+import subprocess
 import tomllib
+from pathlib import Path
 
 from support.machine import require_cluster
-from toml_store import FILE, StoreCase, client_program, file_with
+from toml_store import CLEW, FILE, StoreCase, client_program, file_with
 
 ONLY_KEYS = dict.fromkeys(["[members]", "[state]", "[snapshot]", "[defragment]", "[stacks]"])
 SHORT = file_with(ONLY_KEYS)
@@ -35,6 +39,23 @@ class Replication(DoctorCase):
         self.clew("", "new", "apart", code=0)
         lines = self.doctor((self.home / "apart.toml").read_text().replace("{peers}", "{address}"), 254)
         self.assertRegex(next(line["text"] for line in lines if line["status"] == "wrong"), r"a write to n\d did not reach")
+
+
+class Waiting(DoctorCase):
+    def test_it_names_what_it_waits_for_and_keeps_all_at_ctrl_c(self):
+        steps = {"[[setup]]": 'request = "GET /status"', "[[ready]]": 'request = "GET /never"'}
+        (self.home / "my.toml").write_text(file_with(ONLY_KEYS | steps))
+        with subprocess.Popen([CLEW, "doctor", "my.toml", "--json"], cwd=self.home, text=True, stdout=subprocess.PIPE,
+                              stderr=subprocess.PIPE, env=os.environ | {"TMPDIR": str(self.home)}) as doctor:
+            waiting = next((line for line in doctor.stderr if "waiting for [[ready]]" in line), "")
+            doctor.send_signal(signal.SIGINT)
+            told = json.loads(doctor.communicate(timeout=60)[0])
+        self.assertRegex(waiting, r"waiting for \[\[ready\]\] on n1 \(.*\); n1: GET /never -> HTTP 404")
+        self.assertEqual((doctor.returncode, told["interrupted"]), (130, True))
+        self.assertEqual([(line["table"], line["status"]) for line in told["lines"]],
+                         [("[[setup]]", "works"), ("the rest", "untried")])
+        self.assertIn("waiting for [[ready]] on n1", told["lines"][-1]["text"])
+        self.assertIn("serving", (Path(told["logs"]) / "nodes/n1/log").read_text())
 
 
 class RightFile(DoctorCase):

@@ -58,10 +58,11 @@ const Exchange& Caller::ask(const Op& op, Nanos timeout) {
   return last_;
 }
 
-Checkup::Checkup(PlainSystem& its_system, Cluster& its_cluster)
+Checkup::Checkup(PlainSystem& its_system, Cluster& its_cluster, const Watcher& watcher)
     : system(its_system),
       cluster(its_cluster),
       file(its_system.what()),
+      progress(watcher),
       writer(its_cluster.nodes().front()) {
   for (const Node& node : cluster.nodes())
     callers_.push_back(std::make_unique<Caller>(*this, node));
@@ -88,6 +89,18 @@ bool Checkup::find_writer(const std::function<void(const Exchange&)>& see) {
 
 DescribedReply Checkup::ask(const Node& node, const RequestTemplate& request) {
   return system.requests_to(cluster, node).ask(request, {}, Clock::now() + request_timeout);
+}
+
+bool Checkup::await(const std::string& what, Nanos patience, const std::function<bool()>& holds,
+                    const std::function<std::string()>& last) {
+  progress.wait_for(what);
+  const bool has_held = eventually(patience, [&] {
+    if (holds()) return true;
+    progress.wait_for(what, last ? last() : "");
+    return false;
+  });
+  progress.wait_for("");
+  return has_held;
 }
 
 bool Checkup::is_up(const Node& node) const {
@@ -127,6 +140,7 @@ void Checkup::report(Line line) {
     lines_.push_back(std::move(line));
   else if (known->status != Status::wrong)
     *known = std::move(line);
+  progress.found(lines_);
 }
 
 void Checkup::works(const std::string& table, const std::string& key, std::string text) {

@@ -13,6 +13,7 @@
 #include "harness/store/raw_response.h"
 #include "harness/systems/described/described_client.h"
 #include "harness/systems/described/doctor/doctor.h"
+#include "harness/systems/described/doctor/progress.h"
 #include "harness/systems/described/plain_system.h"
 
 namespace clew::doctor {
@@ -77,11 +78,12 @@ class Caller final : public Client {
 // What the stages of one examination share.
 class Checkup {
  public:
-  Checkup(PlainSystem& its_system, Cluster& its_cluster);
+  Checkup(PlainSystem& its_system, Cluster& its_cluster, const Watcher& watcher);
 
   PlainSystem& system;
   Cluster& cluster;
   const Description& file;
+  Progress progress;
   Node writer;                  // A node that took a write a moment ago.
   std::vector<Reign> reigns{};  // The latest last.
   std::atomic<std::int64_t> processes{0};
@@ -98,6 +100,9 @@ class Checkup {
   // Tries each running node once. Sets `writer`, and passes on every exchange.
   bool find_writer(const std::function<void(const Exchange&)>& see = {});
   DescribedReply ask(const Node& node, const RequestTemplate& request);
+  // eventually(), for a wait that may be long. `last` gives the response that was not good enough.
+  bool await(const std::string& what, Nanos patience, const std::function<bool()>& holds,
+             const std::function<std::string()>& last = {});
   bool is_up(const Node& node) const;
   // Throws ServerExited if a server has ended.
   void need_running() const;

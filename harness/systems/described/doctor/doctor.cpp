@@ -13,18 +13,20 @@ namespace {
 constexpr std::array status_names{"works", "wrong", "missing", "untried"};
 
 // Each stage needs what the ones before it have shown to work.
-void try_tables(Checkup& checkup, const Announce& announce) {
-  announce(checkup.is_existing() ? "connecting to the cluster" : "starting the cluster");
+void try_tables(Checkup& checkup) {
+  checkup.progress.begin(checkup.is_existing() ? "connecting to the cluster"
+                                               : "starting the cluster");
   const Start start = check_start(checkup);
   if (start == Start::failed) return;
-  announce("trying each table");
+  checkup.progress.begin("trying each table");
   const bool serves = start == Start::serves && check_operations(checkup);
   check_leader(checkup);
   check_alarms(checkup);
   if (serves) check_state(checkup);
   if (serves && !checkup.is_existing()) check_upkeep(checkup);
-  const bool is_whole = serves && (checkup.is_existing() || check_outages(checkup, announce));
+  const bool is_whole = serves && (checkup.is_existing() || check_outages(checkup));
   check_log(checkup);
+  if (is_whole && checkup.file.members) checkup.progress.begin("trying [members]");
   if (is_whole) check_members(checkup);
   list_missing(checkup);
   suggest_jvm_flags(checkup);
@@ -37,13 +39,22 @@ void fields(JsonFields& json, Line& it) {
   json("text", it.text)("evidence", it.evidence)("toml", it.toml);
 }
 
-std::vector<Line> examine(System& system, Cluster& cluster, const Announce& announce) {
-  Checkup checkup(dynamic_cast<PlainSystem&>(system), cluster);
+std::vector<Line> examine(System& system, Cluster& cluster, const Watcher& watcher) {
+  Checkup checkup(dynamic_cast<PlainSystem&>(system), cluster, watcher);
   try {
-    try_tables(checkup, announce);
-  } catch (const ServerExited& exit) { checkup.report(exit.line); }
+    try_tables(checkup);
+  } catch (const ServerExited& exit) {
+    checkup.report(exit.line);
+  } catch (const Progress::Interrupted&) { return checkup.progress.so_far(); }
   list_untried(checkup);
-  std::vector<Line> lines = checkup.lines();
+  return presentable(checkup.lines());
+}
+
+Line interruption(const std::string& when) {
+  return {.status = Status::untried, .table = "the rest", .text = "interrupted " + when};
+}
+
+std::vector<Line> presentable(std::vector<Line> lines) {
   std::ranges::stable_sort(lines, {}, [](const Line& line) {
     return line.status == Status::missing ? INT32_MAX : line.number;
   });

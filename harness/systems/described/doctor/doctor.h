@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <stop_token>
 #include <string>
 #include <vector>
 
@@ -25,9 +26,22 @@ struct Line {
 
 using Announce = std::function<void(const std::string& activity)>;
 
+// Each member is optional.
+struct Watcher {
+  Announce announce{};  // Also from another thread, during a long wait.
+  // Gets what to report if the process should be killed now.
+  std::function<void(const std::vector<Line>&)> keep{};
+  std::stop_token stop{};  // Ends the examination with what it has found.
+};
+
 // `system` is defined by a TOML file and prepared. Its servers are started, paused and killed,
 // unless the cluster is an existing one. The texts contain no secrets.
-std::vector<Line> examine(System& system, Cluster& cluster, const Announce& announce);
+std::vector<Line> examine(System& system, Cluster& cluster, const Watcher& watcher);
+
+// In the order of the file, and without secrets.
+std::vector<Line> presentable(std::vector<Line> lines);
+// The last line of an examination that was ended early. `when`: "while starting the cluster".
+Line interruption(const std::string& when);
 
 // To pass them from one process to another. Reading throws UsageError.
 std::string lines_to_json(const std::vector<Line>& lines);

@@ -169,7 +169,8 @@ void check_leader(Checkup& checkup) {
         std::min<Nanos>(quickest, (Clock::now() - began) / std::ssize(checkup.cluster.nodes()));
     return survey->reign().has_value();
   };
-  if (!eventually(settling_time, has_reign)) return checkup.report(survey->explain());
+  if (!checkup.await("a majority to name one leader", settling_time, has_reign))
+    return checkup.report(survey->explain());
   const Reign reign = *survey->reign();
   if (rises_with_writes(checkup, reign))
     return checkup.report(
@@ -189,8 +190,9 @@ void check_leader_after_kill(Checkup& checkup, const Node& killed) {
   const Reign before = checkup.reigns.back();
   std::optional<Survey> survey;
   // Writes that succeed have shown that the election is over.
-  if (!eventually(checkup.has_registers() ? settling_time : 2 * checkup.start_patience(),
-                  [&] { return survey.emplace(checkup).reign().has_value(); })) {
+  if (!checkup.await("a majority to name a new leader",
+                     checkup.has_registers() ? settling_time : 2 * checkup.start_patience(),
+                     [&] { return survey.emplace(checkup).reign().has_value(); })) {
     Line line = survey->explain();
     line.text = "after a kill of " + killed.name + ", " + line.text;
     return checkup.report(std::move(line));

@@ -127,7 +127,10 @@ void pause_followers(Checkup& checkup, RuleAudit& audit) {
 
 bool await_writes(Checkup& checkup) {
   return !checkup.has_registers() ||
-         eventually(2 * checkup.start_patience(), [&] { return checkup.find_writer(); });
+         checkup.await(
+             "a write to succeed again", 2 * checkup.start_patience(),
+             [&] { return checkup.find_writer(); },
+             [&] { return checkup.caller(checkup.writer).last().text(); });
 }
 
 // A node may refuse reads, or lag behind. One that goes on to deny a write holds data of its own.
@@ -138,7 +141,7 @@ bool replicates(Checkup& checkup) {
   if (!write.is_ok()) return true;
   for (const Node& node : checkup.cluster.nodes()) {
     Caller& caller = checkup.caller(node);
-    if (eventually(2 * settling_time, [&] {
+    if (checkup.await("a write to reach " + node.name, 2 * settling_time, [&] {
           const Exchange& read = caller.ask({.f = "read", .key = key});
           return !read.is_ok() || read.done.value == Value(kept_value);
         }))
@@ -166,27 +169,28 @@ bool give_up(Checkup& checkup, const std::string& outage) {
 
 }  // namespace
 
-bool check_outages(Checkup& checkup, const Announce& announce) {
+bool check_outages(Checkup& checkup) {
   RuleAudit audit(checkup);
   const std::span<const Node> nodes = checkup.cluster.nodes();
   if (nodes.size() > 1 && checkup.has_registers()) {
     if (!replicates(checkup)) return false;
-    announce("pausing the followers");
+    checkup.progress.begin("pausing the followers");
     pause_followers(checkup, audit);
     if (!await_writes(checkup)) return give_up(checkup, "after a pause of the followers");
     note_leader(checkup);
   }
   const Node killed = likely_leader(checkup);
-  announce("killing " + killed.name);
+  checkup.progress.begin("killing " + killed.name);
   checkup.cluster.signal(killed, SIGKILL);
   checkup.cluster.await(killed, Life::gone, Clock::now() + settling_time);
   const auto takes_write = [&](const Node& node) {
     return node.id != killed.id && audit.try_all(node, request_timeout);
   };
   const bool fails_over =
-      nodes.size() > 2 && (!checkup.has_registers() || eventually(checkup.start_patience(), [&] {
-        return std::ranges::any_of(nodes, takes_write);
-      }));
+      nodes.size() > 2 &&
+      (!checkup.has_registers() ||
+       checkup.await("a write to succeed without " + killed.name, checkup.start_patience(),
+                     [&] { return std::ranges::any_of(nodes, takes_write); }));
   if (fails_over) check_leader_after_kill(checkup, killed);
   try {
     checkup.system.start(checkup.cluster, killed);
@@ -200,7 +204,9 @@ bool check_outages(Checkup& checkup, const Announce& announce) {
       checkup.need_running();
       return reads_at(checkup, killed);
     };
-    if (!eventually(2 * checkup.start_patience(), is_back) || !await_writes(checkup))
+    if (!checkup.await(killed.name + " to respond after its restart", 2 * checkup.start_patience(),
+                       is_back, [&] { return checkup.caller(killed).last().text(); }) ||
+        !await_writes(checkup))
       return give_up(checkup, "after a restart of " + killed.name);
   } catch (ServerExited& exit) {
     exit.line.text = "after a kill of " + killed.name + " and its restart, " + exit.line.text;

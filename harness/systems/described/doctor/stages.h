@@ -45,7 +45,7 @@ void note_leader(Checkup& checkup);  // Adds the present reign, if one was known
 
 // The response rules while the followers are paused and after a kill of the leader. False if the
 // cluster is not whole again afterwards.
-bool check_outages(Checkup& checkup, const Announce& announce);
+bool check_outages(Checkup& checkup);
 
 void check_alarms(Checkup& checkup);  // Before any fault.
 void check_log(Checkup& checkup);

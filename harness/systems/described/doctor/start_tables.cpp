@@ -13,17 +13,19 @@ namespace clew::doctor {
 namespace {
 
 // The patience counts from when every node listens somewhere.
-bool await_start(Checkup& checkup, const std::function<bool()>& is_done) {
+bool await_start(Checkup& checkup, const std::string& what, const std::function<bool()>& is_done,
+                 const std::function<std::string()>& last = {}) {
   Deadline listening_since = Clock::now();
   bool done = false;
-  eventually(start_limit(checkup.file.facts, request_timeout), [&] {
+  const auto is_over = [&] {
     checkup.need_running();
     if (!std::ranges::all_of(checkup.cluster.nodes(),
                              [&](const Node& node) { return listens_anywhere(checkup, node); }))
       listening_since = Clock::now();
     done = is_done();
     return done || Clock::now() - listening_since > checkup.start_patience();
-  });
+  };
+  checkup.await(what, start_limit(checkup.file.facts, request_timeout), is_over, last);
   checkup.need_running();
   return done;
 }
@@ -39,7 +41,9 @@ bool check_log_step(Checkup& checkup, const StartStep& step, const std::string& 
                     const std::string& key) {
   const Regex pattern(step.log, table);
   for (const Node& node : checkup.cluster.nodes()) {
-    if (await_start(checkup, [&] { return has_logged(checkup, node, pattern); })) continue;
+    if (await_start(checkup, "the log line of " + table + " on " + node.name,
+                    [&] { return has_logged(checkup, node, pattern); }))
+      continue;
     checkup.report(checkup.wrong(
         table, key + ".log",
         "no line of " + node.name + " matches" +
@@ -74,7 +78,7 @@ bool check_step(Checkup& checkup, const StartStep& step, const std::string& tabl
     std::size_t tries = 0;
     DescribedReply reply;
     std::optional<Line> too_lenient;
-    const bool passed = await_start(checkup, [&] {
+    const auto has_passed = [&] {
       const NodeRequests requests =
           requests_for(step, subject, checkup.cluster.nodes(), tries++, requests_to);
       node = requests.node;
@@ -89,8 +93,9 @@ bool check_step(Checkup& checkup, const StartStep& step, const std::string& tabl
           "ok = " +
           AnswerRule{.status = reply.answer->status(), .at = error, .missing = true}.toml()};
       return false;
-    });
-    if (!passed) {
+    };
+    if (!await_start(checkup, table + " on " + subject.name, has_passed,
+                     [&] { return text_of(node, reply); })) {
       Line line = explain_step(checkup, step, table, key, node, reply);
       line.evidence = {text_of(node, reply)};
       checkup.report(std::move(line));
@@ -129,6 +134,12 @@ class FirstRequests {
   }
 
   bool serves() const { return reads_work() && (has_written_ || !checkup_.has_registers()); }
+
+  std::string obstacle() const {
+    const auto silent = std::ranges::find(reads_, false, &Exchange::is_understood);
+    if (silent != reads_.end()) return silent->text();
+    return (reads_work() && !writes_.empty() ? writes_ : reads_).front().text();
+  }
 
   const Node& reader() const { return std::ranges::find_if(reads_, &Exchange::is_ok)->node; }
 
@@ -228,7 +239,9 @@ Start check_start(Checkup& checkup) {
   }
   if (!check_steps(checkup)) return Start::failed;
   FirstRequests first(checkup);
-  await_start(checkup, [&] { return first.ask_all(); });
+  await_start(
+      checkup, "a response of each node to a read, and a first write",
+      [&] { return first.ask_all(); }, [&] { return first.obstacle(); });
   const Start start = first.serves() ? Start::serves : first.explain();
   if (start == Start::failed) return start;
   if (start == Start::serves && !checkup.has_registers()) checkup.writer = first.reader();
