@@ -66,6 +66,10 @@ clew_library(clew_reports PLUGINS
     results/wilson.cpp
     results/reigns.cpp
     html/html_diagrams.cpp
+    html/html_split_brain.cpp
+    results/load_pauses.cpp
+    results/node_parts.cpp
+    results/split_brain_text.cpp
     diagram/diagram.cpp
     diagram/layout.cpp
     diagram/log_lines.cpp

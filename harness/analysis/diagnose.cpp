@@ -59,6 +59,7 @@ void diagnose_counterexample(RunFinding& finding, Counterexample& shown, const L
   }
   finding.diagnosis = found->name;
   finding.evidence = found->evidence;
+  finding.split_brain = found->split_brain;
   const auto call = std::ranges::find(shown.calls, found->op, &ShownCall::index);
   finding.op = call->index;
   finding.node = call->node;
@@ -69,6 +70,8 @@ void diagnose_counterexample(RunFinding& finding, Counterexample& shown, const L
     finding.at = finding.window.to = first->returned;
   }
   if (found->last_good != never) finding.window.from = std::min(found->last_good, finding.at);
+  if (found->split_brain)
+    finding.window.from = std::min(finding.window.from, found->split_brain->from);
 }
 
 void diagnose_oracle(RunFinding& finding, const Verdict& verdict, const LastSuccess& last_success,

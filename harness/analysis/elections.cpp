@@ -5,9 +5,11 @@
 #include <set>
 
 #include "harness/io/activity_file.h"
+#include "harness/roles.h"
 #include "harness/store/election_journal.h"
 #include "harness/systems/elected_words.h"
 #include "harness/systems/log_fields.h"
+#include "harness/util/nearest.h"
 #include "reports/results/node_logs.h"
 
 namespace clew {
@@ -58,7 +60,7 @@ class ElectionSearch {
       if (it.kind == NodeActivity::Kind::election)
         found.push_back({it.from, "election", results_.nodes[static_cast<std::size_t>(it.node - 1)],
                          static_cast<std::int64_t>(it.term)});
-    return found;
+    return may_be_of_another_service(found) ? Elections{} : found;
   }
 
  private:
@@ -75,6 +77,20 @@ class ElectionSearch {
             if (at != never) found.push_back({at, "election", node, *term_in(line)});
           });
     return found;
+  }
+
+  // Such as those of the etcd beside a database. Terms may agree by chance, so the first must too.
+  bool may_be_of_another_service(const Elections& decoded) const {
+    if (results_.leaders.empty() || decoded.empty() ||
+        services_of(run_dir_, decoded.front().node).size() < 2)
+      return false;
+    const auto is_decoded = [&](const LeaderSpan& span) {
+      return std::ranges::any_of(decoded, [&](const ClusterEvent& it) {
+        return it.node == span.node && it.term == span.term;
+      });
+    };
+    return !is_decoded(std::ranges::min(results_.leaders, {}, &LeaderSpan::from)) ||
+           2 * std::ranges::count_if(results_.leaders, is_decoded) <= std::ssize(results_.leaders);
   }
 
   bool agrees_with_polls(const Elections& found) const {
@@ -117,6 +133,12 @@ std::vector<ClusterEvent> find_elections(const std::filesystem::path& run_dir,
   for (const LeaderSpan& it : results.leaders)
     if (const auto place = places.find({it.node, it.term}); place != places.end())
       refine(all[place->second], it.from);
+  // Another role may have a leader of its own.
+  if (const NodeRole* role = client_role(facts.roles);
+      role != nullptr && results.roles.contains(role->name))
+    std::erase_if(all, [&](const ClusterEvent& it) {
+      return !contains(results.roles.at(role->name), it.node);
+    });
   std::ranges::stable_sort(all, {}, &ClusterEvent::at);
   return all;
 }

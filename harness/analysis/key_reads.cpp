@@ -46,8 +46,10 @@ KeyReads::KeyReads(const History& history, std::span<const std::size_t> invocati
     if (kind == Kind::fail) continue;
     const Nanos ended = end == History::none ? never : ops[end].time;
     const Nanos acknowledged = kind == Kind::ok ? ended : never;
-    if (request.f != "read")
+    if (request.f != "read") {
       writes_.push_back({&request, request.time, ended, acknowledged, acknowledged});
+      if (kind == Kind::ok) writes_.back().served_by = ops[end].served_by;
+    }
     if (kind == Kind::ok && (request.f == "read" || is_cas(request)))
       reads_.push_back({&request, &ops[end], ended});
   }

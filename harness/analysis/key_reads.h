@@ -22,6 +22,7 @@ struct KeyWrite {
   // Of a register: each CAS is a child of the write that it replaced. Places in a walk of that
   // tree.
   std::size_t root = 0, enter = 0, leave = 0;
+  std::string_view served_by{};  // If its client went on to another node.
 };
 
 // A successful read, or the comparison of a successful CAS.

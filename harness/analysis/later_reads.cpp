@@ -1,7 +1,8 @@
 // The diagnosis assumes that a node applies the writes of all keys in one order. A node is up to
 // date once it has returned a write, on any key, that began after the first miss, and has not
 // restarted since. A write is lost if a majority of the nodes miss it, one of them up to date; or
-// if a later CAS or append succeeded without it, and a second node agrees.
+// if a later CAS or append succeeded without it, and a second node agrees. Where only a primary
+// serves, it stands for all nodes.
 
 #include "harness/analysis/later_reads.h"
 
@@ -10,7 +11,10 @@
 
 #include "checkers/oracles/excuses.h"
 #include "harness/analysis/assemble.h"
+#include "harness/analysis/split_brain.h"
 #include "harness/fault_effects.h"
+#include "harness/util/nearest.h"
+#include "reports/results/split_brain_text.h"
 #include "reports/wording.h"
 
 namespace clew {
@@ -22,8 +26,7 @@ using Sight = KeyReads::Sight;
 constexpr std::uint64_t most_comparisons = 30'000'000;  // Of a read with a write.
 constexpr std::size_t most_traced = 32;                 // Writes that one read missed.
 constexpr Nanos same_incident = std::chrono::seconds(1);
-constexpr Nanos shortest_split = std::chrono::milliseconds(50);  // Less may be one round trip.
-constexpr Nanos long_enough = std::chrono::seconds(5);           // For a miss after the last write.
+constexpr Nanos long_enough = std::chrono::seconds(5);  // For a miss after the last write.
 
 std::string through(const std::set<std::string>& nodes) {
   return nodes.contains("") || nodes.empty() ? ""
@@ -73,7 +76,8 @@ const KeyRead* read_of(const KeyReads& key, std::int64_t op) {
 
 }  // namespace
 
-LaterReads::LaterReads(const History& history, const Verdict& verdict, const Results& run) {
+LaterReads::LaterReads(const History& history, const Verdict& verdict, const Results& run)
+    : primaries_(history, !is_incomplete(run)), is_leaderless_(run.is_leaderless) {
   std::map<std::string_view, std::vector<std::size_t>> invocations;
   const auto ops = history.ops();
   for (std::size_t i = 0; i < ops.size(); ++i)
@@ -88,6 +92,9 @@ LaterReads::LaterReads(const History& history, const Verdict& verdict, const Res
   }
   build_views(run.faults);
   nodes_ = run.nodes.empty() ? views_.size() : run.nodes.size();
+  for (const auto& [role, nodes] : run.roles)
+    if (!invocations.empty() && contains(nodes, ops[invocations.begin()->second.front()].node))
+      nodes_ = nodes.size();
   if (!is_incomplete(run)) last_write_ = last_write;
   for (const KeyVerdict& key : verdict.keys)
     if (const auto found = keys_.find(key.key);
@@ -171,7 +178,41 @@ LaterReads::Trace LaterReads::trace(const KeyReads& key, std::size_t write) cons
              (seen_last || out.seen_again->request->node != wanted.request->node)) {
     out.fate = Fate::late;  // The node that took it may be the only one that has it.
   }
+  if (out.misses > 0 && out.fate != Fate::lost) ask_primaries(key, write, out);
   return out;
+}
+
+// A write is lost if a primary misses it although it has a newer one, and it does not come back.
+// What a deposed rival had returned does not count.
+void LaterReads::ask_primaries(const KeyReads& key, std::size_t write, Trace& trace) const {
+  const KeyWrite& wanted = key.writes()[write];
+  if (wanted.request == nullptr) return;
+  const std::string& writer = wanted.request->node;
+  const Primaries::Tenure *own = primaries_.tenure_of(writer, wanted.invoked), *lacking = nullptr;
+  std::uint64_t misses = 0;
+  bool lasts = false;
+  trace.only_deposed_miss = own != nullptr;
+  for (const KeyRead& read : key.reads()) {
+    const Op& request = *read.request;
+    const Sight sight = key.sight(read, write);
+    if (sight == Sight::shows && lacking != nullptr &&
+        (request.node == lacking->node || request.time > lacking->alone_from))
+      return;
+    if (sight != Sight::misses) continue;
+    if (own != nullptr && (request.node == writer || request.time > own->alone_from))
+      trace.only_deposed_miss = false;
+    const Primaries::Tenure* tenure = primaries_.tenure_of(request.node, request.time);
+    if (tenure == nullptr) continue;
+    if (lacking == nullptr) lacking = tenure;
+    ++misses;
+    lasts = lasts || request.f == "cas" ||
+            std::max(view(request.node, request.time), read.newest) > wanted.done ||
+            lasting(read, wanted.done, trace.first_miss->request->time);
+  }
+  // One miss of a register may be a stale read, unless the write is not known to have arrived.
+  if (lasts && (misses > 1 || key.shape() != Shape::cell ||
+                (writer != lacking->node && !wanted.seen_elsewhere)))
+    trace.fate = Fate::lost;
 }
 
 // Increments have no identity, so this compares sums, from the first read that is short.
@@ -181,6 +222,9 @@ LaterReads::Trace LaterReads::trace_count(const KeyReads& key, const KeyRead& fi
   std::map<std::string_view, const KeyRead*> last;
   for (const KeyRead& read : key.reads())
     if (&read >= &first) last[read.request->node] = &read;
+  const Op& latest = *key.reads().back().request;
+  const bool by_primary = primaries_.tenure_of(latest.node, latest.time) != nullptr;
+  if (by_primary) last = {{latest.node, &key.reads().back()}};
   Trace out;
   lost = 0;
   for (const auto& [node, read] : last) {
@@ -200,7 +244,7 @@ LaterReads::Trace LaterReads::trace_count(const KeyReads& key, const KeyRead& fi
   }
   if (!out.missing.empty() && !out.holding.empty()) {
     out.fate = Fate::diverged;
-  } else if (2 * out.missing.size() > nodes_) {
+  } else if (2 * out.missing.size() > (by_primary ? 1 : nodes_)) {
     out.fate = Fate::lost;
   }
   return out;
@@ -234,7 +278,7 @@ void LaterReads::examine(const KeyReads& key) {
     const KeyWrite& write = key.writes()[i];
     if (write.acknowledged == never) continue;
     Trace traced = trace(key, i);
-    if (traced.misses == 0 || traced.fate == Fate::late) continue;
+    if (traced.misses == 0 || traced.fate == Fate::late || traced.only_deposed_miss) continue;
     if (traced.fate == Fate::open) {
       ++counts_.unconfirmed;
       continue;
@@ -253,60 +297,36 @@ bool LaterReads::reapplied(const GoneWrite& gone) const {
          });
 }
 
-// Whether `node` returned nothing that `others` wrote in that time.
-bool LaterReads::is_cut_off(const std::string& node, const Nodes& others, Nanos from,
-                            Nanos to) const {
-  for (const auto& [name, key] : keys_)
-    for (const KeyRead& read : key.reads()) {
-      if (read.request->node != node || read.returned > to || read.newest <= from) continue;
-      for (const std::size_t source : read.sources)
-        if (const KeyWrite& write = key.writes()[source];
-            write.invoked > from && others.contains(write.request->node))
-          return false;
-    }
-  return true;
-}
-
-// A node that kept acknowledging writes of its own while the node of `write` acknowledged only ones
-// that it misses; empty if there is none.
-std::string LaterReads::other_side(const KeyWrite& write, const Nodes& missing) const {
-  const std::string& node = write.request->node;
-  std::set<const KeyWrite*> gone;
-  for (const GoneWrite& each : gone_) gone.insert(each.write);
-  Nanos after = Nanos::min(), before = never;  // Between these, none of the node's writes survived.
-  std::vector<const KeyWrite*> survivors;
-  for (const auto& [name, key] : keys_)
-    for (const KeyWrite& each : key.writes()) {
-      if (each.acknowledged == never || !each.seen_elsewhere || gone.contains(&each)) continue;
-      if (each.request->node != node) {
-        if (missing.contains(each.request->node)) survivors.push_back(&each);
-      } else if (each.invoked < write.invoked) {
-        after = std::max(after, each.invoked);
-      } else {
-        before = std::min(before, each.invoked);
-      }
-    }
-  Nanos from = write.acknowledged, to = write.invoked;
-  const auto extend = [&](const GoneWrite& each) {
-    const KeyWrite& other = *each.write;
-    if (other.request->node != node || other.invoked <= after || other.invoked >= before) return;
-    if (other.acknowledged < from && from - other.acknowledged < same_incident)
-      from = other.acknowledged;
-    if (other.invoked > to && other.invoked - to < same_incident) to = other.invoked;
+// The split brain that explains a miss: the write is gone with its side, or the read was on a side
+// whose own writes are.
+std::optional<SplitBrain> LaterReads::split_behind(const KeyRead& read,
+                                                   const KeyWrite& missed) const {
+  if (is_leaderless_ || missed.acknowledged == never) return std::nullopt;
+  Absences absences;
+  const GoneWrite *itself = nullptr, *nearest = nullptr;
+  const auto distance = [&](const GoneWrite* it) {
+    return std::chrono::abs(it->write->invoked - missed.invoked);
   };
-  std::for_each(gone_.begin(), gone_.end(), extend);
-  std::for_each(gone_.rbegin(), gone_.rend(), extend);
-  std::erase_if(survivors, [&](const KeyWrite* each) {
-    return each->invoked <= from || each->acknowledged >= to;
-  });
-  if (survivors.size() < 2 || to - from < shortest_split || !is_cut_off(node, missing, from, to))
-    return {};
-  Nodes others;
-  for (const KeyWrite* each : survivors) others.insert(each->request->node);
-  return "From " + format_duration(from) + " to " + format_duration(to) +
-         " both sides took writes: " + node +
-         " acknowledged ones that never reached the others, while " +
-         counted(survivors.size(), "write") + through(others) + " succeeded too. ";
+  for (const GoneWrite& gone : gone_) {
+    absences[gone.write] = {gone.trace.first_miss->request->time, gone.trace.fate == Fate::lost};
+    if (gone.write == &missed) itself = &gone;
+    const std::string& node = gone.write->request->node;
+    if ((node == read.request->node || node == missed.request->node) &&
+        (nearest == nullptr || distance(&gone) < distance(nearest)))
+      nearest = &gone;
+  }
+  if (nearest == nullptr) return std::nullopt;
+  const GoneWrite& start = itself != nullptr ? *itself : *nearest;
+  auto split = split_brain_around(*start.write, start.trace.missing, keys_, absences);
+  if (!split || itself != nullptr) return split;
+  const std::string writer(missed.served_by.empty() ? missed.request->node : missed.served_by);
+  const auto crosses = [&](const SplitBrain::Side& from, const SplitBrain::Side& to) {
+    return contains(from.nodes, writer) && contains(to.nodes, read.server());
+  };
+  const bool is_inside = missed.invoked >= split->from && missed.invoked <= split->to;
+  return is_inside && (crosses(split->loser, split->winner) || crosses(split->winner, split->loser))
+             ? split
+             : std::nullopt;
 }
 
 // When the node of `read` last showed that it was up to date, and had the write if it ever did.
@@ -337,6 +357,12 @@ ReadDiagnosis LaterReads::describe(const KeyReads& key, const KeyRead& read, std
     out.evidence = std::move(evidence);
     return out;
   };
+  const auto gone = std::ranges::find(gone_, &wanted, &GoneWrite::write);
+  if (gone == gone_.end() || trace.fate != Fate::lost || !reapplied(*gone))
+    out.split_brain = split_behind(read, wanted);
+  if (out.split_brain && gone == gone_.end())
+    return say("split-brain", split_brain_sentence(*out.split_brain) + " Across the split, " +
+                                  read_words(read) + " misses " + what + ".");
   if (trace.fate == Fate::open && returns_pending_write(key, read, wanted))
     return say("", "The old value's write was still pending when " + what +
                        " replaced it. Too few later reads show which of them stays.");
@@ -360,7 +386,6 @@ ReadDiagnosis LaterReads::describe(const KeyReads& key, const KeyRead& read, std
   if (trace.fate == Fate::lost && wanted.acknowledged == never)
     return say("dirty-read",
                "A write was visible but never acknowledged, and then vanished: " + misses + ".");
-  const auto gone = std::ranges::find(gone_, &wanted, &GoneWrite::write);
   if (trace.fate == Fate::lost && gone != gone_.end() && reapplied(*gone))
     return say("applied-twice",
                "The old value's write was still pending, and was seen both before and after " +
@@ -368,9 +393,8 @@ ReadDiagnosis LaterReads::describe(const KeyReads& key, const KeyRead& read, std
   const std::string held = trace.fate == Fate::lost
                                ? ", and none shows it again."
                                : ", while reads" + through(trace.holding) + " show it.";
-  if (gone != gone_.end())
-    if (const std::string sides = other_side(wanted, trace.missing); !sides.empty())
-      return say("split-brain", sides + misses + held);
+  if (out.split_brain)
+    return say("split-brain", split_brain_sentence(*out.split_brain) + " " + misses + held);
   if (trace.fate == Fate::lost) return say("lost-write", misses + held);
   return say("replica-divergence", misses + held);
 }

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "harness/analysis/key_reads.h"
+#include "harness/analysis/primaries.h"
 #include "reports/results/results.h"
 
 namespace clew {
@@ -20,6 +21,7 @@ struct ReadDiagnosis {
   Nanos last_good = never;
   std::int64_t op = -1;            // Of the counterexample.
   const KeyRead* first = nullptr;  // The first read with this symptom; may be an earlier one.
+  std::optional<SplitBrain> split_brain{};
 };
 
 // Follows each missed write through the later reads of its key.
@@ -50,6 +52,7 @@ class LaterReads {
     const KeyRead* first_miss = nullptr;
     const KeyRead* last_miss = nullptr;
     const KeyRead* seen_again = nullptr;  // After the first miss.
+    bool only_deposed_miss = false;       // Its node outlasted all that miss it, as the primary.
   };
   struct GoneWrite {
     const KeyWrite* write = nullptr;
@@ -58,25 +61,27 @@ class LaterReads {
   };
 
   void build_views(const std::vector<FaultRecord>& faults);
-  bool is_cut_off(const std::string& node, const Nodes& others, Nanos from, Nanos to) const;
   Nanos view(const std::string& node, Nanos time) const;
   bool lasting(const KeyRead& read, Nanos done, Nanos first_miss) const;
   Trace trace(const KeyReads& key, std::size_t write) const;
+  void ask_primaries(const KeyReads& key, std::size_t write, Trace& trace) const;
   Trace trace_count(const KeyReads& key, const KeyRead& first, std::int64_t& lost) const;
   void examine(const KeyReads& key);
   bool reapplied(const GoneWrite& gone) const;
-  std::string other_side(const KeyWrite& write, const Nodes& missing) const;
+  std::optional<SplitBrain> split_behind(const KeyRead& read, const KeyWrite& missed) const;
   std::optional<ReadDiagnosis> diagnose_miss(const KeyReads& key, const KeyRead& read) const;
   std::optional<ReadDiagnosis> diagnose_count(const KeyReads& key, const KeyRead& read) const;
   ReadDiagnosis describe(const KeyReads& key, const KeyRead& read, std::size_t write,
                          const Trace& trace) const;
   Nanos last_good(const KeyReads& key, const KeyRead& read, std::size_t write) const;
 
+  Primaries primaries_;
+  bool is_leaderless_;
   std::map<std::string_view, KeyReads> keys_;
   // By node: at each time, the invocation of the newest write that it had returned since its last
   // restart.
   std::map<std::string, std::vector<std::pair<Nanos, Nanos>>> views_;
-  std::size_t nodes_ = 0;
+  std::size_t nodes_ = 0;        // That may serve clients.
   Nanos last_write_ = never;     // Reads after it are final.
   std::vector<GoneWrite> gone_;  // Acknowledged, and lost or diverged; by time.
   LostWrites counts_{};          // Without the lost ones in `gone_`.

@@ -6,6 +6,7 @@
 #include "harness/analysis/elections.h"
 #include "harness/analysis/node_events.h"
 #include "harness/defaults.h"
+#include "harness/roles.h"
 #include "harness/store/failed_trial.h"
 #include "harness/store/incident_journal.h"
 #include "harness/store/node_files.h"
@@ -79,6 +80,11 @@ void add_system_evidence(RunEvidence& evidence, StoredRun& run) {
   };
   const std::unique_ptr<System> system = system_of(run);
   SystemFacts facts = system ? system->facts() : SystemFacts{};
+  run.results.is_leaderless = contains(facts.lacks, "leader");
+  run.results.roles.clear();
+  if (const auto& nodes = run.results.nodes; nodes_in_all(facts.roles) == nodes.size())
+    for (std::size_t i = 0; i < nodes.size(); ++i)
+      run.results.roles[role_of(facts.roles, static_cast<int>(i) + 1)->name].push_back(nodes[i]);
   evidence.alarms = std::move(facts.alarms);
   // Runs before 0.6.0 tolerated these, and did not record them.
   if (evidence.records.all<Roster>().empty())

@@ -39,6 +39,7 @@ struct NodeActivity {
   int node = 0, receiver = 0;  // From 1.
   std::string what{};          // A message's Raft type, the name of a file, how a server ended.
   std::uint64_t bytes = 0, term = 0, index = 0, entries = 0;
+  std::string service{};  // That sent a message; empty where its node runs only one.
 };
 
 inline void fields(JsonFields& json, NodeActivity& it) {
@@ -50,7 +51,8 @@ inline void fields(JsonFields& json, NodeActivity& it) {
       .optional("bytes", it.bytes, it.bytes != 0)
       .optional("term", it.term, it.term != 0)
       .optional("index", it.index, it.index != 0)
-      .optional("entries", it.entries, it.entries != 0);
+      .optional("entries", it.entries, it.entries != 0)
+      .optional("service", it.service, !it.service.empty());
 }
 
 // With times that count from `zero`. Empty if there is no such file. Throws UsageError.

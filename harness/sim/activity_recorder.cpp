@@ -5,6 +5,7 @@
 #include <deque>
 #include <map>
 #include <set>
+#include <utility>
 
 #include "harness/io/activity_file.h"
 #include "harness/io/atomic_file.h"
@@ -65,6 +66,7 @@ class BoundedRecorder final : public ActivityRecorder {
   }
 
   void see_attempt(const Call& call, const Answer& answer) override {
+    name_sender(call.process);
     if (call.process.node == 0 || call.process.is_harness) return;
     if (answer.kind == Answer::Kind::wait) {
       if (!call.is_held && waits_for_disk(call) && !fsyncs_.contains(call.thread.id))
@@ -85,6 +87,7 @@ class BoundedRecorder final : public ActivityRecorder {
   }
 
   void see_exit(const Process& process, int status) override {
+    services_.erase(process.id);
     for (const Thread* thread : process.threads) fsyncs_.erase(thread->id);
     std::set<pid_t>& running = servers_[process.node];
     if (running.erase(process.id) == 0 || (status == 0 && !running.empty())) return;
@@ -153,6 +156,24 @@ class BoundedRecorder final : public ActivityRecorder {
         descriptor_path(call.thread.id, static_cast<int>(call.raw.args[0])), ignored);
   }
 
+  // The messages since the last call are of this one. A service is known by the log of its first
+  // process.
+  void name_sender(const Process& process) {
+    for (std::uint64_t id = std::max(std::exchange(unnamed_, next_id()), first_id_);
+         id < next_id() && process.service != 0; ++id) {
+      NodeActivity& event = events_[id - first_id_];
+      if (event.kind != NodeActivity::Kind::message || event.node != process.node) continue;
+      const auto [service, is_new] = services_.try_emplace(process.service);
+      if (is_new) {
+        std::error_code ignored;
+        const auto log =
+            std::filesystem::read_symlink(descriptor_path(process.service, 1), ignored);
+        if (log.extension() == ".log") service->second = log.stem().string();
+      }
+      event.service = service->second;
+    }
+  }
+
   Nanos date() const { return boot_date + timers_.now(); }
   std::uint64_t next_id() const { return first_id_ + events_.size(); }
 
@@ -211,7 +232,8 @@ class BoundedRecorder final : public ActivityRecorder {
   RaftTraffic traffic_;
   NodeActivity write_{};  // That is being decoded.
   std::deque<NodeActivity> events_{};
-  std::uint64_t first_id_ = 0;
+  std::uint64_t first_id_ = 0, unnamed_ = 0;
+  std::map<pid_t, std::string> services_{};  // By first process.
   std::map<std::uint64_t, Streams> streams_{};
   std::map<std::pair<std::uint64_t, int>, NodeActivity> elections_{};  // By term and node.
   std::map<Tid, std::uint64_t> fsyncs_{};

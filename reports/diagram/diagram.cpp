@@ -8,6 +8,7 @@
 #include "reports/results/findings.h"
 #include "reports/results/lead.h"
 #include "reports/results/node_logs.h"
+#include "reports/results/node_parts.h"
 #include "reports/results/story.h"
 #include "reports/results/suspects.h"
 #include "reports/wording.h"
@@ -52,6 +53,20 @@ DiagramWindow window_of(const Results& results, const Subject& subject) {
   return {std::max(from - lead_in, Nanos{0}), subject.shown != nullptr ? to : to + last_words, to};
 }
 
+// Without a node of its own, a finding is about all that had clients.
+std::vector<std::string> nodes_concerned(const Results& results, const RunFinding& finding) {
+  std::vector<std::string> nodes;
+  if (const auto& split = finding.split_brain) {
+    nodes = split->loser.nodes;
+    nodes.insert(nodes.end(), split->winner.nodes.begin(), split->winner.nodes.end());
+  } else if (!finding.node.empty()) {
+    nodes = {finding.node};
+  } else {
+    for (const auto& [node, tally] : results.by_node) nodes.push_back(node);
+  }
+  return nodes;
+}
+
 class RunDiagrams {
  public:
   RunDiagrams(const std::filesystem::path& run_dir, const Results& results)
@@ -71,6 +86,9 @@ class RunDiagrams {
       return {.title = title,
               .caption = "A diagram needs from 1 to " + counted(most_lanes, "node") + "."};
     Scene scene{.nodes = results_.nodes, .window = window};
+    if (!results_.roles.empty())
+      for (const std::string& node : scene.nodes) scene.roles.push_back(role_name(results_, node));
+    if (subject) scene.concerned = nodes_concerned(results_, subject->finding);
     scene.remarks.push_back("The diagram covers " + at_second(window.from) + " to " +
                             at_second(window.to) + ". Time runs down, in order but not to scale.");
     add_moments(scene, results_, subject, activity_);

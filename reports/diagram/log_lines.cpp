@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <cmath>
 #include <map>
+#include <set>
 
+#include "harness/util/nearest.h"
 #include "harness/util/text_pattern.h"
 #include "reports/diagram/scene.h"
 #include "reports/results/log_dates.h"
@@ -26,7 +28,8 @@ struct LineChoice {
 std::string without_date(const std::string& text) {
   constexpr std::size_t latest_end = 48;
   for (std::size_t end = text.find(' '); end < latest_end; end = text.find(' ', end + 1))
-    if (date_in(std::string_view(text).substr(0, end), Nanos{0})) return text.substr(end + 1);
+    if (date_in(std::string_view(text).substr(0, end), Nanos{0}))
+      return text.substr(end + (text.compare(end, 5, " UTC ") == 0 ? 5 : 1));
   return text;
 }
 
@@ -69,7 +72,7 @@ void discourage_alike(std::vector<LineChoice>& rest, const LineChoice& taken) {
 
 void add_log_lines(Scene& scene, const std::vector<LogLine>& lines) {
   constexpr std::size_t telling_length = 60;
-  constexpr double of_error = -3;
+  constexpr double of_error = -3, of_bystander = 3;
   std::map<std::string, double> counts;
   std::vector<LineChoice> choices;
   for (const LogLine& line : lines) {
@@ -85,10 +88,22 @@ void add_log_lines(Scene& scene, const std::vector<LogLine>& lines) {
     const std::string& level = it.line->level;
     it.cost = std::log2(counts[it.pattern]) + cost_of_place(scene, *it.line) +
               (level == "error" || level == "fatal" || level == "panic" ? of_error : 0);
+    if (!scene.roles.empty() && !scene.concerned.empty() &&
+        !contains(scene.concerned, it.line->node))
+      it.cost += of_bystander;
   }
   std::vector<const LogLine*> taken;
+  // A talkative service or role must not crowd out the ones that the finding is about.
+  std::set<std::string> unheard;
+  for (const LineChoice& it : choices)
+    if (contains(scene.concerned, it.line->node) &&
+        (!it.line->service.empty() || !scene.roles.empty()))
+      unheard.insert(it.line->source());
   while (!choices.empty() && taken.size() < most_log_lines) {
-    const auto best = std::ranges::min_element(choices, {}, &LineChoice::cost);
+    const auto best = std::ranges::min_element(choices, {}, [&](const LineChoice& it) {
+      return std::pair(unheard.empty() || !unheard.contains(it.line->source()), it.cost);
+    });
+    unheard.erase(best->line->source());
     const LineChoice choice = std::move(*best);
     choices.erase(best);
     discourage_alike(choices, choice);
@@ -97,7 +112,7 @@ void add_log_lines(Scene& scene, const std::vector<LogLine>& lines) {
   std::ranges::sort(taken);
   for (const LogLine* line : taken)
     scene.notes.push_back({Note::Kind::log, line->at, scene.lane_of(line->node),
-                           plain(line->node, 40) + ": " + without_date(line->text)});
+                           plain(line->source(), 80) + ": " + without_date(line->text)});
   if (!choices.empty())
     scene.remarks.push_back("Of " + counted(choices.size() + taken.size(), "log line") +
                             " it has the " + grouped(taken.size()) + " rarest and nearest.");

@@ -21,10 +21,12 @@ bool is_heartbeat(const NodeActivity& it) {
   return it.what == "heartbeat" || it.what == "heartbeat-ack" || it.what == "keepalive";
 }
 
-// "append t2 #17–19", "64 B"
+// "append t2 #17–19", "64 B", "etcd: vote t3"
 std::string label_of(const NodeActivity& it) {
-  if (it.what.empty()) return grouped(it.bytes) + " B";
-  std::string label = plain(it.what, 20) + (it.term == 0 ? "" : " t" + std::to_string(it.term));
+  const std::string service = it.service.empty() ? "" : plain(it.service, 16) + ": ";
+  if (it.what.empty()) return service + grouped(it.bytes) + " B";
+  std::string label =
+      service + plain(it.what, 20) + (it.term == 0 ? "" : " t" + std::to_string(it.term));
   if (it.entries > 0) label += " #" + std::to_string(it.index + 1);
   if (it.entries > 1) label += "–" + std::to_string(it.index + it.entries);
   if (it.index > 0 && it.what != "append") label += " #" + std::to_string(it.index);
@@ -35,18 +37,25 @@ class MessageChoice {
  public:
   MessageChoice(Scene& scene, const std::vector<NodeActivity>& activity) : scene_(scene) {
     std::vector<Nanos> delays;
-    bool has_types = false;
+    // Raft may be decoded for one service or role, and not for the others.
+    const auto sender_of = [&](const NodeActivity& it) {
+      const auto lane = static_cast<std::size_t>(it.node - 1);
+      return std::pair<std::string_view, std::string_view>(
+          it.service, scene.roles.empty() ? std::string_view() : scene.roles[lane]);
+    };
+    std::set<std::pair<std::string_view, std::string_view>> decoded;
     for (const NodeActivity& it : activity) {
       if (it.kind != NodeActivity::Kind::message) continue;
       if (it.to != never) delays.push_back(it.to - it.from);
-      has_types = has_types || !it.what.empty();
+      if (!it.what.empty()) decoded.insert(sender_of(it));
       if (scene.covers(it.from) || scene.covers(it.to)) all_.push_back(&it);
     }
     // In a long partition most messages may be held, so the median would not do.
     std::ranges::sort(delays);
     if (!delays.empty()) usual_delay_ = delays[delays.size() / 10];
     for (const Sent it : all_)
-      if (it->what != "keepalive" && it->what.empty() != has_types) telling_.push_back(it);
+      if (it->what != "keepalive" && it->what.empty() != decoded.contains(sender_of(*it)))
+        telling_.push_back(it);
   }
 
   // In the order of importance, until there is no more room.

@@ -6,8 +6,10 @@
 #include "harness/fault_effects.h"
 #include "harness/io/activity_file.h"
 #include "harness/records/code_stall.h"
+#include "harness/util/nearest.h"
 #include "reports/diagram/scene.h"
 #include "reports/results/findings.h"
+#include "reports/results/node_parts.h"
 #include "reports/results/reigns.h"
 #include "reports/results/story.h"
 #include "reports/results/suspects.h"
@@ -77,6 +79,9 @@ void add_subject(Scene& scene, const Subject& subject) {
   }
   if (std::ranges::count(scene.notes, finding.window.from, &Note::at) == 0)
     add_note(scene, {Note::Kind::mark, finding.window.from, no_lane, "last known to be good"});
+  if (const auto& split = finding.split_brain)
+    add_note(scene, {Note::Kind::mark, split->from, no_lane,
+                     "both sides take writes, until " + at_second(split->to)});
   if (!has_symptom)
     add_note(scene,
              {Note::Kind::symptom, finding.window.to, scene.lane_of(finding.node),
@@ -88,7 +93,7 @@ void add_faults(Scene& scene, const Results& results, const FaultRecord* suspect
                 bool knows_exits) {
   std::vector<const FaultRecord*> faults;
   for (const FaultRecord& fault : results.faults)
-    if (in_force(fault, scene.window.from, scene.window.to) && !effects_of(fault).observes_only &&
+    if (in_force(fault, scene.window.from, scene.window.to) && !only_observes(fault) &&
         !is_subsumed(results, fault))
       faults.push_back(&fault);
   keep_closest(scene, faults, most_faults, "fault", [&](const FaultRecord* it) {
@@ -108,12 +113,14 @@ void add_faults(Scene& scene, const Results& results, const FaultRecord* suspect
               fault->fault});
     add_note(scene, {Note::Kind::heal, end, no_lane, "healing " + label, fault->fault});
     const FaultEffects effects = effects_of(*fault);
-    if (!effects.stops_nodes || (knows_exits && !effects.freezes) || !stalls_in(fault->hit).empty())
-      continue;
-    for (const std::string& node : nodes_hit(fault->hit))
-      if (scene.lane_of(node) != no_lane)
-        scene.periods.push_back({effects.freezes ? Period::Kind::paused : Period::Kind::down, begin,
-                                 end, scene.lane_of(node), label});
+    if (!effects.stops_nodes || !stalls_in(fault->hit).empty()) continue;
+    for (const std::string& node : nodes_hit(fault->hit)) {
+      const Period::Kind kind = !part_hit(*fault, node).empty() ? Period::Kind::partly_stopped
+                                : effects.freezes               ? Period::Kind::paused
+                                                                : Period::Kind::down;
+      if (scene.lane_of(node) != no_lane && !(knows_exits && kind == Period::Kind::down))
+        scene.periods.push_back({kind, begin, end, scene.lane_of(node), label});
+    }
   }
 }
 
@@ -142,13 +149,14 @@ void add_stalls(Scene& scene, const Results& results) {
   }
 }
 
-// Polls are rare, but each append and heartbeat is a claim to lead.
+// Polls are rare, but each append and heartbeat is a claim to lead. That of a named service
+// may be another's claim, with a term that is the same by chance.
 Nanos last_claim(const Scene& scene, const LeaderSpan& span,
                  const std::vector<NodeActivity>& activity) {
   const int node = scene.lane_of(span.node) + 1;
   Nanos last = span.to;
   for (const NodeActivity& it : activity)
-    if (it.node == node && std::cmp_equal(it.term, span.term) &&
+    if (it.node == node && it.service.empty() && std::cmp_equal(it.term, span.term) &&
         (it.what == "append" || it.what == "heartbeat"))
       last = std::max(last, it.from);
   return last;
@@ -188,7 +196,7 @@ void add_reigns(Scene& scene, const Results& results, const std::vector<NodeActi
   }
 }
 
-void add_exits(Scene& scene, const std::vector<NodeActivity>& activity) {
+void add_exits(Scene& scene, const Results& results, const std::vector<NodeActivity>& activity) {
   std::vector<const NodeActivity*> exits;
   for (const NodeActivity& it : activity)
     if (it.kind == NodeActivity::Kind::down && scene.covers(it.from, it.to)) exits.push_back(&it);
@@ -199,7 +207,13 @@ void add_exits(Scene& scene, const std::vector<NodeActivity>& activity) {
     const int lane = it->node - 1;
     const std::string node = plain(scene.nodes[static_cast<std::size_t>(lane)], 40);
     add_note(scene, {Note::Kind::stop, it->from, lane, node + ": " + plain(it->what, 80)});
-    if (it->to == it->from) continue;  // Another service runs on.
+    const bool spares_rest = std::ranges::any_of(results.faults, [&](const FaultRecord& fault) {
+      const std::string& name = scene.nodes[static_cast<std::size_t>(lane)];
+      return std::min(fault.due, fault.applied) <= it->from && it->from <= fault.healed &&
+             !effects_of(fault).freezes && has_flag(fault, "first-process") &&
+             contains(nodes_hit(fault.hit), name);
+    });
+    if (it->to == it->from || spares_rest) continue;  // Another service, or a child, runs on.
     scene.periods.push_back({Period::Kind::down, it->from, it->to, lane, node + " is down"});
     add_note(scene, {Note::Kind::start, it->to, lane, node + " starts"});
   }
@@ -219,7 +233,7 @@ void add_moments(Scene& scene, const Results& results, const std::optional<Subje
              !activity.empty() && activity.front().from <= Nanos{0} &&
                  activity.front().to >= scene.window.to);
   add_stalls(scene, results);
-  add_exits(scene, activity);
+  add_exits(scene, results, activity);
 }
 
 }  // namespace clew::diagram

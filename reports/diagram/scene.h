@@ -47,6 +47,7 @@ struct Period {
   enum class Kind : std::uint8_t {
     leads,
     paused,
+    partly_stopped,  // The rest of the node runs.
     down,
     fault,
     call,
@@ -86,7 +87,9 @@ struct Scene {
   std::vector<Period> periods{};
   std::vector<Arrow> arrows{};
   std::vector<Fold> folds{};
-  std::vector<std::string> remarks{};  // Sentences for the caption.
+  std::vector<std::string> remarks{};    // Sentences for the caption.
+  std::vector<std::string> roles{};      // Of each lane; empty if there are none.
+  std::vector<std::string> concerned{};  // The nodes that the finding is about.
 
   int lane_of(const std::string& node) const;
   bool covers(Nanos from, Nanos to) const { return from <= window.to && to >= window.from; }

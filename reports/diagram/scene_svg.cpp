@@ -134,6 +134,9 @@ class ScenePainter {
       case Period::Kind::paused:
         stroke(line, ink::ground, 5);
         return stroke(line, ink::muted, 4, "1.5 2");
+      case Period::Kind::partly_stopped:
+        return stroke("M" + xy(x + 6, from) + "V" + decimal(std::max(to, from + 3), 1), ink::muted,
+                      3, "1.5 2");
       case Period::Kind::down:
         stroke(line, ink::ground, 5);
         return stroke(line, ink::muted, 1, "1 4");
@@ -178,17 +181,23 @@ class ScenePainter {
     for (int lane = 0; lane < std::ssize(scene_.nodes); ++lane) {
       const double x = at_.x_of(lane);
       svg_.open("g", {{"font-weight", "bold"}});
-      write(x, 27,
+      write(x, scene_.roles.empty() ? 27 : 19,
             plain(node_of(lane), static_cast<std::size_t>(std::min(at_.lane_gap, 100.0) / 8)),
             ink::text, 14, {"text-anchor", "middle"});
       svg_.close();
+      if (!scene_.roles.empty())
+        write(x, 33,
+              plain(scene_.roles[static_cast<std::size_t>(lane)],
+                    static_cast<std::size_t>(std::min(at_.lane_gap, 100.0) / 5.5)),
+              ink::muted, 10.5, {"text-anchor", "middle"});
       stroke("M" + xy(x - 7, Layout::top) + "h14m-7 0V" + decimal(at_.bottom, 1), ink::text, 1.1);
     }
   }
 
   void periods() {
-    static constexpr std::array names{"leads", "paused",     "down",  "fault",
-                                      "call",  "wrong-call", "fsync", "failed-fsync"};
+    static constexpr std::array names{"leads",      "paused", "partly-stopped",
+                                      "down",       "fault",  "call",
+                                      "wrong-call", "fsync",  "failed-fsync"};
     std::multimap<std::pair<Period::Kind, Nanos>, const Period*> layers;
     for (const Period& it : scene_.periods)
       layers.emplace(
@@ -318,9 +327,10 @@ class ScenePainter {
                                      {Bar::fsync, "fsync"},
                                      {Bar::failed_fsync, "unfinished fsync"},
                                      {Bar::paused, "paused"},
+                                     {Bar::partly_stopped, "a part is paused or down"},
                                      {Bar::down, "down"}})
       if (std::ranges::count(scene_.periods, kind, &Period::kind) > 0) {
-        const double left = entry(text, 6);
+        const double left = entry(text, kind == Bar::partly_stopped ? 12 : 6);
         period_symbol({.kind = kind}, left + 3, y - 6, y + 6);
       }
     if (std::ranges::count(scene_.notes, Note::Kind::log, &Note::kind) > 0) {

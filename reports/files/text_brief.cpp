@@ -11,6 +11,7 @@
 #include "reports/results/lead.h"
 #include "reports/results/main_gaps.h"
 #include "reports/results/remarks.h"
+#include "reports/results/split_brain_text.h"
 #include "reports/results/story.h"
 #include "reports/results/tolerated.h"
 #include "reports/wording.h"
@@ -85,6 +86,8 @@ std::vector<std::string> brief_diagnosis(const Results& results,
     if (const std::string options = shown_options(results); !options.empty())
       out.push_back("with " + options);
     out.push_back(cause_line(results, findings.front()) + ".");
+    if (const auto& split = findings.front().split_brain)
+      out.push_back(split_brain_sentence(*split));
   }
   out.push_back(lead_sentence(results));
   if (!findings.empty() && findings.front().diagnosis.empty())

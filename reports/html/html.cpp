@@ -4,6 +4,7 @@
 #include <array>
 #include <utility>
 
+#include "reports/html/html_split_brain.h"
 #include "reports/html/page_template.h"
 #include "reports/html/svg.h"
 #include "reports/reporter.h"
@@ -75,10 +76,12 @@ void html_banner(Markup& page, const Results& results) {
   page.text(" " + above.words);
   page.close();
   page.open("div");
-  if (const auto findings = leading_findings(results); !findings.empty())
+  if (const auto findings = leading_findings(results); !findings.empty()) {
     page.open("p", {{"id", "cause"}})
         .element("strong", cause_line(results, findings.front()))
         .close();
+    html_split_brain(page, results, findings.front());
+  }
   page.element("p", job_title(results), {{"class", "job"}});
   constexpr std::size_t one_line = 60;
   const std::string options = shown_options(results, 4000);

@@ -8,8 +8,10 @@
 #include "reports/html/packed.h"
 #include "reports/html/svg.h"
 #include "reports/results/findings.h"
+#include "reports/results/node_parts.h"
 #include "reports/results/recording.h"
 #include "reports/results/reigns.h"
+#include "reports/results/split_brain_text.h"
 #include "reports/results/story.h"
 #include "reports/wording.h"
 
@@ -43,12 +45,18 @@ ordered_json faults_of(const Results& results, Nanos since) {
     std::string does = fault.fault + (fault.kind.empty() ? "" : ":" + fault.kind);
     for (const auto& [name, value] : fault.parameters) does += " " + name + "=" + value;
     ordered_json nodes = ordered_json::array();
-    for (const std::string& node : nodes_hit(fault.hit)) nodes.push_back(plain(node, 40));
+    bool hits_parts = false;
+    for (const std::string& node : nodes_hit(fault.hit)) {
+      nodes.push_back(plain(node, 40));
+      hits_parts = hits_parts || !part_hit(fault, node).empty();
+    }
+    FaultEffects effects = effects_of(fault);
+    effects.stops_nodes = effects.stops_nodes && !hits_parts;
     out.push_back({{"id", plain(fault.id, 60)},
                    {"kind", kind_of(kinds, fault)},
                    {"label", fault_label(fault)},
                    {"does", plain(does, 80)},
-                   {"state", node_state(effects_of(fault))},
+                   {"state", node_state(effects)},
                    {"nodes", std::move(nodes)},
                    {"from", micros(fault.applied)},
                    {"to", micros(fault.healed)}});
@@ -72,6 +80,11 @@ ordered_json overlaps_of(const Results& results) {
     out.push_back({{"nodes", {plain(both.older.node, 40), plain(both.newer.node, 40)}},
                    {"from", micros(both.from)},
                    {"to", micros(both.to)}});
+  for (const SplitBrain& split : rival_primaries(results))
+    out.push_back(
+        {{"nodes", {plain(split.loser.nodes.front(), 40), plain(split.winner.nodes.front(), 40)}},
+         {"from", micros(split.from)},
+         {"to", micros(split.to)}});
   return out;
 }
 
@@ -140,6 +153,8 @@ ordered_json meta(const Results& results, const Recording& recording) {
   ordered_json colours = ordered_json::array();
   for (const std::string& kind : fault_kinds(results.faults))
     colours.push_back(fault_paint(kind).fill);
+  ordered_json roles = ordered_json::array();
+  for (const std::string& node : results.nodes) roles.push_back(role_name(results, node));
   return {{"format", 1},
           {"operations", ops.count},
           {"lanes", std::move(lanes)},
@@ -148,6 +163,7 @@ ordered_json meta(const Results& results, const Recording& recording) {
           {"nodes", ops.nodes},
           {"errors", ops.errors},
           {"cluster", shown_texts(results.nodes)},
+          {"roles", std::move(roles)},
           {"kinds", shown_texts(fault_kinds(results.faults))},
           {"colours", std::move(colours)},
           {"faults", faults_of(results, recording.excerpt.value_or(Stretch{}).from)},
@@ -183,7 +199,7 @@ ordered_json logs_of(const NodeLogs& logs) {
   ordered_json out = ordered_json::array();
   for (const LogLine& line : logs.lines)
     out.push_back(
-        {plain(line.node, 40), micros(line.at), micros(line.offset), line.level, line.text});
+        {plain(line.source(), 80), micros(line.at), micros(line.offset), line.level, line.text});
   return out;
 }
 

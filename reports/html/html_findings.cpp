@@ -39,7 +39,7 @@ void window_table(Markup& page, const std::string& label, const std::vector<Wind
     for (; !logs.empty() && logs.front().at <= lines[i].at; logs = logs.subspan(1)) {
       page.open("tr", {{"class", "log"}});
       cell(page, at_second(logs.front().at), "num");
-      cell(page, plain(logs.front().node, 40) + ": " + logs.front().text, "code");
+      cell(page, plain(logs.front().source(), 80) + ": " + logs.front().text, "code");
       page.close();
     }
     window_row(page, lines[i], i + 1 == lines.size());

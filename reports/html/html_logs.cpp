@@ -18,7 +18,7 @@ std::string offset_text(Nanos offset) {
 void row(Markup& page, const LogLine& line) {
   page.open("tr");
   cell(page, at_second(line.at), "num");
-  cell(page, plain(line.node, 40));
+  cell(page, plain(line.source(), 80));
   cell(page, line.level);
   cell(page, line.text, "code");
   cell(page, offset_text(line.offset), "num");

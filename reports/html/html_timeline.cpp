@@ -2,8 +2,10 @@
 
 #include "reports/html/html.h"
 #include "reports/html/svg.h"
+#include "reports/results/node_parts.h"
 #include "reports/results/recording.h"
 #include "reports/results/reigns.h"
+#include "reports/results/split_brain_text.h"
 #include "reports/results/story.h"
 #include "reports/wording.h"
 
@@ -83,7 +85,8 @@ void draw_node_rows(Markup& page, const Timeline& line, double top) {
   };
   for (std::size_t row = 0; row < line.nodes.size(); ++row) {
     const double y = top + static_cast<double>(row) * row_height;
-    svg_text(page, gutter - 14, y + 15, plain(line.nodes[row], 13), {"t", "end"});
+    svg_text(page, gutter - 14, y + 15, plain(node_label(line.results, line.nodes[row]), 13),
+             {"t", "end"});
     svg_line(page, gutter, y + row_height / 2, gutter + plot_width, y + row_height / 2,
              paint::grid);
   }
@@ -103,6 +106,9 @@ void draw_node_rows(Markup& page, const Timeline& line, double top) {
   for (const Overlap& both : overlaps(reigns(line.results)))
     for (const LeaderSpan& span : {both.older, both.newer})
       draw(span.node, both.from, both.to, paint::split, span.term, ", two leaders");
+  for (const SplitBrain& split : rival_primaries(line.results))
+    for (const std::string& node : {split.loser.nodes.front(), split.winner.nodes.front()})
+      draw(node, split.from, split.to, paint::split, 0, ", two leaders");
 }
 
 void draw_failures(Markup& page, const Timeline& line) {
@@ -134,6 +140,7 @@ std::string caption(const Results& results) {
   if (both > 0)
     text += "Red: two nodes claimed to lead at the same time" +
             (both > 1 ? ", " + counted(both, "time") : "") + ". ";
+  if (!rival_primaries(results).empty()) text += "Red: two primaries took writes. ";
   if (!counterexamples(results).empty()) text += "✗ marks the end of a counterexample.";
   return text;
 }

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "reports/results/load_pauses.h"
+
 namespace clew {
 namespace {
 
@@ -105,6 +107,10 @@ class DisturbanceMeter final : public DisturbanceScan {
   Disturbances result() const override {
     OutageLog log = writes_.last_ok == never ? all_ : writes_;
     log.close(limit_);
+    const LoadPauses pauses(results_.faults, writes_.last_ok != never);
+    std::erase_if(log.outages,
+                  [&](const Outage& it) { return pauses.unpaused(it.from, it.to) <= limit_; });
+    for (Outage& it : log.outages) it.from = std::min(pauses.first_chance(it.from), it.to);
     const double quiet = quiet_median(rates_, results_);
     Disturbances out{.outage_limit = limit_,
                      .outages = std::move(log.outages),

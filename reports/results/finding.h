@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -24,6 +25,18 @@ struct FindingWindow {
   std::vector<ClusterEvent> events{};
 };
 
+// A time in which two sides acknowledged writes, and one saw none of the other's.
+struct SplitBrain {
+  struct Side {
+    std::vector<std::string> nodes{};
+    std::uint64_t acknowledged = 0;  // In that time.
+    std::uint64_t lost = 0;          // Of those, as a lower bound.
+  };
+
+  Nanos from{}, to{};
+  Side loser{}, winner{};  // The loser has lost more.
+};
+
 // One counterexample, or one violation that has none, with its diagnosis and its time.
 struct RunFinding {
   std::string checker{};
@@ -38,6 +51,7 @@ struct RunFinding {
   std::int64_t term = 0;
   FindingWindow window{};
   std::vector<ClusterEvent> node_events{};  // The last of each kind that `node` had logged by then.
+  std::optional<SplitBrain> split_brain{};  // If the history shows one.
 };
 
 // Acknowledged writes that later reads prove to be gone: a lower bound.

@@ -8,6 +8,7 @@
 #include "harness/fault_effects.h"
 #include "harness/fault_state/round_step.h"
 #include "harness/util/text.h"
+#include "reports/results/node_parts.h"
 #include "reports/results/reigns.h"
 #include "reports/results/story.h"
 #include "reports/results/suspects.h"
@@ -17,7 +18,7 @@ namespace clew {
 namespace {
 
 bool disturbs(const FaultRecord& fault) {
-  return fault.verified && fault.applied != never && !effects_of(fault).observes_only;
+  return fault.verified && fault.applied != never && !only_observes(fault);
 }
 
 std::vector<const FaultRecord*> faults_in(const Results& results, const RunFinding& finding) {
@@ -291,10 +292,12 @@ std::string window_faults(const Results& results, const RunFinding& finding) {
 
 std::string without_faults(const Results& results, const RunFinding& finding) {
   if (!finding.window.faults.empty() || results.system.empty()) return {};
+  if (const FaultRecord* fault = unconfirmed_fault(results, finding))
+    return label_and_span(*fault) + " had been injected, but was not seen to take effect.";
   const FaultRecord* last = nullptr;
   for (const FaultRecord& fault : results.faults)
     // One without evidence may have had an effect all the same.
-    if (fault.applied <= finding.window.to && !effects_of(fault).observes_only &&
+    if (fault.applied <= finding.window.to && !only_observes(fault) &&
         (last == nullptr || fault.healed > last->healed))
       last = &fault;
   if (last == nullptr) return "No fault was needed: none had been injected by then.";
@@ -337,6 +340,9 @@ std::vector<WindowLine> chronology(const Results& results, const RunFinding& fin
   for (const ClusterEvent& event : finding.node_events)
     lines.push_back({event.at, plain(event.node, 40) + " " + logged_event_words(event), nullptr,
                      event.node == finding.node});
+  if (const auto& split = finding.split_brain; split && split->from <= finding.window.to)
+    lines.push_back(
+        {split->from, "both sides take writes, until " + at_second(split->to), nullptr, true});
   add_restart_lines(lines, results, finding);
   std::ranges::stable_sort(lines, {}, &WindowLine::at);
   const std::string words = symptom_words(finding);

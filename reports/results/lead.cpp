@@ -5,6 +5,7 @@
 #include "harness/util/text.h"
 #include "reports/results/findings.h"
 #include "reports/results/reigns.h"
+#include "reports/results/split_brain_text.h"
 #include "reports/results/story.h"
 #include "reports/results/suspects.h"
 #include "reports/results/waivers.h"
@@ -24,13 +25,22 @@ std::vector<RunFinding> leading_findings(const Results& results) {
 std::string cause_line(const Results& results, const RunFinding& finding) {
   std::string out = finding_name(finding);
   if (out.front() >= 'a' && out.front() <= 'z') out.front() -= 'a' - 'A';
-  if (!finding.node.empty()) out += " on " + plain(finding.node, 40);
-  out += (finding.at == never ? " by " : " at ") + at_second(finding.window.to);
-  const std::vector<const FaultRecord*> faults = suspects(results, finding);
+  if (finding.split_brain) {
+    out += ": " + split_brain_words(*finding.split_brain);
+  } else {
+    if (!finding.node.empty()) out += " on " + plain(finding.node, 40);
+    out += (finding.at == never ? " by " : " at ") + at_second(finding.window.to);
+  }
+  std::vector<const FaultRecord*> faults = suspects(results, finding);
+  if (const FaultRecord* unconfirmed = unconfirmed_fault(results, finding);
+      faults.empty() && unconfirmed != nullptr)
+    faults.push_back(unconfirmed);
   if (faults.empty()) return results.system.empty() ? out : out + ", with no fault active";
   const FaultRecord& fault = *faults.front();
-  out += (fault.healed < finding.window.to ? ", after " : ", during ") + fault_label(fault) + " (" +
-         span(fault.applied, fault.healed) + ")";
+  out += (fault.healed < (finding.split_brain ? finding.split_brain->from : finding.window.to)
+              ? ", after "
+              : ", during ") +
+         fault_label(fault) + " (" + span(fault.applied, fault.healed) + ")";
   const std::size_t all = finding.window.faults.size();
   return all > 1 ? out + " and " + counted(all - 1, "other fault") : out;
 }

@@ -57,7 +57,7 @@ std::optional<Written> structured(const std::string& line, Nanos zero) {
 
 // "[WRN]", "[Warning]", " ERROR " near the start of a line.
 std::string level_in(std::string_view line) {
-  static constexpr std::array<std::pair<std::string_view, std::string_view>, 9> marks{
+  static constexpr std::array<std::pair<std::string_view, std::string_view>, 11> marks{
       {{"[INF", "info"},
        {"[Note]", "info"},
        {" INFO ", "info"},
@@ -66,6 +66,8 @@ std::string level_in(std::string_view line) {
        {"WARN", "warn"},
        {"[ERR", "error"},
        {" ERROR ", "error"},
+       {" ERROR:", "error"},
+       {" FATAL:", "fatal"},
        {"[FTL]", "fatal"}}};
   for (const auto& [mark, level] : marks)
     if (line.substr(0, 60).find(mark) != std::string_view::npos) return std::string(level);
@@ -186,6 +188,10 @@ std::vector<std::filesystem::path> logs_of(const std::filesystem::path& run_dir,
   return files;
 }
 
+std::string service_of_log(const std::filesystem::path& log) {
+  return log.extension() == ".log" ? plain(log.stem().string(), 40) : "";
+}
+
 // Visits the lines in order. Of a long log it skips the blocks whose time, from their first dated
 // line to that of the next block, is not `wanted`.
 void read_log(const std::filesystem::path& path, LogClock clock,
@@ -299,6 +305,13 @@ void keep_nearest(NodeLogs& logs, const std::vector<LogStretch>& stretches, std:
 
 }  // namespace
 
+std::vector<std::string> services_of(const std::filesystem::path& run_dir,
+                                     const std::string& node) {
+  std::vector<std::string> names;
+  for (const auto& log : logs_of(run_dir, node)) names.push_back(service_of_log(log));
+  return names;
+}
+
 void each_log_line(const std::filesystem::path& run_dir, const Results& results,
                    const std::string& node, const std::string& words,
                    const std::function<void(const std::string& line, Nanos at)>& visit) {
@@ -355,7 +368,9 @@ NodeLogs read_node_logs(const std::filesystem::path& run_dir, const Results& res
   bool any = false;
   for (const std::string& node : results.nodes) {
     bool dated = false, written = false;
+    std::string service;
     const auto take = [&](LogLine line) {
+      line.service = service;
       written = true;
       if (line.at == never) return;
       dated = true;
@@ -365,6 +380,7 @@ NodeLogs read_node_logs(const std::filesystem::path& run_dir, const Results& res
     };
     for (const auto& path : logs_of(run_dir, node)) {
       any = true;
+      service = service_of_log(path);
       LogClock clock(node, results);
       const auto take_if_near = [&](const std::string& line, Nanos at) {
         if (is_near(at, at)) take(clock.date(line, at));

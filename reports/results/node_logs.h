@@ -16,6 +16,9 @@ struct LogLine {
   Nanos offset{};       // What was taken off: how much a clock fault had bent it.
   std::string level{};  // "info", "warn", "error", ...; empty where the line does not say.
   std::string text{};
+  std::string service{};  // Empty where the node runs only one.
+
+  std::string source() const { return service.empty() ? node : node + "/" + service; }
 };
 
 struct NodeLogs {
@@ -44,6 +47,9 @@ void each_timed_log_line(const std::filesystem::path& run_dir, const Results& re
                          const std::string& node,
                          const std::function<bool(const std::string&)>& wanted,
                          const std::function<void(const std::string& line, Nanos at)>& visit);
+
+// Those that have a log on `node`. A node's only one may have no name.
+std::vector<std::string> services_of(const std::filesystem::path& run_dir, const std::string& node);
 
 struct LogStretch {
   Nanos from{}, to{};

@@ -6,6 +6,7 @@
 
 #include "reports/results/exact_performance.h"
 #include "reports/results/latency_histogram.h"
+#include "reports/results/load_pauses.h"
 
 namespace clew {
 namespace {
@@ -70,10 +71,11 @@ void count(Tally& tally, Kind kind) {
 }
 
 // The longest time without an ok answer to the changes, and to the reads: from the first that was
-// asked for to the last that ended, both ends included.
+// asked for to the last that ended, both ends included. Pauses of the load do not count.
 class OutageScan final : public EventScan {
  public:
-  explicit OutageScan(Nanos final_reads) : final_reads_(final_reads) {}
+  OutageScan(const std::vector<FaultRecord>& faults, Nanos final_reads)
+      : final_reads_(final_reads), writes_{{faults, true}}, reads_{{faults, false}} {}
 
   void see(const ClientEvent& event) override {
     if (event.invocation.time >= final_reads_) return;
@@ -100,11 +102,12 @@ class OutageScan final : public EventScan {
 
  private:
   struct Gaps {
+    LoadPauses pauses;
     Nanos last = never, end{}, longest{}, longest_from{};
     void close() {
-      if (end - last > longest) {
-        longest = end - last;
-        longest_from = last;
+      if (end - last > longest && pauses.unpaused(last, end) > longest) {
+        longest = pauses.unpaused(last, end);
+        longest_from = std::min(pauses.first_chance(last), end - longest);
       }
       last = end;
     }
@@ -173,7 +176,7 @@ class ExactPerformance final : public PerformanceScan {
   }
 
  private:
-  OutageScan outages_{never};
+  OutageScan outages_{{}, never};
   std::optional<Stretch> run_;
   std::deque<std::pair<Period, Kind>> calls_;
 };
@@ -181,7 +184,7 @@ class ExactPerformance final : public PerformanceScan {
 class RoundedPerformance final : public PerformanceScan {
  public:
   RoundedPerformance(const std::vector<FaultRecord>& faults, Nanos final_reads)
-      : faulty_(fault_periods(faults)), outages_(final_reads) {}
+      : faulty_(fault_periods(faults)), outages_(faults, final_reads) {}
 
   void see(const ClientEvent& event) override {
     const Op& op = event.op;
@@ -288,7 +291,7 @@ Performance measure(const History& history, const std::vector<FaultRecord>& faul
           add({ops[i].time, ops[end].time}, ops[end].kind);
         }
       });
-  OutageScan outages(final_reads);
+  OutageScan outages(faults, final_reads);
   Scans(verbs, {&outages}).see_all(history);
   outages.fill(performance);
   return performance;

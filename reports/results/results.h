@@ -144,6 +144,8 @@ struct Results {
   std::vector<ShownResponse> responses{};  // Of a TOML-defined system, in order of invocation.
   std::vector<Tolerated> tolerated{};
   std::vector<std::string> known_bugs{};  // Those of SystemFacts that its findings match.
+  std::map<std::string, std::vector<std::string>> roles{};  // The nodes of each, if there are any.
+  bool is_leaderless = false;  // Every node may take writes. Only for the diagnosis; not stored.
 };
 
 // What counts: the verdict as it stands, or what the promise of the mode makes of it.

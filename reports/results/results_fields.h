@@ -333,6 +333,21 @@ void fields(A& a, T& t) {
   a("events", t.events);
 }
 
+template <class A, Is<SplitBrain::Side> T>
+void fields(A& a, T& t) {
+  a("nodes", t.nodes);
+  a("acknowledged", t.acknowledged);
+  a("lost", t.lost);
+}
+
+template <class A, Is<SplitBrain> T>
+void fields(A& a, T& t) {
+  a("from_ns", t.from);
+  a("to_ns", t.to);
+  a("loser", t.loser);
+  a("winner", t.winner);
+}
+
 template <class A, Is<RunFinding> T>
 void fields(A& a, T& t) {
   a("checker", t.checker);
@@ -347,6 +362,7 @@ void fields(A& a, T& t) {
   a("term", t.term);
   a("window", t.window);
   a("node_events", t.node_events);
+  a.optional("split_brain", t.split_brain);
 }
 
 template <class A, Is<LostWrites> T>
@@ -383,6 +399,7 @@ void what_was_run(A& a, T& t) {
   a("nemesis", t.nemesis);
   a("seed", t.seed);
   a("nodes", t.nodes);
+  a("roles", t.roles);
   a("concurrency", t.concurrency);
   a("time_limit_ns", t.time_limit);
   a("started", t.started);

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "checkers/linearizability/merged_verdict.h"
+#include "harness/fault_effects.h"
 #include "harness/records/code_stall.h"
 #include "reports/results/findings.h"
 #include "reports/results/reigns.h"
@@ -89,6 +90,7 @@ std::string leadership(const Results& results, Nanos from, Nanos to) {
 std::string fault_label(const FaultRecord& fault) {
   std::string what = fault.hit.is_object() ? hit_text(fault.hit) : "";
   if (what.empty()) what = fault.target;
+  if (has_flag(fault, "first-process")) what.insert(0, "of the first process of ");
   const std::string kind = fault.kind.empty() ? "" : ":" + fault.kind;
   return plain(fault.fault + kind + (what.empty() ? "" : " " + what), 120);
 }

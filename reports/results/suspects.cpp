@@ -6,6 +6,7 @@
 #include "harness/fault_effects.h"
 #include "harness/records/diagnoses.h"
 #include "harness/util/nearest.h"
+#include "reports/results/node_parts.h"
 
 namespace clew {
 namespace {
@@ -28,11 +29,15 @@ bool loses_data(const FaultRecord& fault) {
 std::vector<const FaultRecord*> suspects(const Results& results, const RunFinding& finding) {
   std::vector<const FaultRecord*> found;
   const FaultRecord *last = nullptr, *last_stop = nullptr;
+  // A split brain may show on either side, but begins with the one that is left behind.
+  const auto& split = finding.split_brain;
+  const std::string& node =
+      split && !split->loser.nodes.empty() ? split->loser.nodes.front() : finding.node;
   for (const FaultRecord& fault : results.faults) {
     if (contains(finding.window.faults, fault.id)) found.push_back(&fault);
     const FaultEffects effects = effects_of(fault);
     if (!fault.verified || fault.applied > finding.window.to || effects.observes_only ||
-        !strikes(fault, finding.node))
+        !strikes(fault, node))
       continue;
     if (last == nullptr || fault.applied > last->applied) last = &fault;
     if (effects.stops_nodes && !effects.freezes &&
@@ -43,16 +48,26 @@ std::vector<const FaultRecord*> suspects(const Results& results, const RunFindin
       finding.diagnosis == stale_read_diagnosis || contains(results.stale_keys, finding.key);
   std::ranges::stable_sort(found, std::greater(), [&](const FaultRecord* fault) {
     const FaultEffects effects = effects_of(*fault);
-    const bool on_node = strikes(*fault, finding.node);
+    const bool on_node = strikes(*fault, node);
     // A lost write shows on any node, not only on the one that lost it.
     const bool took_data = !is_stale && loses_data(*fault) && (on_node || !finding.key.empty());
-    return std::tuple(took_data ? nodes_hit(fault->hit).size() : 0, on_node,
+    return std::tuple(!effects.observes_only, took_data ? nodes_hit(fault->hit).size() : 0, on_node,
                       effects.stops_nodes || effects.only_cuts_links,
                       strikes(*fault, fault->leader), !effects.clients_only, fault->applied);
   });
   for (const FaultRecord* fault : {last, last_stop})
     if (fault != nullptr && std::ranges::count(found, fault) == 0) found.push_back(fault);
   return found;
+}
+
+const FaultRecord* unconfirmed_fault(const Results& results, const RunFinding& finding) {
+  const FaultRecord* last = nullptr;
+  for (const FaultRecord& fault : results.faults)
+    if (!fault.verified && fault.applied <= finding.window.to &&
+        fault.healed >= finding.window.from && !only_observes(fault) &&
+        (last == nullptr || fault.applied > last->applied))
+      last = &fault;
+  return last;
 }
 
 }  // namespace clew

@@ -13,4 +13,8 @@ bool loses_data(const FaultRecord& fault);
 // is a guess from times, nodes and declared effects; `clew minimize` tests it.
 std::vector<const FaultRecord*> suspects(const Results& results, const RunFinding& finding);
 
+// The last fault of the window that was injected without evidence of an effect; null if none. It
+// may have had one all the same, as when the run ended before it was verified.
+const FaultRecord* unconfirmed_fault(const Results& results, const RunFinding& finding);
+
 }  // namespace clew

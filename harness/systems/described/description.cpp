@@ -397,6 +397,10 @@ class DescriptionReader {
   }
 
   void promises(const TomlSection& section) {
+    const auto declared = [](Guaranteed level, const std::string& option) {
+      return Promise{
+          level, "with --" + option + ", its TOML file declares " + std::string(to_string(level))};
+    };
     for (const auto& [key, node] : section.members()) {
       if (key == "always" || key == "power-loss") {
         const bool power = key == "power-loss";
@@ -415,16 +419,17 @@ class DescriptionReader {
       }
       if (option->flag) {
         out_.promises.push_back(
-            {.option = key, .promise = {level_in(section, *node, key), option->help}});
+            {.option = key, .promise = declared(level_in(section, *node, key), key)});
         continue;
       }
       if (!node->is_table())
         section.fail(*node, key + " has values: write which one promises what, such as " + key +
                                 " = { stale = \"stale-reads\" }");
       for (const auto& [value, level] : section.members(key))
-        out_.promises.push_back({.option = key,
-                                 .value = value,
-                                 .promise = {level_in(section, *level, value), option->help}});
+        out_.promises.push_back(
+            {.option = key,
+             .value = value,
+             .promise = declared(level_in(section, *level, value), key + "=" + value)});
     }
   }
 

@@ -19,6 +19,7 @@ export interface Meta {
   nodes: string[];
   errors: string[];
   cluster: string[];
+  roles: string[]; // Of each of the cluster; '': none.
   kinds: string[];
   colours: string[]; // Of each kind.
   faults: Fault[];

@@ -64,7 +64,7 @@ export function legend(model: Model): HTMLElement {
   const list = el('p', { class: 'legend screen-only' }, entry('o-ok', 'ok'), entry('o-refused', 'refused (compare-and-set)'), entry('o-fail', 'fail'), entry('o-info', 'unknown outcome'));
   if (model.meta.failures.length > 0) list.append(entry('o-bad', 'counterexample'));
   if (model.meta.leaders.length > 0) list.append(entry('o-leader', 'leads'));
-  if (model.meta.overlaps.length > 0) list.append(entry('o-split', 'two claimed to lead'));
+  if (model.meta.overlaps.length > 0) list.append(entry('o-split', 'two led at once'));
   const has = (state: NodeState): boolean => model.meta.faults.some((fault) => fault.state === state);
   if (has('down')) list.append(entry('o-down', 'down'));
   if (has('paused')) list.append(entry('o-paused', 'paused'));

@@ -155,7 +155,8 @@ export class Scene {
     context.font = '12px system-ui, sans-serif';
     this.nodes.forEach((node, row) => {
       const y = nodes + row * nodeRow;
-      this.name(context, node, y + nodeRow / 2, colours.ink);
+      const role = this.model.meta.roles[this.model.meta.cluster.indexOf(node)];
+      this.name(context, role ? `${node} ${role}` : node, y + nodeRow / 2, colours.ink);
       context.fillStyle = colours.rule;
       context.fillRect(gutter, y + nodeRow / 2, width - gutter, 1);
     });

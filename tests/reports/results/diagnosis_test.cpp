@@ -4,8 +4,10 @@
 
 #include "harness/analysis/analysis.h"
 #include "harness/defaults.h"
+#include "reports/reporter.h"
 #include "reports/results/causes.h"
 #include "reports/results/fingerprint.h"
+#include "reports/results/lead.h"
 #include "reports/results/waivers.h"
 
 namespace clew {
@@ -56,9 +58,31 @@ class Diagnosis : public ::testing::Test {
     op("n3", "read", 1);
   }
 
+  void refuse_at(std::initializer_list<const char*> standbys) {
+    for (const char* node : standbys) op(node, "read", {}, Kind::fail);
+  }
+  // n1 and n2 write in turn. Then n2 alone serves, and has its own writes, and perhaps those of n1.
+  void two_nodes_write(bool n2_shows) {
+    for (int i = 0; i < 4; ++i) {
+      op("n1", "write", 1, Kind::ok, "a" + std::to_string(i));
+      op("n2", "write", 1, Kind::ok, "b" + std::to_string(i));
+      refuse_at({"n3"});
+    }
+    for (int i = 0; i < 4; ++i) {
+      op("n2", "read", 1, Kind::ok, "b" + std::to_string(i));
+      op("n2", "read", n2_shows ? Value(1) : Value(), Kind::ok, "a" + std::to_string(i));
+      refuse_at({"n1", "n3"});
+    }
+  }
+  void add_fault(FaultRecord fault) { faults_.push_back(std::move(fault)); }
+  void have_no_leader() { is_leaderless_ = true; }
+
   // Returns the diagnosis of the first finding.
   std::string check(const std::string& workload = "register") {
-    results_ = {.system = "store", .nodes = {"n1", "n2", "n3"}, .faults = faults_};
+    results_ = {.system = "store",
+                .nodes = {"n1", "n2", "n3"},
+                .faults = faults_,
+                .is_leaderless = is_leaderless_};
     const auto& entry = WorkloadRegistry::instance().find("workload", workload);
     analyze_history(results_, History(ops_), *entry.make(defaults_of(entry.options)), {});
     return results_.findings.at(0).diagnosis;
@@ -86,6 +110,7 @@ class Diagnosis : public ::testing::Test {
  private:
   std::vector<Op> ops_;
   std::vector<FaultRecord> faults_;
+  bool is_leaderless_ = false;
   Results results_;
 };
 
@@ -208,6 +233,95 @@ TEST_F(Diagnosis, TwoSidesThatTakeWritesAtOnceAreASplitBrain) {
   read_everywhere(1);
   EXPECT_EQ(check(), "split-brain");
   EXPECT_EQ(lost().lost, 4U);
+}
+
+TEST_F(Diagnosis, TwoPrimariesAreASplitBrainWhereStandbysRefuseEverything) {
+  add_fault({.id = "pause#1",
+             .fault = "pause",
+             .parameters = {{"first-process", "true"}},
+             .applied = Nanos{0},
+             .healed = std::chrono::seconds(1),
+             .hit = Value::object({{"nodes", Value::List{"n1"}}}),
+             .verified = true});
+  two_nodes_write(false);
+  EXPECT_EQ(check(), "split-brain");
+  EXPECT_EQ(lost().lost, 4U);
+  const Results stored = results_from_json(results_to_json(results()));
+  const RunFinding finding = leading_findings(stored).at(0);
+  const SplitBrain split = finding.split_brain.value();
+  EXPECT_EQ(split.loser.nodes, std::vector<std::string>{"n1"});
+  EXPECT_EQ(split.winner.nodes, std::vector<std::string>{"n2"});
+  EXPECT_EQ(cause_line(stored, finding),
+            "Split brain: two primaries took writes for 85 ms, during pause of the first process "
+            "of n1 (0.0–1.0 s)");
+  const std::string sides =
+      "From 0.010 s to 0.095 s, n1 acknowledged 3 writes while n2 acknowledged 3. At least 3 of";
+  EXPECT_NE(text_summary(stored, {}, false, true).find(sides), std::string::npos);
+  const auto& html = ReporterRegistry::instance().find("report", "html");
+  const std::string page = html.make(defaults_of(html.options))->render(stored);
+  EXPECT_LT(page.find(sides), page.find("</header>"));
+}
+
+TEST_F(Diagnosis, WhatOnlyTheDeposedPrimaryMissesIsNotLost) {
+  op("n2", "write", 1, Kind::ok, "hidden");
+  op("n1", "read", {}, Kind::ok, "hidden");
+  op("n2", "write", 2, Kind::ok, "hidden");
+  two_nodes_write(false);
+  check();
+  EXPECT_EQ(lost().lost, 4U);
+  EXPECT_EQ(lost().unconfirmed, 0U);
+}
+
+TEST_F(Diagnosis, AFollowerThatPassesWritesOnIsNoSecondPrimary) {
+  op("n1", "write", 1);
+  op("n2", "read", {});
+  op("n2", "read", 1);
+  two_nodes_write(true);
+  EXPECT_EQ(check(), "stale-read");
+  EXPECT_EQ(lost().lost, 0U);
+}
+
+TEST_F(Diagnosis, ALeaderThatLosesTheWritesOfAllNodesHadNoSplitBrain) {
+  for (int i = 0; i < 12; ++i) {
+    op(i % 2 == 0 ? "n1" : "n2", "write", 1, Kind::ok, std::to_string(i));
+    op(i % 2 == 0 ? "n1" : "n2", "read", 1, Kind::ok, std::to_string(i));
+  }
+  all_catch_up();
+  for (int i = 0; i < 12; ++i) read_everywhere({}, std::to_string(i));
+  EXPECT_EQ(check(), "lost-write");
+}
+
+TEST_F(Diagnosis, ASystemWithoutALeaderHasNoSplitBrain) {
+  have_no_leader();
+  two_nodes_write(false);
+  EXPECT_EQ(check(), "lost-write");
+}
+
+TEST_F(Diagnosis, AFailoverWithoutOverlapOnlyLosesWrites) {
+  for (int i = 0; i < 8; ++i) op("n1", "write", 1, Kind::ok, std::to_string(i));
+  for (int i = 0; i < 8; ++i) {
+    op("n2", "write", i);
+    op("n2", "read", i);
+    op("n2", "read", {}, Kind::ok, std::to_string(i));
+    refuse_at({"n1", "n3"});
+  }
+  EXPECT_EQ(check(), "lost-write");
+  EXPECT_EQ(lost().lost, 8U);
+}
+
+TEST_F(Diagnosis, AStaleReadOfTheOnlyPrimaryStaysOne) {
+  refuse_at({"n2", "n3"});
+  op("n1", "write", 1);
+  op("n1", "write", 2);
+  op("n1", "write", 1, Kind::ok, "other");
+  op("n1", "read", 1, Kind::ok, "other");
+  op("n1", "read", 1);
+  refuse_at({"n2", "n3"});
+  EXPECT_EQ(check(), "");
+  op("n1", "read", 2);
+  EXPECT_NE(check(), "lost-write");
+  EXPECT_EQ(title(), "Stale read");
+  EXPECT_EQ(lost().lost, 0U);
 }
 
 TEST_F(Diagnosis, ACounterThatCatchesUpWasReadStale) {
