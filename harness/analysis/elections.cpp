@@ -134,7 +134,7 @@ std::vector<ClusterEvent> find_elections(const std::filesystem::path& run_dir,
     if (const auto place = places.find({it.node, it.term}); place != places.end())
       refine(all[place->second], it.from);
   // Another role may have a leader of its own.
-  if (const NodeRole* role = client_role(facts.roles);
+  if (const NodeRole* role = leading_role(facts.roles);
       role != nullptr && results.roles.contains(role->name))
     std::erase_if(all, [&](const ClusterEvent& it) {
       return !contains(results.roles.at(role->name), it.node);

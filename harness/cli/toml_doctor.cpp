@@ -247,10 +247,12 @@ void print_doctor_lines(const DoctorLines& lines, const std::string& file) {
 
 int toml_doctor(TestArguments test, const Voice& voice) {
   constexpr std::size_t usual_nodes = 3;  // The fewest that survive a kill.
+  const auto all_nodes = test.nodes;
   if (test.existing.empty() && !test.is_given("nodes") && !test.is_given("nodes-file"))
     test.nodes.resize(std::min(test.nodes.size(), usual_nodes));
   test.server_settings = "default";
   const std::unique_ptr<System> system = prepared_system(test, voice);
+  if (!system->facts().roles.empty()) test.nodes = all_nodes;
   const auto& described = dynamic_cast<const PlainSystem&>(*system);
   const doctor::Announce announce = [&](const std::string& activity) {
     if (!voice.quiet) std::fprintf(stderr, "clew: %s\n", plain(activity, 300).c_str());

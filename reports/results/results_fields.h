@@ -230,6 +230,7 @@ void fields(A& a, T& t) {
   a("fault", t.fault);
   a("kind", t.kind);
   a("target", t.target);
+  a("parameters", t.parameters);
   a("cause", t.cause);
   a("due_ns", t.due);
   a("leader", t.leader);

@@ -72,6 +72,7 @@ class Roles(Case):
                          {frozenset((a, b)) for a in STORES for b in COORDINATORS})
         self.assertLessEqual({it["node"] for it in results["leaders"]}, STORES)
         self.assertEqual(self.nodes_with_operations("invoke"), STORES)
+        self.assertEqual(results["roles"], {"coordinator": sorted(COORDINATORS), "store": sorted(STORES)})
         self.assertEqual([it.name for it in (self.latest / "nodes/n1").glob("*.log")], ["coordinator.log"])
 
     def test_behind_a_proxy_the_leader_is_that_of_the_store(self):
@@ -80,6 +81,20 @@ class Roles(Case):
             self.assertLess(set(fault["hit"]["nodes"]), STORES if fault["target"] == "leader" else COORDINATORS)
         self.assertEqual({it["target"] for it in results["faults"]}, {"leader", "one@coordinator"})
         self.assertIn("n7", self.nodes_with_operations("invoke"))
+
+    def test_doctor_tries_each_role(self):
+        require_cluster()
+
+        def doctor(file, code=0):
+            return {it["table"]: it for it in json.loads(self.clew(file, "doctor", "my.toml", "--json", code=code).stdout)["lines"]}
+
+        lines = doctor(WITH_PROXY)
+        self.assertRegex(lines["[service]"]["text"], r"7 nodes served .*; n[456] was back after a kill")
+        self.assertRegex(lines["[leader]"]["text"], r"n[456] leads .* after a kill of n[456]")
+        self.assertNotIn("wrong", {it["status"] for it in lines.values()})
+        wrong = TWO_ROLES.removesuffix('"/term"\n') + '"/none"\n'
+        found = [(it["table"], it["line"]) for it in doctor(wrong, 254).values() if it["status"] == "wrong"]
+        self.assertEqual(found, [("[leader] coordinator", wrong.count("\n"))])
 
     def test_variables_count_within_a_role(self):
         self.play(TWO_ROLES + '\n[[ready]]\nrole = "store"\ncommand = ["grep", "-x", "[012] of 3", "{folder}/facts"]\n',

@@ -54,6 +54,7 @@ void read_leaders(Description& out, const TomlSection& root) {
       if (std::exchange(role.has_leader, true))
         section.fail("is the second of the role " + role.name + ": give each its own role");
       out.role_leaders[role.name] = *out.leader;
+      out.lines["leader@" + role.name] = section.line();
     }
   }
   if (!out.role_leaders.empty())

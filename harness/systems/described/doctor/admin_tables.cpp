@@ -9,13 +9,17 @@
 namespace clew::doctor {
 namespace {
 
+const Node& upkept_node(const Checkup& checkup) {
+  return is_among(checkup.writer, checkup.leading) ? checkup.writer : checkup.leading.front();
+}
+
 void report_upkeep(Checkup& checkup, const std::string& name, const RequestTemplate& request,
                    const std::function<Upkeep()>& send) {
   Upkeep done;
   if (eventually(settling_time, [&] { return (done = send()).error.empty(); }))
     return checkup.works("[" + name + "]", name, done.told);
   Line line = checkup.wrong("[" + name + "]", name + request_key(request), "it fails");
-  line.evidence = {checkup.writer.name + ": " + done.error};
+  line.evidence = {upkept_node(checkup).name + ": " + done.error};
   checkup.report(std::move(line));
 }
 
@@ -56,17 +60,17 @@ void check_state(Checkup& checkup) {
 void check_upkeep(Checkup& checkup) {
   const Description& file = checkup.file;
   PlainSystem& system = checkup.system;
+  const Node& node = upkept_node(checkup);
   const auto deadline = [] { return Clock::now() + settling_time; };
   if (file.compact)
     report_upkeep(checkup, file.lines.contains("compact") ? "compact" : "snapshot", *file.compact,
-                  [&] { return system.compact(checkup.cluster, checkup.writer, 0, deadline()); });
+                  [&] { return system.compact(checkup.cluster, node, 0, deadline()); });
   if (file.defragment)
     report_upkeep(checkup, "defragment", *file.defragment,
-                  [&] { return system.defragment(checkup.cluster, checkup.writer, deadline()); });
+                  [&] { return system.defragment(checkup.cluster, node, deadline()); });
   if (file.stacks)
     report_upkeep(checkup, "stacks", *file.stacks, [&] {
-      const DescribedReply reply =
-          system.ask_for_stacks(checkup.cluster, checkup.writer, deadline());
+      const DescribedReply reply = system.ask_for_stacks(checkup.cluster, node, deadline());
       if (!reply.answer) return Upkeep{.error = reply.error};
       return Upkeep{.told = std::to_string(reply.answer->body().size()) + " bytes came"};
     });

@@ -4,6 +4,7 @@
 #include <thread>
 
 #include "harness/error.h"
+#include "harness/roles.h"
 #include "harness/systems/complaint.h"
 #include "harness/systems/log_fields.h"
 #include "harness/util/nearest.h"
@@ -62,8 +63,10 @@ Checkup::Checkup(PlainSystem& its_system, Cluster& its_cluster, const Watcher& w
     : system(its_system),
       cluster(its_cluster),
       file(its_system.what()),
+      served(client_nodes(its_system, its_cluster)),
+      leading(leading_nodes(its_system, its_cluster)),
       progress(watcher),
-      writer(its_cluster.nodes().front()) {
+      writer(served.front()) {
   for (const Node& node : cluster.nodes())
     callers_.push_back(std::make_unique<Caller>(*this, node));
 }
@@ -77,7 +80,7 @@ Nanos Checkup::start_patience() const {
 }
 
 bool Checkup::find_writer(const std::function<void(const Exchange&)>& see) {
-  return std::ranges::any_of(cluster.nodes(), [&](const Node& node) {
+  return std::ranges::any_of(served, [&](const Node& node) {
     if (!is_up(node)) return false;
     const Exchange& write = caller(node).ask({.f = "write", .key = fresh_key(), .value = 70});
     if (see) see(write);
@@ -103,6 +106,23 @@ bool Checkup::await(const std::string& what, Nanos patience, const std::function
   return has_held;
 }
 
+std::span<const Node> Checkup::peers_of(const Node& node) const {
+  const NodeRole* role = role_of(file.facts.roles, node.id);
+  return nodes_of_role(file.facts.roles, cluster, role == nullptr ? "" : role->name);
+}
+
+std::vector<const DescribedService*> Checkup::services_on(const Node& node) const {
+  std::vector<const DescribedService*> services;
+  for (const DescribedService& service : file.services)
+    if (runs_on(service, role_of(file.facts.roles, node.id))) services.push_back(&service);
+  return services;
+}
+
+std::string Checkup::complaint_of(const Node& node) const {
+  const std::vector<const DescribedService*> services = services_on(node);
+  return services.empty() ? "" : complaint(cluster.machine(node), services.back()->name);
+}
+
 bool Checkup::is_up(const Node& node) const {
   return is_existing() || cluster.status(node).life == Life::running;
 }
@@ -110,14 +130,14 @@ bool Checkup::is_up(const Node& node) const {
 void Checkup::need_running() const {
   if (is_existing()) return;
   for (const Node& node : cluster.nodes())
-    for (std::size_t i = 0; i < file.services.size(); ++i) {
+    for (const DescribedService* described : services_on(node)) {
       const Machine& machine = cluster.machine(node);
-      const std::string& service = file.services[i].name;
+      const std::string& service = described->name;
       const ProcessStatus status = machine.status(service);
       if (status.life != Life::gone ||
           comes_back(cluster, {node.id, node.name, node.address, service}, status.pid, file.facts))
         continue;
-      const std::string key = "service." + std::to_string(i);
+      const std::string key = "service." + std::to_string(described - file.services.data());
       Line line = wrong("[service]", (file.lines.contains(key) ? key : "service") + ".command",
                         node.name + " " + status.ending + complaint(machine, service));
       const Exchange& last = callers_.at(static_cast<std::size_t>(node.id - 1))->last();
@@ -128,9 +148,9 @@ void Checkup::need_running() const {
 
 void Checkup::each_log_line(const Node& node,
                             const std::function<void(std::string_view)>& visit) const {
-  for (const DescribedService& service : file.services) {
+  for (const DescribedService* service : services_on(node)) {
     std::uint64_t offset = 0;
-    each_new_line(cluster.machine(node), service.name, offset, visit);
+    each_new_line(cluster.machine(node), service->name, offset, visit);
   }
 }
 

@@ -1,10 +1,12 @@
 #pragma once
 
+#include <algorithm>
 #include <atomic>
 #include <cstdint>
 #include <functional>
 #include <memory>
 #include <optional>
+#include <span>
 #include <stdexcept>
 #include <string>
 #include <utility>
@@ -43,6 +45,10 @@ struct Exchange {
 };
 
 std::string text_of(const Node& node, const DescribedReply& reply);
+
+inline bool is_among(const Node& node, std::span<const Node> nodes) {
+  return std::ranges::count(nodes, node.id, &Node::id) > 0;
+}
 
 // A node that was seen to lead.
 struct Reign {
@@ -83,6 +89,8 @@ class Checkup {
   PlainSystem& system;
   Cluster& cluster;
   const Description& file;
+  // The nodes that have clients, and those among which the leader is. Without roles, all.
+  const std::span<const Node> served, leading;
   Progress progress;
   Node writer;                  // A node that took a write a moment ago.
   std::vector<Reign> reigns{};  // The latest last.
@@ -103,6 +111,10 @@ class Checkup {
   // eventually(), for a wait that may be long. `last` gives the response that was not good enough.
   bool await(const std::string& what, Nanos patience, const std::function<bool()>& holds,
              const std::function<std::string()>& last = {});
+  std::span<const Node> peers_of(const Node& node) const;  // Of its role, with itself.
+  std::vector<const DescribedService*> services_on(const Node& node) const;
+  // What its last service has logged, as the end of a message.
+  std::string complaint_of(const Node& node) const;
   bool is_up(const Node& node) const;
   // Throws ServerExited if a server has ended.
   void need_running() const;

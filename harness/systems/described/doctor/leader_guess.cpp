@@ -13,11 +13,13 @@ namespace {
 // What the nodes that responded have at each place.
 class Statuses {
  public:
-  Statuses(const Cluster& cluster, const std::vector<DescribedReply>& replies) : cluster_(cluster) {
+  Statuses(const Cluster& cluster, std::span<const Node> nodes,
+           const std::vector<DescribedReply>& replies)
+      : cluster_(cluster), asked_(nodes.size()) {
     std::set<std::string> pointers;
     for (std::size_t i = 0; i < replies.size(); ++i) {
       if (!replies[i].answer || !replies[i].answer->is_good()) continue;
-      all_.emplace_back(cluster.nodes()[i], &*replies[i].answer);
+      all_.emplace_back(nodes[i], &*replies[i].answer);
       for (const auto& [pointer, value] : fields_of(*replies[i].answer)) pointers.insert(pointer);
     }
     pointers.erase("");
@@ -29,7 +31,7 @@ class Statuses {
   }
 
   std::optional<LeaderGuess> guess() const {
-    if (2 * all_.size() <= cluster_.nodes().size()) return std::nullopt;
+    if (2 * all_.size() <= asked_) return std::nullopt;
     std::optional<LeaderGuess> found = by_name();
     if (!found) found = by_role();
     for (const std::string& pointer : pointers_) {
@@ -106,15 +108,16 @@ class Statuses {
   }
 
   const Cluster& cluster_;
+  std::size_t asked_;
   std::vector<std::pair<Node, const StoreAnswer*>> all_{};
   std::vector<std::string> pointers_{};
 };
 
 }  // namespace
 
-std::optional<LeaderGuess> guess_leader(const Cluster& cluster,
+std::optional<LeaderGuess> guess_leader(const Cluster& cluster, std::span<const Node> nodes,
                                         const std::vector<DescribedReply>& replies) {
-  return Statuses(cluster, replies).guess();
+  return Statuses(cluster, nodes, replies).guess();
 }
 
 }  // namespace clew::doctor

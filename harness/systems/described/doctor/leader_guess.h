@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -17,8 +18,8 @@ struct LeaderGuess {
   std::int64_t term = 0;
 };
 
-// `replies` are in the order of the nodes. Nothing unless both the leader and the term are plain.
-std::optional<LeaderGuess> guess_leader(const Cluster& cluster,
+// `replies` are in the order of `nodes`. Nothing unless both the leader and the term are plain.
+std::optional<LeaderGuess> guess_leader(const Cluster& cluster, std::span<const Node> nodes,
                                         const std::vector<DescribedReply>& replies);
 
 }  // namespace clew::doctor

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "harness/roles.h"
 #include "harness/systems/described/doctor/leader_guess.h"
 #include "harness/systems/described/doctor/stages.h"
 #include "harness/systems/described/led_system.h"
@@ -12,19 +13,50 @@ namespace {
 
 constexpr const char* leader_table = "[leader]";
 
-std::vector<DescribedReply> ask_running(Checkup& checkup, const RequestTemplate& request) {
+std::vector<DescribedReply> ask_running(Checkup& checkup, const RequestTemplate& request,
+                                        std::span<const Node> nodes) {
   std::vector<DescribedReply> replies;
-  for (const Node& node : checkup.cluster.nodes())
+  for (const Node& node : nodes)
     replies.push_back(checkup.is_up(node) ? checkup.ask(node, request)
                                           : DescribedReply{.error = "it is down"});
   return replies;
 }
 
+std::optional<LeaderGuess> guess_by(Checkup& checkup, const RequestTemplate& request) {
+  return guess_leader(checkup.cluster, checkup.leading,
+                      ask_running(checkup, request, checkup.leading));
+}
+
+// Nodes that have one leader, and the table that says how to ask them.
+struct LedGroup {
+  std::span<const Node> nodes{};
+  const LeaderQuestion* question = nullptr;
+  std::string table = leader_table, key = "leader";
+};
+
+// An empty `role` is the one whose leader is the system's.
+LedGroup led_group(const Checkup& checkup, const std::string& role = "") {
+  const Description& file = checkup.file;
+  LedGroup group{checkup.leading, &file.leader.value()};
+  if (!role.empty())
+    group = {nodes_of_role(file.facts.roles, checkup.cluster, role), &file.role_leaders.at(role),
+             std::string(leader_table) + " " + role};
+  const NodeRole* its = role_of(file.facts.roles, group.nodes.front().id);
+  for (std::size_t i = 0; its != nullptr && i < file.facts.roles.size(); ++i)
+    if (const auto found = file.lines.find("leader." + std::to_string(i));
+        found != file.lines.end() && found->second == file.line_of("leader@" + its->name))
+      group.key = found->first;
+  return group;
+}
+
 // One round of the request of [leader].
 class Survey {
  public:
-  explicit Survey(Checkup& checkup)
-      : checkup_(checkup), replies_(ask_running(checkup, checkup.file.leader->request)) {
+  explicit Survey(Checkup& checkup) : Survey(checkup, led_group(checkup)) {}
+  Survey(Checkup& checkup, LedGroup group)
+      : checkup_(checkup),
+        group_(std::move(group)),
+        replies_(ask_running(checkup, group_.question->request, group_.nodes)) {
     // Twice, since a response may be understood only by that of a later node.
     for (int pass = 0; pass < 2; ++pass) {
       claims_.clear();
@@ -47,7 +79,7 @@ class Survey {
 
   // Why there is no reign.
   Line explain() const {
-    const LeaderQuestion& question = *checkup_.file.leader;
+    const LeaderQuestion& question = *group_.question;
     std::size_t good = 0;
     std::vector<std::int64_t> terms;
     for (const DescribedReply& reply : replies_) {
@@ -73,15 +105,16 @@ class Survey {
   }
 
   Line wrong(const std::string& key, const std::string& text) const {
-    Line line = checkup_.wrong(leader_table, "leader" + key, text);
+    Line line = checkup_.wrong(group_.table, group_.key + key, text);
     for (std::size_t i = 0; i < replies_.size(); ++i)
       line.evidence.push_back(text_of(node(i), replies_[i]));
-    if (const auto guess = guess_leader(checkup_.cluster, replies_)) line.toml = guess->toml;
+    if (const auto guess = guess_leader(checkup_.cluster, group_.nodes, replies_))
+      line.toml = guess->toml;
     return line;
   }
 
  private:
-  const Node& node(std::size_t index) const { return checkup_.cluster.nodes()[index]; }
+  const Node& node(std::size_t index) const { return group_.nodes[index]; }
 
   std::vector<Reign> claimants() const {
     std::vector<Reign> all;
@@ -92,6 +125,7 @@ class Survey {
   }
 
   Checkup& checkup_;
+  LedGroup group_;
   std::vector<DescribedReply> replies_;
   std::vector<std::optional<Leadership>> claims_{};
 };
@@ -129,14 +163,15 @@ void report_guess(Checkup& checkup, const RequestTemplate& request, const Leader
 
 // Only on servers that clew has started: others get no request that their file does not give.
 void look_for_status_page(Checkup& checkup) {
-  if (checkup.is_existing() || !checkup.system.speaks_http() || checkup.cluster.nodes().size() < 2)
+  if (checkup.is_existing() || !checkup.system.speaks_http() || checkup.leading.size() < 2 ||
+      !checkup.file.facts.roles.empty())
     return;
   for (const char* path : {"/status", "/state", "/info", "/health", "/leader", "/raft"}) {
     const RequestTemplate request{.method = "GET", .path = Template(path)};
     const DescribedReply first = checkup.ask(checkup.writer, request);
     if (!first.answer) return;  // It does not take kindly to unknown paths.
     if (!first.answer->is_good()) continue;
-    if (const auto guess = guess_leader(checkup.cluster, ask_running(checkup, request))) {
+    if (const auto guess = guess_by(checkup, request)) {
       checkup.status_request = request;
       return report_guess(checkup, request, *guess);
     }
@@ -148,7 +183,7 @@ void confirm_guess(Checkup& checkup, const Node& killed) {
   const RequestTemplate& request = *checkup.status_request;
   std::optional<LeaderGuess> guess;
   if (eventually(settling_time, [&] {
-        guess = guess_leader(checkup.cluster, ask_running(checkup, request));
+        guess = guess_by(checkup, request);
         return guess && guess->leader.id != killed.id;
       }))
     return report_guess(checkup, request, *guess);
@@ -156,17 +191,28 @@ void confirm_guess(Checkup& checkup, const Node& killed) {
   checkup.reigns.clear();
 }
 
+// Of another role than the leading one. It is not killed.
+void check_leader_of(Checkup& checkup, const std::string& role) {
+  const LedGroup group = led_group(checkup, role);
+  std::optional<Survey> survey;
+  if (checkup.await("a majority of " + role + " to name one leader", settling_time,
+                    [&] { return survey.emplace(checkup, group).reign().has_value(); }))
+    checkup.works(group.table, group.key, reign_text(*survey->reign()));
+  else
+    checkup.report(survey->explain());
+}
+
 }  // namespace
 
 void check_leader(Checkup& checkup) {
   if (!checkup.file.leader) return look_for_status_page(checkup);
+  for (const auto& [role, question] : checkup.file.role_leaders) check_leader_of(checkup, role);
   std::optional<Survey> survey;
   Nanos quickest = Nanos::max();
   const auto has_reign = [&] {
     const Deadline began = Clock::now();
     survey.emplace(checkup);
-    quickest =
-        std::min<Nanos>(quickest, (Clock::now() - began) / std::ssize(checkup.cluster.nodes()));
+    quickest = std::min<Nanos>(quickest, (Clock::now() - began) / std::ssize(checkup.leading));
     return survey->reign().has_value();
   };
   if (!checkup.await("a majority to name one leader", settling_time, has_reign))
@@ -178,7 +224,7 @@ void check_leader(Checkup& checkup) {
   checkup.reigns.push_back(reign);
   has_reign();
   const bool is_slow = quickest > std::chrono::milliseconds(80);
-  checkup.works(leader_table, "leader",
+  checkup.works(leader_table, led_group(checkup).key,
                 reign_text(reign) + (is_slow ? "; a request takes " + format_duration(quickest) +
                                                    ", so faults may strike late"
                                              : ""));
@@ -214,8 +260,7 @@ void note_leader(Checkup& checkup) {
   std::optional<Reign> reign;
   eventually(settling_time, [&] {
     if (checkup.status_request) {
-      const auto guess =
-          guess_leader(checkup.cluster, ask_running(checkup, *checkup.status_request));
+      const auto guess = guess_by(checkup, *checkup.status_request);
       if (guess) reign = {guess->leader, guess->term};
     } else if (checkup.is_working(leader_table)) {
       reign = Survey(checkup).reign();

@@ -112,7 +112,7 @@ void check_alarms(Checkup& checkup) {
 }
 
 void check_log(Checkup& checkup) {
-  if (checkup.is_existing()) return;
+  if (checkup.is_existing() || !checkup.file.facts.roles.empty()) return;
   const SystemFacts& facts = checkup.file.facts;
   std::vector<std::string> matching, unseen;
   std::optional<Line> wrong;

@@ -23,7 +23,8 @@ bool names_data_folder(const DescribedService& service) {
 void list_missing(Checkup& checkup) {
   const Description& file = checkup.file;
   const bool is_ours = !checkup.is_existing();
-  const bool is_cluster = is_ours && checkup.cluster.nodes().size() > 1;
+  const bool is_cluster = is_ours && checkup.leading.size() > 1;
+  const bool are_alike = file.facts.roles.empty();
   const auto may_have = [&](const char* feature) { return !contains(file.facts.lacks, feature); };
   const auto missing = [&](bool is_missing, const std::string& table, const std::string& text) {
     if (is_missing && checkup.line_about(table) == nullptr)
@@ -43,10 +44,10 @@ void list_missing(Checkup& checkup) {
   operation("delete", "finds deleted keys that come back");
   missing(is_ours && !file.lines.contains("broken"), "broken",
           "finds the panics and corruption that a server logs");
-  missing(is_cluster && !file.state && !checkup.speaks(local_read), "[state]",
+  missing(is_cluster && are_alike && !file.state && !checkup.speaks(local_read), "[state]",
           "finds a damaged replica that never leads");
-  missing(is_cluster && file.leader && !file.members && may_have("membership"), "[members]",
-          "finds bugs in membership changes");
+  missing(is_cluster && are_alike && file.leader && !file.members && may_have("membership"),
+          "[members]", "finds bugs in membership changes");
   missing(is_ours && !file.compact && may_have("compaction") && may_have("snapshots"), "[snapshot]",
           "finds bugs in snapshots and log compaction");
 }

@@ -247,7 +247,7 @@ void check_other_operations(Checkup& checkup) {
     const bool shares = contains({"send", "poll", "enqueue", "dequeue"}, verb);
     Exchange last;
     const bool succeeds = eventually(settling_time, [&] {
-      return std::ranges::any_of(checkup.cluster.nodes(), [&](const Node& node) {
+      return std::ranges::any_of(checkup.served, [&](const Node& node) {
         last = checkup.caller(node).ask({.f = verb,
                                          .key = shares ? "clew-ready" : checkup.fresh_key(),
                                          .value = sample.second});
@@ -267,7 +267,7 @@ void check_other_operations(Checkup& checkup) {
 
 // Without a rule, every write to a follower counts as one that may still take effect.
 void check_followers(Checkup& checkup) {
-  for (const Node& node : checkup.cluster.nodes()) {
+  for (const Node& node : checkup.served) {
     const Exchange& write =
         checkup.caller(node).ask({.f = "write", .key = checkup.fresh_key(), .value = 70});
     if (!write.answer || write.is_understood) continue;

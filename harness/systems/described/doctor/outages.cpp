@@ -102,7 +102,10 @@ Node likely_leader(const Checkup& checkup) {
   return checkup.reigns.empty() ? checkup.writer : checkup.reigns.back().node;
 }
 
-bool reads_at(Checkup& checkup, const Node& node) {
+bool responds(Checkup& checkup, const Node& node) {
+  // Behind a proxy. Only [leader] can have named such a node.
+  if (!is_among(node, checkup.served))
+    return checkup.ask(node, checkup.file.leader->request).answer.has_value();
   const Exchange& read = checkup.caller(node).ask(readiness_probe(checkup.file));
   if (read.is_ok() || read.answer) return read.is_understood;
   std::string why;  // A client program does not say whether the node refused or is down.
@@ -114,14 +117,15 @@ bool reads_at(Checkup& checkup, const Node& node) {
 void pause_followers(Checkup& checkup, RuleAudit& audit) {
   const Node leader = likely_leader(checkup);
   const auto signal_others = [&](int signal_number) {
-    for (const Node& node : checkup.cluster.nodes())
+    for (const Node& node : checkup.peers_of(leader))
       if (node.id != leader.id) checkup.cluster.signal(node, signal_number);
   };
   signal_others(SIGSTOP);
-  for (const Node& node : checkup.cluster.nodes())
+  for (const Node& node : checkup.peers_of(leader))
     if (node.id != leader.id)
       checkup.cluster.await(node, Life::stopped, Clock::now() + request_timeout);
-  audit.try_all(leader, request_timeout + std::chrono::seconds(1));
+  audit.try_all(is_among(leader, checkup.served) ? leader : checkup.writer,
+                request_timeout + std::chrono::seconds(1));
   signal_others(SIGCONT);
 }
 
@@ -139,7 +143,7 @@ bool replicates(Checkup& checkup) {
   const Exchange write =
       checkup.caller(checkup.writer).ask({.f = "write", .key = key, .value = kept_value});
   if (!write.is_ok()) return true;
-  for (const Node& node : checkup.cluster.nodes()) {
+  for (const Node& node : checkup.served) {
     Caller& caller = checkup.caller(node);
     if (checkup.await("a write to reach " + node.name, 2 * settling_time, [&] {
           const Exchange& read = caller.ask({.f = "read", .key = key});
@@ -171,7 +175,7 @@ bool give_up(Checkup& checkup, const std::string& outage) {
 
 bool check_outages(Checkup& checkup) {
   RuleAudit audit(checkup);
-  const std::span<const Node> nodes = checkup.cluster.nodes();
+  const std::span<const Node> nodes = checkup.peers_of(likely_leader(checkup));
   if (nodes.size() > 1 && checkup.has_registers()) {
     if (!replicates(checkup)) return false;
     checkup.progress.begin("pausing the followers");
@@ -190,7 +194,7 @@ bool check_outages(Checkup& checkup) {
       nodes.size() > 2 &&
       (!checkup.has_registers() ||
        checkup.await("a write to succeed without " + killed.name, checkup.start_patience(),
-                     [&] { return std::ranges::any_of(nodes, takes_write); }));
+                     [&] { return std::ranges::any_of(checkup.served, takes_write); }));
   if (fails_over) check_leader_after_kill(checkup, killed);
   try {
     checkup.system.start(checkup.cluster, killed);
@@ -202,10 +206,13 @@ bool check_outages(Checkup& checkup) {
   try {
     const auto is_back = [&] {
       checkup.need_running();
-      return reads_at(checkup, killed);
+      return responds(checkup, killed);
     };
-    if (!checkup.await(killed.name + " to respond after its restart", 2 * checkup.start_patience(),
-                       is_back, [&] { return checkup.caller(killed).last().text(); }) ||
+    if (!checkup.await(
+            killed.name + " to respond after its restart", 2 * checkup.start_patience(), is_back,
+            [&] {
+              return is_among(killed, checkup.served) ? checkup.caller(killed).last().text() : "";
+            }) ||
         !await_writes(checkup))
       return give_up(checkup, "after a restart of " + killed.name);
   } catch (ServerExited& exit) {

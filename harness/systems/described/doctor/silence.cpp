@@ -6,7 +6,7 @@
 #include <sstream>
 
 #include "harness/regex.h"
-#include "harness/systems/complaint.h"
+#include "harness/roles.h"
 #include "harness/systems/described/doctor/stages.h"
 #include "harness/util/text.h"
 
@@ -38,7 +38,8 @@ void add_sockets(Ports& ports, const std::string& file, bool is_tcp) {
 Ports ports_of(Checkup& checkup, const Node& node) {
   Ports ports;
   if (checkup.is_existing()) return ports;
-  const pid_t pid = checkup.cluster.machine(node).status(checkup.file.services.front().name).pid;
+  const pid_t pid =
+      checkup.cluster.machine(node).status(checkup.services_on(node).front()->name).pid;
   for (const std::string protocol : {"tcp", "tcp6", "udp", "udp6"})
     add_sockets(ports, "/proc/" + std::to_string(pid) + "/net/" + protocol,
                 protocol.starts_with("tcp"));
@@ -77,9 +78,9 @@ bool listens_anywhere(Checkup& checkup, const Node& node) {
 
 std::optional<Line> wrong_peer_port(Checkup& checkup) {
   static const Regex with_port(R"(\{address\}[:\[]([0-9]{1,5}))", "a list");
-  const Node& node = checkup.cluster.nodes().front();
-  const Ports ports = ports_of(checkup, node);
   for (const DescribedList& list : checkup.file.lists) {
+    const Node& node = nodes_of_role(checkup.file.facts.roles, checkup.cluster, list.role).front();
+    const Ports ports = ports_of(checkup, node);
     const auto groups = with_port.groups(list.each.text());
     if (!groups || ports.reachable.empty()) continue;
     const std::string number(groups->front());
@@ -101,8 +102,7 @@ Line explain_silence(Checkup& checkup, const Node& node, const std::string& tabl
   const std::string silence = node.name + " does not respond" + on_port;
   const Ports ports = ports_of(checkup, node);
   if (!ports.are_known) return checkup.wrong(table, key, silence);
-  const std::string log =
-      complaint(checkup.cluster.machine(node), checkup.file.services.back().name);
+  const std::string log = checkup.complaint_of(node);
   if (ports.loopback.contains(port) && !ports.reachable.contains(port))
     return checkup.wrong("[service]", "service.command",
                          node.name + " listens" + on_port +

@@ -5,7 +5,6 @@
 #include "harness/error.h"
 #include "harness/regex.h"
 #include "harness/start_limit.h"
-#include "harness/systems/complaint.h"
 #include "harness/systems/described/doctor/response_fields.h"
 #include "harness/systems/described/doctor/stages.h"
 
@@ -40,14 +39,12 @@ bool has_logged(Checkup& checkup, const Node& node, const Regex& pattern) {
 bool check_log_step(Checkup& checkup, const StartStep& step, const std::string& table,
                     const std::string& key) {
   const Regex pattern(step.log, table);
-  for (const Node& node : checkup.cluster.nodes()) {
+  for (const Node& node : in_role_of(step, checkup.file, checkup.cluster.nodes())) {
     if (await_start(checkup, "the log line of " + table + " on " + node.name,
                     [&] { return has_logged(checkup, node, pattern); }))
       continue;
     checkup.report(checkup.wrong(
-        table, key + ".log",
-        "no line of " + node.name + " matches" +
-            complaint(checkup.cluster.machine(node), checkup.file.services.back().name)));
+        table, key + ".log", "no line of " + node.name + " matches" + checkup.complaint_of(node)));
     return false;
   }
   checkup.works(table, key, "each node has logged it");
@@ -73,14 +70,14 @@ bool check_step(Checkup& checkup, const StartStep& step, const std::string& tabl
   const auto requests_to = [&](const Node& node) {
     return checkup.system.requests_to(checkup.cluster, node);
   };
-  for (const Node& subject : nodes_of(step, checkup.cluster.nodes())) {
+  const std::span<const Node> nodes = in_role_of(step, checkup.file, checkup.cluster.nodes());
+  for (const Node& subject : nodes_of(step, nodes)) {
     Node node = subject;  // The one that was asked last.
     std::size_t tries = 0;
     DescribedReply reply;
     std::optional<Line> too_lenient;
     const auto has_passed = [&] {
-      const NodeRequests requests =
-          requests_for(step, subject, checkup.cluster.nodes(), tries++, requests_to);
+      const NodeRequests requests = requests_for(step, subject, nodes, tries++, requests_to);
       node = requests.node;
       reply = requests.ask(step.request, {}, Clock::now() + checkup.start_patience());
       if (!reply.answer || !passes(step, *reply.answer)) return false;
@@ -123,7 +120,7 @@ class FirstRequests {
   // True once the cluster serves, or its responses have long been wrong in a way that lasts.
   bool ask_all() {
     reads_.clear();
-    for (const Node& node : checkup_.cluster.nodes())
+    for (const Node& node : checkup_.served)
       reads_.push_back(checkup_.caller(node).ask(readiness_probe(checkup_.file)));
     if (checkup_.has_registers() && !has_written_) {
       writes_.clear();
@@ -165,7 +162,8 @@ class FirstRequests {
   bool is_steady() const {
     if (reads_work()) return !std::ranges::all_of(writes_, &Exchange::may_change);
     if (has_written_) {
-      const Exchange& read = reads_.at(static_cast<std::size_t>(checkup_.writer.id - 1));
+      const Exchange& read =
+          reads_.at(static_cast<std::size_t>(checkup_.writer.id - checkup_.served.front().id));
       if (read.answer && !read.is_ok()) return true;
     }
     return std::ranges::none_of(reads_, &Exchange::may_change);
@@ -201,8 +199,7 @@ class FirstRequests {
     if (checkup_.is_existing()) return checkup_.wrong("[client]", "nodes", "no node serves");
     return checkup_.wrong("[service]", "service.command",
                           "the nodes respond, but none serves; do they know each other? " +
-                              node.name +
-                              complaint(checkup_.cluster.machine(node), file.services.back().name));
+                              node.name + checkup_.complaint_of(node));
   }
 
   Checkup& checkup_;
