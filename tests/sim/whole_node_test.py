@@ -24,7 +24,7 @@ class Calls(Case):
     def test_a_failure_names_the_missing_file_and_no_routine_probe(self) -> None:
         probe = "import socket\ntry: socket.socket(socket.AF_INET6)\nexcept OSError: "
         self.assertIn("refused IPv6;", simulate(PYTHON, "-c", probe + "raise").stderr)
-        self.assertIn("refused the file /proc/self/smaps;", simulate(PYTHON, "-c", probe + "socket.socket(), open('/proc/self/smaps')").stderr)
+        self.assertIn("refused the file /proc/self/smaps;", simulate(PYTHON, "-c", probe + "open('/proc/self/smaps')").stderr)
         self.assertNotIn("refused", simulate(PYTHON, "-c", probe + "socket.socket(), open('/no/file')").stderr)
 
 

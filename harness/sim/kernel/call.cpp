@@ -106,6 +106,7 @@ int Call::refuse(const std::string& what, int error) const {
   if (!process.refusals.contains(what))
     kernel.unmodelled.note_refusal(kernel.timers.now(), process.node, what);
   process.refusals[what] = process.processor_time;
+  process.fallbacks.erase(what);
   return -error;
 }
 

@@ -75,6 +75,7 @@ std::map<std::string, std::string> machine_files(const Call& call) {
       {"sys/kernel/osrelease", "6.1.0\n"},
       {"sys/kernel/pid_max", "4194304\n"},
       {"sys/net/core/somaxconn", "4096\n"},
+      {"sys/vm/max_map_count", "1048576\n"},
       {"sys/vm/overcommit_memory", "1\n"},
       {"uptime", seconds(uptime) + ".00 0.00\n"},
       {"version", "Linux version 6.1.0 #1 SMP\n"}};

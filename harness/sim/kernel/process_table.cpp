@@ -27,6 +27,9 @@ void note_death_after_refusal(Kernel& kernel, const Process& process, int status
   for (const auto& [what, time] : process.refusals)
     if (process.processor_time - time < shortly && !process.fallbacks.contains(what))
       suspects.emplace_back(process.processor_time - time, what);
+  // Nearly every runtime probes for it.
+  if (suspects.size() > 1)
+    std::erase_if(suspects, [](const auto& it) { return it.second == "IPv6"; });
   std::ranges::sort(suspects);  // The latest first.
   suspects.resize(std::min(suspects.size(), most_suspects));
   std::string refused;
