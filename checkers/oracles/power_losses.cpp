@@ -1,13 +1,18 @@
 #include "checkers/oracles/power_losses.h"
 
 #include <algorithm>
+#include <functional>
 #include <set>
 
 #include "harness/fault_effects.h"
 
 namespace clew {
+namespace {
 
-MajorityPowerLoss majority_power_loss(const std::vector<FaultRecord>& faults, std::size_t nodes) {
+using Nodes = std::set<std::string>;
+
+MajorityPowerLoss find_loss(const std::vector<FaultRecord>& faults,
+                            const std::function<bool(const Nodes&)>& is_majority) {
   std::vector<const FaultRecord*> losses;
   for (const FaultRecord& fault : faults) {
     const FaultEffects effects = effects_of(fault);
@@ -25,12 +30,29 @@ MajorityPowerLoss majority_power_loss(const std::vector<FaultRecord>& faults, st
         if (other->healed >= loss->applied) down.insert(node);
       }
     }
-    if (2 * so_far.size() > nodes) found.in_turn = std::min(found.in_turn, loss->applied);
-    if (2 * down.size() > nodes) found.at_once = std::min(found.at_once, loss->applied);
+    if (is_majority(so_far)) found.in_turn = std::min(found.in_turn, loss->applied);
+    if (is_majority(down)) found.at_once = std::min(found.at_once, loss->applied);
     ever.merge(so_far);
   }
   found.nodes.assign(ever.begin(), ever.end());
   return found;
+}
+
+}  // namespace
+
+MajorityPowerLoss majority_power_loss(const std::vector<FaultRecord>& faults, std::size_t nodes) {
+  return find_loss(faults, [&](const Nodes& hit) { return 2 * hit.size() > nodes; });
+}
+
+MajorityPowerLoss majority_power_loss_of_a_role(
+    const std::vector<FaultRecord>& faults,
+    const std::map<std::string, std::vector<std::string>>& roles) {
+  return find_loss(faults, [&](const Nodes& hit) {
+    return std::ranges::any_of(roles, [&](const auto& role) {
+      const auto is_hit = [&](const std::string& node) { return hit.contains(node); };
+      return 2 * std::ranges::count_if(role.second, is_hit) > std::ssize(role.second);
+    });
+  });
 }
 
 }  // namespace clew

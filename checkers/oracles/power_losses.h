@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstddef>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -17,5 +18,9 @@ struct MajorityPowerLoss {
 };
 
 MajorityPowerLoss majority_power_loss(const std::vector<FaultRecord>& faults, std::size_t nodes);
+// Of any one role, since nothing says which of them keeps the data.
+MajorityPowerLoss majority_power_loss_of_a_role(
+    const std::vector<FaultRecord>& faults,
+    const std::map<std::string, std::vector<std::string>>& roles);
 
 }  // namespace clew

@@ -385,7 +385,7 @@ void summarise(Results& results, const History& history, std::vector<FaultRecord
   results.leaders = std::move(leaders);
   results.leader_changes = count_leader_changes(results.leaders);
   TallyScan tallies;
-  RecoveryScan recovery(results.faults, results.nodes.size());
+  RecoveryScan recovery(results.faults, nodes_of_claim(results));
   Scans(results.verbs, {&tallies, &recovery}).see_all(history);
   tallies.fill(results);
   results.performance = measure(history, results.faults, results.verbs, results.final_reads_from);

@@ -143,7 +143,7 @@ std::vector<const Checker*> LongCheck::checkers_by_key() const {
 }
 
 std::vector<EventScan*> LongCheck::start_fault_scans(const Results& known) {
-  recovery_ = std::make_unique<RecoveryScan>(known.faults, known.nodes.size());
+  recovery_ = std::make_unique<RecoveryScan>(known.faults, nodes_of_claim(known));
   performance_ = scan_performance(known.faults, known.final_reads_from);
   return {recovery_.get(), performance_.get()};
 }

@@ -36,7 +36,9 @@ ByPromise limit_to_majority_power_loss(const ByPromise& allowed, const Results& 
 ByPromise limit_to_majority_power_loss(const ByPromise& allowed, const Results& results,
                                        const std::function<Outcome(Nanos end)>& check_until) {
   if (!results.promise_with_power || allowed.outcome == Outcome::invalid) return allowed;
-  const MajorityPowerLoss loss = majority_power_loss(results.faults, results.nodes.size());
+  const MajorityPowerLoss loss = results.roles.empty()
+                                     ? majority_power_loss(results.faults, results.nodes.size())
+                                     : majority_power_loss_of_a_role(results.faults, results.roles);
   const Outcome before = check_until(loss.in_turn);
   if (before == Outcome::invalid) return {before, why_no_excuse(loss, results.nodes.size())};
   if (before == Outcome::unknown)

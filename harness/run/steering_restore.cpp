@@ -3,6 +3,7 @@
 
 #include "checkers/oracles/stall_limit.h"
 #include "harness/clock.h"
+#include "harness/roles.h"
 #include "harness/run/kept_data.h"
 #include "harness/run/steering.h"
 #include "harness/util/polling.h"
@@ -17,7 +18,8 @@ void Steering::restore_nodes(const std::stop_token& stop) {
   const std::set<std::string> stuck = std::exchange(stuck_nodes_, {});
   broken.insert(stuck.begin(), stuck.end());
   const bool may_restart = !contains(system_.facts().lacks, "persistence");
-  const bool may_replace = checks_recovery_ && 2 * broken.size() < cluster_.nodes().size();
+  const bool may_replace = checks_recovery_ && can_spare(system_.facts().roles, cluster_,
+                                                         {broken.begin(), broken.end()});
   for (const std::string& node : broken) {
     if (abandoned_nodes_.contains(node) || stop.stop_requested()) continue;
     keep_data_of(run_, cluster_.node(node));

@@ -61,7 +61,10 @@ void measure_p99_gate(Gate& gate, const Results& results) {
       results.ops.ok == 0 ? "no operation succeeded" : format_duration(results.performance.p99);
 }
 
-void measure_quorum_gate(Gate& gate, const Recovery& recovery) {
+void measure_quorum_gate(Gate& gate, const Results& results) {
+  const Recovery& recovery = results.recovery;
+  if (!results.roles.empty())
+    return skip(gate, "each role has a quorum of its own, which the check of progress demands");
   if (recovery.minority_down + recovery.majority_down == 0)
     return skip(gate, "neither a minority nor a majority of the nodes was down");
   gate.held = recovery.broken_claims.empty();
@@ -103,7 +106,7 @@ void measure_gates(Results& results) {
     if (gate.name == "recovery") measure_recovery_gate(gate, results);
     if (gate.name == "outage") measure_outage_gate(gate, results);
     if (gate.name == "p99") measure_p99_gate(gate, results);
-    if (gate.name == "quorum") measure_quorum_gate(gate, results.recovery);
+    if (gate.name == "quorum") measure_quorum_gate(gate, results);
   }
 }
 

@@ -147,6 +147,10 @@ std::optional<Nanos> RecoveryScan::ProgressLog::first_after(Nanos step) const {
   return it->done;
 }
 
+std::size_t nodes_of_claim(const Results& results) {
+  return results.roles.empty() ? results.nodes.size() : 0;
+}
+
 RecoveryScan::RecoveryScan(const std::vector<FaultRecord>& faults, std::size_t nodes)
     : faults_(faults), nodes_(nodes) {
   for (const FaultRecord& fault : faults)

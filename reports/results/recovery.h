@@ -23,6 +23,9 @@ namespace clew {
 Recovery measure_recovery(const History& history, const std::vector<FaultRecord>& faults,
                           std::size_t nodes, const std::vector<Verb>& verbs);
 
+// The `nodes` of that claim. 0 for a cluster with roles, which does not make it.
+std::size_t nodes_of_claim(const Results& results);
+
 // The same as a scan. `faults` must outlive it.
 class RecoveryScan final : public EventScan {
  public:

@@ -20,13 +20,15 @@ FaultRecord power_loss(const Value::List& nodes, std::int64_t from, std::int64_t
 }
 
 // A write that is acknowledged at 10 and gone at 100, on five nodes.
-Results lost_write_under(std::vector<FaultRecord> faults, const Promise& with_power = {}) {
+Results lost_write_under(std::vector<FaultRecord> faults, const Promise& with_power = {},
+                         decltype(Results::roles) roles = {}) {
   Results results{.system = "store",
                   .nodes = {"n1", "n2", "n3", "n4", "n5"},
                   .promise = {Guaranteed::lost_writes, "it does not fsync"},
                   .promise_with_power = with_power,
                   .expects_promised = true,
                   .faults = std::move(faults)};
+  results.roles = std::move(roles);
   const History history =
       testing::history_of_calls({{.from = 1, .to = 2, .f = "write", .asked = 1, .answer = 1},
                                  {.from = 5, .to = 10, .f = "write", .asked = 2, .answer = 2},
@@ -51,6 +53,12 @@ TEST(PowerPromise, AMinorityDoesNot) {
   EXPECT_EQ(
       lost_write_under({power_loss({"n1", "n2"}, 20, 30), power_loss({"n2"}, 40, 50)}).exit_code,
       1);
+}
+
+TEST(PowerPromise, WithRolesItIsTheMajorityOfOne) {
+  const decltype(Results::roles) roles{{"proxy", {"n1", "n2"}}, {"store", {"n3", "n4", "n5"}}};
+  EXPECT_EQ(lost_write_under({power_loss({"n3", "n4"}, 20, 30)}, {}, roles).exit_code, 0);
+  EXPECT_EQ(lost_write_under({power_loss({"n1", "n3"}, 20, 30)}, {}, roles).exit_code, 1);
 }
 
 TEST(PowerPromise, NorDoesAPowerLossThatCameLaterOrNever) {

@@ -82,6 +82,11 @@ class Roles(Case):
         self.assertEqual({it["target"] for it in results["faults"]}, {"leader", "one@coordinator"})
         self.assertIn("n7", self.nodes_with_operations("invoke"))
 
+    def test_a_majority_of_all_nodes_means_nothing(self):
+        results = self.play(TWO_ROLES, "--time-limit=6", "--nemesis=kill:n1+n2+n3+n4", "--gate=quorum")
+        self.assertEqual(results["recovery"]["broken_claims"], [])
+        self.assertIn("each role has a quorum", results["gates"][0]["measured"])
+
     def test_doctor_tries_each_role(self):
         require_cluster()
 
