@@ -22,6 +22,7 @@ Untested why_unreached(const std::string& situation, const RunSpec& spec, const 
   const auto in_toml = [&](const std::string& line) { return spec.described ? line : ""; };
   if (spec.runs_already)
     return {.why = "the system runs already", .enable = "a cluster that clew starts"};
+  if (contains(system.facts().lacks, "leader")) return {.why = "the system has no leader"};
   if (dynamic_cast<const HasPrimary*>(&system) == nullptr)
     return {.why = "the system names no leader", .enable = in_toml("[leader] request = \"...\"")};
   const auto* upkeep = dynamic_cast<const HasUpkeep*>(&system);
@@ -115,7 +116,8 @@ std::vector<Untested> coverage_gaps(const RunSpec& spec, const System& system,
     if (spec.runs_already && gap.enable.starts_with("--nemesis"))
       gap.enable = "a cluster that clew starts";
     // A file with roles cannot have these tables.
-    if (!facts.roles.empty() && (gap.enable.starts_with("[log]") || gap.enable.starts_with("[members]")))
+    if (!facts.roles.empty() &&
+        (gap.enable.starts_with("[log]") || gap.enable.starts_with("[members]")))
       gap.enable.clear();
   }
   return gaps;

@@ -13,7 +13,7 @@ namespace {
 const std::map<std::string, std::vector<std::string>>& features() {
   static const std::map<std::string, std::vector<std::string>> all{
       {"compaction", {"compaction", "compact", "defragment"}},
-      {"leader", {}},
+      {"leader", {"election", "log-truncated"}},
       {"leases", {"leases", "overwrites", "expiry"}},
       {"membership", {"membership", "membership-change", "even-size"}},
       {"persistence", {}},  // It turns faults off instead: see ScenarioLimits.

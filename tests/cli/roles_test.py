@@ -133,6 +133,12 @@ class DefaultFaults(Case):
         self.assertTrue({it["id"].split("#")[0] for it in results["faults"] if "/" in it["id"]} - {"calibration", "essential"})
         self.assertFalse([it for it in results["faults"] if "leader" in it["target"] or "follower" in it["target"]])
 
+    def test_a_system_that_lacks_a_leader_is_not_told_to_name_one(self):
+        for facts, is_told in ("[]", True), ('["leader"]', False):
+            said = self.clew(file_with(ALIKE | {"[leader]": None, "[facts]": f"lacks = {facts}"}), "test", "my.toml",
+                             "--cluster=sim", "--nodes=3", "--rate=10", "--time-limit=1", "--nemesis=none").stdout
+            self.assertEqual(("No election" in said, "[leader]" in said), (is_told, is_told), said)
+
     def test_a_system_that_is_slow_to_restart_gets_each_kind(self):
         for seconds in 8, 35:
             file = file_with(ALIKE | {"[facts]": f'slowest-start = "{seconds + 5}s"'}).replace(
