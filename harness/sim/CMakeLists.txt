@@ -34,6 +34,7 @@ if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|amd64|AMD64)$")
     kernel/proc_files.cpp
     kernel/process_files.cpp
     kernel/process_table.cpp
+    kernel/semaphores.cpp
     kernel/shared_memory.cpp
     kernel/signal_file.cpp
     kernel/signals.cpp
@@ -52,6 +53,7 @@ if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|amd64|AMD64)$")
     calls/posix_timer.cpp
     calls/process.cpp
     calls/remote.cpp
+    calls/semaphore.cpp
     calls/shared_memory.cpp
     calls/signal.cpp
     calls/socket.cpp

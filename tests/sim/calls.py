@@ -606,6 +606,47 @@ def posix_timers():
     show("timeout", subprocess.call, ["timeout", "0.05", "sleep", "30"])
 
 
+@group
+def semaphores():
+    key, create, exclusive, no_wait, undo = 0x636c0000 + os.getpid(), 0o1600, 0o2000, 0o4000, 0x1000
+    remove, status, last_user, value, values, set_value, set_values = 0, 2, 11, 12, 13, 16, 17
+
+    def operate(*operations, timeout=None):
+        return raw(220, ours, b"".join(struct.pack("Hhh", *it) for it in operations), len(operations), timeout)
+
+    def read(command, layout):
+        buffer = ctypes.create_string_buffer(struct.calcsize(layout))
+        raw(66, ours, 0, command, buffer)
+        return struct.unpack(layout, buffer)
+
+    show("missing", raw, 64, key, 2, 0)
+    show("empty", raw, 64, key, 0, create)
+    ours = raw(64, key, 2, create)
+    show("exists", raw, 64, key, 2, create | exclusive)
+    show("too large", raw, 64, key, 3, 0)
+    show("found", lambda: raw(64, key, 0, 0) == ours)
+    show("mode and size", read, status, "20xH58xQ16x")
+    show("set", lambda: (raw(66, ours, 0, set_values, struct.pack("2H", 1, 2)), read(values, "2H")))
+    show("range", raw, 66, ours, 0, set_value, 40000)
+    show("range", operate, (1, 32767, 0))
+    show("no such", operate, (2, 1, 0))
+    show("no such", raw, 66, ours, 2, value, 0)
+    show("all or none", operate, (0, -1, 0), (1, -3, no_wait))
+    show("not zero", operate, (0, 0, no_wait))
+    show("times out", lasts, 0.05, lambda: operate((0, -2, 0), timeout=struct.pack("2q", 0, 50_000_000)))
+    show("unchanged", read, values, "2H")
+    giving = later(operate, (0, 1, 0))
+    show("waits", lambda: (operate((0, -2, 0)), giving.join(), raw(66, ours, 0, value, 0)))
+    if (child := os.fork()) == 0:
+        os._exit(raw(65, ours, struct.pack("Hhh", 1, -2, undo) + struct.pack("Hhh", 0, 5, 0), 2))
+    os.waitpid(child, 0)
+    show("undone", lambda: (read(values, "2H"), raw(66, ours, 1, last_user, 0) == child))
+    removing = later(raw, 66, ours, 0, remove, 0)
+    show("removed", lambda: lasts(0, operate, (0, 0, 0))[0] in ("EIDRM", "EINVAL"))
+    removing.join()
+    show("gone", operate, (0, 1, 0))
+
+
 def bits_of(*signals):
     return struct.pack("Q", sum(1 << number - 1 for number in signals))
 

@@ -102,8 +102,8 @@ void add_machine_calls(CallTable& table) {
   table.refuse_quietly<ENOSYS>({SYS_perf_event_open, SYS_kcmp, SYS_sched_getattr, SYS_quotactl});
   constexpr long futex_waitv = 449, memfd_secret = 447, landlock_create_ruleset = 444;
   table.refuse<ENOSYS>({SYS_bpf, SYS_seccomp, SYS_add_key, SYS_request_key, SYS_keyctl, SYS_mq_open,
-                        SYS_mq_unlink, SYS_msgget, SYS_semget, SYS_modify_ldt, SYS_acct,
-                        futex_waitv, memfd_secret, landlock_create_ruleset});
+                        SYS_mq_unlink, SYS_msgget, SYS_modify_ldt, SYS_acct, futex_waitv,
+                        memfd_secret, landlock_create_ruleset});
 }
 
 }  // namespace clew::sim

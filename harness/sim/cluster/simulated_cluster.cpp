@@ -106,6 +106,7 @@ class ClusterInSimulation final : public SimulatedCluster,
     const std::vector<std::string> names = in_supervisor(
         [](Call& call, int id) {
           call.kernel.node(id).shared_memory.remove_all();
+          call.kernel.node(id).semaphores.remove_all();
           empty_memory_folders(id);
           return empty_tmp(id);
         },

@@ -96,6 +96,7 @@ void add_poll_calls(CallTable& table);
 void add_posix_timer_calls(CallTable& table);
 void add_process_calls(CallTable& table);
 void add_remote_calls(CallTable& table);
+void add_semaphore_calls(CallTable& table);
 void add_shared_memory_calls(CallTable& table);
 void add_signal_calls(CallTable& table);
 void add_socket_calls(CallTable& table);

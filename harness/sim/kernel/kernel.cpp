@@ -28,11 +28,27 @@ constexpr Nanos first_uptime = std::chrono::seconds(1), node_uptime = std::chron
 const CallTable& CallTable::instance() {
   static const CallTable table = [] {
     CallTable all;
-    for (const auto add :
-         {add_aio_calls, add_credentials_calls, add_descriptor_calls, add_file_content_calls, add_file_name_calls,
-          add_file_status_calls, add_folder_listing_calls, add_futex_calls, add_inotify_calls, add_machine_calls,
-          add_memory_calls, add_poll_calls, add_posix_timer_calls, add_process_calls,
-          add_remote_calls, add_shared_memory_calls, add_signal_calls, add_socket_calls, add_splice_calls, add_time_calls})
+    for (const auto add : {add_aio_calls,
+                           add_credentials_calls,
+                           add_descriptor_calls,
+                           add_file_content_calls,
+                           add_file_name_calls,
+                           add_file_status_calls,
+                           add_folder_listing_calls,
+                           add_futex_calls,
+                           add_inotify_calls,
+                           add_machine_calls,
+                           add_memory_calls,
+                           add_poll_calls,
+                           add_posix_timer_calls,
+                           add_process_calls,
+                           add_remote_calls,
+                           add_semaphore_calls,
+                           add_shared_memory_calls,
+                           add_signal_calls,
+                           add_socket_calls,
+                           add_splice_calls,
+                           add_time_calls})
       add(all);
     return all;
   }();

@@ -14,6 +14,7 @@
 #include "harness/sim/kernel/node_disk.h"
 #include "harness/sim/kernel/process_table.h"
 #include "harness/sim/kernel/scheduler.h"
+#include "harness/sim/kernel/semaphores.h"
 #include "harness/sim/kernel/shared_memory.h"
 #include "harness/sim/kernel/signals.h"
 #include "harness/sim/kernel/stalls.h"
@@ -33,6 +34,7 @@ struct Host {
   Nanos course_start{};
   std::unique_ptr<NodeDisk> disk{};  // Null: its disk loses nothing.
   SharedMemory shared_memory{};
+  Semaphores semaphores{};
 
   ClockOffsets clock_offsets(Nanos now) const;
 };

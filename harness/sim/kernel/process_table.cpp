@@ -154,6 +154,7 @@ void ProcessTable::bury(Process& process, int status) {
   process.alarm.reset();
   process.posix_timers.clear();
   process.aio_contexts.clear();
+  kernel_.node(process.node).semaphores.undo_for(process.id);
   note_death_after_refusal(kernel_, process, status);
   note_crash_of_child(kernel_, process, status);
   if (NodeDisk* disk = kernel_.node(process.node).disk.get()) disk->forget_unmapped_files();
