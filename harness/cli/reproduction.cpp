@@ -53,7 +53,8 @@ Rate independent_rate(const Replays& replays) {
 
 std::string answer(const Replays& replays, const Reproduction& again) {
   if (!replays.recorded)
-    return "unknown: the recorded run has no results that can be read; clew check makes them";
+    return "unknown: the recorded run has no results that can be read; if it has a history, clew "
+           "check makes them";
   if (again.same.tries == 0) return "unknown: no replay reached a verdict";
   const bool passed =
       replays.recorded->exit_code == 0 && replays.recorded->outcome != Outcome::invalid;

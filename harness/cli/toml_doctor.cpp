@@ -149,14 +149,18 @@ Examination examine_in_simulator(const TestArguments& test, System& system,
   });
   std::string message;
   Examination done;
-  done.error =
-      simulation.run([&](std::string_view text) { message = text; }, limit.get_token()).error;
+  const sim::Report report =
+      simulation.run([&](std::string_view text) { message = text; }, limit.get_token());
+  done.error = report.error;
   done.exit_code = interrupts.exit_code();
   const bool is_finished = !message.empty() && !message.starts_with(unfinished);
   if (!message.empty())
     done.lines =
         doctor::lines_from_json(replace_all(message.substr(is_finished ? 0 : unfinished.size()),
                                             sim::run_folder().string(), folder.string()));
+  if (const auto wrong = std::ranges::find_if(done.lines, is_wrong_line);
+      wrong != done.lines.end() && !report.death_after_refusal.empty())
+    wrong->text += "; " + report.death_after_refusal;
   if (done.exit_code != 0)
     done.error.clear();
   else if (done.error.empty() && !is_finished)
@@ -293,7 +297,8 @@ int toml_doctor(TestArguments test, const Voice& voice) {
       std::printf("Interrupted, with %s found so far.\n", counted(mistakes, "mistake").c_str());
     else if (mistakes == 0)
       std::printf(
-          "Nothing in the file is wrong. Next: %s\n",
+          "Nothing in the file is wrong.%s Next: %s\n",
+          std::ranges::any_of(lines, is_wrong_line) ? " It does not run in the simulator." : "",
           shell_command({std::string(program_name()), "test", test.asked_system()}).c_str());
     else
       std::printf("Found %s.\n", counted(mistakes, "mistake").c_str());

@@ -24,7 +24,11 @@ std::size_t scheme_length(std::string_view text) {
 bool is_setting(std::string_view name, std::string_view text) {
   static const std::set<std::string> settings{"",   "true", "false", "yes",  "no",
                                               "on", "off",  "none",  "null", "simple"};
+  static const std::set<std::string> methods{
+      "basic", "cert", "gssapi",      "ident",         "kerberos",      "ldap", "md5",  "peer",
+      "plain", "sasl", "scram-sha-1", "scram-sha-256", "scram-sha-512", "tls",  "trust"};
   const std::string lower = ascii_lower(name);
+  if (lower.ends_with("auth") && methods.contains(ascii_lower(text))) return true;
   const bool names_file = lower.ends_with("key") || lower.ends_with("credentials");
   return settings.contains(ascii_lower(text)) ||
          (names_file && text.find('/') != text.npos &&

@@ -64,10 +64,13 @@ std::vector<std::string> coverage_lines(const Results& results) {
 }
 
 std::string calibration_text(const Calibration& calibration) {
-  return "Calibration: latency " + format_duration(calibration.latency) + ", election " +
-         format_duration(calibration.election) + ", restart " +
-         format_duration(calibration.restart) + "; so reads time out after " +
-         format_duration(calibration.read_timeout) + ", the rate is " +
+  const auto measured = [](Nanos time) {
+    return time > Nanos{0} ? format_duration(time) : "not measured";
+  };
+  return "Calibration: latency " + measured(calibration.latency) + ", election " +
+         measured(calibration.election) + ", restart " + measured(calibration.restart) +
+         "; so reads time out after " + format_duration(calibration.read_timeout) +
+         ", the rate is " +
          (calibration.rate > 0 ? decimal(calibration.rate, 0) + " a second" : "unlimited") +
          ", and the times of scenarios are multiplied by " + decimal(calibration.time_scale, 1);
 }

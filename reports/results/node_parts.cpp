@@ -25,7 +25,7 @@ std::string part_hit(const FaultRecord& fault, const std::string& node) {
     for (const Value& place : places->as_list())
       if (place.is_text() && place.as_text().starts_with(node + "/"))
         services.push_back(place.as_text().substr(node.size() + 1));
-  const std::string named = plain(join(services, ", "), 60);
+  std::string named = plain(join(services, ", "), 60);
   if (!has_flag(fault, "first-process")) return named;
   return named.empty() ? "first process" : "first process of " + named;
 }

@@ -234,9 +234,10 @@ TEST(Masks, OnlyThePublicWordsAroundASecretStayReadable) {
 TEST(Masks, SettingsAndPathsStay) {
   for (const char* text :
        {"--initial-cluster-token=etcd-1", "--client-cert-auth=true", "--auth-token=simple",
-        "--password-file=/run/pw", "--ops-per-key=100", "--token-ttl=5", "--private-key=/a/b.pem",
-        "http://auth:8080/x", "ssh://git@example", "--token={token:base64}", "--password=",
-        "--password={file:/run/secret: a}", "run --password=$PW", R"({"key": "abc"})"})
+        "--auth=trust", "--password-file=/run/pw", "--ops-per-key=100", "--token-ttl=5",
+        "--private-key=/a/b.pem", "http://auth:8080/x", "ssh://git@example",
+        "--token={token:base64}", "--password=", "--password={file:/run/secret: a}",
+        "run --password=$PW", R"({"key": "abc"})"})
     EXPECT_EQ(masked_word(text), text);
 }
 
