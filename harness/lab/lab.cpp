@@ -50,8 +50,8 @@ Lab::Lab(int nodes, const fs::path& nodes_dir, const LabOptions& options)
                                   .pipe_logs = options.pipe_logs};
     spaces_.push_back(std::make_shared<NodeSpaces>(NodeNames{node.name, hosts_text(nodes_)}));
     if (!options.shares_machine) {
-    setting.boot = std::bind_front(&NodeSpaces::boot, spaces_.back());
-    setting.mounts = std::bind_front(&NodeSpaces::with_own_tmp, spaces_.back());
+      setting.boot = std::bind_front(&NodeSpaces::boot, spaces_.back());
+      setting.mounts = std::bind_front(&NodeSpaces::with_own_tmp, spaces_.back());
     }
     const fs::path data = setting.folder / "data";
     make_folder(data);

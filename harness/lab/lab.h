@@ -30,7 +30,7 @@ struct LabOptions {
   std::uint64_t seed = 0;    // Of the switch's draws.
   std::optional<PortKind> port_kind{};  // Nothing: the best there is.
   Capture* capture = nullptr;           // Gets every frame; must outlive the lab.
-  bool shares_machine = false;  // Nodes have our mounts, IPC and host name; see NodeSpaces.
+  bool shares_machine = false;          // Nodes have our mounts, IPC and host name; see NodeSpaces.
 };
 
 // The embedded cluster: each node a real process in a network namespace of its

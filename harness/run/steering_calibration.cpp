@@ -2,11 +2,11 @@
 
 #include <algorithm>
 
+#include "harness/fault_effects.h"
 #include "harness/fault_state/calibration_round.h"
 #include "harness/roles.h"
 #include "harness/run/steering.h"
 #include "harness/util/nearest.h"
-#include "harness/fault_effects.h"
 #include "nemesis/planner/essential_round.h"
 
 namespace clew {

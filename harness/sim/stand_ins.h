@@ -9,7 +9,7 @@
 // Files that differ between machines with the same programs. Guests get others in their place.
 namespace clew::sim {
 
-void write_stand_ins(int nodes);                              // Throws filesystem_error.
+void write_stand_ins(int nodes);                         // Throws filesystem_error.
 void write_sys_files(const std::filesystem::path& sys);  // All that guests have of /sys.
 
 // What a guest gets for `path`; for a file that is hidden, one that does not exist.

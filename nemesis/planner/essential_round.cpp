@@ -12,7 +12,8 @@
 namespace clew {
 
 std::vector<FaultRecord> essential_faults(const std::vector<FaultSpec>& asked,
-                                          const std::vector<NodeRole>& roles, bool has_leader, int round) {
+                                          const std::vector<NodeRole>& roles, bool has_leader,
+                                          int round) {
   const auto is_open = [&](const std::string& fault) {
     return std::ranges::any_of(
         asked, [&](const FaultSpec& it) { return it.fault == fault && it.target.empty(); });
@@ -21,7 +22,9 @@ std::vector<FaultRecord> essential_faults(const std::vector<FaultSpec>& asked,
   const auto add = [&](const std::string& step, const std::string& fault,
                        const std::string& target) {
     if (is_open(fault))
-      faults.push_back({.id = "essential#" + std::to_string(round) + "/" + step, .fault = fault, .target = target});
+      faults.push_back({.id = "essential#" + std::to_string(round) + "/" + step,
+                        .fault = fault,
+                        .target = target});
   };
   for (const std::string fault : {"pause", "partition", "kill"})
     add(fault, fault, has_leader ? "leader" : "one");

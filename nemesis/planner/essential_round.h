@@ -14,7 +14,8 @@ namespace clew {
 // Of the partitions, crashes and pauses that `asked` leaves open, one each. With roles also a cut
 // between the leader's role and each other one, and a fault at each other role's leader.
 std::vector<FaultRecord> essential_faults(const std::vector<FaultSpec>& asked,
-                                          const std::vector<NodeRole>& roles, bool has_leader, int round = 1);
+                                          const std::vector<NodeRole>& roles, bool has_leader,
+                                          int round = 1);
 
 // Those of `essential` that nothing in `played` stands for.
 std::vector<FaultRecord> missing_essentials(std::vector<FaultRecord> essential,

@@ -102,8 +102,7 @@ SshdFarm::SshdFarm(int nodes, const fs::path& folder, const std::string& more)
 }
 
 void SshdFarm::boot(const Node& node) {
-  lab_.start(node,
-             {.argv = {sshd, "-D", "-e", "-f", file("sshd_config").string()}});
+  lab_.start(node, {.argv = {sshd, "-D", "-e", "-f", file("sshd_config").string()}});
   const Deadline deadline = Clock::now() + std::chrono::seconds(20);
   std::string why;
   Fd socket;

@@ -238,7 +238,8 @@ void add_file_content_calls(CallTable& table) {
   table.emulate<sys_fdatasync>(SYS_fdatasync, Scope::local);
   table.emulate<sys_sync>(SYS_sync);
   table.emulate<sys_syncfs>(SYS_syncfs);
-  table.refuse<ENOSYS>({SYS_copy_file_range, SYS_io_uring_setup, SYS_io_uring_enter, SYS_io_uring_register});
+  table.refuse<ENOSYS>(
+      {SYS_copy_file_range, SYS_io_uring_setup, SYS_io_uring_enter, SYS_io_uring_register});
   // Hints for the page cache. None of them makes anything durable on Linux either.
   table.leave_native({SYS_fadvise64, SYS_readahead, SYS_sync_file_range});
   table.leave_native({SYS_lseek});

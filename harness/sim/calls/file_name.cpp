@@ -104,7 +104,8 @@ Answer open_file(Call& call, int folder, const std::string& path, const std::str
   if (const auto file = in_proc(call, folder, path, whole)) return open_in_proc(call, *file, flags);
   if (const auto other = call.kernel.host_files.stand_in(call.process, whole)) {
     if ((flags & (O_ACCMODE | O_CREAT | O_TRUNC)) != O_RDONLY) return -EROFS;
-    return give_descriptor(call, Fd(::open(other->c_str(), (flags & ~O_NOFOLLOW) | O_CLOEXEC, mode)), flags);
+    return give_descriptor(
+        call, Fd(::open(other->c_str(), (flags & ~O_NOFOLLOW) | O_CLOEXEC, mode)), flags);
   }
   // The model knows no file without a name, and the lab's disk refuses one too.
   if ((flags & O_TMPFILE) == O_TMPFILE && on_disk(call, folder, path + "/x"))

@@ -188,8 +188,8 @@ void add_file_status_calls(CallTable& table) {
   table.emulate<sys_fchown>(SYS_fchown, Scope::local);
   table.emulate<sys_fchownat>(SYS_fchownat, Scope::local);
   table.leave_native({SYS_access, SYS_faccessat, SYS_faccessat2, SYS_chmod, SYS_fchmod,
-                      SYS_fchmodat, SYS_getxattr,
-                      SYS_lgetxattr, SYS_fgetxattr, SYS_listxattr, SYS_llistxattr, SYS_flistxattr});
+                      SYS_fchmodat, SYS_getxattr, SYS_lgetxattr, SYS_fgetxattr, SYS_listxattr,
+                      SYS_llistxattr, SYS_flistxattr});
   table.refuse<EOPNOTSUPP>({SYS_setxattr, SYS_lsetxattr, SYS_fsetxattr, SYS_removexattr,
                             SYS_lremovexattr, SYS_fremovexattr});
 }

@@ -46,7 +46,8 @@ Answer sys_getdents64(Call& call, int fd, Address to, unsigned room) {
   if (next < 0) return pass_on;
   // A guest that removes entries while it reads must miss none of the others.
   std::vector<ListedEntry>& entries = file->listing;
-  if (next == 0 || entries.empty()) entries = is_proc ? proc_listing(call) : sorted_entries(descriptor);
+  if (next == 0 || entries.empty())
+    entries = is_proc ? proc_listing(call) : sorted_entries(descriptor);
   std::string bytes;
   for (; next < std::ssize(entries); ++next) {
     const auto& [name, inode, type] = entries[static_cast<std::size_t>(next)];

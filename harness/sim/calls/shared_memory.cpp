@@ -13,10 +13,10 @@ namespace {
 Answer sys_shmget(Call& call, key_t key, std::size_t size, int flags) {
   const Process& process = call.process;
   return call.kernel.node(process.node)
-      .shared_memory.get({key, process.credentials.user.effective,
-                          process.credentials.group.effective, process.id,
-                          call.kernel.read_clock(process, CLOCK_REALTIME)},
-                         size, flags);
+      .shared_memory.get(
+          {key, process.credentials.user.effective, process.credentials.group.effective, process.id,
+           call.kernel.read_clock(process, CLOCK_REALTIME)},
+          size, flags);
 }
 
 Answer sys_shmctl(Call& call, int id, int command, Address to) {

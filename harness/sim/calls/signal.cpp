@@ -34,7 +34,8 @@ Answer sys_kill(Call& call, pid_t id, int signal) {
     if (id == -1) return &it != &call.process;
     const bool is_daemon = it.parent == 0;
     return it.id == id || it.group == group ||
-           (is_for_service && it.service == group && (is_for_all || (signal == SIGTERM && is_daemon)));
+           (is_for_service && it.service == group &&
+            (is_for_all || (signal == SIGTERM && is_daemon)));
   });
 }
 

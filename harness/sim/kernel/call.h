@@ -117,7 +117,7 @@ class Call {
   std::shared_ptr<RealFile> real{};  // Likewise.
   // Of sendfile and splice: what gather() and scatter() use in place of the guest's memory.
   mutable std::optional<std::string> file_bytes{};
-  std::vector<pollfd> polled{};             // Of poll: the array as the guest has it.
+  std::vector<pollfd> polled{};  // Of poll: the array as the guest has it.
 };
 
 Nanos span_of(const timespec& time);  // Throws CallError for an invalid one.

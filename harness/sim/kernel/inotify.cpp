@@ -25,7 +25,8 @@ Inotify::Inotify(Kernel& kernel, int node, int flags)
   if (!real_)
     throw EnvironmentError(errno_text("inotify_init1()", errno) +
                            "; raise fs.inotify.max_user_instances");
-  removals_ = ::inotify_add_watch(real_.get(), (disk_folder(node) / "removed").c_str(), IN_MOVED_TO);
+  removals_ =
+      ::inotify_add_watch(real_.get(), (disk_folder(node) / "removed").c_str(), IN_MOVED_TO);
   kernel_.inotifies.push_back(this);
 }
 

@@ -75,7 +75,7 @@ struct Process {
   bool has_own_tmp = false;  // That of its node.
   Nanos processor_time{};
   std::map<std::string, Nanos> refusals{};  // With the processor time at the last of each kind.
-  std::set<std::string> fallbacks{};  // Those of them that it has found a way around.
+  std::set<std::string> fallbacks{};        // Those of them that it has found a way around.
 
   bool is_stopped = false;
   std::optional<int> ending{};      // As from wait(). It is a zombie then.

@@ -129,7 +129,9 @@ std::string socket_level_option(const Call& call, Socket& socket, int name) {
     case SO_LINGER: return option_bytes(linger{});
     case SO_RCVTIMEO:
     case SO_SNDTIMEO: return option_bytes(timeval{});
-    case SO_PEERCRED: return option_bytes(ucred{call.process.id, call.process.credentials.user.effective, call.process.credentials.group.effective});
+    case SO_PEERCRED:
+      return option_bytes(ucred{call.process.id, call.process.credentials.user.effective,
+                                call.process.credentials.group.effective});
     default: return option_bytes(0);
   }
 }

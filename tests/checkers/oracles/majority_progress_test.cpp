@@ -84,8 +84,10 @@ TEST(MajorityProgress, NothingIsDemandedWithoutOne) {
 
 TEST(MajorityProgress, WithRolesEachMustHaveItsQuorum) {
   const auto is_demanded_without = [](const Value::List& nodes) {
-    RunEvidence run = testing::five_nodes({fault("kill", 20, 95, Value::object({{"nodes", nodes}}))});
-    run.records.set<Roster>({{.roles = {{"etcd", {"n1", "n2", "n3"}, 2}, {"db", {"n4", "n5"}, 1, true}}}});
+    RunEvidence run =
+        testing::five_nodes({fault("kill", 20, 95, Value::object({{"nodes", nodes}}))});
+    run.records.set<Roster>(
+        {{.roles = {{"etcd", {"n1", "n2", "n3"}, 2}, {"db", {"n4", "n5"}, 1, true}}}});
     const auto verdict = oracle_named("progress")->check(silent_between(20, 95, 120), run);
     return verdict && verdict->outcome == Outcome::invalid;
   };

@@ -36,10 +36,10 @@ TEST(EssentialRound, OmitsWhatHasTakenEffect) {
   const std::vector<FaultRecord> played{{.fault = "power-loss", .target = "one", .verified = true},
                                         {.fault = "partition", .target = "one", .verified = true},
                                         {.fault = "pause", .target = "one"}};
-  EXPECT_EQ(aims_of(missing_essentials(essentials_of_roles(), played)),
-            (std::vector<std::string>{"pause:leader", "kill:leader@etcd",
-                                      "partition:all@db<->all@etcd",
-                                      "partition:all@db<->all@proxy"}));
+  EXPECT_EQ(
+      aims_of(missing_essentials(essentials_of_roles(), played)),
+      (std::vector<std::string>{"pause:leader", "kill:leader@etcd", "partition:all@db<->all@etcd",
+                                "partition:all@db<->all@proxy"}));
 }
 
 TEST(EssentialRound, FitsTheTimeLeftAndReplaysAsOneRound) {
