@@ -341,8 +341,10 @@ class Search {
   }
 
   std::function<std::string()> command_of(const RunPlan& plan) const {
-    return [&] {
-      return save(plan, setting_.folder / ("run-" + std::to_string(plan.seed) + ".toml"));
+    return [&]() -> std::string {
+      try {
+        return save(plan, setting_.folder / ("run-" + std::to_string(plan.seed) + ".toml"));
+      } catch (const EnvironmentError&) { return ""; }  // A full store must not hide this run.
     };
   }
 
