@@ -40,12 +40,18 @@ void Steering::restore_nodes(const std::stop_token& stop) {
 bool Steering::serves_after(const std::string& fault, const std::string& node,
                             const std::stop_token& stop) {
   const Nanos start = next_millisecond();
-  const FaultRecord step{
+  FaultRecord step{
       .id = std::string(restore_round) + "#" + std::to_string(++restores_) + "/" + fault,
       .fault = fault,
       .target = node,
       .planned = start,
       .planned_heal = start + status_interval};
+  // If it leads, the others need the time to elect one that can replace it.
+  if (fault == "kill") {
+    constexpr int writes = 3;
+    step.planned_heal = start + notable_stall;
+    step.until = {.event = "ack", .match = "change", .node = "not-hit:" + step.id, .count = writes};
+  }
   if (!why_impossible(step, cluster_, system_).empty()) return false;
   const std::vector<FaultRecord> played = play({step}, stop);
   if (stop.stop_requested()) return false;
