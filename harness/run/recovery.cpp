@@ -64,8 +64,11 @@ Nanos slow_restart_time(const System& system, Nanos start) {
 void await_slow_system(LiveRun& run, const LoadController& load, Nanos restart,
                        const std::stop_token& stop) {
   constexpr Nanos slow_restart = std::chrono::seconds(2), poll = std::chrono::milliseconds(50);
+  // Without a leader to ask for, only clients have measured it, and another node may have served
+  // them.
+  const bool has_asked_node = dynamic_cast<const HasPrimary*>(&run.setting.system) != nullptr;
   if (const auto measured = load.calibration(); measured && measured->restart > Nanos{0})
-    restart = measured->restart;
+    restart = has_asked_node ? measured->restart : std::max(restart, measured->restart);
   if (restart < slow_restart) return;
   restart += restart / 4;  // The next start may take a little longer than the measured one.
   while (has_fault_in_force(run))

@@ -221,6 +221,7 @@ class Stalls(Case):
     def test_faults_wait_for_a_slow_start(self):
         self.play("--cluster=sim", "--mode=slow", "--rate=10", "--time-limit=90", "--nemesis-interval=2s")
         faults = sorted((it for it in self.results()["faults"] if it["applied_ns"]), key=lambda it: it["applied_ns"])
-        # A storm of kills may start the server for the last time before its heal.
-        waits = [b["applied_ns"] - a["applied_ns"] for a, b in zip(faults, faults[1:]) if a["fault"] == "kill"]
+        # A storm of kills may start the server for the last time before its heal. The steps of a round overlap on purpose.
+        waits = [b["applied_ns"] - a["applied_ns"] for a, b in zip(faults, faults[1:])
+                 if a["fault"] == "kill" and a["id"].rpartition("/")[0] != b["id"].rpartition("/")[0]]
         self.assertGreater(min(waits), 6e9)
