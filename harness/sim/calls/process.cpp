@@ -218,6 +218,7 @@ void add_process_calls(CallTable& table) {
   table.emulate<sys_setrlimit>(SYS_setrlimit, Scope::local);
   table.emulate<sys_prlimit64>(SYS_prlimit64, Scope::local);
   table.refuse_quietly<ENOSYS>({SYS_clone3});
+  table.refuse<EPERM>({SYS_unshare});  // As in a container.
   table.leave_native({SYS_getpid, SYS_gettid, SYS_getrlimit, SYS_personality});
 }
 
