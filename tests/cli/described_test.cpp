@@ -65,7 +65,7 @@ class Described : public ::testing::Test {
 
 TEST_F(Described, TheSystemOfClewNewIsLinearizableUnderFaultsAndItsPlantedBugIsFound) {
   EXPECT_EQ(test({"--time-limit=6", "--nemesis-interval=2s"}), 0) << out_;
-  EXPECT_TRUE(has("LINEARIZABLE  my 1 register × partition,kill,pause")) << out_;
+  EXPECT_TRUE(has("LINEARIZABLE  my 1 register × scenario,partition,kill,pause")) << out_;
   EXPECT_EQ(test({"--time-limit=8", "--nemesis=partition", "--nemesis-interval=2s", "--quick-reads",
                   "--verbose"}),
             1)

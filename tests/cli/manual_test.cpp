@@ -122,10 +122,10 @@ TEST(Manual, WhatThereIsIsShownByTheWordsThatOneTriesFirst) {
   const CommandResult all = testing::clew({"list"});
   EXPECT_EQ(all.exit_code, 0) << all.err;
   for (const char* part :
-       {"systems\n  consul ", "\n  etcd ", "\nfaults\n", "\n  kill ", "\n  fifo-queue "})
+       {"systems\n  cassandra ", "\n  etcd ", "\nfaults\n", "\n  kill ", "\n  fifo-queue "})
     EXPECT_NE(all.out.find(part), std::string::npos) << part << all.out;
   const auto json = nlohmann::json::parse(testing::clew({"list", "--json"}).out);
-  EXPECT_EQ(json.at("systems").at(0).at("name"), "consul");
+  EXPECT_EQ(json.at("systems").at(0).at("name"), "cassandra");
 }
 
 TEST(Manual, EachCommandCanSpeakJson) {

@@ -75,7 +75,7 @@ class Forms(StoreCase):
         """Each fault with the nodes that it hit, and the leaders. All must take effect, and on time."""
         (self.home / "aim.toml").write_text(SCHEDULE)
         self.clew(file_with(tables), "test", "my.toml", "--cluster=sim", "--nodes=3", "--rate=10", "--concurrency=3",
-                  "--seed=1", "--time-limit=13", "--schedule=aim.toml", "-q")
+                  "--mix=1:1:2", "--seed=1", "--time-limit=13", "--schedule=aim.toml", "-q")
         results = json.loads((self.latest / "results.json").read_text())
         faults = results["faults"]
         self.assertEqual([(it["id"], it["error"]) for it in faults if not it["verified"]], [])

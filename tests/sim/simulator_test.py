@@ -372,7 +372,7 @@ class Faults(Case):
         for event in self.in_rounds(1, "--mix=1:9:0", *words):
             if event["type"] == "invoke":
                 began[event["process"]] = event["time"]
-            elif (event["f"], event["type"]) == ("write", kind):
+            elif (event["f"], event["type"]) == ("write", kind) and event["time"] < 7e9:  # A stall that long lifts the delays.
                 times.append((event["time"] - began[event["process"]]) / 1e9)
         return times
 

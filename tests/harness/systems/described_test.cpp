@@ -125,7 +125,8 @@ TEST_F(Descriptions, WhatAnOptionPromisesIsSaidInTheFile) {
   const Description system =
       read(text + "fast = \"stale-reads\"\nmode = { loose = \"lost-writes\" }\n");
   ASSERT_EQ(system.promises.size(), 2U);
-  EXPECT_EQ(system.promises[0].promise, (Promise{Guaranteed::stale_reads, "reads ask one node"}));
+  EXPECT_EQ(system.promises[0].promise,
+            (Promise{Guaranteed::stale_reads, "with --fast, its TOML file declares stale-reads"}));
   EXPECT_EQ(system.promises[1].value, "loose");
   for (const char* wrong : {"fast = \"stale-read\"", "fats = \"stale-reads\"",
                             "mode = \"lost-writes\"", "always = true"})
