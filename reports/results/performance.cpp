@@ -79,6 +79,11 @@ class OutageScan final : public EventScan {
 
   void see(const ClientEvent& event) override {
     if (event.invocation.time >= final_reads_) return;
+    if (event.op.kind != Kind::invoke) {
+      --open_requests_;
+    } else if (open_requests_++ == 0 && final_reads_ != never) {
+      for (Gaps* gaps : {&writes_, &reads_}) gaps->skip_idle_time(now_, event.op.time);
+    }
     now_ = event.op.time;
     Gaps* gaps = gaps_of(event);
     if (gaps == nullptr) return;
@@ -111,6 +116,13 @@ class OutageScan final : public EventScan {
       }
       last = end;
     }
+    // No client asked for anything, as while clew waits for the last node of a cluster that serves.
+    void skip_idle_time(Nanos from, Nanos to) {
+      constexpr Nanos long_idle = std::chrono::seconds(5), just_before = std::chrono::seconds(2);
+      if (last == never || to - from < long_idle || from - last > just_before) return;
+      close();
+      last = end = to;
+    }
   };
 
   Gaps* gaps_of(const ClientEvent& event) {
@@ -120,6 +132,7 @@ class OutageScan final : public EventScan {
   const Nanos final_reads_;
   Gaps writes_, reads_;
   Nanos now_{};
+  std::int64_t open_requests_ = 0;
 };
 
 double per_second(std::uint64_t count, const Stretch& run) {

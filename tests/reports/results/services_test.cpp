@@ -140,6 +140,13 @@ TEST_F(Services, APauseOfTheLoadIsNoOutage) {
     EXPECT_EQ(results_.performance.outage_from, seconds(20));
     EXPECT_TRUE(main_gap_lines(results_).empty());
   }
+  const auto outage_of_run = [&] {
+    return measure(History(ops), {}, {{.name = "write", .changes = true}}, seconds(22))
+        .longest_outage;
+  };
+  EXPECT_EQ(outage_of_run(), seconds(0)) << "clew waited for a node, and asked for nothing";
+  ops[2].time = seconds(2);
+  EXPECT_EQ(outage_of_run(), seconds(19)) << "the request was open all the time";
 }
 
 }  // namespace
