@@ -429,8 +429,14 @@ void conclude(Results& results, bool faults_were_asked_for) {
   }
 }
 
+constexpr const char* interrupt_warning = "the run was interrupted";
+
+bool was_interrupted(const Results& results) {
+  return std::ranges::count(results.warnings, interrupt_warning) > 0;
+}
+
 void interrupt(Results& results, int exit_code) {
-  warn(results, "the run was interrupted");
+  warn(results, interrupt_warning);
   if (results.outcome == Outcome::invalid && !is_waived(results)) return;
   results.exit_code = exit_code;
   if (results.outcome == Outcome::invalid) return;

@@ -37,6 +37,7 @@ void conclude(Results& results, bool faults_were_asked_for);
 // Of a concluded run that somebody ended early, with exit code 130 or 143: it neither passed nor
 // failed, and says so. A violation is one however the run ended.
 void interrupt(Results& results, int exit_code);
+bool was_interrupted(const Results& results);
 
 // The worst of several runs: 1 > 255 > 254 > 4 > 2 > 3 > 0, an interruption above all but a
 // violation. A code that is none of these counts as 255.

@@ -261,6 +261,12 @@ void check_tests(const TestArguments& test, std::uint64_t seed) {
                          resolve(test, *system, PlannedCluster(test), seed_of_run(seed, run)));
 }
 
+bool was_interrupted(const FinishedRun& run) try {
+  return is_interrupt(run.exit_code) ||
+         (run.exit_code == exit_violation &&
+          was_interrupted(results_from_json(read_file(run.folder / "results.json"))));
+} catch (const std::exception&) { return false; }  // A full disk has kept its results out.
+
 std::vector<FinishedRun> run_tests(TestArguments test, const Voice& voice,
                                    std::vector<std::string> argv) {
   mask_secrets(test, argv);
@@ -294,7 +300,7 @@ std::vector<FinishedRun> run_tests(TestArguments test, const Voice& voice,
     ci.tell_run(runs.back().folder);
     if (!test.notify.on_finish.empty())
       run_on_finish(test.notify.on_finish, finish_of(runs.back().folder, code), finish_limit);
-    if (is_interrupt(code)) break;
+    if (was_interrupted(runs.back())) break;
     if (test.keep.is_given()) prune_job(test, voice);
   }
   return runs;

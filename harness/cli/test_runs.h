@@ -15,6 +15,9 @@ struct FinishedRun {
   std::filesystem::path folder{};
 };
 
+// Also if it keeps the exit code of its violation.
+bool was_interrupted(const FinishedRun& run);
+
 // The runs that `test` asks for, one after the other, until one is
 // interrupted. Throws UsageError and EnvironmentError before the first one starts.
 std::vector<FinishedRun> run_tests(TestArguments test, const Voice& voice,

@@ -36,7 +36,7 @@ Attempts count_attempts(const PublishedBug& bug, const std::vector<FinishedRun>&
   Attempts attempts{.runs = std::ssize(runs)};
   for (const FinishedRun& run : runs) {
     if (run.exit_code == 0) ++attempts.passed;
-    if (is_interrupt(run.exit_code)) attempts.interrupted = true;
+    if (was_interrupted(run)) attempts.interrupted = true;
     if (run.exit_code != exit_violation) continue;
     const Results results = results_from_json(read_regular_file(run.folder / "results.json"));
     ++(bug.shows_in(results) ? attempts.reproduced : attempts.other_failures);
@@ -51,7 +51,7 @@ std::vector<FinishedRun> search_seeds(const PublishedBug& bug, TestArguments tes
   std::vector<FinishedRun> runs;
   for (test.seed = 1; test.seed <= last_seed; ++*test.seed) {
     runs.push_back(run_tests(test, voice, words).front());
-    if (runs.back().exit_code > exit_gate_failed ||
+    if (runs.back().exit_code > exit_gate_failed || was_interrupted(runs.back()) ||
         count_attempts(bug, {runs.back()}).reproduced > 0)
       break;
   }

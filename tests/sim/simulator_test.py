@@ -478,8 +478,8 @@ class Systems(Case):
 
 
 class Ending(Case):
-    def start(self):
-        clew = subprocess.Popen([CLEW, "test", "etcd", *SIM, "--time-limit=10h", "-q"], cwd=self.home,
+    def start(self, *words):
+        clew = subprocess.Popen([CLEW, "test", "etcd", *SIM, "--time-limit=10h", "-q", *words], cwd=self.home,
                                 stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
         self.addCleanup(lambda: (clew.kill(), clew.communicate()))
         self.await_that(lambda: (self.latest() / "history.jsonl").exists())
@@ -517,6 +517,13 @@ class Ending(Case):
         said = clew.communicate(timeout=300)[0]
         self.assertEqual(clew.returncode, 255, said)
         self.assertIn("the simulator ended without a result", said)
+
+    def test_an_interrupt_after_a_violation_starts_no_further_run(self):
+        clew = self.start("--serializable", "--nemesis=partition", "--nemesis-interval=1s", "--test-count=2")
+        self.await_that(lambda: "VIOLATION" in (self.latest() / "clew.log").read_text())
+        clew.send_signal(signal.SIGINT)
+        self.assertEqual(clew.wait(300), 1)
+        self.assertEqual(len(list(self.home.glob("store/*/2*/run.json"))), 1)
 
     def test_an_interrupted_run_is_checked_and_replayed_exactly(self):
         clew = self.start()
