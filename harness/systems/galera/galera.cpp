@@ -214,8 +214,9 @@ class Galera final : public System,
         .alarms =
             {// sql/signal_handler.cc handle_fatal_signal: a signal or an assertion.
              {.text = " got signal ", .anomaly = "panicked"},
-             // galera/src/replicator_smm.cpp: what it holds is not what the others hold.
-             {.text = "Inconsistency detected", .anomaly = "says-corrupt", .of_data = true}},
+             // galera/src/replicator_smm.cpp: it could not apply what the others could, and leaves.
+             // A full disk causes that too, so it counts as a stop and not as wrong data.
+             {.text = "Inconsistency detected", .anomaly = "says-corrupt"}},
         // It gives up its start without a primary component, or without a donor.
         .exits_by_design = {"failed to reach primary view", "Need to abort", "restart required"}};
   }

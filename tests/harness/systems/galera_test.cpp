@@ -7,6 +7,7 @@
 
 #include "harness/defaults.h"
 #include "harness/system.h"
+#include "tests/support/logged_alarms.h"
 #include "tests/support/loopback_cluster.h"
 #include "tests/support/temporary_folder.h"
 
@@ -82,6 +83,23 @@ TEST_F(HelplessGalera, StartsAServerAgainThatGaveUp) {
   ASSERT_TRUE(cluster_.await(node, Life::gone, Clock::now() + seconds(20)));
   EXPECT_EQ(help(), "n1, which had given up, was started again");
   EXPECT_EQ(cluster_.status(node).life, Life::running);
+}
+
+TEST(GaleraAlarms, ANodeIsNotAccusedOfLeavingWithAFullDisk) {
+  const auto& galera = SystemRegistry::instance().find("system", "galera");
+  testing::LoggedAlarms health(galera.make(defaults_of(galera.options))->facts().alarms);
+  health.hear("n1", "[ERROR] WSREP: Inconsistency detected: Inconsistent by consensus on c1e3:8");
+  const auto full_disk = [](const std::string& node) {
+    return FaultRecord{.id = "disk#1",
+                       .fault = "disk",
+                       .kind = "full",
+                       .applied = Nanos{1},
+                       .healed = Nanos{2},
+                       .hit = Value::object({{"nodes", Value::List{node}}})};
+  };
+  EXPECT_EQ(health.verdict({}).outcome, Outcome::invalid);
+  EXPECT_EQ(health.verdict({full_disk("n2")}).outcome, Outcome::invalid);
+  EXPECT_EQ(health.verdict({full_disk("n1")}).outcome, Outcome::unknown);
 }
 
 }  // namespace
