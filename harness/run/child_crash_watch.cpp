@@ -6,6 +6,14 @@
 
 namespace clew {
 
+Incident incident_of(const SeesChildCrashes::Crash& crash, Nanos time) {
+  return {crash.signal == SIGABRT  ? Incident::Kind::abort
+          : crash.signal == SIGBUS ? Incident::Kind::bus_error
+                                   : Incident::Kind::crash,
+          time, crash.node,
+          "a child process, " + crash.program + ", was killed by " + signal_name(crash.signal)};
+}
+
 void ChildCrashWatch::start() {
   polling_ = std::jthread([this](const std::stop_token& stop) {
     while (sleep_for(std::chrono::milliseconds(250), stop)) report();
@@ -18,12 +26,10 @@ void ChildCrashWatch::finish(const std::stop_token& /*hurry*/) {
 }
 
 void ChildCrashWatch::report() {
-  for (const auto& it : cluster_.take_child_crashes())
-    run_.report(it.signal == SIGABRT  ? Incident::Kind::abort
-                : it.signal == SIGBUS ? Incident::Kind::bus_error
-                                      : Incident::Kind::crash,
-                "a child process, " + it.program + ", was killed by " + signal_name(it.signal),
-                it.node);
+  for (const auto& crash : cluster_.take_child_crashes()) {
+    const Incident incident = incident_of(crash, run_.now());
+    run_.report(incident.kind, incident.text, incident.node);
+  }
 }
 
 }  // namespace clew

@@ -7,6 +7,8 @@
 
 namespace clew {
 
+Incident incident_of(const SeesChildCrashes::Crash& crash, Nanos time);
+
 // Records as an incident each crash that the cluster sees among the children of its servers.
 class ChildCrashWatch final : public Probe {
  public:

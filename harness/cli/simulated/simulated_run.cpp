@@ -17,7 +17,7 @@
 #include "harness/io/atomic_file.h"
 #include "harness/lab/sandbox.h"
 #include "harness/net/kernel_random.h"
-#include "harness/node/signal_name.h"
+#include "harness/run/child_crash_watch.h"
 #include "harness/run/log_trimmer.h"
 #include "harness/secrets/redact.h"
 #include "harness/sim/cluster/simulated_cluster.h"
@@ -88,12 +88,9 @@ void record_refusals(const sim::Report& report, Nanos zero, const fs::path& fold
 
 void record_child_crashes(const sim::Report& report, Nanos zero, const fs::path& folder) {
   for (const sim::ChildCrash& it : report.child_crashes)
-    incident_journal.append(
-        folder, {it.signal == SIGABRT  ? Incident::Kind::abort
-                 : it.signal == SIGBUS ? Incident::Kind::bus_error
-                                       : Incident::Kind::crash,
-                 std::max(it.time - zero, Nanos{0}), "n" + std::to_string(it.node),
-                 "a child process, " + it.program + ", was killed by " + signal_name(it.signal)});
+    incident_journal.append(folder,
+                            incident_of({"n" + std::to_string(it.node), it.program, it.signal},
+                                        std::max(it.time - zero, Nanos{0})));
 }
 
 std::vector<std::string> mentions_of(const TestArguments& test) {

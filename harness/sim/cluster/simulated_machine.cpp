@@ -105,7 +105,6 @@ LocalMachine::Running SimulatedMachine::spawn(SpawnOptions options) {
   if (!has_namespaces() &&
       std::ranges::none_of(options.env, [](const auto& it) { return it.starts_with("TMPDIR="); }))
     options.env.push_back("TMPDIR=" + tmp_folder(node_.id).native());
-  options.user.clear();             // It needs no namespace for that.
   options.has_descendants = false;  // The simulator knows them; see sys_kill().
   auto process = std::make_shared<const clew::Process>(options);
   const std::lock_guard lock(mutex_);
