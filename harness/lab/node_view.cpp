@@ -5,6 +5,8 @@
 #include <sys/stat.h>
 
 #include <cerrno>
+#include <fstream>
+#include <sstream>
 
 #include "harness/error.h"
 #include "harness/lab/mounts.h"
@@ -15,8 +17,10 @@ namespace clew {
 namespace fs = std::filesystem;
 
 void cover_host_names(const NodeNames& names) {
+  std::ostringstream hosts;  // The user may have given names to the nodes' addresses.
+  hosts << names.hosts << std::ifstream("/etc/hosts").rdbuf();
   for (const auto& [path, text] :
-       {std::pair{"/etc/hosts", names.hosts}, {"/etc/hostname", names.own + "\n"}})
+       {std::pair{"/etc/hosts", hosts.str()}, {"/etc/hostname", names.own + "\n"}})
     if (!cover_file(path, text) && errno != ENOENT)
       throw EnvironmentError(errno_text(std::string("cannot give a node its own ") + path, errno));
 }

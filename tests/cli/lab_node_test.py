@@ -38,6 +38,11 @@ class Identity(Case):
             self.play(script.replace("mkdir", ": mkdir") if keys else script, keys=f'user = "ariadne"\n{keys}')
             self.assertEqual(self.said("n2"), ["ariadne ariadne ariadne ariadne n2 10.88.0.3 n3"])
 
+    def test_a_node_keeps_the_names_of_the_host(self):
+        self.play('cat /etc/hosts; exec "$@"')
+        with open("/etc/hosts") as hosts:
+            self.assertIn("10.88.0.3 n3\n" + hosts.read(), self.log_of("n2"))
+
     def test_a_node_has_its_own_ipc_until_it_loses_power(self):
         require("/dev/fuse")
         script = """ipcmk -M 4096; echo >>/dev/shm/starts; echo >>/run/starts; echo >data/owned
