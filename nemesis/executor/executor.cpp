@@ -319,7 +319,7 @@ void FaultExecutor::heal(std::size_t index) {
   }
   if (record(index).applied == never) {  // It failed, so nothing is in force.
     update(index, "", [&](FaultRecord& changed) { changed.healed = healed; });
-    return;
+    return journal_again(index, "failed");  // A later check must know how long the attempt took.
   }
   FaultRecord told = record(index);
   told.healed = healed;
@@ -383,10 +383,14 @@ void FaultExecutor::record_late_evidence(std::size_t index, const Evidence& evid
     changed.heal_evidence = "at the end of the load: " + evidence.text;
     changed.heal_code = evidence.code;
   });
-  // The observer has heard of this heal already.
-  const std::string error = failure_of([&] { journal_.write(record(index), "healed", now_()); });
+  journal_again(index, "healed");
+}
+
+// The observer has heard of this event already.
+void FaultExecutor::journal_again(std::size_t index, const std::string& event) {
+  const std::string error = failure_of([&] { journal_.write(record(index), event, now_()); });
   const std::lock_guard lock(mutex_);
-  if (!error.empty()) problems_.push_back(records_[index].id + " healed: " + error);
+  if (!error.empty()) problems_.push_back(records_[index].id + " " + event + ": " + error);
 }
 
 bool FaultExecutor::sleep_until(Nanos when, const std::stop_token& stop) const {

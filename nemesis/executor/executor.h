@@ -132,6 +132,7 @@ class FaultExecutor {
   void verify_hurried_heals();
   void settle_failed_change(std::size_t index);
   void record_late_evidence(std::size_t index, const Evidence& evidence);
+  void journal_again(std::size_t index, const std::string& event);
   Entry& entry(std::size_t index) const;
   void update(std::size_t index, std::string_view event,
               const std::function<void(FaultRecord&)>& change);

@@ -103,6 +103,9 @@ TEST_F(ConductorPlays, AFaultThatCannotBeInjectedIsRecordedAndTheRunGoesOn) {
   EXPECT_FALSE(record(0).verified);
   EXPECT_TRUE(record(1).verified);
   EXPECT_EQ(healed, 2) << "what got half way is healed too";
+  const FaultRecord stored = read_journal(folder_.path() / "schedule.jsonl").at(0);
+  EXPECT_EQ(stored.healing, record(0).healing) << "`clew check` must judge as the run did";
+  EXPECT_EQ(stored.healed, record(0).healed);
 }
 
 TEST_F(ConductorPlays, ARoundEndsAsSoonAsTheStepThatOthersWaitForHasFailed) {
