@@ -18,6 +18,8 @@ inline constexpr Nanos never = Nanos::max();  // It has not happened.
 
 // The name of the rounds in which a run restarts or replaces a node after a finding.
 inline constexpr const char* restore_round = "restore";
+// The name of the round that is played while the cluster first forms.
+inline constexpr const char* first_start_round = "first-start";
 
 namespace trigger_event {
 inline constexpr const char *ack = "ack", *log = "log", *fsync = "fsync", *leader = "leader",
@@ -69,6 +71,8 @@ struct FaultRecord {
   Trigger on{}, until{};  // What begins and ends it, beside the clock.
   Nanos lasts = never;    // With `on`: planned_heal comes this long after it fired.
   Nanos latest = never;   // With `on`: given up where that has not come by then.
+  // When it is due, it first waits until the nodes that no fault disturbs have served.
+  bool looks_first = false;
   // What happened.
   Nanos due = never;      // When all it waited for had come about.
   std::string cause{};    // What it had waited for: "write of k3 acknowledged by n2".

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <thread>
+#include <utility>
 
 #include "harness/capabilities/leadership_transfer.h"
 #include "harness/error.h"
@@ -109,6 +110,7 @@ std::string Election::hold(const Arena& arena, Deadline deadline) const {
     return "without a leadership transfer it takes three nodes";
   std::string why;
   const Deadline began = Clock::now();
+  bool has_requested = false;
   do {
     std::string latest;
     try {
@@ -117,8 +119,9 @@ std::string Election::hold(const Arena& arena, Deadline deadline) const {
       // A restarted etcd serves nobody for seconds if a transfer drops its first proposal.
       if (leader_named_by(arena, node, deadline).empty())
         throw HarnessError(node.name + " knows no leader");
-      latest = transfers ? transfer_leadership(arena, leader, node, request_deadline(deadline))
-                         : force_election(arena, *this, leader, deadline);
+      if (!std::exchange(has_requested, transfers) || may_retry)
+        latest = transfers ? transfer_leadership(arena, leader, node, request_deadline(deadline))
+                           : force_election(arena, *this, leader, deadline);
     } catch (const HarnessError& e) { latest = e.what(); }
     // A request that ran into the deadline would hide why the earlier ones failed.
     if (!latest.empty() && (why.empty() || left(deadline) > Nanos{0})) why = latest;

@@ -22,6 +22,7 @@ struct Election {
   // Writes through the given leader, to make the node's log the longest. Empty: the load does.
   std::function<void(const Node&)> write{};
   bool may_transfer = true;
+  bool may_retry = true;  // A second transfer may cure what the first has left behind.
 
   // "" once the node leads, and then no link is cut. Otherwise the reason, and links may stay cut
   // until end(). Throws EnvironmentError if it needs to cut links and the cluster cannot.

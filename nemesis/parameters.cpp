@@ -25,6 +25,10 @@ double share_of(const Options& given) {
   return *share;
 }
 
+std::string milliseconds_text(Nanos time) {
+  return std::to_string(std::chrono::ceil<std::chrono::milliseconds>(time).count()) + "ms";
+}
+
 std::string decimal(double number) {
   std::array<char, 32> digits{};
   const auto [end, error] = std::to_chars(digits.data(), digits.data() + digits.size(), number,

@@ -14,6 +14,7 @@ Nanos duration_or_zero(const Options& given, std::string_view name);  // Zero: n
 Nanos duration_of_at_least(const Options& given, std::string_view name, Nanos shortest);
 double share_of(const Options& given);  // "share": above 0, at most 1.
 
-std::string decimal(double number);  // "0.125", as draws write it.
+std::string milliseconds_text(Nanos time);  // Rounded up.
+std::string decimal(double number);         // "0.125", as draws write it.
 
 }  // namespace clew

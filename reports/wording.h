@@ -33,6 +33,7 @@ std::string counted(std::uint64_t number, std::string_view noun);  // "1 key", "
 std::string of_term(std::int64_t term);  // " term 5"; empty for 0, as in a system without terms
 std::string percent(std::uint64_t part, std::uint64_t whole);  // "96.1 %"
 std::string at_second(Nanos time);                             // "14.228 s"
+std::string whole_seconds(Nanos time);                         // "41 s", "12 min", "2.5 h"
 std::string decimal(double number, int places);                // "4.10"
 std::string latency(Nanos duration);                           // "4.1 ms"; "–" for none
 std::string span(Nanos from, Nanos to);                        // "10.0–18.0 s"

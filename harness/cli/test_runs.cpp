@@ -340,7 +340,7 @@ void print_dry_run(TestArguments test, std::vector<std::string> argv) {
     std::printf("# then, with faults of its own: %s\n",
                 repeat_command(test, seed_of_run(seed, run), argv).c_str());
   const RunSpec spec = resolve(test, *system, PlannedCluster(test), seed);
-  if (!spec.scenarios.empty())
+  if (spec.chooses_rounds())
     std::printf(
         "# The run calibrates itself, then chooses among %zu scenarios by its coverage so far.\n"
         "# Below is the open-loop schedule of this seed, which --schedule can play.\n",

@@ -69,13 +69,13 @@ class ExploreCommand final : public Subcommand {
  public:
   static constexpr std::string_view name = "explore";
   static constexpr std::string_view summary =
-      "search many short simulated runs for bugs, and minimize each finding";
+      "search many runs for bugs, and minimize each finding";
   static constexpr int rank = 2;
 
   void declare(OptionSet& options) override {
     options.add("system", &system_, "SYSTEM", "the system under test, as for clew test").required();
     options.add("--budget", &budget_text_, "DURATION", "how long to search, in real time");
-    options.add("--jobs", &jobs_, "COUNT", "simulations at a time; 0: one per core")
+    options.add("--jobs", &jobs_, "COUNT", "runs at a time; 0: one per core, and in the lab one")
         .between(0, 1024);
     options.add("--seed", &seed_, "NUMBER", "draws every run of the search; random by default");
     options.add("--minimize-for", &minimize_text_, "DURATION",
@@ -96,7 +96,7 @@ class ExploreCommand final : public Subcommand {
     options.allow_others();
     options.footer(
         "It also takes the options of clew test, such as --nodes, --workload and --nemesis. What "
-        "they fix is not randomized.");
+        "they fix is not randomized. A search is simulated, unless it has --cluster lab.");
   }
 
   void understand(const OptionSet& /*options*/) override {
@@ -114,8 +114,12 @@ class ExploreCommand final : public Subcommand {
   }
 
   int run(const Invocation& call) override {
-    explore::Subject subject(test_words(call.words), call.voice);
+    explore::Subject subject(test_words(call.words), call.voice,
+                             parse_shard(shard_.empty() ? "1/1" : shard_));
     const TestArguments& test = subject.test();
+    if (confirm_ && !test.simulated)
+      throw UsageError(
+          "--confirm tries simulated findings in the lab; leave out one of it and --cluster lab");
     Exploration exploration{.system = title_of(test.system),
                             .system_version = subject.version(),
                             .workload = test.workload,
@@ -124,7 +128,8 @@ class ExploreCommand final : public Subcommand {
                             .program = program_word(call.words),
                             .batch = batch_,
                             .shard = shard_,
-                            .budget = budget_};
+                            .budget = budget_,
+                            .is_simulated = test.simulated};
     const RunDir dir = RunDir::create(test.store, explorations_folder, exploration.started);
     if (!call.voice.quiet && call.voice.progress != ProgressStyle::json)
       std::fprintf(stderr, "clew: exploring %s with seed %s, recording in %s\n",
@@ -138,7 +143,9 @@ class ExploreCommand final : public Subcommand {
     try {
       explore::search(subject,
                       {.folder = dir.path(),
-                       .jobs = jobs_ == 0 ? usable_cores() : jobs_,
+                       .jobs = jobs_ > 0        ? jobs_
+                               : test.simulated ? usable_cores()
+                                                : 1,
                        .minimize_for = minimize_for_,
                        .fail_fast = fail_fast_,
                        .confirm = confirm_,

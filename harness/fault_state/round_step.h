@@ -23,4 +23,8 @@ inline RoundStep step_of(const FaultRecord& fault) {
 
 inline std::string round_of(const FaultRecord& fault) { return step_of(fault).round; }
 
+inline bool is_in_first_start(const FaultRecord& fault) {
+  return step_of(fault).scenario == first_start_round;
+}
+
 }  // namespace clew

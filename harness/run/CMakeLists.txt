@@ -1,6 +1,7 @@
 # One run as a library call: the command line and the tests make the same.
 clew_library(clew_run
   SOURCES
+    available_faults.cpp
     baseline.cpp
     baseline_requests.cpp
     batched_reads.cpp

@@ -133,6 +133,24 @@ bool LiveService::is_any_overdue(Nanos now) const {
   return false;
 }
 
+bool LiveService::owes_service(Nanos time, Nanos now) const {
+  if (now > time + longest_outage() + notable_stall) return false;
+  const std::lock_guard lock(mutex_);
+  const Duty duty = duties_between(run_, now, now).front();
+  if (duty.majority.none() ||
+      (now > time + notable_stall && std::ranges::any_of(tracker_.open(now), [](const Stall& it) {
+         return it.is_last && has_had_its_time(it);
+       })))
+    return false;
+  const bool has_writes = duty.write_pause == nullptr && tracker_.last_write() >= Nanos{0};
+  if (has_writes && tracker_.last_write_request() < time) return true;
+  for (std::size_t node = 0; node < run_.nodes.size(); ++node)
+    if (duty.nodes[node] && (lacks(node, ServiceTracker::read, time) ||
+                             (has_writes && lacks(node, ServiceTracker::write, time))))
+      return true;
+  return false;
+}
+
 Nanos LiveService::oldest_stall(Nanos now) const {
   const std::lock_guard lock(mutex_);
   if (tracker_.last_write() < Nanos{0}) return {};

@@ -43,6 +43,10 @@ class LiveService {
   bool is_any_starting(Nanos now) const;
   bool is_any_overdue(Nanos now) const;  // Likewise, if the usual wait is over.
 
+  // Whether the cluster or a node has a duty `now`, and has not met it since `time`. False once a
+  // stall has had its full time.
+  bool owes_service(Nanos time, Nanos now) const;
+
   // ---- Stalls
   // Since when the oldest one has been without an explanation; `now` if there is none.
   Nanos oldest_stall(Nanos now) const;

@@ -53,9 +53,11 @@
 #include "harness/store/coverage_file.h"
 #include "harness/store/failed_trial.h"
 #include "harness/store/roster_journals.h"
+#include "harness/store/run_journals.h"
 #include "harness/util/program_name.h"
 #include "harness/util/text.h"
 #include "harness/verbs.h"
+#include "nemesis/executor/moment_watch.h"
 #include "nemesis/executor/timeline.h"
 #include "nemesis/schedule/plan.h"
 #include "nemesis/schedule/varied_triggers.h"
@@ -152,7 +154,13 @@ class Run final : LiveRun, Subscriber {
       if (auto probe = check.probe(*this))
         stream_.subscribe(*probes_.emplace_back(std::move(probe)));
     });
-    if (std::ranges::any_of(plan_.schedule, waits_for_message)) messages_.emplace(cluster_);
+    const auto needs_messages = [](const FaultRecord& step) {
+      return waits_for_message(step) || observes_moments(step);
+    };
+    if (cluster_.why_not(Need::single_connections).empty() &&
+        (plan_.available_faults || std::ranges::any_of(plan_.schedule, needs_messages) ||
+         std::ranges::any_of(plan_.first_start, needs_messages)))
+      messages_.emplace(cluster_);
   }
 
   void start_cluster() try {
@@ -169,9 +177,10 @@ class Run final : LiveRun, Subscriber {
       for (const Node& node : cluster_.nodes()) system_.start(cluster_, node);
       system_.await_ready(cluster_, Clock::now() + start_patience);
     };
-    if (!plan_.has_start_faults) {
+    if (plan_.first_start.empty()) {
       start();
-    } else if (!start_under_faults(live(), start)) {
+    } else if (!first_start_.emplace(live(), plan_.first_start, messages_ ? &*messages_ : nullptr)
+                    .play(start)) {
       return skip_load();
     }
     const Nanos start_time = Clock::now() - began;
@@ -269,6 +278,11 @@ class Run final : LiveRun, Subscriber {
                     journal_.emplace(folder_ / "schedule.jsonl"), clock(), plan_.seed,
                     [this](const FaultRecord& fault) { publish(FaultEvent{fault}); });
     faults_->allow_for(plan_.op_timeout / 2);
+    // Some systems wait for their operator, who comes only between rounds.
+    if (dynamic_cast<HasManualRecovery*>(&system_) == nullptr)
+      faults_->look_by(
+          [this](Nanos since) { return feedback_.service.owes_service(since, now()); });
+    record_first_start();
     feedback_.connect(*runner_, faults_->events(), baseline_);
     const auto after_round = [this](const auto& round, const std::stop_token& stop) {
       for (const auto& probe : probes_) probe->after_round(round, stop);
@@ -286,6 +300,15 @@ class Run final : LiveRun, Subscriber {
         if (!plan_.checks_recovery) await_failing_nodes(live(), feedback_.service, stop);
       });
     if (messages_) sends_ = messages_->report_to(faults_->events(), zero_);
+  }
+
+  // The step that --start-faults has drawn may wait in vain, and the run still counts.
+  void record_first_start() {
+    if (!first_start_) return;
+    for (const FaultRecord& step : first_start_->records())
+      if (step.applied != never || !plan_.has_start_faults)
+        journal_->write(out_.faults.emplace_back(step), "healed", {});
+    for (const Moment& moment : first_start_->moments()) record(moment_journal, moment);
   }
 
   std::unique_ptr<Pacer> timeline() {
@@ -327,7 +350,9 @@ class Run final : LiveRun, Subscriber {
                     .outlasts_outages =
                         plan_.is_steered() && dynamic_cast<HasManualRecovery*>(&system_) == nullptr,
                     .extra_time = [this] { return pacer_->extra_time(); }});
-    run_load(load, [&] { return faults_->is_in_overtime() || pacer_->awaits_node(); });
+    run_load(load, [&] {
+      return faults_->is_in_overtime() || faults_->is_looking() || pacer_->awaits_node();
+    });
     ends_stalled_ = pacer_->awaits_node() && !end_load_.stop_requested();
     if (ends_stalled_ || load.has_stalled()) stacks_->take_if_harmless();
     const bool was_repaired = heal();
@@ -397,7 +422,7 @@ class Run final : LiveRun, Subscriber {
     runner_->close_clients();
     if (const std::string rest = clean_up_->run(); !rest.empty()) warn(rest);
     survivors_.refute(*faults_);
-    out_.faults = faults_->records();
+    std::ranges::copy(faults_->records(), std::back_inserter(out_.faults));
     for (const auto& gaps :
          {plan_.untested, coverage_gaps(plan_, system_, feedback_.situations, out_.faults),
           system_.untested()})
@@ -549,7 +574,8 @@ class Run final : LiveRun, Subscriber {
   }
 
   bool faults_ask_clients() const {
-    return std::any_of(plan_.schedule.begin(), plan_.schedule.end(),
+    return plan_.available_faults ||
+           std::any_of(plan_.schedule.begin(), plan_.schedule.end(),
                        [](const FaultRecord& entry) { return make_fault(entry)->asks_clients(); });
   }
 
@@ -642,6 +668,7 @@ class Run final : LiveRun, Subscriber {
   std::optional<FaultExecutor> faults_{};
   std::vector<std::unique_ptr<Probe>> probes_{};
   std::optional<Watchers> watchers_{};
+  std::optional<FirstStart> first_start_{};
   std::optional<StackDumps> stacks_{};
   std::optional<Restarter> restarter_{};
   std::shared_ptr<void> sends_{};
@@ -661,6 +688,8 @@ Recorded run(const RunSpec& plan, Cluster& cluster, System& system, Workload& wo
   // Only here, so that a replay finds the schedule as it was given, and varies it in the same way.
   RunSpec played = plan;
   if (plan.varies_triggers) vary_triggers(played.schedule, plan.seed);
+  std::ranges::copy_if(played.schedule, std::back_inserter(played.first_start), is_in_first_start);
+  std::erase_if(played.schedule, is_in_first_start);
   return Run(played, cluster, system, workload, folder, observer, stop).all();
 }
 

@@ -5,6 +5,7 @@
 
 #include "harness/capabilities/simulated_faults.h"
 #include "harness/fault_effects.h"
+#include "harness/run/available_faults.h"
 #include "harness/run/scenario_limits.h"
 #include "harness/run/server_settings.h"
 #include "harness/systems/described/described_system.h"
@@ -12,6 +13,7 @@
 #include "harness/util/nearest.h"
 #include "harness/util/text.h"
 #include "harness/verbs.h"
+#include "nemesis/rounds/source.h"
 #include "nemesis/schedule/optional_steps.h"
 #include "nemesis/schedule/plan.h"
 #include "nemesis/schedule/recovery_check.h"
@@ -63,7 +65,7 @@ bool misses_power_loss(const RunSpec& spec, const RunOptions& options) {
   const auto in_scenario = [](const FaultRecord& entry) { return !round_of(entry).empty(); };
   if (std::none_of(spec.schedule.begin(), spec.schedule.end(), in_scenario)) return false;
   for (const FaultSpec& named : parse_nemesis(options.nemesis, options.nodes)) {
-    if (named.fault != scenario_class) continue;
+    if (named.fault != scenario_class || rounds::generated_round(named.kind) != nullptr) continue;
     if (named.kind.empty()) return true;
     const auto steps = scenario_at(named.kind, named.kind, {});
     if (std::any_of(steps.begin(), steps.end(), needs_lossy_disks)) return true;
@@ -160,8 +162,9 @@ void pace_by_rounds(RunSpec& spec, const RunOptions& options, const System& syst
 }  // namespace
 
 bool RunSpec::uses_lossy_disks() const {
-  return scenarios_use_lossy_disks || checks_use_lossy_disks || has_start_faults ||
-         std::ranges::any_of(schedule, needs_lossy_disks);
+  return scenarios_use_lossy_disks || checks_use_lossy_disks ||
+         std::ranges::any_of(schedule, needs_lossy_disks) ||
+         std::ranges::any_of(first_start, needs_lossy_disks);
 }
 
 std::vector<std::string> RunSpec::chosen_scenarios(bool with_recovery_checks) const {
@@ -191,6 +194,14 @@ void resolve_schedule(RunSpec& spec, const RunOptions& options, const System& sy
     return;
   }
   std::vector<FaultSpec> specs = parse_nemesis(spec.nemesis, options.nodes);
+  if (std::erase_if(specs, [](const FaultSpec& it) {
+        return it.fault == scenario_class && rounds::generated_round(it.kind) != nullptr;
+      }) > 0) {
+    if (upgrades > 0 || options.over_ssh)
+      throw UsageError(
+          "--nemesis: generated rounds need the lab or the simulator, and one version");
+    spec.available_faults = available_faults(options, system, cluster);
+  }
   leave_out_impossible(specs, system);
   leave_out_impossible_clocks(specs, spec, cluster);
   if (options.simulated) specs = fit_to_simulator(std::move(specs), options, cluster, system);
@@ -238,13 +249,13 @@ void resolve_schedule(RunSpec& spec, const RunOptions& options, const System& sy
       spec.untested.push_back({"regression scenarios", "each was written for a single bug",
                                "--nemesis scenario:NAME, or clew certify", gap_code::scenarios});
   } else if (can_steer &&
-             (std::ranges::any_of(named, needs_steering) ||
+             (spec.available_faults || std::ranges::any_of(named, needs_steering) ||
               (options.simulated && !named.empty())) &&
              std::ranges::all_of(named, can_play)) {
     spec.scenarios = named;
     spec.names_scenarios = true;
   }
-  if (spec.scenarios.empty()) {
+  if (!spec.chooses_rounds()) {
     warn_of_unplanned(spec, named);
   } else {
     spec.scenarios_use_lossy_disks = !spared;

@@ -9,6 +9,7 @@
 #include "harness/run/operations.h"
 #include "harness/run/run_schedule.h"
 #include "harness/run/server_settings.h"
+#include "harness/run/start_faults.h"
 #include "harness/util/nearest.h"
 #include "harness/util/text.h"
 #include "nemesis/schedule/schedule.h"
@@ -179,6 +180,8 @@ RunSpec resolve(const RunOptions& options, System& system, const Cluster& cluste
                 std::uint64_t seed) {
   RunSpec spec = resolve_settings(options, system, seed);
   resolve_schedule(spec, options, system, cluster);
+  if (options.has_start_faults && std::ranges::none_of(spec.schedule, is_in_first_start))
+    spec.schedule.insert(spec.schedule.begin(), draw_start_fault(options.nodes, system, seed));
   resolve_checks(spec, options, system, cluster);
   resolve_disk_model(spec, options);
   return spec;

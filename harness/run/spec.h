@@ -14,6 +14,7 @@
 #include "harness/records/calibration.h"
 #include "harness/store/fitted_load.h"
 #include "harness/system.h"
+#include "nemesis/rounds/available_faults.h"
 
 namespace clew {
 
@@ -107,8 +108,13 @@ struct RunSpec {
 
   bool varies_triggers = false, has_start_faults = false;
 
+  std::vector<FaultRecord> first_start{};  // Only once the run has taken it out of `schedule`.
+  // What generated rounds may use, if --nemesis names any.
+  std::optional<rounds::AvailableFaults> available_faults{};
+
+  bool chooses_rounds() const { return !scenarios.empty() || available_faults; }
   // Or it is paced as such a run is.
-  bool is_steered() const { return !scenarios.empty() || calibration || in_rounds; }
+  bool is_steered() const { return chooses_rounds() || calibration || in_rounds; }
   bool uses_lossy_disks() const;
   std::vector<std::string> chosen_scenarios(bool with_recovery_checks) const;
 };

@@ -1,84 +1,57 @@
 #include "harness/run/start_faults.h"
 
 #include <algorithm>
-#include <atomic>
 #include <cmath>
-#include <csignal>
+#include <latch>
 #include <optional>
 #include <thread>
 
 #include "harness/clock.h"
-#include "harness/disk.h"
 #include "harness/error.h"
-#include "harness/network.h"
+#include "harness/fault_effects.h"
 #include "harness/rng.h"
 #include "harness/systems/complaint.h"
+#include "harness/util/nearest.h"
 #include "harness/util/text.h"
-#include "nemesis/executor/fsync_watch.h"
+#include "nemesis/executor/log_watch.h"
+#include "nemesis/executor/moment_watch.h"
+#include "nemesis/executor/round_player.h"
+#include "nemesis/schedule/named_rounds.h"
+#include "nemesis/schedule/plan.h"
 
 namespace clew {
 namespace {
 
-class StartFault {
- public:
-  explicit StartFault(const LiveRun::Setting& run) : run_(run) {
-    watch_.emplace(
-        run.cluster, [](const auto&... /*fsync*/) {},
-        [this](const std::string& node, const std::string& operation, const std::string& path) {
-          if (node != victim_.name) return;
-          // A run of writes counts once, or one large file would take all the chances.
-          if (std::exchange(last_operation_, operation) == "write" && operation == "write") return;
-          if (--operations_left_ == 0)
-            story_ = node + " " + strike() + " when it was about to " + operation + " " + path;
-        });
-  }
-
-  // Returns what happened; empty if the node made too few operations.
-  std::string end() {
-    watch_.reset();
-    healing_ = {};
-    return story_;
-  }
-
- private:
-  static constexpr double most_operations = 40;
-
-  const char* strike() {
-    Cluster& cluster = run_.cluster;
-    if (contains(run_.system.facts().lacks, "persistence") || rng_.chance(0.25)) {
-      cut_off(*cluster.network(), static_cast<int>(cluster.nodes().size()));
-      return "was cut off";
-    }
-    cluster.signal(victim_, SIGKILL);
-    if (!cluster.await(victim_, Life::gone, Clock::now() + std::chrono::seconds(1)) ||
-        run_.system.promise(true).level == Guaranteed::lost_writes || rng_.chance(0.5))
-      return "was killed";
-    cluster.disk(victim_)->lose(0, rng_.next());
-    return "lost power";
-  }
-
-  void cut_off(Network& network, int nodes) {
-    LinkMatrix links(nodes);
-    for (int other = 1; other <= nodes; ++other)
-      links.at(victim_.id, other).hole = links.at(other, victim_.id).hole = other != victim_.id;
-    network.overlay("start", links);
-    healing_ = std::jthread([&network, time = std::chrono::milliseconds(rng_.between(100, 4000))](
-                                const std::stop_token& stop) {
-      sleep_for(time, stop);
-      network.remove("start");
-    });
-  }
-
-  const LiveRun::Setting& run_;
-  Rng rng_ = Rng::stream(run_.seed, "start faults");
-  const Node victim_ = run_.cluster.nodes()[rng_.below(run_.cluster.nodes().size())];
-  int operations_left_ = 2 + static_cast<int>(most_operations * std::pow(rng_.unit(), 2));
-  std::string last_operation_{}, story_{};
-  std::jthread healing_{};
-  std::optional<FsyncWatch> watch_{};
-};
+// "a kill hit n1 when n1 was about to create log"; empty if no fault was applied.
+std::string story_of(const std::vector<FaultRecord>& round) {
+  std::vector<std::string> parts;
+  for (const FaultRecord& step : round)
+    if (step.applied != never && !effects_of(step).observes_only)
+      parts.push_back("a " + step.fault + " hit " + join(nodes_hit(step.hit), ", ") +
+                      (step.cause.empty() ? "" : " when " + step.cause));
+  return join(parts, ", and ");
+}
 
 }  // namespace
+
+FaultRecord draw_start_fault(const std::vector<std::string>& nodes, const System& system,
+                             std::uint64_t seed) {
+  constexpr double most_operations = 40;
+  Rng rng = Rng::stream(seed, "start faults");
+  const std::string victim = rng.pick(nodes);
+  const int count = 2 + static_cast<int>(most_operations * std::pow(rng.unit(), 2));
+  const bool cuts =
+      nodes.size() > 1 && (contains(system.facts().lacks, "persistence") || rng.chance(0.25));
+  const bool kills = system.promise(true).level == Guaranteed::lost_writes || rng.chance(0.5);
+  return {.id = std::string(first_start_round) + "#1/fault",
+          .fault = cuts    ? "partition"
+                   : kills ? "kill"
+                           : "power-loss",
+          .target = victim,
+          .planned_heal = never,
+          .on = {.event = trigger_event::file, .match = "rare", .node = victim, .count = count},
+          .lasts = std::chrono::milliseconds(cuts ? rng.between(100, 4000) : 1)};
+}
 
 bool has_crashed_server(Cluster& cluster, const System& system) {
   return std::ranges::any_of(cluster.nodes(), [&](const Node& node) {
@@ -87,9 +60,51 @@ bool has_crashed_server(Cluster& cluster, const System& system) {
   });
 }
 
-bool start_under_faults(LiveRun& run, const std::function<void()>& start) {
+std::string FirstStart::start_under_faults(const std::function<std::string()>& try_to_start) {
+  Cluster& cluster = run_.setting.cluster;
+  const Deadline zero = Clock::now();
+  const std::filesystem::path file = run_.setting.folder / "first-start.jsonl";
+  FaultJournal journal(file);
+  FaultExecutor faults(
+      {.cluster = cluster, .system = run_.setting.system}, journal,
+      [zero] { return Clock::now() - zero; }, run_.setting.seed,
+      [](const FaultRecord& /*step*/) {});
+  // No heal starts a server beside `try_to_start`.
+  for (const Node& node : cluster.nodes()) faults.arena().downs->take(node.name, first_start_round);
+  move_round(round_, -start_of_round(round_));
+  faults.add(round_);
+  Events& events = faults.events();
+  const LogWatch logs(cluster, std::bind_front(&Events::log_line, &events));
+  const auto sends = messages_ == nullptr ? nullptr : messages_->report_to(events, zero);
+  std::optional<MomentWatch> moments;
+  std::optional<FsyncWatch> files;
+  if (std::ranges::any_of(round_, observes_moments))
+    moments.emplace(cluster, events, round_of(round_.front()), "");
+  else if (cluster.disk(cluster.nodes().front()) != nullptr)
+    files.emplace(cluster, std::bind_front(&Events::fsync, &events),
+                  std::bind_front(&Events::file_operation, &events));
+  RoundPlayer player(faults);
+  std::latch armed(1);
+  std::jthread playing([&](const std::stop_token& stop) {
+    player.play(round_, 0, {}, stop, [&] { armed.count_down(); });
+    player.join();
+  });
+  armed.wait();
+  std::string error = try_to_start();
+  playing = {};
+  if (moments) moments_ = moments->end();
+  round_ = faults.records();
+  for (FaultRecord& step : round_)
+    for (Nanos* time :
+         {&step.planned, &step.planned_heal, &step.due, &step.applied, &step.healing, &step.healed})
+      if (*time != never) *time = {};
+  std::filesystem::remove(file);  // The run's own journal gets the records.
+  return error;
+}
+
+bool FirstStart::play(const std::function<void()>& start) {
   constexpr int most_restarts = 3;  // A server may give up while its peer is down.
-  Cluster& cluster = run.setting.cluster;
+  Cluster& cluster = run_.setting.cluster;
   const auto is_down = [&](const Node& node) {
     return !cluster.machine(node).services().empty() && cluster.status(node).life == Life::gone;
   };
@@ -103,19 +118,18 @@ bool start_under_faults(LiveRun& run, const std::function<void()>& start) {
       return e.what();
     }
   };
-  StartFault fault(run.setting);
-  std::string error = try_to_start();
-  const std::string story = fault.end();
+  std::string error = start_under_faults(try_to_start);
+  const std::string story = story_of(round_);
   if (story.empty()) {
     if (!error.empty()) throw EnvironmentError(error);
-    run.not_tested({"a fault while the cluster forms",
-                    "it had formed before the file operation that the seed chose", "another --seed",
-                    "start-faults"});
+    run_.not_tested({"a fault while the cluster forms",
+                     "it had formed before the event that the fault waited for", "another --seed",
+                     "start-faults"});
     return true;
   }
-  run.warn("while the cluster formed, " + story + " (--start-faults)");
+  run_.warn("while the cluster formed, " + story);
   for (int restarts = 0; std::ranges::any_of(cluster.nodes(), is_down); ++restarts) {
-    if (restarts == most_restarts || has_crashed_server(cluster, run.setting.system)) return false;
+    if (restarts == most_restarts || has_crashed_server(cluster, run_.setting.system)) return false;
     error = try_to_start();
   }
   if (!error.empty()) throw NotFormed(story + ", and then " + error);

@@ -34,7 +34,7 @@ Steering::Steering(LiveRun& run, const RunSpec& spec, FaultExecutor& faults, Fee
       large_values_(large_values),
       after_round_(std::move(after_round)),
       findings_(std::move(findings)) {
-  if (spec.scenarios.empty() && !spec.in_rounds) faults.add(spec.schedule);
+  if (!spec.chooses_rounds() && !spec.in_rounds) faults.add(spec.schedule);
 }
 
 // More faults could take the majority from a cluster that lacks a member.
@@ -48,7 +48,7 @@ void Steering::start() {
   thread_ = std::jthread([this](const std::stop_token& stop) {
     try {
       if (spec_.in_rounds) return play_given_rounds(stop);
-      spec_.scenarios.empty() ? replay(stop) : steer(stop);
+      spec_.chooses_rounds() ? steer(stop) : replay(stop);
     } catch (const std::exception& e) {
       run_.report(Incident::Kind::failed_fault,
                   std::string("no more faults were injected: ") + e.what());
@@ -59,8 +59,9 @@ void Steering::start() {
 
 void Steering::stop() try {
   thread_ = {};
+  moments_.reset();
   player_.join();
-  if (std::exchange(has_stopped_, true) || spec_.scenarios.empty()) return;
+  if (std::exchange(has_stopped_, true) || !spec_.chooses_rounds()) return;
   report_gaps();
   if (!played_.empty()) write_file_atomically(run_.setting.folder / "schedule.toml", played_);
 } catch (const std::exception& e) { run_.warn(e.what()); }
@@ -88,11 +89,15 @@ void Steering::play_given_rounds(const std::stop_token& stop) {
   auto round = rounds.begin();
   for (; is_healthy && round != rounds.end() && run_.now() < time_limit(); ++round) {
     move_round(*round, next_millisecond() - start_of_round(*round));
+    if (const auto step = std::ranges::find_if(*round, observes_moments); step != round->end())
+      moments_.emplace(cluster_, faults_.events(), round_of(*step), step->id);
     const std::vector<FaultRecord> played = play(*round, stop);
     if (!stop.stop_requested()) need_all_members(played);
     const bool is_checked = round + 1 == rounds.end() || is_sampled(played);
     is_healthy = is_checked ? recover_from(played, stop) : await_next_write(stop);
   }
+  moments_.reset();
+  if (is_healthy && rounds.empty()) is_healthy = recover_from({}, stop);  // From its first start.
   if (is_healthy) ends_load_ = true;
   if (round == rounds.begin()) faults_.add(spec_.schedule);  // Without a fault it must not pass.
   if (round != rounds.end())
@@ -105,7 +110,8 @@ void Steering::play_given_rounds(const std::stop_token& stop) {
 bool Steering::is_sampled(const std::vector<FaultRecord>& round) const {
   return Rng::stream(spec_.seed, "check " + round_of(round.front())).chance(checked_share) ||
          std::ranges::any_of(round, [](const FaultRecord& step) {
-           return step.applied != never && effects_of(step).changes_membership;
+           return step.looks_first || observes_moments(step) ||
+                  (step.applied != never && effects_of(step).changes_membership);
          });
 }
 
@@ -129,7 +135,8 @@ void Steering::steer(const std::stop_token& stop) {
       .times_reached = [&](const std::string& name) { return situations.count(name); },
       .is_observable = [&](const std::string& name) { return situations.is_observable(name); },
       .has_silent_node = [this] { return feedback_.service.is_any_starting(run_.now()); },
-      .missing_essentials = [this] { return lacking_essentials(); }});
+      .missing_essentials = [this] { return lacking_essentials(); },
+      .available_faults = spec_.available_faults ? &*spec_.available_faults : nullptr});
   const std::vector<std::string> omitted = optional_steps([&](const FaultRecord& step) {
     return contains(spec_.omitted_steps, step.id) || (!checks_recovery_ && demands_recovery(step));
   });
@@ -182,7 +189,7 @@ std::vector<FaultRecord> Steering::play_from(std::size_t first, std::vector<Faul
     return step.on.is_of_disk() || step.until.is_of_disk() ||
            (finds_snapshots && step.on.match == "snapshot-taken");
   });
-  if (waits && cluster_.disk(cluster_.nodes().front()) != nullptr)
+  if (waits && !moments_ && cluster_.disk(cluster_.nodes().front()) != nullptr)
     fsyncs.emplace(
         cluster_,
         [this, finds_snapshots](const std::string& node, const std::string& path) {

@@ -12,6 +12,7 @@
 #include "harness/run/crashed_servers.h"
 #include "harness/run/feedback.h"
 #include "nemesis/executor/calm.h"
+#include "nemesis/executor/moment_watch.h"
 #include "nemesis/executor/round_player.h"
 #include "nemesis/planner/round_planner.h"
 
@@ -56,6 +57,7 @@ class Steering final : public Pacer {
   bool is_sampled(const std::vector<FaultRecord>& round) const;
   bool await_next_write(const std::stop_token& stop);
   bool recover_from(const std::vector<FaultRecord>& round, const std::stop_token& stop);
+  void record_recovery(const std::vector<FaultRecord>& round, const std::stop_token& stop);
   bool await_first_write(const std::stop_token& stop);
   void adapt_to(const Calibration& calibration, bool may_check_recovery);
   bool settle(const std::vector<FaultRecord>& round, const std::stop_token& stop);
@@ -91,6 +93,7 @@ class Steering final : public Pacer {
   System& system_ = run_.setting.system;
   Calm calm_{faults_};
   RoundPlayer player_{faults_};
+  std::optional<MomentWatch> moments_{};  // Of the current round.
   std::optional<RoundPlanner> planner_{};
   std::string played_{};  // As schedule.toml has it.
   Nanos next_save_{};

@@ -6,6 +6,7 @@
 #include "checkers/oracles/stall_limit.h"
 #include "harness/run/manual_recovery.h"
 #include "harness/run/steering.h"
+#include "harness/store/run_journals.h"
 #include "harness/util/nearest.h"
 #include "harness/util/polling.h"
 #include "nemesis/leader_agreement.h"
@@ -54,12 +55,27 @@ bool Steering::await_next_write(const std::stop_token& stop) {
 // False after a stop or a freeze.
 bool Steering::recover_from(const std::vector<FaultRecord>& round, const std::stop_token& stop) {
   if (!settle(round, stop)) return false;
+  record_recovery(round, stop);
   restore_nodes(stop);
   check_recovery(round, stop);
   after_round_(round, stop);
   sleep_for(feedback_.load.end_recovery(), stop);
   if (hold_back_) hold_back_(stop);
   return true;
+}
+
+// Of the rounds that look, and so of each round of a sweep.
+void Steering::record_recovery(const std::vector<FaultRecord>& round, const std::stop_token& stop) {
+  if (std::ranges::any_of(round, &FaultRecord::looks_first)) {
+    if (!checks_recovery_) with_operator(run_, [&] { faults_.look(stop); });
+    if (stuck_nodes_.empty() && !stop.stop_requested())
+      run_.record(
+          moment_journal,
+          {.round = round_of(round.front()), .time = run_.now(), .event = Moment::recovered});
+  }
+  if (moments_)
+    for (const Moment& moment : moments_->end()) run_.record(moment_journal, moment);
+  moments_.reset();
 }
 
 bool Steering::checks_after(const std::vector<FaultRecord>& round) const {

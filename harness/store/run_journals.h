@@ -3,6 +3,7 @@
 #include "harness/cpu_wait.h"
 #include "harness/known_issue.h"
 #include "harness/member_state.h"
+#include "harness/records/moment.h"
 #include "harness/store/journal.h"
 
 namespace clew {
@@ -22,6 +23,11 @@ inline void fields(JsonFields& json, SeenState& it) {
     json("revision", state.revision)("compacted", state.compacted)("digest", state.digest);
 }
 inline constexpr Journal<SeenState> member_journal{"members.jsonl"};
+
+inline void fields(JsonFields& json, Moment& it) {
+  json("round", it.round)("time", it.time)("node", it.node)("event", it.event)("match", it.match);
+}
+inline constexpr Journal<Moment> moment_journal{"moments.jsonl"};
 
 // Those in force when a run began, so that a later check waives the same.
 inline void fields(JsonFields& json, KnownIssue& it) {

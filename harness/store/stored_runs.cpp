@@ -26,7 +26,7 @@ constexpr std::array run_file_names{
     "members.jsonl",   "metrics.prom",     "minimized.toml",     "phases.jsonl",    "report.html",
     "results.json",    "run.json",         "schedule.jsonl",     "schedule.toml",   "summary.md",
     "system.toml",     "failed-trial.txt", "known-issues.jsonl", "simulation.json", "clew.log",
-    "responses.jsonl", "bug.toml"};
+    "responses.jsonl", "bug.toml",         "moments.jsonl"};
 
 bool only_digits(std::string_view text) {
   return text.find_first_not_of("0123456789") == std::string_view::npos;

@@ -201,8 +201,19 @@ void Events::settled(std::size_t index, Edge edge) {
   settled_.notify_all();
 }
 
+void Events::observe(const std::string& after, std::function<void(const Event&)> listener) {
+  const std::lock_guard lock(mutex_);
+  observed_after_ = after;
+  observer_ = std::move(listener);
+  wants_logs_ = wants_logs_ || observer_ != nullptr;
+}
+
 bool Events::tell(const Event& event) {
   const std::lock_guard lock(mutex_);
+  if (const auto begin = applied_.find(observed_after_);
+      observer_ &&
+      (begin == applied_.end() ? observed_after_.empty() : event.time >= begin->second))
+    observer_(event);
   bool fired = false;
   for (std::size_t i = first_open_; i < expectations_.size(); ++i) {
     Expectation& expectation = expectations_[i];

@@ -74,6 +74,10 @@ class Events {
   void on_arming(std::function<void()> listener) { on_arming_ = std::move(listener); }
   bool awaits_message() const;
 
+  // `listener` gets each event from when the fault `after` was applied, one at a time, and must not
+  // call this object. An empty one ends that.
+  void observe(const std::string& after, std::function<void(const Event&)> listener);
+
   // Which nodes that fault hit; empty before it was applied.
   std::vector<std::string> hit_by(const std::string& id) const;
   std::string leader_now() const;  // As last heard; empty: nobody yet.
@@ -123,6 +127,8 @@ class Events {
   std::map<std::int64_t, Nanos> invoked_;                      // The open requests, by process.
   FsyncCounts fsyncs_{}, file_operations_{};
   std::map<std::string, bool> follows_rare_operation_{};  // By node.
+  std::string observed_after_;
+  std::function<void(const Event&)> observer_{};
   std::string leader_;
   std::set<std::pair<std::int64_t, std::string>> elected_{};  // Terms, and who led in them.
 };

@@ -167,7 +167,9 @@ void FaultExecutor::leave_out(std::size_t index, const std::string& why) {
 
 void FaultExecutor::execute(std::size_t index, const std::stop_token& stop,
                             std::function<Nanos()> next_due) {
+  if (record(index).looks_first) look_before(index, stop);
   if (frozen_) return;
+  if (record(index).looks_first && stop.stop_requested()) return;
   if (now_() >= latest_start(record(index), *entry(index).fault, arena_))
     return leave_out(index, "the one before it had taken too long");
   // It would hide what the other one has more time for.
@@ -179,6 +181,29 @@ void FaultExecutor::execute(std::size_t index, const std::stop_token& stop,
   if (!frozen_) heal(index);  // Also what got half way.
   events_.settled(index, Events::Edge::until);
   entry(index).next_due = nullptr;
+}
+
+void FaultExecutor::look(const std::stop_token& stop) {
+  Nanos since{};
+  inspect([&](const std::vector<FaultRecord>& all) {
+    for (const FaultRecord& it : all)
+      if (it.applied != never && !effects_of(it).observes_only)
+        since = std::max(since, it.healed == never ? it.applied : it.healed);
+  });
+  const Nanos began = now_();
+  ++looking_;
+  while (!frozen_ && owes_service_(since) && sleep_until(next_look(began, now_()), stop)) {}
+  --looking_;
+}
+
+// The fault keeps its length.
+void FaultExecutor::look_before(std::size_t index, const std::stop_token& stop) {
+  const Nanos began = now_();
+  look(stop);
+  update(index, "", [waited = now_() - began](FaultRecord& changed) {
+    changed.due += waited;
+    if (changed.planned_heal != never) changed.planned_heal += waited;
+  });
 }
 
 Order FaultExecutor::order_of(std::size_t index, const FaultRecord& plan) const {

@@ -85,6 +85,15 @@ class FaultExecutor {
   // After heal_all(): the run has shown that this fault's evidence was wrong.
   void refute(const std::string& id, const std::string& why);
 
+  // `owes_service` says whether to wait on for a node that has not served since a time. It must
+  // become false once that is a finding. Set it before the first fault.
+  void look_by(std::function<bool(Nanos since)> owes_service) {
+    owes_service_ = std::move(owes_service);
+  }
+  // Waits until the nodes that no fault disturbs have served since the last fault began or ended.
+  void look(const std::stop_token& stop);
+  bool is_looking() const { return looking_ > 0; }
+
   // Whether a fault stays beyond its time, because it is not done.
   bool is_in_overtime() const { return overtime_ > 0; }
   // Called just before the heal of a fault that has waited so long in vain that this is a finding.
@@ -122,6 +131,7 @@ class FaultExecutor {
     std::function<Nanos()> next_due{};
   };
 
+  void look_before(std::size_t index, const std::stop_token& stop);
   bool inject(std::size_t index);
   Order order_of(std::size_t index, const FaultRecord& plan) const;
   void watch(std::size_t index, const std::stop_token& stop);
@@ -143,6 +153,7 @@ class FaultExecutor {
   std::uint64_t seed_;
   std::function<void(const FaultRecord&)> observer_;
   std::function<void()> on_stall_ = [] {};
+  std::function<bool(Nanos)> owes_service_ = [](Nanos /*since*/) { return false; };
 
   Events events_;
 
@@ -153,6 +164,7 @@ class FaultExecutor {
   std::stop_source freezing_;
   std::atomic<bool> frozen_{false}, is_quorum_lost_{false};
   std::atomic<int> overtime_{0};  // Faults that go on because they are not done.
+  std::atomic<int> looking_{0};
   std::atomic<Nanos> last_heal_{Nanos{0}};
 };
 

@@ -26,9 +26,11 @@ bool waits_in_vain(const FaultRecord& step, const std::vector<FaultRecord>& roun
 }  // namespace
 
 std::vector<FaultRecord> RoundPlayer::play(std::vector<FaultRecord> round, std::size_t first,
-                                           Nanos late, const std::stop_token& stop) {
+                                           Nanos late, const std::stop_token& stop,
+                                           const std::function<void()>& on_armed) {
   constexpr std::size_t most_old_threads = 64;
   faults_.events().expect_round(round, first);
+  on_armed();
   while (steps_.size() > most_old_threads) steps_.pop_front();
   std::vector<Playing*> steps;
   for (std::size_t i = 0; i < round.size(); ++i) {

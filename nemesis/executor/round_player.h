@@ -2,6 +2,7 @@
 
 #include <atomic>
 #include <deque>
+#include <functional>
 #include <thread>
 #include <vector>
 
@@ -15,9 +16,11 @@ class RoundPlayer {
   explicit RoundPlayer(FaultExecutor& faults) : faults_(faults) {}
 
   // `round` is in the executor from index `first` on, and comes `late`. Returns its records once
-  // each step is healed or given up. A stop heals them at once.
-  std::vector<FaultRecord> play(std::vector<FaultRecord> round, std::size_t first, Nanos late,
-                                const std::stop_token& stop);
+  // each step is healed or given up. A stop heals them at once. `on_armed` is called when no event
+  // can be missed any more.
+  std::vector<FaultRecord> play(
+      std::vector<FaultRecord> round, std::size_t first, Nanos late, const std::stop_token& stop,
+      const std::function<void()>& on_armed = [] {});
   void join() { steps_.clear(); }
 
  private:

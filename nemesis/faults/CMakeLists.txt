@@ -18,6 +18,7 @@ clew_library(clew_faults PLUGINS
     kill.cpp
     large_values.cpp
     log_pipe.cpp
+    mark.cpp
     membership.cpp
     memory.cpp
     overtake.cpp

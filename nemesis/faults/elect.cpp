@@ -16,11 +16,12 @@ class Elect final : public Fault {
  public:
   static constexpr std::string_view name = "elect";
   static constexpr std::string_view summary = "makes a chosen node the leader";
-  static constexpr std::array<OptionSpec, 2> options{{
+  static constexpr std::array<OptionSpec, 3> options{{
       {"responds-within", OptionSpec::Kind::duration, "",
        "gives up if the node has not responded after this long"},
       {"no-transfer", OptionSpec::Kind::flag, "",
        "by cutting links, even if the system can transfer its leadership"},
+      {"once", OptionSpec::Kind::flag, "", "requests no second transfer if the first one fails"},
   }};
 
   // It may cut any link, and the cut changes. Declaring no cut keeps the liveness checks from
@@ -29,7 +30,8 @@ class Elect final : public Fault {
 
   explicit Elect(const Options& given)
       : responds_within_(duration_or_zero(given, "responds-within")),
-        may_transfer_(!given.flag("no-transfer")) {}
+        may_transfer_(!given.flag("no-transfer")),
+        may_retry_(!given.flag("once")) {}
 
   std::vector<std::string> targets() const override { return node_targets(); }
   bool in_all() const override { return false; }
@@ -45,7 +47,8 @@ class Elect final : public Fault {
     deadline = std::max(deadline, Clock::now() + status_timeout);  // It may have begun late.
     election_ = {.node = arena.cluster.node(pick_one_node(arena, order.target, rng, deadline).name),
                  .owner = order.id,
-                 .may_transfer = may_transfer_};
+                 .may_transfer = may_transfer_,
+                 .may_retry = may_retry_};
     if (responds_within_ > Nanos{0})
       await_status(arena, election_.node, std::min(deadline, Clock::now() + responds_within_));
     // Applied even if the node does not lead yet: the cluster was disturbed, and it may still win.
@@ -71,7 +74,7 @@ class Elect final : public Fault {
   static constexpr Nanos status_timeout = std::chrono::milliseconds(300);
 
   Nanos responds_within_;
-  bool may_transfer_;
+  bool may_transfer_, may_retry_;
   Election election_;
   std::string obstacle_;
 };

@@ -22,22 +22,29 @@ constexpr Nanos flood_backoff = std::chrono::milliseconds(50);
 // The first writers also leave a large value, so that a snapshot takes several frames and writes.
 constexpr std::int64_t most_flood_writers = 1000, large_flood_values = 2, paced_writers = 24;
 constexpr std::size_t large_flood_value = 32'000;
+constexpr std::int64_t most_flood_megabytes = 1000, bulk_writers = 4;
+constexpr Nanos longest_bulk_load = std::chrono::seconds(20);
 
 class Flood final : public Fault {
  public:
   static constexpr std::string_view name = "flood";
   static constexpr std::string_view summary = "extra clients write as fast as they can";
-  static constexpr std::array<OptionSpec, 1> options{{
+  static constexpr std::array<OptionSpec, 2> options{{
       {"writers", OptionSpec::Kind::number, "0",
        "how many; 0: 128 for a system that batches requests, else 4, and in the simulator 24 slow "
        "ones"},
+      {"megabytes", OptionSpec::Kind::number, "0",
+       "write this much data to new keys and then stop, so that snapshots are large"},
   }};
 
   static FaultEffects effects(const FaultRecord& /*record*/) {
     return {.clients_only = true, .floods = true};
   }
 
-  explicit Flood(const Options& given) : writers_(given.number("writers")) {
+  explicit Flood(const Options& given)
+      : writers_(given.number("writers")), megabytes_(given.number("megabytes")) {
+    if (megabytes_ < 0 || megabytes_ > most_flood_megabytes)
+      throw UsageError("megabytes: must be between 0 and 1000");
     if (writers_ < 0 || writers_ > most_flood_writers)
       throw UsageError("writers: must be between 0 and 1000");
   }
@@ -51,8 +58,11 @@ class Flood final : public Fault {
   Value inject(Arena& arena, const Order& order, Rng& rng, Deadline deadline) override {
     const std::vector<Node> nodes =
         with_clients(arena, pick_nodes(arena, order.target, rng, deadline));
-    const std::int64_t usual = arena.system.batches_requests() ? 128 : 4;
-    for (std::int64_t i = 0; i < (writers_ > 0 ? writers_ : is_paced_ ? paced_writers : usual); ++i)
+    const std::int64_t usual = megabytes_ > 0                    ? bulk_writers
+                               : is_paced_                       ? paced_writers
+                               : arena.system.batches_requests() ? 128
+                                                                 : 4;
+    for (std::int64_t i = 0; i < (writers_ > 0 ? writers_ : usual); ++i)
       threads_.emplace_back(
           [this, arena, i, node = nodes[static_cast<std::size_t>(i) % nodes.size()]](
               const std::stop_token& stop) { write(arena, node, i, stop); });
@@ -62,6 +72,8 @@ class Flood final : public Fault {
   Evidence verify(Arena& /*arena*/) override {
     return {.holds = written_ > 0, .text = std::to_string(written_) + " extra writes"};
   }
+  bool is_done(Arena& arena) override { return !lacks_data(arena); }
+  Nanos overtime() const override { return megabytes_ > 0 ? longest_bulk_load : Nanos{0}; }
   void heal(Arena& /*arena*/, Deadline /*deadline*/) override {
     for (std::jthread& thread : threads_) thread.request_stop();
     threads_.clear();
@@ -69,15 +81,28 @@ class Flood final : public Fault {
   Evidence verify_healed(Arena& /*arena*/) override { return {.holds = true, .text = "it ended"}; }
 
  private:
+  static std::size_t size_of_bulk_value(const Arena& arena) {
+    return std::min(large_flood_value, arena.system.largest_value());
+  }
+  bool lacks_data(const Arena& arena) const {
+    return written_ * static_cast<std::int64_t>(size_of_bulk_value(arena)) < megabytes_ * 1'000'000;
+  }
+
   void write(const Arena& arena, const Node& node, std::int64_t writer,
              const std::stop_token& stop) {
     std::unique_ptr<Client> client;
     bool is_large =
         writer < large_flood_values && arena.system.largest_value() >= large_flood_value;
     for (std::int64_t value = 1; !stop.stop_requested(); ++value) {
-      const Op op{.f = "write",
-                  .key = flood_key(is_large ? most_flood_writers + writer : writer),
-                  .value = is_large ? large_value(value, large_flood_value) : Value(value)};
+      Op op{.f = "write", .key = flood_key(writer), .value = value};
+      if (megabytes_ > 0) {
+        if (!lacks_data(arena)) return;
+        op.key = flood_key((value + 1) * most_flood_writers + writer);
+        op.value = large_value(value, size_of_bulk_value(arena));
+      } else if (is_large) {
+        op.key = flood_key(most_flood_writers + writer);
+        op.value = large_value(value, large_flood_value);
+      }
       Kind outcome = Kind::info;
       try {
         if (!client) client = arena.system.connect(arena.cluster, node);
@@ -90,9 +115,9 @@ class Flood final : public Fault {
     }
   }
 
-  const std::int64_t writers_;
+  const std::int64_t writers_, megabytes_;
   // Computing takes no virtual time, so nothing else would limit a flood in the simulator.
-  const bool is_paced_ = writers_ == 0 && routine_slowdown > 1;
+  const bool is_paced_ = writers_ == 0 && megabytes_ == 0 && routine_slowdown > 1;
   std::atomic<std::int64_t> written_{0};
   std::vector<std::jthread> threads_;  // Last: they end before the rest goes.
 };

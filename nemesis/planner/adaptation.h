@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "harness/rng.h"
+#include "nemesis/rounds/available_faults.h"
 #include "nemesis/schedule/scenarios.h"
 
 namespace clew {
@@ -25,6 +26,7 @@ struct PlannerSetting {
   std::function<bool(const std::string& situation)> is_observable{};
   std::function<bool()> has_silent_node{};                         // One that is still starting.
   std::function<std::vector<FaultRecord>()> missing_essentials{};  // See essential_round.h.
+  const rounds::AvailableFaults* available_faults = nullptr;  // If the run has generated rounds.
 };
 
 // Stretches the times of a scenario's step that are about the election timeout.

@@ -1,11 +1,13 @@
 #include "nemesis/planner/round_planner.h"
 
 #include <algorithm>
-#include <cmath>
 
 #include "harness/fault_effects.h"
 #include "nemesis/planner/essential_round.h"
-#include "nemesis/planner/tuning.h"
+#include "nemesis/rounds/random_schedule.h"
+#include "nemesis/rounds/round_variations.h"
+#include "nemesis/rounds/tuning.h"
+#include "nemesis/schedule/named_rounds.h"
 #include "nemesis/targets.h"
 
 namespace clew {
@@ -15,6 +17,10 @@ RoundPlanner::RoundPlanner(Setting setting)
   for (const std::string& name : setting_.scenarios)
     candidates_.push_back({{name, scenario_traits(name)}, scenario_profile(name)});
   for (Candidate& each : candidates_) each.restarts_servers = each.profile.restarts > 0;
+  if (setting_.available_faults != nullptr)
+    for (const std::string& name : setting_.available_faults->named_rounds)
+      candidates_.push_back(
+          {{name}, {.timers = planning::ordinary_round}, rounds::generated_round(name)});
   std::erase_if(setting_.schedule, [](const auto& fault) { return !round_of(fault).empty(); });
   candidates_.push_back({{}, {.timers = planning::ordinary_round}});
 }
@@ -27,8 +33,8 @@ std::vector<std::string> RoundPlanner::missing_situations(const Candidate& candi
   return aims;
 }
 
-std::map<std::string, double> RoundPlanner::goals(const Candidate& candidate) const {
-  std::map<std::string, double> all{{"scenario " + candidate.name, 1}};
+rounds::Chooser::Goals RoundPlanner::goals(const Candidate& candidate) const {
+  rounds::Chooser::Goals all{{"scenario " + candidate.name, 1}};
   for (const std::string& fault : candidate.profile.faults)
     all["fault " + fault] = planning::new_fault;
   for (const std::string& aim : missing_situations(candidate))
@@ -41,10 +47,7 @@ std::map<std::string, double> RoundPlanner::goals(const Candidate& candidate) co
 double RoundPlanner::score(const Candidate& candidate) {
   const ScenarioProfile& profile = candidate.profile;
   if (profile.awaits_all_nodes && setting_.has_silent_node && setting_.has_silent_node()) return 0;
-  double gain = 0;
-  for (const auto& [goal, worth] : goals(candidate))
-    gain += worth * std::pow(1 + rounds_[goal], -planning::decay);
-  return gain / cost(candidate).count() * std::pow(planning::noise, rng_.unit());
+  return chooser_.score({goals(candidate), cost(candidate).count()}, rng_);
 }
 
 std::chrono::duration<double> RoundPlanner::cost(const Candidate& candidate) const {
@@ -105,6 +108,7 @@ std::vector<FaultRecord> RoundPlanner::next(Nanos start, Nanos end) {
   }
   if (current_ == nullptr) return {};
   ++current_->plays;
+  if (current_->generator != nullptr) return generated_round(*current_, start);
   std::vector<FaultRecord> steps = current_->name.empty()
                                        ? ordinary_faults(start)
                                        : current_->round(setting_, start, absence_, rng_);
@@ -137,8 +141,20 @@ void RoundPlanner::learn(const std::vector<FaultRecord>& records) {
   // Each round of ordinary faults has other ones.
   const bool is_doubtful = !is_complete || played.traits.repeat_first || played.name.empty() ||
                            !missing_situations(played).empty();
-  for (const auto& [goal, worth] : goals(played))
-    rounds_[goal] += is_doubtful ? planning::doubtful_round : 1;
+  chooser_.count(goals(played), is_doubtful ? planning::doubtful_round : 1);
+}
+
+std::vector<FaultRecord> RoundPlanner::generated_round(const Candidate& candidate, Nanos start) {
+  const rounds::AvailableFaults& available = *setting_.available_faults;
+  const auto faults = rounds::draw_few_faults(available, rng_);
+  const Nanos election = setting_.election > Nanos{0}
+                             ? std::max(setting_.election, rounds::tuning::shortest_election)
+                             : planning::usual_election;
+  rounds::Draft draft{available, faults, election, rng_, candidate.name, candidate.plays};
+  candidate.generator->draw(draft);
+  rounds::fit_events(draft.steps, available);
+  move_round(draft.steps, start);
+  return std::move(draft.steps);
 }
 
 // Those that overlap in the open-loop schedule.

@@ -1,11 +1,12 @@
 #pragma once
 
-#include <map>
 #include <optional>
 #include <set>
 
 #include "nemesis/planner/adaptation.h"
 #include "nemesis/planner/scenario_profile.h"
+#include "nemesis/planner/tuning.h"
+#include "nemesis/rounds/source.h"
 
 namespace clew {
 
@@ -29,24 +30,26 @@ class RoundPlanner {
  private:
   struct Candidate : ScenarioState {  // Without a name: faults outside scenarios.
     ScenarioProfile profile{};
+    const rounds::Source* generator = nullptr;
     std::optional<Nanos> measured{};  // How long its last round took.
   };
 
   std::vector<std::string> missing_situations(const Candidate& candidate) const;
-  std::map<std::string, double> goals(const Candidate& candidate) const;  // With their worth.
+  rounds::Chooser::Goals goals(const Candidate& candidate) const;
   double score(const Candidate& candidate);
   std::chrono::duration<double> cost(const Candidate& candidate) const;
   bool is_time_scarce(Nanos end) const;
   bool waits_in_vain(const Candidate& candidate) const;
   bool can_start(const Candidate& candidate, Nanos time_left) const;
   std::vector<FaultRecord> ordinary_faults(Nanos start);
+  std::vector<FaultRecord> generated_round(const Candidate& candidate, Nanos start);
   std::vector<FaultRecord> essentials(Nanos start, Nanos end);
 
   Setting setting_;
   Rng rng_;
   std::vector<Candidate> candidates_{};
-  std::map<std::string, double> rounds_{};  // By goal: how many have covered it.
-  std::set<std::string> fired_{};           // Triggers, as is the next.
+  rounds::Chooser chooser_{planning::decay, planning::noise};
+  std::set<std::string> fired_{};  // Triggers, as is the next.
   std::multiset<std::string> missed_{};
   Candidate* current_ = nullptr;
   Nanos current_start_{};

@@ -2,11 +2,12 @@
 
 #include <algorithm>
 #include <array>
-#include <deque>
+#include <set>
 
 #include "harness/fault_effects.h"
 #include "harness/rng.h"
 #include "nemesis/faults/packet.h"
+#include "nemesis/rounds/chooser.h"
 #include "nemesis/schedule/fault_deck.h"
 #include "nemesis/schedule/optional_steps.h"
 #include "nemesis/schedule/plan.h"
@@ -71,13 +72,25 @@ class Rounds {
       classes_.push_back(fault);
       decks_.emplace(fault, FaultDeck(fault, specs, seed));
     }
-    if (!classes_.empty()) kinds_.resize(kinds_.size() + (kinds_.size() + 4) / 5);
+    const std::size_t scenarios = kinds_.size();
+    if (!classes_.empty()) kinds_.resize(scenarios + (scenarios + 4) / 5);
+    for (std::size_t i = 0; i < kinds_.size(); ++i) {
+      offers_.push_back({{{std::to_string(i), 1}}});
+      if (may_take_longer(kinds_[i])) is_long_.insert(kinds_[i]);
+      // The first turn has one round of other faults: a minute has room for each scenario, and for
+      // little more.
+      if (i > scenarios) turns_.count(offers_.back().goals);
+    }
   }
 
   std::vector<FaultRecord> next(Nanos start) {
-    if (coming_.empty()) shuffle();
-    const std::string kind = std::move(coming_.front());
-    coming_.pop_front();
+    constexpr double ahead = 4;
+    for (std::size_t i = 0; i < kinds_.size(); ++i)
+      offers_[i].goals.begin()->second =
+          (count_.contains(kinds_[i]) ? repeats_first(kinds_[i]) : is_long_.contains(kinds_[i]))
+              ? ahead
+              : 1;
+    const std::string& kind = kinds_[turns_.choose(offers_, rng_)];
     if (kind.empty()) return some_at_once(start);
     const std::string round = kind + "#" + std::to_string(++count_[kind]);
     std::vector<FaultRecord> faults = scenario_at(kind, round, start);
@@ -89,19 +102,6 @@ class Rounds {
   }
 
  private:
-  // The first time with one round of other faults: a minute has room for each scenario, and for
-  // little more.
-  void shuffle() {
-    rng_.shuffle(kinds_);
-    coming_.assign(kinds_.begin(), kinds_.end());
-    if (!count_.empty())
-      return void(std::stable_partition(coming_.begin(), coming_.end(), repeats_first));
-    std::stable_partition(coming_.begin(), coming_.end(), may_take_longer);
-    const auto first = std::find(coming_.begin(), coming_.end(), "");
-    if (first != coming_.end())
-      coming_.erase(std::remove(first + 1, coming_.end(), ""), coming_.end());
-  }
-
   std::vector<FaultRecord> some_at_once(Nanos start) {
     rng_.shuffle(classes_);
     const std::size_t many = 1 + rng_.below(std::min(most_at_once, classes_.size()));
@@ -124,7 +124,9 @@ class Rounds {
   Names classes_{};  // Of other faults.
   std::map<std::string, FaultDeck> decks_{};
   std::map<std::string, int> count_{};
-  std::deque<std::string> coming_{};  // Of kinds_, until they are shuffled again.
+  std::set<std::string> is_long_{};
+  std::vector<rounds::Chooser::Offer> offers_{};  // By place in kinds_.
+  rounds::Chooser turns_{rounds::Chooser::in_turn};
 };
 
 }  // namespace

@@ -9,6 +9,7 @@
 #include "harness/roles.h"
 #include "harness/util/nearest.h"
 #include "harness/util/text.h"
+#include "nemesis/rounds/source.h"
 #include "nemesis/schedule/fault_deck.h"
 #include "nemesis/schedule/plan.h"
 #include "nemesis/schedule/rounds.h"
@@ -51,8 +52,10 @@ FaultSpec parse_part(const std::string& part, std::span<const std::string> nodes
   if (spec.fault == scenario_class) {
     if (colon == std::string::npos) return spec;
     spec.kind = part.substr(colon + 1);
-    if (!contains(scenario_names(), spec.kind))
-      throw UsageError("--nemesis: " + unknown_name("scenario", spec.kind, scenario_names()));
+    Names known = scenario_names();
+    for (const rounds::Source& source : rounds::generated_rounds()) known.push_back(source.name);
+    if (!contains(known, spec.kind))
+      throw UsageError("--nemesis: " + unknown_name("scenario", spec.kind, known));
     return spec;
   }
   const auto fault = fault_named(spec.fault);

@@ -38,6 +38,11 @@ std::string need_text(const std::string& where, const toml::node& node, const st
   fail(where, node, key + " must be a string");
 }
 
+bool need_flag(const std::string& where, const toml::node& node, const std::string& key) {
+  if (const auto flag = node.value_exact<bool>()) return *flag;
+  fail(where, node, key + " must be true or false");
+}
+
 Trigger read_trigger(const std::string& where, const toml::node& node, const std::string& key) {
   const toml::table* table = node.as_table();
   if (table == nullptr) fail(where, node, key + " must be a table as { ack = \"write\" }");
@@ -124,6 +129,8 @@ class EntryReader {
         entry_.on = read_trigger(where_, value, name);
       else if (name == "until")
         entry_.until = read_trigger(where_, value, name);
+      else if (name == "look")
+        entry_.looks_first = need_flag(where_, value, name);
       else if (name == "target")
         entry_.target = target_text(where_, value);
       else if (name == "id")
@@ -175,7 +182,7 @@ class EntryReader {
 // A key that is none of an entry's is a parameter of its fault, or a typo of either.
 void check_keys(const FaultRecord& entry) {
   std::vector<std::string> known{"id", "fault",  "kind",  "target", "at",
-                                 "on", "latest", "lasts", "until"};
+                                 "on", "latest", "lasts", "until",  "look"};
   for (const OptionSpec& spec : FaultRegistry::instance().find("fault", entry.fault).options)
     known.emplace_back(spec.name);
   for (const auto& [name, value] : entry.parameters)
@@ -331,6 +338,7 @@ std::string schedule_to_toml(const std::vector<FaultRecord>& schedule) {
     if (entry.latest != never) text += "latest = " + duration_text(entry.latest) + "\n";
     if (lasts != never) text += "lasts = " + duration_text(lasts) + "\n";
     if (!entry.until.event.empty()) text += "until = " + trigger_text(entry.until) + "\n";
+    if (entry.looks_first) text += "look = true\n";
     for (const auto& [name, value] : entry.parameters)
       text += name + " = " + (value == "true" || value == "false" ? value : quoted(value)) + "\n";
   }

@@ -7,6 +7,7 @@
 #include "harness/value.h"
 #include "reports/certification/whole_words.h"
 #include "reports/exploration/function_list.h"
+#include "reports/exploration/sweep_report.h"
 #include "reports/results/tolerated.h"
 #include "reports/wording.h"
 
@@ -235,6 +236,7 @@ std::string dossier_json(const Dossier& dossier) {
     members.emplace_back("tolerated", tolerated_value(dossier.tolerated));
   if (!dossier.code.functions.empty() || !dossier.code.notes.empty())
     members.emplace_back("code", function_list_value(dossier.code));
+  if (!dossier.sweep.operations.empty()) members.emplace_back("sweep", sweep_value(dossier.sweep));
   if (!dossier.simulated.empty())
     members.emplace_back("simulated",
                          Value::List(dossier.simulated.begin(), dossier.simulated.end()));

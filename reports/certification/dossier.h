@@ -10,6 +10,7 @@
 #include "harness/clock.h"
 #include "harness/coverage.h"
 #include "harness/records/server_functions.h"
+#include "harness/records/sweep_grid.h"
 
 namespace clew {
 
@@ -135,6 +136,7 @@ struct Dossier {
   Nanos budget_needed{};  // For the evidence that is missing; zero: more time would not help.
   std::vector<std::string> simulated{};  // A sentence for each shard that tried the simulator.
   FunctionCoverage code{};               // Of those searches.
+  SweepGrid sweep{};                     // Likewise.
 
   // 1 if a claim is violated without a waiver, else 2 if one that applies is not tested, else 0.
   int exit_code() const;

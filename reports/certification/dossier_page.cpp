@@ -7,6 +7,7 @@
 #include "reports/certification/dossier.h"
 #include "reports/certification/dossier_style.h"
 #include "reports/exploration/function_list.h"
+#include "reports/exploration/sweep_report.h"
 #include "reports/html/frame.h"
 #include "reports/html/markup.h"
 #include "reports/results/coverage_text.h"
@@ -144,6 +145,7 @@ class DossierPage {
                   "The evidence for each claim is from runs in real time. A search in the "
                   "simulator adds none, but what it finds is a violation.");
     for (const std::string& search : dossier_.simulated) page_.element("p", search);
+    write_sweep(page_, dossier_.sweep);
   }
 
   void tolerated() {

@@ -6,6 +6,7 @@
 #include "harness/records/code_stall.h"
 #include "harness/util/exit_codes.h"
 #include "reports/exploration/function_list.h"
+#include "reports/exploration/sweep_report.h"
 #include "reports/results/main_gaps.h"
 #include "reports/results/story.h"
 #include "reports/results/tolerated.h"
@@ -20,13 +21,6 @@ constexpr std::uint64_t fewest_ample_runs = 70;
 std::string coverage_count(const Exploration& exploration) {
   return std::to_string(exploration.reached_after.size()) + " of " +
          counted(exploration.situations.size(), "situation");
-}
-
-std::string whole_seconds(Nanos time) {
-  const auto seconds = std::chrono::round<std::chrono::seconds>(time).count();
-  if (seconds < 120) return std::to_string(seconds) + " s";
-  if (seconds < 7200) return std::to_string((seconds + 30) / 60) + " min";
-  return decimal(static_cast<double>(seconds) / 3600, 1) + " h";
 }
 
 std::string labelled(const std::string& label, const std::string& text) {
@@ -82,8 +76,9 @@ std::string exploration_title(const Exploration& it) {
 }
 
 std::string exploration_totals(const Exploration& it) {
-  return counted(it.run_count(), "simulated run") + " in " + whole_seconds(it.took) + ": " +
-         whole_seconds(it.virtual_time) + " of virtual time, " +
+  return counted(it.run_count(), it.is_simulated ? "simulated run" : "lab run") + " in " +
+         whole_seconds(it.took) + ": " +
+         (it.is_simulated ? whole_seconds(it.virtual_time) + " of virtual time, " : "") +
          counted(it.operations, "operation") + ", " + counted(it.elections, "election") + ", " +
          coverage_count(it) + "." +
          (it.cut_off == 0 ? "" : " It cut off " + counted(it.cut_off, "more run") + ".") +
@@ -96,6 +91,18 @@ std::string exploration_origin(const Exploration& it) {
   std::string seed = "seed " + std::to_string(it.seed);
   if (it.batch.empty()) return seed;
   return it.shard.empty() ? "batch " + it.batch : seed + ", shard " + it.shard + " of " + it.batch;
+}
+
+std::string lab_advice(const Exploration& it) {
+  constexpr int notable_slowdown = 4;
+  Nanos simulating{};
+  for (const Exploration::Run& run : it.runs) simulating += run.took;
+  if (!it.is_simulated || it.took < std::chrono::minutes(1)) return {};
+  if (it.runs.empty())
+    return "No simulated run ended in this time. Try a longer --budget, or --cluster lab.";
+  if (simulating < notable_slowdown * it.virtual_time || it.virtual_time == Nanos{0}) return {};
+  return "The simulator took " + std::to_string(simulating / it.virtual_time) +
+         " times as long as real time. With --cluster lab, the search may play more rounds.";
 }
 
 std::vector<std::pair<std::string, std::string>> finding_facts(const Exploration& exploration,
@@ -127,7 +134,10 @@ std::vector<std::pair<std::string, std::string>> finding_facts(const Exploration
   if (finding.repeats == false) facts.emplace_back("warning", "it did not fail in a second run");
   if (!finding.difference.empty())
     facts.emplace_back("warning", "the run does not repeat exactly: " + finding.difference);
-  if (!finding.repeats && !finding.folder.empty())
+  if (!exploration.is_simulated)
+    facts.emplace_back(
+        "note", "a run in the lab does not repeat exactly, so go by the rate of its bug file");
+  else if (!finding.repeats && !finding.folder.empty())
     facts.emplace_back(
         "note",
         "there was no time to run it again; the repeat command records its messages, "
@@ -149,7 +159,8 @@ std::vector<std::pair<std::string, std::string>> finding_facts(const Exploration
 
 std::string exploration_progress(const Exploration& it) {
   return (it.took < it.budget ? whole_seconds(it.budget - it.took) + " left" : "finishing") + "  " +
-         counted(it.run_count(), "run") + "  " + whole_seconds(it.virtual_time) + " virtual  " +
+         counted(it.run_count(), "run") + "  " +
+         (it.is_simulated ? whole_seconds(it.virtual_time) + " virtual  " : "") +
          counted(it.elections, "election") + "  " + std::to_string(it.reached_after.size()) + "/" +
          std::to_string(it.situations.size()) + " situations  " +
          std::to_string(it.findings.size()) + " found";
@@ -162,6 +173,8 @@ std::string exploration_text(const Exploration& it, const std::filesystem::path&
                      exploration_totals(it) + "\n";
   if (it.findings.empty() && it.untested)
     for (const std::string& line : main_gap_lines(*it.untested)) text += "  " + line + "\n";
+  if (!it.sweep.operations.empty()) text += labelled("sweep", sweep_summary(it.sweep));
+  if (const std::string advice = lab_advice(it); !advice.empty()) text += labelled("slow", advice);
   for (const std::string& line : function_summary(it.code)) text += labelled("code", line);
   for (const std::string& shard : it.missing) text += labelled("missing", shard);
   for (const auto& [reason, runs] : it.waived)

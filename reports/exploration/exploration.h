@@ -8,6 +8,8 @@
 #include <vector>
 
 #include "harness/records/server_functions.h"
+#include "harness/records/sweep_grid.h"
+#include "reports/diagram/diagram.h"
 #include "reports/results/headline.h"
 #include "reports/results/results.h"
 #include "reports/results/wilson.h"
@@ -41,6 +43,7 @@ struct ExploredFinding {
   // If no run showed it first: the failure before it. `results` then has only its own verdicts.
   std::string follows{};
   std::string difference{};  // Where a second run differed, with the likeliest cause.
+  Diagram diagram{};         // Of the stored run.
 
   std::string title() const { return cause + (circumstances.empty() ? "" : " " + circumstances); }
 };
@@ -77,7 +80,8 @@ struct Exploration {
   Nanos budget{}, took{};              // In real time.
   Nanos election{}, virtual_time{};
   bool is_finished = false;
-  int interrupt = 0;  // The exit code of a signal.
+  bool is_simulated = true;  // Otherwise it ran in the lab.
+  int interrupt = 0;         // The exit code of a signal.
 
   std::uint64_t passed = 0, failed = 0, inconclusive = 0, operations = 0, elections = 0;
   std::uint64_t cut_off = 0;  // Runs that were under way at the end, or were only slow.
@@ -93,6 +97,7 @@ struct Exploration {
   Nanos minimizing{};  // The part of `took` that went into minimizing and storing findings.
   std::vector<Tolerated> tolerated{};
   FunctionCoverage code{};  // Once the search has ended.
+  SweepGrid sweep{};
 
   std::uint64_t run_count() const { return passed + failed + inconclusive; }
   bool has_overdue_run() const;
@@ -116,6 +121,8 @@ Headline exploration_headline(const Exploration& exploration);
 std::string exploration_title(const Exploration& exploration);   // "etcd 3.7.5 register"
 std::string exploration_totals(const Exploration& exploration);  // "412 simulated runs, ..."
 std::string exploration_origin(const Exploration& exploration);  // "seed 7"
+// Empty unless the simulator was so slow that the lab would play more rounds.
+std::string lab_advice(const Exploration& exploration);
 // Label and text of each line under a finding.
 std::vector<std::pair<std::string, std::string>> finding_facts(const Exploration& exploration,
                                                                const ExploredFinding& finding);

@@ -4,6 +4,7 @@
 #include "harness/value.h"
 #include "reports/exploration/exploration.h"
 #include "reports/exploration/function_list.h"
+#include "reports/exploration/sweep_report.h"
 #include "reports/files/junit_suite.h"
 #include "reports/results/fingerprint.h"
 #include "reports/results/tolerated.h"
@@ -128,6 +129,8 @@ std::string exploration_json(const Exploration& it) {
                    {"faults", counts_by_name(it.faults)},
                    {"not_tested", it.untested ? list_of(*it.untested, gap_value) : Value()},
                    {"code", function_list_value(it.code)},
+                   {"cluster", it.is_simulated ? "sim" : "lab"},
+                   {"sweep", sweep_value(it.sweep)},
                    {"runs", list_of(it.runs, run_value)}});
   return to_json(Value::object(std::move(document))) + "\n";
 }

@@ -3,6 +3,7 @@
 #include "harness/known_issue.h"
 #include "reports/exploration/exploration.h"
 #include "reports/exploration/function_list.h"
+#include "reports/exploration/sweep_report.h"
 #include "reports/results/causes.h"
 #include "reports/results/tolerated.h"
 
@@ -106,6 +107,7 @@ void merge(Exploration& all, const Exploration& part) {
   merge_tolerated(all.tolerated, part.tolerated);
   merge_coverage(all, part);
   merge(all.code, part.code);
+  merge(all.sweep, part.sweep);
 }
 
 }  // namespace clew

@@ -3,7 +3,9 @@
 #include "harness/util/text.h"
 #include "reports/exploration/exploration.h"
 #include "reports/exploration/function_list.h"
+#include "reports/exploration/sweep_report.h"
 #include "reports/html/frame.h"
+#include "reports/html/html.h"
 #include "reports/html/svg.h"
 #include "reports/results/lead.h"
 #include "reports/results/main_gaps.h"
@@ -45,23 +47,66 @@ void write_other_runs(Markup& page, const std::vector<OtherRun>& others) {
 
 void write_finding(Markup& page, const Exploration& exploration, const ExploredFinding& finding,
                    const fs::path& folder) {
-  page.element("h2", headline(finding.results).words + ": " + finding.title());
+  page.open("article", {{"class", "finding"}});
+  page.element("h3", headline(finding.results).words + ": " + plain(finding.title(), 160));
   if (const auto shown = leading_findings(finding.results); !shown.empty())
     page.open("p").element("strong", cause_line(finding.results, shown.front())).close();
-  page.element("p", lead_sentence(finding.results)).open("ul");
+  page.element("p", lead_sentence(finding.results));
+  if (!finding.folder.empty())
+    page.open("p")
+        .element("a", "The report of this run", {{"href", link_to_report(finding.folder, folder)}})
+        .close();
+  page.open("dl");
   for (const auto& [label, fact] : finding_facts(exploration, finding))
-    page.open("li").text(label + ": ").element(label == "repeat" ? "code" : "span", fact).close();
+    page.element("dt", label).open("dd").element(label == "repeat" ? "code" : "span", fact).close();
   page.close();
   write_other_runs(page, finding.others);
-  if (finding.folder.empty()) return;
-  page.open("p");
-  page.element("a", "The report of this run", {{"href", link_to_report(finding.folder, folder)}});
+  if (!finding.diagram.svg.empty()) {
+    // Several would push the sweep far down.
+    const bool is_open = &finding == &exploration.findings.front();
+    is_open ? page.open("details", {{"open", "open"}}) : page.open("details");
+    page.element("summary", "What the nodes did");
+    html_diagram(page, finding.diagram, "Diagram of " + plain(finding.title(), 60));
+    page.close();
+  }
   page.close();
+}
+
+void write_banner(Markup& page, const Exploration& it) {
+  const Headline top = exploration_headline(it);
+  page.open("header", {{"class", "banner " + std::string(top.style())}}).open("h1");
+  page.element("span", top.mark(), {{"class", "symbol"}, {"aria-hidden", "true"}});
+  page.text(" " + top.words).close().open("div");
+  page.element("p", exploration_title(it) + ", " + exploration_origin(it), {{"class", "job"}});
+  page.element("p", exploration_totals(it), {{"class", "sentence"}});
+  if (it.untested)
+    for (const std::string& line : main_gap_lines(*it.untested)) page.element("p", line);
+  for (const std::string& shard : it.missing) page.element("p", shard);
+  for (const auto& [reason, runs] : it.waived)
+    page.element("p", "Waived in " + counted(runs, "run") + ": " + reason);
+  if (const std::string advice = lab_advice(it); !advice.empty()) page.element("p", advice);
+  page.close().close();
+}
+
+void write_figures(Markup& page, const Exploration& it) {
+  std::uint64_t faults = 0;
+  for (const auto& [fault, count] : it.faults) faults += count;
+  page.open("section", {{"class", "figures"}, {"aria-label", "Key figures"}}).open("dl");
+  html_figure(page, "runs", grouped(it.run_count()), "in " + whole_seconds(it.took));
+  html_figure(page, "passed", grouped(it.passed));
+  html_figure(page, "failed", grouped(it.failed));
+  html_figure(page, "without a verdict", grouped(it.inconclusive));
+  html_figure(page, "faults in force", grouped(faults));
+  html_figure(page, "elections", grouped(it.elections),
+              "of " + format_duration(it.election) + " each");
+  html_figure(page, "situations", grouped(it.reached_after.size()),
+              "of " + grouped(it.situations.size()));
+  page.close().close();
 }
 
 void write_troubles(Markup& page, const Exploration& it) {
   if (it.inconclusive == 0) return;
-  page.element("h2", counted(it.inconclusive, "run") + " without a verdict");
+  page.element("h2", counted(it.inconclusive, "run") + " without a verdict", {{"id", "undecided"}});
   for (const ExploredTrouble& trouble : it.troubles) {
     page.open("details")
         .element("summary", counted(trouble.runs, "run") + ", such as: " + trouble.text)
@@ -78,7 +123,7 @@ void write_tolerated(Markup& page, const Exploration& it) {
   for (const Tolerated& group : it.tolerated)
     rows.push_back({group.rule, grouped(group.count), group.example, group.command});
   std::ranges::sort(rows);
-  page.element("h2", "Tolerated");
+  page.element("h2", "Tolerated", {{"id", "tolerated"}});
   write_rows(page, {"rule", "times", "first time", "repeat"}, rows);
 }
 
@@ -129,7 +174,7 @@ void write_coverage(Markup& page, const Exploration& it) {
   firsts.reserve(it.reached_after.size());
   for (const auto& [name, time] : it.reached_after) firsts.push_back(time);
   std::ranges::sort(firsts);
-  page.element("h2", "Coverage over time");
+  page.element("h2", "Coverage over time", {{"id", "coverage"}});
   plot_coverage(page, firsts, it);
   if (!firsts.empty())
     page.element("p", "The last new situation came after " + format_duration(firsts.back()) +
@@ -144,30 +189,31 @@ void write_coverage(Markup& page, const Exploration& it) {
         .push_back({"the fault " + fault, count == 0 ? "it never took effect" : grouped(count)});
   for (const Untested& gap : it.untested.value_or(std::vector<Untested>{}))
     missed.push_back({gap.what, gap.why + (gap.enable.empty() ? "" : "; try " + gap.enable)});
-  page.element("h2", "Never reached");
+  page.element("h3", "Never reached");
   write_rows(page, {"what", "details"}, missed);
-  page.element("h2", "Reached");
+  page.open("details").element("summary", "What was reached, and how often");
   write_rows(page, {"what", "times"}, reached);
+  page.close();
 }
 
 }  // namespace
 
 std::string exploration_page(const Exploration& it, const fs::path& folder) {
-  const Headline top = exploration_headline(it);
-  return standalone_page(top.words + " " + exploration_title(it), [&](Markup& page) {
-    page.open("h1");
-    page.element("span", std::string(top.mark()) + " " + top.words,
-                 {{"class", "v-" + std::string(top.name())}});
-    page.text(" " + exploration_title(it)).close();
-    page.element(
-        "p", exploration_totals(it) + " An election took " + format_duration(it.election) + ".");
-    page.element("p", exploration_origin(it));
-    if (it.untested)
-      for (const std::string& line : main_gap_lines(*it.untested)) page.element("p", line);
-    for (const std::string& shard : it.missing) page.element("p", shard);
-    for (const auto& [reason, runs] : it.waived)
-      page.element("p", "Waived in " + counted(runs, "run") + ": " + reason);
+  const bool has_sweep = !it.sweep.operations.empty();
+  std::vector<PageSection> sections;
+  if (!it.findings.empty()) sections.push_back({"findings", "Findings"});
+  if (has_sweep) sections.push_back({"sweep", "Sweep"});
+  if (it.inconclusive > 0) sections.push_back({"undecided", "Without a verdict"});
+  if (!it.tolerated.empty()) sections.push_back({"tolerated", "Tolerated"});
+  sections.push_back({"coverage", "Coverage"});
+  const std::string title = exploration_headline(it).words + " " + exploration_title(it);
+  return standalone_page(title, sections, [&](Markup& page) {
+    write_banner(page, it);
+    write_figures(page, it);
+    if (!it.findings.empty()) page.element("h2", "Findings", {{"id", "findings"}});
     for (const ExploredFinding& finding : it.findings) write_finding(page, it, finding, folder);
+    if (has_sweep) page.element("h2", "Sweep", {{"id", "sweep"}});
+    write_sweep(page, it.sweep);
     write_troubles(page, it);
     write_tolerated(page, it);
     write_coverage(page, it);

@@ -101,6 +101,20 @@ FunctionCoverage code_from(const Members& code) {
   return out;
 }
 
+SweptOperation swept_operation_from(const Members& it) {
+  SweptOperation out{it.text("name"), it.text("what"), it.count("moments"), it.count("completed"),
+                     it.count("incomplete")};
+  for (const Value& time : it.list("recoveries_ns")) {
+    if (!time.is_int()) throw UsageError("'recoveries_ns' has something other than a number");
+    out.recoveries.emplace_back(time.as_int());
+  }
+  out.faults = it.objects("faults", [](const Members& pair) {
+    return SweptFault{pair.text("fault"),   pair.count("cells"),  pair.count("played"),
+                      pair.count("missed"), pair.count("failed"), pair.count("undecided")};
+  });
+  return out;
+}
+
 // A seed may be too large for a signed integer.
 std::uint64_t seed_in(const Value& document) {
   const Value* seed = document.find("seed");
@@ -156,6 +170,11 @@ Exploration exploration_from_json(const std::string& text) {
   out.waived = all.counts("waived");
   read_coverage(all, out);
   if (all.has("code")) out.code = code_from(Members(*document.find("code")));
+  out.is_simulated = !all.has("cluster") || all.text("cluster") == "sim";
+  if (all.has("sweep")) {
+    const Members sweep(*document.find("sweep"));
+    out.sweep = {sweep.objects("operations", swept_operation_from), sweep.time("took_ns")};
+  }
   return out;
 }
 

@@ -50,6 +50,19 @@ tr.differs td{background:var(--unsurerow)}
 .runs .seed::before{content:"seed "}
 .runs .ops::after{content:" operations"}
 }
+.finding+.finding{margin-top:24px;border-top:1px solid var(--rule)}
+.finding h3{color:var(--violation);overflow-wrap:anywhere}
+.finding dl{display:grid;grid-template-columns:max-content minmax(0,1fr);gap:2px 16px;align-items:baseline}
+.sweep{width:auto;font-variant-numeric:tabular-nums}
+.sweep th,.sweep td{min-width:0;padding:4px 7px;white-space:nowrap;border:2px solid var(--ground)}
+.sweep thead th{vertical-align:bottom}
+.sweep thead span{display:block;writing-mode:vertical-rl;rotate:180deg;margin:0 auto}
+.sweep td{text-align:right}
+.sweep small{color:var(--muted)}
+.sweep .unplayed{background:var(--card);color:var(--muted)}
+.sweep .played{background:color-mix(in srgb,var(--link) 16%,var(--ground))}
+.sweep .failed{background:var(--badrow);color:var(--violation);font-weight:700}
+.sweep .undecided{background:var(--unsurerow);color:var(--unknown);font-weight:700}
 .pages{display:flex;gap:16px;margin:14px 0}
 )css";
 
@@ -103,9 +116,14 @@ const std::string& serve_policy() {
   return policy;
 }
 
-std::string standalone_page(std::string_view title, const std::function<void(Markup&)>& main) {
+std::string standalone_page(std::string_view title, const std::vector<PageSection>& sections,
+                            const std::function<void(Markup&)>& main) {
   Markup page;
   open_body(page, title, false);
+  page.open("nav", {{"aria-label", "Contents"}}).element("strong", "clew");
+  for (const PageSection& it : sections)
+    page.text(" ").element("a", it.label, {{"href", "#" + it.id}});
+  page.close();
   main(page.open("main"));
   return page.close().close().close().take();
 }

@@ -3,14 +3,20 @@
 #include <functional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "reports/html/markup.h"
 #include "reports/results/digest.h"
 
 namespace clew {
 
+struct PageSection {
+  std::string id, label;
+};
+
 // A page with the same style that stands alone, as a file.
-std::string standalone_page(std::string_view title, const std::function<void(Markup&)>& main);
+std::string standalone_page(std::string_view title, const std::vector<PageSection>& sections,
+                            const std::function<void(Markup&)>& main);
 
 // A whole page of clew serve: head, style, navigation and what `main` writes. One that refreshes
 // does so by its script, and without scripts by itself.

@@ -59,14 +59,14 @@ void contents(Markup& page, const Results& results, const Recording& recording) 
   page.close();
 }
 
-void figure(Markup& page, std::string_view name, const std::string& value,
-            const std::string& detail = "") {
+}  // namespace
+
+void html_figure(Markup& page, std::string_view name, const std::string& value,
+                 const std::string& detail) {
   page.open("div").element("dt", name).open("dd").text(value);
   if (!detail.empty()) page.text(" ").element("small", detail);
   page.close().close();
 }
-
-}  // namespace
 
 void html_banner(Markup& page, const Results& results) {
   const Headline above = headline(results);
@@ -121,27 +121,28 @@ void html_key_figures(Markup& page, const Results& results) {
   const Performance& perf = results.performance;
   const KeyCount keys = key_count(results);
   page.open("section", {{"class", "figures"}, {"aria-label", "Key figures"}}).open("dl");
-  figure(page, "operations", grouped(ops.total()),
-         ops.total() > 0 ? "in " + format_duration(results.duration) : "");
-  figure(page, "ok", percent(ops.ok, ops.total()),
-         percent(ops.fail, ops.total()) + " fail, " + percent(ops.info, ops.total()) + " info");
+  html_figure(page, "operations", grouped(ops.total()),
+              ops.total() > 0 ? "in " + format_duration(results.duration) : "");
+  html_figure(
+      page, "ok", percent(ops.ok, ops.total()),
+      percent(ops.fail, ops.total()) + " fail, " + percent(ops.info, ops.total()) + " info");
   if (keys.total > 0)
-    figure(page, "keys", grouped(keys.total),
-           keys.invalid > 0 ? grouped(keys.invalid) + " ✗"
-                            : (keys.unknown > 0 ? grouped(keys.unknown) + " ?" : "all ✓"));
+    html_figure(page, "keys", grouped(keys.total),
+                keys.invalid > 0 ? grouped(keys.invalid) + " ✗"
+                                 : (keys.unknown > 0 ? grouped(keys.unknown) + " ?" : "all ✓"));
   if (results.lost_writes && results.lost_writes->lost > 0)
-    figure(page, "acknowledged writes lost", "≥ " + grouped(results.lost_writes->lost),
-           "of " + grouped(results.lost_writes->acknowledged));
+    html_figure(page, "acknowledged writes lost", "≥ " + grouped(results.lost_writes->lost),
+                "of " + grouped(results.lost_writes->acknowledged));
   const auto verified = std::count_if(results.faults.begin(), results.faults.end(),
                                       [](const FaultRecord& fault) { return fault.verified; });
-  figure(page, "faults in force", grouped(static_cast<std::uint64_t>(verified)),
-         results.faults.empty() ? "none planned"
-                                : "of " + grouped(results.faults.size()) + " planned");
+  html_figure(page, "faults in force", grouped(static_cast<std::uint64_t>(verified)),
+              results.faults.empty() ? "none planned"
+                                     : "of " + grouped(results.faults.size()) + " planned");
   if (!results.leaders.empty())
-    figure(page, "leader changes", std::to_string(results.leader_changes));
-  figure(page, "p99, quiet", latency(perf.p99_quiet), latency(perf.p99_fault) + " in faults");
-  figure(page, "no write acknowledged for", latency(perf.longest_outage),
-         "no successful read for " + latency(perf.longest_read_outage));
+    html_figure(page, "leader changes", std::to_string(results.leader_changes));
+  html_figure(page, "p99, quiet", latency(perf.p99_quiet), latency(perf.p99_fault) + " in faults");
+  html_figure(page, "no write acknowledged for", latency(perf.longest_outage),
+              "no successful read for " + latency(perf.longest_read_outage));
   Nanos checking{};
   bool exact = true;
   for (const Verdict& verdict : results.verdicts) {
@@ -149,12 +150,12 @@ void html_key_figures(Markup& page, const Results& results) {
     exact = exact && verdict.exact;
   }
   if (!results.verdicts.empty())
-    figure(page, "checked in", format_duration(checking), exact ? "exact" : "not exact");
+    html_figure(page, "checked in", format_duration(checking), exact ? "exact" : "not exact");
   for (const Gate& gate : results.gates)
-    figure(page, "gate " + plain(gate.text, 60),
-           std::string(gate_mark(gate)) + " " + std::string(gate_words(gate)),
-           plain(gate.measured, 200));
-  if (has_seed(results)) figure(page, "seed", std::to_string(results.seed));
+    html_figure(page, "gate " + plain(gate.text, 60),
+                std::string(gate_mark(gate)) + " " + std::string(gate_words(gate)),
+                plain(gate.measured, 200));
+  if (has_seed(results)) html_figure(page, "seed", std::to_string(results.seed));
   page.close().close();
 }
 

@@ -9,6 +9,7 @@
 
 namespace clew {
 
+struct Diagram;
 struct Recording;
 
 // The parts of report.html, in the order of the page. Each writes its own
@@ -48,6 +49,11 @@ void html_disturbances(Markup& page, const Results& results, const Recording& re
 void html_logs(Markup& page, const Results& results, const Recording& recording);
 // What the script draws, in elements that are data and nothing else.
 void html_data(Markup& page, const Results& results, const Recording& recording);
+
+// One of the key figures, inside their <dl>.
+void html_figure(Markup& page, std::string_view name, const std::string& value,
+                 const std::string& detail = "");
+void html_diagram(Markup& page, const Diagram& diagram, const std::string& label);
 
 // A table head of these columns; a column that begins with '#' holds numbers.
 void table_head(Markup& page, std::initializer_list<std::string_view> columns);

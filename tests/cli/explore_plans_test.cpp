@@ -6,68 +6,45 @@
 #include <set>
 
 #include "harness/campaigns/explore/costs.h"
-#include "harness/campaigns/explore/scenario_deck.h"
-#include "harness/campaigns/explore/schedules.h"
+#include "harness/campaigns/explore/repeats.h"
 #include "harness/campaigns/minimize/shrinker.h"
 #include "harness/fault_effects.h"
 #include "harness/fault_state/round_step.h"
+#include "nemesis/rounds/random_schedule.h"
 #include "nemesis/schedule/named_rounds.h"
 #include "nemesis/schedule/scenarios.h"
 #include "nemesis/schedule/schedule_file.h"
 #include "tests/cli/played_plan.h"
+#include "tests/nemesis/schedule/all_faults.h"
 
 namespace clew::explore {
 namespace {
 
+using rounds::RunStyle;
+using rounds::Turns;
+using testing::all_faults;
+using testing::expect_playable;
 using testing::played_plan;
 constexpr Nanos election = std::chrono::seconds(1), length = 20 * election;
 
-Palette full_palette() {
-  Palette palette{.nodes = {"n1", "n2", "n3"}, .has_leader = true, .may_pause_clients = true};
-  for (const FaultSpec& spec : parse_nemesis(
-           "partition,hold,pause,kill,power-loss,connection,stall,packet,membership,write-pause"))
-    palette.faults.push_back({{spec}});
-  palette.deposing = parse_nemesis("partition,pause,kill");
-  palette.delaying = parse_nemesis("hold,partition,overtake");
-  palette.may_ask = palette.may_compact = palette.may_flood = palette.may_transfer =
-      palette.may_elect = palette.keeps_writes = palette.restart_shortens_log = true;
-  palette.crashing = parse_nemesis("kill,power-loss");
-  palette.failing = parse_nemesis("disk:write-error");
-  palette.replacing = parse_nemesis("membership:replace");
-  palette.upkeep = parse_nemesis("compact,defragment");
-  palette.slowing = parse_nemesis("cpu,stall,hold");
-  palette.loads = parse_nemesis("flood,large-values");
-  palette.may_idle = palette.may_delete = palette.batches_requests = true;
-  palette.fewest_voters = 1;
-  palette.scenarios = scenario_names();
-  return palette;
-}
-
 // Every third is dense, where that is possible.
-std::vector<FaultRecord> drawn(const Palette& palette, std::uint64_t seed) {
-  ScenarioDeck deck;
-  return draw_rounds(
-      {palette, election, length, seed, &deck,
-       !palette.has_leader
+std::vector<FaultRecord> drawn(const rounds::AvailableFaults& available, std::uint64_t seed) {
+  Turns turns;
+  return rounds::draw_rounds(
+      {available, election, length, seed, turns,
+       !available.has_leader
            ? RunStyle::mixed
            : std::array{RunStyle::dense, RunStyle::mixed, RunStyle::upkeep}.at(seed % 3)});
 }
 
-// Reading checks targets, events and ids.
-void expect_playable(const std::vector<FaultRecord>& schedule, const Palette& palette) {
-  if (schedule.empty()) return;
-  const std::string text = schedule_to_toml(schedule);
-  EXPECT_NO_THROW(parse_schedule(text, "drawn", palette.nodes)) << text;
-}
-
 TEST(ExplorePlans, EachSeedDrawsAScheduleOfItsOwnThatCanBePlayed) {
-  const Palette palette = full_palette();
+  const rounds::AvailableFaults available = all_faults();
   std::set<std::string> texts, events;
   for (std::uint64_t seed = 0; seed < 100; ++seed) {
-    const std::vector<FaultRecord> schedule = drawn(palette, seed);
-    expect_playable(schedule, palette);
+    const std::vector<FaultRecord> schedule = drawn(available, seed);
+    expect_playable(schedule, available);
     texts.insert(schedule_to_toml(schedule));
-    EXPECT_TRUE(texts.contains(schedule_to_toml(drawn(palette, seed))));
+    EXPECT_TRUE(texts.contains(schedule_to_toml(drawn(available, seed))));
     for (const FaultRecord& fault : schedule) events.insert(fault.on.event);
   }
   EXPECT_EQ(texts.size(), 100U);
@@ -77,12 +54,12 @@ TEST(ExplorePlans, EachSeedDrawsAScheduleOfItsOwnThatCanBePlayed) {
 }
 
 TEST(ExplorePlans, ACostlyStartBuysMoreFaults) {
-  const Palette palette = full_palette();
+  const rounds::AvailableFaults available = all_faults();
   const auto share_of_crashes = [&](double start_cost) {
-    ScenarioDeck deck;
-    const auto schedule =
-        draw_rounds({palette, election, 50 * length, 1, &deck, RunStyle::mixed, start_cost});
-    expect_playable(schedule, palette);
+    Turns turns;
+    const auto schedule = rounds::draw_rounds(
+        {available, election, 50 * length, 1, turns, RunStyle::mixed, start_cost});
+    expect_playable(schedule, available);
     const auto crashes = std::ranges::count(schedule, "power-loss", &FaultRecord::fault);
     return static_cast<double>(crashes) / static_cast<double>(schedule.size());
   };
@@ -106,13 +83,14 @@ TEST(ExplorePlans, OnlyACostlyStartIsPlannedForAndItsRunsFitTheBudget) {
 }
 
 TEST(ExplorePlans, AVariationKeepsWhatBeganBeforeItsMoment) {
-  const Palette palette = full_palette();
+  const rounds::AvailableFaults available = all_faults();
   const Nanos moment = 7 * election;
   for (std::uint64_t seed = 0; seed < 50; ++seed) {
-    const std::vector<FaultRecord> earlier = drawn(palette, seed);
+    const std::vector<FaultRecord> earlier = drawn(available, seed);
+    Turns turns;
     std::vector<FaultRecord> varied =
-        redraw_rounds(earlier, moment, {palette, election, length, seed + 100});
-    expect_playable(varied, palette);
+        rounds::redraw_rounds(earlier, moment, {available, election, length, seed + 100, turns});
+    expect_playable(varied, available);
     std::vector<FaultRecord> begun;
     for (const auto& round : named_rounds(earlier))
       if (start_of_round(round) < moment) begun.insert(begun.end(), round.begin(), round.end());
@@ -124,11 +102,11 @@ TEST(ExplorePlans, AVariationKeepsWhatBeganBeforeItsMoment) {
 }
 
 TEST(ExplorePlans, OnlyAWalkChangesTheMembersMoreThanOnce) {
-  Palette palette = full_palette();
-  palette.scenarios.clear();
+  rounds::AvailableFaults available = all_faults();
+  available.scenarios.clear();
   std::ptrdiff_t most = 0;
   for (std::uint64_t seed = 0; seed < 100; ++seed)
-    for (const auto& round : named_rounds(drawn(palette, seed)))
+    for (const auto& round : named_rounds(drawn(available, seed)))
       if (step_of(round.front()).scenario != "walk")
         most = std::max(most, std::ranges::count_if(round, [](const FaultRecord& step) {
                           return effects_of(step).changes_membership;
@@ -137,10 +115,10 @@ TEST(ExplorePlans, OnlyAWalkChangesTheMembersMoreThanOnce) {
 }
 
 TEST(ExplorePlans, NoTwoChangesOfAWalkWaitForTheSameEvent) {
-  const Palette palette = full_palette();
+  const rounds::AvailableFaults available = all_faults();
   std::size_t longest = 0;
   for (std::uint64_t seed = 0; seed < 100; ++seed)
-    for (const auto& round : named_rounds(drawn(palette, seed))) {
+    for (const auto& round : named_rounds(drawn(available, seed))) {
       if (step_of(round.front()).scenario != "walk") continue;
       std::set<std::string> events;
       for (const FaultRecord& step : round) {
@@ -162,9 +140,11 @@ TEST(ExplorePlans, WhatKeepsLeadingToAKnownFailureBecomesRare) {
       fatal{.id = "crashes#2/a", .fault = "disk", .due = 2 * election};
   Repeats repeats;
   const auto disk_faults = [&] {
-    return std::ranges::count(draw_rounds({full_palette(), election, 100 * length, 1, nullptr,
-                                           RunStyle::upkeep, 0, &repeats}),
-                              "disk", &FaultRecord::fault);
+    Turns turns;
+    return std::ranges::count(
+        rounds::draw_rounds({all_faults(), election, 100 * length, 1, turns, RunStyle::upkeep, 0,
+                             [&](const auto& round) { return repeats.weight(round); }}),
+        "disk", &FaultRecord::fault);
   };
   const auto at_first = disk_faults();
   for (int i = 0; i < 5; ++i) {
@@ -179,19 +159,19 @@ TEST(ExplorePlans, WhatKeepsLeadingToAKnownFailureBecomesRare) {
 }
 
 TEST(ExplorePlans, ADenseRunOnlyChangesTheLeaderAndCrashesNodes) {
-  const Palette palette = full_palette();
+  const rounds::AvailableFaults available = all_faults();
   std::set<std::string> kinds;
   for (std::uint64_t seed = 0; seed < 30; seed += 3)
-    for (const FaultRecord& step : drawn(palette, seed)) kinds.insert(step_of(step).scenario);
+    for (const FaultRecord& step : drawn(available, seed)) kinds.insert(step_of(step).scenario);
   EXPECT_EQ(kinds, (std::set<std::string>{"crashes", "handovers", "succession"}));
 }
 
 TEST(ExplorePlans, NodesCrashAgainAfterTornWritesSnapshotsAndNewMembers) {
-  const Palette palette = full_palette();
+  const rounds::AvailableFaults available = all_faults();
   std::set<std::string> between_crashes;
   std::ptrdiff_t deepest = 0;
   for (std::uint64_t seed = 0; seed < 100; ++seed)
-    for (const auto& round : named_rounds(drawn(palette, seed))) {
+    for (const auto& round : named_rounds(drawn(available, seed))) {
       if (step_of(round.front()).scenario != "crashes") continue;
       const std::string victims = "hit:" + round.front().id;
       const auto crashes_them = [&](const FaultRecord& step) {
@@ -201,8 +181,9 @@ TEST(ExplorePlans, NodesCrashAgainAfterTornWritesSnapshotsAndNewMembers) {
       for (auto step = round.begin() + 1; step != round.end(); ++step)
         if (std::any_of(step + 1, round.end(), crashes_them))
           between_crashes.insert(step->fault + parameter_of(*step, "kept"));
-      EXPECT_EQ(round.back().fault, "elect");
-      EXPECT_EQ(round.back().target, victims);
+      const auto last = std::ranges::find(round, "elect", &FaultRecord::fault);
+      ASSERT_NE(last, round.end());
+      EXPECT_EQ(last->target, victims);
     }
   EXPECT_GE(deepest, 4);
   for (const char* fault : {"power-loss0.5", "flood", "membership", "disk"})
@@ -210,32 +191,37 @@ TEST(ExplorePlans, NodesCrashAgainAfterTornWritesSnapshotsAndNewMembers) {
 }
 
 TEST(ExplorePlans, EachScenarioIsDealtBeforeAnyComesAgain) {
-  ScenarioDeck deck;
+  const rounds::AvailableFaults available = all_faults();
+  const std::vector<const rounds::AvailableFaults::Faults*> none;
+  Turns turns;
   Rng rng(1);
-  for (std::set<std::string> dealt; dealt.size() < scenario_names().size();)
-    ASSERT_TRUE(dealt.insert(deck.deal(scenario_names(), rng)).second);
+  for (std::set<std::string> dealt; dealt.size() < scenario_names().size();) {
+    rounds::Draft draft{available, none, election, rng};
+    rounds::scenario_source(turns.scenarios).draw(draft);
+    ASSERT_TRUE(dealt.insert(draft.name).second);
+  }
 }
 
 TEST(ExplorePlans, ASystemWithoutALeaderGetsNoFaultThatNeedsOne) {
-  Palette palette = full_palette();
-  palette.has_leader = palette.may_transfer = false;
-  palette.deposing.clear();
-  palette.scenarios.clear();
+  rounds::AvailableFaults available = all_faults();
+  available.has_leader = available.may_transfer = false;
+  available.deposing.clear();
+  available.scenarios.clear();
   for (std::uint64_t seed = 0; seed < 50; ++seed) {
-    const std::string text = schedule_to_toml(drawn(palette, seed));
+    const std::string text = schedule_to_toml(drawn(available, seed));
     EXPECT_EQ(text.find("leader"), std::string::npos) << text;
   }
 }
 
 TEST(ExplorePlans, MinimizingEndsAtTheFaultsThatTheFailureNeeds) {
-  const Palette palette = full_palette();
+  const rounds::AvailableFaults available = all_faults();
   for (std::uint64_t seed = 0; seed < 20; ++seed) {
-    const RunPlan whole{seed, {{"rounds", "true"}}, drawn(palette, seed), length};
+    const RunPlan whole{seed, {{"rounds", "true"}}, drawn(available, seed), length};
     Rng rng(seed);
     const std::set<std::string> needed{rng.pick(whole.schedule).id, rng.pick(whole.schedule).id};
     PlanShrinker shrinker(played_plan(whole), {.is_deterministic = true, .is_first_known = true});
     while (const std::optional<Proposal> next = shrinker.next()) {
-      expect_playable(next->plan.schedule, palette);
+      expect_playable(next->plan.schedule, available);
       const auto is_needed = [&](const FaultRecord& fault) { return needed.contains(fault.id); };
       if (std::ranges::count_if(next->plan.schedule, is_needed) == std::ssize(needed))
         shrinker.see(next->number, {Trial::Outcome::same, played_plan(next->plan)});

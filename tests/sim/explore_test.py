@@ -50,7 +50,7 @@ class Findings(Search):
         self.assertIn("The failure is repeatable", self.subjects(*shlex.split(finding["command"])[1:], code=1))
         folder = self.home / "store/explore/latest"
         self.assertEqual(len(ElementTree.parse(folder / "junit.xml").findall(".//failure")), 1)
-        link = ElementTree.parse(folder / "report.html").find(".//a").get("href")
+        link = ElementTree.parse(folder / "report.html").find(".//article//a").get("href")
         self.assertTrue((folder / link).is_file(), link)
 
     def test_an_interrupt_stores_what_was_found(self):
@@ -171,7 +171,7 @@ class Shards(Search):
                              {it["findings"][0]["command"] for it in parts})
             self.assertEqual(len(merged["findings"]), 1)
         folder = self.home / "s1/explore/batch-night"
-        self.assertTrue((folder / ElementTree.parse(folder / "report.html").find(".//a").get("href")).is_file())
+        self.assertTrue((folder / ElementTree.parse(folder / "report.html").find(".//article//a").get("href")).is_file())
         file = self.home / "s2/explore/latest/exploration.json"
         file.write_text(file.read_text().replace('"passed"', '"past"'))
         self.assertIn("exploration.json: 'passed' is missing", self.subjects("collect", "s1", "s2", code=254))
@@ -187,7 +187,7 @@ class Shards(Search):
 
 class Options(Search):
     def test_what_a_search_cannot_do_is_refused(self):
-        for word, text in (("--test-count=2", "--test-count is for clew test"), ("--cluster=lab", "always simulated"),
+        for word, text in (("--test-count=2", "--test-count is for clew test"), ("--cluster=ssh", "--cluster"),
                            ("--nemesis=none", "a search needs faults"), ("--budget=soon", "--budget"),
                            ("--nodse=3", "--nodes"), ("--existing", "--existing"), ("--shard=1/2", "--batch")):
             self.assertIn(text, self.subjects("explore", "raft", word, code=254))

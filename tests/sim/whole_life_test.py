@@ -83,7 +83,7 @@ class FirstStart(Life):
     def test_a_half_made_file_is_found_and_a_sound_start_passes(self):
         words = ["test", "my.toml", "--cluster=sim", "--start-faults", "--nemesis=none", "--time-limit=1", "--seed=1", "--verbose"]
         said = self.clew(*words, "--mode=first-start", "--test-count=12", code=1)
-        self.assertRegex(said, "A SERVER CRASHED(.|\n)*while the cluster formed, n1 .* about to .* (format|log)")
+        self.assertRegex(said, "A SERVER CRASHED(.|\n)*while the cluster formed, a .* hit n1 when n1 was about to .* (format|log)")
         self.assertIn("while the cluster formed", self.clew(*words, "--test-count=6"))
         self.assertIn("needs --cluster sim", self.clew("test", "my.toml", "--start-faults", code=254))
 
@@ -97,7 +97,7 @@ class FirstStart(Life):
         (self.home / "node.py").write_text(SHARING_NODE.replace("starts.tell() == 2", "False").replace("text = ", state))
         (self.home / "my.toml").write_text('state = { request = "GET /state", hash = "/value" }' + SHARING_SYSTEM)
         said = self.clew("test", "my.toml", "--cluster=sim", "--nodes=1", "--start-faults", "--nemesis=none", "--time-limit=1", "--test-count=8", "--verbose")
-        self.assertRegex(said, r"n1 (was killed|lost power) when it was about to create \d")
+        self.assertRegex(said, r"a (kill|power-loss) hit n1 when n1 was about to create \d")
 
 
 class SmallClusters(Search):

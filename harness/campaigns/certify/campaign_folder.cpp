@@ -17,6 +17,7 @@
 #include "harness/util/text.h"
 #include "reports/exploration/exploration.h"
 #include "reports/exploration/function_list.h"
+#include "reports/exploration/sweep_report.h"
 #include "reports/wording.h"
 #include "workloads/replayed_reads.h"
 
@@ -156,7 +157,9 @@ CampaignShard read_campaign_shard(const fs::path& shard, CampaignJournal journal
         read.strays.push_back(plain(run.lexically_relative(shard.parent_path()).string()));
   for (const fs::path& search : subfolders(shard / "search" / explorations_folder))
     if (const fs::path file = search / "exploration.json"; fs::exists(file)) try {
-        merge(read.code, exploration_from_json(read_regular_file(file)).code);
+        const Exploration done = exploration_from_json(read_regular_file(file));
+        merge(read.code, done.code);
+        merge(read.sweep, done.sweep);
       } catch (const UsageError& e) {
         read.code.notes.push_back(std::string("the file of a search is damaged: ") + e.what());
       }

@@ -9,6 +9,7 @@
 #include "harness/campaigns/certify/scenario_evidence.h"
 #include "harness/util/nearest.h"
 #include "reports/exploration/function_list.h"
+#include "reports/exploration/sweep_report.h"
 #include "reports/wording.h"
 
 namespace clew {
@@ -347,6 +348,7 @@ Dossier make_dossier(std::span<const CampaignShard> shards) {
     for (const std::string& name : controls) dossier.controls.push_back(control_in(shard, name));
     if (!shard.journal.simulated.empty()) dossier.simulated.push_back(shard.journal.simulated);
     merge(dossier.code, shard.code);
+    merge(dossier.sweep, shard.sweep);
     for (const RunSummary& run : shard.runs) dossier.runs.push_back(run.row);
     if (std::ranges::count(dossier.claims, ClaimStatus::not_tested, &DossierClaim::status) > 0)
       dossier.budget_needed = std::max(dossier.budget_needed, shard.journal.budget_needed);

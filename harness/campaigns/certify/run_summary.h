@@ -80,6 +80,7 @@ struct CampaignShard {
   std::vector<RunSummary> runs{};
   std::vector<std::string> strays{};  // Folders of runs that the journal does not have.
   FunctionCoverage code{};            // Of its search.
+  SweepGrid sweep{};                  // Likewise.
 };
 
 bool is_control(const std::string& recipe);

@@ -12,8 +12,7 @@ void confirm_in_lab(const Subject& subject, RunPlan plan, ExploredFinding& findi
                     const std::stop_token& stop) {
   constexpr std::uint64_t lab_runs = 5;
   plan.options["cluster"] = "lab";
-  for (const char* simulated : {"latency", "fsync-time", "start-faults"})
-    plan.options.erase(simulated);
+  for (const char* simulated : {"latency", "fsync-time"}) plan.options.erase(simulated);
   for (; finding.in_lab.tries < lab_runs; ++plan.seed) {
     const TrialResult trial = run_trial(subject, plan, Deadline::max(), stop);
     if (const bool was_stopped = trial.outcome == ChildOutcome::stopped;

@@ -24,8 +24,7 @@ std::set<std::string> traits_of(const std::vector<FaultRecord>& round) {
 
 std::set<std::string> traits_of(const RunPlan& plan) {
   std::set<std::string> traits{any_run};
-  for (const std::string option :
-       {"nodes", "workload", "start-faults", "operations", "initial-settings"})
+  for (const std::string option : {"nodes", "workload", "operations", "initial-settings"})
     if (const auto given = plan.options.find(option); given != plan.options.end())
       for (std::string& word : split_by(given->second, " "))
         traits.insert(word.append(" for --").append(option));

@@ -11,7 +11,7 @@
 #include "harness/campaigns/explore/doubts.h"
 #include "harness/campaigns/explore/entered_functions.h"
 #include "harness/campaigns/explore/masked_failures.h"
-#include "harness/campaigns/explore/schedules.h"
+#include "harness/campaigns/explore/search_folder.h"
 #include "harness/campaigns/explore/tally.h"
 #include "harness/campaigns/explore/tuning.h"
 #include "harness/campaigns/explore/verified_changes.h"
@@ -24,6 +24,7 @@
 #include "harness/sim/kernel/world.h"
 #include "harness/systems/described/described_system.h"
 #include "harness/util/exit_codes.h"
+#include "nemesis/rounds/tuning.h"
 #include "nemesis/schedule/schedule_file.h"
 #include "reports/results/causes.h"
 #include "reports/results/circumstances.h"
@@ -36,7 +37,6 @@ namespace fs = std::filesystem;
 using Lock = TrialWorkers::Lock;
 
 constexpr int searching_per_minimizing = 2;  // Their shares of the time.
-constexpr Nanos shortest_election = std::chrono::milliseconds(200);
 constexpr Nanos shortest_overrun = std::chrono::seconds(5);
 constexpr Nanos time_to_copy = std::chrono::milliseconds(500);  // A trial into the store.
 
@@ -100,6 +100,7 @@ class Search {
   // stored instead. These runs get a sixteenth of the budget, so that all storing takes about a
   // tenth.
   Nanos time_to_store(const FindingWork& work) const {
+    if (!is_simulated_) return {};  // In the lab a second run is another run.
     const Nanos time = 3 * work.trial.took;
     return setting_.fail_fast ||
                    storing_ + time < std::max(out_.budget * setting_.jobs / 16, shortest_overrun)
@@ -141,12 +142,13 @@ class Search {
         seed = next_seed();
       RunPlan plan = subject_.draw(out_.election, seed, repeats_, costs_, left(end_of_trials()));
       if (rng.unit() <= repeats_.weight(plan)) return plan;
+      subject_.sweep().put_back(plan.schedule);
     }
   }
 
   void learn(RunPlan plan, const TrialResult& trial) {
     constexpr Nanos save_interval = std::chrono::seconds(30);
-    plan.schedule = as_played(plan.schedule, trial.results->faults);
+    plan.schedule = rounds::as_played(plan.schedule, trial.results->faults);
     plan.time_limit = trial.results->duration;
     corpus_->see(plan, trial.features);
     if (out_.took < corpus_saved_ + save_interval) return;
@@ -183,12 +185,15 @@ class Search {
     if (trial.outcome == ChildOutcome::not_started) fail_with_logs(plan, trial, lock);
     if (trial.results) {
       if (const auto election = Subject::measured_election(trial.results->faults))
-        out_.election = std::max(shortest_election, in_elections(1, *election));
+        out_.election =
+            std::max(rounds::tuning::shortest_election, rounds::in_elections(1, *election));
     } else if (trial.outcome != ChildOutcome::stopped && trial.outcome != ChildOutcome::overdue) {
       throw EnvironmentError(trial.message);
     }
     if (functions_.can_stall()) subject_.allow_code_stalls(plan.seed);
     see(plan, trial);
+    if (out_.untested)
+      std::ranges::copy(subject_.impossible_rounds(), std::back_inserter(*out_.untested));
   }
 
   // A trial keeps no logs, so one that ends the search is repeated as a stored run.
@@ -215,6 +220,7 @@ class Search {
 
   bool explore(Lock& lock) {
     if (searching_.stop_requested()) return false;
+    if (!is_simulated_ && left(end_of_trials()) < tuning::lab_run / 2) return false;
     RunPlan plan = next_plan();
     verified_changes_.mark(plan.schedule);
     const std::stop_callback stopped(setting_.stop, [this] { searching_.request_stop(); });
@@ -224,6 +230,8 @@ class Search {
                                             searching_.get_token(), lock);
     if (trial.results && is_toml_system(subject_.test().system))
       verified_changes_.see(trial.results->faults);
+    subject_.sweep().see(plan.schedule, sweep_outcome(trial));
+    out_.sweep = subject_.sweep().grid();
     credit_ += trial.took / searching_per_minimizing;
     if (corpus_ && trial.results && trial.outcome == ChildOutcome::passed) learn(plan, trial);
     if (trial.outcome == ChildOutcome::not_started && subject_.may_be_unsupported(plan))
@@ -301,7 +309,9 @@ class Search {
       run.results = trial.results;
       run.folder = store_trial(subject_, trial, command, setting_.abandon);
     }
+    Diagram diagram = run.results ? first_diagram(run.folder, *run.results) : Diagram{};
     lock.lock();
+    out_.findings[index].diagram = std::move(diagram);
     out_.findings[index].difference = difference;
     work_[index].doubt = *doubt;
     return run;
@@ -361,7 +371,7 @@ class Search {
     const auto command = command_of(plan);
     const std::size_t troubles = out_.troubles.size();
     count_run(out_, plan, trial, command);
-    costs_.see(plan, trial);
+    if (is_simulated_) costs_.see(plan, trial);
     if (trial.outcome != ChildOutcome::failed || !trial.results)
       return repeats_.see(plan, trial,
                           trial.outcome == ChildOutcome::passed
@@ -392,11 +402,12 @@ class Search {
 
   void add_work(ExploredFinding finding, const RunPlan& plan, const TrialResult& trial) {
     work_.push_back(
-        {Minimizer(failure_of(plan, finding.results),
-                   {.is_deterministic = true, .is_first_known = true, .election = out_.election},
-                   {}),
+        {Minimizer(
+             failure_of(plan, finding.results),
+             {.is_deterministic = is_simulated_, .is_first_known = true, .election = out_.election},
+             {}),
          trial});
-    work_.back().needs_confirmation = needs_confirmation(finding.results);
+    work_.back().needs_confirmation = is_simulated_ && needs_confirmation(finding.results);
     finding.faults_at_first = plan.schedule.size();
     out_.findings.push_back(std::move(finding));
     keep_schedule(work_.size() - 1);
@@ -456,6 +467,7 @@ class Search {
 
   Subject& subject_;
   const SearchSetting& setting_;
+  const bool is_simulated_ = subject_.test().simulated;
   TrialWorkers workers_;  // Its lock guards all below, and the drawing of plans.
   Exploration& out_;
   const Deadline start_ = Clock::now(), end_;

@@ -44,6 +44,7 @@ Exploration read_shard(const fs::path& folder) {
     finding.folder = folder.parent_path().parent_path() / finding.folder.parent_path().filename() /
                      finding.folder.filename();
     if (!fs::exists(finding.folder)) finding.folder.clear();
+    finding.diagram = first_diagram(finding.folder, finding.results);
   }
   return shard;
 }
@@ -70,7 +71,8 @@ std::vector<Exploration> read_attempts(const std::vector<StoredShard>& shards) {
 }
 
 std::string outline(const Exploration& shard) {
-  return exploration_title(shard) + " in " + counted(parse_shard(shard.shard).count, "shard");
+  return exploration_title(shard) + (shard.is_simulated ? "" : " in the lab") + " in " +
+         counted(parse_shard(shard.shard).count, "shard");
 }
 
 std::vector<std::string> missing_shards(const std::vector<Exploration>& attempts) {
@@ -93,6 +95,12 @@ std::vector<std::string> missing_shards(const std::vector<Exploration>& attempts
 }
 
 }  // namespace
+
+Diagram first_diagram(const fs::path& run, const Results& results) try {
+  const std::vector<Diagram> all =
+      run.empty() ? std::vector<Diagram>{} : draw_findings(run, results);
+  return all.empty() ? Diagram{} : all.front();
+} catch (const UsageError& error) { return {.caption = error.what()}; }
 
 void write_search_files(const Exploration& exploration, const fs::path& folder) {
   for (std::size_t index = 0; index < exploration.findings.size(); ++index)
@@ -143,7 +151,8 @@ int collect_search(const fs::path& store, const std::vector<StoredShard>& shards
                   .started = first.started,
                   .program = program,
                   .batch = batch,
-                  .is_finished = true};
+                  .is_finished = true,
+                  .is_simulated = first.is_simulated};
   for (const Exploration& attempt : attempts) {
     if (outline(attempt) != outline(first))
       throw UsageError("the batch '" + batch + "' has two different searches, " + outline(first) +

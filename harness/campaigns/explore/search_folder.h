@@ -11,6 +11,9 @@
 // EnvironmentError if they cannot write.
 namespace clew::explore {
 
+// Of a stored run. It is empty if there is none to draw.
+Diagram first_diagram(const std::filesystem::path& run, const Results& results);
+
 void write_search_files(const Exploration& exploration, const std::filesystem::path& folder);
 // Also points `latest` at the folder. If that fails it removes the link, which may show an earlier
 // pass.

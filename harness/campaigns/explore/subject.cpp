@@ -7,16 +7,19 @@
 #include "harness/campaigns/explore/tuning.h"
 #include "harness/checks/check.h"
 #include "harness/cli/options/run_command.h"
+#include "harness/cli/preflight.h"
 #include "harness/cli/shell.h"
 #include "harness/cli/test_runs.h"
 #include "harness/error.h"
 #include "harness/fault_effects.h"
 #include "harness/fault_state/round_step.h"
+#include "harness/run/available_faults.h"
 #include "harness/run/server_settings.h"
 #include "harness/sim/simulation.h"
 #include "harness/systems/described/described_system.h"
 #include "harness/util/nearest.h"
 #include "harness/util/text.h"
+#include "nemesis/rounds/tuning.h"
 #include "nemesis/schedule/optional_steps.h"
 #include "nemesis/targets.h"
 #include "reports/wording.h"
@@ -25,6 +28,8 @@
 namespace clew::explore {
 namespace {
 
+using rounds::in_elections;
+using rounds::log_uniform;
 using Words = std::vector<std::string>;
 
 const std::string measuring_step = "election#0/partition";
@@ -38,12 +43,30 @@ void refuse_options_of_single_runs(const TestArguments& test) {
         throw UsageError("--" + row.name + " is for clew test, not for a search; leave it out");
 }
 
-TestArguments parse_simulated(Words words) {
-  for (const std::string& word : words)
-    if (word.starts_with("--") && RunCommand("", {word}).find("cluster") != nullptr)
-      throw UsageError("--cluster: a search is always simulated; leave it out");
-  words.emplace_back("--cluster=sim");
-  return parse_test(std::move(words));
+// In the simulator, unless it names the lab.
+TestArguments parse_searched(Words words) {
+  if (std::ranges::none_of(words, [](const std::string& word) {
+        return word.starts_with("--") && RunCommand("", {word}).find("cluster") != nullptr;
+      }))
+    words.emplace_back("--cluster=sim");
+  TestArguments test = parse_test(std::move(words));
+  if (test.over_ssh || test.runs_already)
+    throw UsageError("--cluster: a search runs in the simulator or in the lab; write sim or lab");
+  return test;
+}
+
+AvailableFaults faults_for(const TestArguments& test, const System& system) {
+  return available_faults(test, system, PlannedCluster(test));
+}
+
+void need_simulator(const std::string& program) {
+  if (const std::string why = sim::why_no_simulation(); !why.empty())
+    throw EnvironmentError("cannot simulate here: " + why +
+                           "; --cluster lab searches in real time");
+  if (const std::string limits = sim::limits_without_namespaces(); !limits.empty())
+    std::fprintf(stderr,
+                 "clew: namespaces are not allowed here, so %s; %s doctor says how to get them\n",
+                 limits.c_str(), program.c_str());
 }
 
 // It is written for a cluster in which two nodes are a minority.
@@ -56,19 +79,25 @@ bool aims_at_two_nodes(const std::string& scenario) {
 
 }  // namespace
 
-Subject::Subject(const Words& words, const Voice& voice)
-    : program_(program_word(words)), test_(parse_simulated(words)) {
+Subject::Subject(const Words& words, const Voice& voice, ShardNumber shard)
+    : program_(program_word(words)), test_(parse_searched(words)) {
   refuse_options_of_single_runs(test_);
   check_tests(test_, 0);
-  if (const std::string why = sim::why_no_simulation(); !why.empty())
-    throw EnvironmentError("cannot simulate here: " + why);
-  if (const std::string limits = sim::limits_without_namespaces(); !limits.empty())
-    std::fprintf(stderr,
-                 "clew: namespaces are not allowed here, so %s; %s doctor says how to get them\n",
-                 limits.c_str(), program_.c_str());
+  if (test_.simulated) need_simulator(program_);
   system_ = prepared_system(test_, voice);
-  sizes_.push_back({test_, palette_for(test_, *system_)});
+  sizes_.push_back({test_, faults_for(test_, *system_)});
   add_variants();
+  sweep_.emplace(sizes_.front().available, shard.index - 1, shard.count);
+}
+
+std::vector<Untested> Subject::impossible_rounds() const {
+  const AvailableFaults& available = sizes_.back().available;
+  std::vector<Untested> gaps;
+  for (const rounds::Source& source : rounds::generated_rounds())
+    if (const std::string lacking = source.lacks(available); !lacking.empty())
+      gaps.push_back({"rounds of the kind " + source.name, "they need " + lacking,
+                      is_open("nemesis") ? "" : "the default --nemesis"});
+  return gaps;
 }
 
 // Nothing if the system, or an option that was given, does not go with it.
@@ -77,16 +106,16 @@ std::optional<Subject::Variant> Subject::variant_with(std::size_t nodes,
   RunCommand command(test_);
   if (nodes != test_.nodes.size()) command.set("nodes", std::to_string(nodes));
   const TestArguments test = command.set("workload", workload).parse();
-  Palette palette = palette_for(test, *system_);
+  AvailableFaults available = faults_for(test, *system_);
   if (nodes < test_.nodes.size())
-    std::erase_if(palette.scenarios,
+    std::erase_if(available.scenarios,
                   [&](const auto& it) { return nodes < 3 || aims_at_two_nodes(it); });
-  if (palette.faults.empty() && palette.scenarios.empty()) return std::nullopt;
-  return Variant{test, std::move(palette)};
+  if (available.faults.empty() && available.scenarios.empty()) return std::nullopt;
+  return Variant{test, std::move(available)};
 } catch (const UsageError&) { return std::nullopt; }
 
 void Subject::add_variants() {
-  const bool is_consensus = sizes_.front().palette.has_leader && !system_->promise(true).weaker();
+  const bool is_consensus = sizes_.front().available.has_leader && !system_->promise(true).weaker();
   for (const std::size_t nodes : {4U, 3U, 2U, 1U}) {
     if (nodes >= test_.nodes.size() || !is_open("nodes") || !is_open("nodes-file")) continue;
     if (nodes < 3 && (!is_consensus || !is_open("nemesis") || system_->facts().witnesses > 0))
@@ -113,6 +142,13 @@ std::string Subject::unusual_option(const RunPlan& plan) const {
   const bool is_tiny = plan.options.contains("nodes") &&
                        plan.number("nodes") < std::ssize(sizes_.front().test.nodes);
   return is_tiny ? "nodes" : "";
+}
+
+bool Subject::has_started(const Variant& variant) const {
+  if (variant.test.workload != test_.workload)
+    return started_.contains({"workload", variant.test.workload});
+  return variant.test.nodes.size() >= sizes_.front().test.nodes.size() ||
+         started_.contains({"nodes", std::to_string(variant.test.nodes.size())});
 }
 
 bool Subject::may_be_unsupported(const RunPlan& plan) const {
@@ -152,13 +188,13 @@ RunStyle Subject::draw_style(std::uint64_t seed) const {
 }
 
 RunStyle Subject::style_for(double lot) const {
-  const Palette& palette = sizes_.front().palette;
-  const RunStyle usual = !palette.deposing.empty()                 ? RunStyle::dense
-                         : palette.has_leader && palette.may_flood ? RunStyle::upkeep
-                                                                   : RunStyle::mixed;
+  const AvailableFaults& available = sizes_.front().available;
+  const RunStyle usual = !available.deposing.empty()                   ? RunStyle::dense
+                         : available.has_leader && available.may_flood ? RunStyle::upkeep
+                                                                       : RunStyle::mixed;
   if (lot < tuning::dense_runs) return usual;
   if (lot < tuning::dense_runs + tuning::upkeep_runs)
-    return palette.may_flood ? RunStyle::upkeep : usual;
+    return available.may_flood ? RunStyle::upkeep : usual;
   if (lot < 1 - tuning::tiny_runs) return RunStyle::mixed;
   return tiny_.empty() ? usual : RunStyle::tiny;
 }
@@ -178,19 +214,42 @@ const Subject::Variant& Subject::draw_variant(std::uint64_t seed) const {
   return sizes_[rng.chance(tuning::four_nodes) ? sizes_.size() / 2 : 0];
 }
 
-bool Subject::can_play(const Palette& palette, const std::vector<FaultRecord>& schedule) const {
+const Subject::Variant& Subject::draw_sweep_variant(std::uint64_t seed) const {
+  Rng rng = Rng::stream(seed, "nodes");
+  if (!workloads_.empty() && rng.chance(tuning::other_workloads / 2)) return rng.pick(workloads_);
+  return rng.chance(tuning::five_nodes / 2) ? sizes_.back() : sizes_.front();
+}
+
+// Sweeps and contention come at their shares, and the seed decides among the other styles.
+RunStyle Subject::next_style(std::uint64_t seed, bool has_few_runs) {
+  if (sweep_->has_operations() && sizes_.front().available.named_rounds.empty())
+    sweep_owed_ += has_few_runs || drawn_ > tuning::runs_until_later_sweeps ? tuning::later_sweeps
+                                                                            : tuning::first_sweeps;
+  if (sweep_owed_ >= 1) {
+    --sweep_owed_;
+    return RunStyle::sweep;
+  }
+  contention_owed_ += slices_ ? tuning::contended_runs : 0;
+  if (contention_owed_ < 1) return draw_style(seed);
+  --contention_owed_;
+  return RunStyle::contended;
+}
+
+bool Subject::can_play(const AvailableFaults& available,
+                       const std::vector<FaultRecord>& schedule) const {
   return std::ranges::none_of(schedule, [&](const FaultRecord& step) {
     const auto is_missing = [&](const std::string& node) {
-      return !contains(palette.nodes, node) && TargetParts(step.target).has(node);
+      return !contains(available.nodes, node) && TargetParts(step.target).has(node);
     };
     const std::string name = step_of(step).scenario;
     const FaultEffects effects = effects_of(step);
     return std::ranges::any_of(test_.nodes, is_missing) ||
-           (effects.pauses_writes && !palette.may_idle) ||
-           (step.fault == "ask" && !palette.may_ask) ||
-           (palette.nodes.size() < 3 && name != "crashes" && name != "administration") ||
-           (palette.nodes.size() < 3 && (effects.changes_membership || step.fault == "elect")) ||
-           (contains(sizes_.back().palette.scenarios, name) && !contains(palette.scenarios, name));
+           (effects.pauses_writes && !available.may_idle) ||
+           (step.fault == "ask" && !available.may_ask) ||
+           (available.nodes.size() < 3 && name != "crashes" && name != "administration") ||
+           (available.nodes.size() < 3 && (effects.changes_membership || step.fault == "elect")) ||
+           (contains(sizes_.back().available.scenarios, name) &&
+            !contains(available.scenarios, name));
   });
 }
 
@@ -200,64 +259,55 @@ Nanos Subject::next_length(Nanos election) {
 }
 
 RunPlan Subject::plan_for(const Variant& variant, std::vector<FaultRecord> schedule,
-                          const ScheduleSetting& rounds, std::uint64_t seed) const {
+                          const ScheduleSetting& drawn, std::uint64_t seed) const {
   // The load ends with the last round, so only a cluster that is stuck takes this long.
-  const Nanos limit = 3 * rounds.length + std::chrono::seconds(15);
+  const Nanos limit = 3 * drawn.length + std::chrono::seconds(15);
   RunPlan plan{.seed = seed,
                .schedule = std::move(schedule),
                .time_limit = is_open("time-limit") ? limit : test_.time_limit};
   set(plan, "rounds", "true");
-  if (is_open("nodes-file")) set(plan, "nodes", std::to_string(rounds.palette.nodes.size()));
-  // With a schedule, clew test would take the lab's timers and leave the Raft messages unchecked.
-  const auto timers = system_->facts().stock_timers;
-  if (std::ranges::all_of(timers, [&](const auto& timer) { return is_open(timer.first); }))
-    plan.options.insert(timers.begin(), timers.end());
-  if (system_->promise(true).level != Guaranteed::lost_writes)
-    for (const auto& [name, option] : check_options())
-      if (!option.needs_lab_disks) set(plan, name, "on");
+  if (is_open("nodes-file")) set(plan, "nodes", std::to_string(drawn.available.nodes.size()));
+  if (test_.simulated) {
+    // With a schedule, clew test would take the lab's timers and leave the Raft messages unchecked.
+    const auto timers = system_->facts().stock_timers;
+    if (std::ranges::all_of(timers, [&](const auto& timer) { return is_open(timer.first); }))
+      plan.options.insert(timers.begin(), timers.end());
+    if (system_->promise(true).level != Guaranteed::lost_writes)
+      for (const auto& [name, option] : check_options())
+        if (!option.needs_lab_disks) set(plan, name, "on");
+  } else if (is_open("time-limit")) {
+    plan.time_limit = drawn.length;  // The rounds that do not fit are left for another run.
+  }
   if (const Words settings = choose_server_settings(*system_, test_, seed); !settings.empty())
     set(plan, "initial-settings", join(settings, " "));
 
   Rng rng = Rng::stream(seed, "run plan");
-  const auto up_to = [&](double most) {
-    // Clients and checks have timeouts that do not grow with a slow election.
-    const Nanos unit = std::min<Nanos>(rounds.election, std::chrono::seconds(1));
-    return milliseconds_text(in_elections(log_uniform(tuning::least_latency, most, rng), unit));
-  };
-  if (rounds.style != RunStyle::contended) {
-    set(plan, "latency", up_to(tuning::most_latency));
-    if (rng.chance(0.5)) set(plan, "fsync-time", up_to(tuning::slowest_fsync));
-  }
+  if (test_.simulated) draw_pace(plan, drawn, rng);  // In the lab a run fits its load by itself.
   if (variant.test.workload != test_.workload) set(plan, "workload", variant.test.workload);
-  draw_load(plan, rounds, rng);
+  draw_load(plan, drawn, rng);
   std::erase_if(plan.options, [&](const auto& it) {
     return std::ranges::count(variant.test.rows, it.first, &OptionRow::name) == 0;
   });
-  // A size or a workload must first have started without them.
-  if (!may_be_unsupported(plan) && is_open("nemesis") && rounds.palette.keeps_writes &&
-      rng.chance(tuning::start_faults))
-    set(plan, "start-faults", "true");
   return plan;
 }
 
 RunPlan Subject::first_run(Nanos guess, std::uint64_t seed) {
-  const Palette& palette = sizes_.front().palette;
-  const ScheduleSetting rounds{
-      palette, guess,  next_length(guess),
-      seed,    &deck_, palette.deposing.empty() ? RunStyle::mixed : RunStyle::dense};
-  RunPlan plan = plan_for(sizes_.front(), draw_rounds(rounds), rounds, seed);
-  plan.options.erase("start-faults");
-  set(plan, "latency", "3ms");  // The guess may be far too long.
-  if (palette.nodes.size() <= 2) return plan;
+  const AvailableFaults& available = sizes_.front().available;
+  const ScheduleSetting drawn{
+      available, guess,  next_length(guess),
+      seed,      turns_, available.deposing.empty() ? RunStyle::mixed : RunStyle::dense};
+  RunPlan plan = plan_for(sizes_.front(), draw_rounds(drawn), drawn, seed);
+  if (test_.simulated) set(plan, "latency", "3ms");  // The guess may be far too long.
+  if (available.nodes.size() <= 2) return plan;
   // No client may be stuck in a request while the others could serve it.
   set(plan, "read-timeout", "400ms");
   plan.options.erase("patient-writers");
-  plan.time_limit += longest_election;
+  plan.time_limit += test_.simulated ? longest_election : longest_election / 4;
   plan.schedule.insert(
       plan.schedule.begin(),
       {.id = measuring_step,
        .fault = "partition",
-       .target = palette.has_leader ? "leader" : "one",
+       .target = available.has_leader ? "leader" : "one",
        .planned_heal = longest_election,
        .until = {.event = "ack", .match = "change", .node = "not-hit:" + measuring_step}});
   return plan;
@@ -272,35 +322,45 @@ std::optional<Nanos> Subject::measured_election(const std::vector<FaultRecord>& 
 }
 
 void Subject::allow_code_stalls(std::uint64_t seed) {
-  if (std::ranges::count(sizes_.front().palette.slowing, "stall", &FaultSpec::fault) > 0)
+  if (std::ranges::count(sizes_.front().available.slowing, "stall", &FaultSpec::fault) > 0)
     slices_.emplace(seed);
 }
 
 RunPlan Subject::draw(Nanos election, std::uint64_t seed, const Repeats& repeats,
                       const Costs& costs, Nanos time_left) {
-  contention_owed_ += slices_ ? tuning::contended_runs : 0;
-  const bool is_contended = contention_owed_ >= 1;
-  contention_owed_ -= is_contended ? 1 : 0;
-  const Variant& variant = is_contended ? sizes_.front() : draw_variant(seed);
-  const RunStyle style = is_contended ? RunStyle::contended : draw_style(seed);
+  const RunStyle style = next_style(seed, costs.start() > 0 || !test_.simulated);
+  const bool is_contended = style == RunStyle::contended;
+  const Variant& variant = is_contended               ? sizes_.front()
+                           : style == RunStyle::sweep ? draw_sweep_variant(seed)
+                                                      : draw_variant(seed);
   Nanos length = next_length(election);
-  if (style == RunStyle::dense && is_open("time-limit"))
-    length = in_elections(tuning::dense_length, length);
-  if (costs.start() > 0 && is_open("time-limit"))  // Other styles cost twice as much.
+  if (!is_open("time-limit")) {
+    length = test_.time_limit;
+  } else if (!test_.simulated) {
+    length = std::chrono::ceil<std::chrono::seconds>(std::clamp<Nanos>(
+        time_left - tuning::lab_run / 3, election, std::max<Nanos>(tuning::lab_run, length)));
+  } else if (costs.start() > 0) {  // Other styles cost twice as much.
     length = costs.length_within(time_left) /
-             (style == RunStyle::dense || sizes_.front().palette.deposing.empty() ? 1 : 2);
+             (style == RunStyle::dense || sizes_.front().available.deposing.empty() ? 1 : 2);
+  } else if (style == RunStyle::dense || style == RunStyle::sweep) {
+    length = in_elections(tuning::dense_length, length);
+  }
   const bool has_stalls =
       is_contended || Rng::stream(seed, "rare stalls").chance(tuning::rare_stall_runs);
-  const ScheduleSetting rounds{variant.palette,
-                               election,
-                               length,
-                               seed,
-                               &deck_,
-                               style,
-                               costs.start(),
-                               &repeats,
-                               slices_ && has_stalls ? &*slices_ : nullptr};
-  return plan_for(variant, draw_rounds(rounds), rounds, seed);
+  const ScheduleSetting drawn{
+      .available = variant.available,
+      .election = election,
+      .length = length,
+      .seed = seed,
+      .turns = turns_,
+      .style = style,
+      .start_cost = costs.start(),
+      .chance_to_keep = [&](const auto& round) { return repeats.weight(round); },
+      .slices = slices_ && has_stalls ? &*slices_ : nullptr,
+      .sweep = &*sweep_,
+      // A size or a workload must first have started without a fault.
+      .may_hit_first_start = has_started(variant)};
+  return plan_for(variant, draw_rounds(drawn), drawn, seed);
 }
 
 RunPlan Subject::vary(const RunPlan& earlier, Nanos moment, Nanos election, std::uint64_t seed) {
@@ -308,15 +368,15 @@ RunPlan Subject::vary(const RunPlan& earlier, Nanos moment, Nanos election, std:
     moment = in_elections(Rng::stream(seed, "variation").unit(), earlier.time_limit);
   moment = std::min(moment, in_elections(tuning::longest_run, election));
   // A corpus may be of a release whose seeds drew other clusters.
-  const Variant& drawn = draw_variant(earlier.seed);
-  const Variant& variant = can_play(drawn.palette, earlier.schedule) ? drawn : sizes_.back();
-  const ScheduleSetting rounds{variant.palette,
-                               election,
-                               moment + in_elections(tuning::shortest_run / 2, election),
-                               seed,
-                               &deck_,
-                               draw_style(earlier.seed)};
-  return plan_for(variant, redraw_rounds(earlier.schedule, moment, rounds), rounds, earlier.seed);
+  const Variant& own = draw_variant(earlier.seed);
+  const Variant& variant = can_play(own.available, earlier.schedule) ? own : sizes_.back();
+  const ScheduleSetting drawn{variant.available,
+                              election,
+                              moment + in_elections(tuning::shortest_run / 2, election),
+                              seed,
+                              turns_,
+                              draw_style(earlier.seed)};
+  return plan_for(variant, redraw_rounds(earlier.schedule, moment, drawn), drawn, earlier.seed);
 }
 
 std::string Subject::title() const {
@@ -325,26 +385,42 @@ std::string Subject::title() const {
          (is_open("nemesis") ? "" : " --nemesis " + test_.nemesis);
 }
 
-void Subject::draw_load(RunPlan& plan, const ScheduleSetting& rounds, Rng& rng) const {
-  const bool is_contended = rounds.style == RunStyle::contended;
+void Subject::draw_pace(RunPlan& plan, const ScheduleSetting& drawn, Rng& rng) const {
+  const bool is_contended = drawn.style == RunStyle::contended;
+  const auto up_to = [&](double most) {
+    // Clients and checks have timeouts that do not grow with a slow election.
+    const Nanos unit = std::min<Nanos>(drawn.election, std::chrono::seconds(1));
+    return milliseconds_text(in_elections(log_uniform(tuning::least_latency, most, rng), unit));
+  };
+  if (!is_contended) {
+    set(plan, "latency", up_to(tuning::most_latency));
+    if (rng.chance(0.5)) set(plan, "fsync-time", up_to(tuning::slowest_fsync));
+  }
   const auto time_between = [&](double low, double high) {
-    return milliseconds_text(in_elections(log_uniform(low, high, rng), rounds.election));
+    return milliseconds_text(in_elections(log_uniform(low, high, rng), drawn.election));
   };
   const double rate = log_uniform(tuning::lightest_load, tuning::heaviest_load, rng) /
-                      std::chrono::duration<double>(rounds.election).count();
+                      std::chrono::duration<double>(drawn.election).count();
   set(plan, "rate", decimal(std::max(rate, is_contended ? tuning::contended_rate : 0.1), 1));
-  set(plan, "bursts", time_between(tuning::longest_moment, 1));
+  set(plan, "bursts", time_between(rounds::tuning::longest_moment, 1));
   // An impatient client reaches a new leader soon, and a patient one gets late responses.
-  const bool is_patient = rng.chance(tuning::patient_runs);
-  if (is_patient) set(plan, "patient-writers", "1");
+  if (rng.chance(tuning::patient_runs)) set(plan, "patient-writers", "1");
   set(plan, "op-timeout",
-      time_between(tuning::longest_fault,
-                   (rounds.style == RunStyle::upkeep ? 3 : 2) * tuning::longest_fault));
-  set(plan, "read-timeout", time_between(tuning::longest_moment, tuning::longest_fault));
+      time_between(rounds::tuning::longest_fault,
+                   (drawn.style == RunStyle::upkeep ? 3 : 2) * rounds::tuning::longest_fault));
+  set(plan, "read-timeout",
+      time_between(rounds::tuning::longest_moment, rounds::tuning::longest_fault));
+}
+
+void Subject::draw_load(RunPlan& plan, const ScheduleSetting& drawn, Rng& rng) const {
+  const bool is_contended = drawn.style == RunStyle::contended;
+  const bool is_patient = plan.options.contains("patient-writers");
   if (test_.workload == "register" && !plan.options.contains("workload")) {
     // With more keys, a write that was lost or refused is read before the next one covers it.
     set(plan, "keys",
-        rng.pick(rounds.style == RunStyle::upkeep ? Words{"2", "4", "6"} : Words{"1", "2", "3"}));
+        rng.pick(drawn.style == RunStyle::upkeep || drawn.style == RunStyle::sweep
+                     ? Words{"2", "4", "6"}
+                     : Words{"1", "2", "3"}));
     if (is_contended && rng.chance(tuning::single_key)) {
       set(plan, "keys", "1");
       set(plan, "cold-keys", "0");
@@ -352,21 +428,21 @@ void Subject::draw_load(RunPlan& plan, const ScheduleSetting& rounds, Rng& rng) 
     set(plan, "mix",
         rng.pick(contains(system_->speaks(), "cas") ? Words{"2:2:1", "1:3:1"}
                                                     : Words{"2:3:0", "1:4:0"}));
-    if ((rounds.style != RunStyle::mixed || !rng.chance(tuning::large_values)) &&
+    if ((drawn.style != RunStyle::mixed || !rng.chance(tuning::large_values)) &&
         std::ranges::none_of(plan.schedule,
                              [](const auto& it) { return effects_of(it).writes_large_values; }))
       set(plan, "largest-value", "1");
-    if (rounds.style != RunStyle::dense && rng.chance(tuning::all_operations) &&
+    if (drawn.style != RunStyle::dense && rng.chance(tuning::all_operations) &&
         !system_->promise(true).weaker())
       set(plan, "operations", "all");
   }
   // A node has a reader and a writer besides the patient one. Further operations bring their own.
-  if (!plan.options.contains("operations") && is_open("operations"))
+  if (test_.simulated && !plan.options.contains("operations") && is_open("operations"))
     set(plan, "concurrency",
         std::to_string((is_contended ? 5
                         : is_patient ? 3
                                      : 2) *
-                       std::ssize(rounds.palette.nodes)));
+                       std::ssize(drawn.available.nodes)));
 }
 
 std::string Subject::command(const RunPlan& plan, const std::filesystem::path& schedule) const {

@@ -9,14 +9,19 @@
 #include <utility>
 #include <vector>
 
+#include "harness/campaigns/batch/matrix.h"
 #include "harness/campaigns/explore/costs.h"
-#include "harness/campaigns/explore/palette.h"
-#include "harness/campaigns/explore/schedules.h"
+#include "harness/campaigns/explore/repeats.h"
 #include "harness/campaigns/minimize/run_plan.h"
 #include "harness/cli/voice.h"
 #include "harness/rng.h"
+#include "nemesis/rounds/random_schedule.h"
 
 namespace clew::explore {
+
+using rounds::AvailableFaults;
+using rounds::RunStyle;
+using rounds::ScheduleSetting;
 
 // The system that is searched, with the options that the user gave. They hold in every run, and
 // the seed draws the rest.
@@ -24,10 +29,15 @@ class Subject {
  public:
   // `words`: a command line of clew test. Fetches the servers. Throws UsageError and
   // EnvironmentError.
-  Subject(const std::vector<std::string>& words, const Voice& voice);
+  Subject(const std::vector<std::string>& words, const Voice& voice, ShardNumber shard);
 
   const TestArguments& test() const { return test_; }
   std::string version() const { return system_->version(); }
+
+  // It must see what becomes of each plan that is drawn.
+  rounds::Sweep& sweep() { return *sweep_; }
+  // The kinds of round that the faults of --nemesis, or the system, do not allow.
+  std::vector<Untested> impossible_rounds() const;
 
   // It begins by measuring an election, and goes on as if one took `guess`.
   RunPlan first_run(Nanos guess, std::uint64_t seed);
@@ -55,30 +65,35 @@ class Subject {
   // A number of nodes and a workload.
   struct Variant {
     TestArguments test;
-    Palette palette;
+    AvailableFaults available;
   };
 
   std::optional<Variant> variant_with(std::size_t nodes, const std::string& workload) const;
   void add_variants();
   std::string unusual_option(const RunPlan& plan) const;
+  bool has_started(const Variant& variant) const;
   bool is_open(const std::string& option) const;
   void set(RunPlan& plan, const std::string& option, std::string value) const;
   RunStyle style_for(double lot) const;
   RunStyle draw_style(std::uint64_t seed) const;
   const Variant& draw_variant(std::uint64_t seed) const;
-  bool can_play(const Palette& palette, const std::vector<FaultRecord>& schedule) const;
+  const Variant& draw_sweep_variant(std::uint64_t seed) const;
+  RunStyle next_style(std::uint64_t seed, bool has_few_runs);
+  bool can_play(const AvailableFaults& available, const std::vector<FaultRecord>& schedule) const;
   Nanos next_length(Nanos election);
   // `seed` draws the cluster and the load.
   RunPlan plan_for(const Variant& variant, std::vector<FaultRecord> schedule,
-                   const ScheduleSetting& rounds, std::uint64_t seed) const;
-  void draw_load(RunPlan& plan, const ScheduleSetting& rounds, Rng& rng) const;
+                   const ScheduleSetting& drawn, std::uint64_t seed) const;
+  void draw_pace(RunPlan& plan, const ScheduleSetting& drawn, Rng& rng) const;
+  void draw_load(RunPlan& plan, const ScheduleSetting& drawn, Rng& rng) const;
 
   const std::string program_;
   TestArguments test_;
   std::unique_ptr<System> system_{};
-  ScenarioDeck deck_;
-  std::optional<SliceDeck> slices_{};
-  double contention_owed_ = 0.5;
+  rounds::Turns turns_{};
+  std::optional<rounds::Sweep> sweep_{};
+  std::optional<rounds::SliceDeck> slices_{};
+  double contention_owed_ = 0.5, sweep_owed_ = 0.5;
   int drawn_ = 0;
   std::vector<Variant> sizes_{};  // Three nodes or more, the fewest first.
   std::vector<Variant> tiny_{}, workloads_{};

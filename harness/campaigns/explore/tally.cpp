@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "harness/campaigns/explore/tuning.h"
 #include "harness/known_issue.h"
 #include "harness/util/exit_codes.h"
 #include "reports/results/main_gaps.h"
@@ -22,8 +23,9 @@ void add_coverage(Exploration& exploration, const Results& results) {
     same->count += reached.count;
   }
   for (const FaultRecord& fault : results.faults)
-    exploration.faults[fault.fault + (fault.kind.empty() ? "" : ":" + fault.kind)] +=
-        fault.verified ? 1 : 0;
+    if (fault.fault != "mark")
+      exploration.faults[fault.fault + (fault.kind.empty() ? "" : ":" + fault.kind)] +=
+          fault.verified ? 1 : 0;
 
   // Situations and faults are listed above.
   std::vector<Untested> gaps = results.coverage.untested;
@@ -87,7 +89,9 @@ void add_trouble(Exploration& exploration, const ChildRun& trial,
 Nanos longest_usual_run(const Exploration& exploration) {
   constexpr int overdue_factor = 5;
   // The first few runs may all have been light.
-  Nanos longest = std::chrono::seconds(exploration.runs.empty() ? 12 : 4);
+  Nanos longest = !exploration.is_simulated
+                      ? tuning::lab_run
+                      : std::chrono::seconds(exploration.runs.empty() ? 12 : 4);
   for (const Exploration::Run& run : exploration.runs) longest = std::max(longest, run.took);
   return overdue_factor * longest;
 }

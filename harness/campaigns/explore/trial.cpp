@@ -9,6 +9,7 @@
 #include "harness/io/atomic_file.h"
 #include "harness/io/regular_file.h"
 #include "harness/ssh/agent/wire.h"
+#include "harness/store/run_journals.h"
 #include "harness/store/simulation_file.h"
 #include "harness/store/sparse_file.h"
 #include "harness/store/store.h"
@@ -38,16 +39,32 @@ TrialResult run_trial(const Subject& subject, const RunPlan& plan, Deadline dead
                       const std::optional<sim::WatchedFiles>& watched) {
   const auto scratch = std::make_shared<const CampaignScratch>();
   ChildCommand command = simulation_limits(deadline);
+  if (!subject.test().simulated) {
+    command.limit += plan.time_limit;
+    command.time_to_save = ChildCommand{}.time_to_save;
+  }
   const std::string file = scratch->path() / "watched", news = file + ".news";
-  if (watched) {
+  if (watched && subject.test().simulated) {
     write_file_atomically(file, wire_bytes(*watched));
     command.words = {"--watched", file};
   }
   TrialResult trial{launch_plan(subject.test(), plan, scratch->path(), command, stop)};
   if (fs::exists(news)) trial.watched = WireReader(read_file(news)).get<sim::WatchedFiles>();
+  if (trial.results) trial.moments = moment_journal.read(trial.folder);
   if (with_features && trial.results) trial.features = features_of(*trial.results, trial.folder);
   if (trial.outcome == ChildOutcome::failed || trial.was_cut_short) trial.files = scratch;
   return trial;
+}
+
+rounds::Sweep::Outcome sweep_outcome(const TrialResult& trial) {
+  using Verdict = rounds::Sweep::Outcome::Verdict;
+  if (!trial.results || trial.outcome == ChildOutcome::stopped) return {};
+  rounds::Sweep::Outcome outcome{trial.results->faults, trial.moments};
+  outcome.took = trial.took;
+  if (trial.outcome == ChildOutcome::passed) return outcome;
+  outcome.verdict = trial.outcome == ChildOutcome::failed ? Verdict::failed : Verdict::undecided;
+  outcome.symptom = failure_of({}, *trial.results).symptom;
+  return outcome;
 }
 
 void check_cut_off_trial(TrialResult& trial, const std::stop_token& stop) {

@@ -8,12 +8,14 @@
 #include "harness/campaigns/explore/subject.h"
 #include "harness/campaigns/launcher/launcher.h"
 #include "harness/campaigns/launcher/scratch.h"
+#include "harness/records/moment.h"
 #include "harness/sim/function_watch.h"
 
 namespace clew::explore {
 
 struct TrialResult : ChildRun {
   Features features{};
+  std::vector<Moment> moments{};
   std::shared_ptr<const CampaignScratch> files{};  // Of a failure: keeps its folder.
   sim::WatchedFiles watched{};
 };
@@ -22,6 +24,8 @@ struct TrialResult : ChildRun {
 TrialResult run_trial(const Subject& subject, const RunPlan& plan, Deadline deadline,
                       const std::stop_token& stop, bool with_features = false,
                       const std::optional<sim::WatchedFiles>& watched = {});
+
+rounds::Sweep::Outcome sweep_outcome(const TrialResult& trial);
 
 // Checks what a trial had recorded when it was cut off. It has failed if that shows a violation,
 // and was only slow if it was still recording, without a stall or an incident.

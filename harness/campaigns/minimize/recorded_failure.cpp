@@ -8,6 +8,7 @@
 #include "harness/cli/options/masked_options.h"
 #include "harness/cli/shell.h"
 #include "harness/error.h"
+#include "harness/fault_state/round_step.h"
 #include "harness/io/regular_file.h"
 #include "harness/store/coverage_file.h"
 #include "harness/util/exit_codes.h"
@@ -102,6 +103,9 @@ RecordedFailure::RecordedFailure(const fs::path& folder, const Whereabouts& serv
   if (test.varies_triggers) plan.options["vary-triggers"] = "true";
   if (const fs::path file = folder / "schedule.toml"; fs::exists(file))
     plan.schedule = read_schedule(file, test.nodes);
+  // Otherwise the step stands for the option, and can be left out.
+  if (test.has_start_faults && std::ranges::none_of(plan.schedule, is_in_first_start))
+    plan.options["start-faults"] = "true";
   first = failure_of(plan, results);
 }
 

@@ -22,7 +22,8 @@ const FaultRecord* FailedPlan::applied(const std::string& id) const {
 RunCommand command_for(const TestArguments& test, const RunPlan& plan,
                        const std::filesystem::path& schedule) {
   RunCommand command(test);
-  command.erase({"nemesis", "rounds", "vary-triggers", "fail-fast", "gate", "capture"});
+  command.erase(
+      {"nemesis", "rounds", "start-faults", "vary-triggers", "fail-fast", "gate", "capture"});
   std::map<std::string, std::string> added = plan.options;
   added.insert({{"time-limit", milliseconds_text(plan.time_limit)},
                 {"seed", std::to_string(plan.seed)},
@@ -38,10 +39,6 @@ std::vector<std::string> plan_command(const std::string& program, const TestArgu
                                       const RunPlan& plan, const std::filesystem::path& schedule) {
   const auto all = command_for(test, plan, schedule).arguments({program, "test"});
   return OptionMasker(shell_command(all)).words(all, test);
-}
-
-std::string milliseconds_text(Nanos time) {
-  return std::to_string(std::chrono::ceil<std::chrono::milliseconds>(time).count()) + "ms";
 }
 
 }  // namespace clew

@@ -8,6 +8,7 @@
 
 #include "harness/cli/options/run_command.h"
 #include "harness/fault_record.h"
+#include "nemesis/parameters.h"
 
 namespace clew {
 
@@ -41,7 +42,5 @@ RunCommand command_for(const TestArguments& test, const RunPlan& plan,
 // The whole command as it may be shown and stored, without credentials.
 std::vector<std::string> plan_command(const std::string& program, const TestArguments& test,
                                       const RunPlan& plan, const std::filesystem::path& schedule);
-
-std::string milliseconds_text(Nanos time);  // Rounded up.
 
 }  // namespace clew

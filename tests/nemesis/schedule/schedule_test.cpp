@@ -219,7 +219,7 @@ TEST(Schedule, AnUnknownFaultOrTargetIsToldWithTheNearestName) {
       "fill-log, flood, "
       "hold, "
       "kill, large-values, "
-      "log-pipe, membership, memory, overtake, packet, partition, pause, power-loss, quorum, "
+      "log-pipe, mark, membership, memory, overtake, packet, partition, pause, power-loss, quorum, "
       "sever, shutdown, stall, upgrade, wipe, "
       "write-pause");
   EXPECT_EQ(error_of("kill:leadr"),

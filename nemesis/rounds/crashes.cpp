@@ -1,11 +1,11 @@
 // Crashes: the same nodes crash several times, and something else happens to them in between. What
 // a recovery got wrong often shows only in the next one, or once the node leads.
 
-#include "harness/campaigns/explore/draft.h"
-#include "harness/campaigns/explore/tuning.h"
+#include "nemesis/rounds/source.h"
+#include "nemesis/rounds/tuning.h"
 #include "nemesis/schedule/plan.h"
 
-namespace clew::explore {
+namespace clew::rounds {
 namespace {
 
 // Each step waits for an event after the step before, so the round ends at one that cannot come.
@@ -16,12 +16,12 @@ class CrashDraw {
   Nanos draw() {
     const std::string target =
         rng_.pick(std::vector<std::string>{"one", "one", "one", "leader", "majority", "all"});
-    has_quorum_ = palette_.nodes.size() > 2 && target != "majority" && target != "all";
+    has_quorum_ = available_.nodes.size() > 2 && target != "majority" && target != "all";
     add_crash(target, {});
     victims_ = "hit:" + last_;
     for (auto left = rng_.between(1, tuning::longest_round - 1); left > 0; --left)
       (this->*rng_.pick(interludes()))();
-    if (palette_.may_elect) add_until_write({.fault = "elect"}, victims_);
+    if (available_.may_elect) add_until_write({.fault = "elect"}, victims_);
     return end_;
   }
 
@@ -30,19 +30,19 @@ class CrashDraw {
 
   std::vector<Interlude> interludes() const {
     std::vector<Interlude> all{&CrashDraw::crash_in_recovery};
-    if (palette_.may_flood) all.push_back(&CrashDraw::take_snapshot);
-    if (palette_.may_flood || !palette_.upkeep.empty())
+    if (available_.may_flood) all.push_back(&CrashDraw::take_snapshot);
+    if (available_.may_flood || !available_.upkeep.empty())
       all.push_back(&CrashDraw::crash_in_snapshot);
-    if (palette_.may_flood && has_quorum_) all.push_back(&CrashDraw::install_snapshot);
-    if (!palette_.failing.empty()) all.push_back(&CrashDraw::fail_disk);
-    if (!palette_.replacing.empty() && !draft_.changes_members)
+    if (available_.may_flood && has_quorum_) all.push_back(&CrashDraw::install_snapshot);
+    if (!available_.failing.empty()) all.push_back(&CrashDraw::fail_disk);
+    if (!available_.replacing.empty() && !draft_.changes_members)
       all.push_back(&CrashDraw::change_members);
     return all;
   }
 
   // Their first file operations are those of the recovery, and later ones those of new writes.
   void crash_in_recovery() {
-    if (palette_.keeps_writes && rng_.chance(0.7)) {
+    if (available_.keeps_writes && rng_.chance(0.7)) {
       Trigger moment = draft_.file_operation(victims_, last_);
       moment.match = ".";  // A recovery may have no rare one.
       if (rng_.chance(0.5)) moment.event = trigger_event::fsync;
@@ -53,7 +53,7 @@ class CrashDraw {
 
   // The next step need not wait for a crash whose file operation never comes.
   void crash_in_snapshot() {
-    if (palette_.upkeep.empty() || (palette_.may_flood && rng_.chance(0.5))) {
+    if (available_.upkeep.empty() || (available_.may_flood && rng_.chance(0.5))) {
       add_flood("all", victims_);
     } else {
       end_ += draft_.election / 2;
@@ -74,9 +74,9 @@ class CrashDraw {
     const std::size_t absence = draft_.steps.size() - 1;
     const std::string others = "not-" + victims_;
     add_flood(others, others);
-    if (palette_.restart_shortens_log) add_crash(others, after_last());
+    if (available_.restart_shortens_log) add_crash(others, after_last());
     FaultRecord& away = draft_.steps[absence];
-    away.until = palette_.restart_shortens_log ? write_after_last() : after_last();
+    away.until = available_.restart_shortens_log ? write_after_last() : after_last();
     (away.on.event.empty() ? away.planned_heal : away.lasts) =
         draft_.elections(tuning::longest_round);
     last_ = away.id;
@@ -85,7 +85,7 @@ class CrashDraw {
   }
 
   void fail_disk() {
-    FaultRecord fault = draft_.deal(rng_.pick(palette_.failing));
+    FaultRecord fault = draft_.deal(rng_.pick(available_.failing));
     fault.lasts = a_while();
     add(fault, victims_, after_last(a_while()));
     add_crash(victims_, after_last());
@@ -94,8 +94,8 @@ class CrashDraw {
   // They recover the change from their log, or from a snapshot.
   void change_members() {
     draft_.changes_members = true;
-    add_until_write(rng_.pick(palette_.replacing), rng_.chance(0.5) ? victims_ : "one");
-    if (palette_.may_flood && rng_.chance(0.5)) return take_snapshot();
+    add_until_write(rng_.pick(available_.replacing), rng_.chance(0.5) ? victims_ : "one");
+    if (available_.may_flood && rng_.chance(0.5)) return take_snapshot();
     add_crash(victims_, after_last());
   }
 
@@ -139,7 +139,7 @@ class CrashDraw {
 
   Draft& draft_;
   Rng& rng_ = draft_.rng;
-  const Palette& palette_ = draft_.palette;
+  const AvailableFaults& available_ = draft_.available;
   std::string victims_{}, last_{};  // A target, and the id of the step that the next one follows.
   bool has_quorum_ = false;         // Without the victims.
   Nanos end_{};                     // About when the last step ends.
@@ -147,6 +147,13 @@ class CrashDraw {
 
 }  // namespace
 
-Nanos draw_crashes(Draft& draft) { return CrashDraw(draft).draw(); }
+Source crashes_source() {
+  return {"crashes",
+          "the same nodes crash again and again, with snapshots and disk errors in between",
+          [](const AvailableFaults& it) {
+            return it.crashing.empty() ? "the fault kill or power-loss" : "";
+          },
+          [](Draft& draft) { return CrashDraw(draft).draw(); }};
+}
 
-}  // namespace clew::explore
+}  // namespace clew::rounds

@@ -3,11 +3,11 @@
 
 #include <utility>
 
-#include "harness/campaigns/explore/draft.h"
-#include "harness/campaigns/explore/tuning.h"
+#include "nemesis/rounds/source.h"
+#include "nemesis/rounds/tuning.h"
 #include "nemesis/schedule/plan.h"
 
-namespace clew::explore {
+namespace clew::rounds {
 namespace {
 
 // The next write would repair much. The last one may be a delete, which leaves the least behind.
@@ -20,7 +20,7 @@ Nanos administer_idle_cluster(Draft& draft) {
   draft.add_upkeep("one", {.event = "applied", .match = last}, latest);
   // Clients still send the writes that they had planned.
   Trigger next{.event = "applied", .match = last, .delay = draft.election};
-  if (draft.palette.may_delete && draft.rng.chance(0.7)) {
+  if (draft.available.may_delete && draft.rng.chance(0.7)) {
     FaultRecord deletion = draft.deal({.fault = "ask", .target = "one"});
     deletion.parameters = {{"f", "write"}};
     deletion.on = pause.on;  // For its key.
@@ -40,27 +40,25 @@ Nanos administer_idle_cluster(Draft& draft) {
 
 // Enough writers fill a replication window.
 void add_heavy_load(Draft& draft, const Trigger& on) {
-  FaultRecord load = draft.deal(draft.rng.pick(draft.palette.loads));
+  FaultRecord load = draft.deal(draft.rng.pick(draft.available.loads));
   load.on = on;
   load.lasts = draft.elections(2 * tuning::longest_moment);
-  if (load.fault == "flood" && draft.palette.batches_requests && draft.rng.chance(0.3)) {
+  if (load.fault == "flood" && draft.available.batches_requests && draft.rng.chance(0.3)) {
     load.parameters = {{"writers", "100"}};
     load.lasts = draft.moment();
   }
   draft.add(std::move(load), draft.election);
 }
 
-}  // namespace
-
 Nanos draw_administration(Draft& draft) {
   Rng& rng = draft.rng;
-  const Palette& palette = draft.palette;
-  if (palette.may_idle && !palette.crashing.empty() && rng.chance(0.5))
+  const AvailableFaults& available = draft.available;
+  if (available.may_idle && !available.crashing.empty() && rng.chance(0.5))
     return administer_idle_cluster(draft);
   const Nanos length = draft.between(1, tuning::longest_fault);
-  FaultRecord slow = draft.deal(!palette.failing.empty() && rng.chance(0.4)
+  FaultRecord slow = draft.deal(!available.failing.empty() && rng.chance(0.4)
                                     ? FaultSpec{.fault = "disk", .kind = "slow-fsync"}
-                                    : rng.pick(palette.slowing),
+                                    : rng.pick(available.slowing),
                                 "clients");
   slow.target = "one";
   slow.lasts = length;
@@ -70,22 +68,36 @@ Nanos draw_administration(Draft& draft) {
         .event = "applied", .match = slow.id, .delay = draft.between(tuning::shortest_moment, 1)};
   };
   const auto somewhere = [&] { return rng.chance(0.6) ? node : "one"; };
-  if (!palette.loads.empty() && rng.chance(0.5)) add_heavy_load(draft, soon());
+  if (!available.loads.empty() && rng.chance(0.5)) add_heavy_load(draft, soon());
   for (auto left = rng.between(1, 3); left > 0; --left) {
     const std::string target = somewhere();
     draft.add_upkeep(target, soon(), length);
   }
-  draft.changes_members = !palette.replacing.empty() && rng.chance(0.5);
+  draft.changes_members = !available.replacing.empty() && rng.chance(0.5);
   if (draft.changes_members) {
-    FaultRecord change = draft.deal(rng.pick(palette.replacing));
+    FaultRecord change = draft.deal(rng.pick(available.replacing));
     change.target = somewhere();
     change.on = soon();
     change.lasts = draft.moment();
     draft.add(std::move(change), length);
   }
-  if (!palette.crashing.empty() && rng.chance(0.5))
+  if (!available.crashing.empty() && rng.chance(0.5))
     draft.add_crash(trigger_node, draft.file_operation("", draft.steps.back().id), length);
   return length;
 }
 
-}  // namespace clew::explore
+}  // namespace
+
+Source administration_source() {
+  return {"administration",
+          "compactions, transfers and a membership change overlap, on a slow node or in an idle "
+          "cluster",
+          [](const AvailableFaults& it) {
+            return !it.may_flood        ? "a write operation"
+                   : it.slowing.empty() ? "the fault cpu, stall or hold"
+                                        : "";
+          },
+          draw_administration};
+}
+
+}  // namespace clew::rounds

@@ -1,12 +1,15 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <vector>
 
-#include "harness/campaigns/explore/draft.h"
-#include "harness/campaigns/explore/races.h"
-#include "harness/campaigns/explore/repeats.h"
-#include "harness/campaigns/explore/scenario_deck.h"
+#include "nemesis/rounds/races.h"
+#include "nemesis/rounds/source.h"
+#include "nemesis/rounds/sweep.h"
+
+// Random schedules for --rounds.
+namespace clew::rounds {
 
 enum class RunStyle : std::uint8_t {
   mixed,      // Mostly scenarios.
@@ -14,20 +17,26 @@ enum class RunStyle : std::uint8_t {
   upkeep,     // Snapshots, membership changes and other administration.
   tiny,       // The same on one node or two.
   contended,  // Many requests on few keys, with stalls in the code that they run.
+  sweep,      // Cells of the sweep.
 };
 
-// Random schedules for --rounds.
-namespace clew::explore {
+// Whose turn it is, over all runs of a search.
+struct Turns {
+  Chooser kinds{Chooser::in_proportion}, scenarios{Chooser::in_turn, 4};
+};
 
 struct ScheduleSetting {
-  const Palette& palette;
+  const AvailableFaults& available;
   Nanos election{}, length{};
   std::uint64_t seed = 0;
-  ScenarioDeck* scenarios = nullptr;  // Without one, no round is a scenario.
+  Turns& turns;
   RunStyle style = RunStyle::mixed;
-  double start_cost = 0;  // See Costs::start().
-  const Repeats* repeats = nullptr;
+  double start_cost = 0;  // Of one server, in elections; 0 if it is too cheap to plan for.
+  // The chance with which to keep a round that was drawn.
+  std::function<double(const std::vector<FaultRecord>&)> chance_to_keep{};
   SliceDeck* slices = nullptr;  // Without one, nothing stalls in the code.
+  Sweep* sweep = nullptr;
+  bool may_hit_first_start = false;
 };
 
 std::vector<FaultRecord> draw_rounds(const ScheduleSetting& setting);
@@ -40,4 +49,8 @@ std::vector<FaultRecord> redraw_rounds(const std::vector<FaultRecord>& earlier, 
 std::vector<FaultRecord> as_played(const std::vector<FaultRecord>& schedule,
                                    const std::vector<FaultRecord>& played);
 
-}  // namespace clew::explore
+// A few kinds of fault for one run.
+std::vector<const AvailableFaults::Faults*> draw_few_faults(const AvailableFaults& available,
+                                                            Rng& rng);
+
+}  // namespace clew::rounds

@@ -3,24 +3,27 @@
 #include <string>
 #include <vector>
 
-#include "harness/campaigns/explore/palette.h"
-#include "harness/campaigns/minimize/run_plan.h"
 #include "harness/rng.h"
+#include "nemesis/parameters.h"
+#include "nemesis/rounds/available_faults.h"
 
-namespace clew::explore {
+namespace clew::rounds {
 
 double log_uniform(double low, double high, Rng& rng);
 // So many elections, to three digits: people read schedules.
 Nanos in_elections(double count, Nanos election);
+// About how many servers the steps of `round` start in a cluster of so many nodes.
+double server_starts(const std::vector<FaultRecord>& round, std::size_t nodes);
 bool takes_target(const FaultRecord& fault, const std::string& target);
 
 // A random round while it is being drawn. Its times count from its start.
 struct Draft {
-  const Palette& palette;
-  const std::vector<const Palette::Faults*>& faults;  // The few kinds of this run.
+  const AvailableFaults& available;
+  const std::vector<const AvailableFaults::Faults*>& faults;  // The few kinds of this run.
   Nanos election{};
   Rng& rng;
-  std::string round{};  // "chain#3"
+  std::string name{};  // Of its kind, which a source may make more exact.
+  int number = 0;
   std::vector<FaultRecord> steps{};
   int ids = 0;
   bool changes_members = false;
@@ -30,13 +33,17 @@ struct Draft {
   Nanos moment() const;  // From less than a round trip to a few heartbeats.
   Nanos delay() const;   // After an event.
 
-  std::string next_id(const std::string& name);  // "chain#3/kill-2"
+  std::string round() const { return name + "#" + std::to_string(number); }
+  std::string next_id(const std::string& step);  // "chain#3/kill-2"
   const FaultSpec& any_fault();
   // With a random kind, target and parameters. `lasts` is set only if the fault has a fixed length.
   FaultRecord deal(const FaultSpec& spec, std::string_view without_parameter = {});
   // A fault with `lasts`. It waits for its event until `latest`, or comes at `planned` if it has
   // none. Returns its id.
   std::string add(FaultRecord fault, Nanos latest);
+
+  // A step that only picks nodes; see the fault `mark`.
+  std::string add_mark(const std::string& target, const Trigger& on, Nanos latest);
 
   // ---- Moves that several kinds of round combine. Each returns the id of its step.
   std::string add_crash(const std::string& target, const Trigger& on,
@@ -47,14 +54,4 @@ struct Draft {
   Trigger file_operation(const std::string& node, const std::string& after) const;
 };
 
-// The kinds of round, each in a file of its own. They return about how long it takes.
-Nanos draw_administration(Draft& draft);
-Nanos draw_catch_up(Draft& draft);
-Nanos draw_chain(Draft& draft);  // It goes on from the steps that the draft has.
-Nanos draw_crashes(Draft& draft);
-Nanos draw_handovers(Draft& draft);
-Nanos draw_member_walk(Draft& draft);
-Nanos draw_succession(Draft& draft);
-Nanos draw_scenario(Draft& draft, const std::string& name, int number);
-
-}  // namespace clew::explore
+}  // namespace clew::rounds

@@ -2,9 +2,9 @@
 
 #include <cstdint>
 
-#include "harness/campaigns/explore/draft.h"
+#include "nemesis/rounds/draft.h"
 
-namespace clew::explore {
+namespace clew::rounds {
 
 // Deals out the slices of a server's code, so that few rounds stall at each place once.
 // Independent draws would leave some out for long.
@@ -21,4 +21,4 @@ class SliceDeck {
   std::uint64_t hot_, rare_;
 };
 
-}  // namespace clew::explore
+}  // namespace clew::rounds

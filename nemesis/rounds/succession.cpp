@@ -5,14 +5,14 @@
 #include <algorithm>
 #include <utility>
 
-#include "harness/campaigns/explore/draft.h"
-#include "harness/campaigns/explore/tuning.h"
 #include "harness/fault_effects.h"
 #include "harness/util/text.h"
+#include "nemesis/rounds/source.h"
+#include "nemesis/rounds/tuning.h"
 #include "nemesis/schedule/plan.h"
 #include "nemesis/targets.h"
 
-namespace clew::explore {
+namespace clew::rounds {
 namespace {
 
 // The faults of one leader. Until they are placed, their `planned` counts from its election, and
@@ -51,14 +51,14 @@ class SuccessionDraw {
   // Only the key of a plain write can be asked for.
   Trigger write_without(const FaultRecord& fall) const {
     return {.event = "ack",
-            .match = draft_.palette.may_ask ? "write" : "change",
+            .match = draft_.available.may_ask ? "write" : "change",
             .node = "not-hit:" + fall.id,
             .after = fall.id};
   }
 
   // A short one ends about at its first messages.
   Reign draw_reign(bool is_short) {
-    Reign reign{draft_.deal(rng_.pick(draft_.palette.deposing), "flap")};
+    Reign reign{draft_.deal(rng_.pick(draft_.available.deposing), "flap")};
     FaultRecord& fall = reign.fall;
     fall.target = takes_target(fall, "leader->others") && rarely() ? "leader->others" : "leader";
     fall.planned = !is_short     ? draft_.between(tuning::longest_moment, tuning::longest_lead)
@@ -72,14 +72,14 @@ class SuccessionDraw {
                                                                              tuning::longest_lead));
     }
     // Requests of its own clients would wake it, or wait ahead of later ones.
-    if (draft_.palette.may_pause_clients && !is_short && rarely())
+    if (draft_.available.may_pause_clients && !is_short && rarely())
       reign.others.push_back(draft_.deal({.fault = "client-pause", .target = "leader"}));
     return reign;
   }
 
   // "follower" would wait until a majority knows the new leader.
   FaultRecord draw_side_fault(const FaultRecord& fall) {
-    const std::vector<FaultSpec>& delaying = draft_.palette.delaying;
+    const std::vector<FaultSpec>& delaying = draft_.available.delaying;
     const FaultSpec& spec =
         !delaying.empty() && !rarely() ? rng_.pick(delaying) : draft_.any_fault();
     FaultRecord fault = draft_.deal(spec, "clients");  // The leader must still be found.
@@ -145,9 +145,9 @@ class SuccessionDraw {
                       .lasts = draft_.elections(tuning::longest_moment),
                       .latest = expected + draft_.elections(tuning::longest_fault)});
     };
-    if (draft_.palette.may_compact && rarely())
+    if (draft_.available.may_compact && rarely())
       add("compact", "not-hit:");  // So it needs a snapshot.
-    if (!draft_.palette.may_ask || effects_of(fall).restarts_servers) return;
+    if (!draft_.available.may_ask || effects_of(fall).restarts_servers) return;
     FaultRecord& read = add("ask", "hit:");  // Its own clients may all be waiting.
     read.until = {.event = "healed", .match = fall.id};
     read.parameters = {{"times", "2"}};
@@ -159,6 +159,10 @@ class SuccessionDraw {
 
 }  // namespace
 
-Nanos draw_succession(Draft& draft) { return SuccessionDraw(draft).draw(); }
+Source succession_source() {
+  return {"succession", "several leaders in a row are deposed, while their messages are late",
+          [](const AvailableFaults& it) { return it.deposing.empty() ? deposing_faults : ""; },
+          [](Draft& draft) { return SuccessionDraw(draft).draw(); }};
+}
 
-}  // namespace clew::explore
+}  // namespace clew::rounds

@@ -1,18 +1,19 @@
 #pragma once
 
+#include <algorithm>
 #include <string>
 #include <vector>
 
-#include "harness/cli/options/test_arguments.h"
-#include "harness/fault_record.h"
-#include "harness/rng.h"
-#include "harness/system.h"
+#include "harness/system_facts.h"
 #include "nemesis/schedule/schedule.h"
 
-namespace clew::explore {
+namespace clew::rounds {
 
-// What a search can do to one system on one number of nodes.
-struct Palette {
+inline constexpr const char* deposing_faults =
+    "a leader among three nodes or more, and the fault partition, hold, pause, kill or power-loss";
+
+// What generated rounds can do to one system on one cluster.
+struct AvailableFaults {
   struct Faults {
     std::vector<FaultSpec> specs{};  // Of one fault: its possible kinds, or those that were named.
     int weight = 1;
@@ -31,10 +32,16 @@ struct Palette {
        may_transfer = false, may_elect = false, may_idle = false, may_delete = false,
        batches_requests = false;
   std::size_t fewest_voters = 2;  // From which it can grow again.
+  std::vector<NodeRole> roles{};
+  bool has_fine_events = true;  // Those of each file operation and message.
+  bool reports_fsyncs = true;
+  bool checks_recovery = false;             // See recovery_check().
+  std::vector<std::string> named_rounds{};  // The generated ones that --nemesis names.
+
+  bool has(std::string_view fault) const {
+    return std::ranges::any_of(faults,
+                               [&](const Faults& it) { return it.specs[0].fault == fault; });
+  }
 };
 
-// All that --nemesis names; without it, all that the system and the simulator allow, except faults
-// that corrupt data, which would excuse any failure. Throws UsageError if nothing is left.
-Palette palette_for(const TestArguments& test, const System& system);
-
-}  // namespace clew::explore
+}  // namespace clew::rounds

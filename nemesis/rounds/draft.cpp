@@ -1,17 +1,41 @@
-#include "harness/campaigns/explore/draft.h"
+#include "nemesis/rounds/draft.h"
 
 #include <algorithm>
 #include <cmath>
 #include <utility>
 
-#include "harness/campaigns/explore/tuning.h"
-#include "harness/campaigns/minimize/run_plan.h"
 #include "harness/fault_effects.h"
+#include "nemesis/parameters.h"
+#include "nemesis/rounds/tuning.h"
 #include "nemesis/schedule/fault_deck.h"
 #include "nemesis/schedule/plan.h"
 #include "nemesis/targets.h"
 
-namespace clew::explore {
+namespace clew::rounds {
+namespace {
+
+double nodes_in(const std::string& target, const std::vector<FaultRecord>& round, double all) {
+  if (const auto hit = parse_hit_target(target)) {
+    const auto step = std::ranges::find(round, hit->id, &FaultRecord::id);
+    const double count = step == round.end() ? 1 : nodes_in(step->target, round, all);
+    return hit->others ? all - count : count;
+  }
+  return target == "all" ? all : target == "majority" ? (all + 1) / 2 : 1;
+}
+
+}  // namespace
+
+double server_starts(const std::vector<FaultRecord>& round, std::size_t nodes) {
+  constexpr double in_a_storm = 4;
+  double starts = 0;
+  for (const FaultRecord& step : round)
+    if (const FaultEffects effects = effects_of(step);
+        (effects.restarts_servers || effects.may_crash_server) && step.kind != "transfer" &&
+        step.kind != "slow-fsync")
+      starts += nodes_in(step.target, round, static_cast<double>(nodes)) *
+                (effects.intermittent ? in_a_storm : 1);
+  return starts;
+}
 
 double log_uniform(double low, double high, Rng& rng) {
   return low * std::pow(high / low, rng.unit());
@@ -32,8 +56,8 @@ Nanos Draft::moment() const { return between(tuning::shortest_moment, tuning::lo
 
 Nanos Draft::delay() const { return rng.chance(0.5) ? Nanos{0} : moment(); }
 
-std::string Draft::next_id(const std::string& name) {
-  return round + "/" + name + "-" + std::to_string(++ids);
+std::string Draft::next_id(const std::string& step) {
+  return round() + "/" + step + "-" + std::to_string(++ids);
 }
 
 // Two replacements at once can leave a correct cluster without a quorum for good.
@@ -44,7 +68,7 @@ const FaultSpec& Draft::any_fault() {
     return effects_of({.fault = spec->fault, .kind = spec->kind}).changes_membership;
   };
   for (int tries = 0; changes_members && is_change() && tries < most_tries; ++tries)
-    spec = &rng.pick(rng.pick(palette.faults).specs);
+    spec = &rng.pick(rng.pick(available.faults).specs);
   changes_members = changes_members || is_change();
   return *spec;
 }
@@ -71,8 +95,18 @@ std::string Draft::add(FaultRecord fault, Nanos latest) {
   return steps.emplace_back(std::move(fault)).id;
 }
 
+std::string Draft::add_mark(const std::string& target, const Trigger& on, Nanos latest) {
+  return add({.id = next_id("mark"),
+              .fault = "mark",
+              .target = target,
+              .planned_heal = never,
+              .on = on,
+              .lasts = std::chrono::milliseconds(1)},
+             latest);
+}
+
 std::string Draft::add_crash(const std::string& target, const Trigger& on, Nanos latest) {
-  FaultRecord crash = deal(rng.pick(palette.crashing), "storm");
+  FaultRecord crash = deal(rng.pick(available.crashing), "storm");
   crash.target = target;
   crash.on = on;
   crash.lasts = elections(tuning::shortest_fault);
@@ -80,8 +114,8 @@ std::string Draft::add_crash(const std::string& target, const Trigger& on, Nanos
 }
 
 std::string Draft::add_upkeep(const std::string& target, const Trigger& on, Nanos latest) {
-  std::vector<FaultSpec> specs = palette.upkeep;
-  if (palette.may_transfer) specs.push_back({.fault = "membership", .kind = "transfer"});
+  std::vector<FaultSpec> specs = available.upkeep;
+  if (available.may_transfer) specs.push_back({.fault = "membership", .kind = "transfer"});
   if (specs.empty()) return {};
   FaultRecord step = deal(rng.pick(specs));
   step.lasts = between(tuning::longest_moment, 1);
@@ -101,4 +135,4 @@ Trigger Draft::file_operation(const std::string& node, const std::string& after)
           .count = static_cast<int>(log_uniform(1, 24, rng))};
 }
 
-}  // namespace clew::explore
+}  // namespace clew::rounds

@@ -4,12 +4,12 @@
 #include <algorithm>
 #include <utility>
 
-#include "harness/campaigns/explore/draft.h"
-#include "harness/campaigns/explore/tuning.h"
 #include "harness/fault_effects.h"
+#include "nemesis/rounds/source.h"
+#include "nemesis/rounds/tuning.h"
 #include "nemesis/schedule/plan.h"
 
-namespace clew::explore {
+namespace clew::rounds {
 namespace {
 
 // Only events that are sure to come: a round that waits in vain costs as much as one that strikes.
@@ -31,8 +31,6 @@ void aim_in_chain(FaultRecord& fault, Rng& rng) {
     fault.target = rng.chance(0.5) ? fault.target + "->others" : "others->" + fault.target;
 }
 
-}  // namespace
-
 Nanos draw_chain(Draft& draft) {
   Nanos end{};
   for (auto left = draft.rng.between(1, tuning::longest_round); left > 0; --left) {
@@ -53,4 +51,14 @@ Nanos draw_chain(Draft& draft) {
   return end;
 }
 
-}  // namespace clew::explore
+}  // namespace
+
+Source chain_source() {
+  return {"chain", "each fault waits for an event after the one before",
+          [](const AvailableFaults& it) {
+            return it.faults.empty() ? "faults besides the scenarios" : "";
+          },
+          draw_chain};
+}
+
+}  // namespace clew::rounds

@@ -3,10 +3,10 @@
 
 #include <utility>
 
-#include "harness/campaigns/explore/draft.h"
-#include "harness/campaigns/explore/tuning.h"
+#include "nemesis/rounds/source.h"
+#include "nemesis/rounds/tuning.h"
 
-namespace clew::explore {
+namespace clew::rounds {
 namespace {
 
 // Each change waits for the one before: two at once can leave a correct cluster without a quorum.
@@ -18,7 +18,8 @@ class MemberWalk {
     draft_.changes_members = true;
     for (auto removals = rng_.between(2, tuning::longest_round); removals > 0 || !out_.empty();) {
       end_ += draft_.election;
-      if (removals > 0 && voters() > palette_.fewest_voters && (out_.empty() || rng_.chance(0.7))) {
+      if (removals > 0 && voters() > available_.fewest_voters &&
+          (out_.empty() || rng_.chance(0.7))) {
         shrink();
         --removals;
       } else {
@@ -30,7 +31,7 @@ class MemberWalk {
   }
 
  private:
-  std::size_t voters() const { return palette_.nodes.size() - out_.size(); }
+  std::size_t voters() const { return available_.nodes.size() - out_.size(); }
   Nanos latest() const { return 4 * end_ + std::chrono::seconds(10); }
   void go_on_after(const std::string& id) {
     next_ = {.event = "ack", .match = "change", .after = id, .delay = draft_.delay()};
@@ -40,7 +41,8 @@ class MemberWalk {
     FaultRecord removal = draft_.deal({.fault = "membership", .kind = "remove"});
     // A leader that leaves a pair may be gone before the other learns of it, which Raft allows.
     removal.target = voters() > 2 && rng_.chance(0.15) ? "leader" : "follower";
-    if (!palette_.crashing.empty() && rng_.chance(0.5)) removal.parameters = {{"returns", "true"}};
+    if (!available_.crashing.empty() && rng_.chance(0.5))
+      removal.parameters = {{"returns", "true"}};
     removal.on = next_;
     removal.lasts = latest();
     out_.push_back(draft_.steps.size());
@@ -59,11 +61,11 @@ class MemberWalk {
   void disturb() {
     end_ += draft_.election / 2;
     const std::string target = rng_.chance(0.5) ? "leader" : "one";
-    if (!palette_.crashing.empty() && rng_.chance(0.5))
+    if (!available_.crashing.empty() && rng_.chance(0.5))
       return go_on_after(draft_.add_crash(rng_.chance(0.5) ? "all" : target, next_, latest()));
-    if (!palette_.upkeep.empty() && rng_.chance(0.5))
+    if (!available_.upkeep.empty() && rng_.chance(0.5))
       return go_on_after(draft_.add_upkeep(target, next_, latest()));
-    FaultRecord fault = draft_.deal(rng_.pick(palette_.deposing), "storm");
+    FaultRecord fault = draft_.deal(rng_.pick(available_.deposing), "storm");
     fault.target = target;
     fault.on = next_;
     fault.lasts = draft_.between(tuning::longest_moment, tuning::longest_fault);
@@ -72,7 +74,7 @@ class MemberWalk {
 
   Draft& draft_;
   Rng& rng_ = draft_.rng;
-  const Palette& palette_ = draft_.palette;
+  const AvailableFaults& available_ = draft_.available;
   std::vector<std::size_t> out_{};  // The steps whose removals are in force.
   Trigger next_{};
   Nanos end_{};
@@ -80,6 +82,14 @@ class MemberWalk {
 
 }  // namespace
 
-Nanos draw_member_walk(Draft& draft) { return MemberWalk(draft).draw(); }
+Source member_walk_source() {
+  return {"walk", "members leave and join, with faults in between",
+          [](const AvailableFaults& it) {
+            return it.replacing.empty()  ? "the fault membership"
+                   : it.deposing.empty() ? deposing_faults
+                                         : "";
+          },
+          [](Draft& draft) { return MemberWalk(draft).draw(); }};
+}
 
-}  // namespace clew::explore
+}  // namespace clew::rounds

@@ -1,17 +1,18 @@
 // Handovers: the leadership is transferred several times, each under a short fault. No timeout has
 // to pass, so this is the cheapest way to a new leader with requests in flight.
 
-#include "harness/campaigns/explore/draft.h"
-#include "harness/campaigns/explore/tuning.h"
+#include "nemesis/rounds/source.h"
+#include "nemesis/rounds/tuning.h"
 
-namespace clew::explore {
+namespace clew::rounds {
+namespace {
 
 Nanos draw_handovers(Draft& draft) {
   Rng& rng = draft.rng;
   Trigger next;
   Nanos latest = draft.election;
   for (int i = 0; i < tuning::longest_round; ++i, latest += draft.election) {
-    FaultRecord lag = draft.deal(rng.pick(draft.palette.delaying), "clients");
+    FaultRecord lag = draft.deal(rng.pick(draft.available.delaying), "clients");
     lag.target = rng.chance(0.5) ? "one->others" : "others->one";
     lag.on = next;
     lag.lasts = draft.moment();
@@ -24,4 +25,16 @@ Nanos draw_handovers(Draft& draft) {
   return draft.election;
 }
 
-}  // namespace clew::explore
+}  // namespace
+
+Source handovers_source() {
+  return {"handovers", "the leadership is transferred several times, each under a short fault",
+          [](const AvailableFaults& it) {
+            return !it.may_transfer      ? "the fault membership:transfer"
+                   : it.delaying.empty() ? "the fault hold, partition or overtake"
+                                         : "";
+          },
+          draw_handovers};
+}
+
+}  // namespace clew::rounds

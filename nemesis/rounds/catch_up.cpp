@@ -3,12 +3,12 @@
 
 #include <utility>
 
-#include "harness/campaigns/explore/draft.h"
-#include "harness/campaigns/explore/tuning.h"
-#include "harness/campaigns/minimize/run_plan.h"
 #include "harness/util/text.h"
+#include "nemesis/parameters.h"
+#include "nemesis/rounds/source.h"
+#include "nemesis/rounds/tuning.h"
 
-namespace clew::explore {
+namespace clew::rounds {
 namespace {
 
 class CatchUpDraw {
@@ -18,10 +18,10 @@ class CatchUpDraw {
   Nanos draw() {
     fall_behind();
     std::vector<void (CatchUpDraw::*)()> moves{&CatchUpDraw::administer};
-    if (!palette_.crashing.empty()) moves.insert(moves.end(), 3, &CatchUpDraw::crash);
-    if (!palette_.delaying.empty()) moves.push_back(&CatchUpDraw::delay_snapshot);
+    if (!available_.crashing.empty()) moves.insert(moves.end(), 3, &CatchUpDraw::crash);
+    if (!available_.delaying.empty()) moves.push_back(&CatchUpDraw::delay_snapshot);
     for (auto left = rng_.between(1, 2); left > 0; --left) (this->*rng_.pick(moves))();
-    if (palette_.may_elect && rng_.chance(0.5))
+    if (available_.may_elect && rng_.chance(0.5))
       add(draft_.deal({.fault = "elect"}), node_,
           {.event = "healed", .match = away_, .delay = draft_.between(tuning::longest_moment, 1)},
           draft_.election);
@@ -30,14 +30,17 @@ class CatchUpDraw {
 
  private:
   FaultRecord draw_absence() {
-    if (!palette_.replacing.empty() && rng_.chance(0.35)) {
+    if (!available_.replacing.empty() && rng_.chance(0.35)) {
       draft_.changes_members = true;
       return draft_.deal({.fault = "membership", .kind = "remove", .target = "follower"});
     }
     // What is sent to a node that is only paused or cut off may just arrive late.
-    const bool crashes = !palette_.crashing.empty() && rng_.chance(0.6);
+    const bool crashes =
+        !available_.crashing.empty() && (rng_.chance(0.6) || !available_.has("partition"));
+    if (!crashes && !available_.has("partition"))
+      return draft_.deal({.fault = "pause", .target = "follower"});
     FaultRecord away = draft_.deal(
-        crashes ? rng_.pick(palette_.crashing) : FaultSpec{.fault = "partition"}, "storm");
+        crashes ? rng_.pick(available_.crashing) : FaultSpec{.fault = "partition"}, "storm");
     if (!crashes) away.parameters = {{"reset", "true"}};
     // A leader leaves entries behind, and clients that wait for them.
     away.target = rng_.chance(crashes ? 0.7 : 0.3) ? "follower"
@@ -61,7 +64,8 @@ class CatchUpDraw {
     FaultRecord away = draw_absence(), flood = draft_.deal({.fault = "flood"});
     away.until = {.event = "healed", .match = flood.id};
     away.lasts = 2 * longest_;
-    if (away.target.ends_with("leader") && rng_.chance(0.7)) away.planned = slow_down_responses();
+    if (away.target.ends_with("leader") && available_.has("packet") && rng_.chance(0.7))
+      away.planned = slow_down_responses();
     away_ = draft_.add(away, longest_);
     // A fault of links hits their senders.
     const bool hits_others = away.target == "others->leader";
@@ -71,11 +75,11 @@ class CatchUpDraw {
         .event = "reached",
         .match = "snapshot-taken",
         .node = others_,
-        .count = static_cast<int>(rng_.between(2, 5) * (std::ssize(palette_.nodes) - 1))};
+        .count = static_cast<int>(rng_.between(2, 5) * (std::ssize(available_.nodes) - 1))};
     flood_ =
         add(flood, others_, {.event = "ack", .match = "change", .node = others_, .after = away_},
             std::chrono::seconds(1));
-    if (palette_.may_compact)
+    if (available_.may_compact)
       add(draft_.deal({.fault = "compact"}, "keep"), others_,
           {.event = "applied", .match = flood_, .delay = draft_.moment()}, draft_.moment());
   }
@@ -84,7 +88,7 @@ class CatchUpDraw {
   Trigger while_catching_up() {
     std::vector<Trigger> moments{{.event = "healed", .match = away_, .delay = draft_.moment()}};
     for (const char* situation : {"snapshot-transfer", "snapshot-installed"})
-      if (!contains(palette_.unobservable, situation))
+      if (!contains(available_.unobservable, situation))
         moments.insert(moments.end(), 2,
                        {.event = "reached",
                         .match = situation,
@@ -116,10 +120,10 @@ class CatchUpDraw {
                      .count = static_cast<int>(log_uniform(1, 12, rng_))};
     const std::string links = rng_.pick(
         std::vector<std::string>{"others->trigger", "leader->trigger", "trigger->others"});
-    FaultRecord lag = draft_.deal(rng_.pick(palette_.delaying), "clients");
+    FaultRecord lag = draft_.deal(rng_.pick(available_.delaying), "clients");
     const std::string late =
         add(std::move(lag), links, on, draft_.between(1, tuning::longest_fault));
-    if (palette_.may_elect && rng_.chance(0.5))
+    if (available_.may_elect && rng_.chance(0.5))
       add(draft_.deal({.fault = "elect"}), others_,
           {.event = "applied", .match = late, .delay = draft_.elections(tuning::longest_moment)},
           draft_.election);
@@ -134,7 +138,7 @@ class CatchUpDraw {
 
   Draft& draft_;
   Rng& rng_ = draft_.rng;
-  const Palette& palette_ = draft_.palette;
+  const AvailableFaults& available_ = draft_.available;
   const Nanos longest_ = draft_.elections(tuning::longest_round) + std::chrono::seconds(1);
   std::string away_{}, flood_{};   // Ids of steps.
   std::string node_{}, others_{};  // Targets.
@@ -142,6 +146,12 @@ class CatchUpDraw {
 
 }  // namespace
 
-Nanos draw_catch_up(Draft& draft) { return CatchUpDraw(draft).draw(); }
+Source catch_up_source() {
+  return {"catch-up", "a node misses snapshots, and its own then comes late or meets a crash",
+          [](const AvailableFaults& it) {
+            return !it.may_flood ? "a write operation" : it.deposing.empty() ? deposing_faults : "";
+          },
+          [](Draft& draft) { return CatchUpDraw(draft).draw(); }};
+}
 
-}  // namespace clew::explore
+}  // namespace clew::rounds

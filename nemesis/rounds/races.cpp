@@ -1,9 +1,9 @@
-#include "harness/campaigns/explore/races.h"
+#include "nemesis/rounds/races.h"
 
-#include "harness/campaigns/explore/tuning.h"
+#include "nemesis/rounds/tuning.h"
 #include "nemesis/schedule/named_rounds.h"
 
-namespace clew::explore {
+namespace clew::rounds {
 namespace {
 
 constexpr std::uint64_t first_deals = 1000;
@@ -42,4 +42,4 @@ void SliceDeck::add_rare_stalls(Draft& draft, Nanos length) {
              rare_++, tuning::rare_slices);
 }
 
-}  // namespace clew::explore
+}  // namespace clew::rounds

@@ -1,0 +1,32 @@
+#include "nemesis/rounds/chooser.h"
+
+#include <cmath>
+
+#include "harness/util/check.h"
+
+namespace clew::rounds {
+
+double Chooser::score(const Offer& offer, Rng& rng) const {
+  double gain = 0;
+  for (const auto& [goal, weight] : offer.goals) {
+    const auto served = rounds_.find(goal);
+    gain += weight * (served == rounds_.end() ? 1 : std::pow(1 + served->second, -decay_));
+  }
+  return gain / offer.cost * std::pow(noise_, rng.unit());
+}
+
+void Chooser::count(const Goals& goals, double rounds) {
+  for (const auto& [goal, weight] : goals) rounds_[goal] += rounds;
+}
+
+std::size_t Chooser::choose(std::span<const Offer> offers, Rng& rng) {
+  CLEW_CHECK(!offers.empty());
+  std::size_t chosen = 0;
+  double best = -1;
+  for (std::size_t i = 0; i < offers.size(); ++i)
+    if (const double its = score(offers[i], rng); its > best) chosen = i, best = its;
+  count(offers[chosen].goals);
+  return chosen;
+}
+
+}  // namespace clew::rounds

@@ -1,0 +1,46 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "harness/records/moment.h"
+#include "nemesis/rounds/operations.h"
+
+// What the cells of a sweep are made of, and the round that plays one.
+namespace clew::rounds {
+
+// A point in an operation.
+struct SweepMoment {
+  std::string event{}, match{};  // As in a Trigger. `applied` and `healed` are of the operation.
+  bool is_at_subject = false;
+  Nanos time{};  // The latest at which it was seen, from the start of the round.
+  std::vector<std::string> nodes{};  // Where, in the first start, which has no subject.
+  int hits = 0, misses = 0;          // Of the rounds that have waited for it.
+
+  bool has_node() const { return !Trigger{.event = event}.names_fault(); }
+  std::string name() const { return event + (is_at_subject ? " at the subject " : " ") + match; }
+};
+
+struct Strike {
+  FaultSpec fault{};
+  // A target of the fault. `trigger` is the node of the moment, and `subject` that of the
+  // operation.
+  std::string target{};
+  double weight = 1;
+};
+
+std::vector<Strike> strikes_of(const AvailableFaults& available);
+// Whether the strike makes sense there, and differs from the others.
+bool fits(const Strike& strike, const Operation& operation, const SweepMoment& moment);
+
+// The moments of a round that observed, in order.
+std::vector<SweepMoment> moments_of(const std::vector<FaultRecord>& round,
+                                    const std::vector<Moment>& seen);
+
+// The operation alone. It begins with a look, so the cluster is checked before and after it.
+OperationSteps add_operation(Draft& draft, const Operation& operation, bool is_idle);
+// Returns the id of the step.
+std::string add_strike(Draft& draft, const OperationSteps& operation, const SweepMoment& moment,
+                       const Strike& strike);
+
+}  // namespace clew::rounds

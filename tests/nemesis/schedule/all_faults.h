@@ -1,0 +1,45 @@
+#pragma once
+
+#include <gtest/gtest.h>
+
+#include <string>
+#include <vector>
+
+#include "nemesis/rounds/available_faults.h"
+#include "nemesis/schedule/scenarios.h"
+#include "nemesis/schedule/schedule_file.h"
+
+namespace clew::testing {
+
+inline rounds::AvailableFaults all_faults() {
+  rounds::AvailableFaults available{
+      .nodes = {"n1", "n2", "n3"}, .has_leader = true, .may_pause_clients = true};
+  for (const FaultSpec& spec : parse_nemesis(
+           "partition,hold,pause,kill,power-loss,connection,stall,packet,membership,write-pause"))
+    available.faults.push_back({{spec}});
+  available.deposing = parse_nemesis("partition,pause,kill");
+  available.delaying = parse_nemesis("hold,partition,overtake");
+  available.may_ask = available.may_compact = available.may_flood = available.may_transfer =
+      available.may_elect = available.keeps_writes = available.restart_shortens_log = true;
+  available.crashing = parse_nemesis("kill,power-loss");
+  available.failing = parse_nemesis("disk:write-error");
+  available.replacing = parse_nemesis("membership:replace");
+  available.upkeep = parse_nemesis("compact,defragment");
+  available.slowing = parse_nemesis("cpu,stall,hold");
+  available.loads = parse_nemesis("flood,large-values");
+  available.has_large_values = available.may_idle = available.may_delete =
+      available.batches_requests = true;
+  available.fewest_voters = 1;
+  available.scenarios = scenario_names();
+  return available;
+}
+
+// Reading checks targets, events and ids.
+inline void expect_playable(const std::vector<FaultRecord>& schedule,
+                            const rounds::AvailableFaults& available) {
+  if (schedule.empty()) return;
+  const std::string text = schedule_to_toml(schedule);
+  EXPECT_NO_THROW(parse_schedule(text, "drawn", available.nodes)) << text;
+}
+
+}  // namespace clew::testing

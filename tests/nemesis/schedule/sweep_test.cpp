@@ -1,0 +1,208 @@
+// The sweep, on a cluster that is only imagined, and the other parts of generated rounds.
+
+#include "nemesis/rounds/sweep.h"
+
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "harness/fault_effects.h"
+#include "harness/fault_state/round_step.h"
+#include "harness/regex.h"
+#include "nemesis/executor/moment_watch.h"
+#include "nemesis/rounds/random_schedule.h"
+#include "nemesis/rounds/round_variations.h"
+#include "nemesis/schedule/named_rounds.h"
+#include "nemesis/schedule/plan.h"
+#include "tests/nemesis/schedule/all_faults.h"
+
+namespace clew::rounds {
+namespace {
+
+using Verdict = Sweep::Outcome::Verdict;
+using std::chrono::milliseconds;
+constexpr Nanos one_election = std::chrono::seconds(1);
+
+AvailableFaults only_kills() {
+  AvailableFaults available{.nodes = {"n1", "n2", "n3"}};
+  available.crashing = parse_nemesis("kill");
+  available.faults = {{available.crashing}};
+  return available;
+}
+
+class SweepOfImaginedCluster : public ::testing::Test {
+ protected:
+  std::vector<FaultRecord> draw(Sweep& sweep) {
+    Draft draft{available_, few_, one_election, rng_};
+    sweep.draw(draft);
+    return draft.steps;
+  }
+
+  // Each step is applied at n2, unless it waits for one of `absent_`.
+  Sweep::Outcome play(std::vector<FaultRecord> round) {
+    const std::string name = round_of(round.front());
+    Sweep::Outcome outcome{.took = one_election};
+    for (FaultRecord& step : round) {
+      if (absent_.contains(step.on.match)) continue;
+      step.due = step.applied = step.healed = one_election;
+      step.verified = true;
+      step.hit = Value::object({{"nodes", Value::List{"n2"}}});
+    }
+    const auto log = [&](int time, const std::string& text) {
+      outcome.moments.push_back({name, one_election + milliseconds(time), "n2", "log", text});
+    };
+    log(1, "heartbeat");
+    if (!name.starts_with("sweep-calm")) {
+      log(5, "replaying");
+      log(5, "in the same burst");
+      log(9, "ready");
+      log(20, "by chance in " + name);
+    }
+    outcome.moments.push_back(
+        {.round = name, .time = 3 * one_election, .event = Moment::recovered});
+    outcome.played = std::move(round);
+    return outcome;
+  }
+
+  // The strikes, until no cell is left.
+  std::multiset<std::string> play_all(Sweep& sweep) {
+    std::multiset<std::string> strikes;
+    for (auto round = draw(sweep); !round.empty(); round = draw(sweep)) {
+      sweep.see(round, play(round));
+      const FaultRecord& last = round.back();
+      if (std::ranges::none_of(round, observes_moments))
+        strikes.insert(last.on.event + " " + (last.on.names_fault() ? "" : last.on.match) + " " +
+                       last.target.substr(0, 4));
+    }
+    return strikes;
+  }
+
+  AvailableFaults available_ = only_kills();
+  const std::vector<const AvailableFaults::Faults*> few_{};
+  std::set<std::string> absent_{};
+  Rng rng_{1};
+};
+
+TEST_F(SweepOfImaginedCluster, ItStrikesOnceAtEachMomentThatTheOperationAlwaysHas) {
+  Sweep sweep(available_);
+  EXPECT_EQ(play_all(sweep),
+            (std::multiset<std::string>{"applied  hit:", "applied  all",
+                                        "healed  hit:", "healed  all", "log replaying trig",
+                                        "log replaying all", "log ready trig", "log ready all"}));
+  const SweptOperation restart = sweep.grid().operations.at(0);
+  EXPECT_EQ(restart.moments, 4U);
+  EXPECT_EQ(restart.completed, 10U);
+  EXPECT_EQ(restart.recoveries.at(0), 2 * one_election);
+  EXPECT_EQ(restart.faults.at(0).played, restart.faults.at(0).cells);
+}
+
+TEST_F(SweepOfImaginedCluster, ShardsDivideTheCells) {
+  Sweep whole(available_), first(available_, 0, 2), second(available_, 1, 2);
+  std::multiset<std::string> both = play_all(first);
+  EXPECT_FALSE(both.empty());
+  EXPECT_LT(both.size(), 8U);
+  both.merge(play_all(second));
+  EXPECT_EQ(both, play_all(whole));
+}
+
+TEST_F(SweepOfImaginedCluster, ACellWhoseMomentDoesNotComeIsNotPlayed) {
+  absent_ = {"ready"};
+  Sweep sweep(available_);
+  EXPECT_EQ(play_all(sweep).count("log ready all"), 2U) << "it is tried twice";
+  const SweptFault kills = sweep.grid().operations.at(0).faults.at(0);
+  EXPECT_EQ(kills.played, 6U);
+  EXPECT_EQ(kills.missed, 2U);
+}
+
+TEST_F(SweepOfImaginedCluster, TheRoundBeforeASymptomFailsAndLaterOnesAreTriedAgain) {
+  Sweep sweep(available_);
+  std::vector<FaultRecord> round = draw(sweep);
+  for (; std::ranges::any_of(round, observes_moments); round = draw(sweep))
+    sweep.see(round, play(round));
+  Sweep::Outcome outcome = play(round);
+  outcome.verdict = Verdict::failed;
+  outcome.symptom = 2 * one_election;
+  std::ranges::copy(draw(sweep), std::back_inserter(round));
+  sweep.see(round, outcome);
+  const SweptFault kills = sweep.grid().operations.at(0).faults.at(0);
+  EXPECT_EQ(kills.played, 1U);
+  EXPECT_EQ(kills.failed, 1U);
+  EXPECT_EQ(play_all(sweep).size(), 7U);
+}
+
+TEST_F(SweepOfImaginedCluster, EachRoundCanBePlayedAndPairsComeBeforeTheirRepeats) {
+  available_ = testing::all_faults();
+  Sweep sweep(available_);
+  for (int i = 0; i < 600; ++i) {
+    const std::vector<FaultRecord> round = draw(sweep);
+    testing::expect_playable(round, available_);
+    EXPECT_TRUE(round.front().looks_first);
+    EXPECT_LE(std::ranges::count_if(
+                  round, [](const auto& it) { return effects_of(it).changes_membership; }),
+              1);
+    sweep.see(round, play(round));
+  }
+  for (const SweptOperation& operation : sweep.grid().operations)
+    for (const SweptFault& it : operation.faults)
+      if (it.fault == "kill" || it.fault == "hold") {
+        EXPECT_GT(it.played, 0U) << operation.name << " " << it.fault;
+      }
+}
+
+TEST(MomentTemplate, MatchesTheLinesThatDifferOnlyInNumbers) {
+  const Regex line(
+      template_of(R"({"ts":"2027-01-04T10:00:01Z","msg":"8e9e05c5 became leader (term 2) now"})"),
+      "");
+  EXPECT_TRUE(
+      line.search(R"({"ts":"2027-02-05T11:10:21Z","msg":"91bc3c39 became leader (term 17) now"})"));
+  EXPECT_FALSE(line.search(
+      R"({"ts":"2027-02-05T11:10:21Z","msg":"91bc3c39 became follower (term 17) now"})"));
+  EXPECT_EQ(template_of("12:00:01 7"), "");
+}
+
+TEST(RoundChooser, TurnsFollowTheWeights) {
+  Chooser chooser(Chooser::in_proportion);
+  const std::vector<Chooser::Offer> offers{{{{"a", 3}}}, {{{"b", 1}}}, {{{"c", 3}}, 3}};
+  Rng rng(1);
+  std::map<std::size_t, int> turns;
+  for (int i = 0; i < 500; ++i) ++turns[chooser.choose(offers, rng)];
+  EXPECT_NEAR(turns[0], 300, 25);
+  EXPECT_NEAR(turns[1], turns[2], 25);
+}
+
+TEST(GeneratedRounds, SomeRunsLookBeforeACureAndSomeLeaveAFaultInPlace) {
+  const AvailableFaults available = testing::all_faults();
+  int looking = 0, lasting = 0, large = 0;
+  for (std::uint64_t seed = 0; seed < 100; ++seed) {
+    Turns turns;
+    const auto schedule =
+        draw_rounds({available, one_election, 20 * one_election, seed, turns, RunStyle::upkeep});
+    for (const FaultRecord& step : schedule) {
+      if (step.looks_first) { EXPECT_FALSE(step.on.is_of_disk()) << "the call would wait as long"; }
+      looking += step.looks_first && effects_of(step).restarts_servers ? 1 : 0;
+      lasting += step.until.match.find("/mark") != std::string::npos ? 1 : 0;
+      large += parameter_of(step, "megabytes").empty() ? 0 : 1;
+    }
+  }
+  EXPECT_GT(looking, 0);
+  EXPECT_GT(lasting, 0);
+  EXPECT_GT(large, 0);
+}
+
+TEST(GeneratedRounds, TheLabGetsNoEventThatItCannotReport) {
+  AvailableFaults available = testing::all_faults();
+  available.has_fine_events = false;
+  for (std::uint64_t seed = 0; seed < 40; ++seed) {
+    Turns turns;
+    const auto schedule =
+        draw_rounds({available, one_election, 20 * one_election, seed, turns, RunStyle::upkeep});
+    testing::expect_playable(schedule, available);
+    EXPECT_TRUE(std::ranges::none_of(schedule, waits_for_file));
+    EXPECT_TRUE(std::ranges::none_of(schedule, waits_for_message));
+  }
+}
+
+}  // namespace
+}  // namespace clew::rounds
