@@ -61,6 +61,8 @@ Answer sys_nanosleep(Call& call, Address time, Address rest) {
 // A thread that yields waits for another one, so time must pass.
 Answer sys_sched_yield(Call& call) {
   if (call.is_first_attempt) call.time_out_after(Kernel::idle_pause(call.thread));
+  if (call.kernel.slows_polling_of(call.process))
+    call.kernel.interceptor.add_shortcut(call.thread.id);
   return call.wait(0, OnSignal::keep_waiting);
 }
 

@@ -67,6 +67,16 @@ struct IdleFiles {
   int answers = 0;
   int epoll = -1;   // A wait without a timeout returns 0.
   int stream = -1;  // A read fails with EAGAIN.
+  int yields = 0;   // So many calls of sched_yield return at once, as they may.
+};
+
+// Lets the running guest see by itself that a private FUTEX_WAKE would wake nobody. The C library
+// makes such a call after most waits for a condition variable.
+struct FutexWaiters {
+  int answers = 0;                           // So many such calls need no stop.
+  std::array<std::uint16_t, 1024> counts{};  // Of all guests.
+
+  std::uint16_t& count_at(Address word) { return counts[word / 4 % counts.size()]; }
 };
 
 // Runs guest threads, one at a time, from one system call to the next. The emulation uses guests
@@ -77,6 +87,7 @@ class Interceptor {
 
   virtual GuestClock& clock() = 0;
   virtual IdleFiles& idle_files() = 0;
+  virtual FutexWaiters& futex_waiters() = 0;
   // Programs and libraries that may have an rdrand or rdseed which the seed does not decide.
   virtual std::vector<std::string> unseeded_code() const = 0;
 
@@ -97,7 +108,8 @@ class Interceptor {
 
   virtual bool is_in_loader(Tid thread) const = 0;  // glibc's dynamic loader has made this call.
 
-  // From now on, the code that made this call should look at idle_files() first. It may not.
+  // From now on, the code that made this call should look at idle_files() or futex_waiters() first.
+  // It may not.
   virtual void add_shortcut(Tid thread) = 0;
 
   // Gives the guest a copy of our `fd` at `number`, or at its lowest free one if that is negative.

@@ -40,6 +40,9 @@ constexpr int trace_options = PTRACE_O_EXITKILL | PTRACE_O_TRACESECCOMP | PTRACE
                               PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK | PTRACE_O_TRACEEXEC |
                               PTRACE_O_TRACESYSGOOD;
 
+constexpr std::size_t many_threads = 128;
+constexpr std::uint64_t shelving_interval = 4096;
+
 int ptrace_event(int status) { return status >> 16; }
 
 Address auxiliary_value(Tid thread, std::uint64_t type) {
@@ -96,6 +99,7 @@ class PtraceInterceptor final : public Interceptor {
 
   GuestClock& clock() override { return clock_page_.clock(); }
   IdleFiles& idle_files() override { return shortcuts_.idle_files(); }
+  FutexWaiters& futex_waiters() override { return shortcuts_.futex_waiters(); }
   std::vector<std::string> unseeded_code() const override {
     return {random_traps_.untrapped_files().begin(), random_traps_.untrapped_files().end()};
   }
@@ -138,6 +142,8 @@ class PtraceInterceptor final : public Interceptor {
   }
 
   Stop finish_call(Tid thread, long result) override {
+    if (++replies_ % shelving_interval == 0) shelve_sleepers();
+    unshelve(thread);
     TracedThread& traced = threads_.at(thread);
     if (std::exchange(traced.wants_shortcut, false)) {
       reply_and_stop(thread, result);
@@ -152,6 +158,7 @@ class PtraceInterceptor final : public Interceptor {
   }
 
   Stop pass_call_on(Tid thread) override {
+    unshelve(thread);
     TracedThread& traced = threads_.at(thread);
     traced.wants_shortcut = false;
     if (lacks_breakpoints(traced)) stop_after_call(thread);
@@ -263,6 +270,7 @@ class PtraceInterceptor final : public Interceptor {
   }
 
   void send_signal(pid_t process, Tid thread, const siginfo_t& signal) override {
+    for (const Tid each : processes_.at(process).threads) unshelve(each);
     // Only such a code may be sent as it is, and then sigwaitinfo() sees it too.
     const bool is_queued = signal.si_code == SI_TIMER;
     if (!is_queued) processes_.at(process).senders[signal.si_signo] = signal;
@@ -295,7 +303,8 @@ class PtraceInterceptor final : public Interceptor {
     std::optional<std::uint64_t> notification{};  // That it waits in. Otherwise ptrace holds it.
     long call_number = 0;                         // Of that notification, as is the next.
     Address returns_to = 0;
-    bool wants_shortcut = false, is_parked = false;
+    std::uint64_t waits_since = 0;  // In replies to any thread.
+    bool wants_shortcut = false, is_parked = false, is_shelved = false;
     bool is_overdue = false;      // The next interrupt preempts it.
     Nanos computed{};             // See Watchdog.
     std::size_t breakpoints = 0;  // How many of its process's `watched` it has.
@@ -353,6 +362,29 @@ class PtraceInterceptor final : public Interceptor {
     tracee::await(thread);
   }
 
+  // Linux walks through all open notifications at each call, which hundreds of idle threads make
+  // the largest cost. So ptrace holds those, just before they repeat their call.
+  void shelve_sleepers() {
+    constexpr long restart_call = -512;  // ERESTARTSYS
+    if (threads_.size() < many_threads) return;
+    for (auto& [thread, traced] : threads_)
+      if (traced.notification && traced.call_number == SYS_futex &&
+          traced.waits_since + shelving_interval <= replies_ && traced.process != first_guest_ &&
+          !has_signal(thread)) {
+        reply_and_stop(thread, restart_call);
+        traced.is_shelved = true;
+      }
+  }
+
+  // Before its reply, and before a signal, which Linux would hand to another thread.
+  void unshelve(Tid thread) {
+    if (!std::exchange(threads_.at(thread).is_shelved, false)) return;
+    go_on(thread);
+    if (const Stop stop = run(thread);
+        stop.kind != Stop::Kind::call || stop.call.number != SYS_futex)
+      throw HarnessError("a simulated thread did not repeat its wait");
+  }
+
   static bool has_signal(Tid thread) {
     const SignalSets sets = tracee::signals(thread);
     return (sets.pending & ~sets.blocked) != 0;
@@ -381,6 +413,7 @@ class PtraceInterceptor final : public Interceptor {
       if (const auto notification = listener_->receive()) {
         if (notification->thread != thread) throw HarnessError("two simulated threads ran at once");
         traced.notification = notification->id;
+        traced.waits_since = replies_;
         traced.call_number = notification->call.number;
         traced.returns_to = notification->returns_to;
         return {.call = notification->call};
@@ -511,6 +544,7 @@ class PtraceInterceptor final : public Interceptor {
   ClockPage clock_page_;
   Shortcuts shortcuts_;
   bool has_preempted_ = false;
+  std::uint64_t replies_ = 0;
   TrappedInstructions instructions_;
   RandomTraps random_traps_;
   std::optional<Listener> listener_;

@@ -5,6 +5,7 @@
 #include <new>
 #include <string_view>
 
+#include "harness/sim/intercept/memory_map.h"
 #include "harness/sim/intercept/tracee.h"
 
 // Each trampoline ends here, with the address of its syscall instruction in rcx. That instruction
@@ -15,6 +16,10 @@ asm(R"(
 clew_shortcut_begin:
 .Lshortcut:
   lea r11, [rip + .Lshortcut + 4096]   # The IdleFiles.
+  cmp rax, 202                         # futex
+  je 5f
+  cmp rax, 24                          # sched_yield
+  je 6f
   cmp dword ptr [r11], 0
   jle 4f
   test rax, rax                        # read
@@ -45,6 +50,26 @@ clew_shortcut_begin:
 3:dec dword ptr [r11]
   add rcx, 2
 4:jmp rcx
+5:add r11, 16                          # The FutexWaiters.
+  cmp esi, 129                         # FUTEX_WAKE_PRIVATE
+  jne 4b
+  cmp dword ptr [r11], 0
+  jle 4b
+  test dil, 3
+  jnz 4b
+  mov eax, edi
+  shr eax, 2
+  and eax, 1023
+  cmp word ptr [r11 + 4 + rax * 2], 0
+  mov eax, 202
+  jne 4b
+  xor eax, eax
+  jmp 3b
+6:add r11, 12                          # IdleFiles::yields
+  cmp dword ptr [r11], 0
+  jle 4b
+  xor eax, eax
+  jmp 3b
 clew_shortcut_end:
 .att_syntax
 .popsection
@@ -55,7 +80,9 @@ extern "C" const char clew_shortcut_begin[], clew_shortcut_end[];
 namespace clew::sim {
 namespace {
 
-constexpr std::size_t jump_size = 5, syscall_size = 2;
+constexpr std::size_t jump_size = 5, syscall_size = 2, waiters_offset = 16;
+static_assert(sizeof(IdleFiles) <= waiters_offset &&
+              waiters_offset + sizeof(FutexWaiters) <= SharedCode::page_size);
 
 template <class Number>
 std::string little_endian(Number number) {
@@ -82,6 +109,7 @@ std::string movable_end(std::string_view code, long number) {
 
 Shortcuts::Shortcuts()
     : idle_(new (memory_.data()) IdleFiles),
+      waiters_(new (memory_.data() + waiters_offset) FutexWaiters),
       code_size_(static_cast<std::size_t>(clew_shortcut_end - clew_shortcut_begin)) {
   std::copy(clew_shortcut_begin, clew_shortcut_end, memory_.code());
 }
@@ -96,6 +124,8 @@ Shortcuts::Patches Shortcuts::install(Tid thread, const std::vector<Address>& ne
 void Shortcuts::add(Patches& patches, Tid thread, long number, Address returns_to) {
   patches.tried.insert(returns_to);
   const Address call = returns_to - syscall_size;
+  // Such as the clock page, which other guests have at other addresses.
+  if (const auto code = mapping_at(thread, call); !code || code->is_shared) return;
   std::string before(8, '\0');
   if (!tracee::read(thread, call - before.size(), before.data(), before.size())) return;
   const std::string displaced = movable_end(before, number);

@@ -10,9 +10,9 @@
 
 namespace clew::sim {
 
-// Answers calls from the IdleFiles, inside the guest. The instruction before such a call is
-// replaced by a jump to a trampoline, which performs it, and then skips the call or goes back to
-// it.
+// Answers calls from the IdleFiles and the FutexWaiters, inside the guest. The instruction before
+// such a call is replaced by a jump to a trampoline, which performs it, and then skips the call or
+// goes back to it.
 class Shortcuts {
  public:
   // Of one process. A fork inherits them, as it does the code.
@@ -24,6 +24,7 @@ class Shortcuts {
   Shortcuts();
 
   IdleFiles& idle_files() const { return *idle_; }
+  FutexWaiters& futex_waiters() const { return *waiters_; }
   // In a stopped guest that has just called exec. `neighbours`: where its code is, or will be.
   Patches install(Tid thread, const std::vector<Address>& neighbours) const;
   // For a thread that is stopped after that call. Unknown instructions stay as they are.
@@ -34,6 +35,7 @@ class Shortcuts {
 
   const SharedCode memory_{};
   IdleFiles* const idle_;
+  FutexWaiters* const waiters_;
   std::size_t code_size_;
   std::map<std::pair<Address, std::string>, std::size_t> trampolines_{};  // Their offsets.
 };

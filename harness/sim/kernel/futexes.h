@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <vector>
 
@@ -19,13 +20,20 @@ class Futexes {
  public:
   static constexpr std::uint32_t any_bit = ~0U;
 
-  explicit Futexes(Scheduler& scheduler) : scheduler_(scheduler) {}
+  Futexes(Scheduler& scheduler, FutexWaiters& shown) : scheduler_(scheduler), shown_(shown) {}
 
   void add(Thread& thread, const FutexKey& key, std::uint32_t bits) {
     waiters_.push_back({key, bits, &thread});
+    ++count_of(key);
   }
   void cancel(const Thread& thread) {
-    std::erase_if(waiters_, [&](const Waiter& it) { return it.thread == &thread; });
+    const auto it = std::ranges::find(waiters_, &thread, &Waiter::thread);
+    if (it == waiters_.end()) return;
+    --count_of(it->key);
+    waiters_.erase(it);
+  }
+  bool has_waiter(const FutexKey& key) const {
+    return count_of(key) > 0 && std::ranges::count(waiters_, key, &Waiter::key) > 0;
   }
 
   // Both return how many.
@@ -38,6 +46,7 @@ class Futexes {
       }
       it->thread->call->is_woken = true;
       scheduler_.wake(*it->thread);
+      --count_of(key);
       it = waiters_.erase(it);
       ++woken;
     }
@@ -46,7 +55,7 @@ class Futexes {
   int requeue(const FutexKey& from, const FutexKey& to, int most) {
     int moved = 0;
     for (Waiter& it : waiters_)
-      if (it.key == from && moved < most) it.key = to, ++moved;
+      if (it.key == from && moved < most) it.key = to, ++moved, --count_of(from), ++count_of(to);
     return moved;
   }
 
@@ -57,7 +66,12 @@ class Futexes {
     Thread* thread;
   };
 
+  std::uint16_t& count_of(const FutexKey& key) const {
+    return shown_.count_at(key.address_or_offset);
+  }
+
   Scheduler& scheduler_;
+  FutexWaiters& shown_;
   std::vector<Waiter> waiters_{};
 };
 

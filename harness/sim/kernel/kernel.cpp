@@ -20,6 +20,8 @@ namespace {
 
 constexpr Nanos call_time = std::chrono::microseconds(1);
 constexpr std::uint64_t lowest_address = 0x10000;
+// In a row. A thread that spins on such calls must let time pass.
+constexpr int most_empty_wakes = 64, most_idle_yields = 8;
 constexpr long newest_call = 450;  // Of Linux 6.1, which uname() names.
 constexpr Nanos first_uptime = std::chrono::seconds(1), node_uptime = std::chrono::days(30);
 
@@ -110,16 +112,25 @@ void Kernel::step(Thread& thread) {
     if (stalls.hold(thread)) return;
     answer = attempt(*thread.call);
     if (net.activity) net.activity->see_attempt(*thread.call, answer);
-    if (answer.kind == Answer::Kind::wait) return scheduler.sleep(thread, thread.call->deadline);
+    if (answer.kind == Answer::Kind::wait) {
+      if (thread.call->raw.number != SYS_sched_yield) thread.free_yields = most_idle_yields;
+      return scheduler.sleep(thread, thread.call->deadline);
+    }
     record(*thread.call, answer);
   }
-  while (!thread.has_ended) {
+  bool is_empty_wake = false;
+  for (int empty_wakes = 0; !thread.has_ended;) {
     thread.call.reset();
     if (answer.kind == Answer::Kind::done && thread.is_waiting) return;  // In vfork.
-    see(thread, run_guest(thread, answer));
+    see(thread, run_guest(thread, answer, is_empty_wake));
+    thread.free_yields = interceptor.idle_files().yields;
     collect_file_events(Inotify::Cause::guest);
     if (thread.has_ended || !thread.call) return;
-    if (!is_local(*thread.call)) break;
+    is_empty_wake = wakes_nobody(*thread.call) && ++empty_wakes <= most_empty_wakes;
+    if (is_empty_wake)
+      interceptor.add_shortcut(thread.id);
+    else if (!is_local(*thread.call))
+      break;
     answer = attempt(*thread.call);
   }
 }
@@ -139,6 +150,14 @@ Answer Kernel::attempt(Call& call) {
                           ? Inotify::Cause::supervisor_renaming
                           : Inotify::Cause::supervisor);
   return answer;
+}
+
+// With coarse timers such a call takes no time and switches to no thread. So the run is the same
+// whether or not the guest has answered it by itself, which depends on addresses.
+bool Kernel::wakes_nobody(const Call& call) const {
+  return call.raw.number == SYS_futex && static_cast<int>(call.raw.args[1]) == FUTEX_WAKE_PRIVATE &&
+         slows_polling_of(call.process) &&
+         !futexes.has_waiter({call.process.id, 0, call.raw.args[0]});
 }
 
 bool Kernel::is_local(const Call& call) const {
@@ -182,14 +201,19 @@ void Kernel::record(const Call& call, const Answer& answer) {
   if (number != SYS_sched_yield) call.thread.idle_rounds = 0;
 }
 
-Stop Kernel::run_guest(Thread& thread, const Answer& answer) {
+Stop Kernel::run_guest(Thread& thread, const Answer& answer, bool is_after_empty_wake) {
   CLEW_CHECK(answer.kind != Answer::Kind::wait);
   if (probes->stalls.is_active()) probes->stalls.arm_due_sites(*thread.process);
   const Host& host = node(thread.process->node);
   const ClockOffsets offsets = host.clock_offsets(timers.now());
   interceptor.clock().monotonic_offset = (host.uptime + offsets.monotonic).count();
   interceptor.clock().realtime_offset = (boot_date + offsets.realtime).count();
-  interceptor.idle_files() = thread.process->idle_files.find(thread.process->descriptors);
+  const bool is_coarse = slows_polling_of(*thread.process);
+  interceptor.futex_waiters().answers = is_coarse ? most_empty_wakes : 0;
+  if (!is_after_empty_wake) {  // As if the guest had answered that call by itself.
+    interceptor.idle_files() = thread.process->idle_files.find(thread.process->descriptors);
+    interceptor.idle_files().yields = is_coarse ? thread.free_yields : 0;
+  }
   if (answer.kind == Answer::Kind::result) return interceptor.finish_call(thread.id, answer.value);
   return answer.kind == pass_on ? interceptor.pass_call_on(thread.id)
                                 : interceptor.resume(thread.id);

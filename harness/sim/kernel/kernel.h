@@ -78,7 +78,7 @@ class Kernel {
   Timers timers;
   Trace trace;
   Scheduler scheduler;
-  Futexes futexes{scheduler};
+  Futexes futexes{scheduler, interceptor.futex_waiters()};
   Stalls stalls{scheduler};
   UnmodelledUses unmodelled{};
   Internet net;
@@ -103,9 +103,10 @@ class Kernel {
 
   void step(Thread& thread);
   Answer attempt(Call& call);
+  bool wakes_nobody(const Call& call) const;
   bool is_local(const Call& call) const;
   void record(const Call& call, const Answer& answer);
-  Stop run_guest(Thread& thread, const Answer& answer);
+  Stop run_guest(Thread& thread, const Answer& answer, bool is_after_empty_wake);
   void see(Thread& thread, const Stop& stop);
 
   std::vector<Host> hosts_{};

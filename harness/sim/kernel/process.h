@@ -42,6 +42,7 @@ struct Thread {
   Address clear_on_exit = 0;
   bool has_timed_out = false;  // In its last call.
   int idle_rounds = 0;         // How often it has yielded or spun since it last did something else.
+  int free_yields = 0;         // Until its next wait; see IdleFiles.
 
   // For the harness.
   std::optional<Placement> next_child{};

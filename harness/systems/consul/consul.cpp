@@ -170,7 +170,6 @@ class Consul final : public System,
 
   SystemFacts facts() const override {
     return {.alarms = consul_alarms(),
-            .stock_timers = {{"raft-multiplier", "5"}},
             .known_bugs = {
                 {.fingerprint = "*",
                  .reason = "a failed disk write leaves a gap in the log (hashicorp/raft issue 429)",

@@ -137,6 +137,7 @@ class Zookeeper final : public System,
     // Java would take a quarter of the machine for each server.
     Command command{
         .argv = {"/usr/bin/env", "java", "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
+                 "-XX:-UsePerfData", "-XX:-UseDynamicNumberOfCompilerThreads",
                  // Its own are for data centers: a minute between two questions in an
                  // election, five seconds for one connection.
                  "-Dzookeeper.fastleader.maxNotificationInterval=1000",
@@ -210,7 +211,6 @@ class Zookeeper final : public System,
 
   SystemFacts facts() const override {
     return {.alarms = zookeeper_alarms(),
-            .stock_timers = {{"tick", "2s"}},
             .known_bugs = {{.fingerprint = "*",
                             .reason = "a crash between a snapshot and its epoch (ZOOKEEPER-2354)",
                             .text = "is older than the last zxid"},
