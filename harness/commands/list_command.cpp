@@ -8,6 +8,7 @@
 #include "harness/util/text.h"
 #include "harness/value.h"
 #include "nemesis/planner/tuning.h"
+#include "nemesis/rounds/source.h"
 #include "nemesis/schedule/scenarios.h"
 
 namespace clew {
@@ -85,6 +86,11 @@ std::vector<Item> scenario_items() {
                      {"replaces", traits.replaces},
                      {"runs", is_regression(name) ? "regression" : runs}}});
   }
+  for (const rounds::Source& it : rounds::generated_rounds())
+    items.push_back(
+        {.name = it.name,
+         .summary = "Generated anew each time: " + it.summary + ".",
+         .details = {{"rule", ""}, {"situations", ""}, {"replaces", ""}, {"runs", "generated"}}});
   return items;
 }
 

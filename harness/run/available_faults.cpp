@@ -4,6 +4,7 @@
 
 #include "harness/error.h"
 #include "harness/run/scenario_limits.h"
+#include "harness/util/nearest.h"
 #include "harness/verbs.h"
 #include "nemesis/rounds/source.h"
 #include "nemesis/rounds/tuning.h"
@@ -109,6 +110,7 @@ AvailableFaults available_faults(const RunOptions& test, const System& system,
       .may_ask = has_registers(workload->verbs())};
   add_unobservable(available, system.facts().log_patterns);
   available.roles = system.facts().roles;
+  available.takes_snapshots = !contains(system.facts().lacks, "snapshots");
   available.has_fine_events = cluster.why_not(Need::stall_threads).empty();
   available.reports_fsyncs = limits.no_lossy_disks.empty();
   available.checks_recovery = available.has_leader && available.keeps_writes &&

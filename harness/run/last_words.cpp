@@ -29,6 +29,15 @@ bool names_error(const std::string& line) {
   return has_any_word(line, {"fatal", "error", "exception", "fail", "cannot"});
 }
 
+// Some servers indent every message, and then its date follows.
+bool is_continuation(const std::string& line) {
+  constexpr std::size_t digits_of_year = 4;
+  const std::size_t text = line.find_first_not_of(' '),
+                    after = line.find_first_not_of("0123456789", text);
+  return line.starts_with("  ") && (after == line.npos || after - text != digits_of_year ||
+                                    line[after] == ':' || line[after] == ' ');
+}
+
 }  // namespace
 
 std::vector<std::string> last_lines_of(std::string_view log, std::size_t most) {
@@ -42,7 +51,7 @@ std::vector<std::string> last_lines_of(std::string_view log, std::size_t most) {
 std::vector<std::string> last_messages_of(std::string_view log, std::size_t most) {
   std::vector<std::string> lines = last_lines_of(log, SIZE_MAX);
   std::erase_if(lines, [](const std::string& line) {
-    return is_stack_line(line) || line.starts_with("  ") || line.starts_with('#') ||
+    return is_stack_line(line) || is_continuation(line) || line.starts_with('#') ||
            line.find("\"frame\":") != line.npos;
   });
   lines.resize(std::min(lines.size(), most));

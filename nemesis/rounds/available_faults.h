@@ -35,9 +35,11 @@ struct AvailableFaults {
   std::vector<NodeRole> roles{};
   bool has_fine_events = true;  // Those of each file operation and message.
   bool reports_fsyncs = true;
+  bool takes_snapshots = true;              // So a flood leads to some.
   bool checks_recovery = false;             // See recovery_check().
   std::vector<std::string> named_rounds{};  // The generated ones that --nemesis names.
 
+  bool may_force_snapshots() const { return may_flood && takes_snapshots; }
   bool has(std::string_view fault) const {
     return std::ranges::any_of(faults,
                                [&](const Faults& it) { return it.specs[0].fault == fault; });

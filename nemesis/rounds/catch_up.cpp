@@ -149,7 +149,10 @@ class CatchUpDraw {
 Source catch_up_source() {
   return {"catch-up", "a node misses snapshots, and its own then comes late or meets a crash",
           [](const AvailableFaults& it) {
-            return !it.may_flood ? "a write operation" : it.deposing.empty() ? deposing_faults : "";
+            return !it.may_force_snapshots()
+                       ? "a write operation, and a system that takes snapshots"
+                   : it.deposing.empty() ? deposing_faults
+                                         : "";
           },
           [](Draft& draft) { return CatchUpDraw(draft).draw(); }};
 }

@@ -30,10 +30,11 @@ class CrashDraw {
 
   std::vector<Interlude> interludes() const {
     std::vector<Interlude> all{&CrashDraw::crash_in_recovery};
-    if (available_.may_flood) all.push_back(&CrashDraw::take_snapshot);
-    if (available_.may_flood || !available_.upkeep.empty())
+    if (available_.may_force_snapshots()) all.push_back(&CrashDraw::take_snapshot);
+    if (available_.may_force_snapshots() || !available_.upkeep.empty())
       all.push_back(&CrashDraw::crash_in_snapshot);
-    if (available_.may_flood && has_quorum_) all.push_back(&CrashDraw::install_snapshot);
+    if (available_.may_force_snapshots() && has_quorum_)
+      all.push_back(&CrashDraw::install_snapshot);
     if (!available_.failing.empty()) all.push_back(&CrashDraw::fail_disk);
     if (!available_.replacing.empty() && !draft_.changes_members)
       all.push_back(&CrashDraw::change_members);
@@ -53,7 +54,7 @@ class CrashDraw {
 
   // The next step need not wait for a crash whose file operation never comes.
   void crash_in_snapshot() {
-    if (available_.upkeep.empty() || (available_.may_flood && rng_.chance(0.5))) {
+    if (available_.upkeep.empty() || (available_.may_force_snapshots() && rng_.chance(0.5))) {
       add_flood("all", victims_);
     } else {
       end_ += draft_.election / 2;
@@ -95,7 +96,7 @@ class CrashDraw {
   void change_members() {
     draft_.changes_members = true;
     add_until_write(rng_.pick(available_.replacing), rng_.chance(0.5) ? victims_ : "one");
-    if (available_.may_flood && rng_.chance(0.5)) return take_snapshot();
+    if (available_.may_force_snapshots() && rng_.chance(0.5)) return take_snapshot();
     add_crash(victims_, after_last());
   }
 

@@ -145,9 +145,9 @@ std::vector<Operation> routine_operations(const AvailableFaults& available) {
            instant)});
   add(deposes, {"catch-up", "a follower returns and gets the entries that it missed", "follower", 0,
                 false, add_catch_up});
-  add(available.may_flood,
+  add(available.may_force_snapshots(),
       {"snapshot", "the log grows until a node takes a snapshot", "one", 0, false, add_snapshot});
-  add(available.may_flood && deposes,
+  add(available.may_force_snapshots() && deposes,
       {"installation", "a follower returns and gets the leader's snapshot", "follower", 1, false,
        add_installation});
   add(is_open("compact"), {"compaction", "old revisions are compacted", "one", 0, false,

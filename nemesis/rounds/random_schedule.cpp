@@ -76,7 +76,7 @@ class ScheduleDraw {
       else
         add(draft, {});
     }
-    if ((sweeps || setting_.style == RunStyle::upkeep) && available_.may_flood &&
+    if ((sweeps || setting_.style == RunStyle::upkeep) && available_.may_force_snapshots() &&
         available_.has_large_values && rng_.chance(tuning::large_data)) {
       Draft draft = begin("large-data");
       draft.add({.id = draft.next_id("flood"),

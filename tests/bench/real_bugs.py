@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Reports which real bugs a default `clew explore` finds, and after how much CPU time.
 
-FOLDER has builds of other people's servers, and a file bugs.toml:
+By default the subjects are the released servers of real-bugs/bugs.toml. Another FOLDER may have builds of its own, and such a file:
 
     [[build]]
     name = "1.2"
@@ -12,8 +12,9 @@ FOLDER has builds of other people's servers, and a file bugs.toml:
     symptom = "lost-write|split-brain"                 # a regex for a finding's name and sentence
     log = "term went back"                             # optional: one for its servers' logs
 
-Each bug needs a finding of its own. It is `found` if the finding's command passes on the fixed build, or fails
-otherwise. Without such a build it is `matched`, and counts only once somebody has traced its cause.
+Each bug needs a finding of its own with that symptom. It is `found` if the fixed build does not fail so under the finding's
+command, with its seed and with a few others. Without such a build the symptom alone counts, and the line says so.
+It is `undecided` if the fixed build gave no verdict, or if only a run without a verdict had the symptom.
 Give the search an idle core, since its budget is wall time.
 """
 
@@ -31,6 +32,7 @@ from typing import Any
 
 Table = dict[str, Any]
 LONGEST_RUN = 900
+CONTROL_SEEDS = 4  # Besides that of the finding: another build is another run, which may pass by chance.
 
 
 def words_of(words: list[str], folder: Path) -> list[str]:
@@ -58,18 +60,23 @@ def shows(finding: Table, bug: Table) -> bool:
     return "log" not in bug or any(re.search(bug["log"], log.read_text(errors="replace")) for log in logs)
 
 
-def is_removed_by_fix(finding: Table, clew: Path, changes: dict[str, str], folder: Path, store: Path) -> bool:
+def control(finding: Table, clew: Path, changes: dict[str, str], folder: Path, store: Path) -> str:
+    """The outcome that runs of the fixed build give to this finding."""
     words = shlex.split(finding["command"])[1:]
     fixed = words
     for old, new in changes.items():
         fixed = [word.replace(old, new) for word in fixed]
     if fixed == words:
         sys.exit(f"`fixed` changes nothing in: {finding['command']}")
-    done = subprocess.run([clew, *fixed, f"--store={store}", "--config=none"], cwd=folder, capture_output=True, timeout=LONGEST_RUN, check=False)
-    if done.returncode != 1:
-        return done.returncode == 0
-    again = {it["anomaly"] for it in json.loads((store / "latest/results.json").read_text())["findings"]}
-    return not again & {it.split(":")[3] for it in finding["fingerprints"]}
+    anomalies = {it.split(":")[3] for it in finding["fingerprints"]}
+    for seed in range(CONTROL_SEEDS + 1):
+        seeded = [f"--seed={seed}" if seed and word.startswith("--seed=") else word for word in fixed]
+        done = subprocess.run([clew, *seeded, f"--store={store}", "--config=none"], cwd=folder, capture_output=True, timeout=LONGEST_RUN, check=False)
+        if done.returncode == 1 and anomalies & {it["anomaly"] for it in json.loads((store / "latest/results.json").read_text())["findings"]}:
+            return "missed"
+        if done.returncode not in (0, 1) and not seed:
+            return "undecided"
+    return "found"
 
 
 def judge(build: Table, result: Table, clew: Path, folder: Path, store: Path) -> list[str]:
@@ -78,11 +85,19 @@ def judge(build: Table, result: Table, clew: Path, folder: Path, store: Path) ->
     for bug in build["bug"]:
         fixed = bug.get("fixed", build.get("fixed"))
         changes = dict(zip(words_of(build["system"], folder), words_of(fixed, folder), strict=True)) if fixed else {}
-        hit = next((it for it in findings if shows(it, bug)
-                    and (not fixed or is_removed_by_fix(it, clew, changes, folder, store / "fixed"))), None)
-        outcomes.append("missed" if hit is None else "found" if fixed else "matched")
+        outcome, hit = "missed", None
+        for finding in (it for it in findings if shows(it, bug)):
+            its = control(finding, clew, changes, folder, store / "fixed") if fixed else "found"
+            if its != "missed":
+                outcome, hit = its, finding
+            if its == "found":
+                break
+        if not hit and any(re.search(bug["symptom"], f"{it['pattern']}: {it['text']}", re.IGNORECASE) for it in result["troubles"]):
+            outcome = "undecided"
+        outcomes.append(outcome)
         seconds = result["cpu"] * (hit["found_after_ns"] / result["took_ns"] if hit else 1)
-        print(f"{build['name']:14} {bug['issue']:32} {outcomes[-1]:8}{seconds:5.0f} s  {hit['cause'][:80] if hit else ''}", flush=True)
+        print(f"{build['name']:18} {bug['issue']:32} {outcome:10}{seconds:5.0f} s  {hit['cause'][:80] if hit else ''}"
+              f"{' (no control)' if hit and not fixed else ''}", flush=True)
         if hit:
             findings.remove(hit)
     return outcomes
@@ -91,11 +106,12 @@ def judge(build: Table, result: Table, clew: Path, folder: Path, store: Path) ->
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("clew", type=Path)
-    parser.add_argument("folder", type=Path)
+    parser.add_argument("folder", type=Path, nargs="?", default=Path(__file__).with_name("real-bugs"))
     parser.add_argument("--store", type=Path, required=True, help="keeps the searches; a second call goes on from them")
     parser.add_argument("--budget", type=int, default=300, help="seconds for each bug of a build")
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--only", nargs="+", metavar="BUILD")
+    parser.add_argument("--at-least", type=int, default=0, metavar="COUNT", help="fail if fewer bugs are found")
     arguments = parser.parse_args()
     clew, folder = arguments.clew.resolve(), arguments.folder.resolve()
     os.sched_setaffinity(0, {max(os.sched_getaffinity(0))})
@@ -109,7 +125,9 @@ def main() -> None:
         result = search(command, folder, store, arguments.budget * len(build["bug"]))
         outcomes += judge(build, result, clew, folder, store)
         cpu += result["cpu"]
-    print(f"{outcomes.count('found')} found and {outcomes.count('matched')} matched of {len(outcomes)}, in {cpu / 60:.0f} CPU minutes")
+    print(", ".join(f"{outcomes.count(it)} {it}" for it in ("found", "undecided", "missed")), f"in {cpu / 60:.0f} CPU minutes")
+    if outcomes.count("found") < arguments.at_least:
+        sys.exit(f"fewer than {arguments.at_least} bugs were found")
 
 
 if __name__ == "__main__":

@@ -170,6 +170,7 @@ std::optional<Untested> Subject::see_start(const RunPlan& plan, const ChildRun& 
 
 bool Subject::is_open(const std::string& option) const {
   if (option == "nodes" && test_.has_default_nodes) return true;
+  if (option == "rate" && test_.has_default_rate) return true;
   const auto row = std::ranges::find(test_.rows, option, &OptionRow::name);
   return row != test_.rows.end() && row->values.empty();
 }
@@ -401,7 +402,10 @@ void Subject::draw_pace(RunPlan& plan, const ScheduleSetting& drawn, Rng& rng) c
   };
   const double rate = log_uniform(tuning::lightest_load, tuning::heaviest_load, rng) /
                       std::chrono::duration<double>(drawn.election).count();
-  set(plan, "rate", decimal(std::max(rate, is_contended ? tuning::contended_rate : 0.1), 1));
+  // The default of a TOML file is for the lab, where requests cost no time of the search.
+  const double most = test_.rate > 0.0 ? *test_.rate : tuning::contended_rate;
+  set(plan, "rate",
+      decimal(std::min(most, std::max(rate, is_contended ? tuning::contended_rate : 0.1)), 1));
   set(plan, "bursts", time_between(rounds::tuning::longest_moment, 1));
   // An impatient client reaches a new leader soon, and a patient one gets late responses.
   if (rng.chance(tuning::patient_runs)) set(plan, "patient-writers", "1");

@@ -51,7 +51,7 @@ inline constexpr int contended_rate = 300;
 // ---- Servers that are costly to start, such as a JVM
 
 // In CPU time. Below this, no measurement changes a plan, so a seed always draws the same runs.
-inline constexpr auto costly_start = std::chrono::milliseconds(800);
+inline constexpr auto costly_start = std::chrono::milliseconds(500);
 // A start is followed by rounds without one: by an election's length for this much of its cost.
 inline constexpr auto start_cost_of_an_election = std::chrono::milliseconds(500);
 // A run takes this many times the start of one server, within the limit.

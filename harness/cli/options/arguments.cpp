@@ -111,8 +111,10 @@ std::optional<Arguments> parse_arguments(const std::vector<std::string>& typed) 
       !added.empty())
     try {
       std::optional<Arguments> parsed = parse_arguments(all);
-      if (auto* test = parsed ? dynamic_cast<TestArguments*>(parsed->command.get()) : nullptr)
+      if (auto* test = parsed ? dynamic_cast<TestArguments*>(parsed->command.get()) : nullptr) {
         test->has_default_nodes = added.contains("nodes");
+        test->has_default_rate = added.contains("rate");
+      }
       return parsed;
     } catch (const UsageError& e) { throw UsageError(located(added, e.what())); }
   Invocation call{.words = config.words(words, name), .origins = config.origins(name)};

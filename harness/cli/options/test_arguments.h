@@ -43,8 +43,8 @@ struct TestArguments : RunOptions {
   Limits check{};
   Notify notify{};
   KeepOptions keep{};
-  std::vector<OptionRow> rows{};   // Every option, with its default and what was given.
-  bool has_default_nodes = false;  // Their number is from the [defaults] of a TOML file.
+  std::vector<OptionRow> rows{};  // Every option, with its default and what was given.
+  bool has_default_nodes = false, has_default_rate = false;  // From the [defaults] of a TOML file.
   // Of a simulated run that is repeated.
   bool is_replay = false;
   std::optional<Nanos> interrupt_at{};

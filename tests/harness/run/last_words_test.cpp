@@ -34,5 +34,11 @@ TEST(LastWords, AreNoneIfTheLogGivesNoReason) {
   EXPECT_EQ(last_words_in("skipped a corrupted snapshot\nstarted\n"), "");
 }
 
+TEST(LastMessages, AnIndentedLineIsAMessageIfItsDateFollows) {
+  EXPECT_EQ(last_messages_of(
+                "    2027-01-15T08:00:20 [INFO] shutdown complete\n  1024: main\n    at x\n", 5),
+            std::vector<std::string>{"    2027-01-15T08:00:20 [INFO] shutdown complete"});
+}
+
 }  // namespace
 }  // namespace clew
