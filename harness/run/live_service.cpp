@@ -174,6 +174,8 @@ bool LiveService::awaits_service(Nanos time, Nanos now) const {
 void LiveService::note(const Stall& stall, bool is_over) {
   // Where reads and writes are told apart, they report it.
   if (stall.length() < notable_stall || stall.tries < 2 || !stall.duty.faults.empty() ||
+      (stall.scope == Stall::Scope::cluster && stall.duty.write_pause != nullptr &&
+       !stall.is_missed_duty()) ||
       (stall.scope == Stall::Scope::node && stall.what == "request" && has_registers(run_.verbs)) ||
       (stall.scope > Stall::Scope::node && stall.tries < stall.least_tries / 2))
     return;

@@ -129,6 +129,8 @@ Chooser::Offer Sweep::offer_of(const Cell& cell, double start_cost) const {
   const double tries = 1 + 2.0 * point.misses / (point.hits + 1);
   return {{{pair, strike.weight},
            {row.operation.name + moment, tuning::new_moment},
+           // Many operations have the moments of a start, and few those of their own.
+           {point.name() + " by " + strike.fault.fault, tuning::new_moment},
            {pair + moment, tuning::new_detail},
            {pair + " " + strike.fault.kind + " " + strike.target, tuning::new_detail},
            {pair + (cell.is_idle ? " idle" : " under load"), tuning::new_detail}},
@@ -254,6 +256,8 @@ void Sweep::see_round(const Round& round, const std::vector<FaultRecord>& played
   cell.has_failed = cell.is_played && takes_blame && outcome.verdict == Outcome::Verdict::failed;
   cell.is_undecided = cell.is_played && takes_blame && !cell.has_failed;
   cell.misses += has_begun && !cell.is_played ? 1 : 0;
+  // A fault that can never strike there must still use up its turns.
+  if (!cell.is_played) chooser_.count(offer_of(cell, 0).goals, has_begun ? -0.5 : -1);
   SweepMoment& moment = row.moments[cell.moment];
   if (has_begun) ++(record_of(round.strike).due == never ? moment.misses : moment.hits);
   if (!cell.is_played && cell.misses < most_misses) open_.push_back(*round.cell);

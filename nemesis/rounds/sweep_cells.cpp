@@ -54,9 +54,9 @@ std::vector<Strike> strikes_of(const AvailableFaults& available) {
       const auto listed =
           std::ranges::find(tuning::strike_weights, spec.fault, &tuning::Weight::name);
       for (std::string& target : strike_targets(spec, available))
-        strikes.push_back(
-            {spec, std::move(target),
-             listed == tuning::strike_weights.end() ? each.weight / 2.0 : listed->weight});
+        strikes.push_back({spec, std::move(target),
+                           listed == tuning::strike_weights.end() ? std::max(1.0, each.weight / 2.0)
+                                                                  : listed->weight});
     }
   return strikes;
 }
@@ -147,6 +147,13 @@ std::string add_strike(Draft& draft, const OperationSteps& operation, const Swee
                 moment.event == trigger_event::applied ? operation.begin : operation.step};
     fault.on.delay = draft.moment();
   }
+  // The cluster stays idle until the strike is over.
+  for (FaultRecord& step : draft.steps)
+    if (effects_of(step).pauses_writes) {
+      const Nanos more = std::chrono::ceil<std::chrono::milliseconds>(moment.time) + fault.lasts;
+      step.until.delay += more;
+      step.lasts += more;
+    }
   return draft.add(std::move(fault), latest);
 }
 

@@ -81,7 +81,7 @@ inline constexpr double shortest_lead = 0.06, longest_lead = 0.6;
 // How often each operation is observed, unless starts are costly. A moment must come each time.
 inline constexpr int observations = 2;
 inline constexpr std::size_t most_moments = 48;  // Of one operation.
-// The other faults have half of their usual weight.
+// The other faults have half of their usual weight, and at least 1.
 inline constexpr std::array<Weight, 7> strike_weights{{{"kill", 8},
                                                        {"power-loss", 8},
                                                        {"elect", 5},

@@ -79,7 +79,8 @@ def time_to_finding(search: Search) -> tuple[float, str]:
         if any(search.folder.glob("explore/*/finding-1.*")) and (seconds := search.cpu_seconds()) < search.budget:
             search.stop()
             results = json.loads(next(search.folder.glob("explore/*/exploration.json")).read_text())
-            return seconds, results["findings"][0]["cause"]
+            # The interrupt leaves no time to confirm a crash or a stall.
+            return seconds, results["findings"][0]["cause"] if results["findings"] else results["troubles"][-1]["pattern"]
     return search.budget, "missed"
 
 

@@ -35,8 +35,8 @@ inline constexpr double lightest_load = 8, heaviest_load = 24;
 inline constexpr double patient_runs = 0.6;  // They have a writer that waits for late responses.
 
 // Of all runs. The share grows, as the first runs find most of what the other styles find.
-inline constexpr double first_sweeps = 0.2, later_sweeps = 0.5;
-inline constexpr int runs_until_later_sweeps = 30;
+inline constexpr double first_sweeps = 0.25, later_sweeps = 0.5;
+inline constexpr int runs_until_later_sweeps = 12;
 
 // A cluster in the lab has no virtual time to save, and lives for many rounds.
 inline constexpr auto lab_run = std::chrono::seconds(45);
