@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "harness/clock.h"
+#include "harness/container.h"
 #include "harness/disk.h"
 
 namespace clew {
@@ -34,6 +35,8 @@ struct Command {
   bool shares_tmp =
       false;  // With the clients; otherwise a node of the lab or the simulator has its own.
   std::string user{};  // It runs as this user, who owns the node's folder; empty: root.
+  // Only on this machine. Its paths are then the container's, and argv[0] may be a name in PATH.
+  std::optional<Container> container{};
 };
 
 enum class Life : std::uint8_t {

@@ -15,6 +15,7 @@ clew_library(clew_cli
     deliver.cpp
     error_exit.cpp
     status/hook.cpp
+    images.cpp
     interrupts.cpp
     status/live_file.cpp
     options/chosen_plugins.cpp

@@ -28,6 +28,7 @@ namespace {
 // Servers::prepare() for a program on this machine, which is not run to learn its version.
 void look_for_server(const ServerTable& table, const std::string& bin, const std::string& version,
                      const TestArguments& test) {
+  if (is_image_name(bin.empty() ? version : bin)) return;
   Servers servers(table, bin);
   servers.ask_versions_by([](const std::filesystem::path&) { return std::string(); });
   if (bin.empty()) servers.ask(version, test.nodes);
@@ -48,7 +49,9 @@ std::set<std::string> wanted_versions(const Servers& servers, const TestArgument
 bool is_local_version(const ServerTable& table, const std::string& version) {
   if (version.find('/') != std::string::npos) return true;
   for (const ServerVersion& known : known_versions(table))
-    if (known.version == version) return known.source->kind == ServerSource::Kind::path;
+    if (known.version == version)
+      return known.source->kind == ServerSource::Kind::path &&
+             !is_image_name(known.source->program);
   return false;
 }
 

@@ -13,6 +13,7 @@
 #include "harness/analysis/assemble.h"
 #include "harness/cli/cache.h"
 #include "harness/cli/error_exit.h"
+#include "harness/cli/images.h"
 #include "harness/cli/options/chosen_system.h"
 #include "harness/cli/options/masked_options.h"
 #include "harness/cli/options/tested_options.h"
@@ -100,6 +101,7 @@ RunInfo describe(const TestArguments& test, const System& system, const RunSpec&
                .promise = system.promise(spec.uses_lossy_disks()),
                .expects_promised = test.expect == "promised",
                .server_settings = spec.server_settings};
+  add_image_facts(info.environment, system);
   if (test.simulated) info.environment.emplace_back(simulation_fact, "times are virtual.");
   if (!spec.server_settings.empty())
     info.environment.emplace_back(server_settings_fact, shell_command(spec.server_settings));
@@ -197,9 +199,7 @@ void prune_job(const TestArguments& test, const Voice& voice) try {
 
 void prepare(System& system, const TestArguments& test, const Voice& voice) {
   auto* face = dynamic_cast<HasVersions*>(&system);
-  if (face != nullptr && !voice.quiet)
-    face->servers().tell(
-        [](const std::string& text) { std::fprintf(stderr, "clew: %s\n", text.c_str()); });
+  if (!voice.quiet) print_fetches_of(system);
   system.prepare(cache_dir());
   if (face == nullptr) return;
   need_upgradable(*face, test);
@@ -218,6 +218,7 @@ void mask_secrets(TestArguments& test, std::vector<std::string>& argv) {
 std::unique_ptr<System> checked_system(const TestArguments& test) {
   (void)test.notify.limit();
   auto system = make_system(test);
+  need_cluster_for_images(test, *system);
   warn_of_unused_operations(test);
   need_secrets(test);
   (void)known_issues_for(test);

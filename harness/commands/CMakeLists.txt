@@ -22,7 +22,7 @@ clew_library(clew_commands PLUGINS
     test_all_command.cpp
     trial_command.cpp
   USES clew_cli)
-target_link_libraries(clew_commands_all_objects PUBLIC clew_campaigns clew_site)
+target_link_libraries(clew_commands_all_objects PUBLIC clew_campaigns clew_compose clew_site)
 
 add_library(clew_plugins INTERFACE)
 target_link_libraries(clew_plugins INTERFACE

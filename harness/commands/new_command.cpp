@@ -4,6 +4,7 @@
 #include "harness/cli/subcommand.h"
 #include "harness/error.h"
 #include "harness/io/atomic_file.h"
+#include "harness/systems/compose/compose_import.h"
 #include "harness/systems/described/described_system.h"
 #include "harness/systems/described/example.h"
 #include "harness/util/program_name.h"
@@ -20,15 +21,23 @@ std::string renamed(std::string text, const std::string& name) {
   return text;
 }
 
+void need_unused_name(const std::string& file) {
+  if (std::filesystem::exists(std::filesystem::symlink_status(file)))
+    throw UsageError(file + " is there already; choose another name, or remove it");
+}
+
 class NewCommand final : public Subcommand {
  public:
   static constexpr std::string_view name = "new";
   static constexpr std::string_view summary =
-      "write a TOML file that defines your own system, with an example store";
+      "write a TOML file that defines your own system, with an example store or from a Compose "
+      "file";
   static constexpr int rank = 13;
 
   void declare(OptionSet& options) override {
     options.add("name", &name_, "NAME", "the name of the system: my writes my.toml").required();
+    options.add("--from", &from_, "FILE",
+                "a Compose file, whose services become the nodes; nothing is run");
   }
 
   int run(const Invocation& call) override {
@@ -39,9 +48,9 @@ class NewCommand final : public Subcommand {
       throw UsageError("'" + name_ + "' is not a plain name for a file; write clew new my");
     const std::string description = stem + ".toml", store = stem + "-store.py",
                       client = stem + "-client.py";
-    for (const std::string& file : {description, store, client})
-      if (std::filesystem::exists(std::filesystem::symlink_status(file)))
-        throw UsageError(file + " is there already; choose another name, or remove it");
+    need_unused_name(description);
+    if (!from_.empty()) return import(description, call.voice);
+    for (const std::string& file : {store, client}) need_unused_name(file);
     write_file_atomically(store, example_store());
     write_file_atomically(client, example_client());
     write_file_atomically(description, renamed(std::string(example_description()), stem));
@@ -64,7 +73,31 @@ class NewCommand final : public Subcommand {
   }
 
  private:
-  std::string name_{};
+  int import(const std::string& description, const Voice& voice) const {
+    const ComposeImport made = import_compose(from_, std::filesystem::current_path());
+    write_file_atomically(description, made.toml);
+    const auto list = [](const std::vector<std::string>& lines) {
+      return Value::List(lines.begin(), lines.end());
+    };
+    std::string text =
+        description + "  how clew starts your cluster; TODO marks what it still needs\n";
+    for (const auto& [heading, lines] :
+         {std::pair{"Roles", made.roles}, {"To do", made.to_do}, {"Left out", made.left_out}})
+      if (!lines.empty()) text += "\n" + std::string(heading) + "\n  " + join(lines, "\n  ") + "\n";
+    const std::string program(program_name());
+    text += "\nCheck it:  " + program + " doctor " + description + "\nTest it:   " + program +
+            " test " + description;
+    if (voice.json)
+      text = to_json(Value::object({{"schema", "clew.new/1"},
+                                    {"description", description},
+                                    {"roles", list(made.roles)},
+                                    {"to_do", list(made.to_do)},
+                                    {"left_out", list(made.left_out)}}));
+    std::printf("%s\n", text.c_str());
+    return 0;
+  }
+
+  std::string name_{}, from_{};
 };
 
 const Register<Subcommand, NewCommand> new_registered;

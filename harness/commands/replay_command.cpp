@@ -5,6 +5,7 @@
 #include "harness/campaigns/bugs/published_bug.h"
 #include "harness/campaigns/bugs/verify_replay.h"
 #include "harness/cli/deliver.h"
+#include "harness/cli/images.h"
 #include "harness/cli/options/quantities.h"
 #include "harness/cli/options/run_command.h"
 #include "harness/cli/options/whereabouts.h"
@@ -198,7 +199,10 @@ class ReplayCommand final : public Subcommand {
     RunInfo info = read_run_info(dir.path());
     TestArguments again = arguments_here(info, dir.path(), whereabouts_, call.voice);
     (again.simulated ? repeat_simulated_run : repeat_run)(again, info, dir.path());
-    const ChangedInputs changed = changed_inputs(again, dir.path(), call.voice);
+    ChangedInputs changed = changed_inputs(again, dir.path(), call.voice);
+    if (const std::vector<std::string> images = images_in(info.environment); !images.empty())
+      for (std::string& change : changed_images(images, *prepared_system(again, call.voice)))
+        changed.servers.insert(changed.servers.begin(), std::move(change));
     print_changed_inputs(changed, call.voice);
     if (!stop_at_.empty())
       return replay_until(again, dir.path(), need_duration("--stop-at", stop_at_), call.voice);

@@ -6,6 +6,7 @@
 #include "harness/campaigns/bugs/regression_suite.h"
 #include "harness/campaigns/bugs/verify_fix.h"
 #include "harness/cli/cache.h"
+#include "harness/cli/images.h"
 #include "harness/cli/options/manual.h"
 #include "harness/cli/options/quantities.h"
 #include "harness/cli/options/whereabouts.h"
@@ -183,6 +184,10 @@ class ReproduceCommand final : public Subcommand {
     TestArguments test = parse_options(words, single.file);
     test.test_count = count_;
     test.store = store_;
+    if (!fixed_ && !bug.images.empty() && !call.voice.quiet)
+      for (const std::string& change :
+           changed_images(bug.images, *prepared_system(test, call.voice)))
+        std::fprintf(stderr, "clew: since this bug was found, %s\n", plain(change, 2000).c_str());
     const bool searches = test.simulated && !fixed_ && !test.seed && !is_count_given_;
     const std::vector<FinishedRun> runs =
         searches ? search_seeds(bug, test, call.voice, words) : run_tests(test, call.voice, words);

@@ -9,12 +9,15 @@
 #include <array>
 #include <deque>
 #include <fstream>
+#include <map>
 #include <memory>
 
-#include "harness/lab/mounts.h"
+#include "harness/lab/container_copy.h"
 #include "harness/lab/open_watch.h"
 #include "harness/lab/private_tmp.h"
+#include "harness/node/container/image_programs.h"
 #include "harness/node/descriptors.h"
+#include "harness/node/mounts.h"
 #include "harness/node/process.h"
 
 namespace clew {
@@ -32,7 +35,7 @@ void need_success(long result, const char* call) {
 }
 
 // For the calling thread and its next child.
-void isolate(const IsolatedServer& server) {
+void isolate(const IsolatedServer& server, std::map<std::size_t, ContainerCopy>& containers) {
   need_success(::unshare(CLONE_NEWNS | CLONE_NEWPID | CLONE_NEWIPC | CLONE_NEWUTS), "unshare()");
   if (const std::string& name = server.names.own; !name.empty()) {
     need_success(::sethostname(name.data(), name.size()), "sethostname()");
@@ -42,7 +45,12 @@ void isolate(const IsolatedServer& server) {
                "mount(MS_BIND)");
   set_read_only("/", true);
   set_read_only(server.seen_at, false);
+  for (auto& [service, container] : containers) container.mount();
   std::vector<std::string> mentions{server.seen_at};
+  for (const auto& [service, container] : containers) {
+    mentions.push_back(container.place());  // It may be in /tmp, and must then be bound.
+    ::mount(nullptr, container.place().parent_path().c_str(), nullptr, MS_PRIVATE, nullptr);
+  }
   for (const Command& command : server.commands)
     for (const auto* texts : {&command.argv, &command.env})
       mentions.insert(mentions.end(), texts->begin(), texts->end());
@@ -112,27 +120,33 @@ IsolatedStart start_isolated(const IsolatedServer& server, Deadline deadline,
   const Fd log = open_or_throw(server.log, O_WRONLY | O_CREAT | O_TRUNC | O_APPEND);
   const OpenWatch data(server.folder / "data");
   IsolatedStart result;
+  std::map<std::size_t, ContainerCopy> containers;  // By the place of their commands.
+  for (std::size_t i = 0; i < server.commands.size(); ++i)
+    if (in_its_image(server.commands[i]).container)
+      containers.try_emplace(i, RootOwner{server.seen_at, server.services.at(i)});
   discard_frames(server.port);
   in_namespace_of(server.port, [&] {
     while (tcp_sockets() > 0)  // A starved copy is slow to die.
       if (left(deadline) == Nanos{0} || !sleep_for(idle_poll, stop)) return;
-    isolate(server);
+    isolate(server, containers);
     std::deque<Process> processes;
     // The first one is the init of the others, and cannot end before they are reaped.
     const std::shared_ptr<void> last_first(nullptr, [&](void* /*none*/) {
       while (!processes.empty()) processes.pop_back();
     });
-    for (const Command& command : server.commands) {
+    for (std::size_t i = 0; i < server.commands.size(); ++i) {
+      const Command command = in_its_image(server.commands[i]);
       const int sockets = tcp_sockets();
-      const Process& process =
-          processes.emplace_back(SpawnOptions{.argv = command.argv,
-                                              .env = server_environment(command, server.seen_at),
-                                              .cwd = server.seen_at,
-                                              .out = log.get(),
-                                              .err = log.get(),
-                                              .variables = command.variables,
-                                              .mounts_proc = true,
-                                              .user = command.user});
+      SpawnOptions options{.argv = command.argv,
+                           .env = server_environment(command, server.seen_at),
+                           .cwd = server.seen_at,
+                           .out = log.get(),
+                           .err = log.get(),
+                           .variables = command.variables,
+                           .mounts_proc = true,
+                           .user = command.user};
+      if (command.container) containers.at(i).add_to(options);
+      const Process& process = processes.emplace_back(options);
       if (server.yields) give_idle_priority(process);
       result = await_start(process, sockets, data, deadline, stop);
       if (!result.started) break;

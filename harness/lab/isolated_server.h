@@ -16,8 +16,9 @@ struct IsolatedServer {
   const Port& port;
   std::filesystem::path folder{}, seen_at{};  // It sees `folder` at the path `seen_at`.
   std::filesystem::path log{};
-  bool yields = false;  // It gets only spare processor time.
-  NodeNames names{};    // Empty: ours.
+  bool yields = false;                  // It gets only spare processor time.
+  NodeNames names{};                    // Empty: ours.
+  std::vector<std::string> services{};  // The name of each command, if one runs in an image.
 };
 
 struct IsolatedStart {

@@ -8,7 +8,6 @@
 #include "harness/capabilities/simulated_faults.h"
 #include "harness/error.h"
 #include "harness/lab/keepalive_probes.h"
-#include "harness/lab/mounts.h"
 #include "harness/lab/orphan_crashes.h"
 #include "harness/lab/sandbox.h"
 #include "harness/lab/tcp_sockets.h"
@@ -16,6 +15,7 @@
 #include "harness/node/clock/clock_look.h"
 #include "harness/node/disk/fuse_disk.h"
 #include "harness/node/identity.h"
+#include "harness/node/mounts.h"
 #include "harness/util/check.h"
 #include "harness/util/program_name.h"
 
@@ -47,7 +47,8 @@ Lab::Lab(int nodes, const fs::path& nodes_dir, const LabOptions& options)
     LocalMachine::Setting setting{.name = node.name,
                                   .folder = nodes_dir_ / node.name,
                                   .netns = netns(node.id),
-                                  .pipe_logs = options.pipe_logs};
+                                  .pipe_logs = options.pipe_logs,
+                                  .hosts = hosts_text(nodes_)};
     spaces_.push_back(std::make_shared<NodeSpaces>(NodeNames{node.name, hosts_text(nodes_)}));
     if (!options.shares_machine) {
       setting.boot = std::bind_front(&NodeSpaces::boot, spaces_.back());

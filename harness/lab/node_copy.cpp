@@ -8,8 +8,8 @@
 #include <thread>
 
 #include "harness/error.h"
-#include "harness/lab/mounts.h"
 #include "harness/node/identity.h"
+#include "harness/node/mounts.h"
 #include "harness/service_files.h"
 
 namespace clew {
@@ -34,6 +34,7 @@ bool is_made_by_clew(const std::string& name, const Service& service) {
 
 NodeCopy::NodeCopy(Lab& lab, const Node& node, std::uint64_t seed)
     : node_(node),
+      machine_(dynamic_cast<const HasContainers&>(lab.machine(node))),
       names_{node.name, hosts_text(lab.nodes())},
       disk_(dynamic_cast<ServedDisk&>(*lab.disk(node))),
       port_(make_unplugged_port(node.id, {lab.port_kind(), static_cast<int>(lab.nodes().size())})),
@@ -116,6 +117,9 @@ std::string NodeCopy::copy_other_files(const CrashState& state,
       if (it->file_size() > largest_other_file || it->last_write_time() >= then) missing = name;
     }
   }
+  for (const fs::path& layer : machine_.writable_layers())
+    for (const auto& [name, stamp] : files_in_layer(layer))
+      if (stamp.second >= then) missing = name;
   return missing;
 }
 
@@ -123,8 +127,11 @@ IsolatedStart NodeCopy::start(const std::vector<Service>& services, bool yields,
                               const std::stop_token& stop) {
   std::vector<Command> commands(services.size());
   std::ranges::transform(services, commands.begin(), &Service::command);
-  return start_isolated({commands, port_, folder_, original_, scratch_ / "log", yields, names_},
-                        deadline, stop);
+  std::vector<std::string> names(services.size());
+  std::ranges::transform(services, names.begin(), &Service::name);
+  return start_isolated(
+      {commands, port_, folder_, original_, scratch_ / "log", yields, names_, names}, deadline,
+      stop);
 }
 
 std::string NodeCopy::log() const {

@@ -48,6 +48,7 @@ class NodeCopy {
   std::string copy_other_files(const CrashState& state, const std::vector<Service>& services) const;
 
   const Node node_;
+  const HasContainers& machine_;
   const NodeNames names_;
   ServedDisk& disk_;
   const Port port_;

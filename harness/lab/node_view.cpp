@@ -9,7 +9,7 @@
 #include <sstream>
 
 #include "harness/error.h"
-#include "harness/lab/mounts.h"
+#include "harness/node/mounts.h"
 #include "harness/node/server_user.h"
 
 namespace clew {

@@ -8,8 +8,8 @@
 #include <filesystem>
 
 #include "harness/error.h"
-#include "harness/lab/mounts.h"
 #include "harness/node/descriptors.h"
+#include "harness/node/mounts.h"
 #include "harness/util/tmp_entries.h"
 
 namespace clew {

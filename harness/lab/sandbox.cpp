@@ -22,6 +22,7 @@
 #include "harness/error.h"
 #include "harness/lab/orphan_crashes.h"
 #include "harness/lab/remedies.h"
+#include "harness/node/container/container_roots.h"
 #include "harness/node/descriptors.h"
 #include "harness/node/signal_name.h"
 #include "harness/util/fd.h"
@@ -142,6 +143,8 @@ class Init {
       report_.reset();
       signals_.restore();
       inside = true;
+      LocalRoots roots;
+      container_roots = &roots;
       const int code = run_body(body_);
       std::fflush(nullptr);
       ::_exit(code);  // Destructors of the program belong to the outer process.

@@ -11,6 +11,7 @@ clew_library(clew_node
     local_machine.cpp
     log_pipe.cpp
     memory_limit.cpp
+    mounts.cpp
     process.cpp
     program_variables.cpp
     server_user.cpp
@@ -21,6 +22,14 @@ clew_library(clew_node
     clock/layout.cpp
     clock/stopped.cpp
     clock/vdso.cpp
+    container/container_root.cpp
+    container/container_roots.cpp
+    container/container_user.cpp
+    container/copied_tree.cpp
+    container/emulated_root.cpp
+    container/has_containers.cpp
+    container/image_programs.cpp
+    container/in_root.cpp
     disk/crash_points.cpp
     disk/crash_sampler.cpp
     disk/fuse_disk.cpp

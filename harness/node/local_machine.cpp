@@ -8,6 +8,8 @@
 
 #include "harness/error.h"
 #include "harness/node/clock/clock_look.h"
+#include "harness/node/container/container_roots.h"
+#include "harness/node/container/image_programs.h"
 #include "harness/regex.h"
 #include "harness/rng.h"
 #include "harness/util/tmp_entries.h"
@@ -44,6 +46,7 @@ LocalMachine::~LocalMachine() {
   for (const Running& process : all())
     process->signal(SIGKILL);  // All at once, then wait for each.
   processes_.clear();
+  discard_containers();
 }
 
 void LocalMachine::put(const std::string& file, std::string_view text) {
@@ -90,6 +93,7 @@ void LocalMachine::wipe() {
       throw HarnessError("the data of " + setting_.name +
                          " cannot be removed: its server is alive");
   }
+  discard_containers();
   for (const auto& entry : fs::directory_iterator(at("data"))) {
     std::error_code error;
     fs::remove_all(entry.path(), error);
@@ -131,10 +135,52 @@ void LocalMachine::choose_spaces(const Command& command, SpawnOptions& options) 
     options.ipc = spaces.ipc;
     options.host_name = setting_.name;
   }
-  if (setting_.mounts && !command.shares_tmp)
+  if (setting_.mounts && !command.shares_tmp && !command.container)
     options.mounts = setting_.mounts(mentions, std::ranges::none_of(processes_, [](const auto& it) {
                                        return is_alive(it.second->status().life);
                                      }));
+}
+
+// The mutex is held.
+void LocalMachine::add_container(const std::string& service, Container container,
+                                 SpawnOptions& options) {
+  if (container_roots == nullptr)
+    throw EnvironmentError("images are supported only in the lab and the simulator");
+  if (container.host_name.empty()) container.host_name = setting_.name;
+  if (container.hosts.empty()) container.hosts = setting_.hosts;
+  const auto [root, is_new] = container_roots->mount(container, {setting_.folder, service});
+  if (is_new && !container.volumes.empty() && setting_.disk) setting_.disk->flush();
+  options.root = root;
+  options.host_name = container.host_name;
+  options.container = std::move(container);
+  containers_[service] = options;
+}
+
+void LocalMachine::discard_containers() {
+  const std::lock_guard lock(mutex_);
+  if (!std::exchange(containers_, {}).empty()) container_roots->discard(setting_.folder);
+}
+
+std::vector<fs::path> LocalMachine::writable_layers() const {
+  const std::lock_guard lock(mutex_);
+  std::vector<fs::path> layers;
+  for (const auto& [service, options] : containers_)
+    layers.push_back(ContainerRoot::layer_of(options.root));
+  return layers;
+}
+
+CommandResult LocalMachine::run_inside(const std::string& service,
+                                       const std::vector<std::string>& argv, Deadline deadline) {
+  const bool is_running = is_alive(status(service).life);
+  std::unique_lock lock(mutex_);
+  if (!is_running || !containers_.contains(service))
+    throw EnvironmentError("its container is not running");
+  SpawnOptions options = containers_.at(service);
+  lock.unlock();
+  options.argv = argv;
+  options.log.clear();
+  options.variables.clear();
+  return run_to_end(std::move(options), deadline, setting_.spawn);
 }
 
 bool LocalMachine::has_started(std::uint64_t mark) const {
@@ -142,7 +188,8 @@ bool LocalMachine::has_started(std::uint64_t mark) const {
   return marks_.contains(mark);
 }
 
-void LocalMachine::start(const std::string& service, const Command& command) {
+void LocalMachine::start(const std::string& service, const Command& given) {
+  const Command command = in_its_image(given);
   const std::lock_guard lock(mutex_);
   const auto before = std::find_if(processes_.begin(), processes_.end(),
                                    [&](const auto& each) { return each.first == service; });
@@ -165,6 +212,7 @@ void LocalMachine::start(const std::string& service, const Command& command) {
   options.has_descendants = true;
   options.user = command.user;
   choose_spaces(command, options);
+  if (command.container) add_container(service, *command.container, options);
   if (bender_) options.at_exec = [this](pid_t pid) { bender_->bend_new(pid); };
   Running process =
       setting_.spawn ? setting_.spawn(options) : std::make_shared<const Process>(options);

@@ -11,6 +11,7 @@
 
 #include "harness/machine.h"
 #include "harness/node/clock/clock_bender.h"
+#include "harness/node/container/has_containers.h"
 #include "harness/node/log_pipe.h"
 #include "harness/node/memory_limit.h"
 #include "harness/node/process.h"
@@ -20,7 +21,7 @@ namespace clew {
 
 // A machine whose files and processes this process can touch: a node of the lab. Whoever makes one
 // says how its processes are spawned, and what is under its "data".
-class LocalMachine final : public Machine {
+class LocalMachine final : public Machine, public HasContainers {
  public:
   using Running = std::shared_ptr<const Process>;
 
@@ -34,12 +35,13 @@ class LocalMachine final : public Machine {
     std::unique_ptr<Disk> disk{};    // Under "data"; null: an ordinary one.
     bool pipe_logs = false;          // Servers print into pipes, see LogPipe, not into files.
     // Null: in the thread that calls start().
-    std::function<Running(const SpawnOptions&)> spawn{};
+    Spawn spawn{};
     // The mount namespace with its own /tmp, for a server that is given these texts. Null: ours.
     std::function<int(const std::vector<std::string>& mentions, bool is_idle)> mounts{};
     // For a machine that has `name` as its host name: the namespaces of all its servers, unless
     // `mounts` gives one another. Null: ours.
     std::function<Spaces(const std::vector<std::string>& mentions)> boot{};
+    std::string hosts{};  // The /etc/hosts of a container that has none.
   };
   explicit LocalMachine(Setting setting) : setting_(std::move(setting)) {}
   // Kills every process group and waits for them, a few seconds at most.
@@ -76,12 +78,18 @@ class LocalMachine final : public Machine {
 
   Disk* disk() override { return setting_.disk.get(); }
 
+  std::vector<std::filesystem::path> writable_layers() const override;
+  CommandResult run_inside(const std::string& service, const std::vector<std::string>& argv,
+                           Deadline deadline) override;
+
   bool has_started(std::uint64_t mark) const;  // Ever; see Process::mark().
 
  private:
   Running current(const std::string& service) const;
   std::vector<Running> all() const;
   void choose_spaces(const Command& command, SpawnOptions& options) const;
+  void add_container(const std::string& service, Container container, SpawnOptions& options);
+  void discard_containers();
   std::filesystem::path at(const std::string& file) const { return setting_.folder / file; }
 
   Setting setting_;
@@ -96,6 +104,7 @@ class LocalMachine final : public Machine {
   std::vector<WrongBits> damages_;
   std::set<std::string> tmp_paths_;  // Those that put() has written into files.
   std::map<std::string, LogPipe> log_pipes_;
+  std::map<std::string, SpawnOptions> containers_;  // By service, as for its last start.
 };
 
 }  // namespace clew

@@ -19,10 +19,15 @@
 #include <csignal>
 #include <cstdlib>
 #include <fstream>
+#include <iomanip>
 #include <sstream>
 #include <thread>
 
 #include "harness/error.h"
+#include "harness/node/container/container_roots.h"
+#include "harness/node/container/container_user.h"
+#include "harness/node/container/image_programs.h"
+#include "harness/node/container/in_root.h"
 #include "harness/node/descendants.h"
 #include "harness/node/descriptors.h"
 #include "harness/node/disk/sync_calls.h"
@@ -68,6 +73,7 @@ struct SetupError {
     ipc,
     proc,
     user,
+    container,
     cwd,
     stdio,
     fds,
@@ -86,6 +92,9 @@ std::string describe(const SetupError& error, const SpawnOptions& options) {
       return errno_text("the user " + options.user + " needs a user namespace",
                         error.error_number) +
              "; allow those on the node's machine, or leave out `user`";
+    case SetupError::Step::container:
+      return errno_text("an image needs a user namespace", error.error_number) +
+             "; allow those on this machine";
     case SetupError::Step::cwd:
       return errno_text("chdir(" + options.cwd.string() + ")", error.error_number);
     case SetupError::Step::stdio: return errno_text("dup2()", error.error_number);
@@ -108,6 +117,8 @@ struct ChildSetup : bp::extend::handler {
   bool stop_at_exec = false;
   bool mounts_proc = false;
   const ServerUser* user = nullptr;
+  const char *root = nullptr, *proc = "/proc";
+  const ContainerUser* container_user = nullptr;
   const Descendants* descendants = nullptr;
   pid_t* failed = nullptr;  // Boost.Process leaves a child whose exec failed unreaped.
 
@@ -135,7 +146,8 @@ struct ChildSetup : bp::extend::handler {
     if (mounts >= 0 && ::setns(mounts, CLONE_NEWNS) != 0) give_up(SetupError::Step::mounts);
     if (ipc >= 0 && ::setns(ipc, CLONE_NEWIPC) != 0) give_up(SetupError::Step::ipc);
     if (mounts_proc && !mount_own_proc()) give_up(SetupError::Step::proc);
-    if (sync_calls_to >= 0) hand_over_sync_calls(sync_calls_to);
+    if (sync_calls_to >= 0 && container_user == nullptr) hand_over_sync_calls(sync_calls_to);
+    if (root != nullptr && !enter_container()) give_up(SetupError::Step::container);
     if (user != nullptr && !user->become()) give_up(SetupError::Step::user);
     if (cwd != nullptr && ::chdir(cwd) != 0) give_up(SetupError::Step::cwd);
     if (::dup2(in, 0) < 0 || ::dup2(out, 1) < 0 || ::dup2(err, 2) < 0)
@@ -147,9 +159,17 @@ struct ChildSetup : bp::extend::handler {
     if (stop_at_exec && ::ptrace(PTRACE_TRACEME, 0, nullptr, nullptr) != 0)
       give_up(SetupError::Step::trace);
   }
-  static bool mount_own_proc() {
-    return ::unshare(CLONE_NEWNS) == 0 &&
-           ::mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, nullptr) == 0;
+  bool mount_own_proc() const {
+    const unsigned long flags =
+        MS_NOSUID | MS_NODEV | MS_NOEXEC | (root != nullptr ? MS_RDONLY : 0);
+    return ::unshare(CLONE_NEWNS) == 0 && ::mount("proc", proc, "proc", flags, nullptr) == 0;
+  }
+  bool enter_container() const {
+    if (netns >= 0) {  // It has no capabilities. Docker allows it the low ports in this way too.
+      const Fd ports(::open("/proc/sys/net/ipv4/ip_unprivileged_port_start", O_WRONLY | O_CLOEXEC));
+      [[maybe_unused]] const auto written = ::write(ports.get(), "0", 1);
+    }
+    return (container_user == nullptr || container_user->become()) && ::chroot(root) == 0;
   }
   // As setsid(), but in our session: the kernel shares processors out by sessions first
   // (autogroup), and priorities count only within one.
@@ -200,6 +220,28 @@ SpawnOptions under_rules(SpawnOptions options, const SpawnRules& rules) {
     for (std::string& text : *texts) text = rules.translate(text);
   options.cwd = rules.translate(options.cwd.native());
   options.env = merged_environment(options.env, rules.defaults);
+  return options;
+}
+
+// No path of the host means anything there, so nothing is translated.
+SpawnOptions in_container(SpawnOptions options) {
+  const Container& container = options.container.value();
+  if (container_roots == nullptr)
+    throw EnvironmentError("images are supported only in the lab and the simulator");
+  if (options.root.empty()) options.root = container_roots->mount(container, {}).path;
+  if (!options.container_user && !container_roots->is_simulated())
+    options.container_user =
+        std::make_shared<const ContainerUser>(container, options.sync_calls_to);
+  options.env = merged_environment(merged_environment(options.env, container.env),
+                                   {"HOSTNAME=" + container.host_name});
+  options.cwd = container.working_folder;
+  options.mounts = -1;
+  options.user.clear();
+  std::string program = find_program_in_root(options.root, options.argv.at(0),
+                                             value_of_variable(options.env, "PATH"), options.cwd);
+  if (program.empty())
+    throw EnvironmentError("cannot execute " + options.argv[0] + ": its image has no such program");
+  options.argv[0] = std::move(program);
   return options;
 }
 
@@ -264,6 +306,10 @@ pid_t spawn(const SpawnOptions& options, const Descendants* descendants) {
   setup.mounts_proc = options.mounts_proc;
   setup.user = user ? &*user : nullptr;
   setup.sync_calls_to = options.sync_calls_to;
+  const std::string proc = options.container ? path_in_root(options.root, "/proc") : "/proc";
+  setup.proc = proc.c_str();
+  setup.root = options.container ? options.root.c_str() : nullptr;
+  setup.container_user = options.container_user.get();
   setup.report = report_out.get();
   setup.parent = ::getpid();
   setup.die_with_thread = options.die_with_thread;
@@ -277,7 +323,10 @@ pid_t spawn(const SpawnOptions& options, const Descendants* descendants) {
   report_out.reset();
   if (error) {
     if (failed > 0) reap(failed);
-    throw EnvironmentError(errno_text("cannot execute " + program, error.value()));
+    const bool lacks_interpreter = options.container && error.value() == ENOENT;
+    throw EnvironmentError(
+        errno_text("cannot execute " + program, error.value()) +
+        (lacks_interpreter ? "; its image lacks its interpreter or loader" : ""));
   }
   const pid_t pid = child.id();
   child.detach();
@@ -309,7 +358,14 @@ std::vector<std::string> environment_with(const std::vector<std::string>& more) 
   return merged_environment(more, inherited_environment());
 }
 
+std::string value_of_variable(const std::vector<std::string>& env, const std::string& name) {
+  for (const std::string& entry : env)
+    if (entry.starts_with(name + "=")) return entry.substr(name.size() + 1);
+  return {};
+}
+
 std::vector<std::string> server_environment(const Command& command, const std::string& home) {
+  if (command.container) return command.env;
   std::vector<std::string> all{"PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"};
   all.insert(all.end(), command.env.begin(), command.env.end());
   return merged_environment(all, user_variables(command.user, home));
@@ -334,6 +390,7 @@ struct Process::State {
   pid_t pid = -1;
   Fd pidfd;
   std::unique_ptr<Descendants> descendants;
+  std::shared_ptr<const ContainerUser> container_user;
   // Of the descendants.
   std::atomic<bool> are_ending{false}, are_killed{false}, are_frozen{false}, are_gone{false};
 
@@ -366,8 +423,11 @@ struct Process::State {
 Process::Process(const SpawnOptions& options) : state_(std::make_unique<State>()) {
   if (options.has_descendants)
     state_->descendants = std::make_unique<Descendants>(options.host_name);
-  state_->pid =
-      spawn(spawn_rules ? under_rules(options, *spawn_rules) : options, state_->descendants.get());
+  const SpawnOptions whole = options.container ? in_container(options)
+                             : spawn_rules     ? under_rules(options, *spawn_rules)
+                                               : options;
+  state_->container_user = whole.container_user;
+  state_->pid = spawn(whole, state_->descendants.get());
   state_->pidfd = Fd(static_cast<int>(::syscall(SYS_pidfd_open, state_->pid, 0)));
   if (!state_->pidfd) {
     const int error = errno;
@@ -447,16 +507,33 @@ bool Process::await(Life wanted, Deadline deadline) const {
 
 CommandResult run_command(const std::vector<std::string>& argv, Deadline deadline,
                           const std::filesystem::path& cwd) {
-  SpawnOptions options;
-  options.argv = argv;
-  options.cwd = cwd;
+  if (const Command command = in_its_image({.argv = argv}); command.container)
+    return run_in_image(command, deadline);
+  return run_to_end({.argv = argv, .env = environment_with({}), .cwd = cwd}, deadline);
+}
+
+CommandResult run_in_image(const Command& command, Deadline deadline) {
+  std::istringstream text(with_container_roots([&] {
+    const CommandResult it = run_to_end(
+        {.argv = command.argv, .env = command.env, .container = command.container}, deadline);
+    std::ostringstream all;
+    all << it.exit_code << ' ' << it.timed_out << ' ' << std::quoted(it.out) << std::quoted(it.err);
+    return all.str();
+  }));
+  CommandResult result;
+  text >> result.exit_code >> result.timed_out >> std::quoted(result.out) >>
+      std::quoted(result.err);
+  return result;
+}
+
+CommandResult run_to_end(SpawnOptions options, Deadline deadline, const Spawn& spawn) {
   options.die_with_thread = true;
-  options.env = environment_with({});
   auto [out_in, out_out] = make_pipe();
   auto [err_in, err_out] = make_pipe();
   options.out = out_out.get();
   options.err = err_out.get();
-  Process process(options);
+  const auto started = spawn ? spawn(options) : std::make_shared<const Process>(options);
+  const Process& process = *started;
   out_out.reset();
   err_out.reset();
 

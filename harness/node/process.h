@@ -18,11 +18,16 @@ namespace clew {
 // group of its own, no terminal, stdin from /dev/null, no descriptor of ours but
 // stdout and stderr, and default signal handling.
 
+class ContainerUser;
+
 // What is done to a process that stands still before its first instruction.
 using AtExec = std::function<void(pid_t)>;
 
 // Our own environment, with `more` ("NAME=value") in place of what has those names.
 std::vector<std::string> environment_with(const std::vector<std::string>& more);
+
+// In a list of "NAME=value"; empty if it is not there.
+std::string value_of_variable(const std::vector<std::string>& env, const std::string& name);
 
 // `home` is that of Command::user.
 std::vector<std::string> server_environment(const Command& command, const std::string& home = "/");
@@ -52,6 +57,10 @@ struct SpawnOptions {
   int ipc = -1;                  // Borrowed; the IPC namespace that the child enters.
   bool mounts_proc = false;      // For a child in another pid namespace than our /proc shows.
   std::string user{};            // See ServerUser; its home is `cwd`. Empty: ours.
+  // It takes the place of `cwd`, `mounts` and `user`, and adds to `env`.
+  std::optional<Container> container{};
+  std::string root{};  // Where that is mounted. Empty: one of the clients' side.
+  std::shared_ptr<const ContainerUser> container_user{};  // For a thread that can start no other.
 };
 
 // A child process and its process group. Its pid is not reaped before this
@@ -100,6 +109,13 @@ struct CommandResult {
 // EnvironmentError when it cannot be executed; its failing is data.
 CommandResult run_command(const std::vector<std::string>& argv, Deadline deadline,
                           const std::filesystem::path& cwd = {});
+
+// The same in our network, but with the command's own variables and its container.
+CommandResult run_in_image(const Command& command, Deadline deadline);
+
+// The same for any process. It gets its output, and is started by `spawn` unless that is null.
+using Spawn = std::function<std::shared_ptr<const Process>(const SpawnOptions&)>;
+CommandResult run_to_end(SpawnOptions options, Deadline deadline, const Spawn& spawn = {});
 
 // Of a file /proc/.../stat: 'R', 'S', 'T'; '?' if the thread is gone.
 char state_letter(const std::filesystem::path& stat);

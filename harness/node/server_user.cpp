@@ -36,19 +36,23 @@ bool cover_file(const char* path, const std::string& text) {
   return is_covered;
 }
 
+IdMaps::IdMaps(uid_t user, gid_t group)
+    : users_(one_id_map(user, ::geteuid())), groups_(one_id_map(group, ::getegid())) {}
+
+bool IdMaps::write() const {
+  return write_whole("/proc/self/setgroups", "deny") && write_whole("/proc/self/uid_map", users_) &&
+         write_whole("/proc/self/gid_map", groups_);
+}
+
 ServerUser::ServerUser(const std::string& name, const std::string& home)
-    : uid_map_(one_id_map(user_id(name), ::geteuid())),
-      gid_map_(one_id_map(user_id(name), ::getegid())),
+    : maps_(user_id(name), user_id(name)),
       passwd_(passwd_text(name, home)),
       group_(group_text(name)) {}
 
 // The capabilities that this needs end at exec.
 bool ServerUser::become() const {
-  return ::unshare(CLONE_NEWUSER | CLONE_NEWNS) == 0 &&
-         write_whole("/proc/self/setgroups", "deny") &&
-         write_whole("/proc/self/uid_map", uid_map_) &&
-         write_whole("/proc/self/gid_map", gid_map_) && cover_file("/etc/passwd", passwd_) &&
-         cover_file("/etc/group", group_);
+  return ::unshare(CLONE_NEWUSER | CLONE_NEWNS) == 0 && maps_.write() &&
+         cover_file("/etc/passwd", passwd_) && cover_file("/etc/group", group_);
 }
 
 }  // namespace clew

@@ -5,6 +5,7 @@
 
 #include "harness/capabilities/private_tmp.h"
 #include "harness/fault_effects.h"
+#include "harness/node/container/has_containers.h"
 #include "harness/util/excerpt.h"
 #include "harness/util/nearest.h"
 #include "harness/util/text.h"
@@ -20,6 +21,11 @@ std::set<std::string> files_in_tmp(const Cluster& cluster) {
       for (const std::string& name : notable_in_tmp(tmp->written_in_tmp(node)))
         paths.insert("/tmp/" + name);
   return paths;
+}
+
+std::vector<std::filesystem::path> layers_of(const Cluster& cluster, const Node& node) {
+  const auto* machine = dynamic_cast<const HasContainers*>(&cluster.machine(node));
+  return machine == nullptr ? std::vector<std::filesystem::path>{} : machine->writable_layers();
 }
 
 }  // namespace
@@ -67,6 +73,9 @@ SparedFiles::Stamps SparedFiles::files_outside_data() const {
         files[{node.name, name}] = {it->file_size(gone), it->last_write_time(gone)};
     }
   }
+  for (const Node& node : cluster.nodes())
+    for (const std::filesystem::path& layer : layers_of(cluster, node))
+      for (const auto& [name, stamp] : files_in_layer(layer)) files[{node.name, name}] = stamp;
   return files;
 }
 
@@ -88,7 +97,17 @@ void SparedFiles::finish(const std::stop_token& /*hurry*/) try {
   if (!is_in_memory) changed.merge(files_in_tmp(run_.setting.cluster));
   const std::string names = excerpt(join({changed.begin(), changed.end()}, ", "));
   const std::uint64_t calls = disk_calls() - calls_at_first_;
-  if (changed.empty() ? calls == 0 && !is_in_memory : calls * most_writes_in_a_call < writes_)
+  const bool has_spared_data =
+      changed.empty() ? calls == 0 && !is_in_memory : calls * most_writes_in_a_call < writes_;
+  // Only the names of a container's files are absolute, and they sort first.
+  if (spared.starts_with('/'))
+    run_.report(
+        has_spared_data ? Incident::Kind::spared_data : Incident::Kind::spared_files,
+        has_spared_data
+            ? "they wrote to " + names +
+                  ", and hardly to a volume; add the folder of their data to volumes"
+            : "power losses spared " + spared + ", which the servers wrote outside their volumes");
+  else if (has_spared_data)
     run_.report(Incident::Kind::spared_data,
                 changed.empty()
                     ? "they wrote nothing to {data}; keep their files there, or state [facts] "

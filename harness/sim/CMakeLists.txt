@@ -3,6 +3,7 @@ set(sources ${portable_sources})
 if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|amd64|AMD64)$")
   list(APPEND sources
     activity_recorder.cpp
+    containers.cpp
     file_view.cpp
     mirrors.cpp
     plain_view.cpp

@@ -8,8 +8,8 @@
 #include <fstream>
 #include <functional>
 
-#include "harness/lab/mounts.h"
 #include "harness/node/descriptors.h"
+#include "harness/node/mounts.h"
 #include "harness/sim/mirrors.h"
 #include "harness/sim/plain_view.h"
 #include "harness/sim/stand_ins.h"

@@ -5,7 +5,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "harness/lab/mounts.h"
+#include "harness/node/mounts.h"
 #include "harness/sim/file_view.h"
 
 namespace clew::sim {

@@ -9,6 +9,7 @@
 
 #include "harness/node/descriptors.h"
 #include "harness/node/local_machine.h"
+#include "harness/sim/containers.h"
 #include "harness/sim/file_view.h"
 #include "harness/sim/intercept/instructions.h"
 #include "harness/sim/kernel/call_table.h"
@@ -46,6 +47,7 @@ void fix_limits() {
 
 void prepare_first_guest() {
   ::umask(022);
+  use_supervisor_roots();
   ::signal(SIGPIPE, SIG_IGN);
   for (const int signal : {SIGINT, SIGTERM}) ::signal(signal, SIG_DFL);
   // These differ from shell to shell, and client programs get the environment.

@@ -26,7 +26,7 @@ clew_library(clew_system_tools
 # Their `Kind` is an operation's, that of servers.cpp a server's.
 set_source_files_properties(servers.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
-foreach(folder fetch external described etcd sql consul galera kubernetes nats redis rethinkdb tidb zookeeper)
+foreach(folder fetch images external described compose etcd sql consul galera kubernetes nats redis rethinkdb tidb zookeeper)
   add_subdirectory(${folder})
 endforeach()
 target_link_libraries(clew_systems INTERFACE clew_etcd)

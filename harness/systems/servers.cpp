@@ -9,6 +9,8 @@
 #include <set>
 
 #include "harness/error.h"
+#include "harness/node/container/image_programs.h"
+#include "harness/node/container/in_root.h"
 #include "harness/node/process.h"
 #include "harness/systems/fetch/conda_package.h"
 #include "harness/systems/fetch/debian_package.h"
@@ -188,7 +190,38 @@ fs::path program_in(const fs::path& root, const ServerSource& source) {
 }
 
 // A program of the user's own, among versions.
-bool is_path(const std::string& version) { return version.find('/') != std::string::npos; }
+bool is_path(const std::string& version) {
+  return version.find('/') != std::string::npos || is_image_name(version);
+}
+
+// Where the table's packages have it, or in the image's PATH, or as its entry point.
+fs::path find_server(const ServerTable& table, const Image& image) {
+  std::vector<std::string> names;
+  for (const ServerSource& source : table.sources)
+    if (!source.program.empty()) names.push_back(fs::path(source.program).filename());
+  for (const std::string_view name : {table.in_image, table.system})
+    if (!name.empty()) names.emplace_back(name);
+  const Container container = container_of(image);
+  std::vector<std::string> paths;
+  for (const auto* words : {&image.entrypoint, &image.command})
+    if (!words->empty() && contains(names, fs::path(words->front()).filename().native()))
+      names.insert(names.begin(), words->front());
+  for (const std::string& name : names)
+    if (const std::string found = find_program_in_root(
+            image.files, name, value_of_variable(container.env, "PATH"), container.working_folder);
+        !found.empty())
+      paths.push_back(fs::path(container.working_folder) / found);
+  for (const ServerSource& source : table.sources) paths.emplace_back(source.program);
+  for (const std::string& path : paths) {
+    std::error_code error;
+    const fs::path real = path_in_root(image.files, path),
+                   named = path_in_root(image.files, path, LastLink::keep);
+    // A program may go by the name that it was called by.
+    if (fs::is_regular_file(real, error)) return fs::equivalent(real, named, error) ? named : real;
+  }
+  throw UsageError("the image " + image.name + " has no " + names.front() +
+                   " in its PATH; a TOML file can run it by its own entry point");
+}
 
 }  // namespace
 
@@ -265,7 +298,7 @@ void Servers::ask(const std::string& versions, std::span<const std::string> node
 void Servers::prepare(const fs::path& cache) {
   if (!bin_.empty()) {
     steps_ = {""};
-    programs_[""] = own_program(bin_);
+    programs_[""] = is_image_name(bin_) ? program_in_image(bin_, cache) : own_program(bin_);
     return need_known(programs_[""]);
   }
   if (!is_asked_ && programs_.empty())
@@ -310,9 +343,12 @@ std::optional<Servers::Program> Servers::substitute_for_default(const fs::path& 
       why + (reasons.empty() ? "; name a server that you have by --bin PATH" : ", and " + reasons));
 }
 
-Servers::Program Servers::program_of(const std::string& version, const fs::path& cache) const {
+Servers::Program Servers::program_of(const std::string& version, const fs::path& cache) {
+  if (is_image_name(version)) return program_in_image(version, cache);
   const std::vector<const ServerSource*> sources = sources_of(table_, version);
   const bool lies_here = !sources.empty() && sources.front()->kind == SourceKind::path;
+  if (lies_here && is_image_name(sources.front()->program))
+    return {program_in_image(std::string(sources.front()->program), cache).path, version};
   if (!is_path(version) && !lies_here) return fetch(version, cache);
   Program program = own_program(lies_here ? std::string(sources.front()->program) : version);
   if (lies_here) need_hash(program.path, sources.front()->sha256);
@@ -355,6 +391,23 @@ Servers::Program Servers::own_program(const std::string& name) const {
   return {.path = path, .version = version_of(path)};
 }
 
+bool Servers::uses_images() const {
+  return is_image_name(bin_) || std::ranges::any_of(steps_, is_image_name) ||
+         std::ranges::any_of(own_, [](const auto& it) { return is_image_name(it.second); });
+}
+
+// A TOML file gets the image's name, and says itself what to run in it.
+Servers::Program Servers::program_in_image(const std::string& name, const fs::path& cache) {
+  const Image& image = load_image(image_name_from("", name), cache, tell_);
+  if (std::ranges::count(images_, &image) == 0) images_.push_back(&image);
+  if (table_.described) return {.path = image.name, .version = image.version};
+  Container container = container_of(image);
+  container.volumes.clear();  // A built-in system keeps its data in the node's folder.
+  add_image_of_programs(container);
+  const fs::path program = find_server(table_, image);
+  return {.path = program, .version = version_of(program)};
+}
+
 Servers::Program Servers::fetch(const std::string& version, const fs::path& cache) const {
   const std::string what = std::string(table_.system) + (version.empty() ? "" : " " + version);
   std::string reasons;
@@ -395,8 +448,12 @@ std::string Servers::version_of(const fs::path& program) const {
   if (table_.label.empty()) return {};
   std::vector<std::string> argv{program.string(), "--version"};
   for (const std::string_view variable : table_.environment)  // env(1) misreads a path with a =.
-    argv.insert(argv.begin(),
-                {"/bin/sh", "-c", R"(export "$0"; exec "$@")", std::string(variable)});
+    if (is_in_image(program)) {
+      argv.insert(argv.begin(), {"/usr/bin/env", std::string(variable)});
+    } else {
+      argv.insert(argv.begin(),
+                  {"/bin/sh", "-c", R"(export "$0"; exec "$@")", std::string(variable)});
+    }
   const CommandResult result = run_command(argv, Clock::now() + answer_patience);
   const std::size_t at = result.out.find(table_.label);
   if (result.exit_code != 0 || at == std::string::npos)

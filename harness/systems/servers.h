@@ -14,6 +14,7 @@
 #include "harness/cluster.h"
 #include "harness/systems/fetch/fetched.h"
 #include "harness/systems/fetch/go_module.h"
+#include "harness/systems/images/image.h"
 
 namespace clew {
 
@@ -54,6 +55,8 @@ struct ServerTable {
   bool described = false;
   // "NAME=value": what the program needs even to tell its version.
   std::span<const std::string_view> environment{};
+  std::string_view
+      in_image{};  // Its program in an image, if that is named like none of those above.
 };
 
 // One version that can be asked for.
@@ -70,7 +73,8 @@ bool older(const std::string& version, const std::string& than);
 // prepare() returned.
 class Servers {
  public:
-  // `bin`: the user's own program, a path or one that PATH has; empty: one of the table.
+  // `bin`: the user's own program, a path or one that PATH has, or an image; empty: one of the
+  // table.
   Servers(const ServerTable& table, std::string bin)
       : table_(table), bin_(std::move(bin)), steps_{std::string(table.usual)} {}
 
@@ -97,6 +101,9 @@ class Servers {
 
   std::vector<std::filesystem::path> programs() const;  // Of all versions that were asked for.
 
+  const std::vector<const Image*>& images() const { return images_; }  // Those that they are in.
+  bool uses_images() const;                                            // Also before prepare().
+
   // As it is typed, with what the programs call themselves: "3.4.23..3.5.16".
   std::string text() const;
   // Of an upgrade, from the first version to the last; else one.
@@ -117,7 +124,8 @@ class Servers {
 
   const Program& of(const Node& node) const;  // Under the lock.
   Program own_program(const std::string& name) const;
-  Program program_of(const std::string& version, const std::filesystem::path& cache) const;
+  Program program_in_image(const std::string& name, const std::filesystem::path& cache);
+  Program program_of(const std::string& version, const std::filesystem::path& cache);
   std::string said(const std::string& asked) const;  // The program's own word, once it is known.
   Program fetch(const std::string& version, const std::filesystem::path& cache) const;
   std::optional<Program> substitute_for_default(const std::filesystem::path& cache);
@@ -131,6 +139,7 @@ class Servers {
   Tell tell_{};
   AskVersion ask_version_{};
   std::vector<std::string> warnings_{};
+  std::vector<const Image*> images_{};
   std::vector<std::string> steps_;             // As asked for; "": whatever comes.
   std::map<std::string, std::string> own_{};   // By node name, where they differ.
   std::map<std::string, Program> programs_{};  // By version as asked for.

@@ -1,6 +1,7 @@
 #include "harness/campaigns/bugs/bug_writer.h"
 
 #include "harness/campaigns/bugs/published_bug.h"
+#include "harness/cli/images.h"
 #include "harness/cli/options/masked_options.h"
 #include "harness/cli/options/test_arguments.h"
 #include "harness/cli/shell.h"
@@ -49,6 +50,8 @@ std::string bug_file_text(const TestArguments& test, const RunPlan& plan, const 
       "\nexplanation = " + toml_string_of("In one run: " + plain(example.sentence, 600)) +
       "\nsystem = " + toml_string_of(system) + "\noptions = [\n  " + toml_items(options, ",\n  ") +
       ",\n]\nfindings = [" + toml_items(symptoms_of(example), ", ") + "]\n";
+  if (const std::vector<std::string> images = images_in(example.environment); !images.empty())
+    text += "images = [\n  " + toml_items(images, ",\n  ") + ",\n]\n";
   const std::string faults = (plan.schedule.empty() ? "" : "\n") + schedule_to_toml(plan.schedule);
   if (rate.is_known())
     text +=

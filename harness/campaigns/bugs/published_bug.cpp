@@ -204,7 +204,7 @@ PublishedBug parse_bug(const std::string& text, const std::filesystem::path& fil
     if (key != "bug" && key != "fault")
       bug.fail(node, unknown_name("table", key.str(), {"bug", "fault"}));
   bug.need_keys({"title", "explanation", "system", "findings"},
-                {"link", "options", "fixed", "versions", "claims", "rate"});
+                {"link", "options", "fixed", "versions", "claims", "rate", "images"});
   PublishedBug::Setup cure;
   if (bug.table().contains("fixed")) {
     const BugTable fixed(file.string(), bug.table(), "fixed", "[bug.fixed]");
@@ -225,7 +225,8 @@ PublishedBug parse_bug(const std::string& text, const std::filesystem::path& fil
           .recorded = bug.table().contains("rate")
                           ? BugTable(file.string(), bug.table(), "rate", "[bug.rate]").rate()
                           : RecordedRate{},
-          .plan = plan_hash(bug.setup().options, root.get("fault"))};
+          .plan = plan_hash(bug.setup().options, root.get("fault")),
+          .images = bug.texts("images")};
 }
 
 PublishedBug read_bug(const std::filesystem::path& file) {

@@ -29,6 +29,7 @@ struct PublishedBug {
   bool has_faults = false;              // The file is a schedule too.
   RecordedRate recorded{};
   std::string plan{};  // A hash of its options and faults, without the server's program.
+  std::vector<std::string> images{};  // In which it was found, as a run records them.
 
   Setup fixed() const;
   // Why the recorded rate says nothing of runs in the simulator or outside it; empty if it holds.

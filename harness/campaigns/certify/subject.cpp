@@ -14,6 +14,7 @@
 #include "harness/campaigns/certify/scenario_evidence.h"
 #include "harness/campaigns/launcher/scratch.h"
 #include "harness/cli/cache.h"
+#include "harness/cli/images.h"
 #include "harness/cli/options/chosen_system.h"
 #include "harness/cli/options/masked_options.h"
 #include "harness/cli/options/shipped_systems.h"
@@ -24,6 +25,7 @@
 #include "harness/io/atomic_file.h"
 #include "harness/io/sha256.h"
 #include "harness/lab/sandbox.h"
+#include "harness/node/container/image_programs.h"
 #include "harness/secrets/redact.h"
 #include "harness/systems/described/described_system.h"
 #include "harness/systems/runtime_alarms.h"
@@ -93,7 +95,8 @@ std::vector<fs::path> server_programs(System& system, std::size_t nodes) {
   std::vector<fs::path> programs;
   const auto add = [&](const fs::path& file) {
     // Other files on a command line may hold credentials, whose hash must not be published.
-    if (is_code_file(file) && std::ranges::count(programs, file) == 0) programs.push_back(file);
+    if (!is_in_image(file) && is_code_file(file) && std::ranges::count(programs, file) == 0)
+      programs.push_back(file);
   };
   auto* versions = dynamic_cast<HasVersions*>(&system);
   const std::size_t steps = versions == nullptr ? 1 : versions->servers().steps().size();
@@ -102,8 +105,9 @@ std::vector<fs::path> server_programs(System& system, std::size_t nodes) {
       if (versions != nullptr) add(versions->servers().program(node));
       try {
         for (const Service& service : system.services(cluster, node))
-          for (const std::string& word : service.command.argv)
-            for (const std::string& part : split_by(word, ":")) add(part);
+          if (!service.command.container)
+            for (const std::string& word : service.command.argv)
+              for (const std::string& part : split_by(word, ":")) add(part);
       } catch (const HarnessError&) {
       }  // It needs a real machine to say. The dossier lists the rest.
       if (versions != nullptr) versions->servers().upgrade(node);
@@ -244,13 +248,14 @@ void CampaignTarget::prepare(bool quiet) {
   // Its runs would fall back to the simulator, and a dossier says that they were in real time.
   if (lacks_default_lab(test_)) throw EnvironmentError(why_no_sandbox());
   const auto system = make_system(test_);
-  auto* versions = dynamic_cast<HasVersions*>(system.get());
-  if (versions != nullptr && !quiet)
-    versions->servers().tell(
-        [](const std::string& text) { std::fprintf(stderr, "clew: %s\n", text.c_str()); });
+  need_cluster_for_images(test_, *system);
+  if (!quiet) print_fetches_of(*system);
   redacting_errors([&] { system->prepare(cache_dir()); });
   subject_.version = plain(redacted(system->version()));
   if (test_.existing.empty()) programs_ = server_programs(*system, test_.nodes.size());
+  for (const Image* image : images_of(*system))
+    images_.push_back(
+        {"the image " + image->name, image->digest.substr(image->digest.find(':') + 1)});
   subject_.files = hashed_files();
   const std::vector<Untested> avoided = system->untested();
   subject_.left_out.insert(subject_.left_out.begin(), avoided.begin(), avoided.end());
@@ -258,8 +263,7 @@ void CampaignTarget::prepare(bool quiet) {
 }
 
 std::vector<HashedFile> CampaignTarget::hashed_files() const {
-  std::vector<HashedFile> files;
-  files.reserve(programs_.size() + 1);
+  std::vector<HashedFile> files = images_;
   for (const fs::path& program : programs_) files.push_back({program, file_sha256(program)});
   if (is_toml_system(test_.system)) files.push_back(hashed_description(test_.system));
   return files;

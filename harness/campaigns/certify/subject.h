@@ -43,6 +43,7 @@ class CampaignTarget {
   CampaignSubject subject_{};
   std::vector<Recipe> recipes_{};
   std::vector<std::filesystem::path> programs_{};
+  std::vector<HashedFile> images_{};  // With their digests.
 };
 
 }  // namespace clew

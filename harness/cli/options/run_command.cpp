@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "harness/cli/options/test_arguments.h"
+#include "harness/systems/images/image.h"
 
 namespace clew {
 
@@ -40,7 +41,8 @@ RunCommand& RunCommand::add(const RunCommand& more) {
 RunCommand& RunCommand::set_program(const TestArguments& test, const std::string& path) {
   system = test.system;
   if (std::ranges::count(test.rows, "bin", &OptionRow::name) > 0) return set("bin", path);
-  system += "@" + std::filesystem::absolute(path).string();
+  system += "@" + (is_image_name(path) ? image_name_from("", path)
+                                       : std::filesystem::absolute(path).string());
   return *this;
 }
 

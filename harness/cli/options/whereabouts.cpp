@@ -61,7 +61,7 @@ class MovedRun {
         record_->view->programs.size() != 1)
       return {};
     const fs::path typed = expanded_options(test).text("bin");
-    if (typed.empty() ||
+    if (typed.empty() || is_image_name(typed.native()) ||
         ((typed.is_relative() || !test.is_given("bin")) && is_present(found_in_path(typed))))
       return {};
     const fs::path then = record_->view->programs.front().host, now = find(then);
@@ -81,8 +81,12 @@ class MovedRun {
     if (versions != nullptr && (versions->servers().steps().size() > 1 ||
                                 test.versions.value_or("").find('=') != std::string::npos))
       throw UsageError("--bin: the run had several versions, " + *test.versions + "; leave it out");
-    const std::string path = in_normal_form(found_in_path(program));
-    if (!is_present(path)) throw UsageError("--bin: there is no " + program);
+    const auto* described = dynamic_cast<const HasImages*>(system.get());
+    const bool is_image =
+        is_image_name(program) || (described != nullptr && described->uses_images());
+    const std::string path =
+        is_image ? image_name_from("", program) : in_normal_form(found_in_path(program)).string();
+    if (!is_image && !is_present(path)) throw UsageError("--bin: there is no " + program);
     RunCommand command(test);
     if (!test.name.empty()) command.set("name", test.name);
     run_.argv = command.set_program(test, path).arguments({run_.argv.front(), "test"});
@@ -156,7 +160,8 @@ void Whereabouts::declare(OptionSet& options) {
   options.group(whereabouts_group);
   options.add("--system", &system_file, "FILE",
               "the system's TOML file, if it has moved or changed since the run");
-  options.add("--bin", &bin, "PATH", "the server's program, in place of the one that the run had");
+  options.add("--bin", &bin, "PATH",
+              "the server's program or image, in place of the one that the run had");
   options.group();
 }
 

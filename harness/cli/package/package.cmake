@@ -5,9 +5,10 @@
 include(CheckCXXSourceCompiles)
 include(GNUInstallDirs)
 
-# Debian's shared libarchive needs libxml2 and ICU, 35 MB that clew does not use: it only has .tar.gz.
+# Debian's shared libarchive needs libxml2 and ICU, 35 MB that clew does not use: it only has tar, gzip and zstd.
 find_library(ARCHIVE_STATIC libarchive.a)
-if(ARCHIVE_STATIC)
+find_library(ZSTD_LIBRARY zstd)
+if(ARCHIVE_STATIC AND ZSTD_LIBRARY)
   block()
     set(CMAKE_REQUIRED_INCLUDES ${LibArchive_INCLUDE_DIRS})
     set(CMAKE_REQUIRED_LIBRARIES ${ARCHIVE_STATIC} ZLIB::ZLIB)
@@ -23,7 +24,7 @@ if(ARCHIVE_STATIC)
 endif()
 if(ARCHIVE_STATIC_LINKS)
   set_target_properties(LibArchive::LibArchive PROPERTIES
-    IMPORTED_LOCATION ${ARCHIVE_STATIC} INTERFACE_LINK_LIBRARIES ZLIB::ZLIB
+    IMPORTED_LOCATION ${ARCHIVE_STATIC} INTERFACE_LINK_LIBRARIES "ZLIB::ZLIB;${ZSTD_LIBRARY}"
     INTERFACE_LINK_OPTIONS LINKER:--gc-sections,--copy-dt-needed-entries)  # Dropped formats name what libdw loads.
 endif()
 

@@ -4,6 +4,7 @@
 #include "harness/cli/options/chosen_system.h"
 #include "harness/cli/simulated/input_hashes.h"
 #include "harness/error.h"
+#include "harness/node/container/image_programs.h"
 #include "harness/systems/described/described_system.h"
 #include "harness/systems/found_in_path.h"
 #include "harness/systems/servers.h"
@@ -125,7 +126,8 @@ GuestView guest_places(const TestArguments& test, const System& system) {
   add_folder_place(view, kept.folder, deep_inside(project_mirror(), kept.text));
   add_folder_place(view, cache, std::string(mirror_root) + "cache");
   for (const fs::path& program : server_programs(test, system))
-    add_server(view, test, program, cache);
+    if (!is_in_image(program) && !is_image_name(program.native()))
+      add_server(view, test, program, cache);
   return view;
 }
 

@@ -408,6 +408,12 @@ void serve_requests(const std::string& mountpoint) {
     const ssize_t got = receive_with_listener(STDOUT_FILENO, buffer, listener);
     if (got < 0 && errno == EINTR) continue;
     if (got <= 0) ::_exit(0);  // Whoever asked is gone; the mount ends with us.
+    if (seccomp_notif call{}; listener && got == sizeof call) {
+      std::memcpy(&call, buffer.data(), sizeof call);
+      std::thread(serve_sync_call, std::move(listener), call, mountpoint, announced_sync_all)
+          .detach();
+      continue;
+    }
     if (listener) {
       std::thread(serve_sync_calls, std::move(listener), mountpoint, announced_sync_all).detach();
       continue;

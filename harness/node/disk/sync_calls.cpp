@@ -1,8 +1,5 @@
 #include "harness/node/disk/sync_calls.h"
 
-#include <linux/audit.h>
-#include <linux/filter.h>
-#include <linux/seccomp.h>
 #include <poll.h>
 #include <sys/ioctl.h>
 #include <sys/socket.h>
@@ -14,28 +11,55 @@
 #include <cstddef>
 #include <cstring>
 #include <filesystem>
+#include <fstream>
+#include <iomanip>
+#include <sstream>
 
 #include "harness/node/descriptor_message.h"
 
 namespace clew {
 namespace {
 
-#if defined(__aarch64__)
-constexpr std::uint32_t own_audit_arch = AUDIT_ARCH_AARCH64;
-#else
-constexpr std::uint32_t own_audit_arch = AUDIT_ARCH_X86_64;
-#endif
 // SECCOMP_FILTER_FLAG_WAIT_KILLABLE_RECV of Linux 5.19: like a real sync, only a kill interrupts
 // it.
 constexpr unsigned long wait_killable = 1UL << 5U;
 
-// By the path alone: a process that waits for its own mount can never exit.
+// As /proc/PID/mountinfo writes it.
+std::string escaped_mount_path(const std::string& path) {
+  std::ostringstream text;
+  for (const char letter : path)
+    if (std::string_view(" \t\n\\").find(letter) == std::string_view::npos) {
+      text << letter;
+    } else {
+      text << '\\' << std::oct << std::setw(3) << std::setfill('0') << int{letter};
+    }
+  return text.str();
+}
+
+// A container has parts of the disk mounted at other paths.
+bool is_on_device_of(const std::string& descriptor_info, const std::string& mountpoint) {
+  std::ifstream info(descriptor_info), mounts("/proc/self/mountinfo");
+  std::string mount, its_device, our_device;
+  for (std::string word; info >> word;)
+    if (word == "mnt_id:") info >> mount;
+  const std::string ours = escaped_mount_path(mountpoint);
+  for (std::string id, parent, device, root, path, rest;
+       mounts >> id >> parent >> device >> root >> path && std::getline(mounts, rest);) {
+    if (id == mount) its_device = device;
+    if (path == ours) our_device = device;
+  }
+  return !its_device.empty() && its_device == our_device;
+}
+
+// By /proc alone: a process that waits for its own mount can never exit.
 bool concerns_mount(const seccomp_notif& call, const std::string& mountpoint) {
   if (call.data.nr == SYS_sync) return true;
-  const std::string link = "/proc/" + std::to_string(call.pid) + "/fd/" +
-                           std::to_string(static_cast<int>(call.data.args[0]));
+  const std::string process = "/proc/" + std::to_string(call.pid),
+                    fd = std::to_string(static_cast<int>(call.data.args[0]));
   std::error_code closed;
-  return (std::filesystem::read_symlink(link, closed).string() + "/").starts_with(mountpoint + "/");
+  const std::string file = std::filesystem::read_symlink(process + "/fd/" + fd, closed);
+  return (file + "/").starts_with(mountpoint + "/") ||
+         is_on_device_of(process + "/fdinfo/" + fd, mountpoint);
 }
 
 }  // namespace
@@ -50,7 +74,12 @@ void hand_over_sync_calls(int socket) {
       BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW),
       BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_USER_NOTIF),
   }};
-  const sock_fprog program{static_cast<unsigned short>(steps.size()), steps.data()};
+  hand_over_calls(steps, socket);
+}
+
+bool hand_over_calls(std::span<const sock_filter> filter, int socket) {
+  const sock_fprog program{static_cast<unsigned short>(filter.size()),
+                           const_cast<sock_filter*>(filter.data())};
   const auto install = [&](unsigned long more) {
     // The filter is no sandbox, so the server need not be slowed down like one.
     const unsigned long flags = SECCOMP_FILTER_FLAG_NEW_LISTENER | SECCOMP_FILTER_FLAG_SPEC_ALLOW;
@@ -59,12 +88,19 @@ void hand_over_sync_calls(int socket) {
   };
   int listener = install(wait_killable);
   if (listener < 0) listener = install(0);
-  if (listener < 0) return;
+  if (listener < 0) return false;
   std::array<char, 1> word{'s'};
   DescriptorMessage message(word);
   message.attach(listener);
   ::sendmsg(socket, &message.header, MSG_NOSIGNAL);
   ::close(listener);
+  return true;
+}
+
+bool forward_sync_call(int socket, const Fd& listener, seccomp_notif call) {
+  DescriptorMessage message({reinterpret_cast<char*>(&call), sizeof call});
+  message.attach(listener.get());
+  return ::sendmsg(socket, &message.header, MSG_NOSIGNAL) > 0;
 }
 
 ssize_t receive_with_listener(int socket, std::span<char> buffer, Fd& listener) {
@@ -84,12 +120,17 @@ void serve_sync_calls(const Fd& listener, const std::string& mountpoint, const S
       if (errno == ENOENT || errno == EINTR) continue;  // The caller was interrupted.
       return;
     }
-    if (concerns_mount(call, mountpoint))
-      save([&] { return ::ioctl(listener.get(), SECCOMP_IOCTL_NOTIF_ID_VALID, &call.id) != 0; });
-    seccomp_notif_resp response{
-        .id = call.id, .val = 0, .error = 0, .flags = SECCOMP_USER_NOTIF_FLAG_CONTINUE};
-    ::ioctl(listener.get(), SECCOMP_IOCTL_NOTIF_SEND, &response);
+    serve_sync_call(listener, call, mountpoint, save);
   }
+}
+
+void serve_sync_call(const Fd& listener, const seccomp_notif& call, const std::string& mountpoint,
+                     const SaveAll& save) {
+  if (concerns_mount(call, mountpoint))
+    save([&] { return ::ioctl(listener.get(), SECCOMP_IOCTL_NOTIF_ID_VALID, &call.id) != 0; });
+  seccomp_notif_resp response{
+      .id = call.id, .val = 0, .error = 0, .flags = SECCOMP_USER_NOTIF_FLAG_CONTINUE};
+  ::ioctl(listener.get(), SECCOMP_IOCTL_NOTIF_SEND, &response);
 }
 
 }  // namespace clew

@@ -26,7 +26,8 @@ std::optional<std::string> on_disk(const Call& call, int folder, const std::stri
                                    bool follows_link = false) {
   const NodeDisk* disk = call.kernel.node(call.process.node).disk.get();
   if (disk == nullptr || call.process.is_harness || path.empty()) return std::nullopt;
-  return disk->relative(path_for_supervisor(call, folder, path), follows_link);
+  return disk->relative(
+      path_for_supervisor(call, folder, path, static_cast<LastLink>(follows_link)), follows_link);
 }
 
 // With namespaces a data folder is a mount, and the real kernel gives the errors of the next two.
@@ -88,7 +89,7 @@ Answer open_in_proc(Call& call, const std::string& path, int flags) {
 std::optional<std::string> in_proc(const Call& call, int folder, const std::string& path,
                                    std::string whole) {
   if (path.empty()) return std::nullopt;
-  if (!path.starts_with('/')) {
+  if (!path.starts_with('/') && !call.process.root) {
     std::error_code closed;
     const std::string base =
         std::filesystem::read_symlink(path_for_supervisor(call, folder, ""), closed);
@@ -128,7 +129,9 @@ Answer refuse_shared_tmp(const Call& call) {
 
 Answer sys_openat(Call& call, int folder, Address name, int flags, mode_t mode) {
   if (call.process.is_harness) return pass_on;
-  const std::string path = call.get_path(name), whole = path_for_supervisor(call, folder, path);
+  const std::string path = call.get_path(name),
+                    whole = path_for_supervisor(call, folder, path,
+                                                static_cast<LastLink>((flags & O_NOFOLLOW) == 0));
   if ((flags & O_CREAT) != 0 && is_in_shared_tmp(whole)) return refuse_shared_tmp(call);
   call.kernel.probes->see_open(call.thread, path);
   const Answer answer = open_file(call, folder, path, whole, flags, mode);

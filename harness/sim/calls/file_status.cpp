@@ -16,10 +16,11 @@ namespace clew::sim {
 namespace {
 
 // The simulator's name for the file; with an empty name, for `folder` itself.
-std::string status_path(const Call& call, int folder, const std::string& name) {
+std::string status_path(const Call& call, int folder, const std::string& name,
+                        bool follows_link = true) {
   if (folder != AT_FDCWD && !name.starts_with('/') && !is_open(call.thread.id, folder))
     throw CallError{EBADF};
-  std::string path = path_for_supervisor(call, folder, name);
+  std::string path = path_for_supervisor(call, folder, name, static_cast<LastLink>(follows_link));
   if (!call.process.is_harness && is_of_foreign_process(call, path)) throw CallError{ENOENT};
   return path;
 }
@@ -44,7 +45,7 @@ bool status_from_guest_root(const Call& call, int folder, const std::string& nam
 // As the real kernel has it, but for its owner. Throws CallError.
 struct stat real_status(const Call& call, int folder, const std::string& name, bool follows_link) {
   const HostFiles& files = call.kernel.host_files;
-  const std::string path = status_path(call, folder, name);
+  const std::string path = status_path(call, folder, name, follows_link);
   const std::optional<std::string> stand_in = files.stand_in(call.process, path);
   struct stat status {};
   if (!status_of(stand_in.value_or(path), status, follows_link || name.empty() || stand_in)) {
@@ -55,7 +56,8 @@ struct stat real_status(const Call& call, int folder, const std::string& name, b
         !status_from_guest_root(call, folder, name, status, follows_link))
       throw CallError{ENOENT};
   }
-  files.show_owner(status, stand_in ? Credentials{} : call.process.credentials);
+  files.show_owner(status, stand_in ? Credentials{} : call.process.credentials,
+                   call.process.root != nullptr);
   return status;
 }
 
@@ -71,8 +73,10 @@ Answer put_status(Call& call, int folder, const std::string& name, Address to, b
     return pass_on;
   } else {
     status = real_status(call, folder, name, follows_link);
+    const auto owner = std::pair(status.st_uid, status.st_gid);
     call.kernel.host_files.normalize(status, name,
                                      call.kernel.read_clock(call.process, CLOCK_REALTIME));
+    if (call.process.root) std::tie(status.st_uid, status.st_gid) = owner;
   }
   call.put(to, status);
   return 0;
@@ -103,7 +107,7 @@ Answer change_owner(Call& call, int folder, const std::string& name, uid_t user,
   if (call.process.is_harness) return pass_on;
   if (name.empty() && emulated_file(call, folder) != nullptr) return 0;  // Nobody can open it.
   const struct stat status = real_status(call, folder, name, follows_link);
-  if (!call.kernel.host_files.is_from_this_run(status)) return -EROFS;
+  if (!call.process.root && !call.kernel.host_files.is_from_this_run(status)) return -EROFS;
   if (user == static_cast<uid_t>(-1)) user = status.st_uid;
   if (group == static_cast<gid_t>(-1)) group = status.st_gid;
   const Credentials& who = call.process.credentials;
@@ -160,7 +164,8 @@ Answer sys_utimensat(Call& call, int folder, Address name, Address times, int fl
   if (call.process.is_harness) return pass_on;
   const timespec modified =
       times == 0 ? timespec{0, UTIME_NOW} : call.get<std::array<timespec, 2>>(times)[1];
-  const std::string path = status_path(call, folder, name == 0 ? "" : call.get_path(name));
+  const std::string path = status_path(call, folder, name == 0 ? "" : call.get_path(name),
+                                       (flags & AT_SYMLINK_NOFOLLOW) == 0);
   if (struct stat status{};
       modified.tv_nsec != UTIME_OMIT && status_of(path, status, (flags & AT_SYMLINK_NOFOLLOW) == 0))
     call.kernel.host_files.set_modified(

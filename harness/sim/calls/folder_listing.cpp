@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <cstring>
 
+#include "harness/sim/containers.h"
 #include "harness/sim/kernel/call_table.h"
 #include "harness/sim/kernel/kernel.h"
 #include "harness/sim/kernel/proc_files.h"
@@ -36,8 +37,8 @@ Answer sys_getdents64(Call& call, int fd, Address to, unsigned room) {
   if (file == nullptr) return pass_on;
   const HostFiles& files = call.kernel.host_files;
   const std::string descriptor = descriptor_path(call.thread.id, fd);
-  const bool is_proc =
-      files.is_proc_device(file->device) && std::filesystem::read_symlink(descriptor) == "/proc";
+  const bool is_proc = files.is_proc_device(file->device) &&
+                       path_in_container(std::filesystem::read_symlink(descriptor)) == "/proc";
   if (!is_proc &&
       !(files.is_portable && (files.is_host_device(file->device) || is_plain_device(file->device))))
     return pass_on;

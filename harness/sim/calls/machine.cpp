@@ -10,7 +10,6 @@
 #include "harness/sim/kernel/call_table.h"
 #include "harness/sim/kernel/kernel.h"
 #include "harness/sim/kernel/proc_files.h"
-#include "harness/sim/nodes.h"
 
 namespace clew::sim {
 namespace {
@@ -26,7 +25,7 @@ Answer sys_getrandom(Call& call, Address to, std::size_t size) {
 
 Answer sys_uname(Call& call, Address to) {
   utsname names{"Linux", "", "6.1.0", "#1 SMP", "x86_64", "(none)"};
-  host_name(call.process.node).copy(names.nodename, sizeof names.nodename - 1);
+  host_name_of(call.process).copy(names.nodename, sizeof names.nodename - 1);
   call.put(to, names);
   return 0;
 }

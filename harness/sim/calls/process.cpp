@@ -7,6 +7,7 @@
 #include <sys/wait.h>
 
 #include "harness/sim/calls/process_handle.h"
+#include "harness/sim/containers.h"
 #include "harness/sim/kernel/call_table.h"
 #include "harness/sim/kernel/kernel.h"
 
@@ -60,6 +61,21 @@ Answer sys_execveat(Call& /*call*/) { return pass_on; }
 Answer sys_setns(Call& call) {
   if (!call.process.is_harness) throw Unsupported("calls setns");
   call.process.has_own_tmp = true;
+  return pass_on;
+}
+
+// The harness starts a container so. In one, `chroot --userspec=USER /` changes the user.
+Answer sys_chroot(Call& call, Address name) {
+  Process& process = call.process;
+  const std::string path = call.get_path(name);
+  if (process.root && path == "/") return process.credentials.can(CAP_SYS_CHROOT) ? 0 : -EPERM;
+  if (process.is_harness) process.root = supervisor_roots().holding(path);
+  if (!process.is_harness || !process.root) throw Unsupported("calls chroot");
+  const Container& container = process.root->container();
+  process.credentials = Credentials::of(container.user, container.group);
+  process.credentials.groups = container.groups;
+  process.credentials.groups.push_back(container.group);
+  std::ranges::sort(process.credentials.groups);
   return pass_on;
 }
 
@@ -202,6 +218,7 @@ void add_process_calls(CallTable& table) {
   table.emulate<sys_execve>(SYS_execve);
   table.emulate<sys_execveat>(SYS_execveat);
   table.emulate<sys_setns>(SYS_setns, Scope::local);
+  table.emulate<sys_chroot>(SYS_chroot, Scope::local);
   table.emulate<sys_set_tid_address>(SYS_set_tid_address, Scope::local);
   table.emulate<sys_exit>(SYS_exit);
   table.emulate<sys_exit_group>(SYS_exit_group);

@@ -7,6 +7,7 @@
 
 #include "harness/sim/calls/control_messages.h"
 #include "harness/sim/calls/socket_address.h"
+#include "harness/sim/containers.h"
 #include "harness/sim/kernel/call_table.h"
 #include "harness/sim/kernel/kernel.h"
 #include "harness/sim/net/datagram_socket.h"
@@ -86,9 +87,10 @@ std::string unix_identity(const Call& call, const std::string& path) {
   if (path.empty()) throw CallError{EINVAL};
   if (path.starts_with('\0')) return path;
   std::error_code error;
-  std::string file = std::filesystem::canonical(path_for_supervisor(call, AT_FDCWD, path), error);
+  const std::string file =
+      std::filesystem::canonical(path_for_supervisor(call, AT_FDCWD, path), error);
   if (error) throw CallError{error.value()};
-  return file;
+  return path_behind_mounts(file);
 }
 
 SocketAddress get_peer_address(const Call& call, const Socket& socket, Address from,
@@ -106,7 +108,7 @@ Answer sys_bind(Call& call, Socket& socket, Address from, socklen_t size) {
   if (address.path.empty())  // Five digits, as Linux gives.
     address.path = '\0' + std::to_string(100'000 + call.kernel.calls % 100'000).substr(1);
   if (!address.path.starts_with('\0') &&
-      ::mknod(path_for_supervisor(call, AT_FDCWD, address.path).c_str(),
+      ::mknod(path_for_supervisor(call, AT_FDCWD, address.path, LastLink::keep).c_str(),
               S_IFSOCK | (ACCESSPERMS & ~call.process.umask), 0) != 0)
     return errno == EEXIST ? -EADDRINUSE : -errno;
   return socket.bind(address, unix_identity(call, address.path));

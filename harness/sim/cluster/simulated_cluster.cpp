@@ -9,6 +9,7 @@
 #include "harness/capabilities/machine_model.h"
 #include "harness/capabilities/private_tmp.h"
 #include "harness/net/dial.h"
+#include "harness/node/identity.h"
 #include "harness/sim/cluster/bell.h"
 #include "harness/sim/cluster/simulated_machine.h"
 #include "harness/sim/cluster/simulated_network.h"
@@ -49,10 +50,10 @@ class ClusterInSimulation final : public SimulatedCluster,
  public:
   ClusterInSimulation(int nodes, bool lossy_disks) : network_(nodes) {
     CLEW_CHECK(nodes <= most_nodes);
-    for (int id = 1; id <= nodes; ++id) {
-      nodes_.push_back(simulated_node(id));
-      machines_.push_back(std::make_unique<SimulatedMachine>(nodes_.back(), lossy_disks));
-    }
+    for (int id = 1; id <= nodes; ++id) nodes_.push_back(simulated_node(id));
+    for (const Node& node : nodes_)
+      machines_.push_back(
+          std::make_unique<SimulatedMachine>(node, lossy_disks, hosts_text(nodes_)));
     interrupt_watch_ = std::jthread([this](const std::stop_token& stop) {
       while (sleep_for(interrupt_poll, stop))
         if (is_interrupted()) return void(interrupts_.request_stop());

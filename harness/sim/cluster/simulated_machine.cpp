@@ -26,7 +26,7 @@ namespace clew::sim {
 
 namespace fs = std::filesystem;
 
-SimulatedMachine::SimulatedMachine(const Node& node, bool lossy_disk)
+SimulatedMachine::SimulatedMachine(const Node& node, bool lossy_disk, const std::string& hosts)
     : node_(node),
       local_({.name = node.name,
               .folder = node_folder(node.id),
@@ -36,7 +36,8 @@ SimulatedMachine::SimulatedMachine(const Node& node, bool lossy_disk)
                   [id = node.id](const auto& /*mentions*/, bool is_idle) {
                     if (is_idle) in_supervisor([](Call& /*call*/, int of) { tidy_tmp(of); }, id);
                     return mounts_of(id);
-                  }}) {
+                  },
+              .hosts = hosts}) {
   fs::create_directories(kept_log("").parent_path());
 }
 

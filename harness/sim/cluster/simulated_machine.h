@@ -12,9 +12,12 @@ namespace clew::sim {
 
 // Files and processes are those of a LocalMachine, whose calls the simulator intercepts. It asks
 // the supervisor for what a LocalMachine would find in /proc or do by ptrace.
-class SimulatedMachine final : public Machine, public StallsThreads, public StallsInCode {
+class SimulatedMachine final : public Machine,
+                               public StallsThreads,
+                               public StallsInCode,
+                               public HasContainers {
  public:
-  SimulatedMachine(const Node& node, bool lossy_disk);
+  SimulatedMachine(const Node& node, bool lossy_disk, const std::string& hosts);
   ~SimulatedMachine() override;
 
   std::filesystem::path folder() const override { return local_.folder(); }
@@ -49,6 +52,14 @@ class SimulatedMachine final : public Machine, public StallsThreads, public Stal
   bool mend(const Damage& damage) override { return local_.mend(damage); }
   Disk* disk() override { return local_.disk(); }
   std::filesystem::path kept_log(const std::string& service) const override;
+
+  std::vector<std::filesystem::path> writable_layers() const override {
+    return local_.writable_layers();
+  }
+  CommandResult run_inside(const std::string& service, const std::vector<std::string>& argv,
+                           Deadline deadline) override {
+    return local_.run_inside(service, argv, deadline);
+  }
 
   void stall_thread(const std::string& owner, int skip) override;
   std::string stalled_thread(const std::string& owner) override;

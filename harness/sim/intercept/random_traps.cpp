@@ -36,9 +36,10 @@ void set_debug_register(Tid thread, std::size_t number, std::uint64_t value) {
 const RandomSites& RandomTraps::sites_of(const std::string& path) {
   struct stat file {};
   if (::stat(path.c_str(), &file) != 0) untrapped_.insert(target_of_link(path));
-  const auto [it, is_new] = files_.try_emplace(
-      {static_cast<std::int64_t>(file.st_dev), static_cast<std::int64_t>(file.st_ino), file.st_size,
-       file.st_ctim.tv_sec, file.st_ctim.tv_nsec});
+  // Without the device, which each container of an image has its own of.
+  const auto [it, is_new] =
+      files_.try_emplace({static_cast<std::int64_t>(file.st_ino), file.st_size, file.st_ctim.tv_sec,
+                          file.st_ctim.tv_nsec});
   if (!is_new || !S_ISREG(file.st_mode)) return it->second;
   try {
     it->second = find_random_sites(ElfImage(path));

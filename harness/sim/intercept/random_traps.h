@@ -35,7 +35,7 @@ class RandomTraps {
   const RandomSites& sites_of(const std::string& path);
   void set_traps(Tid thread, const Mapping& code, const RandomSites& sites, Watched& watched);
 
-  std::map<std::array<std::int64_t, 5>, RandomSites> files_{};  // By identity, size and ctime.
+  std::map<std::array<std::int64_t, 4>, RandomSites> files_{};  // By identity, size and ctime.
   std::set<std::string> untrapped_{};
 };
 

@@ -4,6 +4,7 @@
 
 #include <filesystem>
 
+#include "harness/sim/containers.h"
 #include "harness/sim/file_view.h"
 #include "harness/sim/kernel/process.h"
 #include "harness/sim/plain_view.h"
@@ -18,9 +19,7 @@ Nanos time_of(const timespec& time) {
   return std::chrono::seconds(time.tv_sec) + Nanos(time.tv_nsec);
 }
 
-}  // namespace
-
-std::string path_for_supervisor(const Call& call, int folder, const std::string& path) {
+std::string path_without_root(const Call& call, int folder, const std::string& path) {
   const std::string self = "/proc/" + std::to_string(call.thread.id);
   if (!path.starts_with('/')) {
     const std::string base =
@@ -36,6 +35,22 @@ std::string path_for_supervisor(const Call& call, int folder, const std::string&
     if (path.starts_with(alias) && (path.size() == alias.size() || path[alias.size()] == '/'))
       return self + meaning + path.substr(alias.size());
   return call.process.has_own_tmp ? path_outside_node(call.process.node, path) : path;
+}
+
+}  // namespace
+
+std::string path_for_supervisor(const Call& call, int folder, const std::string& path,
+                                LastLink last) {
+  if (!call.process.root || path.empty()) return path_without_root(call, folder, path);
+  std::string whole = path;
+  if (!path.starts_with('/')) {
+    std::error_code closed;
+    const std::string base =
+        std::filesystem::read_symlink(path_without_root(call, folder, ""), closed);
+    if (!base.starts_with('/')) return path_without_root(call, folder, path);
+    whole = path_in_container(base) + "/" + path;
+  }
+  return path_without_root(call, AT_FDCWD, path_outside_root(*call.process.root, whole, last));
 }
 
 HostFiles::HostFiles() {
@@ -86,8 +101,9 @@ void HostFiles::hide_origin(struct stat& status, std::string_view name) {
     status.st_mtim = to_timespec(boot_date - std::chrono::days(1));
 }
 
-void HostFiles::show_owner(struct stat& status, const Credentials& asker) const {
-  if (status.st_dev != proc_device_ && !is_from_this_run(status)) return;
+void HostFiles::show_owner(struct stat& status, const Credentials& asker,
+                           bool is_in_container) const {
+  if (!is_in_container && status.st_dev != proc_device_ && !is_from_this_run(status)) return;
   const auto given = owners_.find({status.st_dev, status.st_ino});
   std::tie(status.st_uid, status.st_gid) =
       given != owners_.end() ? given->second
@@ -114,12 +130,17 @@ void HostFiles::set_modified(dev_t device, ino_t inode, Nanos time) {
   changes_[{device, inode}] = {time};
 }
 
-void HostFiles::note_input(const std::string& path) {
+void HostFiles::note_input(const std::string& given) {
+  // The image's digest stands for its files.
+  std::error_code gone;
+  const std::string path = path_behind_mounts(given);
+  if (supervisor_roots().holding(
+          path.starts_with("/proc/") ? std::filesystem::read_symlink(path, gone).native() : path))
+    return;
   struct stat found {};
   if (inputs_.size() >= most_inputs || inputs_.contains(path) || !status_of(path, found) ||
       !S_ISREG(found.st_mode) || found.st_dev == proc_device_ || is_from_this_run(found))
     return;
-  std::error_code gone;
   inputs_.insert(path.starts_with("/proc/") ? std::filesystem::canonical(path, gone).string()
                                             : path_inside_node(path));
 }

@@ -7,14 +7,17 @@
 #include <string>
 #include <utility>
 
+#include "harness/node/container/in_root.h"
 #include "harness/sim/kernel/call.h"
 #include "harness/sim/kernel/credentials.h"
 
 namespace clew::sim {
 
 // A path of the calling guest as the supervisor can use it.
-// `folder`: a descriptor or AT_FDCWD.
-std::string path_for_supervisor(const Call& call, int folder, const std::string& path);
+// `folder`: a descriptor or AT_FDCWD. In a container, whose links the supervisor would follow into
+// its own root, they are resolved.
+std::string path_for_supervisor(const Call& call, int folder, const std::string& path,
+                                LastLink last = LastLink::follow);
 
 // What guests learn of real files, made the same in each run.
 class HostFiles {
@@ -26,11 +29,12 @@ class HostFiles {
   void set_modified(dev_t device, ino_t inode, Nanos time);
 
   // Programs, libraries and other files of the host that guests have read.
-  void note_input(const std::string& path);
+  void note_input(const std::string& given);
   const std::set<std::string>& inputs() const { return inputs_; }
 
   // A file of the run belongs to whoever asks, until it is given to somebody.
-  void show_owner(struct stat& status, const Credentials& asker) const;
+  // So does each file of a container.
+  void show_owner(struct stat& status, const Credentials& asker, bool is_in_container) const;
   void set_owner(const struct stat& status, uid_t user, gid_t group);
 
   // See stand_in_for().

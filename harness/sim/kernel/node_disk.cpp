@@ -1,6 +1,7 @@
 #include "harness/sim/kernel/node_disk.h"
 
 #include "harness/error.h"
+#include "harness/sim/containers.h"
 #include "harness/sim/file_view.h"
 #include "harness/sim/intercept/memory_map.h"
 #include "harness/sim/kernel/kernel.h"
@@ -39,6 +40,7 @@ std::optional<std::string> NodeDisk::relative(const std::string& path, bool foll
   std::error_code error;
   fs::path real = follows_link ? fs::canonical(whole, error) : fs::path();
   if (real.empty()) real = fs::canonical(whole.parent_path(), error) / whole.filename();
+  real = path_behind_mounts(real);
   const std::string prefix = folder_.string() + "/";
   if (error || !real.string().starts_with(prefix)) return std::nullopt;
   return real.string().substr(prefix.size());

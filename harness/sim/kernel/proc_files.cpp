@@ -9,7 +9,6 @@
 
 #include "harness/sim/kernel/kernel.h"
 #include "harness/sim/kernel/process_files.h"
-#include "harness/sim/nodes.h"
 
 namespace clew::sim {
 namespace {
@@ -70,7 +69,7 @@ std::map<std::string, std::string> machine_files(const Call& call) {
       {"mounts", mounts_text},
       {"stat", "cpu " + idle + for_each_processor("cpu", idle) + "btime " + seconds(booted) + "\n"},
       {"sys/kernel/cap_last_cap", std::to_string(Credentials::last_capability) + "\n"},
-      {"sys/kernel/hostname", host_name(call.process.node) + "\n"},
+      {"sys/kernel/hostname", host_name_of(call.process) + "\n"},
       {"sys/kernel/ngroups_max", "65536\n"},
       {"sys/kernel/osrelease", "6.1.0\n"},
       {"sys/kernel/pid_max", "4194304\n"},

@@ -17,6 +17,10 @@
 #include "harness/sim/kernel/idle_file_watch.h"
 #include "harness/sim/kernel/timers.h"
 
+namespace clew {
+class ContainerRoot;
+}  // namespace clew
+
 namespace clew::sim {
 
 class UserFiles;
@@ -69,6 +73,7 @@ struct Process {
   Nanos started{};  // By the uptime of its node.
   Credentials credentials{};
   std::shared_ptr<const UserFiles> user_files{};  // Null: those of the host.
+  std::shared_ptr<const ContainerRoot> root{};    // Null: it runs in no image.
   std::vector<Thread*> threads{};
   Descriptors descriptors{};
   IdleFileWatch idle_files{};
@@ -93,5 +98,7 @@ struct Process {
   int next_posix_timer = 0;
   std::map<Address, std::shared_ptr<AioContext>> aio_contexts{};
 };
+
+std::string host_name_of(const Process& process);
 
 }  // namespace clew::sim

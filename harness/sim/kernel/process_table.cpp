@@ -8,8 +8,10 @@
 
 #include "harness/node/identity.h"
 #include "harness/node/program_variables.h"
+#include "harness/sim/containers.h"
 #include "harness/sim/folders.h"
 #include "harness/sim/kernel/kernel.h"
+#include "harness/sim/nodes.h"
 #include "harness/sim/probes/probes.h"
 #include "harness/sim/stand_ins.h"
 #include "harness/util/check.h"
@@ -54,6 +56,12 @@ void note_crash_of_child(Kernel& kernel, const Process& process, int status) {
 
 }  // namespace
 
+std::string host_name_of(const Process& process) {
+  return process.root && !process.root->container().host_name.empty()
+             ? process.root->container().host_name
+             : host_name(process.node);
+}
+
 siginfo_t child_news(const Process& child, int status) {
   siginfo_t news = signal_from(child, SIGCHLD);
   std::tie(news.si_code, news.si_status) =
@@ -94,6 +102,7 @@ Process& ProcessTable::add_child(Thread& creator, pid_t id) {
   child.program = parent.program;
   child.credentials = parent.credentials;
   child.user_files = parent.user_files;
+  child.root = parent.root;
   child.descriptors = parent.descriptors;
   child.umask = parent.umask;
   child.has_own_tmp = parent.has_own_tmp;
@@ -150,6 +159,7 @@ void ProcessTable::bury(Process& process, int status) {
   process.is_stopped = false;
   while (!process.threads.empty()) remove_thread(*process.threads.back());
   process.descriptors = {};
+  process.root.reset();
   kernel_.collect_file_events(Inotify::Cause::guest);
   process.alarm.reset();
   process.posix_timers.clear();

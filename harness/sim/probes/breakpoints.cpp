@@ -6,6 +6,7 @@
 #include <filesystem>
 
 #include "harness/sim/code/go_table.h"
+#include "harness/sim/containers.h"
 #include "harness/sim/file_view.h"
 #include "harness/sim/intercept/memory_map.h"
 #include "harness/sim/plain_view.h"
@@ -65,7 +66,7 @@ std::vector<LoadedCode> Breakpoints::look_for_new_code(pid_t process, const std:
     CodeFile& file =
         files_
             .try_emplace(
-                key, CodeFile{it.path, name, key,
+                key, CodeFile{path_in_image(it.path), name, key,
                               interprets ? "runs the server as bytecode, which clew cannot see into"
                                          : ""})
             .first->second;

@@ -2,6 +2,7 @@
 
 #include <cmath>
 
+#include "harness/sim/containers.h"
 #include "harness/sim/kernel/kernel.h"
 
 namespace clew::sim {
@@ -49,7 +50,7 @@ std::string CodeStalls::begin(const std::string& owner, int node, const StallReq
       add_traps(order, server->id, code);
       const Sites& sites = sites_in(*code.file, request);
       is_readable = is_readable || sites.why_none.empty();
-      if (code.file->path == server->program) why_unreadable = sites.why_none;
+      if (code.file->path == path_in_image(server->program)) why_unreadable = sites.why_none;
       for (std::size_t index = 0; index < sites.has_place.size(); ++index)
         if (sites.has_place[index]) std::erase(missing, request.places[index]);
     }

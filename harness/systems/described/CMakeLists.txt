@@ -6,8 +6,10 @@ clew_library(clew_described PLUGINS
     ${example_files}
     answer.cpp
     client_adapters.cpp
+    container_sections.cpp
     described_client.cpp
     described_connection.cpp
+    described_images.cpp
     described_isolation.cpp
     described_system.cpp
     described_verb.cpp

@@ -18,7 +18,7 @@ std::optional<DescribedTls> tls_in(const Description& what, const TomlSection& r
            .line = section.line()};
     const toml::node& table = *root.find("tls");
     if (what.existing.empty()) root.fail(table, "[tls] needs existing = true");
-    if (!what.client_command.empty())
+    if (what.has_client_program())
       root.fail(table, "a client program makes its own connections; remove [tls]");
     if (tls->insecure && !tls->ca.empty())
       root.fail(table, "insecure = true would ignore ca; remove one of the two");

@@ -3,6 +3,7 @@
 #include <cctype>
 
 #include "harness/io/atomic_file.h"
+#include "harness/systems/images/image.h"
 #include "harness/util/text.h"
 
 namespace clew {
@@ -74,7 +75,9 @@ std::vector<DescribedVersion> versions_in(const TomlSection& root,
     } else {
       version.program = filled(*node, "the version " + name);
     }
-    if (version.fetch.empty()) version.program = (folder / version.program).string();
+    if (version.fetch.empty())
+      version.program = is_image_name(version.program) ? image_name_from(folder, version.program)
+                                                       : (folder / version.program).string();
     versions.push_back(std::move(version));
   }
   return versions;

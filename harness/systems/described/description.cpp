@@ -8,6 +8,7 @@
 #include "harness/io/atomic_file.h"
 #include "harness/io/toml_file.h"
 #include "harness/net/dial.h"
+#include "harness/systems/described/container_sections.h"
 #include "harness/systems/described/described_isolation.h"
 #include "harness/systems/described/described_system.h"
 #include "harness/systems/described/described_verb.h"
@@ -53,7 +54,10 @@ bool names_tmp_beside_services(const toml::table& root) {
 // Directly, or through [variables].
 bool services_use_id(const Description& system) {
   std::vector<Template> texts;
-  for (const DescribedVariable& variable : system.variables) texts.push_back(variable.others);
+  for (const DescribedVariable& variable : system.variables) {
+    texts.push_back(variable.others);
+    texts.insert(texts.end(), variable.each.begin(), variable.each.end());
+  }
   for (const DescribedService& service : system.services) {
     for (const auto* words : {&service.command, &service.setup})
       texts.insert(texts.end(), words->begin(), words->end());
@@ -114,6 +118,7 @@ class DescriptionReader {
     out_.single_server = root_.flag("single-server");
     read_optional_sections(out_, root_);
     complete_roles(out_, root_);
+    complete_containers(out_);
     out_.has_fresh_ids = services_use_id(out_);
     for (const TomlSection& section : root_.sections("aliases"))
       for (const auto& [option, node] : section.members()) {
@@ -142,7 +147,9 @@ class DescriptionReader {
       return contains(names, "program") || contains(names, "version");
     };
     for (const DescribedService& service : out_.services) {
-      if (std::any_of(service.command.begin(), service.command.end(), tells)) return;
+      if (std::any_of(service.command.begin(), service.command.end(), tells) ||
+          (service.container && tells(service.container->image)))
+        return;
       for (const auto* texts : {&service.environment, &service.files})
         for (const auto& [name, text] : *texts)
           if (tells(text)) return;
@@ -257,25 +264,29 @@ class DescriptionReader {
   }
 
   void service(const TomlSection& section) {
-    section.need_known({"name", "command", "environment", "files", "globals", "ready-port", "setup",
-                        "private-tmp", "user", "role"});
+    section.need_known(with_image_keys(section,
+                                       {"name", "command", "environment", "files", "globals",
+                                        "ready-port", "setup", "private-tmp", "user", "role"},
+                                       true));
     const std::vector<std::string> known = out_.node_variables();
     DescribedService service{.name = section.text("name"),
                              .ready_port = section.port("ready-port"),
                              .line = section.line(),
                              .user = section.text("user"),
-                             .roles = roles_in(out_, section)};
+                             .roles = roles_in(out_, section),
+                             .container = container_in(out_, section, known)};
+    if (service.container) service.user.clear();
     if (service.user.starts_with('-') || service.user.size() > 32 ||
         service.user.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-_") !=
             std::string::npos)
       section.fail(*section.find("user"), R"(user must be a name such as "postgres")");
     const toml::node* command = section.find("command");
-    if (command == nullptr || command->as_array() == nullptr || command->as_array()->empty())
+    if (command == nullptr ? !service.container
+                           : command->as_array() == nullptr || command->as_array()->empty())
       section.fail(
           "has no command: what starts it, word by word, such as command = [\"{here}/my-store\", "
           "\"--listen={address}:8080\"]");
-    for (const toml::node& word : *command->as_array())
-      service.command.push_back(section.filled(word, "each word of command", known));
+    service.command = words_in(section, "command", known);
     for (const auto& [name, node] : section.members("environment"))
       service.environment.emplace_back(name, section.filled(*node, name, known));
     for (const auto& [name, node] : section.members("files")) {
@@ -326,7 +337,8 @@ class DescriptionReader {
     std::vector<std::string> in_headers = variables;
     in_headers.insert(in_headers.end(), {"client", "sequence"});
     const auto headers = headers_in(section, in_headers);  // Of all verbs.
-    if (section.find("command") != nullptr) return client_program(section);
+    if (section.find("command") != nullptr || section.find("image") != nullptr)
+      return client_program(section);
     out_.login = words_in(section, "login", variables);
     for (const auto& [verb, node] : section.members()) {
       if (verb == "port" || verb == "headers" || verb == "login" || verb == "role") continue;
@@ -368,20 +380,21 @@ class DescriptionReader {
   // It says itself what it speaks, but only once it runs.
   void client_program(const TomlSection& section) {
     for (const auto& [verb, node] : section.members())
-      if (node->is_table() && verb != "environment")
+      if (node->is_table() && verb != "environment" && verb != "mounts")
         section.fail(*node, "[client] has a command, which makes the requests: remove [client." +
                                 verb + "], or command");
-    section.need_known({"port", "command", "verbs", "environment", "role"});
+    section.need_known(
+        with_image_keys(section, {"port", "command", "verbs", "environment", "role"}));
     std::vector<std::string> variables{"here"};
     variables.insert(variables.end(), option_names_.begin(), option_names_.end());
     if (!out_.versions.empty()) variables.insert(variables.end(), {"program", "version"});
     for (const auto& [name, node] : section.members("environment"))
       out_.client_environment.emplace_back(name, section.filled(*node, name, variables));
-    const toml::node& command = *section.find("command");
-    if (command.as_array() == nullptr || command.as_array()->empty())
-      section.fail(command, "command must be a list of words, such as [\"{here}/my-client\"]");
-    for (const toml::node& word : *command.as_array())
-      out_.client_command.push_back(section.filled(word, "each word of command", variables));
+    if (const toml::node* command = section.find("command");
+        command != nullptr && (command->as_array() == nullptr || command->as_array()->empty()))
+      section.fail(*command, "command must be a list of words, such as [\"{here}/my-client\"]");
+    out_.client_command = words_in(section, "command", variables);
+    out_.client_container = container_in(out_, section, variables);
     std::vector<std::string> verbs = section.texts("verbs");
     if (verbs.empty()) verbs = {"read", "write", "cas"};
     for (const std::string& verb : verbs) out_.speaks[verb] = section.line();

@@ -14,6 +14,7 @@
 #include "harness/known_issue.h"
 #include "harness/promise.h"
 #include "harness/system.h"
+#include "harness/systems/described/described_container.h"
 #include "harness/systems/described/described_tls.h"
 #include "harness/systems/described/response_place.h"
 #include "harness/systems/described/template_text.h"
@@ -59,8 +60,11 @@ struct RequestTemplate {
   std::vector<std::pair<std::string, Template>> headers{};
   std::vector<Template> words{};
   std::vector<Template> command{};
-  std::string operation{};  // `body` is its value.
-  std::uint16_t port = 0;   // 0: that of the clients.
+  std::string operation{};                        // `body` is its value.
+  std::uint16_t port = 0;                         // 0: that of the clients.
+  std::optional<DescribedContainer> container{};  // `command` runs in it, beside the clients.
+  std::optional<std::string> inside{};  // Or in the node's container of this service; "": its last.
+  int line = 0;                         // Of `inside`.
 
   bool is_redis() const { return !words.empty(); }
   bool uses(std::string_view variable) const;
@@ -119,7 +123,8 @@ struct DescribedService {
   std::vector<Template> setup{};  // Runs on the node before a start with an empty data folder.
   bool shares_tmp = false;
   std::string user{};
-  std::vector<std::string> roles{};  // Empty: every node runs it.
+  std::vector<std::string> roles{};               // Empty: every node runs it.
+  std::optional<DescribedContainer> container{};  // It has `user` and `environment` then.
 };
 
 // `role` is null where there are no roles.
@@ -150,10 +155,13 @@ struct DescribedList {
   std::string role{};   // Of its nodes only.
 };
 
-// A variable that differs between the node that founds the cluster and those that join it.
+// A variable that differs between the node that founds the cluster and those that join it, or
+// between all nodes of a role.
 struct DescribedVariable {
   std::string name{};
   Template first{}, others{};
+  std::vector<Template> each{};  // By {index}, in place of those.
+  std::string role{};            // Of `each`; on other nodes it is empty.
 };
 
 // An option of the command line that sets a variable.
@@ -259,12 +267,16 @@ struct Description {
   std::vector<StartStep> start_steps{};
   std::optional<RequestTemplate> stacks{};
   std::vector<std::pair<std::string, Template>> client_environment{};
+  std::optional<DescribedContainer> client_container{};
+  std::vector<std::string> waiting_roles{};  // They start once the roles before them are ready.
   std::map<std::string, std::string> defaults{};  // Of options of clew test.
 
   // What stands for an option of another tool, by "--name" or "--name=value".
   std::map<std::string, std::vector<std::string>> aliases{};
   bool has_fresh_ids = false;          // Its servers are told their {id}.
   std::map<std::string, int> lines{};  // Of each table and key: "client.read.value", "setup.0.ok".
+
+  bool has_client_program() const { return !client_command.empty() || client_container; }
 
   // The line of a key of `lines`, or of the nearest table around it; 0 if there is none.
   int line_of(std::string key) const;

@@ -21,8 +21,9 @@ bool is_template(const TomlValue& value) {
   if (top == "lists") return value.keys.size() == 2 || key == "each";
   if (top == "versions") return key != "sha256";
   if (top == "version" || top == "variables" || (key == "value" && top != "client")) return true;
-  return contains({"headers", "environment", "files", "globals"}, parent_key(value)) ||
-         contains({"command", "setup", "login", "request", "body", "redis"}, key);
+  return contains({"headers", "environment", "files", "globals", "mounts"}, parent_key(value)) ||
+         contains({"command", "entrypoint", "image", "setup", "login", "request", "body", "redis"},
+                  key);
 }
 
 // Of AUTH user password, and of HELLO 3 AUTH user password SETNAME name.

@@ -37,11 +37,16 @@ DescribedReply NodeRequests::ask(const RequestTemplate& request, const Variables
   Variables all = own;
   if (request.uses("folder") || request.uses("data"))
     all.insert({{"folder", cluster.machine(node).folder()}, {"data", cluster.data_dir(node)}});
-  if (request.command.empty() && request.operation.empty())
+  if (request.command.empty() && !request.container && request.operation.empty())
     return connection != nullptr ? connection->ask(request, all, variables, deadline)
                                  : DescribedConnection(system, cluster, node, request.port)
                                        .ask(request, all, variables, deadline);
   all.insert(variables.begin(), variables.end());
+  if (request.container || request.inside) {
+    DescribedReply reply = reply_of_command(run_in_container(request, all, deadline));
+    reply.request = masked_excerpt(join(command_words(request.command, all), " "));
+    return reply;
+  }
   if (!request.command.empty()) {
     const std::vector<std::string> words = command_words(request.command, all);
     DescribedReply reply = reply_of_command(run_command(words, deadline, system.folder));

@@ -4,6 +4,7 @@
 #include <functional>
 #include <memory>
 
+#include "harness/node/process.h"
 #include "harness/system.h"
 #include "harness/systems/described/described_connection.h"
 #include "harness/systems/described/description.h"
@@ -19,6 +20,9 @@ struct NodeRequests {
   Variables variables;
   std::function<std::unique_ptr<Client>()> connect_program;
   DescribedConnection* connection = nullptr;  // Used instead of a new one.
+  // For a command with `image` or `inside`.
+  std::function<CommandResult(const RequestTemplate&, const Variables&, Deadline)>
+      run_in_container{};
 
   // `own`: see DescribedConnection.
   DescribedReply ask(const RequestTemplate& request, const Variables& own, Deadline deadline) const;

@@ -4,6 +4,7 @@
 
 #include "harness/regex.h"
 #include "harness/roles.h"
+#include "harness/systems/described/container_sections.h"
 #include "harness/systems/described/described_verb.h"
 #include "harness/systems/described/role_sections.h"
 #include "harness/util/text.h"
@@ -130,14 +131,28 @@ StartStep start_step_in(const Description& system, const TomlSection& section, b
   return step;
 }
 
+DescribedVariable listed_variable_in(const Description& system, const TomlSection& section,
+                                     const std::string& name) {
+  section.need_known({"each", "role"});
+  DescribedVariable variable{.name = name,
+                             .each = words_in(section, "each", system.node_variables()),
+                             .role = role_in(system, section)};
+  const NodeRole* role = role_named(system.facts.roles, variable.role);
+  if (role == nullptr) section.fail("has each, which needs the role whose nodes get those values");
+  if (variable.each.size() != role->count)
+    section.fail("needs one value for each of the " + std::to_string(role->count) + " nodes of " +
+                 role->name);
+  return variable;
+}
+
 }  // namespace
 
 RequestTemplate node_request_in(const Description& system, const TomlSection& section,
                                 std::vector<std::string> keys,
                                 const std::vector<std::string>& variables) {
-  keys.insert(keys.end(),
-              {"request", "redis", "headers", "body", "command", "operation", "value", "port"});
-  section.need_known(keys);
+  keys.insert(keys.end(), {"request", "redis", "headers", "body", "command", "operation", "value",
+                           "port", "inside"});
+  section.need_known(with_image_keys(section, keys));
   std::vector<std::string> known = system.node_variables();
   known.insert(known.end(), variables.begin(), variables.end());
   const auto refuse = [&](const std::string& kind, std::initializer_list<const char*> others) {
@@ -145,9 +160,18 @@ RequestTemplate node_request_in(const Description& system, const TomlSection& se
       if (const toml::node* node = section.find(other))
         section.fail(*node, other + (" does not go with " + kind) + ": remove one");
   };
-  if (section.find("command") != nullptr) {
+  const toml::node* inside = section.find("inside");
+  if (inside != nullptr && section.find("command") == nullptr)
+    section.fail(*inside, "inside needs a command to run there");
+  if (section.find("command") != nullptr || section.find("image") != nullptr) {
     refuse("command", {"request", "redis", "headers", "body", "operation", "value", "port"});
-    return {.command = words_in(section, "command", known)};
+    RequestTemplate request{.command = words_in(section, "command", known),
+                            .container = container_in(system, section, known)};
+    if (inside == nullptr || inside->value_exact<bool>() == false) return request;
+    refuse("inside", {"image"});
+    request.inside = inside->is_boolean() ? "" : section.text("inside");
+    request.line = static_cast<int>(inside->source().begin.line);
+    return request;
   }
   if (section.find("operation") == nullptr) {
     refuse("a request", {"value"});
@@ -157,7 +181,7 @@ RequestTemplate node_request_in(const Description& system, const TomlSection& se
   }
   refuse("operation", {"request", "redis", "headers", "body", "port"});
   RequestTemplate request{.operation = section.text("operation")};
-  if (system.client_command.empty() || request.operation.empty())
+  if (!system.has_client_program() || request.operation.empty())
     section.fail(*section.find("operation"),
                  "operation must name one of a client program, which [client] starts by command");
   if (const toml::node* value = section.find("value"))
@@ -178,7 +202,11 @@ void read_variables(Description& out, const TomlSection& root) {
       root.fail(*node, "write a variable as " + name +
                            R"( = { first = "--bootstrap", others = "--join={first}" })");
     const TomlSection section = root.part("the variable " + name, *node->as_table());
-    section.need_known({"first", "others"});
+    if (section.find("each") != nullptr) {
+      out.variables.push_back(listed_variable_in(out, section, name));
+      continue;
+    }
+    section.need_known({"first", "others", "each"});
     const auto text = [&](const std::string& key) {
       const toml::node* written = section.find(key);
       return written == nullptr ? Template() : section.filled(*written, key, known);

@@ -7,6 +7,7 @@
 
 #include "harness/error.h"
 #include "harness/net/dial.h"
+#include "harness/node/container/has_containers.h"
 #include "harness/node/process.h"
 #include "harness/node/program_variables.h"
 #include "harness/regex.h"
@@ -15,6 +16,7 @@
 #include "harness/store/failed_trial.h"
 #include "harness/systems/complaint.h"
 #include "harness/systems/described/client_adapters.h"
+#include "harness/systems/described/container_sections.h"
 #include "harness/systems/described/described_client.h"
 #include "harness/systems/described/described_isolation.h"
 #include "harness/systems/described/node_requests.h"
@@ -119,7 +121,9 @@ void PlainSystem::allow_response_time(Nanos time) {
   rehearsal_.allow_response_time(time);
 }
 
-void PlainSystem::prepare(const fs::path& /*cache*/) {
+bool PlainSystem::uses_images() const { return !containers_of(what_).empty(); }
+
+void PlainSystem::need_local_programs() const {
   for (const DescribedOption& option : what_.options)
     if (const std::string& path = options_.at(option.name); option.program && !can_run(path))
       throw UsageError(
@@ -129,12 +133,29 @@ void PlainSystem::prepare(const fs::path& /*cache*/) {
   for (const std::string& name : what_.node_variables()) none.try_emplace(name);
   for (const DescribedVariable& each : what_.variables) none[each.name] = each.first.fill(none);
   for (const DescribedService& service : what_.services)
-    (void)program(service.line, service.command.front().fill(none));
+    if (!service.container) (void)program(service.line, service.command.front().fill(none));
+}
+
+void PlainSystem::prepare(const fs::path& cache) {
+  Variables values = options_;
+  values["here"] = what_.folder.string();
+  if (what_.versions.empty()) images_.load(values, cache, tell_);
+  for (const fs::path& server : all_programs()) {
+    values["program"] = server;
+    images_.load(values, cache, tell_);
+    if (is_image_name(server.native()) &&
+        std::ranges::count(images_.all(), server.native(), &Image::name) == 0)
+      throw UsageError(
+          what_.title +
+          " cannot run from an image: no service of its TOML file has image = \"{program}\"");
+  }
+  need_local_programs();
   client_release_ = release({.id = 1, .name = "n1"});
-  if (!what_.client_command.empty()) lacks_cas_ = !contains(need_spoken(), "cas");
+  if (what_.has_client_program()) lacks_cas_ = !contains(need_spoken(), "cas");
   if (lacks_cas_) rehearsal_.leave_out_cas();
   if (!what_.versions.empty()) return;  // Each program was asked for its own.
   version_ = what_.version_command.empty() ? what_.version : told_version({});
+  if (version_.empty()) version_ = images_.version();
 }
 
 std::string PlainSystem::told_version(const fs::path& server) const {
@@ -212,8 +233,14 @@ Variables PlainSystem::node_variables(const Cluster& cluster, const Node& node,
   values["joining"] = has_joined(node) ? what_.members->joining : "";
   const Node first = first_for(cluster, node);
   values.try_emplace("first", first.address);
-  for (const DescribedVariable& each : what_.variables)
-    values[each.name] = (first.id == node.id ? each.first : each.others).fill(values);
+  const NodeRole* role = role_of(what_.facts.roles, node.id);
+  for (const DescribedVariable& it : what_.variables) {
+    const bool is_listed = role != nullptr && role->name == it.role;
+    values[it.name] = (is_listed ? it.each.at(static_cast<std::size_t>(node.id - first.id))
+                       : first.id == node.id ? it.first
+                                             : it.others)
+                          .fill(values);
+  }
   return values;
 }
 
@@ -227,8 +254,61 @@ Node PlainSystem::first_for(const Cluster& cluster, const Node& node) {
 }
 
 NodeRequests PlainSystem::requests_to(Cluster& cluster, const Node& node) {
-  return {what_, cluster, node, node_variables(cluster, node, {}),
-          [this, &cluster, node] { return plain_client(cluster, node); }};
+  NodeRequests requests{what_, cluster, node, node_variables(cluster, node, {}),
+                        [this, &cluster, node] { return plain_client(cluster, node); }};
+  requests.run_in_container =
+      std::bind_front(&PlainSystem::run_in_container, this, std::ref(cluster), node);
+  return requests;
+}
+
+CommandResult PlainSystem::run_in_container(Cluster& cluster, const Node& node,
+                                            const RequestTemplate& request, const Variables& values,
+                                            Deadline deadline) {
+  if (request.container)
+    return run_in_image(
+        images_.command(*request.container, request.command, values, hosts_of(cluster)), deadline);
+  std::string service = request.inside.value();
+  for (const DescribedService& each : what_.services)
+    if (request.inside->empty() && each.container &&
+        runs_on(each, role_of(what_.facts.roles, node.id)))
+      service = each.name;
+  return dynamic_cast<HasContainers&>(cluster.machine(node))
+      .run_inside(service, command_words(request.command, images_.seen_inside(values)), deadline);
+}
+
+std::string PlainSystem::hosts_of(const Cluster& cluster) {
+  std::string text = "127.0.0.1 localhost\n";
+  for (const Node& node : cluster.nodes())
+    text += images_.host_lines(node, node_variables(cluster, node, {}));
+  return text;
+}
+
+Service PlainSystem::service_in_image(const DescribedService& described, const Variables& values,
+                                      const std::string& hosts) const {
+  Service service{
+      .name = described.name,
+      .command = images_.command(*described.container, described.command, values, hosts)};
+  const auto setup = command_words(described.setup, images_.seen_inside(values));
+  if (!setup.empty())
+    service.command.argv =
+        after_setup_in_image(setup, service.command.argv, values.at("data"), service.name);
+  return service;
+}
+
+Service PlainSystem::service_on_host(const DescribedService& described,
+                                     const Variables& values) const {
+  Service service{.name = described.name};
+  service.command.argv = command_words(described.command, values);
+  service.command.argv.front() = program(described.line, service.command.argv.front());
+  service.command.shares_tmp = described.shares_tmp;
+  service.command.user = described.user;
+  if (std::vector<std::string> setup = command_words(described.setup, values); !setup.empty()) {
+    setup.front() = program(described.line, setup.front());
+    service.command.argv = after_setup(setup, service.command.argv, values.at("data"));
+  }
+  for (const auto& [name, text] : described.environment)
+    service.command.env.push_back(name + "=" + text.fill(values));
+  return service;
 }
 
 std::vector<Service> PlainSystem::services(Cluster& cluster, const Node& node) {
@@ -236,19 +316,12 @@ std::vector<Service> PlainSystem::services(Cluster& cluster, const Node& node) {
   std::vector<Service> services;
   for (const DescribedService& described : what_.services) {
     if (!runs_on(described, role_of(what_.facts.roles, node.id))) continue;
-    Service service{.name = described.name};
-    service.command.argv = command_words(described.command, values);
-    service.command.argv.front() = program(described.line, service.command.argv.front());
-    service.command.shares_tmp = described.shares_tmp;
-    service.command.user = described.user;
-    if (std::vector<std::string> setup = command_words(described.setup, values); !setup.empty()) {
-      setup.front() = program(described.line, setup.front());
-      service.command.argv = after_setup(setup, service.command.argv, values.at("data"));
-    }
-    for (const auto& [name, text] : described.environment)
-      service.command.env.push_back(name + "=" + text.fill(values));
+    Service service = described.container ? service_in_image(described, values, hosts_of(cluster))
+                                          : service_on_host(described, values);
     for (const auto& [path, text] : described.files)
-      service.files.push_back({.path = path, .text = text.fill(values)});
+      service.files.push_back(
+          {.path = path,
+           .text = text.fill(described.container ? images_.seen_inside(values) : values)});
     for (const auto& [symbol, text] : described.globals)
       if (const std::string value = text.fill(values); !value.empty())
         service.command.variables.push_back(parse_variable(symbol, value));
@@ -262,7 +335,26 @@ std::vector<Service> PlainSystem::services(Cluster& cluster, const Node& node) {
   return services;
 }
 
+void PlainSystem::await_earlier_roles(Cluster& cluster, const Node& node) {
+  const NodeRole* role = role_of(what_.facts.roles, node.id);
+  if (role == nullptr || !contains(what_.waiting_roles, role->name) || node.id <= has_waited_ ||
+      first_for(cluster, node).id != node.id)
+    return;
+  const auto started = cluster.nodes().first(static_cast<std::size_t>(node.id - 1));
+  const auto requests = [&](const Node& each) { return requests_to(cluster, each); };
+  const Deadline deadline = Clock::now() + start_limit(what_.facts, response_time_);
+  await_no(
+      [&] {
+        for (const Node& each : started) need_running(cluster, each);
+        const std::string why = start_steps_.advance(started, requests, deadline);
+        return why.empty() ? why : why + "; the role " + role->name + " waits for it";
+      },
+      node, deadline);
+  has_waited_ = node.id;
+}
+
 void PlainSystem::start(Cluster& cluster, const Node& node) {
+  await_earlier_roles(cluster, node);
   try {
     System::start(cluster, node);
   } catch (const EnvironmentError& e) {
@@ -355,7 +447,7 @@ std::unique_ptr<Client> PlainSystem::adapted(std::unique_ptr<Client> client,
                                              const Cluster& cluster) const {
   const bool stale_reads = promise(false).level != Promise{}.level;
   client = with_sound_revisions(std::move(client), stale_reads);
-  if (!what_.client_command.empty()) client = with_node_names(std::move(client), cluster);
+  if (what_.has_client_program()) client = with_node_names(std::move(client), cluster);
   if (what_.largest_value > 0) client = with_large_values(std::move(client));
   if (what_.existing.empty()) return client;
   return dynamic_cast<const ExistingCluster&>(cluster).with_fresh_keys(std::move(client));
@@ -402,9 +494,9 @@ DescribedReply PlainSystem::ask_for_stacks(Cluster& cluster, const Node& node, D
 }
 
 std::unique_ptr<Client> PlainSystem::plain_client(Cluster& cluster, const Node& node) {
-  if (what_.client_command.empty())
+  if (!what_.has_client_program())
     return std::make_unique<DescribedClient>(what_, options_, cluster, node);
-  ClientCommand command = client_program();
+  ClientCommand command = client_program(what_.client_container ? hosts_of(cluster) : "");
   command.log = cluster.machine(node).kept_log("").parent_path() / "clients.txt";
   command.node = node.name;
   for (const Node& each : client_nodes(*this, cluster))
@@ -436,11 +528,18 @@ Variables PlainSystem::variables(const Node& node, const fs::path& folder,
   return values;
 }
 
-ClientCommand PlainSystem::client_program() const {
+ClientCommand PlainSystem::client_program(const std::string& hosts) const {
   ClientCommand command{.folder = what_.folder};
   Variables values = options_;
   values["here"] = what_.folder.string();
   values.insert(client_release_.begin(), client_release_.end());
+  if (what_.client_container) {
+    Command in_image =
+        images_.command(*what_.client_container, what_.client_command, values, hosts);
+    return {.argv = std::move(in_image.argv),
+            .env = std::move(in_image.env),
+            .container = std::move(in_image.container)};
+  }
   command.argv = command_words(what_.client_command, values);
   for (const auto& [name, text] : what_.client_environment)
     command.env.push_back(name + "=" + text.fill(values));

@@ -11,6 +11,7 @@
 #include "harness/capabilities/client_port.h"
 #include "harness/system.h"
 #include "harness/systems/access.h"
+#include "harness/systems/described/described_images.h"
 #include "harness/systems/described/description.h"
 #include "harness/systems/described/node_requests.h"
 #include "harness/systems/described/rehearsal.h"
@@ -33,6 +34,7 @@ class PlainSystem : public System,
                     public HasUpkeep,
                     public HasSettings,
                     public HasClientPort,
+                    public HasImages,
                     public DumpsStacks {
  public:
   PlainSystem(const Description& what, const Options& given);  // `what` outlives it.
@@ -57,7 +59,7 @@ class PlainSystem : public System,
   void allow_response_time(Nanos time) override;
   std::unique_ptr<Client> connect(Cluster& cluster, const Node& node) override;
 
-  bool supports_tls() const override { return what_.client_command.empty(); }
+  bool supports_tls() const override { return !what_.has_client_program(); }
   bool speaks_http() const override;
   ClientConfig client_config() const override { return client_config_of(what_); }
 
@@ -85,6 +87,12 @@ class PlainSystem : public System,
 
   std::optional<std::string> stacks(Cluster& cluster, const Node& node, Deadline deadline) override;
 
+  bool uses_images() const override;
+  void tell_of_images(Tell tell) override { tell_ = std::move(tell); }
+  std::vector<const Image*> images() const override { return images_.all(); }
+
+  void need_local_programs() const;  // Those of its options, and of its services outside images.
+
   // The parts that clew doctor tries one at a time. connect() is adapted(plain_client()).
   const Description& what() const { return what_; }
   NodeRequests requests_to(Cluster& cluster, const Node& node);
@@ -107,6 +115,7 @@ class PlainSystem : public System,
                       std::size_t nodes) const;
   // {program} and {version} of one that is to be had in several.
   virtual Variables release(const Node& /*node*/) const { return {}; }
+  virtual std::vector<std::filesystem::path> all_programs() const { return {}; }
   // As the description's command prints it; `server`: {program}.
   std::string told_version(const std::filesystem::path& server) const;
 
@@ -115,7 +124,14 @@ class PlainSystem : public System,
   Variables node_variables(const Cluster& cluster, const Node& node,
                            const std::filesystem::path& folder);
   Node first_for(const Cluster& cluster, const Node& node);
-  ClientCommand client_program() const;
+  ClientCommand client_program(const std::string& hosts = "") const;
+  std::string hosts_of(const Cluster& cluster);
+  Service service_on_host(const DescribedService& described, const Variables& values) const;
+  Service service_in_image(const DescribedService& described, const Variables& values,
+                           const std::string& hosts) const;
+  CommandResult run_in_container(Cluster& cluster, const Node& node, const RequestTemplate& request,
+                                 const Variables& values, Deadline deadline);
+  void await_earlier_roles(Cluster& cluster, const Node& node);
   void await_no(const std::function<std::string()>& find, const Node& first, Deadline deadline);
   Completion probe(Client& client, const Op& op, Deadline deadline);
   std::string obstacle_to_next_start(Cluster& cluster, const Node& node, Deadline deadline);
@@ -130,6 +146,8 @@ class PlainSystem : public System,
 
   const Description& what_;
   SettingValues settings_{what_.settings};
+  DescribedImages images_{what_};
+  Tell tell_{};
   Variables options_{};
   Variables client_release_{};  // An upgrade leaves the client as it is.
   std::string version_{};
@@ -138,6 +156,7 @@ class PlainSystem : public System,
   Rehearsal rehearsal_{what_};
   std::size_t rehearsals_ = 0;
   int started_in_order_ = 0;  // The id of the last.
+  int has_waited_ = 0;        // The id of the last node that has waited for earlier roles.
   bool rehearsed_ = false;
   Nanos probe_timeout_ = std::chrono::seconds(1);
   Nanos response_time_{};

@@ -18,23 +18,21 @@ bool names_version(const Template& text) {
   return contains(names, "program") || contains(names, "version");
 }
 
-bool depends_on_version(const DescribedService& service) {
-  return names_version(service.command.front());
+// Its program is not there before it is fetched.
+bool is_fetched(const DescribedService& service) {
+  return service.container || names_version(service.command.front());
 }
 
-// PlainSystem::prepare() finds the programs of services. Given nothing else, it runs none.
 void need_service_programs(Description what, const Variables& options) {
   if (!what.version_command.empty())
     what.services.push_back({.command = what.version_command, .line = 1});
-  std::erase_if(what.services, depends_on_version);
-  what.version_command.clear();
-  what.client_command.clear();
+  std::erase_if(what.services, is_fetched);
   Options given;
   for (DescribedOption& option : what.options) {
     option.flag = false;
     given.set(option.name, {options.at(option.name)});
   }
-  PlainSystem(what, given).prepare({});
+  PlainSystem(what, given).need_local_programs();
 }
 
 void need_client_program(const Description& what, Variables values) {
@@ -55,12 +53,14 @@ void need_client_program(const Description& what, Variables values) {
 
 void need_described_programs(const Description& what, const Variables& options) {
   need_service_programs(what, options);
-  if (!what.client_command.empty() && !names_version(what.client_command.front()))
+  if (!what.client_command.empty() && !what.client_container &&
+      !names_version(what.client_command.front()))
     need_client_program(what, options);
 }
 
 bool has_local_client(const Description& what) {
-  return !what.client_command.empty() && std::ranges::none_of(what.client_command, names_version) &&
+  return !what.client_command.empty() && !what.client_container &&
+         std::ranges::none_of(what.client_command, names_version) &&
          std::ranges::none_of(what.client_environment, names_version,
                               &std::pair<std::string, Template>::second);
 }

@@ -44,7 +44,8 @@ void read_roles(Description& out, const TomlSection& root) {
                            name + "'");
     if (!node->is_table()) root.fail(*node, "write a role as " + name + " = { count = 3 }");
     const TomlSection section = root.part("the role " + name, *node->as_table());
-    section.need_known({"count", "quorum"});
+    section.need_known({"count", "quorum", "waits"});
+    if (section.flag("waits")) out.waiting_roles.push_back(name);
     const std::size_t count = nodes_under(section, "count", 1, 1, most_nodes_of_roles);
     out.facts.roles.push_back({.name = name,
                                .count = count,

@@ -93,6 +93,17 @@ std::vector<std::string> Template::names() const {
   return names;
 }
 
+std::string as_literal_template(std::string_view text) {
+  std::string out;
+  while (!text.empty()) {
+    const std::size_t length = variable_length(text);
+    out +=
+        length > 0 ? "{" + std::string(text.substr(0, length)) + "}" : std::string(1, text.front());
+    text.remove_prefix(std::max<std::size_t>(length, 1));
+  }
+  return out;
+}
+
 std::vector<std::string> command_words(const std::vector<Template>& words,
                                        const Variables& values) {
   std::vector<std::string> out;

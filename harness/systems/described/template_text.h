@@ -48,6 +48,9 @@ class Template {
   std::filesystem::path folder_{};
 };
 
+// The text of a Template that is filled to exactly `text`.
+std::string as_literal_template(std::string_view text);
+
 // A word that is nothing but a variable without a value is left out: "{stale}" of an option.
 std::vector<std::string> command_words(const std::vector<Template>& words, const Variables& values);
 

@@ -52,6 +52,7 @@ class VersionedSystem : public Base, public HasVersions {
   Variables release(const Node& node) const override {
     return {{"program", servers_.program(node).string()}, {"version", servers_.version(node)}};
   }
+  std::vector<std::filesystem::path> all_programs() const override { return servers_.programs(); }
 
  private:
   const std::vector<ServerSource> sources_;

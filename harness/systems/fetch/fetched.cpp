@@ -71,7 +71,7 @@ Fd locked(const fs::path& file, const Fetch& fetch, Deadline deadline) {
 // A rename may reach the disk before what is in the files.
 void write_out(const fs::path& folder) {
   for (const auto& entry : fs::recursive_directory_iterator(folder)) {
-    if (!entry.is_regular_file() || entry.is_symlink()) continue;
+    if (entry.is_symlink() || !entry.is_regular_file()) continue;
     const Fd file(::open(entry.path().c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW));
     if (!file || ::fsync(file.get()) != 0)
       throw EnvironmentError(errno_text("fsync(" + entry.path().string() + ")", errno));

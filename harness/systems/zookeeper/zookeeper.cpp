@@ -36,7 +36,8 @@ constexpr ServerTable zookeeper_table{.system = "zookeeper",
                                       .oldest = "3.8",
                                       .newest = "3.9",
                                       .sources = zookeeper_sources,
-                                      .usual = "3.8.0"};
+                                      .usual = "3.8.0",
+                                      .in_image = "zkServer.sh"};
 
 constexpr std::array<std::pair<std::string_view, ZookeeperReads>, 4> zookeeper_reads{
     {{"quorum", ZookeeperReads::quorum},
@@ -90,6 +91,11 @@ class Zookeeper final : public System,
   }
 
   void prepare(const std::filesystem::path& cache) override {
+    if (servers_.uses_images()) {
+      servers_.prepare(cache);
+      lib_ = lib_of(servers_.programs().front());
+      return;
+    }
     const CommandResult java =
         run_command({"/usr/bin/env", "java", "-version"}, Clock::now() + std::chrono::seconds(20));
     if (java.exit_code != 0)
@@ -307,7 +313,7 @@ class Zookeeper final : public System,
   }
 
   Servers servers_;
-  const std::filesystem::path lib_;  // Of a release of the user's own.
+  std::filesystem::path lib_;  // Of a release of the user's own.
   ZookeeperClientOptions client_;
   const std::vector<std::string> node_args_;
   const std::chrono::milliseconds tick_;

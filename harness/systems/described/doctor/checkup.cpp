@@ -176,7 +176,7 @@ Line Checkup::wrong(const std::string& table, const std::string& key, std::strin
 
 Line Checkup::wrong_operation(const std::string& verb, const std::string& key,
                               std::string text) const {
-  if (!file.client_command.empty()) return wrong(table_of(verb), "client.command", std::move(text));
+  if (file.has_client_program()) return wrong(table_of(verb), "client.command", std::move(text));
   const std::string table = "client." + verb + ".";
   // What is sent is in the body if there is one, else in the request, or in a Redis command.
   std::string own = key == "body" && !file.lines.contains(table + key) ? "request" : key;
@@ -185,7 +185,7 @@ Line Checkup::wrong_operation(const std::string& verb, const std::string& key,
 }
 
 std::string Checkup::table_of(const std::string& verb) const {
-  return file.client_command.empty() ? "[client." + verb + "]" : "[client] " + verb;
+  return !file.has_client_program() ? "[client." + verb + "]" : "[client] " + verb;
 }
 
 Line* Checkup::line_about(const std::string& table) {

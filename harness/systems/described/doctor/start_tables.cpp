@@ -54,7 +54,7 @@ bool check_log_step(Checkup& checkup, const StartStep& step, const std::string& 
 Line explain_step(Checkup& checkup, const StartStep& step, const std::string& table,
                   const std::string& key, const Node& node, const DescribedReply& reply) {
   const RequestTemplate& request = step.request;
-  if (!reply.answer && request.command.empty() && request.operation.empty())
+  if (!reply.answer && request.command.empty() && !request.container && request.operation.empty())
     return request.port == 0 ? explain_silence(checkup, node, "[client]", "client.port", &request)
                              : explain_silence(checkup, node, table, key + ".port", &request);
   if (std::optional<Line> peers = wrong_peer_port(checkup)) return *std::move(peers);
@@ -182,7 +182,7 @@ class FirstRequests {
     const Description& file = checkup_.file;
     if (const std::string trouble = checkup_.system.client_trouble(); !trouble.empty())
       return checkup_.wrong("[client]", "client.command", trouble);
-    const bool is_program = !file.client_command.empty();
+    const bool is_program = file.has_client_program();
     return explain_silence(checkup_, read.node, "[client]",
                            checkup_.is_existing() ? "nodes" : "client.port",
                            is_program ? nullptr : &file.verbs.at(read.op.f).request);
@@ -211,7 +211,7 @@ class FirstRequests {
 }  // namespace
 
 std::string request_key(const RequestTemplate& request) {
-  if (!request.command.empty()) return ".command";
+  if (!request.command.empty() || request.container) return ".command";
   if (!request.operation.empty()) return ".operation";
   return request.is_redis() ? ".redis" : ".request";
 }

@@ -1,4 +1,4 @@
-#include "harness/lab/mounts.h"
+#include "harness/node/mounts.h"
 
 #include <fcntl.h>
 #include <sys/mount.h>

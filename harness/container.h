@@ -1,0 +1,32 @@
+#pragma once
+
+#include <sys/types.h>
+
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace clew {
+
+// Where a container has Container::project.
+inline constexpr const char* project_in_container = "/.clew/here";
+
+// What a program sees that runs in an image. Paths are absolute.
+struct Container {
+  std::string files{};             // The unpacked image. Nothing writes there.
+  std::vector<std::string> env{};  // "NAME=value"; those of the command win.
+  uid_t user = 0;
+  gid_t group = 0;
+  std::vector<gid_t> groups{};
+  std::string working_folder = "/";
+  std::string host_name{};             // Empty: the node's name.
+  std::string hosts{};                 // The text of /etc/hosts. Empty: the nodes' names.
+  std::vector<std::string> volumes{};  // Folders that lie in the node's "data".
+  // A path in the container, and the host's file or folder of which it gets a copy there.
+  std::vector<std::pair<std::string, std::string>> mounts{};
+  std::string project{};  // A folder of the host, which it can read. Empty: none.
+
+  bool operator==(const Container&) const = default;
+};
+
+}  // namespace clew

@@ -1,0 +1,48 @@
+#pragma once
+
+#include <filesystem>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "harness/systems/compose/interpolation.h"
+
+namespace clew {
+
+// What clew can use of a service of a Compose file. Texts may have references; see interpolation.h.
+struct ComposeService {
+  using Words = std::vector<std::string>;
+
+  std::string name{}, image{};
+  std::string build{};  // Its context and Dockerfile; empty: the image is not built.
+  std::optional<Words> entrypoint{};
+  Words command{};
+  NamedTexts environment{};
+  std::string user{}, workdir{}, hostname{};
+  Words aliases{};
+  std::string address{};  // A fixed one.
+  std::set<std::string> volumes{};
+  std::map<std::string, std::string> mounts{};  // The host's absolute paths, by the container's.
+  std::map<std::string, std::string> files{};   // Texts, likewise.
+  Words health_check{};
+  std::string start_period{};
+  std::map<std::string, std::string> depends_on{};  // The condition for each service.
+  std::vector<int> ports{};                         // Its own side of them.
+  std::size_t replicas = 1;
+  bool always_restarts = false;
+};
+
+struct ComposeFile {
+  std::string project{};
+  std::vector<ComposeService> services{};
+  std::vector<std::string> to_do{};  // Sentences.
+  // The services that have each key which is left out. A key may have its reason in parentheses.
+  std::map<std::string, std::vector<std::string>> left_out{};
+};
+
+// By the Compose specification. It reads files, and runs nothing. Throws UsageError.
+ComposeFile read_compose_file(const std::filesystem::path& file);
+
+}  // namespace clew

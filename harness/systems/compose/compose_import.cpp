@@ -1,0 +1,351 @@
+#include "harness/systems/compose/compose_import.h"
+
+#include <algorithm>
+#include <cctype>
+#include <functional>
+
+#include "harness/error.h"
+#include "harness/regex.h"
+#include "harness/systems/compose/compose_roles.h"
+#include "harness/systems/described/template_text.h"
+#include "harness/util/nearest.h"
+#include "harness/util/text.h"
+#include "harness/value.h"
+
+namespace clew {
+namespace {
+
+namespace fs = std::filesystem;
+using Words = ComposeService::Words;
+
+constexpr std::string_view client_tables =
+    R"(# TODO: say how to read and write a key. These are for HTTP; the manual has Redis and client programs too.
+# [client.read]
+# request = "GET /kv/{key}"
+# absent = 404
+#
+# [client.write]
+# request = "PUT /kv/{key}"
+# body = "{value}"
+)";
+
+// TOML accepts JSON's strings, but for a raw DEL.
+std::string toml_text(const std::string& text) {
+  return replace_all(to_json(Value(text)), "\x7f", "\\u007f");
+}
+
+std::string toml_key(const std::string& name) {
+  const auto is_bare = [](unsigned char it) {
+    return std::isalnum(it) != 0 || it == '_' || it == '-';
+  };
+  return std::ranges::all_of(name, is_bare) ? name : toml_text(name);
+}
+
+std::string toml_list(Words words) {
+  constexpr std::size_t longest_line = 80;
+  std::ranges::transform(words, words.begin(), toml_text);
+  const std::string line = join(words, ", ");
+  return line.size() <= longest_line ? "[" + line + "]" : "[\n  " + join(words, ",\n  ") + ",\n]";
+}
+
+std::string one_line(std::string text) {
+  std::ranges::replace_if(
+      text, [](unsigned char it) { return std::iscntrl(it) != 0; }, ' ');
+  return text;
+}
+
+class ComposeWriter {
+ public:
+  ComposeWriter(const fs::path& file, const fs::path& folder)
+      : path_(file), folder_(fs::weakly_canonical(folder)), file_(read_compose_file(file)) {
+    try {
+      cluster_ = cluster_of(file_);
+    } catch (const UsageError& e) { throw UsageError(file.string() + ": " + e.what()); }
+    int number = 0;
+    for (const ComposeRole& role : cluster_.roles)
+      for (const ComposeService& node : role.nodes)
+        addresses_.emplace_back(node.address, "10.88.0." + std::to_string(++number));
+    std::erase_if(addresses_, [](const auto& it) { return it.first.empty(); });
+    if (!addresses_.empty())
+      file_.to_do.emplace_back(
+          "fixed addresses became 10.88.0.1 and so on here; in mounted files, write the nodes' "
+          "names");
+  }
+
+  ComposeImport write() {
+    ComposeImport out;
+    std::string roles = "[roles]\n", tables;
+    for (const ComposeRole& role : cluster_.roles) {
+      roles += role.name + " = { count = " + std::to_string(role.nodes.size()) +
+               (role.waits ? ", waits = true }\n" : " }\n");
+      Words names(role.nodes.size());
+      std::ranges::transform(role.nodes, names.begin(), &ComposeService::name);
+      out.roles.push_back(one_line(role.name + ": " + join(names, ", ")));
+      tables += service_table(role);
+    }
+    for (const ComposeStep& step : cluster_.steps) {
+      out.roles.push_back(one_line("a set-up step: " + step.service.name));
+      tables +=
+          "\n# " + one_line(step.service.name) +
+          ". It is repeated until it succeeds, and each try may take 20 s.\n[[setup]]\nrole = " +
+          toml_text(step.role) + "\n";
+      tables += container_keys({.nodes = {step.service}}, false);
+    }
+    for (const ComposeRole& role : cluster_.roles) tables += ready_table(role);
+    tables += client_table();
+
+    out.toml = "summary = " + toml_text("the cluster of " + path_.filename().string()) + "\n" +
+               top_keys() + "\n";
+    for (const std::string& name : references_)
+      file_.to_do.push_back("set the variable " + name +
+                            " for each run; its value is not copied here");
+    for (const std::string& line : file_.to_do)
+      if (!contains(out.to_do, one_line(line)))
+        out.toml += "# TODO: " + out.to_do.emplace_back(one_line(line)) + "\n";
+    out.to_do.emplace_back(
+        "check the role and the port of [client], and write [client.read] and [client.write]");
+    out.toml += "\n" + roles + (variables_.empty() ? "" : "\n[variables]\n" + variables_) + tables;
+    out.toml += file_.left_out.empty() ? "" : "\n# Left out:\n";
+    for (const auto& [what, services] : file_.left_out)
+      out.toml += "#   " +
+                  out.left_out.emplace_back(
+                      one_line(what + (services.empty() ? "" : ": ") + join(services, ", "))) +
+                  "\n";
+    out.toml = replace_all(out.toml, "\n\n\n", "\n\n");
+    return out;
+  }
+
+ private:
+  using Field = std::function<std::string(const ComposeService&)>;
+
+  // A text of the Compose file, as one with variables.
+  std::string templated(const std::string& text) {
+    const auto is_digit = [](char it) { return it >= '0' && it <= '9'; };
+    const std::string escaped = as_literal_template(text);
+    std::string out;
+    for (std::size_t at = 0; at < escaped.size();) {
+      const auto is_here = [&](const auto& it) {
+        return escaped.compare(at, it.first.size(), it.first) == 0 &&
+               !is_digit(escaped[at + it.first.size()]) && (at == 0 || !is_digit(escaped[at - 1]));
+      };
+      if (const std::size_t end =
+              escaped[at] == reference_begin ? escaped.find(reference_end, at) : escaped.npos;
+          end != escaped.npos) {
+        out += "{env:" + *references_.insert(escaped.substr(at + 1, end - at - 1)).first + "}";
+        at = end + 1;
+      } else if (const auto fixed = std::ranges::find_if(addresses_, is_here);
+                 fixed != addresses_.end()) {
+        out += fixed->second;
+        at += fixed->first.size();
+      } else {
+        out += escaped[at++];
+      }
+    }
+    return out;
+  }
+
+  std::string variable_for(const ComposeRole& role, const std::string& hint, const Words& values) {
+    std::string& name = variable_names_[{role.name, values}];
+    if (!name.empty()) return "{" + name + "}";
+    std::string stem = ascii_lower(hint);
+    std::ranges::replace_if(
+        stem, [](unsigned char it) { return std::isalnum(it) == 0; }, '-');
+    if (!stem.starts_with(role.name + "-")) stem.insert(0, role.name + "-");
+    name = stem;
+    for (int number = 2; !taken_names_.insert(name).second; ++number)
+      name = stem + "-" + std::to_string(number);
+    variables_ +=
+        name + " = { role = " + toml_text(role.name) + ", each = " + toml_list(values) + " }\n";
+    return "{" + name + "}";
+  }
+
+  // One text for all nodes of the role. `field` gives texts with variables.
+  std::string shared(const ComposeRole& role, const std::string& hint, const Field& field) {
+    Words values, names;
+    std::set<std::string> patterns;
+    for (const ComposeService& node : role.nodes) {
+      values.push_back(field(node));
+      names.push_back(templated(node.name));
+      // A brace could make the name a part of another variable.
+      const bool is_plain = values.back().find('{') == std::string::npos && !names.back().empty();
+      patterns.insert(is_plain ? replace_all(values.back(), names.back(), "{}") : values.back());
+    }
+    if (std::ranges::count(values, values.front()) == std::ssize(values)) return values.front();
+    if (patterns.size() > 1 || values.front().find('{') != std::string::npos)
+      return variable_for(role, hint, values);
+    return replace_all(*patterns.begin(), "{}", variable_for(role, "name", names));
+  }
+
+  // A node with fewer words gets empty variables, which are left out.
+  Words shared_words(const ComposeRole& role, const std::string& hint,
+                     const std::function<Words(const ComposeService&)>& field) {
+    std::size_t most = 0;
+    for (const ComposeService& node : role.nodes) most = std::max(most, field(node).size());
+    Words words;
+    for (std::size_t i = 0; i < most; ++i)
+      words.push_back(shared(role, hint, [&](const ComposeService& node) {
+        const Words own = field(node);
+        return i < own.size() ? templated(own[i]) : "";
+      }));
+    return words;
+  }
+
+  // Lines such as `table.KEY = "value"`, for each key that a node has. `field` gives texts with
+  // variables.
+  std::string shared_table(const ComposeRole& role, const std::string& table,
+                           const std::function<NamedTexts(const ComposeService&)>& field) {
+    Words keys;
+    std::map<const ComposeService*, std::map<std::string, std::string>> values;
+    for (const ComposeService& node : role.nodes)
+      for (auto& [key, value] : field(node)) {
+        if (!contains(keys, key)) keys.push_back(key);
+        values[&node][key] = std::move(value);
+      }
+    std::string lines;
+    for (const std::string& key : keys) {
+      const std::string hint = table == "environment" ? key : fs::path(key).filename().string();
+      lines += table + "." + toml_key(key) + " = " +
+               toml_text(shared(role, hint,
+                                [&](const ComposeService& node) { return values[&node][key]; })) +
+               "\n";
+    }
+    return lines;
+  }
+
+  static std::string file_name_for(const std::string& target) {
+    return "config" + replace_all(replace_all(target, "/", "-"), "..", "-");
+  }
+
+  NamedTexts mounts_of(const ComposeService& node, bool is_service) {
+    NamedTexts mounts;
+    for (const auto& [target, source] : node.mounts) {
+      const std::string path = fs::path(source).lexically_relative(folder_);
+      const bool is_near = !path.starts_with("../../..");
+      mounts.emplace_back(target, is_near ? "{here}/" + templated(path) : templated(source));
+      if (std::error_code error; !fs::exists(source, error))
+        file_.to_do.push_back("there is no " + (is_near ? path : source) + " to mount at " +
+                              target);
+    }
+    if (is_service)
+      for (const auto& [target, text] : node.files)
+        mounts.emplace_back(target, "{folder}/" + as_literal_template(file_name_for(target)));
+    return mounts;
+  }
+
+  std::string image_of(const ComposeService& service) {
+    std::string image =
+        service.image.empty() ? file_.project + "-" + ascii_lower(service.name) : service.image;
+    if (!service.build.empty() && built_.insert(image).second)
+      file_.to_do.push_back("build the image " + image + ", as by: docker compose build " +
+                            service.name);
+    return templated(image);
+  }
+
+  std::string container_keys(const ComposeRole& role, bool is_service) {
+    const ComposeService& first = role.nodes.front();
+    std::string lines = "image = " + toml_text(image_of(first)) + "\n";
+    if (first.entrypoint)
+      lines +=
+          "entrypoint = " +
+          toml_list(shared_words(role, "entrypoint",
+                                 [](const ComposeService& it) { return it.entrypoint.value(); })) +
+          "\n";
+    if (const Words command = shared_words(role, "command", &ComposeService::command);
+        !command.empty())
+      lines += "command = " + toml_list(command) + "\n";
+    if (first.user.find_first_not_of(':') != std::string::npos)
+      lines += "user = " + toml_text(first.user) + "\n";
+    if (const std::string folder = shared(
+            role, "workdir", [&](const ComposeService& it) { return templated(it.workdir); });
+        !folder.empty())
+      lines += "workdir = " + toml_text(folder) + "\n";
+    lines += shared_table(role, "mounts",
+                          [&](const ComposeService& it) { return mounts_of(it, is_service); });
+    return lines + shared_table(role, "environment", [&](const ComposeService& it) {
+             NamedTexts all = it.environment;
+             for (auto& [name, value] : all) value = templated(value);
+             return all;
+           });
+  }
+
+  std::string service_table(const ComposeRole& role) {
+    std::string lines =
+        "\n[[service]]\nname = " + toml_text(role.name) + "\nrole = " + toml_text(role.name) +
+        "\nhostname = " +
+        toml_text(shared(role, "hostname",
+                         [&](const ComposeService& it) { return templated(it.hostname); })) +
+        "\n";
+    const Words aliases = shared_words(role, "alias", [](const ComposeService& it) {
+      Words names;
+      for (const Words& more : {Words{it.name}, it.aliases})
+        for (const std::string& name : more)
+          if (name != it.hostname && !contains(names, name)) names.push_back(name);
+      return names;
+    });
+    if (!aliases.empty()) lines += "aliases = " + toml_list(aliases) + "\n";
+    std::set<std::string> volumes;
+    for (const ComposeService& node : role.nodes)
+      volumes.insert(node.volumes.begin(), node.volumes.end());
+    if (!volumes.empty())
+      lines += "volumes = " + toml_list({volumes.begin(), volumes.end()}) + "\n";
+    lines += container_keys(role, true);
+    return lines + shared_table(role, "files", [&](const ComposeService& it) {
+             NamedTexts all;
+             for (const auto& [target, text] : it.files)
+               all.emplace_back(file_name_for(target), templated(text));
+             return all;
+           });
+  }
+
+  // A node without a health check counts as healthy.
+  std::string ready_table(const ComposeRole& role) {
+    if (std::ranges::all_of(role.nodes, &Words::empty, &ComposeService::health_check)) return {};
+    const Words command = shared_words(role, "health", [](const ComposeService& it) {
+      return it.health_check.empty() ? Words{"true"} : it.health_check;
+    });
+    return "\n[[ready]]\nrole = " + toml_text(role.name) +
+           "\ninside = true\ncommand = " + toml_list(command) + "\n";
+  }
+
+  std::string client_table() const {
+    const ComposeRole& role = cluster_.roles[cluster_.client_role];
+    const auto node =
+        std::ranges::find_if_not(role.nodes, &std::vector<int>::empty, &ComposeService::ports);
+    return "\n[client]\nrole = " + toml_text(role.name) +
+           "  # TODO: check that clients connect to these nodes\n" +
+           (node == role.nodes.end()
+                ? "# port = 8080  # TODO: their port for clients\n\n"
+                : "port = " + std::to_string(node->ports.front()) +
+                      "  # TODO: check that this is their port for clients\n\n") +
+           std::string(client_tables);
+  }
+
+  std::string top_keys() const {
+    static const Regex seconds("^[0-9]{1,3}(?=s$)", "start_period"),
+        minutes("^[0-9]{1,2}(?=m$)", "start_period");
+    int slowest = 0;
+    for (const ComposeService& service : file_.services)
+      for (const auto& [unit, factor] : {std::pair{&seconds, 1}, {&minutes, 60}})
+        if (const auto number = unit->search(service.start_period))
+          slowest = std::max(slowest, factor * std::stoi(std::string(*number)));
+    return (cluster_.starts_in_order ? "start-in-order = true\n" : "") +
+           (slowest == 0 ? ""
+                         : "facts = { slowest-start = \"" + std::to_string(slowest) + "s\" }\n");
+  }
+
+  const fs::path path_, folder_;
+  ComposeFile file_;
+  ComposeCluster cluster_{};
+  NamedTexts addresses_{};  // Each fixed one, and that of its node.
+  std::string variables_{};
+  std::map<std::pair<std::string, Words>, std::string> variable_names_{};  // By role and values.
+  std::set<std::string> taken_names_{}, references_{}, built_{};
+};
+
+}  // namespace
+
+ComposeImport import_compose(const fs::path& file, const fs::path& folder) {
+  return ComposeWriter(file, folder).write();
+}
+
+}  // namespace clew

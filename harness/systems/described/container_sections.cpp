@@ -1,0 +1,130 @@
+#include "harness/systems/described/container_sections.h"
+
+#include <algorithm>
+
+#include "harness/roles.h"
+#include "harness/systems/images/image.h"
+
+namespace clew {
+namespace {
+
+void need_container_path(const TomlSection& section, const toml::node& node,
+                         const std::string& path) {
+  if (!path.starts_with('/') || path.find_first_not_of("/.") == std::string::npos)
+    section.fail(node, "'" + path + "' is no path below the image's root, such as \"/data\"");
+}
+
+// A list that may be empty.
+std::vector<Template> templates_in(const TomlSection& section, const std::string& key,
+                                   const std::vector<std::string>& variables) {
+  std::vector<Template> all;
+  for (std::size_t i = 0; i < section.texts(key).size(); ++i)
+    all.push_back(section.filled(*section.find(key)->as_array()->get(i), key, variables));
+  return all;
+}
+
+// `System` is a Description, const or not.
+template <class System, class Visit>
+void each_node_request(System& system, const Visit& visit) {
+  for (auto& step : system.start_steps) visit(step.request);
+  for (auto* request : {&system.compact, &system.defragment, &system.stacks})
+    if (*request) visit(**request);
+  if (system.state) visit(system.state->request);
+  if (system.leader) visit(system.leader->request);
+  for (auto& [role, question] : system.role_leaders) visit(question.request);
+  if (!system.members) return;
+  visit(system.members->list);
+  for (auto& [change, request] : system.members->changes) visit(request);
+}
+
+// The image of the last service that the clients' nodes run is the one under test.
+void add_image_option(Description& out) {
+  const NodeRole* role = client_role(out.facts.roles);
+  const auto tested = std::find_if(out.services.rbegin(), out.services.rend(), [&](const auto& it) {
+    return it.container && runs_on(it, role);
+  });
+  if (tested == out.services.rend() || !out.versions.empty() ||
+      contains(out.node_variables(), "bin"))
+    return;
+  const std::string name = tested->container->image.text();
+  const auto mark = [&](std::optional<DescribedContainer>& it) {
+    if (it) it->yields_to_bin = it->image.text() == name;
+  };
+  for (DescribedService& service : out.services) mark(service.container);
+  each_node_request(out, [&](RequestTemplate& request) { mark(request.container); });
+  mark(out.client_container);
+  out.options.push_back({.name = "bin", .help = "an image to test in place of the file's own"});
+}
+
+}  // namespace
+
+std::vector<std::string> with_image_keys(const TomlSection& section, std::vector<std::string> keys,
+                                         bool is_service) {
+  std::vector<std::string> more{"image", "entrypoint", "workdir", "mounts", "user", "environment"};
+  if (is_service) more.insert(more.end(), {"volumes", "hostname", "aliases"});
+  for (const std::string& key : more) {
+    if (contains(keys, key)) continue;
+    if (const toml::node* node = section.find(key);
+        node != nullptr && section.find("image") == nullptr)
+      section.fail(*node, key + " is for a program in an image: write image too, or remove it");
+    keys.push_back(key);
+  }
+  return keys;
+}
+
+std::optional<DescribedContainer> container_in(const Description& system,
+                                               const TomlSection& section,
+                                               const std::vector<std::string>& variables) {
+  const toml::node* image = section.find("image");
+  if (image == nullptr) return std::nullopt;
+  std::vector<std::string> in_image{"here"};  // Images are fetched before there are nodes.
+  for (const DescribedOption& option : system.options) in_image.push_back(option.name);
+  if (!system.versions.empty()) in_image.emplace_back("program");
+  DescribedContainer container{.image = section.filled(*image, "image", in_image),
+                               .user = section.text("user"),
+                               .aliases = templates_in(section, "aliases", variables),
+                               .volumes = section.texts("volumes"),
+                               .line = static_cast<int>(image->source().begin.line)};
+  if (container.image.text().empty())
+    section.fail(*image, R"(image is empty: write one such as "oci:{here}/images:v1")");
+  if (section.find("entrypoint") != nullptr)
+    container.entrypoint = templates_in(section, "entrypoint", variables);
+  if (const toml::node* node = section.find("workdir"))
+    container.workdir = section.filled(*node, "workdir", variables);
+  if (const toml::node* node = section.find("hostname"))
+    container.hostname = section.filled(*node, "hostname", variables);
+  for (const std::string& volume : container.volumes)
+    need_container_path(section, *section.find("volumes"), volume);
+  for (const auto& [path, node] : section.members("mounts")) {
+    need_container_path(section, *node, path);
+    container.mounts.emplace_back(path, section.filled(*node, path, variables));
+  }
+  for (const auto& [name, node] : section.members("environment"))
+    container.environment.emplace_back(name, section.filled(*node, name, variables));
+  return container;
+}
+
+void complete_containers(Description& out) {
+  each_node_request(out, [&](const RequestTemplate& request) {
+    if (request.inside && std::ranges::none_of(out.services, [&](const DescribedService& it) {
+          return it.container && (request.inside->empty() || it.name == *request.inside);
+        }))
+      throw UsageError(out.place(request.line) + ": inside needs a service " +
+                       (request.inside->empty() ? "" : "'" + *request.inside + "' ") +
+                       "with an image");
+  });
+  add_image_option(out);
+}
+
+std::vector<const DescribedContainer*> containers_of(const Description& system) {
+  std::vector<const DescribedContainer*> all;
+  const auto add = [&](const std::optional<DescribedContainer>& it) {
+    if (it) all.push_back(&*it);
+  };
+  for (const DescribedService& service : system.services) add(service.container);
+  add(system.client_container);
+  each_node_request(system, [&](const RequestTemplate& request) { add(request.container); });
+  return all;
+}
+
+}  // namespace clew
