@@ -226,7 +226,17 @@ void LocalMachine::start(const std::string& service, const Command& given) {
 }
 
 void LocalMachine::signal(const std::string& service, int signal_number) {
-  if (const Running process = current(service)) process->signal(signal_number);
+  const Running process = current(service);
+  if (!process) return;
+  if (const int own = signal_number == SIGTERM ? stop_signal_of(service) : SIGTERM; own != SIGTERM)
+    return process->signal_first(own);
+  process->signal(signal_number);
+}
+
+int LocalMachine::stop_signal_of(const std::string& service) const {
+  const std::lock_guard lock(mutex_);
+  const auto found = containers_.find(service);
+  return found == containers_.end() ? SIGTERM : found->second.container.value().stop_signal;
 }
 
 void LocalMachine::signal_first(const std::string& service, int signal_number) {

@@ -90,6 +90,7 @@ class LocalMachine final : public Machine, public HasContainers {
   void choose_spaces(const Command& command, SpawnOptions& options) const;
   void add_container(const std::string& service, Container container, SpawnOptions& options);
   void discard_containers();
+  int stop_signal_of(const std::string& service) const;
   std::filesystem::path at(const std::string& file) const { return setting_.folder / file; }
 
   Setting setting_;

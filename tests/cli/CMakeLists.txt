@@ -17,6 +17,8 @@ clew_test(clew_cli_tests
 
 clew_python_test(Access access_test.py RUNS clew)
 clew_python_test(Check model_command_test.py RUNS clew)
+clew_python_test(Import compose_test.py RUNS clew)
+clew_python_test(ImageCache image_cache_test.py RUNS clew)
 clew_python_test(Defaults defaults_test.py RUNS clew)
 clew_python_test(Dossier dossier_test.py RUNS clew)
 clew_python_test(Fetch fetch_test.py RUNS clew)

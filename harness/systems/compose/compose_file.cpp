@@ -80,6 +80,12 @@ class ComposeReader {
     throw UsageError(file_.string() + ":" + std::to_string(at.line) + ": the service " +
                      service_.name + " " + why);
   }
+  // Where a reference cannot stand.
+  void need_value(const Yaml& at, const std::string& text) const {
+    if (const std::size_t begin = text.find(reference_begin) + 1; begin > 0)
+      fail(at, "needs the variable " + text.substr(begin, text.find(reference_end, begin) - begin) +
+                   " here, which is not set or is named like a credential");
+  }
   void leave_out(const std::string& what) {
     std::vector<std::string>& services = out_.left_out[what];
     if (!service_.name.empty() && !contains(services, service_.name))
@@ -138,6 +144,7 @@ class ComposeReader {
     if (!it["entrypoint"].is(Shape::nothing)) service_.entrypoint = words(it["entrypoint"]);
     service_.command = words(it["command"]);
     service_.user = text(it["user"]);
+    need_value(it["user"], service_.user);
     service_.workdir = text(it["working_dir"]);
     service_.always_restarts = contains({"always", "unless-stopped"}, text(it["restart"]));
     read_environment(it);
@@ -228,9 +235,10 @@ class ComposeReader {
                entry["read_only"].text == "true" ? "ro" : ""};
     }
     if (parts.size() == 1) parts.insert(parts.begin(), "");
+    need_value(entry, parts[0] + parts[1]);
     std::string target = parts[1];
     target.erase(target.find_last_not_of('/') + 1);
-    if (!target.starts_with('/') || target.find(reference_begin) != std::string::npos)
+    if (!target.starts_with('/'))
       fail(entry, "has a volume at '" + parts[1] + "', which is no absolute path below the root");
     const std::string type = entry["type"].text;
     if (!contains({"", "volume", "bind"}, type)) return leave_out("the " + type + " at " + target);

@@ -25,19 +25,23 @@ std::vector<std::string> words_of_name(const std::string& name) {
   return words;
 }
 
-// "etcd" of "etcd1", "etcd-b" and "etcd_two".
+// "etcd" of "etcd1", "etcd-b" and "etcd_two"; "shard-01" of "shard01-a".
 std::string stem_of(const std::string& name) {
   std::vector<std::string> words = words_of_name(name);
-  if (words.size() > 1 &&
-      (words.back().size() == 1 || contains({"one", "two", "three", "four", "five"}, words.back())))
+  if (words.size() > 1 && (words.back().size() == 1 || contains({"one", "two", "three", "four", "five"}, words.back()))) {
+    std::string digits = name;
+    std::erase_if(digits, [](unsigned char it) { return std::isdigit(it) == 0; });
     words.pop_back();
+    if (!digits.empty() && std::isalpha(static_cast<unsigned char>(name.back())) != 0) words.push_back(digits);
+  }
   return words.empty() ? "node" : join(words, "-");
 }
 
 bool are_similar(const ComposeService& a, const ComposeService& b) {
   const bool has_same_image = a.image == b.image && (!a.image.empty() || a.build == b.build);
+  const ComposeService::Words none;
   return stem_of(a.name) == stem_of(b.name) && has_same_image && a.user == b.user &&
-         a.entrypoint.has_value() == b.entrypoint.has_value();
+         (a.entrypoint == none) == (b.entrypoint == none);
 }
 
 bool is_one_shot(const ComposeService& service, const ComposeFile& file) {
@@ -94,6 +98,8 @@ class RoleFinder {
         out_.client_role = i;
     for (const ComposeService& service : one_shots) add_step(service);
     for (std::size_t i = 0; i < out_.roles.size(); ++i) add_waits(i);
+    if (out_.roles.size() > 1)
+      file_.to_do.emplace_back("remove the roles that are no part of the store, and give each other one its quorum, unless that is a majority");
     return std::move(out_);
   }
 

@@ -57,7 +57,7 @@ std::optional<std::string> Interpolation::value_of(const std::string& name) {
   const char* ours = std::getenv(name.c_str());
   if (ours == nullptr && !values_.contains(name)) return std::nullopt;
   std::string value = ours != nullptr ? ours : values_.at(name);
-  return is_credential_name(name) && !value.empty() ? reference_to(name) : value;
+  return is_credential_name(name) && name != "PWD" && !value.empty() ? reference_to(name) : value;
 }
 
 std::string Interpolation::expand(std::string_view text, int depth) {

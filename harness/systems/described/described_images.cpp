@@ -63,10 +63,14 @@ Command DescribedImages::command(const DescribedContainer& container,
                                  const std::string& hosts) const {
   const auto& [image, settings] = loaded_.at({&container, name_of(container, values)});
   const Variables inside = seen_inside(values);
-  Command command{.argv = container.entrypoint ? command_words(*container.entrypoint, inside)
-                                               : image->entrypoint};
+  Command command;
+  if (container.entrypoint) command.argv = command_words(*container.entrypoint, inside);
   std::vector<std::string> rest = command_words(words, inside);
-  if (rest.empty() && !container.entrypoint) rest = image->command;
+  // Variables that are all empty on this node leave it the image's own.
+  if (!container.entrypoint || (command.argv.empty() && !container.entrypoint->empty())) {
+    command.argv = image->entrypoint;
+    if (rest.empty()) rest = image->command;
+  }
   command.argv.insert(command.argv.end(), rest.begin(), rest.end());
   if (command.argv.empty())
     throw UsageError(what_.place(container.line) + ": the image " + image->name +

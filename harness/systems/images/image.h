@@ -19,7 +19,7 @@ struct Image {
 
   // From its configuration.
   std::vector<std::string> entrypoint{}, command{}, env{}, volumes{};
-  std::string user{}, working_folder{};
+  std::string user{}, working_folder{}, stop_signal{};
   std::string version{};  // Its label, or else its tag, or the start of its digest.
 };
 

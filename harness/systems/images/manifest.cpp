@@ -149,6 +149,7 @@ std::vector<std::string> read_image_config(const std::string& text, Image& image
   image.env = texts_part(config, "Env");
   image.user = text_part(config, "User");
   image.working_folder = text_part(config, "WorkingDir");
+  image.stop_signal = text_part(config, "StopSignal");
   image.version = text_part(part_of(config, "Labels"), "org.opencontainers.image.version");
   if (const Value& volumes = part_of(config, "Volumes"); volumes.is_object())
     for (const auto& [path, nothing] : volumes.as_object()) image.volumes.push_back(path);

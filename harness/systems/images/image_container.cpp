@@ -1,4 +1,4 @@
-// Who runs an image, by the rules of the OCI specification's "User".
+// From an image's configuration to its container, by the OCI specification's rules of conversion.
 
 #include <algorithm>
 #include <charconv>
@@ -11,6 +11,7 @@
 #include "harness/systems/images/image.h"
 #include "harness/util/nearest.h"
 #include "harness/util/text.h"
+#include "harness/node/signal_name.h"
 
 namespace clew {
 namespace {
@@ -77,6 +78,9 @@ Container container_of(const Image& image, const std::string& user) {
     container.env.push_back(server_environment({}).front());
   if (value_of_variable(image.env, "HOME").empty())
     container.env.push_back("HOME=" + (account != nullptr ? (*account)[5] : "/"));
+  for (int number = 1; number <= SIGSYS; ++number)
+    if (contains({signal_name(number), signal_name(number).substr(3), std::to_string(number)}, image.stop_signal))
+      container.stop_signal = number;
   return container;
 }
 

@@ -1,0 +1,135 @@
+"""clew new --from writes the TOML file of a Compose file."""
+
+import json
+import os
+import re
+import subprocess
+import tomllib
+import unittest
+from pathlib import Path
+
+from support.folders import run_folder
+
+CLEW = Path(os.environ["CLEW_BINARY"]).resolve()
+CLUSTER = """
+name: shop
+x-db: &db
+  image: db:${TAG:-1}
+  depends_on: { coordinator: { condition: service_healthy } }
+  ports: ["127.0.0.1:15432:5432/tcp"]
+  cap_add: [NET_ADMIN]
+services:
+  db1: { <<: *db, command: serve --name db1 --first, environment: [ID=1, ONLY=one], volumes: ["one:/data", "./db.conf:/etc/db.conf:ro"] }
+  db2: { <<: *db, command: serve --name db2, environment: { ID: 2 }, volumes: [./missing/db2:/data], container_name: second }
+  coordinator:
+    build: ./coordinator
+    deploy: { replicas: 3, resources: {} }
+    healthcheck: { test: [CMD, check, --quick], start_period: 30s, retries: 3 }
+    volumes: [/var/run/docker.sock:/var/run/docker.sock]
+  db-init: { image: db:1, depends_on: [db1], entrypoint: [create, tables] }
+  debug: { image: debug, profiles: [debug] }
+"""
+
+
+class Compose(unittest.TestCase):
+    maxDiff = None
+
+    def setUp(self):
+        self.home = run_folder()
+        (self.home / "db.conf").write_text("")
+
+    def clew(self, *words, code=0, **env):
+        done = subprocess.run([CLEW, *words], cwd=self.home, env={"PATH": "/nowhere", **env}, capture_output=True, text=True, timeout=300, check=False)
+        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        return done.stdout + done.stderr
+
+    def imported(self, text, **env):
+        (self.home / "compose.yaml").write_bytes(text.encode())
+        (self.home / "my.toml").unlink(missing_ok=True)
+        self.told = json.loads(self.clew("new", "my", "--from=compose.yaml", "--json", **env))
+        return tomllib.loads((self.home / "my.toml").read_text())
+
+    def service(self, keys, **env):
+        return self.imported(f"services:\n  a:\n    image: x\n    {keys}\n", **env)["service"][0]
+
+    def test_similar_services_become_a_role(self):
+        made = self.imported(CLUSTER)
+        self.assertEqual(made["roles"], {"coordinator": {"count": 3}, "db": {"count": 2, "waits": True}})
+        coordinator, db = made["service"]
+
+        def on_each_node(text):
+            return [re.sub(r"{([\w-]+)}", lambda it, i=i: made["variables"][it[1]]["each"][i], text) for i in (0, 1)]
+
+        self.assertEqual(on_each_node(" ".join(db["command"])), ["serve --name db1 --first", "serve --name db2 "])
+        self.assertEqual(on_each_node("{ID} {ONLY}".format(**db["environment"])), ["1 one", "2 "])
+        self.assertEqual(on_each_node(f"{db['hostname']} {db['aliases'][0]}"), ["db1 ", "db2 second"])
+        self.assertEqual(on_each_node(db["mounts"]["/etc/db.conf"]), ["{here}/db.conf", ""])
+        self.assertEqual((db["image"], db["volumes"], coordinator["image"], coordinator["aliases"]), ("db:1", ["/data"], "shop-coordinator", ["coordinator"]))
+        self.assertEqual(made["setup"], [{"role": "db", "image": "db:1", "entrypoint": ["create", "tables"]}])
+        self.assertEqual(made["ready"], [{"role": "coordinator", "inside": True, "command": ["check", "--quick"]}])
+        self.assertEqual((made["client"], made["facts"]), ({"role": "db", "port": 5432}, {"slowest-start": "30s"}))
+
+    def test_it_says_what_is_left_to_do_and_what_is_left_out(self):
+        self.imported(CLUSTER)
+        self.assertIn("build the image shop-coordinator, as by: docker compose build coordinator", self.told["to_do"])
+        self.assertEqual([re.sub(r" \(.*\)", "", it) for it in self.told["left_out"]], [
+            "cap_add: db1, db2", "deploy.resources: coordinator", "healthcheck.retries: coordinator", "ports: db1, db2",
+            "the host's folder at /data: db2", "the mount of the host's /var/run/docker.sock: coordinator", "the whole service: debug"])
+        self.assertIn("cannot read: write [client.read]", self.clew("test", "my.toml", "--dry-run", code=254))
+        file = self.home / "my.toml"
+        file.write_text(re.sub(r"(?m)^# (?=\[client\.|\w+ = )", "", file.read_text()))
+        self.assertIn("my.toml is there already", self.clew("new", "my", "--from=compose.yaml", code=254))
+        self.assertIn("[client.read]\nrequest", file.read_text())
+
+    def test_an_ordinary_file_gives_the_same(self):
+        self.assertEqual(self.imported("\ufeff---" + CLUSTER.replace("\n", "\r\n")), self.imported(CLUSTER))
+
+    def test_variables_follow_the_specification(self):
+        (self.home / ".env").write_bytes(b"\xef\xbb\xbfA=file\r\nB=file # note\r\n\r\n# C=no\r\nexport EMPTY=\r\nDB_PASSWORD=hidden\r\n")
+        cases = {"$A ${B}": "shell file", "${EMPTY:-d} ${EMPTY-d}|${C-d}": "d |d", "${C:-${B:-no}}": "file", "${A:+yes}${C+no}": "yes",
+                 "$$A $ $1": "$A $ $1", "$${A} {node} {{x}} {}": "${{A}} {{node}} {{{x}}} {}", "${C:?needed}": "{env:C}",
+                 "x${DB_PASSWORD}": "x{env:DB_PASSWORD}", "$UNSET.": ".", "$PWD": "/here"}
+        self.assertEqual(self.service(f"command: {json.dumps([*cases])}", A="shell", PWD="/here")["command"], [*cases.values()])
+        self.assertIn("the variable UNSET is not set, so it was taken as empty", self.told["to_do"])
+        self.assertNotIn("hidden", (self.home / "my.toml").read_text())
+
+    def test_env_files_follow_the_specification(self):
+        (self.home / "a.env").write_text("A=VAL# kept\nB=\"VAL # kept\\t$A\" # note\nC='$A\\t'\nD='Let\\'s\ngo'\nE=\nF\nG=first\n")
+        found = self.service("env_file: [a.env, { path: none.env, required: false }]\n    environment: [G=second, H, I]", H="shell")
+        self.assertEqual(found["environment"], {"A": "VAL# kept", "B": "VAL # kept\tVAL# kept", "C": "$A\\t", "D": "Let's\ngo", "E": "", "G": "second", "H": "shell"})
+
+    def test_commands_extends_configs_and_secrets(self):
+        (self.home / "base").mkdir()
+        (self.home / "base/common.yaml").write_text("services: { b: { image: y, user: me, command: [old], environment: [A=1, B=1], volumes: [./x.conf:/x.conf] } }")
+        found = self.imported("""
+services:
+  a:
+    extends: { file: base/common.yaml, service: b }
+    command: sh -c 'echo "a  b"' c\\ d ""
+    entrypoint: ""
+    environment: { B: 2 }
+    configs: [{ source: text, target: /etc/text }]
+    secrets: [key]
+configs: { text: { content: hello } }
+secrets: { key: { file: db.conf } }""")["service"][0]
+        self.assertEqual([found[it] for it in ("image", "user", "command", "entrypoint", "environment", "files")],
+                         ["y", "me", ["sh", "-c", 'echo "a  b"', "c d", ""], [], {"A": "1", "B": "2"}, {"config-etc-text": "hello"}])
+        self.assertEqual(found["mounts"], {"/x.conf": "{here}/base/x.conf", "/run/secrets/key": "{here}/db.conf", "/etc/text": "{folder}/config-etc-text"})
+
+    def test_a_bad_file_gets_one_line_and_nothing_is_written(self):
+        bomb = "x0: &x0 [a]\n" + "".join(f"x{i + 1}: &x{i + 1} [{', '.join([f'*x{i}'] * 9)}]\n" for i in range(20))
+        for text, why in [("services: [", ":2: this is not YAML"), ("", ":1: there are no services"), ("a: { image: x }", "first format"),
+                          (bomb, "more than 100000 parts"), ("[" * 100_000, "50 levels"), ("#" * 2_000_000, "compose.yaml"),
+                          ("services: { a: *b }", "no anchor &b"), ("a: 1\na: 2", ":2: line 1 has the key 'a' already"),
+                          ("services: { a: {} }", "neither an image nor a build"), ("services: { a: { image: [x] } }", "needs a string as image"),
+                          ("services: { a: { image: '${A' } }", "has no }"), ("services: { a: { extends: a } }", "extends forms a loop"),
+                          ("services: { a: { image: x, depends_on: [a] } }", "depends on itself"),
+                          ("services: { a: { image: x, depends_on: [b] } }", "which is no service"),
+                          ("services: { a: { image: x, scale: 51 } }", "more than 50 servers"),
+                          ("services: { a: { image: x, volumes: ['${DIR:?}:/a'] } }", "needs the variable DIR"),
+                          ("services: { a: { image: x, network_mode: host } }", "network_mode: host")]:
+            with self.subTest(why):
+                (self.home / "compose.yaml").write_text(text)
+                said = self.clew("new", "my", "--from=compose.yaml", code=254)
+                self.assertIn(why, said)
+                self.assertEqual((said.count("\n"), (self.home / "my.toml").exists()), (1, False))
