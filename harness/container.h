@@ -25,7 +25,7 @@ struct Container {
   std::vector<std::string> volumes{};  // Folders that lie in the node's "data".
   // A path in the container, and the host's file or folder of which it gets a copy there.
   std::vector<std::pair<std::string, std::string>> mounts{};
-  std::string project{};  // A folder of the host, which it can read. Empty: none.
+  std::string project{};      // A folder of the host, which it can read. Empty: none.
   int stop_signal = SIGTERM;  // Another goes to its first process, in place of a SIGTERM.
 
   bool operator==(const Container&) const = default;

@@ -155,7 +155,7 @@ class Simulated(Containers, Images):
 
     def test_a_shutdown_sends_the_signal_that_the_image_names(self):
         self.build("1", StopSignal="SIGUSR1")
-        self.play("""entrypoint = ["sh", "-c", 'trap "echo said asked; kill \\$!; wait; exit" USR1; "$@" & wait', "sh"]""", "shutdown")
+        self.play("""entrypoint = ["sh", "-c", 'trap "echo said asked; kill \\$!; wait; exit 0" USR1; "$@" & wait', "sh"]""", "shutdown")
         self.assertEqual(self.said("n3"), ["asked"])
 
     def test_a_client_program_runs_in_an_image(self):
@@ -207,7 +207,7 @@ services:
         self.assertIn("said 10.88.0.1 first n1", (self.latest() / "nodes/n4/raft.log").read_text())
         (self.home / "wanted").write_text("never")
         self.assertIn("the role raft waits for it", self.clew("test", "from.toml", "--cluster=sim", "--op-timeout=1s", code=4))
-        self.assertEqual([*self.home.glob("store/*/*/nodes/n2/raft.log")][1:], [])
+        self.assertFalse((max(self.home.glob("store/*/2*")) / "nodes/n2/raft.log").exists())
 
 
 class Lab(Containers, Images):

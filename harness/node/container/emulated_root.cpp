@@ -4,6 +4,7 @@
 #include <linux/capability.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
+#include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/uio.h>
 #include <unistd.h>
@@ -78,6 +79,12 @@ bool names_own_root(const seccomp_notif& call) {
          path[1] == '\0';
 }
 
+ino_t program_of_caller(const seccomp_notif& call) {
+  struct stat status {};
+  ::stat(("/proc/" + std::to_string(call.pid) + "/exe").c_str(), &status);
+  return status.st_ino;
+}
+
 bool write_id_map(pid_t process, const char* file, uid_t inside, uid_t outside) {
   const Fd map(::open(("/proc/" + std::to_string(process) + file).c_str(), O_WRONLY | O_CLOEXEC));
   const std::string line = std::to_string(inside) + " " + std::to_string(outside) + " 1";
@@ -150,6 +157,7 @@ seccomp_notif_resp EmulatedRoot::answer(const seccomp_notif& call) {
   const rlim_t number = limit.rlim_max - limit.rlim_cur;
   const Identity before = identities_[number < identities_.size() ? number : 0];
   Identity who = before;
+  if (who.keeper != 0 && who.keeper != program_of_caller(call)) who.keeper = 0;
   std::optional<long> result = perform(call, who);
   if (who != before && result.value_or(0) == 0) {
     const auto known =
@@ -202,7 +210,9 @@ std::optional<long> EmulatedRoot::perform(const seccomp_notif& call, Identity& w
     case SYS_capget: return is_privileged ? tell_capabilities(call) : std::nullopt;
     case SYS_chroot:
       return is_privileged && names_own_root(call) ? std::optional(0L) : std::nullopt;
-    case SYS_prctl: who.keeps_capabilities = is_privileged && id(1) != 0; return std::nullopt;
+    case SYS_prctl:
+      who.keeper = is_privileged && id(1) != 0 ? program_of_caller(call) : 0;
+      return std::nullopt;
     default: return std::nullopt;
   }
 }

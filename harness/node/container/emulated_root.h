@@ -34,9 +34,9 @@ class EmulatedRoot {
   struct Identity {
     Ids user{}, group{};
     std::vector<gid_t> groups{};
-    bool keeps_capabilities = false;
+    ino_t keeper = 0;  // The program that has asked to keep its capabilities, which an exec ends.
 
-    bool is_privileged() const { return user.effective == 0 || keeps_capabilities; }
+    bool is_privileged() const { return user.effective == 0 || keeper != 0; }
     bool operator==(const Identity&) const = default;
   };
 

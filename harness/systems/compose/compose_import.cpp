@@ -245,11 +245,11 @@ class ComposeWriter {
     const ComposeService& first = role.nodes.front();
     std::string lines = "image = " + toml_text(image_of(first)) + "\n";
     if (std::ranges::any_of(role.nodes, [](const auto& it) { return it.entrypoint.has_value(); }))
-      lines +=
-          "entrypoint = " +
-          toml_list(shared_words(role, "entrypoint",
-                                 [](const ComposeService& it) { return it.entrypoint.value_or(Words{}); })) +
-          "\n";
+      lines += "entrypoint = " +
+               toml_list(shared_words(
+                   role, "entrypoint",
+                   [](const ComposeService& it) { return it.entrypoint.value_or(Words{}); })) +
+               "\n";
     if (const Words command = shared_words(role, "command", &ComposeService::command);
         !command.empty())
       lines += "command = " + toml_list(command) + "\n";

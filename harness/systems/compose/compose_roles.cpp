@@ -28,11 +28,13 @@ std::vector<std::string> words_of_name(const std::string& name) {
 // "etcd" of "etcd1", "etcd-b" and "etcd_two"; "shard-01" of "shard01-a".
 std::string stem_of(const std::string& name) {
   std::vector<std::string> words = words_of_name(name);
-  if (words.size() > 1 && (words.back().size() == 1 || contains({"one", "two", "three", "four", "five"}, words.back()))) {
+  if (words.size() > 1 && (words.back().size() == 1 ||
+                           contains({"one", "two", "three", "four", "five"}, words.back()))) {
     std::string digits = name;
     std::erase_if(digits, [](unsigned char it) { return std::isdigit(it) == 0; });
     words.pop_back();
-    if (!digits.empty() && std::isalpha(static_cast<unsigned char>(name.back())) != 0) words.push_back(digits);
+    if (!digits.empty() && std::isalpha(static_cast<unsigned char>(name.back())) != 0)
+      words.push_back(digits);
   }
   return words.empty() ? "node" : join(words, "-");
 }
@@ -99,7 +101,9 @@ class RoleFinder {
     for (const ComposeService& service : one_shots) add_step(service);
     for (std::size_t i = 0; i < out_.roles.size(); ++i) add_waits(i);
     if (out_.roles.size() > 1)
-      file_.to_do.emplace_back("remove the roles that are no part of the store, and give each other one its quorum, unless that is a majority");
+      file_.to_do.emplace_back(
+          "remove the roles that are no part of the store, and give each other one its quorum, "
+          "unless that is a majority");
     return std::move(out_);
   }
 

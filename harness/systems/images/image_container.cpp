@@ -8,10 +8,10 @@
 #include "harness/io/regular_file.h"
 #include "harness/node/container/in_root.h"
 #include "harness/node/process.h"
+#include "harness/node/signal_name.h"
 #include "harness/systems/images/image.h"
 #include "harness/util/nearest.h"
 #include "harness/util/text.h"
-#include "harness/node/signal_name.h"
 
 namespace clew {
 namespace {
@@ -79,7 +79,8 @@ Container container_of(const Image& image, const std::string& user) {
   if (value_of_variable(image.env, "HOME").empty())
     container.env.push_back("HOME=" + (account != nullptr ? (*account)[5] : "/"));
   for (int number = 1; number <= SIGSYS; ++number)
-    if (contains({signal_name(number), signal_name(number).substr(3), std::to_string(number)}, image.stop_signal))
+    if (contains({signal_name(number), signal_name(number).substr(3), std::to_string(number)},
+                 image.stop_signal))
       container.stop_signal = number;
   return container;
 }
