@@ -505,6 +505,13 @@ def processes():
 
     show("exec in a thread", lambda: os.waitpid(child(exec_in_thread), 0)[1])
 
+    def adopt():
+        ctypes.CDLL(None).prctl(36, 1, 0, 0, 0)  # PR_SET_CHILD_SUBREAPER
+        child(lambda: child(lambda: time.sleep(0.05) or 4) and child(lambda: 2) and 1)
+        return sum(os.WEXITSTATUS(os.wait()[1]) for _ in range(3))
+
+    show("orphans go to a subreaper", lambda: os.WEXITSTATUS(os.waitpid(child(adopt), 0)[1]))
+
 
 @group
 def files():

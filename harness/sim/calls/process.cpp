@@ -188,10 +188,10 @@ Answer sys_prctl(Call& call, int option, std::uint64_t argument) {
       call.process.credentials.keeps_capabilities = argument == 1;
       return 0;
     case PR_GET_KEEPCAPS: return call.process.credentials.keeps_capabilities ? 1 : 0;
+    case PR_SET_CHILD_SUBREAPER: call.process.adopts_orphans = argument != 0; return 0;
+    case PR_GET_CHILD_SUBREAPER: call.put(argument, call.process.adopts_orphans ? 1 : 0); return 0;
     case PR_SET_TSC:
-    case PR_SET_SECCOMP:
-    case PR_SET_CHILD_SUBREAPER:
-      throw Unsupported("calls prctl with the option " + std::to_string(option));
+    case PR_SET_SECCOMP: throw Unsupported("calls prctl with the option " + std::to_string(option));
     default: return pass_on;  // Names, dumps and the like, which are the real kernel's.
   }
 }

@@ -9,6 +9,7 @@
 
 #include "harness/error.h"
 #include "harness/node/clock/clock_course.h"
+#include "harness/sim/containers.h"
 #include "harness/sim/folders.h"
 #include "harness/sim/intercept/call_names.h"
 #include "harness/sim/kernel/call_table.h"
@@ -94,7 +95,7 @@ std::optional<int> Kernel::run(const std::function<int()>& first_guest, Nanos st
     try {
       step(*thread);
     } catch (const Unsupported& what) {
-      throw EnvironmentError("cannot simulate " + process.program +
+      throw EnvironmentError("cannot simulate " + path_in_container(process.program) +
                              (process.node == 0 ? "" : " on node " + std::to_string(process.node)) +
                              ": it " + what.what() + "; test it without --cluster sim");
     }

@@ -92,6 +92,7 @@ struct Process {
   Tid creator = 0;
   bool suspends_creator = false;  // After vfork, until it calls exec or ends.
   int parent_death_signal = 0;
+  bool adopts_orphans = false;               // Of its descendants: PR_SET_CHILD_SUBREAPER.
   std::vector<ProgramVariable> variables{};  // To be set at its exec.
   std::unique_ptr<IntervalTimer> alarm{};
   std::map<int, PosixTimer> posix_timers{};

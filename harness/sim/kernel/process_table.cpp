@@ -170,9 +170,11 @@ void ProcessTable::bury(Process& process, int status) {
   if (NodeDisk* disk = kernel_.node(process.node).disk.get()) disk->forget_unmapped_files();
   kernel_.trace.add(process.node, static_cast<std::uint64_t>(status));
   resume_creator(process);
+  const Process* heir = find(process.parent);
+  while (heir != nullptr && !heir->adopts_orphans) heir = find(heir->parent);
   for (Process* orphan : all_that([&](const Process& it) { return it.parent == process.id; })) {
-    orphan->parent = 0;
-    if (orphan->ending) release(*orphan);
+    orphan->parent = heir == nullptr ? 0 : heir->id;
+    if (orphan->ending) tell_parent(*orphan, *orphan->ending);
   }
   for (const auto& handle : process.handles)
     if (const auto file = handle.lock()) file->notify(EPOLLIN);

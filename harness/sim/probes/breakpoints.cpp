@@ -68,7 +68,8 @@ std::vector<LoadedCode> Breakpoints::look_for_new_code(pid_t process, const std:
             .try_emplace(
                 key, CodeFile{path_in_image(it.path), name, key,
                               interprets ? "runs the server as bytecode, which clew cannot see into"
-                                         : ""})
+                                         : "",
+                              path_in_container(it.path)})
             .first->second;
     all.push_back({&file, it.begin, it.end, it.begin - it.offset});
     if (std::ranges::count(known, all.back()) == 0) news.push_back(all.back());

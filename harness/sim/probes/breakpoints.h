@@ -16,6 +16,7 @@ namespace clew::sim {
 struct CodeFile {
   std::string path{}, name{}, key{};  // See WatchedFile.
   std::string why_unreadable{};
+  std::string seen_at{};                       // By the server, whose root may be an image.
   std::unique_ptr<Program> program{};          // See Breakpoints::program_of().
   std::unordered_map<Offset, char> covered{};  // What each breakpoint replaces.
 };

@@ -11,7 +11,7 @@ FunctionProbes::FunctionProbes(Breakpoints& breakpoints, const WatchedFiles& kno
 FunctionProbes::Watch FunctionProbes::begin_watch(CodeFile& file) const {
   Watch watch{.news = {file.key}};
   for (const char* folder : {"/bin/", "/lib", "/usr/bin/", "/usr/lib"})
-    watch.news.is_of_system = watch.news.is_of_system || file.path.starts_with(folder);
+    watch.news.is_of_system = watch.news.is_of_system || file.seen_at.starts_with(folder);
   if (!file.why_unreadable.empty())
     watch.news.is_of_system = false;  // An interpreter always matters.
   try {
