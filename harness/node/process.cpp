@@ -16,6 +16,7 @@
 #include <array>
 #include <atomic>
 #include <cerrno>
+#include <climits>
 #include <csignal>
 #include <cstdlib>
 #include <fstream>
@@ -225,10 +226,16 @@ SpawnOptions under_rules(SpawnOptions options, const SpawnRules& rules) {
 
 // No path of the host means anything there, so nothing is translated.
 SpawnOptions in_container(SpawnOptions options) {
-  const Container& container = options.container.value();
+  Container& container = options.container.value();
   if (container_roots == nullptr)
     throw EnvironmentError("images are supported only in the lab and the simulator");
-  if (options.root.empty()) options.root = container_roots->mount(container, {}).path;
+  if (options.root.empty()) {  // It keeps our host name, and a JVM wants an address for that.
+    std::array<char, HOST_NAME_MAX + 1> name{};
+    ::gethostname(name.data(), name.size() - 1);
+    container.host_name = name.data();
+    container.hosts += "127.0.0.1 localhost " + container.host_name + "\n";
+    options.root = container_roots->mount(container, {}).path;
+  }
   if (!options.container_user && !container_roots->is_simulated())
     options.container_user =
         std::make_shared<const ContainerUser>(container, options.sync_calls_to);

@@ -94,7 +94,8 @@ class LayerWriter {
         throw EnvironmentError("has a whiteout of no file: " + excerpt(name));
       return remove_earlier(path.parent_path() / hidden);
     }
-    for (fs::path it = path; it != root_ && written_.insert(it).second;) it = it.parent_path();
+    for (fs::path it = path; it != root_ && written_.insert(it).second; it = it.parent_path())
+      if (it != path) limit_.add_entry();
     make_folder(path.parent_path());
     const char* original = archive_entry_hardlink(entry);
     if (type != AE_IFDIR || !fs::is_directory(fs::symlink_status(path))) fs::remove_all(path);
@@ -170,7 +171,7 @@ class LayerWriter {
   UnpackLimit& limit_;
   std::exception_ptr failure_{};
   bool has_ended_ = false;
-  std::set<fs::path> written_{}, skipped_{};  // By this layer; the first with their folders.
+  std::set<std::string> written_{}, skipped_{};  // By this layer; the first with their folders.
   ArchiveReader tar_;
 };
 

@@ -115,7 +115,9 @@ class Zookeeper final : public System,
             std::isdigit(static_cast<unsigned char>(jar[before.size()])) != 0)
           return jar.substr(before.size());
       }
-    return servers_.text();
+    return servers_.text().empty() && !servers_.images().empty()
+               ? servers_.images().front()->version
+               : servers_.text();
   }
   std::vector<std::string> speaks() const override { return ZookeeperClient::verbs(); }
   // An answer with more than 1 MiB is too long for it.

@@ -9,6 +9,8 @@ namespace clew::doctor {
 namespace {
 
 bool names_data_folder(const DescribedService& service) {
+  if (service.container)
+    return true;  // Its image may have volumes, and a run says what lies outside them.
   const auto names = [](const Template& text) {
     return contains(text.names(), "data") || contains(text.names(), "folder");
   };
