@@ -18,6 +18,7 @@ import urllib.parse
 from pathlib import Path
 
 from support.folders import run_folder
+from support.images import Layout, programs
 from support.machine import require_cluster, require_download
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -286,6 +287,16 @@ class RealRuns(unittest.TestCase):
 
     def test_how_it_works(self):
         self.follow("docs/guides/how-it-works.md")
+
+    def test_images(self):
+        # An image of this machine's etcd stands in for the registry's.
+        require_download(clew(["test", "etcd", "--cluster=sim", "--time-limit=1"], self.folder, env=os.environ, timeout=900))
+        view = json.loads(read(self.folder / "store/latest/simulation.json"))["view"]
+        Layout(self.folder / "images").add("candidate", programs(view["programs"][0]["host"]), Env=["PATH=/bin"])
+        (self.folder / ".env").write_text("ETCD_IMAGE=oci:images:candidate")
+        for line in self.lines_of("docs/guides/images.md"):
+            self.execute(line)
+            self.assertNotIn("quay.io", read(self.folder / "my.toml"))
 
     def test_inside(self):
         self.follow("docs/guides/inside.md")
