@@ -17,7 +17,7 @@ clew_test(clew_cli_tests
 
 clew_python_test(Access access_test.py RUNS clew)
 clew_python_test(Check model_command_test.py RUNS clew)
-clew_python_test(Import compose_test.py RUNS clew)
+clew_python_test(ComposeFiles compose_test.py RUNS clew)
 clew_python_test(ImageCache image_cache_test.py RUNS clew)
 clew_python_test(Defaults defaults_test.py RUNS clew)
 clew_python_test(Dossier dossier_test.py RUNS clew)

@@ -159,7 +159,7 @@ seccomp_notif_resp EmulatedRoot::answer(const seccomp_notif& call) {
   Identity who = before;
   if (who.keeper != 0 && who.keeper != program_of_caller(call)) who.keeper = 0;
   std::optional<long> result = perform(call, who);
-  if (who != before && result.value_or(0) == 0) {
+  if (who != before && result.value_or(0) >= 0) {
     const auto known =
         static_cast<rlim_t>(std::ranges::find(identities_, who) - identities_.begin());
     if (known == identities_.size() && known < most_identities) identities_.push_back(who);
