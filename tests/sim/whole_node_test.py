@@ -4,6 +4,7 @@ import itertools
 import os
 import re
 import tempfile
+import unittest.mock
 
 import privileged_calls
 from simulator_test import HERE, PYTHON, Case, run, setUpModule, simulate  # noqa: F401
@@ -69,6 +70,17 @@ class Nodes(Case):
         for node, silences in ("n1", 0), ("n3", 4):
             times = map(float, self.said(node))
             self.assertEqual(sum(after - before > 0.9 for before, after in itertools.pairwise(times)), silences)
+
+    def test_no_other_thread_runs_while_the_harness_forks(self) -> None:
+        with unittest.mock.patch.dict(os.environ, CLEW_SIM_CALLS=str(self.home / "calls")):
+            self.play('exec "$@"', *["kill"] * 8)
+        calls = [line.split()[1:4] for line in (self.home / "calls").read_text().splitlines()]
+        last_calls, forks = {}, []
+        for before, (node, thread, call) in itertools.pairwise(calls):
+            if node == "n0" and call.startswith("clone") and last_calls.get(thread, "").startswith("fcntl"):
+                forks.append(before[1] == thread)
+            last_calls[thread] = call
+        self.assertEqual(forks, [True] * 11)
 
     def test_the_crash_of_a_daemon_is_a_finding(self) -> None:
         said = self.play("""[ $(uname -n) != n2 ] || (setsid sh -c 'sleep 0.5; kill -SEGV $$' &); exec "$@" """, code=1)

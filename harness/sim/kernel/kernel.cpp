@@ -26,6 +26,11 @@ constexpr int most_empty_wakes = 64, most_idle_yields = 8;
 constexpr long newest_call = 450;  // Of Linux 6.1, which uname() names.
 constexpr Nanos first_uptime = std::chrono::seconds(1), node_uptime = std::chrono::days(30);
 
+bool is_fork_of_harness(const Call& call) {
+  return call.process.is_harness && call.raw.number == SYS_clone &&
+         (call.raw.args[0] & CLONE_VM) == 0;
+}
+
 }  // namespace
 
 const CallTable& CallTable::instance() {
@@ -127,6 +132,9 @@ void Kernel::step(Thread& thread) {
     thread.free_yields = interceptor.idle_files().yields;
     collect_file_events(Inotify::Cause::guest);
     if (thread.has_ended || !thread.call) return;
+    // fork() holds the heap's locks. Whether another thread would wait for one depends on all that
+    // the process has allocated, also before the simulation. So none may run.
+    if (is_fork_of_harness(*thread.call)) return step(thread);
     is_empty_wake = wakes_nobody(*thread.call) && ++empty_wakes <= most_empty_wakes;
     if (is_empty_wake)
       interceptor.add_shortcut(thread.id);
