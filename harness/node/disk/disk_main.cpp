@@ -50,6 +50,7 @@
 #include <string>
 #include <thread>
 
+#include "harness/node/disk/cached_files.h"
 #include "harness/node/disk/crash_sampler.h"
 #include "harness/node/disk/fsync_bell.h"
 #include "harness/node/disk/sync_calls.h"
@@ -88,6 +89,7 @@ std::unique_ptr<UndoDisk> disk;
 std::unique_ptr<CrashSampler> crashes;
 FsyncBell bell(STDIN_FILENO);
 SyncRanges sync_ranges;
+CachedFiles cached_files;
 
 // What a server has asked for, and did not get as it would from ext4.
 std::mutex unmodelled_mutex;
@@ -155,8 +157,9 @@ int do_readdir(const char* /*path*/, void* buffer, fuse_fill_dir_t fill, off_t /
 int opened(int fd, fuse_file_info* info) {
   if ((info->flags & O_DIRECT) != 0) note_unmodelled("the alignment that O_DIRECT needs");
   // libfuse gives each name an inode of its own, and so a page cache of its own.
-  if (struct stat found{};
-      (info->flags & O_ACCMODE) != O_RDONLY && ::fstat(fd, &found) == 0 && found.st_nlink > 1)
+  struct stat found {};
+  if (::fstat(fd, &found) == 0 && cached_files.keeps_pages_at_open(found)) info->keep_cache = 1;
+  if ((info->flags & O_ACCMODE) != O_RDONLY && found.st_nlink > 1)
     note_unmodelled("one page cache for all hard links of a file");
   if ((info->flags & O_TRUNC) != 0) {
     if (const int code = disk->truncate(fd, 0); code != 0) return ::close(fd), code;
@@ -223,6 +226,7 @@ int do_write(const char* /*path*/, const char* bytes, std::size_t count, off_t a
   const ssize_t written = disk->write(fd_of(info), bytes, count, at);
   if (written == -EIO) drop_cached_pages(path_of(fd_of(info)));
   if (written < 0) crashes->after_landmark("a failed write to " + path_of(fd_of(info)), true);
+  if (cached_files.has_errors()) cached_files.see_write(path_of(fd_of(info)));
   if (info->writepage != 0) has_written_from_map = true;
   if (written <= 0 || (info->flags & O_DSYNC) == 0) return static_cast<int>(written);
   const FileRange range{at, at + written};
@@ -269,7 +273,8 @@ int do_readlink(const char* path, char* buffer, std::size_t size) {
 
 // No name is cached: after a loss the old ones would be lies. Attributes are, for a moment, or
 // each read would ask for the file's size; every lookup of a name fetches them anew.
-void* do_init(fuse_conn_info* /*connection*/, fuse_config* config) {
+void* do_init(fuse_conn_info* connection, fuse_config* config) {
+  connection->want &= ~unsigned{FUSE_CAP_AUTO_INVAL_DATA};  // See CachedFiles.
   config->use_ino = 1;
   config->entry_timeout = config->negative_timeout = 0;
   config->attr_timeout = 0.1;
@@ -358,7 +363,7 @@ std::string answer(const std::string& request) {
   if (verb == "unmodelled") return "ok " + list_unmodelled();
   if (verb == "crash") return crashes->respond(words);
   if (verb == "flush") return disk->flush(), "ok";
-  if (verb == "evict") return disk->evict_failed_pages(), "ok";
+  if (verb == "evict") return disk->evict_failed_pages(), cached_files.forget_all(), "ok";
   if (std::string model; verb == "model" && words >> model)
     return disk->follow(model == "posix" ? DiskModel::posix : DiskModel::ext4), "ok";
   if (verb == "bell") {
@@ -372,7 +377,11 @@ std::string answer(const std::string& request) {
   if (verb == "lose") {
     double kept = 0;
     std::uint64_t seed = 0;
-    if (words >> kept >> seed) return told(disk->lose(kept, seed));
+    if (words >> kept >> seed) {
+      const DiskCounts counts = disk->lose(kept, seed);
+      cached_files.forget_all();
+      return told(counts);
+    }
   }
   if (verb == "set") {
     DiskRules rules;
@@ -387,10 +396,21 @@ std::string answer(const std::string& request) {
       rules.slow_fsync = Nanos(slow);
       rules.flush_every = Nanos(flush);
       disk->set(rules);
+      cached_files.set_errors(rules.fsync_error > 0 || rules.write_error > 0 ||
+                              rules.read_error > 0 || rules.rotten_read > 0 || rules.full);
       return "ok";
     }
   }
   return "not understood: " + request;
+}
+
+// Or a server that keeps its files open would never meet a read error.
+void keep_dropping_pages(fuse* server) {
+  while (true) {
+    std::this_thread::sleep_for(std::chrono::milliseconds(100));
+    for (const std::string& path : cached_files.take_written())
+      fuse_invalidate_path(server, ("/" + path).c_str());
+  }
 }
 
 void keep_flushing() {
@@ -447,6 +467,7 @@ int serve(const char* behind, const char* mountpoint) {
   ::send(STDOUT_FILENO, ready.data(), ready.size(), MSG_NOSIGNAL);
   std::thread(serve_requests, mounted_at).detach();
   std::thread(keep_flushing).detach();
+  std::thread(keep_dropping_pages, server).detach();
   fuse_loop_config config{};
   config.max_idle_threads = 8;
   return fuse_loop_mt(server, &config) == 0 ? 0 : 1;

@@ -79,6 +79,29 @@ TEST(FuseDisk, KeepsWhatWasFsyncedAndLosesTheRest) {
   });
 }
 
+// Dropping them would race with writes, and leave old bytes in the cache.
+TEST(FuseDisk, WritesAndOpensKeepCachedPagesUntilTheDiskChanges) {
+  CLEW_NEEDS_FUSE();
+  on_a_disk([](FuseDisk& disk, const fs::path& data) {
+    write_text(data / "a", std::string(8192, 'x'), true);
+    const Fd file = open_file(data / "a");
+    void* page = ::mmap(nullptr, 4096, PROT_READ, MAP_SHARED, file.get(), 0);
+    const auto is_cached_after_open = [&] {
+      char byte = 0;
+      EXPECT_EQ(::pread(file.get(), &byte, 1, 0), 1);
+      EXPECT_EQ(::pwrite(file.get(), &byte, 1, 4096), 1);
+      const Fd again = open_file(data / "a");
+      unsigned char state = 0;
+      EXPECT_EQ(::mincore(page, 4096, &state), 0);
+      return (state & 1U) != 0;
+    };
+    EXPECT_TRUE(is_cached_after_open());
+    disk.lose(0, 1);
+    EXPECT_FALSE(is_cached_after_open());
+    ::munmap(page, 4096);
+  });
+}
+
 TEST(FuseDisk, TruncatesWhatIsOpenedToBeTruncatedAndALossBringsItBack) {
   CLEW_NEEDS_FUSE();
   on_a_disk([](FuseDisk& disk, const fs::path& data) {
