@@ -187,5 +187,5 @@ class Handicaps(Planted):
         self.assertRegex(self.play("slow", "kill", target="all", at="3s", code=0), "tolerated short-stall.*--op-timeout")
 
     def test_only_a_failure_that_needs_coarse_timers_is_unknown(self):
-        self.assertIn("none of three with --true-timers", self.play("watchdog", "kill", self.COARSE, "--fail-fast", code=2))
+        self.assertIn("none of eight with --true-timers", self.play("watchdog", "kill", self.COARSE, "--fail-fast", code=2))
         self.assertIn("also fails with --true-timers", self.play("crash", "kill", self.COARSE, code=1))

@@ -12,6 +12,9 @@
 namespace clew {
 namespace {
 
+// A race that ignores the timers passes all this in less than one case of a hundred.
+constexpr std::size_t runs_in_turn = 5, most_runs = 10;
+
 // Whether each violation is of one of these claims, and none is of wrong data.
 bool refutes_only(const Results& failure, std::initializer_list<std::string_view> claims) {
   return std::ranges::all_of(failure.verdicts, [&](const Verdict& verdict) {
@@ -29,7 +32,6 @@ bool refutes_only(const Results& failure, std::initializer_list<std::string_view
 TimerCheck::TimerCheck(const TestArguments& test, System& system, const RunSpec& spec,
                        std::filesystem::path folder)
     : folder_(std::move(folder)) {
-  constexpr std::size_t most_runs = 5;
   const auto is_coarse = [](std::uint64_t seed) { return sim::World::draw(seed).slows_polling; };
   if (test.has_true_timers || !is_coarse(spec.seed)) return;
   TestArguments punctual = test;
@@ -37,7 +39,8 @@ TimerCheck::TimerCheck(const TestArguments& test, System& system, const RunSpec&
   runs_.emplace_back(punctual, system, spec, folder_);
   for (Rng seeds = Rng::stream(spec.seed, "timer check"); runs_.size() < most_runs;)
     if (const std::uint64_t seed = seeds.next(); is_coarse(seed)) {
-      runs_.emplace_back(test, system, spec, folder_, std::nullopt, seed);
+      if (runs_.size() < runs_in_turn)
+        runs_.emplace_back(test, system, spec, folder_, std::nullopt, seed);
       runs_.emplace_back(punctual, system, spec, folder_, std::nullopt, seed);
     }
 }
@@ -72,9 +75,9 @@ TimerCheck::Answer TimerCheck::run(const Results& failure, const Judge& judge,
       return {"A run with --true-timers passed, so it depends on timing; no timing excuses it."};
     if (next_ == runs_.size())
       return {
-          "It failed in three runs with coarse timers, and in none of three with --true-timers.",
+          "It failed in three runs with coarse timers, and in none of eight with --true-timers.",
           true};
-    if (!fail_alike(failure, try_next(judge, stop)))
+    if (next_ < runs_in_turn && !fail_alike(failure, try_next(judge, stop)))
       return {
           "It depends on timing: a run with --true-timers passed, and another with coarse timers "
           "did not show it either."};

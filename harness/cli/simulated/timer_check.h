@@ -13,7 +13,7 @@ namespace clew {
 
 // Finds out whether a simulated failure depends on coarse timers. Other timers give another run, in
 // which a race may not come back, so one pass says little. The timers are blamed only if each of
-// three runs fails with them, and none of three without.
+// three runs fails with them, and none of eight without.
 class TimerCheck {
  public:
   using Judge = std::function<Results(const std::filesystem::path& folder, Recorded recorded)>;
@@ -32,7 +32,7 @@ class TimerCheck {
   Results try_next(const Judge& judge, const std::stop_token& stop);
 
   const std::filesystem::path folder_;
-  std::deque<SimulatedRun> runs_{};  // With true and with coarse timers in turn.
+  std::deque<SimulatedRun> runs_{};  // With true and with coarse timers in turn, then true.
   std::size_t next_ = 0;
 };
 
