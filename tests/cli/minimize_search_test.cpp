@@ -141,6 +141,13 @@ TEST(Minimize, EveryScheduleThatItTriesCanBeRead) {
   }
 }
 
+TEST(Minimize, RepeatsEveryRoundButTheFirstStart) {
+  const Episodes episodes{{.faults = {{.id = "first-start#1/kill", .fault = "kill"}}},
+                          {.faults = {{.id = "crashes#2/kill", .fault = "kill"}}}};
+  EXPECT_EQ(ids_of(with_episodes({}, repeated_episodes(episodes, 2, true))),
+            (std::set<std::string>{"first-start#1/kill", "crashes#2.1/kill", "crashes#2.2/kill"}));
+}
+
 TEST(Minimize, TriesASuspectFirstWithoutItsScenario) {
   FailedPlan failure = played_plan(some_scenarios());
   failure.suspects = {{"elected-crash#1/crash"}};

@@ -179,6 +179,11 @@ Episodes repeated_episodes(const Episodes& episodes, int times, bool in_rounds) 
     const std::size_t first = all.size();
     std::map<std::string, std::string> new_ids;
     for (const Episode& episode : episodes) {
+      if (is_in_first_start(episode.faults.front())) {  // A cluster forms only once.
+        for (const FaultRecord& fault : episode.faults) new_ids[fault.id] = fault.id;
+        if (time == 0) all.push_back(episode);
+        continue;
+      }
       const std::string number = std::to_string(all.size() + 1);
       for (FaultRecord& fault : all.emplace_back(episode).faults) {
         const RoundStep step = step_of(fault);
