@@ -128,6 +128,7 @@ AvailableFaults available_faults(const RunOptions& test, const System& system,
       names_rounds ? std::ranges::any_of(
                          specs, [](const FaultSpec& it) { return it.fault != scenario_class; })
                    : test.is_given("nemesis") && test.nemesis != "all" && test.nemesis != "swarm";
+  available.are_faults_named = is_named;
   if (!is_named) std::ranges::copy(usual_specs(), std::back_inserter(specs));
   if (!is_named && !names_rounds)
     specs.push_back({.fault = std::string(scenario_class), .of_all = true});

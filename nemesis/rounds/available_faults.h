@@ -35,8 +35,9 @@ struct AvailableFaults {
   std::vector<NodeRole> roles{};
   bool has_fine_events = true;  // Those of each file operation and message.
   bool reports_fsyncs = true;
-  bool takes_snapshots = true;              // So a flood leads to some.
-  bool checks_recovery = false;             // See recovery_check().
+  bool takes_snapshots = true;   // So a flood leads to some.
+  bool checks_recovery = false;  // See recovery_check().
+  bool are_faults_named = false;
   std::vector<std::string> named_rounds{};  // The generated ones that --nemesis names.
 
   bool may_force_snapshots() const { return may_flood && takes_snapshots; }

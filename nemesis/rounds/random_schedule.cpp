@@ -77,7 +77,7 @@ class ScheduleDraw {
         add(draft, {});
     }
     if ((sweeps || setting_.style == RunStyle::upkeep) && available_.may_force_snapshots() &&
-        available_.has_large_values && rng_.chance(tuning::large_data)) {
+        available_.has_large_values && rng_.chance(tuning::large_data) && !setting_.is_plain) {
       Draft draft = begin("large-data");
       draft.add({.id = draft.next_id("flood"),
                  .fault = "flood",
@@ -182,8 +182,9 @@ class ScheduleDraw {
   Rng rng_ = Rng::stream(setting_.seed, "rounds");
   Rng avoiding_ = Rng::stream(setting_.seed, "avoided rounds");
   const std::vector<const AvailableFaults::Faults*> faults_ = draw_few_faults(available_, rng_);
-  const bool looks_ = rng_.chance(tuning::looking_runs);
-  const bool has_lasting_faults_ = !looks_ && rng_.chance(tuning::lasting_faults);
+  const bool looks_ = rng_.chance(tuning::looking_runs) && !setting_.is_plain;
+  const bool has_lasting_faults_ =
+      !looks_ && rng_.chance(tuning::lasting_faults) && !setting_.is_plain;
   RoundMix mix_{}, free_mix_{};
   std::vector<FaultRecord> schedule_{};
   const Nanos pause_ = in_elections(tuning::longest_moment, setting_.election);

@@ -37,6 +37,7 @@ struct ScheduleSetting {
   SliceDeck* slices = nullptr;  // Without one, nothing stalls in the code.
   Sweep* sweep = nullptr;
   bool may_hit_first_start = false;
+  bool is_plain = false;  // No step looks first, no fault lasts, and the data is small.
 };
 
 std::vector<FaultRecord> draw_rounds(const ScheduleSetting& setting);

@@ -55,8 +55,9 @@ std::vector<Strike> strikes_of(const AvailableFaults& available) {
           std::ranges::find(tuning::strike_weights, spec.fault, &tuning::Weight::name);
       for (std::string& target : strike_targets(spec, available))
         strikes.push_back({spec, std::move(target),
-                           listed == tuning::strike_weights.end() ? std::max(1.0, each.weight / 2.0)
-                                                                  : listed->weight});
+                           available.are_faults_named || listed == tuning::strike_weights.end()
+                               ? std::max(1.0, each.weight / 2.0)
+                               : listed->weight});
     }
   return strikes;
 }

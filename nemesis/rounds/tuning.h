@@ -65,8 +65,9 @@ inline constexpr RoundWeights dense_rounds{"dense",
     mixed_rounds{
         "mixed",
         {{{"succession", 1}, {"handovers", 1}, {"scenario", 8}, {"crashes", 2}, {"chain", 1}}}},
-    upkeep_rounds{"upkeep",
-                  {{{"crashes", 2}, {"catch-up", 3}, {"walk", 2}, {"administration", 2}}}};
+    upkeep_rounds{
+        "upkeep",
+        {{{"crashes", 2}, {"catch-up", 3}, {"walk", 2}, {"administration", 2}, {"chain", 0.5}}}};
 inline constexpr double chains_alone = 5;        // Times their weight.
 inline constexpr double scenario_of_a_rule = 8;  // These have their turns first.
 inline constexpr int longest_round = 4;          // In leaders, crashes or faults of a chain.

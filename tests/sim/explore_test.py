@@ -187,10 +187,10 @@ class Shards(Search):
 
 class Options(Search):
     def test_what_a_search_cannot_do_is_refused(self):
-        for word, text in (("--test-count=2", "--test-count is for clew test"), ("--cluster=ssh", "--cluster"),
+        for word, text in (("--test-count=2", "--test-count is for clew test"), ("--cluster=ssh --nodes=a,b,c", "sim or lab"),
                            ("--nemesis=none", "a search needs faults"), ("--budget=soon", "--budget"),
                            ("--nodse=3", "--nodes"), ("--existing", "--existing"), ("--shard=1/2", "--batch")):
-            self.assertIn(text, self.subjects("explore", "raft", word, code=254))
+            self.assertIn(text, self.subjects("explore", "raft", *word.split(), code=254))
         self.assertFalse((self.home / "store").exists())
 
     def test_a_budget_without_a_run_is_no_pass(self):

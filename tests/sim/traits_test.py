@@ -54,7 +54,7 @@ class Runs(Traits):
 
     def test_a_cluster_that_does_not_form_is_unknown(self):
         words = ["--trait=never-forms", "--start-faults", "--nemesis=none", "--time-limit=1", "--test-count=8"]
-        self.assertIn("the cluster did not form: n1 ", self.clew("test", "one.toml", "--cluster=sim", *words, code=2))
+        self.assertRegex(self.clew("test", "one.toml", "--cluster=sim", *words, code=2), r"the cluster did not form: a \S+ hit n1 ")
 
 
 class KnownIssues(Traits):

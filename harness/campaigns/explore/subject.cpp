@@ -223,9 +223,12 @@ const Subject::Variant& Subject::draw_sweep_variant(std::uint64_t seed) const {
 
 // Sweeps and contention come at their shares, and the seed decides among the other styles.
 RunStyle Subject::next_style(std::uint64_t seed, bool has_few_runs) {
+  const double share = has_few_runs || drawn_ > tuning::runs_until_later_sweeps
+                           ? tuning::later_sweeps
+                       : drawn_ >= tuning::plain_runs ? tuning::first_sweeps
+                                                      : 0;
   if (sweep_->has_operations() && sizes_.front().available.named_rounds.empty())
-    sweep_owed_ += has_few_runs || drawn_ > tuning::runs_until_later_sweeps ? tuning::later_sweeps
-                                                                            : tuning::first_sweeps;
+    sweep_owed_ += share;
   if (sweep_owed_ >= 1) {
     --sweep_owed_;
     return RunStyle::sweep;
@@ -294,9 +297,10 @@ RunPlan Subject::plan_for(const Variant& variant, std::vector<FaultRecord> sched
 
 RunPlan Subject::first_run(Nanos guess, std::uint64_t seed) {
   const AvailableFaults& available = sizes_.front().available;
-  const ScheduleSetting drawn{
+  ScheduleSetting drawn{
       available, guess,  next_length(guess),
       seed,      turns_, available.deposing.empty() ? RunStyle::mixed : RunStyle::dense};
+  drawn.is_plain = true;
   RunPlan plan = plan_for(sizes_.front(), draw_rounds(drawn), drawn, seed);
   if (test_.simulated) set(plan, "latency", "3ms");  // The guess may be far too long.
   if (available.nodes.size() <= 2) return plan;
@@ -360,7 +364,8 @@ RunPlan Subject::draw(Nanos election, std::uint64_t seed, const Repeats& repeats
       .slices = slices_ && has_stalls ? &*slices_ : nullptr,
       .sweep = &*sweep_,
       // A size or a workload must first have started without a fault.
-      .may_hit_first_start = has_started(variant)};
+      .may_hit_first_start = has_started(variant),
+      .is_plain = drawn_ <= tuning::plain_runs && costs.start() == 0 && test_.simulated};
   return plan_for(variant, draw_rounds(drawn), drawn, seed);
 }
 

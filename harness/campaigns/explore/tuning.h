@@ -36,7 +36,9 @@ inline constexpr double patient_runs = 0.6;  // They have a writer that waits fo
 
 // Of all runs. The share grows, as the first runs find most of what the other styles find.
 inline constexpr double first_sweeps = 0.25, later_sweeps = 0.5;
-inline constexpr int runs_until_later_sweeps = 12;
+inline constexpr int runs_until_later_sweeps = 14;
+// The first ones neither sweep nor wait for anything, which finds shallow bugs soonest.
+inline constexpr int plain_runs = 6;
 
 // A cluster in the lab has no virtual time to save, and lives for many rounds.
 inline constexpr auto lab_run = std::chrono::seconds(45);
