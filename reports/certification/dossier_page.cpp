@@ -45,13 +45,16 @@ class DossierPage {
 
   std::string all() {
     const std::string title = "Certification tests of " + dossier_.system + " " + dossier_.version;
+    // A sealed dossier is verified by writing its page again, so an earlier one must not change.
+    std::string style(dossier_style());
+    if (!dossier_.sweep.operations.empty()) style += sweep_style();
     const std::string policy =
-        "default-src 'none'; style-src 'sha256-" + base64_encode(sha256(dossier_style())) + "'";
+        "default-src 'none'; style-src 'sha256-" + base64_encode(sha256(style)) + "'";
     page_.raw("<!DOCTYPE html>\n").open("html", {{"lang", "en"}}).open("head");
     page_.leaf("meta", {{"charset", "utf-8"}});
     page_.leaf("meta", {{"http-equiv", "Content-Security-Policy"}, {"content", policy}});
     page_.leaf("meta", {{"name", "viewport"}, {"content", "width=device-width, initial-scale=1"}});
-    page_.element("title", title).open("style").raw(dossier_style()).close().close();
+    page_.element("title", title).open("style").raw(style).close().close();
     page_.open("body").open("main").element("h1", title);
     summary();
     if (!is_first_edition()) {  // Whatever qualifies the result stands above the signature.

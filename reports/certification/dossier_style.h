@@ -5,5 +5,6 @@
 namespace clew {
 
 std::string_view dossier_style();  // dossier.css
+std::string_view sweep_style();    // sweep.css
 
 }  // namespace clew
