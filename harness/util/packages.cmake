@@ -15,6 +15,7 @@ set(headers
   openssl/ssl.h=libssl-dev
   toml++/toml.h=libtomlplusplus-dev
   yaml.h=libyaml-dev
+  zstd.h=libzstd-dev
   nlohmann/json.hpp=nlohmann-json3-dev
   zlib.h=zlib1g-dev)
 if(CLEW_TESTS)

@@ -115,9 +115,9 @@ TEST_F(Ssh, TheDoctorTellsWhatEachMachineAllows) {
     const CommandResult root = run(site.clew({"doctor"}));
     EXPECT_EQ(root.exit_code, 0) << root.err;
     EXPECT_NE(root.out.find("yes  10.88.0.2: Linux"), std::string::npos) << root.out;
-    EXPECT_NE(
-        root.out.find("hold, kill, large-values, membership, memory, packet, partition, pause"),
-        std::string::npos)
+    EXPECT_NE(root.out.find(
+                  "hold, kill, large-values, mark, membership, memory, packet, partition, pause"),
+              std::string::npos)
         << root.out;
     const CommandResult plain = run(site.clew({"doctor", "--username=plain"}));
     EXPECT_NE(plain.out.find("without: connectivity, partition: nftables"), std::string::npos)
