@@ -109,8 +109,8 @@ class BadImages(Case):
         self.assertEqual([*(root / self.outside.relative_to("/")).iterdir()], [])
 
     def test_no_link_leads_out_of_a_container(self):
-        links = [symlink(it, self.outside) for it in ("data", "work", "dev", "proc", "sys")]
-        self.unpacked([*links, symlink("etc/hosts", self.outside / "file")], Volumes={"/data/more": {}}, WorkingDir="/work/more")
+        links = [symlink(it, self.outside) for it in ("data", "app", "dev", "proc", "sys")]
+        self.unpacked([*links, symlink("etc/hosts", self.outside / "file")], Volumes={"/data/more": {}}, WorkingDir="/app/more")
 
     def test_each_flaw_of_a_layer_gets_one_line(self):
         for why, bad in [("cannot make /link: No such file", [hard_link("link", self.outside / "file")]),
