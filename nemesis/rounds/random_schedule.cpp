@@ -72,7 +72,7 @@ class ScheduleDraw {
       Draft draft = begin("");
       setting_.sweep->draw_first_start(draft);
       if (!draft.steps.empty() && is_avoided(draft))
-        setting_.sweep->put_back(draft.steps);
+        setting_.sweep->pass_over(draft.steps);
       else
         add(draft, {});
     }
@@ -147,7 +147,7 @@ class ScheduleDraw {
     Draft draft = begin("");
     const Nanos length = setting_.sweep->draw(draft, setting_.has_costly_starts);
     if (draft.steps.empty()) return false;
-    is_avoided(draft) ? setting_.sweep->put_back(draft.steps) : add(draft, length);
+    is_avoided(draft) ? setting_.sweep->pass_over(draft.steps) : add(draft, length);
     return true;
   }
 

@@ -218,6 +218,14 @@ void Sweep::see(const std::vector<FaultRecord>& schedule, const Outcome& outcome
   if (has_swept) took_ += outcome.took;
 }
 
+void Sweep::pass_over(const std::vector<FaultRecord>& round) {
+  const auto drawn = under_way_.find(round_of(round.front()));
+  if (drawn == under_way_.end() || !drawn->second.cell) return put_back(round);
+  const std::size_t cell = *drawn->second.cell;
+  open_[strikes_[cells_[cell].strike].fault.fault].push_back(cell);
+  under_way_.erase(drawn);
+}
+
 void Sweep::see_round(const Round& round, const std::vector<FaultRecord>& played,
                       const Outcome& outcome, bool takes_blame) {
   const auto record_of = [&](const std::string& id) {

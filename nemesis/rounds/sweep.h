@@ -38,6 +38,8 @@ class Sweep {
   // Each schedule with a round of this sweep must come back through one of these.
   void see(const std::vector<FaultRecord>& schedule, const Outcome& outcome);
   void put_back(const std::vector<FaultRecord>& schedule) { see(schedule, {}); }
+  // Like put_back(), but the round has had its turn. Otherwise it would be drawn again at once.
+  void pass_over(const std::vector<FaultRecord>& round);
 
   bool has_operations() const;  // Besides the first start.
   SweepGrid grid() const;

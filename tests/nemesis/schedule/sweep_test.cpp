@@ -98,6 +98,46 @@ TEST_F(SweepOfImaginedCluster, ItStrikesOnceAtEachMomentThatTheOperationAlwaysHa
   EXPECT_EQ(restart.faults.at(0).played, restart.faults.at(0).cells);
 }
 
+TEST_F(SweepOfImaginedCluster, AnOperationThatKeepsEndingRunsGetsFewerCells) {
+  available_ = clew::testing::all_faults();
+  const auto cells_of_restarts = [&](double chance) {
+    Sweep sweep(available_);
+    Turns turns;
+    for (std::uint64_t seed = 0; seed < 30; ++seed) {
+      const ScheduleSetting setting{
+          .available = available_,
+          .election = one_election,
+          .length = 40 * one_election,
+          .seed = seed,
+          .turns = turns,
+          .style = RunStyle::sweep,
+          .chance_to_keep =
+              [&](const auto& round) {
+                return step_of(round.front()).scenario == "sweep-restart" ? chance : 1;
+              },
+          .sweep = &sweep};
+      for (const auto& round : named_rounds(draw_rounds(setting))) sweep.see(round, play(round));
+    }
+    std::size_t played = 0;
+    for (const SweptOperation& operation : sweep.grid().operations)
+      for (const SweptFault& fault : operation.faults)
+        played += operation.name == "restart" ? fault.played : 0;
+    return played;
+  };
+  const std::size_t rare = cells_of_restarts(0.2);
+  EXPECT_GT(rare, 0U);
+  EXPECT_LT(2 * rare, cells_of_restarts(1));
+}
+
+TEST_F(SweepOfImaginedCluster, ACellThatWasPassedOverIsPlayedLater) {
+  Sweep whole(available_), sweep(available_);
+  auto round = draw(sweep);
+  for (; std::ranges::any_of(round, observes_moments); round = draw(sweep))
+    sweep.see(round, play(round));
+  sweep.pass_over(round);
+  EXPECT_EQ(play_all(sweep), play_all(whole));
+}
+
 TEST_F(SweepOfImaginedCluster, ShardsDivideTheCells) {
   Sweep whole(available_), first(available_, 0, 2), second(available_, 1, 2);
   std::multiset<std::string> both = play_all(first);
