@@ -4,6 +4,7 @@
 #include <functional>
 #include <set>
 
+#include "checkers/oracles/log_quote.h"
 #include "checkers/oracles/oracle.h"
 #include "harness/records/diagnoses.h"
 #include "harness/util/text_pattern.h"
@@ -97,8 +98,10 @@ FailureIdentity identity_of(const Results& results) {
          is_first || (begins_with_data && shows_wrong_data(results, violation))});
   }
   const FailureSign& first = identity.signs.front();
-  identity.name = (first.cause == missed_write_cause ? all.front().anomaly : first.cause) +
-                  (first.text.empty() ? "" : ": " + first.text);
+  identity.name =
+      (first.cause == missed_write_cause ? all.front().anomaly : first.cause) +
+      (first.text.empty() ? ""
+                          : ": " + text_pattern(with_readable_log(all.front().signature.text)));
   return identity;
 }
 

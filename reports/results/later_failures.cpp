@@ -4,6 +4,7 @@
 #include <functional>
 #include <utility>
 
+#include "checkers/oracles/log_quote.h"
 #include "harness/util/text_pattern.h"
 #include "reports/results/causes.h"
 #include "reports/results/fingerprint.h"
@@ -38,6 +39,13 @@ bool quotes(const QuotedSymptom& exit, const QuotedSymptom& report) {
          has_quoted_part(exit.symptom->text, report.symptom->text);
 }
 
+// A structured logger panics with the message that it has just logged.
+bool repeats_message(const QuotedSymptom& later, const QuotedSymptom& earlier) {
+  const std::string message = with_readable_log(earlier.symptom->text);
+  return message != earlier.symptom->text &&
+         text_pattern(later.symptom->text) == text_pattern("panic: " + message);
+}
+
 std::vector<QuotedSymptom> separate_crashes(const Results& results) {
   std::vector<QuotedSymptom> all, separate;
   for (const Verdict& verdict : results.verdicts)
@@ -47,6 +55,7 @@ std::vector<QuotedSymptom> separate_crashes(const Results& results) {
   std::ranges::stable_sort(all, {}, &QuotedSymptom::order);
   for (auto it = all.begin(); it != all.end(); ++it)
     if (std::none_of(all.begin(), it, std::bind_front(is_part_of, *it)) &&
+        std::none_of(all.begin(), it, std::bind_front(repeats_message, *it)) &&
         std::ranges::none_of(all, std::bind_front(quotes, *it)))
       separate.push_back(*it);
   return separate;
