@@ -70,6 +70,20 @@ bool is_waived(const Results& results) {
          });
 }
 
+bool may_be_waived_in_full(const Results& results) {
+  const auto has_waiver = [&](const Violation& violation) {
+    if (waiver_of(results, violation) != nullptr) return true;
+    return violation.checker == "linearizable" &&
+           std::ranges::any_of(history_diagnoses, [&](std::string_view diagnosis) {
+             FindingSignature diagnosed = violation.signature;
+             if (diagnosed.diagnosis.empty()) diagnosed.diagnosis = diagnosis;
+             return issue_matching(results.known_issues, diagnosed) != nullptr;
+           });
+  };
+  return results.outcome == Outcome::invalid && !is_waived(results) &&
+         std::ranges::all_of(violations(results), has_waiver);
+}
+
 std::string waiver_reasons(const Results& results) {
   std::vector<std::string> reasons;
   for (const Violation& violation : violations(results))

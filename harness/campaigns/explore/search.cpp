@@ -177,6 +177,12 @@ class Search {
       lock.unlock();
       check_cut_off_trial(trial, setting_.stop);
       lock.lock();
+      // Otherwise the end of the budget would fail a nightly job with a bug that is waived.
+      if (is_simulated_ && trial.results && may_be_waived_in_full(*trial.results)) {
+        TrialResult whole = try_unlocked(plan, Clock::now() + longest_usual_run(out_), stop, lock);
+        if (!whole.was_cut_short && whole.results && whole.results->outcome == Outcome::invalid)
+          return whole;
+      }
     }
     return trial;
   }

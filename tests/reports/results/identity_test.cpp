@@ -6,6 +6,7 @@
 #include "reports/results/causes.h"
 #include "reports/results/circumstances.h"
 #include "reports/results/later_failures.h"
+#include "reports/results/waivers.h"
 
 namespace clew {
 namespace {
@@ -109,6 +110,17 @@ TEST(SameFailure, AWaivedViolationDoesNotNameTheRun) {
   EXPECT_EQ(identity_of(results).name, "no-rejoin");
 }
 
+TEST(Waivers, OnlyAMissingDiagnosisIsWorthAWholeRun) {
+  const auto is_worth = [](Results results) {
+    results.known_issues = {{.fingerprint = "*", .diagnosis = "stale-read"}};
+    return may_be_waived_in_full(results);
+  };
+  EXPECT_TRUE(is_worth(failing_with({missed})));
+  EXPECT_FALSE(is_worth(failing_with({lost})));
+  EXPECT_FALSE(is_worth(failing_with({missed, panic("bad CRC")})));
+  EXPECT_FALSE(may_be_waived_in_full(failing_with({missed})));
+}
+
 using Names = std::vector<std::string>;
 
 Names later_names(const Results& results) {
@@ -139,6 +151,16 @@ TEST(LaterFailures, AreNotTheFurtherSignsOfOneCrash) {
   EXPECT_EQ(later_names(results), Names{});
   onset(2).node = "n2";
   EXPECT_EQ(later_names(results), Names{"crashed: SIGABRT"});
+}
+
+TEST(LaterFailures, AStructuredLineIsNamedByItsMessageAndItsPanicIsNoOtherFailure) {
+  Results results =
+      failing_with({panic(R"({"level":"panic","ts":"12:01","msg":"lease 7 is gone"})"),
+                    panic("panic: lease 8 is gone"), panic("panic: no log")});
+  for (std::size_t index = 1; index < results.verdicts.size(); ++index)
+    results.verdicts[index].symptoms.front().onset.first_symptom = index * std::chrono::seconds(20);
+  EXPECT_EQ(identity_of(results).name, "panicked: lease * is gone");
+  EXPECT_EQ(later_names(results), Names{"panicked: panic: no log"});
 }
 
 TEST(LaterFailures, GiveWayToAShardThatSawThemFirst) {
