@@ -149,6 +149,19 @@ class OtherMistakes(DoctorCase):
     def test_the_place_of_the_members(self):
         self.names('each = "/members"', 'each = "/nodes"', file=FILE)
 
+    def test_a_member_that_is_added_under_another_id(self):
+        store = self.home / "store.py"  # Its ids are its names, unless the request gives another.
+        store.write_text(store.read_text().replace('{"id": int(name[1:]) - 1,', '{"id": self.state.get(name, name),')
+                         .replace("name = body.get(\"name\") or f\"n{int(body['id']) + 1}\"", 'name = body.get("name") or body["id"]')
+                         .replace('members[name] = body["address"]', 'members[name], self.state[name] = body["address"], body.get("id", name)'))
+        file = FILE.replace('"id": {id}', '"id": "{id}"')
+        line = self.names("""add", body = '{""", """add", body = '{"id": "{id}", """, file=file)
+        self.assertRegex(line["text"], r"listed again with the id \d, but its id was n\d")
+
+    def test_a_leader_whose_name_is_unknown(self):
+        line = self.names('leader = "/leader"', 'leader = "/role"')
+        self.assertIn("is no node's name or address", line["text"])
+
     def test_a_state_that_differs_by_node(self):
         self.names('request = "GET /state"\nhash = "/hash"', 'request = "GET /status"\nhash = "/name"', file=FILE, at='hash = "')
 

@@ -151,6 +151,12 @@ class Simulated(Containers, Images):
         self.assertIn(f"has moved from {broken} to {self.build('1')}", self.clew("replay", failed))
         self.assertIn("trace: identical", self.clew("replay", failed, f"--bin={broken}", code=1))
 
+    def test_the_leader_may_be_named_by_its_host(self):
+        system = 'leader = { request = "GET /status", leader = "/leader" }' + SYSTEM.replace("{node}", "db{number}")
+        self.play('hostname = "db{number}"', "kill:leader", system=system)
+        (kill,) = json.loads((self.latest() / "results.json").read_text())["faults"]
+        self.assertTrue(kill["verified"], kill)
+
     def test_data_outside_a_volume_is_no_pass(self):
         self.build("1", Volumes=None)
         self.assertRegex(self.play("", *["power-loss"] * 3, code=2), "they wrote to /var/lib/store/raft/.* hardly to a volume")

@@ -106,7 +106,8 @@ std::string DescribedImages::host_name(const Template& name, const Variables& va
   return text;
 }
 
-std::string DescribedImages::host_lines(const Node& node, const Variables& values) const {
+std::vector<std::string> DescribedImages::host_names(const Node& node,
+                                                     const Variables& values) const {
   std::vector<std::string> names;
   for (const DescribedService& service : what_.services) {
     if (!service.container || !runs_on(service, role_of(what_.facts.roles, node.id))) continue;
@@ -115,6 +116,11 @@ std::string DescribedImages::host_lines(const Node& node, const Variables& value
       names.push_back(host_name(alias, values, service.line));
   }
   std::erase(names, "");
+  return names;
+}
+
+std::string DescribedImages::host_lines(const Node& node, const Variables& values) const {
+  std::vector<std::string> names = host_names(node, values);
   names.push_back(node.name);  // The first name of a line is the one that its address has.
   return node.address + " " + join(names, " ") + "\n";
 }

@@ -27,6 +27,7 @@ class DescribedImages {
                   const Variables& values, const std::string& hosts) const;
   // The same variables, with {here} as a container has it.
   Variables seen_inside(Variables values) const;
+  std::vector<std::string> host_names(const Node& node, const Variables& values) const;
   // The lines of /etc/hosts for the names that its services give a node.
   std::string host_lines(const Node& node, const Variables& values) const;
 

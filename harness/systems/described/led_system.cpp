@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <functional>
 
 #include "harness/roles.h"
 #include "harness/systems/described/node_named.h"
@@ -9,9 +10,18 @@
 namespace clew {
 
 std::string LedSystem::node_called(const Value& id, const Cluster& cluster) {
-  const std::lock_guard lock(mutex_);
-  const auto known = names_.find(plain_text(id));
-  return known != names_.end() ? known->second : node_named(id, cluster, what().has_fresh_ids);
+  const std::string text = plain_text(id);
+  {
+    const std::lock_guard lock(mutex_);
+    if (const auto known = names_.find(text); known != names_.end()) return known->second;
+  }
+  if (std::string named = node_named(id, cluster, what().has_fresh_ids); !named.empty())
+    return named;
+  std::vector<std::string> hosts;
+  for (const Node& node : cluster.nodes())
+    if (std::ranges::any_of(host_names(cluster, node), std::bind_front(has_name, text)))
+      hosts.push_back(node.name);
+  return hosts.size() == 1 ? hosts.front() : "";
 }
 
 // Null for a node whose role has no leader.

@@ -24,7 +24,7 @@ class LedSystem : public PlainSystem, public HasPrimary {
                                           const Node& node);
 
  protected:
-  // By what it calls itself, or else as node_named().
+  // By what it calls itself, as node_named(), or by a host name that only it has.
   std::string node_called(const Value& id, const Cluster& cluster);
 
  private:

@@ -14,6 +14,14 @@ inline std::string plain_text(const Value& value) {
   return value.is_text() ? value.as_text() : to_json(value);
 }
 
+// Not as a part of a longer name.
+inline bool has_name(const std::string& text, const std::string& name) {
+  const std::size_t at = text.find(name);
+  const auto ends = [](char c) { return std::isalnum(static_cast<unsigned char>(c)) == 0; };
+  return at != text.npos && (at == 0 || ends(text[at - 1])) &&
+         (at + name.size() == text.size() || ends(text[at + name.size()]));
+}
+
 // The node whose name, address or number an answer has, perhaps within more; "" where there is
 // none, or several have that address: nobody knows which is meant.
 inline std::string node_named(const Value& claim, const Cluster& cluster,
@@ -22,15 +30,11 @@ inline std::string node_named(const Value& claim, const Cluster& cluster,
   const char* end = text.data() + text.size();
   if (std::int64_t id = 0; has_fresh_ids && std::from_chars(text.data(), end, id).ptr == end)
     text = std::to_string(id % fresh_id_step);
-  const auto names = [&](const std::string& name) {
-    const std::size_t at = text.find(name);
-    const auto ends = [](char c) { return std::isalnum(static_cast<unsigned char>(c)) == 0; };
-    return at != text.npos && (at == 0 || ends(text[at - 1])) &&
-           (at + name.size() == text.size() || ends(text[at + name.size()]));
-  };
   std::string named;
   for (const Node& node : cluster.nodes()) {
-    if (!names(node.name) && !names(node.address) && text != std::to_string(node.id)) continue;
+    if (!has_name(text, node.name) && !has_name(text, node.address) &&
+        text != std::to_string(node.id))
+      continue;
     if (!named.empty()) return {};
     named = node.name;
   }

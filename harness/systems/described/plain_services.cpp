@@ -64,6 +64,11 @@ Service PlainSystem::service_in_image(const DescribedService& described, const V
   return service;
 }
 
+std::vector<std::string> PlainSystem::host_names(const Cluster& cluster, const Node& node) {
+  if (images_.all().empty()) return {};
+  return images_.host_names(node, node_variables(cluster, node, {}));
+}
+
 std::string PlainSystem::hosts_of(const Cluster& cluster) {
   std::string text = "127.0.0.1 localhost\n";
   for (const Node& node : cluster.nodes())

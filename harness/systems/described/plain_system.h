@@ -107,6 +107,8 @@ class PlainSystem : public System,
   std::vector<std::string> need_spoken() const;
   const Variables& options() const { return options_; }
 
+  std::vector<std::string> host_names(const Cluster& cluster, const Node& node);  // In images.
+
   // Of whom the lists tell when `node` is started.
   virtual std::vector<Node> listed(const Cluster& cluster, const Node& node);
   // Whether it was added to a cluster that ran already.

@@ -100,6 +100,12 @@ class Survey {
       return wrong(".term", "the nodes have different numbers at " + question.term_at.text);
     const auto named =
         replies_[0].answer ? replies_[0].answer->at(question.leader_at) : std::nullopt;
+    if (leaders == 0 && question.me_at.empty() && named && named->is_text() &&
+        *named != Value("") &&
+        std::ranges::none_of(claims_, [](const auto& it) { return it && !it->leader.empty(); }))
+      return wrong(".leader", "no node would lead, since " + to_json(*named) +
+                                  " is no node's name or address; add `me`, a pointer to the id of "
+                                  "the node that responds");
     return wrong(!question.me_at.empty() && named ? ".me" : ".leader",
                  leaders == 0 ? "no node would lead" : "no majority names the leader");
   }

@@ -198,6 +198,12 @@ class MemberChanges {
     return std::nullopt;
   }
 
+  // A server that is not told {id} keeps its old one. It may follow the leader, and yet never vote.
+  bool is_misnamed(const std::string& request, const std::string& id) const {
+    return !request.empty() && !checkup_.file.has_fresh_ids && id != member_.id &&
+           id == std::to_string(node_.id) && checkup_.file.members->changes.at(request).uses("id");
+  }
+
   bool rejoin(bool as_learner) {
     const std::string name = system_.adding_request(as_learner);
     const std::string table = name.empty() ? "[members] join" : "[members." + name + "]";
@@ -228,6 +234,14 @@ class MemberChanges {
       if (!first.obstacle.empty()) line.evidence = {first.obstacle};
       line.toml = {toml};
       checkup_.report(std::move(line));
+    } else if (const std::string id = member_at(node_).value_or(member_).id;
+               is_misnamed(name, id)) {
+      checkup_.report(checkup_.wrong(
+          table, "members." + name + request_key(checkup_.file.members->changes.at(name)),
+          node_.name + " is listed again with the id " + id + ", but its id was " + member_.id +
+              "; a new member's {id} is a number, so write {node} or {address}, or give {id} to "
+              "the service too"));
+      return false;
     } else {
       checkup_.works(table, "members." + (name.empty() ? "join" : name),
                      node_.name + " has joined again, so " + toml + " fits");
