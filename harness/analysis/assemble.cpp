@@ -115,6 +115,15 @@ void warn_of_failed_heals(Results& results) {
       warn(results, plain(fault.id, 60) + " " + plain(fault.error, 200));
 }
 
+std::string first_error(const Results& results, const std::string& fault) {
+  const auto failed = std::ranges::find_if(results.faults, [&](const FaultRecord& it) {
+    return it.fault == fault && !it.verified && !it.error.empty();
+  });
+  return failed == results.faults.end()
+             ? ""
+             : "; " + plain(failed->id, 60) + " " + plain(failed->error, 160);
+}
+
 void warn_of_faults(Results& results) {
   if (is_incomplete(results)) return warn_of_failed_heals(results);
   // More rounds are planned than there is time for: there it is scenarios that count, not faults.
@@ -122,7 +131,7 @@ void warn_of_faults(Results& results) {
   if (results.outcome == Outcome::valid) warn_of_scenarios(results, played);
   for (const FaultCount& count : fault_counts(results)) {
     if (count.verified == 0 || (count.verified < count.planned && played.empty()))
-      warn(results, shortfall_warning(count));
+      warn(results, shortfall_warning(count) + first_error(results, count.fault));
     if (count.not_healed > 0)
       warn(results, plain(count.fault, 60) + " was not seen to heal" +
                         (count.planned == 1 ? "" : " " + counted(count.not_healed, "time")));
@@ -192,7 +201,10 @@ std::string advice(const Results& results, bool only_faults_missing) {
   const Cause& cause = results.cause;
   if (cause.is(cause_code::incomplete_run))
     return "no violation was found in what it recorded; run it again to the end";
-  if (cause.is(cause_code::no_final_reads)) return "if this machine was busy, run it again";
+  if (cause.is(cause_code::no_final_reads))
+    return std::ranges::count(results.faults, "", &FaultRecord::error) == std::ssize(results.faults)
+               ? "if this machine was busy, run it again"
+               : "see the errors of the faults; if this machine was busy, run it again";
   for (const Verdict& verdict : results.verdicts)
     if (verdict.checker == activity_checker && verdict.cause == cause) return nearly_empty_remedy;
   if (only_faults_missing)

@@ -327,6 +327,7 @@ std::vector<WindowLine> chronology(const Results& results, const RunFinding& fin
     if (!is_subsumed(results, *fault))
       lines.push_back({std::min(fault->applied, finding.window.to),
                        fault_label(*fault) +
+                           (parameter_of(*fault, "storm").empty() ? "" : " again and again") +
                            (fault->healed == never ? "" : " until " + at_second(fault->healed)) +
                            origin_words(*fault) +
                            (loses_data(*fault) && !fault->evidence.empty()

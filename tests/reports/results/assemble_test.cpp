@@ -297,6 +297,11 @@ TEST(Conclusion, FaultsThatWereAskedForMustTakeEffect) {
   EXPECT_EQ(some.exit_code, 0);
   ASSERT_FALSE(some.warnings.empty());
   EXPECT_EQ(some.warnings[0], "kill took effect only 1 time (planned 2 times)");
+  FaultRecord failed = fault(false);
+  failed.id = "kill#2";
+  failed.error = "could not be applied: no leader was known";
+  EXPECT_EQ(concluded(valid, history, true, {fault(true), failed}).warnings.at(0),
+            "kill took effect only 1 time (planned 2 times); kill#2 " + failed.error);
 }
 
 TEST(Conclusion, VacuityNeverHidesAViolation) {
