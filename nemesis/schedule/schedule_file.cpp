@@ -181,6 +181,9 @@ class EntryReader {
 
 // A key that is none of an entry's is a parameter of its fault, or a typo of either.
 void check_keys(const FaultRecord& entry) {
+  if (const std::size_t colon = entry.fault.find(':'); colon != std::string::npos)
+    throw UsageError("unknown fault '" + entry.fault + "'; write fault = \"" +
+                     entry.fault.substr(0, colon) + "\", and give the rest as `kind` or `target`");
   std::vector<std::string> known{"id", "fault",  "kind",  "target", "at",
                                  "on", "latest", "lasts", "until",  "look"};
   for (const OptionSpec& spec : FaultRegistry::instance().find("fault", entry.fault).options)

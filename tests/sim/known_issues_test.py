@@ -53,6 +53,10 @@ class Names(OneBug):
 
 
 class Limits(OneBug):
+    def test_a_fault_spelled_as_for_nemesis_gets_its_keys_named(self):
+        (self.home / "kill.toml").write_text('fault = [{ fault = "disk:full", at = "2s", lasts = "1s" }]')
+        self.assertIn('write fault = "disk", and give the rest as `kind`', self.play("none", code=254))
+
     def test_each_toml_file_is_refused_by_its_true_cause(self):
         file = self.home / "bad.toml"
         commands = [["test"], ["test-all"], ["reproduce"], ["test", "my.toml", "--schedule"], ["test", "--config"]]
@@ -101,6 +105,12 @@ class Rates(OneBug):
         self.assertIn("yes: the same run; with other seeds, 2 of 2", self.clew("replay", failed, "--test-count=3", code=1))
         traces = {json.loads(it.read_text())["trace"] for it in self.home.glob("store/my-register/2*/simulation.json")}
         self.assertEqual(len(traces), 3)
+
+    def test_a_failure_that_was_waived_since_is_still_minimized(self):
+        issues = self.home / "issues.toml"
+        issues.write_text('[[known_issue]]\nfingerprint = "*"\ntext = "another"\nreason = "old"\n')
+        issues.write_text(self.suggested("fatal-1", "--fail-fast", "--known-issues=issues.toml"))
+        self.assertTrue(json.loads(self.clew("minimize", "latest", "--budget=15s", "--quiet", "--json").splitlines()[0])["reproduced"])
 
     def test_a_minimized_run_is_measured_and_its_command_fails(self):
         self.play("fatal-1", "--fail-fast", code=1)

@@ -7,6 +7,7 @@
 #include "reports/results/causes.h"
 #include "reports/results/lead.h"
 #include "reports/results/suspects.h"
+#include "reports/results/waivers.h"
 
 namespace clew {
 namespace {
@@ -40,10 +41,15 @@ Trial judge_trial(const RunPlan& plan, const ChildRun& run, const Results& wante
   using enum Trial::Outcome;
   if (run.outcome == ChildOutcome::stopped) return {stopped, {}, run.took};
   if (run.outcome == ChildOutcome::not_started) return {impossible, {}, run.took};
-  if (run.outcome != ChildOutcome::failed || !run.results) return {passed, {}, run.took};
-  if (!fail_alike(wanted, *run.results)) return {other, {}, run.took};
-  return {stands_for(identity_of(*run.results), identity_of(wanted)) ? same : milder,
-          failure_of(plan, *run.results), run.took};
+  if (!run.results || (run.outcome != ChildOutcome::failed && !is_waived(*run.results)))
+    return {passed, {}, run.took};
+  // The failure may have been waived since it was recorded.
+  Results seen = *run.results;
+  seen.known_issues = wanted.known_issues;
+  if (is_waived(seen)) return {passed, {}, run.took};
+  if (!fail_alike(wanted, seen)) return {other, {}, run.took};
+  return {stands_for(identity_of(seen), identity_of(wanted)) ? same : milder,
+          failure_of(plan, seen), run.took};
 }
 
 ChildRun launch_plan(const TestArguments& test, const RunPlan& plan,
