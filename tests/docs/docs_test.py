@@ -388,6 +388,14 @@ class Troubleshooting(unittest.TestCase):
         self.assertGreater(len(parts), 40)
         self.assertEqual([part for part in parts if part not in source], [])
 
+    def test_each_headline_of_a_check_is_explained(self) -> None:
+        source = "".join(read(file) for file in files_in("checkers/oracles", "harness/checks") if file.suffix == ".cpp")
+        bodies = re.findall(r"(?s) headline\(const Verdict[^{;]*\{(.*?)\}", source)
+        headlines = set(re.findall(r'"([A-Z][A-Z \']+)"', "".join(bodies)))
+        self.assertGreater(len(headlines), 20)
+        page = read(ROOT / "docs/guides/troubleshooting.md")
+        self.assertEqual([it for it in headlines if f"`{it}`" not in page], [])
+
 
 class Readme(unittest.TestCase):
     def test_the_two_commands_are_on_the_first_screen(self):
