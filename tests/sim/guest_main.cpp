@@ -7,6 +7,7 @@
 #include <atomic>
 #include <csignal>
 #include <cstdio>
+#include <mutex>
 #include <random>
 #include <string_view>
 #include <thread>
@@ -22,6 +23,22 @@ void spin(Step step) {
     is_set = true;
   });
   while (!is_set) step();
+  std::puts("woken");
+}
+
+// The other thread needs the lock that the loop keeps taking.
+void spin_with_lock() {
+  std::mutex mutex;
+  bool is_set = false;
+  const std::jthread setter([&] {
+    ::usleep(50'000);
+    const std::lock_guard lock(mutex);
+    is_set = true;
+  });
+  for (bool is_seen = false; !is_seen;) {
+    const std::lock_guard lock(mutex);
+    is_seen = is_set;
+  }
   std::puts("woken");
 }
 
@@ -53,6 +70,7 @@ void read_counter_with_segv_blocked() {
 int main(int argc, char** argv) {
   const std::string_view what = argc > 1 ? argv[1] : "";
   if (what == "spin") spin([] { _mm_pause(); });
+  if (what == "lock") spin_with_lock();
   if (what == "calls")
     spin([] { relax(), relax(), relax(), relax(), relax(), relax(), relax(), relax(); });
   if (what == "count") spin([count = 0L]() mutable { asm volatile("inc %0" : "+r"(count)); });

@@ -155,7 +155,7 @@ class Guests(Case):
         self.assertEqual(done.stdout, "2027-01-15T08:00\n2027-01-15T09:00\n")
 
     def test_a_loop_that_waits_for_another_thread_ends_alike_in_each_run(self):
-        for what in ("spin", "clock", "calls"):
+        for what in ("spin", "clock", "calls", "lock"):
             self.assertNotIn("inexact", simulate(GUEST, what).stderr)
             first = self.outcome(GUEST, what, seed=1)
             self.assertEqual(first[0], "woken\n")

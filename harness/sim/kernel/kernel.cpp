@@ -19,7 +19,7 @@
 namespace clew::sim {
 namespace {
 
-constexpr Nanos call_time = std::chrono::microseconds(1);
+constexpr Nanos call_time = std::chrono::microseconds(1), time_to_take_lock = 100 * call_time;
 constexpr std::uint64_t lowest_address = 0x10000;
 // In a row. A thread that spins on such calls must let time pass.
 constexpr int most_empty_wakes = 64, most_idle_yields = 8;
@@ -114,7 +114,9 @@ void Kernel::step(Thread& thread) {
   CLEW_CHECK(!thread.process->is_stopped && !thread.process->ending);
   running = thread.id;
   Answer answer = Answer::Kind::done;
-  if (thread.call) {
+  if (const auto result = std::exchange(thread.late_result, {})) {
+    answer = *result;
+  } else if (thread.call) {
     if (stalls.hold(thread)) return;
     answer = attempt(*thread.call);
     if (net.activity) net.activity->see_attempt(*thread.call, answer);
@@ -123,6 +125,12 @@ void Kernel::step(Thread& thread) {
       return scheduler.sleep(thread, thread.call->deadline);
     }
     record(*thread.call, answer);
+    // A loop that takes and releases a lock would always have it again before the woken thread.
+    if (std::exchange(thread.has_spun, false) && thread.call->raw.number == SYS_futex &&
+        answer.kind == Answer::Kind::result && answer.value > 0) {
+      thread.late_result = answer.value;
+      return scheduler.sleep(thread, timers.now() + time_to_take_lock);
+    }
   }
   bool is_empty_wake = false;
   for (int empty_wakes = 0; !thread.has_ended;) {
@@ -233,6 +241,7 @@ void Kernel::see(Thread& thread, const Stop& stop) {
     case Stop::Kind::call: thread.call.emplace(*this, thread, stop.call); break;
     case Stop::Kind::exec: processes.after_exec(*thread.process); break;
     case Stop::Kind::spin:  // Each look at it costs as much as a hundred calls.
+      thread.has_spun = true;
       scheduler.sleep(thread, timers.now() + 16 * idle_pause(thread));
       break;
     case Stop::Kind::preemption:

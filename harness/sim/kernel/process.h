@@ -47,6 +47,8 @@ struct Thread {
   bool has_timed_out = false;  // In its last call.
   int idle_rounds = 0;         // How often it has yielded or spun since it last did something else.
   int free_yields = 0;         // Until its next wait; see IdleFiles.
+  bool has_spun = false;       // Since its last call.
+  std::optional<long> late_result{};  // Of a call that is done, but has not returned.
 
   // For the harness.
   std::optional<Placement> next_child{};
