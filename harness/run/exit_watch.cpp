@@ -71,7 +71,7 @@ void ExitWatch::look_at(const Node& node) try {
 } catch (const EnvironmentError&) { return; }  // A lost machine ends the run without a verdict.
 
 void ExitWatch::explain(ServerExit& exit, const std::string& log) const {
-  constexpr std::size_t most_lines = 30, longest = 200;  // A server logs more while it shuts down.
+  constexpr std::size_t most_lines = 100, longest = 200;  // A server logs more while it shuts down.
   const std::vector<std::string> lines = last_lines_of(log, most_lines);
   exit.last_words = is_crash(exit) ? last_words_in(log) : exit_reason_in(log);
   if (is_crash(exit) && exit.last_words.empty()) exit.site = top_frames(split_by(log, "\n"));

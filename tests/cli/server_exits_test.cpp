@@ -114,6 +114,18 @@ TEST_F(ServerExits, ARuntimeErrorFailsTheRunUnlessTheFileOptsOut) {
   EXPECT_EQ(run({ending}).exit_code, 0);
 }
 
+TEST_F(ServerExits, AServerMayLogOnAfterItsReasonButNotForEver) {
+  std::ofstream(folder_.path() / "my.toml")
+      << "facts.exits-by-design = ['no donor']" << ending_server;
+  const auto after = [&](const std::string& lines) {
+    return run({R"(--ending=os.write(2, b"no donor\n" + b"closing\n" * )" + lines +
+                "); os._exit(3)"})
+        .exit_code;
+  };
+  EXPECT_EQ(after("60"), 0);
+  EXPECT_EQ(after("200"), 1);
+}
+
 TEST_F(ServerExits, OtherPanicsAreACoverageGap) {
   const CommandResult result = run({R"(--ending=os.write(2, b"panic: no peer\n"))", "--json"});
   EXPECT_EQ(result.exit_code, 0) << result.out << result.err;
