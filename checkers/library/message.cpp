@@ -23,7 +23,8 @@ void show_recorded_result(ShownCall& call, const clew::History& history) {
   if (!call.text.ends_with(reduced)) return;
   const Op& response = history.ops()[history.completion(static_cast<std::size_t>(call.index))];
   call.text.resize(call.text.size() - reduced.size());
-  call.text += " (" + excerpt(to_text(response.value)) + " less the omitted operations)";
+  call.text += " (it returned " + excerpt(to_text(response.value)) +
+               "; the effects of omitted operations are removed)";
 }
 
 // Keeps the last rows: that is where an order gets stuck.

@@ -84,13 +84,12 @@ void write_grid(Markup& page, const SweepGrid& grid) {
     page.close();
   }
   page.close().close().close();
-  page.element("p",
-               "Each box has the cells that were played, and all that there are. A cell is one "
-               "target at one moment of the operation, "
-               "under load or idle. ✗: a run failed, and one of these was its last round before "
-               "the symptom. ?: the same for a run "
-               "without a verdict. An empty box has no cells.",
-               {{"class", "note"}});
+  page.element(
+      "p",
+      "Each box shows how many of its cells were played. A cell is one target at one moment of the "
+      "operation, under load or idle. ✗ means that a cell was the last round before a failure, and "
+      "? that it was the last in a run without a verdict. An empty box has no cells.",
+      {{"class", "note"}});
 }
 
 void write_outcomes(Markup& page, const SweepGrid& grid) {
