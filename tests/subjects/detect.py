@@ -1,13 +1,13 @@
 #!/usr/bin/env python3
 """Which mistakes do real runs find?
 
-    tests/subjects/detect.py [MISTAKE...] [--mode NAME=FAULTS...] [--seeds 1-10] [--write]
+    tests/subjects/detect.py [MISTAKE...] [--mode NAME=FAULTS...] [--seeds 1-10]
     tests/subjects/detect.py --system etcd [none] [SERVER...]
 
 Each mistake of tests/subjects/raft/bugs.h, and `none`, is run with each seed in each mode: `clew-subjects
 test raft --bug M4 --fail-fast` on real servers, several runs side by side. Results are kept in a file, a
-line a run, and what stands there is not run again: a matrix may take several nights. --write
-puts the table into docs/reference/measurements.md. With --system a mistake is the path of a server that makes one.
+line a run, and what stands there is not run again: a matrix may take several nights.
+With --system a mistake is the path of a server that makes one.
 
 Exit code: 1 if `none`, which makes no mistake, was found guilty; 2 if it got no verdict, or any run
 ended with an error; 3 if a mode found a smaller share of its runs than --at-least asks for; 0 otherwise.
@@ -26,8 +26,6 @@ import threading
 import time
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-README = ROOT / "docs/reference/measurements.md"
-BEGIN, END = "<!-- detect.py begins -->\n", "<!-- detect.py ends -->\n"
 MODES = {"default": "", "all": "all", "swarm": "swarm", "connectivity": "connectivity"}
 
 
@@ -113,7 +111,6 @@ def arguments():
     parser.add_argument("--binary", default=str(ROOT / "build/release/clew-subjects"))
     parser.add_argument("--at-least", type=float, default=0, metavar="SHARE")
     parser.add_argument("--keep", action="store_true", help="keep the folder of every run")
-    parser.add_argument("--write", action="store_true", help="put the table into docs/reference/measurements.md")
     return parser.parse_args()
 
 
@@ -152,11 +149,7 @@ def main():
 
     with concurrent.futures.ThreadPoolExecutor(given.side_by_side) as pool:
         list(pool.map(play, jobs))
-    text = table(results, known)
-    print(text)
-    if given.write:
-        before, _, rest = README.read_text().partition(BEGIN)
-        README.write_text(before + BEGIN + text + END + rest.partition(END)[2])
+    print(table(results, known))
     if any(r["exit"] == 1 for r in results if r["mistake"] == "none"):
         return 1
     if not results or any(r["exit"] not in ((0,) if r["mistake"] == "none" else (0, 1, 2)) for r in results):
