@@ -101,7 +101,9 @@ std::string NodeCopy::restore(const CrashState& state, const std::vector<Service
 // The disk has no image of these, so one that has changed since would not match the data.
 std::string NodeCopy::copy_other_files(const CrashState& state,
                                        const std::vector<Service>& services) const {
-  const auto then = fs::file_time_type::clock::now() - (Clock::now() - state.at);
+  // The kernel stamps a file with the time of its last tick, so a later write can look earlier.
+  constexpr Nanos longest_tick = std::chrono::milliseconds(10);
+  const auto then = fs::file_time_type::clock::now() - (Clock::now() - state.at) - longest_tick;
   std::string missing;
   for (fs::recursive_directory_iterator it(original_), end; it != end; ++it) {
     const fs::path name = it->path().lexically_relative(original_);

@@ -32,7 +32,11 @@ except ValueError:
     if "asks-peer" in quirks:
         socket.socket(type=socket.SOCK_DGRAM).sendto(b"state?", ("10.88.0.254", 8000))
     sys.exit("the state is damaged")
+def back_up():
+    if "backup" in quirks:
+        json.dump(keys, open("../backup", "w"))
 def save():
+    back_up()  # Also before, or a power loss could come while there is none.
     with open("new", "w") as file:
         json.dump(keys, file)
         file.flush()
@@ -42,8 +46,7 @@ def save():
     folder = os.open(".", os.O_RDONLY)
     os.fsync(folder)
     os.close(folder)
-    if "backup" in quirks:
-        json.dump(keys, open("../backup", "w"))
+    back_up()
 class Handler(http.server.BaseHTTPRequestHandler):
     def do_GET(self):
         body = keys.get(self.path, "").encode()

@@ -211,7 +211,7 @@ TEST(LibraryBuiltIn, AMinimisedResultAlsoShowsTheRecordedOne) {
   clew::History history;
   for (const char* text : {"lost", "kept"}) history.key(1).invoke("append", text).ok();
   history.key(1).invoke("get").ok("kept");
-  expect_result(clew::check(history, "kv"), Verdict::not_linearizable, R"(("kept" less)");
+  expect_result(clew::check(history, "kv"), Verdict::not_linearizable, R"((it returned "kept";)");
 }
 
 // Each result fixes the operation's place, so any wrong order of two events would show.
