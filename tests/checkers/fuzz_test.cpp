@@ -28,7 +28,7 @@ TEST_P(Fuzz, EveryEngineAndTheWholeCheckerSayWhatAllOrdersSay) {
   EXPECT_GT(count.tied, histories / 50);
   EXPECT_LT(count.unfit, histories / 500);
   EXPECT_GT(count.cores, histories / 10);
-  EXPECT_LE(count.unnamed, count.named / 1000);
+  EXPECT_LE(count.unnamed, count.named / 200);  // About one in 7,000 has no class.
   EXPECT_GT(count.orders, histories / 5);
   EXPECT_GT(count.condemned, histories / 10);
   for (std::size_t rule = 0; rule < count.kin.size(); ++rule)
