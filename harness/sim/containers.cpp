@@ -4,6 +4,7 @@
 #include "harness/sim/folders.h"
 #include "harness/sim/kernel/kernel.h"
 #include "harness/sim/remote_call.h"
+#include "harness/store/guest_view.h"
 
 namespace clew {
 
