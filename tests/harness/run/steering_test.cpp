@@ -136,6 +136,7 @@ TEST_F(SteeringTest, SomeRoundsAndTheLastAreCheckedWhateverOthersAreRemoved) {
 TEST_F(SteeringTest, NoRoundCuresAClusterThatServesNoWrite) {
   add_rounds(1, 4);
   start();
+  last_write_ = 1ns;  // The first round can come before the test's first write.
   for (int round = 1; round < 4; ++round) {
     ASSERT_TRUE(strikes_while(all_, round));
     EXPECT_FALSE(strikes_while({}, round + 1, 7s));
