@@ -214,8 +214,15 @@ void LocalMachine::start(const std::string& service, const Command& given) {
   choose_spaces(command, options);
   if (command.container) add_container(service, *command.container, options);
   if (bender_) options.at_exec = [this](pid_t pid) { bender_->bend_new(pid); };
-  Running process =
-      setting_.spawn ? setting_.spawn(options) : std::make_shared<const Process>(options);
+  // A zombie keeps its id, and a server that finds that id in its lock file refuses to start.
+  if (before != processes_.end()) before->second.reset();
+  Running process;
+  try {
+    process = setting_.spawn ? setting_.spawn(options) : std::make_shared<const Process>(options);
+  } catch (...) {
+    if (before != processes_.end()) processes_.erase(before);
+    throw;
+  }
   marks_.insert(process->mark());
   if (bender_) bender_->follow(family_of(process));
   if (before == processes_.end()) {
