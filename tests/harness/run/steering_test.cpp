@@ -102,6 +102,7 @@ class SteeringTest : public ::testing::Test, Asker {
   std::optional<Feedback> feedback_;
   std::optional<FaultExecutor> faults_;
   std::optional<Steering> steering_;
+  std::atomic<Nanos> last_write_{};
 
  private:
   Op ask(const Node& /*node*/, Op op) override { return op; }
@@ -113,7 +114,6 @@ class SteeringTest : public ::testing::Test, Asker {
   bool owes_large_value(int /*client*/) const override { return false; }
   Nanos last_change() const override { return last_write_; }
 
-  std::atomic<Nanos> last_write_{};
   std::atomic<bool> is_paused_ = false;
 };
 
