@@ -17,7 +17,7 @@ clew_test(clew_harness_tests
     lab/capabilities_test.cpp lab/capture_test.cpp lab/client_in_lab_test.cpp lab/fuse_disk_test.cpp lab/lab_test.cpp
     lab/process_test.cpp lab/remedies_test.cpp lab/retransmissions_test.cpp lab/sandbox_test.cpp
     lab/severed_connection_test.cpp lab/switch_test.cpp node/delay_queue_test.cpp node/local_machine_test.cpp
-    node/local_machine_test.cpp node/log_pipe_test.cpp node/packet_filter_test.cpp node/peer_links_test.cpp node/program_variables_test.cpp
+    node/log_pipe_test.cpp node/packet_filter_test.cpp node/peer_links_test.cpp node/program_variables_test.cpp
     run/run_test.cpp
   LIBS clew_faults clew_peer_links clew_quorum_store clew_run clew_test_histories clew_workloads_all
   RUNS clew-disk CLEW_PRINT_LIMITS=clew_print_limits)
