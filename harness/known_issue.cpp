@@ -66,6 +66,7 @@ const KnownIssue* issue_matching(const std::vector<KnownIssue>& issues,
 bool Waivers::waive(std::string_view anomaly, std::string_view server_said,
                     std::string_view diagnosis) const {
   std::vector<KnownIssue> anywhere = issues;
+  anywhere.insert(anywhere.end(), by_default.begin(), by_default.end());
   for (KnownIssue& issue : anywhere)
     if (const std::size_t end = issue.text.find(after_site);
         issue.text.starts_with(before_site) && end != std::string::npos)

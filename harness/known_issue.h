@@ -48,6 +48,8 @@ const KnownIssue* issue_matching(const std::vector<KnownIssue>& issues,
 struct Waivers {
   std::string system{}, workload{};
   std::vector<KnownIssue> issues{};
+  // The system's own. They stand apart, since a run with any `issues` is slower to fail fast.
+  std::vector<KnownIssue> by_default{};
 
   // Of a finding without a counterexample. Its site is not known yet, so any will do.
   bool waive(std::string_view anomaly, std::string_view server_said = {},

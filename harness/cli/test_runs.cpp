@@ -149,11 +149,10 @@ FinishedRun one_run(const TestArguments& test, const Voice& voice, System& syste
     write_file_atomically(dir.file("system.toml"), kept);
   store_schedule(dir, spec);
   for (const KnownIssue& issue : spec.waivers.issues) known_issue_journal.append(dir.path(), issue);
-  // A search is there to find them. Only the final check gets these, as a run with waivers is
-  // slower to fail fast.
-  if (!spec.in_rounds)
-    for (const KnownIssue& issue : system.facts().default_waivers)
-      known_issue_journal.append(dir.path(), issue);
+  // A search is there to find them.
+  if (!spec.in_rounds) spec.waivers.by_default = system.facts().default_waivers;
+  for (const KnownIssue& issue : spec.waivers.by_default)
+    known_issue_journal.append(dir.path(), issue);
   if (!voice.quiet)
     std::fprintf(stderr,
                  "clew %s: %s%s%s, %zu node%s, workload %s, nemesis %s, seed %llu%s\nclew: "

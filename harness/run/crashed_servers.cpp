@@ -63,7 +63,9 @@ void CrashedServers::look(Downs& downs) {
     lock.lock();
     crashes_[node].is_finding = crashes_[node].last.time == it.last.time;
     lock.unlock();
-    if (run_.setting.waivers.issues.empty()) run_.found_violation();
+    const Waivers& waivers = run_.setting.waivers;
+    if (waivers.issues.empty() && !waivers.waive(crashed_anomaly, incident_of(it.last).text))
+      run_.found_violation();
     restart(it, downs);
   }
 }

@@ -32,8 +32,8 @@ class ExitProbe final : public Probe {
     const Incident incident = incident_of(exit);
     // A plain exit may turn out to belong to a panic that is waived.
     const Waivers& waivers = run_.setting.waivers;
-    const bool may_be_waived =
-        is_crash(exit) ? waivers.waive(crashed_anomaly, incident.text) : !waivers.issues.empty();
+    const bool may_be_waived = waivers.waive(crashed_anomaly, incident.text) ||
+                               (!is_crash(exit) && !waivers.issues.empty());
     if (!may_be_waived &&
         run_.test_faults([&](const auto& faults) { return is_certain_finding(incident, faults); }))
       run_.found_violation();

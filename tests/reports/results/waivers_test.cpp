@@ -78,6 +78,13 @@ TEST(Waivers, NarrowByTextAndDiagnosis) {
   EXPECT_FALSE(waivers.waive("panicked", "panic: page 12 is bad!", "empty-node"));
 }
 
+TEST(Waivers, ThoseOfTheSystemAlsoCountDuringTheRun) {
+  const Waivers waivers{.by_default = {{.fingerprint = "*", .text = "no local ID"}}};
+  EXPECT_TRUE(waivers.waive("panicked", "panic: no local ID in cluster"));
+  EXPECT_FALSE(waivers.waive("panicked", "panic: no log"));
+  EXPECT_FALSE(waivers.may_waive_history());
+}
+
 TEST(Waivers, OneForAStaleReadDoesNotHideALostWrite) {
   const auto waives = [](const char* fingerprint, const char* diagnosis) {
     return issue_matching({{fingerprint}},
