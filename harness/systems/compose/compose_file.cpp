@@ -1,6 +1,7 @@
 #include "harness/systems/compose/compose_file.h"
 
 #include <algorithm>
+#include <array>
 #include <charconv>
 #include <cstdlib>
 #include <utility>
