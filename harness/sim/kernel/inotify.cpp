@@ -10,6 +10,8 @@
 #include "harness/sim/plain_view.h"
 
 namespace clew::sim {
+
+constexpr std::uint32_t only_a_new_watch = 0x1000'0000;  // IN_MASK_CREATE, which glibc 2.28 lacks.
 namespace {
 
 constexpr std::size_t most_queued_events = 16384;
@@ -33,7 +35,7 @@ Inotify::Inotify(Kernel& kernel, int node, int flags)
 Inotify::~Inotify() { std::erase(kernel_.inotifies, this); }
 
 int Inotify::add_watch(const std::string& path, std::uint32_t mask) {
-  if (mask == 0 || ((mask & IN_MASK_ADD) != 0 && (mask & IN_MASK_CREATE) != 0)) return -EINVAL;
+  if (mask == 0 || ((mask & IN_MASK_ADD) != 0 && (mask & only_a_new_watch) != 0)) return -EINVAL;
   struct stat status {};
   if (!status_of(path, status, (mask & IN_DONT_FOLLOW) == 0)) return -errno;
   if ((mask & IN_ONLYDIR) != 0 && !S_ISDIR(status.st_mode)) return -ENOTDIR;
@@ -41,7 +43,7 @@ int Inotify::add_watch(const std::string& path, std::uint32_t mask) {
     return it.second.device == status.st_dev && it.second.inode == status.st_ino;
   });
   const bool is_new = known == watches_.end();
-  if (!is_new && (mask & IN_MASK_CREATE) != 0) return -EEXIST;
+  if (!is_new && (mask & only_a_new_watch) != 0) return -EEXIST;
   if (!is_new && (mask & IN_MASK_ADD) != 0) mask |= known->second.mask;
   Watch watch{status.st_dev, status.st_ino, -1, mask};
   if (kernel_.host_files.is_from_this_run(status)) {
