@@ -508,7 +508,8 @@ class PtraceInterceptor final : public Interceptor {
     siginfo_t info{};
     tracee::request(PTRACE_GETSIGINFO, thread, 0, &info);
     Rng& rdrand = threads_.at(thread).process == first_guest_ ? first_guest_rdrand_ : rdrand_;
-    if (signal == SIGTRAP && info.si_code == TRAP_HWBKPT)
+    constexpr int hardware_breakpoint = 4;  // TRAP_HWBKPT, which glibc 2.28 lacks.
+    if (signal == SIGTRAP && info.si_code == hardware_breakpoint)
       return RandomTraps::emulate(thread, signal, rdrand), 0;  // Unless its library was unloaded.
     if (signal == SIGTRAP && info.si_code <= SI_USER && process.ignores_sigtrap) return 0;
     if (signal == SIGSEGV && info.si_code == SI_KERNEL &&

@@ -10,13 +10,12 @@
 #include "harness/sim/plain_view.h"
 
 namespace clew::sim {
-
-constexpr std::uint32_t only_a_new_watch = 0x1000'0000;  // IN_MASK_CREATE, which glibc 2.28 lacks.
 namespace {
 
 constexpr std::size_t most_queued_events = 16384;
 // The supervisor opens files where the guest would not.
 constexpr std::uint32_t side_effects = IN_OPEN | IN_CLOSE | IN_ACCESS | IN_ATTRIB;
+constexpr std::uint32_t only_a_new_watch = 0x1000'0000;  // IN_MASK_CREATE, which glibc 2.28 lacks.
 
 }  // namespace
 
