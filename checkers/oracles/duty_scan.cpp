@@ -9,6 +9,15 @@
 #include "checkers/oracles/stall_limit.h"
 
 namespace clew {
+namespace {
+
+// A run that was merely killed, as at the end of a search, still proves its stalls.
+bool lost_environment(const RunEvidence& run) {
+  return run.was_aborted && std::ranges::count(run.records.all<Incident>(),
+                                               Incident::Kind::failed_fault, &Incident::kind) > 0;
+}
+
+}  // namespace
 
 std::optional<Verdict> DutyScan::verdict(const History& /*outline*/) {
   std::vector<Stall> stalls = tracker_.take_ended();
@@ -25,6 +34,8 @@ std::optional<Verdict> DutyScan::verdict(const History& /*outline*/) {
       charge.excuse = {
           "no-progress,-but-this-machine-was-overloaded;-try-again-with-less-beside-it",
           "no progress, but this machine was overloaded; try again with less beside it"};
+    if (charge.excuse.empty() && lost_environment(run_))
+      charge.excuse = {"silence", "a stall in a run that lost a machine or a disk"};
     const Incident incident{Incident::Kind::missed_duty, stall->duty.from + stall->limit,
                             stall->node};
     Ruling ruling = rule_on(with_origin(incident, run_, stall->limit + notable_stall), {});

@@ -2,6 +2,7 @@
 
 #include "checkers/oracles/oracle.h"
 #include "checkers/oracles/overload.h"
+#include "harness/records/incident.h"
 
 namespace clew {
 namespace {
@@ -39,6 +40,13 @@ TEST_F(Rejoin, ANodeThatServesNothingLongAfterTheLastHealIsAViolation) {
   EXPECT_TRUE(is_violated(5, 99, 50));
   EXPECT_FALSE(is_violated(5, 99, 42)) << "it was not given 35 s";
   EXPECT_TRUE(is_violated(5, 50, 60)) << "that it recovered later does not matter";
+}
+
+TEST_F(Rejoin, ANodeIsNotBlamedInARunThatItsEnvironmentAborted) {
+  run_.was_aborted = true;
+  EXPECT_TRUE(is_violated(5, 99, 50)) << "clew was only killed";
+  run_.records.set<Incident>({{Incident::Kind::failed_fault, seconds(10), "", "the disk is gone"}});
+  EXPECT_FALSE(is_violated(5, 99, 50));
 }
 
 TEST_F(Rejoin, ANodeMustServeBothReadsAndWrites) {
