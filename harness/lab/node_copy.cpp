@@ -65,11 +65,11 @@ double NodeCopy::worth(std::string& trouble) {
 std::optional<CrashState> NodeCopy::choose() {
   std::istringstream response(disk_.ask("crash choose"));
   std::string ok;
-  Nanos::rep age = 0;
+  Nanos::rep time = 0;
   CrashState state;
-  if (!(response >> ok >> age >> state.kept >> state.synced_files >> std::quoted(state.moment)))
+  if (!(response >> ok >> time >> state.kept >> state.synced_files >> std::quoted(state.moment)))
     return std::nullopt;
-  state.at = Clock::now() - Nanos(age);
+  state.at = Deadline(Nanos(time));
   std::getline(response, state.features);
   return state;
 }

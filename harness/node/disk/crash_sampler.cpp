@@ -74,7 +74,7 @@ std::string CrashSampler::choose() {
   chosen_ = std::move(samples_.front());
   samples_.erase(samples_.begin());
   std::ostringstream out;
-  out << "ok " << Nanos(Clock::now() - chosen_.at).count() << ' ' << chosen_.kept << ' '
+  out << "ok " << Nanos(chosen_.at.time_since_epoch()).count() << ' ' << chosen_.kept << ' '
       << chosen_.synced_files << ' ' << std::quoted(chosen_.moment);
   for (const std::uint16_t feature : chosen_.features) out << ' ' << feature;
   return out.str();

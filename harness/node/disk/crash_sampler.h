@@ -14,11 +14,14 @@ namespace clew {
 
 // Keeps images of a disk from the moments that are most worth a crash. Thread-safe. Its requests:
 //
-//   sample SEED | stop     -> ok
-//   best                   -> ok WORTH WHY_ONE_WAS_LOST        (0: it has none)
-//   choose                 -> ok AGE_NS KEPT SYNCED_FILES "MOMENT" FEATURE...   (only ok: it has
-//   none) tested FEATURE...      -> ok write "FOLDER"         -> ok, and begins to write the chosen
-//   one written                -> ok busy | ok done | ok ERROR
+//   sample SEED | stop   -> ok
+//   best                 -> ok WORTH WHY_ONE_WAS_LOST   (0: it has none)
+//   choose               -> ok TIME_NS KEPT SYNCED_FILES "MOMENT" FEATURE...   (only ok: none)
+//   tested FEATURE...    -> ok
+//   write "FOLDER"       -> ok, and begins to write the chosen one
+//   written              -> ok busy | ok done | ok ERROR
+//
+// TIME_NS is of the machine's monotonic clock. An age would be off by the delay of the response.
 class CrashSampler {
  public:
   explicit CrashSampler(UndoDisk& disk) : disk_(disk) {}

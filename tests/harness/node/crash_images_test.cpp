@@ -112,5 +112,18 @@ TEST(CrashSampler, KeepsARareMomentAmongManyAndOffersItFirst) {
   EXPECT_EQ(more, 31);
 }
 
+TEST(CrashSampler, GivesTheTimeOfAStateHoweverLateItIsAsked) {
+  const TemporaryFolder folder;
+  UndoDisk disk(folder.path());
+  CrashSampler sampler(disk);
+  std::istringstream requests("sample 1 choose");
+  sampler.respond(requests);
+  const Deadline before = Clock::now();
+  sampler.after_fsync("vote");
+  const Deadline after = Clock::now();
+  const Deadline at(Nanos(std::stoll(sampler.respond(requests).substr(3))));
+  EXPECT_TRUE(before <= at && at <= after);
+}
+
 }  // namespace
 }  // namespace clew
