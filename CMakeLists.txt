@@ -33,6 +33,9 @@ endif()
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # g++ 12 sees overlaps in "text" + std::string (PR 105329), and sizes that cannot be (PR 105651).
   add_compile_options(-Wno-restrict -Wno-stringop-overflow -Wno-stringop-overread -Wno-array-bounds)
+  if(CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13)
+    add_compile_options(-Wno-dangling-reference)  # It suspects every look-up by a temporary name.
+  endif()
   add_compile_options("SHELL:--param ggc-min-heapsize=786432")  # No garbage collection below 768 MB.
 else()
   add_compile_options(-Wno-unknown-warning-option)  # The presets name a warning of g++.
