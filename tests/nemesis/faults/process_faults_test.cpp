@@ -257,7 +257,11 @@ TEST_F(ProcessFaults, APauseOfASlowServerIsAPauseAndASlowServerStaysSlowAfterIt)
   EXPECT_EQ(share_stopped([&] { return kernel_state("n2"); }), 1);
   EXPECT_TRUE(pause->verify(arena_).holds) << pause->verify(arena_).text;
   pause->heal(arena_, soon());
-  EXPECT_TRUE(pause->verify_healed(arena_).holds) << pause->verify_healed(arena_).text;
+  // It polls as the executor does, since one look can fall into a stop of the other fault.
+  Evidence healed;
+  for (const Deadline limit = soon(); !healed.holds && Clock::now() < limit;)
+    healed = pause->verify_healed(arena_);
+  EXPECT_TRUE(healed.holds) << healed.text;
   EXPECT_TRUE(share_stopped_comes_between(0.01, 0.8, [&] { return kernel_state("n2"); }));
   cpu->heal(arena_, soon());
   EXPECT_EQ(share_stopped([&] { return kernel_state("n2"); }), 0);
