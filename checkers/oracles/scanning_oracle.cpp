@@ -23,6 +23,7 @@ class OutcomesOnly final : public EventScan {
     op_.f = event.op.f;
     op_.key = event.op.key;
     op_.node = event.op.node;
+    op_.served_by = event.op.served_by;
     op_.error = event.op.error;
     invocation_.time = event.invocation.time;
     return {op_, op_.kind == Kind::invoke ? op_ : invocation_, event.changes, event.shows};

@@ -161,6 +161,10 @@ class Clients(Case):
         self.assertIn(':served_by "n3"', (self.home / "history.edn").read_text())
         self.assertNotIn("served_by", self.clew("check", "history.edn", code=1))
 
+    def test_a_panic_in_an_error_is_blamed_on_the_node_that_responded(self):
+        self.file = 'broken = ["PANIC:"]\n' + self.file
+        self.assertIn("n1 reported 'OSError: PANIC: torn page'", self.play(*QUIET, "--mode=panics", code=1))
+
     def test_a_program_that_dies_leaves_its_write_open_and_is_replaced(self):
         self.play("--nemesis=none", "--time-limit=5", "--mode=dies")
         self.assertGreater(self.processes(), 1)

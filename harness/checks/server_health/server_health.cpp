@@ -174,7 +174,7 @@ class HealthScan final : public VerdictScan {
     const Op& op = event.op;
     if (op.kind == Kind::invoke || op.kind == Kind::ok || !search_.may_match(op.error)) return;
     if (const Alarm* alarm = alarm_in(op.error, run_.alarms))
-      add(report_of(*alarm, op.node, op.error, op.time));
+      add(report_of(*alarm, op.server(), op.error, op.time));
   }
 
   std::optional<Verdict> verdict(const History& /*outline*/) override {

@@ -30,6 +30,8 @@ class Mock(Session):
         Mock.writes += name == "write" and key.startswith("k")
         if MODE == "dies" and Mock.writes >= 20:
             os._exit(3)
+        if MODE == "panics" and self.home == HOSTS[1] and key.startswith("k"):
+            raise OSError("PANIC: torn page")
         if result in ("unavailable", "compare-failed"):
             raise Refused(result)
         return result
