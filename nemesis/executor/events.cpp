@@ -57,10 +57,10 @@ void Events::told(const Op& completion, bool changes) {
   if (completion.kind != Kind::ok) return;
   tell({.kind = "ack",
         .subject = completion.f,
-        .node = completion.node,
+        .node = completion.server(),
         .key = completion.key,
         .text = completion.f + (completion.key.empty() ? "" : " of " + completion.key) +
-                " acknowledged by " + completion.node,
+                " acknowledged by " + completion.server(),
         .time = completion.time,
         .changes = changes,
         .invoked = invoked});

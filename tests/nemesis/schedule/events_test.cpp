@@ -51,6 +51,17 @@ TEST(Events, TheNthAcknowledgedOperationOfAFunctionSetsAFaultOff) {
   EXPECT_EQ(event->text, "write of k1 acknowledged by n3");
 }
 
+TEST(Events, AnAcknowledgementBelongsToTheNodeThatResponded) {
+  Told told({waits_for("a", {.event = "ack", .match = "write"})});
+  Op redirected = ack("write", "n2", 1);
+  redirected.served_by = "n1";
+  told.events.told(redirected);
+  const auto event = told.came(0);
+  ASSERT_TRUE(event);
+  EXPECT_EQ(event->node, "n1");
+  EXPECT_EQ(event->text, "write of k1 acknowledged by n1");
+}
+
 TEST(Events, AStepThatStartsLateDoesNotMissTheHealThatEndsIt) {
   const Trigger until{.event = "healed", .match = "round#1/cut"};
   Told told({waits_for("round#1/late", {}, until), waits_for("plain", {}, until)});
