@@ -1,8 +1,12 @@
-"""Registers in PostgreSQL. A client stays with its node, and refuses to use a standby.
+"""Registers in PostgreSQL. A client uses its own node if that is a primary, and otherwise the one that its node streams from.
 
+It asks before each operation, so that both sides of a split brain get clients.
 Every operation writes its row. Only a commit waits for the standby, and so proves that this node is still the primary.
 """
 
+import contextlib
+import http.client
+import json
 import select
 
 import psycopg2  # type: ignore[import-untyped]
@@ -14,31 +18,50 @@ CAS = "CASE WHEN {0} IS NOT DISTINCT FROM %(old)s::bigint THEN %(new)s::bigint E
 
 
 class Postgres(Session):
-    db: Json = None
-    is_primary = False
+    def __init__(self, host: str) -> None:
+        super().__init__(host)
+        self.links: dict[str, Json] = {}
+        self.primaries: set[str] = set()  # One becomes a standby only by a restart, which ends the session.
 
-    def wait(self) -> None:
-        while (state := self.db.poll()) != POLL_OK:
+    def wait(self, link: Json) -> None:
+        while (state := link.poll()) != POLL_OK:
             poller = select.poll()
-            poller.register(self.db, select.POLLIN if state == POLL_READ else select.POLLOUT)
+            poller.register(link, select.POLLIN if state == POLL_READ else select.POLLOUT)
             if not poller.poll(1000 * self.left()):
                 raise TimeoutError("timeout")
 
     def sql(self, statement: str, **values: Json) -> Json:
-        cursor = self.db.cursor()
+        if self.node not in self.links:
+            self.links[self.node] = psycopg2.connect(host=self.node, user="postgres", sslmode="disable", gssencmode="disable", async_=True)
+            self.wait(self.links[self.node])
+        cursor = self.links[self.node].cursor()
         cursor.execute(statement, values)
-        self.wait()
+        self.wait(self.links[self.node])
         return cursor.fetchone()[0] if cursor.description else None
 
-    def prepare(self, key: str) -> None:
-        if not self.db:
-            self.db = psycopg2.connect(host=self.home, user="postgres", sslmode="disable", gssencmode="disable", async_=True)
-            self.wait()
-        if not self.is_primary:  # A primary becomes a standby only by a restart, which ends the session.
-            if self.sql("SELECT pg_is_in_recovery()"):
-                raise Refused("standby")
+    def use_if_primary(self, node: str) -> bool:
+        self.node = node
+        if node not in self.primaries and not self.sql("SELECT pg_is_in_recovery()"):
             self.sql("CREATE TABLE IF NOT EXISTS kv (k text PRIMARY KEY, v bigint, old bigint)")
-            self.is_primary = True
+            self.primaries.add(node)
+        return node in self.primaries
+
+    def prepare(self, key: str) -> None:
+        if self.use_if_primary(self.home):
+            return
+        source = self.sql("SELECT (SELECT sender_host FROM pg_stat_wal_receiver)")
+        if not source or not self.use_if_primary(source):
+            raise Refused("standby")
+
+    def ask_patroni(self, path: str) -> Json:
+        with contextlib.closing(http.client.HTTPConnection(self.home, 8008, timeout=self.left())) as link:
+            link.request("GET", path)
+            return json.load(link.getresponse())
+
+    def check_replication(self, key: str, value: Json) -> None:
+        roles = [member["role"] for member in self.ask_patroni("/cluster")["members"]]
+        if self.ask_patroni("/config")["synchronous_mode"] and "sync_standby" not in roles:
+            raise Refused("no synchronous standby")
 
     def read(self, key: str, value: Json) -> Json:
         return self.sql(UPSERT.format("NULL", "kv.v"), key=key)
