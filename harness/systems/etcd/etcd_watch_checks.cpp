@@ -144,8 +144,9 @@ void check_new_events(EtcdApiSession& api) {
   const std::int64_t middle = got[twin].cancelled_at;
   if (middle <= begin || revision_in(api.send("KV/Range", own)) < middle + enough_writes) return;
   api.sometimes("new events to a watch from now on", got[from_now].last_event > middle);
-  if (got[from_past].last_sent <= got[from_past].last_event)  // Small batches can keep it behind.
-    api.sometimes("new events to a watch that has caught up", got[from_past].last_event > middle);
+  // Small batches can keep it behind, and etcd then ignores a request for progress.
+  if (got[from_past].last_sent > got[from_past].last_event) return;
+  api.sometimes("new events to a watch that has caught up", got[from_past].last_event > middle);
   api.sometimes("a requested progress notification", got[whole_stream].responded);
 }
 

@@ -110,6 +110,8 @@ TEST_F(EtcdApiChecks, NewEventsAndProgressMustFollowTheCancellationOfATwin) {
   EXPECT_EQ(outcome(new_events), "wrong");
   stream_[2] = event_for(2, 6, 3);
   EXPECT_EQ(outcome(new_events), "right") << "the watcher has not caught up";
+  stream_.pop_back();
+  EXPECT_EQ(outcome(new_events), "right") << "etcd then sends no progress notification";
   stream_ = all;
   EXPECT_EQ(outcome(new_events), "right");
   header_ = numbered(1, 7) + numbered(2, 8);
