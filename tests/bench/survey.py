@@ -5,13 +5,14 @@ import hashlib
 import json
 import os
 import re
+import shlex
 import shutil
 import subprocess
 import sys
 import tomllib
 from pathlib import Path
 
-from survey_report import PARTS, report
+from survey_report import PARTS, read, report, unconfirmed
 
 HERE = Path(__file__).resolve().parent
 TIME_LIMIT = "30m"  # Of one command, which may have to compile its server.
@@ -58,6 +59,8 @@ def run(given):
         result = job | run_clew(binary, job["words"], store) | {"store": str(store)}
         if job["part"] == "replay":
             run_clew(binary, ["replay", store / "latest"], store / "again")
+        for folder, trouble in unconfirmed(read(store / "explore/latest/exploration.json"), store):
+            run_clew(binary, shlex.split(trouble["command"])[1:], folder)
         with given.results.open("a") as file:
             file.write(json.dumps(result) + "\n")
         print(f"clew {' '.join(job['words'])}: exit {result['exit']}", file=sys.stderr, flush=True)

@@ -33,6 +33,13 @@ def explains(entry, text, folder):
     return re.search(entry["finding"], text) and all(test(entry[key]) for key, test in (("log", is_logged), ("fault", has_fault)) if key in entry)
 
 
+def unconfirmed(search, store):
+    """The failures that a search had no time to confirm, each with the store in which the survey repeats it."""
+    for number, trouble in enumerate(search.get("troubles", [])):
+        if trouble["text"].startswith("there was no time to confirm"):
+            yield store / f"confirm-{number}", trouble
+
+
 class Row:
     def __init__(self, name, expected):
         self.name, self.version, self.expected = name, "", [it for it in expected if it["system"] == name]
@@ -57,8 +64,13 @@ class Row:
             self.add_finding(Path(finding["folder"] or result["store"]))
             if finding["difference"]:
                 self.complain(f"a finding does not repeat: {finding['difference']}", finding["folder"])
+        confirmed = []
+        for store, trouble in unconfirmed(search, Path(result["store"])):
+            if any(violations(read(store / "latest/results.json"))):
+                self.add_finding(store / "latest")
+                confirmed.append(trouble)
         for trouble in search["troubles"]:
-            if trouble["abnormal"]:
+            if trouble["abnormal"] and trouble not in confirmed:
                 self.complain(f"an undecided run: {trouble['text']}", trouble["command"])
         self.runs += len(search["runs"])
         self.faults += sum(search["faults"].values())

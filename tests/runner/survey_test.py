@@ -44,6 +44,16 @@ class Report(unittest.TestCase):
         self.assertEqual(self.problems("", 1, STALE, part="search"), "")
         self.assertIn("not expected", self.problems("", 1, part="search"))
 
+    def test_a_failure_that_the_search_could_not_confirm_is_checked_by_its_repetition(self):
+        file = self.store / "explore/latest/exploration.json"
+        trouble = {"text": "there was no time to confirm this: Stale read", "abnormal": True, "command": "clew test etcd"}
+        file.write_text(json.dumps(json.loads(file.read_text()) | {"findings": [], "troubles": [trouble]}))
+        for again, expected, problem in ("none", [STALE], "undecided"), ("steered", [STALE], "undecided"), ("etcd-register", [], "not expected"):
+            (self.store / "confirm-0").unlink(missing_ok=True)
+            (self.store / "confirm-0").symlink_to(self.store / again)
+            self.assertIn(problem, self.problems("", 0, *expected, part="search"))
+        self.assertEqual(self.problems("", 0, STALE, part="search"), "")
+
     def test_an_error_a_missing_system_and_another_trace_fail(self):
         self.assertEqual(self.problems("steered", 0), "")
         for job, code in ("steered", 2), ("steered", 255), ("none", 0), ("none", 4):
