@@ -21,7 +21,8 @@ class ScanningOracle : public Oracle {
   enum class Needs : std::uint8_t {
     everything,
     events,  // Nothing of `run`. Only an EventOracle is trusted with that.
-    // Of an event it gets only its time, kind, function, key, node, error and invocation's time.
+    // Of an event it gets only its time, kind, function, key, node, server, error and
+    // invocation's time.
     evidence_and_outcomes,
   };
   virtual Needs needs() const { return Needs::everything; }
