@@ -68,6 +68,8 @@ Calibration Steering::measure(const std::stop_token& stop) {
   int samples = 0;
   for (int number = 1; number <= 2 && measured.election + measured.restart < quick_failover;
        ++number) {
+    // The first victim may still be starting, although another node has served its clients.
+    if (number > 1 && hold_back_) hold_back_(stop);
     if (!await_calm({}, stop)) break;
     const FaultRecord kill =
         play({kill_of_leader(number, next_millisecond(), system_)}, stop).front();
