@@ -5,6 +5,7 @@
 
 #include "harness/error.h"
 #include "harness/fault_state/round_step.h"
+#include "harness/util/nearest.h"
 #include "nemesis/targets.h"
 
 namespace clew {
@@ -63,7 +64,8 @@ void Events::told(const Op& completion, bool changes) {
                 " acknowledged by " + completion.server(),
         .time = completion.time,
         .changes = changes,
-        .invoked = invoked});
+        .invoked = invoked,
+        .home = completion.node});
 }
 
 // When the request of `op` was sent; zero if that was before this round.
@@ -232,7 +234,7 @@ bool Events::tell(const Event& event) {
 bool Events::matches(const Expectation& expectation, const Event& event) const {
   const Trigger& trigger = expectation.trigger;
   if (trigger.event != event.kind || !is_armed(expectation)) return false;
-  if (!trigger.node.empty() && !is_at(trigger.node, event.node)) return false;
+  if (!trigger.node.empty() && !is_at(trigger.node, event)) return false;
   if (trigger.is_of_disk() && trigger.match == "rare") return event.is_rare;
   if (trigger.has_pattern()) return expectation.line->search(event.subject).has_value();
   // Older messages are reported late.
@@ -262,13 +264,15 @@ bool Events::is_armed(const Expectation& expectation) const {
   return expectation.trigger.after.empty() || hit_.contains(expectation.trigger.after);
 }
 
-bool Events::is_at(const std::string& where, const std::string& node) const {
+// A follower that redirects never responds, so its clients count for it. But "not-hit" waits for
+// a successor, and only the node that responded can show one.
+bool Events::is_at(const std::string& where, const Event& event) const {
   const auto target = parse_hit_target(where);
-  if (!target) return where == node;
+  if (!target) return where == event.node || where == event.home;
   const auto it = hit_.find(target->id);
   if (it == hit_.end()) return false;
-  const bool inside = std::find(it->second.begin(), it->second.end(), node) != it->second.end();
-  return inside != target->others;
+  if (target->others) return !contains(it->second, event.node);
+  return contains(it->second, event.node) || contains(it->second, event.home);
 }
 
 std::optional<Event> Events::await(std::size_t index, Edge edge, Nanos latest,

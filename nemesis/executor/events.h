@@ -30,6 +30,7 @@ struct Event {
   bool changes = false;  // An acknowledged operation that does.
   Nanos invoked{};       // When that operation began.
   bool is_rare = false;  // Of a file operation; see FsyncCounts.
+  std::string home{};    // The node of that operation's client. Another may have responded.
 };
 
 // Where everything that happens in a run is told, and faults wait for their turn.
@@ -107,7 +108,7 @@ class Events {
   bool was_in_flight(const Expectation& expectation, const Event& ack) const;
   Nanos armed_at(const Expectation& expectation) const;
   bool is_armed(const Expectation& expectation) const;
-  bool is_at(const std::string& where, const std::string& node) const;
+  bool is_at(const std::string& where, const Event& event) const;
 
   std::function<Nanos()> now_;
   std::function<void()> on_recovery_ = [] {}, on_arming_ = [] {};

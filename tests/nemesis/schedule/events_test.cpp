@@ -62,6 +62,23 @@ TEST(Events, AnAcknowledgementBelongsToTheNodeThatResponded) {
   EXPECT_EQ(event->text, "write of k1 acknowledged by n1");
 }
 
+TEST(Events, ARedirectCountsForTheClientsNodeButShowsNoSuccessor) {
+  const auto at = [](const std::string& node) {
+    return waits_for(node, {.event = "ack", .match = "write", .node = node});
+  };
+  Told told({at("n1"), at("n2"), at("n3"), at("hit:follower"), at("not-hit:leader")});
+  told.applied("leader", {"n1"});
+  told.applied("follower", {"n2"});
+  Op redirected = ack("write", "n2", 2);
+  redirected.served_by = "n1";
+  told.events.told(redirected);
+  EXPECT_TRUE(told.came(0));
+  EXPECT_TRUE(told.came(1));
+  EXPECT_FALSE(told.came(2));
+  EXPECT_TRUE(told.came(3));
+  EXPECT_FALSE(told.came(4));
+}
+
 TEST(Events, AStepThatStartsLateDoesNotMissTheHealThatEndsIt) {
   const Trigger until{.event = "healed", .match = "round#1/cut"};
   Told told({waits_for("round#1/late", {}, until), waits_for("plain", {}, until)});
