@@ -26,7 +26,8 @@ def violations(results):
 
 def explains(entry, text, folder):
     def is_logged(pattern):
-        return any(re.search(pattern, it.read_text(errors="replace")) for it in folder.glob("nodes/*/*log") if it.is_file())
+        logs = [*folder.glob("nodes/*/*log"), *folder.glob("nodes/*/crash-state/log")]
+        return any(re.search(pattern, it.read_text(errors="replace")) for it in logs if it.is_file())
 
     def has_fault(pattern):
         return any(it["verified"] and re.search(pattern, it["fault"]) for it in read(folder / "results.json")["faults"])

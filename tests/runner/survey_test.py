@@ -36,6 +36,14 @@ class Report(unittest.TestCase):
         for other in {"kind": "false alarm"}, {"evidence": ""}:
             self.assertIn("needs evidence, and a kind", self.problems("etcd-register", 1, STALE | other))
 
+    def test_the_log_of_a_crash_state_is_evidence(self):
+        entry = STALE | {"log": "bad header"}
+        self.assertIn("not expected", self.problems("etcd-register", 1, entry))
+        state = self.store / "etcd-register/latest/nodes/n1/crash-state"
+        state.mkdir(parents=True)
+        (state / "log").write_text("bad header")
+        self.assertEqual(self.problems("etcd-register", 1, entry), "")
+
     def test_a_search_is_checked_by_its_stored_findings(self):
         file = self.store / "explore/latest/exploration.json"
         search = json.loads(file.read_text())
