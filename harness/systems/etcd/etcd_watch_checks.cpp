@@ -159,12 +159,17 @@ void check_slow_watchers(EtcdApiSession& api) {
   GrpcRequests requests{.later = {creation(marker, own)}, .delay = 2 * etcd_watcher_sync};
   for (std::int64_t id = 1; id <= crowd; ++id)
     requests.first.push_back(creation(id, own + numbered(start_revision, put)));
-  Deliveries got = deliveries_in(api.watch_for(3 * etcd_watcher_sync, requests));
+  const std::vector<std::string> responses = api.watch_for(3 * etcd_watcher_sync, requests);
+  Deliveries got = deliveries_in(responses);
   need_history(got, put);
   if (got.erase(marker) == 0) return;  // The stream is too slow to tell.
+  const bool has_all = std::ranges::count_if(got, [&](const auto& each) {
+                         return each.second.last_event == put;
+                       }) == crowd;
+  // Events after the marker show that etcd is still at it. With a small buffer, it takes seconds.
+  if (!has_all && number_in(responses.back(), watch_id) != marker) return;
   api.sometimes("an event to each of " + std::to_string(crowd) + " watchers on one stream",
-                std::ranges::count_if(
-                    got, [&](const auto& each) { return each.second.last_event == put; }) == crowd);
+                has_all);
 }
 
 }  // namespace clew

@@ -127,6 +127,13 @@ TEST_F(EtcdApiChecks, EachWatcherOfACrowdMustGetItsEventUnlessTheStreamIsSlow) {
   EXPECT_EQ(outcome(slow_watchers), "right");
 }
 
+TEST_F(EtcdApiChecks, ACrowdThatIsStillBeingServedHasMissedNothing) {
+  stream_ = {event_for(1, 5), numbered(2, 501) + numbered(3, 1)};
+  EXPECT_EQ(outcome(slow_watchers), "wrong");
+  stream_.push_back(event_for(2, 5));
+  EXPECT_EQ(outcome(slow_watchers), "right");
+}
+
 TEST_F(EtcdApiChecks, ARequestThatHangsCountsOnlyIfTheNodeServesAWrite) {
   hanging_call_ = 2;
   EXPECT_EQ(outcome(leases), "wrong");
