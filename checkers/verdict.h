@@ -168,6 +168,7 @@ struct Onset {
   std::string node{};
   std::int64_t op = -1;     // The offending invocation in the history file, if there is one.
   std::string diagnosis{};  // Where the check itself can tell: "split-brain".
+  std::string group{};      // The consensus group, where there are several.
 };
 
 // One of the different things that a check without counterexamples found. Each is waived by itself.

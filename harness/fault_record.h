@@ -89,6 +89,9 @@ struct FaultRecord {
   std::string error{};                // Why it could not be applied or healed.
   std::string heal_code{};            // Evidence::code of the heal: "members-removed".
   std::vector<std::string> spared{};  // Evidence::spared of the heal.
+  // Where a system has several: the one that `target`, the triggers and `leader` refer to. If the
+  // plan has none, it is chosen when the fault is due.
+  std::string group{};
 };
 
 // The nodes that a fault's `hit` names as the ones it struck: "nodes", "from", or the
@@ -102,6 +105,7 @@ struct LeaderSpan {
   Nanos from{};
   Nanos to{};            // Last time it was seen claiming.
   bool certain = false;  // See Leadership.
+  std::string group{};
 };
 
 }  // namespace clew

@@ -11,6 +11,8 @@
 
 namespace clew {
 
+class Groups;
+
 // Who asks, and when. A worker asks when it has nothing in flight.
 struct Context {
   Nanos now{};
@@ -21,6 +23,7 @@ struct Context {
   Rng& rng;
   bool large_value = false;  // A fault wants it to write one, as large as the system takes.
   bool reads_only = false;   // A fault wants the cluster idle. A generator may ignore that.
+  Groups* groups = nullptr;  // Where the system has several. They may ask for an operation.
 };
 
 struct Wait {

@@ -23,6 +23,7 @@ struct SeenState {
   // at one revision then, too.
   bool settled = false;
   MemberState state{};
+  std::string group{};  // Empty: the state is that of the whole node.
 };
 
 }  // namespace clew

@@ -23,6 +23,8 @@
 
 namespace clew {
 
+class Groups;
+
 // The clients of a run, as far as faults have to do with them. Thread-safe.
 class Asker {
  public:
@@ -73,6 +75,9 @@ struct Arena {
   std::shared_ptr<std::atomic<int>> slowness = std::make_shared<std::atomic<int>>(1);
   // Is called when a node was emptied for a new member.
   std::function<void(const Node&)> on_wipe = [](const Node& /*node*/) {};
+  // Both are set only where the system has several groups: all of them, and the fault's own.
+  Groups* groups = nullptr;
+  std::string group{};
 
   Nanos stretched(Nanos wait) const { return wait * slowness->load(); }
 };

@@ -56,4 +56,25 @@ void System::start(Cluster& cluster, const Node& node) {
   }
 }
 
+std::optional<std::vector<GroupStatus>> HasPrimary::groups(Cluster& cluster, const Node& node,
+                                                           GroupNames /*wanted*/,
+                                                           Deadline deadline) {
+  const std::optional<Leadership> claim = leadership(cluster, node, deadline);
+  if (!claim) return std::nullopt;
+  return std::vector<GroupStatus>{{.leadership = *claim}};
+}
+
+std::optional<Leadership> HasPrimary::leadership_of(const std::string& group, Cluster& cluster,
+                                                    const Node& node, Deadline deadline) {
+  if (group.empty()) return leadership(cluster, node, deadline);
+  const auto found = groups(cluster, node, {&group, 1}, deadline);
+  if (!found) return std::nullopt;
+  return found->empty() ? Leadership{} : found->front().leadership;
+}
+
+bool has_groups(const System& system) {
+  const auto* primary = dynamic_cast<const HasPrimary*>(&system);
+  return primary != nullptr && primary->has_groups();
+}
+
 }  // namespace clew

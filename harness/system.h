@@ -6,6 +6,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
@@ -112,14 +113,45 @@ struct Leadership {
   bool certain = false;
 };
 
+// A consensus group, as one node reports it.
+struct GroupStatus {
+  std::string name{};
+  Leadership leadership{};
+  // The nodes of its voters; empty if they are not reported. "" stands for one on no node.
+  std::vector<std::string> replicas{};
+};
+
 // Optional face: systems with a leader.
 class HasPrimary {
  public:
+  using GroupNames = std::span<const std::string>;
+
   virtual ~HasPrimary() = default;
-  // nothing: the node did not answer by the deadline.
+  // nothing: the node did not answer by the deadline. Of several groups, any one.
   virtual std::optional<Leadership> leadership(Cluster& cluster, const Node& node,
                                                Deadline deadline) = 0;
+
+  // The rest is for a system with several groups. A plain cluster is one group without a name.
+  virtual bool has_groups() const { return false; }
+  // Those that groups() must be asked for by name. Nothing if one response lists them all.
+  virtual std::optional<std::vector<std::string>> group_names() const { return std::nullopt; }
+  // Those of `wanted` that `node` knows; with none wanted, all that it lists.
+  virtual std::optional<std::vector<GroupStatus>> groups(Cluster& cluster, const Node& node,
+                                                         GroupNames wanted, Deadline deadline);
+  // "" if the system does not say; nothing if `via` did not respond.
+  virtual std::optional<std::string> group_of(Cluster& /*cluster*/, const Node& /*via*/,
+                                              const std::string& /*key*/, Deadline /*deadline*/) {
+    return "";
+  }
+  // Whether group_of() knows every key, so that a run can look for keys of each group.
+  virtual bool maps_keys() const { return false; }
+
+  // With an empty `group`, the same as leadership().
+  std::optional<Leadership> leadership_of(const std::string& group, Cluster& cluster,
+                                          const Node& node, Deadline deadline);
 };
+
+bool has_groups(const System& system);
 
 // One member, as a node lists it.
 struct Member {
@@ -200,10 +232,16 @@ class TellsState {
   // What `node` alone holds after change `revision`; 0: after the last one that it has.
   virtual MemberState state(Cluster& cluster, const Node& node, std::int64_t revision,
                             Deadline deadline) = 0;
+  // True: each group has a state of its own, which group_state() reports in place of state().
+  virtual bool has_group_states() const { return false; }
+  virtual MemberState group_state(const std::string& /*group*/, Cluster& cluster, const Node& node,
+                                  std::int64_t revision, Deadline deadline) {
+    return state(cluster, node, revision, deadline);
+  }
 };
 
 // Optional interface: systems whose nodes can serve a read from their own replica. Each node must
-// apply the writes of all keys in one order.
+// apply the writes of all keys of a group in one order.
 class ReadsLocally {
  public:
   virtual ~ReadsLocally() = default;

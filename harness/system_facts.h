@@ -25,6 +25,7 @@ struct LogPatterns {
 struct RaftLogPatterns {
   std::string voted{}, leads{}, term{}, committed{};
   bool is_durable = false;  // A vote or a term is logged only once it is on disk.
+  std::string group{};      // For any line that is about one group.
 };
 
 // Nodes that run the same services, such as a coordinator's or a database's.

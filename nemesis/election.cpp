@@ -28,7 +28,8 @@ Deadline request_deadline(Deadline deadline) {
 std::string leader_named_by(const Arena& arena, const Node& node, Deadline deadline) {
   auto* primary = dynamic_cast<HasPrimary*>(&arena.system);
   if (primary == nullptr) return {};
-  const auto claim = primary->leadership(arena.cluster, node, request_deadline(deadline));
+  const auto claim =
+      primary->leadership_of(arena.group, arena.cluster, node, request_deadline(deadline));
   return claim ? claim->leader : "";
 }
 
@@ -42,11 +43,17 @@ Cut star_around(int nodes, int hub, int isolated) {
   return cut;
 }
 
-// Only links within a bare majority with `member` and without `isolated` stay open.
-Cut majority_around(int nodes, int member, int isolated) {
+// Only links within a bare majority with `member` and without `isolated` stay open. Nodes that are
+// no `voters` stay with it.
+Cut majority_around(int nodes, const std::vector<Node>& voters, int member, int isolated) {
   std::vector<int> majority{member};
-  for (int id = 1; std::ssize(majority) <= nodes / 2; ++id)
-    if (id != member && id != isolated) majority.push_back(id);
+  std::size_t needed = voters.size() / 2;
+  for (int id = 1; id <= nodes; ++id) {
+    const bool votes = std::ranges::count(voters, id, &Node::id) > 0;
+    if (id == member || id == isolated || (votes && needed == 0)) continue;
+    majority.push_back(id);
+    needed -= votes ? 1 : 0;
+  }
   Cut cut = cut_off(nodes, majority);
   const Cut alone = cut_off(nodes, isolated);
   cut.links.insert(cut.links.end(), alone.links.begin(), alone.links.end());
@@ -80,7 +87,7 @@ std::string force_election(const Arena& arena, const Election& election, const N
   };
   // ZooKeeper's voters must hear each other. In a bare majority the longest log still wins.
   if (!await_new_leader(give_up - left(give_up) / 2)) {
-    make(majority_around(nodes, node.id, leader.id));
+    make(majority_around(nodes, replicas_of(arena), node.id, leader.id));
     await_new_leader(give_up);
   }
   if (left(deadline) > Nanos{0}) election.end(arena);
@@ -96,7 +103,7 @@ bool claims_to_lead(const Arena& arena, const Node& node, Deadline deadline) {
 std::string transfer_leadership(const Arena& arena, const Node& leader, const Node& node,
                                 Deadline deadline) {
   if (auto* direct = dynamic_cast<TransfersLeadership*>(&arena.system))
-    return direct->transfer_leadership(arena.cluster, leader, node, deadline);
+    return direct->transfer_leadership(arena.cluster, arena.group, leader, node, deadline);
   HasMembership& membership = membership_of(arena);
   const auto members = membership.members(arena.cluster, leader, deadline);
   if (!members) return leader.name + " does not list the members";
@@ -107,8 +114,9 @@ std::string transfer_leadership(const Arena& arena, const Node& leader, const No
 
 std::string Election::hold(const Arena& arena, Deadline deadline) const {
   const bool transfers =
-      may_transfer && (dynamic_cast<TransfersLeadership*>(&arena.system) != nullptr ||
-                       why_no_change(arena.system, MemberChange::transfer).empty());
+      may_transfer &&
+      (dynamic_cast<TransfersLeadership*>(&arena.system) != nullptr ||
+       (arena.group.empty() && why_no_change(arena.system, MemberChange::transfer).empty()));
   if (!transfers) need_network(arena, "cut");
   if (!transfers && store_nodes(arena.system, arena.cluster).size() < 3)
     return "without a leadership transfer it takes three nodes";
@@ -148,7 +156,7 @@ std::string why_no_elections(const System& system) {
 
 void await_status(const Arena& arena, const Node& node, Deadline deadline) {
   auto& primary = dynamic_cast<HasPrimary&>(arena.system);
-  while (!primary.leadership(arena.cluster, node, deadline)) {
+  while (!primary.leadership_of(arena.group, arena.cluster, node, deadline)) {
     if (left(deadline) == Nanos{0}) throw HarnessError(node.name + " does not respond");
     std::this_thread::sleep_for(std::chrono::milliseconds(10));
   }

@@ -9,13 +9,13 @@ namespace clew {
 
 std::vector<std::optional<Leadership>> leader_claims(Cluster& cluster, HasPrimary& system,
                                                      Deadline deadline) {
-  return leader_claims(cluster, system, leading_nodes(dynamic_cast<System&>(system), cluster),
+  return leader_claims(cluster, system, leading_nodes(dynamic_cast<System&>(system), cluster), "",
                        deadline);
 }
 
 std::vector<std::optional<Leadership>> leader_claims(Cluster& cluster, HasPrimary& system,
                                                      std::span<const Node> asked,
-                                                     Deadline deadline) {
+                                                     const std::string& group, Deadline deadline) {
   const auto nodes = cluster.nodes();
   std::vector<std::optional<Leadership>> claims(nodes.size());
   std::vector<std::jthread> requests;
@@ -25,7 +25,7 @@ std::vector<std::optional<Leadership>> leader_claims(Cluster& cluster, HasPrimar
       continue;
     requests.emplace_back([&, i] {
       try {
-        claims[i] = system.leadership(cluster, nodes[i], deadline);
+        claims[i] = system.leadership_of(group, cluster, nodes[i], deadline);
       } catch (const std::exception&) { claims[i].reset(); }
     });
   }

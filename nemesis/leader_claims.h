@@ -14,6 +14,6 @@ std::vector<std::optional<Leadership>> leader_claims(Cluster& cluster, HasPrimar
                                                      Deadline deadline);
 std::vector<std::optional<Leadership>> leader_claims(Cluster& cluster, HasPrimary& system,
                                                      std::span<const Node> asked,
-                                                     Deadline deadline);
+                                                     const std::string& group, Deadline deadline);
 
 }  // namespace clew

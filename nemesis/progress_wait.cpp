@@ -3,11 +3,14 @@
 #include <algorithm>
 #include <utility>
 
+#include "harness/capabilities/groups.h"
+
 namespace clew {
 
 bool ProgressWait::is_over(const Arena& arena) {
   if (!since_) since_ = Clock::now();
-  return arena.asker == nullptr || arena.asker->changed_since(*since_);
+  return (arena.asker == nullptr || arena.asker->changed_since(*since_)) &&
+         (arena.groups == nullptr || arena.groups->has_served_since(arena.group, *since_));
 }
 
 Value::List views_of(const Arena& arena, const Cut& cut) {

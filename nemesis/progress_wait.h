@@ -7,7 +7,7 @@
 
 namespace clew {
 
-// Keeps a partial network in force until a write succeeds in it.
+// Keeps a partial network in force until a write succeeds in it, and one of the fault's group.
 class ProgressWait {
  public:
   // Each a little longer than it takes to become a finding: checkers/oracles/stall_limit.h.

@@ -7,6 +7,7 @@
 #include <thread>
 #include <utility>
 
+#include "harness/capabilities/groups.h"
 #include "harness/error.h"
 #include "harness/roles.h"
 #include "harness/util/nearest.h"
@@ -23,12 +24,6 @@ constexpr auto ask_again_after = std::chrono::milliseconds(20);
 
 using Claims = std::vector<std::optional<Leadership>>;  // By place of the node.
 
-Claims ask_all(const Arena& arena, HasPrimary& primary, std::span<const Node> asked,
-               Deadline deadline) {
-  return leader_claims(arena.cluster, primary, asked,
-                       std::min(deadline, Clock::now() + ask_patience));
-}
-
 // "leader@etcd"
 struct TargetWord {
   explicit TargetWord(const std::string& text) : word(text.substr(0, text.find('@'))) {
@@ -37,19 +32,40 @@ struct TargetWord {
   std::string word, role{};
 };
 
-// The nodes of a role, and how many of them must name its leader.
+// The nodes of a role or a group, and how many of them must name its leader.
 struct Electorate {
-  std::span<const Node> nodes{};
+  std::vector<Node> nodes{};
   std::size_t quorum = 0;
+  std::string group{};
 };
 
-// An empty `name` is the leading role.
+// An empty `name` is the leading role. Only that one has groups.
 Electorate electorate_of(const Arena& arena, const std::string& name) {
   const std::vector<NodeRole> roles = arena.system.facts().roles;
-  const NodeRole* role = name.empty() ? leading_role(roles) : role_named(roles, name);
-  if (role != nullptr) return {nodes_of_role(roles, arena.cluster, role->name), role->quorum};
-  if (!name.empty()) throw HarnessError("there is no role " + name);
-  return {arena.cluster.nodes(), arena.cluster.nodes().size() / 2 + 1};
+  const NodeRole* named = role_named(roles, name);
+  const bool names_group = !name.empty() && named == nullptr;
+  if (names_group && !has_groups(arena.system)) throw HarnessError("there is no role " + name);
+  if (names_group && arena.groups != nullptr && !contains(arena.groups->names(), name))
+    throw HarnessError("the system has reported no group " + name);
+  const NodeRole* role = named != nullptr ? named : leading_role(roles);
+  const std::span<const Node> nodes =
+      role != nullptr ? nodes_of_role(roles, arena.cluster, role->name) : arena.cluster.nodes();
+  Electorate voters{{nodes.begin(), nodes.end()},
+                    role != nullptr ? role->quorum : nodes.size() / 2 + 1};
+  if (role != leading_role(roles)) return voters;
+  voters.group = names_group ? name : arena.group;
+  if (arena.groups == nullptr) return voters;
+  if (const auto replicas = arena.groups->replicas_of(voters.group); !replicas.empty()) {
+    std::erase_if(voters.nodes, [&](const Node& it) { return !contains(replicas, it.name); });
+    voters.quorum = replicas.size() / 2 + 1;
+  }
+  return voters;
+}
+
+Claims ask_all(const Arena& arena, HasPrimary& primary, const Electorate& asked,
+               Deadline deadline) {
+  return leader_claims(arena.cluster, primary, asked.nodes, asked.group,
+                       std::min(deadline, Clock::now() + ask_patience));
 }
 
 struct Candidate {
@@ -122,9 +138,9 @@ std::vector<Node> pick_others(const Arena& arena, const std::string& text, Rng& 
                               const std::map<int, Node>& picked) {
   const auto [target, role] = TargetWord(text);
   const bool is_of_cluster = role.empty() && (target.empty() || target == "one" || target == "all");
-  const std::span<const Node> among =
-      is_of_cluster ? store_nodes(arena.system, arena.cluster) : electorate_of(arena, role).nodes;
-  std::vector<Node> nodes(among.begin(), among.end());
+  const std::span<const Node> store = store_nodes(arena.system, arena.cluster);
+  std::vector<Node> nodes =
+      is_of_cluster ? std::vector(store.begin(), store.end()) : electorate_of(arena, role).nodes;
   const std::size_t all = nodes.size();
   rng.shuffle(nodes);  // First of all: the draw does not depend on who is down.
   if (target == "leader") return named_nodes(arena, find_leader(arena, role, deadline).name, fit);
@@ -194,7 +210,7 @@ Node find_leader(const Arena& arena, const std::string& role, Deadline deadline)
   if (primary == nullptr) throw HarnessError("this system has no leader to aim at");
   const Electorate voters = electorate_of(arena, role);
   const Claims quick =
-      ask_all(arena, *primary, voters.nodes, std::min(deadline, Clock::now() + first_patience));
+      ask_all(arena, *primary, voters, std::min(deadline, Clock::now() + first_patience));
   Candidate best = best_candidate(arena, voters, quick);
   // A leader that was too slow to confirm it may have been paused or deposed.
   if (best.by_majority && quick[static_cast<std::size_t>(best.node - arena.cluster.nodes().data())])
@@ -204,7 +220,7 @@ Node find_leader(const Arena& arena, const std::string& role, Deadline deadline)
   do {
     // The last question may come too late for an answer: what was heard before still holds.
     const Candidate heard =
-        best_candidate(arena, voters, ask_all(arena, *primary, voters.nodes, deadline));
+        best_candidate(arena, voters, ask_all(arena, *primary, voters, deadline));
     if (heard.by_majority) return *heard.node;
     if (Clock::now() > majority_by && leads_its_members(arena, heard, deadline)) return *heard.node;
     if (heard.node != nullptr) best = heard;
@@ -214,6 +230,8 @@ Node find_leader(const Arena& arena, const std::string& role, Deadline deadline)
   if (best.node == nullptr) throw HarnessError("no leader was known");
   return *best.node;
 }
+
+std::vector<Node> replicas_of(const Arena& arena) { return electorate_of(arena, "").nodes; }
 
 std::vector<std::string> roles_in_target(const std::string& target) {
   const TargetParts parts(target);
@@ -225,6 +243,12 @@ std::vector<std::string> roles_in_target(const std::string& target) {
   return roles;
 }
 
+std::string group_in_target(const std::string& target, const System& system) {
+  for (const std::string& name : roles_in_target(target))
+    if (role_named(system.facts().roles, name) == nullptr) return name;
+  return {};
+}
+
 std::string why_no_role(const std::string& target, const System& system) {
   const TargetParts parts(target);
   for (const std::string& name : roles_in_target(target)) {
@@ -232,6 +256,13 @@ std::string why_no_role(const std::string& target, const System& system) {
     std::vector<std::string> known(roles.size());
     std::ranges::transform(roles, known.begin(), &NodeRole::name);
     const NodeRole* role = role_named(roles, name);
+    if (role == nullptr && has_groups(system)) {
+      // Others are known only once the cluster runs.
+      const auto groups = dynamic_cast<const HasPrimary&>(system).group_names();
+      if (!groups || groups->empty() || contains(*groups, name)) continue;
+      known.insert(known.end(), groups->begin(), groups->end());
+      return unknown_name("group", name, known);
+    }
     if (role == nullptr)
       return roles.empty() ? "its nodes are all alike, so leave out @" + name
                            : unknown_name("role", name, known);
@@ -275,7 +306,7 @@ std::vector<Node> pick_serving_nodes(const Arena& arena, const std::string& targ
       pick_nodes(arena, target, rng, deadline, [](Life life) { return life == Life::running; });
   auto* primary = dynamic_cast<HasPrimary*>(&arena.system);
   if (target != "one" || primary == nullptr) return with_clients(arena, picked);
-  const Claims claims = ask_all(arena, *primary, electorate_of(arena, "").nodes, deadline);
+  const Claims claims = ask_all(arena, *primary, electorate_of(arena, ""), deadline);
   std::vector<Node> serving;
   for (std::size_t i = 0; i < claims.size(); ++i) {
     if (!claims[i] || claims[i]->leader.empty()) continue;

@@ -15,13 +15,17 @@ namespace clew {
 // say so itself, or run and not answer, and a majority must name it in the same term. Asks again
 // until the deadline; where there is no majority by then (too many are cut off), the node that
 // claims the highest term for itself. Throws HarnessError if there is none either, or the system
-// has no leaders.
+// has no leaders. Of several groups it is the leader of Arena::group, among that group's replicas.
 Node find_leader(const Arena& arena, Deadline deadline);
-// The same among the nodes of one role, whose quorum is enough.
+// The same among the nodes of one role, whose quorum is enough. `role` may also name a group.
 Node find_leader(const Arena& arena, const std::string& role, Deadline deadline);
 
-// The roles that a target names, as "leader@etcd" does.
+// The nodes among which find_leader() looks.
+std::vector<Node> replicas_of(const Arena& arena);
+
+// The roles and groups that a target names, as "leader@etcd" does.
 std::vector<std::string> roles_in_target(const std::string& target);
+std::string group_in_target(const std::string& target, const System& system);  // The first, or "".
 // "" if the system has them, and a leader where the target needs one.
 std::string why_no_role(const std::string& target, const System& system);
 
@@ -33,7 +37,8 @@ std::vector<std::string> node_targets();
 // "leader+follower", of the nodes for which `fit` holds:
 // what is down already cannot be killed. So it may be fewer than asked for, never none: throws
 // HarnessError where no such node is left. A word may have a role, as "one@etcd". Without one,
-// "one" and "all" are of the whole cluster, and the other words of the leading role.
+// "one" and "all" are of the whole cluster, and the other words of the leading role, or of the
+// replicas of Arena::group.
 std::vector<Node> pick_nodes(
     const Arena& arena, const std::string& target, Rng& rng, Deadline deadline,
     const std::function<bool(Life)>& fit = [](Life) { return true; });

@@ -74,6 +74,8 @@ clew_library(clew_reports PLUGINS
     results/load_pauses.cpp
     results/node_parts.cpp
     results/split_brain_text.cpp
+    results/group_text.cpp
+    html/html_groups.cpp
     diagram/diagram.cpp
     diagram/layout.cpp
     diagram/log_lines.cpp

@@ -72,6 +72,14 @@ std::vector<std::string> fixed_keys(const std::string& prefix, const Options& gi
   return keys;
 }
 
+KeyDemand next_fixed_key(const std::vector<std::string>& keys, const Context& context) {
+  if (context.groups != nullptr)
+    if (auto demand = context.groups->demand(context, !context.reads_only);
+        demand && std::ranges::count(keys, demand->key) > 0)
+      return *std::move(demand);
+  return {.key = context.rng.pick(keys)};
+}
+
 Gen read_each_key(std::vector<std::unique_ptr<KeyReader>> readers, Nanos patience) {
   return std::make_unique<KeyReaders>(std::move(readers), patience);
 }

@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/capabilities/groups.h"
 #include "harness/generator.h"
 #include "harness/options.h"
 
@@ -13,6 +14,9 @@ namespace clew {
 
 // As many as --keys says: "log0", "log1", ... Throws UsageError.
 std::vector<std::string> fixed_keys(const std::string& prefix, const Options& given);
+
+// The one of `keys` that the run's groups demand, or else any. Its `need` may be met or not.
+KeyDemand next_fixed_key(const std::vector<std::string>& keys, const Context& context);
 
 // The final read of one key, in which each request depends on the response before it.
 class KeyReader {

@@ -55,8 +55,10 @@ class LogLoad final : public Generator {
   explicit LogLoad(std::vector<std::string> keys) : keys_(std::move(keys)) {}
 
   Next next(const Context& context) override {
-    const std::string& key = context.rng.pick(keys_);
-    if (!context.reads_only && context.rng.chance(0.5)) return send(key);
+    const auto [group, key, need] = next_fixed_key(keys_, context);
+    if (need == KeyDemand::Need::write ||
+        (need == KeyDemand::Need::any && !context.reads_only && context.rng.chance(0.5)))
+      return send(key);
     std::int64_t from = positions_[{std::string(context.node), key}];
     // Only a second read shows that a new leader has rewritten the end of the log.
     if (context.rng.chance(0.05)) from -= std::min(from, context.rng.between(1, 32));

@@ -20,6 +20,7 @@
 #include "workloads/families.h"
 #include "workloads/mixed_load.h"
 #include "workloads/optional_cas.h"
+#include "workloads/reaches_groups.h"
 #include "workloads/reads_after_crashes.h"
 #include "workloads/register_load.h"
 #include "workloads/with_stats.h"
@@ -30,6 +31,7 @@ namespace {
 
 class RegisterWorkload final : public Workload,
                                public ReadsAfterCrashes,
+                               public ReachesGroups,
                                public TranslatesVerbs,
                                public WritesRoutineValues,
                                public HasOptionalCas {
@@ -70,7 +72,8 @@ class RegisterWorkload final : public Workload,
                .cold_keys = at_least(0, given, "cold-keys"),
                .writers = at_least(1, given, "writers"),
                .patient_writers =
-                   given.has("patient-writers") ? at_least(0, given, "patient-writers") : 0}),
+                   given.has("patient-writers") ? at_least(0, given, "patient-writers") : 0,
+               .reaches_groups = true}),
         largest_value_(at_least(1, given, "largest-value")),
         takes_all_(given.has("operations") && given.text("operations") == "all"),
         families_(given.has("operations") ? parse_families(given.text("operations")) : Families()) {

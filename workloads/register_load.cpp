@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "harness/capabilities/groups.h"
 #include "harness/systems/large_value.h"
 #include "harness/systems/read_modify_write.h"
 #include "workloads/at_each_node.h"
@@ -61,6 +62,10 @@ Next RegisterLoad::next(const Context& context) {
     for (Key& each : keys_) each.awaits_read = each.changed > Nanos{0};
   }
   const bool may_write = !context.reads_only && may_change(place, context);
+  if (std::optional<Op> op = group_operation(may_write, context)) {
+    place.changing[context.worker] = is_change(*op);
+    return *std::move(op);
+  }
   Key& key = keys_[context.rng.below(keys_.size())];
   const bool changes = may_write && !key.awaits_read;
   const std::optional<Op> cold = cold_operation(changes, context.rng);
@@ -116,6 +121,36 @@ std::optional<std::string> RegisterLoad::old_key(Place& place, Rng& rng) const {
   }
   if (!rng.chance(old_share)) return std::nullopt;
   return name_of(rng.between(0, next_key_ - 1));
+}
+
+std::optional<Op> RegisterLoad::group_operation(bool may_change, const Context& context) {
+  if (context.groups == nullptr || !settings_.reaches_groups || context.large_value)
+    return std::nullopt;
+  const bool may_write = may_change && settings_.mix.write + settings_.mix.cas > 0;
+  const std::optional<KeyDemand> demand = context.groups->demand(context, may_write);
+  if (!demand) return std::nullopt;
+  if (demand->need == KeyDemand::Need::read) return look_at(demand->key);
+  Key* key = key_in_use(demand->key);
+  if (key == nullptr) key = &(group_keys_[demand->key] = {.name = demand->key});
+  if (++key->given % settings_.ops_per_key == 0) {
+    context.groups->retire_key(demand->group);
+    read_everywhere(key->name);
+  }
+  // A write would cover one that was lost in a crash.
+  if (key->changed > Nanos{0} && key->changed < last_crash_ && key->last_read < last_crash_ &&
+      settings_.mix.read > 0) {
+    key->last_read = context.now;
+    return look_at(key->name);
+  }
+  if (demand->need != KeyDemand::Need::write) return operation_on(*key, may_change, context);
+  ++last_value_;
+  return Op{.f = "write", .key = key->name, .value = small_value()};
+}
+
+RegisterLoad::Key* RegisterLoad::key_in_use(const std::string& name) {
+  if (const auto own = std::ranges::find(keys_, name, &Key::name); own != keys_.end()) return &*own;
+  const auto of_group = group_keys_.find(name);
+  return of_group == group_keys_.end() ? nullptr : &of_group->second;
 }
 
 // Not before a key was given up: a run that short has few operations for those in use.
@@ -184,18 +219,21 @@ Value RegisterLoad::fresh_value(const Key& key, const Context& context) {
 // A fresh one takes its place. What is still in flight on it goes on.
 void RegisterLoad::give_up(Key& key) {
   if (key.given == 0 || key.failed_writes >= lasting_failures) return;
+  read_everywhere(key.name);
+  key = {.name = name_of(next_key_++)};
+}
+
+void RegisterLoad::read_everywhere(const std::string& key) {
   for (auto& [node, place] : places_) {
-    place.unread.push_back(key.name);
+    place.unread.push_back(key);
     if (place.unread.size() > most_unread) place.unread.pop_front();
   }
-  key = {.name = name_of(next_key_++)};
 }
 
 void RegisterLoad::update(const Op& invocation, const Op& completion) {
   const auto place = places_.find(invocation.node);
-  const auto key = std::find_if(keys_.begin(), keys_.end(),
-                                [&](const Key& each) { return each.name == invocation.key; });
-  const bool in_use = key != keys_.end();
+  Key* key = key_in_use(invocation.key);
+  const bool in_use = key != nullptr;
   if (is_change(invocation)) {
     if (answered(completion)) waiting_since_.reset();
     if (completion.kind == Kind::ok) {
@@ -211,7 +249,9 @@ void RegisterLoad::update(const Op& invocation, const Op& completion) {
     if (std::find(unread.begin(), unread.end(), invocation.key) == unread.end())
       unread.push_back(invocation.key);
   }
-  if (in_use) learn_of(*key, invocation, completion);
+  // Only the run knows another key of a group, so a failure retires none of those.
+  if (in_use && (completion.kind == Kind::ok || !group_keys_.contains(invocation.key)))
+    learn_of(*key, invocation, completion);
 }
 
 void RegisterLoad::learn_of(Key& key, const Op& invocation, const Op& completion) {
@@ -282,6 +322,7 @@ Op RegisterLoad::look_at(std::string key) const {
 std::vector<Op> RegisterLoad::reads_of_all_keys() const {
   std::vector<Op> all = looks(0, next_key_);
   for (std::int64_t key = 0; key < cold_keys_used(); ++key) all.push_back(look_at(cold_name(key)));
+  for (const auto& [name, key] : group_keys_) all.push_back(look_at(name));
   return all;
 }
 

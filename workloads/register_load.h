@@ -37,6 +37,7 @@ namespace clew {
 //     the system takes, and ever more rarely, since its disks keep them all.
 //   - A change that is not answered in a multiple of the usual time is given up as unknown, so that
 //     clients are there when the cluster goes on.
+//   - A store with several groups also gets the operations that its run demands for each.
 class RegisterLoad final : public Generator {
  public:
   struct Mix {  // Weights.
@@ -56,6 +57,7 @@ class RegisterLoad final : public Generator {
     bool looks_change = false;  // It takes something away, so it hangs as any change does.
     std::string key_prefix = "k";
     std::int64_t patient_writers = 0;  // Of each node: they do not give up early.
+    bool reaches_groups = false;       // See ReachesGroups.
   };
 
   explicit RegisterLoad(const Settings& settings);
@@ -89,6 +91,7 @@ class RegisterLoad final : public Generator {
     int failed_writes = 0;   // In a row, each after a change of another key at that node.
     std::int64_t changes_at_failure = 0;
     bool awaits_read = false;  // Since a crash.
+    Nanos last_read{};         // Of a group's key: when it was last read for that reason.
   };
   struct Place {                       // A node.
     std::map<int, bool> changing{};    // By worker: whether it asked for a change last.
@@ -105,6 +108,9 @@ class RegisterLoad final : public Generator {
   Place& sit_down(const Context& context);
   bool may_change(const Place& place, const Context& context) const;
   std::optional<std::string> old_key(Place& place, Rng& rng) const;
+  std::optional<Op> group_operation(bool may_change, const Context& context);
+  Key* key_in_use(const std::string& name);
+  void read_everywhere(const std::string& key);
   std::optional<Op> cold_operation(bool may_change, Rng& rng);
   std::int64_t cold_keys_used() const;
   Op operation_on(Key& key, bool may_change, const Context& context);
@@ -119,6 +125,7 @@ class RegisterLoad final : public Generator {
   std::size_t largest_routine_value_ = SIZE_MAX;
   bool compares_with_absence_ = false, uses_unusual_values_ = false;
   std::vector<Key> keys_{};
+  std::map<std::string, Key> group_keys_{};             // By name; all that were used.
   std::map<std::string, Place, std::less<>> places_{};  // By node.
   std::map<int, Place*> seats_{};                       // By worker.
   std::int64_t next_key_ = 0;

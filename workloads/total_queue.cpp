@@ -25,7 +25,7 @@ class BacklogLoad final : public Generator {
 
   Next next(const Context& context) override {
     constexpr std::int64_t backlog = 30;
-    const std::string& key = context.rng.pick(keys_);
+    const std::string key = next_fixed_key(keys_, context).key;  // Both operations write.
     if (context.rng.chance(queues_[key].length < backlog ? 0.65 : 0.35))
       return Op{.f = "enqueue", .key = key, .value = ++last_element_};
     return Op{.f = "dequeue", .key = key};

@@ -124,7 +124,9 @@ class ConnectivityScan final : public DutyScan {
 
   std::optional<OracleFinding> finding_for(const Stall& missed) const override {
     const FaultRecord* network = missed.duty.network;
-    if (missed.scope != Stall::Scope::cluster || network == nullptr) return std::nullopt;
+    if ((missed.scope != Stall::Scope::cluster && missed.scope != Stall::Scope::group) ||
+        network == nullptr)
+      return std::nullopt;
     // The fault waits a second longer than the limit, and a write in that time is enough.
     if (missed.served_again <= network->healing &&
         missed.length() < missed.limit + std::chrono::seconds(1))
@@ -135,7 +137,7 @@ class ConnectivityScan final : public DutyScan {
     OracleFinding finding{
         number == 0 ? OracleFinding::Kind::missed_service : OracleFinding::Kind::outage,
         "no-progress",
-        "No write succeeded for " + format_duration(missed.length()) + " from " +
+        no_write_of(missed) + " for " + format_duration(missed.length()) + " from " +
             format_duration(from) + " on, in " +
             (number == 0 ? "a bare majority" : "partial network " + std::to_string(number)) + " (" +
             network->id + "), though no fault kept " +

@@ -91,7 +91,9 @@ class KeyScan final : public DutyScan {
                          {.kind = OracleFinding::Kind::missed_service,
                           .anomaly = "dead-key",
                           .sentence = dead_keys_text(dead),
-                          .onset = {.last_good = first.first_failure, .first_symptom = first.since},
+                          .onset = {.last_good = first.first_failure,
+                                    .first_symptom = first.since,
+                                    .group = run_.groups.group_of(first.key, first.since)},
                           .proven_at = first.since + stall_limit,
                           .from = first.since,
                           .to = first.until});
@@ -100,15 +102,17 @@ class KeyScan final : public DutyScan {
 
  private:
   std::optional<OracleFinding> finding_for(const Stall& missed) const override {
-    if (missed.scope != Stall::Scope::key || !run_.knows_all_faults) return std::nullopt;
+    if (missed.scope != Stall::Scope::key || !missed.duty.faults.empty() || !run_.knows_all_faults)
+      return std::nullopt;
     return OracleFinding{
         OracleFinding::Kind::missed_service,
         unwritable_key_anomaly,
-        "No write of key " + missed.what + " succeeded for " + format_duration(missed.length()) +
-            " from " + format_duration(missed.duty.from) + " on ('" + missed.error +
-            "'); demanded: one within " + format_duration(missed.limit) +
+        no_write_of(missed) + " for " + format_duration(missed.length()) + " from " +
+            format_duration(missed.duty.from) + " on ('" + missed.error + "')" +
+            details_of(missed) + "; demanded: one within " + format_duration(missed.limit) +
             ", since no fault was active and the same nodes took writes of other keys",
-        {.first_symptom = missed.duty.from}};
+        {.first_symptom = missed.duty.from,
+         .group = run_.groups.group_of(missed.what, missed.duty.from)}};
   }
 };
 

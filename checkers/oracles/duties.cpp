@@ -161,6 +161,16 @@ void add_listed_voters(Duty& duty, Nanos from, Nanos to, const RunEvidence& run)
   duty.majority = connected_majority(duty, duty.candidates);
 }
 
+// Replicas are polled, so a change is known only some time later.
+std::vector<Quorum> replica_quorums(std::span<const Duty> duties, const RunEvidence& run,
+                                    const std::string& group) {
+  std::vector<Quorum> quorums;
+  for (const auto& replicas : run.groups.replicas_between(group, duties.front().from,
+                                                          duties.back().to + voter_list_interval))
+    quorums.push_back({node_set(run, replicas), replicas.size()});
+  return quorums;
+}
+
 }  // namespace
 
 NodeSet node_set(const RunEvidence& run, const std::vector<std::string>& names) {
@@ -216,6 +226,28 @@ std::vector<Duty> duties_between(const RunEvidence& run, Nanos from, Nanos to) {
     if (!duty.faults.empty()) add_listed_voters(duty, from, to, run);
   }
   return duties;
+}
+
+void narrow_to_group(std::span<Duty> duties, const RunEvidence& run, const std::string& group) {
+  const Roster& roster = roster_of(run);
+  std::vector<Quorum> quorums = replica_quorums(duties, run, group);
+  const bool stands_alone = !quorums.empty() && !roster.groups_need_cluster && roster.roles.empty();
+  if (const NodeSet all = node_set(run, store_node_names(run)); quorums.empty())
+    quorums.push_back({all, 2 * std::max<std::size_t>(all.count(), 2) - 3});
+  for (Duty& duty : duties) {
+    if (stands_alone) duty.quorums.clear();
+    duty.quorums.insert(duty.quorums.end(), quorums.begin(), quorums.end());
+    if (duty.faults.empty()) duty.candidates &= duty.nodes;  // Without those that have exited.
+    duty.majority = connected_majority(duty, duty.candidates);
+  }
+}
+
+void allow_for_groups(std::span<Duty> duties, const RunEvidence& run) {
+  for (const std::string& group : run.groups.names())
+    for (const Quorum& quorum : replica_quorums(duties, run, group))
+      for (Duty& duty : duties)
+        if (!duty.faults.empty() && 2 * (quorum.voters & duty.majority).count() <= quorum.size)
+          duty.majority = duty.candidates = {};
 }
 
 bool has_majority_in_every_membership(const RunEvidence& run, Nanos time) {

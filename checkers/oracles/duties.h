@@ -15,7 +15,7 @@ using NodeSet = std::bitset<256>;  // By the places in RunEvidence::nodes.
 NodeSet node_set(const RunEvidence& run, const std::vector<std::string>& names);
 std::vector<std::string> names_in(const RunEvidence& run, const NodeSet& set);
 
-// Voters of which a majority is needed. A cluster may have several such groups.
+// Voters of which a majority is needed. A duty may need several.
 struct Quorum {
   NodeSet voters{};
   std::size_t size = 0;  // With those that are on no node.
@@ -42,6 +42,14 @@ struct Duty {
 // The duties from `from` to `to`, in order. They follow from the faults, the servers' exits and the
 // voters that the system listed in that time. A fault that is not healed yet stays in force.
 std::vector<Duty> duties_between(const RunEvidence& run, Nanos from, Nanos to);
+
+// Makes them the duties of one group: a majority of its replicas must serve it. Where those are not
+// known, as for an empty `group`, only the loss of a single node is sure to leave it one.
+void narrow_to_group(std::span<Duty> duties, const RunEvidence& run, const std::string& group);
+
+// Where groups lie on some nodes only, a majority of all nodes may have no group that can serve.
+// Then the cluster as a whole owes nothing.
+void allow_for_groups(std::span<Duty> duties, const RunEvidence& run);
 
 // Whether a majority runs and is connected at `time`, however each membership change that failed
 // has ended. A node that such a change hit may be a voter that does not run, or no member.

@@ -26,6 +26,10 @@ class DutyScan : public OracleScan {
 
   // "; demanded: a write within 60.0 s, of ..."
   std::string demand_of_majority(const Stall& missed) const;
+  // "No write succeeded", or "No write of group 5 succeeded".
+  static std::string no_write_of(const Stall& missed);
+  // Of a group or a key: its leader, and the others that failed with it. It begins with "; ".
+  std::string details_of(const Stall& missed) const;
 
   const RunEvidence& run_;
   ServiceTracker tracker_;

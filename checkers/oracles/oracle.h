@@ -20,6 +20,7 @@
 #include "harness/known_issue.h"
 #include "harness/member_state.h"
 #include "harness/promise.h"
+#include "harness/records/groups.h"
 #include "harness/records/records.h"
 #include "harness/registry.h"
 #include "harness/verbs.h"
@@ -68,6 +69,7 @@ struct RunEvidence {
   Promise promise{};
   std::optional<Promise> promise_with_power{};
   std::map<std::string, std::vector<std::string>> roles{};
+  GroupHistory groups{};
 };
 
 // A check of every run, whatever its workload: one file here that ends with a Register<Oracle, X>.

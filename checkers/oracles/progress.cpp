@@ -78,10 +78,12 @@ class ProgressScan final : public DutyScan {
     if (!run_.why_incomplete.empty())
       for (const Stall& it : tracker_.open())
         if (it.is_last && it.length() >= notable_stall)
-          return observation_of(undecided_finding({"open-stall", "the run ended in a stall"},
-                                                  (it.node.empty() ? "The cluster" : it.node) +
-                                                      " had been stalled for " +
-                                                      format_duration(it.length())));
+          return observation_of(
+              undecided_finding({"open-stall", "the run ended in a stall"},
+                                (it.scope == Stall::Scope::group ? "Group " + it.what
+                                 : it.node.empty()               ? "The cluster"
+                                                                 : it.node) +
+                                    " had been stalled for " + format_duration(it.length())));
     for (const Stall& it : stalls_)
       if (!has_failed_over_ && was_ended_by_heal(it)) return observation_of(failover_not_shown(it));
     const auto is_later = [last = tracker_.last_write()](const FaultRecord& it) {
@@ -96,8 +98,12 @@ class ProgressScan final : public DutyScan {
   std::optional<OracleFinding> finding_for(const Stall& missed) const override {
     if (missed.scope == Stall::Scope::operation && run_.knows_all_faults)
       return dead_operation(missed);
-    if (missed.scope != Stall::Scope::cluster || missed.duty.network != nullptr)
-      return std::nullopt;
+    if (missed.duty.network != nullptr) return std::nullopt;
+    const bool is_key_under_fault =
+        missed.scope == Stall::Scope::key && !missed.duty.faults.empty();
+    if (missed.scope == Stall::Scope::group || is_key_under_fault)
+      return run_.knows_all_faults ? std::optional(no_progress(missed)) : std::nullopt;
+    if (missed.scope != Stall::Scope::cluster) return std::nullopt;
     return missed.duty.faults.empty() && missed.is_last && missed.served_again == never
                ? no_recovery(missed)
                : no_progress(missed);
@@ -117,13 +123,15 @@ class ProgressScan final : public DutyScan {
 
   OracleFinding no_progress(const Stall& missed) const {
     const Duty& duty = missed.duty;
-    return {OracleFinding::Kind::outage,
+    return {missed.scope == Stall::Scope::cluster ? OracleFinding::Kind::outage
+                                                  : OracleFinding::Kind::missed_service,
             "no-progress",
-            "No write succeeded for " + format_duration(missed.length()) + " from " +
+            no_write_of(missed) + " for " + format_duration(missed.length()) + " from " +
                 format_duration(duty.from) + " on, though no fault kept " +
                 names_listed(names_in(run_, duty.majority)) +
                 ", a majority, from running and reaching each other" + demand_of_majority(missed),
-            {.last_good = missed.last_success, .first_symptom = duty.from}};
+            {.last_good = missed.last_success < Nanos{0} ? duty.from : missed.last_success,
+             .first_symptom = duty.from}};
   }
 
   static OracleFinding dead_operation(const Stall& missed) {
@@ -146,7 +154,8 @@ class ProgressScan final : public DutyScan {
 struct ProgressOracle final : ScanningOracle {
   static constexpr std::string_view name = "progress";
   static constexpr std::string_view summary =
-      "liveness: writes succeed whenever a majority is connected, and each kind of operation "
+      "liveness: each group takes writes whenever its majority is connected, and each kind of "
+      "operation "
       "succeeds while no fault is active";
   static constexpr int rank = 1;
 

@@ -23,8 +23,14 @@ ServiceTracker::Request request_named(const std::string& name) {
                                               request_names.begin());
 }
 
+// Under a fault, a key stands for the group that the system has not named.
+bool needs_majority(const Stall& stall) {
+  return stall.scope == Scope::cluster || stall.scope == Scope::group ||
+         (stall.scope == Scope::key && !stall.duty.faults.empty());
+}
+
 Nanos usual_limit(const Stall& stall) {
-  if (stall.scope != Scope::cluster) return stall_limit;
+  if (!needs_majority(stall)) return stall_limit;
   if (stall.duty.network == nullptr) return progress_limit;
   return stall.duty.network->hit.find("network") != nullptr &&
                  *stall.duty.network->hit.find("network") != Value(0)
@@ -115,6 +121,7 @@ void ServiceTracker::see(const ClientEvent& event) {
   if (node >= nodes_.size()) return;
   if (has_registers_) see_operation_and_key(event, node);
   if (op.error == compare_failed) return;
+  if (event.changes && !run_.groups.empty() && is_of_one_key(op)) see_group(event, node);
   see_at_node(event, node, any);
   if (has_registers_) see_at_node(event, node, event.changes ? write : read);
   outages_[0].see(event);
@@ -166,6 +173,13 @@ void ServiceTracker::see_operation_and_key(const ClientEvent& event, std::size_t
     key.add_try(event, node);
 }
 
+void ServiceTracker::see_group(const ClientEvent& event, std::size_t node) {
+  const std::string& group = run_.groups.group_of(event.op.key, event.op.time);
+  if (group.empty()) return;
+  if (event.op.kind == Kind::ok) return end(groups_[group], event.op.time, Scope::group, group);
+  groups_[group].add_try(event, node);
+}
+
 void ServiceTracker::end(Silence& silence, Nanos time, Scope scope, const std::string& what,
                          std::size_t node) {
   const bool is_cluster = scope == Scope::cluster;
@@ -202,10 +216,24 @@ std::vector<Stall> ServiceTracker::open(Nanos now) const {
       add(nodes_[node][request], Scope::node, request_names[request], node);
   // A single failure is routine, and a key that is no longer written cannot show more.
   for (const auto& [scope, silences] :
-       {std::pair{Scope::operation, &operations_}, std::pair{Scope::key, &keys_}})
+       {std::pair{Scope::operation, &operations_}, std::pair{Scope::key, &keys_},
+        std::pair{Scope::group, &groups_}})
     for (const auto& [what, it] : *silences)
       if (it.count >= 3 && it.last_try + 2 * shortest_outage >= now) add(it, scope, what, 0);
   return all;
+}
+
+bool ServiceTracker::has_failing_key(Nanos now) const {
+  return std::ranges::any_of(keys_, [&](const auto& entry) {
+    const auto& [key, it] = entry;
+    if (it.count < 2 || it.last_try + shortest_outage / 2 < now ||
+        it.tries.front().first + progress_limit + shortest_outage < now ||
+        !run_.groups.group_of(key, now).empty())
+      return false;
+    std::vector<Duty> duties = duties_between(run_, now, now);
+    narrow_to_group(duties, run_, "");
+    return duties.front().majority.any();
+  });
 }
 
 std::vector<Stall> ServiceTracker::stalls_in(const Silence& silence, Nanos to, Scope scope,
@@ -217,9 +245,15 @@ std::vector<Stall> ServiceTracker::stalls_in(const Silence& silence, Nanos to, S
                     .last_success = silence.last_success,
                     .all_tries = silence.count,
                     .error = silence.error};
-  std::vector<Stall> stalls = scope == Scope::cluster
-                                  ? cluster_stalls(blank, to)
-                                  : partial_stalls(blank, silence.tries.front().first, to, node);
+  // A write that was requested before a partial network says nothing about it.
+  const Nanos from = scope == Scope::cluster ? std::clamp(last_write_request_, Nanos{0}, to)
+                                             : silence.tries.front().first;
+  std::vector<Stall> stalls = needs_majority(blank) ? majority_stalls(blank, from, to)
+                                                    : partial_stalls(blank, from, to, node);
+  if (scope == Scope::key && run_.groups.group_of(what, to).empty())
+    std::ranges::copy_if(
+        majority_stalls(blank, from, to), std::back_inserter(stalls),
+        [](const Stall& it) { return needs_majority(it) && it.duty.network == nullptr; });
   for (Stall& stall : stalls) {
     const Duty& duty = stall.duty;
     stall.is_last = duty.to == to;
@@ -227,7 +261,7 @@ std::vector<Stall> ServiceTracker::stalls_in(const Silence& silence, Nanos to, S
     stall.limit = limit_of_duty(run_, usual_limit(stall), duty.from, stall.node);
     stall.tries = static_cast<std::size_t>(std::ranges::count_if(silence.tries, [&](auto& it) {
       return duty.from <= it.first && it.first <= duty.to &&
-             (scope != Scope::cluster || duty.faults.empty() ||
+             (!needs_majority(stall) || duty.faults.empty() ||
               (it.second < nodes_.size() && duty.majority[it.second]));
     }));
     // Requests that hang are few, and a key gets only a part of the writes.
@@ -240,11 +274,13 @@ std::vector<Stall> ServiceTracker::stalls_in(const Silence& silence, Nanos to, S
 }
 
 // Each time without a fault or with one partial network, and each with a lasting majority.
-std::vector<Stall> ServiceTracker::cluster_stalls(const Stall& blank, Nanos to) const {
-  const bool has_written = blank.last_success != Nanos::min();
-  // A write that was requested before a partial network says nothing about it.
-  const std::vector<Duty> duties =
-      duties_between(run_, std::clamp(last_write_request_, Nanos{0}, to), to);
+std::vector<Stall> ServiceTracker::majority_stalls(const Stall& blank, Nanos from, Nanos to) const {
+  const bool has_written = last_write() != Nanos::min();
+  std::vector<Duty> duties = duties_between(run_, from, to);
+  if (blank.scope == Scope::cluster)
+    allow_for_groups(duties, run_);
+  else
+    narrow_to_group(duties, run_, blank.scope == Scope::group ? blank.what : "");
   std::vector<Stall> stalls;
   const auto add = [&](Duty duty) {
     if (duty.network == nullptr) duty.from = std::max(duty.from, blank.last_success);
@@ -259,7 +295,7 @@ std::vector<Stall> ServiceTracker::cluster_stalls(const Stall& blank, Nanos to) 
       duty.to = it->to;
     if (duty.majority.any() && (duty.faults.empty() || duty.network != nullptr)) add(duty);
   }
-  if (!has_written || to - blank.last_success < progress_limit / 2) return stalls;
+  if (!has_written || to - std::max(blank.last_success, from) < progress_limit / 2) return stalls;
   Nanos covered = Nanos::min();
   for (auto it = duties.begin(); it != duties.end() && covered < to; ++it) {
     if (it->majority.none() || it->to < blank.last_success) continue;
@@ -283,6 +319,7 @@ std::vector<Stall> ServiceTracker::partial_stalls(const Stall& blank, Nanos from
   for (Duty duty : duties_between(run_, from, to)) {
     if (blank.scope == Scope::node ? !duty.nodes[node] : duty.nodes.count() < nodes_.size())
       continue;
+    if (blank.scope == Scope::key) duty.faults.clear();  // None of them affects a node.
     for (const auto& [begin, end] : outages) {
       if (end <= duty.from || begin >= duty.to) continue;
       if (begin > duty.from) {
@@ -298,7 +335,8 @@ std::vector<Stall> ServiceTracker::partial_stalls(const Stall& blank, Nanos from
 
 bool ServiceTracker::is_served_elsewhere(const Stall& stall, std::size_t node) const {
   const Nanos due = stall.duty.from + stall.limit;
-  if (stall.scope != Scope::node) return stall.scope == Scope::cluster || last_write() >= due;
+  if (stall.scope == Scope::cluster || stall.scope == Scope::group) return true;
+  if (stall.scope != Scope::node) return last_write() >= due;
   const Request request = request_named(stall.what);
   std::size_t others = 0;
   for (std::size_t other = 0; other < nodes_.size(); ++other)

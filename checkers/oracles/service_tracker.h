@@ -14,11 +14,11 @@ namespace clew {
 
 // A time in which something had to be served, was requested, and was not served.
 struct Stall {
-  enum class Scope : std::uint8_t { cluster, node, operation, key };
+  enum class Scope : std::uint8_t { cluster, node, operation, key, group };
 
   Scope scope = Scope::cluster;
   std::string node{};
-  std::string what{};  // "read", "write" or "request"; an operation's function; a key.
+  std::string what{};  // "read", "write" or "request"; an operation's function; a key; a group.
   Duty duty{};         // Its times are those of the stall.
   Nanos limit{};
   std::size_t tries = 0, least_tries = 0;  // Fewer failures than that may be bad luck.
@@ -53,6 +53,9 @@ class ServiceTracker final : public EventScan {
   std::vector<Stall> take_ended() { return std::exchange(ended_, {}); }
   // The others, however short. They end at `now`, or else with their last request.
   std::vector<Stall> open(Nanos now = Nanos::min()) const;
+
+  // Whether the writes of a key without a known group keep failing, and have not had their time.
+  bool has_failing_key(Nanos now) const;
 
   // The nodes that must each serve this. None if only the leader does.
   NodeSet servers_of(Request request) const;
@@ -92,11 +95,12 @@ class ServiceTracker final : public EventScan {
 
   void see_at_node(const ClientEvent& event, std::size_t node, Request request);
   void see_operation_and_key(const ClientEvent& event, std::size_t node);
+  void see_group(const ClientEvent& event, std::size_t node);
   void end(Silence& silence, Nanos time, Stall::Scope scope, const std::string& what,
            std::size_t node = 0);
   std::vector<Stall> stalls_in(const Silence& silence, Nanos to, Stall::Scope scope,
                                const std::string& what, std::size_t node) const;
-  std::vector<Stall> cluster_stalls(const Stall& blank, Nanos to) const;
+  std::vector<Stall> majority_stalls(const Stall& blank, Nanos from, Nanos to) const;
   std::vector<Stall> partial_stalls(const Stall& blank, Nanos from, Nanos to,
                                     std::size_t node) const;
   bool is_served_elsewhere(const Stall& stall, std::size_t node) const;
@@ -110,7 +114,8 @@ class ServiceTracker final : public EventScan {
   std::vector<std::array<Silence, 3>> nodes_;  // By Request.
   std::array<std::size_t, 3> last_to_serve_{};
   std::map<std::string, Silence> operations_{}, keys_{};  // Only the keys whose last write failed.
-  std::array<Outages, 2> outages_{};                      // Of all requests, and of writes.
+  std::map<std::string, Silence> groups_{};
+  std::array<Outages, 2> outages_{};  // Of all requests, and of writes.
   std::vector<Stall> ended_{};
   Nanos first_fault_ = never;
   std::size_t known_faults_ = 0;

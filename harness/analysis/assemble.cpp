@@ -346,8 +346,9 @@ int count_leader_changes(const std::vector<LeaderSpan>& leaders) {
     return std::pair(a.from, a.term) < std::pair(b.from, b.term);
   });
   int changes = 0;
-  const LeaderSpan* current = nullptr;
+  std::map<std::string_view, const LeaderSpan*> by_group;
   for (const LeaderSpan& span : spans) {
+    const LeaderSpan*& current = by_group[span.group];
     if (current != nullptr && span.term < current->term) continue;
     if (current != nullptr && span.node != current->node) ++changes;
     current = &span;

@@ -10,6 +10,7 @@
 #include "harness/systems/elected_words.h"
 #include "harness/systems/log_fields.h"
 #include "harness/util/nearest.h"
+#include "reports/results/group_text.h"
 #include "reports/results/node_logs.h"
 
 namespace clew {
@@ -32,6 +33,26 @@ class ElectionSearch {
       if (!found || found->contains("group")) return std::nullopt;  // Not the cluster's leader.
       return term_won("=" + found->at("term"), "=");
     });
+  }
+
+  // Of a system with groups, whose lines must name one.
+  Elections by_group_pattern(const LogFields& pattern) const {
+    const auto match = [&](std::string_view line) {
+      return pattern.match(line.substr(0, longest_line));
+    };
+    Elections found;
+    for (const std::string& node : results_.nodes)
+      each_timed_log_line(
+          run_dir_, results_, node,
+          [&](const std::string& line) { return match(line).has_value(); },
+          [&](const std::string& line, Nanos at) {
+            LogFields::Values values = *match(line);
+            if (const GroupSummary* group = group_named(results_, values["group"]);
+                group != nullptr && at != never)
+              found.push_back({at, "election", node, std::stoll(values["term"]), group->name});
+          });
+    std::ranges::stable_sort(found, {}, &ClusterEvent::at);
+    return found;
   }
 
   // By words that the polled leaders have logged once with their terms, and no other node has.
@@ -114,6 +135,10 @@ std::vector<ClusterEvent> find_elections(const std::filesystem::path& run_dir,
                                          const Results& results, const SystemFacts& facts) {
   constexpr Nanos second = std::chrono::seconds(1);
   const ElectionSearch search(run_dir, results);
+  if (!results.groups.empty())
+    return facts.raft_log.leads.empty()
+               ? std::vector<ClusterEvent>{}
+               : search.by_group_pattern({facts.raft_log.leads, {"term"}, "leads"});
   std::vector<ClusterEvent> all =
       !facts.elected_words.empty()    ? search.by_words(facts.elected_words)
       : !facts.raft_log.leads.empty() ? search.by_pattern({facts.raft_log.leads, {"term"}, "leads"})

@@ -20,7 +20,8 @@ void HistorySource::finish(Results& results, const Limits& limits, const std::st
   // Polls miss short reigns, and most of them in the simulator.
   std::vector<LeaderSpan> reigns;
   reigns.reserve(won.size());
-  for (const ClusterEvent& it : won) reigns.push_back({it.node, it.term, it.at, it.at});
+  for (const ClusterEvent& it : won)
+    reigns.push_back({it.node, it.term, it.at, it.at, false, it.group});
   results.leader_changes = std::max(results.leader_changes, count_leader_changes(reigns));
   if (has_failed) diagnose_failure(results, won, limits, stop);
   conclude(results, !results.faults.empty());

@@ -15,6 +15,7 @@
 #include "harness/fault_effects.h"
 #include "harness/util/nearest.h"
 #include "reports/results/findings.h"
+#include "reports/results/group_text.h"
 #include "reports/results/split_brain_text.h"
 #include "reports/wording.h"
 
@@ -323,7 +324,9 @@ std::optional<SplitBrain> LaterReads::split_behind(const KeyRead& read,
   // A single leader can lose the writes that one follower passes on, and keep those of another.
   std::vector<std::string> sides = split->loser.nodes;
   sides.insert(sides.end(), split->winner.nodes.begin(), split->winner.nodes.end());
-  if (had_one_leader(run_, sides, split->from, split->to)) return std::nullopt;
+  if (had_one_leader(run_, group_of_key(run_, missed.request->key, split->from), sides, split->from,
+                     split->to))
+    return std::nullopt;
   if (itself != nullptr) return split;
   const std::string writer(missed.served_by.empty() ? missed.request->node : missed.served_by);
   const auto crosses = [&](const SplitBrain::Side& from, const SplitBrain::Side& to) {

@@ -5,6 +5,7 @@
 
 #include "harness/regex.h"
 #include "reports/results/findings.h"
+#include "reports/results/group_text.h"
 #include "reports/results/node_logs.h"
 
 namespace clew {
@@ -21,6 +22,7 @@ struct LoggedKind {
 
 void note_node_event(Results& results, const ClusterEvent& event) {
   for (RunFinding& finding : results.findings) {
+    if (!event.group.empty() && !is_same_group(event.group, finding.group)) continue;
     if (finding.node != event.node || event.at > finding.window.to || event.at < Nanos{0}) continue;
     const auto known = std::ranges::find(finding.node_events, event.kind, &ClusterEvent::kind);
     if (known == finding.node_events.end()) {
@@ -46,13 +48,16 @@ void add_node_events(Results& results, const std::filesystem::path& run_dir,
   const auto is_event = [&](const std::string& line) {
     return std::ranges::any_of(kinds, [&](const LoggedKind& it) { return it.matches(line); });
   };
+  const LoggedGroups groups(results);
   std::set<std::string> nodes;
   for (const RunFinding& finding : leading_findings(results)) nodes.insert(finding.node);
   nodes.erase("");
   for (const std::string& node : nodes)
     each_log_line(run_dir, results, node, is_event, [&](const std::string& line, Nanos at) {
       for (const LoggedKind& it : kinds)
-        if (it.matches(line)) note_node_event(results, {.at = at, .kind = it.kind, .node = node});
+        if (it.matches(line))
+          note_node_event(
+              results, {.at = at, .kind = it.kind, .node = node, .group = groups.group_of(line)});
     });
 }
 

@@ -4,6 +4,7 @@
 #include <fstream>
 
 #include "harness/analysis/elections.h"
+#include "harness/analysis/group_summaries.h"
 #include "harness/analysis/node_events.h"
 #include "harness/defaults.h"
 #include "harness/roles.h"
@@ -14,6 +15,7 @@
 #include "harness/store/run_journals.h"
 #include "harness/system.h"
 #include "harness/systems/described/described_system.h"
+#include "harness/systems/log_fields.h"
 #include "harness/util/nearest.h"
 #include "harness/util/text.h"
 #include "harness/util/text_pattern.h"
@@ -67,6 +69,7 @@ void add_system_evidence(RunEvidence& evidence, StoredRun& run) {
   evidence.cpu_waits = cpu_wait_journal.read(run.folder);
   evidence.members = member_journal.read(run.folder);
   for (const auto& [file, read] : probe_journals()) read(run.folder, evidence.records);
+  evidence.groups = group_history_of(evidence);
   evidence.failed_trial = read_failed_trial(run.folder);
   evidence.is_toml_system = fs::exists(run.folder / "system.toml");
   evidence.read_node_files = node_files_in(run.folder, evidence.nodes);
@@ -96,6 +99,8 @@ void add_system_evidence(RunEvidence& evidence, StoredRun& run) {
   add_default_waivers(issues, facts.default_waivers, run.results.system_version);
   evidence.waivers.issues = issues;
   evidence.elected_words = std::move(facts.elected_words);
+  summarize_groups(run.results, evidence);
+  if (!evidence.groups.empty()) run.results.log_group = group_regex(facts.raft_log.group);
 }
 
 }  // namespace

@@ -11,8 +11,9 @@ namespace clew {
 class TransfersLeadership {
  public:
   virtual ~TransfersLeadership() = default;
-  // Sends one request. "" if it was accepted, else why not.
-  virtual std::string transfer_leadership(Cluster& cluster, const Node& leader, const Node& to,
+  // Sends one request. "" if it was accepted, else why not. A plain cluster has no `group`.
+  virtual std::string transfer_leadership(Cluster& cluster, const std::string& group,
+                                          const Node& leader, const Node& to,
                                           Deadline deadline) = 0;
 };
 

@@ -45,6 +45,7 @@ class LiveRun {
     return [this] { return now(); };
   }
   virtual Asker* clients() = 0;
+  virtual Groups* groups() { return nullptr; }  // Null for a plain cluster.
   virtual std::optional<Calibration> calibration() const = 0;
   // On the faults so far, without a copy. `test` must not call this object.
   virtual bool test_faults(const FaultTest& test) const = 0;

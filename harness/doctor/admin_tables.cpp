@@ -28,7 +28,7 @@ void report_upkeep(Checkup& checkup, const std::string& name, const RequestTempl
 
 void check_state(Checkup& checkup) {
   const Description& file = checkup.file;
-  if (!file.state || !checkup.has_registers()) return;
+  if (!file.state || !checkup.has_registers() || checkup.system.has_group_states()) return;
   const auto state_of = [&](const Node& node) {
     return checkup.system.state(checkup.cluster, node, 0, Clock::now() + request_timeout);
   };

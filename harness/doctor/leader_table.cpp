@@ -213,6 +213,7 @@ void check_leader_of(Checkup& checkup, const std::string& role) {
 void check_leader(Checkup& checkup) {
   if (!checkup.file.leader) return look_for_status_page(checkup);
   for (const auto& [role, question] : checkup.file.role_leaders) check_leader_of(checkup, role);
+  if (checkup.file.groups) return check_groups(checkup);
   std::optional<Survey> survey;
   Nanos quickest = Nanos::max();
   const auto has_reign = [&] {
@@ -239,6 +240,7 @@ void check_leader(Checkup& checkup) {
 void check_leader_after_kill(Checkup& checkup, const Node& killed) {
   if (checkup.status_request) return confirm_guess(checkup, killed);
   if (!checkup.is_working(leader_table)) return;
+  if (checkup.file.groups) return check_groups_after_kill(checkup, killed);
   const Reign before = checkup.reigns.back();
   std::optional<Survey> survey;
   // Writes that succeed have shown that the election is over.
@@ -263,6 +265,7 @@ void check_leader_after_kill(Checkup& checkup, const Node& killed) {
 }
 
 void note_leader(Checkup& checkup) {
+  if (checkup.file.groups) return;
   std::optional<Reign> reign;
   eventually(settling_time, [&] {
     if (checkup.status_request) {

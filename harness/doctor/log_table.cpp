@@ -146,7 +146,8 @@ void check_log(Checkup& checkup) {
   if (!facts.elected_words.empty() || !facts.raft_log.leads.empty() ||
       checkup.cluster.nodes().size() < 2)
     return;
-  if (!checkup.file.leader && guess.empty()) return;  // It may have no elections.
+  if (checkup.file.groups || (!checkup.file.leader && guess.empty()))
+    return;  // It may have no elections.
   Line line{
       .status = Status::missing, .table = "[log] elected", .text = "finds two leaders in one term"};
   if (!guess.empty()) line.toml = {guess};

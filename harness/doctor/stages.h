@@ -45,6 +45,9 @@ Line explain_error(Checkup& checkup, const Exchange& exchange);
 // Fills Checkup::reigns, also from a table that it only suggests.
 void check_leader(Checkup& checkup);
 void check_leader_after_kill(Checkup& checkup, const Node& killed);
+// What those two do for a system with groups.
+void check_groups(Checkup& checkup);
+void check_groups_after_kill(Checkup& checkup, const Node& killed);
 void note_leader(Checkup& checkup);  // Adds the present reign, if one was known before.
 
 // The response rules while the followers are paused and after a kill of the leader. False if the

@@ -28,6 +28,7 @@ struct Roster {
   std::vector<RosterRole> roles{};     // Empty: all nodes are alike.
   bool fails_over = true;              // Otherwise it may need every node.
   bool leases_use_wall_clock = false;  // As in SystemFacts.
+  bool groups_need_cluster = false;    // A group also needs a majority of all nodes.
 };
 
 inline constexpr Nanos voter_list_interval = std::chrono::seconds(10);

@@ -22,6 +22,8 @@ clew_library(clew_run
     gaps.cpp
     kept_data.cpp
     last_words.cpp
+    key_locator.cpp
+    live_groups.cpp
     live_judge.cpp
     live_oracles.cpp
     live_service.cpp

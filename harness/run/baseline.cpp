@@ -228,10 +228,11 @@ Roster roster_after(const Baseline& baseline, const System& system, Nanos start_
           .writers = baseline.writers,
           .witnesses = facts.witnesses,
           .start_time = std::max(facts.slowest_start, start_time),
-          .has_one_leader =
-              dynamic_cast<const HasPrimary*>(&system) != nullptr && !facts.leader_holds_no_data,
+          .has_one_leader = dynamic_cast<const HasPrimary*>(&system) != nullptr &&
+                            !facts.leader_holds_no_data && !has_groups(system),
           .fails_over = std::ranges::count(facts.lacks, "failover") == 0,
-          .leases_use_wall_clock = facts.leases_use_wall_clock};
+          .leases_use_wall_clock = facts.leases_use_wall_clock,
+          .groups_need_cluster = std::ranges::count(facts.lacks, "independent-groups") > 0};
 }
 
 void add_roles(Roster& roster, const System& system, const Cluster& cluster) {

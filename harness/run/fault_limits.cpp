@@ -74,6 +74,16 @@ std::vector<std::string> failover_targets(const System& system,
   return targets;
 }
 
+std::vector<std::string> group_leaders(const System& system,
+                                       const std::vector<std::string>& nodes) {
+  if (!has_groups(system)) return {};
+  const std::vector<NodeRole> roles = system.facts().roles;
+  std::vector<std::string> leaders;
+  for (int id = 1; const std::string& node : nodes)
+    if (role_of(roles, id++) == leading_role(roles)) leaders.push_back(node);
+  return leaders;
+}
+
 FaultLimits::FaultLimits(const RunOptions& options, const System& system, const Cluster& cluster)
     : options_(options),
       system_(system),

@@ -1,5 +1,6 @@
 #include "harness/run/feedback.h"
 
+#include "harness/capabilities/groups.h"
 #include "harness/roles.h"
 #include "harness/verbs.h"
 
@@ -25,7 +26,9 @@ Feedback::Feedback(const LiveRun& run, const RunSpec& spec)
                  }),
       run_(run) {}
 
-void Feedback::connect(Runner& clients, Events& triggers, const Baseline& baseline) {
+void Feedback::connect(Runner& clients, Events& triggers, const Baseline& baseline,
+                       const Groups* groups) {
+  groups_ = groups;
   clients_ = &clients;
   triggers_ = &triggers;
   load.start(static_cast<int>(client_nodes(run_.setting.system, run_.setting.cluster).size()),
@@ -56,12 +59,17 @@ void Feedback::on(const FaultEvent& event) {
   service.see(fault);
   if (fault.applied == never || fault.healed != never) return;
   burst();
-  if (event.place.scenario == calibration_scenario && !fault.verified && fault.healing == never)
-    load.await_write_after(fault.applied);
+  if (event.place.scenario != calibration_scenario || fault.verified || fault.healing != never)
+    return;
+  if (groups_ == nullptr || !groups_->gets_load(fault.group))
+    return load.await_write_after(fault.applied);
+  load.await_write_after(fault.applied, [this, group = fault.group](const std::string& key) {
+    return groups_->group_of(key) == group;
+  });
 }
 
 void Feedback::on(const LeaderEvent& event) {
-  situations.see(event.span);
+  if (groups_ == nullptr || groups_->aim() == event.span.group) situations.see(event.span);
   service.see(event.span);
   triggers_->leader(event.span);
 }

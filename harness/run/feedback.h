@@ -18,7 +18,7 @@ class Feedback final : public Subscriber {
  public:
   Feedback(const LiveRun& run, const RunSpec& spec);
   // Before the first event.
-  void connect(Runner& clients, Events& triggers, const Baseline& baseline);
+  void connect(Runner& clients, Events& triggers, const Baseline& baseline, const Groups* groups);
 
   void on(const OperationEvent& event) override;
   void on(const FaultEvent& event) override;
@@ -35,6 +35,7 @@ class Feedback final : public Subscriber {
   const LiveRun& run_;
   Runner* clients_ = nullptr;
   Events* triggers_ = nullptr;
+  const Groups* groups_ = nullptr;
 };
 
 }  // namespace clew

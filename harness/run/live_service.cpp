@@ -21,12 +21,14 @@ bool has_had_its_time(const Stall& stall) {
 
 // It has outlasted its limit, although its requests may be too few for a finding.
 bool is_overdue_outage(const Stall& stall) {
+  if (stall.scope == Stall::Scope::group) return stall.is_missed_duty();
   return stall.scope == Stall::Scope::cluster && stall.tries >= 2 &&
          stall.length() >= notable_stall && stall.length() + stall.idle >= stall.limit;
 }
 
 std::string subject_of(const Stall& stall) {
   if (stall.scope == Stall::Scope::key) return "key " + stall.what + " got no write";
+  if (stall.scope == Stall::Scope::group) return "group " + stall.what + " served no write";
   return (stall.node.empty() ? "the cluster" : stall.node) + " served no " + stall.what;
 }
 
@@ -66,6 +68,16 @@ void LiveService::see(const FaultRecord& fault) {
   for (std::size_t node = 0; node < restarts_.size(); ++node)
     if (contains(hit, run_.nodes[node]))
       restarts_[node] = {fault.healing, fault.healing + slowest_start_};
+}
+
+void LiveService::see(const GroupReplicas& group) {
+  const std::lock_guard lock(mutex_);
+  run_.groups.add(group);
+}
+
+void LiveService::see(const KeyGroup& key) {
+  const std::lock_guard lock(mutex_);
+  run_.groups.add(key);
 }
 
 void LiveService::see(const LeaderSpan& leader) {
@@ -174,6 +186,24 @@ bool LiveService::owes_service(Nanos time, Nanos now) const {
   return false;
 }
 
+std::vector<NodeSet> LiveService::majorities_of(const std::vector<std::string>& groups,
+                                                Nanos now) const {
+  const std::lock_guard lock(mutex_);
+  const Duty of_cluster = duties_between(run_, now, now).front();
+  std::vector<NodeSet> majorities;
+  for (const std::string& group : groups) {
+    Duty duty = of_cluster;
+    narrow_to_group({&duty, 1}, run_, group);
+    majorities.push_back(duty.majority);
+  }
+  return majorities;
+}
+
+bool LiveService::has_failing_key(Nanos now) const {
+  const std::lock_guard lock(mutex_);
+  return tracker_.has_failing_key(now);
+}
+
 Nanos LiveService::oldest_stall(Nanos now) const {
   const std::lock_guard lock(mutex_);
   if (tracker_.last_write() < Nanos{0}) return {};
@@ -209,6 +239,11 @@ void LiveService::note(const Stall& stall, bool is_over) {
       (stall.scope == Stall::Scope::node && stall.what == "request" && has_registers(run_.verbs)) ||
       (stall.scope > Stall::Scope::node && stall.tries < stall.least_tries / 2))
     return;
+  // The cluster's own stall stands for those of its groups.
+  if (stall.scope == Stall::Scope::group && !stall.is_missed_duty() &&
+      last_cluster_stall_ >= stall.duty.from)
+    return;
+  if (stall.scope == Stall::Scope::cluster) last_cluster_stall_ = stall.duty.to;
   const bool is_short = !(is_over && stall.is_last) && !stall.is_missed_duty();
   incidents_.push_back({is_short ? Incident::Kind::short_stall : Incident::Kind::silence,
                         stall.duty.from, stall.node,

@@ -19,6 +19,8 @@ class LiveService {
   void see(const Op& op);
   void see(const FaultRecord& fault);
   void see(const LeaderSpan& leader);
+  void see(const GroupReplicas& group);
+  void see(const KeyGroup& key);
   // A Roster, ServerExit, VoterList or SeenRestart.
   template <class Record>
   void add(const Record& record) {
@@ -50,6 +52,12 @@ class LiveService {
   // stall has had its full time.
   bool owes_service(Nanos time, Nanos now) const;
 
+  // ---- Groups
+  // For each, the nodes through which it must take writes `now`.
+  std::vector<NodeSet> majorities_of(const std::vector<std::string>& groups, Nanos now) const;
+  // Whether the writes of a key keep failing under a fault, and that is not decided yet.
+  bool has_failing_key(Nanos now) const;
+
   // ---- Stalls
   // Since when the oldest one has been without an explanation; `now` if there is none.
   Nanos oldest_stall(Nanos now) const;
@@ -73,7 +81,8 @@ class LiveService {
   std::unordered_map<std::int64_t, Nanos> invoked_{};  // By process.
   std::vector<std::pair<Nanos, Nanos>> restarts_;      // By node: the last, and when it is overdue.
   Nanos last_unanswered_{-1};
-  Nanos last_outage_{-1};  // When the last one that was that long and has ended began.
+  Nanos last_outage_{-1};         // When the last one that was that long and has ended began.
+  Nanos last_cluster_stall_{-1};  // The end of the last one that was an incident.
   std::vector<Incident> incidents_{};
 };
 

@@ -96,7 +96,9 @@ void LoadController::see(const Op& invocation, const Op& completion) {
   starting_.erase(invocation.node);
   maybe_starting_.erase(completion.server());
   if (!changes(verbs_, invocation.f)) return;
-  if (invocation.time > write_after_ && !write_acknowledged_) write_acknowledged_ = now;
+  if (invocation.time > write_after_ && !write_acknowledged_ &&
+      (!counts_key_ || counts_key_(invocation.key)))
+    write_acknowledged_ = now;
   if (const Nanos gap = now - std::exchange(last_write_, std::max(now, last_write_));
       gap >= shortest_outage) {
     outages_ += gap;

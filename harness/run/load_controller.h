@@ -47,8 +47,9 @@ class LoadController {
   double rate() const;
 
   Measured take_sample(Nanos now);  // Latency and throughput since the previous call.
-  // From now on, notes the first acknowledged write that was invoked after `time`.
-  void await_write_after(Nanos time);
+  // From now on, notes the first acknowledged write that was invoked after `time`, of any key or of
+  // one that `counts`.
+  void await_write_after(Nanos time, std::function<bool(const std::string& key)> counts = {});
   std::optional<Nanos> write_acknowledged() const;
   void set_calibration(const Calibration& calibration);
   std::optional<Calibration> calibration() const;
@@ -102,6 +103,7 @@ class LoadController {
   std::optional<Calibration> calibration_;
   Sample operations_{};
   Nanos write_after_ = never;
+  std::function<bool(const std::string&)> counts_key_{};
   std::optional<Nanos> write_acknowledged_{};
 
   // Relief, and the wait for a slow system. Both maps say since when a node has not served.

@@ -183,8 +183,9 @@ Measured LoadController::take_sample(Nanos now) {
           .served = static_cast<double>(sample.latencies.size()) / span.count()};
 }
 
-void LoadController::await_write_after(Nanos time) {
+void LoadController::await_write_after(Nanos time, std::function<bool(const std::string&)> counts) {
   const std::lock_guard lock(mutex_);
+  counts_key_ = std::move(counts);
   write_after_ = time;
   write_acknowledged_.reset();
 }

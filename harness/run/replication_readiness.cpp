@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "harness/roles.h"
+#include "harness/systems/group_survey.h"
 #include "harness/util/text.h"
 #include "nemesis/leader_claims.h"
 
@@ -31,6 +32,10 @@ std::string ReplicationReadiness::obstacle(const std::vector<bool>& serves) {
 // In some systems followers never name their leader, and in some the leader does not.
 std::string ReplicationReadiness::node_without_leader(const std::vector<bool>& serves) const {
   if (primary_ == nullptr) return {};
+  if (primary_->has_groups())
+    return GroupSurvey(cluster_, dynamic_cast<System&>(*primary_),
+                       Clock::now() + std::chrono::seconds(5))
+        .obstacle();
   const auto nodes = cluster_.nodes();
   const auto claims = leader_claims(cluster_, *primary_, Clock::now() + std::chrono::seconds(1));
   const auto names_another = [&](std::size_t i) {

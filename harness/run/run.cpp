@@ -27,6 +27,7 @@
 #include "harness/run/gaps.h"
 #include "harness/run/keepalive_stalls.h"
 #include "harness/run/kept_data.h"
+#include "harness/run/live_groups.h"
 #include "harness/run/live_judge.h"
 #include "harness/run/live_oracles.h"
 #include "harness/run/load_controller.h"
@@ -67,6 +68,7 @@
 #include "nemesis/schedule/varied_triggers.h"
 #include "workloads/families.h"
 #include "workloads/optional_cas.h"
+#include "workloads/reaches_groups.h"
 #include "workloads/reads_after_crashes.h"
 
 namespace clew {
@@ -146,6 +148,12 @@ class Run final : LiveRun, Subscriber {
     for (const std::string& warning : plan_.warnings) warn(warning);
     stream_.subscribe(*this);
     stream_.subscribe(feedback_);
+    if (has_groups(system_))
+      stream_.subscribe(groups_.emplace(
+          live(), feedback_.service,
+          LiveGroups::Options{.chooses_keys = dynamic_cast<ReachesGroups*>(&workload_) != nullptr &&
+                                              dynamic_cast<HasPrimary&>(system_).maps_keys(),
+                              .only_group = group_in_settings(plan_.server_settings)}));
     stream_.subscribe(stalls_);
     stream_.subscribe(crashes_);
     stream_.subscribe(survivors_);
@@ -204,6 +212,7 @@ class Run final : LiveRun, Subscriber {
     add_roles(roster, system_, cluster_);
     feedback_.service.add(roster);
     record(roster_journal, roster);
+    if (groups_) groups_->discover();
     // What is tested is the load, not a power cut in the middle of an installation.
     for (const Node& node : cluster_.nodes())
       if (Disk* disk = cluster_.disk(node)) disk->flush();
@@ -254,6 +263,7 @@ class Run final : LiveRun, Subscriber {
     judge_.emplace(streams(), alarm, LiveJudge::usual_timeout, live_oracles(*this));
     out_.zero = std::chrono::system_clock::now().time_since_epoch();
     zero_ = Clock::now();
+    if (groups_) groups_->start();
     recorder_.emplace(folder_ / "history.jsonl", zero_, [this](const Op& op) {
       publish(OperationEvent{op, op.process >= 0 && changes(verbs_, op.f)});
     });
@@ -265,7 +275,8 @@ class Run final : LiveRun, Subscriber {
                          .keeps_clients = workload_.needs_sessions(),
                          .reuses_clients = has_registers(verbs_) && !workload_.needs_sessions(),
                          .on_success = std::bind_front(&Survivors::see_success, &survivors_),
-                         .reseed = plan_.reseed});
+                         .reseed = plan_.reseed,
+                         .groups = groups()});
     asker_.emplace(*runner_, system_, cluster_, feedback_.service, zero_);
     observer_.recording([this] {
       const RunCounts& counts = runner_->counts();
@@ -285,17 +296,19 @@ class Run final : LiveRun, Subscriber {
                           .system = system_,
                           .asker = clients(),
                           .on_join = on_join,
-                          .on_wipe = [this](const Node& node) { publish(WipeEvent{node.name}); }},
+                          .on_wipe = [this](const Node& node) { publish(WipeEvent{node.name}); },
+                          .groups = groups()},
                     journal_.emplace(folder_ / "schedule.jsonl"), clock(), plan_.seed,
                     [this](const FaultRecord& fault) { publish(FaultEvent{fault}); });
     faults_->allow_for(plan_.op_timeout / 2);
     if (plan_.reseed && plan_.reseed->ends_faults) faults_->leave_out_from(plan_.reseed->at);
     // Some systems wait for their operator, who comes only between rounds.
     if (dynamic_cast<HasManualRecovery*>(&system_) == nullptr)
-      faults_->look_by(
-          [this](Nanos since) { return feedback_.service.owes_service(since, now()); });
+      faults_->look_by([this](Nanos since) {
+        return feedback_.service.owes_service(since, now()) || groups_owe_service();
+      });
     record_first_start();
-    feedback_.connect(*runner_, faults_->events(), baseline_);
+    feedback_.connect(*runner_, faults_->events(), baseline_, groups());
     const auto after_round = [this](const auto& round, const std::stop_token& stop) {
       for (const auto& probe : probes_) probe->after_round(round, stop);
       save_coverage({});
@@ -377,8 +390,11 @@ class Run final : LiveRun, Subscriber {
       alive = load.await_write(was_repaired, stop_);
     }
     if (alive && !cluster_.is_existing())
-      load.await_nodes([this, end = now()] { return feedback_.service.awaits_service(end, now()); },
-                       stop_);
+      load.await_nodes(
+          [this, end = now()] {
+            return feedback_.service.awaits_service(end, now()) || groups_owe_service();
+          },
+          stop_);
     const bool has_stalled = stalls_.end_load(stop_.stop_requested());
     bool recovered = alive && !has_stalled && !stop_.stop_requested() && recovers();
     if (!alive && !has_stalled)
@@ -444,6 +460,7 @@ class Run final : LiveRun, Subscriber {
     pacer_->stop();
     stalls_.stop();
     runner_->close_clients();
+    if (groups_) groups_->finish();
     if (const std::string rest = clean_up_->run(); !rest.empty()) warn(rest);
     survivors_.refute(*faults_);
     std::ranges::copy(faults_->records(), std::back_inserter(out_.faults));
@@ -496,7 +513,8 @@ class Run final : LiveRun, Subscriber {
     if (auto* reading = dynamic_cast<ReadsAfterCrashes*>(&workload_)) reading->see_crash();
   }
   void on(const LeaderEvent& event) override {
-    if (!event.is_from_log) observer_.leader(event.span);
+    if (!event.is_from_log && (!groups_ || groups_->aim() == event.span.group))
+      observer_.leader(event.span);
   }
   void on(const RecordEvent& event) override try {
     append_json_line(folder_ / event.journal, event.line);
@@ -510,6 +528,7 @@ class Run final : LiveRun, Subscriber {
   LiveRun& live() { return *this; }
   Deadline zero() const override { return zero_; }
   Asker* clients() override { return &*asker_; }
+  Groups* groups() override { return groups_ ? &*groups_ : nullptr; }
   std::optional<Calibration> calibration() const override { return feedback_.load.calibration(); }
   bool test_faults(const FaultTest& test) const override { return faults_->inspect(test); }
   void publish(const RunEvent& event) override { stream_.publish(event); }
@@ -561,6 +580,8 @@ class Run final : LiveRun, Subscriber {
   }
 
   // ---- Parts of the phases ----
+
+  bool groups_owe_service() { return groups_ && groups_->owe_service(); }
 
   // After the load, nobody would wake the servers again.
   void end_fail_fast() {
@@ -678,6 +699,7 @@ class Run final : LiveRun, Subscriber {
   // Each of these uses some of those above it.
   RunStream stream_;
   Feedback feedback_{*this, plan_};
+  std::optional<LiveGroups> groups_{};
   StallWatch stalls_{*this, feedback_.service};
   CrashedServers crashes_{*this};
   Survivors survivors_{*this};

@@ -89,7 +89,8 @@ void Runner::work(std::size_t worker, std::unique_ptr<Client>& client, Shared& s
                                     .node = seats_[worker].node,
                                     .rng = shared.rng,
                                     .large_value = was_large,
-                                    .reads_only = reads_only});
+                                    .reads_only = reads_only,
+                                    .groups = settings_.groups});
       if (const Op* op = std::get_if<Op>(&next); op != nullptr && !reads_only)
         last_write_due_ = std::max(last_write_due_.load(), op->time);
       if (std::holds_alternative<Op>(next))

@@ -47,6 +47,7 @@ class Runner {
     // See Survivors::see_success().
     std::function<void(const Op& done, Nanos invoked, bool is_server_certain)> on_success{};
     std::optional<Reseed> reseed{};
+    Groups* groups = nullptr;  // See Context.
   };
 
   Runner(std::vector<Seat> seats, Recorder& recorder, const Settings& settings);

@@ -63,9 +63,15 @@ std::vector<std::string> parse_settings(const std::string& text, const System& s
   for (const std::string& word : words)
     if (word.find('=') == std::string::npos)
       throw UsageError("--initial-settings: '" + word + "' has no value; write NAME=VALUE");
-  if (settings_of(system).empty())
+  if (settings_of(system).empty() && (!has_groups(system) || group_in_settings(words).empty()))
     throw UsageError("--initial-settings: this system has no settings; leave the option out");
   return words;
+}
+
+std::string group_in_settings(const std::vector<std::string>& settings) {
+  for (const std::string& word : settings)
+    if (word.starts_with("group=")) return word.substr(word.find('=') + 1);
+  return {};
 }
 
 std::vector<ServerSetting> per_node_settings(const System& system, RunOptions test) {
@@ -78,7 +84,7 @@ std::vector<ServerSetting> per_node_settings(const System& system, RunOptions te
 std::vector<std::string> choose_server_settings(System& system, const RunOptions& test,
                                                 std::uint64_t seed) {
   auto* face = dynamic_cast<HasSettings*>(&system);
-  if (face == nullptr) return {};
+  if (face == nullptr) return test.recorded_settings.value_or(std::vector<std::string>{});
   std::vector<std::string> chosen;
   for (const ServerSetting& setting : randomized_settings(system, test)) {
     // A stream for each: one more setting changes no other.

@@ -21,6 +21,8 @@ std::vector<std::string> choose_server_settings(System& system, const RunOptions
 
 // The value of --initial-settings. Throws UsageError.
 std::vector<std::string> parse_settings(const std::string& text, const System& system);
+// The setting group=NAME aims all faults of a run at one group. Empty without it.
+std::string group_in_settings(const std::vector<std::string>& settings);
 
 // The settings that a steered run draws again at each restart of a node.
 std::vector<ServerSetting> per_node_settings(const System& system, RunOptions test);

@@ -81,7 +81,8 @@ void Steering::replay(const std::stop_token& stop) {
     const Nanos late = std::max(run_.now() - round.front().planned, Nanos{0});
     const std::vector<FaultRecord> played = play_from(first, std::move(round), late, stop);
     first += played.size();
-    if (stop.stop_requested() || (!is_check && !settle(played, stop))) return;
+    if (stop.stop_requested() || (!is_check && !(settle(played, stop) && await_groups(stop))))
+      return;
     stuck_nodes_.clear();
     after_round_(played, stop);
   }
@@ -230,6 +231,7 @@ std::vector<FaultRecord> Steering::play(std::vector<FaultRecord> round,
                                         const std::stop_token& stop) {
   // Only a machine that has been reached tells what it can do.
   give_up_impossible_parameters(round, cluster_, system_);
+  faults_.choose_group(round);
   played_ += (played_.empty() ? "" : "\n") + schedule_to_toml(round);
   // So that a run that is killed can be replayed. Ever more rarely, as the file grows.
   if (const Nanos now = run_.now(); now >= next_save_ && !spec_.in_rounds) {

@@ -75,6 +75,7 @@ class Steering final : public Pacer {
   bool await_calm(Nanos pause, const std::stop_token& stop, Nanos quiet = Calm::usual_quiet);
   void report_gaps() const;
   bool checks_after(const std::vector<FaultRecord>& round) const;
+  bool await_groups(const std::stop_token& stop);
   bool follow_one_leader(const std::stop_token& stop);
   bool await_service(Nanos since, const std::stop_token& stop);
   void check_recovery(const std::vector<FaultRecord>& round, const std::stop_token& stop);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "checkers/oracles/stall_limit.h"
+#include "harness/capabilities/groups.h"
 #include "harness/run/manual_recovery.h"
 #include "harness/run/steering.h"
 #include "harness/store/run_journals.h"
@@ -37,7 +38,8 @@ bool Steering::goes_on(const std::stop_token& stop) {
   const Nanos silence =
       run_.now() - std::max(feedback_.service.last_acknowledgement(), faults_.last_heal());
   if (spec_.fail_fast && !spec_.waivers.may_waive_stall() &&
-      (!stuck_nodes_.empty() || silence > feedback_.service.longest_outage()))
+      (!stuck_nodes_.empty() || (run_.groups() != nullptr && run_.groups()->has_lost_a_group()) ||
+       silence > feedback_.service.longest_outage()))
     ends_load_ = true;
   return !ends_load_ && !stop.stop_requested() && !faults_.frozen().stop_requested();
 }
@@ -53,7 +55,7 @@ bool Steering::await_next_write(const std::stop_token& stop) {
 
 // False after a stop or a freeze.
 bool Steering::recover_from(const std::vector<FaultRecord>& round, const std::stop_token& stop) {
-  if (!settle(round, stop)) return false;
+  if (!settle(round, stop) || !await_groups(stop)) return false;
   record_recovery(round, stop);
   restore_nodes(stop);
   check_recovery(round, stop);
@@ -150,9 +152,23 @@ bool Steering::is_stuck(const Node& node, Nanos since, const std::stop_token& st
   return false;
 }
 
+// The next fault might cure a group that is stuck. False after a stop or a freeze.
+bool Steering::await_groups(const std::stop_token& stop) {
+  Groups* groups = run_.groups();
+  if (groups == nullptr) return true;
+  const Nanos begin = run_.now();
+  awaits_node_ = true;
+  with_operator(run_, [&] {
+    while (groups->owe_service() && goes_on(stop))
+      sleep_for(poll_pause(status_interval, run_.now() - begin), stop);
+  });
+  awaits_node_ = false;
+  return goes_on(stop);
+}
+
 // In some systems followers never name their leader, so it gives up after a few times.
 bool Steering::follow_one_leader(const std::stop_token& stop) {
-  if (leader_disputes_ >= 2) return true;
+  if (leader_disputes_ >= 2 || run_.groups() != nullptr) return true;
   const bool agree = await_same_leader(cluster_, dynamic_cast<HasPrimary&>(system_), survey_timeout,
                                        Clock::now() + longest_leader_dispute, stop);
   leader_disputes_ = agree ? 0 : leader_disputes_ + 1;
@@ -164,8 +180,9 @@ void Steering::check_recovery(const std::vector<FaultRecord>& round, const std::
   ++recovery_checks_;
   for (const bool is_second : {false, true}) {
     const Nanos start = next_millisecond();
-    const FaultRecord check =
-        play({recovery_check(recovery_checks_, is_second, start)}, stop).front();
+    FaultRecord check = recovery_check(recovery_checks_, is_second, start);
+    if (run_.groups() != nullptr) check.group = run_.groups()->aim();
+    check = play({check}, stop).front();
     has_stalled_ = run_.now() >= start + ProgressWait::in_bare_majority;
     // The nodes that were left out for so long have begun an election.
     if (run_.now() > start + harmless_check && !await_calm({}, stop)) return;

@@ -25,6 +25,7 @@ RequiredRounds Steering::required_rounds() const {
   return {
       .asked = std::move(asked),
       .targets = failover_targets(system_, nodes, spec_.concurrency),
+      .group_leaders = group_leaders(system_, nodes),
       .has_leader = dynamic_cast<HasPrimary*>(&system_) != nullptr,
       .longest_outage = std::chrono::ceil<std::chrono::seconds>(feedback_.service.longest_outage()),
       .election = feedback_.load.calibration().value_or(Calibration{}).election,

@@ -25,14 +25,17 @@ Watchers::Watchers(LiveRun& run, Events& triggers, bool hears_elections)
           run.setting.cluster, run.clock(),
           [&run](const ServerExit& exit) { run.publish(with_design(exit, run.setting)); },
           run.setting.system.facts().exits_by_design, run.setting.system.facts().alarms),
-      leaders(run.setting.cluster, run.setting.system, run.clock(),
-              [&run](const LeaderSpan& span) { run.publish(LeaderEvent{span}); }),
+      leaders(
+          run.setting.cluster, run.setting.system, run.clock(),
+          [&run](const LeaderSpan& span) { run.publish(LeaderEvent{span}); }, run.groups()),
       cpu_waits(
           watch_cpu_waits(&run.setting.cluster, run.clock(),
                           [&run](const CpuWait& wait) { run.record(cpu_wait_journal, wait); })),
       descriptors(watch_descriptors(run.setting.cluster, std::bind_front(&LiveRun::warn, &run))) {
   const std::string elected =
-      hears_elections || triggers.wants_leaders() ? run.setting.system.facts().elected_words : "";
+      (hears_elections || triggers.wants_leaders()) && run.groups() == nullptr
+          ? run.setting.system.facts().elected_words
+          : "";
   for (const Node& node : run.setting.cluster.nodes()) last_starts[node.name] = Nanos{0};
   const auto publish_line = [this, &run, elected](const std::string& node,
                                                   const std::string& line) {

@@ -16,6 +16,7 @@ inline void fields(JsonFields& json, Roster& it) {
   json.optional("roles", it.roles, !it.roles.empty());
   json.optional("fails_over", it.fails_over, !it.fails_over);
   json.optional("leases_use_wall_clock", it.leases_use_wall_clock, it.leases_use_wall_clock);
+  json.optional("groups_need_cluster", it.groups_need_cluster, it.groups_need_cluster);
 }
 inline const ProbeJournal<Roster> roster_journal("roster.jsonl");
 

@@ -19,7 +19,8 @@ inline constexpr Journal<CpuWait> cpu_wait_journal{"cpu-wait.jsonl"};
 inline void fields(JsonFields& json, SeenState& it) {
   MemberState& state = it.state;
   json("time", it.time)("node", it.node)("settled", it.settled)
-      .optional("error", state.error, !state.error.empty());
+      .optional("error", state.error, !state.error.empty())
+      .optional("group", it.group, !it.group.empty());
   if (state.error.empty())
     json("revision", state.revision)("compacted", state.compacted)("digest", state.digest);
 }

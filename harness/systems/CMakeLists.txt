@@ -6,6 +6,7 @@ clew_library(clew_system_tools
     existing_cluster.cpp
     features.cpp
     go_alarms.cpp
+    group_survey.cpp
     large_value.cpp
     leftovers.cpp
     log_fields.cpp

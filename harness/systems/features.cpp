@@ -14,6 +14,7 @@ const std::map<std::string, std::vector<std::string>>& features() {
   static const std::map<std::string, std::vector<std::string>> all{
       {"compaction", {"compaction", "compact", "defragment"}},
       {"failover", {"election", "log-truncated"}},
+      {"independent-groups", {}},  // See Roster::groups_need_cluster.
       {"leader", {"election", "log-truncated"}},
       {"leases", {"leases", "overwrites", "expiry"}},
       {"membership", {"membership", "membership-change", "even-size"}},

@@ -49,6 +49,12 @@ std::optional<LogFields::Values> LogFields::match(std::string_view line) const {
   return values;
 }
 
+std::string group_regex(const std::string& pattern) {
+  std::vector<std::string> names;
+  const std::string regex = with_groups(pattern, names);
+  return names == std::vector<std::string>{"group"} ? regex : "";
+}
+
 void each_new_line(const Machine& machine, const std::string& service, std::uint64_t& offset,
                    const std::function<void(std::string_view)>& visit) {
   constexpr std::size_t chunk_size = 1U << 18U, longest_line = 4096;

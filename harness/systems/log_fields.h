@@ -30,6 +30,9 @@ class LogFields {
   Regex regex_;
 };
 
+// The regular expression of a pattern whose only field is {group}. That is what it captures.
+std::string group_regex(const std::string& pattern);
+
 // Visits each whole line of a service's log after `offset`, and moves that on. Of a long line it
 // gives the start, as a regular expression needs stack for each byte.
 void each_new_line(const Machine& machine, const std::string& service, std::uint64_t& offset,

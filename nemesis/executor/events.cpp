@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "harness/capabilities/groups.h"
 #include "harness/error.h"
 #include "harness/fault_state/round_step.h"
 #include "harness/util/nearest.h"
@@ -15,8 +16,9 @@ constexpr auto settle_patience = std::chrono::seconds(2);
 
 }  // namespace
 
-Events::Events(const std::vector<FaultRecord>& schedule, std::function<Nanos()> now)
-    : now_(std::move(now)) {
+Events::Events(const std::vector<FaultRecord>& schedule, std::function<Nanos()> now,
+               const Groups* groups)
+    : now_(std::move(now)), groups_(groups) {
   expect_round(schedule, 0);
 }
 
@@ -50,6 +52,18 @@ void Events::expect(const FaultRecord& fault, const Trigger& trigger, Edge edge)
   fired_.emplace_back();
 }
 
+void Events::aim(const std::string& id, const std::string& group) {
+  const bool gets_load = groups_->gets_load(group);
+  const std::lock_guard lock(mutex_);
+  aims_[id] = {group, gets_load};
+}
+
+std::string Events::group_of_fault(const std::string& id) const {
+  const std::lock_guard lock(mutex_);
+  const auto found = aims_.find(id);
+  return found == aims_.end() ? "" : found->second.group;
+}
+
 // Under the recorder's lock, for every event of the history: the common case is a glance.
 void Events::told(const Op& completion, bool changes) {
   if (acks_awaited_.load(std::memory_order_relaxed) == 0) return;
@@ -65,7 +79,8 @@ void Events::told(const Op& completion, bool changes) {
         .time = completion.time,
         .changes = changes,
         .invoked = invoked,
-        .home = completion.node});
+        .home = completion.node,
+        .group = groups_ == nullptr ? "" : groups_->group_of(completion.key)});
 }
 
 // When the request of `op` was sent; zero if that was before this round.
@@ -98,19 +113,20 @@ void Events::log_line(const std::string& node, const std::string& line) {
 void Events::leader(const LeaderSpan& span) {
   {
     const std::lock_guard lock(mutex_);
+    auto& [leader, won] = elections_[span.group];
     // Without terms, only a change of the node shows an election.
-    if (span.term == 0 ? span.node == leader_ : !elected_.emplace(span.term, span.node).second)
-      return;
-    if (span.term == 0 || elected_.rbegin()->second == span.node)
-      leader_ = span.node;  // Not one of the past.
+    if (span.term == 0 ? span.node == leader : !won.emplace(span.term, span.node).second) return;
+    if (span.term == 0 || won.rbegin()->second == span.node)
+      leader = span.node;  // Not one of the past.
   }
   tell({.kind = "leader",
         .subject = "any",
         .node = span.node,
-        .text =
-            span.node + " leads" + (span.term == 0 ? "" : " in term " + std::to_string(span.term)),
-        .time = span.from});
-  on_recovery_();
+        .text = span.node + " leads" + (span.group.empty() ? "" : " group " + span.group) +
+                (span.term == 0 ? "" : " in term " + std::to_string(span.term)),
+        .time = span.from,
+        .group = span.group});
+  if (groups_ == nullptr || groups_->aim() == span.group) on_recovery_();
 }
 
 void Events::reached(const std::string& situation, const std::string& node) {
@@ -211,9 +227,10 @@ void Events::observe(const std::string& after, std::function<void(const Event&)>
 }
 
 bool Events::tell(const Event& event) {
+  const bool is_aside = !event.group.empty() && event.group != groups_->aim();
   const std::lock_guard lock(mutex_);
   if (const auto begin = applied_.find(observed_after_);
-      observer_ &&
+      observer_ && !is_aside &&
       (begin == applied_.end() ? observed_after_.empty() : event.time >= begin->second))
     observer_(event);
   bool fired = false;
@@ -231,9 +248,18 @@ bool Events::tell(const Event& event) {
   return fired;
 }
 
+bool Events::is_of_other_group(const Expectation& expectation, const Event& event) const {
+  const auto aim = aims_.find(expectation.owner);
+  return aim != aims_.end() && aim->second.group != event.group &&
+         (event.kind == trigger_event::leader ||
+          (event.kind == trigger_event::ack && aim->second.gets_load));
+}
+
 bool Events::matches(const Expectation& expectation, const Event& event) const {
   const Trigger& trigger = expectation.trigger;
-  if (trigger.event != event.kind || !is_armed(expectation)) return false;
+  if (trigger.event != event.kind || !is_armed(expectation) ||
+      is_of_other_group(expectation, event))
+    return false;
   if (!trigger.node.empty() && !is_at(trigger.node, event)) return false;
   if (trigger.is_of_disk() && trigger.match == "rare") return event.is_rare;
   if (trigger.has_pattern()) return expectation.line->search(event.subject).has_value();
@@ -295,9 +321,10 @@ std::vector<std::string> Events::hit_by(const std::string& id) const {
   return it == hit_.end() ? std::vector<std::string>{} : it->second;
 }
 
-std::string Events::leader_now() const {
+std::string Events::leader_now(const std::string& group) const {
   const std::lock_guard lock(mutex_);
-  return leader_;
+  const auto found = elections_.find(group);
+  return found == elections_.end() ? "" : found->second.leader;
 }
 
 }  // namespace clew

@@ -19,6 +19,8 @@
 
 namespace clew {
 
+class Groups;
+
 // Something that happened in a run and that a fault may have waited for.
 struct Event {
   std::string kind{};     // As Trigger::event.
@@ -31,6 +33,7 @@ struct Event {
   Nanos invoked{};       // When that operation began.
   bool is_rare = false;  // Of a file operation; see FsyncCounts.
   std::string home{};    // The node of that operation's client. Another may have responded.
+  std::string group{};   // Of an election, or of an operation's key.
 };
 
 // Where everything that happens in a run is told, and faults wait for their turn.
@@ -40,10 +43,15 @@ class Events {
   enum class Edge : std::uint8_t { on, until };
 
   // Throws UsageError where the trigger's regular expression is none.
-  Events(const std::vector<FaultRecord>& schedule, std::function<Nanos()> now);
+  Events(const std::vector<FaultRecord>& schedule, std::function<Nanos()> now,
+         const Groups* groups = nullptr);
 
   // More faults, the first of which has place `first` in the schedule. Earlier ones are over.
   void expect_round(const std::vector<FaultRecord>& round, std::size_t first);
+
+  // From now on that fault waits only for the elections and operations of this group.
+  void aim(const std::string& id, const std::string& group);
+  std::string group_of_fault(const std::string& id) const;  // Empty until then.
 
   // Of a client; invocations too, but only an ok is an event. `changes`: its verb does.
   void told(const Op& completion, bool changes = false);
@@ -81,7 +89,7 @@ class Events {
 
   // Which nodes that fault hit; empty before it was applied.
   std::vector<std::string> hit_by(const std::string& id) const;
-  std::string leader_now() const;  // As last heard; empty: nobody yet.
+  std::string leader_now(const std::string& group = {}) const;  // As last heard; empty: nobody yet.
   bool wants_leaders() const { return wants_leaders_; }
   bool wants_logs() const { return wants_logs_; }
   bool wants_situations() const { return wants_situations_; }
@@ -100,6 +108,16 @@ class Events {
     bool settled = false;
   };
 
+  struct Aim {
+    std::string group{};
+    bool gets_load = false;  // Otherwise any operation counts.
+  };
+  struct Elections {
+    std::string leader{};
+    std::set<std::pair<std::int64_t, std::string>> won{};  // Terms, and who led in them.
+  };
+
+  bool is_of_other_group(const Expectation& expectation, const Event& event) const;
   void expect(const FaultRecord& fault, const Trigger& trigger, Edge edge);
   bool tell(const Event& event);  // Whether it set something off.
   void tell_and_wait(const Event& event);
@@ -111,6 +129,7 @@ class Events {
   bool is_at(const std::string& where, const Event& event) const;
 
   std::function<Nanos()> now_;
+  const Groups* groups_;
   std::function<void()> on_recovery_ = [] {}, on_arming_ = [] {};
   std::atomic<bool> wants_leaders_ = false, wants_logs_ = false, wants_fsyncs_ = false;
   std::atomic<bool> wants_situations_ = false, wants_files_ = false;
@@ -130,8 +149,8 @@ class Events {
   std::map<std::string, bool> follows_rare_operation_{};  // By node.
   std::string observed_after_;
   std::function<void(const Event&)> observer_{};
-  std::string leader_;
-  std::set<std::pair<std::int64_t, std::string>> elected_{};  // Terms, and who led in them.
+  std::map<std::string, Aim> aims_{};             // By id.
+  std::map<std::string, Elections> elections_{};  // By group.
 };
 
 }  // namespace clew

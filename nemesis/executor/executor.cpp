@@ -6,7 +6,9 @@
 #include <utility>
 
 #include "harness/capabilities/code_stalls.h"
+#include "harness/capabilities/groups.h"
 #include "harness/error.h"
+#include "harness/fault_state/required_rounds.h"
 #include "harness/fault_state/round_step.h"
 #include "harness/roles.h"
 #include "harness/util/polling.h"
@@ -105,7 +107,7 @@ FaultExecutor::FaultExecutor(Arena arena, FaultJournal& journal, std::function<N
       now_(std::move(now)),
       seed_(seed),
       observer_(std::move(observer)),
-      events_({}, now_) {}
+      events_({}, now_, arena_.groups) {}
 
 std::size_t FaultExecutor::add(const std::vector<FaultRecord>& faults) {
   std::unique_lock lock(mutex_);
@@ -118,6 +120,42 @@ std::size_t FaultExecutor::add(const std::vector<FaultRecord>& faults) {
   lock.unlock();
   for (const FaultRecord& fault : faults) journal_.write(fault, "planned", now_());
   return first;
+}
+
+void FaultExecutor::choose_group(std::vector<FaultRecord>& round) const {
+  if (arena_.groups == nullptr) return;
+  std::string common;
+  for (FaultRecord& step : round) {
+    if (step.group.empty()) step.group = group_in_target(step.target, arena_.system);
+    if (common.empty()) common = step.group;
+  }
+  if (common.empty()) common = arena_.groups->next_turn();
+  for (FaultRecord& step : round)
+    if (step.group.empty()) step.group = common;
+}
+
+void FaultExecutor::aim(std::size_t index, const std::string& group) {
+  if (group.empty() || arena_.groups == nullptr) return;
+  update(index, "", [&](FaultRecord& aimed) { aimed.group = group; });
+  entry(index).arena.emplace(arena_).group = group;
+  events_.aim(record(index).id, group);
+  arena_.groups->aim_at(group);
+}
+
+// A fault outside a round follows the event or the fault that it has waited for.
+std::string FaultExecutor::group_for(std::size_t index) const {
+  const FaultRecord plan = record(index);
+  for (const std::string& group :
+       {plan.group, group_in_target(plan.target, arena_.system), entry(index).group,
+        events_.group_of_fault(plan.on.names_fault() ? plan.on.match : plan.on.after),
+        events_.group_of_fault(parse_hit_target(plan.target).value_or(HitTarget{}).id)})
+    if (!group.empty()) return group;
+  return arena_.groups->next_turn();
+}
+
+Arena& FaultExecutor::arena_of(std::size_t index) {
+  std::optional<Arena>& own = entry(index).arena;
+  return own ? *own : arena_;
 }
 
 void FaultExecutor::allow_for(Nanos failover) {
@@ -137,6 +175,8 @@ bool FaultExecutor::await_event(std::size_t index, const std::atomic<Nanos>& del
                                 const std::stop_token& stop,
                                 const std::function<bool()>& is_obsolete) {
   const FaultRecord plan = record(index);
+  if (!entry(index).arena)
+    aim(index, plan.group.empty() ? group_in_target(plan.target, arena_.system) : plan.group);
   std::optional<Event> event;
   Nanos late{};
   do {
@@ -156,6 +196,7 @@ bool FaultExecutor::await_event(std::size_t index, const std::atomic<Nanos>& del
   const Nanos due = std::max(event->time + plan.on.delay, plan.planned);
   entry(index).key = event->key;
   entry(index).node = event->node;
+  entry(index).group = event->group;
   update(index, "", [&](FaultRecord& changed) {
     changed.due = due;
     changed.cause = event->text;
@@ -231,6 +272,7 @@ Order FaultExecutor::order_of(std::size_t index, const FaultRecord& plan) const 
 }
 
 bool FaultExecutor::inject(std::size_t index) {
+  if (arena_.groups != nullptr) aim(index, group_for(index));
   const FaultRecord plan = record(index);
   const Deadline deadline =
       Clock::now() + std::clamp<Nanos>(latest_start(plan, *entry(index).fault, arena_) - now_(),
@@ -238,11 +280,11 @@ bool FaultExecutor::inject(std::size_t index) {
   // A stream for each: what one fault met does not change what the next one draws.
   Rng rng = Rng::stream(seed_, "fault " + plan.id);
   Value hit;
-  const std::string leader = events_.leader_now();
+  const std::string leader = events_.leader_now(plan.group);
   const std::string error = failure_of([&] {
     Order order = order_of(index, plan);
     order.key = entry(index).key;
-    hit = entry(index).fault->inject(arena_, order, rng, deadline);
+    hit = entry(index).fault->inject(arena_of(index), order, rng, deadline);
   });
   const Nanos applied = now_();
   if (!error.empty()) {
@@ -271,7 +313,8 @@ void FaultExecutor::watch(std::size_t index, const std::stop_token& stop) {
   bool seen = false;
   const HitsLater* late = if_it_hits_later(*entry(index).fault);
   const auto look = [&](bool last) {
-    const Evidence evidence = look_safely([&] { return entry(index).fault->verify(arena_); });
+    const Evidence evidence =
+        look_safely([&] { return entry(index).fault->verify(arena_of(index)); });
     if (!evidence.holds && (seen || !last)) return;
     update(index, evidence.holds && !seen ? "verified" : "", [&](FaultRecord& changed) {
       changed.verified = evidence.holds;
@@ -288,9 +331,9 @@ void FaultExecutor::watch(std::size_t index, const std::stop_token& stop) {
   const Nanos began = now_();
   do { look(false); } while (!seen && !await_heal(index, next_look(began, now_()), stop));
   if (seen) await_heal(index, never, stop);
-  Fault& fault = *entry(index).fault;
-  entry(index).has_stalled =
-      !await_done(fault, stop) && fault.overtime() >= ProgressWait::in_partial_network;
+  if (arena_.groups != nullptr && awaits_writes(record(index))) await_groups(stop);
+  entry(index).has_stalled = !await_done(index, stop) &&
+                             entry(index).fault->overtime() >= ProgressWait::in_partial_network;
   // What lasts until another fault is healed shares that one's overtime.
   const auto is_awaited = [&] { return !events_.await(index, Events::Edge::until, now_(), stop); };
   if (record(index).until.event == trigger_event::healed)
@@ -298,12 +341,21 @@ void FaultExecutor::watch(std::size_t index, const std::stop_token& stop) {
   look(true);
 }
 
+// A fault hits nodes, and so all their groups. The writes of one say nothing about the others.
+void FaultExecutor::await_groups(const std::stop_token& stop) {
+  const Nanos began = now_();
+  ++looking_;
+  while (!frozen_ && arena_.groups->owe_service() && sleep_until(next_look(began, now_()), stop)) {}
+  --looking_;
+}
+
 // False if its overtime ran out.
-bool FaultExecutor::await_done(Fault& fault, const std::stop_token& stop) {
+bool FaultExecutor::await_done(std::size_t index, const std::stop_token& stop) {
+  Fault& fault = *entry(index).fault;
   const Nanos began = now_(), latest = began + fault.overtime();
   const auto done = [&] {
     try {
-      return fault.is_done(arena_);
+      return fault.is_done(arena_of(index));
     } catch (const std::exception&) { return false; }
   };
   if (done()) return true;
@@ -335,8 +387,9 @@ void FaultExecutor::heal(std::size_t index) {
   std::string error = is_futile ? "the cluster has lost its quorum" : "";
   const bool was_frozen = frozen_;
   for (int tries = 0; tries < heal_tries && !is_futile; ++tries) {
-    error = failure_of(
-        [&] { entry(index).fault->heal(arena_, Clock::now() + arena_.stretched(heal_patience)); });
+    error = failure_of([&] {
+      entry(index).fault->heal(arena_of(index), Clock::now() + arena_.stretched(heal_patience));
+    });
     if (error.empty() || (frozen_ && !was_frozen)) break;  // Frozen servers cannot help.
   }
   const Nanos healed = now_();
@@ -375,7 +428,8 @@ Evidence FaultExecutor::await_healed(std::size_t index) {
   const Nanos give_up = next_due ? std::min(full_wait, next_due()) : full_wait;
   const std::stop_source nobody;
   while (true) {
-    Evidence evidence = look_safely([&] { return entry(index).fault->verify_healed(arena_); });
+    Evidence evidence =
+        look_safely([&] { return entry(index).fault->verify_healed(arena_of(index)); });
     entry(index).hurried = !evidence.holds && give_up < full_wait;
     if (evidence.holds || now_() >= give_up) return evidence;
     sleep_until(next_look(began, now_()), nobody.get_token());
@@ -386,7 +440,8 @@ Evidence FaultExecutor::await_healed(std::size_t index) {
 void FaultExecutor::verify_hurried_heals() {
   for (std::size_t i = 0; i < entries_.size(); ++i) {
     if (!std::exchange(entry(i).hurried, false)) continue;
-    const Evidence evidence = look_safely([&] { return entry(i).fault->verify_healed(arena_); });
+    const Evidence evidence =
+        look_safely([&] { return entry(i).fault->verify_healed(arena_of(i)); });
     if (evidence.holds) record_late_evidence(i, evidence);
   }
 }
@@ -398,7 +453,7 @@ void FaultExecutor::settle_failed_change(std::size_t index) {
   if (change.error.empty() || change.hit.is_nil() || change.verified_healed ||
       !effects_of(change).changes_membership)
     return;
-  const auto look = [&] { return entry(index).fault->verify_healed(arena_); };
+  const auto look = [&] { return entry(index).fault->verify_healed(arena_of(index)); };
   Evidence evidence = look_safely(look);
   if (!evidence.holds && !entry(index).unhealed) {
     heal(index);

@@ -7,6 +7,7 @@
 #include <functional>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <thread>
 #include <vector>
@@ -65,6 +66,10 @@ class FaultExecutor {
   // Records them as planned, and returns the index of the first. Throws UsageError for an unknown
   // fault or parameter, and EnvironmentError if the journal cannot be written.
   std::size_t add(const std::vector<FaultRecord>& faults);
+  // Gives the steps of a round that name no group the one whose turn it is.
+  void choose_group(std::vector<FaultRecord>& round) const;
+  // That fault, its triggers and the load are for `group` from now on. An empty one does nothing.
+  void aim(std::size_t index, const std::string& group);
   // Of a fault on the clock, which comes so much later than planned.
   void make_due(std::size_t index, Nanos late);
   // Of one with a trigger; `delay` postpones its deadline. False if it will not be applied.
@@ -125,20 +130,25 @@ class FaultExecutor {
  private:
   struct Entry {
     std::unique_ptr<Fault> fault{};
-    std::string key{};      // Of the operation that set it off.
-    std::string node{};     // Of the event that set it off.
-    bool unhealed = false;  // heal() failed.
-    bool hurried = false;   // The next fault was due before the heal could show.
+    std::string key{};             // Of the operation that set it off.
+    std::string node{};            // Of the event that set it off.
+    std::string group{};           // Likewise.
+    std::optional<Arena> arena{};  // With the fault's group.
+    bool unhealed = false;         // heal() failed.
+    bool hurried = false;          // The next fault was due before the heal could show.
     bool has_stalled = false;
     std::atomic<bool> healed{false};
     std::function<Nanos()> next_due{};
   };
 
   void look_before(std::size_t index, const std::stop_token& stop);
+  std::string group_for(std::size_t index) const;
+  Arena& arena_of(std::size_t index);
+  void await_groups(const std::stop_token& stop);
   bool inject(std::size_t index);
   Order order_of(std::size_t index, const FaultRecord& plan) const;
   void watch(std::size_t index, const std::stop_token& stop);
-  bool await_done(Fault& fault, const std::stop_token& stop);
+  bool await_done(std::size_t index, const std::stop_token& stop);
   bool await_heal(std::size_t index, Nanos latest, const std::stop_token& stop);
   void heal(std::size_t index);
   Evidence await_healed(std::size_t index);

@@ -57,6 +57,7 @@ void fields(JsonFields& json, FaultLine& line) {
   json("verified", it.verified)("evidence", it.evidence)("verified_healed", it.verified_healed);
   json("heal_evidence", it.heal_evidence).optional("heal_code", it.heal_code)("error", it.error);
   json.optional("spared", it.spared, !it.spared.empty());
+  json.optional("group", it.group, !it.group.empty());
   json.optional("look", it.looks_first, it.looks_first);
 }
 

@@ -33,6 +33,8 @@ std::vector<FaultRecord> RoundPlayer::play(std::vector<FaultRecord> round, std::
                                            Nanos late, const std::stop_token& stop,
                                            const std::function<void()>& on_armed) {
   constexpr std::size_t most_old_threads = 64;
+  faults_.choose_group(round);
+  for (std::size_t i = 0; i < round.size(); ++i) faults_.aim(first + i, round[i].group);
   faults_.events().expect_round(round, first);
   on_armed();
   while (steps_.size() > most_old_threads) steps_.pop_front();

@@ -48,7 +48,10 @@ class Elect final : public Fault {
 
   Value inject(Arena& arena, const Order& order, Rng& rng, Deadline deadline) override {
     deadline = std::max(deadline, Clock::now() + status_timeout);  // It may have begun late.
-    election_ = {.node = arena.cluster.node(pick_one_node(arena, order.target, rng, deadline).name),
+    // Only a replica of the group can lead it.
+    const std::string target =
+        order.target == "one" && !arena.group.empty() ? "follower" : order.target;
+    election_ = {.node = arena.cluster.node(pick_one_node(arena, target, rng, deadline).name),
                  .owner = order.id,
                  .may_transfer = may_transfer_,
                  .may_retry = may_retry_};

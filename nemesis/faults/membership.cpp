@@ -303,9 +303,10 @@ class Membership final : public Fault {
 
   static bool still_leads(Arena& arena, const Node& leader) {
     auto* primary = dynamic_cast<HasPrimary*>(&arena.system);
-    const auto claim = primary == nullptr ? std::nullopt
-                                          : primary->leadership(arena.cluster, leader,
-                                                                Clock::now() + order_patience);
+    const auto claim = primary == nullptr
+                           ? std::nullopt
+                           : primary->leadership_of(arena.group, arena.cluster, leader,
+                                                    Clock::now() + order_patience);
     return claim && claim->leader == leader.name;
   }
 

@@ -31,13 +31,13 @@ Node leader_or_followed(const Arena& arena, Deadline deadline) try {
   std::multiset<std::string> named;
   std::vector<Node> responding;
   for (const Node& node : arena.cluster.nodes())
-    if (const auto claim = primary.leadership(arena.cluster, node, Clock::now() + status_timeout)) {
+    if (const auto claim = primary.leadership_of(arena.group, arena.cluster, node,
+                                                 Clock::now() + status_timeout)) {
       named.insert(claim->leader);
       responding.push_back(node);
     }
   for (const Node& node : responding)
-    if (2 * (named.count(node.name) + 1) > store_nodes(arena.system, arena.cluster).size())
-      return node;
+    if (2 * (named.count(node.name) + 1) > replicas_of(arena).size()) return node;
   throw;
 }
 
@@ -96,7 +96,13 @@ class Quorum final : public Fault {
     const Node leader = leader_or_followed(arena, deadline);
     const bool keeps_leader = order.kind != "election";
     std::vector<Node> followers = candidates(arena, order, leader, rng, deadline);
-    const std::size_t voters = of_voters_ ? keep_voters(followers, arena, deadline) : nodes;
+    const std::vector<Node> replicas = replicas_of(arena);
+    const auto has_no_replica = [&](const Node& node) {
+      return std::ranges::count(replicas, node.id, &Node::id) == 0;
+    };
+    std::erase_if(followers, has_no_replica);
+    const std::size_t voters =
+        of_voters_ ? keep_voters(followers, arena, deadline) : replicas.size();
     const std::size_t needed = voters / 2 + (keeps_leader ? 0 : 1);
     if (followers.size() < needed) throw HarnessError("too few nodes are running");
     followers.resize(needed);
@@ -104,6 +110,9 @@ class Quorum final : public Fault {
     std::vector<int> majority;
     if (keeps_leader) majority.push_back(leader.id);
     for (const Node& follower : followers) majority.push_back(follower.id);
+    // The group may need the other nodes for something else than votes, such as its metadata.
+    for (const Node& node : store_nodes(arena.system, arena.cluster))
+      if (has_no_replica(node)) majority.insert(majority.begin(), node.id);
     cut_ = cut_off(static_cast<int>(nodes), majority);
     if (bridge_) {
       std::erase(cut_.links, std::pair(leader.id, majority.back()));

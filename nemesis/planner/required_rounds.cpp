@@ -89,11 +89,15 @@ std::vector<Round> RequiredRounds::all() const {
   // A leader that never changes is hit when its turn comes. The pause is first: it needs no
   // restart, and closes no connection that would tell the others.
   int failovers = 0, leases = 0;
-  for (const std::string fault : {"pause", "partition", "kill"})
-    for (const std::string& target : targets)
+  const auto add_failovers = [&](const std::string& fault,
+                                 const std::vector<std::string>& victims) {
+    for (const std::string& target : victims)
       if (tests_failover(fault))
         rounds.push_back({failover_step(
             numbered_round(failover_scenario, ++failovers) + "/" + fault, fault, target)});
+  };
+  for (const char* fault : {"pause", "partition", "kill"}) add_failovers(fault, targets);
+  for (const char* fault : {"partition", "kill"}) add_failovers(fault, group_leaders);
   // Only now, since a clock jump may leave timers stuck and so spoil a later failover.
   const bool skews_clocks = is_left_open("clock", asked);
   if (skews_clocks) {

@@ -15,6 +15,8 @@ struct RequiredRounds {
 
   std::vector<FaultSpec> asked{};  // A fault that is not among them, or has a target, is left out.
   std::vector<std::string> targets{};  // See failover_targets().
+  // Of a system with groups, the nodes that lead them. A fault on each meets every group's leader.
+  std::vector<std::string> group_leaders{};
   bool has_leader = false;
   Nanos longest_outage = progress_limit;  // That the liveness check allows.
   Nanos election{};                       // Zero if it is not known.
@@ -25,6 +27,7 @@ struct RequiredRounds {
                             const std::string& target) const;
 
   // A pause, a cut and a kill of each target; clock jumps; and a cut with a clock that goes back.
+  // Also a cut and a kill of each of `group_leaders`.
   std::vector<Round> all() const;
 };
 

@@ -153,6 +153,11 @@ std::string why_impossible(const FaultRecord& entry, const Cluster& cluster, con
     return what + " cannot be used here: " + why;
   if (const std::string why = why_no_role(entry.target, system); !why.empty())
     return what + ":" + entry.target + " cannot be used with this system: " + why;
+  if (!entry.group.empty() && !has_groups(system))
+    return what + " cannot be used with this system: it has no groups, so leave out group";
+  if (const std::string why = entry.group.empty() ? "" : why_no_role("one@" + entry.group, system);
+      !why.empty())
+    return what + " cannot be used with this system: " + why;
   const bool aims_at_leader = entry.target == "leader" || entry.target == "follower";
   if (aims_at_leader && dynamic_cast<const HasPrimary*>(&system) == nullptr)
     return what + ":" + entry.target + " cannot be used with this system: " +

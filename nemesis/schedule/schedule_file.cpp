@@ -133,6 +133,8 @@ class EntryReader {
         entry_.looks_first = need_flag(where_, value, name);
       else if (name == "target")
         entry_.target = target_text(where_, value);
+      else if (name == "group")
+        entry_.group = parameter_text(where_, value, name);
       else if (name == "id")
         entry_.id = need_text(where_, value, name);
       else if (name == "fault")
@@ -184,8 +186,8 @@ void check_keys(const FaultRecord& entry) {
   if (const std::size_t colon = entry.fault.find(':'); colon != std::string::npos)
     throw UsageError("unknown fault '" + entry.fault + "'; write fault = \"" +
                      entry.fault.substr(0, colon) + "\", and give the rest as `kind` or `target`");
-  std::vector<std::string> known{"id", "fault",  "kind",  "target", "at",
-                                 "on", "latest", "lasts", "until",  "look"};
+  std::vector<std::string> known{"id",     "fault", "kind",  "target", "at",   "on",
+                                 "latest", "lasts", "until", "look",   "group"};
   for (const OptionSpec& spec : FaultRegistry::instance().find("fault", entry.fault).options)
     known.emplace_back(spec.name);
   for (const auto& [name, value] : entry.parameters)
@@ -337,6 +339,7 @@ std::string schedule_to_toml(const std::vector<FaultRecord>& schedule) {
     text += "id = " + quoted(entry.id) + "\nfault = " + quoted(entry.fault) + "\n";
     if (!entry.kind.empty()) text += "kind = " + quoted(entry.kind) + "\n";
     text += "target = " + quoted(entry.target) + "\n";
+    if (!entry.group.empty()) text += "group = " + quoted(entry.group) + "\n";
     if (!waits || entry.planned > Nanos{0}) text += "at = " + duration_text(entry.planned) + "\n";
     if (waits) text += "on = " + trigger_text(entry.on) + "\n";
     if (entry.latest != never) text += "latest = " + duration_text(entry.latest) + "\n";

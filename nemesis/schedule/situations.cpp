@@ -113,6 +113,8 @@ void Situations::see_write(const Op& event) {
 void Situations::see(const LeaderSpan& leader) {
   {
     const std::lock_guard lock(mutex_);
+    // A run reports the elections of the group that it aims at, once that has had a leader.
+    if (leader.group != leader_.group) leader_ = {.node = "none"};
     const bool first = leader_.node.empty();
     if (leader.term < leader_.term || (leader.term == leader_.term && leader.node == leader_.node))
       return;

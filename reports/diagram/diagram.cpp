@@ -5,6 +5,7 @@
 #include "harness/io/activity_file.h"
 #include "harness/util/text.h"
 #include "reports/diagram/scene.h"
+#include "reports/results/group_text.h"
 #include "reports/results/node_logs.h"
 #include "reports/results/node_parts.h"
 #include "reports/results/story.h"
@@ -82,11 +83,13 @@ class RunDiagrams {
     if (!results_.roles.empty())
       for (const std::string& node : scene.nodes) scene.roles.push_back(role_name(results_, node));
     if (subject != nullptr) scene.concerned = nodes_concerned(results_, *subject);
+    if (subject != nullptr) scene.group = subject->group;
     scene.remarks.push_back("The diagram covers " + at_second(window.from) + " to " +
                             at_second(window.to) + ". Time runs down, in order but not to scale.");
     add_moments(scene, results_, subject, activity_);
-    const NodeLogs logs =
+    NodeLogs logs =
         read_node_logs(run_dir_, results_, {{window.from, window.to, window.focus}}, most_lines);
+    keep_to_group(scene, logs.lines);
     add_log_lines(scene, logs.lines, usual_lines(window));
     if (logs.left_out > 0)
       scene.remarks.push_back("Only the nearest " + counted(most_lines, "line") + " were read.");
@@ -99,6 +102,21 @@ class RunDiagrams {
   }
 
  private:
+  void keep_to_group(Scene& scene, std::vector<LogLine>& lines) const {
+    if (results_.groups.empty()) return;
+    if (scene.group.empty())
+      return void(
+          scene.remarks.emplace_back("The finding's group is not known, so no leader is drawn."));
+    const LoggedGroups groups(results_);
+    std::erase_if(lines, [&](const LogLine& line) {
+      const std::string group = groups.group_of(line.text);
+      return !group.empty() && !is_same_group(group, scene.group);
+    });
+    scene.remarks.push_back(
+        (results_.log_group.empty() ? "Leaders are those" : "Leaders and log lines are those") +
+        of_group(scene.group) + ".");
+  }
+
   // A server writes the same lines at each start and election, also outside the window.
   std::vector<LogLine> usual_lines(const DiagramWindow& window) const {
     constexpr Nanos reach = std::chrono::seconds(30);

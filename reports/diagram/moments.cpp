@@ -9,6 +9,7 @@
 #include "harness/records/code_stall.h"
 #include "harness/util/nearest.h"
 #include "reports/diagram/scene.h"
+#include "reports/results/group_text.h"
 #include "reports/results/node_parts.h"
 #include "reports/results/reigns.h"
 #include "reports/results/story.h"
@@ -148,7 +149,7 @@ void add_stalls(Scene& scene, const Results& results) {
 }
 
 void add_reigns(Scene& scene, const Results& results) {
-  std::vector<LeaderSpan> all = reigns(results);
+  std::vector<LeaderSpan> all = reigns(results, scene.group);
   std::erase_if(all, [&](const LeaderSpan& it) {
     return !scene.covers(it.from, it.to) || scene.lane_of(it.node) == no_lane;
   });
@@ -163,7 +164,8 @@ void add_reigns(Scene& scene, const Results& results) {
                              (is_win                    ? " wins"
                               : scene.covers(span.from) ? " is seen to lead"
                                                         : " leads") +
-                             (span.term == 0 ? "" : " term " + std::to_string(span.term));
+                             (span.term == 0 ? "" : " term " + std::to_string(span.term)) +
+                             of_group(span.group);
     scene.periods.push_back({Period::Kind::leads, span.from, span.to, lane, text});
     // A leader that missed a poll was not elected again.
     if (span.term != 0 && std::ranges::any_of(all, [&](const LeaderSpan& it) {

@@ -90,6 +90,7 @@ struct Scene {
   std::vector<std::string> remarks{};    // Sentences for the caption.
   std::vector<std::string> roles{};      // Of each lane; empty if there are none.
   std::vector<std::string> concerned{};  // The nodes that the finding is about.
+  std::string group{};                   // Likewise. Only its leaders are drawn.
 
   int lane_of(const std::string& node) const;
   bool covers(Nanos from, Nanos to) const { return from <= window.to && to >= window.from; }

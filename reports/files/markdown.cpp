@@ -5,6 +5,7 @@
 #include "reports/files/markdown_text.h"
 #include "reports/reporter.h"
 #include "reports/results/gates.h"
+#include "reports/results/group_text.h"
 #include "reports/results/headline.h"
 #include "reports/results/lead.h"
 #include "reports/results/story.h"
@@ -35,6 +36,8 @@ std::string figures(const Results& results) {
             (count.not_healed > 0 ? ", " + grouped(count.not_healed) + " not seen healed" : ""));
   if (!results.leaders.empty())
     out += row("leader changes", std::to_string(results.leader_changes));
+  if (const std::string line = groups_line(results); !line.empty())
+    out += row("groups", line.substr(line.find(' ') + 1));
   out += row("p99", latency(perf.p99_quiet) + " quiet, " + latency(perf.p99_fault) + " in faults");
   out += row("longest time without", latency(perf.longest_outage) + " an acknowledged write, " +
                                          latency(perf.longest_read_outage) + " a successful read");

@@ -167,12 +167,16 @@ void add_faults(Trace& trace, const std::vector<FaultRecord>& faults, Nanos end)
 
 void add_leaders(Trace& trace, const std::vector<LeaderSpan>& leaders) {
   std::map<std::string, std::size_t> tracks;
-  for (const LeaderSpan& span : leaders) tracks.try_emplace(span.node, 0);
+  // Spans of one track must not overlap, and a node leads several groups at once.
+  const auto track_of = [](const LeaderSpan& span) {
+    return span.group.empty() ? span.node : "group " + span.group + " on " + span.node;
+  };
+  for (const LeaderSpan& span : leaders) tracks.try_emplace(track_of(span), 0);
   std::size_t next = 0;
   for (auto& [node, track] : tracks) trace.name_track(leaders_group, track = next++, node);
   for (const LeaderSpan& span : leaders)
-    trace.span(leaders_group, tracks[span.node], "leads" + of_term(span.term), "leader", span.from,
-               span.to, {});
+    trace.span(leaders_group, tracks[track_of(span)], "leads" + of_term(span.term), "leader",
+               span.from, span.to, {});
 }
 
 }  // namespace

@@ -49,6 +49,7 @@ void contents(Markup& page, const Results& results, const Recording& recording) 
   const bool lanes = recording.operations.count > 0;
   link(lanes || !results.leaders.empty() || !fault_kinds(results.faults).empty(), "timeline",
        "Timeline");
+  link(!results.groups.empty(), "groups", "Groups");
   link(!results.performance.bins.empty(), "performance", "Performance");
   link(key_count(results).total > 0, "keys", "Keys");
   link(!results.coverage.situations.empty(), "coverage", "Coverage");
@@ -344,6 +345,7 @@ class Html : public Reporter {
     html_key_figures(page, results);
     html_counterexamples(page, results, recording);
     html_timeline(page, results, recording);
+    html_groups(page, results);
     left_out(page, results, recording);
     html_performance(page, results, recording);
     html_keys(page, results);

@@ -24,6 +24,7 @@ void html_warnings(Markup& page, const Results& results);
 void html_key_figures(Markup& page, const Results& results);
 void html_counterexamples(Markup& page, const Results& results, const Recording& recording);
 void html_timeline(Markup& page, const Results& results, const Recording& recording);
+void html_groups(Markup& page, const Results& results);
 void html_performance(Markup& page, const Results& results, const Recording& recording);
 void html_claims(Markup& page, const std::vector<Claim>& claims);
 void html_coverage(Markup& page, const Results& results);

@@ -147,6 +147,7 @@ void calls_table(Markup& page, const Results& results, const Counterexample& sho
                     "#returned", "outcome", "place"});
   page.open("tbody");
   const std::vector<std::size_t> numbers = call_numbers(shown);
+  const std::string group = results.groups.empty() ? "" : summarize(results, shown).group;
   for (std::size_t i = first; i < last; ++i) {
     const ShownCall& call = shown.calls[i];
     const Blocked* blocked = blocked_at(shown, i);
@@ -156,7 +157,7 @@ void calls_table(Markup& page, const Results& results, const Counterexample& sho
     cell(page, std::to_string(call.process), "num");
     cell(page, plain(call.node, 40));
     const Nanos end = call.returned == never ? call.invoked : call.returned;
-    const auto leader = leader_at(results, call.node, end, end);
+    const auto leader = leader_at(results, call.node, end, end, group);
     cell(page, !leader ? "–"
                        : plain(leader->node, 40) + (leader->term == 0 ? "" : ",") +
                              of_term(leader->term));
@@ -234,7 +235,8 @@ void one(Markup& page, const Results& results, const Recording& recording, std::
   const FindingSummary finding = summarize(results, shown);
   page.element("span", finding.name, {{"class", "class"}});
   page.close();
-  const std::string leaders = leadership(results, finding.window.from, finding.window.to);
+  const std::string leaders =
+      leadership(results, finding.window.from, finding.window.to, finding.group);
   page.element(
       "p", finding_text(results, finding) +
                (leaders.empty() ? "" : " In its window, " + leaders + ".") +

@@ -8,6 +8,7 @@
 #include "reports/html/packed.h"
 #include "reports/html/svg.h"
 #include "reports/results/finding_summary.h"
+#include "reports/results/group_text.h"
 #include "reports/results/node_parts.h"
 #include "reports/results/recording.h"
 #include "reports/results/reigns.h"
@@ -66,7 +67,7 @@ ordered_json faults_of(const Results& results, Nanos since) {
 
 ordered_json leaders_of(const Results& results) {
   ordered_json out = ordered_json::array();
-  for (const LeaderSpan& span : reigns(results))
+  for (const LeaderSpan& span : reigns(results, shown_group(results)))
     out.push_back({{"node", plain(span.node, 40)},
                    {"term", span.term},
                    {"from", micros(span.from)},
@@ -76,7 +77,7 @@ ordered_json leaders_of(const Results& results) {
 
 ordered_json overlaps_of(const Results& results) {
   ordered_json out = ordered_json::array();
-  for (const Overlap& both : overlaps(reigns(results)))
+  for (const Overlap& both : overlaps(reigns(results, shown_group(results))))
     out.push_back({{"nodes", {plain(both.older.node, 40), plain(both.newer.node, 40)}},
                    {"from", micros(both.from)},
                    {"to", micros(both.to)}});

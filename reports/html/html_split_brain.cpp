@@ -80,7 +80,7 @@ void html_split_brain(Markup& page, const Results& results, const FindingSummary
   for (const SplitBrain::Side* side : {&split.loser, &split.winner}) {
     figure.begin_row(side->nodes.size() == 1 ? node_label(results, side->nodes.front())
                                              : side_name(*side));
-    for (const LeaderSpan& span : reigns(results))
+    for (const LeaderSpan& span : reigns(results, finding.group))
       if (contains(side->nodes, span.node)) figure.bar(span.from, span.to, paint::leader);
     figure.bar(split.from, split.to, paint::split,
                "acknowledged " + counted(side->acknowledged, "write") +

@@ -3,6 +3,7 @@
 #include "reports/html/html.h"
 #include "reports/html/svg.h"
 #include "reports/results/finding_summary.h"
+#include "reports/results/group_text.h"
 #include "reports/results/node_parts.h"
 #include "reports/results/recording.h"
 #include "reports/results/reigns.h"
@@ -42,7 +43,7 @@ double end_of(const Results& results) {
     if (fault.applied != never) consider(fault.applied);
     consider(fault.healed);
   }
-  for (const LeaderSpan& span : reigns(results)) consider(span.to);
+  for (const LeaderSpan& span : reigns(results, shown_group(results))) consider(span.to);
   return std::max(seconds(end), 1e-6);
 }
 
@@ -102,9 +103,9 @@ void draw_node_rows(Markup& page, const Timeline& line, double top) {
     svg_rect(page, line.x(from), y + 2, w, row_height - 6, colours, 3);
     draw_label(page, line.x(from), y + 1, w, {label + more, more.empty() ? "" : "two leaders"});
   };
-  for (const LeaderSpan& span : reigns(line.results))
+  for (const LeaderSpan& span : reigns(line.results, shown_group(line.results)))
     draw(span.node, span.from, span.to, paint::leader, span.term, "");
-  for (const Overlap& both : overlaps(reigns(line.results)))
+  for (const Overlap& both : overlaps(reigns(line.results, shown_group(line.results))))
     for (const LeaderSpan& span : {both.older, both.newer})
       draw(span.node, both.from, both.to, paint::split, span.term, ", two leaders");
   for (const SplitBrain& split : rival_primaries(line.results))
@@ -136,7 +137,7 @@ std::string caption(const Results& results) {
           ? "When each node claimed to be the leader; no fault was seen to be active. "
           : "Above, the faults that were seen to be active; below, when each node claimed to be "
             "the leader. ";
-  const std::size_t both = overlaps(reigns(results)).size();
+  const std::size_t both = overlaps(reigns(results, shown_group(results))).size();
   if (both > 0)
     text += "Red: two nodes claimed to lead at the same time" +
             (both > 1 ? ", " + counted(both, "time") : "") + ". ";
@@ -151,7 +152,7 @@ void html_timeline(Markup& page, const Results& results, const Recording& record
   Timeline line{results, end_of(results), fault_kinds(results.faults), {}, 0};
   if (line.kinds.size() > most_rows) line.kinds.resize(most_rows);
   line.nodes = results.nodes;
-  for (const LeaderSpan& span : reigns(results))
+  for (const LeaderSpan& span : reigns(results, shown_group(results)))
     if (std::find(line.nodes.begin(), line.nodes.end(), span.node) == line.nodes.end())
       line.nodes.push_back(span.node);
   if (line.nodes.size() > most_rows) line.nodes.resize(most_rows);
@@ -163,6 +164,14 @@ void html_timeline(Markup& page, const Results& results, const Recording& record
   page.open("section", {{"id", "timeline"}});
   const bool all = recording.operations.count > 0;
   page.element("h2", all ? "Timeline" : "Faults and leaders");
+  if (!results.groups.empty()) {
+    const std::string group = shown_group(results);
+    page.open("p", {{"class", "note"}})
+        .text(group.empty() ? "" : "The leaders here are those" + of_group(group) + ". ")
+        .element("a", "Groups", {{"href", "#groups"}})
+        .text(" has the leaders of each group.")
+        .close();
+  }
   if (!drawn) {
     page.element("p",
                  "No fault was active, and no leader was seen. With JavaScript every operation is "

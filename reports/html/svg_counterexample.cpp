@@ -141,14 +141,14 @@ void draw_surroundings(Markup& page, Drawing& drawing, const Results& results, b
     y += band_height;
   }
   std::vector<std::string> nodes;
-  for (const LeaderSpan& span : reigns(results))
+  for (const LeaderSpan& span : reigns(results, drawing.finding.group))
     if (span.from <= to && span.to >= from && nodes.size() < 6 &&
         std::find(nodes.begin(), nodes.end(), span.node) == nodes.end())
       nodes.push_back(span.node);
-  const std::vector<Overlap> both = overlaps(reigns(results));
+  const std::vector<Overlap> both = overlaps(reigns(results, drawing.finding.group));
   for (const std::string& node : nodes) {
     if (really) draw_row_name(page, y + 13, plain(node, 12), "m");
-    for (const LeaderSpan& span : reigns(results)) {
+    for (const LeaderSpan& span : reigns(results, drawing.finding.group)) {
       if (span.node != node || span.from > to || span.to < from) continue;
       const bool split = std::any_of(both.begin(), both.end(), [&](const Overlap& o) {
         return (o.older.node == node || o.newer.node == node) && o.from <= to && o.to >= from;

@@ -23,9 +23,11 @@ bool follows_fault(const Results& results, const RunFinding& finding, const Fits
 }
 
 // A poll may see an election only after its first symptom.
-std::string kind_of_leader(const Results& results, const std::string& node, Nanos at) {
+std::string kind_of_leader(const Results& results, const std::string& node,
+                           const RunFinding& finding) {
+  const Nanos at = finding.at;
   constexpr Nanos polling_lag = std::chrono::seconds(1);
-  std::vector<LeaderSpan> all = reigns(results);
+  std::vector<LeaderSpan> all = reigns(results, finding.group);
   std::erase_if(all, [&](const LeaderSpan& it) { return it.from > at + polling_lag; });
   if (all.size() < 2) return {};
   const LeaderSpan& newest = *std::ranges::max_element(
@@ -44,8 +46,8 @@ std::string kind_of_node(const Results& results, const RunFinding& finding) {
       }))
     return "restarted node";
   // A follower may only have passed the request on.
-  const std::string own = kind_of_leader(results, finding.node, finding.at);
-  return own.empty() ? kind_of_leader(results, finding.leader, finding.at) : own;
+  const std::string own = kind_of_leader(results, finding.node, finding);
+  return own.empty() ? kind_of_leader(results, finding.leader, finding) : own;
 }
 
 }  // namespace

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "harness/util/text.h"
+#include "reports/results/group_text.h"
 #include "reports/wording.h"
 
 namespace clew {
@@ -58,6 +59,7 @@ std::vector<std::string> coverage_lines(const Results& results) {
   lines.push_back("situations reached: " + grouped(reached.size()) + " of " +
                   grouped(results.coverage.situations.size()) + (reached.empty() ? "" : ": ") +
                   abridged(reached, ", "));
+  if (!results.groups.empty()) lines.push_back(groups_line(results));
   if (!untested.empty()) lines.push_back("not tested: " + abridged(untested, "; "));
   if (results.calibration) lines.push_back(calibration_text(*results.calibration));
   return lines;

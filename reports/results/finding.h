@@ -16,6 +16,7 @@ struct ClusterEvent {
       kind{};  // "election", "restart", "snapshot-taken", "snapshot-installed", "log-truncated"
   std::string node{};
   std::int64_t term = 0;  // Of an election; 0: not known.
+  std::string group{};    // Likewise, where there are several.
 };
 
 // From the last moment known to be good to the first symptom.
@@ -52,6 +53,9 @@ struct RunFinding {
   FindingWindow window{};
   std::vector<ClusterEvent> node_events{};  // The last of each kind that `node` had logged by then.
   std::optional<SplitBrain> split_brain{};  // If the history shows one.
+  // Of a system with several. The leader and the elections are this group's, so without it the
+  // finding names none.
+  std::string group{};
 };
 
 // Acknowledged writes that later reads prove to be gone: a lower bound.

@@ -58,7 +58,9 @@ std::string fault_clause(const std::string& preposition,
 }
 
 std::string headline_of(const FindingSummary& finding, const Results& results) {
-  std::string out = capitalized(finding.name) + place_and_time(finding);
+  std::string out = capitalized(finding.name) +
+                    (finding.group.empty() ? "" : " in group " + plain(finding.group, 40)) +
+                    place_and_time(finding);
   if (finding.split_brain) out += ": " + split_brain_words(*finding.split_brain);
   // A fault from before the window is named only for lack of any other.
   std::vector<const FaultRecord*> healed = finding.faults_healed;

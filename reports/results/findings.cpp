@@ -10,6 +10,7 @@
 #include "harness/fault_state/round_step.h"
 #include "harness/records/diagnoses.h"
 #include "harness/util/text.h"
+#include "reports/results/group_text.h"
 #include "reports/results/node_parts.h"
 #include "reports/results/reigns.h"
 #include "reports/results/story.h"
@@ -48,17 +49,23 @@ bool may_separate(const FaultRecord& fault, const std::string& node, const std::
          (effects.only_cuts_links || effects.partial_network || has(hit, node) || has(hit, leader));
 }
 
-std::vector<ClusterEvent> cluster_events(const Results& results,
+std::vector<ClusterEvent> cluster_events(const Results& results, const std::string& group,
                                          const std::vector<ClusterEvent>& logged) {
   std::vector<ClusterEvent> events = logged;
+  std::erase_if(events, [&](const ClusterEvent& it) { return it.group != group; });
   std::set<std::pair<std::string, std::int64_t>> known;
-  for (const ClusterEvent& each : logged) known.emplace(each.node, each.term);
+  for (const ClusterEvent& each : events) known.emplace(each.node, each.term);
   bool first = true;  // The leader at the start was elected before the run.
   for (const LeaderSpan& span : results.leaders) {
+    if (span.group != group) continue;
     // Systems without terms report 0 for every leader.
     const bool fresh = known.emplace(span.node, span.term).second || span.term == 0;
     if (!std::exchange(first, false) && fresh)
-      events.push_back({.at = span.from, .kind = "election", .node = span.node, .term = span.term});
+      events.push_back({.at = span.from,
+                        .kind = "election",
+                        .node = span.node,
+                        .term = span.term,
+                        .group = group});
   }
   for (const FaultRecord& fault : results.faults) {
     const FaultEffects effects = effects_of(fault);
@@ -77,7 +84,8 @@ std::string with_term(const std::string& node, std::int64_t term) {
 
 std::string logged_event_words(const ClusterEvent& event) {
   const std::string& kind = event.kind;
-  if (kind == "election") return "became the leader" + with_term("", event.term);
+  if (kind == "election")
+    return "became the leader" + of_group(event.group) + with_term("", event.term);
   if (kind == "snapshot-taken") return "took a snapshot";
   if (kind == "snapshot-installed") return "installed a snapshot";
   return kind == "log-truncated" ? "truncated its log" : plain(kind, 40);
@@ -99,7 +107,7 @@ void add_restart_lines(std::vector<WindowLine>& lines, const Results& results,
   for (const ClusterEvent& event : finding.window.events)
     if (event.kind == "restart") restarts[event.at].push_back(plain(event.node, 40));
   Nanos last = never;
-  for (const ClusterEvent& event : cluster_events(results, {}))
+  for (const ClusterEvent& event : cluster_events(results, finding.group, {}))
     if (event.kind == "restart" && event.node == finding.node && event.at <= finding.window.to)
       last = event.at;
   if (last < finding.window.from) restarts[last].push_back(plain(finding.node, 40));
@@ -113,8 +121,11 @@ std::string symptom_place(const RunFinding& finding) {
   std::string out = " on " + plain(finding.node, 40);
   if (finding.leader.empty()) return out;
   if (finding.leader != finding.node)
-    return out + ", whose leader was " + with_term(finding.leader, finding.term);
-  return out + ", which claimed to be the leader" + with_term("", finding.term);
+    return out + ", whose leader" +
+           (finding.group.empty() ? "" : " in group " + plain(finding.group, 40)) + " was " +
+           with_term(finding.leader, finding.term);
+  return out + ", which claimed to be the leader" + of_group(finding.group) +
+         with_term("", finding.term);
 }
 
 // The checker names these for a loss, but a few operations cannot tell that from a late write.
@@ -156,6 +167,7 @@ RunFinding finding_of(const Results& results, const Verdict& verdict) {
   const Onset& onset = *verdict.onset;
   finding.op = onset.op;
   finding.node = onset.node;
+  if (const GroupSummary* group = group_named(results, onset.group)) finding.group = group->name;
   if (onset.first_symptom != never)
     finding.at = finding.window.to = std::max(onset.first_symptom, Nanos{0});
   if (onset.last_good != never)
@@ -182,8 +194,9 @@ void add_surroundings(RunFinding& finding, const Results& results,
                       const std::vector<ClusterEvent>& logged) {
   FindingWindow& window = finding.window;
   window.faults = window_faults(results, finding);
+  if (finding.group.empty()) finding.group = group_of_key(results, finding.key, finding.at);
   std::optional<ClusterEvent> before;
-  for (ClusterEvent& event : cluster_events(results, logged)) {
+  for (ClusterEvent& event : cluster_events(results, finding.group, logged)) {
     // An election may be the symptom, whose time is that in its log line, just before the write.
     if (event.kind == "election" && finding.op < 0 && event.node == finding.node &&
         event.at - std::chrono::milliseconds(1) <= window.to)
@@ -193,7 +206,7 @@ void add_surroundings(RunFinding& finding, const Results& results,
   }
   if (before) finding.node_events.insert(finding.node_events.begin(), *before);
   if (finding.op < 0) return;
-  if (const auto leader = leader_at(results, finding.node, finding.at, finding.at)) {
+  if (const auto leader = leader_at(results, finding.node, finding.at, finding.at, finding.group)) {
     finding.leader = leader->node;
     finding.term = leader->term;
   }
@@ -210,13 +223,13 @@ void set_surroundings(Results& results, const std::vector<ClusterEvent>& logged)
 }
 
 std::optional<LeaderSpan> leader_at(const Results& results, const std::string& node, Nanos from,
-                                    Nanos to) {
+                                    Nanos to, const std::string& group) {
   constexpr Nanos poll_gap = std::chrono::milliseconds(250);
   if (node.empty()) return std::nullopt;
   std::optional<LeaderSpan> only;
   std::size_t claims = 0;
   bool has_just_led = false;  // A leader may go on serving after the last poll that saw it lead.
-  for (const LeaderSpan& span : reigns(results)) {
+  for (const LeaderSpan& span : reigns(results, group)) {
     has_just_led |= span.node == node && span.to < from && from - span.to < poll_gap;
     if (span.from > to || span.to < from) continue;
     if (span.node == node) return span;
@@ -229,10 +242,12 @@ std::optional<LeaderSpan> leader_at(const Results& results, const std::string& n
   return only;
 }
 
-bool had_one_leader(const Results& results, const std::vector<std::string>& nodes, Nanos from,
-                    Nanos to) {
+bool had_one_leader(const Results& results, const std::string& group,
+                    const std::vector<std::string>& nodes, Nanos from, Nanos to) {
   std::vector<LeaderSpan> claims = results.leaders;
-  std::erase_if(claims, [&](const LeaderSpan& it) { return it.from > to || it.to < from; });
+  std::erase_if(claims, [&](const LeaderSpan& it) {
+    return it.group != group || it.from > to || it.to < from;
+  });
   if (claims.size() != 1 || claims.front().from > from || claims.front().to < to) return false;
   return std::ranges::none_of(results.faults, [&](const FaultRecord& fault) {
     const FaultEffects effects = effects_of(fault);

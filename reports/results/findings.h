@@ -27,12 +27,12 @@ void set_surroundings(Results& results, const std::vector<ClusterEvent>& logged)
 
 // The leader that `node` was or followed all through [from, to]; nothing if that is not known.
 std::optional<LeaderSpan> leader_at(const Results& results, const std::string& node, Nanos from,
-                                    Nanos to);
+                                    Nanos to, const std::string& group = {});
 
 // Whether polls saw one leader all through [from, to] and no other, and no fault then may have
 // separated one of `nodes` from it.
-bool had_one_leader(const Results& results, const std::vector<std::string>& nodes, Nanos from,
-                    Nanos to);
+bool had_one_leader(const Results& results, const std::string& group,
+                    const std::vector<std::string>& nodes, Nanos from, Nanos to);
 
 // "lost write", or the anomaly where there is no diagnosis: "members differ".
 std::string finding_name(const RunFinding& finding);

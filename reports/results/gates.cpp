@@ -7,6 +7,7 @@
 #include "harness/error.h"
 #include "harness/util/nearest.h"
 #include "harness/verbs.h"
+#include "reports/results/group_text.h"
 #include "reports/results/recovery.h"
 #include "reports/wording.h"
 
@@ -47,6 +48,13 @@ void measure_outage_gate(Gate& gate, const Results& results) {
   }
   if (asked.total() == 0) return skip(gate, "no write was attempted");
   const Performance& performance = results.performance;
+  if (const GroupSummary* group = group_with_longest_outage(results)) {
+    gate.held = group->longest_outage < gate.limit;
+    gate.measured = "no write" + of_group(group->name) + " was acknowledged for " +
+                    format_duration(group->longest_outage) + " from " +
+                    at_second(group->outage_from);
+    return;
+  }
   gate.held = asked.ok > 0 && performance.longest_outage < gate.limit;
   gate.measured = asked.ok == 0 ? "no write was ever acknowledged"
                                 : "no write was acknowledged for " +
@@ -65,6 +73,15 @@ void measure_quorum_gate(Gate& gate, const Results& results) {
   const Recovery& recovery = results.recovery;
   if (!results.roles.empty())
     return skip(gate, "each role has a quorum of its own, which the check of progress demands");
+  for (const GroupSummary& group : results.groups)
+    if (group.longest_stall >= RecoveryScan::progress_patience) {
+      gate.measured = "no progress" + of_group(group.name) + " for " +
+                      format_duration(group.longest_stall) +
+                      " although a majority of its replicas was up";
+      return;
+    }
+  if (nodes_of_claim(results) == 0 && !results.groups.empty())
+    return skip(gate, "each group has a quorum of its own, which the check of progress demands");
   if (recovery.minority_down + recovery.majority_down == 0)
     return skip(gate, "neither a minority nor a majority of the nodes was down");
   gate.held = recovery.broken_claims.empty();

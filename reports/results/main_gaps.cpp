@@ -5,6 +5,7 @@
 
 #include "harness/util/nearest.h"
 #include "harness/util/text.h"
+#include "reports/results/group_text.h"
 #include "reports/wording.h"
 
 namespace clew {
@@ -66,6 +67,11 @@ std::vector<std::string> main_gap_lines(const Results& results) {
       !results.system.empty() && it.longest_outage >= long_outage)
     lines.push_back("No write succeeded for " + format_duration(it.longest_outage) + " from " +
                     format_duration(it.outage_from) + " on.");
+  if (const GroupSummary* it = group_with_longest_outage(results);
+      it != nullptr && it->longest_outage >= long_outage)
+    lines.push_back("No write" + of_group(it->name) + " succeeded for " +
+                    format_duration(it->longest_outage) + " from " +
+                    format_duration(it->outage_from) + " on.");
   return lines;
 }
 

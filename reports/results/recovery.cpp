@@ -13,9 +13,7 @@
 namespace clew {
 namespace {
 
-// How long a cluster with a minority down may take until it makes progress: an
-// election, and the clients' way to a node that lives.
-constexpr Nanos progress_patience = std::chrono::seconds(10);
+constexpr Nanos progress_patience = RecoveryScan::progress_patience;
 
 // The anomalies in which the cluster or a node is out of service for good.
 constexpr std::array<std::string_view, 4> lasting_outages{"no-recovery", "no-rejoin", "no-restart",
@@ -153,7 +151,11 @@ std::optional<Nanos> RecoveryScan::ProgressLog::first_after(Nanos step) const {
 }
 
 std::size_t nodes_of_claim(const Results& results) {
-  return results.roles.empty() ? results.nodes.size() : 0;
+  const bool is_on_all_nodes = std::ranges::all_of(results.groups, [&](const GroupSummary& it) {
+    return it.replicas.empty() ? results.nodes.size() <= 3
+                               : it.replicas.size() == results.nodes.size();
+  });
+  return results.roles.empty() && is_on_all_nodes ? results.nodes.size() : 0;
 }
 
 RecoveryScan::RecoveryScan(const std::vector<FaultRecord>& faults, std::size_t nodes)

@@ -25,6 +25,10 @@ std::size_t nodes_of_claim(const Results& results);
 // faults may have been in force prove nothing about progress. `faults` must outlive it.
 class RecoveryScan final : public EventScan {
  public:
+  // How long a cluster with a minority down may take until it makes progress: an
+  // election, and the clients' way to a node that lives.
+  static constexpr Nanos progress_patience = std::chrono::seconds(10);
+
   struct Progress {
     Nanos invoked{}, done{};
   };

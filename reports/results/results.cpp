@@ -42,6 +42,10 @@ class Writer {
     if (!value) return (*this)(name, Json());
     (*this)(name, *value);
   }
+  template <class T>
+  void unless_empty(const char* name, const T& value) {
+    if (!value.empty()) (*this)(name, value);
+  }
   // For readers of the file only; told anew from the rest when it is read.
   template <class F>
   void derived(const char* name, F value) {
@@ -189,6 +193,10 @@ class Reader {
   void optional(const char* name, std::optional<T>& value) const {
     const auto it = json_.find(name);
     if (it != json_.end() && !it->is_null()) decode(*it, value.emplace(), inside(name));
+  }
+  template <class T>
+  void unless_empty(const char* name, T& value) const {
+    (*this)(name, value);
   }
   template <class F>
   void derived(const char*, F) const {}

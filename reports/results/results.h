@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -13,6 +14,7 @@
 #include "harness/known_issue.h"
 #include "harness/promise.h"
 #include "harness/records/calibration.h"
+#include "harness/records/groups.h"
 #include "harness/verb.h"
 #include "reports/results/claim.h"
 #include "reports/results/finding.h"
@@ -83,6 +85,18 @@ struct ShownResponse {
   std::string key{}, text{};    // Only of a failed write, which is none of the calls.
 };
 
+// One of several consensus groups, over a whole run.
+struct GroupSummary {
+  std::string name{};
+  std::vector<std::string> replicas{};  // At the end; empty if they are not known.
+  std::uint64_t keys = 0;               // That are known to be in it.
+  std::uint64_t aimed = 0;              // Faults that were aimed at it, and took effect.
+  std::uint64_t leader_hits = 0;        // Faults that hit its leader, whatever their aim.
+  int leader_changes = 0;
+  Nanos longest_outage{}, outage_from{};  // In which all its writes failed.
+  Nanos longest_stall{};                  // Likewise, while a fault left it a majority.
+};
+
 // Everything that a report says. results.json is this, and every other report
 // is rendered from it and from nothing else.
 struct Results {
@@ -148,6 +162,9 @@ struct Results {
   std::vector<std::string> known_bugs{};  // Those of SystemFacts that its findings match.
   std::map<std::string, std::vector<std::string>> roles{};  // The nodes of each, if there are any.
   bool is_leaderless = false;  // Every node may take writes. Only for the diagnosis; not stored.
+  std::vector<GroupSummary> groups{};  // Empty for a plain cluster.
+  std::string log_group{};  // A regular expression that captures the group of a log line.
+  std::shared_ptr<const GroupHistory> group_history{};  // Only for the diagnosis too.
 };
 
 // What counts: the verdict as it stands, or what the promise of the mode makes of it.

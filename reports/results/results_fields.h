@@ -256,6 +256,7 @@ void fields(A& a, T& t) {
   a("heal_evidence", t.heal_evidence);
   a("heal_code", t.heal_code);
   a("spared", t.spared);
+  a.unless_empty("group", t.group);
   a("error", t.error);
 }
 
@@ -293,6 +294,20 @@ void fields(A& a, T& t) {
   a("from_ns", t.from);
   a("to_ns", t.to);
   a("certain", t.certain);
+  a.unless_empty("group", t.group);
+}
+
+template <class A, Is<GroupSummary> T>
+void fields(A& a, T& t) {
+  a("name", t.name);
+  a("replicas", t.replicas);
+  a("keys", t.keys);
+  a("aimed", t.aimed);
+  a("leader_hits", t.leader_hits);
+  a("leader_changes", t.leader_changes);
+  a("longest_outage_ns", t.longest_outage);
+  a("outage_from_ns", t.outage_from);
+  a("longest_stall_ns", t.longest_stall);
 }
 
 template <class A, Is<Reached> T>
@@ -334,6 +349,7 @@ void fields(A& a, T& t) {
   a("kind", t.kind);
   a("node", t.node);
   a("term", t.term);
+  a.unless_empty("group", t.group);
 }
 
 template <class A, Is<FindingWindow> T>
@@ -374,6 +390,7 @@ void fields(A& a, T& t) {
   a("window", t.window);
   a("node_events", t.node_events);
   a.optional("split_brain", t.split_brain);
+  a.unless_empty("group", t.group);
 }
 
 template <class A, Is<LostWrites> T>
@@ -457,6 +474,8 @@ void fields(A& a, T& t) {
   a("responses", t.responses);
   a("faults", t.faults);
   a("leaders", t.leaders);
+  a.unless_empty("groups", t.groups);
+  a.unless_empty("log_group", t.log_group);
   a.group("coverage", [&](auto& coverage) {
     coverage("leader_changes", t.leader_changes);
     coverage("vacuous", t.vacuous);

@@ -76,11 +76,11 @@ std::string hit_text(const Value& hit) {
 
 }  // namespace
 
-std::string leadership(const Results& results, Nanos from, Nanos to) {
+std::string leadership(const Results& results, Nanos from, Nanos to, const std::string& group) {
   const auto leads = [](const LeaderSpan& span) {
     return plain(span.node, 40) + " led" + of_term(span.term);
   };
-  const std::vector<LeaderSpan> leaders = reigns(results);
+  const std::vector<LeaderSpan> leaders = reigns(results, group);
   const std::vector<Overlap> all = overlaps(leaders);
   for (const Overlap& both : std::vector(all.rbegin(), all.rend())) {
     if (both.from > to || both.to < from) continue;
@@ -103,6 +103,9 @@ std::string fault_label(const FaultRecord& fault) {
   std::string what = fault.hit.is_object() ? hit_text(fault.hit) : "";
   if (what.empty()) what = fault.target;
   if (has_flag(fault, "first-process")) what.insert(0, "of the first process of ");
+  if (!fault.group.empty() && (fault.target.find("leader") != std::string::npos ||
+                               fault.target.find("follower") != std::string::npos))
+    what += " for group " + fault.group;
   const std::string kind = fault.kind.empty() ? "" : ":" + fault.kind;
   return plain(fault.fault + kind + (what.empty() ? "" : " " + what), 120);
 }

@@ -35,7 +35,7 @@ std::vector<Overlap> overlaps(const std::vector<LeaderSpan>& leaders);
 std::pair<Nanos, Nanos> window(const Counterexample& shown);
 
 // "n1 claimed to lead term 1 while n3 led term 2". Empty if no leader was seen in that time.
-std::string leadership(const Results& results, Nanos from, Nanos to);
+std::string leadership(const Results& results, Nanos from, Nanos to, const std::string& group = {});
 
 // "These 3 of 1,857 operations on the key show it; fewer do not."
 std::string how_small(const Counterexample& shown);

@@ -28,7 +28,9 @@ FaultRecord measuring_cut(const RequiredRounds& required) {
   FaultRecord cut =
       required.failover_step(measuring_step, "partition", required.has_leader ? "leader" : "one");
   cut.until.count = 1;
-  if (!required.has_leader || !required.tests_failover(cut.fault))
+  // A test of failover would wait for all groups, which takes longer than an election.
+  if (!required.has_leader || !required.tests_failover(cut.fault) ||
+      !required.group_leaders.empty())
     cut.planned_heal = longest_election;
   return cut;
 }

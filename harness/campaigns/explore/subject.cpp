@@ -88,6 +88,7 @@ RequiredRounds Subject::required_rounds() const {
   return {.asked = available.named_rounds.empty() ? available.kinds() : std::vector<FaultSpec>{},
           .targets = failover_targets(
               *system_, test.nodes, test.concurrency.value_or(static_cast<int>(test.nodes.size()))),
+          .group_leaders = group_leaders(*system_, test.nodes),
           .has_leader = available.has_leader,
           .longest_outage =
               std::max(progress_limit, system_->facts().slowest_start + progress_limit / 2),

@@ -201,9 +201,13 @@ Episodes repeated_episodes(const Episodes& episodes, int times, bool in_rounds) 
   return all;
 }
 
-Episode electing(const std::string& node, Nanos length) {
+Episode electing(const std::string& node, const std::string& group, Nanos length) {
   length = std::chrono::ceil<std::chrono::milliseconds>(length);
-  return {.faults = {{.id = lead_in_id, .fault = "elect", .target = node, .planned_heal = length}},
+  return {.faults = {{.id = lead_in_id,
+                      .fault = "elect",
+                      .target = node,
+                      .planned_heal = length,
+                      .group = group}},
           .length = length};
 }
 

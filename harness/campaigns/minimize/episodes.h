@@ -27,8 +27,8 @@ Episodes keeping(Episodes episodes, const FailedPlan& failure,
 // All of them `times` over, each time with ids of their own.
 Episodes repeated_episodes(const Episodes& episodes, int times, bool in_rounds);
 
-// An episode that makes `node` the leader.
-Episode electing(const std::string& node, Nanos length);
+// An episode that makes `node` the leader, of `group` if there are several.
+Episode electing(const std::string& node, const std::string& group, Nanos length);
 bool is_lead_in(const Episode& episode);  // Whether it is such an episode.
 
 // `plan` with these episodes, one after the other, and time for them.

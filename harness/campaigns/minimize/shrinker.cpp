@@ -211,9 +211,10 @@ RunPlan PlanShrinker::varied(const Candidate& candidate) const {
   if (attempt % 3 != 0 && plan.is_in_rounds() && !candidate.episodes.empty()) {
     Episodes episodes = candidate.episodes;
     const FaultRecord& first = *best().applied(episodes.front().faults.front().id);
-    const Episode lead_in = electing(first.leader, setting_.election * (9 + attempt) / 3);
+    const Episode lead_in =
+        electing(first.leader, first.group, setting_.election * (9 + attempt) / 3);
     if (is_lead_in(episodes.front())) {
-      episodes.front() = electing(first.target, lead_in.length);
+      episodes.front() = electing(first.target, first.group, lead_in.length);
       return with_episodes(plan, episodes);
     }
     episodes.insert(episodes.begin(), lead_in);

@@ -34,7 +34,11 @@ std::vector<std::vector<std::string>> suspect_sets(const Results& results) {
 FailedPlan failure_of(const RunPlan& plan, const Results& results) {
   Nanos symptom = never;
   for (const RunFinding& finding : results.findings) symptom = std::min(symptom, finding.at);
-  return {plan, results.faults, symptom, suspect_sets(results), results.leaders};
+  FailedPlan failure{plan, results.faults, symptom, suspect_sets(results), results.leaders};
+  // With fewer rounds or another seed, other groups would have their turns.
+  for (FaultRecord& step : failure.plan.schedule)
+    if (const FaultRecord* played = failure.applied(step.id)) step.group = played->group;
+  return failure;
 }
 
 Trial judge_trial(const RunPlan& plan, const ChildRun& run, const Results& wanted) {

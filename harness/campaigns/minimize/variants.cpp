@@ -51,7 +51,7 @@ std::optional<Episodes> aimed_by_name(Episodes episodes, const FailedPlan& failu
   if (!needs_names) return std::nullopt;
   const FaultRecord& first = *failure.applied(episodes.front().faults.front().id);
   if (!first.leader.empty() && !is_lead_in(episodes.front()))
-    episodes.insert(episodes.begin(), electing(first.leader, 3 * election));
+    episodes.insert(episodes.begin(), electing(first.leader, first.group, 3 * election));
   return episodes;
 }
 
@@ -61,6 +61,7 @@ std::optional<Trigger> election_before(Nanos time, const FaultRecord& since,
   Trigger trigger{.event = "leader", .match = "any", .after = since.id, .count = 0};
   std::set<std::pair<std::string, std::int64_t>> seen;
   for (const LeaderSpan& span : failure.leaders) {
+    if (span.group != since.group) continue;
     const bool is_new = seen.emplace(span.node, span.term).second;
     if (!is_new || span.from <= since.applied || span.from > time) continue;
     ++trigger.count;

@@ -140,13 +140,30 @@ struct LeadersOracle final : EvidenceOracle, Check {
 
   std::optional<Observation> observe(const History& /*history*/,
                                      const RunEvidence& run) const override {
-    OneLeader leaders(run.elected_words);
-    leaders.hear(run.leaders);
-    if (!run.elected_words.empty())
+    if (run.groups.empty()) return observe_group(run, run.leaders, run.elected_words);
+    std::map<std::string, std::vector<LeaderSpan>> by_group;
+    for (const LeaderSpan& span : run.leaders)
+      if (span.certain) by_group[span.group].push_back(span);
+    for (const auto& [group, spans] : by_group)
+      if (auto seen = observe_group(run, spans, ""); seen && !seen->findings.empty()) {
+        seen->findings.front().sentence += ", in group " + group;
+        seen->findings.front().onset.group = group;
+        return seen;
+      }
+    if (by_group.empty()) return std::nullopt;
+    return Observation{"in each of " + std::to_string(by_group.size()) +
+                       " groups, each term had one leader"};
+  }
+  static std::optional<Observation> observe_group(const RunEvidence& run,
+                                                  const std::vector<LeaderSpan>& spans,
+                                                  const std::string& elected) {
+    OneLeader leaders(elected);
+    leaders.hear(spans);
+    if (!elected.empty())
       run.read_logs([&](const auto& node, const auto& line) { leaders.hear(node, line); });
     leaders.allow_for_sole_voters(store_node_names(run).size(), run.faults);
     std::optional<Observation> seen = leaders.observe();
-    if (const auto onset = leaders.onset(run.leaders, run.logged_at); seen && onset)
+    if (const auto onset = leaders.onset(spans, run.logged_at); seen && onset)
       seen->findings.front().onset = *onset;
     return seen;
   }

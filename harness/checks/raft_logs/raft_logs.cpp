@@ -20,17 +20,18 @@ namespace {
 struct RaftLogCheck {
   Nanos time{};
   std::int64_t lines = 0;
-  std::string node{}, anomaly{}, text{};
+  std::string node{}, anomaly{}, text{}, group{};
 };
 
 void fields(JsonFields& json, RaftLogCheck& it) {
   json("time", it.time)("lines", it.lines)("node", it.node)("anomaly", it.anomaly)("text", it.text);
+  json.optional("group", it.group, !it.group.empty());
 }
 
 OracleFinding finding_of(const RaftLogCheck& it) {
   return {.anomaly = it.anomaly,
           .sentence = it.text,
-          .onset = {.first_symptom = it.time, .node = it.node}};
+          .onset = {.first_symptom = it.time, .node = it.node, .group = it.group}};
 }
 
 const ProbeJournal<RaftLogCheck> raft_log_journal("raft-logs.jsonl");
@@ -123,9 +124,13 @@ class RaftLogProbe final : public Probe {
         : kind.key == "term"  ? rules.entered(node, term)
                               : rules.committed(node, std::stoll(line["index"]), term);
     if (broken && check_.anomaly.empty())
-      check_ = {run_.now(), check_.lines, node, broken->anomaly,
+      check_ = {run_.now(),
+                check_.lines,
+                node,
+                broken->anomaly,
                 redacted("By the logs" + (line["group"].empty() ? "" : " of " + line["group"]) +
-                         ", " + broken->text)};
+                         ", " + broken->text),
+                line["group"]};
   }
 
   const bool is_durable_;

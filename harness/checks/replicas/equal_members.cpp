@@ -125,11 +125,7 @@ std::vector<SeenState> without_the_removed(std::vector<SeenState> seen,
   return seen;
 }
 
-}  // namespace
-
-std::optional<Observation> compare_members(const std::vector<SeenState>& all,
-                                           const std::vector<FaultRecord>& faults) {
-  const std::vector<SeenState> seen = without_the_removed(all, faults);
+std::optional<Observation> compare_group(const std::vector<SeenState>& seen) {
   std::map<Revision, ToldBy> moments;
   std::set<std::string> members;
   for (const SeenState& each : seen) {
@@ -169,11 +165,33 @@ std::optional<Observation> compare_members(const std::vector<SeenState>& all,
        .onset = {.last_good = agreed, .first_symptom = first->since, .node = first->node}});
 }
 
+}  // namespace
+
+std::optional<Observation> compare_members(const std::vector<SeenState>& all,
+                                           const std::vector<FaultRecord>& faults) {
+  std::map<std::string, std::vector<SeenState>> by_group;
+  for (SeenState& each : without_the_removed(all, faults))
+    by_group[each.group].push_back(std::move(each));
+  std::size_t compared = 0;
+  for (const auto& [group, seen] : by_group) {
+    std::optional<Observation> found = compare_group(seen);
+    if (group.empty()) return found;
+    if (found) ++compared;
+    if (!found || found->findings.empty()) continue;
+    found->findings.front().sentence += ", in group " + group;
+    found->findings.front().onset.group = group;
+    return found;
+  }
+  if (compared == 0) return std::nullopt;
+  return Observation{"the replicas of each of " + std::to_string(compared) +
+                     " groups held the same"};
+}
+
 std::map<std::string, std::uint64_t> count_comparisons(const std::vector<SeenState>& seen) {
-  std::map<Revision, std::set<std::string>> nodes_at;
+  std::map<std::pair<std::string, Revision>, std::set<std::string>> nodes_at;
   for (const SeenState& each : seen)
     if (each.state.error.empty())
-      nodes_at[{each.state.revision, each.state.compacted}].insert(each.node);
+      nodes_at[{each.group, {each.state.revision, each.state.compacted}}].insert(each.node);
   std::map<std::string, std::uint64_t> counts;
   for (const auto& [revision, nodes] : nodes_at)
     if (nodes.size() > 1)

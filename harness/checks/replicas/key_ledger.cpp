@@ -9,7 +9,7 @@
 namespace clew {
 namespace {
 
-constexpr std::string_view register_prefixes = "kc";
+constexpr std::string_view register_prefixes = "kcg";
 
 struct RegisterName {
   std::size_t family = 0;

@@ -13,8 +13,9 @@
 
 namespace clew {
 
-// The values that each register ("k12", "c7") may hold, according to the history so far. Bounded:
-// it drops the lowest-numbered keys, and keys with too many writes of unknown outcome. Thread-safe.
+// The values that each register ("k12", "c7", "g3") may hold, according to the history so far.
+// Bounded: it drops the lowest-numbered keys, and keys with too many writes of unknown outcome.
+// Thread-safe.
 class KeyLedger {
  public:
   static constexpr std::size_t max_keys = 1024;  // Of each prefix.
@@ -59,7 +60,7 @@ class KeyLedger {
   void complete(Register& target, const Op& op) const;
 
   mutable std::mutex mutex_;
-  std::array<Family, 2> families_{};  // By prefix.
+  std::array<Family, 3> families_{};  // By prefix.
   std::uint64_t position_ = 0;
   Nanos last_event_{};
 };

@@ -26,6 +26,7 @@ struct Examination {
   std::int64_t keys = 0;  // That were compared.
   std::optional<Divergence> divergence{};
   std::string error{};  // Why no key was compared.
+  std::string group{};  // If there are several: the one whose keys were read.
 };
 
 inline void fields(JsonFields& json, Examination& it) {
@@ -36,6 +37,7 @@ inline void fields(JsonFields& json, Examination& it) {
     json("key", found.key)("held", found.held)("expected", found.expected);
   }
   json.optional("error", it.error, !it.error.empty());
+  json.optional("group", it.group, !it.group.empty());
 }
 inline const ProbeJournal<Examination> examination_journal("replicas.jsonl");
 

@@ -4,12 +4,12 @@
 #include <exception>
 #include <utility>
 
+#include "harness/capabilities/groups.h"
 #include "nemesis/election.h"
 
 namespace clew {
 namespace {
 
-constexpr const char* marker_key = "replica-marker";
 constexpr Nanos replica_read_timeout = std::chrono::milliseconds(500);
 constexpr Nanos marker_poll = std::chrono::milliseconds(20);
 constexpr Nanos confirmation_delay = std::chrono::milliseconds(200);
@@ -29,9 +29,19 @@ ReplicaReader::ReplicaReader(Arena arena, const KeyLedger& ledger, std::function
   if (local_ != nullptr && !local_->reads_locally()) local_ = nullptr;
 }
 
+void ReplicaReader::select(Groups* groups, const std::string& group) {
+  arena_.groups = groups;
+  arena_.group = group;
+  // Only a marker in the same group shows that a replica has the group's earlier writes.
+  if (std::string& key = marker_keys_[group]; !group.empty() && groups->group_of(key) != group)
+    key = groups->take_spare_key(group).value_or("");
+}
+
 Examination ReplicaReader::examine(const Node& node, std::size_t max_keys, Deadline deadline,
                                    const std::stop_token& stop) {
-  Examination result{.node = node.name, .method = reads_locally() ? "local-read" : "leader-read"};
+  Examination result{.node = node.name,
+                     .method = reads_locally() ? "local-read" : "leader-read",
+                     .group = arena_.group};
   const auto finish = [&](std::string error) {
     if (result.time == Nanos{}) result.time = now_();
     result.last_event = ledger_.last_event();
@@ -75,7 +85,9 @@ Examination ReplicaReader::examine(const Node& node, std::size_t max_keys, Deadl
 }
 
 Completion ReplicaReader::write_marker(const Node& via, Deadline deadline) {
-  return send(via, false, {.f = "write", .key = marker_key, .value = ++marker_}, deadline);
+  const std::string& key = marker_keys_.at(arena_.group);
+  if (key.empty()) return Completion::fail("no spare key of the group is known");
+  return send(via, false, {.f = "write", .key = key, .value = ++marker_}, deadline);
 }
 
 Completion ReplicaReader::send(const Node& node, bool local, const Op& op, Deadline deadline) {
@@ -102,7 +114,7 @@ Completion ReplicaReader::read(const Node& node, const std::string& key) {
 // Whether reads from the node reflect all writes that were acknowledged before the snapshot.
 bool ReplicaReader::is_current(const Node& node) {
   if (!reads_locally()) return claims_to_lead(arena_, node, Clock::now() + replica_read_timeout);
-  const Completion marker = read(node, marker_key);
+  const Completion marker = read(node, marker_keys_.at(arena_.group));
   return marker.kind == Kind::ok && marker.value == Value(marker_);
 }
 
@@ -121,6 +133,10 @@ std::string ReplicaReader::await_current(const Node& node, Deadline deadline,
 // A quarter of the sample is drawn from all keys, because a recovery can damage old ones too.
 std::vector<KeyLedger::Entry> ReplicaReader::choose_keys(const Node& node, std::size_t max_keys) {
   std::vector<KeyLedger::Entry> entries = ledger_.snapshot();
+  if (!arena_.group.empty())
+    std::erase_if(entries, [this](const KeyLedger::Entry& it) {
+      return arena_.groups->group_of(it.key) != arena_.group;
+    });
   rng_.shuffle(entries);
   if (entries.size() <= max_keys) return entries;
   std::stable_partition(entries.begin() + static_cast<std::ptrdiff_t>(max_keys / 4), entries.end(),

@@ -27,6 +27,9 @@ class ReplicaReader {
 
   bool reads_locally() const { return local_ != nullptr; }
 
+  // Where the groups of keys are known: from now on it reads and marks only this one.
+  void select(Groups* groups, const std::string& group);
+
   // Reads up to `max_keys`, mostly those written since the node was last examined. Confirming a
   // mismatch may go on past the deadline.
   Examination examine(const Node& node, std::size_t max_keys, Deadline deadline,
@@ -56,6 +59,7 @@ class ReplicaReader {
   Rng rng_{1};
   std::map<int, Replica> replicas_;  // By node id.
   std::int64_t marker_ = 0;
+  std::map<std::string, std::string> marker_keys_{{"", "replica-marker"}};  // By group.
 };
 
 }  // namespace clew

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -23,7 +24,33 @@ std::string describe_divergence(const Examination& examination, const Divergence
     expected += " or one of " + std::to_string(divergence.expected.size() - max_shown) + " more";
   return "Replica divergence after " + format_duration(examination.time) + ": " + examination.node +
          (examination.method == "leader-read" ? ", as the leader," : ", though up to date,") +
-         " holds " + to_text(divergence.held) + " for " + divergence.key + ", expected " + expected;
+         " holds " + to_text(divergence.held) + " for " + divergence.key +
+         (examination.group.empty() ? "" : " of group " + examination.group) + ", expected " +
+         expected;
+}
+
+// Nothing where whole nodes were examined.
+void cover_groups(const RunEvidence& run, Coverage& coverage) {
+  std::set<std::pair<std::string, std::string>> examined;  // Groups and nodes.
+  for (const SeenState& it : run.members)
+    if (it.state.error.empty()) examined.emplace(it.group, it.node);
+  for (const Examination& it : run.records.all<Examination>())
+    if (it.keys > 0) examined.emplace(it.group, it.node);
+  if (examined.empty() || examined.begin()->first.empty()) return;
+  std::size_t all = 0, missed = 0;
+  for (const std::string& group : run.groups.names()) {
+    const auto known = run.groups.replicas_between(group, never, never);
+    for (const std::string& node : known.empty() ? store_node_names(run) : known.back()) {
+      ++all;
+      missed += examined.contains({group, node}) ? 0U : 1U;
+    }
+  }
+  if (missed > 0)
+    coverage.untested.push_back(
+        {.what = "the data on " + std::to_string(missed) + " of " + std::to_string(all) +
+                 " replicas of groups",
+         .why = "they were not examined in time",
+         .enable = run.is_toml_system && run.members.empty() ? "[state] with {group}" : ""});
 }
 
 struct ReplicasOracle final : EvidenceOracle, Check {
@@ -71,6 +98,7 @@ struct ReplicasOracle final : EvidenceOracle, Check {
            .enable = enable});
       return;
     }
+    cover_groups(run, coverage);
     for (const std::string& node : nodes)
       if (!counts.contains(node))
         coverage.untested.push_back(
@@ -111,7 +139,8 @@ std::optional<Observation> check_replica_reads(const std::vector<Examination>& e
                           : "; it last passed a check after " + format_duration(before->second)),
          .onset = {.last_good = before == last_correct.end() ? Nanos{0} : before->second,
                    .first_symptom = examination.time,
-                   .node = examination.node},
+                   .node = examination.node,
+                   .group = examination.group},
          .may_come_from_lost_writes = true});
   }
   if (last_correct.empty()) return std::nullopt;

@@ -4,6 +4,7 @@
 #include <exception>
 #include <utility>
 
+#include "harness/capabilities/groups.h"
 #include "harness/checks/replicas/equal_members.h"
 #include "harness/checks/replicas/replica_reads.h"
 #include "harness/error.h"
@@ -52,7 +53,10 @@ void Replicas::start() {
       setting_.cluster, setting_.system, run_.clock(),
       [this](const SeenState& seen) { run_.record(member_journal, seen); }, check_doubt,
       LoadPause{.is_allowed = [this] { return may_pause_clients(); },
-                .set = [this](bool paused) { pause_clients(paused); }});
+                .set = [this](bool paused) { pause_clients(paused); }},
+      run_.groups());
+  reads_by_group_ =
+      has_groups(arena_.system) && dynamic_cast<HasPrimary&>(arena_.system).maps_keys();
   reads_keys_ = can_read_keys();
   if (reads_keys_) thread_ = std::jthread([this](const std::stop_token& stop) { watch(stop); });
 }
@@ -61,6 +65,8 @@ bool Replicas::can_read_keys() const {
   if (states_->compares_under_load() || store_nodes(arena_.system, arena_.cluster).size() < 2 ||
       !has_registers(setting_.verbs))
     return false;
+  // A node may lead one group, and pass the reads of the others on.
+  if (has_groups(arena_.system) && !reads_by_group_) return reader_.reads_locally();
   // A read that may be stale says nothing about the leader's replica.
   return reader_.reads_locally() ||
          (why_no_elections(arena_.system).empty() && !arena_.system.facts().leader_holds_no_data &&
@@ -96,17 +102,18 @@ void Replicas::on(const FaultEvent& event) {
     return;
   for (const std::string& node : nodes_hit(fault.hit)) {
     states_->expect_recovery(node);
-    if (reader_.reads_locally()) request(node, recovery_delay);
+    if (reader_.reads_locally()) request({node, aimed_group()}, recovery_delay);
   }
 }
 
 void Replicas::on(const LeaderEvent& event) {
-  if (event.is_from_log || reader_.reads_locally()) return;
+  if (event.is_from_log || reader_.reads_locally() || !reads_keys_) return;
   {
     const std::lock_guard lock(mutex_);
-    requests_.clear();  // They are for earlier leaders.
+    // They are for earlier leaders.
+    std::erase_if(requests_, [&](const auto& it) { return it.first.second == event.span.group; });
   }
-  if (ledger_.position() > 0) request(event.span.node, Nanos{0});
+  if (ledger_.position() > 0) request({event.span.node, event.span.group}, Nanos{0});
 }
 
 void Replicas::end_load() {
@@ -114,15 +121,28 @@ void Replicas::end_load() {
   thread_.request_stop();
 }
 
-void Replicas::request(const std::string& node, Nanos delay) {
+std::string Replicas::aimed_group() const {
+  if (!reads_by_group_) return {};
+  const std::string aim = run_.groups()->aim();
+  const std::vector<std::string> all = run_.groups()->names();
+  return aim.empty() && !all.empty() ? all.front() : aim;
+}
+
+void Replicas::select(const std::string& group) {
+  arena_.groups = group.empty() ? nullptr : run_.groups();
+  arena_.group = group;
+  reader_.select(arena_.groups, group);
+}
+
+void Replicas::request(const Replica& replica, Nanos delay) {
   const std::lock_guard lock(mutex_);
   const Deadline now = Clock::now();
-  requests_.try_emplace(node, Request{.due = now + delay}).first->second.expires =
+  requests_.try_emplace(replica, Request{.due = now + delay}).first->second.expires =
       now + request_lifetime;
 }
 
 // The node that has waited longest. Its request goes to the back, in case this attempt fails.
-std::optional<std::string> Replicas::take_request() {
+std::optional<Replicas::Replica> Replicas::take_request() {
   const std::lock_guard lock(mutex_);
   const Deadline now = Clock::now();
   std::erase_if(requests_, [&](const auto& each) { return each.second.expires < now; });
@@ -138,22 +158,25 @@ void Replicas::watch(const std::stop_token& stop) {
   Deadline next_turn = Clock::now() + routine(routine_interval);
   for (std::size_t turn = 0; sleep_for(routine(request_poll), stop);) {
     if (reader_.reads_locally() && Clock::now() >= next_turn) {
-      request(nodes[turn++ % nodes.size()].name, Nanos{0});
+      request({nodes[turn++ % nodes.size()].name, aimed_group()}, Nanos{0});
       next_turn = Clock::now() + routine(routine_interval);
     }
     // An examination writes a marker, which could cure what only an idle cluster shows.
     if (has_fault(keeps_cluster_idle)) continue;
-    const std::optional<std::string> node = take_request();
-    if (!node) continue;
+    const std::optional<Replica> replica = take_request();
+    if (!replica) continue;
     Examination examination;
     try {
-      examination = reader_.examine(arena_.cluster.node(*node), sample_size,
-                                    Clock::now() + sample_timeout, stop);
+      select(replica->second);
+      if (replica->second.empty() ||
+          std::ranges::count(replicas_of(arena_), replica->first, &Node::name) > 0)
+        examination = reader_.examine(arena_.cluster.node(replica->first), sample_size,
+                                      Clock::now() + sample_timeout, stop);
     } catch (const std::exception& e) { examination.error = e.what(); }
     if (examination.keys > 0) {
       record(examination);
       const std::lock_guard lock(mutex_);
-      requests_.erase(*node);
+      requests_.erase(*replica);
     }
     sleep_for(examination.keys > 0 ? sample_gap : sample_gap / 4, stop);
   }
@@ -195,6 +218,8 @@ void Replicas::finish(const std::stop_token& /*hurry*/) {
 void Replicas::read_each_replica() {
   const std::stop_token& stop = setting_.stop;
   const Deadline end = Clock::now() + end_phase_limit;
+  if (reads_by_group_) read_other_groups(Clock::now() + end_phase_limit / 2);
+  select(aimed_group());
   const std::vector<Node> nodes = leader_first();
   auto remaining = static_cast<std::int64_t>(nodes.size());
   int failures = 0;
@@ -219,12 +244,28 @@ void Replicas::read_each_replica() {
   }
 }
 
+// There is no time to elect each replica of each group, so without local reads only leaders are
+// read.
+void Replicas::read_other_groups(Deadline end) {
+  for (const std::string& group : run_.groups()->names()) try {
+      if (group == aimed_group() || !run_.groups()->gets_load(group)) continue;
+      if (setting_.stop.stop_requested() || left(end) < sweep_time) return;
+      select(group);
+      for (const Node& node : reader_.reads_locally()
+                                  ? replicas_of(arena_)
+                                  : std::vector{find_leader(arena_, Clock::now() + sweep_time)})
+        record(reader_.examine(node, sample_size, Clock::now() + sweep_time, setting_.stop));
+    } catch (const HarnessError&) {
+      continue;
+    }  // The coverage counts the replicas that were missed.
+}
+
 Examination Replicas::examine_last(const Node& node, Deadline deadline,
                                    const std::stop_token& stop) {
   const Election election{.node = node, .owner = "replica-check", .write = [this](const Node& via) {
                             reader_.write_marker(via, Clock::now() + head_start_timeout);
                           }};
-  Examination examination{.time = run_.now(), .node = node.name};
+  Examination examination{.time = run_.now(), .node = node.name, .group = arena_.group};
   try {
     do {
       if (!reader_.reads_locally()) {
@@ -248,7 +289,8 @@ Examination Replicas::examine_last(const Node& node, Deadline deadline,
 // The current leader needs no election.
 std::vector<Node> Replicas::leader_first() const {
   const auto all = client_nodes(arena_.system, arena_.cluster);
-  std::vector<Node> nodes(all.begin(), all.end());
+  std::vector<Node> nodes =
+      reads_by_group_ ? replicas_of(arena_) : std::vector(all.begin(), all.end());
   if (reader_.reads_locally()) return nodes;
   try {
     const int leader = find_leader(arena_, Clock::now() + sweep_time).id;

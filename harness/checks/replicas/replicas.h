@@ -20,7 +20,8 @@
 namespace clew {
 
 // Examines what each replica holds, during a run and at its end: by a state hash if the system has
-// one, else by local reads, else by reads through each node while it leads.
+// one, else by local reads, else by reads through each node while it leads. Where the groups of
+// keys are known, a replica is that of one group on one node.
 class Replicas final : public Probe {
  public:
   using Probe::Probe;
@@ -34,6 +35,7 @@ class Replicas final : public Probe {
   void finish(const std::stop_token& hurry) override;
 
  private:
+  using Replica = std::pair<std::string, std::string>;  // Its node and its group.
   struct Request {
     Deadline due{}, expires{};
   };
@@ -44,8 +46,11 @@ class Replicas final : public Probe {
   bool has_fault(bool (*fits)(const FaultRecord&)) const;
   bool may_pause_clients() const;
   void pause_clients(bool paused) const;
-  void request(const std::string& node, Nanos delay);
-  std::optional<std::string> take_request();
+  void request(const Replica& replica, Nanos delay);
+  std::optional<Replica> take_request();
+  std::string aimed_group() const;
+  void select(const std::string& group);
+  void read_other_groups(Deadline end);
   void watch(const std::stop_token& stop);
   void record(const Examination& examination);
   Examination examine_last(const Node& node, Deadline deadline, const std::stop_token& stop);
@@ -57,9 +62,9 @@ class Replicas final : public Probe {
   ReplicaReader reader_{arena_, ledger_, run_.clock()};
   std::atomic<bool> stopped_ = false;
   std::optional<StateWatch> states_;
-  bool reads_keys_ = false;
+  bool reads_keys_ = false, reads_by_group_ = false;
   std::mutex mutex_;  // Guards requests_.
-  std::map<std::string, Request> requests_;
+  std::map<Replica, Request> requests_;
   std::set<std::string> examined_;
   std::jthread thread_;
 };

@@ -5,7 +5,9 @@
 #include <future>
 #include <utility>
 
+#include "harness/capabilities/groups.h"
 #include "harness/roles.h"
+#include "harness/util/nearest.h"
 #include "harness/util/polling.h"
 
 namespace clew {
@@ -40,10 +42,12 @@ bool same(const MemberState& a, const MemberState& b) {
 }  // namespace
 
 StateWatch::StateWatch(Cluster& cluster, System& system, std::function<Nanos()> now, OnState record,
-                       OnDoubt on_doubt, LoadPause pause)
+                       OnDoubt on_doubt, LoadPause pause, const Groups* groups)
     : cluster_(cluster),
-      nodes_(store_nodes(system, cluster)),
+      all_nodes_(store_nodes(system, cluster)),
       system_(dynamic_cast<TellsState*>(&system)),
+      groups_(system_ != nullptr && system_->has_group_states() ? groups : nullptr),
+      nodes_(all_nodes_.begin(), all_nodes_.end()),
       now_(std::move(now)),
       on_doubt_(std::move(on_doubt)),
       pause_(std::move(pause)) {
@@ -91,6 +95,23 @@ void StateWatch::stop() {
   if (thread_.joinable()) thread_.join();
 }
 
+void StateWatch::select_next_group() {
+  const std::vector<std::string> all =
+      groups_ == nullptr ? std::vector<std::string>{} : groups_->names();
+  if (all.empty()) return;
+  const std::string aim = groups_->aim();
+  select(++turns_ % 2 == 0 && !aim.empty() ? aim : all[turns_ / 2 % all.size()]);
+}
+
+void StateWatch::select(const std::string& group) {
+  group_ = group;
+  const std::vector<std::string> replicas = groups_->replicas_of(group);
+  nodes_.clear();
+  std::ranges::copy_if(all_nodes_, std::back_inserter(nodes_), [&](const Node& it) {
+    return replicas.empty() || contains(replicas, it.name);
+  });
+}
+
 void StateWatch::watch(const std::stop_token& stop) {
   Deadline last = Clock::now();
   for (std::size_t round = 0; sleep_for(routine(state_poll), stop);) {
@@ -100,7 +121,8 @@ void StateWatch::watch(const std::stop_token& stop) {
     if (Clock::now() < last + pause) continue;
     // By the quickest answer: a member that was paused must not close this eye for a minute.
     quickest_.reset();
-    look(round++ % nodes_.size(), stop);
+    select_next_group();
+    look(round++, stop);
     last = Clock::now();
   }
 }
@@ -109,6 +131,7 @@ void StateWatch::watch_in_pauses(const std::stop_token& stop) {
   while (sleep_for(pause_interval, stop)) {
     while (!pause_.is_allowed())
       if (!sleep_for(2 * state_poll, stop)) return;
+    select_next_group();
     look_in_pause();
   }
 }
@@ -199,7 +222,27 @@ void StateWatch::look(std::size_t first, const std::stop_token& stop) {
 std::vector<std::string> StateWatch::compare_settled(const std::function<bool()>& caught_up,
                                                      const std::stop_token& stop) {
   this->stop();
-  if (!compares()) return {};
+  std::vector<std::string> left_out;
+  if (!compares()) return left_out;
+  if (groups_ == nullptr) {
+    compare_selected(caught_up, stop, left_out);
+    return left_out;
+  }
+  // One group that differs is a finding, and each may take many seconds.
+  for (const std::string& group : groups_->names()) {
+    select(group);
+    if (!compare_selected(caught_up, stop, left_out)) break;
+  }
+  return left_out;
+}
+
+// False if the members did not agree in the end.
+bool StateWatch::compare_selected(const std::function<bool()>& caught_up,
+                                  const std::stop_token& stop, std::vector<std::string>& left_out) {
+  const auto give_up = [&](const char* why) {
+    left_out.emplace_back(why);
+    return false;
+  };
   const Deadline deadline = Clock::now() + settling_patience;
   const auto agree = [](const Round& round) {
     return std::all_of(round.begin(), round.end(),
@@ -216,14 +259,14 @@ std::vector<std::string> StateWatch::compare_settled(const std::function<bool()>
   Deadline moved = Clock::now();
   while (!agree(round) &&
          (Clock::now() < std::min(deadline, moved + standstill) || awaits_laggard(round))) {
-    if (!sleep_for(doubt, stop)) return {"the members were not compared: interrupted"};
+    if (!sleep_for(doubt, stop)) return give_up("the members were not compared: interrupted");
     Round next = ask_all();
     if (!stands_still(round, next)) moved = Clock::now();
     round = std::move(next);
   }
   if (!agree(round)) {
     if (!caught_up())
-      return {"the members were not compared at the end: not all of them caught up"};
+      return give_up("the members were not compared at the end: not all of them caught up");
     // The proof may have changed something itself.
     sleep_for(certainty, stop);
     round = ask_all();
@@ -233,19 +276,19 @@ std::vector<std::string> StateWatch::compare_settled(const std::function<bool()>
       if (round[i].state.error.empty() && !same(again[i].state, round[i].state))
         round[i].state.error = "it still changed";
   }
-  std::vector<std::string> left_out;
   for (const Asked& asked : round) {
     write(asked, true);
     if (!asked.state.error.empty())
-      left_out.push_back(asked.node.name + " was not compared with the other members at the end: " +
-                         asked.state.error);
+      left_out.push_back(asked.node.name + " was not compared with the other members" +
+                         (group_.empty() ? "" : " of group " + group_) +
+                         " at the end: " + asked.state.error);
   }
-  return left_out;
+  return agree(round);
 }
 
 MemberState StateWatch::query(const Node& node, std::int64_t revision) const {
   try {
-    return system_->state(cluster_, node, revision, Clock::now() + answer_patience);
+    return system_->group_state(group_, cluster_, node, revision, Clock::now() + answer_patience);
   } catch (const std::exception& e) { return {.error = e.what()}; }
 }
 
@@ -264,8 +307,11 @@ StateWatch::Round StateWatch::ask_all() {
 }
 
 void StateWatch::write(const Asked& asked, bool settled) {
-  answers_.push_back(
-      {.time = now_(), .node = asked.node.name, .settled = settled, .state = asked.state});
+  answers_.push_back({.time = now_(),
+                      .node = asked.node.name,
+                      .settled = settled,
+                      .state = asked.state,
+                      .group = group_});
   record_(answers_.back());
 }
 

@@ -14,6 +14,8 @@
 
 namespace clew {
 
+class Groups;
+
 // Holds the load back for a moment, so that replicas reach the same revision.
 struct LoadPause {
   std::function<bool()> is_allowed{};  // Empty: never.
@@ -25,7 +27,8 @@ struct LoadPause {
 // on a thread of its own and one member at a time, so that the load does not feel it; the longer
 // an answer takes, the more seldom. Does nothing for a system whose members do not tell.
 // Members that report only their present state are compared in short pauses of the load, and those
-// that report no revision only at the end.
+// that report no revision only at the end. Where each group has its own state, each comparison is
+// of one group: in turn, the one that faults aim at and the next of all.
 class StateWatch {
  public:
   using OnState = std::function<void(const SeenState&)>;
@@ -34,7 +37,7 @@ class StateWatch {
   // `on_doubt` gets, on the watch's thread, the answers of each comparison in which members did not
   // agree. `now`: the time of the run.
   StateWatch(Cluster& cluster, System& system, std::function<Nanos()> now, OnState record,
-             OnDoubt on_doubt = {}, LoadPause pause = {});
+             OnDoubt on_doubt = {}, LoadPause pause = {}, const Groups* groups = nullptr);
 
   // False for a system that cannot report its replicas' state, and for a single node.
   bool compares() const { return record_ != nullptr; }
@@ -60,6 +63,10 @@ class StateWatch {
   };
   using Round = std::vector<Asked>;
 
+  void select_next_group();
+  void select(const std::string& group);
+  bool compare_selected(const std::function<bool()>& caught_up, const std::stop_token& stop,
+                        std::vector<std::string>& left_out);
   void watch(const std::stop_token& stop);
   void look(std::size_t first, const std::stop_token& stop);
   void watch_in_pauses(const std::stop_token& stop);
@@ -73,8 +80,12 @@ class StateWatch {
   void write(const Asked& asked, bool settled);
 
   Cluster& cluster_;
-  const std::span<const Node> nodes_;
+  const std::span<const Node> all_nodes_;
   TellsState* const system_;
+  const Groups* const groups_;  // Null if a node has one state.
+  std::string group_{};         // That is being compared,
+  std::vector<Node> nodes_;     // and its replicas.
+  std::size_t turns_ = 0;
   const std::function<Nanos()> now_;
   const OnDoubt on_doubt_;
   const LoadPause pause_;

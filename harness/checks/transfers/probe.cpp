@@ -67,6 +67,8 @@ void TransferProbe::examine() try {
   const std::optional<Calibration> calibration = run_.calibration();
   if (store_nodes(it.system, it.cluster).size() < 2 || !it.system.facts().promises_transfers)
     return;
+  if (has_groups(it.system))
+    return run_.not_tested({"the check of leadership transfers", "the system has several groups"});
   if (!calibration || !must_agree_on_members(run_))
     return run_.not_tested({"the check of leadership transfers",
                             calibration

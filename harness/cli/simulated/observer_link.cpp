@@ -7,11 +7,11 @@ namespace clew {
 // What the display needs of each. See WireWriter.
 inline auto members(Op& it) { return std::tie(it.time, it.process, it.kind); }
 inline auto members(LeaderSpan& it) {
-  return std::tie(it.node, it.term, it.from, it.to, it.certain);
+  return std::tie(it.node, it.term, it.from, it.to, it.certain, it.group);
 }
 inline auto members(FaultRecord& it) {
-  return std::tie(it.id, it.fault, it.kind, it.target, it.applied, it.healed, it.verified,
-                  it.error);
+  return std::tie(it.id, it.fault, it.kind, it.target, it.applied, it.healed, it.verified, it.error,
+                  it.group);
 }
 inline auto members(Stream::Violation& it) { return std::tie(it.key, it.at); }
 inline auto members(RunState& it) {

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "harness/fault_record.h"
+#include "reports/wording.h"
 
 namespace clew {
 
@@ -12,6 +13,9 @@ namespace clew {
 class LeaderLabels {
  public:
   std::string of(const LeaderSpan& span) {
+    if (!span.group.empty())
+      return span.node + " (group " + plain(span.group, 40) +
+             (span.term == 0 ? "" : ", term " + std::to_string(span.term)) + ")";
     if (span.term == 0) return span.node;
     if (!span.certain && span.term <= term_ && span.node != node_) return span.node;
     if (span.term > term_) {

@@ -15,7 +15,9 @@ clew_library(clew_described PLUGINS
     described_verb.cpp
     described_version.cpp
     description.cpp
+    group_sections.cpp
     known_issue_table.cpp
+    led_groups.cpp
     led_system.cpp
     masked_description.cpp
     membered_system.cpp

@@ -136,6 +136,13 @@ StoreAnswer StoreAnswer::refusal(std::string why) {
   return answer;
 }
 
+StoreAnswer StoreAnswer::entry(Value value) {
+  StoreAnswer answer(0, "");
+  answer.json_ = std::move(value);
+  answer.parsed_ = true;
+  return answer;
+}
+
 bool StoreAnswer::is_trouble() const {
   return status_ >= 500 || (is_error_ && body_.starts_with("LOADING"));
 }

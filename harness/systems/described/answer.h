@@ -25,6 +25,7 @@ class StoreAnswer {
   // Of a command or a client program. Output that is no JSON counts as the list of its words.
   static StoreAnswer output(std::string text);
   static StoreAnswer refusal(std::string why);
+  static StoreAnswer entry(Value value);  // Of a list in another answer.
 
   // That of the operation, for the places that have "{key}".
   void set_key(std::string key) { key_ = std::move(key); }

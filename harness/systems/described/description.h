@@ -193,6 +193,20 @@ struct LeaderQuestion {
   std::vector<AnswerRule> leads{};  // Or: who answers so leads.
 };
 
+// The keys of [leader] for a system with several groups.
+struct GroupsQuestion {
+  std::vector<std::string> names{};  // The request is for one of these, as {group}.
+  bool are_keys = false;             // Or for a key, since each is a group.
+  ResponsePlace each_at{};           // Or one response lists all. Then places are in an entry.
+  ResponsePlace name_at{}, replicas_at{};
+  std::optional<RequestTemplate> key_request{};  // Which group has {key}.
+  ResponsePlace key_group_at{};
+
+  bool lists_all() const { return names.empty() && !are_keys; }
+  // A name for {group} in a request that only has to show that a node responds.
+  std::string any() const { return names.empty() ? "clew-ready" : names.front(); }
+};
+
 enum class JoinOrder : std::uint8_t { add_then_start, start_then_add, by_itself };
 inline constexpr std::array join_order_names{"add-then-start", "start-then-add", "by-itself"};
 
@@ -260,6 +274,7 @@ struct Description {
   std::vector<Template> login{};  // The first Redis command of each connection; empty: none.
   std::optional<LeaderQuestion> leader{};                // Of the leading role.
   std::map<std::string, LeaderQuestion> role_leaders{};  // Of other roles.
+  std::optional<GroupsQuestion> groups{};                // Of the leading role.
   std::optional<MembersQuestion> members{};              // Only with a leader.
   std::optional<StateRequest> state{};
   std::optional<RequestTemplate> compact{}, defragment{};

@@ -6,32 +6,22 @@
 #include "harness/roles.h"
 #include "harness/systems/described/container_sections.h"
 #include "harness/systems/described/described_verb.h"
+#include "harness/systems/described/group_sections.h"
 #include "harness/systems/described/role_sections.h"
 #include "harness/util/text.h"
 
 namespace clew {
 namespace {
 
-// A run has one leader at a time, so it follows one group. The choice is made like any setting.
-void groups_in(Description& out, const TomlSection& section) {
-  const toml::node* node = section.find("groups");
-  if (node == nullptr) return;
-  const std::vector<std::string> groups = section.texts("groups");
-  if (groups.empty() || contains(groups, "") || join(groups, "").find(' ') != std::string::npos)
-    section.fail(*node, R"(groups must be names without spaces, such as ["shard0", "shard1"])");
-  if (contains(out.node_variables(), "group"))
-    section.fail(*node, "{group} is a variable already: give that one another name");
-  out.settings.push_back({.name = "group", .values = groups});
-}
-
-LeaderQuestion leader_in(Description& out, const TomlSection& section) {
-  groups_in(out, section);
+LeaderQuestion leader_in(const Description& out, const TomlSection& section) {
   LeaderQuestion question{
-      .request = node_request_in(out, section, {"leader", "me", "term", "groups", "role"}),
+      .request = node_request_in(
+          out, section,
+          {"leader", "me", "term", "role", "groups", "each", "group", "replicas", "key"},
+          section.find("groups") == nullptr ? std::vector<std::string>{}
+                                            : std::vector<std::string>{"group"}),
       .term_at = optional_place_in(section, "term"),
       .me_at = optional_place_in(section, "me")};
-  if (section.find("groups") != nullptr && !question.request.uses("group"))
-    section.fail("has groups, so its request must name one: write {group} in it");
   const toml::node* leader = section.find("leader");
   if (leader != nullptr && !leader->is_string() && !is_regex(*leader))
     question.leads = rules_in(section, "leader", question.request.is_redis());
@@ -49,9 +39,15 @@ LeaderQuestion leader_in(Description& out, const TomlSection& section) {
 void read_leaders(Description& out, const TomlSection& root) {
   std::vector<NodeRole>& roles = out.facts.roles;
   const NodeRole* unnamed = leading_role(roles);
+  const NodeRole* grouped = nullptr;
   for (const TomlSection& section : root.sections("leader")) {
     const std::string name = role_in(out, section);
     out.leader = leader_in(out, section);
+    if (auto groups = groups_in(out, section, out.leader->request)) {
+      if (out.groups) section.fail("is the second with groups; only one role may have them");
+      out.groups = std::move(groups);
+      grouped = name.empty() ? unnamed : role_named(roles, name);
+    }
     for (NodeRole& role : roles) {
       if (name.empty() ? &role != unnamed : role.name != name) continue;
       if (role.is_sidecar) section.fail("is for a role of the store, and not for a sidecar");
@@ -61,6 +57,9 @@ void read_leaders(Description& out, const TomlSection& root) {
       out.lines["leader@" + role.name] = section.line();
     }
   }
+  if (out.groups && grouped != leading_role(roles))
+    root.fail(*root.find("leader"), "only the role " + leading_role(roles)->name +
+                                        ", whose leader is the system's, may have groups");
   if (!out.role_leaders.empty())
     out.leader = out.role_leaders.extract(leading_role(roles)->name).mapped();
 }

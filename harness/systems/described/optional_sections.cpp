@@ -66,8 +66,10 @@ void need_settings_used(const Description& out, const TomlSection& root) {
 }
 
 StateRequest state_in(const Description& system, const TomlSection& section) {
+  std::vector<std::string> variables{"revision"};
+  if (system.groups) variables.emplace_back("group");
   StateRequest state{
-      .request = node_request_in(system, section, {"hash", "revision", "compacted"}, {"revision"}),
+      .request = node_request_in(system, section, {"hash", "revision", "compacted"}, variables),
       .hash_at = optional_place_in(section, "hash"),
       .revision_at = optional_place_in(section, "revision"),
       .compacted_at = optional_place_in(section, "compacted"),
@@ -80,7 +82,7 @@ StateRequest state_in(const Description& system, const TomlSection& section) {
 
 void log_in(Description& out, const TomlSection& section) {
   section.need_known({"elected", "snapshot-taken", "snapshot-transfer", "snapshot-installed",
-                      "log-truncated", "voted", "leads", "term", "committed", "durable"});
+                      "log-truncated", "voted", "leads", "term", "committed", "durable", "group"});
   const auto pattern = [&](const std::string& key) {
     std::string text = section.text(key);
     if (!text.empty())
@@ -98,7 +100,11 @@ void log_in(Description& out, const TomlSection& section) {
                         .leads = with_fields("leads", {"term"}),
                         .term = with_fields("term", {"term"}),
                         .committed = with_fields("committed", {"term", "index"}),
-                        .is_durable = section.flag("durable")};
+                        .is_durable = section.flag("durable"),
+                        .group = with_fields("group", {"group"})};
+  if (out.groups && section.find("elected") != nullptr)
+    section.fail(*section.find("elected"),
+                 "elected cannot tell groups apart: use leads, with {group} and {term}");
   out.facts.elected_words = section.text("elected");
   out.facts.log_patterns = {.snapshot_taken = pattern("snapshot-taken"),
                             .snapshot_installed = pattern("snapshot-installed"),

@@ -7,6 +7,7 @@
 #include "harness/roles.h"
 #include "harness/systems/described/described_client.h"
 #include "harness/systems/described/plain_system.h"
+#include "harness/systems/group_survey.h"
 #include "harness/systems/readiness.h"
 #include "harness/systems/txn_steps.h"
 #include "harness/util/nearest.h"
@@ -16,6 +17,7 @@ namespace clew {
 namespace {
 
 constexpr auto unexplained_patience = std::chrono::seconds(5);
+constexpr auto first_election_patience = std::chrono::seconds(20);
 
 // "n1, n3: HTTP 503; n2: connection refused"
 std::string errors_by_node(const std::vector<std::pair<std::string, std::string>>& errors) {
@@ -146,6 +148,15 @@ std::string PlainSystem::find_obstacle(Cluster& cluster, Deadline deadline) {
   std::size_t witnesses =
       Clock::now() > *first_look_ + what_.facts.slowest_start ? what_.facts.witnesses : 0;
   for (const Node& node : cluster.nodes()) need_running(cluster, node);
+  // A trial request would take a group without a leader for a mistake in the file. If [leader]
+  // itself is wrong, the baseline or the doctor says so.
+  if (what_.groups && !rehearsed_ &&
+      Clock::now() < *first_look_ + what_.facts.slowest_start + first_election_patience)
+    if (std::string group =
+            GroupSurvey(cluster, *this, std::min(deadline, Clock::now() + unexplained_patience))
+                .obstacle();
+        !group.empty())
+      return group;
   for (const Node& node : client_nodes(*this, cluster)) {
     const std::unique_ptr<Client> client = plain_client(cluster, node);
     const Completion read = probe(*client, readiness_probe(what_), deadline);
@@ -189,7 +200,7 @@ std::string PlainSystem::rehearse(Cluster& cluster, const Node& serving, Deadlin
   failed_trial_ = rehearsal_.play(*client, deadline, what_.verified && is_linearizable);
   if (!failed_trial_.empty()) return serving.name + ": " + failed_trial_;
   // Others may be writing to a system that runs already.
-  if (!what_.state || !what_.existing.empty()) return {};
+  if (!what_.state || has_group_states() || !what_.existing.empty()) return {};
   return rehearsal_.compare_states(store_nodes(*this, cluster), state_of, before, deadline);
 }
 

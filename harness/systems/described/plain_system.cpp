@@ -118,6 +118,13 @@ MemberState PlainSystem::state(Cluster& cluster, const Node& node, std::int64_t 
   return requests_to(cluster, node).state(revision, deadline);
 }
 
+MemberState PlainSystem::group_state(const std::string& group, Cluster& cluster, const Node& node,
+                                     std::int64_t revision, Deadline deadline) {
+  NodeRequests requests = requests_to(cluster, node);
+  if (has_group_states()) requests.variables["group"] = group;
+  return requests.state(revision, deadline);
+}
+
 Upkeep PlainSystem::compact(Cluster& cluster, const Node& via, std::int64_t keep,
                             Deadline deadline) {
   if (!what_.compact) return {.error = "the TOML file has no [compact]"};

@@ -80,6 +80,11 @@ class PlainSystem : public System,
   bool numbers_states() const override { return what_.state && !what_.state->revision_at.empty(); }
   MemberState state(Cluster& cluster, const Node& node, std::int64_t revision,
                     Deadline deadline) override;
+  bool has_group_states() const override {
+    return what_.groups && what_.state && what_.state->request.uses("group");
+  }
+  MemberState group_state(const std::string& group, Cluster& cluster, const Node& node,
+                          std::int64_t revision, Deadline deadline) override;
 
   bool can_compact() const override { return what_.compact.has_value(); }
   bool can_defragment() const override { return what_.defragment.has_value(); }

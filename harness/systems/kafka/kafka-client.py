@@ -36,8 +36,8 @@ class Kafka(Session):
 
     def leader(self, key: str, topic: str) -> Json:
         it = self.call(self.home, metadata.MetadataRequest[7]([topic], True))  # It creates the topic.
-        for _, _, leader, epoch, *_ in it.topics[0][3]:
-            return next((host for number, host, *_ in it.brokers if number == leader), None), epoch
+        for _, _, leader, epoch, replicas, *_ in it.topics[0][3]:
+            return next((host for number, host, *_ in it.brokers if number == leader), None), epoch, replicas
         raise Failed("no such topic yet")
 
     def prepare(self, key: str) -> None:

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "harness/io/base64.h"
+#include "harness/rng.h"
 #include "harness/systems/nats/nats_errors.h"
 #include "harness/systems/stored_value.h"
 
@@ -15,11 +16,9 @@ using nlohmann::json;
 using Fate = NatsResult::Fate;
 
 constexpr std::string_view deleted = "KV-Operation: DEL\r\n";
-constexpr std::string_view read_mark = "$KV.clew.-read-";  // What quorum reads write.
-constexpr int not_found = 10037;                           // JSNoMessageFoundErr
+constexpr const char* read_mark = ".-read-";  // The keys that quorum reads write.
+constexpr int not_found = 10037;              // JSNoMessageFoundErr
 constexpr int most_tries = 5;
-
-std::string kv_subject(const Op& op) { return "$KV.clew." + op.key; }
 
 std::string unchanged_since(std::uint64_t revision, const std::string& subject = {}) {
   std::string lines = "Nats-Expected-Last-Subject-Sequence: " + std::to_string(revision) + "\r\n";
@@ -42,27 +41,42 @@ std::string complaint(const NatsResult& result) {
 
 }  // namespace
 
-std::string make_nats_bucket(Cluster& cluster, const Node& node, std::size_t replicas,
-                             Deadline deadline) {
-  const json wanted{
-      {"name", "KV_clew"},         {"subjects", {"$KV.clew.>"}}, {"retention", "limits"},
-      {"storage", "file"},         {"discard", "new"},           {"num_replicas", replicas},
-      {"max_msgs_per_subject", 1}, {"max_consumers", -1},        {"max_msgs", -1},
-      {"max_bytes", -1},           {"max_msg_size", -1},         {"deny_delete", true},
-      {"allow_rollup_hdrs", true}, {"allow_direct", true}};
-  const NatsResult result = NatsClient(cluster, node, {})
-                                .ask("$JS.API.STREAM.CREATE.KV_clew", "", wanted.dump(), deadline);
-  const json answer = json::parse(result.answer.text, nullptr, false);
-  const bool made = answer.is_object() && answer.contains("config") && error_code(answer) == 0;
-  return made ? "" : complaint(result);
+const std::string& NatsClientOptions::bucket_of(const std::string& key) const {
+  return buckets[buckets.size() == 1 ? 0 : Rng::stream(0, key).below(buckets.size())];
 }
 
-std::string move_nats_leader(Cluster& cluster, const Node& via, const Node& to, Deadline deadline) {
+NatsBucket make_nats_bucket(Cluster& cluster, const Node& node, const std::string& bucket,
+                            std::size_t replicas, Deadline deadline) {
+  const json wanted{{"name", "KV_" + bucket},
+                    {"subjects", {"$KV." + bucket + ".>"}},
+                    {"retention", "limits"},
+                    {"storage", "file"},
+                    {"discard", "new"},
+                    {"num_replicas", replicas},
+                    {"max_msgs_per_subject", 1},
+                    {"max_consumers", -1},
+                    {"max_msgs", -1},
+                    {"max_bytes", -1},
+                    {"max_msg_size", -1},
+                    {"deny_delete", true},
+                    {"allow_rollup_hdrs", true},
+                    {"allow_direct", true}};
+  const NatsResult result =
+      NatsClient(cluster, node, {})
+          .ask("$JS.API.STREAM.CREATE.KV_" + bucket, "", wanted.dump(), deadline);
+  const json answer = json::parse(result.answer.text, nullptr, false);
+  const bool made = answer.is_object() && answer.contains("config") && error_code(answer) == 0;
+  if (!made) return {.error = complaint(result)};
+  return {.raft_group = answer.value("/cluster/raft_group"_json_pointer, "")};
+}
+
+std::string move_nats_leader(Cluster& cluster, const std::string& bucket, const Node& via,
+                             const Node& to, Deadline deadline) {
   json request;
   request["placement"]["preferred"] = to.name;
   const NatsResult result =
       NatsClient(cluster, via, {})
-          .ask("$JS.API.STREAM.LEADER.STEPDOWN.KV_clew", "", request.dump(), deadline);
+          .ask("$JS.API.STREAM.LEADER.STEPDOWN.KV_" + bucket, "", request.dump(), deadline);
   const json response = json::parse(result.answer.text, nullptr, false);
   return response.is_object() && error_code(response) == 0 ? "" : complaint(result);
 }
@@ -87,10 +101,14 @@ NatsResult NatsClient::ask(std::string_view subject, std::string_view header, st
   return connection_.ask(subject, header, text, deadline);
 }
 
+std::string NatsClient::subject_of(const Op& op) const {
+  return "$KV." + options_.bucket_of(op.key) + "." + op.key;
+}
+
 NatsClient::Found NatsClient::look_up(const Op& op, NatsReads reads, Deadline deadline) {
-  const std::string subject = kv_subject(op);
+  const std::string subject = subject_of(op), stream = "KV_" + options_.bucket_of(op.key);
   if (reads == NatsReads::any) {
-    const NatsResult result = ask("$JS.API.DIRECT.GET.KV_clew." + subject, "", "", deadline);
+    const NatsResult result = ask("$JS.API.DIRECT.GET." + stream + "." + subject, "", "", deadline);
     const NatsAnswer& answer = result.answer;
     if (result.fate == Fate::answered && answer.status() == 404) return {};
     const std::uint64_t revision =
@@ -100,7 +118,7 @@ NatsClient::Found NatsClient::look_up(const Op& op, NatsReads reads, Deadline de
     return {.value = observed_value(answer.text), .revision = revision};
   }
   const NatsResult result =
-      ask("$JS.API.STREAM.MSG.GET.KV_clew", "", json{{"last_by_subj", subject}}.dump(), deadline);
+      ask("$JS.API.STREAM.MSG.GET." + stream, "", json{{"last_by_subj", subject}}.dump(), deadline);
   const json answer = json::parse(result.answer.text, nullptr, false);
   if (!answer.is_object()) return {.error = complaint(result)};
   if (error_code(answer) == not_found) return {};
@@ -130,8 +148,9 @@ Completion NatsClient::put(const std::string& subject, const Value& value,
     return nats_definitely_refused(code) ? Completion::fail(complaint(result))
                                          : Completion::info(complaint(result));
   Completion done = Completion::ok(value);
-  done.revision = answer.value("seq", std::int64_t{0});
-  return done.revision > 0 ? done : Completion::info(complaint(result));
+  const auto sequence = answer.value("seq", std::int64_t{0});
+  if (options_.buckets.size() == 1) done.revision = sequence;  // Each bucket counts by itself.
+  return sequence > 0 ? done : Completion::info(complaint(result));
 }
 
 // A leader that was replaced answers, but gets no majority to write a mark behind what it told.
@@ -143,8 +162,9 @@ Completion NatsClient::read(const Op& op, Deadline deadline) {
     const Found found = look_up(op, options_.reads, patience);
     if (!found.error.empty()) return Completion::fail(found.error);
     if (options_.reads != NatsReads::quorum) return Completion::ok(found.value);
-    Completion mark = put(std::string(read_mark) + std::to_string(node_.id), Value(1),
-                          unchanged_since(found.revision, kv_subject(op)), patience);
+    Completion mark =
+        put("$KV." + options_.bucket_of(op.key) + read_mark + std::to_string(node_.id), Value(1),
+            unchanged_since(found.revision, subject_of(op)), patience);
     if (mark.kind == Kind::ok) {
       mark.value = found.value;
       return mark;
@@ -156,7 +176,7 @@ Completion NatsClient::read(const Op& op, Deadline deadline) {
 }
 
 Completion NatsClient::write(const Op& op, Deadline deadline) {
-  return put(kv_subject(op), op.value, "", deadline);
+  return put(subject_of(op), op.value, "", deadline);
 }
 
 // The leader may have told the past, so a compare that fails shows nothing; the put looks again.
@@ -166,7 +186,7 @@ Completion NatsClient::cas(const Op& op, Deadline deadline) {
   if (!found.error.empty()) return Completion::fail("not sent: " + found.error);
   if (found.value != values.at(0))
     return Completion::fail("the leader held something else, now or before");
-  Completion done = put(kv_subject(op), values.at(1), unchanged_since(found.revision), deadline);
+  Completion done = put(subject_of(op), values.at(1), unchanged_since(found.revision), deadline);
   if (done.kind == Kind::ok) done.value = op.value;
   return done;
 }

@@ -25,16 +25,25 @@ enum class NatsReads : std::uint8_t {
 struct NatsClientOptions {
   NatsReads reads = NatsReads::quorum;
   Nanos read_timeout = std::chrono::milliseconds(500);
+  std::vector<std::string> buckets{"clew"};
+
+  const std::string& bucket_of(const std::string& key) const;  // By a hash.
 };
 
-// Makes the bucket of all keys, unless it is there. "", or why not.
-std::string make_nats_bucket(Cluster& cluster, const Node& node, std::size_t replicas,
-                             Deadline deadline);
+struct NatsBucket {
+  std::string raft_group{};  // NATS's own name for it; empty until it has one.
+  std::string error{};       // Why it was not made.
+};
+
+// Makes the bucket, unless it is there.
+NatsBucket make_nats_bucket(Cluster& cluster, const Node& node, const std::string& bucket,
+                            std::size_t replicas, Deadline deadline);
 
 // Asks the bucket's leader to step down in favor of `to`. "", or why not.
-std::string move_nats_leader(Cluster& cluster, const Node& via, const Node& to, Deadline deadline);
+std::string move_nats_leader(Cluster& cluster, const std::string& bucket, const Node& via,
+                             const Node& to, Deadline deadline);
 
-// A client of a bucket of JetStream, through one server.
+// A client of the buckets of JetStream, through one server.
 //   read   see NatsReads
 //   write  a put
 //   cas    a read, and a put that holds only where the key still has the revision that was read
@@ -60,6 +69,7 @@ class NatsClient final : public Client {
     std::uint64_t revision = 0;  // Of the key; 0: it is not there.
     std::string error{};         // Why nothing is known.
   };
+  std::string subject_of(const Op& op) const;
   Found look_up(const Op& op, NatsReads reads, Deadline deadline);
   Completion put(const std::string& subject, const Value& value, const std::string& condition,
                  Deadline deadline);

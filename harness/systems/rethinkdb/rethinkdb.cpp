@@ -123,8 +123,8 @@ class RethinkDb final : public System, public HasPrimary, public TransfersLeader
   }
 
   // Cutting links does not choose a primary: the configured one takes over again when it returns.
-  std::string transfer_leadership(Cluster& cluster, const Node& leader, const Node& to,
-                                  Deadline deadline) override {
+  std::string transfer_leadership(Cluster& cluster, const std::string& /*group*/,
+                                  const Node& leader, const Node& to, Deadline deadline) override {
     const ReqlResult done =
         RethinkDbNode(cluster, leader).ask(reql::set_primary(to.name), deadline);
     if (changed(done)) return {};

@@ -19,7 +19,8 @@ class ScriptedTransfers final : public Sleepers, public TransfersLeadership {
   void elect(Cluster& cluster, const std::string& leader) {
     for (const Node& node : cluster.nodes()) claim(node.name, leader, 1);
   }
-  std::string transfer_leadership(Cluster& cluster, const Node& leader, const Node& to,
+  std::string transfer_leadership(Cluster& cluster, const std::string& /*group*/,
+                                  const Node& leader, const Node& to,
                                   Deadline /*deadline*/) override {
     EXPECT_NE(leader.id, to.id);
     const char step = script_[requests_++ % script_.size()];
