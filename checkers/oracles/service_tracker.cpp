@@ -164,6 +164,10 @@ void ServiceTracker::see_operation_and_key(const ClientEvent& event, std::size_t
   if (const auto served = operations_.find(op.f); served != operations_.end())
     served->second.add_try(event, node);
   if (op.f != request_names[write] || op.key.empty()) return;
+  // Likewise only a group that does.
+  if (const auto group = groups_.find(run_.groups.group_of(op.key, op.time));
+      group != groups_.end() && group->second.count > 0)
+    return;
   if (keys_.size() >= most_keys)
     keys_.erase(
         std::ranges::min_element(keys_, {}, [](const auto& it) { return it.second.last_try; }));

@@ -64,7 +64,9 @@ std::vector<Claim> counted_claims(const Results& results) {
   if (results.system.empty()) return {responses};
   const bool has_crashed = count_effective(results, is_crash, [](const auto&) { return true; }) > 0;
   const FinalReads& reads = results.final_reads;
-  const bool has_terms = has_verdict_of(results, "leaders");
+  const bool has_terms = has_verdict_of(results, "leaders") ||
+                         (has_verdict_of(results, "raft-logs") &&
+                          std::ranges::any_of(results.groups, &GroupSummary::logged_elections));
   return {
       responses,
       claim(durability, has_crashed ? reads.keys - reads.unread : 0, "keys read back after a crash",

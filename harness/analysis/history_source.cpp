@@ -23,6 +23,9 @@ void HistorySource::finish(Results& results, const Limits& limits, const std::st
   for (const ClusterEvent& it : won)
     reigns.push_back({it.node, it.term, it.at, it.at, false, it.group});
   results.leader_changes = std::max(results.leader_changes, count_leader_changes(reigns));
+  for (GroupSummary& group : results.groups)
+    group.logged_elections =
+        static_cast<std::uint64_t>(std::ranges::count(won, group.name, &ClusterEvent::group));
   if (has_failed) diagnose_failure(results, won, limits, stop);
   conclude(results, !results.faults.empty());
 }

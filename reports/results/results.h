@@ -93,6 +93,7 @@ struct GroupSummary {
   std::uint64_t aimed = 0;              // Faults that were aimed at it, and took effect.
   std::uint64_t leader_hits = 0;        // Faults that hit its leader, whatever their aim.
   int leader_changes = 0;
+  std::uint64_t logged_elections = 0;     // The check raft-logs has compared their terms.
   Nanos longest_outage{}, outage_from{};  // In which all its writes failed.
   Nanos longest_stall{};                  // Likewise, while a fault left it a majority.
 };

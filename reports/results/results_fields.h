@@ -305,6 +305,7 @@ void fields(A& a, T& t) {
   a("aimed", t.aimed);
   a("leader_hits", t.leader_hits);
   a("leader_changes", t.leader_changes);
+  a("logged_elections", t.logged_elections);
   a("longest_outage_ns", t.longest_outage);
   a("outage_from_ns", t.outage_from);
   a("longest_stall_ns", t.longest_stall);

@@ -21,7 +21,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 EXAMPLES = ROOT / "harness/systems/described/example"
 # For rows that give no time limit.
 SHORT = ["--nemesis=none", "--time-limit=6", "--rate=0", "--concurrency=9"]
-CLUSTER = "tidb-cluster --nodes=3 --two-phase-commit --time-limit=20 --nemesis-interval=10s"
+CLUSTER = "tidb-cluster --nodes=3 --two-phase-commit --regions=0 --time-limit=20 --nemesis-interval=10s"
 
 # The arguments of `clew test`, and a pattern for an anomaly that must be found; None: it must be valid.
 ROWS = [

@@ -16,6 +16,7 @@
 #include "harness/systems/node_http.h"
 #include "harness/systems/readiness.h"
 #include "harness/systems/tidb/pd_client.h"
+#include "harness/systems/tidb/regions.h"
 #include "harness/systems/tidb/tidb_mode.h"
 #include "harness/systems/tidb/tiup.h"
 #include "harness/util/text.h"
@@ -23,7 +24,9 @@
 namespace clew {
 namespace {
 
-constexpr std::uint16_t pd_peer_port = 2380, tikv_port = 20160, tikv_status_port = 20180;
+constexpr std::uint16_t pd_peer_port = 2380, tikv_port = 20160;
+constexpr const char* pd_group = "pd";
+constexpr std::int64_t most_regions = 256;
 
 // Elections take a third of PD's own time, so that a run sees more of them.
 constexpr const char* pd_config = R"(tick-interval = "100ms"
@@ -51,9 +54,8 @@ constexpr const char* retry_script =
 class TidbCluster final : public System, public HasPrimary {
  public:
   static constexpr std::string_view name = "tidb-cluster";
-  static constexpr std::string_view summary =
-      "PD, TiKV and TiDB on each node, from your programs; tried only with a stand-in for TiKV";
-  static constexpr std::array<OptionSpec, 12> options{{
+  static constexpr std::string_view summary = "PD, TiKV and TiDB on each node, from your programs";
+  static constexpr std::array<OptionSpec, 13> options{{
       {"tiup", OptionSpec::Kind::text, "",
        "the folder with TiUP's components; default: $TIUP_HOME, or else ~/.tiup"},
       {"release", OptionSpec::Kind::text, "",
@@ -64,6 +66,9 @@ class TidbCluster final : public System, public HasPrimary {
       {"pd-arg", OptionSpec::Kind::many, "", "an extra argument for every PD server"},
       {"tikv-arg", OptionSpec::Kind::many, "", "an extra argument for every TiKV server"},
       {"node-arg", OptionSpec::Kind::many, "", "an extra argument for every TiDB server"},
+      {"regions", OptionSpec::Kind::number, "8",
+       "the number of regions into which the table is split. With 0, clew knows no region, and "
+       "only the leader of PD"},
       {"two-phase-commit", OptionSpec::Kind::flag, "",
        "turn async commit and one-phase commit off"},
       TidbMode::staleness_option,
@@ -71,7 +76,13 @@ class TidbCluster final : public System, public HasPrimary {
       TidbMode::transactions_option,
   }};
 
-  explicit TidbCluster(const Options& given) : given_(given), mode_(given) {}
+  explicit TidbCluster(const Options& given)
+      : given_(given),
+        mode_(given),
+        region_count_(given.has("regions") ? given.number("regions") : 0) {
+    if (region_count_ < 0 || region_count_ > most_regions)
+      throw UsageError("--regions: must be between 0 and " + std::to_string(most_regions));
+  }
 
   void prepare(const std::filesystem::path& /*cache*/) override {
     programs_ = find_tidb_programs({{"pd", given_.text("pd-bin")},
@@ -148,8 +159,12 @@ class TidbCluster final : public System, public HasPrimary {
     for (const Node& node : cluster.nodes()) {
       if (first) System::start(cluster, only(node, "tidb"));
       await_readiness(cluster, "TiDB", deadline, [&] {
+        SqlNode sql(cluster, node, {.port = tidb_port});
         const std::string why =
-            SqlNode(cluster, node, {.port = tidb_port}).make_schema(within(5, deadline));
+            first && has_groups() && node.id == 1
+                ? regions_.create(cluster, node, std::move(sql),
+                                  static_cast<std::size_t>(region_count_), within(20, deadline))
+                : sql.make_schema(within(5, deadline));
         return why.empty() ? why : node.name + " does not respond: " + why;
       });
     }
@@ -176,9 +191,37 @@ class TidbCluster final : public System, public HasPrimary {
     return Leadership{.leader = members->leader == node.name ? "" : members->leader, .term = *term};
   }
 
+  bool has_groups() const override { return region_count_ > 0; }
+  bool maps_keys() const override { return true; }
+  std::optional<std::vector<std::string>> group_names() const override {
+    if (!has_groups()) return std::nullopt;
+    std::vector<std::string> names = regions_.names();
+    if (!names.empty()) names.emplace_back(pd_group);
+    return names;
+  }
+  std::optional<std::string> group_of(Cluster& cluster, const Node& via, const std::string& key,
+                                      Deadline deadline) override {
+    return regions_.region_of(cluster, via, key, deadline);
+  }
+  std::optional<std::vector<GroupStatus>> groups(Cluster& cluster, const Node& node,
+                                                 GroupNames wanted, Deadline deadline) override {
+    if (!has_groups()) return HasPrimary::groups(cluster, node, wanted, deadline);
+    std::optional<std::vector<GroupStatus>> found;
+    // One of the two servers may be down.
+    for (const std::string& group : wanted) {
+      const auto status = group == pd_group ? pd_status(cluster, node, deadline)
+                                            : regions_.status(cluster, node, group, deadline);
+      if (status && !found) found.emplace();
+      if (status && !status->name.empty()) found->push_back(*status);
+    }
+    return found;
+  }
+
   SystemFacts facts() const override {
-    SystemFacts facts{.alarms = go_alarms(), .leader_holds_no_data = true};
-    facts.lacks = {"skew-tolerance"};  // Its manual demands NTP.
+    SystemFacts facts{.alarms = go_alarms(), .leader_holds_no_data = !has_groups()};
+    // Its manual demands NTP, and each transaction needs a timestamp from PD.
+    facts.lacks = {"skew-tolerance", "independent-groups"};
+    facts.raft_log.group = R"(\[region(?:_id|ID)?={group}\])";
     facts.alarms.push_back(
         {.text = "[FATAL] [lib.rs:", .anomaly = "panicked"});  // TiKV's panic hook.
     return facts;
@@ -201,6 +244,14 @@ class TidbCluster final : public System, public HasPrimary {
     if (const char* folder = std::getenv("TIUP_HOME")) return folder;
     const char* home = std::getenv("HOME");
     return std::filesystem::path(home == nullptr ? "/" : home) / ".tiup";
+  }
+
+  std::optional<GroupStatus> pd_status(Cluster& cluster, const Node& node, Deadline deadline) {
+    const std::optional<Leadership> claim = leadership(cluster, node, deadline);
+    if (!claim) return std::nullopt;
+    GroupStatus status{pd_group, *claim};
+    for (const Node& member : cluster.nodes()) status.replicas.push_back(member.name);
+    return status;
   }
 
   std::string pd_obstacle(Cluster& cluster, Deadline deadline) {
@@ -227,6 +278,8 @@ class TidbCluster final : public System, public HasPrimary {
 
   const Options given_;
   const TidbMode mode_;
+  const std::int64_t region_count_;
+  TikvRegions regions_{};
   TidbPrograms programs_{};
   std::atomic<bool> bootstrapped_ = false;
   std::atomic<std::uint64_t> cluster_id_ = 0;
