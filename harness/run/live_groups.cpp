@@ -238,7 +238,9 @@ void LiveGroups::on(const OperationEvent& event) {
 void LiveGroups::see_write(const std::string& name, Group& group, const Op& completion,
                            Nanos invoked) {
   if (completion.kind != Kind::ok) {
-    if (invoked < group.last_write) return;
+    // A node that is cut off from the group's majority says nothing about the group.
+    const auto node = static_cast<std::size_t>(run_.setting.cluster.node(completion.node).id - 1);
+    if (invoked < group.last_write || (group.majority.any() && !group.majority[node])) return;
     if (group.outage && group.outage->to + longest_gap_in_outage < invoked) end_outage(group);
     if (!group.outage) group.outage = {name, invoked};
     group.outage->to = completion.time;

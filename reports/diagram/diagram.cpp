@@ -3,11 +3,13 @@
 #include <algorithm>
 
 #include "harness/io/activity_file.h"
+#include "harness/util/nearest.h"
 #include "harness/util/text.h"
 #include "reports/diagram/scene.h"
 #include "reports/results/group_text.h"
 #include "reports/results/node_logs.h"
 #include "reports/results/node_parts.h"
+#include "reports/results/reigns.h"
 #include "reports/results/story.h"
 #include "reports/wording.h"
 
@@ -95,7 +97,10 @@ class RunDiagrams {
       scene.remarks.push_back("Only the nearest " + counted(most_lines, "line") + " were read.");
     if (!logs.undated.empty())
       scene.remarks.push_back("The logs of " + plain(join(logs.undated, ", ")) + " have no times.");
-    add_messages(scene, activity_);
+    if (const GroupSummary* group = group_named(results_, scene.group))
+      add_messages(scene, activity_of(*group, scene));
+    else
+      add_messages(scene, activity_);
     if (std::string gap = unrecorded(window); !gap.empty()) scene.remarks.push_back(std::move(gap));
     return {title, scene_svg(scene, title, false), scene_svg(scene, title, true),
             join(scene.remarks, " ")};
@@ -115,6 +120,26 @@ class RunDiagrams {
     scene.remarks.push_back(
         (results_.log_group.empty() ? "Leaders are those" : "Leaders and log lines are those") +
         of_group(scene.group) + ".");
+  }
+
+  // A store sends the messages of all its groups over the same connections, so their ends are all
+  // that tells them apart.
+  std::vector<NodeActivity> activity_of(const GroupSummary& group, Scene& scene) const {
+    std::vector<std::string> nodes = group.replicas.empty() ? results_.nodes : group.replicas;
+    nodes.insert(nodes.end(), scene.concerned.begin(), scene.concerned.end());
+    for (const LeaderSpan& span : reigns(results_, group.name)) nodes.push_back(span.node);
+    std::vector<std::string> drawn = results_.nodes;
+    std::erase_if(drawn, [&](const std::string& node) { return !contains(nodes, node); });
+    const auto is_drawn = [&](int id) {
+      return id == 0 || contains(drawn, results_.nodes[static_cast<std::size_t>(id - 1)]);
+    };
+    std::vector<NodeActivity> kept = activity_;
+    std::erase_if(
+        kept, [&](const NodeActivity& it) { return !is_drawn(it.node) || !is_drawn(it.receiver); });
+    if (!kept.empty())
+      scene.remarks.push_back("Messages are those among " + plain(join(drawn, ", ")) +
+                              ", and may also carry other groups.");
+    return kept;
   }
 
   // A server writes the same lines at each start and election, also outside the window.
