@@ -63,6 +63,7 @@ nav:
       - Describe your store: guides/your-system.md
       - Start from a Compose file: guides/images.md
       - Test membership changes: guides/members.md
+      - Test a store with many groups: guides/groups.md
   - Test:
       - Run a test: guides/how-it-works.md
       - Test over SSH: guides/ssh.md

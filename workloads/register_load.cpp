@@ -258,8 +258,9 @@ void RegisterLoad::learn_of(Key& key, const Op& invocation, const Op& completion
   if (completion.kind == Kind::info && invocation.f == "write" && key.changed > invocation.time)
     give_up(key);
   if (completion.kind != Kind::ok) {
-    if (completion.kind == Kind::info && invocation.f == "write" &&
-        invocation.node == changed_last_at_ &&
+    // Refusals are common, so they may keep only half of the keys in use.
+    const bool counts = completion.kind == Kind::info || &key < &keys_[keys_.size() / 2];
+    if (counts && invocation.f == "write" && invocation.node == changed_last_at_ &&
         std::exchange(key.changes_at_failure, changes_) != changes_)
       ++key.failed_writes;
     // Writes must go on during an outage, so half of the keys give way to fresh ones.

@@ -35,7 +35,7 @@ class ElectionSearch {
     });
   }
 
-  // Of a system with groups, whose lines must name one.
+  // Of a system with groups, whose lines must name one. Those without a time count too.
   Elections by_group_pattern(const LogFields& pattern) const {
     const auto match = [&](std::string_view line) {
       return pattern.match(line.substr(0, longest_line));
@@ -47,8 +47,7 @@ class ElectionSearch {
           [&](const std::string& line) { return match(line).has_value(); },
           [&](const std::string& line, Nanos at) {
             LogFields::Values values = *match(line);
-            if (const GroupSummary* group = group_named(results_, values["group"]);
-                group != nullptr && at != never)
+            if (const GroupSummary* group = group_named(results_, values["group"]))
               found.push_back({at, "election", node, std::stoll(values["term"]), group->name});
           });
     std::ranges::stable_sort(found, {}, &ClusterEvent::at);

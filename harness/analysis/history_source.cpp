@@ -21,7 +21,7 @@ void HistorySource::finish(Results& results, const Limits& limits, const std::st
   std::vector<LeaderSpan> reigns;
   reigns.reserve(won.size());
   for (const ClusterEvent& it : won)
-    reigns.push_back({it.node, it.term, it.at, it.at, false, it.group});
+    if (it.at != never) reigns.push_back({it.node, it.term, it.at, it.at, false, it.group});
   results.leader_changes = std::max(results.leader_changes, count_leader_changes(reigns));
   for (GroupSummary& group : results.groups)
     group.logged_elections =
