@@ -259,7 +259,9 @@ void RegisterLoad::learn_of(Key& key, const Op& invocation, const Op& completion
     give_up(key);
   if (completion.kind != Kind::ok) {
     // Refusals are common, so they may keep only half of the keys in use.
-    const bool counts = completion.kind == Kind::info || &key < &keys_[keys_.size() / 2];
+    const auto kept = std::ranges::count_if(
+        keys_, [](const Key& it) { return it.failed_writes >= lasting_failures; });
+    const bool counts = completion.kind == Kind::info || kept < std::ssize(keys_) / 2;
     if (counts && invocation.f == "write" && invocation.node == changed_last_at_ &&
         std::exchange(key.changes_at_failure, changes_) != changes_)
       ++key.failed_writes;

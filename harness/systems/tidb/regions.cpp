@@ -36,15 +36,17 @@ nlohmann::json json_page(const HttpResult& result) {
                               : nlohmann::json();
 }
 
-// Each region gets some of the keys that a run tries for single groups. The first also has those of
-// transactions, "/0" and so on, so it is split among them: then they span regions.
+// Most bounds lie among the keys that a run tries for single groups. The others lie within the rows
+// of transactions, so that these span regions: "/4" among the lists, "k0/a3" in a bank.
 std::string split_statement(std::size_t regions) {
   std::vector<std::string> keys, bounds;
-  for (std::size_t i = 0; i < 2 * regions; ++i)
-    keys.push_back(group_key_prefix + std::to_string(i));
+  if (regions > 2) bounds.emplace_back("/4");
+  for (std::size_t bank = 0; bank < regions / 3; ++bank)
+    bounds.push_back("k" + std::to_string(bank) + "/a3");
+  const std::size_t parts = regions - bounds.size();
+  for (std::size_t i = 0; i < 2 * parts; ++i) keys.push_back(group_key_prefix + std::to_string(i));
   std::ranges::sort(keys);
-  for (std::size_t i = 1; i < regions; ++i) bounds.push_back(keys[2 * i]);
-  if (regions > 2) bounds.back() = "/4";
+  for (std::size_t i = 1; i < parts; ++i) bounds.push_back(keys[2 * i]);
   for (std::string& bound : bounds) bound = "(" + sql_bytes(bound) + ")";
   return "SPLIT TABLE clew.registers BY " + join(bounds, ", ");
 }

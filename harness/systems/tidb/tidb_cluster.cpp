@@ -36,7 +36,11 @@ enable-telemetry = false
 )";
 
 // By default a store reserves gigabytes of disk, much of the memory and 80,000 descriptors.
-constexpr const char* tikv_config = R"([storage]
+// Its elections and leases take a third of their own time too.
+constexpr const char* tikv_config = R"([raftstore]
+raft-base-tick-interval = "300ms"
+raft-store-max-leader-lease = "2500ms"
+[storage]
 reserve-space = "0KB"
 [storage.block-cache]
 capacity = "128MB"
@@ -224,6 +228,10 @@ class TidbCluster final : public System, public HasPrimary {
     facts.raft_log.group = R"(\[region(?:_id|ID)?={group}\])";
     facts.alarms.push_back(
         {.text = "[FATAL] [lib.rs:", .anomaly = "panicked"});  // TiKV's panic hook.
+    facts.known_bugs = {
+        {.fingerprint = "*",
+         .reason = "TiKV panics if PD loses its leader while it starts (TiKV issue 14516)",
+         .text = "failed to get timestamp from PD"}};
     return facts;
   }
 
