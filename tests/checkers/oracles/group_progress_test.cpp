@@ -49,7 +49,7 @@ std::string complaint(const Value::List& down, GroupHistory groups, bool needs_c
                                           .healed = seconds(95),
                                           .hit = Value::object({{"nodes", down}})}});
   run.records.set<Roster>({{.has_one_leader = true, .groups_need_cluster = needs_cluster}});
-  run.verbs.push_back({.name = "cas", .changes = true, .shows = true});
+  run.verbs.push_back({.name = "cas", .shows = true, .changes = true});
   run.groups = std::move(groups);
   const std::optional<Verdict> verdict = oracle_named("progress")->check(group_a_is_silent(), run);
   return verdict && verdict->outcome == Outcome::invalid ? verdict->reason : "";
