@@ -45,9 +45,11 @@ std::optional<GroupsQuestion> groups_in(const Description& system, const TomlSec
   }
   if (names != nullptr && each != nullptr)
     leader.fail(*each, "each does not go with groups: remove one");
-  GroupsQuestion groups{.each_at = optional_place_in(leader, "each"),
-                        .name_at = optional_place_in(leader, "group"),
-                        .replicas_at = optional_place_in(leader, "replicas")};
+  const bool is_whole_body = each != nullptr && each->value_exact<std::string>() == "";
+  GroupsQuestion groups{
+      .each_at = is_whole_body ? ResponsePlace() : optional_place_in(leader, "each"),
+      .name_at = optional_place_in(leader, "group"),
+      .replicas_at = optional_place_in(leader, "replicas")};
   if (names != nullptr) {
     read_group_names(groups, leader, *names);
     if (contains(system.node_variables(), "group"))
