@@ -136,7 +136,9 @@ void warn_of_faults(Results& results) {
   const bool leader_hit = std::any_of(
       results.faults.begin(), results.faults.end(),
       [](const FaultRecord& fault) { return fault.verified && fault.target == "leader"; });
-  if (leader_hit && !results.leaders.empty() && results.leader_changes == 0)
+  const auto has_successor = [](const GroupSummary& it) { return it.replicas.size() != 1; };
+  if (leader_hit && !results.leaders.empty() && results.leader_changes == 0 &&
+      (results.groups.empty() || std::ranges::any_of(results.groups, has_successor)))
     warn(results, "faults hit the leader, but no other node was seen to take over");
 }
 
