@@ -10,6 +10,7 @@
 
 #include "harness/campaigns/launcher/launcher.h"
 #include "harness/campaigns/minimize/run_plan.h"
+#include "harness/cli/options/test_arguments.h"
 #include "harness/cli/voice.h"
 #include "nemesis/planner/required_rounds.h"
 #include "nemesis/rounds/available_faults.h"

@@ -168,6 +168,7 @@ void StateWatch::look_in_pause() {
 // The nodes that respond. The load resumes on time even if one of them is slow.
 StateWatch::Round StateWatch::ask_all_at_once(Deadline resume_at) {
   std::vector<std::future<Asked>> pending;
+  pending.reserve(nodes_.size());
   for (const Node& node : nodes_)
     pending.push_back(std::async(std::launch::async, [this, &node] {
       return Asked{node, query(node, 0)};
