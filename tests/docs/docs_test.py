@@ -286,6 +286,9 @@ class RealRuns(unittest.TestCase):
     def test_how_it_works(self):
         self.follow("docs/guides/how-it-works.md")
 
+    def test_groups(self):
+        self.follow("docs/guides/groups.md")
+
     def test_images(self):
         # An image of this machine's etcd stands in for the registry's.
         require_download(clew(["test", "etcd", "--cluster=sim", "--time-limit=1"], self.folder, env=os.environ, timeout=900))
