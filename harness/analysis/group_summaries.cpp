@@ -16,6 +16,7 @@ namespace {
 struct Strike {
   Nanos time{};
   std::vector<std::string> nodes{};
+  std::string group{}, leader{};  // That it was aimed at, and who led it then.
 };
 
 std::vector<Strike> strikes_of(const std::vector<FaultRecord>& faults) {
@@ -24,12 +25,15 @@ std::vector<Strike> strikes_of(const std::vector<FaultRecord>& faults) {
     if (const FaultEffects effects = effects_of(fault); fault.verified && !effects.clients_only &&
                                                         !effects.observes_only &&
                                                         !effects.partial_network)
-      all.push_back({std::min(fault.due, fault.applied), nodes_hit(fault.hit)});
+      all.push_back(
+          {std::min(fault.due, fault.applied), nodes_hit(fault.hit), fault.group, fault.leader});
   return all;
 }
 
-// `spans` are in the order in which they began.
-bool hits_leader(const Strike& strike, const std::vector<LeaderSpan>& spans) {
+// `spans` are in the order in which they began. A run that does not poll has none.
+bool hits_leader(const Strike& strike, const std::string& group,
+                 const std::vector<LeaderSpan>& spans) {
+  if (strike.group == group && contains(strike.nodes, strike.leader)) return true;
   const auto next = std::ranges::upper_bound(spans, strike.time, {}, &LeaderSpan::from);
   return next != spans.begin() && contains(strike.nodes, std::prev(next)->node);
 }
@@ -99,7 +103,8 @@ void summarize_groups(Results& results, const RunEvidence& run) {
       group.replicas = std::move(known.back());
     const std::vector<LeaderSpan>& spans = leaders[name];
     group.leader_changes = count_leader_changes(spans);
-    for (const Strike& strike : strikes) group.leader_hits += hits_leader(strike, spans) ? 1U : 0U;
+    for (const Strike& strike : strikes)
+      group.leader_hits += hits_leader(strike, name, spans) ? 1U : 0U;
   }
   for (const FaultRecord& fault : results.faults)
     if (const auto place = places.find(fault.group);

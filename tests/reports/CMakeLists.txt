@@ -5,6 +5,7 @@ clew_test(clew_reports_tests
     results/findings_test.cpp results/fingerprint_test.cpp results/headline_test.cpp results/node_logs_test.cpp
     results/recovery_test.cpp results/remarks_test.cpp results/results_test.cpp results/waivers_test.cpp
     results/identity_test.cpp results/services_test.cpp
+    results/group_summaries_test.cpp
     results/fault_shortfall_test.cpp results/claims_test.cpp
   LIBS clew_report_samples clew_campaign_reports clew_workloads_all)
 
