@@ -8,6 +8,7 @@ import unittest
 from pathlib import Path
 
 from support.folders import run_folder
+from support.seeds import seeded
 
 CLEW = Path(os.environ["CLEW_BINARY"]).resolve()
 
@@ -61,7 +62,7 @@ class Case(unittest.TestCase):
         return self.clew(code, "test", "my.toml", "-q", f"--concurrency={clients}", *words)
 
     def clew(self, code, *words):
-        done = subprocess.run([CLEW, *words], cwd=self.home, capture_output=True, text=True, timeout=300, check=False)
+        done = subprocess.run([CLEW, *seeded(self, words)], cwd=self.home, capture_output=True, text=True, timeout=300, check=False)
         self.assertEqual(done.returncode, code, done.stdout + done.stderr)
         return done.stdout + done.stderr
 

@@ -12,6 +12,7 @@ import unittest
 from pathlib import Path
 
 from support.folders import run_folder
+from support.seeds import seeded
 
 CLEW = Path(os.environ["CLEW_BINARY"]).resolve()
 VERBS = {"log": ["send", "poll"], "total-queue": ["enqueue", "dequeue"]}
@@ -91,7 +92,7 @@ class Case(unittest.TestCase):
         (self.home / "client.py").write_text(CLIENT)
 
     def clew(self, code, *words):
-        done = subprocess.run([CLEW, *words], cwd=self.home, capture_output=True, text=True, timeout=300, check=False)
+        done = subprocess.run([CLEW, *seeded(self, words)], cwd=self.home, capture_output=True, text=True, timeout=300, check=False)
         self.assertEqual(done.returncode, code, done.stdout + done.stderr)
         return done.stdout
 

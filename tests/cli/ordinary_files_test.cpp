@@ -196,7 +196,7 @@ TEST_F(OrdinaryFiles, OptionsApplyToARunOrAreRefused) {
           .exit_code,
       0);
   expect(R"("$clew" check run)", 1);
-  EXPECT_NE(shell(R"("$clew" check run --fail-means absent)").exit_code, 1);
+  expect(R"("$clew" check run --fail-means absent)", 0);
   EXPECT_EQ(shell(R"("$clew" export run --fail-means absent)").out.find("compare-failed"),
             std::string::npos);
   expect(R"("$clew" convert run)", 0, "compare-failed");

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include <fstream>
 #include <regex>
 
 #include "harness/cli/options/chosen_system.h"
@@ -109,6 +110,33 @@ TEST(RunSpec, EachRunWithAScenarioIsSteeredAndAShortOneHasItsOtherFaultsAlone) {
   EXPECT_FALSE(brief.chooses_rounds());
   EXPECT_FALSE(brief.schedule.empty());
   EXPECT_THROW(spec_of({"etcd", "--nodes=1", "--nemesis=scenario:lone-leader"}), EnvironmentError);
+}
+
+TEST(RunSpec, AnUpgradeTakesEachNodeThroughEachVersionWhateverTheOtherFaults) {
+  const auto upgrades = [](const char* system) {
+    const RunSpec spec = spec_of({system, "--nodes=3", "--nemesis=kill", "--time-limit=60"});
+    EXPECT_GT(std::ranges::count(spec.schedule, "kill", &FaultRecord::fault), 0) << system;
+    EXPECT_TRUE(std::ranges::is_sorted(spec.schedule, {}, &FaultRecord::planned)) << system;
+    return std::ranges::count(spec.schedule, "upgrade", &FaultRecord::fault);
+  };
+  EXPECT_EQ(upgrades("etcd@3.4.23"), 0);
+  EXPECT_EQ(upgrades("etcd@3.4.23..3.5.16"), 3);
+}
+
+TEST(RunSpec, AScheduleFileIsPlayedAsItIsAndMustUpgradeARangeOfVersions) {
+  const TemporaryFolder folder;
+  const auto with = [&](const char* system, const std::string& fault) {
+    const std::filesystem::path file = folder.path() / (fault + ".toml");
+    std::ofstream(file) << "[[fault]]\nfault = '" << fault
+                        << "'\ntarget = 'n1'\nat = '1s'\nlasts = '1s'\n";
+    return spec_of({system, "--schedule=" + file.string()});
+  };
+  const RunSpec plain = with("etcd", "kill");
+  ASSERT_EQ(plain.schedule.size(), 1U);
+  EXPECT_EQ(plain.schedule.front().fault, "kill");
+  EXPECT_FALSE(plain.chooses_rounds());
+  EXPECT_EQ(with("etcd@3.4.23..3.5.16", "upgrade").schedule.size(), 1U);
+  EXPECT_THROW(with("etcd@3.4.23..3.5.16", "kill"), UsageError);
 }
 
 TEST(RunSpec, AScenarioWithTwoNodesAwayNeedsFive) {

@@ -17,6 +17,7 @@
 #include "harness/node/disk/fuse_disk.h"
 #include "harness/value.h"
 #include "tests/cli/command.h"
+#include "tests/support/property.h"
 #include "tests/support/temporary_folder.h"
 
 namespace clew {
@@ -112,17 +113,24 @@ class RunTest : public ::testing::Test {
 
 std::string RunTest::missing_;
 
+// The load is light, no fault needs a leader, and the run waits for each. So no speed is assumed.
 TEST_F(RunTest, AHealthyClusterUnderFaultsIsValidAndTheRunCanBeJudgedAgain) {
+  std::ofstream(folder_.path() / "three.toml") << R"(fault = [
+{id = "cut", fault = "partition", target = "n1", at = "500ms", lasts = "2s"},
+{id = "freeze", fault = "pause", target = "n2", on = {healed = "cut", delay = "1s"}, lasts = "1s"},
+{fault = "kill", target = "n3", on = {healed = "freeze", delay = "1s"}, lasts = "1s"}])";
   const auto before = interfaces();
   const CommandResult result =
-      testing::clew({"test", "etcd", "--time-limit", "12", "--seed", "7"}, folder_.path());
+      testing::clew({"test", "etcd", "--nodes=3", "--rate=200", "--schedule=three.toml", "--rounds",
+                     "--time-limit=5m", "--seed=7"},
+                    folder_.path());
   EXPECT_EQ(result.exit_code, 0) << result.out << result.err;
   for (const char* name : {"run.json", "history.jsonl", "schedule.jsonl", "results.json",
                            "report.html", "junit.xml", "summary.md", "nodes/n1/log"})
     EXPECT_TRUE(fs::exists(latest() / name)) << name;
   const Value results = parse_json(whole(latest() / "results.json"));
   EXPECT_EQ(results.find("verdict")->as_text(), "valid");
-  EXPECT_GE(results.find("faults")->as_list().size(), 2U);
+  EXPECT_GE(results.find("faults")->as_list().size(), 3U);
   const CommandResult again = testing::clew({"check", "latest"}, folder_.path());
   EXPECT_EQ(again.exit_code, 0) << again.out << again.err;
   EXPECT_EQ(testing::clew({"report", "latest"}, folder_.path()).exit_code, 0);
@@ -154,14 +162,17 @@ TEST_F(RunTest, AClusterThatDoesNotStartIsToldWithItsFirstErrorAndHidesNoRunThat
       std::string::npos);
 }
 
+// The cut lasts until n1 has served a stale read, so no race has to be won.
 TEST_F(RunTest, StaleReadsAreCaughtAndFailFastEndsThereAndKeepsTheData) {
-  const auto begin = std::chrono::steady_clock::now();
+  std::ofstream(folder_.path() / "cut.toml") << R"(fault = [
+{fault = "partition", target = "n1", at = "500ms", lasts = "4m"},
+{fault = "pause", target = "n2", at = "270s", lasts = "1s"}])";
   const CommandResult result =
-      testing::clew({"test", "etcd", "--serializable", "--nemesis", "partition", "--time-limit",
-                     "60", "--concurrency", "4n", "--fail-fast"},
+      testing::clew({"test", "etcd", "--serializable", "--schedule=cut.toml", "--time-limit=5m",
+                     "--rate=200", "--concurrency=4n", "--fail-fast", "--seed=7"},
                     folder_.path());
   EXPECT_EQ(result.exit_code, 1) << result.out << result.err;
-  EXPECT_LT(std::chrono::steady_clock::now() - begin, std::chrono::seconds(55));
+  EXPECT_NE(result.out.find("ended at the first violation"), std::string::npos) << result.out;
   EXPECT_NE(result.err.find("VIOLATION on key"), std::string::npos) << result.err;
   // Which anomaly shows first is up to the machine, but each involves a stale read.
   EXPECT_NE(result.out.find("NOT LINEARIZABLE"), std::string::npos) << result.out;
@@ -351,7 +362,7 @@ TEST_F(RunTest, KilledAtAnyMomentItLeavesNothingBehindAndAHistoryThatCanBeJudged
   const char* given = std::getenv("CLEW_KILLS");
   const int times = given == nullptr ? 4 : std::atoi(given);
   const auto before = interfaces();
-  std::mt19937 random(std::random_device{}());
+  std::mt19937_64 random(testing::property_seed(1));
   for (int i = 0; i < times; ++i) {
     std::error_code error;
     fs::remove_all(store(), error);

@@ -93,7 +93,7 @@ TEST_F(ServerExits, ACrashThatCannotBeRecordedIsNoPass) {
   const std::string runs = "pathlib.Path('" + folder_.path().string() + "').glob('store/*/2*')";
   const CommandResult result =
       run({"--ending=(next(" + runs + ") / 'exits.jsonl').mkdir(); os.abort()"});
-  EXPECT_NE(result.exit_code, 0);
+  EXPECT_EQ(result.exit_code, 4) << result.out << result.err;
   EXPECT_NE(result.err.find("could not be recorded"), std::string::npos)
       << result.out << result.err;
 }

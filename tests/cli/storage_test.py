@@ -9,6 +9,7 @@ from pathlib import Path
 
 from support.folders import run_folder
 from support.machine import require_cluster
+from support.seeds import seeded
 
 CLEW = Path(os.environ["CLEW_BINARY"]).resolve()
 
@@ -153,7 +154,7 @@ class Case(unittest.TestCase):
         (self.home / "my.toml").write_text(SYSTEM)
 
     def clew(self, *words, code):
-        done = subprocess.run([CLEW, *words], cwd=self.home, capture_output=True, text=True, timeout=300, check=False)
+        done = subprocess.run([CLEW, *seeded(self, words)], cwd=self.home, capture_output=True, text=True, timeout=300, check=False)
         if done.returncode == 4:
             require_cluster("/dev/fuse")
         self.assertEqual(done.returncode, code, done.stdout + done.stderr)

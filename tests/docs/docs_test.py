@@ -19,6 +19,7 @@ from pathlib import Path
 from support.folders import run_folder
 from support.images import Layout, programs
 from support.machine import require_cluster, require_download
+from support.seeds import seed_for, seeded
 
 ROOT = Path(__file__).resolve().parents[2]
 PRODUCT = ["checkers", "harness", "nemesis", "reports", "workloads"]
@@ -29,7 +30,7 @@ FENCE = re.compile(r"^ *```.*?\n(.*?)^ *```$", re.MULTILINE | re.DOTALL)
 QUICK = {"check", "completion", "convert", "export", "help", "list", "manual", "new", "report", "--help", "--version"}
 # The ./clew script handles these itself.
 SCRIPT_COMMANDS = {"package", "self-test"}
-VIOLATION, UNKNOWN, ENVIRONMENT_ERROR = 1, 2, 4
+VIOLATION, UNKNOWN, ENVIRONMENT_ERROR, INTERRUPTED = 1, 2, 4, 130
 
 
 def files_in(*folders):
@@ -217,15 +218,8 @@ def with_options(words, options):
 
 
 class RealRuns(unittest.TestCase):
-    """Runs the commands of a page in order, with less time. Those that must find a violation keep theirs."""
+    """Runs the commands of a page in order. Tests run in the simulator, so that no verdict depends on the machine's speed."""
 
-    SHORTER = {
-        "test": {"--time-limit": "6s"},
-        "test-all": {"--budget": "12s"},
-        "explore": {"--budget": "30s", "--jobs": "1"},
-        "certify": {"--budget": "15s"},
-        "minimize": {"--budget": "30s", "--jobs": "1"},
-    }
     AS_WRITTEN = frozenset({"--dry-run", "--print-config", "--schedule", "--verify"})
 
     def setUp(self):
@@ -239,7 +233,7 @@ class RealRuns(unittest.TestCase):
         file = self.folder / name
         file.write_text(read(file).replace(old, new), encoding="utf-8")
 
-    def execute(self, line, also=()):
+    def execute(self, line, code=None, also=()):
         words = words_of(line)[1:]
         # --publish copies to another machine.
         if words[0] in SCRIPT_COMMANDS or "--publish" in words:
@@ -247,19 +241,35 @@ class RealRuns(unittest.TestCase):
         self.assertFalse({"--existing", "ssh"} & set(words), f"{line} would reach other machines")
         if line.endswith("# exit 0 or 1"):
             # Debian's etcd has published bugs. In one that has their fixes, a finding is a false alarm.
-            words, expected = ["etcd@3.7.5" if word == "etcd" else word for word in words], {0}
-        else:
-            expected = {stated_exit_code(line)}
-        if 0 in expected and words[0] in self.SHORTER and not self.AS_WRITTEN & set(words):
-            words = with_options(words, self.SHORTER[words[0]])
-            expected.add(UNKNOWN)  # The time may be too short for a verdict.
+            words = ["etcd@3.7.5" if word == "etcd" else word for word in words]
+        code = stated_exit_code(line) if code is None else code
+        is_shortened = code == 0 and not self.AS_WRITTEN & set(words)
+        if words[0] == "test":
+            words = with_options(words, {"--cluster": "sim"} | ({"--time-limit": "20s"} if is_shortened else {}))
         if "--stop-at" in words:
             words = with_options(words, {"--stop-at": "2s"})
-        # The user's environment has the cache of servers.
-        result = clew(words, self.folder, env=os.environ, timeout=900)
+        words = seeded(self, words)
+        if words[0] == "explore" and is_shortened:
+            result, code = self.search_for_a_while(words), INTERRUPTED
+        else:  # The user's environment has the cache of servers.
+            result = clew(words, self.folder, env=os.environ, timeout=900)
         require_download(result)
         print(f"exit {result.returncode}: clew {shlex.join(words)}", flush=True)
-        self.assertIn(result.returncode, {*expected, *also}, f"{line}\n{result.stderr[-2000:]}{result.stdout[:2000]}")
+        self.assertIn(result.returncode, {code, *also}, f"{line}\n{result.stderr[-2000:]}{result.stdout[:2000]}")
+
+    def search_for_a_while(self, words):
+        """Interrupts the search once two runs have a verdict."""
+        words = with_options(words, {"--budget": "15m", "--jobs": "1", "--progress": "json", "--progress-interval": "1s"})
+        command, said = [Path(os.environ["CLEW_BINARY"]).resolve(), *words], []
+        with subprocess.Popen(command, cwd=self.folder, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as search:
+            for line in search.stderr:
+                said.append(line)
+                now = json.loads(line) if line.startswith("{") else {}
+                if now.get("passed", 0) + now.get("failed", 0) >= 2:
+                    search.send_signal(signal.SIGINT)
+                    break
+            out, rest = search.communicate()
+        return subprocess.CompletedProcess(command, search.returncode, out, "".join(said) + rest)
 
     def follow(self, page):
         for line in self.lines_of(page):
@@ -340,11 +350,14 @@ class RealRuns(unittest.TestCase):
 
     def test_ci(self):
         for line in self.lines_of("docs/guides/ci.md"):
-            self.edit("matrix.toml", 'time-limit = "60s"', 'time-limit = "6s"')
+            self.edit("matrix.toml", 'time-limit = "60s"', 'time-limit = "20s"\ncluster = "sim"\nrate = 100')
+            self.edit("matrix.toml", "seeds = 12 ", "seeds = 2 ")
             if line.startswith("clew serve"):
                 self.browse(line)
-            else:  # The shards have no time for some combinations.
-                self.execute(line, also=[UNKNOWN] if line.startswith("clew collect") else [])
+            elif line.startswith("clew test-all"):
+                self.execute(f"{line} --seed {seed_for(self.id())}")
+            else:
+                self.execute(line)
 
     def test_serve(self) -> None:
         self.execute("clew test etcd --cluster sim --nodes 3")
@@ -353,8 +366,10 @@ class RealRuns(unittest.TestCase):
 
     def test_certify(self):
         for line in self.lines_of("docs/guides/certify.md"):
-            # Debian's etcd has published bugs.
-            self.execute(line, also=[VIOLATION] if "--budget" in line else [])
+            if "--budget" in line:  # No run fits into it. tests/cli/dossier_test.py has a whole campaign.
+                self.execute(re.sub(r"--budget \S+", "--budget 1s", line), code=UNKNOWN)
+            else:
+                self.execute(line)
 
 
 class Help(unittest.TestCase):

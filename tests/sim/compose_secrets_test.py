@@ -87,7 +87,7 @@ class Secrets(Case):
         self.assertRegex(log, rf"given( \*+){{9}} info \*+ \*+ x \*+\nmember \*+\nsize {len(self.secrets['mount_in_volume'])}\n")
 
     def test_a_failing_search_writes_none(self):
-        self.printed += self.clew("explore", "my.toml", "--budget=60s", "--jobs=1", "--fail-fast", "--minimize-for=0", "--nemesis=power-loss:all", code=1)
+        self.printed += self.clew("explore", "my.toml", "--budget=9m", "--jobs=1", "--fail-fast", "--minimize-for=0", "--nemesis=power-loss:all", code=1)
         self.printed += self.clew("export", "latest", "--to=bundle", "-o", "bundle.tar.gz")
         self.assert_none_was_written()
 

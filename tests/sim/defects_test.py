@@ -31,10 +31,10 @@ LENGTH = 5
 
 
 class AnyMoment(Planted):
-    def outcome(self, case, seed):
+    def outcome(self, case, seed, length=LENGTH):
         fault, target, at, script = case
         (self.home / "script.txt").write_text(repr(script))
-        words = self.words("scripted", fault, target, f"{at}ms", "1500ms", LENGTH)
+        words = self.words("scripted", fault, target, f"{at}ms", "1500ms", length)
         done = run(CLEW, "__trial", *words, "--rate=20", "--ops-per-key=6", f"--seed={seed}", cwd=self.home)
         self.assertIn(done.returncode, (0, 1, 2), done.stderr)
         return done.returncode, "planted" in (self.latest() / "nodes/n3/log").read_text()
@@ -62,10 +62,8 @@ class AnyMoment(Planted):
         rng = random.Random(seed_for("noise"))
         for _ in range(3 * int(os.environ.get("CLEW_TEST_SCALE", "1"))):
             case, seed = self.draw(rng, "", None), rng.randrange(1 << 30)
-            code, _ = self.outcome(case, seed)
-            # A fault may have no effect, and the change of members may outlast the load.
-            said = self.recorded("results.json")["sentence"]
-            self.assertTrue(code == 0 or "took effect" in said or (code == 2 and case[0] in MEMBERSHIP), f"{case}, {seed}: {said}")
+            code, _ = self.outcome(case, seed, 3 * LENGTH if case[0] in MEMBERSHIP else LENGTH)  # A change must end under load.
+            self.assertEqual(code, self.code_of_a_sound_run(), f"{case}, {seed}: {self.recorded('results.json')['sentence']}")
 
 
 for each in DEFECTS:

@@ -25,14 +25,14 @@ class Search(Case):
         files = list(self.home.glob("store/explore/2*/exploration.json"))
         return json.loads(max(files).read_text()) if files else {}
 
-    def interrupt_when(self, condition, *words):
-        search = subprocess.Popen([SUBJECTS, "explore", *words, "--budget=1h", "--progress=json",
-                                   "--progress-interval=100ms"], cwd=self.home, stdout=subprocess.DEVNULL,
-                                  stderr=subprocess.PIPE, text=True)
+    def interrupt_when(self, condition, *words, program=SUBJECTS):
+        """Searches until the condition holds. The search may get further, so assert only what stays true then."""
+        words = seeded(self, ["explore", *words, "--budget=1h", "--progress=json", "--progress-interval=100ms"])
+        search = subprocess.Popen([program, *words], cwd=self.home, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True)
         self.addCleanup(lambda: (search.kill(), search.communicate()))
         deadline = time.monotonic() + 600
         while not condition(json.loads(search.stderr.readline())):
-            self.assertLess(time.monotonic(), deadline)
+            self.assertLess(time.monotonic(), deadline, "the search never got that far")
         search.send_signal(signal.SIGINT)
         search.communicate(timeout=200)
         return search.returncode
@@ -126,8 +126,8 @@ class Endings(Search):
 
     def test_a_full_store_hides_no_finding(self):
         fill = 'mkdir full && mount -t tmpfs -o size=4k none full && echo >full/filler && exec "$@"'
-        done = run("unshare", "-rm", "sh", "-c", fill, "sh", SUBJECTS, "explore", "raft", "--bug=M27", "--jobs=1",
-                   "--fail-fast", "--minimize-for=0", "--store=full", cwd=self.home)
+        words = seeded(self, ["explore", "raft", "--bug=M27", "--jobs=1", "--fail-fast", "--minimize-for=0", "--store=full"])
+        done = run("unshare", "-rm", "sh", "-c", fill, "sh", SUBJECTS, *words, cwd=self.home)
         self.assertEqual(done.returncode, 1, done.stderr)
         self.assertIn("No space left", done.stderr)
         self.subjects(*shlex.split(done.stdout.split("  repeat ")[1].splitlines()[0])[1:], "--fail-fast", "--minimize-for=0", code=1)

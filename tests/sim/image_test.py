@@ -300,9 +300,13 @@ class Lab(Containers, Images):
     cluster = "lab"
 
     def clew(self, *words, code=0, program=CLEW, **more):
-        """A few seconds on a busy machine may be too few for a verdict."""
+        """Whether a few real seconds earn a verdict depends on the machine. Simulated demands it of the same runs."""
+        self.assertEqual(code, 0)
         done = run(program, *seeded(self, words), cwd=self.home, **more)
-        self.assertIn(done.returncode, (code, 2), done.stdout + done.stderr)
+        self.assertTrue((self.latest() / "results.json").exists(), done.stdout + done.stderr)
+        results = self.recorded("results.json")
+        self.assertEqual(results["findings"], [], done.stdout)
+        self.assertIn('"ok"', (self.latest() / "history.jsonl").read_text(), "no client reached a container")
         return done.stdout + done.stderr
 
     def test_a_plain_user_can_run_the_usual_entry_point(self):

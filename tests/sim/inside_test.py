@@ -12,7 +12,7 @@ from pathlib import Path
 
 from explore_test import Search
 from known_issues_test import SYSTEM
-from simulator_test import HERE, setUpModule  # noqa: F401
+from simulator_test import CLEW, HERE, setUpModule  # noqa: F401
 
 GO = os.environ.get("CLEW_TEST_GO") or shutil.which("go") or "/usr/local/go/bin/go"
 CACHED = (HERE / "servers/cached.go").read_text()
@@ -50,7 +50,8 @@ class Inside(Search):
 
     def search(self, *words):
         """Its page, and by name whether each function was entered."""
-        self.clew("explore", "my.toml", "--nemesis=pause", "--time-limit=6", "--budget=8s", "--jobs=1", *words)
+        self.assertEqual(self.interrupt_when(lambda now: now["passed"] + now["failed"] >= 3, "my.toml", "--nemesis=pause",
+                                             "--time-limit=6", "--jobs=1", *words, program=CLEW), 130)
         page = (self.home / "store/explore/latest/report.html").read_text()
         return page, {it["name"]: it["entered"] for it in self.exploration()["code"]["functions"]}
 
@@ -224,7 +225,8 @@ class Functions(Inside):
         self.assertFalse(self.search("--shard=1/2", "--batch=b", "--seed=1")[1]["f198"])
         self.before_the_server("{here}/program a b")
         self.assertTrue(self.search("--shard=2/2", "--batch=b", "--seed=1")[1]["f198"])
-        merged = json.loads(self.clew("collect", "store", "--batch=b", "--json"))["code"]["functions"]
+        # An interrupted shard counts as missing, but what it saw is merged.
+        merged = json.loads(self.clew("collect", "store", "--batch=b", "--json", code=4))["code"]["functions"]
         self.assertEqual([it["entered"] for it in merged if it["name"] in ("f198", "store::Log::unused")], [True, False])
 
     def test_a_stripped_or_damaged_file_gets_a_line(self):

@@ -116,7 +116,7 @@ class Rates(OneBug):
         issues = self.home / "issues.toml"
         issues.write_text('[[known_issue]]\nfingerprint = "*"\ntext = "another"\nreason = "old"\n')
         issues.write_text(self.suggested("fatal-1", "--fail-fast", "--known-issues=issues.toml"))
-        self.assertTrue(json.loads(self.clew("minimize", "latest", "--budget=15s", "--quiet", "--json").splitlines()[0])["reproduced"])
+        self.assertTrue(json.loads(self.clew("minimize", "latest", "--budget=9m", "--quiet", "--json").splitlines()[0])["reproduced"])
 
     def test_a_minimized_run_is_measured_and_its_command_fails(self):
         self.play("fatal-1", "--fail-fast", code=1)

@@ -479,7 +479,7 @@ class Systems(Case):
 
 class Ending(Case):
     def start(self, *words):
-        clew = subprocess.Popen([CLEW, "test", "etcd", *SIM, "--time-limit=10h", "-q", *words], cwd=self.home,
+        clew = subprocess.Popen([CLEW, *seeded(self, ["test", "etcd", *SIM, "--time-limit=10h", "-q", *words])], cwd=self.home,
                                 stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
         self.addCleanup(lambda: (clew.kill(), clew.communicate()))
         self.await_that(lambda: (self.latest() / "history.jsonl").exists())

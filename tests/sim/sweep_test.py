@@ -111,24 +111,27 @@ class Steps(Nodes):
 
 
 class Searches(Nodes):
-    def test_the_sweep_learns_a_moment_strikes_at_it_and_shows_that(self):
+    def swept(self, operation, count):
+        rows = self.exploration().get("sweep", {}).get("operations", [])
+        return sum(it[count] for row in rows if row["name"] == operation for it in row["faults"])
+
+    def test_the_sweep_learns_a_moment_and_strikes_at_it(self):
         self.fragile()
-        self.interrupt_when(lambda _: any(it["failed"] for row in self.exploration().get("sweep", {}).get("operations", []) for it in row["faults"]),
-                            "my.toml", "--nemesis=kill", "--nodes=3", "--jobs=1", "--minimize-for=0")
+        # Other operations have two moments from the outset. The first start has only those that were observed.
+        self.interrupt_when(lambda _: self.swept("first-start", "played") > 0, "my.toml", "--nemesis=kill", "--nodes=3",
+                            "--workload=register", "--time-limit=4", "--jobs=1", "--minimize-for=0")
         search = self.exploration()
-        rows = {it["name"]: it for it in search["sweep"]["operations"]}
-        self.assertGreater(rows["first-start"]["moments"] + rows["restart"]["moments"], 2)
+        self.assertGreater(next(it["moments"] for it in search["sweep"]["operations"] if it["name"] == "first-start"), 0)
         self.assertIn("rounds of the kind walk", [it["what"] for it in search["not_tested"]])
-        page = ElementTree.parse(self.home / "store/explore/latest/report.html")
-        self.assertIn("✗", page.find(".//table[@class='sweep']//td[@class='failed']").text)
 
     def test_a_step_of_the_files_that_only_a_fault_leads_to_gets_a_crash(self):
         self.write(FRAGILE_ROTATION + SHARING_NODE.replace("starts.tell() == 2", "False"))
-        self.interrupt_when(lambda _: any(it["failed"] for row in self.exploration().get("sweep", {}).get("operations", [])
-                                          for it in row["faults"] if row["name"] == "file-steps"),
-                            "my.toml", "--nemesis=kill,pause", "--nodes=3", "--workload=register", "--jobs=1", "--minimize-for=0")
+        self.interrupt_when(lambda _: self.swept("file-steps", "failed") > 0, "my.toml", "--nemesis=kill,pause", "--nodes=3",
+                            "--workload=register", "--jobs=1", "--minimize-for=0")
         search = self.exploration()
         self.assertIn("two segments", json.dumps(search["findings"] + search["troubles"]))
+        page = ElementTree.parse(self.home / "store/explore/latest/report.html")
+        self.assertIn("✗", page.find(".//table[@class='sweep']//td[@class='failed']").text)
 
     def test_each_source_has_its_turn_and_a_seed_repeats_them(self):
         def search():
@@ -142,10 +145,15 @@ class Searches(Nodes):
 
     def test_a_run_without_a_verdict_is_stored_and_linked(self):
         self.write(SILENT_STOP + SHARING_NODE.replace("starts.tell() == 2", "False"))
-        self.interrupt_when(lambda now: now["inconclusive"] + now["failed"] > 0, "my.toml", "--nemesis=disk:write-error", "--nodes=3",
+
+        def undecided():
+            # A run may also lack a verdict because no fault took effect.
+            return [it for it in self.exploration().get("troubles", []) if it["abnormal"] and "Not decided" in it["text"]]
+
+        self.interrupt_when(lambda now: now["failed"] or undecided(), "my.toml", "--nemesis=disk:write-error", "--nodes=3",
                             "--jobs=1", "--minimize-for=0")
-        trouble = self.exploration()["troubles"][0]
-        self.assertIn("Not decided", trouble["text"])
+        self.assertEqual(self.exploration()["findings"], [])
+        trouble = undecided()[0]
         folder = self.home / "store/explore/latest"
         links = [it.get("href") for it in ElementTree.parse(folder / "report.html").findall(".//details//a")]
         self.assertIn((self.home / trouble["folder"] / "report.html").resolve(), [(folder / it).resolve() for it in links])

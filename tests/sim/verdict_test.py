@@ -73,6 +73,10 @@ class Planted(Case):
         """The terminal only counts them if there are several kinds."""
         return "\n".join(f"{it['rule']}: {it['example']}" for it in self.recorded("results.json")["tolerated"])
 
+    def code_of_a_sound_run(self):
+        """It passes if its fault took effect, and is unknown if not."""
+        return 0 if any(it["verified"] for it in self.faults()) else 2
+
     def rules(self):
         return {it["rule"] for it in self.recorded("results.json")["tolerated"]}
 
@@ -101,6 +105,7 @@ class Property(Planted):
         doubts = {it["name"] for it in results["checkers"] if it["verdict"] == "unknown"}
         if symptom == "none":
             self.assertEqual(failed | doubts - {"activity"}, set(), results["sentence"])
+            self.assertEqual(done.returncode, self.code_of_a_sound_run(), results["sentence"])
         elif fault not in EXCUSING:
             checks = {"progress"} if shape == "leader" and SYMPTOMS[symptom] == {"rejoin"} else SYMPTOMS[symptom]
             self.assertEqual(done.returncode, 1, results["sentence"])
@@ -134,7 +139,7 @@ class Incidents(Planted):
         self.assertIn("progress under some faults", str(self.recorded("results.json")["coverage"]["not_tested"]))
 
     def test_a_short_run_waits_for_a_silent_node(self):
-        self.assertIn("A NODE STALLS", self.play("stall", code=1))
+        self.assertIn("A NODE STOPS SERVING", self.play("stall", code=1))
 
     def test_what_nothing_explains_is_unknown_unless_it_is_waived(self):
         self.assertIn("not by clew", self.play("killed", code=2))

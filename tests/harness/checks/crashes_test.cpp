@@ -147,6 +147,50 @@ TEST(Tolerance, AfterAFailedRemovalTheMemberListsDecide) {
   EXPECT_EQ(outage_of({"n1", "n2"}), Outcome::invalid);
 }
 
+// On this node, from second 30 to second 90.
+OracleFinding finding_on(const char* node, OracleFinding::Kind kind) {
+  return {.kind = kind,
+          .onset = {.first_symptom = seconds(30), .node = node},
+          .proven_at = seconds(90),
+          .from = seconds(30),
+          .to = seconds(90)};
+}
+
+// The rule that makes it unknown, or else the outcome.
+std::string doubt_of(const OracleFinding& finding, const std::vector<FaultRecord>& faults) {
+  const Ruling found = rule_on(finding, {.nodes = {"n1", "n2", "n3"}, .faults = faults});
+  return std::string(found.outcome == Outcome::unknown ? found.rule : to_string(found.outcome));
+}
+
+TEST(Tolerance, AnUnhealedFaultMayExplainAnOutageButNoWrongData) {
+  const OracleFinding outage = finding_on("", OracleFinding::Kind::outage);
+  FaultRecord cut = fault_on_n2("partition");
+  EXPECT_EQ(doubt_of(outage, {cut}), "invalid");
+  cut.healed = never;
+  EXPECT_EQ(doubt_of(outage, {cut}), "unhealed-fault");
+  EXPECT_EQ(doubt_of(finding_on("n2", OracleFinding::Kind::wrong_data), {cut}), "invalid");
+  cut.due = cut.applied = cut.healing = seconds(100);
+  EXPECT_EQ(doubt_of(outage, {cut}), "invalid") << "it came after the proof";
+}
+
+TEST(Tolerance, OnlySkewedTimersOfItsOwnMayExplainANodesStall) {
+  const OracleFinding stall = finding_on("n2", OracleFinding::Kind::node_stall);
+  FaultRecord jump = fault_on_n2("clock", "jump");
+  EXPECT_EQ(doubt_of(stall, {jump}), "invalid");
+  jump.parameters = {{"monotonic", "true"}};
+  EXPECT_EQ(doubt_of(stall, {jump}), "skewed-timers");
+  EXPECT_EQ(doubt_of(finding_on("n1", OracleFinding::Kind::node_stall), {jump}), "invalid");
+}
+
+TEST(Tolerance, CorruptionMayExplainWrongDataAnywhereButNoOutageOfAnIntactMajority) {
+  const OracleFinding outage = finding_on("", OracleFinding::Kind::outage);
+  FaultRecord rot = fault_on_n2("disk", "bit-rot");
+  EXPECT_EQ(doubt_of(finding_on("n1", OracleFinding::Kind::wrong_data), {rot}), "after-corruption");
+  EXPECT_EQ(doubt_of(outage, {rot}), "invalid");
+  rot.hit = Value::object({{"nodes", Value::List{"n1", "n2"}}});
+  EXPECT_EQ(doubt_of(outage, {rot}), "after-corruption");
+}
+
 TEST(Tolerance, ARunDoesNotStopAtWhatAFaultMayYetExplain) {
   const ServerExit exit = exit_at(7);
   EXPECT_TRUE(ends_run(exit, {{.fault = "partition", .due = seconds(1)}}));

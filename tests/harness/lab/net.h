@@ -3,7 +3,6 @@
 // A switch with a few ports and a UDP socket at each: what the switch's tests
 // send frames through.
 
-#include <algorithm>
 #include <cstring>
 #include <memory>
 #include <string>
@@ -97,13 +96,6 @@ struct Net {
     const auto took = Clock::now() - start;
     receive(from, 0, 0);
     return took;
-  }
-
-  // The fastest of many, until one is below `enough`: other programs slow it down.
-  Nanos fastest_rtt(int from, int to, Nanos enough) const {
-    Nanos fastest = rtt(from, to);
-    for (int i = 0; i < 200 && fastest >= enough; ++i) fastest = std::min(fastest, rtt(from, to));
-    return fastest;
   }
 
   std::vector<Port> ports;

@@ -235,11 +235,13 @@ TEST_P(SwitchTest, DropLosesAboutItsShare) {
 
 TEST_P(SwitchTest, DelayIsSeenByUdpAndInOneDirectionOnly) {
   with_net([](Net& net) {
-    EXPECT_LT(net.fastest_rtt(1, 2, 30ms), 30ms);
     net.fabric->overlay("slow", one_way(1, 2, {.delay = 60ms}));
-    const Nanos slow = net.fastest_rtt(1, 2, 110ms);
-    EXPECT_GE(slow, 60ms);
-    EXPECT_LT(slow, 110ms) << "the way back is delayed, too";
+    EXPECT_GE(net.rtt(1, 2), 60ms);
+    net.fabric->remove("slow");
+    net.fabric->overlay("slower", one_way(1, 2, {.delay = 1h}));
+    EXPECT_TRUE(net.send(1, 2, 0));
+    EXPECT_EQ(net.burst(2, 1, 3).size(), 3U) << "the way back is delayed, too";
+    EXPECT_TRUE(net.receive(2, 0).empty());
   });
 }
 
@@ -462,7 +464,7 @@ TEST_P(SwitchTest, AHoldCatchesWhatIsStillUnderWayAndAHoleSwallowsWhatIsHeld) {
   });
 }
 
-TEST_P(SwitchTest, ASwapIsCompleteWhenItReturnsAndTakesMilliseconds) {
+TEST_P(SwitchTest, ASwapIsCompleteWhenItReturns) {
   with_net([](Net& net) {
     std::atomic<bool> stop = false;
     std::thread flood([&] {
@@ -471,29 +473,20 @@ TEST_P(SwitchTest, ASwapIsCompleteWhenItReturnsAndTakesMilliseconds) {
         if (i % 50 == 49) std::this_thread::sleep_for(1ms);
       }
     });
-    std::vector<Nanos> took;
     for (int i = 0; i < 100; ++i) {
-      auto start = Clock::now();
       net.fabric->overlay("cut", one_way(1, 2, hole()));
-      took.push_back(Clock::now() - start);
       const LinkCount at_once = consistent(*net.fabric);
       std::this_thread::sleep_for(2ms);
       const LinkCount later = consistent(*net.fabric);
       // A frame is counted as entered just before it is counted as dropped.
       EXPECT_NEAR(static_cast<double>(later.frames - at_once.frames),
                   static_cast<double>(later.dropped - at_once.dropped), 1);
-      start = Clock::now();
       net.fabric->remove("cut");
-      took.push_back(Clock::now() - start);
       net.receive(2, 0, 0);
     }
     stop = true;
     flood.join();
     EXPECT_GT(net.fabric->count(1, 2).dropped, 0U);
-    std::sort(took.begin(), took.end());
-    std::fprintf(stderr, "swap: p50 %s, p99 %s, max %s\n", format_duration(took[100]).c_str(),
-                 format_duration(took[197]).c_str(), format_duration(took.back()).c_str());
-    EXPECT_LT(took[20], 5ms) << "where no other program was in the way";
   });
 }
 

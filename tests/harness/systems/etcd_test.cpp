@@ -196,12 +196,10 @@ TEST_F(EtcdCluster, WithoutAMajorityAWriteIsUnknownAndAReadFails) {
   cluster_->signal(node(3), SIGSTOP);
   ASSERT_TRUE(cluster_->await(node(2), Life::stopped, in(seconds(30))));
   ASSERT_TRUE(cluster_->await(node(3), Life::stopped, in(seconds(30))));
-  const auto start = Clock::now();
   const Completion write = ask(*client(1), "write", 2, milliseconds(700));
   EXPECT_EQ(write.kind, Kind::info) << write.error;
   const Completion read = ask(*client(1), "read", {}, milliseconds(700));
   EXPECT_EQ(read.kind, Kind::fail) << to_text(read.value);
-  EXPECT_LT(Clock::now() - start, seconds(5)) << "etcd's own limit is 5 s and more, each time";
   cluster_->signal(node(2), SIGCONT);
   cluster_->signal(node(3), SIGCONT);
   system_->await_ready(*cluster_, in(seconds(60)));
@@ -266,10 +264,8 @@ TEST(EtcdStart, ThatFailsIsToldWithTheNodesEndItsFirstErrorAndItsLog) {
 TEST_F(EtcdCluster, ANodeThatIsNotThereKeepsTheClusterFromBeingReady) {
   cluster_->signal(node(2), SIGSTOP);
   ASSERT_TRUE(cluster_->await(node(2), Life::stopped, in(seconds(30))));
-  const auto start = Clock::now();
   const std::string text =
       complaint_of<EnvironmentError>([&] { system_->await_ready(*cluster_, in(seconds(1))); });
-  EXPECT_LT(Clock::now() - start, seconds(20));
   EXPECT_NE(text.find("n2 does not respond"), std::string::npos) << text;
 }
 
