@@ -13,7 +13,6 @@ clew_library(clew_ssh
     ssh_login.cpp
     ssh_machine.cpp
     ssh_network.cpp
-    ssh_patterns.cpp
     ssh_proxy.cpp
   USES clew_agent_protocol clew_net clew_store
   PRIVATE ${SSH_LIBRARY} OpenSSL::Crypto)

@@ -7,7 +7,6 @@
 
 #include "harness/error.h"
 #include "harness/node/process.h"
-#include "harness/ssh/ssh_patterns.h"
 #include "harness/util/text.h"
 
 namespace clew {
@@ -16,13 +15,12 @@ namespace {
 namespace fs = std::filesystem;
 using Marker = KnownHost::Marker;
 
-std::vector<fs::path> known_hosts_files(const SshConfig& config, const std::string& keyword,
-                                        const std::string& fallback) {
-  std::vector<std::string> names = config.arguments(keyword);
-  if (names.empty()) names = {fallback, fallback + "2"};
+// ssh prints them on one line, as absolute paths that may have spaces.
+std::vector<fs::path> known_hosts_files(const SshConfig& config, const std::string& keyword) {
   std::vector<fs::path> files;
-  for (const std::string& name : names)
-    if (ascii_lower(name) != "none") files.emplace_back(config.expand_path(name));
+  if (config.flag(keyword))
+    for (const std::string& name : split_by(config.value(keyword), " /"))
+      files.emplace_back(files.empty() ? name : "/" + name);
   return files;
 }
 
@@ -60,61 +58,37 @@ bool is_revoked_by(const std::string& file, const SshPublicKey& key, Deadline de
 
 }  // namespace
 
-HostKeyCheck::HostKeyCheck(const SshConfig& config, const std::string& typed)
+HostKeyCheck::HostKeyCheck(const SshConfig& config, const std::string& typed, Deadline deadline)
     : config_(config),
       name_(ascii_lower(config.value("hostkeyalias"))),
-      user_files_(known_hosts_files(config, "userknownhostsfile", "~/.ssh/known_hosts")) {
+      user_files_(known_hosts_files(config, "userknownhostsfile")) {
   const std::map<std::string, Policy> policies{{"", Policy::unset},
                                                {"yes", Policy::yes},
                                                {"true", Policy::yes},
                                                {"ask", Policy::ask},
                                                {"accept-new", Policy::accept_new},
                                                {"no", Policy::no},
-                                               {"off", Policy::no},
                                                {"false", Policy::no}};
-  const std::string word = typed.empty() ? config.value("stricthostkeychecking") : typed;
-  const auto policy = policies.find(ascii_lower(word));
-  if (policy == policies.end())
-    throw EnvironmentError("ssh config: StrictHostKeyChecking is '" + word +
-                           "'; write yes, ask, accept-new or no");
-  policy_ = policy->second;
+  policy_ = policies.at(typed.empty() ? config.host_key_policy() : typed);
 
   std::vector<fs::path> files = user_files_;
-  for (fs::path& file :
-       known_hosts_files(config, "globalknownhostsfile", "/etc/ssh/ssh_known_hosts"))
-    files.push_back(std::move(file));
+  for (const fs::path& file : known_hosts_files(config, "globalknownhostsfile"))
+    files.emplace_back(config.expand_path(file));
   if (name_.empty()) {
     name_ = ascii_lower(config.host_name());
     if (config.port() != 22) {
-      entries_without_port_ = find_known_hosts(files, name_, unreadable_files_);
+      entries_without_port_ = find_known_hosts(files, name_, unreadable_files_, deadline);
       name_ = "[" + name_ + "]:" + std::to_string(config.port());
     }
   }
-  entries_ = find_known_hosts(files, name_, unreadable_files_);
+  entries_ = find_known_hosts(files, name_, unreadable_files_, deadline);
 }
 
 std::string HostKeyCheck::algorithms() const {
-  std::vector<std::string> names{"ssh-ed25519",         "ecdsa-sha2-nistp256",
-                                 "ecdsa-sha2-nistp384", "ecdsa-sha2-nistp521",
-                                 "rsa-sha2-512",        "rsa-sha2-256"};
-  const std::string wanted = config_.value("hostkeyalgorithms");
-  const char change = wanted.empty() ? '+' : wanted.front();
-  const bool replaces = change != '+' && change != '-' && change != '^';
-  std::vector<std::string> listed;
-  for (const std::string& pattern :
-       split_at_commas(wanted.substr(replaces || wanted.empty() ? 0 : 1))) {
-    if (pattern.find_first_of("*?") == std::string::npos)
-      listed.push_back(pattern);
-    else
-      std::ranges::copy_if(names, std::back_inserter(listed), [&](const std::string& name) {
-        return matches_ssh_patterns(name, {pattern});
-      });
-  }
-  std::erase_if(names, [&](const std::string& name) {
-    return replaces || matches_ssh_patterns(name, listed);
-  });
-  if (change != '-')
-    names.insert(change == '+' ? names.end() : names.begin(), listed.begin(), listed.end());
+  std::vector<std::string> names = split_by(config_.value("hostkeyalgorithms"), ",");
+  // libssh would accept a host certificate without verifying it.
+  std::erase_if(names,
+                [](const std::string& name) { return name.find("-cert-") != std::string::npos; });
   // A host has several keys. Any but the one on record would look like a changed key.
   const auto prefer = [&](const std::vector<KnownHost>& entries) {
     std::stable_partition(names.begin(), names.end(), [&](const std::string& name) {
@@ -124,16 +98,14 @@ std::string HostKeyCheck::algorithms() const {
       });
     });
   };
-  if (change == '+' || change == '-') {
-    prefer(entries_without_port_);
-    prefer(entries_);
-  }
+  prefer(entries_without_port_);
+  prefer(entries_);
   return join(names, ",");
 }
 
 HostKeyCheck::Accepted HostKeyCheck::check(const SshPublicKey& key, Deadline deadline) const {
   const std::string revoked = "its host key " + key.fingerprint() + " is revoked in ";
-  if (config_.flag("revokedhostkeys", false)) {
+  if (config_.flag("revokedhostkeys")) {
     const std::string file = config_.expand_path(config_.value("revokedhostkeys"));
     if (is_revoked_by(file, key, deadline))
       throw EnvironmentError(revoked + file + "; give the machine a new host key");
@@ -165,7 +137,7 @@ HostKeyCheck::Accepted HostKeyCheck::check_new(const SshPublicKey& key) const {
   const std::string unknown = "its host key is unknown (" + key.fingerprint() + ")";
   const std::string add = "; add the key of " + name_ + " to known_hosts";
   const std::string allow = ", or allow new ones: --strict-host-key-checking accept-new";
-  if (policy_ != Policy::no && config_.flag("knownhostscommand", false))
+  if (policy_ != Policy::no && config_.flag("knownhostscommand"))
     throw EnvironmentError(unknown + ", and KnownHostsCommand is not supported" + add);
   // ssh would verify a certificate here; trusting the first key instead is the user's decision.
   const KnownHost* authority = find_entry(entries_, Marker::cert_authority);
@@ -180,7 +152,7 @@ HostKeyCheck::Accepted HostKeyCheck::check_new(const SshPublicKey& key) const {
   if (user_files_.empty())
     throw EnvironmentError(unknown + ", and UserKnownHostsFile is none; name a file there");
   try {
-    add_known_host(user_files_.front(), name_, key, config_.flag("hashknownhosts", false));
+    add_known_host(user_files_.front(), name_, key, config_.flag("hashknownhosts"));
   } catch (const EnvironmentError& e) {
     return {.warning = std::string("its host key was not added to known_hosts: ") + e.what()};
   }

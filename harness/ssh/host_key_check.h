@@ -15,7 +15,7 @@ class HostKeyCheck {
  public:
   // `typed` is --strict-host-key-checking; if it is empty the config decides, and then accept-new.
   // Throws EnvironmentError.
-  HostKeyCheck(const SshConfig& config, const std::string& typed);
+  HostKeyCheck(const SshConfig& config, const std::string& typed, Deadline deadline);
 
   // The host key algorithms to offer, those of the keys on record first.
   std::string algorithms() const;

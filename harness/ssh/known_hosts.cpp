@@ -8,15 +8,13 @@
 #include <unistd.h>
 
 #include <cerrno>
-#include <fstream>
 #include <sstream>
 
 #include "harness/error.h"
 #include "harness/io/base64.h"
 #include "harness/io/sha256.h"
-#include "harness/ssh/ssh_patterns.h"
+#include "harness/ssh/ssh_config.h"
 #include "harness/util/fd.h"
-#include "harness/util/text.h"
 
 namespace clew {
 namespace {
@@ -30,13 +28,6 @@ std::string hashed_host_name(std::string name, const std::string& salt) {
   HMAC(EVP_sha1(), salt.data(), static_cast<int>(salt.size()), as_bytes(name), name.size(),
        as_bytes(hash), nullptr);
   return "|1|" + base64_encode(salt) + "|" + base64_encode(hash);
-}
-
-bool names_host(const std::string& field, const std::string& name) {
-  if (!field.starts_with("|1|"))
-    return matches_ssh_patterns(name, split_at_commas(ascii_lower(field)));
-  const auto salt = base64_decode(field.substr(3, field.find('|', 3) - 3));
-  return salt && hashed_host_name(name, *salt) == field;
 }
 
 // What follows the first `count` strings of a key's encoding, each of which begins with its length.
@@ -66,24 +57,29 @@ std::string SshPublicKey::fingerprint() const {
 }
 
 std::vector<KnownHost> find_known_hosts(const std::vector<fs::path>& files, const std::string& name,
-                                        std::vector<std::string>& unreadable) {
+                                        std::vector<std::string>& unreadable, Deadline deadline) {
+  constexpr int not_found = 1;
   std::vector<KnownHost> found;
   for (const fs::path& file : files) {
-    std::ifstream in(file);
-    if (!in && errno != ENOENT && errno != ENOTDIR)
-      unreadable.push_back(errno_text("open(" + file.string() + ")", errno));
-    int number = 0;
-    for (std::string line; std::getline(in, line);) {
-      KnownHost entry{.file = file, .line = ++number};
+    if (::access(file.c_str(), R_OK) != 0) {
+      if (errno != ENOENT && errno != ENOTDIR)
+        unreadable.push_back(errno_text("open(" + file.string() + ")", errno));
+      continue;
+    }
+    // Each entry follows a comment such as "# Host a found: line 2 REVOKED".
+    std::istringstream lines(
+        run_openssh({"ssh-keygen", "-F", name, "-f", file}, deadline, not_found));
+    for (std::string comment, line; std::getline(lines, comment) && std::getline(lines, line);) {
+      KnownHost& entry = found.emplace_back(KnownHost{.file = file});
+      std::string marker, hosts;
+      std::istringstream(comment.substr(comment.rfind(" line ") + 6)) >> entry.line >> marker;
       std::istringstream fields(line);
-      std::string hosts;
-      fields >> hosts;
-      if (hosts == "@revoked") entry.marker = KnownHost::Marker::revoked;
-      if (hosts == "@cert-authority") entry.marker = KnownHost::Marker::cert_authority;
-      if (entry.marker != KnownHost::Marker::none) fields >> hosts;
-      if (hosts.starts_with('#') || hosts.starts_with('@')) continue;
-      if (fields >> entry.key.type >> entry.key.base64 && names_host(hosts, name))
-        found.push_back(std::move(entry));
+      if (!marker.empty()) {
+        entry.marker =
+            marker == "CA" ? KnownHost::Marker::cert_authority : KnownHost::Marker::revoked;
+        fields >> marker;
+      }
+      fields >> hosts >> entry.key.type >> entry.key.base64;
     }
   }
   return found;

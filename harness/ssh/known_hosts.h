@@ -5,6 +5,8 @@
 #include <string>
 #include <vector>
 
+#include "harness/clock.h"
+
 namespace clew {
 
 // A public key or a certificate, as it is written in files.
@@ -17,7 +19,8 @@ struct SshPublicKey {
   std::string fingerprint() const;  // "SHA256:...", as ssh-keygen -l prints it.
 };
 
-// A line of a known_hosts file; see sshd(8). libssh skips the lines that have a marker.
+// A line of a known_hosts file; see sshd(8). ssh-keygen finds them for us, because libssh skips
+// those with a marker, and so would accept a revoked key.
 struct KnownHost {
   enum class Marker : std::uint8_t { none, revoked, cert_authority };
   Marker marker = Marker::none;
@@ -32,7 +35,7 @@ struct KnownHost {
 // ssh, a file that exists but cannot be opened has none; its error is added to `unreadable`.
 std::vector<KnownHost> find_known_hosts(const std::vector<std::filesystem::path>& files,
                                         const std::string& name,
-                                        std::vector<std::string>& unreadable);
+                                        std::vector<std::string>& unreadable, Deadline deadline);
 
 // Appends a line. Throws EnvironmentError.
 void add_known_host(const std::filesystem::path& file, const std::string& name,

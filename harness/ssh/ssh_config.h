@@ -9,50 +9,46 @@
 
 namespace clew {
 
-// The settings of ssh_config(5) that apply to one host.
-//
-// libssh parses these files too, but does not return StrictHostKeyChecking, reads only one
-// known_hosts file and skips HostKeyAlias. `ssh -G` prints "ask" both when the file says so and
-// when it says nothing, and needs the ssh program.
+// The settings of ssh_config(5) that apply to one host, as `ssh -G` prints them. libssh parses
+// these files too, but does not return StrictHostKeyChecking, and skips HostKeyAlias. Each function
+// that runs ssh throws EnvironmentError.
 class SshConfig {
  public:
-  // Reads `file`; if it is empty, ~/.ssh/config and /etc/ssh/ssh_config. The node's user and port
-  // override the files. `deadline` is for Match exec. Throws EnvironmentError.
-  SshConfig(const SshNode& node, const std::filesystem::path& file, Deadline deadline);
+  // Of `file`; if it is empty, of ~/.ssh/config and /etc/ssh/ssh_config. The node's user and port
+  // override the files.
+  SshConfig(const SshNode& node, std::filesystem::path file, Deadline deadline);
 
-  std::string host_name() const;
-  std::string user() const;
-  int port() const;
+  std::string host_name() const { return value("hostname"); }
+  std::string user() const { return value("user"); }
+  int port() const { return std::stoi(value("port")); }
 
   // Keywords are in lower case. What is not set is empty.
-  std::vector<std::string> arguments(const std::string& keyword) const;
-  std::string value(const std::string& keyword) const;  // The first argument.
-  std::string text(const std::string& keyword) const;   // All arguments, as they were written.
-  bool flag(const std::string& keyword, bool fallback) const;
+  std::vector<std::string> values(const std::string& keyword) const;
+  std::string value(const std::string& keyword) const;
+  bool flag(const std::string& keyword) const;
+  // StrictHostKeyChecking, or empty if no file sets it.
+  std::string host_key_policy() const;
 
-  // Expands tokens such as %h. Throws EnvironmentError for an unknown one.
+  // Expands tokens such as %h.
   std::string expand(const std::string& text) const;
   // Also ~ and ${NAME}.
   std::string expand_path(const std::string& text) const;
 
  private:
-  struct Setting {
-    std::vector<std::string> arguments{};
-    std::string text{};
-  };
+  using Settings = std::multimap<std::string, std::string>;
 
-  void read(const std::filesystem::path& file, const std::filesystem::path& includes, int depth);
-  void include(const std::string& pattern, const std::filesystem::path& includes, int depth);
-  void set(const std::string& keyword, const Setting& setting);
-  bool matches(const std::vector<std::string>& criteria);
-  bool matches_one(const std::string& criterion, const std::string& argument) const;
-  std::string token(char letter) const;
+  Settings run_ssh(std::vector<std::string> command) const;
+  std::string value_with(const std::string& keyword, const std::string& argument) const;
 
-  std::string typed_host_;
+  SshNode node_;
+  std::filesystem::path file_;
   Deadline deadline_;
-  std::map<std::string, Setting> settings_{};
-  bool wants_final_pass_ = false;
-  bool final_pass_ = false;
+  Settings settings_;
 };
+
+// The output of one of OpenSSH's programs, which may exit with `other_success` too. Throws
+// EnvironmentError.
+std::string run_openssh(const std::vector<std::string>& command, Deadline deadline,
+                        int other_success = 0);
 
 }  // namespace clew

@@ -11,7 +11,6 @@
 #include <set>
 
 #include "harness/ssh/known_hosts.h"
-#include "harness/ssh/ssh_patterns.h"
 #include "harness/util/text.h"
 
 namespace clew {
@@ -43,25 +42,18 @@ class KeyOffers {
  public:
   KeyOffers(ssh_session session, const SshConfig& config, Deadline deadline)
       : session_(session), config_(config), deadline_(deadline) {
-    for (const std::string& name : config.arguments("certificatefile"))
+    for (const std::string& name : config.values("certificatefile"))
       certificates_.push_back(config.expand_path(name));
   }
 
   KeyLogin run(const std::string& private_key) {
-    std::vector<std::string> named, defaults;
+    std::vector<std::string> named;
     if (!private_key.empty()) named.push_back(private_key);
-    for (const std::string& name : config_.arguments("identityfile"))
+    for (const std::string& name : config_.values("identityfile"))
       if (ascii_lower(name) != "none")
         named.push_back(name.starts_with("pkcs11:") ? name : config_.expand_path(name));
-    const bool only_named = config_.flag("identitiesonly", false);
-    if (!only_named || (private_key.empty() && config_.value("identityfile").empty()))
-      for (const char* type : {"ed25519", "ecdsa", "rsa"})
-        defaults.push_back(config_.expand_path(std::string("~/.ssh/id_") + type));
-
     for (const std::string& file : named) offer_file(file);
-    if (!only_named) offer_agent();
-    for (const std::string& file : defaults) offer_file(file);
-    if (only_named) offer_locked_keys();
+    config_.flag("identitiesonly") ? offer_locked_keys() : offer_agent();
     for (const std::string& file : certificates_)
       if (!offered_.contains(file))
         login_.unusable.push_back("CertificateFile " + file +

@@ -16,8 +16,8 @@ struct KeyLogin {
   std::string warning{};
 };
 
-// Offers keys in this order: `private_key`, each IdentityFile, the agent's, the default files of
-// ~/.ssh. libssh starts with the agent, whose keys may use up the server's MaxAuthTries.
+// Offers keys in this order: `private_key`, each IdentityFile or else the default files of ~/.ssh,
+// the agent's. libssh starts with the agent, whose keys may use up the server's MaxAuthTries.
 KeyLogin log_in_with_keys(ssh_session_struct* session, const SshConfig& config,
                           const std::filesystem::path& private_key, Deadline deadline);
 

@@ -13,7 +13,6 @@
 #include "harness/ssh/host_key_check.h"
 #include "harness/ssh/ssh_config.h"
 #include "harness/ssh/ssh_identities.h"
-#include "harness/ssh/ssh_patterns.h"
 #include "harness/util/text.h"
 
 namespace clew {
@@ -30,9 +29,9 @@ void warn_once(const std::string& text) {
 // Those that would change which host or key is used or trusted.
 void warn_of_unsupported_settings(const SshConfig& config) {
   for (const std::string keyword :
-       {"CanonicalizeHostname", "CheckHostIP", "KnownHostsCommand",
-        "NoHostAuthenticationForLocalhost", "PKCS11Provider", "ProxyUseFdpass", "VerifyHostKeyDNS"})
-    if (config.flag(ascii_lower(keyword), false))
+       {"CheckHostIP", "KnownHostsCommand", "NoHostAuthenticationForLocalhost", "PKCS11Provider",
+        "ProxyUseFdpass", "VerifyHostKeyDNS"})
+    if (config.flag(ascii_lower(keyword)))
       warn_once("ssh config: " + keyword + " is not supported and is ignored");
 }
 
@@ -48,7 +47,7 @@ class Login {
         access_(access),
         deadline_(deadline),
         config_(with_user(node, access), access.config, deadline),
-        host_keys_(config_, access.host_keys) {
+        host_keys_(config_, access.host_keys, deadline) {
     connection_.session.reset(ssh_new());
     if (session() == nullptr) throw HarnessError("libssh makes no session");
   }
@@ -82,9 +81,9 @@ class Login {
     std::string lines;
     for (const std::string keyword :
          {"addressfamily", "bindaddress", "ciphers", "compression", "identitiesonly",
-          "kexalgorithms", "loglevel", "macs", "pubkeyacceptedalgorithms", "pubkeyacceptedkeytypes",
+          "kexalgorithms", "macs", "pubkeyacceptedalgorithms", "pubkeyacceptedkeytypes",
           "rekeylimit", "requiredrsasize"})
-      if (!config_.text(keyword).empty()) lines += keyword + " " + config_.text(keyword) + "\n";
+      if (!config_.value(keyword).empty()) lines += keyword + " " + config_.value(keyword) + "\n";
     const Fd file(::memfd_create("ssh_config", MFD_CLOEXEC));
     if (!file || ::write(file.get(), lines.data(), lines.size()) < 0)
       fail(errno_text("memfd_create()", errno));
@@ -97,7 +96,7 @@ class Login {
   void name_identities() {
     std::vector<std::string> files;
     if (!access_.private_key.empty()) files.push_back(access_.private_key.string());
-    for (const std::string& name : config_.arguments("identityfile"))
+    for (const std::string& name : config_.values("identityfile"))
       if (!name.starts_with("pkcs11:")) files.push_back(config_.expand_path(name));
     for (std::string& file : files) {
       for (std::size_t at = 0; (at = file.find('%', at)) != std::string::npos; at += 2)
@@ -154,7 +153,7 @@ class Login {
   void authenticate(bool trusted) {
     if (ssh_userauth_none(session(), nullptr) == SSH_AUTH_SUCCESS) return;
     KeyLogin keys{.result = SSH_AUTH_DENIED};
-    if ((methods() & SSH_AUTH_METHOD_PUBLICKEY) != 0 && config_.flag("pubkeyauthentication", true))
+    if ((methods() & SSH_AUTH_METHOD_PUBLICKEY) != 0 && config_.flag("pubkeyauthentication"))
       keys = log_in_with_keys(session(), config_, access_.private_key, deadline_);
     warn(keys.warning);
     if (keys.result == SSH_AUTH_SUCCESS) return;

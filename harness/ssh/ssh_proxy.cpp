@@ -39,13 +39,13 @@ JumpHost parse_jump_host(std::string text) {
 
 std::vector<std::string> proxy_command(const SshConfig& config, const SshAccess& access,
                                        Deadline deadline) {
-  if (config.flag("proxycommand", false)) {
+  if (config.flag("proxycommand")) {
     const char* shell = std::getenv("SHELL");
-    const std::string command = config.expand(config.text("proxycommand"));
+    const std::string command = config.expand(config.value("proxycommand"));
     return {shell == nullptr || *shell == '\0' ? "/bin/sh" : shell, "-c",
             command.starts_with("exec ") ? command : "exec " + command};
   }
-  if (!config.flag("proxyjump", false)) return {};
+  if (!config.flag("proxyjump")) return {};
   const std::string hops = config.expand(config.value("proxyjump"));
   const std::size_t comma = hops.rfind(',');
   const JumpHost last = parse_jump_host(hops.substr(comma + 1));
@@ -59,7 +59,7 @@ std::vector<std::string> proxy_command(const SshConfig& config, const SshAccess&
   if (comma != std::string::npos) add("-J", hops.substr(0, comma));
   // As in ssh, the jump host's own setting stands. Without one, ssh would want to prompt.
   const SshConfig of_jump({.host = last.host, .user = last.user}, access.config, deadline);
-  if (of_jump.value("stricthostkeychecking").empty())
+  if (of_jump.host_key_policy().empty())
     add("-o",
         "StrictHostKeyChecking=" + (access.host_keys.empty() ? "accept-new" : access.host_keys));
   add("-W", "[" + config.host_name() + "]:" + std::to_string(config.port()));

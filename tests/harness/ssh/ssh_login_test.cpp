@@ -142,7 +142,7 @@ TEST_F(Ssh, StrictHostKeyCheckingIsTypedThenConfiguredThenAcceptNew) {
     s.expect_accepted({.config = strict + "off"});
     s.expect_refused({.config = strict + "no", .typed = "yes"}, "its host key is unknown");
     s.expect_accepted({.config = strict + "yes", .typed = "accept-new"});
-    s.expect_refused({.config = strict + "maybe"}, "StrictHostKeyChecking is 'maybe'");
+    s.expect_refused({.config = strict + "maybe"}, "unsupported option \"maybe\"");
     s.expect_refused({.known = changed}, "its host key is not the one that is known");
     s.expect_refused({.config = strict + "no", .known = changed, .typed = "accept-new"},
                      s.file("known_hosts") + ":1");
