@@ -77,7 +77,7 @@ nav:
       - Verify a fix: guides/verify-a-fix.md
   - Automate:
       - Run it nightly: guides/ci.md
-      - Browse a store: guides/serve.md
+      - Browse stored runs: guides/serve.md
       - Certify a release: guides/certify.md
   - Without a cluster:
       - Check a history: guides/histories.md

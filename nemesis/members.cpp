@@ -214,7 +214,6 @@ void Newcomer::remove(Arena& arena, Deadline deadline, Nanos grace) {
   try_until(arena, deadline, node_.name + " was not seen to be removed", [&](std::string& why) {
     const Node via = another_node(arena);
     why = membership_of(arena).remove_member(arena.cluster, via, old_, soon(arena, deadline));
-    removal_accepted_ = removal_accepted_ || why.empty();
     return has_left(members_of(arena, std::max(deadline, Clock::now() + grace)));
   });
   seen_removed_ = true;
@@ -260,7 +259,7 @@ void Newcomer::promote(Arena& arena, Deadline deadline) const {
 }
 
 // A leader may list a removal that it never commits. A later write proves the commit, and so do the
-// lists of all members. Where neither can be had, the response to the request must do.
+// lists of all members.
 void Newcomer::need_final_removal(const Arena& arena, Deadline deadline) const {
   const auto knows_of_it = [&](const Member& other) {
     if (other.learner || other.node.empty()) return other.learner;
@@ -271,8 +270,7 @@ void Newcomer::need_final_removal(const Arena& arena, Deadline deadline) const {
   std::optional<Deadline> gone_since;
   try_until(arena, deadline, "its removal is not known to be committed", [&](std::string& /*why*/) {
     const bool is_proven =
-        gone_since && ((arena.asker != nullptr && arena.asker->changed_since(*gone_since)) ||
-                       (removal_accepted_ && Clock::now() > *gone_since + 2 * answer_patience));
+        gone_since && ((arena.asker != nullptr && arena.asker->changed_since(*gone_since)));
     const std::vector<Member> members = members_of(arena, deadline);
     gone_since =
         has_left(members) ? std::optional(gone_since.value_or(Clock::now())) : std::nullopt;

@@ -91,7 +91,7 @@ class Newcomer {
   Member old_{};
   std::string old_adder_{};  // The fault that had added the old member, if one had.
   std::optional<Member> seen_added_{};
-  bool seen_removed_ = false, removal_accepted_ = false;
+  bool seen_removed_ = false;
   bool add_sent_ = false;  // Only ever after the old member was seen to be gone.
   bool add_accepted_ = false;
   pid_t stopped_pid_ = 0;  // The node's last process when the add request was sent.

@@ -61,6 +61,7 @@ clew_library(clew_reports PLUGINS
     results/main_gaps.cpp
     results/no_return.cpp
     results/remarks.cpp
+    results/shown_checks.cpp
     results/tolerated.cpp
     results/responses.cpp
     results/results.cpp

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <boost/locale/utf.hpp>
 #include <cstdio>
 #include <utility>
 
@@ -10,6 +11,8 @@
 namespace clew {
 namespace {
 
+namespace utf = boost::locale::utf;
+
 struct Character {
   char32_t code = 0xfffd;
   std::size_t length = 1;
@@ -17,31 +20,10 @@ struct Character {
 
 // The character at `i`; U+FFFD of length 1 where the bytes are no UTF-8.
 Character decode(std::string_view text, std::size_t i) {
-  const auto byte = [&](std::size_t k) { return static_cast<unsigned char>(text[k]); };
-  const unsigned char first = byte(i);
-  if (first < 0x80) return {first, 1};
-  std::size_t length = 0;
-  char32_t code = 0;
-  if (first >= 0xc2 && first <= 0xdf) {
-    length = 2;
-    code = first & 0x1fU;
-  } else if ((first & 0xf0U) == 0xe0U) {
-    length = 3;
-    code = first & 0x0fU;
-  } else if (first >= 0xf0 && first <= 0xf4) {
-    length = 4;
-    code = first & 0x07U;
-  } else {
-    return {};
-  }
-  if (i + length > text.size()) return {};
-  for (std::size_t k = 1; k < length; ++k) {
-    if ((byte(i + k) & 0xc0U) != 0x80U) return {};
-    code = (code << 6U) | (byte(i + k) & 0x3fU);
-  }
-  static constexpr std::array<char32_t, 5> smallest{0, 0, 0x80, 0x800, 0x10000};
-  if (code < smallest[length] || code > 0x10ffff || (code >= 0xd800 && code <= 0xdfff)) return {};
-  return {code, length};
+  const char *const first = text.data() + i, *next = first;
+  const char32_t code = utf::utf_traits<char>::decode(next, text.data() + text.size());
+  if (code == utf::illegal || code == utf::incomplete) return {};
+  return {code, static_cast<std::size_t>(next - first)};
 }
 
 // Characters that would act instead of being shown, or that XML forbids.
@@ -128,9 +110,7 @@ std::string to_ascii(std::string_view text) {
 }
 
 std::size_t width(std::string_view text) {
-  return static_cast<std::size_t>(std::count_if(text.begin(), text.end(), [](char c) {
-    return (static_cast<unsigned char>(c) & 0xc0U) != 0x80U;
-  }));
+  return static_cast<std::size_t>(std::ranges::count_if(text, utf::utf_traits<char>::is_lead));
 }
 
 std::string capitalized(std::string text) {

@@ -26,23 +26,9 @@ bool ends_token(char c) {
 
 bool is_digit(char c) { return c >= '0' && c <= '9'; }
 
-void append_utf8(std::string& out, unsigned code) {
-  const auto put = [&](unsigned byte) { out += static_cast<char>(byte); };
-  if (code < 0x80) {
-    put(code);
-  } else if (code < 0x800) {
-    put(0xc0 | code >> 6);
-    put(0x80 | (code & 0x3f));
-  } else if (code < 0x10000) {
-    put(0xe0 | code >> 12);
-    put(0x80 | (code >> 6 & 0x3f));
-    put(0x80 | (code & 0x3f));
-  } else {
-    put(0xf0 | code >> 18);
-    put(0x80 | (code >> 12 & 0x3f));
-    put(0x80 | (code >> 6 & 0x3f));
-    put(0x80 | (code & 0x3f));
-  }
+// EDN's \uXXXX is that of JSON, with its pairs of surrogates.
+std::string unescaped(std::string_view escapes) {
+  return parse_json('"' + std::string(escapes) + '"').as_text();
 }
 
 bool is_high_half(unsigned code) { return code >= 0xd800 && code < 0xdc00; }
@@ -339,19 +325,19 @@ void EdnReader::string(Edn& out) {
       case '"': out.text += '"'; break;
       case 'u': {
         peek(4);
-        auto code = hex4(text_.substr(at_ + 1));
+        const std::size_t first = at_ - 1;
+        const auto code = hex4(text_.substr(at_ + 1));
         if (!code) reject(escape, "\\u must be followed by four hex digits");
         at_ += 4;
         if (is_high_half(*code)) {
           const auto low = hex4(text_.substr(std::min(at_ + 3, text_.size())));
           if (peek(1) != '\\' || peek(2) != 'u' || !low || !is_low_half(*low))
             reject(escape, "half a pair of surrogates");
-          code = 0x10000 + ((*code - 0xd800) << 10) + (*low - 0xdc00);
           at_ += 6;
         } else if (is_low_half(*code)) {
           reject(escape, "half a pair of surrogates");
         }
-        append_utf8(out.text, *code);
+        out.text += unescaped(text_.substr(first, at_ + 1 - first));
         break;
       }
       default: reject(escape, std::string("'\\") + text_[at_] + "' is not an escape in a string");
@@ -381,7 +367,8 @@ void EdnReader::character(Edn& out) {
     }
   if (name.size() == 5 && name[0] == 'u') {
     const auto code = hex4(name.substr(1));
-    if (code && !is_high_half(*code) && !is_low_half(*code)) return append_utf8(out.text, *code);
+    if (code && !is_high_half(*code) && !is_low_half(*code))
+      return void(out.text = unescaped(text_.substr(start, 6)));
   }
   const auto lead = static_cast<unsigned char>(name[0]);
   const std::size_t length = lead < 0x80 ? 1 : lead < 0xe0 ? 2 : lead < 0xf0 ? 3 : 4;

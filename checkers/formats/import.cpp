@@ -69,8 +69,10 @@ Imported import_history(std::string& text, const ImportOptions& options) {
   } else if (format == Format::jepsen_log) {
     imported =
         import_jepsen_log(text, options.fail_means.value_or(FailMeans::observed), options.limits);
-    for (Op& op : imported.ops)  // These lines have no place for :rebalance-log.
+    for (Op& op : imported.ops) {  // These lines have no place for a consumer's moves.
       if (op.f == "subscribe") keep_consumer_move(op, messaging::rebalanced, true);
+      if (op.f == "assign") keep_consumer_move(op, messaging::sought_beginning, true);
+    }
   } else if (format == Format::plume) {
     imported = import_plume(text, options.limits);
   } else {

@@ -20,4 +20,4 @@ clew_library(clew_oracles PLUGINS
   HOT_SOURCES kept_revisions.cpp revisions.cpp scanning_oracle.cpp service_tracker.cpp
   LATER
     timestamps.cpp
-  USES clew_checkers)
+  USES clew_checkers clew_io)

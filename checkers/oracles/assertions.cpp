@@ -10,6 +10,7 @@
 #include "checkers/oracles/fault_facts.h"
 #include "checkers/oracles/scanning_oracle.h"
 #include "harness/error.h"
+#include "harness/util/excerpt.h"
 
 namespace clew {
 namespace {
@@ -111,13 +112,7 @@ class SdkAssertions {
   static std::string text(const Value& object, const char* name) {
     const Value* member = object.find(name);
     if (member == nullptr) return {};
-    std::string out = member->is_text() ? member->as_text() : to_json(*member);
-    std::size_t size = std::min(out.size(), longest_text);
-    while (size > 0 && (static_cast<unsigned char>(out[size]) & 0xc0U) == 0x80U) --size;  // UTF-8
-    out.resize(size);
-    std::ranges::replace_if(
-        out, [](unsigned char c) { return c < ' '; }, ' ');
-    return out;
+    return excerpt(member->is_text() ? member->as_text() : to_json(*member), longest_text);
   }
 
   void skip(const std::string& why) {

@@ -106,7 +106,7 @@ class ConnectivityScan final : public DutyScan {
       if (const FaultRecord& it = *stay.fault; is_stuck_beside_another_fault(stay))
         return observation_of(undecided_finding(
             {"stall-beside-another-fault",
-             "a bare majority stalled while another fault was active"},
+             "a bare majority had an outage while another fault was active"},
             "No write succeeded for " + format_duration(it.healing - it.applied) + " in " + it.id));
     return Observation{.summary = coverage(stays_)};
   }
@@ -156,7 +156,7 @@ class ConnectivityScan final : public DutyScan {
 struct ConnectivityOracle final : ScanningOracle {
   static constexpr std::string_view name = "connectivity";
   static constexpr std::string_view summary =
-      "liveness: writes succeed under each pattern of cut links that leaves a majority fully "
+      "writes succeed under each pattern of cut links that leaves a majority fully "
       "connected";
   static constexpr int rank = 2;
 
@@ -164,6 +164,7 @@ struct ConnectivityOracle final : ScanningOracle {
     return std::make_unique<ConnectivityScan>(run);
   }
   Needs needs() const override { return Needs::evidence_and_outcomes; }
+  std::string_view part_of() const override { return "progress"; }
   std::string_view headline(const Verdict& /*invalid*/) const override {
     return "MAKES NO PROGRESS";
   }

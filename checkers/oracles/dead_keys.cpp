@@ -119,13 +119,14 @@ class KeyScan final : public DutyScan {
 struct DeadKeysOracle final : ScanningOracle {
   static constexpr std::string_view name = "dead-keys";
   static constexpr std::string_view summary =
-      "liveness: every key can be read and written once all faults are healed";
+      "every key can be read and written once all faults are healed";
   static constexpr int rank = 6;
 
   std::unique_ptr<OracleScan> scan(const RunEvidence& run) const override {
     return std::make_unique<KeyScan>(run);
   }
   Needs needs() const override { return Needs::evidence_and_outcomes; }
+  std::string_view part_of() const override { return "progress"; }
   std::string_view headline(const Verdict& invalid) const override {
     return invalid.anomaly == unwritable_key_anomaly ? "A KEY CANNOT BE WRITTEN"
                                                      : "A KEY IS NEVER SERVED AGAIN";

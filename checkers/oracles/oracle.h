@@ -88,6 +88,8 @@ class Oracle {
   virtual void cover(const RunEvidence& /*run*/, Coverage& /*coverage*/) const {}
   // The first words of a report whose first violation is this one.
   virtual std::string_view headline(const Verdict& /*invalid*/) const { return "INVALID"; }
+  // The check under whose name people see this one, since they could not tell the two apart.
+  virtual std::string_view part_of() const { return {}; }
   // False if it checks the run itself, such as whether it went to its end.
   virtual bool checks_system() const { return true; }
   // True if a system that is allowed to lose acknowledged writes may fail it.

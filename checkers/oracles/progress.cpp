@@ -79,11 +79,11 @@ class ProgressScan final : public DutyScan {
       for (const Stall& it : tracker_.open())
         if (it.is_last && it.length() >= notable_stall)
           return observation_of(
-              undecided_finding({"open-stall", "the run ended in a stall"},
+              undecided_finding({"open-stall", "the run ended in an outage"},
                                 (it.scope == Stall::Scope::group ? "Group " + it.what
                                  : it.node.empty()               ? "The cluster"
                                                                  : it.node) +
-                                    " had been stalled for " + format_duration(it.length())));
+                                    " had not been served for " + format_duration(it.length())));
     for (const Stall& it : stalls_)
       if (!has_failed_over_ && was_ended_by_heal(it)) return observation_of(failover_not_shown(it));
     const auto is_later = [last = tracker_.last_write()](const FaultRecord& it) {

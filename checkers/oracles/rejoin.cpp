@@ -70,7 +70,7 @@ class RejoinScan final : public DutyScan {
 struct RejoinOracle final : ScanningOracle {
   static constexpr std::string_view name = "rejoin";
   static constexpr std::string_view summary =
-      "liveness: every node serves requests while no fault affects it";
+      "every node serves requests while no fault affects it";
   static constexpr int rank = 6;
 
   std::unique_ptr<OracleScan> scan(const RunEvidence& run) const override {
@@ -82,15 +82,17 @@ struct RejoinOracle final : ScanningOracle {
     const Roster& roster = roster_of(run);
     if (!run.knows_all_faults)
       coverage.untested.push_back(
-          {"stalls of single nodes", "others run this cluster, and may have injected faults"});
+          {"outages of single nodes", "others run this cluster, and may have injected faults"});
     else if (roster.writers.size() == 1)
-      coverage.untested.push_back(
-          {"stalls of single nodes", roster.readers.size() > 1 && has_registers(run.verbs)
-                                         ? "only one node took writes, so the others owe only reads"
-                                         : "only one node served clients, so the others need not"});
+      coverage.untested.push_back({"outages of single nodes",
+                                   roster.readers.size() > 1 && has_registers(run.verbs)
+                                       ? "only one node took writes, so the others owe only reads"
+                                       : "only one node served clients, so the others need not"});
   }
+  std::string_view part_of() const override { return "progress"; }
   std::string_view headline(const Verdict& invalid) const override {
-    return invalid.anomaly == node_stall_anomaly ? "A NODE STALLS" : "A NODE DOES NOT REJOIN";
+    return invalid.anomaly == node_stall_anomaly ? "A NODE STOPS SERVING"
+                                                 : "A NODE DOES NOT REJOIN";
   }
   bool fails_if_writes_are_lost() const override { return true; }
   const char* claim() const override { return claim_name::progress; }

@@ -75,7 +75,7 @@ std::optional<Grounds> lost_its_environment(const OracleFinding& finding, const 
   if (!finding.lacks_service() || !run.was_aborted ||
       !has_recorded(Incident::Kind::failed_fault, run))
     return std::nullopt;
-  return Grounds{"a stall in a run that lost a machine or a disk"};
+  return Grounds{"an outage in a run that lost a machine or a disk"};
 }
 
 // That incident is recorded only for a run without a safety violation.

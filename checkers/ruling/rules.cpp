@@ -54,7 +54,7 @@ constexpr auto all_rules = std::to_array<VerdictRule>({
     {"out-of-memory", tolerates, stops_without_memory,
      "a stop under the fault `memory` whose fatal message carries the failed allocation"},
     {"corrupted-data", tolerates, is_of_corrupted_node,
-     "any stop, failed start or stall of a node whose data clew has corrupted"},
+     "any stop, failed start or outage of a node whose data clew has corrupted"},
     {"torn-file", tolerates, reports_torn_file,
      "a server's report of corruption within 3 s of its restart, if it restarts from a power loss "
      "that kept only a part of its unsynced writes"},
@@ -64,7 +64,7 @@ constexpr auto all_rules = std::to_array<VerdictRule>({
      "an exception that ended only one thread or request, if it belongs to its language's classes "
      "for I/O and timeouts or the system's file declares it"},
     {"short-stall", tolerates, is_of_kind<Incident::Kind::short_stall>,
-     "a stall that lasted 7 s or more, but not long enough to fail a liveness check"},
+     "an outage that lasted 7 s or more, but not long enough to fail a liveness check"},
     {"manual-recovery", tolerates, is_of_kind<Incident::Kind::manual_recovery>,
      "an outage that clew ended by performing the recovery steps of the system's manual"},
     {"client-restart", tolerates, is_of_kind<Incident::Kind::broken_client>,
@@ -76,7 +76,7 @@ constexpr auto all_rules = std::to_array<VerdictRule>({
      "has"},
 
     {"undecided", doubts, shows_no_culprit,
-     "a check that could not decide, or an event that need not be the server's doing; the cause "
+     "a check that could not decide, or an event that need not be the server's doing; the reason "
      "has a code of its own"},
     {"fault-under-way", doubts, may_yet_be_explained,
      "during a run: a stop while it is still open whom a fault hits. The final check decides it"},
@@ -102,7 +102,7 @@ constexpr auto all_rules = std::to_array<VerdictRule>({
     {"starved", doubts, was_starved_of_cpu,
      "missed service while the servers mostly waited for a processor"},
     {"refused-call", doubts, follows_refused_call,
-     "a stop or a stall just after clew refused a system call, unless servers were seen to do "
+     "a stop or an outage just after clew refused a system call, unless servers were seen to do "
      "without that call"},
     {"exit", doubts, is_exit_without_evidence,
      "an exit in a run that was aborted, or that clew 0.4.0 or older recorded"},

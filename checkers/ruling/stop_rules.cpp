@@ -5,6 +5,7 @@
 
 #include "checkers/oracles/fault_facts.h"
 #include "harness/fault_effects.h"
+#include "harness/io/toml_file.h"
 #include "harness/util/nearest.h"
 #include "harness/util/text.h"
 #include "harness/value.h"
@@ -178,8 +179,7 @@ std::optional<Grounds> is_unexplained_stop(const OracleFinding& finding, const R
     grounds->why =
         "a server stopped, and its fatal message does not show that the fault is why; "
         "if that stop is intended, add exits-by-design = [" +
-        replace_all(to_json(Value(words_to_declare(finding.incident))), "\\u000a", "\\n") +
-        "] to the system's file";
+        toml_string(words_to_declare(finding.incident)) + "] to the system's file";
   return grounds;
 }
 

@@ -179,7 +179,7 @@ Cause cause_of_unknown(const Results& results) {
     if (!cause || verdict.checker == completion_checker) cause = doubt;
   }
   if (cause)
-    return cause->empty() ? Cause("the-checker-gave-no-cause", "the checker gave no cause")
+    return cause->empty() ? Cause("the-checker-gave-no-cause", "the checker gave no reason")
                           : *cause;
   if (!results.vacuous.empty())
     return {cause_code::vacuous, "vacuous: " + join(results.vacuous, ", ")};

@@ -25,7 +25,7 @@ void add_shown_responses(Results& results, const std::filesystem::path& run_fold
   if (calls.empty()) return;
   read_json_lines(run_folder / response_journal_file, [&](const Value& line) {
     ResponseRecord record;
-    JsonFields::decode(line, record, response_journal_file);
+    JsonFields::decode(line, record);
     const bool is_call = calls.contains(record.op);
     if (!is_call &&
         (record.written.empty() || !aborted_values.contains({record.key, record.written})))

@@ -26,7 +26,7 @@ class ExceptionReader {
 
  private:
   static std::optional<LogMessage> if_uncaught(std::optional<LogMessage> message) {
-    if (message && !message->is_uncaught) message.reset();
+    if (message && !message->is_uncaught && !message->may_be_uncaught) message.reset();
     return message;
   }
 

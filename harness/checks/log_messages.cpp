@@ -144,7 +144,7 @@ std::optional<LogMessage> MessageReader::add(std::string_view line) {
   plain.erase(plain.find_last_not_of(" \r\n") + 1);
   ++lines_;
   if (plain.empty() || (open_ && absorb(plain))) return std::nullopt;
-  if (may_be_handled()) open_->is_uncaught = false;
+  if (may_be_handled()) open_->may_be_uncaught = std::exchange(open_->is_uncaught, false);
   std::optional<LogMessage> ended = std::exchange(open_, LogMessage{.first_line = lines_ - 1});
   begin(plain);
   if (ended) follow_panic(*ended);

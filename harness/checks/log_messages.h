@@ -20,6 +20,7 @@ struct LogMessage {
   std::string context{};   // The exceptions or the panic that were being handled when it came.
   std::vector<std::string> classes{};  // Of its exception, and then of each cause.
   bool is_uncaught = false;            // A runtime reports that exception, or a panic.
+  bool may_be_uncaught = false;        // Or it was handled: its traceback is mixed with another.
   std::size_t first_line = 0;          // Counted from the first that its reader got.
 };
 

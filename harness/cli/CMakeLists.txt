@@ -35,6 +35,7 @@ clew_library(clew_cli
     status/progress.cpp
     recorded_violation.cpp
     redacted_run.cpp
+    run_loop.cpp
     build_digest.cpp
     shell.cpp
     simulated/guest_environment.cpp

@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <cstdio>
 #include <exception>
 #include <memory>
 #include <string>
@@ -16,6 +17,7 @@
 #include "harness/cli/output.h"
 #include "harness/error.h"
 #include "harness/store/compressed_run.h"
+#include "harness/store/store.h"
 #include "harness/util/fd.h"
 
 namespace clew {
@@ -43,6 +45,13 @@ std::vector<fs::path> files_of(const fs::path& folder) {
       files.push_back(fs::relative(entry.path(), folder));
   // A compressed run has been unpacked.
   std::erase_if(files, [](const fs::path& file) { return is_archive_name(file.string()); });
+  if (fs::exists(folder / unmasked_file)) {
+    std::fputs(
+        "clew: warning: the bundle lacks nodes/, since the run ended before its secrets were "
+        "masked\n",
+        stderr);
+    std::erase_if(files, [](const fs::path& file) { return *file.begin() == "nodes"; });
+  }
   std::sort(files.begin(), files.end());
   return files;
 }

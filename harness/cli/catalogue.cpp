@@ -192,7 +192,7 @@ std::string scenario_table() {
 
 std::string summary_table(const std::string& what, const std::vector<std::string>& titles) {
   std::string out = table_header(titles);
-  for (const Item& item : catalogue(what))
+  for (const Item& item : shown_catalogue(what))
     out += table_row({code_span(item.name), markdown_sentence(item.summary)});
   return out;
 }
@@ -236,7 +236,7 @@ std::string catalogue_page() {
          "explains their terms.\n" +
          fault_tables() + scenario_table() +
          "\n## Checks\n\nA run gets the checks of its workload, and each other check that applies "
-         "to its system. results.json uses these names, and "
+         "to its system. "
          "[Verdicts](verdicts.md#liveness-and-health-checks) gives the time limits.\n" +
          summary_table("checkers", {"Check", "What must hold"}) +
          "\n## Rules\n\nWhat a check finds is a violation, unless one of these rules applies. The "
@@ -263,6 +263,15 @@ std::vector<Item> versions(const std::string& system) {
     else
       items.push_back({std::string(name), "one version only"});
   }
+  return items;
+}
+
+std::vector<Item> shown_catalogue(const std::string& what) {
+  std::vector<Item> items = catalogue(what);
+  for (const Item& part : items)
+    for (Item& whole : items)
+      if (whole.name == detail_of(part, "part_of")) whole.summary += "; " + part.summary;
+  std::erase_if(items, [](const Item& item) { return !detail_of(item, "part_of").empty(); });
   return items;
 }
 
@@ -300,11 +309,15 @@ std::vector<Item> catalogue(const std::string& what) {
         {"transactions", "transactions show no anomaly that their isolation level forbids"},
         {"stats",
          "each kind of operation succeeded at least once; otherwise the verdict is unknown"}};
-    for (const std::string_view name : OracleRegistry::instance().ranked())
+    for (const std::string_view name : OracleRegistry::instance().ranked()) {
+      const auto oracle = oracle_named(name);
       items.push_back({std::string(name),
                        std::string(OracleRegistry::instance().entries().at(name).summary),
                        {},
-                       {{"claim", oracle_named(name)->claim()}}});
+                       {{"claim", oracle->claim()}}});
+      if (!oracle->part_of().empty())
+        items.back().details.emplace_back("part_of", oracle->part_of());
+    }
     return items;
   }
   throw UsageError("there is no list of '" + what + "'");

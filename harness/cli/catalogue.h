@@ -27,6 +27,9 @@ inline const std::vector<std::string>& catalogues() {
 // One of those.
 std::vector<Item> catalogue(const std::string& what);
 
+// The same for people: a check includes its parts.
+std::vector<Item> shown_catalogue(const std::string& what);
+
 // The scenarios, and then the generated rounds.
 std::vector<Item> scenario_items();
 

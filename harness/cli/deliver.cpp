@@ -18,6 +18,7 @@
 #include "harness/util/program_name.h"
 #include "reports/reporter.h"
 #include "reports/results/recording.h"
+#include "reports/wording.h"
 
 namespace clew {
 namespace {
@@ -62,6 +63,8 @@ bool utf8_locale() {
   }
   return false;
 }
+
+std::string for_terminal(const std::string& text) { return utf8_locale() ? text : to_ascii(text); }
 
 void write_reports(const RunDir& dir, const Results& results, std::size_t most_bytes) {
   if (most_bytes == 0)  // A trial, whose folder only clew reads.

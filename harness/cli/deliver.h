@@ -27,5 +27,6 @@ void print_results(const Results& results, const std::filesystem::path& run_dir,
 
 // Whether the locale can show more than ASCII.
 bool utf8_locale();
+std::string for_terminal(const std::string& text);  // In ASCII, unless the locale has UTF-8.
 
 }  // namespace clew

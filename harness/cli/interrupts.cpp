@@ -38,12 +38,31 @@ Interrupts::~Interrupts() {
   thread_.join();
 }
 
+void Interrupts::forward_to(pid_t child) {
+  const std::lock_guard lock(mutex_);
+  child_ = child;
+  if (child != 0 && exit_code_ != 0) ::kill(child, exit_code_ == exit_sigint ? SIGINT : SIGTERM);
+}
+
+void Interrupts::stop_load(int exit_code) {
+  int none = 0;
+  exit_code_.compare_exchange_strong(none, exit_code);
+  load_.request_stop();
+}
+
 void Interrupts::wait_for_signals() {
   const sigset_t set = handled();
   for (int count = 0; !ending_;) {
     int number = 0;
     if (sigwait(&set, &number) != 0 || number == SIGUSR1) continue;
     const int code = number == SIGINT ? exit_sigint : exit_sigterm;
+    const std::lock_guard lock(mutex_);
+    if (child_ != 0 && count < 3) {  // After the third, the child has had its chance to exit.
+      ::kill(child_, number);
+      stop_load(code);
+      if (++count > 1) judging_.request_stop();
+      continue;
+    }
     if (only_judging_ && !judging_.stop_requested()) {
       if (count == 0) exit_code_ = code;
       count = 2;
@@ -54,10 +73,9 @@ void Interrupts::wait_for_signals() {
     }
     switch (++count) {
       case 1:
-        exit_code_ = code;
         say("\nclew: interrupted: ending the load, healing, checking what was recorded (again: do "
             "not check)\n");
-        load_.request_stop();
+        stop_load(code);
         break;
       case 2:
         say("\nclew: interrupted twice: healing and saving only (again: end at once)\n");

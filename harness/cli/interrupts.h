@@ -1,6 +1,9 @@
 #pragma once
 
+#include <sys/types.h>
+
 #include <atomic>
+#include <mutex>
 #include <stop_token>
 #include <thread>
 
@@ -20,6 +23,11 @@ class Interrupts {
   // the process.
   void only_judging() { only_judging_ = true; }
 
+  // Until it is called with 0, this process gets the signals too, and says what it does about them.
+  void forward_to(pid_t child);
+  // What the first signal does.
+  void stop_load(int exit_code);
+
   std::stop_token load() const { return load_.get_token(); }
   std::stop_token judging() const { return judging_.get_token(); }
 
@@ -33,6 +41,8 @@ class Interrupts {
   std::stop_source judging_;
   std::atomic<int> exit_code_{0};
   std::atomic<bool> only_judging_{false}, ending_{false};
+  std::mutex mutex_;  // Guards the next, and the handling of a signal.
+  pid_t child_ = 0;
   std::thread thread_;
 };
 

@@ -15,8 +15,9 @@
 namespace clew {
 
 void redact_run(const RunDir& dir, std::size_t most_report_bytes) try {
-  if (!redact_files(dir.file("nodes")) || !std::filesystem::exists(dir.file("results.json")))
-    return;
+  const bool had_secrets = redact_files(dir.file("nodes"));
+  std::filesystem::remove(dir.file(unmasked_file));
+  if (!had_secrets || !std::filesystem::exists(dir.file("results.json"))) return;
   Value::Object members = parse_json(read_file(dir.file("results.json"))).as_object();
   for (auto& [name, member] : members)
     if (name == "sentence" || name == "checkers" || name == "warnings" || name == "faults")

@@ -119,8 +119,8 @@ class Display final : public Observer {
     note(look().elapsed, text);
     progress_.event(text);
   }
-  // A violation may come before the first operation.
-  void see_failure() {
+  // A run may have a verdict without any operation, such as one whose cluster did not form.
+  void see_verdict() {
     if (!begun_) lead_to_this_run();
   }
   void finish() { progress_.finish(); }
@@ -332,7 +332,7 @@ int test_run(const TestArguments& test, const Voice& voice, System& system, cons
   Limits limits = test.check;
   limits.proven = [&news](const std::string& key) { news.tell(key); };
   analyze_run(stored, *workload, limits, interrupts.judging());
-  if (results.outcome == Outcome::invalid) display.see_failure();
+  if (results.outcome == Outcome::invalid || interrupts.exit_code() == 0) display.see_verdict();
   const bool nothing_found =
       std::all_of(results.verdicts.begin(), results.verdicts.end(), [](const Verdict& verdict) {
         return verdict.outcome == Outcome::valid || verdict.checker == completion_checker;

@@ -9,6 +9,7 @@
 #include <optional>
 #include <random>
 #include <thread>
+#include <utility>
 
 #include "harness/analysis/assemble.h"
 #include "harness/cli/cache.h"
@@ -43,6 +44,7 @@
 #include "harness/systems/servers.h"
 #include "harness/util/cpu_model.h"
 #include "harness/util/exit_codes.h"
+#include "harness/util/interruptible_waits.h"
 #include "nemesis/schedule/plan.h"
 #include "nemesis/schedule/schedule_file.h"
 #include "reports/results/remarks.h"
@@ -124,7 +126,7 @@ void choose_waivers(RunSpec& spec, const TestArguments& test, const System& syst
   add_default_waivers(spec.waivers.issues, system.facts().default_waivers, info.system_version);
 }
 
-// Where the nodes are elsewhere, in this machine's own network. Signals are as before afterwards.
+// Signals are as before afterwards.
 int run_outside(const std::function<int()>& body) {
   sigset_t before{};
   pthread_sigmask(SIG_BLOCK, nullptr, &before);
@@ -133,8 +135,17 @@ int run_outside(const std::function<int()>& body) {
   return code;
 }
 
+// In real time, and far beyond the waits of a run whose cluster has died.
+Nanos longest_run(const TestArguments& test, const RunSpec& spec) {
+  const std::chrono::duration<double> load = spec.time_limit;
+  const auto all = load * (test.simulated ? 60 : 2) + test.check.time + test.check.explaining +
+                   std::chrono::minutes(15);
+  return all < std::chrono::years(1) ? std::chrono::duration_cast<Nanos>(all) : never;
+}
+
+// Without a `loop` it runs in this process.
 FinishedRun one_run(const TestArguments& test, const Voice& voice, System& system,
-                    std::uint64_t seed, const std::vector<std::string>& argv) {
+                    std::uint64_t seed, const std::vector<std::string>& argv, RunLoop* loop) {
   RunSpec spec = resolve(test, system, PlannedCluster(test), seed);
   const RunInfo info = describe(test, system, spec, argv);
   choose_waivers(spec, test, system, info);
@@ -144,6 +155,7 @@ FinishedRun one_run(const TestArguments& test, const Voice& voice, System& syste
   write_file_atomically(dir.file("run.json"), run_info_to_json(info));
   if (const std::string kept = description_to_keep(test.system); !kept.empty())
     write_file_atomically(dir.file("system.toml"), kept);
+  if (!export_secrets().empty()) write_file_atomically(dir.file(unmasked_file), "");
   store_schedule(dir, spec);
   for (const KnownIssue& issue : spec.waivers.issues) known_issue_journal.append(dir.path(), issue);
   if (!voice.quiet)
@@ -169,12 +181,20 @@ FinishedRun one_run(const TestArguments& test, const Voice& voice, System& syste
   };
   const bool elsewhere = test.ssh.is_used() || !test.existing.empty();
   // The simulator makes a sandbox of its own.
-  const int code = elsewhere || test.simulated ? run_outside(body) : run_in_sandbox({}, body);
+  const auto run = [&] {
+    return elsewhere || test.simulated ? run_outside(body) : run_in_sandbox({}, body);
+  };
+  const Nanos limit = longest_run(test, spec);
+  const std::optional<int> ended = loop == nullptr ? run() : loop->in_child(run, limit);
+  const int code = ended.value_or(exit_unknown);
+  const std::string trouble =
+      ended ? "" : "the run had not ended after " + format_duration(limit) + ", and was stopped";
+  if (!ended) std::fprintf(stderr, "clew: %s\n", trouble.c_str());
   redact_run(dir, voice.report_max_mb * 1'000'000);
   make_sparse(dir.file("nodes"));
   if (code <= 3)  // Of "1.34.3 on etcd 3.5.16" its own.
     remember_run(info.system, info.system_version.substr(0, info.system_version.find(" on ")));
-  return {.exit_code = code, .folder = dir.path()};
+  return {.exit_code = code, .folder = dir.path(), .trouble = trouble};
 }
 
 // A problem with the store does not change the verdict.
@@ -189,7 +209,7 @@ void prune_job(const TestArguments& test, const Voice& voice) try {
   if (!voice.quiet && totals.compressed + totals.deleted > 0)
     std::fprintf(stderr, "clew: %s\n", prune_summary(totals, retention, false).c_str());
 } catch (const std::runtime_error& e) {
-  std::fprintf(stderr, "clew: warning: cannot prune the store: %s\n", e.what());
+  std::fprintf(stderr, "clew: warning: cannot prune the store folder: %s\n", e.what());
 }
 
 void prepare(System& system, const TestArguments& test, const Voice& voice) {
@@ -223,6 +243,56 @@ std::unique_ptr<System> checked_system(const TestArguments& test) {
   redacting_errors([&] { need_local_programs(test, *system); });
   return system;
 }
+
+// A test whose options are checked, and whose servers are fetched.
+class PreparedTest {
+ public:
+  PreparedTest(TestArguments test, const Voice& voice, std::vector<std::string> argv)
+      : test_(std::move(test)), voice_(voice), argv_(std::move(argv)), ci_(test_.notify.ci) {
+    mask_secrets(test_, argv_);
+    system_ = checked_system(test_);
+    test_.existing = nodes_with_access(test_);
+    if (test_.simulated && !test_.replaces_lab)  // Before a server is fetched or compiled in vain.
+      if (const std::string why = sim::why_no_simulation(); !why.empty())
+        throw EnvironmentError("cannot simulate here: " + why);
+    redacting_errors([&] { prepare(*system_, test_, voice_); });
+    // Only now has a client program said whether it has a CAS.
+    need_fit(test_.system, *system_, test_.workload,
+             *make_workload(test_.workload, test_.workload_options));
+    if (test_.replaces_lab) {
+      need_writable_store(fs::path(test_.store) / job_folder(test_));
+      announce_lab_fallback();
+    }
+  }
+
+  int count() const { return test_.test_count; }
+
+  FinishedRun run(int number, RunLoop* loop) {
+    std::optional<CiSection> section;
+    if (count() > 1)
+      section.emplace(ci_.host(),
+                      "run " + std::to_string(number + 1) + " of " + std::to_string(count()));
+    FinishedRun run = one_run(test_, voice_, *system_,
+                              test_.same_seed ? seed_ : seed_of_run(seed_, number), argv_, loop);
+    section.reset();
+    ci_.tell_run(run.folder);
+    if (!test_.notify.on_finish.empty())
+      run_on_finish(test_.notify.on_finish, finish_of(run.folder, run.exit_code),
+                    test_.notify.limit());
+    const bool was_interrupted =
+        is_interrupt(run.exit_code) || (loop != nullptr && loop->interrupt() != 0);
+    if (test_.keep.is_given() && !was_interrupted) prune_job(test_, voice_);
+    return run;
+  }
+
+ private:
+  TestArguments test_;
+  const Voice& voice_;
+  std::vector<std::string> argv_;
+  Ci ci_;
+  std::unique_ptr<System> system_;
+  const std::uint64_t seed_ = test_.seed.value_or(random_seed());
+};
 
 }  // namespace
 
@@ -264,49 +334,34 @@ void check_tests(const TestArguments& test, std::uint64_t seed) {
                          resolve(test, *system, PlannedCluster(test), seed_of_run(seed, run)));
 }
 
-bool was_interrupted(const FinishedRun& run) try {
-  return is_interrupt(run.exit_code) ||
-         (run.exit_code == exit_violation &&
-          was_interrupted(results_from_json(read_file(run.folder / "results.json"))));
-} catch (const std::exception&) { return false; }  // A full disk has kept its results out.
-
 std::vector<FinishedRun> run_tests(TestArguments test, const Voice& voice,
                                    std::vector<std::string> argv) {
-  mask_secrets(test, argv);
-  Ci ci(test.notify.ci);
-  const Nanos finish_limit = test.notify.limit();
-  const auto system = checked_system(test);
-  test.existing = nodes_with_access(test);
-  if (test.simulated && !test.replaces_lab)  // Before a server is fetched or compiled in vain.
-    if (const std::string why = sim::why_no_simulation(); !why.empty())
-      throw EnvironmentError("cannot simulate here: " + why);
-  redacting_errors([&] { prepare(*system, test, voice); });
-  // Only now has a client program said whether it has a CAS.
-  need_fit(test.system, *system, test.workload,
-           *make_workload(test.workload, test.workload_options));
-  if (test.replaces_lab) {
-    need_writable_store(fs::path(test.store) / job_folder(test));
-    announce_lab_fallback();
-  }
-  const std::uint64_t seed = test.seed.value_or(random_seed());
+  PreparedTest prepared(std::move(test), voice, std::move(argv));
+  if (prepared.count() == 1) return {prepared.run(0, nullptr)};
   std::vector<FinishedRun> runs;
-  for (int run = 0; run < test.test_count; ++run) {
-    {
-      std::optional<CiSection> section;
-      if (test.test_count > 1)
-        section.emplace(
-            ci.host(), "run " + std::to_string(run + 1) + " of " + std::to_string(test.test_count));
-      runs.push_back(
-          one_run(test, voice, *system, test.same_seed ? seed : seed_of_run(seed, run), argv));
-    }
-    const int code = runs.back().exit_code;
-    ci.tell_run(runs.back().folder);
-    if (!test.notify.on_finish.empty())
-      run_on_finish(test.notify.on_finish, finish_of(runs.back().folder, code), finish_limit);
-    if (was_interrupted(runs.back())) break;
-    if (test.keep.is_given()) prune_job(test, voice);
-  }
+  RunLoop loop;
+  loop.run({}, [&](RunLoop::Lock& /*lock*/) {
+    runs.push_back(prepared.run(static_cast<int>(runs.size()), &loop));
+    return std::cmp_less(runs.size(), prepared.count()) ? RunLoop::Next::turn : RunLoop::Next::end;
+  });
+  if (loop.interrupt() == 0) return runs;
+  if (runs.empty()) runs.emplace_back();
+  runs.back().exit_code = worse_exit_code(runs.back().exit_code, loop.interrupt());
   return runs;
+}
+
+FinishedRun run_test(TestArguments test, const Voice& voice, std::vector<std::string> argv,
+                     RunLoop& loop) {
+  std::optional<PreparedTest> prepared;
+  try {
+    const std::stop_token stop = loop.stop();
+    const InterruptibleWaits waits(stop);  // Fetching a server may take minutes.
+    prepared.emplace(std::move(test), voice, std::move(argv));
+  } catch (const std::exception&) {
+    if (loop.interrupt() == 0) throw;
+  }
+  if (loop.interrupt() != 0 || !prepared) return {.exit_code = loop.interrupt()};
+  return prepared->run(0, &loop);
 }
 
 int worst_exit_code(const std::vector<FinishedRun>& runs) {

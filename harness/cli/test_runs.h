@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "harness/cli/options/test_arguments.h"
+#include "harness/cli/run_loop.h"
 #include "harness/cli/voice.h"
 
 namespace clew {
@@ -13,15 +14,17 @@ namespace clew {
 struct FinishedRun {
   int exit_code = 0;
   std::filesystem::path folder{};
+  std::string trouble{};  // Why the loop has stopped it.
 };
 
-// Also if it keeps the exit code of its violation.
-bool was_interrupted(const FinishedRun& run);
-
-// The runs that `test` asks for, one after the other, until one is
-// interrupted. Throws UsageError and EnvironmentError before the first one starts.
+// The runs that `test` asks for, one after the other, until a signal. Throws UsageError and
+// EnvironmentError before the first one starts.
 std::vector<FinishedRun> run_tests(TestArguments test, const Voice& voice,
                                    std::vector<std::string> argv);
+
+// One run as a turn of `loop`, in a process of its own. Throws likewise.
+FinishedRun run_test(TestArguments test, const Voice& voice, std::vector<std::string> argv,
+                     RunLoop& loop);
 
 // The system of `test`, with its servers fetched.
 std::unique_ptr<System> prepared_system(const TestArguments& test, const Voice& voice);

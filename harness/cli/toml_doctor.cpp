@@ -233,7 +233,7 @@ void print_doctor_lines(const DoctorLines& lines, const std::string& file) {
   }
   const auto print = [](std::string text) {
     text.erase(text.find_last_not_of(' ') + 1);
-    std::printf("%s\n", (utf8_locale() ? text : to_ascii(text)).c_str());
+    std::printf("%s\n", for_terminal(text).c_str());
   };
   const auto padded = [](std::string text, std::size_t width) {
     return text.append(width + 2 - std::min(width, text.size()), ' ');

@@ -71,12 +71,7 @@ class CertifyCommand final : public Subcommand {
                 "has enough evidence");
     options.add("--nodes", &nodes_, "NODES",
                 "the nodes, as for clew test; default: 3, 4 and 5 nodes in turn");
-    options.add("--batch", &campaign_.batch, "NAME",
-                "the name of the campaign, which all its shards must share. If a campaign of that "
-                "name exists, it is resumed");
-    options.add("--shard", &campaign_.shard, "I/N",
-                "run shard I of a campaign that is split into N shards; auto takes the numbers "
-                "from the scheduler. clew collect merges the shards");
+    campaign_.shards.declare(options);
     options.add("--seed", &campaign_.seed, "NUMBER",
                 "the seed from which the seeds of all runs are derived; default: one derived from "
                 "the campaign's name");
@@ -101,6 +96,8 @@ class CertifyCommand final : public Subcommand {
   }
 
   void understand(const OptionSet& options) override {
+    campaign_.shards.resolve();
+    campaign_.shards.need_batch();
     campaign_.budget = need_duration("--budget", budget_);
     if (simulate_)
       campaign_.simulate = *simulate_ == "0" ? Nanos{0} : need_duration("--simulate", *simulate_);

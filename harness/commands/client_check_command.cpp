@@ -111,7 +111,7 @@ class ClientCheckCommand final : public Subcommand {
     options.add(
         "--address", &address_, "ADDRESS",
         "the HOST:PORT of a running store for the client to write to and read from. Without it, "
-        "the client meets only mock stores, which refuse, stall, disconnect or send garbage");
+        "the client meets only mock stores, which refuse, hang, disconnect or send garbage");
     options.footer(
         "The exit code is 0 if no problem was found, and otherwise 1, with one line for each "
         "problem. The check writes keys that begin with 'check' to the store.");

@@ -17,15 +17,17 @@ class CollectCommand final : public Subcommand {
   static constexpr int rank = 4;
 
   void declare(OptionSet& options) override {
-    options.add("stores", &stores_, "STORE", "the stores that the shards wrote to")
+    options.add("stores", &stores_, "STORE", "the store folders that the shards wrote to")
         .shown_default("store");
     options.add("--batch", &batch_, "NAME",
-                "the name of the batch to merge; it is needed only if the stores hold several");
+                "the name of the batch to merge; it is needed only if they hold several");
     options.footer(
         "For a matrix, the command writes summary.md, junit.xml and batch.jsonl to test-all/NAME "
-        "in the first store. It names each missing or unfinished shard, with the command that "
+        "in the first store folder. It names each missing or unfinished shard, with the command "
+        "that "
         "resumes it. The exit code is that of the worst run, and at least 4 if a shard is missing. "
-        "For clew certify, it copies the shards into the first store, writes the dossier, and "
+        "For clew certify, it copies the shards into the first store folder, writes the dossier, "
+        "and "
         "exits as clew certify does. For clew explore, it writes one report to "
         "explore/batch-NAME.");
   }

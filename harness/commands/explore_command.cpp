@@ -1,13 +1,10 @@
 #include <algorithm>
 #include <cstdio>
 
-#include "harness/campaigns/batch/matrix.h"
-#include "harness/campaigns/batch/scheduler.h"
 #include "harness/campaigns/explore/search.h"
 #include "harness/campaigns/explore/search_folder.h"
-#include "harness/campaigns/launcher/workers.h"
+#include "harness/campaigns/shards/shard.h"
 #include "harness/cli/build_digest.h"
-#include "harness/cli/interrupts.h"
 #include "harness/cli/options/chosen_system.h"
 #include "harness/cli/options/quantities.h"
 #include "harness/cli/shell.h"
@@ -97,12 +94,7 @@ class ExploreCommand final : public Subcommand {
     options.flag("--confirm", confirm_,
                  "after the search, repeat each finding five times in the lab, and report how "
                  "often it recurs there");
-    options.add(
-        "--shard", &shard_, "I/N",
-        "run shard I of a search that is split into N shards; auto takes the numbers from the "
-        "scheduler. Each shard runs for the whole --budget, and clew collect merges them");
-    options.add("--batch", &batch_, "NAME",
-                "the name of the search, which all its shards must share");
+    shards_.declare(options);
     options.add_store(store_);
     options.add_progress();
     options.allow_others();
@@ -123,12 +115,9 @@ class ExploreCommand final : public Subcommand {
                        " is for clew test; a search has only --gate regression");
     if (!gate_.empty() && corpus_.empty())
       throw UsageError("--gate regression compares with the build before; add --corpus FILE");
-    batch_ = batch_name(batch_, shard_);
-    if (batch_.empty() && !shard_.empty())
-      throw UsageError("--shard: add --batch NAME, with one name for all shards");
-    if (batch_.empty()) return;
-    const ShardNumber shard = parse_shard(shard_.empty() ? "1/1" : shard_here(shard_));
-    shard_ = std::to_string(shard.index) + "/" + std::to_string(shard.count);
+    shards_.resolve();
+    shards_.need_batch();
+    shards_.shard = shards_.batch.empty() ? "" : parse_shard(shards_.shard).text();
   }
 
   int run(const Invocation& call) override {
@@ -143,8 +132,8 @@ class ExploreCommand final : public Subcommand {
                             .seed = test.seed.value_or(random_seed()),
                             .started = utc_stamp(std::chrono::system_clock::now()),
                             .program = program_word(call.words),
-                            .batch = batch_,
-                            .shard = shard_,
+                            .batch = shards_.batch,
+                            .shard = shards_.shard,
                             .budget = budget_,
                             .is_simulated = test.simulated,
                             .build = build_digest(test, subject.system()),
@@ -154,22 +143,18 @@ class ExploreCommand final : public Subcommand {
       std::fprintf(stderr, "clew: exploring %s with seed %s, recording in %s\n",
                    test.asked_system().c_str(), std::to_string(exploration.seed).c_str(),
                    dir.path().c_str());
-    const Interrupts interrupts;
+    RunLoop loop(Clock::now() + budget_);
     try {
       explore::write_as_latest(exploration, dir.path());
     } catch (const EnvironmentError&) {}  // The last try reports it.
     SearchDisplay display(call.voice, dir);
     try {
-      explore::search(subject,
+      explore::search(loop, subject,
                       {.folder = dir.path(),
-                       .jobs = jobs_ > 0        ? jobs_
-                               : test.simulated ? usable_cores()
-                                                : 1,
+                       .jobs = jobs_for(jobs_, test.simulated),
                        .minimize_for = minimize_for_,
                        .fail_fast = fail_fast_,
                        .confirm = confirm_,
-                       .stop = interrupts.load(),
-                       .abandon = interrupts.judging(),
                        .on_progress = std::bind_front(&SearchDisplay::update, &display),
                        .corpus = corpus_},
                       exploration);
@@ -183,12 +168,13 @@ class ExploreCommand final : public Subcommand {
       std::erase(again, "--cluster=sim");
       again.insert(again.end(),
                    {"--budget=" + budget_text_, "--seed=" + std::to_string(exploration.seed)});
-      if (!batch_.empty()) again.insert(again.end(), {"--batch=" + batch_, "--shard=" + shard_});
+      if (!shards_.batch.empty())
+        again.insert(again.end(), {"--batch=" + shards_.batch, "--shard=" + shards_.shard});
       for (ExploredFinding& finding : exploration.findings)  // Its schedule could not be saved.
         if (finding.command.empty()) finding.command = shell_command(again);
     }
     display.finish();
-    exploration.interrupt = interrupts.exit_code();
+    exploration.interrupt = loop.interrupt();
     return explore::publish_search(exploration, dir.path(), call.voice.json);
   }
 
@@ -210,7 +196,8 @@ class ExploreCommand final : public Subcommand {
   }
 
   std::string system_{}, budget_text_ = "10m", minimize_text_{}, seed_{}, store_ = "store";
-  std::string shard_{}, batch_{}, corpus_{}, gate_{};
+  ShardOptions shards_{};
+  std::string corpus_{}, gate_{};
   unsigned jobs_ = 0;
   bool fail_fast_ = false, confirm_ = false;
   Nanos budget_{}, minimize_for_{};

@@ -43,7 +43,7 @@ void print_lines(const std::vector<Item>& items, const std::string& indent = "")
 // The details of all systems fill several screens.
 void print_catalogue(const std::string& what, const std::string& indent = "") {
   if (what != "systems") {
-    print(catalogue(what), indent);
+    print(shown_catalogue(what), indent);
     return;
   }
   print_lines(catalogue(what), indent);
@@ -72,7 +72,7 @@ class ListCommand final : public Subcommand {
  public:
   static constexpr std::string_view name = "list";
   static constexpr std::string_view summary =
-      "list the systems, versions, workloads, faults, scenarios, models, checkers or published "
+      "list the systems, versions, workloads, faults, scenarios, models, checks or published "
       "bugs";
   static constexpr int rank = 9;
 

@@ -5,13 +5,12 @@
 #include "harness/campaigns/bugs/published_bug.h"
 #include "harness/campaigns/certify/seal.h"
 #include "harness/campaigns/launcher/scratch.h"
-#include "harness/campaigns/launcher/workers.h"
 #include "harness/campaigns/minimize/minimizer.h"
 #include "harness/campaigns/minimize/no_return_search.h"
 #include "harness/campaigns/minimize/recorded_failure.h"
 #include "harness/cli/deliver.h"
-#include "harness/cli/interrupts.h"
 #include "harness/cli/options/quantities.h"
+#include "harness/cli/run_loop.h"
 #include "harness/cli/shell.h"
 #include "harness/cli/subcommand.h"
 #include "harness/error.h"
@@ -36,22 +35,20 @@ class Minimization {
                    {.rate_of_smallest = true, .regression_test = !bug_file_.empty()}) {}
 
   // Whether the failure came back.
-  bool run(Nanos budget, unsigned jobs, const std::stop_token& stop) {
+  bool run(RunLoop& loop, Nanos budget, unsigned jobs) {
     say("up to its first symptom the run had " +
         size_text(with_episodes(run_.first.plan, episodes_of(run_.first))));
     const Deadline deadline = Clock::now() + budget;
-    workers_.run(jobs, [&](TrialWorkers::Lock& lock) {
-      const double used = 1 - std::chrono::duration<double>(left(deadline)) / budget;
-      if (const auto attempt = minimizer_.next(stop.stop_requested() ? 1 : used)) {
-        lock.unlock();
-        const ChildRun child = launch_plan(run_.test, attempt->plan, CampaignScratch().path(),
-                                           run_.limits(attempt->plan, deadline), stop);
-        lock.lock();
-        see(*attempt, child);
-      } else if (!minimizer_.is_done()) {
-        workers_.pause(lock);
-      }
-      return !minimizer_.is_done();
+    loop.run({.jobs = jobs, .end = deadline}, [&](RunLoop::Lock& lock) {
+      const auto attempt =
+          minimizer_.next(1 - std::chrono::duration<double>(left(deadline)) / budget);
+      if (!attempt) return minimizer_.is_done() ? RunLoop::Next::end : RunLoop::Next::wait;
+      lock.unlock();
+      const ChildRun child = launch_plan(run_.test, attempt->plan, CampaignScratch().path(),
+                                         run_.limits(attempt->plan, deadline), loop.stop());
+      lock.lock();
+      see(*attempt, child);
+      return RunLoop::Next::turn;
     });
     if (runs_ == 0 && !last_error_.empty())
       throw EnvironmentError("the run cannot be repeated: " + last_error_);
@@ -60,10 +57,9 @@ class Minimization {
   }
 
   // A run of a campaign must not change.
-  void locate_cause(const RunDir& dir, bool may_write, Deadline deadline, unsigned jobs,
-                    const std::stop_token& stop) {
+  void locate_cause(RunLoop& loop, const RunDir& dir, bool may_write, unsigned jobs) {
     say("looking for the point of no return");
-    no_return_ = find_no_return(run_, dir.path(), deadline, jobs, stop);
+    no_return_ = find_no_return(loop, run_, dir.path(), jobs);
     if (!no_return_ || !may_write) return;
     try {
       write_file_atomically(dir.file(no_return_file), no_return_json(*no_return_));
@@ -202,7 +198,6 @@ class Minimization {
   const RecordedFailure& run_;
   std::filesystem::path schedule_, bug_file_, page_{};
   const Voice& voice_;
-  TrialWorkers workers_;
   Minimizer minimizer_;
   int runs_ = 0;
   Rate bug_rate_{};
@@ -237,7 +232,6 @@ class MinimizeCommand final : public Subcommand {
   }
 
   int run(const Invocation& call) override {
-    const Interrupts interrupts;
     const RunDir dir = RunDir::open(store_, run_);
     const RecordedFailure recorded(dir.path(), whereabouts_, call.voice);
     const bool is_sealed = is_sealed_run(dir.path());
@@ -249,15 +243,13 @@ class MinimizeCommand final : public Subcommand {
       throw UsageError("--output: " + file_.string() + " must be a file in a folder that exists");
     Minimization minimization(recorded, file_, is_sealed ? "" : dir.file(bug_file_name),
                               call.voice);
-    const unsigned jobs = !recorded.test.simulated ? 1 : jobs_ == 0 ? usable_cores() : jobs_;
-    const Deadline end = Clock::now() + budget_;
     const bool is_simulated = recorded.test.simulated;
-    const bool found =
-        minimization.run(is_simulated ? budget_ / 2 : budget_, jobs, interrupts.load());
-    if (found && is_simulated)
-      minimization.locate_cause(dir, !is_sealed, end, jobs, interrupts.load());
+    const unsigned jobs = is_simulated ? jobs_for(jobs_, true) : 1;
+    RunLoop loop(Clock::now() + budget_);
+    const bool found = minimization.run(loop, is_simulated ? budget_ / 2 : budget_, jobs);
+    if (found && is_simulated) minimization.locate_cause(loop, dir, !is_sealed, jobs);
     call.voice.json ? minimization.print_json() : minimization.print_text();
-    return interrupts.exit_code() != 0 ? interrupts.exit_code() : found ? 0 : 2;
+    return loop.interrupt() != 0 ? loop.interrupt() : found ? 0 : 2;
   }
 
  private:

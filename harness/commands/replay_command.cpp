@@ -152,7 +152,7 @@ void print_outcome(const Replays& replays, const Schedule& schedule, const std::
   if (!json) {
     const std::string text =
         verification ? verification_text(*verification) : reproduction_text(replays);
-    std::printf("\n%s", utf8_locale() ? text.c_str() : to_ascii(text).c_str());
+    std::printf("\n%s", for_terminal(text).c_str());
     if (!trace.empty() && !verification) std::printf("trace: %s\n", plain(trace, 2000).c_str());
     if (runs > 1 && trace.empty()) print_spread(schedule, runs);
     return;

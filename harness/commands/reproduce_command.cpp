@@ -185,16 +185,16 @@ class ReproduceCommand final : public Subcommand {
     Verification done({}, searches ? last_seed : static_cast<std::uint64_t>(count_),
                       searches ? Verification::Goal::sighting : Verification::Goal::rate);
     int worst = 0;
+    RunLoop loop;
     const auto run_one = [&](std::uint64_t number, const std::stop_token& /*stop*/) {
       test.seed = seed_of(number);
-      const FinishedRun run = run_tests(test, call.voice, words).front();
+      const FinishedRun run = run_test(test, call.voice, words, loop);
       worst = worse_exit_code(worst, run.exit_code);
-      if (was_interrupted(run)) done.error_code = exit_sigint;
       return finished_run(run.exit_code, run.folder);
     };
-    repeat({seed_of, run_one, std::bind_front(&PublishedBug::shows_in, &bug)}, done);
+    repeat(loop, {seed_of, run_one, std::bind_front(&PublishedBug::shows_in, &bug)}, done);
     call.voice.json ? print_json(bug, done, {}) : print_text(bug, outcome_text(bug, done));
-    return exit_code(done, worst);
+    return exit_code(done, worse_exit_code(worst, loop.interrupt()));
   }
 
   int bisect(const RegressionTest& test, const Invocation& call) const {

@@ -1,25 +1,10 @@
-#include <signal.h>
-#include <sys/signalfd.h>
-
 #include <cstdio>
 
 #include "harness/cli/serve/site.h"
 #include "harness/cli/subcommand.h"
-#include "harness/error.h"
 
 namespace clew {
 namespace {
-
-// Readable once the process is asked to end, by whichever way that is usual.
-Fd asked_to_end() {
-  sigset_t set{};
-  sigemptyset(&set);
-  for (const int number : {SIGINT, SIGTERM, SIGHUP}) sigaddset(&set, number);
-  pthread_sigmask(SIG_BLOCK, &set, nullptr);
-  Fd fd(::signalfd(-1, &set, SFD_CLOEXEC | SFD_NONBLOCK));
-  if (!fd) throw EnvironmentError(errno_text("signalfd", errno));
-  return fd;
-}
 
 class ServeCommand final : public Subcommand {
  public:
@@ -38,15 +23,14 @@ class ServeCommand final : public Subcommand {
   }
 
   int run(const Invocation& call) override {
-    const Fd stop = asked_to_end();
     Site site(store_);
-    HttpServer server(port_, [&](const std::string& target) { return site.answer(target); });
-    std::printf(call.voice.json
-                    ? "{\"schema\":\"clew.serve/1\",\"address\":\"http://127.0.0.1:%u/\"}\n"
-                    : "http://127.0.0.1:%u/\n",
-                static_cast<unsigned>(server.port()));
-    std::fflush(stdout);
-    server.run(stop.get());
+    serve_http(port_, std::bind_front(&Site::answer, &site), [&](unsigned port) {
+      std::printf(call.voice.json
+                      ? "{\"schema\":\"clew.serve/1\",\"address\":\"http://127.0.0.1:%u/\"}\n"
+                      : "http://127.0.0.1:%u/\n",
+                  port);
+      std::fflush(stdout);
+    });
     return 0;
   }
 

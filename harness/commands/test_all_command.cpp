@@ -10,8 +10,8 @@
 #include "harness/campaigns/batch/failure_history.h"
 #include "harness/campaigns/batch/matrix.h"
 #include "harness/campaigns/batch/publisher.h"
-#include "harness/campaigns/batch/scheduler.h"
 #include "harness/campaigns/bugs/repetition.h"
+#include "harness/campaigns/shards/shard.h"
 #include "harness/cli/deliver.h"
 #include "harness/cli/error_exit.h"
 #include "harness/cli/options/quantities.h"
@@ -41,7 +41,8 @@ namespace {
 namespace fs = std::filesystem;
 
 struct TestAllArguments {
-  std::string file{}, shard{}, batch{}, publish{};
+  std::string file{}, publish{};
+  ShardOptions shards{};
   bool keep_going = true, dry_run = false;
   int rerun_on_fail = 0;
   std::optional<std::string> store{};
@@ -98,14 +99,14 @@ struct Ended {
 };
 
 // Starts one run as `clew test` does. Whatever goes wrong with it is its result.
-Ended run_one(const TestArguments& test, Voice voice, const std::vector<std::string>& words) {
+Ended run_one(const TestArguments& test, Voice voice, const std::vector<std::string>& words,
+              RunLoop& loop) {
   Ended ended;
   try {
     const SilentStdout silent;
     voice.json = false;
-    const std::vector<FinishedRun> runs = run_tests(test, voice, words);
-    ended.exit_code = worst_exit_code(runs);
-    ended.folder = runs.back().folder;
+    const FinishedRun run = run_test(test, voice, words, loop);
+    ended = {run.exit_code, run.trouble, run.folder};
   } catch (const std::exception&) {
     const ErrorExit error = error_exit();
     ended = {.exit_code = error.code, .trouble = error.message};
@@ -128,9 +129,7 @@ Ended run_one(const TestArguments& test, Voice voice, const std::vector<std::str
 
 class TestAll {
  public:
-  // `batch`: the name of one that several machines share, or empty.
-  TestAll(const TestAllArguments& arguments, const Voice& voice, Matrix matrix,
-          const std::string& batch)
+  TestAll(const TestAllArguments& arguments, const Voice& voice, Matrix matrix)
       : arguments_(arguments),
         voice_(voice),
         matrix_(std::move(matrix)),
@@ -140,9 +139,9 @@ class TestAll {
         ci_(arguments.notify.ci),
         utf8_(utf8_locale()),
         publisher_(arguments.publish, arguments.notify.limit()) {
-    batch_.name = batch;
+    batch_.name = arguments.shards.batch;
     batch_.file = arguments.file;
-    batch_.shard = shard_here(arguments.shard);
+    batch_.shard = arguments.shards.shard;
     matrix_.runs = shard_of(std::move(matrix_.runs), batch_.shard);
     if (arguments.budget)  // Every combination gets a run before any gets a second.
       std::ranges::stable_sort(matrix_.runs, {}, &PlannedRun::repetition);
@@ -186,22 +185,27 @@ class TestAll {
                      grouped(folder.done().size()).c_str());
     }
     for (const BatchRun& run : folder.done()) count_in(run);
+    RunLoop loop(arguments_.budget ? began_ + *arguments_.budget : Deadline::max());
     BeyondBudget beyond;
-    for (const PlannedRun& planned : matrix_.runs) {
-      if (is_done(planned)) continue;
-      if (!has_time_for(planned.length())) {
+    auto next = matrix_.runs.begin();
+    loop.run({}, [&](RunLoop::Lock& /*lock*/) {
+      if (next == matrix_.runs.end()) return RunLoop::Next::end;
+      const PlannedRun& planned = *next++;
+      if (is_done(planned)) return RunLoop::Next::turn;
+      if (!loop.has_time_for(planned.length())) {
         ++beyond.runs;
         beyond.titles.insert(planned.title);
-        continue;
+        return RunLoop::Next::turn;
       }
-      BatchRun run = play(planned);
+      const BatchRun run = play(planned, loop);
       tell(run);
       folder.add(run);
       if (!run.folder.empty()) publisher_.publish(run.folder);
       count_in(run);
-      if (stop_ || is_interrupt(run.exit_code)) break;
-      if (run.counted_exit_code() != 0 && !arguments_.keep_going) break;
-    }
+      return run.counted_exit_code() == 0 || arguments_.keep_going ? RunLoop::Next::turn
+                                                                   : RunLoop::Next::end;
+    });
+    batch_.exit_code = worse_exit_code(batch_.exit_code, loop.interrupt());
     if (beyond.runs > 0) folder.end_at_budget(batch_, beyond);
     note_budget(batch_, std::move(beyond));
     finish();
@@ -260,10 +264,6 @@ class TestAll {
     return folder;
   }
 
-  bool has_time_for(Nanos length) const {
-    return !arguments_.budget || Clock::now() - began_ + length <= *arguments_.budget;
-  }
-
   bool is_done(const PlannedRun& planned) const {
     return std::any_of(batch_.runs.begin(), batch_.runs.end(),
                        [&](const BatchRun& run) { return run.number == planned.number; });
@@ -274,14 +274,14 @@ class TestAll {
     batch_.runs.push_back(run);
   }
 
-  BatchRun play(const PlannedRun& planned) {
+  BatchRun play(const PlannedRun& planned, RunLoop& loop) {
     const CiSection section(ci_.host(), "clew " + planned.title + " (" +
                                             std::to_string(planned.number) + " of " +
                                             std::to_string(whole_) + ")");
     TestArguments test = planned.arguments;
     test.notify.ci = "none";  // All of them are told together.
     test.known_issues = matrix_.issues;
-    Ended ended = run_one(test, voice_, planned.words);
+    Ended ended = run_one(test, voice_, planned.words, loop);
     BatchRun run{.number = planned.number,
                  .repetition = planned.repetition,
                  .title = planned.title,
@@ -297,8 +297,8 @@ class TestAll {
     if (run.exit_code == 0 && is_waived(*run.results)) run.exit_code = exit_violation;
     classify(run, planned.of_plan);
     if (run.exit_code == exit_violation && !run.excused() && arguments_.rerun_on_fail > 0 &&
-        has_time_for(planned.length()))
-      run.reproduction = reproduce(run, test, planned);
+        loop.has_time_for(planned.length()))
+      run.reproduction = reproduce(run, test, planned, loop);
     return run;
   }
 
@@ -327,7 +327,8 @@ class TestAll {
   }
 
   // Same seed, same faults at the same events: a rate, and never a pardon.
-  Reproduction reproduce(const BatchRun& run, TestArguments test, const PlannedRun& planned) {
+  Reproduction reproduce(const BatchRun& run, TestArguments test, const PlannedRun& planned,
+                         RunLoop& loop) {
     repeat_run(test, read_run_info(run.folder), run.folder);
     if (!test.schedule.empty()) {
       // Its own command to repeat it, which also keeps it out of the history of the plan.
@@ -336,31 +337,19 @@ class TestAll {
     }
     Verification again({}, static_cast<std::uint64_t>(arguments_.rerun_on_fail),
                        Verification::Goal::rate);
-    std::stop_source out_of_time;
-    const auto check_time = [&](const ChildRun& /*last*/) {
-      if (!has_time_for(planned.length())) out_of_time.request_stop();
-    };
     const auto run_again = [&](std::uint64_t number, const std::stop_token& /*stop*/) {
       if (!voice_.quiet)
         std::fprintf(stderr, "clew: again, %d of %d\n", static_cast<int>(number) + 1,
                      arguments_.rerun_on_fail);
-      Ended ended = run_one(test, voice_, planned.words);
-      ChildRun child = finished_run(ended.exit_code, std::move(ended.results));
-      if (is_interrupt(ended.exit_code))
-        child = {.outcome = ChildOutcome::stopped, .exit_code = ended.exit_code};
-      return child;
+      Ended ended = run_one(test, voice_, planned.words, loop);
+      return finished_run(ended.exit_code, std::move(ended.results));
     };
-    check_time({});
-    repeat({.seed_of = [&](std::uint64_t /*number*/) { return run.seed; },
+    repeat(loop,
+           {.seed_of = [&](std::uint64_t /*number*/) { return run.seed; },
             .run = run_again,
             .shows_bug = [&](const Results& it) { return fail_alike(*run.results, it); },
-            .stop = out_of_time.get_token(),
-            .on_run = check_time},
+            .limits = {.end = loop.end_of_budget() - planned.length()}},
            again);
-    if (is_interrupt(again.error_code)) {
-      batch_.exit_code = worse_exit_code(batch_.exit_code, again.error_code);
-      stop_ = true;
-    }
     return again.reproduction();
   }
 
@@ -421,7 +410,6 @@ class TestAll {
   fs::path folder_{};
   std::vector<const KnownIssue*> used_{};
   Deadline began_ = Clock::now();
-  bool stop_ = false;
   Batch batch_{};
 };
 
@@ -435,17 +423,12 @@ class TestAllCommand final : public Subcommand {
   void declare(OptionSet& options) override {
     options.add("file", &all_.file, "FILE", "the matrix, a TOML file; see docs/guides/ci.md")
         .required();
-    options.add("--shard", &all_.shard, "I/N",
-                "split the matrix into N shards, always in the same way, and run shard I, such as "
-                "2/5. auto takes both numbers from the scheduler, and auto/5 takes only I");
-    options.add("--batch", &all_.batch, "NAME",
-                "the name of this execution of the matrix, which all its shards must share. It "
-                "determines the seeds, and lets a restarted shard resume; default: with --shard "
-                "auto, the scheduler's job ID");
+    all_.shards.declare(options);
     options.add(
         "--publish", &all_.publish, "COMMAND",
         "a shell command that copies each finished run elsewhere. It gets the run's folder in "
-        "CLEW_RUN and its path within the store in CLEW_PLACE. clew tries it up to three times");
+        "CLEW_RUN and its path within the store folder in CLEW_PLACE. clew tries it up to three "
+        "times");
     options.flag("--keep-going,!--no-keep-going", all_.keep_going, "continue after a failed run")
         .shown_default("true");
     options
@@ -472,12 +455,13 @@ class TestAllCommand final : public Subcommand {
   }
 
   void understand(const OptionSet& /*options*/) override {
+    all_.shards.resolve();
     if (budget_) all_.budget = need_duration("--budget", *budget_);
   }
 
   int run(const Invocation& call) override {
-    const std::string batch = batch_name(all_.batch, all_.shard);
-    TestAll test(all_, call.voice, read_matrix(all_.file, all_.seed, all_.store, batch), batch);
+    TestAll test(all_, call.voice,
+                 read_matrix(all_.file, all_.seed, all_.store, all_.shards.batch));
     return all_.dry_run ? test.list() : test.all();
   }
 

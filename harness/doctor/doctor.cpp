@@ -74,7 +74,7 @@ std::string lines_to_json(const std::vector<Line>& lines) {
 
 std::vector<Line> lines_from_json(const std::string& text) {
   std::vector<Line> lines;
-  JsonFields::decode(parse_json(text), lines, "lines");
+  JsonFields::decode(parse_json(text), lines);
   return lines;
 }
 

@@ -16,7 +16,8 @@ clew_library(clew_io HOT
     sha256.cpp
     toml_file.cpp
     spill_file.cpp
+    json_fields.cpp
     json_lines.cpp
   USES clew_harness
-  PRIVATE LibArchive::LibArchive OpenSSL::Crypto simdjson::simdjson ZLIB::ZLIB)
+  PRIVATE LibArchive::LibArchive OpenSSL::Crypto simdjson::simdjson tomlplusplus ZLIB::ZLIB)
 set_source_files_properties(event_reader.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)  # Its private names are common words.

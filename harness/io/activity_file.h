@@ -62,7 +62,7 @@ inline std::vector<NodeActivity> read_activity(const std::filesystem::path& run_
   const auto is_node = [&](int id) { return id >= 1 && static_cast<std::size_t>(id) <= nodes; };
   read_json_lines(run_folder / activity_folder / file, [&](const Value& line) {
     NodeActivity& it = all.emplace_back();
-    JsonFields::decode(line, it, file);
+    JsonFields::decode(line, it);
     if ((it.kind != NodeActivity::Kind::recording && !is_node(it.node)) ||
         (it.kind == NodeActivity::Kind::message && !is_node(it.receiver)))
       throw UsageError("the run has no such node");

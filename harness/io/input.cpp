@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <climits>
 #include <memory>
 #include <new>
 
@@ -34,61 +35,40 @@ std::string read_standard_input(const ReadLimits& limits) {
   }
 }
 
-// Unpacks one member after another; zlib's state is given back whatever happens.
-class Inflater {
- public:
-  Inflater() {
-    constexpr int gzip_only = 16 + MAX_WBITS;
-    if (::inflateInit2(&stream_, gzip_only) != Z_OK) throw std::bad_alloc();
-  }
-  ~Inflater() { ::inflateEnd(&stream_); }
-  Inflater(const Inflater&) = delete;
-  Inflater& operator=(const Inflater&) = delete;
-
-  // Appends one member's text to `out` and returns how many bytes it took.
-  std::size_t member(std::string_view packed, std::string& out, const ReadLimits& limits) {
-    ::inflateReset(&stream_);
-    std::size_t taken = 0;
-    std::size_t next_look = 1 << 16;  // A small file is read whole.
-    for (;;) {
-      limits.check_at(out.size(), next_look);
-      // zlib counts in 32 bits and writes through pointers to non-const that it only reads.
-      const auto give = std::min<std::size_t>(packed.size() - taken, std::size_t{1} << 30);
-      stream_.next_in = reinterpret_cast<Bytef*>(const_cast<char*>(packed.data() + taken));
-      stream_.avail_in = static_cast<uInt>(give);
-      stream_.next_out = reinterpret_cast<Bytef*>(part_.data());
-      stream_.avail_out = static_cast<uInt>(part_.size());
-      const int code = ::inflate(&stream_, Z_NO_FLUSH);
-      taken += give - stream_.avail_in;
-      out.append(part_.data(), part_.size() - stream_.avail_out);
-      if (code == Z_STREAM_END) return taken;
-      if (code == Z_MEM_ERROR) throw std::bad_alloc();
-      if (code == Z_BUF_ERROR && taken == packed.size())
-        throw UsageError("the gzip ends too early: copy or record it again");
-      if (code != Z_OK)
-        throw UsageError("the gzip is damaged near byte " + std::to_string(taken) +
-                         ": copy or record it again");
-    }
-  }
-
- private:
-  z_stream stream_{};
-  std::array<char, std::size_t{256} << 10> part_{};
-};
-
 }  // namespace
 
 bool is_gzip(std::string_view bytes) { return bytes.substr(0, 2) == "\x1f\x8b"; }
 
-std::string gunzip(std::string_view packed, const ReadLimits& limits) {
-  std::string text;
-  const auto inflater = std::make_unique<Inflater>();
-  while (!packed.empty()) {
-    packed.remove_prefix(inflater->member(packed, text, limits));
-    if (packed.find_first_not_of('\0') == std::string_view::npos) break;  // Padding of tapes.
-    if (!is_gzip(packed)) throw UsageError("the gzip stream is followed by other data");
+// By zlib, because libarchive ignores the checksum, and gzread() what follows the last member.
+std::string gunzip(std::string_view packed, const ReadLimits& limits, std::size_t most_bytes) {
+  constexpr int either_header = MAX_WBITS + 32;
+  z_stream stream{};
+  if (::inflateInit2(&stream, either_header) != Z_OK) throw std::bad_alloc();
+  const std::unique_ptr<z_stream, decltype(&::inflateEnd)> ends(&stream, ::inflateEnd);
+  std::string text, part(std::size_t{64} << 10, '\0');
+  for (std::size_t taken = 0, next_look = part.size(); text.size() <= most_bytes;) {
+    limits.check_at(text.size(), next_look);
+    const auto given = std::min<std::size_t>(packed.size() - taken, UINT_MAX);
+    stream.next_in = reinterpret_cast<Bytef*>(const_cast<char*>(packed.data() + taken));
+    stream.avail_in = static_cast<uInt>(given);
+    stream.next_out = reinterpret_cast<Bytef*>(part.data());
+    stream.avail_out = static_cast<uInt>(part.size());
+    const int code = ::inflate(&stream, Z_NO_FLUSH);
+    taken += given - stream.avail_in;
+    text.append(part.data(), part.size() - stream.avail_out);
+    if (code == Z_OK || text.size() > most_bytes) continue;
+    if (code == Z_MEM_ERROR) throw std::bad_alloc();
+    if (code != Z_STREAM_END)
+      throw UsageError((code == Z_BUF_ERROR
+                            ? "the gzip ends too early"
+                            : "the gzip is damaged near byte " + std::to_string(taken)) +
+                       ": copy or record it again");
+    if (packed.find_first_not_of('\0', taken) == std::string_view::npos) return text;  // Or padded.
+    if (!is_gzip(packed.substr(taken)))
+      throw UsageError("the gzip stream is followed by other data");
+    ::inflateReset(&stream);
   }
-  return text;
+  throw UsageError("the gzip holds more than " + std::to_string(most_bytes) + " bytes");
 }
 
 std::string read_input(const std::filesystem::path& path, const ReadLimits& limits) {

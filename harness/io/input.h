@@ -17,9 +17,10 @@ inline constexpr std::string_view standard_input = "standard input";
 // megabytes of gzip may become any number of gigabytes.
 std::string read_input(const std::filesystem::path& path, const ReadLimits& limits = {});
 
-// The text packed in `packed`, of one gzip member or several. Throws UsageError
-// and LimitReached.
-std::string gunzip(std::string_view packed, const ReadLimits& limits = {});
+// The text packed in `packed`, of one gzip member or several, or in zlib's format. Throws
+// UsageError and LimitReached.
+std::string gunzip(std::string_view packed, const ReadLimits& limits = {},
+                   std::size_t most_bytes = std::string::npos);
 bool is_gzip(std::string_view bytes);
 
 }  // namespace clew

@@ -1,6 +1,10 @@
 #include "harness/io/toml_file.h"
 
+#define TOML_HEADER_ONLY 0
+#include <toml++/toml.h>
+
 #include <algorithm>
+#include <sstream>
 #include <vector>
 
 #include "harness/error.h"
@@ -21,6 +25,12 @@ std::size_t end_of_toml_string(std::string_view text, std::size_t at) {
 }
 
 }  // namespace
+
+std::string toml_string(const std::string& text) {
+  std::ostringstream out;
+  out << toml::toml_formatter(toml::value(text), toml::format_flags::allow_unicode_strings);
+  return out.str();
+}
 
 void need_shallow_keys(std::string_view text, const std::string& file) {
   std::vector<std::size_t> outer{0};  // The depth at which each open bracket began.

@@ -9,7 +9,10 @@ namespace clew {
 // has keys nested so deeply that they would overflow the stack.
 std::string read_toml_file(const std::filesystem::path& path);
 
-// The second of those checks. `file` is for the message.
+// `text` as a TOML string on one line, in double quotes.
+std::string toml_string(const std::string& text);
+
+// The second of read_toml_file()'s checks. `file` is for the message.
 void need_shallow_keys(std::string_view text, const std::string& file);
 
 }  // namespace clew

@@ -14,82 +14,24 @@
 #include <cstring>
 
 #include "harness/error.h"
+#include "harness/node/netlink_message.h"
 #include "harness/util/check.h"
 
 namespace clew {
-
-// One request, built from front to back; nested attributes are closed by hand.
-class Netlink::Message {
- public:
-  Message(std::uint16_t type, std::uint16_t flags) {
-    header().nlmsg_len = NLMSG_LENGTH(0);
-    header().nlmsg_type = type;
-    header().nlmsg_flags = static_cast<std::uint16_t>(NLM_F_REQUEST | NLM_F_ACK | flags);
-  }
-
-  template <class Body>
-  Message& body(const Body& value) {
-    append(&value, sizeof value);
-    return *this;
-  }
-  Message& attribute(std::uint16_t type, const void* data, std::size_t size) {
-    const std::size_t at = open(type);
-    append(data, size);
-    close(at);
-    return *this;
-  }
-  template <class Value>
-  Message& attribute(std::uint16_t type, const Value& value) {
-    return attribute(type, &value, sizeof value);
-  }
-  Message& text(std::uint16_t type, const std::string& value) {
-    return attribute(type, value.c_str(), value.size() + 1);
-  }
-  std::size_t open(std::uint16_t type) {
-    const std::size_t at = header().nlmsg_len;
-    const rtattr start{RTA_LENGTH(0), type};
-    append(&start, sizeof start);
-    return at;
-  }
-  void close(std::size_t at) {
-    const auto length = static_cast<std::uint16_t>(header().nlmsg_len - at);
-    std::memcpy(&bytes_[at], &length, sizeof length);
-    header().nlmsg_len = NLMSG_ALIGN(header().nlmsg_len);
-  }
-
-  nlmsghdr& header() { return *reinterpret_cast<nlmsghdr*>(bytes_); }
-
- private:
-  void append(const void* data, std::size_t size) {
-    CLEW_CHECK(header().nlmsg_len + size + NLMSG_ALIGNTO <= sizeof bytes_);
-    std::memcpy(&bytes_[header().nlmsg_len], data, size);
-    header().nlmsg_len += static_cast<std::uint32_t>(size);
-  }
-
-  alignas(nlmsghdr) char bytes_[1024]{};
-};
 
 Netlink::Netlink() : socket_(::socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE)) {
   if (!socket_) throw EnvironmentError(errno_text("socket(AF_NETLINK)", errno));
 }
 
-// The kernel works off a request before send() returns, so its answer is there.
-void Netlink::send(Message& message, const std::string& what) {
-  message.header().nlmsg_seq = ++sequence_;
-  if (::send(socket_.get(), &message.header(), message.header().nlmsg_len, 0) < 0)
+// The kernel works off a request before send() returns, so its response is there.
+void Netlink::send(int type, int flags, const std::string& content, const std::string& what) const {
+  const std::string request = netlink::message(type, NLM_F_REQUEST | NLM_F_ACK | flags, content);
+  std::string response(2048, '\0');
+  if (::send(socket_.get(), request.data(), request.size(), 0) < 0 ||
+      ::recv(socket_.get(), response.data(), response.size(), MSG_DONTWAIT) < 0)
     throw EnvironmentError(errno_text("netlink: " + what, errno));
-  alignas(nlmsghdr) char answer[2048];
-  while (true) {
-    const ssize_t got = ::recv(socket_.get(), answer, sizeof answer, MSG_DONTWAIT);
-    if (got < 0 && errno == EINTR) continue;
-    if (got < static_cast<ssize_t>(NLMSG_LENGTH(sizeof(nlmsgerr))))
-      throw EnvironmentError("netlink: " + what + ": no response from the kernel");
-    const auto& header = *reinterpret_cast<const nlmsghdr*>(answer);
-    if (header.nlmsg_seq != sequence_ || header.nlmsg_type != NLMSG_ERROR) continue;
-    const auto* error = static_cast<const nlmsgerr*>(NLMSG_DATA(&header));
-    if (error->error != 0) throw EnvironmentError(errno_text("netlink: " + what, -error->error));
-    return;
-  }
+  if (const int error = netlink::error_of(response.substr(sizeof(nlmsghdr))); error != 0)
+    throw EnvironmentError(errno_text("netlink: " + what, error));
 }
 
 int Netlink::index_of(const std::string& name) const {
@@ -102,65 +44,58 @@ int Netlink::index_of(const std::string& name) const {
 }
 
 void Netlink::add_veth(const std::string& name, const std::string& peer, int peer_netns) {
-  Message message(RTM_NEWLINK, NLM_F_CREATE | NLM_F_EXCL);
-  message.body(ifinfomsg{}).text(IFLA_IFNAME, name);
-  const std::size_t info = message.open(IFLA_LINKINFO);
-  message.text(IFLA_INFO_KIND, "veth");
-  const std::size_t data = message.open(IFLA_INFO_DATA);
-  const std::size_t other = message.open(VETH_INFO_PEER);
-  message.body(ifinfomsg{}).text(IFLA_IFNAME, peer).attribute(IFLA_NET_NS_FD, peer_netns);
-  message.close(other);
-  message.close(data);
-  message.close(info);
-  send(message, "add veth " + name);
+  using namespace netlink;
+  const std::string other = raw(ifinfomsg{}) + attribute(IFLA_IFNAME, text(peer)) +
+                            attribute(IFLA_NET_NS_FD, raw(peer_netns));
+  const std::string info = attribute(IFLA_INFO_KIND, text("veth")) +
+                           attribute(IFLA_INFO_DATA, attribute(VETH_INFO_PEER, other));
+  send(RTM_NEWLINK, NLM_F_CREATE | NLM_F_EXCL,
+       raw(ifinfomsg{}) + attribute(IFLA_IFNAME, text(name)) + attribute(IFLA_LINKINFO, info),
+       "add veth " + name);
+}
+
+std::string Netlink::link(const std::string& name, unsigned flags) const {
+  ifinfomsg link{};
+  link.ifi_index = index_of(name);
+  link.ifi_flags = link.ifi_change = flags;
+  return netlink::raw(link);
 }
 
 void Netlink::set_mac(const std::string& name, const Mac& mac) {
-  ifinfomsg link{};
-  link.ifi_index = index_of(name);
-  Message message(RTM_NEWLINK, 0);
-  message.body(link).attribute(IFLA_ADDRESS, mac);
-  send(message, "set the MAC of " + name);
+  send(RTM_NEWLINK, 0, link(name) + netlink::attribute(IFLA_ADDRESS, netlink::raw(mac)),
+       "set the MAC of " + name);
 }
 
 void Netlink::set_mtu(const std::string& name, std::uint32_t bytes) {
-  ifinfomsg link{};
-  link.ifi_index = index_of(name);
-  Message message(RTM_NEWLINK, 0);
-  message.body(link).attribute(IFLA_MTU, bytes);
-  send(message, "set the MTU of " + name);
+  send(RTM_NEWLINK, 0, link(name) + netlink::attribute(IFLA_MTU, netlink::raw(bytes)),
+       "set the MTU of " + name);
 }
 
 void Netlink::set_up(const std::string& name) {
-  ifinfomsg link{};
-  link.ifi_index = index_of(name);
-  link.ifi_flags = IFF_UP;
-  link.ifi_change = IFF_UP;
-  Message message(RTM_NEWLINK, 0);
-  message.body(link);
-  send(message, "set " + name + " up");
+  send(RTM_NEWLINK, 0, link(name, IFF_UP), "set " + name + " up");
 }
 
 void Netlink::add_address(const std::string& name, std::uint32_t address, std::uint8_t prefix) {
+  using namespace netlink;
   ifaddrmsg head{};
   head.ifa_family = AF_INET;
   head.ifa_prefixlen = prefix;
   head.ifa_index = static_cast<std::uint32_t>(index_of(name));
-  const std::uint32_t wire = htonl(address);
-  Message message(RTM_NEWADDR, NLM_F_CREATE | NLM_F_EXCL);
-  message.body(head).attribute(IFA_LOCAL, wire).attribute(IFA_ADDRESS, wire);
-  send(message, "add an address to " + name);
+  const std::string wire = raw(htonl(address));
+  send(RTM_NEWADDR, NLM_F_CREATE | NLM_F_EXCL,
+       raw(head) + attribute(IFA_LOCAL, wire) + attribute(IFA_ADDRESS, wire),
+       "add an address to " + name);
 }
 
 void Netlink::add_neighbour(const std::string& name, std::uint32_t address, const Mac& mac) {
+  using namespace netlink;
   ndmsg head{};
   head.ndm_family = AF_INET;
   head.ndm_ifindex = index_of(name);
   head.ndm_state = NUD_PERMANENT;
-  const std::uint32_t wire = htonl(address);
-  Message message(RTM_NEWNEIGH, NLM_F_CREATE | NLM_F_REPLACE);
-  message.body(head).attribute(NDA_DST, wire).attribute(NDA_LLADDR, mac);
-  send(message, "add a neighbour to " + name);
+  send(RTM_NEWNEIGH, NLM_F_CREATE | NLM_F_REPLACE,
+       raw(head) + attribute(NDA_DST, raw(htonl(address))) + attribute(NDA_LLADDR, raw(mac)),
+       "add a neighbour to " + name);
 }
 
 }  // namespace clew

@@ -28,12 +28,11 @@ class Netlink {
   void add_neighbour(const std::string& name, std::uint32_t address, const Mac& mac);
 
  private:
-  class Message;
-  void send(Message& message, const std::string& what);
+  void send(int type, int flags, const std::string& content, const std::string& what) const;
+  std::string link(const std::string& name, unsigned flags = 0) const;  // Those are set.
   int index_of(const std::string& name) const;
 
   Fd socket_;
-  std::uint32_t sequence_ = 0;
 };
 
 }  // namespace clew

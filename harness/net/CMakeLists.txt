@@ -1,6 +1,5 @@
 clew_library(clew_net
   SOURCES
-    content_coding.cpp
     dial.cpp
     http.cpp
     kernel_random.cpp
@@ -8,10 +7,9 @@ clew_library(clew_net
     tls_context.cpp
   HOT_SOURCES byte_stream.cpp grpc.cpp wire.cpp
   LATER
-    http_server.cpp
     redis_connection.cpp
     relay.cpp
     scram.cpp
   USES clew_io
-  PRIVATE OpenSSL::SSL OpenSSL::Crypto nghttp2 ZLIB::ZLIB)
+  PRIVATE OpenSSL::SSL OpenSSL::Crypto nghttp2)
 set_source_files_properties(redis_connection.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)  # Its `Broken` is not that of http.cpp.

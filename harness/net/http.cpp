@@ -13,7 +13,7 @@
 #include <utility>
 
 #include "harness/error.h"
-#include "harness/net/content_coding.h"
+#include "harness/io/input.h"
 #include "harness/util/text.h"
 
 namespace clew {
@@ -115,10 +115,12 @@ class ResponseReader {
       throw malformed("Content-Encoding " + coding + "; send the header Accept-Encoding: gzip");
     if (body.empty() || (coding != "gzip" && coding != "x-gzip" && coding != "deflate"))
       return false;
-    std::optional<std::string> text = inflated(body, limits_.body_bytes);
-    if (!text && may_be_cut_off) throw Broken{"connection closed in the middle of the response"};
-    if (!text) throw malformed("its " + coding + " body is damaged or too long");
-    body = *std::move(text);
+    try {
+      body = gunzip(body, {}, limits_.body_bytes);
+    } catch (const UsageError&) {
+      if (may_be_cut_off) throw Broken{"connection closed in the middle of the response"};
+      throw malformed("its " + coding + " body is damaged or too long");
+    }
     return true;
   }
 

@@ -22,7 +22,7 @@ std::vector<Untested> concession_gaps(const RunSpec& spec, const std::vector<Fau
                     "the disks flush every " + period + "; Linux keeps dirty data for 30 s", ""});
   }
   if (shortens_keepalives)
-    gaps.push_back({"stalls of up to 30 s on half-open connections",
+    gaps.push_back({"outages of up to 30 s on half-open connections",
                     "TCP keepalives are sent early while a node serves nothing",
                     "--nemesis power-loss"});
   return gaps;

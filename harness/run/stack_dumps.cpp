@@ -55,7 +55,7 @@ void StackDumps::take(IfFatal if_fatal) try {
   std::vector<Node> ended;
   const std::map<std::string, std::string> dumps = dump_all(if_fatal, ended);
   if (if_fatal == IfFatal::restart && !ended.empty()) {
-    run_.not_tested({"whether the stall at " + time + " ends by itself",
+    run_.not_tested({"whether the outage at " + time + " ends by itself",
                      "the servers exited with their stack dumps, and were restarted"});
     for (const Node& server : ended) {
       run_.setting.system.start(run_.setting.cluster, server);
@@ -67,10 +67,10 @@ void StackDumps::take(IfFatal if_fatal) try {
   for (const auto& [node, dump] : dumps)
     write_file_atomically(run_.setting.folder / "nodes" / node / stacks_file, redacted(dump));
   const std::string waits = unusual_waits(dumps);
-  run_.warn("the servers' stacks during the stall, at " + time + ", are in nodes/*/" + stacks_file +
-            (waits.empty() ? "" : "; " + waits));
+  run_.warn("the servers' stacks during the outage, at " + time + ", are in nodes/*/" +
+            stacks_file + (waits.empty() ? "" : "; " + waits));
 } catch (const std::exception& e) {
-  run_.warn(std::string("the stacks of the stall were not kept: ") + e.what());
+  run_.warn(std::string("the stacks of the outage were not kept: ") + e.what());
 }
 
 // All get the signal at once, as the exit of one would unblock the others.

@@ -5,6 +5,7 @@
 #include <toml++/toml.h>
 
 #include <algorithm>
+#include <boost/locale/utf.hpp>
 #include <string_view>
 
 #include "harness/error.h"
@@ -20,7 +21,7 @@ std::size_t offset_in_toml(std::string_view file, const toml::source_position& p
   for (std::size_t line = 1; line < position.line; ++line) at = file.find('\n', at) + 1;
   for (std::size_t column = 1; column < position.column; ++column) do
       ++at;
-    while (at < file.size() && (static_cast<unsigned char>(file[at]) & 0xC0) == 0x80);
+    while (at < file.size() && boost::locale::utf::utf_traits<char>::is_trail(file[at]));
   return at;
 }
 

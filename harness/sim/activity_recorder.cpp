@@ -102,7 +102,7 @@ class BoundedRecorder final : public ActivityRecorder {
   }
 
   void save() const override {
-    const auto line = [](const NodeActivity& it) { return to_json(JsonFields::encode(it)) + "\n"; };
+    const auto line = [](const NodeActivity& it) { return JsonFields::line(it); };
     std::string events = line({.kind = NodeActivity::Kind::recording,
                                .from = first_id_ == 0 ? boot_date : events_.front().from,
                                .to = boot_date + std::min(until_, timers_.now())});

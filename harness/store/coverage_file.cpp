@@ -1,24 +1,10 @@
 #include "harness/store/coverage_file.h"
 
 #include "harness/io/atomic_file.h"
+#include "harness/io/record_fields.h"
 #include "harness/store/journal.h"
 
 namespace clew {
-
-void fields(JsonFields& json, Reached& it) {
-  json("name", it.name)("what", it.what)("count", it.count);
-}
-
-void fields(JsonFields& json, Untested& it) {
-  json("what", it.what)("why", it.why)("enable", it.enable).optional("code", it.code);
-}
-
-void fields(JsonFields& json, Calibration& it) {
-  json("latency_ns", it.latency)("election_ns", it.election)("restart_ns", it.restart);
-  json("read_timeout_ns", it.read_timeout)("rate", it.rate)("time_scale", it.time_scale);
-  if (it.read_timeout <= Nanos{0} || it.rate < 0)
-    throw UsageError("the calibration has no positive timeout, or a negative rate");
-}
 
 void fields(JsonFields& json, FittedLoad& it) {
   json("op_timeout_ns", it.op_timeout)("least_timeout_ns", it.least_timeout)("rate", it.rate);
@@ -31,13 +17,14 @@ void fields(JsonFields& json, CoverageFile& it) {
   json("situations", it.coverage.situations)("untested", it.coverage.untested)
       .optional("calibration", it.calibration)
       .optional("load", it.load);
+  if (it.calibration && (it.calibration->read_timeout <= Nanos{0} || it.calibration->rate < 0))
+    throw UsageError("the calibration has no positive timeout, or a negative rate");
 }
 
 constexpr Journal<CoverageFile> coverage_journal{"coverage.json"};  // Of one line.
 
 void write_coverage_file(const std::filesystem::path& run_folder, const CoverageFile& file) {
-  write_file_atomically(run_folder / coverage_journal.file,
-                        to_json(JsonFields::encode(file)) + "\n");
+  write_file_atomically(run_folder / coverage_journal.file, JsonFields::line(file));
 }
 
 CoverageFile read_coverage_file(const std::filesystem::path& run_folder) {

@@ -26,7 +26,7 @@ struct Journal {
   std::vector<Record> read(const std::filesystem::path& run_folder) const {
     std::vector<Record> all;
     read_json_lines(run_folder / file,
-                    [&](const Value& line) { JsonFields::decode(line, all.emplace_back(), file); });
+                    [&](const Value& line) { JsonFields::decode(line, all.emplace_back()); });
     return all;
   }
 };

@@ -25,7 +25,7 @@ void ResponseJournal::add(const Op& invocation, Kind outcome, RawResponse raw) {
   if (outcome == Kind::fail && invocation.f == "write") record.written = to_text(value);
   if (outcome == Kind::fail && invocation.f == "cas" && value.is_list() && !value.as_list().empty())
     record.written = to_text(value.as_list().back());
-  const std::string line = to_json(JsonFields::encode(std::move(record))) + "\n";
+  const std::string line = JsonFields::line(std::move(record));
   const std::lock_guard lock(mutex_);
   pending_ += line;
   if (++lines_ % lines_at_once == 0) write_pending();

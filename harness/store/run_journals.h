@@ -1,6 +1,7 @@
 #pragma once
 
 #include "harness/cpu_wait.h"
+#include "harness/io/record_fields.h"
 #include "harness/known_issue.h"
 #include "harness/member_state.h"
 #include "harness/records/moment.h"
@@ -33,11 +34,6 @@ inline void fields(JsonFields& json, Moment& it) {
 inline constexpr Journal<Moment> moment_journal{"moments.jsonl"};
 
 // Those in force when a run began, so that a later check waives the same.
-inline void fields(JsonFields& json, KnownIssue& it) {
-  json("fingerprint", it.fingerprint)("text", it.text)("diagnosis", it.diagnosis);
-  json("reason", it.reason)("expires", it.expires);
-  json.optional("after_removal", it.after_removal, it.after_removal);
-}
 inline constexpr Journal<KnownIssue> known_issue_journal{"known-issues.jsonl"};
 
 }  // namespace clew

@@ -4,9 +4,9 @@
 
 #include "harness/error.h"
 #include "harness/io/atomic_file.h"
+#include "harness/io/json_fields.h"
 #include "harness/io/regular_file.h"
 #include "harness/store/compressed_run.h"
-#include "harness/value.h"
 
 namespace clew {
 namespace {
@@ -21,135 +21,32 @@ const std::string own_link = [] {
   return link;
 }();
 
-Value texts(const std::vector<std::string>& items) {
-  Value::List list;
-  for (const std::string& item : items) list.emplace_back(item);
-  return list;
-}
-
-Value pairs(const std::vector<std::pair<std::string, std::string>>& items) {
-  Value::Object object;
-  for (const auto& [name, text] : items) object.emplace_back(name, text);
-  return Value::object(std::move(object));
-}
-
-// Reads members of run.json; says which one is missing or of the wrong type.
-class Reader {
- public:
-  explicit Reader(const std::string& text) : root_(parse_json(text)) {
-    if (!root_.is_object()) throw UsageError("run.json: must be a JSON object");
-    if (this->text("schema") != "clew.run/1")
-      throw UsageError("run.json: schema '" + this->text("schema") + "' is not clew.run/1");
-  }
-  bool has(const char* name) const { return root_.find(name) != nullptr && !need(name).is_nil(); }
-  std::string text(const char* name) const {
-    const Value& member = need(name);
-    if (!member.is_text())
-      throw UsageError("run.json: \"" + std::string(name) + "\" must be a string");
-    return member.as_text();
-  }
-  // Of what older runs do not have.
-  std::string text(const char* name, const char* otherwise) const {
-    return root_.find(name) == nullptr ? otherwise : text(name);
-  }
-  std::int64_t number(const char* name) const {
-    const Value& member = need(name);
-    if (!member.is_int())
-      throw UsageError("run.json: \"" + std::string(name) + "\" must be a number");
-    return member.as_int();
-  }
-  std::vector<std::string> texts(const char* name) const {
-    const Value& member = need(name);
-    std::vector<std::string> items;
-    if (!member.is_list())
-      throw UsageError("run.json: \"" + std::string(name) + "\" must be a list");
-    for (const Value& item : member.as_list())
-      items.push_back(item.is_text() ? item.as_text() : to_json(item));
-    return items;
-  }
-  std::vector<std::pair<std::string, std::string>> pairs(const char* name) const {
-    const Value& member = need(name);
-    std::vector<std::pair<std::string, std::string>> items;
-    if (!member.is_object())
-      throw UsageError("run.json: \"" + std::string(name) + "\" must be an object");
-    for (const auto& [key, item] : member.as_object())
-      items.emplace_back(key, item.is_text() ? item.as_text() : to_json(item));
-    return items;
-  }
-
- private:
-  const Value& need(const char* name) const {
-    const Value* member = root_.find(name);
-    if (member == nullptr) throw UsageError("run.json: \"" + std::string(name) + "\" is missing");
-    return *member;
-  }
-  Value root_;
-};
-
 }  // namespace
 
-std::string run_info_to_json(const RunInfo& info) {
-  return to_json(Value::object({
-             {"schema", "clew.run/1"},
-             {"name", info.name},
-             {"system", info.system},
-             {"system_version", info.system_version},
-             {"workload", info.workload},
-             {"nemesis", info.nemesis},
-             {"seed", std::to_string(info.seed)},  // 64 bits do not fit every JSON reader's number.
-             {"nodes", texts(info.nodes)},
-             {"concurrency", info.concurrency},
-             {"time_limit_ns", Value(std::int64_t{info.time_limit.count()})},
-             {"started", info.started},
-             {"clew_version", info.clew_version},
-             {"argv", texts(info.argv)},
-             {"repeat_command", info.repeat_command},
-             {"environment", pairs(info.environment)},
-             {"options", pairs(info.options)},
-             {"compared_options", info.compared_options ? Value(*info.compared_options) : Value()},
-             {"mode", info.mode ? Value(*info.mode) : Value()},
-             {"promise", std::string(to_string(info.promise.level))},
-             {"promise_words", info.promise.words},
-             {"promise_isolation", info.promise.isolation},
-             {"expect", info.expects_promised ? "promised" : "linearizable"},
-             {"server_settings", texts(info.server_settings)},
-         })) +
-         "\n";
+// Older runs lack the optional members.
+static void fields(JsonFields& json, RunInfo& it) {
+  json.schema("clew.run/1")("name", it.name)("system", it.system);
+  json("system_version", it.system_version)("workload", it.workload)("nemesis", it.nemesis);
+  json.digits("seed", it.seed)("nodes", it.nodes)("concurrency", it.concurrency);
+  json("time_limit_ns", it.time_limit)("started", it.started)("clew_version", it.clew_version);
+  json("argv", it.argv)("repeat_command", it.repeat_command);
+  json.members("environment", it.environment).members("options", it.options);
+  json.nullable("compared_options", it.compared_options).nullable("mode", it.mode);
+  if (json.has("promise")) json.code("promise", it.promise.level, Guaranteed::lost_writes);
+  json.optional("promise_words", it.promise.words);
+  json.optional("promise_isolation", it.promise.isolation);
+  std::string expect = it.expects_promised ? "promised" : "linearizable";
+  json.optional("expect", expect).optional("server_settings", it.server_settings);
+  it.expects_promised = expect == "promised";
 }
 
-RunInfo run_info_from_json(const std::string& text) {
-  const Reader reader(text);
-  RunInfo info{};
-  info.name = reader.text("name");
-  info.system = reader.text("system");
-  info.system_version = reader.text("system_version");
-  info.workload = reader.text("workload");
-  info.nemesis = reader.text("nemesis");
-  try {
-    info.seed = std::stoull(reader.text("seed"));
-  } catch (const std::logic_error&) {
-    throw UsageError("run.json: \"seed\" must be a number in a string");
-  }
-  info.nodes = reader.texts("nodes");
-  info.concurrency = static_cast<int>(reader.number("concurrency"));
-  info.time_limit = Nanos(reader.number("time_limit_ns"));
-  info.started = reader.text("started");
-  info.clew_version = reader.text("clew_version");
-  info.argv = reader.texts("argv");
-  info.repeat_command = reader.text("repeat_command");
-  info.environment = reader.pairs("environment");
-  info.options = reader.pairs("options");
-  if (reader.has("compared_options")) info.compared_options = reader.text("compared_options");
-  if (reader.has("mode")) info.mode = reader.text("mode");
-  const std::string promise = reader.text("promise", "linearizable");
-  const auto level = guaranteed(promise);
-  if (!level) throw UsageError("run.json: \"promise\" is '" + promise + "', which means nothing");
-  info.promise = {*level, reader.text("promise_words", ""), reader.text("promise_isolation", "")};
-  info.expects_promised = reader.text("expect", "linearizable") == "promised";
-  if (reader.has("server_settings"))  // Older runs drew none.
-    info.server_settings = reader.texts("server_settings");
+std::string run_info_to_json(const RunInfo& info) { return JsonFields::line(info); }
+
+RunInfo run_info_from_json(const std::string& text) try {
+  RunInfo info;
+  JsonFields::decode(parse_json(text), info);
   return info;
-}
+} catch (const UsageError& e) { throw UsageError(std::string("run.json: ") + e.what()); }
 
 RunInfo read_run_info(const fs::path& folder) try {
   return run_info_from_json(read_regular_file(folder / "run.json"));

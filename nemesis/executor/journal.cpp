@@ -23,17 +23,7 @@ namespace {
 
 // null: nothing but the clock.
 void trigger_field(JsonFields& json, const char* name, Trigger& trigger) {
-  Value value = trigger.event.empty() ? Value() : JsonFields::encode(trigger);
-  json.optional(name, value);
-  if (!value.is_nil()) JsonFields::decode(value, trigger, name);
-}
-
-void parameters_field(JsonFields& json, Parameters& parameters) {
-  Value value = Value::object({parameters.begin(), parameters.end()});
-  json.optional("parameters", value);
-  if (!parameters.empty() || !value.is_object()) return;
-  for (const auto& [name, item] : value.as_object())
-    JsonFields::decode(item, parameters.emplace_back(name, "").second, name.c_str());
+  if (!json.is_null(name, trigger.event.empty())) json(name, trigger);
 }
 
 struct FaultLine {
@@ -47,7 +37,7 @@ void fields(JsonFields& json, FaultLine& line) {
   FaultRecord& it = line.fault;
   json.optional("event", line.event).optional("time", line.time);
   json("id", it.id)("fault", it.fault).optional("kind", it.kind)("target", it.target);
-  parameters_field(json, it.parameters);
+  if (json.has("parameters")) json.members("parameters", it.parameters);
   json("planned", it.planned)("planned_heal", it.planned_heal);
   trigger_field(json, "on", it.on);
   trigger_field(json, "until", it.until);
@@ -79,7 +69,7 @@ std::vector<FaultRecord> read_journal(const std::filesystem::path& path) {
   std::map<std::string, std::size_t> place;
   read_json_lines(path, [&](const Value& json) {
     FaultLine line;
-    JsonFields::decode(json, line, "id");
+    JsonFields::decode(json, line);
     const auto [it, fresh] = place.emplace(line.fault.id, faults.size());
     if (fresh) faults.emplace_back();
     faults[it->second] = std::move(line.fault);

@@ -55,7 +55,7 @@ class Partition final : public Fault {
       {"clients", OptionSpec::Kind::flag, "",
        "also cut the first side of the partition off from the clients"},
       {"reset", OptionSpec::Kind::flag, "",
-       "at the heal, reset the stalled TCP connections, so that their messages are lost instead of "
+       "at the heal, reset the blocked TCP connections, so that their messages are lost instead of "
        "late. This does not work over SSH"},
   }};
 

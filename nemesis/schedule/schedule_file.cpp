@@ -288,25 +288,19 @@ std::vector<FaultRecord> read_entries(const std::string& where, const toml::tabl
   return schedule;
 }
 
-std::string quoted(const std::string& text) {
-  std::string out;
-  append_json_string(out, text);  // A JSON string is a TOML basic string.
-  return out;
-}
-
 // Exact: a schedule that is printed and read again is the same.
 std::string duration_text(Nanos duration) {
   const auto ns = duration.count();
   for (const auto& [unit, size] :
        {std::pair<const char*, std::int64_t>{"s", 1'000'000'000}, {"ms", 1'000'000}, {"us", 1'000}})
-    if (ns % size == 0) return quoted(std::to_string(ns / size) + unit);
-  return quoted(std::to_string(ns) + "ns");
+    if (ns % size == 0) return toml_string(std::to_string(ns / size) + unit);
+  return toml_string(std::to_string(ns) + "ns");
 }
 
 std::string trigger_text(const Trigger& trigger) {
-  std::string text = "{ " + trigger.event + " = " + quoted(trigger.match);
-  if (!trigger.node.empty()) text += ", node = " + quoted(trigger.node);
-  if (!trigger.after.empty()) text += ", after = " + quoted(trigger.after);
+  std::string text = "{ " + trigger.event + " = " + toml_string(trigger.match);
+  if (!trigger.node.empty()) text += ", node = " + toml_string(trigger.node);
+  if (!trigger.after.empty()) text += ", after = " + toml_string(trigger.after);
   if (trigger.count != 1) text += ", count = " + std::to_string(trigger.count);
   if (trigger.delay != Nanos{0}) text += ", delay = " + duration_text(trigger.delay);
   return text + " }";
@@ -336,10 +330,10 @@ std::string schedule_to_toml(const std::vector<FaultRecord>& schedule) {
                         : entry.planned_heal == never ? never
                                                       : entry.planned_heal - entry.planned;
     text += (text.empty() ? "[[fault]]\n" : "\n[[fault]]\n");
-    text += "id = " + quoted(entry.id) + "\nfault = " + quoted(entry.fault) + "\n";
-    if (!entry.kind.empty()) text += "kind = " + quoted(entry.kind) + "\n";
-    text += "target = " + quoted(entry.target) + "\n";
-    if (!entry.group.empty()) text += "group = " + quoted(entry.group) + "\n";
+    text += "id = " + toml_string(entry.id) + "\nfault = " + toml_string(entry.fault) + "\n";
+    if (!entry.kind.empty()) text += "kind = " + toml_string(entry.kind) + "\n";
+    text += "target = " + toml_string(entry.target) + "\n";
+    if (!entry.group.empty()) text += "group = " + toml_string(entry.group) + "\n";
     if (!waits || entry.planned > Nanos{0}) text += "at = " + duration_text(entry.planned) + "\n";
     if (waits) text += "on = " + trigger_text(entry.on) + "\n";
     if (entry.latest != never) text += "latest = " + duration_text(entry.latest) + "\n";
@@ -347,7 +341,8 @@ std::string schedule_to_toml(const std::vector<FaultRecord>& schedule) {
     if (!entry.until.event.empty()) text += "until = " + trigger_text(entry.until) + "\n";
     if (entry.looks_first) text += "look = true\n";
     for (const auto& [name, value] : entry.parameters)
-      text += name + " = " + (value == "true" || value == "false" ? value : quoted(value)) + "\n";
+      text +=
+          name + " = " + (value == "true" || value == "false" ? value : toml_string(value)) + "\n";
   }
   return text;
 }

@@ -233,8 +233,9 @@ std::string dossier_json(const Dossier& dossier) {
   if (!dossier.tolerated.empty())
     members.emplace_back("tolerated", tolerated_value(dossier.tolerated));
   if (!dossier.code.functions.empty() || !dossier.code.notes.empty())
-    members.emplace_back("code", function_list_value(dossier.code));
-  if (!dossier.sweep.operations.empty()) members.emplace_back("sweep", sweep_value(dossier.sweep));
+    members.emplace_back("code", JsonFields::encode(dossier.code));
+  if (!dossier.sweep.operations.empty())
+    members.emplace_back("sweep", JsonFields::encode(dossier.sweep));
   if (!dossier.simulated.empty())
     members.emplace_back("simulated",
                          Value::List(dossier.simulated.begin(), dossier.simulated.end()));

@@ -115,16 +115,12 @@ void write_function_list(Markup& page, const FunctionCoverage& code) {
   }
 }
 
-Value function_list_value(const FunctionCoverage& code) {
-  Value::List functions;
-  for (const ServerFunction& it : code.functions)
-    functions.push_back(Value::object({{"package", it.package},
-                                       {"name", it.name},
-                                       {"file", it.file},
-                                       {"line", it.line},
-                                       {"entered", it.is_entered}}));
-  return Value::object(
-      {{"functions", functions}, {"notes", Value::List(code.notes.begin(), code.notes.end())}});
+void fields(JsonFields& json, FunctionCoverage& code) {
+  json.list("functions", code.functions, [&](ServerFunction& it) {
+    json("package", it.package)("name", it.name)("file", it.file)("line", it.line);
+    json("entered", it.is_entered);
+  });
+  json("notes", code.notes);
 }
 
 std::string function_list_lcov(const FunctionCoverage& code) {

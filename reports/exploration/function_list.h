@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
+#include "harness/io/json_fields.h"
 #include "harness/records/server_functions.h"
-#include "harness/value.h"
 #include "reports/html/markup.h"
 
 namespace clew {
@@ -14,7 +14,7 @@ namespace clew {
 void merge(FunctionCoverage& all, const FunctionCoverage& part);
 
 void write_function_list(Markup& page, const FunctionCoverage& code);
-Value function_list_value(const FunctionCoverage& code);
+void fields(JsonFields& json, FunctionCoverage& code);
 std::string function_list_lcov(const FunctionCoverage& code);
 
 }  // namespace clew

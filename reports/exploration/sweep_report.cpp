@@ -33,17 +33,9 @@ Nanos percentile_of(std::vector<Nanos> times, std::size_t percent) {
   return times.empty() ? never : times[(times.size() - 1) * percent / 100];
 }
 
-Value time_or_null(Nanos time) { return time == never ? Value() : Value(time.count()); }
-Value cell_count(std::uint64_t count) { return static_cast<std::int64_t>(count); }
-
-Value cells_value(const SweptFault& it, Value::Object first = {}) {
-  first.insert(first.end(), {{"cells", cell_count(it.cells)},
-                             {"played", cell_count(it.played)},
-                             {"missed", cell_count(it.missed)},
-                             {"failed", cell_count(it.failed)},
-                             {"undecided", cell_count(it.undecided)}});
-  if (it.earlier > 0) first.emplace_back("earlier", cell_count(it.earlier));
-  return Value::object(std::move(first));
+void cell_fields(JsonFields& json, SweptFault& it) {
+  json("cells", it.cells)("played", it.played)("missed", it.missed)("failed", it.failed);
+  json("undecided", it.undecided).optional("earlier", it.earlier, it.earlier > 0);
 }
 
 // The most played come first.
@@ -159,29 +151,19 @@ std::string sweep_summary(const SweepGrid& grid) {
   return text;
 }
 
-Value sweep_value(const SweepGrid& grid) {
-  Value::List operations, tiers;
-  for (const SweptFault& tier : grid.tiers) tiers.push_back(cells_value(tier));
-  for (const SweptOperation& it : grid.operations) {
-    Value::List faults, recoveries;
-    for (const SweptFault& pair : it.faults)
-      faults.push_back(cells_value(pair, {{"fault", pair.fault}}));
-    for (const Nanos time : it.recoveries) recoveries.emplace_back(time.count());
-    operations.push_back(
-        Value::object({{"name", it.name},
-                       {"what", it.what},
-                       {"moments", cell_count(it.moments)},
-                       {"completed", cell_count(it.completed)},
-                       {"incomplete", cell_count(it.incomplete)},
-                       {"median_recovery_ns", time_or_null(percentile_of(it.recoveries, 50))},
-                       {"recoveries_ns", std::move(recoveries)},
-                       {"faults", std::move(faults)}}));
-  }
-  Value::Object sweep{{"took_ns", grid.took.count()},
-                      {"rest_ns", time_or_null(time_for_the_rest(grid, all_cells(grid)))},
-                      {"operations", std::move(operations)}};
-  if (!tiers.empty()) sweep.emplace_back("tiers", std::move(tiers));
-  return Value::object(std::move(sweep));
+void fields(JsonFields& json, SweepGrid& grid) {
+  json("took_ns", grid.took);
+  json.derived("rest_ns", [&] { return time_for_the_rest(grid, all_cells(grid)); });
+  json.list("operations", grid.operations, [&](SweptOperation& it) {
+    json("name", it.name)("what", it.what)("moments", it.moments)("completed", it.completed);
+    json("incomplete", it.incomplete);
+    json.derived("median_recovery_ns", [&] { return percentile_of(it.recoveries, 50); });
+    json("recoveries_ns", it.recoveries);
+    json.list("faults", it.faults,
+              [&](SweptFault& cells) { cell_fields(json("fault", cells.fault), cells); });
+  });
+  if (json.has("tiers", !grid.tiers.empty()))
+    json.list("tiers", grid.tiers, [&](SweptFault& cells) { cell_fields(json, cells); });
 }
 
 void write_sweep(Markup& page, const SweepGrid& grid) {

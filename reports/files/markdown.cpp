@@ -8,6 +8,7 @@
 #include "reports/results/group_text.h"
 #include "reports/results/headline.h"
 #include "reports/results/lead.h"
+#include "reports/results/shown_checks.h"
 #include "reports/results/story.h"
 #include "reports/wording.h"
 
@@ -45,12 +46,11 @@ std::string figures(const Results& results) {
     out += row("gate " + literal(gate.text, 60),
                (failed(gate) ? "**failed**" : std::string(gate_words(gate))) + ": " +
                    literal(gate.measured));
-  for (const Verdict& verdict : results.verdicts)
-    out += row("checker " + literal(verdict.checker, 60),
-               std::string(to_string(verdict.outcome)) +
-                   (verdict.cause.empty() ? "" : " (" + literal(verdict.cause) + ")") + ", " +
-                   (verdict.exact ? "exact" : "not exact") + ", " +
-                   format_duration(verdict.check_time));
+  for (const auto& [name, verdict, check_time] : shown_checks(results))
+    out += row("check " + literal(name, 60),
+               std::string(to_string(verdict->outcome)) +
+                   (verdict->cause.empty() ? "" : " (" + literal(verdict->cause) + ")") + ", " +
+                   (verdict->exact ? "exact" : "not exact") + ", " + format_duration(check_time));
   if (has_seed(results)) out += row("seed", std::to_string(results.seed));
   return out;
 }

@@ -53,7 +53,7 @@ void contents(Markup& page, const Results& results, const Recording& recording) 
   link(!results.performance.bins.empty(), "performance", "Performance");
   link(key_count(results).total > 0, "keys", "Keys");
   link(!results.coverage.situations.empty(), "coverage", "Coverage");
-  link(!results.verdicts.empty(), "checkers", "Checkers");
+  link(!results.verdicts.empty(), "checkers", "Checks");
   link(!results.faults.empty(), "faults", "Faults");
   link(lanes && !recording.logs.lines.empty(), "logs", "Logs");
   link(recording.job.size() > 1, "trend", "Trend");

@@ -9,6 +9,7 @@
 #include "reports/html/svg.h"
 #include "reports/results/findings.h"
 #include "reports/results/recovery.h"
+#include "reports/results/shown_checks.h"
 #include "reports/results/story.h"
 #include "reports/wording.h"
 
@@ -262,12 +263,13 @@ void close_table(Markup& page) { page.close().close().close(); }
 
 void html_checkers(Markup& page, const Results& results) {
   if (results.verdicts.empty()) return;
-  page.open("section", {{"id", "checkers"}}).element("h2", "Checkers");
-  open_table(page, "Checkers",
-             {"checker", "verdict", "model", "method", "#keys", "#check time", "reason"});
-  for (const Verdict& verdict : results.verdicts) {
+  page.open("section", {{"id", "checkers"}}).element("h2", "Checks");
+  open_table(page, "Checks",
+             {"check", "verdict", "model", "method", "#keys", "#check time", "reason"});
+  for (const ShownCheck& check : shown_checks(results)) {
+    const Verdict& verdict = *check.worst;
     page.open("tr", {{"class", std::string(outcome_class(verdict.outcome))}});
-    cell(page, plain(verdict.checker, 60));
+    cell(page, plain(check.name, 60));
     cell(page, std::string(outcome_words(verdict.outcome)) +
                    (verdict.cause.empty() ? "" : " (" + plain(verdict.cause, 200) + ")"));
     cell(page, plain(verdict.model, 60));
@@ -275,7 +277,7 @@ void html_checkers(Markup& page, const Results& results) {
     std::size_t keys = 0;
     for (const KeyVerdict& key : verdict.keys) keys += keys_in(key);
     cell(page, keys == 0 ? "–" : grouped(keys), "num");
-    cell(page, format_duration(verdict.check_time), "num");
+    cell(page, format_duration(check.check_time), "num");
     std::string reason = plain(verdict.reason, 400);
     if (verdict.dropped_calls > 0)
       reason += (reason.empty() ? "" : "; ") + counted(verdict.dropped_calls, "operation") +

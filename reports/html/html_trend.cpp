@@ -11,9 +11,10 @@ void html_trend(Markup& page, const Results& results, const Recording& recording
   if (recording.job.size() < 2) return;
   page.open("section", {{"id", "trend"}});
   page.element("h2", "Trend");
-  page.element("p", "The last " + counted(runs.size(), "run") +
-                        " of this job with the same options in this store, oldest first; this one "
-                        "is the last.");
+  page.element(
+      "p", "The last " + counted(runs.size(), "run") +
+               " of this job with the same options in this store folder, oldest first; this one "
+               "is the last.");
   trend_left_out(page, recording.job, job);
   trend_strip(page, runs, false);
   trend_rates(page, runs);

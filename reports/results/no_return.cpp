@@ -122,13 +122,13 @@ std::string NoReturn::sentence() const {
          " runs still failed, and from after it " + share(found->after);
 }
 
-std::string no_return_json(const NoReturn& it) { return to_json(JsonFields::encode(it)) + "\n"; }
+std::string no_return_json(const NoReturn& it) { return JsonFields::line(it); }
 
 std::optional<NoReturn> read_no_return(const std::filesystem::path& run_folder) {
   const std::filesystem::path file = run_folder / no_return_file;
   if (std::error_code error; !std::filesystem::exists(file, error)) return std::nullopt;
   NoReturn read;
-  JsonFields::decode(parse_json(read_regular_file(file)), read, no_return_file);
+  JsonFields::decode(parse_json(read_regular_file(file)), read);
   return read;
 }
 

@@ -1,415 +1,211 @@
 #pragma once
 
-#include <concepts>
 #include <string>
 
 #include "checkers/linearizability/merged_verdict.h"
+#include "harness/io/record_fields.h"
 #include "reports/results/causes.h"
 #include "reports/results/fingerprint.h"
 #include "reports/results/results.h"
 #include "reports/results/waivers.h"
+#include "reports/wording.h"
 
+// The members of results.json.
 namespace clew {
 
-// A type is described once, by fields(archive, value); a Writer and a Reader
-// walk the same description, so what is written is what is read.
-template <class T, class U>
-concept Is = std::same_as<std::remove_const_t<T>, U>;
-
-template <class A, Is<Verb> T>
-void fields(A& a, T& t) {
-  a("name", t.name);
-  a("shows", t.shows);
-  a("changes", t.changes);
+inline void cause_fields(JsonFields& json, Cause& cause) {
+  std::string message = cause, code = cause.code();
+  json.nullable("cause", message).optional("cause_code", code, !message.empty());
+  if (json.is_reading()) cause = code.empty() ? Cause::from_message(message) : Cause(code, message);
 }
 
-template <class A, Is<Promise> T>
-void fields(A& a, T& t) {
-  a("level", t.level);
-  a.nullable("words", t.words);
-  a.nullable("isolation", t.isolation);
+inline void fields(JsonFields& json, Verb& it) {
+  json("name", it.name)("shows", it.shows)("changes", it.changes);
 }
 
-template <class A, Is<ByPromise> T>
-void fields(A& a, T& t) {
-  a("verdict", t.outcome);
-  a.nullable("reason", t.reason);
+inline void fields(JsonFields& json, Promise& it) {
+  json.code("level", it.level, Guaranteed::lost_writes).nullable("words", it.words);
+  json.nullable("isolation", it.isolation);
 }
 
-template <class A, Is<Tally> T>
-void fields(A& a, T& t) {
-  a.derived("total", [&] { return t.total(); });
-  a("ok", t.ok);
-  a("fail", t.fail);
-  a("info", t.info);
+inline void fields(JsonFields& json, ByPromise& it) {
+  json.code("verdict", it.outcome, Outcome::invalid).nullable("reason", it.reason);
 }
 
-template <class A, Is<TimeBin> T>
-void fields(A& a, T& t) {
-  a("from_ns", t.from);
-  a("to_ns", t.to);
-  a("ops", t.ops);
-  a("p50_ns", t.p50);
-  a("p95_ns", t.p95);
-  a("p99_ns", t.p99);
-  a("max_ns", t.max);
+inline void fields(JsonFields& json, Tally& it) {
+  json.derived("total", [&] { return it.total(); });
+  json("ok", it.ok)("fail", it.fail)("info", it.info);
 }
 
-template <class A, Is<Performance> T>
-void fields(A& a, T& t) {
-  a("p50_ns", t.p50);
-  a("p95_ns", t.p95);
-  a("p99_ns", t.p99);
-  a("max_ns", t.max);
-  a("p99_quiet_ns", t.p99_quiet);
-  a("p99_fault_ns", t.p99_fault);
-  a("longest_outage_ns", t.longest_outage);
-  a("outage_from_ns", t.outage_from);
-  a("longest_read_outage_ns", t.longest_read_outage);
-  a("read_outage_from_ns", t.read_outage_from);
-  a("ok_per_second", t.ok_per_second);
-  a("bins", t.bins);
+inline void fields(JsonFields& json, TimeBin& it) {
+  json("from_ns", it.from)("to_ns", it.to)("ops", it.ops)("p50_ns", it.p50)("p95_ns", it.p95);
+  json("p99_ns", it.p99)("max_ns", it.max);
 }
 
-template <class A, Is<ShownCall> T>
-void fields(A& a, T& t) {
-  a("index", t.index);
-  a("process", t.process);
-  a("client", t.client);
-  a("node", t.node);
-  a("f", t.f);
-  a("text", t.text);
-  a("invoked_ns", t.invoked);
-  a("returned_ns", t.returned);
-  a("outcome", t.outcome);
-}
-template <class A, Is<Step> T>
-void fields(A& a, T& t) {
-  a("call", t.call);
-  a("state", t.state);
-}
-template <class A, Is<Blocked> T>
-void fields(A& a, T& t) {
-  a("call", t.call);
-  a("reason", t.reason);
-}
-template <class A, Is<LegalOrder> T>
-void fields(A& a, T& t) {
-  a("order", t.order);
-  a("blocked", t.blocked);
+inline void fields(JsonFields& json, Performance& it) {
+  json("p50_ns", it.p50)("p95_ns", it.p95)("p99_ns", it.p99)("max_ns", it.max);
+  json("p99_quiet_ns", it.p99_quiet)("p99_fault_ns", it.p99_fault);
+  json("longest_outage_ns", it.longest_outage)("outage_from_ns", it.outage_from);
+  json("longest_read_outage_ns", it.longest_read_outage);
+  json("read_outage_from_ns", it.read_outage_from)("ok_per_second", it.ok_per_second);
+  json("bins", it.bins);
 }
 
-template <class A, Is<Edge> T>
-void fields(A& a, T& t) {
-  a("from", t.from);
-  a("to", t.to);
-  a("why", t.why);
-  a.nullable("kind", t.kind);
-  a.nullable("key", t.key);
-  a("read", t.read);
+inline void fields(JsonFields& json, ShownCall& it) {
+  json("index", it.index)("process", it.process)("client", it.client)("node", it.node)("f", it.f);
+  json("text", it.text)("invoked_ns", it.invoked)("returned_ns", it.returned);
+  json.code("outcome", it.outcome, Kind::info);
+}
+inline void fields(JsonFields& json, Step& it) { json("call", it.call)("state", it.state); }
+inline void fields(JsonFields& json, Blocked& it) { json("call", it.call)("reason", it.reason); }
+inline void fields(JsonFields& json, LegalOrder& it) {
+  json("order", it.order)("blocked", it.blocked);
 }
 
-template <class A, Is<Counterexample> T>
-void fields(A& a, T& t) {
-  a("key", t.key);
-  a("class", t.anomaly);
-  a("sentence", t.sentence);
-  a("let_then", t.let_then);
-  a("minimal", t.minimal);
-  a("calls_in_key", t.calls_in_key);
-  a("calls", t.calls);
-  a("order", t.order);
-  a("blocked", t.blocked);
-  a("other_orders", t.other_orders);
-  a("cycle", t.cycle);
+inline void fields(JsonFields& json, Edge& it) {
+  json("from", it.from)("to", it.to)("why", it.why).nullable("kind", it.kind);
+  json.nullable("key", it.key)("read", it.read);
 }
 
-template <class A, Is<Guarantee> T>
-void fields(A& a, T& t) {
-  a("name", t.name);
-  a("verdict", t.outcome);
-  a.nullable("reason", t.reason);
-  a.nullable("key", t.key);
-}
-template <class A, Is<StaleReads> T>
-void fields(A& a, T& t) {
-  a("node", t.node);
-  a("reads", t.reads);
-  a("stale", t.stale);
-  a("median_ns", t.median);
-  a("worst_ns", t.worst);
-}
-template <class A, Is<Staleness> T>
-void fields(A& a, T& t) {
-  a("all", t.all);
-  a("nodes", t.nodes);
-}
-template <class A, Is<Classification> T>
-void fields(A& a, T& t) {
-  a("f", t.f);
-  a("error", t.error);
-  a("calls", t.calls);
-  a("ops", t.ops);
+inline void fields(JsonFields& json, Counterexample& it) {
+  json("key", it.key)("class", it.anomaly)("sentence", it.sentence)("let_then", it.let_then);
+  json("minimal", it.minimal)("calls_in_key", it.calls_in_key)("calls", it.calls);
+  json("order", it.order)("blocked", it.blocked)("other_orders", it.other_orders);
+  json("cycle", it.cycle);
 }
 
-template <class A, Is<Audit> T>
-void fields(A& a, T& t) {
-  a("keys", t.keys);
-  a("resting", t.resting);
-  a("undecided", t.undecided);
-  a("whole", t.whole);
-  a("needed", t.needed);
-  a.nullable("cause", t.cause);
+inline void fields(JsonFields& json, Guarantee& it) {
+  json("name", it.name);
+  json.code("verdict", it.outcome, Outcome::invalid).nullable("reason", it.reason);
+  json.nullable("key", it.key);
+}
+inline void fields(JsonFields& json, StaleReads& it) {
+  json("node", it.node)("reads", it.reads)("stale", it.stale)("median_ns", it.median);
+  json("worst_ns", it.worst);
+}
+inline void fields(JsonFields& json, Staleness& it) { json("all", it.all)("nodes", it.nodes); }
+inline void fields(JsonFields& json, Classification& it) {
+  json("f", it.f)("error", it.error)("calls", it.calls)("ops", it.ops);
 }
 
-template <class A, Is<KeyVerdict> T>
-void fields(A& a, T& t) {
-  a("key", t.key);
-  a("verdict", t.outcome);
-  a.nullable("cause", t.cause);
-  a("engine", t.engine);
-  a("calls", t.calls);
-  a("unknown_calls", t.unknown_calls);
-  a("max_concurrency", t.max_concurrency);
-  a("check_ns", t.check_time);
-  a("configurations", t.configurations);
-  a("events", t.events);
-  a("explained_events", t.explained);
-  a.nullable("still_holds", t.still_holds);
+inline void fields(JsonFields& json, Audit& it) {
+  json("keys", it.keys)("resting", it.resting)("undecided", it.undecided)("whole", it.whole);
+  json("needed", it.needed);
+  json.nullable("cause", it.cause);
 }
 
-template <class A, Is<Symptom> T>
-void fields(A& a, T& t) {
-  a("anomaly", t.anomaly);
-  if constexpr (std::is_const_v<T>) {
-    a("text", text_pattern(t.text));
-  } else {
-    a("text", t.text);  // All that older files have.
-  }
-  a("words", t.text);
-  a.nullable("diagnosis", t.onset.diagnosis);
-  a("sentence", t.sentence);
-  a("at_ns", t.onset.first_symptom);
-  a.nullable("node", t.onset.node);
+inline void fields(JsonFields& json, KeyVerdict& it) {
+  json("key", it.key);
+  json.code("verdict", it.outcome, Outcome::invalid);
+  cause_fields(json, it.cause);
+  json("engine", it.engine)("calls", it.calls)("unknown_calls", it.unknown_calls);
+  json("max_concurrency", it.max_concurrency)("check_ns", it.check_time);
+  json("configurations", it.configurations)("events", it.events)("explained_events", it.explained);
+  json.nullable("still_holds", it.still_holds);
 }
 
-template <class A, Is<KnownIssue> T>
-void fields(A& a, T& t) {
-  a("fingerprint", t.fingerprint);
-  a.nullable("text", t.text);
-  a.nullable("diagnosis", t.diagnosis);
-  a("reason", t.reason);
-  a.nullable("expires", t.expires);
-  a("after_removal", t.after_removal);
+inline void fields(JsonFields& json, Symptom& it) {
+  json("anomaly", it.anomaly);
+  json.derived("text", [&] { return text_pattern(it.text); });
+  if (json.is_reading()) json("text", it.text);  // All that older files have.
+  json("words", it.text).nullable("diagnosis", it.onset.diagnosis)("sentence", it.sentence);
+  json("at_ns", it.onset.first_symptom).nullable("node", it.onset.node);
 }
 
-template <class A, Is<Claim> T>
-void fields(A& a, T& t) {
-  a("name", t.name);
-  a("status", t.status);
-  a("count", t.count);
-  a("counted", t.counted);
-  a.nullable("reason", t.reason);
+inline void fields(JsonFields& json, Claim& it) {
+  json("name", it.name);
+  json.code("status", it.status, ClaimStatus::not_shown)("count", it.count)("counted", it.counted);
+  json.nullable("reason", it.reason);
 }
 
-template <class A, Is<Verdict> T>
-void fields(A& a, T& t) {
-  a("name", t.checker);
-  a("verdict", t.outcome);
-  a.nullable("cause", t.cause);
-  a("reason", t.reason);
-  a.nullable("anomaly", t.anomaly);
-  a("model", t.model);
-  a("exact", t.exact);
-  a("check_ns", t.check_time);
-  a("dropped_calls", t.dropped_calls);
-  a("anomalies", t.counterexamples);
-  a("symptoms", t.symptoms);
-  a("still_holds", t.guarantees);
-  a.optional("staleness", t.staleness);
-  a.optional("rests_on", t.audit);
-  a.optional("by_promise", t.by_promise);
-  a.nullable("isolation", t.isolation);
-  a("not_refuted", t.not_refuted);
-  a("keys", t.keys);
+inline void fields(JsonFields& json, Verdict& it) {
+  json("name", it.checker);
+  json.code("verdict", it.outcome, Outcome::invalid);
+  cause_fields(json, it.cause);
+  json("reason", it.reason).nullable("anomaly", it.anomaly)("model", it.model)("exact", it.exact);
+  json("check_ns", it.check_time)("dropped_calls", it.dropped_calls);
+  json("anomalies", it.counterexamples)("symptoms", it.symptoms)("still_holds", it.guarantees);
+  json.nullable("staleness", it.staleness).nullable("rests_on", it.audit);
+  json.nullable("by_promise", it.by_promise).nullable("isolation", it.isolation);
+  json("not_refuted", it.not_refuted)("keys", it.keys);
 }
 
-template <class A, Is<FaultRecord> T>
-void fields(A& a, T& t) {
-  a("id", t.id);
-  a("fault", t.fault);
-  a("kind", t.kind);
-  a("target", t.target);
-  a("parameters", t.parameters);
-  a("cause", t.cause);
-  a("due_ns", t.due);
-  a("leader", t.leader);
-  a("planned_ns", t.planned);
-  a("planned_heal_ns", t.planned_heal);
-  a("applied_ns", t.applied);
-  a("healing_ns", t.healing);
-  a("healed_ns", t.healed);
-  a("hit", t.hit);
-  a("verified", t.verified);
-  a("evidence", t.evidence);
-  a("verified_healed", t.verified_healed);
-  a("heal_evidence", t.heal_evidence);
-  a("heal_code", t.heal_code);
-  a("spared", t.spared);
-  a.unless_empty("group", t.group);
-  a("error", t.error);
+inline void fields(JsonFields& json, FaultRecord& it) {
+  json("id", it.id)("fault", it.fault)("kind", it.kind)("target", it.target);
+  json("parameters", it.parameters)("cause", it.cause)("due_ns", it.due)("leader", it.leader);
+  json("planned_ns", it.planned)("planned_heal_ns", it.planned_heal)("applied_ns", it.applied);
+  json("healing_ns", it.healing)("healed_ns", it.healed)("hit", it.hit)("verified", it.verified);
+  json("evidence", it.evidence)("verified_healed", it.verified_healed);
+  json("heal_evidence", it.heal_evidence)("heal_code", it.heal_code)("spared", it.spared);
+  json.optional("group", it.group, !it.group.empty())("error", it.error);
 }
 
-template <class A, Is<FaultImpact> T>
-void fields(A& a, T& t) {
-  a("id", t.id);
-  a("progress_after_ns", t.progress_after);
-  a("recovered_after_ns", t.recovered_after);
-  a("tried_after_heal", t.tried_after_heal);
-  a("alone", t.alone);
+inline void fields(JsonFields& json, FaultImpact& it) {
+  json("id", it.id)("progress_after_ns", it.progress_after);
+  json("recovered_after_ns", it.recovered_after)("tried_after_heal", it.tried_after_heal);
+  json("alone", it.alone);
 }
 
-template <class A, Is<Recovery> T>
-void fields(A& a, T& t) {
-  a("faults", t.faults);
-  a("minority_down", t.minority_down);
-  a("majority_down", t.majority_down);
-  a("broken_claims", t.broken_claims);
+inline void fields(JsonFields& json, Recovery& it) {
+  json("faults", it.faults)("minority_down", it.minority_down)("majority_down", it.majority_down);
+  json("broken_claims", it.broken_claims);
 }
 
-template <class A, Is<Gate> T>
-void fields(A& a, T& t) {
-  a("text", t.text);
-  a("name", t.name);
-  a("limit_ns", t.limit);
-  a("held", t.held);
-  a("skipped", t.skipped);
-  a("measured", t.measured);
+inline void fields(JsonFields& json, Gate& it) {
+  json("text", it.text)("name", it.name)("limit_ns", it.limit)("held", it.held);
+  json("skipped", it.skipped)("measured", it.measured);
 }
 
-template <class A, Is<LeaderSpan> T>
-void fields(A& a, T& t) {
-  a("node", t.node);
-  a("term", t.term);
-  a("from_ns", t.from);
-  a("to_ns", t.to);
-  a("certain", t.certain);
-  a.unless_empty("group", t.group);
+inline void fields(JsonFields& json, LeaderSpan& it) {
+  json("node", it.node)("term", it.term)("from_ns", it.from)("to_ns", it.to)("certain", it.certain);
+  json.optional("group", it.group, !it.group.empty());
 }
 
-template <class A, Is<GroupSummary> T>
-void fields(A& a, T& t) {
-  a("name", t.name);
-  a("replicas", t.replicas);
-  a("keys", t.keys);
-  a("aimed", t.aimed);
-  a("leader_hits", t.leader_hits);
-  a("leader_changes", t.leader_changes);
-  a("logged_elections", t.logged_elections);
-  a("longest_outage_ns", t.longest_outage);
-  a("outage_from_ns", t.outage_from);
-  a("longest_stall_ns", t.longest_stall);
+inline void fields(JsonFields& json, GroupSummary& it) {
+  json("name", it.name)("replicas", it.replicas)("keys", it.keys)("aimed", it.aimed);
+  json("leader_hits", it.leader_hits)("leader_changes", it.leader_changes);
+  json("logged_elections", it.logged_elections)("longest_outage_ns", it.longest_outage);
+  json("outage_from_ns", it.outage_from)("longest_stall_ns", it.longest_stall);
 }
 
-template <class A, Is<Reached> T>
-void fields(A& a, T& t) {
-  a("name", t.name);
-  a("what", t.what);
-  a("count", t.count);
+inline void fields(JsonFields& json, Tolerated& it) {
+  json("rule", it.rule)("text", it.text)("example", it.example)("count", it.count);
+  json.optional("command", it.command, !it.command.empty());
 }
 
-template <class A, Is<Tolerated> T>
-void fields(A& a, T& t) {
-  a("rule", t.rule);
-  a("text", t.text);
-  a("example", t.example);
-  a("count", t.count);
+inline void fields(JsonFields& json, ClusterEvent& it) {
+  json("at_ns", it.at)("kind", it.kind)("node", it.node)("term", it.term);
+  json.optional("group", it.group, !it.group.empty());
 }
 
-template <class A, Is<Untested> T>
-void fields(A& a, T& t) {
-  a("what", t.what);
-  a("why", t.why);
-  a("enable", t.enable);
-  a("code", t.code);
+inline void fields(JsonFields& json, FindingWindow& it) {
+  json("from_ns", it.from)("to_ns", it.to)("faults", it.faults)("events", it.events);
 }
 
-template <class A, Is<Calibration> T>
-void fields(A& a, T& t) {
-  a("latency_ns", t.latency);
-  a("election_ns", t.election);
-  a("restart_ns", t.restart);
-  a("read_timeout_ns", t.read_timeout);
-  a("rate", t.rate);
-  a("time_scale", t.time_scale);
+inline void fields(JsonFields& json, SplitBrain::Side& it) {
+  json("nodes", it.nodes)("acknowledged", it.acknowledged)("lost", it.lost);
 }
 
-template <class A, Is<ClusterEvent> T>
-void fields(A& a, T& t) {
-  a("at_ns", t.at);
-  a("kind", t.kind);
-  a("node", t.node);
-  a("term", t.term);
-  a.unless_empty("group", t.group);
+inline void fields(JsonFields& json, SplitBrain& it) {
+  json("from_ns", it.from)("to_ns", it.to)("loser", it.loser)("winner", it.winner);
 }
 
-template <class A, Is<FindingWindow> T>
-void fields(A& a, T& t) {
-  a("from_ns", t.from);
-  a("to_ns", t.to);
-  a("faults", t.faults);
-  a("events", t.events);
+inline void fields(JsonFields& json, RunFinding& it) {
+  json("checker", it.checker)("anomaly", it.anomaly)("key", it.key);
+  json.nullable("diagnosis", it.diagnosis).nullable("evidence", it.evidence)("at_ns", it.at);
+  json("op", it.op).nullable("node", it.node).nullable("leader", it.leader)("term", it.term);
+  json("window", it.window)("node_events", it.node_events).nullable("split_brain", it.split_brain);
+  json.optional("group", it.group, !it.group.empty());
 }
 
-template <class A, Is<SplitBrain::Side> T>
-void fields(A& a, T& t) {
-  a("nodes", t.nodes);
-  a("acknowledged", t.acknowledged);
-  a("lost", t.lost);
+inline void fields(JsonFields& json, LostWrites& it) {
+  json("acknowledged", it.acknowledged)("lost", it.lost)("keys", it.keys);
+  json("unconfirmed", it.unconfirmed);
 }
 
-template <class A, Is<SplitBrain> T>
-void fields(A& a, T& t) {
-  a("from_ns", t.from);
-  a("to_ns", t.to);
-  a("loser", t.loser);
-  a("winner", t.winner);
-}
-
-template <class A, Is<RunFinding> T>
-void fields(A& a, T& t) {
-  a("checker", t.checker);
-  a("anomaly", t.anomaly);
-  a("key", t.key);
-  a.nullable("diagnosis", t.diagnosis);
-  a.nullable("evidence", t.evidence);
-  a("at_ns", t.at);
-  a("op", t.op);
-  a.nullable("node", t.node);
-  a.nullable("leader", t.leader);
-  a("term", t.term);
-  a("window", t.window);
-  a("node_events", t.node_events);
-  a.optional("split_brain", t.split_brain);
-  a.unless_empty("group", t.group);
-}
-
-template <class A, Is<LostWrites> T>
-void fields(A& a, T& t) {
-  a("acknowledged", t.acknowledged);
-  a("lost", t.lost);
-  a("keys", t.keys);
-  a("unconfirmed", t.unconfirmed);
-}
-
-template <class A, Is<ShownResponse> T>
-void fields(A& a, T& t) {
-  a("op", t.op);
-  a("response", t.response);
-  a.nullable("place", t.place);
-  a.nullable("rule", t.rule);
-  a.nullable("key", t.key);
-  a.nullable("text", t.text);
+inline void fields(JsonFields& json, ShownResponse& it) {
+  json("op", it.op)("response", it.response).nullable("place", it.place).nullable("rule", it.rule);
+  json.nullable("key", it.key).nullable("text", it.text);
 }
 
 inline std::size_t keys_with(const Results& r, Outcome outcome) {
@@ -419,81 +215,52 @@ inline std::size_t keys_with(const Results& r, Outcome outcome) {
   return count;
 }
 
-template <class A, Is<Results> T>
-void what_was_run(A& a, T& t) {
-  a("system", t.system);
-  a("system_version", t.system_version);
-  a("workload", t.workload);
-  a("verbs", t.verbs);
-  a("nemesis", t.nemesis);
-  a("seed", t.seed);
-  a("nodes", t.nodes);
-  a("roles", t.roles);
-  a("concurrency", t.concurrency);
-  a("time_limit_ns", t.time_limit);
-  a("started", t.started);
-  a("zero_ns", t.zero);
-  a("clew_version", t.clew_version);
-  a("environment", t.environment);
-  a("options", t.options);
-  a.optional("mode", t.mode);
-  a("promise", t.promise);
-  a.optional("promise_with_power", t.promise_with_power);
-  a("expects_promised", t.expects_promised);
-  a("repeat", t.repeat_command);
-  a("check", t.check_command);
+inline void what_was_run(JsonFields& json, Results& it) {
+  json("system", it.system)("system_version", it.system_version)("workload", it.workload);
+  json("verbs", it.verbs)("nemesis", it.nemesis)("seed", it.seed)("nodes", it.nodes);
+  json("roles", it.roles)("concurrency", it.concurrency)("time_limit_ns", it.time_limit);
+  json("started", it.started)("zero_ns", it.zero)("clew_version", it.clew_version);
+  json("environment", it.environment)("options", it.options).nullable("mode", it.mode);
+  json("promise", it.promise).nullable("promise_with_power", it.promise_with_power);
+  json("expects_promised", it.expects_promised)("repeat", it.repeat_command);
+  json("check", it.check_command);
 }
 
-template <class A, Is<Results> T>
-void fields(A& a, T& t) {
-  a("verdict", t.outcome);
-  a.nullable("cause", t.cause);
-  a("sentence", t.sentence);
-  a.derived("fingerprints", [&] { return fingerprints(t); });
-  a.derived("causes", [&] { return violation_causes(t); });
-  a("exit", t.exit_code);
-  a.derived("job", [&] { return job_name(t); });
-  what_was_run(a, t);
-  a("duration_ns", t.duration);
-  a("ops", t.ops);
-  a("by_function", t.by_function);
-  a("by_node", t.by_node);
-  a("errors", t.errors);
-  a.group("keys", [&](auto& keys) {
-    keys.derived("valid", [&] { return keys_with(t, Outcome::valid); });
-    keys.derived("invalid", [&] { return keys_with(t, Outcome::invalid); });
-    keys.derived("unknown", [&] { return keys_with(t, Outcome::unknown); });
+inline void fields(JsonFields& json, Results& it) {
+  json.schema("clew.results/1");
+  json.code("verdict", it.outcome, Outcome::invalid);
+  cause_fields(json, it.cause);
+  json("sentence", it.sentence);
+  json.derived("fingerprints", [&] { return fingerprints(it); });
+  json.derived("causes", [&] { return violation_causes(it); });
+  json("exit", it.exit_code);
+  json.derived("job", [&] { return job_name(it); });
+  what_was_run(json, it);
+  json("duration_ns", it.duration)("ops", it.ops)("by_function", it.by_function);
+  json("by_node", it.by_node)("errors", it.errors);
+  json.group("keys", [&] {
+    json.derived("valid", [&] { return keys_with(it, Outcome::valid); });
+    json.derived("invalid", [&] { return keys_with(it, Outcome::invalid); });
+    json.derived("unknown", [&] { return keys_with(it, Outcome::unknown); });
   });
-  a("claims", t.claims);
-  a("findings", t.findings);
-  a("known_issues", t.known_issues);
-  a.derived("waived",
-            [&] { return t.outcome == Outcome::invalid ? is_waived(t) : has_waived_findings(t); });
-  a.optional("lost_writes", t.lost_writes);
-  a("stale_keys", t.stale_keys);
-  a("checkers", t.verdicts);
-  a("responses", t.responses);
-  a("faults", t.faults);
-  a("leaders", t.leaders);
-  a.unless_empty("groups", t.groups);
-  a.unless_empty("log_group", t.log_group);
-  a.group("coverage", [&](auto& coverage) {
-    coverage("leader_changes", t.leader_changes);
-    coverage("vacuous", t.vacuous);
-    coverage("final_read_keys", t.final_reads.keys);
-    coverage("unread_keys", t.final_reads.unread);
-    coverage("final_reads_from_ns", t.final_reads_from);
-    coverage("situations", t.coverage.situations);
-    coverage("not_tested", t.coverage.untested);
+  json("claims", it.claims)("findings", it.findings)("known_issues", it.known_issues);
+  json.derived("waived", [&] {
+    return it.outcome == Outcome::invalid ? is_waived(it) : has_waived_findings(it);
   });
-  a.optional("calibration", t.calibration);
-  a("warnings", t.warnings);
-  a("tolerated", t.tolerated);
-  a("known_bugs", t.known_bugs);
-  a("perf", t.performance);
-  a("recovery", t.recovery);
-  a("gates", t.gates);
-  a("files", t.files);
+  json.nullable("lost_writes", it.lost_writes)("stale_keys", it.stale_keys);
+  json("checkers", it.verdicts)("responses", it.responses)("faults", it.faults);
+  json("leaders", it.leaders);
+  json.optional("groups", it.groups, !it.groups.empty());
+  json.optional("log_group", it.log_group, !it.log_group.empty());
+  json.group("coverage", [&] {
+    json("leader_changes", it.leader_changes)("vacuous", it.vacuous);
+    json("final_read_keys", it.final_reads.keys)("unread_keys", it.final_reads.unread);
+    json("final_reads_from_ns", it.final_reads_from)("situations", it.coverage.situations);
+    json("not_tested", it.coverage.untested);
+  });
+  json.nullable("calibration", it.calibration)("warnings", it.warnings)("tolerated", it.tolerated);
+  json("known_bugs", it.known_bugs)("perf", it.performance)("recovery", it.recovery);
+  json("gates", it.gates)("files", it.files);
 }
 
 }  // namespace clew

@@ -5,6 +5,7 @@
 
 #include "checkers/ruling/verdict_of.h"
 #include "harness/util/text.h"
+#include "reports/results/results_fields.h"
 #include "reports/wording.h"
 
 namespace clew {
@@ -40,17 +41,6 @@ std::string tolerated_summary(const std::vector<Tolerated>& all) {
   return join(parts, ", ") + "; the report has examples";
 }
 
-Value tolerated_value(const std::vector<Tolerated>& all) {
-  Value::List list;
-  for (const Tolerated& it : all) {
-    Value::Object group{{"rule", it.rule},
-                        {"text", it.text},
-                        {"example", it.example},
-                        {"count", static_cast<std::int64_t>(it.count)}};
-    if (!it.command.empty()) group.emplace_back("command", it.command);
-    list.push_back(Value::object(std::move(group)));
-  }
-  return list;
-}
+Value tolerated_value(const std::vector<Tolerated>& all) { return JsonFields::encode(all); }
 
 }  // namespace clew

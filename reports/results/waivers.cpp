@@ -6,6 +6,7 @@
 
 #include "checkers/oracles/oracle.h"
 #include "checkers/ruling/rules.h"
+#include "harness/io/toml_file.h"
 #include "harness/records/diagnoses.h"
 #include "harness/util/nearest.h"
 #include "harness/util/text.h"
@@ -29,9 +30,7 @@ std::string suggested_expiry(const std::string& started) {
 }
 
 std::string toml_assignment(const std::string& key, const std::string& text) {
-  std::string line = key + " = ";
-  append_json_string(line, text);
-  return line;
+  return key + " = " + toml_string(text);
 }
 
 // A diagnosis stands for all anomalies and models in which the bug shows.

@@ -47,7 +47,8 @@ void finding_item(Markup& page, const StoreContents& store, const BatchDigest& b
   else
     page.element("b", title);
   if (finding.runs > 0) page.text(", in " + counted(finding.runs, "run"));
-  if (run == nullptr && !finding.run.stamp.empty()) page.text("; its run is not in this store");
+  if (run == nullptr && !finding.run.stamp.empty())
+    page.text("; its run is not in this store folder");
   page.element("p", whole_words(finding.sentence, 220), {{"class", "note"}}).close();
 }
 

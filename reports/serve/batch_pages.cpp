@@ -108,12 +108,13 @@ std::string batch_list_page(const StoreContents& store, const Query& query) {
     page.open("label").text("text");
     page.leaf("input", {{"type", "search"}, {"name", "q"}, {"value", query.get("q")}});
     page.close().element("button", "Show").close();
-    page.element("p",
-                 store.batches.empty()
-                     ? "There is none in this store yet. clew explore, clew test-all and clew "
-                       "certify make them."
-                     : grouped(shown.size()) + " of " + grouped(store.batches.size()),
-                 {{"class", "note"}});
+    page.element(
+        "p",
+        store.batches.empty()
+            ? "There is none in this store folder yet. clew explore, clew test-all and clew "
+              "certify make them."
+            : grouped(shown.size()) + " of " + grouped(store.batches.size()),
+        {{"class", "note"}});
     if (!shown.empty()) batch_table(page, std::span(shown).subspan(paging.first(), paging.size()));
     paging.links(page, "/batches", query);
   });

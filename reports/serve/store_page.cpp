@@ -215,7 +215,7 @@ std::string store_page(const StoreContents& store, const Query& query) {
                      (shown.size() == runs.size() ? "" : " of " + grouped(runs.size())),
                  {{"class", "note"}});
     if (runs.empty())
-      page.element("p", "There is no run in this store yet: clew test etcd makes one.");
+      page.element("p", "There is no run in this store folder yet: clew test etcd makes one.");
     page.open("form", {{"method", "get"}, {"action", "/compare"}});
     open_scroll(page, "Runs");
     page.open("table", {{"class", "runs"}});

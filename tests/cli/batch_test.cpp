@@ -8,7 +8,7 @@
 #include <fstream>
 #include <thread>
 
-#include "harness/campaigns/batch/scheduler.h"
+#include "harness/campaigns/shards/scheduler.h"
 #include "harness/io/atomic_file.h"
 #include "tests/cli/command.h"
 #include "tests/support/temporary_folder.h"

@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import resource
 import shlex
 import shutil
@@ -73,6 +74,13 @@ class Verdicts(Case):
                          "".join(json.dumps(json.loads(line) | {"rebalance-log": in_json}) + "\n" for line in lines)):
                 (self.home / "moved").write_text(text)
                 self.clew(code, "check", "moved")
+
+    def test_a_console_log_cannot_show_a_seek_so_none_is_held_against_it(self):
+        edn = (self.home / "seek-to-beginning.edn").read_text().replace(", :seek-to-beginning? true", "")
+        (self.home / "no-seek.edn").write_text(edn)
+        self.clew(1, "check", "no-seek.edn")
+        (self.home / "history.txt").write_text(re.sub(r"\{:process (\d), :type (\S+), :f (\S+), :value (.*)\}", r"\1\t\2\t\3\t\4", edn))
+        self.clew(0, "check", "history.txt")
 
     def test_results_are_not_taken_from_another_run(self):
         other = self.home / "store-valid/history.txt"

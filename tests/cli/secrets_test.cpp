@@ -6,6 +6,7 @@
 #include <fstream>
 
 #include "harness/io/base64.h"
+#include "harness/io/input.h"
 #include "harness/secrets/masker.h"
 #include "harness/secrets/redact.h"
 #include "harness/secrets/references.h"
@@ -88,6 +89,22 @@ TEST_F(Secrets, AnOptionThatFeedsAHeaderIsMaskedEverywhere) {
   EXPECT_EQ(run({"replay", "latest", "--token=" + token_}), 254);
   EXPECT_TRUE(has(out_, "replay takes credentials from the environment")) << out_;
   expect_replay_needs("CLEW_OPTION_WHO");
+}
+
+TEST_F(Secrets, TheBundleOfARunThatWasKilledLacksWhatIsNotMasked) {
+  write("my.toml", store_.description(option_, header_));
+  ASSERT_EQ(run({"test", "my.toml", "--time-limit=1", "--who", token_}), 0) << out_;
+  const fs::path folder = folder_.path() / "store/latest";
+  EXPECT_FALSE(fs::exists(folder / "unmasked"));
+  fs::create_directories(folder / "nodes");
+  write("store/latest/nodes/echo.log", token_);
+  const auto bundle = [&] {
+    EXPECT_EQ(run({"export", "latest", "--to=bundle", "-o", "run.tar.gz"}), 0) << out_;
+    return read_input(folder_.path() / "run.tar.gz");
+  };
+  EXPECT_TRUE(has(bundle(), token_));
+  write("store/latest/unmasked", "");
+  EXPECT_FALSE(has(bundle(), token_));
 }
 
 TEST_F(Secrets, AHeaderOfTheFileIsMaskedInTheStoredCopy) {

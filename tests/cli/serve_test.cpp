@@ -305,13 +305,14 @@ TEST_F(ServeTest, AThousandRunsAreReadOnceAndThenRemembered) {
     write(store() / "job" / ("run" + std::to_string(1000 + i)) / "results.json", text);
   serve();
   EXPECT_TRUE(has(ask("/"), "1,000 runs"));
-  Nanos fastest = Nanos::max();  // Other programs may be in the way now and then.
-  for (int i = 0; i < 10 && fastest >= std::chrono::seconds(1); ++i) {
-    const Deadline began = Clock::now();
-    EXPECT_TRUE(has(ask("/?page=10"), "page 10 of 10"));
-    fastest = std::min<Nanos>(fastest, Clock::now() - began);
-  }
-  EXPECT_LT(fastest, std::chrono::seconds(1));
+  const auto bytes_read = [&] {
+    return std::stoull(
+        whole("/proc/" + std::to_string(server_->pid()) + "/io").substr(sizeof "rchar:"));
+  };
+  const std::size_t at_first = bytes_read();
+  EXPECT_TRUE(has(ask("/?page=10"), "page 10 of 10"));
+  EXPECT_GE(at_first, 1000 * text.size());
+  EXPECT_LT(bytes_read() - at_first, text.size());
 }
 
 TEST_F(ServeTest, EndsCleanlyWhenInterruptedWhileSomebodyIsConnected) {

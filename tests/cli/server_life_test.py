@@ -219,7 +219,7 @@ class Stalls(Case):
                   self.schedule("kill", "n2", more="[[fault]]\npart = 'must-commit'\nat = '11s'"), code=1)
         self.assertEqual([it.count("SIGQUIT") for it in self.stacks()], [1, 1, 1])
         results = self.results()
-        self.assertRegex(" ".join(results["warnings"]), r"during the stall, at 4\d\.\d s")
+        self.assertRegex(" ".join(results["warnings"]), r"during the outage, at 4\d\.\d s")
         self.assertEqual({it["name"] for it in results["checkers"] if it["verdict"] == "invalid"}, {"connectivity", "progress"})
 
     def test_faults_wait_for_a_slow_start(self):

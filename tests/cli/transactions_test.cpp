@@ -107,7 +107,8 @@ TEST_F(TransactionsCommand, ALargeFileGetsTheSameResultsFromBothReaders) {
   EXPECT_TRUE(quick.find("perf")->find("bins")->as_list().empty());
   for (const char* name : {"sentence", "fingerprints", "ops", "errors", "duration_ns", "warnings"})
     EXPECT_EQ(to_json(*quick.find(name)), to_json(*full.find(name))) << name;
-  for (const char* name : {"p50_ns", "p95_ns", "p99_ns", "max_ns", "ok_per_second"})
+  for (const char* name : {"p50_ns", "p95_ns", "p99_ns", "max_ns", "ok_per_second",
+                           "longest_outage_ns", "outage_from_ns"})
     EXPECT_EQ(*quick.find("perf")->find(name), *full.find("perf")->find(name)) << name;
 }
 

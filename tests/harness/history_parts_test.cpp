@@ -11,7 +11,7 @@ namespace {
 
 TEST(HistoryParts, EveryKindOfValueComesBackAsItWas) {
   const std::string json =
-      R"({"z":[null,true,false,-7,42.0,18446744073709551616,"","é\u000a"],"":{},"a":{"b":[[]]}})";
+      R"({"z":[null,true,false,-7,42.0,18446744073709551616,"","é\n"],"":{},"a":{"b":[[]]}})";
   constexpr std::int64_t count = 3000;  // Most of them go to the disk.
   HistoryParts parts(2, {});
   for (std::int64_t i = 0; i < count; ++i)

@@ -99,6 +99,12 @@ class Steps(Nodes):
         minimized = (self.home / "store/latest/minimized.toml").read_text()
         self.assertEqual((minimized.count("[[fault]]"), minimized.count("first-start/kill")), (1, 1))
 
+    def test_a_cluster_that_never_forms_leaves_its_run_as_the_latest(self):
+        self.write(FRAGILE_START + "if was_interrupted: time.sleep(1000)\n" + SHARING_NODE.replace("starts.tell() == 2", "False"),
+                   'id = "first-start/kill", fault = "kill", target = "trigger", on = { file = "unlink half" }, lasts = "10ms"')
+        self.play(code=2)
+        self.assertEqual(json.loads((self.home / "store/latest/results.json").read_text())["cause_code"], "not-formed")
+
     def test_a_flood_can_leave_much_data(self):
         (self.home / "faults.toml").write_text('fault = [{ fault = "flood", megabytes = 2, at = "0s", lasts = "1ms" }]')
         self.clew("test", "etcd", "--cluster=sim", "--nodes=1", "--rate=20", "--schedule=faults.toml", "--rounds")

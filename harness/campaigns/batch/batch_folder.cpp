@@ -1,16 +1,13 @@
 #include "harness/campaigns/batch/batch_folder.h"
 
-#include <fcntl.h>
-#include <sys/file.h>
-
 #include <algorithm>
-#include <cerrno>
 #include <cstdio>
 #include <map>
 #include <set>
 #include <sstream>
 
 #include "harness/analysis/assemble.h"
+#include "harness/campaigns/shards/shard.h"
 #include "harness/cli/deliver.h"
 #include "harness/cli/shell.h"
 #include "harness/error.h"
@@ -33,11 +30,6 @@ const char* const about_shard = shard_marker(BatchKind::matrix);
 EnvironmentError cannot_make(const fs::path& folder, const std::error_code& error) {
   return EnvironmentError("cannot make the folder " + folder.string() + ": " + error.message() +
                           "; choose another one with --store DIR");
-}
-
-std::string shard_folder(const std::string& shard) {
-  const std::size_t slash = shard.find('/');
-  return shard.empty() ? "1-of-1" : shard.substr(0, slash) + "-of-" + shard.substr(slash + 1);
 }
 
 bool is_interrupted(const BatchRun& run) { return is_interrupt(run.exit_code); }
@@ -122,18 +114,6 @@ std::string start_again(const ShardPlan& plan, const std::string& name, const st
 
 }  // namespace
 
-Fd lock_shard(const fs::path& folder) {
-  std::error_code error;
-  fs::create_directories(folder, error);
-  if (error) throw cannot_make(folder, error);
-  Fd lock(::open((folder / "lock").c_str(), O_CREAT | O_RDWR | O_NOFOLLOW | O_CLOEXEC, 0644));
-  if (!lock) throw EnvironmentError(errno_text("open(" + folder.string() + "/lock)", errno));
-  if (::flock(lock.get(), LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK)
-    throw EnvironmentError("another clew is running this shard, in " + folder.string() +
-                           "; give each job a --shard of its own");
-  return lock;
-}
-
 BatchFolder BatchFolder::of_time(const fs::path& store, const std::string& stamp) {
   const fs::path all = store / "test-all";
   std::error_code error;
@@ -146,7 +126,7 @@ BatchFolder BatchFolder::of_time(const fs::path& store, const std::string& stamp
 }
 
 BatchFolder BatchFolder::of_shard(const fs::path& store, const Batch& batch) {
-  const fs::path path = store / "test-all" / batch.name / shard_folder(batch.shard);
+  const fs::path path = store / "test-all" / batch.name / parse_shard(batch.shard).folder();
   std::error_code error;
   BatchFolder folder(fs::absolute(path));
   folder.lock_ = lock_shard(path);
@@ -160,7 +140,7 @@ BatchFolder BatchFolder::of_shard(const fs::path& store, const Batch& batch) {
 }
 
 void BatchFolder::need_same_plan(const fs::path& store, const Batch& batch) {
-  const fs::path path = store / "test-all" / batch.name / shard_folder(batch.shard);
+  const fs::path path = store / "test-all" / batch.name / parse_shard(batch.shard).folder();
   std::error_code error;
   if (!fs::exists(path / about_shard, error)) return;
   const ShardPlan plan = plan_in(path);
@@ -205,7 +185,7 @@ void tell_batch(const Batch& batch, const fs::path& folder, bool as_json) {
     for (const std::string& line : tolerated_lines(tolerated_in(batch), 10))
       text += "tolerated " + line + "\n";
     text += batch_totals_text(batch);
-    std::printf("%s", utf8_locale() ? text.c_str() : to_ascii(text).c_str());
+    std::printf("%s", for_terminal(text).c_str());
     for (const std::string& warning : batch.warnings)
       std::printf("warning: %s\n", plain(warning, 500).c_str());
     std::printf("summary %s\n", (folder / "summary.md").c_str());

@@ -11,10 +11,6 @@
 
 namespace clew {
 
-// Makes a shard's folder, and keeps other processes out of it while the result is open. Throws
-// EnvironmentError.
-Fd lock_shard(const std::filesystem::path& folder);
-
 // The runs that --budget left no time for.
 struct BeyondBudget {
   std::size_t runs = 0;

@@ -8,6 +8,7 @@
 #include <set>
 #include <sstream>
 
+#include "harness/campaigns/shards/shard.h"
 #include "harness/cli/options/masked_options.h"
 #include "harness/cli/options/toml_text.h"
 #include "harness/error.h"
@@ -302,19 +303,6 @@ class MatrixReader {
 };
 
 }  // namespace
-
-ShardNumber parse_shard(const std::string& text) {
-  ShardNumber shard;
-  const std::size_t slash = std::min(text.find('/'), text.size());
-  const auto number = [&](std::size_t from, std::size_t to, std::size_t& out) {
-    const auto [end, error] = std::from_chars(text.data() + from, text.data() + to, out);
-    return error == std::errc{} && end == text.data() + to && from < to;
-  };
-  if (slash == text.size() || !number(0, slash, shard.index) ||
-      !number(slash + 1, text.size(), shard.count) || shard.index < 1 || shard.index > shard.count)
-    throw UsageError("--shard: '" + text + "' is not a shard; write 2/5 for the second of five");
-  return shard;
-}
 
 Matrix read_matrix(const std::filesystem::path& file, std::optional<std::uint64_t> seed,
                    const std::optional<std::string>& store, const std::string& batch) {

@@ -58,12 +58,6 @@ struct Matrix {
 Matrix read_matrix(const std::filesystem::path& file, std::optional<std::uint64_t> seed,
                    const std::optional<std::string>& store, const std::string& batch = "");
 
-struct ShardNumber {
-  std::size_t index = 0, count = 0;  // `index` counts from 1.
-};
-// "2/5". Throws UsageError.
-ShardNumber parse_shard(const std::string& text);
-
 // Which of the runs shard `text`, "2/5", has: about the same time for each shard, and the same
 // runs whenever it is asked. Throws UsageError, also where there are more shards than runs.
 std::vector<PlannedRun> shard_of(std::vector<PlannedRun> runs, const std::string& text);

@@ -5,6 +5,7 @@
 #include "harness/cli/options/masked_options.h"
 #include "harness/cli/options/test_arguments.h"
 #include "harness/cli/shell.h"
+#include "harness/io/toml_file.h"
 #include "harness/util/text.h"
 #include "nemesis/schedule/schedule_file.h"
 #include "reports/results/causes.h"
@@ -15,14 +16,11 @@
 namespace clew {
 namespace {
 
-// TOML accepts JSON's strings.
-std::string toml_string_of(const std::string& text) { return to_json(Value(text)); }
-
 template <class Texts>
 std::string toml_items(const Texts& texts, const char* separator) {
   std::string items;
   for (const std::string& text : texts)
-    items += (items.empty() ? "" : separator) + toml_string_of(text);
+    items += (items.empty() ? "" : separator) + toml_string(text);
   return items;
 }
 
@@ -46,9 +44,9 @@ std::string bug_file_text(const TestArguments& test, const RunPlan& plan, const 
   if (system.is_absolute()) system = system.filename();
   std::string text =
       "# A regression test: clew reproduce THIS-FILE --fixed\n[bug]\ntitle = " +
-      toml_string_of(plain(identity_of(example).name)) +
-      "\nexplanation = " + toml_string_of("In one run: " + plain(example.sentence, 600)) +
-      "\nsystem = " + toml_string_of(system) + "\noptions = [\n  " + toml_items(options, ",\n  ") +
+      toml_string(plain(identity_of(example).name)) +
+      "\nexplanation = " + toml_string("In one run: " + plain(example.sentence, 600)) +
+      "\nsystem = " + toml_string(system) + "\noptions = [\n  " + toml_items(options, ",\n  ") +
       ",\n]\nfindings = [" + toml_items(symptoms_of(example), ", ") + "]\n";
   if (const std::vector<std::string> images = images_in(example.environment); !images.empty())
     text += "images = [\n  " + toml_items(images, ",\n  ") + ",\n]\n";
@@ -58,7 +56,7 @@ std::string bug_file_text(const TestArguments& test, const RunPlan& plan, const 
         "\n# Measured on new seeds. It holds only for these options and faults.\n[bug.rate]\n"
         "failed = " +
         std::to_string(rate.rate.hits) + "\nruns = " + std::to_string(rate.rate.tries) +
-        "\nplan = " + toml_string_of(parse_bug(text + faults, bug_file_name).plan) + "\n" +
+        "\nplan = " + toml_string(parse_bug(text + faults, bug_file_name).plan) + "\n" +
         (rate.faults.empty() ? "" : "faults = [" + toml_items(rate.faults, ", ") + "]\n");
   return text + faults;
 }

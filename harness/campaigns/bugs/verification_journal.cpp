@@ -40,7 +40,7 @@ void VerificationJournal::resume(Verification& verification) {
   if (std::error_code error; !std::filesystem::exists(file_, error)) return;
   SavedPasses saved;
   try {
-    JsonFields::decode(parse_json(read_regular_file(file_)), saved, "verification");
+    JsonFields::decode(parse_json(read_regular_file(file_)), saved);
   } catch (const UsageError& error) {
     throw UsageError(file_.string() + ": " + error.what() + "; remove it, or give another --batch");
   }
@@ -65,7 +65,7 @@ void VerificationJournal::save(const Verification& verification,
                     .unapplied = {verification.unapplied.begin(), verification.unapplied.end()}};
   for (const auto& [path, hash] : inputs_) saved.inputs.push_back({path, hash});
   std::filesystem::create_directories(file_.parent_path(), ignored);
-  write_file_atomically(file_, to_json(JsonFields::encode(std::move(saved))) + "\n");
+  write_file_atomically(file_, JsonFields::line(std::move(saved)));
 }
 
 }  // namespace clew

@@ -1,16 +1,13 @@
 #include "harness/campaigns/bugs/verify_fix.h"
 
 #include <algorithm>
-#include <csignal>
 #include <cstdio>
 
 #include "harness/campaigns/bugs/published_bug.h"
 #include "harness/campaigns/bugs/repetition.h"
 #include "harness/campaigns/bugs/verification_journal.h"
 #include "harness/campaigns/launcher/scratch.h"
-#include "harness/campaigns/launcher/workers.h"
 #include "harness/cli/build_digest.h"
-#include "harness/cli/interrupts.h"
 #include "harness/cli/options/quantities.h"
 #include "harness/cli/test_runs.h"
 #include "harness/io/atomic_file.h"
@@ -31,7 +28,7 @@ constexpr std::uint64_t runs_for_each_exact_one = 8;
 class FixRuns {
  public:
   FixRuns(const FixCheck& check, const Voice& voice, Verification& verification, Nanos budget)
-      : check_(check), voice_(voice), out_(verification), end_(Clock::now() + budget) {}
+      : check_(check), voice_(voice), out_(verification), loop_(Clock::now() + budget) {}
 
   void add_varied_runs() {
     adds_varied_runs_ = true;
@@ -45,7 +42,7 @@ class FixRuns {
     how.run = [this](std::uint64_t number, const std::stop_token& /*stop*/) {
       return stored_run(number);
     };
-    repeat(how, out_);
+    repeat(loop_, how, out_);
   }
 
   void simulate(const TestArguments& test, unsigned jobs) {
@@ -56,19 +53,11 @@ class FixRuns {
       write_file_atomically(copy, description_to_keep(test.system));
       trial_system_ = copy.string() + (test.versions ? "@" + *test.versions : "");
     }
-    sigset_t signals{};
-    pthread_sigmask(SIG_BLOCK, nullptr, &signals);
-    {
-      const Interrupts interrupts;
-      Repetition how = repetition();
-      how.run = std::bind_front(&FixRuns::trial, this);
-      how.jobs = jobs;
-      how.stop = interrupts.load();
-      how.on_tick = [this] { show_progress(); };
-      repeat(how, out_);
-      if (interrupts.exit_code() != 0) out_.error_code = interrupts.exit_code();
-    }
-    pthread_sigmask(SIG_SETMASK, &signals, nullptr);
+    Repetition how = repetition();
+    how.run = std::bind_front(&FixRuns::trial, this);
+    how.limits.jobs = jobs;
+    how.on_tick = [this] { show_progress(); };
+    repeat(loop_, how, out_);
     if (!out_.failure || !out_.failure->folder.empty() || !check_.stores_failure) return;
     std::uint64_t number = 0;
     while (number < out_.begun && seed_of(number) != out_.failure->seed) ++number;
@@ -81,7 +70,7 @@ class FixRuns {
   Repetition repetition() {
     return {.seed_of = std::bind_front(&FixRuns::seed_of, this),
             .shows_bug = check_.shows_bug,
-            .end = end_,
+            .limits = {.end = loop_.end_of_budget()},
             .on_run = [this](const ChildRun& run) {
               if (journal_) journal_->save(out_, run.inputs);
             }};
@@ -99,7 +88,7 @@ class FixRuns {
   }
 
   ChildRun trial(std::uint64_t number, const std::stop_token& stop) const {
-    ChildCommand command = simulation_limits(end_);
+    ChildCommand command = simulation_limits(loop_.end_of_budget());
     command.words = command_with(number, trial_system_).arguments();
     const CampaignScratch scratch;
     ChildRun run = launch_trial(command, scratch.path(), stop);
@@ -109,12 +98,12 @@ class FixRuns {
     return run;
   }
 
-  ChildRun stored_run(std::uint64_t number) const {
+  ChildRun stored_run(std::uint64_t number) {
     const auto words =
         command_with(number, check_.command.system).arguments({check_.program, "test"});
     TestArguments test = parse_test(words);
     test.store = check_.store;
-    const FinishedRun run = run_tests(test, voice_, words).front();
+    const FinishedRun run = run_test(test, voice_, words, loop_);
     return finished_run(run.exit_code, run.folder);
   }
 
@@ -127,7 +116,7 @@ class FixRuns {
   const FixCheck& check_;
   const Voice& voice_;
   Verification& out_;
-  const Deadline end_;
+  RunLoop loop_;
   Deadline next_line_ = Clock::now();
   std::string trial_system_{};
   bool adds_varied_runs_ = false;
@@ -142,9 +131,10 @@ void VerifyOptions::declare(OptionSet& options) {
   options
       .add("--jobs", &jobs, "COUNT", "the number of simulated runs at a time; 0 means one per core")
       .between(0, 1024);
-  options.add("--batch", &batch, "NAME",
-              "a name under which the passes are kept in the store. A verification with the same "
-              "name, bug and build goes on from them");
+  options.add(
+      "--batch", &batch, "NAME",
+      "a name under which the passes are kept in the store folder. A verification with the same "
+      "name, bug and build goes on from them");
 }
 
 Nanos VerifyOptions::budget() const { return need_duration("--budget", budget_text); }
@@ -165,8 +155,7 @@ void verify_fix(const FixCheck& check, const VerifyOptions& options, const Voice
       runs.keep_in({check.store, options.batch,
                     join(RunCommand(check.command).erase({"schedule", "seed"}).arguments(), " ") +
                         bug.plan + build_digest(test, *system)});
-    test.simulated ? runs.simulate(test, options.jobs == 0 ? usable_cores() : options.jobs)
-                   : runs.run_in_lab();
+    test.simulated ? runs.simulate(test, jobs_for(options.jobs, true)) : runs.run_in_lab();
   }
   if (verification.reproduced > 0 && !verification.failure->folder.empty())
     write_file_atomically(verification.failure->folder / bug_file_name, read_file(check.bug_file));

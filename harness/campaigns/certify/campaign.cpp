@@ -4,13 +4,9 @@
 
 #include <algorithm>
 #include <cstdio>
-#include <fstream>
 #include <thread>
 
 #include "harness/analysis/assemble.h"
-#include "harness/campaigns/batch/batch_folder.h"
-#include "harness/campaigns/batch/matrix.h"
-#include "harness/campaigns/batch/scheduler.h"
 #include "harness/campaigns/bugs/collection.h"
 #include "harness/campaigns/certify/campaign_folder.h"
 #include "harness/campaigns/certify/certificates.h"
@@ -22,12 +18,13 @@
 #include "harness/campaigns/launcher/launcher.h"
 #include "harness/cli/deliver.h"
 #include "harness/cli/error_exit.h"
-#include "harness/cli/interrupts.h"
+#include "harness/cli/run_loop.h"
 #include "harness/cli/shell.h"
 #include "harness/error.h"
 #include "harness/io/atomic_file.h"
 #include "harness/io/regular_file.h"
 #include "harness/rng.h"
+#include "harness/util/cpu_model.h"
 #include "harness/util/exit_codes.h"
 #include "harness/util/program_name.h"
 #include "harness/util/text.h"
@@ -47,33 +44,24 @@ constexpr Nanos time_to_check = std::chrono::seconds(10);
 std::string this_machine() {
   utsname name{};
   ::uname(&name);
-  std::string cpu = "unknown";
-  std::ifstream in("/proc/cpuinfo");
-  for (std::string line; std::getline(in, line);)
-    if (line.starts_with("model name"))
-      cpu = line.substr(std::min(line.size(), line.find(':') + 2));
   return plain(std::string(name.nodename) + ", " + name.sysname + " " + name.release + " " +
                name.machine + ", " + std::to_string(std::thread::hardware_concurrency()) + " x " +
-               cpu);
+               cpu_model());
 }
 
 // A new journal, but for its subject.
 CampaignJournal journal_for(const CampaignArguments& arguments) {
-  CampaignJournal journal{.batch = batch_name(arguments.batch, arguments.shard),
+  CampaignJournal journal{.batch = arguments.shards.batch,
                           .started = utc_stamp(std::chrono::system_clock::now()),
                           .machine = this_machine(),
                           .budget = arguments.budget,
                           .waivers = arguments.waivers};
-  if (!arguments.shard.empty()) {
-    const ShardNumber shard = parse_shard(shard_here(arguments.shard));
-    if (shard.count > most_campaign_shards)
-      throw UsageError("--shard: a campaign has at most " + grouped(most_campaign_shards) +
-                       " shards");
-    journal.shard = static_cast<int>(shard.index);
-    journal.shards = static_cast<int>(shard.count);
-  }
-  if (journal.batch.empty() && journal.shards > 1)
-    throw UsageError("--shard: give all shards of a campaign the same --batch NAME");
+  const ShardNumber shard = parse_shard(arguments.shards.shard);
+  if (shard.count > most_campaign_shards)
+    throw UsageError("--shard: a campaign has at most " + grouped(most_campaign_shards) +
+                     " shards");
+  journal.shard = static_cast<int>(shard.index);
+  journal.shards = static_cast<int>(shard.count);
   if (journal.batch.empty()) journal.batch = "certify-" + journal.started;
   journal.seed = arguments.seed.value_or(Rng::stream(0, journal.batch).next() % seed_range);
   return journal;
@@ -106,20 +94,20 @@ class Campaign {
   }
 
   int all() {
-    const Interrupts interrupts;
-    stop_ = interrupts.load();
+    RunLoop loop(end_);
+    stop_ = loop.stop();
     say("campaign " + journal().batch + ", " + format_duration(left(end_)) + " to go, in " +
         folder_.string());
     int code = 0;
     try {
       settle_lost_run();
-      use_budget();
+      loop.run({}, [this](RunLoop::Lock& /*lock*/) { return take_turn(); });
     } catch (const std::exception&) { code = report_error(); }
     save();
     if (!journal().finished)
       std::fprintf(stderr, "clew: to resume, repeat the command with --batch %s\n",
                    journal().batch.c_str());
-    code = worse_exit_code(code, interrupts.exit_code());
+    code = worse_exit_code(code, loop.interrupt());
     return worse_exit_code(
         code, journal().shards == 1 ? publish_dossier(campaign_, voice_.json) : report_shard());
   }
@@ -128,8 +116,7 @@ class Campaign {
   CampaignJournal& journal() { return shard_.journal; }
 
   void say(const std::string& text) const {
-    if (!voice_.quiet)
-      std::fprintf(stderr, "clew: %s\n", (utf8_locale() ? text : to_ascii(text)).c_str());
+    if (!voice_.quiet) std::fprintf(stderr, "clew: %s\n", for_terminal(text).c_str());
   }
 
   void save() {
@@ -173,26 +160,25 @@ class Campaign {
     settle();
   }
 
-  void use_budget() {
-    for (int errors = 0; !stop_.stop_requested();) {
-      const CampaignStep step = plan_step(target_.recipes(), shard_, left(end_));
-      if (const Nanos time = time_to_simulate(); time > Nanos{0}) {
-        simulate(time);
-      } else if (step.minimize > 0) {
-        minimize_run(step);
-      } else if (step.recipe == nullptr) {
-        save();
-        journal().finished = true;
-        journal().budget_needed = budget_needed(target_.recipes(), shard_);
-        return;
-      } else {
-        play(step);
-        const JournalRun& run = journal().runs.back();
-        errors = run.exit_code == exit_environment || run.exit_code >= exit_usage ? errors + 1 : 0;
-        if (errors == most_errors_in_a_row)
-          throw EnvironmentError(std::to_string(errors) + " runs in a row failed: " + run.trouble);
-      }
+  RunLoop::Next take_turn() {
+    const CampaignStep step = plan_step(target_.recipes(), shard_, left(end_));
+    if (const Nanos time = time_to_simulate(); time > Nanos{0}) {
+      simulate(time);
+    } else if (step.minimize > 0) {
+      minimize_run(step);
+    } else if (step.recipe == nullptr) {
+      save();
+      journal().finished = true;
+      journal().budget_needed = budget_needed(target_.recipes(), shard_);
+      return RunLoop::Next::end;
+    } else {
+      play(step);
+      const JournalRun& run = journal().runs.back();
+      errors_ = run.exit_code == exit_environment || run.exit_code >= exit_usage ? errors_ + 1 : 0;
+      if (errors_ == most_errors_in_a_row)
+        throw EnvironmentError(std::to_string(errors_) + " runs in a row failed: " + run.trouble);
     }
+    return RunLoop::Next::turn;
   }
 
   // By default it takes no time that a claim needs.
@@ -342,7 +328,7 @@ class Campaign {
                                      {"collect", collect}}))
             : "Shard " + journal().folder() + (journal().finished ? "" : ", unfinished,") +
                   " alone: " + dossier_text(part) + "for the dossier of all shards: " + collect;
-    std::printf("%s\n", (utf8_locale() || voice_.json ? text : to_ascii(text)).c_str());
+    std::printf("%s\n", (voice_.json ? text : for_terminal(text)).c_str());
     return code;
   }
 
@@ -356,6 +342,7 @@ class Campaign {
   Nanos spent_before_{};
   Deadline end_{}, hard_end_{};
   std::stop_token stop_{};
+  int errors_ = 0;  // In a row.
 };
 
 }  // namespace

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/campaigns/shards/shard.h"
 #include "harness/cli/voice.h"
 #include "reports/certification/dossier.h"
 
@@ -14,7 +15,8 @@ struct CampaignArguments {
   std::string system{};
   std::vector<std::string> options{};  // Of clew test, for every run.
   Nanos budget{};
-  std::string store = "store", batch{}, shard{};
+  std::string store = "store";
+  ShardOptions shards{};  // Resolved.
   std::optional<std::uint64_t> seed{};
   std::vector<Waiver> waivers{};
   std::optional<Nanos>

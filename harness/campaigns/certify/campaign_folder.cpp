@@ -206,7 +206,7 @@ int publish_dossier(const fs::path& campaign, bool as_json) {
   if (as_json) {
     std::fputs(files.json.c_str(), stdout);
   } else {
-    std::printf("%sdossier %s\ndigest  %s\n", (utf8_locale() ? text : to_ascii(text)).c_str(),
+    std::printf("%sdossier %s\ndigest  %s\n", for_terminal(text).c_str(),
                 (campaign / dossier_page_file).c_str(), files.digest.c_str());
   }
   return files.dossier.exit_code();

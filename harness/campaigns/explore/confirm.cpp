@@ -9,14 +9,14 @@
 
 namespace clew::explore {
 
-void confirm_in_lab(const Subject& subject, RunPlan plan, ExploredFinding& finding,
-                    const std::stop_token& stop) {
+void confirm_in_lab(RunLoop& loop, const Subject& subject, RunPlan plan, ExploredFinding& finding) {
   constexpr std::uint64_t lab_runs = 5;
   plan.options["cluster"] = "lab";
   for (const char* simulated : {"latency", "fsync-time"}) plan.options.erase(simulated);
   const auto is_hit = [&](const Results& it) { return fail_alike(finding.results, it); };
   Verification in_lab({}, lab_runs, Verification::Goal::rate);
-  repeat({.seed_of = [&](std::uint64_t number) { return plan.seed + number; },
+  repeat(loop,
+         {.seed_of = [&](std::uint64_t number) { return plan.seed + number; },
           .run = [&](std::uint64_t number, const std::stop_token& done) -> ChildRun {
             RunPlan own = plan;
             own.seed += number;
@@ -26,14 +26,13 @@ void confirm_in_lab(const Subject& subject, RunPlan plan, ExploredFinding& findi
               [&](const Results& it) {
                 return is_hit(it) || std::ranges::any_of(later_failures(it), is_hit);
               },
-          .stop = stop,
           .on_run =
               [&](const ChildRun& run) {
                 if (!run.results) finding.why_not_in_lab = run.message;
               }},
          in_lab);
   finding.in_lab = in_lab.reproduction().same;
-  if (stop.stop_requested())
+  if (loop.interrupt() != 0)
     finding.why_not_in_lab = "interrupted";
   else if (finding.in_lab.tries == 0 && finding.why_not_in_lab.empty())
     finding.why_not_in_lab = "no run had a verdict";

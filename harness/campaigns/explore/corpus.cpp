@@ -33,8 +33,7 @@ static void fields(JsonFields& json, Corpus::Finding& it) {
   json("cause", it.identity.name)("signs", it.identity.signs);
   json("first_seen", it.first_seen)("last_seen", it.last_seen)("reported", it.is_reported);
   json("passes", it.passes)("failed", it.rate.rate.hits)("runs", it.rate.rate.tries);
-  std::vector<std::string> faults;
-  if (!json.has("faults", false)) faults.assign(it.rate.faults.begin(), it.rate.faults.end());
+  std::vector<std::string> faults(it.rate.faults.begin(), it.rate.faults.end());
   json("faults", faults)("smallest", it.smallest)("likeliest", it.likeliest);
   it.rate.faults = {faults.begin(), faults.end()};
   if (it.rate.rate.hits > it.rate.rate.tries) throw UsageError("a rate is above 100 %");
@@ -81,7 +80,7 @@ Value::Object read_corpus(const std::filesystem::path& file, const std::string& 
     if (schema == nullptr || other == nullptr || *schema != Value(corpus_schema))
       throw UsageError("it is not a corpus of this clew");
     if (other->as_text() != subject) throw UsageError("it is for " + other->as_text());
-    JsonFields::decode(document, corpus, "corpus");
+    JsonFields::decode(document, corpus);
     read_memory(document, corpus.memory);
     return document.as_object();
   } catch (const UsageError& error) { why = error.what(); } catch (const std::exception&) {

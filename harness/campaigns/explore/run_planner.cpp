@@ -47,18 +47,14 @@ std::optional<Nanos> measured_election(const std::vector<FaultRecord>& played) {
   return quickest < longest_election * 9 / 10 ? std::optional(quickest) : std::nullopt;
 }
 
-ShardNumber shard_number(const std::string& shard) {
-  return parse_shard(shard.empty() ? "1/1" : shard);
-}
-
 }  // namespace
 
 RunPlanner::RunPlanner(const Subject& subject, std::uint64_t seed, const std::string& shard)
     : subject_(subject),
       seed_(seed),
       shard_(shard),
-      sweep_(subject.sizes().front().available, shard_number(shard).index - 1,
-             shard_number(shard).count) {
+      sweep_(subject.sizes().front().available, parse_shard(shard).index - 1,
+             parse_shard(shard).count) {
   const rounds::AvailableFaults& available = subject.sizes().front().available;
   const bool has_faults = available.named_rounds.empty() && !available.faults.empty();
   accounts_[sweep_account].is_open = has_faults && sweep_.has_operations();

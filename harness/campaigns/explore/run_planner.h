@@ -8,11 +8,11 @@
 #include <string>
 #include <vector>
 
-#include "harness/campaigns/batch/matrix.h"
 #include "harness/campaigns/explore/costs.h"
 #include "harness/campaigns/explore/repeats.h"
 #include "harness/campaigns/explore/trial.h"
 #include "harness/campaigns/explore/variations.h"
+#include "harness/campaigns/shards/shard.h"
 #include "nemesis/rounds/generated_rounds.h"
 #include "nemesis/rounds/random_schedule.h"
 #include "nemesis/rounds/swarm.h"

@@ -15,7 +15,6 @@
 #include "harness/campaigns/explore/tuning.h"
 #include "harness/campaigns/explore/verified_changes.h"
 #include "harness/campaigns/launcher/scratch.h"
-#include "harness/campaigns/launcher/workers.h"
 #include "harness/campaigns/minimize/minimizer.h"
 #include "harness/error.h"
 #include "harness/io/atomic_file.h"
@@ -32,7 +31,8 @@ namespace clew::explore {
 namespace {
 
 namespace fs = std::filesystem;
-using Lock = TrialWorkers::Lock;
+using Lock = RunLoop::Lock;
+using Next = RunLoop::Next;
 
 constexpr int searching_per_minimizing = 2;  // Their shares of the time.
 constexpr Nanos shortest_overrun = std::chrono::seconds(5);
@@ -68,43 +68,43 @@ std::string doubt_after(const ChildRun& again, const Results& first) {
 
 class Search {
  public:
-  Search(Subject& subject, const SearchSetting& setting, Exploration& exploration)
-      : subject_(subject), setting_(setting), out_(exploration), end_(start_ + out_.budget) {}
+  Search(RunLoop& loop, Subject& subject, const SearchSetting& setting, Exploration& exploration)
+      : loop_(loop), subject_(subject), setting_(setting), out_(exploration) {}
 
   void run() {
     out_.required_faults = subject_.required_faults();
     if (!setting_.corpus.empty())  // It is saved at once, so that a wrong path costs no night.
       memory_.emplace(setting_.corpus, subject_, planner_, out_, setting_.jobs);
-    in_threads(1, [this](Lock& lock) {
+    take_turns({}, [this](Lock& lock) {
       calibrate(lock);
-      return false;
+      return Next::end;
     });
-    in_threads(setting_.jobs, [this](Lock& lock) {
-      return !is_over() && (store_one(lock) || minimize(lock) || explore(lock) || pause(lock));
+    take_turns({.jobs = setting_.jobs, .end = end_}, [this](Lock& lock) {
+      if (Clock::now() >= end_of_trials()) return Next::end;
+      if (store_one(lock) || minimize(lock) || explore(lock)) return Next::turn;
+      return std::ranges::all_of(work_, &FindingWork::is_stored) ? Next::end : Next::wait;
     });
     has_ended_ = true;
     out_.code = functions_.coverage();
     for (auto& [finding, plan, trial] : masked_.take(out_.findings))
       add_work(std::move(finding), plan, trial);
     for (FindingWork& work : work_) work.is_minimized = true;
-    in_threads(1, [this](Lock& lock) {
-      if (store_one(lock)) return true;
+    take_turns({.saves_results = true}, [this](Lock& lock) {
+      if (store_one(lock)) return Next::turn;
       if (setting_.confirm) confirm(lock);
       withdraw_doubted_findings();
       if (memory_) memory_->finish();
-      return false;
+      return Next::end;
     });
   }
 
  private:
-  void in_threads(unsigned count, const std::function<bool(Lock&)>& step) {
-    workers_.run(count, step, [this] {
+  void take_turns(const RunLoop::Limits& limits, const RunLoop::Planner& planner) {
+    loop_.run(limits, planner, [this] {
       out_.took = Clock::now() - start_;
       setting_.on_progress(out_, std::exchange(has_news_, false));
     });
   }
-
-  bool is_over() const { return setting_.stop.stop_requested() || Clock::now() >= end_of_trials(); }
 
   Deadline end_of_storing() const { return end_ + std::max(out_.budget / 12, shortest_overrun); }
 
@@ -194,7 +194,7 @@ class Search {
     TrialResult trial = try_unlocked(plan, end, stop, lock);
     if (trial.was_cut_short && trial.took > shortest_overrun && !stop.stop_requested()) {
       lock.unlock();
-      check_cut_off_trial(trial, setting_.stop);
+      check_cut_off_trial(trial, loop_.stop());
       lock.lock();
       // Otherwise the end of the budget would fail a nightly job with a bug that is waived.
       if (is_simulated_ && trial.results && may_be_waived_in_full(*trial.results)) {
@@ -209,7 +209,7 @@ class Search {
   void calibrate(Lock& lock) {
     const RunPlanner::Run run = planner_.first_run();
     const RunPlan& plan = run.plan;
-    const TrialResult trial = try_and_check(plan, end_, setting_.stop, lock);
+    const TrialResult trial = try_and_check(plan, end_, loop_.stop(), lock);
     if (trial.outcome == ChildOutcome::not_started) fail_with_logs(plan, trial, lock);
     if (!trial.results && trial.outcome != ChildOutcome::stopped &&
         trial.outcome != ChildOutcome::overdue)
@@ -230,7 +230,7 @@ class Search {
     const fs::path schedule = scratch.path() / "schedule.toml";
     save(plan, schedule);
     lock.unlock();
-    const ChildRun stored = run_and_store(subject_, plan, schedule, setting_.stop);
+    const ChildRun stored = run_and_store(subject_, plan, schedule, loop_.stop());
     throw EnvironmentError(stored.outcome == trial.outcome ? stored.message : trial.message);
   }
 
@@ -252,12 +252,12 @@ class Search {
     save_corpus();
   }
 
-  // Each of the next four returns whether it had something to do.
+  // Each of the next three returns whether it had something to do.
 
   bool explore(Lock& lock) {
     if (searching_.stop_requested()) return false;
     if (!is_simulated_ && left(end_of_trials()) < tuning::lab_run / 2) return false;
-    const std::stop_callback stopped(setting_.stop, [this] { searching_.request_stop(); });
+    const std::stop_callback stopped(loop_.stop(), [this] { searching_.request_stop(); });
     // One run must not take the time of all the others.
     const Nanos share = std::max(out_.budget / 4, longest_usual_run(out_) + shortest_overrun);
     if (const auto run = memory_ ? memory_->next_run(left(end_of_trials())) : std::nullopt)
@@ -291,7 +291,7 @@ class Search {
     if (!attempt) return work->is_minimized = work->minimizer.is_done();
     const TrialResult run =
         try_unlocked(attempt->plan, std::min(end_of_trials(), Clock::now() + setting_.minimize_for),
-                     setting_.stop, lock);
+                     loop_.stop(), lock);
     work_[index].spent += run.took;
     charge(run.took);
     Trial trial = judge_trial(attempt->plan, run, out_.findings[index].results);
@@ -321,7 +321,7 @@ class Search {
   std::string confirm_quickly(RunPlan plan, const Results& first, Deadline end) const {
     const bool doubts_timers = may_come_from_timers(plan, first);
     if (doubts_timers) plan.options["true-timers"] = "true";
-    const TrialResult again = run_trial(subject_, plan, end, setting_.abandon);
+    const TrialResult again = run_trial(subject_, plan, end, loop_.abandon());
     if (repeats_failure(again, first)) return {};
     if (!doubts_timers || !again.results) return doubt_after(again, first);
     return "one run with --true-timers did not show this, and there was no time for more: " +
@@ -355,7 +355,7 @@ class Search {
       doubt = confirm_quickly(plan, first, end);
     ChildRun run{.outcome = ChildOutcome::stopped};
     if ((time > Nanos{0} || doubt != "") && 3 * trial.took < 2 * left(end))
-      run = run_and_store(subject_, plan, schedule_of(index), setting_.abandon, end);
+      run = run_and_store(subject_, plan, schedule_of(index), loop_.abandon(), end);
     // A plan may have been shortened since its trial, so they are compared only if it did not fail.
     const std::string difference =
         difference_of(run, run.outcome == ChildOutcome::passed ? &trial : nullptr);
@@ -366,7 +366,7 @@ class Search {
     if (run.outcome == ChildOutcome::stopped || run.outcome == ChildOutcome::passed) {
       if (std::error_code ignored; !run.folder.empty()) fs::remove_all(run.folder, ignored);
       run.results = trial.results;
-      run.folder = store_trial(subject_, trial, command, setting_.abandon);
+      run.folder = store_trial(subject_, trial, command, loop_.abandon());
     }
     Diagram diagram = run.results ? first_diagram(run.folder, *run.results) : Diagram{};
     lock.lock();
@@ -423,13 +423,6 @@ class Search {
     return has_news_ = true;
   }
 
-  // Another thread's trial may yet bring more to do.
-  bool pause(Lock& lock) {
-    if (std::ranges::all_of(work_, &FindingWork::is_stored)) return false;
-    workers_.pause(lock);
-    return true;
-  }
-
   std::function<std::string()> command_of(const RunPlan& plan) const {
     return [&]() -> std::string {
       try {
@@ -440,7 +433,7 @@ class Search {
 
   fs::path store_undecided(const TrialResult& trial, const std::string& command) const try {
     return trial.folder.empty() ? fs::path()
-                                : store_trial(subject_, trial, command, setting_.abandon);
+                                : store_trial(subject_, trial, command, loop_.abandon());
   } catch (const std::runtime_error&) { return {}; }  // A full store must not hide this run.
 
   // With --fail-fast there is one finding, and a cause that is known needs only one example.
@@ -558,18 +551,18 @@ class Search {
     for (std::size_t index = 0; index < work_.size(); ++index) {
       ExploredFinding finding = out_.findings[index];
       lock.unlock();
-      confirm_in_lab(subject_, work_[index].smallest(), finding, setting_.stop);
+      confirm_in_lab(loop_, subject_, work_[index].smallest(), finding);
       lock.lock();
       out_.findings[index] = std::move(finding);
     }
   }
 
+  RunLoop& loop_;  // Its lock guards all that changes here, and the drawing of plans.
   Subject& subject_;
   const SearchSetting& setting_;
   const bool is_simulated_ = subject_.test().simulated;
-  TrialWorkers workers_;  // Its lock guards all below, and the drawing of plans.
   Exploration& out_;
-  const Deadline start_ = Clock::now(), end_;
+  const Deadline end_ = loop_.end_of_budget(), start_ = end_ - out_.budget;
   std::stop_source searching_;
   std::deque<FindingWork> work_{};
   EnteredFunctions functions_{};
@@ -584,8 +577,9 @@ class Search {
 
 }  // namespace
 
-void search(Subject& subject, const SearchSetting& setting, Exploration& exploration) {
-  Search(subject, setting, exploration).run();
+void search(RunLoop& loop, Subject& subject, const SearchSetting& setting,
+            Exploration& exploration) {
+  Search(loop, subject, setting, exploration).run();
 }
 
 }  // namespace clew::explore

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cstdio>
 
-#include "harness/campaigns/batch/matrix.h"
+#include "harness/campaigns/shards/shard.h"
 #include "harness/cli/deliver.h"
 #include "harness/error.h"
 #include "harness/io/atomic_file.h"
@@ -135,7 +135,7 @@ void write_as_latest(const Exploration& exploration, const fs::path& folder) {
 int publish_search(const Exploration& exploration, const fs::path& folder, bool as_json) {
   const std::string text =
       as_json ? exploration_json(exploration) : exploration_text(exploration, folder);
-  std::fputs((as_json || utf8_locale() ? text : to_ascii(text)).c_str(), stdout);
+  std::fputs((as_json ? text : for_terminal(text)).c_str(), stdout);
   try {
     write_as_latest(exploration, folder);
   } catch (const EnvironmentError& error) {

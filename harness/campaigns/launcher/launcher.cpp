@@ -153,7 +153,7 @@ ChildRun finished_run(int exit_code, std::optional<Results> results) {
   ChildRun run{.exit_code = exit_code,
                .results = std::move(results),
                .message = "it exited with " + std::to_string(exit_code)};
-  run.outcome = outcome_by_exit(run);
+  run.outcome = is_interrupt(exit_code) ? ChildOutcome::stopped : outcome_by_exit(run);
   return run;
 }
 

@@ -59,7 +59,7 @@ ChildRun launch_trial(ChildCommand command, const std::filesystem::path& scratch
 inline constexpr Nanos longest_simulation = std::chrono::minutes(5);
 ChildCommand simulation_limits(Deadline deadline);
 
-// Of a run that this process has made itself.
+// Of a run that run_test() has made, or one that is stored.
 ChildRun finished_run(int exit_code, const std::filesystem::path& folder);
 ChildRun finished_run(int exit_code, std::optional<Results> results);
 

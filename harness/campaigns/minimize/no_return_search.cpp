@@ -6,7 +6,6 @@
 #include <numbers>
 
 #include "harness/campaigns/launcher/scratch.h"
-#include "harness/campaigns/launcher/workers.h"
 #include "harness/campaigns/minimize/trial.h"
 #include "harness/reseed.h"
 #include "harness/store/simulation_file.h"
@@ -73,21 +72,21 @@ std::optional<Nanos> next_moment(const NoReturn& so_far, std::uint64_t number) {
   return std::min<Nanos>(std::chrono::round<Millis>(middle), so_far.symptom);
 }
 
-std::optional<NoReturn> find_no_return(const RecordedFailure& run,
-                                       const std::filesystem::path& folder, Deadline deadline,
-                                       unsigned jobs, const std::stop_token& stop) {
+std::optional<NoReturn> find_no_return(RunLoop& loop, const RecordedFailure& run,
+                                       const std::filesystem::path& folder, unsigned jobs) {
   const std::optional<SimulationRecord> record = read_simulation_file(folder);
   const Nanos symptom = std::min(run.first.symptom, run.results.duration);
   if (!record || symptom <= Nanos{0}) return std::nullopt;
-  const Continuer continuer(run, folder, deadline);
+  const Continuer continuer(run, folder, loop.end_of_budget());
+  const std::stop_token stop = loop.stop();
   if (continuer.still_fails(std::nullopt, stop) != true) return std::nullopt;
   NoReturn found{symptom};
   std::uint64_t seeds = 0;
   const auto continue_runs = [&](const std::function<std::optional<Nanos>(std::uint64_t)>& next) {
     std::uint64_t begun = 0;
-    TrialWorkers().run(jobs, [&](TrialWorkers::Lock& lock) {
+    loop.run({.jobs = jobs, .end = loop.end_of_budget()}, [&](RunLoop::Lock& lock) {
       const std::optional<Nanos> moment = next(begun++);
-      if (!moment) return false;
+      if (!moment) return RunLoop::Next::end;
       const Reseed reseed{record->zero, *moment,
                           derived_seed(run.info.seed, "continuation " + std::to_string(seeds++)),
                           record->end + longest_shift, found.ends_faults};
@@ -95,7 +94,7 @@ std::optional<NoReturn> find_no_return(const RecordedFailure& run,
       const std::optional<bool> has_failed = continuer.still_fails(reseed, stop);
       lock.lock();
       if (has_failed) found.add(*moment, *has_failed);
-      return has_failed.has_value();
+      return has_failed ? RunLoop::Next::turn : RunLoop::Next::end;
     });
   };
   // If most seeds fail from the start, the faults leave little to chance. The question is then from

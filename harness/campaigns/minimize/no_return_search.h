@@ -3,9 +3,9 @@
 #include <cstdint>
 #include <filesystem>
 #include <optional>
-#include <stop_token>
 
 #include "harness/campaigns/minimize/recorded_failure.h"
+#include "harness/cli/run_loop.h"
 #include "reports/results/no_return.h"
 
 namespace clew {
@@ -15,8 +15,7 @@ namespace clew {
 std::optional<Nanos> next_moment(const NoReturn& so_far, std::uint64_t number);
 
 // Of the simulated run in `folder`. Nothing if there was no time, or if it does not fail again.
-std::optional<NoReturn> find_no_return(const RecordedFailure& run,
-                                       const std::filesystem::path& folder, Deadline deadline,
-                                       unsigned jobs, const std::stop_token& stop);
+std::optional<NoReturn> find_no_return(RunLoop& loop, const RecordedFailure& run,
+                                       const std::filesystem::path& folder, unsigned jobs);
 
 }  // namespace clew

@@ -1,1 +1,1 @@
-clew_library(clew_campaigns SOURCES shard_folders.cpp USES clew_campaign_reports)
+clew_library(clew_campaigns SOURCES scheduler.cpp shard.cpp shard_folders.cpp USES clew_campaign_reports)

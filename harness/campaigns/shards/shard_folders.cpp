@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <set>
 
-#include "harness/campaigns/batch/scheduler.h"
 #include "harness/campaigns/certify/journal.h"
+#include "harness/campaigns/shards/shard.h"
 #include "harness/error.h"
 #include "harness/io/regular_file.h"
 #include "harness/util/text.h"
@@ -31,9 +31,10 @@ std::vector<fs::path> real_subfolders(const fs::path& folder) {
 
 std::string batch_of_search(const fs::path& shard) {
   const fs::path file = shard / shard_marker(BatchKind::search);
-  const std::string name = read_regular_file(file);
+  ShardOptions stored{.batch = read_regular_file(file)};
   try {
-    return batch_name(name, "");
+    stored.resolve();
+    return stored.batch;
   } catch (const UsageError& error) {
     throw UsageError(file.string() + ": " + error.what() +
                      "; copy this shard again, or remove its folder");

@@ -46,6 +46,7 @@ struct CrashOracle final : EvidenceOracle, Check {
       if (is_crash(exit)) seen.add(finding_of(exit));
     return seen;
   }
+  std::string_view part_of() const override { return "server-health"; }
   std::string_view headline(const Verdict& /*invalid*/) const override {
     return "A SERVER CRASHED";
   }

@@ -108,14 +108,14 @@ class IncidentScan final : public OracleScan {
 struct IncidentOracle final : ScanningOracle {
   static constexpr std::string_view name = "incidents";
   static constexpr std::string_view summary =
-      "every abnormal event, such as a server's exit or stall, is reported by another check or "
-      "tolerated by a named rule";
+      "every other abnormal event, such as an exit or an outage, is tolerated by a named rule";
   static constexpr int rank = 15;  // After the oracles whose verdicts it reads.
 
   std::unique_ptr<OracleScan> scan(const RunEvidence& run) const override {
     return std::make_unique<IncidentScan>(run);
   }
   Needs needs() const override { return Needs::evidence_and_outcomes; }
+  std::string_view part_of() const override { return "server-health"; }
   std::string_view headline(const Verdict& invalid) const override {
     if (invalid.anomaly == child_crash_anomaly) return "A SERVER'S CHILD PROCESS CRASHED";
     return invalid.anomaly == exited_anomaly ? "A SERVER EXITED" : "A SERVER DOES NOT START AGAIN";

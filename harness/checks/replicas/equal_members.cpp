@@ -204,14 +204,17 @@ namespace {
 struct MembersOracle final : EvidenceOracle {
   static constexpr std::string_view name = "members";
   static constexpr std::string_view summary =
-      "replicas do not diverge: members that are at the same revision hold the same data";
+      "members that are at the same revision hold the same data";
   static constexpr int rank = 4;
 
   std::optional<Observation> observe(const History& /*history*/,
                                      const RunEvidence& run) const override {
     return compare_members(run.members, run.faults);
   }
-  std::string_view headline(const Verdict& /*invalid*/) const override { return "MEMBERS DIFFER"; }
+  std::string_view part_of() const override { return "replicas"; }
+  std::string_view headline(const Verdict& /*invalid*/) const override {
+    return "REPLICAS DIVERGED";
+  }
   const char* claim() const override { return claim_name::convergence; }
 };
 

@@ -108,7 +108,7 @@ struct ReplicasOracle final : EvidenceOracle, Check {
   }
 
   std::string_view headline(const Verdict& /*invalid*/) const override {
-    return "REPLICA DIVERGED";
+    return "REPLICAS DIVERGED";
   }
   bool fails_if_writes_are_lost() const override { return true; }
   const char* claim() const override { return claim_name::convergence; }

@@ -39,6 +39,11 @@ void UncaughtExceptions::note(const std::string& node, const Log& log,
   const bool is_defect = !is_io_failure(exception) && !is_declared(declared_, exception);
   if (is_defect ? defects_++ >= most_defects : found_.size() >= most_kept) return;
   const std::string words = kept_words(exception.headline);
+  if (is_defect && exception.may_be_uncaught)
+    return found_.push_back({{Incident::Kind::failed_check, never, node,
+                              "tracebacks interleave, so it is unknown whether this was handled: " +
+                                  words + "; if it is harmless, list it under exits-by-design"},
+                             words});
   found_.push_back(
       {{is_defect ? Incident::Kind::runtime_error : Incident::Kind::uncaught_exception, never, node,
         is_defect && !log.frames.site().empty() ? words_with_site(words, log.frames.site())

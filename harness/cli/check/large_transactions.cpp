@@ -17,6 +17,7 @@
 #include "harness/cli/check/check_hints.h"
 #include "harness/cli/options/isolation_option.h"
 #include "harness/error.h"
+#include "reports/results/outage_scan.h"
 #include "reports/results/performance.h"
 #include "reports/wording.h"
 
@@ -123,6 +124,28 @@ void add_latencies(Results& results, const txn::TxnHistory& history) {
         static_cast<double>(count) / std::chrono::duration<double>(results.duration).count();
 }
 
+// Each transaction counts as a write.
+void add_outage(Performance& performance, const txn::TxnHistory& history) {
+  std::vector<std::pair<Nanos, Kind>> events;
+  for (const txn::Txn& each : history.txns) {
+    events.emplace_back(each.invoked, Kind::invoke);
+    if (each.completed != Nanos::max()) events.emplace_back(each.completed, each.outcome);
+  }
+  std::ranges::stable_sort(events, {}, &std::pair<Nanos, Kind>::first);
+  OutageScan scan({}, never);
+  Op op;
+  for (const auto& [time, kind] : events) {
+    op.time = time;
+    op.kind = kind;
+    scan.see({.op = op, .invocation = op, .changes = true});
+  }
+  if (events.size() < 2 * history.txns.size())
+    scan.see_unanswered({.op = op, .invocation = op, .changes = true});
+  const Outage longest = scan.writes().longest();
+  performance.longest_outage = longest.to - longest.from;
+  performance.outage_from = longest.from;
+}
+
 std::optional<Results> check_stream(const CheckArguments& check, std::istream& in,
                                     std::size_t bytes, const ReadLimits& limits,
                                     bool with_latencies) {
@@ -144,6 +167,7 @@ std::optional<Results> check_stream(const CheckArguments& check, std::istream& i
   for (const std::string& what : lost) results.warnings.push_back("passed over: " + what);
   add_statistics(results, *history, reader.is_timed());
   if (with_latencies) add_latencies(results, *history);
+  if (with_latencies) add_outage(results.performance, *history);
   add_errors(results, reader);
   results.verdicts.push_back(txn::verdict_of(*history, chosen_isolation(check.isolation, false, {}),
                                              check.check, limits.stop));

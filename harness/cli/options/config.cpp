@@ -38,18 +38,12 @@ std::optional<std::string> typed_file(const std::vector<std::string>& words) {
   return std::nullopt;
 }
 
-std::string quoted(const std::string& text) {
-  return toml::value<std::string>(text).is_string()
-             ? (std::ostringstream() << toml::value<std::string>(text)).str()
-             : std::string();
-}
-
 std::string value_text(const OptionRow& option, const std::vector<std::string>& values) {
   if (option.placeholder.empty())
     return values.empty() || values.back() == "false" ? "false" : "true";
-  if (!option.many) return values.empty() ? "" : quoted(values.back());
+  if (!option.many) return values.empty() ? "" : toml_string(values.back());
   std::string text;
-  for (const std::string& value : values) text += (text.empty() ? "" : ", ") + quoted(value);
+  for (const std::string& value : values) text += (text.empty() ? "" : ", ") + toml_string(value);
   return "[" + text + "]";
 }
 

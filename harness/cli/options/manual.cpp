@@ -26,7 +26,7 @@ constexpr std::array exit_codes{
     Fact{"2",
          "unknown: clew has no verdict. The check ran out of time or memory, the run was "
          "incomplete or tested too little, a fault or a check failed to work, or an incident such "
-         "as a server's exit or stall could not be explained. The output names the cause"},
+         "as a server's exit or outage could not be explained. The output gives the reason"},
     Fact{"3",
          "the history is valid, but a condition of --gate failed. A gate that does not apply to "
          "the run is skipped"},

@@ -226,11 +226,7 @@ HttpAnswer Site::folder_or_file(const StorePath& parts, bool slash) {
     }
   if (!is_folder && (!opened || slash)) return not_found();
   if (is_folder) return slash ? folder(parts, std::move(listing)) : see(address_of(parts) + "/");
-  struct stat status {};
-  if (::fstat(opened.get(), &status) != 0) return not_found();
-  return {.headers = headers_of(parts, is_own_page(parts)),
-          .file = std::move(opened),
-          .file_size = static_cast<std::uint64_t>(status.st_size)};
+  return {.headers = headers_of(parts, is_own_page(parts)), .file = std::move(opened)};
 }
 
 }  // namespace clew

@@ -3,9 +3,9 @@
 #include <filesystem>
 #include <string>
 
+#include "harness/cli/serve/http_server.h"
 #include "harness/cli/serve/store_view.h"
 #include "harness/cli/serve/stored_batches.h"
-#include "harness/net/http_server.h"
 
 namespace clew {
 

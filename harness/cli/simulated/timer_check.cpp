@@ -44,7 +44,7 @@ Results TimerCheck::try_next(const Judge& judge, const std::stop_token& stop) {
 TimerCheck::Answer TimerCheck::run(const Results& failure, const Judge& judge,
                                    const std::stop_token& stop) {
   if (has_only_stalls(failure))
-    return {"The stall outlasted true timers, quick links and disks, and longer client timeouts."};
+    return {"The outage outlasted true timers, quick links and disks, and longer client timeouts."};
   if (runs_.empty()) return {};
   const bool may_blame = may_depend_on_timing(failure);
   for (;;) {

@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "harness/error.h"
+#include "harness/node/disk/sync_calls.h"
 
 namespace clew {
 namespace {
@@ -52,6 +53,8 @@ std::string FuseDisk::why_no_program() {
 std::string FuseDisk::why_not() {
   if (std::string why = why_no_program(); !why.empty()) return why;
   if (!Fd(::open("/dev/fuse", O_RDWR | O_CLOEXEC))) return errno_text("open(/dev/fuse)", errno);
+  if (!can_hand_over_sync_calls())
+    return "seccomp gives clew no listener here, so sync() would save nothing; use --cluster sim";
   return "";
 }
 

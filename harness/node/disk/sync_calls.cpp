@@ -2,6 +2,7 @@
 
 #include <poll.h>
 #include <sys/ioctl.h>
+#include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
 #include <unistd.h>
@@ -14,6 +15,7 @@
 #include <fstream>
 #include <iomanip>
 #include <sstream>
+#include <thread>
 
 #include "harness/node/descriptor_message.h"
 
@@ -64,7 +66,7 @@ bool concerns_mount(const seccomp_notif& call, const std::string& mountpoint) {
 
 }  // namespace
 
-void hand_over_sync_calls(int socket) {
+bool hand_over_sync_calls(int socket) {
   std::array<sock_filter, 7> steps{{
       BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(seccomp_data, arch)),
       BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, own_audit_arch, 0, 3),
@@ -74,7 +76,16 @@ void hand_over_sync_calls(int socket) {
       BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW),
       BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_USER_NOTIF),
   }};
-  hand_over_calls(steps, socket);
+  return hand_over_calls(steps, socket);
+}
+
+// A filter binds only the thread that installs it.
+bool can_hand_over_sync_calls() {
+  bool can = false;
+  std::thread([&] {
+    can = ::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 && hand_over_sync_calls(-1);
+  }).join();
+  return can;
 }
 
 bool hand_over_calls(std::span<const sock_filter> filter, int socket) {

@@ -18,8 +18,9 @@ namespace clew {
 // a server at these two calls, and its disk saves everything before they go on.
 
 // Installs that filter in this process, and sends its listener over `socket`. Async-signal-safe.
-// Does nothing where the kernel refuses, as in a container that has such a listener itself.
-void hand_over_sync_calls(int socket);
+// False where the kernel refuses, as in a container that has such a listener itself.
+bool hand_over_sync_calls(int socket);
+bool can_hand_over_sync_calls();
 
 #if defined(__aarch64__)
 inline constexpr std::uint32_t own_audit_arch = AUDIT_ARCH_AARCH64;

@@ -21,11 +21,11 @@
 namespace clew {
 namespace {
 
-using netfilter::attribute;
 using netfilter::be;
-using netfilter::each_attribute;
-using netfilter::nest;
-using netfilter::text;
+using netlink::attribute;
+using netlink::each_attribute;
+using netlink::nest;
+using netlink::text;
 
 std::string nft(int type, int flags, const std::string& content) {
   return netfilter::message(NFNL_SUBSYS_NFTABLES << 8 | type, flags, NFPROTO_INET, 0, content);
@@ -70,7 +70,7 @@ std::string to_queue(std::uint16_t number, bool own) {
                              attribute(NFTA_QUEUE_TOTAL, netfilter::be16(1)) +
                              attribute(NFTA_QUEUE_FLAGS, netfilter::be16(NFT_QUEUE_FLAG_BYPASS)));
   const xt_NFQ_info_v3 info{.queuenum = number, .queues_total = 1, .flags = NFQ_FLAG_BYPASS};
-  std::string padded = netfilter::raw(info);
+  std::string padded = netlink::raw(info);
   padded.resize((padded.size() + 7) & ~std::size_t{7});  // As XT_ALIGN() does.
   return step("target", attribute(NFTA_TARGET_NAME, text("NFQUEUE")) +
                             attribute(NFTA_TARGET_REV, be(3)) +
@@ -157,10 +157,10 @@ std::string rules(const std::string& table, const char* chain_name, const std::v
                   tcp + load_bytes(NFT_PAYLOAD_TRANSPORT_HEADER, side, 2) +
                       equals(netfilter::be16(port)) + verdict(NF_ACCEPT),
                   "clew itself");
-  all += rule(table, chain_name,
-              load_meta(NFT_META_MARK) + equals(netfilter::raw(PacketFilter::untouched)) +
-                  verdict(NF_ACCEPT),
-              "doubles");
+  all += rule(
+      table, chain_name,
+      load_meta(NFT_META_MARK) + equals(netlink::raw(PacketFilter::untouched)) + verdict(NF_ACCEPT),
+      "doubles");
   all += rule(table, chain_name, is_neighbour_discovery() + verdict(NF_ACCEPT), "neighbours");
   const bool in = chain_name == in_chain;
   for (const auto& [id, address] : peers) {
@@ -220,7 +220,7 @@ void receive(const Fd& socket, const std::string& what, const See& see) {
     const ssize_t got = ::recv(socket.get(), buffer.data(), buffer.size(), 0);
     if (got < 0 && errno == EINTR) continue;
     if (got <= 0) throw EnvironmentError(errno_text("nftables: " + what, errno));
-    if (!netfilter::each_message({buffer.data(), static_cast<std::size_t>(got)}, see)) return;
+    if (!netlink::each_message({buffer.data(), static_cast<std::size_t>(got)}, see)) return;
   }
 }
 
@@ -252,7 +252,7 @@ void transact(const Fd& socket, std::uint32_t& sequence, const std::string& batc
   int error = 0;
   receive(socket, what, [&](const nlmsghdr& head, std::string_view content) {
     if (head.nlmsg_type != NLMSG_ERROR || head.nlmsg_seq < begin) return true;
-    if (error == 0) error = netfilter::error_of(content);
+    if (error == 0) error = netlink::error_of(content);
     return head.nlmsg_seq != confirmed.nlmsg_seq && head.nlmsg_seq != begin;
   });
   if (error != 0) throw EnvironmentError(errno_text("nftables: " + what, error));
@@ -358,7 +358,7 @@ std::map<int, PacketFilter::Count> PacketFilter::counts() {
       if (head.nlmsg_seq != own.nlmsg_seq) return true;
       if (head.nlmsg_type == NLMSG_DONE) return false;
       if (head.nlmsg_type == NLMSG_ERROR)
-        throw EnvironmentError(errno_text("nftables: count packets", netfilter::error_of(content)));
+        throw EnvironmentError(errno_text("nftables: count packets", netlink::error_of(content)));
       if (content.size() < sizeof(nfgenmsg)) return true;
       const auto [words, packets] = read_rule(content.substr(sizeof(nfgenmsg)));
       const auto fate = words.starts_with("pass ")   ? &Fates::passed

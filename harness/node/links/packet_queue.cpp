@@ -78,18 +78,17 @@ int PacketQueue::configure(const std::string& attributes) {
   while (error < 0) {
     const ssize_t got = ::recv(socket_.get(), buffer_.data(), buffer_.size(), 0);
     if (got < 0 && errno != EINTR) return errno;
-    netfilter::each_message({buffer_.data(), static_cast<std::size_t>(std::max<ssize_t>(got, 0))},
-                            [&](const nlmsghdr& head, std::string_view content) {
-                              if (head.nlmsg_type == NLMSG_ERROR)
-                                error = netfilter::error_of(content);
-                              return true;
-                            });
+    netlink::each_message({buffer_.data(), static_cast<std::size_t>(std::max<ssize_t>(got, 0))},
+                          [&](const nlmsghdr& head, std::string_view content) {
+                            if (head.nlmsg_type == NLMSG_ERROR) error = netlink::error_of(content);
+                            return true;
+                          });
   }
   return error;
 }
 
 void PacketQueue::bind() {
-  using netfilter::attribute, netfilter::be, netfilter::raw;
+  using netlink::attribute, netfilter::be, netlink::raw;
   const nfqnl_msg_config_cmd take{.command = NFQNL_CFG_CMD_BIND, ._pad = 0, .pf = 0};
   int error = 0;
   number_ = static_cast<std::uint16_t>(20000 + ::getpid() % 20000);
@@ -155,13 +154,13 @@ bool PacketQueue::receive() {
   for (int i = 0; i < packets_per_turn; ++i) {
     const ssize_t got = ::recv(socket_.get(), buffer_.data(), buffer_.size(), MSG_DONTWAIT);
     if (got <= 0) return false;
-    netfilter::each_message({buffer_.data(), static_cast<std::size_t>(got)},
-                            [this](const nlmsghdr& head, std::string_view content) {
-                              if (head.nlmsg_type == (NFNL_SUBSYS_QUEUE << 8 | NFQNL_MSG_PACKET) &&
-                                  content.size() > sizeof(nfgenmsg))
-                                take(content.substr(sizeof(nfgenmsg)));
-                              return true;
-                            });
+    netlink::each_message({buffer_.data(), static_cast<std::size_t>(got)},
+                          [this](const nlmsghdr& head, std::string_view content) {
+                            if (head.nlmsg_type == (NFNL_SUBSYS_QUEUE << 8 | NFQNL_MSG_PACKET) &&
+                                content.size() > sizeof(nfgenmsg))
+                              take(content.substr(sizeof(nfgenmsg)));
+                            return true;
+                          });
   }
   return true;
 }
@@ -169,7 +168,7 @@ bool PacketQueue::receive() {
 void PacketQueue::take(std::string_view attributes) {
   nfqnl_msg_packet_hdr head{};
   std::string_view packet;
-  netfilter::each_attribute(attributes, [&](int type, std::string_view value) {
+  netlink::each_attribute(attributes, [&](int type, std::string_view value) {
     if (type == NFQA_PACKET_HDR && value.size() >= sizeof head)
       std::memcpy(&head, value.data(), sizeof head);
     if (type == NFQA_PAYLOAD) packet = value;
@@ -198,9 +197,9 @@ bool PacketQueue::deliver(std::size_t /*lane*/, std::span<const char> frame) {
   const bool has_changed =
       original.mapped() != std::hash<std::string_view>{}({packet.data(), packet.size()});
   std::string verdict =
-      netfilter::attribute(NFQA_VERDICT_HDR, netfilter::be(NF_ACCEPT) + netfilter::raw(number));
+      netlink::attribute(NFQA_VERDICT_HDR, netfilter::be(NF_ACCEPT) + netlink::raw(number));
   if (has_changed && packet.size() < whole_packet)  // Else there may be more of it.
-    verdict += netfilter::attribute(NFQA_PAYLOAD, {packet.begin(), packet.end()});
+    verdict += netlink::attribute(NFQA_PAYLOAD, {packet.begin(), packet.end()});
   const std::string all = netfilter::message(NFNL_SUBSYS_QUEUE << 8 | NFQNL_MSG_VERDICT, 0,
                                              AF_UNSPEC, number_, verdict);
   return ::send(socket_.get(), all.data(), all.size(), 0) >= 0;
@@ -212,7 +211,7 @@ void PacketQueue::lose(std::size_t /*lane*/, std::span<const char> frame) {
   if (waiting_.erase(number) == 0) return;
   const std::string all = netfilter::message(
       NFNL_SUBSYS_QUEUE << 8 | NFQNL_MSG_VERDICT, 0, AF_UNSPEC, number_,
-      netfilter::attribute(NFQA_VERDICT_HDR, netfilter::be(NF_DROP) + netfilter::raw(number)));
+      netlink::attribute(NFQA_VERDICT_HDR, netfilter::be(NF_DROP) + netlink::raw(number)));
   ::send(socket_.get(), all.data(), all.size(), 0);
 }
 

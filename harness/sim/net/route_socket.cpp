@@ -6,6 +6,7 @@
 
 #include <bit>
 
+#include "harness/node/netlink_message.h"
 #include "harness/sim/net/interfaces.h"
 
 namespace clew::sim {
@@ -13,24 +14,14 @@ namespace {
 
 constexpr std::size_t most_netlink_replies = 256;
 
-std::string netlink_bytes(const auto& value) {
-  return {reinterpret_cast<const char*>(&value), sizeof value};
-}
-
-std::string netlink_attribute(unsigned short type, std::string value) {
-  const rtattr header{static_cast<unsigned short>(RTA_LENGTH(value.size())), type};
-  value.resize(RTA_ALIGN(value.size()));
-  return netlink_bytes(header) + value;
-}
-
 std::string link_message(const Interface& it) {
   ifinfomsg link{};
   link.ifi_type = is_loopback(it.ip) ? ARPHRD_LOOPBACK : ARPHRD_ETHER;
   link.ifi_index = it.index;
   link.ifi_flags = static_cast<unsigned>(it.flags);
-  return netlink_bytes(link) + netlink_attribute(IFLA_IFNAME, std::string(it.name) + '\0') +
-         netlink_attribute(IFLA_MTU, netlink_bytes(it.mtu)) +
-         netlink_attribute(IFLA_ADDRESS, std::string(ETHER_ADDR_LEN, '\0'));
+  return netlink::raw(link) + netlink::attribute(IFLA_IFNAME, netlink::text(it.name)) +
+         netlink::attribute(IFLA_MTU, netlink::raw(it.mtu)) +
+         netlink::attribute(IFLA_ADDRESS, std::string(ETHER_ADDR_LEN, '\0'));
 }
 
 std::string address_message(const Interface& it) {
@@ -40,10 +31,9 @@ std::string address_message(const Interface& it) {
   address.ifa_flags = IFA_F_PERMANENT;
   address.ifa_scope = is_loopback(it.ip) ? RT_SCOPE_HOST : RT_SCOPE_UNIVERSE;
   address.ifa_index = static_cast<unsigned>(it.index);
-  const std::string ip = netlink_bytes(htonl(it.ip));
-  return netlink_bytes(address) + netlink_attribute(IFA_ADDRESS, ip) +
-         netlink_attribute(IFA_LOCAL, ip) +
-         netlink_attribute(IFA_LABEL, std::string(it.name) + '\0');
+  const std::string ip = netlink::raw(htonl(it.ip));
+  return netlink::raw(address) + netlink::attribute(IFA_ADDRESS, ip) +
+         netlink::attribute(IFA_LOCAL, ip) + netlink::attribute(IFA_LABEL, netlink::text(it.name));
 }
 
 }  // namespace
@@ -71,16 +61,15 @@ Answer RouteSocket::send(Call& call, const Message& message) {
     return call.refuse("the netlink request " + std::to_string(asked), EOPNOTSUPP);
 
   const auto reply = [&](std::uint16_t kind_of_reply, const std::string& body) {
-    const nlmsghdr header{static_cast<std::uint32_t>(sizeof request + body.size()), kind_of_reply,
-                          NLM_F_MULTI, request.nlmsg_seq, local.port};
-    replies_.push_back({.bytes = netlink_bytes(header) + body});
+    replies_.push_back({.bytes = netlink::message(kind_of_reply, NLM_F_MULTI, body,
+                                                  request.nlmsg_seq, local.port)});
   };
   // Servers list the routes to find a gateway, and a node has none.
   for (const Interface& it : interfaces_of(node)) {
     if (asked == RTM_GETLINK) reply(RTM_NEWLINK, link_message(it));
     if (asked == RTM_GETADDR && wants_ipv4) reply(RTM_NEWADDR, address_message(it));
   }
-  reply(NLMSG_DONE, netlink_bytes(0));
+  reply(NLMSG_DONE, netlink::raw(0));
   notify(EPOLLIN | EPOLLRDNORM);
   return size;
 }

@@ -5,6 +5,7 @@
 #include <functional>
 
 #include "harness/error.h"
+#include "harness/io/toml_file.h"
 #include "harness/secrets/env_file.h"
 #include "harness/system_facts.h"
 #include "harness/systems/compose/compose_roles.h"
@@ -30,21 +31,16 @@ constexpr std::string_view client_tables =
 # body = "{value}"
 )";
 
-// TOML accepts JSON's strings, but for a raw DEL.
-std::string toml_text(const std::string& text) {
-  return replace_all(to_json(Value(text)), "\x7f", "\\u007f");
-}
-
 std::string toml_key(const std::string& name) {
   const auto is_bare = [](unsigned char it) {
     return std::isalnum(it) != 0 || it == '_' || it == '-';
   };
-  return std::ranges::all_of(name, is_bare) ? name : toml_text(name);
+  return std::ranges::all_of(name, is_bare) ? name : toml_string(name);
 }
 
 std::string toml_list(Words words) {
   constexpr std::size_t longest_line = 80;
-  std::ranges::transform(words, words.begin(), toml_text);
+  std::ranges::transform(words, words.begin(), toml_string);
   const std::string line = join(words, ", ");
   return line.size() <= longest_line ? "[" + line + "]" : "[\n  " + join(words, ",\n  ") + ",\n]";
 }
@@ -93,7 +89,7 @@ class ComposeWriter {
     for (const ComposeRole& role : cluster_.roles) tables += ready_table(role);
     tables += client_table();
 
-    out.toml = "summary = " + toml_text("the cluster of " + join(file_.files, " and ")) + "\n" +
+    out.toml = "summary = " + toml_string("the cluster of " + join(file_.files, " and ")) + "\n" +
                top_keys() + "\n";
     for (const std::string& name : references_)
       if (!project_file_variables(file_.dot_env).contains(name))
@@ -163,7 +159,7 @@ class ComposeWriter {
     for (int number = 2; !taken_names_.insert(name).second; ++number)
       name = stem + "-" + std::to_string(number);
     variables_ +=
-        name + " = { role = " + toml_text(role.name) + ", each = " + toml_list(values) + " }\n";
+        name + " = { role = " + toml_string(role.name) + ", each = " + toml_list(values) + " }\n";
     return "{" + name + "}";
   }
 
@@ -221,7 +217,7 @@ class ComposeWriter {
       const std::string text = shared(role, hint, [&](const ComposeService& node) {
         return values[&node].contains(key) ? values[&node].at(key) : "";
       });
-      lines += table + "." + toml_key(key) + " = " + toml_text(text) + "\n";
+      lines += table + "." + toml_key(key) + " = " + toml_string(text) + "\n";
       for (const ComposeService& node : role.nodes)
         if (const auto& own = values[&node];
             table == "environment" && !text.empty() && own.contains(key) && own.at(key).empty())
@@ -268,7 +264,7 @@ class ComposeWriter {
     };
     if (std::ranges::none_of(role.nodes, is_unsplit))
       return toml_list(shared_words(role, hint, field));
-    return toml_text(shared(role, hint, [&](const ComposeService& node) {
+    return toml_string(shared(role, hint, [&](const ComposeService& node) {
       Words words = field(node);
       if (is_unsplit(node)) return templated(words.front().substr(1));
       for (std::string& word : words) word = "'" + replace_all(word, "'", R"('\'')") + "'";
@@ -297,7 +293,7 @@ class ComposeWriter {
 
   std::string container_keys(const ComposeRole& role, bool is_service) {
     const ComposeService& first = role.nodes.front();
-    std::string lines = "image = " + toml_text(image_of(first)) + "\n";
+    std::string lines = "image = " + toml_string(image_of(first)) + "\n";
     if (std::ranges::any_of(role.nodes, [](const auto& it) { return it.entrypoint.has_value(); }))
       lines +=
           "entrypoint = " +
@@ -307,11 +303,11 @@ class ComposeWriter {
     if (!std::ranges::all_of(role.nodes, &Words::empty, &ComposeService::command))
       lines += "command = " + command_value(role, "command", &ComposeService::command) + "\n";
     if (first.user.find_first_not_of(':') != std::string::npos)
-      lines += "user = " + toml_text(first.user) + "\n";
+      lines += "user = " + toml_string(first.user) + "\n";
     if (const std::string folder = shared(
             role, "workdir", [&](const ComposeService& it) { return templated(it.workdir); });
         !folder.empty())
-      lines += "workdir = " + toml_text(folder) + "\n";
+      lines += "workdir = " + toml_string(folder) + "\n";
     lines += shared_table(role, "mounts",
                           [&](const ComposeService& it) { return mounts_of(it, is_service); });
     lines += shared_table(role, "secrets",
@@ -332,10 +328,10 @@ class ComposeWriter {
 
   std::string service_table(const ComposeRole& role) {
     std::string lines =
-        "\n[[service]]\nname = " + toml_text(role.name) + "\nrole = " + toml_text(role.name) +
+        "\n[[service]]\nname = " + toml_string(role.name) + "\nrole = " + toml_string(role.name) +
         "\nhostname = " +
-        toml_text(shared(role, "hostname",
-                         [&](const ComposeService& it) { return templated(it.hostname); })) +
+        toml_string(shared(role, "hostname",
+                           [&](const ComposeService& it) { return templated(it.hostname); })) +
         "\n";
     const Words aliases = shared_words(role, "alias", [](const ComposeService& it) {
       Words names;
@@ -351,7 +347,7 @@ class ComposeWriter {
     if (!volumes.empty())
       lines += "volumes = " + toml_list({volumes.begin(), volumes.end()}) + "\n";
     const std::string& restart = role.nodes.front().restart;
-    if (!restart.empty()) lines += "restart = " + toml_text(restart) + "\n";
+    if (!restart.empty()) lines += "restart = " + toml_string(restart) + "\n";
     for (const ComposeService& node : role.nodes)
       if (node.restart != restart)
         file_.to_do.push_back(node.name + " gets the restart policy of " + role.nodes.front().name);
@@ -374,7 +370,7 @@ class ComposeWriter {
           [&](const ComposeService& it) { return step.service.awaits(it, when_healthy); });
     return lines + "\n# " + name +
            ". It is repeated until it succeeds, and each try may take 20 s.\n[[setup]]\nrole = " +
-           toml_text(step.role) + "\n" + container_keys({.nodes = {step.service}}, false);
+           toml_string(step.role) + "\n" + container_keys({.nodes = {step.service}}, false);
   }
 
   // Under Compose, a check that nobody waits for may fail forever without any effect.
@@ -398,7 +394,7 @@ class ComposeWriter {
     const Words command = shared_words(role, "health", [&](const ComposeService& it) {
       return is_checked(it) ? it.health_check : Words{};
     });
-    return "\n" + head + "\nrole = " + toml_text(role.name) +
+    return "\n" + head + "\nrole = " + toml_string(role.name) +
            "\ninside = true\ncommand = " + toml_list(command) + "\n";
   }
 
@@ -414,7 +410,7 @@ class ComposeWriter {
     const ComposeRole& role = cluster_.roles[cluster_.client_role];
     const auto node =
         std::ranges::find_if_not(role.nodes, &std::vector<int>::empty, &ComposeService::ports);
-    return "\n[client]\nrole = " + toml_text(role.name) +
+    return "\n[client]\nrole = " + toml_string(role.name) +
            "  # TODO: check that clients connect to these nodes\n" +
            (node == role.nodes.end() ? "# port = 8080  # TODO: their port for clients\n\n"
                                      : "port = " + std::to_string(node->ports.front()) +
@@ -426,7 +422,7 @@ class ComposeWriter {
   std::string top_keys() {
     std::error_code error;
     return start_key() + (fs::is_regular_file(file_.dot_env, error)
-                              ? "env-file = " + toml_text(host_path(file_.dot_env)) + "\n"
+                              ? "env-file = " + toml_string(host_path(file_.dot_env)) + "\n"
                               : "");
   }
 

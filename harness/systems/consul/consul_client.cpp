@@ -81,6 +81,12 @@ const VerbTable<ConsulClient>& ConsulClient::spoken() {
   return table;
 }
 
+// Consul omits what the token may not read, which would look like a violation.
+static bool is_filtered(const HttpResult& result) {
+  return result.headers.contains("x-consul-results-filtered-by-acls");
+}
+constexpr const char* filtered_error = "the token may not read all of the result";
+
 // A key that is not there is a 404 without a word; the header tells it from that of somebody else.
 ConsulClient::Found ConsulClient::look_up(const std::string& key, const std::string& consistency,
                                           Deadline deadline) {
@@ -155,6 +161,7 @@ std::optional<ConsulClient::Entries> ConsulClient::look_below(const std::string&
       http_.send({.path = "/v1/kv/" + prefix + "?recurse" + mode, .tell_headers = true},
                  read_deadline(deadline, options_.read_timeout));
   const bool consuls = result.headers.contains("x-consul-index");
+  if (is_filtered(result)) return why = filtered_error, std::nullopt;
   if (consuls && result.status == 404 && result.body.empty()) return Entries{};
   const json body = json::parse(result.body, nullptr, false);
   why = complaint_of(result);
@@ -314,8 +321,10 @@ Completion ConsulClient::release(const Op& op, Deadline deadline) {
 Completion ConsulClient::passing(const std::string& service, const std::string& consistency,
                                  Deadline deadline) {
   const std::string mode = consistency == "default" ? "" : "?" + consistency;
-  const HttpResult result = http_.send({.path = "/v1/health/checks/" + service + mode},
-                                       read_deadline(deadline, options_.read_timeout));
+  const HttpResult result =
+      http_.send({.path = "/v1/health/checks/" + service + mode, .tell_headers = true},
+                 read_deadline(deadline, options_.read_timeout));
+  if (is_filtered(result)) return Completion::fail(filtered_error);
   const json checks = json::parse(result.body, nullptr, false);
   if (result.status != 200 || !checks.is_array()) return Completion::fail(complaint_of(result));
   Value::List names;

@@ -8,6 +8,7 @@
 
 #include "harness/error.h"
 #include "harness/io/regular_file.h"
+#include "harness/io/toml_file.h"
 #include "harness/secrets/credentials.h"
 #include "harness/systems/described/container_sections.h"
 #include "harness/systems/described/description.h"
@@ -115,9 +116,9 @@ std::string text_to_keep(const Kept& kept) {
   const Description& what = kept.description;
   const std::string& text = kept.masked.text;
   if (what.says_folder) return text;
-  std::string folder = "folder = ";  // A key of the top must come before the first table.
-  append_json_string(folder, what.folder.string());
-  return folder + "  # Where this file was when the run began.\n" + text;
+  // A key of the top must come before the first table.
+  return "folder = " + toml_string(what.folder) + "  # Where this file was when the run began.\n" +
+         text;
 }
 
 class TomlFormat final : public DescriptionFormat {

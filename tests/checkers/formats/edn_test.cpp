@@ -29,7 +29,7 @@ TEST(Edn, EachKindOfFormHasItsValue) {
   EXPECT_EQ(as_json("(:a :b/c ::d sym a.b/c - + -a .5)"),
             R"(["a","b/c","d","sym","a.b/c","-","+","-a",".5"])");
   EXPECT_EQ(as_json(R"(["a\"b\\c\n\u00e9\ud83d\ude00" \a \newline \space \( \; \u00e9 \é])"),
-            "[\"a\\\"b\\\\c\\u000aé😀\",\"a\",\"\\u000a\",\" \",\"(\",\";\",\"é\",\"é\"]");
+            "[\"a\\\"b\\\\c\\né😀\",\"a\",\"\\n\",\" \",\"(\",\";\",\"é\",\"é\"]");
   EXPECT_EQ(as_json("{:x 1, \"y\" [2], 3 nil}"), R"({"x":1,"y":[2],"3":null})");
 }
 

@@ -29,7 +29,8 @@ std::string exceptions_in(const std::string& log) {
   ExceptionReader reader;
   std::vector<std::string> kinds;
   const auto note = [&](const std::optional<LogMessage>& it) {
-    if (it) kinds.emplace_back(is_io_failure(*it) ? "io" : "defect");
+    if (it)
+      kinds.emplace_back(it->may_be_uncaught ? "unknown" : is_io_failure(*it) ? "io" : "defect");
   };
   for (const std::string& line : split_by("started\n" + log + "\nserving", "\n"))
     note(reader.add(line, std::ranges::any_of(MessageReader::exception_marks(), [&](auto mark) {
@@ -42,13 +43,13 @@ std::string exceptions_in(const std::string& log) {
 const std::string python_trace =
     "Traceback (most recent call last):\n  File \"a.py\", line 1, in f\n    raise OSError(EIO)\n";
 
-TEST(Exceptions, OneThatIsHandledElsewhereIsNoDefectWhereTracebacksInterleave) {
+TEST(Exceptions, OneThatIsHandledElsewhereIsUndecidedWhereTracebacksInterleave) {
   const std::string gap = "kv.Gap: 5\n", pipe = "BrokenPipeError: [Errno 32]\n",
                     during =
                         "\nDuring handling of the above exception, another exception occurred:\n\n";
   const std::string whole = python_trace + gap + during + python_trace + pipe + "---\n";
   const std::string mixed = python_trace + python_trace + gap + gap + "---\n" + during;
-  EXPECT_EQ(exceptions_in(whole + mixed), "io");
+  EXPECT_EQ(exceptions_in(whole + mixed), "io unknown unknown");
   EXPECT_EQ(exceptions_in(mixed), "defect defect");
   EXPECT_EQ(exceptions_in(whole + python_trace + gap), "io defect");
 }

@@ -4,6 +4,7 @@
 
 #include <fcntl.h>
 #include <sys/mman.h>
+#include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <sys/xattr.h>
@@ -18,6 +19,7 @@
 #include <thread>
 
 #include "harness/lab/lab.h"
+#include "harness/node/disk/sync_calls.h"
 #include "tests/harness/lab/inside.h"
 
 namespace clew {
@@ -64,6 +66,16 @@ bool await_waiting(FuseDisk& disk) {
   while (disk.counts().waiting_fsyncs == 0)
     if (Clock::now() > end) return false;
   return true;
+}
+
+TEST(FuseDisk, IsRefusedWhereAnotherListenerWouldHideSyncCalls) {
+  CLEW_NEEDS_FUSE();
+  in_the_sandbox([] {
+    std::array<int, 2> ends{};  // The listener stays open while it is in flight.
+    ASSERT_EQ(::socketpair(AF_UNIX, SOCK_SEQPACKET, 0, ends.data()), 0);
+    ASSERT_TRUE(hand_over_sync_calls(ends[0]));
+    EXPECT_NE(FuseDisk::why_not().find("sync() would save nothing"), std::string::npos);
+  });
 }
 
 TEST(FuseDisk, KeepsWhatWasFsyncedAndLosesTheRest) {

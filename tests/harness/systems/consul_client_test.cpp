@@ -193,6 +193,14 @@ TEST(ConsulClient, AnInstanceIsAnnouncedOnlyOnceTheCatalogHasIt) {
   EXPECT_EQ(with("critical"), Kind::info) << "the agent may tell it later";
 }
 
+TEST(ConsulClient, ARangeFailsIfAclsHideAPartOfIt) {
+  const Op range{.f = "range", .key = "d/"};
+  const std::string head = "HTTP/1.1 404 Not Found\r\nX-Consul-Index: 1\r\nContent-Length: 0\r\n";
+  EXPECT_EQ(exchange(range, {head + "\r\n"}).done.kind, Kind::ok);
+  EXPECT_EQ(exchange(range, {head + "X-Consul-Results-Filtered-By-ACLs: true\r\n\r\n"}).done.kind,
+            Kind::fail);
+}
+
 TEST(ConsulClient, ARangeKeepsTheOrderAndTheDuplicatesOfItsResponse) {
   std::string body;
   for (const std::string name : {"b", "a", "a"})

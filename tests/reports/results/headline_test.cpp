@@ -78,7 +78,7 @@ TEST(Headline, ADeadClusterIsNamedAsOneAndNoViolationOfLinearizability) {
 
 TEST(Headline, WhatIsWrongWithAClusterIsNamedThoughTheAnswersFit) {
   for (const auto& [checker, words] :
-       {std::pair{"members", "MEMBERS DIFFER"}, std::pair{"leaders", "TWO LEADERS IN ONE TERM"},
+       {std::pair{"members", "REPLICAS DIVERGED"}, std::pair{"leaders", "TWO LEADERS IN ONE TERM"},
         std::pair{"revisions", "REVISIONS FIT NO ORDER"}}) {
     const Results results = with_finding(checker, "It is so");
     EXPECT_EQ(results.exit_code, 1);

@@ -108,13 +108,13 @@ TEST(ResultsJson, RefusesAnotherSchemaAndSaysWhich) {
   const std::string text = results_to_json(Results{});
   EXPECT_NE(refusal(replaced(text, "clew.results/1", "clew.results/2")).find("clew.results/2"),
             std::string::npos);
-  EXPECT_NE(refusal("{}").find("schema missing"), std::string::npos);
-  EXPECT_NE(refusal("[]").find("schema missing"), std::string::npos);
+  EXPECT_NE(refusal("{}").find("schema is missing"), std::string::npos);
+  EXPECT_NE(refusal("[]").find("not an object"), std::string::npos);
 }
 
 TEST(ResultsJson, SaysWhereAFileIsWrong) {
   const std::string text = results_to_json(samples::invalid());
-  EXPECT_NE(refusal(text.substr(0, 100)).find("no JSON at byte"), std::string::npos);
+  EXPECT_NE(refusal(text.substr(0, 100)).find("was the file cut"), std::string::npos);
   EXPECT_NE(refusal(replaced(text, "\"applied_ns\": 10002000000", "\"applied_ns\": \"soon\""))
                 .find("faults[0].applied_ns"),
             std::string::npos);

@@ -1,4 +1,4 @@
-#include "harness/campaigns/batch/scheduler.h"
+#include "harness/campaigns/shards/scheduler.h"
 
 #include <algorithm>
 #include <array>
@@ -117,15 +117,6 @@ std::string batch_here() {
   const Scheduler* scheduler = scheduler_here();
   const char* batch = scheduler == nullptr ? nullptr : variable(scheduler->batch);
   return batch == nullptr ? "" : std::string(scheduler->name) + "-" + batch;
-}
-
-std::string batch_name(const std::string& typed, const std::string& shard) {
-  static constexpr const char* letters =
-      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.";
-  std::string batch = typed.empty() && shard.starts_with("auto") ? batch_here() : typed;
-  if (batch.find_first_not_of(letters) != std::string::npos || batch.starts_with('.'))
-    throw UsageError("--batch: '" + batch + "' must be made of letters, digits, '-', '_' and '.'");
-  return batch;
 }
 
 }  // namespace clew

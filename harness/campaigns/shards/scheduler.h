@@ -14,7 +14,4 @@ std::string shard_here(const std::string& typed);
 // What all jobs of one night have in common, "slurm-4711"; empty: nobody says.
 std::string batch_here();
 
-// `typed`, or with --shard auto the scheduler's. Throws UsageError unless it can name a folder.
-std::string batch_name(const std::string& typed, const std::string& shard);
-
 }  // namespace clew

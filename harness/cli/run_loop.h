@@ -1,0 +1,65 @@
+#pragma once
+
+#include <csignal>
+#include <cstdint>
+#include <functional>
+#include <mutex>
+#include <optional>
+#include <stop_token>
+
+#include "harness/cli/interrupts.h"
+#include "harness/clock.h"
+
+namespace clew {
+
+// The loop of each command that makes many runs. It has the budget, the jobs and the signals, and
+// the command supplies a planner that chooses each run. Make it while the process has one thread.
+class RunLoop {
+ public:
+  enum class Next : std::uint8_t {
+    turn,
+    wait,  // For the runs of other jobs, which may bring more to do.
+    end
+  };
+  using Lock = std::unique_lock<std::mutex>;
+  // One turn of one job. All jobs share the lock, and each releases it during a run.
+  using Planner = std::function<Next(Lock&)>;
+
+  struct Limits {
+    unsigned jobs = 1;
+    Deadline end = Deadline::max();  // No turn begins after it, or after a signal,
+    bool saves_results = false;      // unless the turns only save what has been found.
+  };
+
+  explicit RunLoop(Deadline end_of_budget = Deadline::max());
+  ~RunLoop();
+  RunLoop(const RunLoop&) = delete;
+  RunLoop& operator=(const RunLoop&) = delete;
+
+  // Gives each job turns until it ends or any throws, which is passed on. Meanwhile the calling
+  // thread calls `on_tick` a few times a second. Without that, a single job runs in this thread.
+  void run(const Limits& limits, const Planner& planner, const std::function<void()>& on_tick = {});
+
+  // Returns the exit code of `body`, which runs in a copy of this process and gets its signals. At
+  // `limit` it is interrupted, and then killed: nothing is returned unless it found a violation.
+  // Call it from the thread that made the loop.
+  std::optional<int> in_child(const std::function<int()>& body, Nanos limit,
+                              Nanos time_to_save = std::chrono::minutes(1));
+
+  Deadline end_of_budget() const { return end_; }
+  bool has_time_for(Nanos length) const { return length <= left(end_); }
+
+  std::stop_token stop() const { return interrupts_->load(); }        // At the first signal.
+  std::stop_token abandon() const { return interrupts_->judging(); }  // At the second.
+  int interrupt() const { return interrupts_->exit_code(); }          // 0, 130 or 143.
+
+ private:
+  const Deadline end_;
+  sigset_t signals_before_{};
+  std::optional<Interrupts> interrupts_;
+};
+
+// What `--jobs asked` means. By default, runs in real time do not compete for the processors.
+unsigned jobs_for(unsigned asked, bool is_simulated);
+
+}  // namespace clew

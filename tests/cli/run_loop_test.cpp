@@ -1,0 +1,80 @@
+#include "harness/cli/run_loop.h"
+
+#include <gtest/gtest.h>
+#include <unistd.h>
+
+#include <latch>
+#include <vector>
+
+#include "harness/error.h"
+#include "harness/util/exit_codes.h"
+
+namespace clew {
+namespace {
+
+using Next = RunLoop::Next;
+
+int wait_for_ever() {
+  for (;;) ::pause();
+}
+
+TEST(RunLoop, JobsRunSideBySideWhileTheyHaveReleasedTheLock) {
+  std::latch all_running(3);
+  int ended = 0;
+  RunLoop().run({.jobs = 3}, [&](RunLoop::Lock& lock) {
+    lock.unlock();
+    all_running.arrive_and_wait();
+    lock.lock();
+    ++ended;
+    return Next::end;
+  });
+  EXPECT_EQ(ended, 3);
+}
+
+TEST(RunLoop, AnErrorOfOneJobEndsAllAndIsPassedOn) {
+  int turns = 0;
+  const auto planner = [&](RunLoop::Lock& /*lock*/) {
+    return ++turns == 5 ? throw UsageError("refused") : Next::turn;
+  };
+  EXPECT_THROW(RunLoop().run({.jobs = 2}, planner), UsageError);
+  EXPECT_EQ(turns, 5);
+}
+
+TEST(RunLoop, NoTurnBeginsAfterTheEndButThoseThatSaveResults) {
+  RunLoop loop(Clock::now());
+  int turns = 0;
+  const auto planner = [&](RunLoop::Lock& /*lock*/) {
+    return ++turns < 2 ? Next::turn : Next::end;
+  };
+  loop.run({.end = loop.end_of_budget()}, planner);
+  EXPECT_EQ(turns, 0);
+  loop.run({.end = loop.end_of_budget(), .saves_results = true}, planner);
+  EXPECT_EQ(turns, 2);
+  EXPECT_FALSE(loop.has_time_for(Nanos{1}));
+}
+
+TEST(RunLoop, ASignalReachesTheRunAndEndsTheLoop) {
+  RunLoop loop;
+  std::vector<std::optional<int>> codes;
+  loop.run({}, [&](RunLoop::Lock& /*lock*/) {
+    codes.push_back(
+        loop.in_child([] { return ::kill(::getppid(), SIGTERM) + wait_for_ever(); }, never));
+    return Next::turn;
+  });
+  EXPECT_EQ(codes, std::vector<std::optional<int>>{exit_sigterm});
+  EXPECT_EQ(loop.interrupt(), exit_sigterm);
+}
+
+TEST(RunLoop, ARunThatCrashesOrHangsCostsOnlyItself) {
+  RunLoop loop;
+  EXPECT_EQ(loop.in_child([] { return ::raise(SIGKILL); }, never), exit_internal);
+  EXPECT_EQ(loop.in_child([]() -> int { throw UsageError("refused"); }, never), exit_usage);
+  EXPECT_EQ(loop.in_child(wait_for_ever, Nanos{0}), std::nullopt);
+  const auto deaf = [] { return ::signal(SIGINT, SIG_IGN), wait_for_ever(); };
+  EXPECT_EQ(loop.in_child(deaf, Nanos{0}, Nanos{0}), std::nullopt);
+  EXPECT_EQ(loop.in_child([] { return exit_violation; }, never), exit_violation);
+  EXPECT_EQ(loop.interrupt(), 0);
+}
+
+}  // namespace
+}  // namespace clew
