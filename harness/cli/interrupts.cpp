@@ -5,7 +5,9 @@
 #include <unistd.h>
 
 #include <string_view>
+#include <utility>
 
+#include "harness/clock.h"
 #include "harness/util/exit_codes.h"
 
 namespace clew {
@@ -52,9 +54,14 @@ void Interrupts::stop_load(int exit_code) {
 
 void Interrupts::wait_for_signals() {
   const sigset_t set = handled();
+  Deadline last_sigterm = Deadline::min();
   for (int count = 0; !ending_;) {
     int number = 0;
     if (sigwait(&set, &number) != 0 || number == SIGUSR1) continue;
+    // timeout(1) sends one to its child, and another to its process group.
+    if (number == SIGTERM &&
+        Clock::now() < std::exchange(last_sigterm, Clock::now()) + std::chrono::seconds(1))
+      continue;
     const int code = number == SIGINT ? exit_sigint : exit_sigterm;
     const std::lock_guard lock(mutex_);
     if (child_ != 0 && count < 3) {  // After the third, the child has had its chance to exit.

@@ -84,6 +84,9 @@ class Minimization {
       std::printf("bug file   %s, %s\n", bug_file_.c_str(),
                   bug_rate_.tries > 0 ? ("which fails in " + rate_text(bug_rate_)).c_str()
                                       : "without a rate; a larger --budget may give one");
+    if (minimizer_.was_cut_short())
+      std::puts(
+          "note       the budget ended before all faults were tried; a larger one may remove more");
     if (no_return_) std::printf("no return  %s\n", no_return_->sentence().c_str());
     if (!page_.empty()) std::printf("report     %s\n", page_.c_str());
   }

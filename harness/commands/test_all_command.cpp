@@ -178,8 +178,9 @@ class TestAll {
     folder_ = folder.path();
     const Nanos limit = arguments_.notify.limit();
     if (!voice_.quiet) {
-      std::fprintf(stderr, "clew: %zu runs of %s, seeds derived from %llu\n", matrix_.runs.size(),
-                   arguments_.file.c_str(), static_cast<unsigned long long>(matrix_.seed));
+      std::fprintf(stderr, "clew: %s of %s, seeds derived from %llu\n",
+                   counted(matrix_.runs.size(), "run").c_str(), arguments_.file.c_str(),
+                   static_cast<unsigned long long>(matrix_.seed));
       if (!folder.done().empty())
         std::fprintf(stderr, "clew: %s of them are done; going on with the others\n",
                      grouped(folder.done().size()).c_str());

@@ -88,7 +88,8 @@ void check_workloads(Checkup& checkup) {
     return checkup.report(std::move(line));
   }
   if (!names.empty())
-    checkup.works("workloads", "client", "a search also draws " + join(names, ", "));
+    checkup.works("workloads", "client",
+                  "these workloads, which a search also runs, work too: " + join(names, ", "));
 }
 
 }  // namespace clew::doctor

@@ -1,9 +1,11 @@
 #include "reports/results/remarks.h"
 
 #include <algorithm>
+#include <map>
 
 #include "harness/clock.h"
 #include "harness/op.h"
+#include "harness/util/text.h"
 #include "reports/results/fault_shortfall.h"
 #include "reports/results/waivers.h"
 #include "reports/wording.h"
@@ -133,6 +135,20 @@ void run_remarks(std::vector<std::string>& out, const Results& results) {
   }
 }
 
+// A bug in the code of all groups shows in several, and one of a single group's state in that
+// alone.
+void groups_of_findings(std::vector<std::string>& out, const Results& results) {
+  std::map<std::string, std::size_t> counts;
+  for (const RunFinding& finding : results.findings)
+    if (!finding.group.empty()) ++counts[finding.group];
+  std::vector<std::string> parts;
+  parts.reserve(counts.size());
+  for (const auto& [group, count] : counts)
+    parts.push_back(grouped(count) + " in group " + plain(group, 40));
+  if (!parts.empty() && results.findings.size() > 1)
+    out.push_back("Findings by group: " + join(parts, ", ") + ".");
+}
+
 }  // namespace
 
 std::vector<std::string> remarks(const Results& results) {
@@ -146,6 +162,7 @@ std::vector<std::string> remarks(const Results& results) {
         verdict.checker == "transactions" || verdict.checker == "bank")
       out.push_back(plain(verdict.reason, 500) + ".");
   }
+  groups_of_findings(out, results);
   run_remarks(out, results);
   return out;
 }

@@ -105,7 +105,7 @@ std::string fault_label(const FaultRecord& fault) {
   if (has_flag(fault, "first-process")) what.insert(0, "of the first process of ");
   if (!fault.group.empty() && (fault.target.find("leader") != std::string::npos ||
                                fault.target.find("follower") != std::string::npos))
-    what += " for group " + fault.group;
+    what += " aimed at group " + fault.group;
   const std::string kind = fault.kind.empty() ? "" : ":" + fault.kind;
   return plain(fault.fault + kind + (what.empty() ? "" : " " + what), 120);
 }

@@ -51,33 +51,33 @@ class ConfigFile : public ::testing::Test {
 TEST_F(ConfigFile, ATypedOptionWinsOverTheFileAndTheFileOverTheDefault) {
   write("store = \"runs\"\n[test]\nrate = 50\ntime-limit = \"90s\"\n");
   const std::vector<std::string> typed{"test", "etcd", "--rate", "70"};
-  EXPECT_EQ(in_force(typed, "rate"), "rate = '70' <- command line");
-  EXPECT_EQ(in_force(typed, "time-limit"), "time-limit = '90s' <- clew.toml:4");
-  EXPECT_EQ(in_force(typed, "store"), "store = 'runs' <- clew.toml:1");
-  EXPECT_EQ(in_force(typed, "nodes"), "# nodes = '5' <- default");
+  EXPECT_EQ(in_force(typed, "rate"), "rate = \"70\" <- command line");
+  EXPECT_EQ(in_force(typed, "time-limit"), "time-limit = \"90s\" <- clew.toml:4");
+  EXPECT_EQ(in_force(typed, "store"), "store = \"runs\" <- clew.toml:1");
+  EXPECT_EQ(in_force(typed, "nodes"), "# nodes = \"5\" <- default");
   EXPECT_EQ(in_force(typed, "seed"), "# seed <- not given");
-  EXPECT_EQ(in_force({"check", "x"}, "store"), "store = 'runs' <- clew.toml:1");
+  EXPECT_EQ(in_force({"check", "x"}, "store"), "store = \"runs\" <- clew.toml:1");
 }
 
 TEST_F(ConfigFile, ACommandsOwnTableWinsOverTheTop) {
   write("store = \"a\"\n[check]\nstore = \"b\"\n");
-  EXPECT_EQ(in_force({"check", "x"}, "store"), "store = 'b' <- clew.toml:3");
-  EXPECT_EQ(in_force({"test", "etcd"}, "store"), "store = 'a' <- clew.toml:1");
+  EXPECT_EQ(in_force({"check", "x"}, "store"), "store = \"b\" <- clew.toml:3");
+  EXPECT_EQ(in_force({"test", "etcd"}, "store"), "store = \"a\" <- clew.toml:1");
 }
 
 TEST_F(ConfigFile, WhatIsTypedAlsoWinsOverWhatItExcludes) {
   write("[test]\nnemesis = \"kill\"\n");
   write("[[fault]]\nid = \"a\"\nfault = \"kill\"\nat = \"1s\"\n", "s.toml");
   EXPECT_EQ(in_force({"test", "etcd", "--schedule", "s.toml"}, "nemesis"),
-            "# nemesis = 'scenario,partition,kill,pause' <- default");
+            "# nemesis = \"scenario,partition,kill,pause\" <- default");
 }
 
 TEST_F(ConfigFile, AnotherFileCanBeNamedAndNoneAsWell) {
   write("[test]\nrate = 50\n");
   write("[test]\nrate = 60\n", "other.toml");
   EXPECT_EQ(in_force({"test", "etcd", "--config", "other.toml"}, "rate"),
-            "rate = '60' <- other.toml:2");
-  EXPECT_EQ(in_force({"test", "etcd", "--config=none"}, "rate"), "# rate = '3500' <- default");
+            "rate = \"60\" <- other.toml:2");
+  EXPECT_EQ(in_force({"test", "etcd", "--config=none"}, "rate"), "# rate = \"3500\" <- default");
 }
 
 TEST_F(ConfigFile, WhatIsPrintedIsAFileThatMeansTheSame) {
@@ -93,7 +93,7 @@ TEST_F(ConfigFile, WhatIsPrintedIsAFileThatMeansTheSame) {
     return std::regex_replace(text, std::regex(" *# [^\n]*"), "");
   };
   EXPECT_EQ(values(again.out), values(printed.out));
-  EXPECT_NE(printed.out.find("gate = ['recovery<10s', 'quorum']"), std::string::npos);
+  EXPECT_NE(printed.out.find("gate = [\"recovery<10s\", \"quorum\"]"), std::string::npos);
 }
 
 TEST_F(ConfigFile, AMistakeIsToldWithItsLineAndTheNearestName) {

@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <latch>
+#include <thread>
 #include <vector>
 
 #include "harness/error.h"
@@ -63,6 +64,17 @@ TEST(RunLoop, ASignalReachesTheRunAndEndsTheLoop) {
   });
   EXPECT_EQ(codes, std::vector<std::optional<int>>{exit_sigterm});
   EXPECT_EQ(loop.interrupt(), exit_sigterm);
+}
+
+TEST(RunLoop, TheTwoSigtermsOfTimeoutCountAsOne) {
+  const RunLoop loop;
+  for (const int number : {SIGTERM, SIGTERM, SIGUSR1}) {  // The last shows that both are handled.
+    ::kill(::getpid(), number);
+    for (sigset_t pending{}; ::sigpending(&pending) == 0 && sigismember(&pending, number) == 1;)
+      std::this_thread::yield();
+  }
+  EXPECT_EQ(loop.interrupt(), exit_sigterm);
+  EXPECT_FALSE(loop.abandon().stop_requested());
 }
 
 TEST(RunLoop, ARunThatCrashesOrHangsCostsOnlyItself) {

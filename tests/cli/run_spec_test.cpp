@@ -163,8 +163,8 @@ TEST(RunSpec, ASystemWithoutCompactionOmitsThatStepAndKeepsTheScenario) {
 
 TEST(RunSpec, WithoutASeedPrintConfigShowsWhatOneMayChoose) {
   const std::string out = testing::clew({"test", "etcd", "--config=none", "--print-config"}).out;
-  for (const char* line : {"# concurrency = '105'", "# rate = '3500'",
-                           "# election = '100ms or 120ms'", "--snapshot-count: 50 or 100 or 300"})
+  for (const char* line : {"# concurrency = \"105\"", "# rate = \"3500\"",
+                           "# election = \"100ms or 120ms\"", "--snapshot-count: 50 or 100 or 300"})
     EXPECT_NE(out.find(line), std::string::npos) << line << "\n" << out;
 }
 

@@ -66,6 +66,7 @@ std::optional<Minimizer::Attempt> Minimizer::next(double used) {
     if (used >= (has_failure() ? stage_end_ : 1)) continue;
     std::optional<Proposal> proposal = propose();
     if (!proposal && stage_ == Stage::shrink && under_way_ > 0) break;
+    has_tried_all_ |= !proposal && stage_ == Stage::shrink;
     if (!proposal) continue;
     // In the lab the printed command is measured, with its seed.
     if (stage_ != Stage::shrink && (setting_.is_deterministic || stage_ != Stage::measure_smallest))

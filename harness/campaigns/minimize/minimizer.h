@@ -43,6 +43,9 @@ class Minimizer {
   void see(const Attempt& attempt, const Trial& trial);
   bool is_done() const { return stage_ == Stage::done && under_way_ == 0; }
 
+  // Whether it had further plans to try when the time for shrinking ended.
+  bool was_cut_short() const { return !has_tried_all_; }
+
   // The rest needs this to be true.
   bool has_failure() const { return !shrinker_.accepted().empty(); }
   const PlanShrinker::Step& smallest() const { return shrinker_.accepted().back(); }
@@ -67,6 +70,7 @@ class Minimizer {
   double stage_end_;  // As a share of the budget.
   std::uint64_t attempts_ = 0;
   int under_way_ = 0;
+  bool has_tried_all_ = false;
 };
 
 }  // namespace clew

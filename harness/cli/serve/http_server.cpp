@@ -73,6 +73,8 @@ class Visit : public std::enable_shared_from_this<Visit> {
  private:
   template <class Body>
   struct Response {
+    explicit Response(http::response<Body> whole) : message(std::move(whole)) {}
+
     http::response<Body> message;
     http::response_serializer<Body> serializer{message};
   };
@@ -90,8 +92,7 @@ class Visit : public std::enable_shared_from_this<Visit> {
 
   template <class Body>
   void respond(const HttpAnswer& answer, typename Body::value_type body) {
-    const auto response = std::make_shared<Response<Body>>();
-    http::response<Body>& message = response->message;
+    http::response<Body> message;
     message.result(static_cast<unsigned>(answer.status));
     for (const auto& [name, value] : answer.headers) message.insert(name, value);
     message.set("X-Content-Type-Options", "nosniff");
@@ -102,6 +103,7 @@ class Visit : public std::enable_shared_from_this<Visit> {
     message.keep_alive(false);
     message.content_length(Body::size(body));
     message.body() = std::move(body);
+    const auto response = std::make_shared<Response<Body>>(std::move(message));
     response->serializer.split(request_.get().method() == http::verb::head);
     write(response);
   }

@@ -6,6 +6,8 @@
 #include "reports/reporter.h"
 #include "reports/results/batch.h"
 #include "reports/results/fingerprint.h"
+#include "reports/results/remarks.h"
+#include "reports/results/shown_checks.h"
 #include "tests/support/sample_results.h"
 
 namespace clew {
@@ -144,6 +146,27 @@ TEST(Headline, TheWorstRunOfAMatrixComesFirst) {
                 "4 runs: 1 NOT LINEARIZABLE, 1 UNKNOWN, 1 GATE FAILED, 1 LINEARIZABLE"),
             std::string::npos)
       << batch_totals_text(batch);
+}
+
+TEST(ShownChecks, APartCountsForItsWholeAndTheWorstVerdictStands) {
+  Results results;
+  results.verdicts = {{.checker = "progress", .outcome = Outcome::valid},
+                      {.checker = "leaders", .outcome = Outcome::valid},
+                      {.checker = "rejoin", .outcome = Outcome::invalid},
+                      {.checker = "dead-keys", .outcome = Outcome::unknown}};
+  const std::vector<ShownCheck> checks = shown_checks(results);
+  ASSERT_EQ(checks.size(), 2U);
+  EXPECT_EQ(checks[0].name, "progress");
+  EXPECT_EQ(checks[0].worst->checker, "rejoin");
+  EXPECT_EQ(checks[1].worst->outcome, Outcome::valid);
+}
+
+TEST(Remarks, CountTheFindingsOfEachGroup) {
+  Results results;
+  results.findings = {{.group = "3"}, {.group = "5"}, {.group = "3"}};
+  EXPECT_EQ(remarks(results).at(0), "Findings by group: 2 in group 3, 1 in group 5.");
+  results.findings = {{}, {}};
+  EXPECT_TRUE(remarks(results).empty());
 }
 
 }  // namespace
