@@ -83,13 +83,6 @@ bool has_twins(const Edn& map) {
 
 }  // namespace
 
-const Edn* Edn::find(std::string_view name) const {
-  if (kind != Kind::map) return nullptr;
-  for (std::size_t i = 0; i + 1 < items.size(); i += 2)
-    if (items[i].kind == Kind::keyword && items[i].text == name) return &items[i + 1];
-  return nullptr;
-}
-
 Value to_value(const Edn& form) {
   using Type = Edn::Kind;
   switch (form.kind) {

@@ -33,9 +33,6 @@ struct Edn {
   std::string text{};
   std::vector<Edn> items{};
   std::size_t at = 0;  // Its first byte.
-
-  // The value behind the keyword `name` of a map; nullptr if there is none.
-  const Edn* find(std::string_view name) const;
 };
 
 // The value that stands for a form: keywords and symbols become their text, a

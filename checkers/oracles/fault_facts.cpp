@@ -44,10 +44,6 @@ bool corrupted_any_data(const FaultRecord& fault) {
          (fault.spared.empty() || fault.spared.size() < nodes_hit(fault.hit).size());
 }
 
-bool ruins_data(const FaultRecord& fault, const std::string& node) {
-  return effects_of(fault).corrupts_data && has_affected(fault, node);
-}
-
 bool was_being_removed(const std::vector<FaultRecord>& faults, const std::string& node,
                        Nanos time) {
   return time != never && std::ranges::any_of(faults, [&](const FaultRecord& fault) {

@@ -25,8 +25,7 @@ bool has_affected(const FaultRecord& fault, const std::string& node);
 // A membership change that failed, and after which the member lists were not seen to be complete.
 bool is_unsettled_change(const FaultRecord& fault);
 
-// Whether `fault` may have changed or lost what `node` had safely on its disk.
-bool ruins_data(const FaultRecord& fault, const std::string& node);
+// Whether `fault` may have changed or lost what a node had safely on its disk.
 bool corrupted_any_data(const FaultRecord& fault);
 
 // A server does not give up in the same instant, and its exit is polled.

@@ -86,10 +86,6 @@ void load_history(StoredRun& run) {
   if (file.cut) run.results.warnings.emplace_back(cut_run_warning);
 }
 
-StoredRun read_stored_run(const fs::path& folder, const ReadLimits& limits) {
-  return open_stored_run(folder, limits, std::numeric_limits<std::uintmax_t>::max());
-}
-
 StoredRun open_stored_run(const fs::path& folder, const ReadLimits& limits,
                           std::uintmax_t long_from,
                           std::optional<std::vector<FaultRecord>> faults) {

@@ -27,10 +27,8 @@ struct StoredRun {
   std::shared_ptr<RunPass> first_pass{};  // If that history was read during the run.
 };
 
-// Throws UsageError for a missing or damaged file, and LimitReached.
-StoredRun read_stored_run(const std::filesystem::path& folder, const ReadLimits& limits = {});
-// The same, but a history of `long_from` bytes or more stays on disk. With `faults`, the journal of
-// faults is not read.
+// A history of `long_from` bytes or more stays on disk. With `faults`, the journal of faults is not
+// read. Throws UsageError for a missing or damaged file, and LimitReached.
 StoredRun open_stored_run(const std::filesystem::path& folder, const ReadLimits& limits = {},
                           std::uintmax_t long_from = long_history_bytes,
                           std::optional<std::vector<FaultRecord>> faults = {});

@@ -11,6 +11,7 @@
 #include "harness/lab/sandbox.h"
 #include "harness/node/process.h"
 #include "harness/systems/fetch/debian_package.h"
+#include "tests/support/debian_package.h"
 #include "tests/support/etcd_cache.h"
 
 namespace clew::testing {

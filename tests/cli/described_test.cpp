@@ -6,6 +6,7 @@
 
 #include "harness/io/atomic_file.h"
 #include "tests/cli/command.h"
+#include "tests/support/debian_package.h"
 #include "tests/support/temporary_folder.h"
 
 namespace clew {

@@ -12,6 +12,7 @@
 #include "harness/io/history_file.h"
 #include "harness/node/process.h"
 #include "tests/cli/command.h"
+#include "tests/support/debian_package.h"
 #include "tests/support/temporary_folder.h"
 
 namespace clew {

@@ -6,6 +6,7 @@
 #include "harness/node/disk/fuse_disk.h"
 #include "harness/sim/simulation.h"
 #include "tests/cli/command.h"
+#include "tests/support/debian_package.h"
 #include "tests/support/temporary_folder.h"
 
 namespace clew {

@@ -16,6 +16,7 @@
 #include "reports/exploration/exploration.h"
 #include "tests/cli/command.h"
 #include "tests/cli/released_stores.h"
+#include "tests/support/debian_package.h"
 #include "tests/support/temporary_folder.h"
 
 namespace clew {

@@ -182,7 +182,7 @@ TEST(RunSpec, RunJsonAgreesWithPrintConfigAndAReplayUsesItsDefaults) {
   for (const auto& [name, text] : run.options) {
     std::smatch found;
     ASSERT_TRUE(std::regex_search(
-        printed, found, std::regex("\n(?:# )?" + name + "(?: = '(.*)'| = false| = \\[\\])? +#")))
+        printed, found, std::regex("\n(?:# )?" + name + "(?: = \"(.*)\"| = false| = \\[\\])? +#")))
         << name << "\n"
         << printed;
     EXPECT_EQ(found.str(1), text) << name;

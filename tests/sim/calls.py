@@ -807,5 +807,32 @@ def proc():
     show("gone", lambda: (os.path.exists(f"/proc/{child.pid}"), str(child.pid) in os.listdir("/proc")))
 
 
+@group
+def calls_that_libc_no_longer_makes():
+    """By their numbers on x86-64, as static programs and other runtimes make them."""
+    select_, creat, gettimeofday, mknod, getparam, epoll_create, getres, preadv, pwritev, getcpu = (
+        23, 85, 96, 133, 143, 213, 229, 295, 296, 309)
+    file = raw(creat, b"made", 0o600)
+    text = ctypes.create_string_buffer(b"abcdef", 6)
+    vector = struct.pack("PNPN", ctypes.addressof(text) + 4, 2, ctypes.addressof(text), 2)
+    show("pwritev", raw, pwritev, file, vector, 2, 1, 0)
+    show("preadv of a file for writing", raw, preadv, file, vector, 2, 0, 0)
+    show("preadv", lambda: (raw(preadv, os.open("made", os.O_RDONLY), vector, 2, 0, 0), text.raw, os.lseek(file, 0, os.SEEK_CUR)))
+    show("mknod", raw, mknod, b"plain", stat.S_IFREG | 0o600, 0)
+    show("mknod again", raw, mknod, b"plain", stat.S_IFREG | 0o600, 0)
+    reads, writes = os.pipe()
+    for _ in range(2):
+        ready = ctypes.c_ulong(1 << reads)
+        show("select", lambda ready=ready: (raw(select_, reads + 1, ctypes.byref(ready), 0, 0, ctypes.create_string_buffer(16)), ready.value > 0))
+        os.write(writes, b"x")
+    show("epoll_create", lambda: raw(epoll_create, 1) > 0)
+    show("epoll_create of no size", raw, epoll_create, 0)
+    pair = (ctypes.c_long * 2)()
+    show("gettimeofday", lambda: (raw(gettimeofday, pair, 0), abs(pair[0] - time.time()) < 60))
+    show("clock_getres", lambda: (raw(getres, time.CLOCK_MONOTONIC, pair), pair[0], pair[1] > 0))
+    show("sched_getparam", lambda: (raw(getparam, 0, pair), ctypes.c_int.from_buffer(pair).value))
+    show("getcpu", raw, getcpu, pair, 0, 0)
+
+
 if __name__ == "__main__":
     GROUPS[sys.argv[1]]()

@@ -7,6 +7,7 @@ from xml.etree import ElementTree
 
 from known_issues_test import SYSTEM
 from simulator_test import HERE, Case, setUpModule  # noqa: F401
+from support.machine import require_cluster
 
 STORE = HERE / "one_bug_store.py"
 BUG = """
@@ -43,6 +44,13 @@ class Project(Case):
     def answer(self, failed, *words, code):
         said = self.clew("replay", failed, "--quiet", "--json", *words, code=code)
         return json.loads(said.splitlines()[-1])["verification"]
+
+
+class InTheLab(Project):
+    def test_a_bug_that_is_still_there_ends_the_verification_with_its_run(self):
+        require_cluster()
+        (self.home / "bugs/first.toml").write_text(BUG.replace('"--cluster=sim", ', "").replace("--time-limit=2", "--time-limit=60"))
+        self.assertTrue((self.failed_run() / "bug.toml").is_file())
 
 
 class Replay(Project):

@@ -15,7 +15,6 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr auto download_patience = std::chrono::minutes(3);
 constexpr const char* apt = "/usr/bin/apt-get";
 constexpr const char* keys = "/usr/share/keyrings/debian-archive-keyring.gpg";
 // Where a release moves some time after its support has ended, and later its key.
@@ -162,20 +161,6 @@ void unpack_debian_package(const std::string& packages, const std::string& suite
                  deadline);
   if (!fs::exists(root))
     throw EnvironmentError("apt-get download " + packages + " left no .deb file");
-}
-
-fs::path fetch_debian_package(const std::string& package, const fs::path& cache) try {
-  return fetched(cache, {.name = package,
-                         .what = "the package " + package,
-                         .patience = download_patience,
-                         .fill = [&](const fs::path& aside, Deadline deadline) {
-                           unpack_debian_package(package, "", aside, aside / "root", deadline);
-                           return aside / "root";
-                         }});
-} catch (const EnvironmentError& e) {
-  throw EnvironmentError(
-      "cannot fetch the package " + package + " (" + e.what() +
-      "); it needs the network once, or name a server that you have by --bin PATH");
 }
 
 }  // namespace clew

@@ -9,13 +9,6 @@ namespace clew {
 
 bool has_apt();
 
-// Unpacks the newest version of a Debian package into a folder of `cache`, by
-// `apt-get download` and `dpkg-deb`: no root, nothing installed, no service
-// started. Returns the folder; later calls find it there and ask nobody.
-// Throws EnvironmentError with the mend.
-std::filesystem::path fetch_debian_package(const std::string& package,
-                                           const std::filesystem::path& cache);
-
 // Unpacks a package that `suite` has, "trixie", into `root`, or several as "a b", from the mirror
 // that this machine's apt uses; "": whatever suite this machine has. apt checks signatures and
 // hashes, and its own lists stay as they are. `folder` is for what is needed meanwhile. Throws

@@ -14,6 +14,7 @@
 #include "harness/error.h"
 #include "harness/node/process.h"
 #include "harness/systems/fetch/debian_package.h"
+#include "tests/support/debian_package.h"
 #include "tests/support/http_server.h"
 #include "tests/support/temporary_folder.h"
 
