@@ -182,7 +182,9 @@ FinishedRun one_run(const TestArguments& test, const Voice& voice, System& syste
   const bool elsewhere = test.ssh.is_used() || !test.existing.empty();
   // The simulator makes a sandbox of its own.
   const auto run = [&] {
-    return elsewhere || test.simulated ? run_outside(body) : run_in_sandbox({}, body);
+    const int code = elsewhere || test.simulated ? run_outside(body) : run_in_sandbox({}, body);
+    redact_run(dir, voice.report_max_mb * 1'000'000);  // This process may have learned secrets.
+    return code;
   };
   const Nanos limit = longest_run(test, spec);
   const std::optional<int> ended = loop == nullptr ? run() : loop->in_child(run, limit);
@@ -190,7 +192,8 @@ FinishedRun one_run(const TestArguments& test, const Voice& voice, System& syste
   const std::string trouble =
       ended ? "" : "the run had not ended after " + format_duration(limit) + ", and was stopped";
   if (!ended) std::fprintf(stderr, "clew: %s\n", trouble.c_str());
-  redact_run(dir, voice.report_max_mb * 1'000'000);
+  if (loop != nullptr && fs::exists(dir.file(unmasked_file)))  // The child was killed.
+    redact_run(dir, voice.report_max_mb * 1'000'000);
   make_sparse(dir.file("nodes"));
   if (code <= 3)  // Of "1.34.3 on etcd 3.5.16" its own.
     remember_run(info.system, info.system_version.substr(0, info.system_version.find(" on ")));
