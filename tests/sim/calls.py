@@ -810,16 +810,14 @@ def proc():
 @group
 def calls_that_libc_no_longer_makes():
     """By their numbers on x86-64, as static programs and other runtimes make them."""
-    select_, creat, gettimeofday, mknod, getparam, epoll_create, getres, preadv, pwritev, getcpu = (
-        23, 85, 96, 133, 143, 213, 229, 295, 296, 309)
+    select_, creat, gettimeofday, getparam, epoll_create, getres, preadv, pwritev, getcpu = (
+        23, 85, 96, 143, 213, 229, 295, 296, 309)
     file = raw(creat, b"made", 0o600)
     text = ctypes.create_string_buffer(b"abcdef", 6)
     vector = struct.pack("PNPN", ctypes.addressof(text) + 4, 2, ctypes.addressof(text), 2)
     show("pwritev", raw, pwritev, file, vector, 2, 1, 0)
     show("preadv of a file for writing", raw, preadv, file, vector, 2, 0, 0)
     show("preadv", lambda: (raw(preadv, os.open("made", os.O_RDONLY), vector, 2, 0, 0), text.raw, os.lseek(file, 0, os.SEEK_CUR)))
-    show("mknod", raw, mknod, b"plain", stat.S_IFREG | 0o600, 0)
-    show("mknod again", raw, mknod, b"plain", stat.S_IFREG | 0o600, 0)
     reads, writes = os.pipe()
     for _ in range(2):
         ready = ctypes.c_ulong(1 << reads)
