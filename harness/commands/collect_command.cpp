@@ -24,11 +24,9 @@ class CollectCommand final : public Subcommand {
     options.footer(
         "For a matrix, the command writes summary.md, junit.xml and batch.jsonl to test-all/NAME "
         "in the first store folder. It names each missing or unfinished shard, with the command "
-        "that "
-        "resumes it. The exit code is that of the worst run, and at least 4 if a shard is missing. "
-        "For clew certify, it copies the shards into the first store folder, writes the dossier, "
-        "and "
-        "exits as clew certify does. For clew explore, it writes one report to "
+        "that resumes it. The exit code is that of the worst run, and at least 4 if a shard is "
+        "missing. For clew certify, it copies the shards into the first store folder, writes the "
+        "dossier, and exits as clew certify does. For clew explore, it writes one report to "
         "explore/batch-NAME.");
   }
 

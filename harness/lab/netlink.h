@@ -29,7 +29,8 @@ class Netlink {
 
  private:
   void send(int type, int flags, const std::string& content, const std::string& what) const;
-  std::string link(const std::string& name, unsigned flags = 0) const;  // Those are set.
+  // The start of a request about the link `name`, which turns `flags` on.
+  std::string link(const std::string& name, unsigned flags = 0) const;
   int index_of(const std::string& name) const;
 
   Fd socket_;

@@ -166,8 +166,10 @@ std::optional<Results> check_stream(const CheckArguments& check, std::istream& i
   tell_unknown(reader.unknown_members(), lost);
   for (const std::string& what : lost) results.warnings.push_back("passed over: " + what);
   add_statistics(results, *history, reader.is_timed());
-  if (with_latencies) add_latencies(results, *history);
-  if (with_latencies) add_outage(results.performance, *history);
+  if (with_latencies) {
+    add_latencies(results, *history);
+    add_outage(results.performance, *history);
+  }
   add_errors(results, reader);
   results.verdicts.push_back(txn::verdict_of(*history, chosen_isolation(check.isolation, false, {}),
                                              check.check, limits.stop));
