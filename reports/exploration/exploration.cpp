@@ -217,6 +217,7 @@ std::vector<std::pair<std::string, std::string>> finding_facts(const Exploration
                        "it was not run again; this records its messages and tries true timers: " +
                            finding.command);
   facts.emplace_back("repeat", repeat_command(exploration, finding));
+  if (!finding.lab_command.empty()) facts.emplace_back("in lab", finding.lab_command);
   if (const std::optional<Rate>& rate = finding.bug_rate; rate && !finding.folder.empty())
     facts.emplace_back(
         "bug file",

@@ -38,6 +38,7 @@ struct ExploredFinding {
   std::string command{};  // Runs the smallest plan so far.
   std::filesystem::path folder{};
   std::optional<bool> repeats{};  // Whether that command failed again; nothing if it has not run.
+  std::string lab_command{};      // Runs a simulated finding in the lab, if the lab can.
   Rate in_lab{};
   std::string why_not_in_lab{};
   std::vector<OtherRun> others{};
@@ -187,6 +188,8 @@ std::vector<std::pair<std::string, std::string>> finding_facts(const Exploration
 std::string exploration_progress(const Exploration& exploration);
 std::string exploration_text(const Exploration& exploration, const std::filesystem::path& folder);
 std::string exploration_page(const Exploration& exploration, const std::filesystem::path& folder);
+std::string exploration_markdown(const Exploration& exploration,
+                                 const std::filesystem::path& folder);
 std::string exploration_json(const Exploration& exploration);  // "schema":"clew.exploration/1"
 std::string exploration_progress_json(const Exploration& exploration);
 std::string exploration_junit(const Exploration& exploration);

@@ -78,6 +78,7 @@ static void fields(JsonFields& json, ExploredFinding& it) {
   json("found_after_ns", it.found_after)("runs", it.runs)("faults_at_first", it.faults_at_first);
   json("faults", it.faults)("command", it.command).nullable("folder", it.folder);
   json.nullable("repeats", it.repeats).optional("difference", it.difference);
+  json.optional("lab_command", it.lab_command, !it.lab_command.empty());
   json("lab_failures", it.in_lab.hits)("lab_runs", it.in_lab.tries);
   for (const auto& [name, count] :
        {std::pair("bug_failures", &Rate::hits), {"bug_runs", &Rate::tries}})

@@ -75,12 +75,13 @@ void write_finding(Markup& page, const Exploration& exploration, const ExploredF
         .element("a", "The report of this run", {{"href", link_to_report(finding.folder, folder)}})
         .close();
   page.open("dl");
-  for (const auto& [label, fact] : finding_facts(exploration, finding))
+  for (const auto& [label, fact] : finding_facts(exploration, finding)) {
+    const bool is_command = label == "repeat" || label == "in lab";
     page.element("dt", label)
         .open("dd")
-        .element(label == "repeat" ? "code" : "span", fact,
-                 {{"class", label == "repeat" ? "command" : "fact"}})
+        .element(is_command ? "code" : "span", fact, {{"class", is_command ? "command" : "fact"}})
         .close();
+  }
   page.close();
   write_other_runs(page, finding.others, folder);
   if (!finding.diagram.svg.empty()) {

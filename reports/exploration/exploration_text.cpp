@@ -28,7 +28,7 @@ std::string news_text(const Exploration& exploration, const ExploredFinding& fin
                      (shown.empty() ? "" : shown.front().headline + ".\n  ") +
                      lead_sentence(finding.results) + "\n";
   for (const auto& [label, fact] : finding_facts(exploration, finding))
-    if (contains({"known bug", "follows", "lab", "warning", "repeat"}, label))
+    if (contains({"known bug", "follows", "lab", "warning", "repeat", "in lab"}, label))
       text += labelled(label, fact);
   return text;
 }

@@ -52,6 +52,8 @@ class Findings(Search):
         self.assertEqual(len(ElementTree.parse(folder / "junit.xml").findall(".//failure")), 1)
         link = ElementTree.parse(folder / "report.html").find(".//article//a").get("href")
         self.assertTrue((folder / link).is_file(), link)
+        self.assertRegex((folder / "summary.md").read_text(), r"(?s)\A## ✗ 1 FINDING: raft.*\n```text\n.* replay store/.*\n```\n\Z")
+        self.assertRegex(said, r"\n  in lab    .* --cluster=lab|\n  lab       not tried: .*only the simulator can\n")
 
     def test_an_interrupt_stores_what_was_found(self):
         self.assertEqual(self.interrupt_when(lambda now: now["finding_count"] > 0, "raft", "--bug=M4", "--jobs=1",
@@ -114,6 +116,11 @@ class Minimizing(Search):
     def test_the_result_is_confirmed_in_the_lab(self):
         finding = self.finding("--confirm")
         self.assertEqual((finding["lab_failures"], finding["lab_runs"], finding["why_not_in_lab"]), (5, 5, ""))
+        command, folder = finding["lab_command"], self.home / "store/explore/latest"
+        self.assertIn(f"in lab    {command}\n", (folder / "summary.md").read_text())
+        self.assertIn(command, [each.text for each in ElementTree.parse(folder / "report.html").iter("code")])
+        self.assertIn("planted bug", self.clew(*shlex.split(command)[1:], code=1))
+        self.assertFalse((self.latest() / "simulation.json").exists())
 
 
 class Endings(Search):

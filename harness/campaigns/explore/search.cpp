@@ -409,6 +409,8 @@ class Search {
     charge(Clock::now() - began);
     ExploredFinding& finding = out_.findings[index];
     if (run.results) finding.folder = run.folder;
+    if (is_simulated_)
+      add_lab_command(subject_, out_.program, work_[index].smallest(), schedule_of(index), finding);
     if (run.outcome != ChildOutcome::stopped)
       finding.repeats = repeats_failure(run, finding.results);
     if (run.results && (finding.repeats != false || run.outcome == ChildOutcome::passed)) {

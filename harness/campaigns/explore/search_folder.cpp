@@ -117,6 +117,7 @@ void write_search_files(const Exploration& exploration, const fs::path& folder) 
   if (!exploration.code.functions.empty())
     write_file_atomically(folder / "functions.lcov", function_list_lcov(exploration.code));
   write_file_atomically(folder / "junit.xml", exploration_junit(exploration));
+  write_file_atomically(folder / "summary.md", exploration_markdown(exploration, folder));
   write_file_atomically(folder / "report.html", exploration_page(exploration, folder));
 }
 
