@@ -1,10 +1,12 @@
 // [leader] of a system with groups: whether each has a leader, and keys are found in them.
 
 #include <algorithm>
+#include <cstring>
 #include <set>
 
 #include "harness/doctor/stages.h"
 #include "harness/records/groups.h"
+#include "harness/secrets/excerpt.h"
 #include "harness/systems/group_survey.h"
 #include "harness/util/nearest.h"
 #include "harness/util/text.h"
@@ -78,6 +80,17 @@ void check_group_states(Checkup& checkup, const GroupStatus& group) {
 
 }  // namespace
 
+std::string few_groups(std::vector<std::string> names) {
+  constexpr std::size_t most = 5;
+  std::ranges::sort(names, [](const std::string& one, const std::string& other) {
+    return ::strverscmp(one.c_str(), other.c_str()) < 0;
+  });
+  const std::size_t all = names.size();
+  names.resize(std::min(all, most));
+  for (std::string& name : names) name = to_json(masked_excerpt(name));
+  return join(names, ", ") + (all > most ? " and " + std::to_string(all - most) + " more" : "");
+}
+
 void check_groups(Checkup& checkup) {
   const GroupsQuestion& question = *checkup.file.groups;
   if (question.are_keys)  // Such a group is known once its key is.
@@ -93,12 +106,14 @@ void check_groups(Checkup& checkup) {
     return checkup.report(
         wrong_groups(checkup, ".replicas", "no list is at " + question.replicas_at.text));
   checkup.reigns.push_back({checkup.cluster.node(first.leadership.leader), first.leadership.term});
-  checkup.works(
-      groups_table, "leader",
-      (groups.size() == 1 ? ""
-                          : "each of " + std::to_string(groups.size()) + " groups has a leader; ") +
-          first.leadership.leader + " leads the group " + first.name +
-          (first.replicas.empty() ? "" : " on " + join(first.replicas, ", ")));
+  std::vector<std::string> names;
+  std::ranges::transform(groups, std::back_inserter(names), &GroupStatus::name);
+  checkup.works(groups_table, "leader",
+                (groups.size() == 1 ? ""
+                                    : "each of " + std::to_string(groups.size()) +
+                                          " groups has a leader: " + few_groups(names) + "; ") +
+                    first.leadership.leader + " leads the group " + first.name +
+                    (first.replicas.empty() ? "" : " on " + join(first.replicas, ", ")));
   if (question.key_request) check_key_request(checkup, groups);
   if (checkup.system.has_group_states()) check_group_states(checkup, first);
 }

@@ -78,6 +78,20 @@ std::string guess_elected(const Checkup& checkup) {
   return {};
 }
 
+// The key, with the groups that its pattern finds in the logs. Empty if no line matches.
+std::string matching_key(const Checkup& checkup, const std::string& key, const LogFields& fields) {
+  bool is_seen = false;
+  std::set<std::string> groups;
+  for (const Node& node : checkup.cluster.nodes())
+    checkup.each_log_line(node, [&](std::string_view line) {
+      const auto values = fields.match(line);
+      is_seen |= values.has_value();
+      if (values && values->contains("group")) groups.insert(values->at("group"));
+    });
+  if (groups.empty()) return is_seen ? key : "";
+  return key + " (" + few_groups({groups.begin(), groups.end()}) + ")";
+}
+
 // The keys whose lines appear in any cluster that has elected a leader and committed a write.
 std::optional<Line> judge_raft_lines(const Checkup& checkup, std::vector<std::string>& matching) {
   const RaftLogPatterns& raft = checkup.file.facts.raft_log;
@@ -88,11 +102,10 @@ std::optional<Line> judge_raft_lines(const Checkup& checkup, std::vector<std::st
         std::tuple{"term", &raft.term, Names{"term"}},
         std::tuple{"committed", &raft.committed, Names{"term", "index"}}}) {
     if (pattern->empty()) continue;
-    const LogFields fields(*pattern, names, log_table);
-    if (first_logged(checkup, [&](auto line) { return fields.match(line).has_value(); }).empty())
+    matching.push_back(matching_key(checkup, key, LogFields(*pattern, names, log_table)));
+    if (matching.back().empty())
       return checkup.wrong(log_table, "log." + std::string(key),
                            "no line matches " + std::string(key));
-    matching.emplace_back(key);
   }
   return std::nullopt;
 }
@@ -125,6 +138,10 @@ void check_log(Checkup& checkup) {
   if (wrong && !guess.empty()) wrong->toml = {guess};
   if (!wrong) wrong = judge_raft_lines(checkup, matching);
   if (wrong) return checkup.report(*std::move(wrong));
+  if (const std::string& pattern = facts.raft_log.group; !pattern.empty()) {
+    const std::string key = matching_key(checkup, "group", LogFields(pattern, {}, log_table));
+    key.empty() ? unseen.emplace_back("group") : matching.emplace_back(key);
+  }
   const LogPatterns& events = facts.log_patterns;
   for (const auto& [key, pattern] : {std::pair{"snapshot-taken", &events.snapshot_taken},
                                      {"snapshot-transfer", &events.snapshot_transfer},

@@ -48,6 +48,8 @@ void check_leader_after_kill(Checkup& checkup, const Node& killed);
 // What those two do for a system with groups.
 void check_groups(Checkup& checkup);
 void check_groups_after_kill(Checkup& checkup, const Node& killed);
+// '"1", "2", "3", "4", "5" and 7 more'. The quotes show what a pattern takes for a part of a name.
+std::string few_groups(std::vector<std::string> names);
 void note_leader(Checkup& checkup);  // Adds the present reign, if one was known before.
 
 // The response rules while the followers are paused and after a kill of the leader. False if the

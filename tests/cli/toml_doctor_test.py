@@ -4,6 +4,7 @@ import json
 import os
 import signal
 import subprocess
+import sys
 import tomllib
 from pathlib import Path
 
@@ -39,6 +40,24 @@ class Replication(DoctorCase):
         self.clew("", "new", "apart", code=0)
         lines = self.doctor((self.home / "apart.toml").read_text().replace("{peers}", "{address}"), 254)
         self.assertRegex(next(line["text"] for line in lines if line["status"] == "wrong"), r"a write to n\d did not reach")
+
+
+class Groups(DoctorCase):
+    def test_it_shows_the_names_that_each_table_finds(self):
+        server = [sys.executable, "-BS", str(Path(__file__).parents[1] / "sim/sharded_raft.py")]
+        said = {line["table"]: line["text"] for line in self.doctor(f"""
+            service.command = {json.dumps([*server, "Sound", "7", "3", "{address}", "{peers}", "{data}"])}
+            defaults.nodes = 3
+            lists.peers = "{{address}}"
+            leader = {{ request = "GET /groups", each = "/groups", group = "/id", leader = "/leader", term = "/term" }}
+            log = {{ group = "group {{group}} ", leads = "group {{group}}: elected in term {{term}}" }}
+            [client]
+            port = 8080
+            read = {{ request = "GET /kv/{{key}}", value = "/value", absent = 404 }}
+            write = {{ request = "PUT /kv/{{key}}", body = "{{value}}", fail = {{ status = 503, text = "no leader" }} }}""")}
+        names = '"1", "2", "3", "4", "5" and 2 more'
+        self.assertIn(names, said["[leader]"])
+        self.assertIn(f'leads ({names}), group ("1:", "2:"', said["[log]"])
 
 
 class Redirects(DoctorCase):
