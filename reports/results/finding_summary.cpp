@@ -94,8 +94,8 @@ std::string counterexample_sentence(const FindingSummary& finding) {
   const std::size_t title_end = sentence.find(": ");
   return sentence.insert(title_end == sentence.npos ? 0 : title_end + 2,
                          "operation " + std::to_string(finding.op) + place_and_time(finding) +
-                             " was the first to miss a write. The counterexample has one that was "
-                             "answered later: ");
+                             " was the first that did not see an earlier write. "
+                             "Here is a later example: ");
 }
 
 // Of several symptoms it takes the one that the finding is dated by, unless that is waived.

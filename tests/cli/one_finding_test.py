@@ -77,7 +77,7 @@ class Forms(unittest.TestCase):
         page, headline = self.compare(run, terminal)
         self.assertEqual(headline, "Missed write on n1 at 1.413 s, during hold n3->n1,n3->n2 (1.4–2.0 s), "
                                    "after partition {n2}|{n1,n3} (0.0–1.3 s)")
-        self.assertIn("operation 75 on n1 at 1.413 s was the first to miss a write. The counterexample has one", terminal)
+        self.assertIn("operation 75 on n1 at 1.413 s was the first that did not see an earlier write. Here is a later example", terminal)
         self.assertNotRegex(terminal, "Lost update|During")
         self.assertIn("This mode promises no more", terminal)
         drawing = text_in(r'<article class="counterexample".*?<svg(.*?)</figure>', page)
