@@ -23,6 +23,12 @@ std::string fingerprint_part(std::string_view text) {
   return out.empty() ? "-" : out;
 }
 
+// A pattern without a group fits any; see in_group().
+bool fingerprint_fits(std::string_view pattern, std::string_view fingerprint) {
+  const bool names_group = pattern.find('@') != pattern.npos;
+  return fits(pattern, names_group ? fingerprint : fingerprint.substr(0, fingerprint.find('@')));
+}
+
 // A lost write also shows as a stale read or a double CAS, and is not what somebody meant by those.
 bool is_graver_than_named(const KnownIssue& issue, const FindingSignature& finding) {
   const auto names = [&](std::string_view anomaly) {
@@ -77,7 +83,7 @@ std::size_t length_of_site(std::string_view text) {
 const KnownIssue* issue_matching(const std::vector<KnownIssue>& issues,
                                  const FindingSignature& finding) {
   const auto found = std::ranges::find_if(issues, [&](const KnownIssue& issue) {
-    return fits(issue.fingerprint, finding.fingerprint) &&
+    return fingerprint_fits(issue.fingerprint, finding.fingerprint) &&
            (!issue.after_removal || finding.follows_removal) &&
            has_quoted_part(finding.text, issue.text) &&
            (issue.diagnosis.empty() ? !is_graver_than_named(issue, finding)
@@ -106,7 +112,7 @@ bool Waivers::may_waive_history() const {
     // A counterexample has no text, and its fingerprint ends with faults or "quiet".
     if (!issue.text.empty() ||
         (!issue.diagnosis.empty() && !is_history_diagnosis(issue.diagnosis)) ||
-        issue.fingerprint.ends_with(":-"))
+        issue.fingerprint.substr(0, issue.fingerprint.find('@')).ends_with(":-"))
       return false;
     const std::string literal = issue.fingerprint.substr(0, issue.fingerprint.find('*'));
     return literal.starts_with(start) || start.starts_with(literal);

@@ -9,6 +9,7 @@
 #include "checkers/ruling/environment_rules.h"
 #include "checkers/ruling/fault_model_rules.h"
 #include "checkers/ruling/stop_rules.h"
+#include "harness/finding_in_group.h"
 #include "harness/util/nearest.h"
 #include "harness/util/text.h"
 
@@ -125,10 +126,11 @@ std::vector<std::string> codes_of(const Cause& cause) {
 
 const KnownIssue* waiver_as(const std::string& anomaly, const OracleFinding& finding,
                             const RunEvidence& run) {
-  const FindingSignature signature{
-      fingerprint_of(run.waivers.system, run.waivers.workload, "", anomaly, ""),
-      kept_words(finding.text), finding.onset.diagnosis,
-      was_being_removed(run.faults, finding.onset.node, finding.onset.first_symptom)};
+  const FindingSignature signature =
+      in_group({fingerprint_of(run.waivers.system, run.waivers.workload, "", anomaly, ""),
+                kept_words(finding.text), finding.onset.diagnosis,
+                was_being_removed(run.faults, finding.onset.node, finding.onset.first_symptom)},
+               finding.onset.group);
   return run.is_in_progress ? run.waivers.that_may_match(signature, finding.is_partial)
                             : issue_matching(run.waivers.issues, signature);
 }

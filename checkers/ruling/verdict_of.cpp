@@ -13,8 +13,8 @@ namespace {
 // Findings that differ only in what differs from run to run are one symptom.
 class SymptomList {
  public:
-  // Beyond a limit a symptom loses its text, so that the list is bounded and a waiver of particular
-  // words still cannot hide it.
+  // Beyond a limit a symptom loses its text and its group, so that the list is bounded and a
+  // waiver of particular words or of one group still cannot hide it.
   void add(const OracleFinding& finding, const std::optional<KnownIssue>& waiver = {}) {
     constexpr std::size_t most_with_text = 20;
     ++findings_;
@@ -23,7 +23,7 @@ class SymptomList {
                 waiver};
     if (join_alike(group)) return;
     if (groups_.size() >= most_with_text) {
-      group.symptom.text = group.pattern = "";
+      group.symptom.text = group.symptom.onset.group = group.pattern = "";
       group.waiver.reset();
       if (join_alike(group)) return;
     }

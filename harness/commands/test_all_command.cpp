@@ -23,6 +23,7 @@
 #include "harness/cli/subcommand.h"
 #include "harness/cli/test_runs.h"
 #include "harness/error.h"
+#include "harness/finding_in_group.h"
 #include "harness/io/atomic_file.h"
 #include "harness/systems/described/described_system.h"
 #include "harness/util/exit_codes.h"
@@ -323,7 +324,7 @@ class TestAll {
     for (const Violation& violation : violations(*run.results))
       for (const KnownIssue& issue : matrix_.issues)
         if (issue.is_for_options(run.results->options) &&
-            issue_matching({issue}, violation.signature) != nullptr)
+            issue_matching({issue}, in_group(violation.signature, violation.group)) != nullptr)
           used_.push_back(&issue);
   }
 

@@ -81,6 +81,7 @@ void add_cause(Violation& violation, const Results& results, const Verdict& verd
         finding.anomaly != shown.anomaly)
       continue;
     violation.at = std::min(violation.at, finding.at);
+    violation.group = finding.group;
     if (finding.diagnosis.empty()) continue;
     violation.cause = finding.diagnosis;
     // One stale read does not show that nothing worse happened to its key.
@@ -140,7 +141,8 @@ std::vector<Violation> violations(const Results& results, const Verdict& verdict
          symptom.anomaly,
          symptom.anomaly,
          verdict.checker,
-         symptom.onset.first_symptom});
+         symptom.onset.first_symptom,
+         symptom.onset.group});
   std::set<std::string> explained;
   for (const Counterexample& shown : verdict.counterexamples) {
     all.push_back({.signature = {print(class_of(shown), faults_around(results, shown))},

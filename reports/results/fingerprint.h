@@ -27,6 +27,7 @@ struct Violation {
   std::string cause{};  // See causes.h.
   std::string anomaly{}, checker{};
   Nanos at = never;
+  std::string group{};  // The consensus group, where there are several.
 };
 std::vector<Violation> violations(const Results& results, const Verdict& verdict);
 std::vector<Violation> violations(const Results& results);

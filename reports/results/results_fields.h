@@ -110,6 +110,7 @@ inline void fields(JsonFields& json, Symptom& it) {
   if (json.is_reading()) json("text", it.text);  // All that older files have.
   json("words", it.text).nullable("diagnosis", it.onset.diagnosis)("sentence", it.sentence);
   json("at_ns", it.onset.first_symptom).nullable("node", it.onset.node);
+  json.optional("group", it.onset.group, !it.onset.group.empty());
 }
 
 inline void fields(JsonFields& json, Claim& it) {

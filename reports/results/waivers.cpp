@@ -6,6 +6,7 @@
 
 #include "checkers/oracles/oracle.h"
 #include "checkers/ruling/rules.h"
+#include "harness/finding_in_group.h"
 #include "harness/io/toml_file.h"
 #include "harness/records/diagnoses.h"
 #include "harness/util/nearest.h"
@@ -52,7 +53,7 @@ bool may_be_stale_or_lost(const Results& results, const Violation& violation) {
 }  // namespace
 
 const KnownIssue* waiver_of(const Results& results, const Violation& violation) {
-  return issue_matching(results.known_issues, violation.signature);
+  return issue_matching(results.known_issues, in_group(violation.signature, violation.group));
 }
 
 bool is_waived(const Results& results, const Verdict& verdict) {
@@ -82,7 +83,7 @@ bool may_be_waived_in_full(const Results& results) {
     if (waiver_of(results, violation) != nullptr) return true;
     return violation.checker == "linearizable" &&
            std::ranges::any_of(history_diagnoses, [&](std::string_view diagnosis) {
-             FindingSignature diagnosed = violation.signature;
+             FindingSignature diagnosed = in_group(violation.signature, violation.group);
              if (diagnosed.diagnosis.empty()) diagnosed.diagnosis = diagnosis;
              return issue_matching(results.known_issues, diagnosed) != nullptr;
            });

@@ -6,7 +6,8 @@ import re
 import shlex
 import tomllib
 
-from simulator_test import HERE, PYTHON, Case, setUpModule  # noqa: F401
+from groups_test import FAULTY, Store
+from simulator_test import CLEW, HERE, PYTHON, Case, run, setUpModule  # noqa: F401
 
 SYSTEM = f"""
 single-server = true
@@ -102,6 +103,18 @@ class Waivers(OneBug):
     def test_a_released_one_for_a_signal_still_applies(self):
         self.waive('[[known_issue]]\nfingerprint = "*:crashed:-"\ntext = "killed by SIGABRT"\nreason = "old"\n')
         self.covers_only("assert-cache_is_warm")
+
+
+class OneGroup(Store):
+    def test_a_waiver_covers_only_the_group_that_it_names(self):
+        for flaw, words in (("DeposedLeaderReads", [f"--nemesis=partition:leader@{FAULTY}", "--time-limit=30"]),
+                            ("NeedsOneNode", [self.schedule("kill", "n3", "90s"), "--time-limit=95"])):
+            for group, code in (FAULTY, 0), ("2", 1):
+                (self.home / "known.toml").write_text(f'[[known_issue]]\nfingerprint = "shards:*@{group}"\nreason = "DB-1"\n')
+                said = self.clew(flaw, *words, "--known-issues=known.toml", code=code)
+                self.assertEqual("KNOWN ISSUES ONLY" in said, code == 0, said)
+                stored = run(CLEW, "report", "latest", cwd=self.home).stdout
+                self.assertEqual("KNOWN ISSUES ONLY" in stored, code == 0, stored)
 
 
 class Rates(OneBug):

@@ -211,10 +211,10 @@ std::set<Waiver> waivers_of(const Verdict& verdict, const Results& results,
   std::vector<KnownIssue> issues;
   issues.reserve(given.size());
   for (const Waiver& it : given) issues.push_back({.fingerprint = it.what, .reason = it.reason});
-  std::ranges::copy(results.known_issues, std::back_inserter(issues));
   std::set<Waiver> used;
   for (const Violation& violation : violations(results, verdict)) {
     const KnownIssue* issue = issue_matching(issues, violation.signature);
+    if (issue == nullptr) issue = waiver_of(results, violation);
     if (issue == nullptr) return {};
     used.insert(waiver_from(*issue));
   }
