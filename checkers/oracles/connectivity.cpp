@@ -156,8 +156,7 @@ class ConnectivityScan final : public DutyScan {
 struct ConnectivityOracle final : ScanningOracle {
   static constexpr std::string_view name = "connectivity";
   static constexpr std::string_view summary =
-      "writes succeed under each pattern of cut links that leaves a majority fully "
-      "connected";
+      "writes succeed under each pattern of cut links that leaves a majority fully connected";
   static constexpr int rank = 2;
 
   std::unique_ptr<OracleScan> scan(const RunEvidence& run) const override {

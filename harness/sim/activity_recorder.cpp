@@ -102,13 +102,13 @@ class BoundedRecorder final : public ActivityRecorder {
   }
 
   void save() const override {
-    const auto line = [](const NodeActivity& it) { return JsonFields::line(it); };
-    std::string events = line({.kind = NodeActivity::Kind::recording,
-                               .from = first_id_ == 0 ? boot_date : events_.front().from,
-                               .to = boot_date + std::min(until_, timers_.now())});
+    std::string events =
+        JsonFields::line(NodeActivity{.kind = NodeActivity::Kind::recording,
+                                      .from = first_id_ == 0 ? boot_date : events_.front().from,
+                                      .to = boot_date + std::min(until_, timers_.now())});
     std::string elections;
-    for (const NodeActivity& event : events_) events += line(event);
-    for (const auto& [reign, election] : elections_) elections += line(election);
+    for (const NodeActivity& event : events_) events += JsonFields::line(event);
+    for (const auto& [reign, election] : elections_) elections += JsonFields::line(election);
     save_file(run_folder() / activity_folder / activity_events_file, events);
     save_file(run_folder() / activity_folder / activity_elections_file, elections);
     for (const auto& [log, times] : log_times_)

@@ -1,22 +1,16 @@
 #include "harness/ssh/ssh_config.h"
 
-#include <sys/mman.h>
-
 #include <algorithm>
-#include <cerrno>
-#include <cstdio>
 #include <fstream>
 #include <sstream>
 
 #include "harness/error.h"
 #include "harness/node/process.h"
-#include "harness/util/fd.h"
+#include "harness/ssh/config_in_memory.h"
 #include "harness/util/text.h"
 
 namespace clew {
 namespace {
-
-namespace fs = std::filesystem;
 
 // They end up in the shell commands of ProxyCommand and Match exec, and ssh before 9.6 takes any.
 void check_shell_safe(const std::string& name, const char* forbidden) {
@@ -86,11 +80,9 @@ std::string SshConfig::host_key_policy() const {
   std::string text;
   for (const std::string& file : files)
     text += (std::ostringstream() << std::ifstream(file).rdbuf()).str() + "\nMatch all\n";
-  const Fd copy(::memfd_create("ssh_config", MFD_CLOEXEC));
-  if (!copy || ::dprintf(copy.get(), "%sStrictHostKeyChecking yes\n", text.c_str()) < 0)
-    throw EnvironmentError(errno_text("memfd_create()", errno));
-  const fs::path path = fs::canonical("/proc/self") / "fd" / std::to_string(copy.get());
-  return run_ssh({"ssh", "-F", path}).find("stricthostkeychecking")->second == policy ? policy : "";
+  const ConfigInMemory copy(text + "StrictHostKeyChecking yes\n");
+  const Settings settings = run_ssh({"ssh", "-F", copy.path()});
+  return settings.find("stricthostkeychecking")->second == policy ? policy : "";
 }
 
 // ssh expands some settings as it prints them.

@@ -1,15 +1,14 @@
 #include "harness/ssh/ssh_login.h"
 
 #include <libssh/libssh.h>
-#include <sys/mman.h>
 
 #include <algorithm>
-#include <cerrno>
 #include <cstdio>
 #include <mutex>
 #include <set>
 
 #include "harness/error.h"
+#include "harness/ssh/config_in_memory.h"
 #include "harness/ssh/host_key_check.h"
 #include "harness/ssh/ssh_config.h"
 #include "harness/ssh/ssh_identities.h"
@@ -84,11 +83,8 @@ class Login {
           "kexalgorithms", "macs", "pubkeyacceptedalgorithms", "pubkeyacceptedkeytypes",
           "rekeylimit", "requiredrsasize"})
       if (!config_.value(keyword).empty()) lines += keyword + " " + config_.value(keyword) + "\n";
-    const Fd file(::memfd_create("ssh_config", MFD_CLOEXEC));
-    if (!file || ::write(file.get(), lines.data(), lines.size()) < 0)
-      fail(errno_text("memfd_create()", errno));
-    const std::string path = "/proc/self/fd/" + std::to_string(file.get());
-    if (ssh_options_parse_config(session(), path.c_str()) != SSH_OK)
+    const ConfigInMemory file(lines);
+    if (ssh_options_parse_config(session(), file.path().c_str()) != SSH_OK)
       fail("its ssh config cannot be used: " + error());
   }
 

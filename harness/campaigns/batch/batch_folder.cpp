@@ -27,11 +27,6 @@ namespace fs = std::filesystem;
 
 const char* const about_shard = shard_marker(BatchKind::matrix);
 
-EnvironmentError cannot_make(const fs::path& folder, const std::error_code& error) {
-  return EnvironmentError("cannot make the folder " + folder.string() + ": " + error.message() +
-                          "; choose another one with --store DIR");
-}
-
 bool is_interrupted(const BatchRun& run) { return is_interrupt(run.exit_code); }
 
 // The runs that batch.jsonl tells of. A line that was cut short is as if it were not there.
@@ -121,7 +116,7 @@ BatchFolder BatchFolder::of_time(const fs::path& store, const std::string& stamp
   fs::path folder = all / stamp;
   for (int i = 2; !error && !fs::create_directory(folder, error) && i < 100; ++i)
     folder = all / (stamp + "-" + std::to_string(i));
-  if (error) throw cannot_make(folder, error);
+  if (error) throw cannot_make_in_store(folder, error);
   return BatchFolder(fs::absolute(folder));
 }
 

@@ -49,12 +49,16 @@ void ShardOptions::need_batch() const {
     throw UsageError("--shard: add --batch NAME, with one name for all shards");
 }
 
+EnvironmentError cannot_make_in_store(const std::filesystem::path& folder,
+                                      const std::error_code& error) {
+  return EnvironmentError("cannot make the folder " + folder.string() + ": " + error.message() +
+                          "; choose another one with --store DIR");
+}
+
 Fd lock_shard(const std::filesystem::path& folder) {
   std::error_code error;
   std::filesystem::create_directories(folder, error);
-  if (error)
-    throw EnvironmentError("cannot make the folder " + folder.string() + ": " + error.message() +
-                           "; choose another one with --store DIR");
+  if (error) throw cannot_make_in_store(folder, error);
   Fd lock(::open((folder / "lock").c_str(), O_CREAT | O_RDWR | O_NOFOLLOW | O_CLOEXEC, 0644));
   if (!lock) throw EnvironmentError(errno_text("open(" + folder.string() + "/lock)", errno));
   if (::flock(lock.get(), LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK)

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "harness/cli/options/option_set.h"
+#include "harness/error.h"
 #include "harness/util/fd.h"
 
 namespace clew {
@@ -29,6 +30,9 @@ struct ShardOptions {
 
   std::string shard{}, batch{};
 };
+
+EnvironmentError cannot_make_in_store(const std::filesystem::path& folder,
+                                      const std::error_code& error);
 
 // Makes a shard's folder, and keeps other processes out of it while the result is open. Throws
 // EnvironmentError.
