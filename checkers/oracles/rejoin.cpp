@@ -20,6 +20,7 @@ class RejoinScan final : public DutyScan {
 
  private:
   std::optional<OracleFinding> finding_for(const Stall& missed) const override {
+    if (missed.scope == Stall::Scope::route && run_.knows_all_faults) return dead_route(missed);
     if (missed.scope != Stall::Scope::node) return std::nullopt;
     const Duty& duty = missed.duty;
     const bool had_fault = std::ranges::any_of(run_.faults, [&](const FaultRecord& it) {
@@ -35,6 +36,16 @@ class RejoinScan final : public DutyScan {
                          {.last_good = std::max(missed.last_success, Nanos{0}),
                           .first_symptom = duty.from,
                           .node = missed.node}};
+  }
+
+  static OracleFinding dead_route(const Stall& missed) {
+    return {OracleFinding::Kind::node_stall,
+            node_stall_anomaly,
+            node_stall(missed) + "; demanded of " + missed.node + " within " +
+                format_duration(missed.limit) +
+                ", since it served other groups, and nodes shared the requests of a group before "
+                "the first fault",
+            {.first_symptom = missed.duty.from, .node = missed.node, .group = missed.group}};
   }
 
   // By the node itself. A write or a restart by clew may have cured it.
@@ -57,10 +68,10 @@ class RejoinScan final : public DutyScan {
   }
 
   static std::string node_stall(const Stall& missed) {
-    return missed.node + " served no " + missed.what + " for " + format_duration(missed.length()) +
-           " from " + format_duration(missed.duty.from) + " on ('" + missed.error +
-           "'), though no fault " + (missed.duty.faults.empty() ? "was active" : "affected it") +
-           " and other nodes served" +
+    return missed.node + " served no " + missed.unserved() + " for " +
+           format_duration(missed.length()) + " from " + format_duration(missed.duty.from) +
+           " on ('" + missed.error + "'), though no fault " +
+           (missed.duty.faults.empty() ? "was active" : "affected it") + " and other nodes served" +
            (missed.served_again == never
                 ? ""
                 : "; it served again at " + format_duration(missed.served_again));

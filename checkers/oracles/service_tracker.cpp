@@ -5,6 +5,7 @@
 
 #include "checkers/oracles/stall_limit.h"
 #include "harness/redirect.h"
+#include "harness/util/nearest.h"
 #include "harness/verbs.h"
 
 namespace clew {
@@ -17,6 +18,7 @@ constexpr Nanos shortest_outage = std::chrono::seconds(5);
 constexpr Nanos longest_request_gap = std::chrono::seconds(5);  // After it, clients count as idle.
 constexpr std::size_t beyond_chance = 20;  // So many failures in a row are no bad luck.
 constexpr int enough_shared_turns = 3;
+constexpr Nanos one_turn = std::chrono::seconds(2);
 
 ServiceTracker::Request request_named(const std::string& name) {
   return static_cast<ServiceTracker::Request>(std::ranges::find(request_names, name) -
@@ -121,24 +123,32 @@ void ServiceTracker::see(const ClientEvent& event) {
   if (node >= nodes_.size()) return;
   if (has_registers_) see_operation_and_key(event, node);
   if (op.error == compare_failed) return;
-  if (event.changes && !run_.groups.empty() && is_of_one_key(op)) see_group(event, node);
+  if (!run_.groups.empty() && is_of_one_key(op)) see_group(event, node);
   see_at_node(event, node, any);
   if (has_registers_) see_at_node(event, node, event.changes ? write : read);
   outages_[0].see(event);
   if (event.changes) outages_[1].see(event);
 }
 
+bool ServiceTracker::is_before_faults(Nanos time) {
+  for (; known_faults_ < run_.faults.size(); ++known_faults_)
+    first_fault_ = std::min(first_fault_, run_.faults[known_faults_].applied);
+  return time < first_fault_;
+}
+
+// Whether a failure may be the right response.
+bool ServiceTracker::is_refusal(const ClientEvent& event) const {
+  // Some clients give a CAS whose condition did not hold an error of their own.
+  return event.op.error.starts_with(redirected_to) ||
+         (event.op.kind == Kind::fail && event.changes && event.shows && !names_failed_conditions_);
+}
+
 void ServiceTracker::see_at_node(const ClientEvent& event, std::size_t node, Request request) {
-  constexpr Nanos one_turn = std::chrono::seconds(2);
   Silence& silence = nodes_[node][request];
   if (event.op.kind != Kind::ok) return silence.add_try(event, node);
-  if (silence.shared_turns < enough_shared_turns) {
-    for (; known_faults_ < run_.faults.size(); ++known_faults_)
-      first_fault_ = std::min(first_fault_, run_.faults[known_faults_].applied);
-    if (event.op.time < first_fault_ && last_to_serve_[request] != node &&
-        silence.last_success > event.op.time - one_turn)
-      ++silence.shared_turns;
-  }
+  if (silence.shared_turns < enough_shared_turns && is_before_faults(event.op.time) &&
+      last_to_serve_[request] != node && silence.last_success > event.op.time - one_turn)
+    ++silence.shared_turns;
   last_to_serve_[request] = node;
   end(silence, event.op.time, Scope::node, request_names[request], node);
 }
@@ -153,9 +163,7 @@ void ServiceTracker::see_operation_and_key(const ClientEvent& event, std::size_t
     if (auto key = keys_.extract(op.key)) end(key.mapped(), op.time, Scope::key, op.key);
     return;
   }
-  if (op.error.starts_with(redirected_to)) return;
-  // Some clients give a CAS whose condition did not hold an error of their own.
-  if (op.kind == Kind::fail && event.changes && event.shows && !names_failed_conditions_) return;
+  if (is_refusal(event)) return;
   // Only a node that takes other writes shows that the failure is one of this operation or key.
   NodeSet writers;
   for (std::size_t each = 0; each < nodes_.size(); ++each)
@@ -180,8 +188,53 @@ void ServiceTracker::see_operation_and_key(const ClientEvent& event, std::size_t
 void ServiceTracker::see_group(const ClientEvent& event, std::size_t node) {
   const std::string& group = run_.groups.group_of(event.op.key, event.op.time);
   if (group.empty()) return;
+  if (has_registers_) see_route(event, node, group);
+  if (!event.changes) return;
   if (event.op.kind == Kind::ok) return end(groups_[group], event.op.time, Scope::group, group);
   groups_[group].add_try(event, node);
+}
+
+// Whether only leaders serve, or all replicas, or all nodes, shows before the first fault.
+void ServiceTracker::see_route(const ClientEvent& event, std::size_t node,
+                               const std::string& group) {
+  const Op& op = event.op;
+  const Request request = event.changes ? write : read;
+  const auto replicas = run_.groups.replicas_between(group, op.time, op.time);
+  if (replicas.empty()) return;
+  int& shared_turns = shared_group_turns_[request][contains(replicas.back(), op.node) ? 1 : 0];
+  std::array<Servers, 3>& of_group = group_servers_[group];
+  Servers& servers = of_group[request];
+  const auto earlier = servers.last_success.find(node);
+  const bool has_served = earlier != servers.last_success.end();
+  const std::tuple route(node, group, request);
+  if (op.kind == Kind::ok) {
+    if (has_served && earlier->second > op.time - one_turn && servers.last_to_serve != node &&
+        is_before_faults(op.time))
+      ++shared_turns;
+    servers.last_to_serve = node;
+    of_group[any].time = servers.time = servers.last_success[node] = op.time;
+    if (auto failed = routes_.extract(route))
+      end(failed.mapped(), op.time, Scope::route, request_names[request], node);
+    return;
+  }
+  if (shared_turns < enough_shared_turns || op.error.starts_with(redirected_to) ||
+      (!has_served && roster_of(run_).witnesses > 0))
+    return void(routes_.erase(route));
+  // Only a node that serves other groups, and a group that others serve, show that the route fails.
+  const Nanos lately = op.time - shortest_outage;
+  if (is_refusal(event) || last_success(node, request) < lately) return;
+  Silence& silence = routes_[route];
+  silence.group = group;
+  if (of_group[request == write ? write : any].time >= lately) silence.add_try(event, node);
+}
+
+std::vector<std::pair<std::string, ServiceTracker::Request>> ServiceTracker::failing_routes(
+    std::size_t node) const {
+  std::vector<std::pair<std::string, Request>> failing;
+  for (auto it = routes_.lower_bound({node, "", any});
+       it != routes_.end() && std::get<0>(it->first) == node; ++it)
+    failing.emplace_back(std::get<1>(it->first), std::get<2>(it->first));
+  return failing;
 }
 
 void ServiceTracker::end(Silence& silence, Nanos time, Scope scope, const std::string& what,
@@ -219,11 +272,17 @@ std::vector<Stall> ServiceTracker::open(Nanos now) const {
     for (std::size_t node = 0; node < nodes_.size(); ++node)
       add(nodes_[node][request], Scope::node, request_names[request], node);
   // A single failure is routine, and a key that is no longer written cannot show more.
+  const auto keeps_failing = [&](const Silence& it) {
+    return it.count >= 3 && it.last_try + 2 * shortest_outage >= now;
+  };
   for (const auto& [scope, silences] :
        {std::pair{Scope::operation, &operations_}, std::pair{Scope::key, &keys_},
         std::pair{Scope::group, &groups_}})
     for (const auto& [what, it] : *silences)
-      if (it.count >= 3 && it.last_try + 2 * shortest_outage >= now) add(it, scope, what, 0);
+      if (keeps_failing(it)) add(it, scope, what, 0);
+  for (const auto& [route, it] : routes_)
+    if (keeps_failing(it))
+      add(it, Scope::route, request_names[std::get<Request>(route)], std::get<std::size_t>(route));
   return all;
 }
 
@@ -242,10 +301,12 @@ bool ServiceTracker::has_failing_key(Nanos now) const {
 
 std::vector<Stall> ServiceTracker::stalls_in(const Silence& silence, Nanos to, Scope scope,
                                              const std::string& what, std::size_t node) const {
-  if (scope == Scope::node && !servers_of(request_named(what))[node]) return {};
+  const bool is_of_node = scope == Scope::node || scope == Scope::route;
+  if (is_of_node && !servers_of(request_named(what))[node]) return {};
   const Stall blank{.scope = scope,
-                    .node = scope == Scope::node ? run_.nodes[node] : "",
+                    .node = is_of_node ? run_.nodes[node] : "",
                     .what = what,
+                    .group = silence.group,
                     .last_success = silence.last_success,
                     .all_tries = silence.count,
                     .error = silence.error};
@@ -270,7 +331,7 @@ std::vector<Stall> ServiceTracker::stalls_in(const Silence& silence, Nanos to, S
     }));
     // Requests that hang are few, and a key gets only a part of the writes.
     stall.least_tries = what == request_names[any] && scope == Scope::node ? beyond_chance / 4
-                        : scope == Scope::key                              ? beyond_chance / 2
+                        : scope == Scope::key || scope == Scope::route     ? beyond_chance / 2
                                                                            : beyond_chance;
     stall.is_served_elsewhere = is_served_elsewhere(stall, node);
   }
@@ -310,7 +371,7 @@ std::vector<Stall> ServiceTracker::majority_stalls(const Stall& blank, Nanos fro
   return stalls;
 }
 
-// Of a node, an operation or a key. Its time begins anew with each fault, heal and outage.
+// Of a node, an operation, a key or a route. Its time begins anew with each fault, heal and outage.
 std::vector<Stall> ServiceTracker::partial_stalls(const Stall& blank, Nanos from, Nanos to,
                                                   std::size_t node) const {
   std::vector<std::pair<Nanos, Nanos>> outages;
@@ -323,7 +384,8 @@ std::vector<Stall> ServiceTracker::partial_stalls(const Stall& blank, Nanos from
   for (Duty duty : duties_between(run_, from, to)) {
     if (blank.scope == Scope::node ? !duty.nodes[node] : duty.nodes.count() < nodes_.size())
       continue;
-    if (blank.scope == Scope::key) duty.faults.clear();  // None of them affects a node.
+    // None of them affects a node.
+    if (blank.scope == Scope::key || blank.scope == Scope::route) duty.faults.clear();
     for (const auto& [begin, end] : outages) {
       if (end <= duty.from || begin >= duty.to) continue;
       if (begin > duty.from) {
@@ -339,8 +401,8 @@ std::vector<Stall> ServiceTracker::partial_stalls(const Stall& blank, Nanos from
 
 bool ServiceTracker::is_served_elsewhere(const Stall& stall, std::size_t node) const {
   const Nanos due = stall.duty.from + stall.limit;
-  if (stall.scope == Scope::cluster || stall.scope == Scope::group) return true;
-  if (stall.scope != Scope::node) return last_write() >= due;
+  if (stall.scope == Scope::operation || stall.scope == Scope::key) return last_write() >= due;
+  if (stall.scope != Scope::node) return true;
   const Request request = request_named(stall.what);
   std::size_t others = 0;
   for (std::size_t other = 0; other < nodes_.size(); ++other)

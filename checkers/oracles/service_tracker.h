@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <map>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -14,12 +15,14 @@ namespace clew {
 
 // A time in which something had to be served, was requested, and was not served.
 struct Stall {
-  enum class Scope : std::uint8_t { cluster, node, operation, key, group };
+  // A route is one group through one node.
+  enum class Scope : std::uint8_t { cluster, node, operation, key, group, route };
 
   Scope scope = Scope::cluster;
   std::string node{};
-  std::string what{};  // "read", "write" or "request"; an operation's function; a key; a group.
-  Duty duty{};         // Its times are those of the stall.
+  std::string what{};   // "read", "write" or "request"; an operation's function; a key; a group.
+  std::string group{};  // Of a route.
+  Duty duty{};          // Its times are those of the stall.
   Nanos limit{};
   std::size_t tries = 0, least_tries = 0;  // Fewer failures than that may be bad luck.
   bool is_served_elsewhere = true;         // After the limit, by other nodes or for other keys.
@@ -32,6 +35,8 @@ struct Stall {
 
   Nanos idle{};  // Of its time, in which nothing was sent or pending.
 
+  // "write", or "write of group 5".
+  std::string unserved() const { return group.empty() ? what : what + " of group " + group; }
   Nanos length() const { return duty.to - duty.from - idle; }
   bool is_missed_duty() const {
     return length() >= limit && tries >= least_tries && is_served_elsewhere;
@@ -57,6 +62,9 @@ class ServiceTracker final : public EventScan {
   // Whether the writes of a key without a known group keep failing, and have not had their time.
   bool has_failing_key(Nanos now) const;
 
+  // The groups that `node` must serve, each with a kind of request that it failed the last time.
+  std::vector<std::pair<std::string, Request>> failing_routes(std::size_t node) const;
+
   // The nodes that must each serve this. None if only the leader does.
   NodeSet servers_of(Request request) const;
   Nanos last_success(std::size_t node, Request request) const {
@@ -78,6 +86,7 @@ class ServiceTracker final : public EventScan {
     std::string error{};
     NodeSet failed_at{};   // Of a key.
     int shared_turns = 0;  // Of a node; see servers_of().
+    std::string group{};   // Of a route.
 
     void add_try(const ClientEvent& event, std::size_t node);
     void add_busy_time(const ClientEvent& event);
@@ -93,9 +102,19 @@ class ServiceTracker final : public EventScan {
     void see(const ClientEvent& event);
   };
 
+  // Who has served one kind of request of one group.
+  struct Servers {
+    std::map<std::size_t, Nanos> last_success{};  // By node.
+    std::size_t last_to_serve = 0;
+    Nanos time = Nanos::min();  // Of the last success.
+  };
+
   void see_at_node(const ClientEvent& event, std::size_t node, Request request);
   void see_operation_and_key(const ClientEvent& event, std::size_t node);
   void see_group(const ClientEvent& event, std::size_t node);
+  void see_route(const ClientEvent& event, std::size_t node, const std::string& group);
+  bool is_before_faults(Nanos time);
+  bool is_refusal(const ClientEvent& event) const;
   void end(Silence& silence, Nanos time, Stall::Scope scope, const std::string& what,
            std::size_t node = 0);
   std::vector<Stall> stalls_in(const Silence& silence, Nanos to, Stall::Scope scope,
@@ -115,6 +134,11 @@ class ServiceTracker final : public EventScan {
   std::array<std::size_t, 3> last_to_serve_{};
   std::map<std::string, Silence> operations_{}, keys_{};  // Only the keys whose last write failed.
   std::map<std::string, Silence> groups_{};
+  std::map<std::string, std::array<Servers, 3>> group_servers_{};  // By Request.
+  // By node, group and request. Only those whose last request failed.
+  std::map<std::tuple<std::size_t, std::string, Request>, Silence> routes_{};
+  // By Request, and whether the node had a replica. As in servers_of(), but within one group.
+  std::array<std::array<int, 2>, 3> shared_group_turns_{};
   std::array<Outages, 2> outages_{};  // Of all requests, and of writes.
   std::vector<Stall> ended_{};
   Nanos first_fault_ = never;

@@ -16,6 +16,7 @@ namespace {
 // Of the requests that are left at each step: the writes that groups owe, the aim, and all in turn.
 constexpr double owed_share = 0.3, awaited_share = 0.75, aim_share = 0.4, routine_share = 0.2;
 constexpr Nanos owed_write_gap = std::chrono::milliseconds(100);  // A dead group takes no more.
+constexpr Nanos route_retry_gap = std::chrono::milliseconds(500);
 constexpr Nanos longest_reread_wait = std::chrono::seconds(3);
 constexpr Nanos longest_gap_in_outage = std::chrono::seconds(5);
 constexpr Nanos notable_group_outage = std::chrono::seconds(10);
@@ -282,23 +283,45 @@ std::optional<KeyDemand> LiveGroups::demand(const Context& context, bool may_wri
   for (Reread& it : rereads_)
     if (it.node == context.node && !std::exchange(it.is_sent, true))
       return KeyDemand{it.group, it.key, KeyDemand::Need::read};
+  const auto node =
+      static_cast<std::size_t>(run_.setting.cluster.node(std::string(context.node)).id - 1);
+  if (auto again = failed_request(context, node, may_write)) return again;
   const bool is_awaited = last_awaited_ + std::chrono::seconds(1) > context.now;
   if (may_write && !owed_.empty() && context.rng.chance(is_awaited ? awaited_share : owed_share))
-    if (auto write = owed_write(context)) return write;
+    if (auto write = owed_write(context, node)) return write;
   auto chosen = context.rng.chance(aim_share) ? groups_.find(aim_) : groups_.end();
   if (chosen == groups_.end() && options_.chooses_keys && !groups_.empty() &&
       context.rng.chance(routine_share)) {
-    chosen = next_in_turn(groups_, last_routine_);
-    last_routine_ = chosen->first;
+    // Each node goes through all groups, from a start of its own.
+    const auto start = std::next(
+        groups_.begin(),
+        static_cast<std::ptrdiff_t>(groups_.size() * node / run_.setting.cluster.nodes().size()));
+    std::string& last = last_routine_.try_emplace(node, start->first).first->second;
+    chosen = next_in_turn(groups_, last);
+    last = chosen->first;
   }
   if (chosen == groups_.end() || !has_key(chosen->first, chosen->second)) return std::nullopt;
   return KeyDemand{chosen->first, chosen->second.key};
 }
 
-std::optional<KeyDemand> LiveGroups::owed_write(const Context& context) {
+// A node that has failed one group is asked until it serves it, or that is a finding.
+std::optional<KeyDemand> LiveGroups::failed_request(const Context& context, std::size_t node,
+                                                    bool may_write) {
+  for (const auto& [name, request] : service_.failing_routes(node)) {
+    const bool is_write = request == ServiceTracker::write;
+    const auto found = groups_.find(name);
+    if (found == groups_.end() || (is_write && !may_write)) continue;
+    Group& group = found->second;
+    Nanos& next_try = group.next_try_at[{node, is_write}];
+    if (!group.majority[node] || context.now < next_try || !has_key(name, group)) continue;
+    next_try = context.now + route_retry_gap;
+    return KeyDemand{name, group.key, is_write ? KeyDemand::Need::write : KeyDemand::Need::read};
+  }
+  return std::nullopt;
+}
+
+std::optional<KeyDemand> LiveGroups::owed_write(const Context& context, std::size_t node) {
   constexpr std::size_t most_looked_at = 8;
-  const auto node =
-      static_cast<std::size_t>(run_.setting.cluster.node(std::string(context.node)).id - 1);
   std::string name = last_owed_;
   for (std::size_t i = 0; i < std::min(owed_.size(), most_looked_at); ++i) {
     name = *next_in_turn(owed_, name);

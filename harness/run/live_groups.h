@@ -66,6 +66,7 @@ class LiveGroups final : public Groups, public Subscriber {
     std::string cut_off_leader{};     // By the last fault.
     Nanos last_write = Nanos::min();  // Like the next two, the time of a request.
     Nanos owed_since{}, next_try{};
+    std::map<std::pair<std::size_t, bool>, Nanos> next_try_at{};  // By node, and for a write.
     bool is_given_up = false;
     std::optional<GroupOutage> outage{};
     Nanos longest_outage{};
@@ -84,7 +85,8 @@ class LiveGroups final : public Groups, public Subscriber {
   bool has_key(const std::string& name, Group& group);
   void see_write(const std::string& name, Group& group, const Op& completion, Nanos invoked);
   void end_outage(Group& group);
-  std::optional<KeyDemand> owed_write(const Context& context);
+  std::optional<KeyDemand> failed_request(const Context& context, std::size_t node, bool may_write);
+  std::optional<KeyDemand> owed_write(const Context& context, std::size_t node);
 
   LiveRun& run_;
   LiveService& service_;
@@ -95,9 +97,10 @@ class LiveGroups final : public Groups, public Subscriber {
   mutable std::mutex mutex_;  // Guards the rest.
   std::map<std::string, Group> groups_{};
   std::string aim_{};
-  bool is_followed_ = false;                  // The workload has asked for demands.
-  std::set<std::string> owed_{};              // Groups that should show a write.
-  std::string last_owed_{}, last_routine_{};  // Each list is gone through in turn.
+  bool is_followed_ = false;                           // The workload has asked for demands.
+  std::set<std::string> owed_{};                       // Groups that should show a write.
+  std::string last_owed_{};                            // Each list is gone through in turn.
+  std::map<std::size_t, std::string> last_routine_{};  // By node.
   Nanos last_awaited_ = Nanos::min();
   std::deque<Reread> rereads_{};
   std::map<std::int64_t, Nanos> invoked_{};             // By process.

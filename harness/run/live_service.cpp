@@ -29,7 +29,7 @@ bool is_overdue_outage(const Stall& stall) {
 std::string subject_of(const Stall& stall) {
   if (stall.scope == Stall::Scope::key) return "key " + stall.what + " got no write";
   if (stall.scope == Stall::Scope::group) return "group " + stall.what + " served no write";
-  return (stall.node.empty() ? "the cluster" : stall.node) + " served no " + stall.what;
+  return (stall.node.empty() ? "the cluster" : stall.node) + " served no " + stall.unserved();
 }
 
 }  // namespace
@@ -202,6 +202,12 @@ std::vector<NodeSet> LiveService::majorities_of(const std::vector<std::string>& 
 bool LiveService::has_failing_key(Nanos now) const {
   const std::lock_guard lock(mutex_);
   return tracker_.has_failing_key(now);
+}
+
+std::vector<std::pair<std::string, ServiceTracker::Request>> LiveService::failing_routes(
+    std::size_t node) const {
+  const std::lock_guard lock(mutex_);
+  return tracker_.failing_routes(node);
 }
 
 Nanos LiveService::oldest_stall(Nanos now) const {

@@ -57,6 +57,8 @@ class LiveService {
   std::vector<NodeSet> majorities_of(const std::vector<std::string>& groups, Nanos now) const;
   // Whether the writes of a key keep failing under a fault, and that is not decided yet.
   bool has_failing_key(Nanos now) const;
+  std::vector<std::pair<std::string, ServiceTracker::Request>> failing_routes(
+      std::size_t node) const;
 
   // ---- Stalls
   // Since when the oldest one has been without an explanation; `now` if there is none.

@@ -50,6 +50,10 @@ class Claims(Store):
     def test_a_group_that_needs_one_node(self):
         self.assertIn(f"No write of group {FAULTY} succeeded", self.clew("NeedsOneNode", code=1))
 
+    def test_a_node_that_fails_one_group(self):
+        said = self.clew("ReplicaRefuses", self.schedule("pause", f"leader@{FAULTY}", "6s"), "--time-limit=15", code=1)
+        self.assertRegex(said, f"n3 served no (read|write) of group {FAULTY}")
+
     def test_without_a_map_its_keys_are_the_finding(self):
         said = self.clew("NeedsOneNode", self.schedule("kill", "n3", "90s"), "--time-limit=95", code=1, tables=NAMED)
         self.assertRegex(said, r"No write of key \S+ succeeded")

@@ -38,6 +38,9 @@ class Sound(Raft):
         elif self.now() > self.deadline:
             self.campaign()
 
+    def refuses(self):
+        return False
+
     def status(self):
         return {"id": self.name, "leader": self.leader, "term": self.term, "replicas": self.replicas}
 
@@ -55,6 +58,16 @@ class NeedsOneNode(Sound):
 class DeposedLeaderReads(Sound):
     def confirmed(self, round):
         return True
+
+
+class ReplicaRefuses(Sound):
+    """Until its next restart, a replica that has seen two terms refuses its own clients."""
+
+    first_term = None
+
+    def refuses(self):
+        self.first_term = self.first_term or self.term
+        return self.me == self.replicas[-1] and self.term > self.first_term
 
 
 class ReplicaKeepsJunk(Sound):
@@ -100,6 +113,8 @@ class Host(Raft):
             self.respond(client, 404, {})
         elif kind in ("status", "state"):
             self.respond(client, 200, {**own[name].status(), "cells": own[name].cells if kind == "state" else None})
+        elif group.refuses():
+            self.respond(client, 503, {"error": "no leader"})
         elif group.leader in self.peers:
             group.waiting[tag := os.urandom(8).hex()] = client
             group.send(group.leader, "request", tag, method, path, value)

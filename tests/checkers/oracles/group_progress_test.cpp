@@ -1,7 +1,10 @@
 #include <gtest/gtest.h>
 
+#include <functional>
+
 #include "harness/records/groups.h"
 #include "harness/records/roster.h"
+#include "harness/redirect.h"
 #include "tests/support/liveness.h"
 
 namespace clew {
@@ -83,6 +86,74 @@ TEST(GroupProgress, AKeyFollowsASplit) {
 TEST(GroupProgress, WithoutAMapAKeyMustSurviveTheLossOfOneNode) {
   EXPECT_TRUE(complaint({"n1"}, {}).starts_with("No write of key a succeeded"));
   EXPECT_EQ(complaint({"n1", "n2"}, {}), "");
+}
+
+// Twice a second, each node is sent a write of a and one of b. `fails` gives the error, if any.
+std::string route_complaint(
+    const std::function<std::string(const std::string& key, int node, int second)>& fails,
+    GroupHistory groups = two_groups()) {
+  std::vector<Op> ops;
+  for (int step = 0; step < 1000; ++step)
+    for (const std::string key : {"a", "b"}) {
+      Op op{.index = std::ssize(ops),
+            .time = std::chrono::milliseconds(100 * step + (key == "a" ? 0 : 10)),
+            .process = static_cast<int>(ops.size()),
+            .f = "write",
+            .key = key,
+            .value = 1,
+            .node = "n" + std::to_string(step % 5 + 1)};
+      ops.push_back(op);
+      ++op.index;
+      op.time += std::chrono::milliseconds(5);
+      op.error = fails(key, step % 5 + 1, step / 10);
+      op.kind = op.error.empty() ? Kind::ok : Kind::fail;
+      ops.push_back(op);
+    }
+  RunEvidence run = testing::five_nodes({{.id = "pause#1",
+                                          .fault = "pause",
+                                          .target = "one",
+                                          .due = seconds(10),
+                                          .applied = seconds(10),
+                                          .healed = seconds(11),
+                                          .hit = Value::object({{"nodes", Value::List{"n1"}}})}});
+  run.verbs.push_back({.name = "cas", .shows = true, .changes = true});
+  run.groups = std::move(groups);
+  const std::optional<Verdict> verdict =
+      oracle_named("rejoin")->check(History(std::move(ops)), run);
+  return verdict && verdict->outcome == Outcome::invalid ? verdict->reason : "";
+}
+
+TEST(GroupProgress, ANodeMustGoOnServingEachGroup) {
+  for (const int broken : {3, 5}) {  // With a replica of A, and without.
+    const auto for_seconds = [&](int length, const std::string& error) {
+      return route_complaint([&](const std::string& key, int node, int second) {
+        return key == "a" && node == broken && second >= 20 && second < 20 + length ? error : "";
+      });
+    };
+    EXPECT_TRUE(for_seconds(50, "busy")
+                    .starts_with("n" + std::to_string(broken) + " served no write of group A"));
+    EXPECT_EQ(for_seconds(30, "busy"), "");
+    EXPECT_EQ(for_seconds(50, std::string(redirected_to) + "n1"), "");
+  }
+}
+
+TEST(GroupProgress, OnlyItsLeaderOrItsReplicasMayServeAGroup) {
+  const auto by_leaders = [](const std::string& key, int node, int second) {
+    const int leader = key == "b" ? 3 : second < 10 ? 3 : 2;
+    return node == leader ? "" : "not the leader";
+  };
+  const auto by_replicas = [](const std::string& key, int node, int /*second*/) {
+    return (key == "a" ? node <= 3 : node >= 3) ? "" : "no replica";
+  };
+  EXPECT_EQ(route_complaint(by_leaders), "");
+  EXPECT_EQ(route_complaint(by_replicas), "");
+}
+
+TEST(GroupProgress, AnOutageOfAGroupIsNoneOfItsLastNodeToReturn) {
+  EXPECT_EQ(route_complaint([](const std::string& key, int node, int second) {
+              return key == "a" && second >= 20 && second < (node == 3 ? 70 : 60) ? "busy" : "";
+            }),
+            "");
 }
 
 TEST(GroupProgress, LogsMayPadANumber) {
