@@ -42,7 +42,7 @@ struct WipeEvent {
 // A line for a journal.
 struct RecordEvent {
   const char* journal;
-  Value line{};
+  std::string line{};
 };
 
 using RunEvent = std::variant<OperationEvent, FaultEvent, LeaderEvent, LogEvent, ServerExit,

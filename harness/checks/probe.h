@@ -55,7 +55,7 @@ class LiveRun {
   // If it cannot be written, the run ends without a verdict.
   template <class Record>
   void record(const Journal<Record>& journal, const Record& it) {
-    publish(RecordEvent{journal.file, JsonFields::encode(it)});
+    publish(RecordEvent{journal.file, JsonFields::line(it)});
   }
   // By the faults so far. What is a violation now stays one.
   Ruling ruling_on(const OracleFinding& finding) const;

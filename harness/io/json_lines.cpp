@@ -13,14 +13,13 @@
 
 namespace clew {
 
-void append_json_line(const std::filesystem::path& file, const Value& line) {
+void append_json_line(const std::filesystem::path& file, std::string_view line) {
   static std::mutex appending;
-  const std::string text = to_json(line) + "\n";
   const std::lock_guard lock(appending);
   const Fd out(::open(file.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0666));
   if (!out) throw EnvironmentError(errno_text("open(" + file.string() + ")", errno));
   const off_t before = ::lseek(out.get(), 0, SEEK_END);
-  for (std::string_view rest = text; !rest.empty();) {
+  for (std::string_view rest = line; !rest.empty();) {
     const ssize_t written = ::write(out.get(), rest.data(), rest.size());
     if (written < 0 && errno == EINTR) continue;
     if (written < 0) {

@@ -2,6 +2,7 @@
 
 #include <filesystem>
 #include <functional>
+#include <string_view>
 
 #include "harness/value.h"
 
@@ -13,8 +14,8 @@ namespace clew {
 void read_json_lines(const std::filesystem::path& file,
                      const std::function<void(const Value&)>& take);
 
-// The whole line is in the file when this returns, or none of it. Thread-safe. Throws
-// EnvironmentError.
-void append_json_line(const std::filesystem::path& file, const Value& line);
+// `line` ends with a line break. All of it is in the file when this returns, or none of it.
+// Thread-safe. Throws EnvironmentError.
+void append_json_line(const std::filesystem::path& file, std::string_view line);
 
 }  // namespace clew

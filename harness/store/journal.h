@@ -20,7 +20,7 @@ struct Journal {
 
   // Thread-safe. Throws EnvironmentError.
   void append(const std::filesystem::path& run_folder, const Record& record) const {
-    append_json_line(run_folder / file, JsonFields::encode(record));
+    append_json_line(run_folder / file, JsonFields::line(record));
   }
   // A missing file has no records. Throws UsageError, which names a damaged line.
   std::vector<Record> read(const std::filesystem::path& run_folder) const {

@@ -59,7 +59,7 @@ FaultJournal::FaultJournal(const std::filesystem::path& path) : path_(path) {
 }
 
 void FaultJournal::write(const FaultRecord& fault, std::string_view event, Nanos time) {
-  append_json_line(path_, JsonFields::encode(FaultLine{std::string(event), time, fault}));
+  append_json_line(path_, JsonFields::line(FaultLine{std::string(event), time, fault}));
 }
 
 std::vector<FaultRecord> read_journal(const std::filesystem::path& path) {
