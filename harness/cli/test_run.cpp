@@ -37,6 +37,7 @@
 #include "nemesis/schedule/plan.h"
 #include "nemesis/schedule/schedule_file.h"
 #include "reports/diagram/diagram.h"
+#include "reports/results/causes.h"
 #include "reports/results/gates.h"
 #include "reports/results/remarks.h"
 #include "reports/results/story.h"
@@ -347,6 +348,9 @@ int test_run(const TestArguments& test, const Voice& voice, System& system, cons
   if (simulated) {
     std::string note = describe_speed(simulation.record) + ".";
     if (repeated && results.exit_code == exit_violation && interrupts.exit_code() == 0) {
+      if (!may_depend_on_timing(results))
+        display.event(
+            "the run has FAILED; repeating it only adds to the report (Ctrl-C skips that)");
       display.phase("running the failure again");
       repeated->record_activity(simulation.record.zero + last_moment_to_record(results));
       note += " " + confirm_failure(simulation.record, *repeated, second_run, interrupts.judging());

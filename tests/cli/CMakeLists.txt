@@ -1,7 +1,8 @@
 clew_test(clew_cli_tests
   UNIT
     certify_test.cpp early_checks_test.cpp explore_plans_test.cpp explore_tally_test.cpp
-    long_history_test.cpp minimize_search_test.cpp nightly_test.cpp plumbing_test.cpp run_loop_test.cpp verification_test.cpp
+    long_history_test.cpp minimize_search_test.cpp nightly_test.cpp plumbing_test.cpp progress_test.cpp run_loop_test.cpp
+    verification_test.cpp
   WHOLE
     analysis_test.cpp bad_input_test.cpp batch_test.cpp certificate_test.cpp check_test.cpp client_check_test.cpp
     client_faults_test.cpp config_test.cpp convert_test.cpp crash_states_test.cpp described_rules_test.cpp

@@ -334,6 +334,7 @@ class RealRuns(unittest.TestCase):
         self.follow("docs/guides/simulator.md")
 
     def test_explore(self):
+        self.execute("clew new my")
         self.follow("docs/guides/explore.md")
 
     def test_debugging(self):

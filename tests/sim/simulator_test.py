@@ -248,6 +248,7 @@ class Replay(Case):
         said = self.clew("test", "etcd", *SIM, "--serializable", "--nemesis=partition:one",
                          "--time-limit=5m", "--rate=100", "--fail-fast", code=1)
         self.assertIn("The failure is repeatable", said)
+        self.assertRegex((self.latest() / "clew.log").read_text(), "the run has FAILED.*\n.*running the failure again")
         self.assertFalse((self.latest() / "second-run").exists())
         self.assertIn("give an earlier time", self.clew("replay", "latest", "--stop-at=1h", code=254))
         stop = json.loads(run(CLEW, "replay", "latest", "--stop-at=20ms", "--json", cwd=self.home).stdout)
@@ -454,7 +455,7 @@ class Systems(Case):
         self.enterContext(unittest.mock.patch.dict(os.environ, XDG_CACHE_HOME=str(self.home / "cache")))
         self.passes_twice_alike("zookeeper", "--nemesis=pause", "--rate=10")
         # A longer wait for a lost leader would count as no progress.
-        self.assertIn("tickTime=2000\ninitLimit=10\n", (self.latest() / "nodes/n1/zoo.cfg").read_text())
+        self.assertIn("tickTime=500\ninitLimit=20\n", (self.latest() / "nodes/n1/zoo.cfg").read_text())
 
     def test_nats_is_restarted_after_a_disk_error_has_halted_it(self):
         (self.home / "full.toml").write_text(
