@@ -345,6 +345,8 @@ class RealRuns(unittest.TestCase):
         self.execute("clew new rqlite")
         self.edit("rqlite-store.py", "and self.quick_reads:", "and not self.quick_reads:")
         for line in self.lines_of("docs/guides/verify-a-fix.md"):
+            if "--bisect" in line:  # It shows another system, with many builds.
+                continue
             if "--fixed" in line:
                 self.edit("rqlite-store.py", "and not self.quick_reads:", "and self.quick_reads:")
             self.execute(line)
