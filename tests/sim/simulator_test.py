@@ -468,6 +468,11 @@ class Systems(Case):
         (self.home / "stop.toml").write_text('fault = [{fault = "shutdown", target = "all", grace = "10s", at = "1s", lasts = "1s"}]')
         self.assertIn("tolerated manual-recovery", self.clew("test", "galera", *SIM, "--rate=20", "--schedule=stop.toml", "--time-limit=5"))
 
+    def test_galera_has_as_many_tries_to_agree_on_a_view_as_with_its_stock_timers(self):
+        self.clew("test", "galera", *SIM, "--rate=20", "--nemesis=none", "--time-limit=2", "--suspect-timeout=500ms")
+        timers = dict(re.findall(r"evs\.(\w+) = PT([\d.]+)S", (self.latest() / "nodes/n1/log").read_text()))
+        self.assertAlmostEqual(float(timers["install_timeout"]) / float(timers["join_retrans_period"]), 7.5)
+
     def test_consul_with_its_udp(self):
         self.passes_twice_alike("consul", "--nemesis=kill", "--rate=10", "--raft-multiplier=1")
 

@@ -236,6 +236,8 @@ class Galera final : public System,
            ":4567;ist.recv_addr=" + node.address + ";evs.suspect_timeout=" + seconds(1) +
            "evs.inactive_timeout=" + seconds(2) + "evs.keepalive_period=" + seconds(0.25) +
            "evs.inactive_check_period=" + seconds(0.25) +
+           // With fewer tries to agree on a view than the stock seven, a majority can fall apart.
+           "evs.join_retrans_period=" + seconds(0.2) + "evs.install_timeout=" + seconds(1.5) +
            // A node that comes back without finding a majority goes on looking.
            "pc.wait_prim_timeout=PT1H";
   }
