@@ -8,7 +8,7 @@ from survey_logs import SECOND, Log
 
 KINDS = "real bug", "by design"
 ENTRY_KEYS = {"system", "anomalies", "diagnoses", "sentence", "after", "unless", "kind", "evidence"}
-CAUSE_KEYS = {"fault": {"fault", "on", "of-leader", "in-window"}, "log": {"log", "on", "undated"}}
+CAUSE_KEYS = {"fault": {"fault", "on", "of-leader", "in-window", "lingers"}, "log": {"log", "on", "undated"}}
 PLACES = "node", "node-or-leader", "any", "majority"
 
 # A stall is dated by the last success before it, and is no finding until it has lasted for 15 s or more.
@@ -68,7 +68,7 @@ class Run:
     def nodes_with_fault(self, cause, finding):
         nodes = set()
         for fault in self.faults:
-            is_over = fault["healed_ns"] is not None and fault["healed_ns"] < finding.last_good
+            is_over = fault["healed_ns"] is not None and fault["healed_ns"] + cause.get("lingers", 0) * SECOND < finding.last_good
             precedes = min(fault["due_ns"], fault["applied_ns"]) <= finding.at + FAULT_SLACK.get(finding.check, 0)
             if re.fullmatch(cause["fault"], fault["fault"]) and precedes and not (cause.get("in-window") and is_over):
                 nodes |= nodes_hit(fault) & {fault["leader"]} if cause.get("of-leader") else nodes_hit(fault)
