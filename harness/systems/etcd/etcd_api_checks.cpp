@@ -158,6 +158,7 @@ Completion check_etcd_api(const Op& op, const EtcdDirectoryClient::Call& call,
       {"overlapping steps", check_overlapping_steps},
       {"new events", check_new_events},
       {"slow watchers", check_slow_watchers},
+      {"requested progress", check_requested_progress},
   });
   EtcdApiSession api(op, call, stream, deadline);
   announce_watch_checks(api);

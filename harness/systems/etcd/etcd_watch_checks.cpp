@@ -153,16 +153,30 @@ void check_new_events(EtcdApiSession& api) {
       {.first = {creation(from_now, all_etcd_keys()),
                  creation(from_past, all_etcd_keys() + numbered(start_revision, begin)),
                  creation(twin, all_etcd_keys())},
-       .later = {cancellation(twin), wrapped(progress, "")},
+       .later = {cancellation(twin)},
        .delay = etcd_watcher_sync}));
   need_history(got, begin);
   const std::int64_t middle = got[twin].cancelled_at;
   if (middle <= begin || revision_in(api.send("KV/Range", own)) < middle + enough_writes) return;
   api.sometimes(events_from_now, got[from_now].last_event > middle);
-  // Small batches can keep it behind, and etcd then ignores a request for progress.
+  // Small batches can keep it behind.
   if (got[from_past].last_sent > got[from_past].last_event) return;
   api.sometimes(events_after_catching_up, got[from_past].last_event > middle);
-  api.sometimes(requested_progress, got[whole_stream].responded);
+}
+
+// etcd ignores the request while a watcher is behind, the stream's buffer is full, or nothing was
+// written since the watch began. So this key stays unchanged, and a twin tells the revision.
+void check_requested_progress(EtcdApiSession& api) {
+  using namespace api_field;
+  constexpr std::int64_t quiet = 1, twin = 2;
+  const std::string own = wrapped(key, api.key());
+  const std::vector<std::string> responses =
+      api.watch_for(2 * etcd_watcher_sync, {.first = {creation(quiet, own), creation(twin, own)},
+                                            .later = {cancellation(twin), wrapped(progress, "")},
+                                            .delay = etcd_watcher_sync});
+  Deliveries got = deliveries_in(responses);
+  if (!responses.empty() && got[twin].cancelled_at > revision_in(responses.front()))
+    api.sometimes(requested_progress, got[whole_stream].responded);
 }
 
 // A stream buffers 128 responses. etcd sets the other watchers aside, and must come back to them.

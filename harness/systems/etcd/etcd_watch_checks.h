@@ -13,5 +13,6 @@ void check_watch_from_now(EtcdApiSession& api);
 void check_past_events(EtcdApiSession& api);
 void check_new_events(EtcdApiSession& api);
 void check_slow_watchers(EtcdApiSession& api);
+void check_requested_progress(EtcdApiSession& api);
 
 }  // namespace clew

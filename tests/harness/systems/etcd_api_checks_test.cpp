@@ -31,7 +31,8 @@ class EtcdApiChecks : public ::testing::Test {
     liveness,
     overlaps,
     new_events,
-    slow_watchers
+    slow_watchers,
+    requested_progress
   };
 
   // "fail", "info", "right" or "wrong".
@@ -100,9 +101,9 @@ TEST_F(EtcdApiChecks, ATimeoutHidesNoWrongResponse) {
   EXPECT_EQ(outcome(malformed), "wrong");
 }
 
-TEST_F(EtcdApiChecks, NewEventsAndProgressMustFollowTheCancellationOfATwin) {
+TEST_F(EtcdApiChecks, NewEventsMustFollowTheCancellationOfATwin) {
   const std::string cancelled = wrapped(1, numbered(3, 10)) + numbered(2, 3) + numbered(4, 1);
-  const std::vector all{cancelled, event_for(1, 11), event_for(2, 11), numbered(2, -1)};
+  const std::vector all{cancelled, event_for(1, 11), event_for(2, 11)};
   for (std::size_t missing = 1; missing < all.size(); ++missing) {
     stream_ = all;
     stream_[missing] = event_for(3, 10);
@@ -113,12 +114,23 @@ TEST_F(EtcdApiChecks, NewEventsAndProgressMustFollowTheCancellationOfATwin) {
   EXPECT_EQ(outcome(new_events), "wrong");
   stream_[2] = event_for(2, 6, 3);
   EXPECT_EQ(outcome(new_events), "right") << "the watcher has not caught up";
-  stream_.pop_back();
-  EXPECT_EQ(outcome(new_events), "right") << "etcd then sends no progress notification";
   stream_ = all;
-  EXPECT_EQ(outcome(new_events), "right");
+  EXPECT_EQ(outcome(new_events), "right") << "a busy stream owes no progress notification";
   header_ = numbered(1, 7) + numbered(2, 8);
   EXPECT_EQ(outcome(new_events), "wrong") << "the header has no term";
+}
+
+TEST_F(EtcdApiChecks, AQuietWatchMustGetTheProgressThatItRequestsAfterAWrite) {
+  const auto cancel_twin_at = [this](int revision) {
+    watch_sees({});
+    stream_.push_back(wrapped(1, numbered(3, revision)) + numbered(2, 2) + numbered(4, 1));
+  };
+  cancel_twin_at(5);
+  EXPECT_EQ(outcome(requested_progress), "right");
+  cancel_twin_at(6);
+  EXPECT_EQ(outcome(requested_progress), "wrong");
+  stream_.push_back(numbered(2, -1));
+  EXPECT_EQ(outcome(requested_progress), "right");
 }
 
 TEST_F(EtcdApiChecks, EachWatcherOfACrowdMustGetItsEventUnlessTheStreamIsSlow) {
