@@ -32,7 +32,7 @@ CHECKS = {
     "no-commit-quorum": WRONG_DATA,
     "no-read-index": {"linearizable"},
     "no-compare": {"linearizable"},
-    "no-fsync": FORGETFUL,
+    "no-fsync": FORGETFUL | {"crash-states"},
     "no-persistence": FORGETFUL,
     "no-recovery": {"server-health"},
     "no-torn-write-recovery": {"server-health", "crash-states"},

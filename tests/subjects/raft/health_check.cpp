@@ -5,7 +5,7 @@
 
 namespace raft {
 
-Health HealthCheck::poll(const Address& address, Time now) {
+bool HealthCheck::shows(Health health, const Address& address, Time now) {
   constexpr Time timeout = std::chrono::milliseconds(80);  // Two fit into an election timeout.
   if (socket_) {
     std::string response;
@@ -15,6 +15,8 @@ Health HealthCheck::poll(const Address& address, Time now) {
       end(Health::responds);
     } else if (now >= deadline_) {
       end(unsent_.empty() ? Health::hangs : Health::unreachable);
+      // Once its queue of connections is full, a paused node looks unreachable.
+      if (last_ == Health::hangs && health == Health::hangs) deadline_ = now + 3 * timeout;
     }
   } else if (now >= deadline_) {
     deadline_ = now + timeout;
@@ -22,7 +24,7 @@ Health HealthCheck::poll(const Address& address, Time now) {
     socket_ = begin_to_connect(address);
     if (!socket_) end(errno == ECONNREFUSED ? Health::refuses : Health::unreachable);
   }
-  return last_;
+  return last_ == health;
 }
 
 void HealthCheck::end(Health result) {

@@ -15,8 +15,8 @@ enum class Health : std::uint8_t { responds, refuses, unreachable, hangs };
 // Requests a node's status again and again, each time on a new connection. It never blocks.
 class HealthCheck {
  public:
-  // Call it every few milliseconds. Returns the result of the last request that has ended.
-  Health poll(const Address& address, Time now);
+  // Call it every few milliseconds. Whether the last request that has ended showed `health`.
+  bool shows(Health health, const Address& address, Time now);
 
  private:
   void end(Health result);

@@ -208,7 +208,7 @@ bool Server::waits_for_lost_leader(Time time) {
   const Members& members = replica_.consensus().log().members();
   if (!tolerated || leader == settings_.self || !members.contains(leader)) return false;
   const std::string& where = members.at(leader);
-  return leader_health_.poll(parse_address(where.substr(where.find('=') + 1)), time) == tolerated;
+  return leader_health_.shows(*tolerated, parse_address(where.substr(where.find('=') + 1)), time);
 }
 
 void Server::tell_of_leader() {

@@ -58,7 +58,7 @@ clew::Fd listen_on(const Address& address) {
   set(socket, SOL_SOCKET, SO_REUSEADDR, 1);
   const sockaddr_in to = as_sockaddr(address);
   if (::bind(socket.get(), reinterpret_cast<const sockaddr*>(&to), sizeof to) != 0 ||
-      ::listen(socket.get(), 256) != 0)
+      ::listen(socket.get(), SOMAXCONN) != 0)
     throw std::runtime_error("cannot listen on " + address.host + ":" +
                              std::to_string(address.port) + ": " +
                              std::generic_category().message(errno));
