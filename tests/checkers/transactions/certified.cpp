@@ -17,6 +17,7 @@ std::string Certified::verified() const {
 
 std::vector<std::string> Certified::anomalies() const {
   std::vector<std::string> names;
+  names.reserve(verdict.counterexamples.size());
   for (const Counterexample& shown : verdict.counterexamples) names.push_back(shown.anomaly);
   return names;
 }
