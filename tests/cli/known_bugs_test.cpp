@@ -54,11 +54,10 @@ TEST_F(KnownBugs, AWatchOnAMemberThatCatchesUpByASnapshotGoesBackInTime) {
   if (const std::string why = sim::why_no_simulation(); !why.empty()) GTEST_SKIP() << why;
   const std::string schedule =
       std::string(CLEW_SOURCE_DIR) + "/nemesis/schedules/watch-back-in-time.toml";
-  // With coarse timers the failure would be tried a third time, which takes minutes.
-  const int code = run({"--workload", "watch", "--nodes", "3", "--concurrency", "12n", "--rate",
-                        "0", "--op-timeout", "9s", "--time-limit", "7", "--cluster=sim",
-                        "--true-timers", "--latency=100us", "--fsync-time=200us",
-                        "--node-arg=--snapshot-count=100", "--schedule", schedule});
+  const int code =
+      run({"--workload", "watch", "--nodes", "3", "--concurrency", "4n", "--rate", "3000",
+           "--op-timeout", "9s", "--time-limit", "6", "--cluster=sim", "--latency=100us",
+           "--fsync-time=200us", "--node-arg=--snapshot-count=100", "--schedule", schedule});
   EXPECT_EQ(code, 1) << out_;
   EXPECT_TRUE(has("Watch goes back in time")) << out_;
 }
