@@ -15,7 +15,7 @@ bool HealthCheck::shows(Health health, const Address& address, Time now) {
       end(Health::responds);
     } else if (now >= deadline_) {
       end(unsent_.empty() ? Health::hangs : Health::unreachable);
-      // Once its queue of connections is full, a paused node looks unreachable.
+      // Ask less often: a paused node looks unreachable once its queue of connections is full.
       if (last_ == Health::hangs && health == Health::hangs) deadline_ = now + 3 * timeout;
     }
   } else if (now >= deadline_) {
