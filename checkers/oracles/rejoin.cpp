@@ -99,6 +99,14 @@ struct RejoinOracle final : ScanningOracle {
                                    roster.readers.size() > 1 && has_registers(run.verbs)
                                        ? "only one node took writes, so the others owe only reads"
                                        : "only one node served clients, so the others need not"});
+    const auto lacks_replicas = [&](const std::string& group) {
+      return run.groups.replicas_between(group, {}, never).empty();
+    };
+    if (!run.groups.empty() && (!has_registers(run.verbs) || run.groups.count_keys().empty() ||
+                                std::ranges::any_of(run.groups.names(), lacks_replicas)))
+      coverage.untested.push_back(
+          {"whether each node serves each group",
+           "that needs a workload of registers, and the replicas and keys of the groups"});
   }
   std::string_view part_of() const override { return "progress"; }
   std::string_view headline(const Verdict& invalid) const override {

@@ -11,6 +11,7 @@ from support.seeds import seeded
 
 COMMAND = [os.path.realpath(sys.executable), "-BS", str(Path(__file__).with_name("sharded_raft.py"))]
 FAULTY = "3"
+EACH_NODE = "whether each node serves each group"
 PLACES = 'leader = "/leader"\nterm = "/term"\nreplicas = "/replicas"\n'
 KEYS = 'key = { request = "GET /group/{key}", group = "/group" }\n'
 LISTED = '[leader]\nrequest = "GET /groups"\neach = "/groups"\ngroup = "/id"\n' + PLACES
@@ -29,6 +30,9 @@ class Store(Case):
 
     def results(self):
         return json.loads((self.home / "store/latest/results.json").read_text())
+
+    def gaps(self):
+        return " ".join(it["what"] for it in self.results()["coverage"]["not_tested"])
 
     def schedule(self, fault, target, lasts):
         (self.home / "faults.toml").write_text(f"[[fault]]\nfault='{fault}'\ntarget='{target}'\nat='2s'\nlasts='{lasts}'")
@@ -57,6 +61,7 @@ class Claims(Store):
     def test_without_a_map_its_keys_are_the_finding(self):
         said = self.clew("NeedsOneNode", self.schedule("kill", "n3", "90s"), "--time-limit=95", code=1, tables=NAMED)
         self.assertRegex(said, r"No write of key \S+ succeeded")
+        self.assertIn(EACH_NODE, self.gaps())
 
     def test_a_group_without_its_majority_owes_nothing(self):
         both = self.schedule("kill", "n2+n3", "80s")  # Two replicas of group 1, of five nodes.
@@ -92,8 +97,8 @@ class Faults(Store):
 
     def test_the_report_says_which_groups_were_never_hit(self):
         self.clew("Sound", "--nodes=5", self.schedule("pause", "n1", "1s"), "--time-limit=4", code=0)
-        gaps = " ".join(it["what"] for it in self.results()["coverage"]["not_tested"])
-        self.assertRegex(gaps, "the groups? [^:]*1.*2")  # They have no replica on n1.
+        self.assertRegex(self.gaps(), "the groups? [^:]*1.*2")  # They have no replica on n1.
+        self.assertNotIn(EACH_NODE, self.gaps())
 
 
 class Files(Store):
