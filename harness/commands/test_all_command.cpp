@@ -12,6 +12,7 @@
 #include "harness/campaigns/batch/publisher.h"
 #include "harness/campaigns/bugs/repetition.h"
 #include "harness/campaigns/shards/shard.h"
+#include "harness/cli/batched_tests.h"
 #include "harness/cli/deliver.h"
 #include "harness/cli/error_exit.h"
 #include "harness/cli/options/quantities.h"
@@ -42,7 +43,8 @@ namespace {
 namespace fs = std::filesystem;
 
 struct TestAllArguments {
-  std::string file{}, publish{};
+  std::string file{};  // Empty for the runs of `clew test`.
+  std::string publish{};
   ShardOptions shards{};
   bool keep_going = true, dry_run = false;
   int rerun_on_fail = 0;
@@ -165,12 +167,13 @@ class TestAll {
     if (!batch_.name.empty()) BatchFolder::need_same_plan(matrix_.store, batch_);
     need_writable_store(fs::path(matrix_.store) / "test-all");
     const int code = check_runs();
-    if (voice_.json) return worse_exit_code(list_json(shell_command(same), length), code);
+    const std::string command = arguments_.file.empty() ? "" : shell_command(same);
+    if (voice_.json) return worse_exit_code(list_json(command, length), code);
     for (const PlannedRun& run : matrix_.runs)
       std::printf("[%zu/%zu] %s\n", run.number, whole_, shell_command(run.words).c_str());
-    std::printf("# %s, about %s in all; to start them with the same seeds: %s\n",
-                counted(matrix_.runs.size(), "run").c_str(), format_duration(length).c_str(),
-                shell_command(same).c_str());
+    std::printf("# %s, about %s in all%s%s\n", counted(matrix_.runs.size(), "run").c_str(),
+                format_duration(length).c_str(),
+                command.empty() ? "" : "; to start them with the same seeds: ", command.c_str());
     return code;
   }
 
@@ -180,7 +183,8 @@ class TestAll {
     const Nanos limit = arguments_.notify.limit();
     if (!voice_.quiet) {
       std::fprintf(stderr, "clew: %s of %s, seeds derived from %llu\n",
-                   counted(matrix_.runs.size(), "run").c_str(), arguments_.file.c_str(),
+                   counted(matrix_.runs.size(), "run").c_str(),
+                   (arguments_.file.empty() ? matrix_.runs.front().title : arguments_.file).c_str(),
                    static_cast<unsigned long long>(matrix_.seed));
       if (!folder.done().empty())
         std::fprintf(stderr, "clew: %s of them are done; going on with the others\n",
@@ -258,7 +262,7 @@ class TestAll {
     const bool shared = !batch_.name.empty();
     BatchFolder folder = shared ? BatchFolder::of_shard(matrix_.store, batch_)
                                 : BatchFolder::of_time(matrix_.store, started_);
-    write_file_atomically(folder.path() / "matrix.toml", matrix_.text);
+    if (!matrix_.text.empty()) write_file_atomically(folder.path() / "matrix.toml", matrix_.text);
     if (shared) return folder;
     try {
       relink_atomically(folder.path().parent_path() / "latest", folder.path().filename());
@@ -472,7 +476,34 @@ class TestAllCommand final : public Subcommand {
   std::optional<std::string> budget_{};
 };
 
+class TestsAsMatrix final : public BatchedTests {
+ public:
+  static constexpr std::string_view name = "matrix";
+  static constexpr std::string_view summary = "the runs of --test-count as a matrix";
+
+  void declare(OptionSet& options) override {
+    options.group(shards_group);
+    shards_.declare(options);
+    options.group();
+  }
+  bool is_wanted() const override { return !shards_.shard.empty() || !shards_.batch.empty(); }
+
+  int run(const TestArguments& test, const Invocation& call, bool is_dry_run) override {
+    shards_.resolve();
+    shards_.need_batch();
+    // --on-finish stays with each run, as without a batch.
+    TestAllArguments arguments{.shards = shards_};
+    arguments.notify.ci = test.notify.ci;
+    TestAll all(arguments, call.voice, matrix_of(test, program_word(call.words), shards_.batch));
+    return is_dry_run ? all.list() : all.all();
+  }
+
+ private:
+  ShardOptions shards_{};
+};
+
 const Register<Subcommand, TestAllCommand> test_all_registered;
+const Register<BatchedTests, TestsAsMatrix> tests_as_matrix_registered;
 
 }  // namespace
 }  // namespace clew

@@ -1,4 +1,5 @@
 #include "harness/checks/check.h"
+#include "harness/cli/batched_tests.h"
 #include "harness/cli/options/chosen_plugins.h"
 #include "harness/cli/options/chosen_system.h"
 #include "harness/cli/options/existing_system.h"
@@ -78,6 +79,8 @@ class TestCommand final : public Subcommand, public TestArguments {
                 "one, which is printed");
     options.add("--test-count", &test_count, "COUNT", "the number of runs, each with its own seed")
         .between(1, 100'000);
+    for (const auto& [unused, plugin] : Registry<BatchedTests>::instance().entries())
+      (batch_ = plugin.make({}))->declare(options);
     options.add("--op-timeout", &op_timeout_, "DURATION",
                 "how long a client waits for a response. After that, the outcome of its operation "
                 "is unknown");
@@ -246,11 +249,14 @@ class TestCommand final : public Subcommand, public TestArguments {
   }
 
   int run(const Invocation& call) override {
-    if (dry_run_) return print_dry_run(*this, call.words), 0;
+    const bool is_batch = batch_ && batch_->is_wanted();
+    if (dry_run_)
+      return is_batch ? batch_->run(*this, call, true) : (print_dry_run(*this, call.words), 0);
     std::vector<std::string> words = call.words;
     const TestArguments test =
         lacks_default_lab(*this) ? in_place_of_lab(words) : static_cast<TestArguments&>(*this);
-    return worst_exit_code(run_tests(test, call.voice, words));
+    return is_batch ? batch_->run(test, call, false)
+                    : worst_exit_code(run_tests(test, call.voice, words));
   }
 
  private:
@@ -277,6 +283,7 @@ class TestCommand final : public Subcommand, public TestArguments {
   std::string rate_ = std::to_string(usual_rate);
   bool dry_run_ = false;
   LimitOptions limits_{};
+  std::unique_ptr<BatchedTests> batch_{};
 };
 
 const Register<Subcommand, TestCommand> test_registered;

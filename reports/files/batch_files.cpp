@@ -221,8 +221,9 @@ std::string batch_junit(const Batch& batch) {
 }
 
 std::string batch_markdown(const Batch& batch) {
-  std::string out = "## clew test-all " + literal(batch.file) + "\n\n" +
-                    literal(batch_totals_text(batch), 1000) + "\n\n";
+  std::string out =
+      (batch.file.empty() ? "## clew test" : "## clew test-all " + literal(batch.file)) + "\n\n" +
+      literal(batch_totals_text(batch), 1000) + "\n\n";
   for (const std::string& warning : batch.warnings)
     if (out.size() < 8000) out += "- Warning: " + literal(warning) + "\n";
   for (const std::string& line : tolerated_lines(tolerated_in(batch), 20))

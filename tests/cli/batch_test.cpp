@@ -198,6 +198,27 @@ TEST_F(SharedMatrix, IsCollectedFromTheStoresOfItsMachines) {
   }
 }
 
+TEST_F(SharedMatrix, TheRunsOfATestAreShardedAndResumedAlike) {
+  need_clusters();
+  if (IsSkipped()) return;
+  const auto test = [&](const std::string& shard, const std::string& last = "-q") {
+    return run({"test", "etcd", "--nodes=3", "--nemesis=none", "--time-limit=1", "--test-count=3",
+                "--seed=7", "--batch=b", "--shard=" + shard, last});
+  };
+  EXPECT_TRUE(tells(test("1/2", "--dry-run").out, " --seed=7 "));
+  const CommandResult first = test("1/2");
+  ASSERT_EQ(first.exit_code, 0) << first.out << first.err;
+  EXPECT_EQ(test("1/2").exit_code, 0);
+  EXPECT_EQ(runs_in("store"), 2U) << "a shard that is done runs nothing again";
+  const CommandResult half = run({"collect", "store", "--batch=b"});
+  EXPECT_EQ(half.exit_code, 4);
+  EXPECT_TRUE(tells(half.out, "start its clew test again, with --shard=2/2")) << half.out;
+  EXPECT_EQ(test("2/2").exit_code, 0);
+  const CommandResult all = run({"collect", "store", "--batch=b"});
+  EXPECT_EQ(all.exit_code, 0) << all.out << all.err;
+  EXPECT_TRUE(tells(all.out, "3 LINEARIZABLE")) << all.out;
+}
+
 TEST_F(SharedMatrix, SaysWhatCouldNotBePublished) {
   need_clusters();
   if (IsSkipped()) return;

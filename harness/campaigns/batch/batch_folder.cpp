@@ -102,6 +102,7 @@ std::map<std::string, StoredShard> by_number(const std::vector<StoredShard>& all
 }
 
 std::string start_again(const ShardPlan& plan, const std::string& name, const std::string& shard) {
+  if (plan.file.empty()) return "start its clew test again, with --shard=" + shard;
   return "start it again: " +
          shell_command({std::string(program_name()), "test-all", plan.file, "--batch=" + name,
                         "--shard=" + shard, "--seed=" + std::to_string(plan.seed)});

@@ -4,18 +4,22 @@
 #include <charconv>
 #include <map>
 #include <numeric>
-#include <random>
 #include <set>
 #include <sstream>
+#include <utility>
 
 #include "harness/campaigns/shards/shard.h"
 #include "harness/cli/options/masked_options.h"
+#include "harness/cli/options/run_command.h"
 #include "harness/cli/options/toml_text.h"
+#include "harness/cli/shell.h"
+#include "harness/cli/test_runs.h"
 #include "harness/error.h"
 #include "harness/io/atomic_file.h"
 #include "harness/io/toml_file.h"
 #include "harness/rng.h"
 #include "harness/secrets/toml_values.h"
+#include "harness/systems/described/described_system.h"
 #include "harness/systems/described/known_issue_table.h"
 #include "harness/util/nearest.h"
 #include "nemesis/schedule/schedule.h"
@@ -50,6 +54,30 @@ const std::map<std::string, std::string>& reserved() {
       {"print-config", "write its options here"},
       {"help", "it is an option of test-all"}};
   return names;
+}
+
+// All shards of a batch draw the same.
+std::uint64_t seed_of_batch(const std::string& batch) {
+  return batch.empty() ? random_seed() : Rng::stream(0, batch).next() % 1'000'000'000'000;
+}
+
+// Adds the runs of one plan, one for each seed.
+void add_runs(Matrix& matrix, const std::string& title, const std::vector<std::string>& words,
+              const TestArguments& test, const std::vector<std::uint64_t>& seeds) {
+  for (std::size_t i = 0; i < seeds.size(); ++i) {
+    PlannedRun run{.number = matrix.runs.size() + 1,
+                   .repetition = static_cast<int>(i) + 1,
+                   .of_plan = seeds.size(),
+                   .title = title,
+                   .seed = seeds[i],
+                   .words = words,
+                   .arguments = test};
+    run.words.push_back("--seed=" + std::to_string(run.seed));
+    run.words.push_back("--store=" + matrix.store);
+    run.arguments.seed = run.seed;
+    run.arguments.store = matrix.store;
+    matrix.runs.push_back(std::move(run));
+  }
 }
 
 class MatrixReader {
@@ -117,9 +145,7 @@ class MatrixReader {
 
   std::uint64_t base_seed() const {
     if (const toml::node* node = root_.get("seed")) return whole(*node, "seed");
-    if (!batch_.empty()) return Rng::stream(0, batch_).next() % 1'000'000'000'000;
-    std::random_device device;
-    return (std::uint64_t{device()} << 32 | device()) % 1'000'000'000'000;
+    return seed_of_batch(batch_);
   }
 
   std::string scalar(const toml::node& node, const std::string& name) const {
@@ -212,21 +238,7 @@ class MatrixReader {
     if (!planned_.insert(title + "\n" + typed_words).second)
       fail(entry, "the plan '" + title + "' is there already; give it more seeds instead");
     // Seeds are public, so they are not drawn from a credential.
-    const std::vector<std::uint64_t> drawn = seeds(entry, title + masked_text(all, understood));
-    for (std::size_t i = 0; i < drawn.size(); ++i) {
-      PlannedRun run{.number = matrix_.runs.size() + 1,
-                     .repetition = static_cast<int>(i) + 1,
-                     .of_plan = drawn.size(),
-                     .title = title,
-                     .seed = drawn[i],
-                     .words = words,
-                     .arguments = understood};
-      run.words.push_back("--seed=" + std::to_string(run.seed));
-      run.words.push_back("--store=" + matrix_.store);
-      run.arguments.seed = run.seed;
-      run.arguments.store = matrix_.store;
-      matrix_.runs.push_back(std::move(run));
-    }
+    add_runs(matrix_, title, words, understood, seeds(entry, title + masked_text(all, understood)));
   }
 
   // " --serializable --token={env:CLEW_OPTION_TOKEN}"
@@ -274,6 +286,9 @@ class MatrixReader {
   TestArguments understand(const toml::table& entry, const std::vector<std::string>& words,
                            const TypedOptions& all, const std::string& nemesis) const try {
     TestArguments test = parse_test(words);
+    for (const OptionRow& row : test.rows)
+      if (row.group == shards_group && !row.values.empty())
+        throw UsageError("--" + row.name + " is an option of test-all, and not of a matrix");
     if (test.schedule.empty()) (void)parse_nemesis(test.nemesis, test.nodes);
     return test;
   } catch (const UsageError& e) {
@@ -311,6 +326,18 @@ Matrix read_matrix(const std::filesystem::path& file, std::optional<std::uint64_
     const toml::table root = toml::parse(source, file.string());
     return MatrixReader(file.string(), source, root, batch).read(seed, store);
   } catch (const toml::parse_error& e) { throw UsageError(describe(file.string(), e)); }
+}
+
+Matrix matrix_of(TestArguments test, const std::string& program, const std::string& batch) {
+  Matrix matrix{.store = test.store, .seed = test.seed ? *test.seed : seed_of_batch(batch)};
+  std::vector<std::string> words = RunCommand(test).arguments({program, "test"});
+  OptionMasker masker(shell_command(words));
+  masker.mask_recorded(test);
+  words = masker.words(words, test);
+  std::vector<std::uint64_t> seeds(static_cast<std::size_t>(std::exchange(test.test_count, 1)));
+  std::ranges::generate(seeds, [&, run = 0]() mutable { return seed_of_run(matrix.seed, run++); });
+  add_runs(matrix, title_of(test.system) + " " + test.workload, words, test, seeds);
+  return matrix;
 }
 
 std::vector<PlannedRun> shard_of(std::vector<PlannedRun> runs, const std::string& text) {

@@ -58,6 +58,10 @@ struct Matrix {
 Matrix read_matrix(const std::filesystem::path& file, std::optional<std::uint64_t> seed,
                    const std::optional<std::string>& store, const std::string& batch = "");
 
+// The runs of `clew test --test-count`, with the seeds that they have there. `program` is "clew",
+// as it was typed.
+Matrix matrix_of(TestArguments test, const std::string& program, const std::string& batch);
+
 // Which of the runs shard `text`, "2/5", has: about the same time for each shard, and the same
 // runs whenever it is asked. Throws UsageError, also where there are more shards than runs.
 std::vector<PlannedRun> shard_of(std::vector<PlannedRun> runs, const std::string& text);

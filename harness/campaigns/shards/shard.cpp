@@ -27,12 +27,14 @@ ShardNumber parse_shard(const std::string& text) {
 }
 
 void ShardOptions::declare(OptionSet& options) {
-  options.add("--shard", &shard, "I/N",
-              "run shard I of N, such as 2/5. auto takes both numbers from the scheduler, and "
-              "auto/5 only I. Each shard has the whole --budget, and clew collect merges them");
-  options.add("--batch", &batch, "NAME",
-              "the name that all shards share. A matrix or a certification that is started again "
-              "under its name resumes; default: with --shard auto, the scheduler's job ID");
+  options.add(
+      "--shard", &shard, "I/N",
+      "run shard I of N, such as 2/5. auto takes both numbers from the scheduler, and "
+      "auto/5 only I. Each shard has the whole of any --budget, and clew collect merges them");
+  options.add(
+      "--batch", &batch, "NAME",
+      "the name that all shards share. Tests, a matrix or a certification that are started again "
+      "under their name resume; default: with --shard auto, the scheduler's job ID");
 }
 
 void ShardOptions::resolve() {

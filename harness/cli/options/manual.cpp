@@ -94,9 +94,9 @@ constexpr std::array<std::string_view, 15> common_options{
     "test-count", "store",   "fail-fast",   "json",       "quiet"};
 
 // These follow all other groups of options.
-constexpr std::array<std::string_view, 7> rare_groups{
-    "Checker limits", "Machines over SSH", access_group, retention_group, "Notifications",
-    "Output",         "Configuration"};
+constexpr std::array<std::string_view, 8> rare_groups{
+    "Checker limits", "Machines over SSH", access_group, retention_group,
+    shards_group,     "Notifications",     "Output",     "Configuration"};
 
 std::vector<std::string> lines_of(const std::string& text) {
   std::vector<std::string> lines;

@@ -19,6 +19,7 @@ inline constexpr std::array<std::string_view, 10> younger_options{
 // Groups of options that change nothing about what a run tests. They are younger than the first
 // release, so a plug-in may have an option of the same name, which then hides clew's own.
 inline constexpr const char* retention_group = "Retention";
+inline constexpr const char* shards_group = "Shards";
 inline constexpr const char* access_group = "Access to an existing cluster";
 
 // An option or a positional argument, as told to people and to shells.

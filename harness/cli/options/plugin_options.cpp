@@ -29,7 +29,7 @@ void PluginOptions::declare(CLI::App& command, const std::string& owner,
     if (CLI::Option* own = fresh ? command.get_option_no_throw("--" + name) : nullptr;
         own != nullptr &&
         (own->get_group() == retention_group || own->get_group() == access_group ||
-         std::ranges::count(younger_options, name) > 0))
+         own->get_group() == shards_group || std::ranges::count(younger_options, name) > 0))
       command.remove_option(own);
     if (fresh && command.get_option_no_throw("--" + name) != nullptr)
       throw UsageError("--" + name + " is an option of clew " + command.get_name() +

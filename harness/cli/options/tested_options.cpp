@@ -43,7 +43,8 @@ void record_options(RunInfo& run, const std::vector<OptionRow>& rows, const Syst
   std::vector<std::string> unusual, mode;
   for (const OptionRow& row : rows) {
     if (row.flags.empty() || !is_tested(row.name) || is_verbosity(row)) continue;
-    if (row.group == retention_group || row.group == access_group) continue;
+    if (row.group == retention_group || row.group == access_group || row.group == shards_group)
+      continue;
     const std::string text = row.values.empty() ? row.fallback : join(row.values, " ");
     run.options.emplace_back(row.name, text);
     if (text == row.fallback) continue;
@@ -80,7 +81,7 @@ std::vector<std::string> words_of(const std::vector<OptionRow>& rows) {
   std::vector<std::string> words;
   for (const OptionRow& row : rows) {
     if (row.values.empty() || row.flags.empty() || left_out.contains(row.name)) continue;
-    if (row.group == retention_group || is_verbosity(row)) continue;
+    if (row.group == retention_group || row.group == shards_group || is_verbosity(row)) continue;
     if (row.placeholder.empty()) {
       words.push_back("--" + row.name);
     } else {

@@ -89,7 +89,8 @@ TEST_F(EtcdApiChecks, AWatchOfAllKeysMustBeginAtTheNextRevision) {
 
 TEST_F(EtcdApiChecks, AValidRequestMayFindTheNodeUnavailableButMustNotBeRejected) {
   code_ = 14;
-  for (int group = 0; group <= slow_watchers; ++group) EXPECT_EQ(outcome(group), "info") << group;
+  for (int group = 0; group <= requested_progress; ++group)
+    EXPECT_EQ(outcome(group), "info") << group;
   code_ = 3;
   EXPECT_EQ(outcome(previous), "wrong");
 }
