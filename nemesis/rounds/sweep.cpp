@@ -15,6 +15,13 @@ namespace {
 // An operation that keeps ending its runs is swept with the moments that need no observation.
 constexpr int most_observation_tries = 4;
 
+// The rows are those of the usual cluster. A run may have another size, and lack some operations.
+std::set<std::string> operations_of(const AvailableFaults& available) {
+  std::set<std::string> names;
+  for (const Operation& it : routine_operations(available)) names.insert(it.name);
+  return names;
+}
+
 // At most so many, evenly spaced.
 std::vector<SweepMoment*> spread(const std::vector<SweepMoment*>& all, std::size_t most) {
   std::vector<SweepMoment*> some;
@@ -119,9 +126,11 @@ Nanos Sweep::draw(Draft& draft) {
 Nanos Sweep::draw_from_tier(Draft& draft, std::size_t tier) {
   std::vector<std::size_t> rows;
   std::vector<Chooser::Offer> offers;
+  const std::set<std::string> possible = operations_of(draft.available);
   for (std::size_t row = 0; row < rows_.size(); ++row)
-    if (const Operation& it = rows_[row].operation;
-        it.add && it.is_basic == (tier == 0) && needs_observation(rows_[row])) {
+    if (const Operation& it = rows_[row].operation; it.add && possible.contains(it.name) &&
+                                                    it.is_basic == (tier == 0) &&
+                                                    needs_observation(rows_[row])) {
       rows.push_back(row);
       offers.push_back({{{it.name, 1}}});
     }
@@ -193,8 +202,10 @@ Chooser::Offer Sweep::offer_of(const Cell& cell, bool has_costly_starts) const {
 
 Nanos Sweep::play_cell(Draft& draft, std::size_t tier, bool is_first_start) {
   std::vector<std::size_t> playable;
+  const std::set<std::string> possible = operations_of(draft.available);
   std::ranges::copy_if(open_.at(tier), std::back_inserter(playable), [&](std::size_t it) {
-    return can_play(cells_[it], draft.available, is_first_start);
+    return possible.contains(rows_[cells_[it].row].operation.name) &&
+           can_play(cells_[it], draft.available, is_first_start);
   });
   if (playable.empty()) return {};
   keep_least_recent(playable, cells_);

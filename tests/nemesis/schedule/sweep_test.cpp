@@ -94,6 +94,20 @@ class SweepOfImaginedCluster : public ::testing::Test {
   Rng rng_{1};
 };
 
+TEST_F(SweepOfImaginedCluster, ARunOfAnotherSizeGetsOnlyTheOperationsThatItCanHave) {
+  Sweep sweep(testing::all_faults());
+  available_ = only_kills();
+  available_.nodes = {"n1"};
+  std::set<std::string> operations;
+  for (int i = 0; i < 200; ++i) {
+    const std::vector<FaultRecord> round = draw(sweep);
+    if (round.empty()) break;
+    operations.insert(step_of(round.front()).scenario);
+    sweep.learn(round, play(round));
+  }
+  EXPECT_EQ(operations, (std::set<std::string>{"sweep-calm", "sweep-restart"}));
+}
+
 TEST_F(SweepOfImaginedCluster, ItStrikesOnceAtEachMomentThatTheOperationAlwaysHas) {
   Sweep sweep(available_);
   EXPECT_EQ(play_all(sweep),
