@@ -45,9 +45,14 @@ void LiveService::see(const Op& op) {
   const std::lock_guard lock(mutex_);
   Op invocation{.time = op.time};
   if (op.kind == Kind::invoke) {
-    invoked_[op.process] = op.time;
+    const auto request = changes(run_.verbs, op.f) ? ServiceTracker::write
+                         : shows(run_.verbs, op.f) ? ServiceTracker::read
+                                                   : ServiceTracker::any;
+    invoked_[op.process] = {op.time, request};
+    last_request_.at(request) = op.time;
   } else if (const auto open = invoked_.extract(op.process)) {
-    invocation.time = open.mapped();
+    invocation.time = open.mapped().first;
+    last_request_.at(open.mapped().second) = op.time;
   }
   if (op.kind == Kind::info && changes(run_.verbs, op.f)) last_unanswered_ = op.time;
   events_.see(op, invocation);
@@ -120,9 +125,17 @@ bool LiveService::had_outage_between(Nanos from, Nanos to) const {
          });
 }
 
+// The load has long gone on without such requests, as with a --mix that has no reads.
+bool LiveService::is_left_out(ServiceTracker::Request request) const {
+  return request != ServiceTracker::any &&
+         last_request_.at(request) + notable_stall < std::ranges::max(last_request_) &&
+         std::ranges::none_of(invoked_,
+                              [&](const auto& it) { return it.second.second == request; });
+}
+
 bool LiveService::lacks(std::size_t node, ServiceTracker::Request request, Nanos since) const {
   return std::max(tracker_.last_success(node, request), Nanos{0}) < since &&
-         tracker_.servers_of(request)[node];
+         tracker_.servers_of(request)[node] && !is_left_out(request);
 }
 
 std::vector<std::string> LiveService::silent_since(Nanos time) const {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <mutex>
 #include <string>
@@ -71,6 +72,7 @@ class LiveService {
   std::vector<Incident> take_incidents(bool is_over);
 
  private:
+  bool is_left_out(ServiceTracker::Request request) const;
   bool lacks(std::size_t node, ServiceTracker::Request request, Nanos since) const;
   bool is_starting(std::size_t node, Nanos now) const;
   void note(const Stall& stall, bool is_over);
@@ -80,8 +82,10 @@ class LiveService {
   ServiceTracker tracker_{run_};
   Scans events_{run_.verbs, {&tracker_}};
   const Nanos slowest_start_;
-  std::unordered_map<std::int64_t, Nanos> invoked_{};  // By process.
-  std::vector<std::pair<Nanos, Nanos>> restarts_;      // By node: the last, and when it is overdue.
+  // By process. What neither reads nor writes is of the kind `any`.
+  std::unordered_map<std::int64_t, std::pair<Nanos, ServiceTracker::Request>> invoked_{};
+  std::array<Nanos, 3> last_request_{};            // By Request: when one last began or ended.
+  std::vector<std::pair<Nanos, Nanos>> restarts_;  // By node: the last, and when it is overdue.
   Nanos last_unanswered_{-1};
   Nanos last_outage_{-1};         // When the last one that was that long and has ended began.
   Nanos last_cluster_stall_{-1};  // The end of the last one that was an incident.

@@ -142,6 +142,17 @@ TEST_F(LiveServiceTest, ANodeIsSilentUntilItHasServedAReadAndAWrite) {
   EXPECT_EQ(service_.silent_since(seconds(5)), Names{});
 }
 
+TEST_F(LiveServiceTest, NobodyOwesWhatTheLoadLeavesOut) {
+  service_.add(Roster{all_, all_});
+  for (; now_ < seconds(20); now_ += seconds(1))
+    for (const char* node : {"n1", "n2", "n3"}) serve(node, {"write"});
+  EXPECT_EQ(service_.silent_since(seconds(5)), Names{});
+  service_.see(Op{.time = now_, .process = 1, .kind = Kind::invoke, .f = "read", .node = "n1"});
+  now_ += seconds(20);
+  serve("n1", {"write"});
+  EXPECT_EQ(service_.silent_since(seconds(5)), all_) << "a read that hangs is a request";
+}
+
 TEST_F(LiveServiceTest, WhereOnlyALeaderTakesWritesNobodyOwesOne) {
   service_.add(Roster{all_, {"n1"}});
   for (const char* node : {"n1", "n2", "n3"}) serve(node, {"read"});
