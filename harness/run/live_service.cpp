@@ -238,6 +238,7 @@ Nanos LiveService::oldest_stall(Nanos now) const {
 bool LiveService::awaits_service(Nanos time, Nanos now) const {
   const std::lock_guard lock(mutex_);
   return std::ranges::any_of(tracker_.open(now), [&](const Stall& it) {
+    if (it.what == "read" && is_left_out(ServiceTracker::read)) return false;
     return it.scope != Stall::Scope::cluster && it.is_last && it.duty.faults.empty() &&
            it.last_success < time && !has_had_its_time(it);
   });

@@ -144,9 +144,11 @@ TEST_F(LiveServiceTest, ANodeIsSilentUntilItHasServedAReadAndAWrite) {
 
 TEST_F(LiveServiceTest, NobodyOwesWhatTheLoadLeavesOut) {
   service_.add(Roster{all_, all_});
+  serve("n3", {"read"}, Kind::info);
   for (; now_ < seconds(20); now_ += seconds(1))
     for (const char* node : {"n1", "n2", "n3"}) serve(node, {"write"});
   EXPECT_EQ(service_.silent_since(seconds(5)), Names{});
+  EXPECT_FALSE(service_.awaits_service(seconds(5), now_));
   service_.see(Op{.time = now_, .process = 1, .kind = Kind::invoke, .f = "read", .node = "n1"});
   now_ += seconds(20);
   serve("n1", {"write"});
