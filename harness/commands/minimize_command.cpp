@@ -5,6 +5,7 @@
 #include "harness/campaigns/bugs/published_bug.h"
 #include "harness/campaigns/certify/seal.h"
 #include "harness/campaigns/launcher/scratch.h"
+#include "harness/campaigns/minimize/minimization_journal.h"
 #include "harness/campaigns/minimize/minimizer.h"
 #include "harness/campaigns/minimize/no_return_search.h"
 #include "harness/campaigns/minimize/recorded_failure.h"
@@ -33,6 +34,13 @@ class Minimization {
         voice_(voice),
         minimizer_(run.first, run.setting,
                    {.rate_of_smallest = true, .regression_test = !bug_file_.empty()}) {}
+
+  void keep_in(MinimizationJournal journal) {
+    const std::optional<RunPlan>& earlier = journal_.emplace(std::move(journal)).smallest();
+    if (!earlier) return;
+    say("going on from " + size_text(*earlier));
+    minimizer_.resume(*earlier);
+  }
 
   // Whether the failure came back.
   bool run(RunLoop& loop, Nanos budget, unsigned jobs) {
@@ -131,6 +139,7 @@ class Minimization {
         stages.at(static_cast<std::size_t>(attempt.stage)) + ": " + size_text(attempt.plan) + ": " +
         (trial.is_hit() ? "failed in the same way" : "no such failure"));
     if (!minimizer_.has_failure()) return;
+    if (journal_) journal_->save(smallest());
     const auto comment = [](const std::string& text) { return "# " + plain(text, 4000) + "\n"; };
     write_file_atomically(schedule_, comment("The original run: " + run_.results.sentence) + "#\n" +
                                          comment(summary()) + "#\n" + comment("  " + command()) +
@@ -202,6 +211,7 @@ class Minimization {
   std::filesystem::path schedule_, bug_file_, page_{};
   const Voice& voice_;
   Minimizer minimizer_;
+  std::optional<MinimizationJournal> journal_{};
   int runs_ = 0;
   Rate bug_rate_{};
   std::optional<NoReturn> no_return_{};
@@ -227,6 +237,9 @@ class MinimizeCommand final : public Subcommand {
         .add("--jobs", &jobs_, "COUNT",
              "the number of simulated runs at a time; 0 means one per core")
         .between(0, 1024);
+    options.add("--batch", &batch_, "NAME",
+                "a name under which the smallest schedule is kept in the store folder. A "
+                "minimization of the same run with the same name goes on from it");
     whereabouts_.declare(options);
   }
 
@@ -246,6 +259,7 @@ class MinimizeCommand final : public Subcommand {
       throw UsageError("--output: " + file_.string() + " must be a file in a folder that exists");
     Minimization minimization(recorded, file_, is_sealed ? "" : dir.file(bug_file_name),
                               call.voice);
+    if (!batch_.empty()) minimization.keep_in({store_, batch_, recorded.info});
     const bool is_simulated = recorded.test.simulated;
     const unsigned jobs = is_simulated ? jobs_for(jobs_, true) : 1;
     RunLoop loop(Clock::now() + budget_);
@@ -258,7 +272,7 @@ class MinimizeCommand final : public Subcommand {
  private:
   Whereabouts whereabouts_{};
   unsigned jobs_ = 0;
-  std::string run_{}, store_ = "store", budget_text_ = "15m", output_{};
+  std::string run_{}, store_ = "store", budget_text_ = "15m", output_{}, batch_{};
   Nanos budget_{};
   std::filesystem::path file_{};
 };

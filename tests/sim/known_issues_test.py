@@ -131,6 +131,15 @@ class Rates(OneBug):
         issues.write_text(self.suggested("fatal-1", "--fail-fast", "--known-issues=issues.toml"))
         self.assertTrue(json.loads(self.clew("minimize", "latest", "--budget=9m", "--quiet", "--json").splitlines()[0])["reproduced"])
 
+    def test_a_minimization_goes_on_under_its_name(self):
+        self.play("fatal-1", "--fail-fast", code=1)
+        words, at_once = ("minimize", "latest", "--jobs=1", "--batch=a"), r"run 1, shrinking: 1 fault, .*, 1 client, .*: failed in the same way"
+        self.assertNotRegex(self.clew(*words), at_once)
+        self.assertRegex(self.clew(*words), at_once)
+        [journal] = self.home.glob("store/.minimizations/*")
+        journal.write_text("{")
+        self.assertIn("remove it, or give another --batch", self.clew(*words, code=254))
+
     def test_a_minimized_run_is_measured_and_its_command_fails(self):
         self.play("fatal-1", "--fail-fast", code=1)
         found = json.loads(self.clew("minimize", "latest", "--quiet", "--json").splitlines()[0])

@@ -7,7 +7,6 @@
 #include "harness/io/file_lock.h"
 #include "harness/io/json_fields.h"
 #include "harness/io/regular_file.h"
-#include "nemesis/schedule/schedule_file.h"
 
 namespace clew {
 
@@ -22,11 +21,6 @@ namespace explore {
 static void fields(JsonFields& json, Corpus::Build& it) {
   json("number", it.number)("digest", it.digest)("version", it.version)("searched", it.searched);
   json("times", it.times)("reported_loss", it.has_reported_loss);
-}
-
-static void fields(JsonFields& json, Corpus::Plan& it) {
-  json("seed", it.seed)("options", it.options)("schedule", it.schedule);
-  json("time_limit_ns", it.time_limit)("fails_fast", it.fails_fast);
 }
 
 static void fields(JsonFields& json, Corpus::Finding& it) {
@@ -96,20 +90,6 @@ std::string Corpus::Build::name() const {
          (searched.size() < date_length ? ""
                                         : " of " + searched.substr(0, 4) + "-" +
                                               searched.substr(4, 2) + "-" + searched.substr(6, 2));
-}
-
-Corpus::Plan Corpus::Plan::of(const RunPlan& plan) {
-  Plan kept{plan.seed, {}, schedule_to_toml(plan.schedule), plan.time_limit, plan.fails_fast};
-  for (const auto& [name, value] : plan.options) kept.options.push_back(name + "=" + value);
-  return kept;
-}
-
-RunPlan Corpus::Plan::parse(const std::vector<std::string>& nodes) const {
-  RunPlan plan{.seed = seed, .time_limit = time_limit, .fails_fast = fails_fast};
-  if (!schedule.empty()) plan.schedule = parse_schedule(schedule, "its schedule", nodes);
-  for (const std::string& option : options)
-    plan.options[option.substr(0, option.find('='))] = option.substr(option.find('=') + 1);
-  return plan;
 }
 
 // With fewer failures the rate is so uncertain that another minimizing is worth its time.

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "harness/campaigns/bugs/recorded_rate.h"
-#include "harness/campaigns/minimize/run_plan.h"
+#include "harness/campaigns/minimize/stored_plan.h"
 #include "harness/io/operation_times.h"
 #include "nemesis/rounds/memory.h"
 #include "reports/results/causes.h"
@@ -26,22 +26,10 @@ struct Corpus {
     std::string name() const;  // "the build 3f2a01c4be77 (3.5.1) of 2027-01-07"
   };
 
-  // A RunPlan, whose schedule is parsed only for a run.
-  struct Plan {
-    std::uint64_t seed = 0;
-    std::vector<std::string> options{};  // "name=value"
-    std::string schedule{};
-    Nanos time_limit{};
-    bool fails_fast = true;
-
-    static Plan of(const RunPlan& plan);
-    RunPlan parse(const std::vector<std::string>& nodes) const;  // Throws UsageError.
-  };
-
   struct Finding {
     FailureIdentity identity{};
-    Plan smallest{};   // It failed under its own seed when it was last seen.
-    Plan likeliest{};  // For new seeds.
+    StoredPlan smallest{};   // It failed under its own seed when it was last seen.
+    StoredPlan likeliest{};  // For new seeds.
     RecordedRate rate{};
     std::string first_seen{}, last_seen{};  // Names of builds.
     // A search has ended with it. Otherwise it was not confirmed, or that search was killed.

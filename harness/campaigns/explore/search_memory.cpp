@@ -163,10 +163,10 @@ void SearchMemory::remember(const Results& failure, const RunPlan& smallest,
     }
     // A return stays news until a search has ended with it.
     if (known != nullptr && known->is_gone()) kept->passes = known->passes;
-    kept->smallest = Corpus::Plan::of(smallest);
+    kept->smallest = StoredPlan::of(smallest);
     kept->last_seen = build_name_;
     if (kept->rate.rate.low() > rate.rate.low()) return;
-    kept->likeliest = Corpus::Plan::of(likeliest);
+    kept->likeliest = StoredPlan::of(likeliest);
     kept->rate = rate;
   });
 }

@@ -38,6 +38,8 @@ class Minimizer {
 
   Minimizer(const FailedPlan& first, TrialSetting setting, Goals goals);
 
+  // Goes on from the smallest plan of an earlier minimization, if that still fails.
+  void resume(const RunPlan& smallest) { shrinker_.try_first(smallest); }
   // `used`: the share of the budget that is gone. Nothing if it is done, or waits for results.
   std::optional<Attempt> next(double used);
   void see(const Attempt& attempt, const Trial& trial);

@@ -63,6 +63,14 @@ PlanShrinker::PlanShrinker(FailedPlan first, TrialSetting setting)
   list_candidates();
 }
 
+void PlanShrinker::try_first(RunPlan plan) {
+  constexpr double first_of_all = 1e9;
+  fails_fast_ = plan.fails_fast;
+  candidates_[listed_++] = {.plan = std::move(plan),
+                            .worth = first_of_all,
+                            .most_misses = setting_.is_deterministic ? 1 : most_lab_misses};
+}
+
 void PlanShrinker::list_candidates() {
   for (const auto& [number, it] : candidates_) misses_[it.outline] = it.rate.tries - it.rate.hits;
   candidates_.clear();

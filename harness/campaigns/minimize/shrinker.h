@@ -42,6 +42,8 @@ class PlanShrinker {
 
   PlanShrinker(FailedPlan first, TrialSetting setting);
 
+  // It comes before all other candidates, and like them counts only if it fails.
+  void try_first(RunPlan plan);
   std::optional<Proposal> next();  // Nothing once each candidate has had its runs.
   void see(std::size_t number, const Trial& trial);
   // Each is smaller than the one before. Empty until a plan is known to fail.
