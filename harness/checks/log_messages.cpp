@@ -24,7 +24,7 @@ constexpr std::array announcements{
     "UnhandledPromiseRejection"};
 constexpr std::array cxx_marks{"terminate called ", "terminating due to uncaught exception",
                                "terminating with uncaught exception"};
-constexpr std::array go_marks{"panic: ", "fatal error: "};
+constexpr std::array go_marks{"panic: ", "fatal error: ", "runtime/cgo: pthread_create failed"};
 
 bool has_part(std::string_view line, std::string_view part) { return line.find(part) != line.npos; }
 
@@ -113,6 +113,14 @@ bool is_frame(std::string_view line) {
   return line.find('.') < space && !line.starts_with('{') &&
          (space == line.npos ? !has_part(line, ":")
                              : line.ends_with(')') && line.find('(') < space);
+}
+
+// What Go prints among the frames after a fatal signal: the signal, the stack and the registers.
+bool is_of_signal_dump(std::string_view line) {
+  constexpr std::array starts{"SIGABRT: ", "PC=0x", "runtime: g ", "stack: frame=", "0x"};
+  constexpr std::size_t register_column = 7;
+  return starts_with_any(line, starts) ||
+         (line.find(" 0x") == register_column - 1 && line.rfind(' ') == register_column - 1);
 }
 
 // What a runtime adds to its report, and what a shell says when its command aborts.
@@ -305,7 +313,7 @@ bool MessageReader::absorb_continuation(std::string_view line) {
   const bool is_of_block = line.starts_with('#') && message.text.starts_with('#');
   const std::string_view name = class_at_start(line);
   if ((is_java_class(name) && is_exception_name(name)) || has_part(line, erlang_mark)) return false;
-  if (is_frame(line)) {
+  if (is_frame(line) || (form_ == Form::go && is_of_signal_dump(line))) {
     if (form_ == Form::go && line.starts_with("goroutine ")) message.is_uncaught = true;
     return true;
   }

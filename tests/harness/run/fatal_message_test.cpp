@@ -18,6 +18,18 @@ const std::string disk_text = "write: input/output error",
 
 std::string fatal_errors(const std::string& log) { return join(FatalMessage(log).errors(), " "); }
 
+TEST(FatalMessage, GoMayAbortWithADumpWhenItCannotStartAThread) {
+  const std::string dump =
+      "SIGABRT: abort\nPC=0x7f m=2 sigcode=1\n\ngoroutine 0 [idle]:\nruntime: g 0: unknown pc "
+      "0x7f\n"
+      "stack: frame={sp:0x1, fp:0x0} stack=[0x1,0x2)\n0x07e0:  0x00  0x00" +
+      go_stack + "\nrax    0x0\nrflags 0x246\ngs     0x0\n";
+  const std::string failure =
+      "runtime/cgo: pthread_create failed: Resource temporarily unavailable\n";
+  EXPECT_EQ(fatal_errors(failure + dump), "ENOMEM");
+  EXPECT_EQ(fatal_errors("WARN out of memory\n" + dump), "");
+}
+
 TEST(FatalMessage, CarriesTheErrorOfItsOwnLinesAndCauses) {
   for (const std::string& log : std::vector<std::string>{
            "the journal failed: [Errno 5] Input/output error", "panic: " + disk_text + go_stack,
