@@ -92,6 +92,7 @@ struct FaultRecord {
   // Where a system has several: the one that `target`, the triggers and `leader` refer to. If the
   // plan has none, it is chosen when the fault is due.
   std::string group{};
+  bool saw_until = false;  // The event of `until` occurred before its time was over.
 };
 
 // The nodes that a fault's `hit` names as the ones it struck: "nodes", "from", or the

@@ -23,7 +23,9 @@
 
 namespace clew {
 
+class Canaries;
 class Groups;
+struct FaultUses;
 
 // The clients of a run, as far as faults have to do with them. Thread-safe.
 class Asker {
@@ -32,6 +34,8 @@ class Asker {
   // Performs one operation beside the load, recorded like any other. Returns the
   // completion; its `kind` is never invoke.
   virtual Op ask(const Node& node, Op op) = 0;
+
+  virtual Canaries* canaries() { return nullptr; }  // Null if the workload has none.
 
   virtual int clients() const = 0;
   virtual std::string node_of(int client) const = 0;
@@ -181,7 +185,10 @@ inline Parameters Fault::draw(const std::string& /*kind*/, double /*strength*/,
 
 using FaultRegistry = Registry<Fault>;
 
-// Registers a fault like any other plug-in, and its effects if it declares them.
+// For a fault that has `static FaultUses uses(record)`; see harness/fault_uses.h.
+void declare_uses(std::string_view fault, FaultUses (*uses)(const FaultRecord&));
+
+// Registers a fault like any other plug-in, and its effects and uses if it declares them.
 template <class Plugin>
 struct Register<Fault, Plugin> {
   Register() {
@@ -192,6 +199,7 @@ struct Register<Fault, Plugin> {
                     { fault.effects(FaultRecord{}) } -> std::same_as<FaultEffects>;
                   })
       declare_effects(Plugin::name, &Plugin::effects);
+    if constexpr (requires { &Plugin::uses; }) declare_uses(Plugin::name, &Plugin::uses);
   }
 };
 

@@ -74,6 +74,8 @@ struct SystemFacts {
 
   RaftLogPatterns raft_log{};
   std::vector<std::string> lacks{};  // Those of feature_names that it does not have at all.
+  // The claims that it makes beyond those of every store, such as "gray-failures".
+  std::vector<std::string> claims{};
   // By design a server stops serving after a disk error, without an exit, until it is restarted.
   bool halts_on_disk_error = false;
   // A server or one of its threads ends by design if its fatal message has one of these texts, or

@@ -8,7 +8,7 @@ inline constexpr const char *linearizability = "linearizability", *durability = 
                             *progress = "progress", *one_leader = "one-leader",
                             *convergence = "convergence", *membership = "membership",
                             *upgrades = "upgrades", *health = "server-health",
-                            *recovery = "recovery";
+                            *recovery = "recovery", *gray_failures = "gray-failures";
 inline constexpr const char* every = "*";
 }  // namespace claim_name
 

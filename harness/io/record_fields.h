@@ -1,5 +1,7 @@
 #pragma once
 
+#include <array>
+
 #include "harness/coverage.h"
 #include "harness/io/json_fields.h"
 #include "harness/known_issue.h"
@@ -14,6 +16,16 @@ inline void fields(JsonFields& json, Reached& it) {
 
 inline void fields(JsonFields& json, Untested& it) {
   json("what", it.what)("why", it.why)("enable", it.enable).optional("code", it.code);
+}
+
+inline void fields(JsonFields& json, ExperimentResult& it) {
+  static constexpr std::array statuses{"open", "met", "left-out"};
+  json("name", it.name)("claims", it.claims).code("status", it.status, statuses);
+  json("cases", it.cases)("met_cases", it.met_cases)("why", it.why)("enable", it.enable);
+}
+
+inline void fields(JsonFields& json, Exam& it) {
+  json("experiments", it.experiments)("unclaimed", it.unclaimed);
 }
 
 inline void fields(JsonFields& json, Calibration& it) {

@@ -15,6 +15,7 @@ void fields(JsonFields& json, FittedLoad& it) {
 
 void fields(JsonFields& json, CoverageFile& it) {
   json("situations", it.coverage.situations)("untested", it.coverage.untested)
+      .optional("exam", it.coverage.exam)
       .optional("calibration", it.calibration)
       .optional("load", it.load);
   if (it.calibration && (it.calibration->read_timeout <= Nanos{0} || it.calibration->rate < 0))

@@ -49,6 +49,7 @@ void fields(JsonFields& json, FaultLine& line) {
   json.optional("spared", it.spared, !it.spared.empty());
   json.optional("group", it.group, !it.group.empty());
   json.optional("look", it.looks_first, it.looks_first);
+  json.optional("saw_until", it.saw_until, it.saw_until);
 }
 
 }  // namespace

@@ -27,6 +27,7 @@ struct Claim {
   std::uint64_t count = 0;  // Its evidence.
   std::string counted{};    // "keys read back after crashes"
   std::string reason{};     // Why it is not held.
+  std::vector<std::string> experiments{};  // Those that were met.
 };
 
 // "There is at most one leader in each term."

@@ -138,6 +138,7 @@ inline void fields(JsonFields& json, FaultRecord& it) {
   json("healing_ns", it.healing)("healed_ns", it.healed)("hit", it.hit)("verified", it.verified);
   json("evidence", it.evidence)("verified_healed", it.verified_healed);
   json("heal_evidence", it.heal_evidence)("heal_code", it.heal_code)("spared", it.spared);
+  json.optional("saw_until", it.saw_until, it.saw_until);
   json.optional("group", it.group, !it.group.empty())("error", it.error);
 }
 
@@ -257,7 +258,7 @@ inline void fields(JsonFields& json, Results& it) {
     json("leader_changes", it.leader_changes)("vacuous", it.vacuous);
     json("final_read_keys", it.final_reads.keys)("unread_keys", it.final_reads.unread);
     json("final_reads_from_ns", it.final_reads_from)("situations", it.coverage.situations);
-    json("not_tested", it.coverage.untested);
+    json("not_tested", it.coverage.untested).optional("exam", it.coverage.exam);
   });
   json.nullable("calibration", it.calibration)("warnings", it.warnings)("tolerated", it.tolerated);
   json("known_bugs", it.known_bugs)("perf", it.performance)("recovery", it.recovery);
