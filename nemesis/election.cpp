@@ -143,6 +143,13 @@ std::string Election::hold(const Arena& arena, Deadline deadline) const {
   return why.empty() ? node.name + " did not take over in time" : why;
 }
 
+void Election::open_only_links_of_node(const Arena& arena) const {
+  const auto nodes = static_cast<int>(store_nodes(arena.system, arena.cluster).size());
+  need_network(arena, "cut")
+      .overlay(owner, holes(static_cast<int>(arena.cluster.nodes().size()),
+                            star_around(nodes, node.id, 0)));
+}
+
 void Election::end(const Arena& arena) const {
   if (Network* network = arena.cluster.network()) network->remove(owner);
 }

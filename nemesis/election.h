@@ -27,6 +27,8 @@ struct Election {
   // "" once the node leads, and then no link is cut. Otherwise the reason, and links may stay cut
   // until end(). Throws EnvironmentError if it needs to cut links and the cluster cannot.
   std::string hold(const Arena& arena, Deadline deadline) const;
+  // Of five nodes or more, no other can then win.
+  void open_only_links_of_node(const Arena& arena) const;
   void end(const Arena& arena) const;
 };
 

@@ -8,6 +8,7 @@ clew_library(clew_workloads PLUGINS
     mixed_load.cpp
     query_load.cpp
     register.cpp
+    register_canaries.cpp
     register_load.cpp
     unusual_keys.cpp
     unusual_values.cpp

@@ -22,6 +22,7 @@
 #include "workloads/optional_cas.h"
 #include "workloads/reaches_groups.h"
 #include "workloads/reads_after_crashes.h"
+#include "workloads/register_canaries.h"
 #include "workloads/register_load.h"
 #include "workloads/with_stats.h"
 #include "workloads/workload.h"
@@ -34,7 +35,8 @@ class RegisterWorkload final : public Workload,
                                public ReachesGroups,
                                public TranslatesVerbs,
                                public WritesRoutineValues,
-                               public HasOptionalCas {
+                               public HasOptionalCas,
+                               public HasCanaries {
  public:
   static constexpr std::string_view name = "register";
   static constexpr std::string_view summary =
@@ -117,7 +119,19 @@ class RegisterWorkload final : public Workload,
   }
   Gen load() override { return mixed_ ? borrow(*mixed_) : borrow(load_); }
 
-  Gen final_reads() override { return mixed_ ? mixed_->final_reads() : load_.final_reads(); }
+  Canaries* canaries() override {
+    const RegisterLoad::Mix& mix = load_.mix();
+    if (mix.read == 0 || mix.write == 0) return nullptr;
+    if (!canaries_) canaries_.emplace(families_, mix.cas > 0, load_.largest_routine_value());
+    return &*canaries_;
+  }
+
+  Gen final_reads() override {
+    std::vector<Gen> parts;
+    parts.push_back(mixed_ ? mixed_->final_reads() : load_.final_reads());
+    if (canaries_) parts.push_back(once_each(canaries_->final_reads()));
+    return phases(std::move(parts));
+  }
   std::vector<Op> reads_of_all_keys() const override {
     return mixed_ ? mixed_->reads_of_all_keys() : load_.reads_of_all_keys();
   }
@@ -160,6 +174,7 @@ class RegisterWorkload final : public Workload,
   bool takes_all_;
   Families families_;
   std::optional<MixedLoad> mixed_;
+  std::optional<RegisterCanaries> canaries_;
 };
 
 const Register<Workload, RegisterWorkload> register_workload_registered;

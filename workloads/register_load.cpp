@@ -199,6 +199,10 @@ Op RegisterLoad::operation_on(Key& key, bool may_change, const Context& context)
 
 bool RegisterLoad::has_large_values() const { return settings_.largest_value >= least_large; }
 
+std::size_t RegisterLoad::largest_routine_value() const {
+  return has_large_values() ? std::min(settings_.largest_value, largest_routine_value_) : 0;
+}
+
 Value RegisterLoad::small_value() const {
   return uses_unusual_values_ ? sometimes_unusual(last_value_) : Value(last_value_);
 }
@@ -208,7 +212,7 @@ Value RegisterLoad::fresh_value(const Key& key, const Context& context) {
   if (!has_large_values() || context.now < next_large_) return small_value();
   const Nanos gap = large_gap + context.now / large_gap_share;
   next_large_ = context.now + Nanos(context.rng.between(0, 2 * gap.count()));
-  const std::size_t largest = std::min(settings_.largest_value, largest_routine_value_);
+  const std::size_t largest = largest_routine_value();
   const std::size_t most =
       std::min(std::max(largest >> context.rng.below(halvings), 2 * least_large), largest);
   const std::size_t least = std::max(most / 2, least_large);

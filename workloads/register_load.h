@@ -69,6 +69,8 @@ class RegisterLoad final : public Generator {
   void leave_out_cas() { settings_.mix.write += std::exchange(settings_.mix.cas, 0); }
   void see_crash() { has_crashed_ = true; }  // From any thread.
   bool has_large_values() const;
+  std::size_t largest_routine_value() const;  // 0 if all are small.
+  const Mix& mix() const { return settings_.mix; }
 
   Next next(const Context& context) override;
   void update(const Op& invocation, const Op& completion) override;

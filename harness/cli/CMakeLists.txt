@@ -48,6 +48,7 @@ clew_library(clew_cli
     simulated/timer_check.cpp
     test_run.cpp
     test_runs.cpp
+    exam_comment.cpp
     status/violation_news.cpp
     options/access_options.cpp
     options/keep_options.cpp

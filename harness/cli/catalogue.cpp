@@ -18,6 +18,7 @@
 #include "harness/systems/described/described_system.h"
 #include "harness/systems/servers.h"
 #include "harness/util/text.h"
+#include "nemesis/exam/experiment.h"
 #include "nemesis/planner/tuning.h"
 #include "nemesis/rounds/round_kind.h"
 #include "nemesis/schedule/plan.h"
@@ -176,15 +177,28 @@ std::string fault_tables() {
          parameters;
 }
 
+std::string experiment_table() {
+  std::string out = table_header({"Experiment", "What happens", "It could refute"});
+  for (const Experiment& it : experiments())
+    out += table_row(
+        {code_span(it.name), markdown_sentence(scenario_summary(it.name)), code_spans(it.claims)});
+  return out;
+}
+
 std::string scenario_table() {
   std::string out =
+      "\n## Experiments\n\nA default run plays these [experiments](coverage.md#experiments), in "
+      "this "
+      "order.\n" +
+      experiment_table() +
       "\n## Scenarios\n\nA [scenario](schedules.md#scenarios) is a short built-in schedule of "
       "faults. `--nemesis scenario:NAME` runs one, and the last column says [which other "
       "runs](schedules.md#scenarios) include it. There are also [generated "
       "rounds](schedules.md#generated-rounds).\n" +
       table_header({"Scenario", "What happens", "The rule that it tests", "Runs"});
   for (const Item& item : scenario_items())
-    if (const std::string runs = detail_of(item, "runs"); runs != "generated")
+    if (const std::string runs = detail_of(item, "runs");
+        runs != "generated" && runs != "experiment")
       out += table_row({code_span(item.name), markdown_sentence(item.summary),
                         markdown_sentence(detail_of(item, "rule")), runs});
   return out;
@@ -222,6 +236,11 @@ std::vector<Item> scenario_items() {
                      {"replaces", traits.replaces},
                      {"runs", is_regression(name) ? "regression" : "any"}}});
   }
+  for (const Experiment& it : experiments())
+    items.push_back(
+        {.name = it.name,
+         .summary = scenario_summary(it.name),
+         .details = {{"rule", ""}, {"situations", ""}, {"replaces", ""}, {"runs", "experiment"}}});
   for (const rounds::RoundKind& it : rounds::generated_rounds())
     items.push_back(
         {.name = it.name,

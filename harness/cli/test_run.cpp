@@ -159,7 +159,8 @@ class Display final : public Observer {
                       .fail = now.fail,
                       .info = now.info,
                       .leader = leader_,
-                      .judged = judges_ ? now.judged : ""};
+                      .judged = judges_ ? now.judged : "",
+                      .experiments = now.experiments};
     for (const auto& [id, text] : in_force_)
       snapshot.faults += (snapshot.faults.empty() ? "" : ", ") + text;
     return snapshot;

@@ -15,6 +15,7 @@
 #include "harness/checks/log_marks.h"
 #include "harness/cli/cache.h"
 #include "harness/cli/error_exit.h"
+#include "harness/cli/exam_comment.h"
 #include "harness/cli/images.h"
 #include "harness/cli/options/chosen_system.h"
 #include "harness/cli/options/masked_options.h"
@@ -406,9 +407,10 @@ void print_dry_run(TestArguments test, std::vector<std::string> argv) {
     std::printf("# then, with faults of its own: %s\n",
                 repeat_command(test, seed_of_run(seed, run), argv).c_str());
   const RunSpec spec = resolve(test, *system, PlannedCluster(test), seed);
+  std::fputs(exam_comment(spec.exam).c_str(), stdout);
   if (spec.chooses_rounds())
     std::printf(
-        "# The run calibrates itself, then chooses among %zu scenarios by its coverage so far.\n"
+        "# In the time that is left, the run chooses among %zu scenarios by its coverage so far.\n"
         "# It plays some of the faults below between them. --schedule can play those alone.\n",
         spec.chosen_scenarios(spec.checks_recovery).size());
   std::printf("# These faults, in this order of their beginning:\n\n%s",

@@ -14,7 +14,9 @@ inline constexpr const char* unplayed_gap_topic = "round";
 // Whether `step` stays in force until writes succeed, for longer than the liveness check waits.
 inline bool awaits_writes(const FaultRecord& step) {
   return step.until.event == trigger_event::ack && step.until.match == "change" &&
-         step.planned_heal != never && step.planned_heal - step.planned > progress_limit;
+         (step.on.event.empty()
+              ? step.planned_heal != never && step.planned_heal - step.planned > progress_limit
+              : step.lasts != never && step.lasts > progress_limit);
 }
 
 // Likewise, if only the writes of the nodes that it did not hit count.

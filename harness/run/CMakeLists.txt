@@ -12,6 +12,7 @@ clew_library(clew_run
     descriptor_watch.cpp
     disk_refusals.cpp
     crashed_servers.cpp
+    exam_planning.cpp
     exit_watch.cpp
     fatal_message.cpp
     fault_limits.cpp
@@ -48,7 +49,7 @@ clew_library(clew_run
     stall_watch.cpp
     start_faults.cpp
     steering.cpp steering_calibration.cpp steering_gaps.cpp steering_recovery.cpp
-    steering_required.cpp steering_restore.cpp
+    steering_exam.cpp steering_restore.cpp
     undecided_checks.cpp
     recovery.cpp
     survivors.cpp

@@ -48,7 +48,8 @@ void add_faults(AvailableFaults& available, const FaultSpec& spec, const IsPossi
 
 void add_scenarios(AvailableFaults& available, const FaultSpec& spec, const FaultLimits& limits) {
   if (!spec.kind.empty()) {
-    if (!limits.why_not_steps_of(spec.kind)) available.scenarios.push_back(spec.kind);
+    if (!is_experiment(spec.kind) && !limits.why_not_steps_of(spec.kind))
+      available.scenarios.push_back(spec.kind);
     return;
   }
   std::vector<std::string> names = limits.playable();

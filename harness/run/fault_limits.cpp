@@ -52,38 +52,6 @@ bool needs_lacking_feature(const std::string& scenario, const SystemFacts& facts
 
 }  // namespace
 
-std::vector<std::string> failover_targets(const System& system,
-                                          const std::vector<std::string>& nodes, int clients) {
-  const SystemFacts facts = system.facts();
-  const std::size_t client_nodes = count_client_nodes(facts.roles, nodes.size());
-  if (contains(facts.lacks, "failover") || contains(facts.lacks, "leader") ||
-      std::cmp_less(clients, client_nodes))
-    return {};
-  const auto can_lose_one_of = [&](const NodeRole* role) {
-    if (role == nullptr) return nodes.size() > 2;
-    return !role->is_sidecar && role->count > role->quorum &&
-           (!role->has_clients || client_nodes > 1);
-  };
-  std::vector<std::string> targets;
-  if (dynamic_cast<const HasPrimary*>(&system) != nullptr) {
-    if (can_lose_one_of(leading_role(facts.roles))) targets.emplace_back("leader");
-    return targets;
-  }
-  for (int id = 1; const std::string& node : nodes)
-    if (can_lose_one_of(role_of(facts.roles, id++))) targets.push_back(node);
-  return targets;
-}
-
-std::vector<std::string> group_leaders(const System& system,
-                                       const std::vector<std::string>& nodes) {
-  if (!has_groups(system)) return {};
-  const std::vector<NodeRole> roles = system.facts().roles;
-  std::vector<std::string> leaders;
-  for (int id = 1; const std::string& node : nodes)
-    if (role_of(roles, id++) == leading_role(roles)) leaders.push_back(node);
-  return leaders;
-}
-
 FaultLimits::FaultLimits(const RunOptions& options, const System& system, const Cluster& cluster)
     : options_(options),
       system_(system),

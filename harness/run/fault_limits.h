@@ -9,13 +9,6 @@
 
 namespace clew {
 
-// What the system must be able to do without: "leader", or each node that it can spare if clew
-// does not know the leader. Empty if it need not fail over, or if some node has no client.
-std::vector<std::string> failover_targets(const System& system,
-                                          const std::vector<std::string>& nodes, int clients);
-// See RequiredRounds.
-std::vector<std::string> group_leaders(const System& system, const std::vector<std::string>& nodes);
-
 // What keeps a run from playing a fault or a scenario: its machines, its system or its workload.
 class FaultLimits {
  public:

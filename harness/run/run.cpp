@@ -63,7 +63,6 @@
 #include "harness/util/text.h"
 #include "harness/verbs.h"
 #include "nemesis/executor/moment_watch.h"
-#include "nemesis/executor/timeline.h"
 #include "nemesis/schedule/plan.h"
 #include "nemesis/schedule/varied_triggers.h"
 #include "workloads/families.h"
@@ -113,7 +112,7 @@ class Run final : LiveRun, Subscriber {
     if (asker_) observer_.recording({});
     end_fail_fast();
     if (judge_) judge_->finish();
-    if (pacer_) pacer_->stop();
+    if (steering_) steering_->stop();
     stalls_.stop();
     try {
       if (needs_healing_) faults_->heal_all();
@@ -258,7 +257,9 @@ class Run final : LiveRun, Subscriber {
     write_file_atomically(folder_ / phase_journal.file, "");
     const auto alarm = [this](const Stream::Violation& violation) {
       observer_.violation(violation);
-      if (!plan_.waivers.may_waive_history()) fail_fast();
+      if (plan_.waivers.may_waive_history()) return;
+      if (!system_.promise(true).weaker()) has_violation_ = true;
+      fail_fast();
     };
     const auto name = [this](const std::string& anomaly) { judge_->note_violation(anomaly); };
     judge_.emplace(streams(), alarm, LiveJudge::usual_timeout, live_oracles(*this, name));
@@ -278,12 +279,13 @@ class Run final : LiveRun, Subscriber {
                          .on_success = std::bind_front(&Survivors::see_success, &survivors_),
                          .reseed = plan_.reseed,
                          .groups = groups()});
-    asker_.emplace(*runner_, system_, cluster_, feedback_.service, zero_);
+    asker_.emplace(*runner_, system_, cluster_, workload_, feedback_.service, zero_);
+    prepare_faults();
     observer_.recording([this] {
       const RunCounts& counts = runner_->counts();
-      return RunState{now(), counts.ok, counts.fail, counts.info, judge_->sentence()};
+      return RunState{now(),       counts.ok,          counts.fail,
+                      counts.info, judge_->sentence(), steering_->remaining_experiments()};
     });
-    prepare_faults();
     for (const auto& probe : probes_) probe->start();
     watchers_.emplace(live(), faults_->events(), plan_.is_steered() || plan_.burst_gap);
     stacks_.emplace(live(), watchers_->exits, stalls_);
@@ -314,17 +316,17 @@ class Run final : LiveRun, Subscriber {
       for (const auto& probe : probes_) probe->after_round(round, stop);
       save_coverage({});
     };
-    if (plan_.is_steered())
-      pacer_ = std::make_unique<Steering>(
-          live(), plan_, *faults_, feedback_, after_round,
-          Steering::Findings{crashes_, [this] { stacks_->take_if_harmless(); }});
-    else
-      pacer_ = timeline();
+    RoundPlayer::Waits waits;
     if (plan_.waits_for_slow_system)
-      pacer_->hold_back_by([this](const std::stop_token& stop) {
-        await_slow_system(live(), feedback_.load, slow_restart_, stop);
-        if (!plan_.checks_recovery) await_failing_nodes(live(), feedback_.service, stop);
-      });
+      waits = {[this] { return feedback_.load.is_fitting(now()); },
+               [this](const std::stop_token& stop) {
+                 await_slow_system(live(), feedback_.load, slow_restart_, stop);
+                 if (!plan_.checks_recovery) await_failing_nodes(live(), feedback_.service, stop);
+               }};
+    steering_.emplace(live(), plan_, *faults_, feedback_, after_round,
+                      Steering::Findings{crashes_, [this] { stacks_->take_if_harmless(); },
+                                         [this] { return has_violation_.load(); }},
+                      std::move(waits));
     if (messages_) sends_ = messages_->report_to(faults_->events(), zero_);
   }
 
@@ -335,13 +337,6 @@ class Run final : LiveRun, Subscriber {
       if (step.applied != never || !plan_.has_start_faults)
         journal_->write(out_.faults.emplace_back(step), "healed", {});
     for (const Moment& moment : first_start_->moments()) record(moment_journal, moment);
-  }
-
-  std::unique_ptr<Pacer> timeline() {
-    auto pacer = std::make_unique<TimelinePacer>(*faults_, plan_.schedule);
-    if (plan_.waits_for_slow_system)
-      pacer->postpone_while([this] { return feedback_.load.is_fitting(now()); });
-    return pacer;
   }
 
   // Set-up, load with faults, healing, final reads, and the probes' last look.
@@ -360,7 +355,7 @@ class Run final : LiveRun, Subscriber {
         faults_->give_up_on_quorum();
         freeze("since too many servers keep crashing");
       });
-    pacer_->start();
+    steering_->start();
     std::jthread keepalives;
     if (plan_.is_steered())
       keepalives = shorten_keepalive_stalls(cluster_, feedback_.service, clock());
@@ -375,11 +370,11 @@ class Run final : LiveRun, Subscriber {
                     .rate = [this] { return feedback_.load.fitted().value_or(FittedLoad{}).rate; },
                     .outlasts_outages =
                         plan_.is_steered() && dynamic_cast<HasManualRecovery*>(&system_) == nullptr,
-                    .extra_time = [this] { return pacer_->extra_time(); }});
+                    .extra_time = [this] { return steering_->extend_load(); }});
     run_load(load, [&] {
-      return faults_->is_in_overtime() || faults_->is_looking() || pacer_->awaits_node();
+      return faults_->is_in_overtime() || faults_->is_looking() || steering_->awaits_node();
     });
-    ends_stalled_ = pacer_->awaits_node() && !end_load_.stop_requested();
+    ends_stalled_ = steering_->awaits_node() && !end_load_.stop_requested();
     if (ends_stalled_ || load.has_stalled()) stacks_->take_if_harmless();
     const bool was_repaired = heal();
     if (ended_early()) ending_ = RunEnding::fail_fast;
@@ -421,7 +416,7 @@ class Run final : LiveRun, Subscriber {
     announce("healing");
     // Not after a failed write: the last phase says where the history ends.
     if (!recorder_->failed()) record(phase_journal, {now(), RunPhase::healing});
-    pacer_->stop();
+    steering_->stop();
     needs_healing_ = false;
     const std::vector<std::string> repairs = faults_->heal_all();
     for (const std::string& repair : repairs)  // An exit is an incident already.
@@ -458,7 +453,7 @@ class Run final : LiveRun, Subscriber {
     if (failed_start_) end_load_.request_stop();
     watchers_->descriptors = {};
     restarter_.reset();
-    pacer_->stop();
+    steering_->stop();
     stalls_.stop();
     runner_->close_clients();
     if (groups_) groups_->finish();
@@ -546,6 +541,7 @@ class Run final : LiveRun, Subscriber {
 
   void found_violation(const std::string& anomaly) override {
     judge_->note_violation(anomaly);
+    has_violation_ = true;
     fail_fast();
   }
 
@@ -596,9 +592,10 @@ class Run final : LiveRun, Subscriber {
   }
 
   bool save_coverage(std::vector<Untested> untested) try {
-    write_coverage_file(folder_, {{feedback_.situations.all(), std::move(untested)},
-                                  calibration(),
-                                  feedback_.load.fitted()});
+    write_coverage_file(folder_,
+                        {{feedback_.situations.all(), std::move(untested), steering_->exam()},
+                         calibration(),
+                         feedback_.load.fitted()});
     return true;
   } catch (const EnvironmentError&) { return false; }
 
@@ -625,7 +622,7 @@ class Run final : LiveRun, Subscriber {
   }
 
   bool faults_ask_clients() const {
-    return plan_.generates_rounds() ||
+    return plan_.generates_rounds() || plan_.exam.has_rounds() ||
            std::any_of(plan_.schedule.begin(), plan_.schedule.end(),
                        [](const FaultRecord& entry) { return make_fault(entry)->asks_clients(); });
   }
@@ -659,12 +656,12 @@ class Run final : LiveRun, Subscriber {
     const std::jthread watch([this](const std::stop_token& stop) { watch_machines(stop); });
     Nanos extra{};
     do {
-      load.run(until([this](const Op& /*any*/) { return pacer_->ends_load(); },
+      load.run(until([this](const Op& /*any*/) { return steering_->ends_load(); },
                      feedback_.load.pace(borrow(*load_))),
                end_load_.get_token());
       load.outlast(is_stalled, end_load_.get_token());
-    } while (std::exchange(extra, pacer_->extra_time()) != pacer_->extra_time() &&
-             !end_load_.stop_requested() && !pacer_->ends_load());
+    } while (std::exchange(extra, steering_->extend_load()) != steering_->extend_load() &&
+             !end_load_.stop_requested() && !steering_->ends_load());
   }
 
   // One that is gone ends the load: need_machines() will tell, and no verdict could come of it.
@@ -692,7 +689,7 @@ class Run final : LiveRun, Subscriber {
   bool failed_start_ = false, shortens_keepalives_ = false, needs_healing_ = false,
        ends_stalled_ = false;
   std::stop_source end_load_;
-  std::atomic<bool> machine_lost_{false};
+  std::atomic<bool> machine_lost_{false}, has_violation_{false};
   std::mutex freezing_;  // Guards the next three.
   bool load_over_ = false, frozen_ = false;
   std::string why_frozen_{};
@@ -724,7 +721,7 @@ class Run final : LiveRun, Subscriber {
   std::optional<StackDumps> stacks_{};
   std::optional<Restarter> restarter_{};
   std::shared_ptr<void> sends_{};
-  std::unique_ptr<Pacer> pacer_{};
+  std::optional<Steering> steering_{};
 };
 
 }  // namespace

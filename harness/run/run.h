@@ -22,6 +22,7 @@ struct RunState {
   Nanos elapsed{};
   std::uint64_t ok = 0, fail = 0, info = 0;
   std::string judged{};  // "1,204 judged, no violation"; empty where nobody judges yet.
+  int experiments = 0;   // That remain.
 };
 
 // Is told what happens while it happens, by several threads: it locks what it keeps, is quick, and

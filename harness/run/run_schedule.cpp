@@ -70,7 +70,7 @@ std::vector<std::string> named_scenarios(const std::vector<FaultSpec>& specs) {
   std::vector<std::string> names;
   for (const FaultSpec& it : specs)
     if (it.fault == scenario_class && !it.kind.empty() && !contains(names, it.kind) &&
-        rounds::generated_round(it.kind) == nullptr)
+        rounds::generated_round(it.kind) == nullptr && !is_experiment(it.kind))
       names.push_back(it.kind);
   return names;
 }

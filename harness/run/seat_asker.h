@@ -3,25 +3,39 @@
 #include <string>
 #include <utility>
 
+#include "harness/capabilities/canaries.h"
 #include "harness/nemesis.h"
 #include "harness/run/live_service.h"
 #include "harness/run/runner.h"
 #include "harness/system.h"
+#include "workloads/workload.h"
 
 namespace clew {
 
 // Gives faults access to the clients of a run.
 class SeatAsker final : public Asker {
  public:
-  SeatAsker(Runner& runner, System& system, Cluster& cluster, const LiveService& service,
-            Deadline zero)
-      : runner_(runner), system_(system), cluster_(cluster), service_(service), zero_(zero) {}
+  SeatAsker(Runner& runner, System& system, Cluster& cluster, Workload& workload,
+            const LiveService& service, Deadline zero)
+      : runner_(runner),
+        system_(system),
+        cluster_(cluster),
+        workload_(workload),
+        service_(service),
+        zero_(zero) {
+    if (auto* owner = dynamic_cast<HasCanaries*>(&workload)) canaries_ = owner->canaries();
+  }
 
   Op ask(const Node& node, Op op) override {
-    const Seat seat{.node = node.name,
-                    .connect = [this, &node] { return system_.connect(cluster_, node); }};
+    const bool adapts = canaries_ != nullptr;  // Some are of operations that only the workload has.
+    const Seat seat{.node = node.name, .connect = [this, &node, adapts] {
+                      std::unique_ptr<Client> client = system_.connect(cluster_, node);
+                      return client && adapts ? workload_.adapt(std::move(client))
+                                              : std::move(client);
+                    }};
     return runner_.ask(seat, std::move(op));
   }
+  Canaries* canaries() override { return canaries_; }
   int clients() const override { return static_cast<int>(runner_.workers()); }
   std::string node_of(int client) const override {
     return runner_.node_of(static_cast<std::size_t>(client));
@@ -53,6 +67,8 @@ class SeatAsker final : public Asker {
   Runner& runner_;
   System& system_;
   Cluster& cluster_;
+  const Workload& workload_;
+  Canaries* canaries_ = nullptr;
   const LiveService& service_;
   Deadline zero_;  // Of the run's clock.
 };

@@ -6,6 +6,7 @@
 #include "harness/checks/check.h"
 #include "harness/fault_effects.h"
 #include "harness/roles.h"
+#include "harness/run/exam_planning.h"
 #include "harness/run/operations.h"
 #include "harness/run/run_schedule.h"
 #include "harness/run/server_settings.h"
@@ -194,6 +195,9 @@ RunSpec resolve(const RunOptions& options, System& system, const Cluster& cluste
     nodes.resize(count_store_nodes(system.facts().roles, nodes.size()));
     spec.schedule.insert(spec.schedule.begin(), draw_start_fault(nodes, system, seed));
   }
+  RunOptions fitted = options;
+  fitted.workload_options = spec.workload_options;
+  spec.exam = plan_exam(fitted, options.schedule.empty() ? spec.nemesis : "", system, cluster);
   resolve_checks(spec, options, system, cluster);
   resolve_disk_model(spec, options);
   return spec;

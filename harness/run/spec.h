@@ -15,6 +15,7 @@
 #include "harness/reseed.h"
 #include "harness/store/fitted_load.h"
 #include "harness/system.h"
+#include "nemesis/exam/exam_plan.h"
 #include "nemesis/rounds/available_faults.h"
 
 namespace clew {
@@ -114,6 +115,7 @@ struct RunSpec {
   std::vector<FaultRecord> first_start{};  // Only once the run has taken it out of `schedule`.
   // What rounds may use, if the run chooses any.
   std::optional<rounds::AvailableFaults> available_faults{};
+  ExamPlan exam{};
 
   bool chooses_rounds() const { return available_faults.has_value(); }
   bool generates_rounds() const {

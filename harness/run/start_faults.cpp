@@ -72,7 +72,6 @@ std::string FirstStart::start_under_faults(const std::function<std::string()>& t
   // No heal starts a server beside `try_to_start`.
   for (const Node& node : cluster.nodes()) faults.arena().downs->take(node.name, first_start_round);
   move_round(round_, -start_of_round(round_));
-  faults.add(round_);
   Events& events = faults.events();
   const LogWatch logs(cluster, std::bind_front(&Events::log_line, &events));
   const auto sends = messages_ == nullptr ? nullptr : messages_->report_to(events, zero);
@@ -86,7 +85,7 @@ std::string FirstStart::start_under_faults(const std::function<std::string()>& t
   RoundPlayer player(faults);
   std::latch armed(1);
   std::jthread playing([&](const std::stop_token& stop) {
-    player.play(round_, 0, {}, stop, [&] { armed.count_down(); });
+    player.play(round_, stop, [&] { armed.count_down(); });
     player.join();
   });
   armed.wait();

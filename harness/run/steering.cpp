@@ -4,8 +4,12 @@
 #include <utility>
 
 #include "harness/error.h"
+#include "harness/fault_state/required_rounds.h"
 #include "harness/io/atomic_file.h"
 #include "harness/roles.h"
+#include "harness/run/manual_recovery.h"
+#include "harness/run/recovery.h"
+#include "harness/store/run_journals.h"
 #include "harness/util/nearest.h"
 #include "harness/util/polling.h"
 #include "nemesis/executor/fsync_watch.h"
@@ -14,6 +18,7 @@
 #include "nemesis/schedule/named_rounds.h"
 #include "nemesis/schedule/plan.h"
 #include "nemesis/schedule/recovery_check.h"
+#include "nemesis/schedule/scenarios.h"
 #include "nemesis/schedule/schedule_file.h"
 
 namespace clew {
@@ -30,14 +35,20 @@ constexpr double checked_share = 0.2;  // Of the rounds of --rounds.
 }  // namespace
 
 Steering::Steering(LiveRun& run, const RunSpec& spec, FaultExecutor& faults, Feedback& feedback,
-                   AfterRound after_round, Findings findings)
+                   AfterRound after_round, Findings findings, RoundPlayer::Waits waits)
     : run_(run),
       spec_(spec),
       faults_(faults),
       feedback_(feedback),
       after_round_(std::move(after_round)),
-      findings_(std::move(findings)) {
-  if (!spec.chooses_rounds() && !spec.in_rounds) faults.add(spec.schedule);
+      findings_(std::move(findings)),
+      waits_(std::move(waits)) {
+  if (spec.in_rounds) given_ = GivenRounds::one_after_another(spec.schedule);
+  if (is_replay()) given_ = GivenRounds::as_recorded(spec.schedule);
+  if (!spec.is_steered()) player_.arm_timeline(spec.schedule);
+  available_ = spec.available_faults.value_or(
+      rounds::AvailableFaults{.has_leader = dynamic_cast<HasPrimary*>(&system_) != nullptr});
+  exam_.observe_by([this](const auto& name) { return feedback_.situations.is_observable(name); });
 }
 
 // More faults could take the majority from a cluster that lacks a member.
@@ -50,8 +61,7 @@ void Steering::need_all_members(const std::vector<FaultRecord>& round) {
 void Steering::start() {
   thread_ = std::jthread([this](const std::stop_token& stop) {
     try {
-      if (spec_.in_rounds) return play_given_rounds(stop);
-      spec_.chooses_rounds() ? steer(stop) : replay(stop);
+      pace(stop);
     } catch (const std::exception& e) {
       Incident failure{Incident::Kind::failed_fault, run_.now(), "",
                        run_.stored_text(std::string("no more faults were injected: ") + e.what())};
@@ -60,6 +70,7 @@ void Steering::start() {
       run_.record(incident_journal, failure);
       ends_load_ = spec_.in_rounds;
     }
+    remaining_experiments_ = 0;
     hold_load_until({});
     if (has_overrun_ && faults_.sleep_until(time_limit(), stop)) ends_load_ = true;
   });
@@ -69,58 +80,58 @@ void Steering::stop() try {
   thread_ = {};
   moments_.reset();
   player_.join();
-  if (std::exchange(has_stopped_, true) || !spec_.chooses_rounds()) return;
-  report_gaps();
+  if (std::exchange(has_stopped_, true)) return;
+  if (is_replay())
+    for (const rounds::Round& round : given_.remaining()) faults_.add(round);
+  if (spec_.chooses_rounds()) report_gaps();
   if (!played_.empty()) write_file_atomically(run_.setting.folder / "schedule.toml", played_);
 } catch (const std::exception& e) { run_.warn(e.what()); }
 
-// A round comes at its recorded time, or once the cluster has settled.
-void Steering::replay(const std::stop_token& stop) {
-  adapt_to(spec_.calibration.value(), std::ranges::any_of(spec_.schedule, is_recovery_check));
-  std::size_t first = 0;
-  std::vector<std::vector<FaultRecord>> rounds = split_into_rounds(spec_.schedule);
-  auto required = std::ranges::count_if(rounds, is_worth_overtime);
-  for (std::vector<FaultRecord>& round : rounds) {
-    const bool is_check = is_recovery_check(round.front());
-    if (first > 0) hold_load_if(required > 0);
-    if (is_worth_overtime(round)) --required;
-    await_all_nodes(round, stop);
-    if (!is_check) feedback_.load.end_recovery();
-    const Nanos late = std::max(run_.now() - round.front().planned, Nanos{0});
-    const std::vector<FaultRecord> played = play_from(first, std::move(round), late, stop);
-    first += played.size();
-    if (stop.stop_requested() || (!is_check && !(settle(played, stop) && await_groups(stop))))
-      return;
-    stuck_nodes_.clear();
-    after_round_(played, stop);
+void Steering::pace(const std::stop_token& stop) {
+  hold_load_for_experiments();
+  adapt_to(spec_.calibration.value_or(Calibration{}),
+           is_replay() ? std::ranges::any_of(spec_.schedule, is_recovery_check)
+                       : spec_.checks_recovery && !spec_.chooses_rounds());
+  bool is_healthy = spec_.chooses_rounds() ? prepare_choices(stop)
+                    : spec_.in_rounds      ? await_first_write(stop)
+                                           : is_replay() || play_timeline(stop);
+  while (is_healthy) {
+    std::vector<FaultRecord> round = next_round(stop);
+    if (round.empty()) break;
+    is_healthy = play_and_recover(std::move(round), stop);
   }
+  if (spec_.in_rounds) end_given_rounds(is_healthy, stop);
+  // Whoever names only experiments waits for nothing else.
+  if (is_healthy && spec_.names_scenarios && spec_.scenarios.empty() && spec_.schedule.empty() &&
+      !spec_.generates_rounds())
+    ends_load_ = true;
 }
 
-void Steering::play_given_rounds(const std::stop_token& stop) {
-  adapt_to({}, spec_.checks_recovery);
-  std::vector<std::vector<FaultRecord>> rounds = named_rounds(spec_.schedule);
-  bool is_healthy = await_first_write(stop);
-  auto round = rounds.begin();
-  for (; is_healthy && round != rounds.end() && run_.now() < time_limit(); ++round) {
-    await_all_nodes(*round, stop);
-    move_round(*round, next_millisecond() - start_of_round(*round));
-    observe(*round);
-    const std::vector<FaultRecord> played = play(*round, stop);
-    if (!stop.stop_requested()) need_all_members(played);
-    is_round_sampled_ = round + 1 == rounds.end() || is_sampled(played);
-    const bool looks = std::ranges::any_of(played, [](const FaultRecord& it) {
-      return it.looks_first || observes_moments(it) ||
-             (it.applied != never && effects_of(it).changes_membership);
+// Whether experiments follow it.
+bool Steering::play_timeline(const std::stop_token& stop) {
+  std::stop_source ending;
+  const std::stop_callback stopped(stop, [&ending] { ending.request_stop(); });
+  std::jthread timer;  // The load is held for the experiments, and not for a timeline that is late.
+  if (spec_.exam.has_rounds())
+    timer = std::jthread([&](const std::stop_token& own) {
+      if (faults_.sleep_until(spec_.time_limit, own)) ending.request_stop();
     });
-    is_healthy = is_round_sampled_ || looks ? recover_from(played, stop) : await_next_write(stop);
-    record_moments();
-  }
+  player_.play_timeline(waits_, ending.get_token());
+  exam_.learn({}, {faults_.records()});
+  if (!spec_.exam.has_rounds()) return false;
+  played_ = schedule_to_toml(spec_.schedule);
+  return !stop.stop_requested() && recover_from({}, stop);
+}
+
+void Steering::end_given_rounds(bool is_healthy, const std::stop_token& stop) {
   moments_.reset();
-  if (is_healthy && rounds.empty()) is_healthy = recover_from({}, stop);  // From its first start.
+  if (is_healthy && spec_.schedule.empty())
+    is_healthy = recover_from({}, stop);  // Its first start.
   if (is_healthy) ends_load_ = true;
-  if (round == rounds.begin()) faults_.add(spec_.schedule);  // Without a fault it must not pass.
-  if (round != rounds.end())
-    run_.not_tested({"the schedule from " + round->front().id + " on", "the run ended before it",
+  if (rounds_played_ == 0) faults_.add(spec_.schedule);  // Without a fault it must not pass.
+  if (!given_.remaining().empty())
+    run_.not_tested({"the schedule from " + given_.remaining().front().front().id + " on",
+                     "the run ended before it",
                      run_.now() >= time_limit() ? "a longer --time-limit" : ""});
 }
 
@@ -152,9 +163,10 @@ bool Steering::is_sampled(const std::vector<FaultRecord>& round) const {
   return Rng::stream(spec_.seed, "check " + round_of(round.front())).chance(checked_share);
 }
 
-void Steering::steer(const std::stop_token& stop) {
+// False after a stop or a freeze.
+bool Steering::prepare_choices(const std::stop_token& stop) {
   const Calibration calibration = measure(stop);
-  if (stop.stop_requested()) return;
+  if (stop.stop_requested()) return false;
   feedback_.load.set_calibration(calibration);
   adapt_to(calibration, spec_.checks_recovery);
   const Situations& situations = feedback_.situations;
@@ -174,65 +186,87 @@ void Steering::steer(const std::stop_token& stop) {
       .is_observable = [&](const std::string& name) { return situations.is_observable(name); },
       .has_silent_node = [this] { return feedback_.service.is_any_starting(run_.now()); }});
   // The nodes that the calibration restarted must recover like any other.
-  if (!recover_from(faults_.records(), stop)) return;
+  if (!recover_from(faults_.records(), stop)) return false;
   // The planner begins with what only a young cluster can show.
-  const bool is_young = run_.now() < planning::early_time && calibration.time_scale <= 1;
-  if ((is_young && !play_chosen_round(stop)) || !play_required_rounds(true, stop)) return;
-  // On a slow system, they may have used the time of the other essential faults.
-  const Nanos enough = std::min(run_.now() + spec_.time_limit / 2, 2 * spec_.time_limit);
-  const Nanos held =
-      gives_up_required_rounds() || essentials_.missing().empty() ? Nanos{0} : enough;
-  do {
-    hold_load_until(upgrades_.is_done() ? held : 2 * spec_.time_limit);
-  } while (play_chosen_round(stop));
+  if (run_.now() >= planning::early_time || calibration.time_scale > 1) return true;
+  std::vector<FaultRecord> first = draw(*planner_);
+  return first.empty() || play_and_recover(std::move(first), stop);
 }
 
-// It begins now. Empty if the source has none that fits before `end`.
-std::vector<FaultRecord> Steering::draw(rounds::Source& source, Nanos election, Nanos end) {
-  rounds::Draft draft{.available = spec_.available_faults.value(),
-                      .election = election,
-                      .rng = rng_,
-                      .start = next_millisecond(),
-                      .end = end};
+// It begins now, or at its recorded time. Empty if the source has none that fits.
+std::vector<FaultRecord> Steering::draw(rounds::Source& source) {
+  const Calibration measured = feedback_.load.calibration().value_or(Calibration{});
+  exam_.set_pace({measured.restart, longest_outage()});
+  // Scenarios get no overtime.
+  const Nanos end = &source == &given_ ? time_limit()
+                    : planner_ && &source == &*planner_
+                        ? spec_.time_limit + extra_time_.load() - quiet_at_end
+                        : time_limit() - quiet_at_end;
+  rounds::Draft draft{
+      .available = available_,
+      .election = measured.election > Nanos{0}
+                      ? std::max(measured.election, rounds::tuning::shortest_election)
+                      : planning::usual_election,
+      .rng = rng_,
+      .start = next_millisecond(),
+      .end = end};
   source.draw(draft);
-  omitted_steps_.merge(rounds::fit_round(draft.steps, draft.available));
+  if (&source != &given_) omitted_steps_.merge(rounds::fit_round(draft.steps, draft.available));
   move_round(draft.steps, draft.start);
   return std::move(draft.steps);
 }
 
-std::vector<FaultRecord> Steering::choose_round() {
-  const Nanos measured = feedback_.load.calibration().value().election;
-  const Nanos election = measured > Nanos{0} ? std::max(measured, rounds::tuning::shortest_election)
-                                             : planning::usual_election;
-  const Nanos end = time_limit() - quiet_at_end;
-  std::vector<FaultRecord> round = draw(upgrades_, election, end);
-  // On a quick system the scenarios bring the essential faults by themselves.
-  if (round.empty() && !has_played_essentials_ &&
-      (run_.now() >= end / 2 || planner_->is_time_scarce(end) || essentials_.aims_at_roles())) {
-    has_played_essentials_ = true;
-    round = draw(essentials_, election, end);
-  }
-  if (round.empty()) round = draw(*planner_, election, end);
-  if (round.empty()) upgrades_.hurry();
-  return round.empty() ? draw(upgrades_, election, end) : round;
+std::vector<FaultRecord> Steering::next_round(const std::stop_token& stop) {
+  hold_load_for_experiments();
+  // Until the last victim is back, the next one may be a loss that no system can bear.
+  const std::deque<rounds::Round>& given = given_.remaining();
+  if (given.empty() ? has_open_experiments() : std::ranges::any_of(given.front(), awaits_failover))
+    await_failing_nodes(run_, feedback_.service, stop);
+  if (stop.stop_requested()) return {};
+  see_leaders_of_groups();
+  std::vector<rounds::Source*> sources{&given_, &upgrades_};
+  if (has_open_experiments()) sources.push_back(&exam_);
+  if (planner_) sources.push_back(&*planner_);
+  for (rounds::Source* source : sources)
+    if (std::vector<FaultRecord> round = draw(*source); !round.empty()) return round;
+  upgrades_.hurry();
+  return draw(upgrades_);
 }
 
-// False if none fits, and after a stop or a freeze.
-bool Steering::play_chosen_round(const std::stop_token& stop) {
-  std::vector<FaultRecord> round = choose_round();
-  if (round.empty()) return false;
+// False after a stop or a freeze.
+bool Steering::play_and_recover(std::vector<FaultRecord> round, const std::stop_token& stop) {
+  const bool is_check = is_recovery_check(round.front());  // Only a replay brings these along.
+  if (is_replay() && !is_check) feedback_.load.end_recovery();
+  if (spec_.in_rounds) observe(round);
+  ++rounds_played_;
   round = play(std::move(round), stop);
   if (stop.stop_requested()) return false;
-  need_all_members(round);
-  return recover_from(round, stop);
+  if (!is_replay()) need_all_members(round);
+  if (spec_.in_rounds) return recover_from_given(round, stop);
+  return is_check || recover_from(round, stop);
 }
 
-EssentialRounds Steering::essential_rounds() const {
-  std::vector<std::string> names;
-  for (const Node& node : cluster_.nodes()) names.push_back(node.name);
-  return {spec_.names_scenarios || !spec_.chooses_rounds() ? std::vector<FaultSpec>{}
-                                                           : parse_nemesis(spec_.nemesis, names),
-          system_.facts().roles, dynamic_cast<HasPrimary*>(&system_) != nullptr};
+// With --rounds, most get only the wait for the next write.
+bool Steering::recover_from_given(const std::vector<FaultRecord>& round,
+                                  const std::stop_token& stop) {
+  is_round_sampled_ = given_.remaining().empty() || is_sampled(round);
+  const bool looks = std::ranges::any_of(round, [](const FaultRecord& it) {
+    return it.looks_first || observes_moments(it) ||
+           (it.applied != never && effects_of(it).changes_membership);
+  });
+  const bool is_healthy =
+      is_round_sampled_ || looks ? recover_from(round, stop) : await_next_write(stop);
+  record_moments();
+  return is_healthy;
+}
+
+// So that a run that is killed can be replayed. Ever more rarely, as the file grows.
+void Steering::save_round(const std::vector<FaultRecord>& round) {
+  played_ += (played_.empty() ? "" : "\n") + schedule_to_toml(round);
+  if (const Nanos now = run_.now(); now >= next_save_) {
+    write_file_atomically(run_.setting.folder / "schedule.toml", played_);
+    next_save_ = now + now / 20;
+  }
 }
 
 std::vector<FaultRecord> Steering::play(std::vector<FaultRecord> round,
@@ -240,22 +274,7 @@ std::vector<FaultRecord> Steering::play(std::vector<FaultRecord> round,
   // Only a machine that has been reached tells what it can do.
   give_up_impossible_parameters(round, cluster_, system_);
   faults_.choose_group(round);
-  played_ += (played_.empty() ? "" : "\n") + schedule_to_toml(round);
-  // So that a run that is killed can be replayed. Ever more rarely, as the file grows.
-  if (const Nanos now = run_.now(); now >= next_save_ && !spec_.in_rounds) {
-    write_file_atomically(run_.setting.folder / "schedule.toml", played_);
-    next_save_ = now + now / 20;
-  }
-  const std::size_t first = faults_.add(round);
-  rounds::Played played{play_from(first, round, {}, stop)};
-  upgrades_.learn(round, played);
-  essentials_.learn(round, played);
-  if (planner_) planner_->learn(round, played);
-  return std::move(played.steps);
-}
-
-std::vector<FaultRecord> Steering::play_from(std::size_t first, std::vector<FaultRecord> round,
-                                             Nanos late, const std::stop_token& stop) {
+  if (!spec_.in_rounds && !is_replay()) save_round(round);
   // It slows every fsync down, so it is used only in the rounds that wait for one.
   std::optional<FsyncWatch> fsyncs;
   const bool finds_snapshots = !feedback_.situations.logs_snapshots();
@@ -269,13 +288,27 @@ std::vector<FaultRecord> Steering::play_from(std::size_t first, std::vector<Faul
                        ? std::bind_front(&Events::file_operation, &faults_.events())
                        : FsyncWatch::OnOperation{});
   const Nanos held_before = load_held_until_;
+  bool demands_writes = false;
   for (const FaultRecord& step : round)
-    if (awaits_writes(step))
-      hold_load_until(std::max(load_held_until_.load(), step.planned_heal + late + quiet_at_end));
-  round = player_.play(std::move(round), first, late, stop);
+    if (awaits_writes(step)) {
+      demands_writes = true;
+      const Nanos end = step.on.event.empty() ? step.planned_heal : run_.now() + 2 * step.lasts;
+      hold_load_until(std::max(load_held_until_.load(), end + quiet_at_end));
+    }
+  rounds::Played played;
+  const auto play_steps = [&] { played.steps = player_.play(round, stop); };
+  // An experiment reads after its restart, for which some systems need their operator.
+  if (is_experiment(step_of(round.front()).scenario) && !demands_writes &&
+      std::ranges::any_of(round, [](const auto& it) { return effects_of(it).restarts_servers; }))
+    with_operator(run_, play_steps);
+  else
+    play_steps();
   hold_load_until(held_before);
-  see_outcome(round);
-  return round;
+  see_outcome(played.steps);
+  upgrades_.learn(round, played);
+  if (!stop.stop_requested()) exam_.learn(round, played);
+  if (planner_) planner_->learn(round, played);
+  return std::move(played.steps);
 }
 
 }  // namespace clew

@@ -12,40 +12,47 @@
 
 #include "harness/run/crashed_servers.h"
 #include "harness/run/feedback.h"
+#include "nemesis/exam/exam_rounds.h"
 #include "nemesis/executor/calm.h"
 #include "nemesis/executor/moment_watch.h"
 #include "nemesis/executor/round_player.h"
-#include "nemesis/planner/essential_round.h"
-#include "nemesis/planner/required_rounds.h"
+#include "nemesis/planner/given_rounds.h"
 #include "nemesis/planner/round_planner.h"
 #include "nemesis/planner/upgrade_rounds.h"
 
 namespace clew {
 
-// The pacer of a run with scenarios: calibrates, then runs one round after the other, each chosen
-// by what is still missing. It keeps schedule.toml equal to those rounds. A replay takes the
-// calibration and the rounds from there, and waits between them in the same way. So does a run
-// with --rounds, which needs no calibration.
-class Steering final : public Pacer {
+// Paces the faults of every run. It takes a round from the first of its sources that has one, has
+// it played, and waits for the cluster to recover. The sources are a given schedule, the upgrades,
+// the experiments and the scenarios. It keeps schedule.toml equal to the rounds that it has drawn.
+class Steering {
  public:
   using AfterRound =
       std::function<void(const std::vector<FaultRecord>& round, const std::stop_token& stop)>;
 
   struct Findings {
     const CrashedServers& crashes;
-    std::function<void()> on_stall;  // Before a stuck node is restarted.
+    std::function<void()> on_stall;       // Before a stuck node is restarted.
+    std::function<bool()> has_violation;  // One that will fail the run.
   };
 
+  // Each round, or each fault on the clock, is postponed by `waits`.
   Steering(LiveRun& run, const RunSpec& spec, FaultExecutor& faults, Feedback& feedback,
-           AfterRound after_round, Findings findings);
+           AfterRound after_round, Findings findings, RoundPlayer::Waits waits);
+  Steering(const Steering&) = delete;
+  Steering& operator=(const Steering&) = delete;
+  ~Steering() = default;
 
-  void start() override;
-  void stop() override;
-  bool awaits_node() const override { return awaits_node_; }
-  bool ends_load() const override { return ends_load_; }
-  Nanos extra_time() const override {
-    return std::max(extra_time_.load(), load_held_until_.load() - spec_.time_limit);
-  }
+  void start();
+  // Returns when each fault in force has been healed, or the executor is frozen. Idempotent.
+  void stop();
+  // Whether the load must go on past its time limit, to show a stall.
+  bool awaits_node() const { return awaits_node_; }
+  bool ends_load() const { return ends_load_; }  // Before its time limit.
+  // What the load gets beyond its time limit: for experiments, and for the time that findings took.
+  Nanos extend_load();
+  int remaining_experiments() const { return remaining_experiments_; }
+  Exam exam() const;  // After stop(), or from AfterRound.
 
  private:
   static constexpr Nanos status_interval = std::chrono::milliseconds(10);
@@ -53,15 +60,22 @@ class Steering final : public Pacer {
   Nanos next_millisecond() const {
     return std::chrono::ceil<std::chrono::milliseconds>(run_.now());
   }
-  Nanos time_limit() const { return spec_.time_limit + extra_time(); }
+  Nanos time_limit() const {
+    return std::max(spec_.time_limit + extra_time_.load(), load_held_until_.load());
+  }
+  bool is_replay() const {
+    return spec_.calibration && !spec_.chooses_rounds() && !spec_.in_rounds;
+  }
   static void need_all_members(const std::vector<FaultRecord>& round);
 
-  void steer(const std::stop_token& stop);
-  std::vector<FaultRecord> draw(rounds::Source& source, Nanos election, Nanos end);
-  std::vector<FaultRecord> choose_round();
-  bool play_chosen_round(const std::stop_token& stop);
-  void replay(const std::stop_token& stop);
-  void play_given_rounds(const std::stop_token& stop);
+  void pace(const std::stop_token& stop);
+  bool play_timeline(const std::stop_token& stop);
+  bool prepare_choices(const std::stop_token& stop);
+  std::vector<FaultRecord> draw(rounds::Source& source);
+  std::vector<FaultRecord> next_round(const std::stop_token& stop);
+  bool play_and_recover(std::vector<FaultRecord> round, const std::stop_token& stop);
+  bool recover_from_given(const std::vector<FaultRecord>& round, const std::stop_token& stop);
+  void end_given_rounds(bool is_healthy, const std::stop_token& stop);
   void observe(const std::vector<FaultRecord>& round);
   void record_moments();
   void see_fsync(const std::string& node, const std::string& path);
@@ -86,26 +100,20 @@ class Steering final : public Pacer {
   bool serves_after(const std::string& fault, const std::string& node, const std::stop_token& stop);
   void make_up_for(Nanos lost);
 
-  RequiredRounds required_rounds() const;
-  std::vector<RequiredRounds::Round> unplayed_required_rounds() const;
-  bool play_required_rounds(bool may_restart, const std::stop_token& stop);
-  void hold_load_for_required_rounds();
-  void hold_load_if(bool needs_time);
+  bool has_open_experiments() const;
+  void hold_load_for_experiments();
   void hold_load_until(Nanos time);
-  void await_all_nodes(const std::vector<FaultRecord>& round, const std::stop_token& stop);
+  void see_leaders_of_groups();
+  Nanos longest_outage() const;
   // One finding is enough, as each takes a minute, unless it may be waived.
-  bool gives_up_required_rounds() const {
-    return has_missed_writes_ && !spec_.waivers.may_waive_stall();
-  }
+  bool gives_up_on_writes() const { return has_missed_writes_ && !spec_.waivers.may_waive_stall(); }
   void see_outcome(const std::vector<FaultRecord>& round);
 
   Calibration measure(const std::stop_token& stop);
-  void play_essentials_early(const std::stop_token& stop);
-  EssentialRounds essential_rounds() const;
+  FaultRecord kill_of_leader(int number) const;
   Nanos await_restart(const FaultRecord& kill, const std::stop_token& stop) const;
   std::vector<FaultRecord> play(std::vector<FaultRecord> round, const std::stop_token& stop);
-  std::vector<FaultRecord> play_from(std::size_t first, std::vector<FaultRecord> round, Nanos late,
-                                     const std::stop_token& stop);
+  void save_round(const std::vector<FaultRecord>& round);
 
   LiveRun& run_;
   const RunSpec& spec_;
@@ -113,17 +121,22 @@ class Steering final : public Pacer {
   Feedback& feedback_;
   const AfterRound after_round_;
   const Findings findings_;
+  const RoundPlayer::Waits waits_;
   Cluster& cluster_ = run_.setting.cluster;
   System& system_ = run_.setting.system;
   Calm calm_{faults_};
   RoundPlayer player_{faults_};
   std::optional<MomentWatch> moments_{};  // Of the current round.
   // The sources of its rounds. Each learns from all rounds.
-  UpgradeRounds upgrades_{spec_.schedule, spec_.time_limit * 4 / 5};
-  EssentialRounds essentials_ = essential_rounds();
+  GivenRounds given_{};
+  UpgradeRounds upgrades_{spec_.chooses_rounds() ? spec_.schedule : std::vector<FaultRecord>{},
+                          spec_.time_limit * 4 / 5};
+  ExamRounds exam_{spec_.exam};
   std::optional<RoundPlanner> planner_{};  // Once it has calibrated.
   Rng rng_ = Rng::stream(spec_.seed, "round planner");
-  bool has_played_essentials_ = false;
+  rounds::AvailableFaults available_{};
+  int rounds_played_ = 0;
+  std::atomic<int> remaining_experiments_{0};
   std::string played_{};  // As schedule.toml has it.
   Nanos next_save_{};
   bool checks_recovery_ = false;
@@ -133,7 +146,8 @@ class Steering final : public Pacer {
   int leader_disputes_ = 0;  // In a row.
   int recovery_checks_ = 0, restores_ = 0;
   std::atomic<Nanos> extra_time_{}, load_held_until_{};
-  bool has_overrun_ = false;        // The load was held past its time, and does not end by itself.
+  std::atomic<bool> has_overrun_{
+      false};                       // The load was held past its time, and does not end by itself.
   bool has_missed_writes_ = false;  // Under a fault that awaited them.
   std::set<std::string> stuck_nodes_{}, abandoned_nodes_{};
   bool has_stopped_ = false;

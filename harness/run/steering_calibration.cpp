@@ -7,7 +7,6 @@
 #include "harness/roles.h"
 #include "harness/run/steering.h"
 #include "harness/util/nearest.h"
-#include "nemesis/planner/essential_round.h"
 
 namespace clew {
 namespace {
@@ -21,25 +20,25 @@ constexpr Nanos quick_failover = std::chrono::milliseconds(1500);
 constexpr Nanos unscaled_election = std::chrono::milliseconds(200);
 constexpr Nanos status_timeout = std::chrono::milliseconds(250);
 
+}  // namespace
+
 // A leader that keeps its data in memory is paused instead. Without a leader, it hits any node that
 // has clients.
-FaultRecord kill_of_leader(int number, Nanos start, const System& system,
-                           const RequiredRounds& required) {
-  const SystemFacts facts = system.facts();
-  const bool has_leader = dynamic_cast<const HasPrimary*>(&system) != nullptr;
+FaultRecord Steering::kill_of_leader(int number) const {
+  const SystemFacts facts = system_.facts();
+  const bool has_leader = available_.has_leader, kills = !contains(facts.lacks, "persistence");
   const NodeRole* role = client_role(facts.roles);
   const std::string any = role == nullptr ? "one" : "one@" + role->name;
   const std::string id = std::string(calibration_scenario) + "#" + std::to_string(number) +
                          (has_leader ? "/leader" : "/node");
-  FaultRecord kill = required.failover_step(
-      id, contains(facts.lacks, "persistence") ? "pause" : "kill", has_leader ? "leader" : any);
-  if (!has_leader || !required.tests_failover(kill.fault)) kill.planned_heal = longest_election;
-  kill.planned = start;
-  kill.planned_heal += start;
+  FaultRecord kill =
+      until_failover(id, kills ? "kill" : "pause", has_leader ? "leader" : any, longest_outage());
+  if (!has_leader || !spec_.exam.is_open(kills ? "leader-killed" : "leader-paused"))
+    kill.planned_heal = longest_election;
+  kill.planned = next_millisecond();
+  kill.planned_heal += kill.planned;
   return kill;
 }
-
-}  // namespace
 
 // The workload's own writes must succeed too, and their cold start is no measure.
 bool Steering::await_first_write(const std::stop_token& stop) {
@@ -65,17 +64,14 @@ Calibration Steering::measure(const std::stop_token& stop) {
   }
   if (calibrate(measured, load.rate(), spec_.calibrates_rate).rate < spec_.rate)
     load.see_saturation();
-  hold_load_for_required_rounds();
-  play_essentials_early(stop);
   int samples = 0;
   for (int number = 1; number <= 2 && measured.election + measured.restart < quick_failover;
        ++number) {
     // The first victim may still be starting, although another node has served its clients.
-    if (number > 1 && hold_back_) hold_back_(stop);
+    if (number > 1 && waits_.hold_back) waits_.hold_back(stop);
     if (has_missed_writes_ || !await_calm({}, stop)) break;
-    const FaultRecord kill =
-        play({kill_of_leader(number, next_millisecond(), system_, required_rounds())}, stop)
-            .front();
+    see_leaders_of_groups();
+    const FaultRecord kill = play({kill_of_leader(number)}, stop).front();
     const std::optional<Nanos> acknowledged = load.write_acknowledged();
     // Some clusters need every node.
     if (kill.applied == never || !acknowledged || has_missed_writes_) break;
@@ -87,18 +83,6 @@ Calibration Steering::measure(const std::stop_token& stop) {
   measured.election /= std::max(samples, 1);
   measured.restart /= std::max(samples, 1);
   return calibrate(measured, load.rate(), spec_.calibrates_rate);
-}
-
-// Where a single restart may take most of the run, the faults that need none come before it.
-void Steering::play_essentials_early(const std::stop_token& stop) {
-  if (2 * system_.facts().slowest_start < spec_.time_limit || stop.stop_requested() ||
-      !play_required_rounds(false, stop))
-    return;
-  if (run_.now() >= spec_.time_limit / 3) return;
-  essentials_.allow_restarts(false);
-  const std::vector<FaultRecord> round = draw(essentials_, longest_election, spec_.time_limit / 2);
-  essentials_.allow_restarts(true);
-  if (!round.empty()) play(round, stop);
 }
 
 // Zero if the node never reports: then it says nothing about the system's speed.

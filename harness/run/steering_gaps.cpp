@@ -1,7 +1,6 @@
 // What a steered run has left untested.
 
 #include <algorithm>
-#include <map>
 
 #include "harness/run/steering.h"
 #include "harness/util/nearest.h"
@@ -11,25 +10,17 @@
 namespace clew {
 
 void Steering::report_gaps() const {
-  std::map<std::string, std::vector<std::string>> required;  // By scenario.
-  for (const RequiredRounds::Round& round : unplayed_required_rounds())
-    required[step_of(round.front()).scenario].push_back(step_of(round.front()).step + " (" +
-                                                        round.front().target + ")");
-  for (const auto& [scenario, faults] : required)
-    run_.not_tested(
-        {"the round " + scenario + ": " + join(faults, ", "),
-         has_missed_writes_ ? "writes stopped under an earlier fault" : "the run ended before it",
-         has_missed_writes_ ? "" : "a longer --time-limit", unplayed_gap_topic + (":" + scenario)});
   const std::vector<std::string> scenarios =
       spec_.chosen_scenarios(planner_ ? checks_recovery_ : spec_.checks_recovery);
   const std::vector<std::string> unplayed = planner_ ? planner_->unplayed() : scenarios;
   if (!unplayed.empty()) {
     const std::size_t all = scenarios.size() + spec_.available_faults.value().named_rounds.size();
-    const auto seconds = static_cast<std::size_t>(
-        std::chrono::ceil<std::chrono::seconds>(std::min(spec_.time_limit, run_.now())).count());
-    // With a tenth to spare, rounded up to ten seconds.
+    const auto seconds =
+        static_cast<std::size_t>(std::chrono::ceil<std::chrono::seconds>(run_.now()).count());
+    // At the pace of the rounds so far, with a tenth to spare, rounded up to ten seconds.
+    const auto rounds = static_cast<std::size_t>(std::max(rounds_played_, 1));
     const std::size_t needed =
-        (seconds * all * 11 / 10 / std::max<std::size_t>(all - unplayed.size(), 1) + 9) / 10 * 10;
+        (seconds * (rounds + unplayed.size()) * 11 / 10 / rounds + 9) / 10 * 10;
     const bool ran_out = run_.now() >= spec_.time_limit;
     run_.not_tested(
         {std::to_string(unplayed.size()) + " of " + std::to_string(all) + " scenarios",

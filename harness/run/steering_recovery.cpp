@@ -49,19 +49,24 @@ bool Steering::await_next_write(const std::stop_token& stop) {
   Calm writes(faults_);
   writes.limit_straggler_wait({});
   with_operator(run_, [&] { writes.await("", {}, stop); });
-  if (hold_back_) hold_back_(stop);
+  if (waits_.hold_back) waits_.hold_back(stop);
   return goes_on(stop);
 }
 
 // False after a stop or a freeze.
 bool Steering::recover_from(const std::vector<FaultRecord>& round, const std::stop_token& stop) {
   if (!settle(round, stop) || !await_groups(stop)) return false;
+  if (is_replay()) {  // Its schedule has the rounds that would follow here.
+    stuck_nodes_.clear();
+    after_round_(round, stop);
+    return true;
+  }
   record_recovery(round, stop);
   restore_nodes(stop);
   check_recovery(round, stop);
   after_round_(round, stop);
   sleep_for(feedback_.load.end_recovery(), stop);
-  if (hold_back_) hold_back_(stop);
+  if (waits_.hold_back) waits_.hold_back(stop);
   return true;
 }
 

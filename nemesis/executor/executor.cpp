@@ -14,6 +14,7 @@
 #include "harness/secrets/redact.h"
 #include "harness/util/polling.h"
 #include "harness/util/text.h"
+#include "nemesis/ends_by_itself.h"
 #include "nemesis/progress_wait.h"
 #include "nemesis/schedule/plan.h"
 #include "nemesis/targets.h"
@@ -331,7 +332,8 @@ void FaultExecutor::watch(std::size_t index, const std::stop_token& stop) {
   };
   const Nanos began = now_();
   do { look(false); } while (!seen && !await_heal(index, next_look(began, now_()), stop));
-  if (seen) await_heal(index, never, stop);
+  const auto* task = dynamic_cast<const EndsByItself*>(entry(index).fault.get());
+  if (seen && (task == nullptr || !task->ends_by_itself())) await_heal(index, never, stop);
   if (arena_.groups != nullptr && awaits_writes(record(index))) await_groups(stop);
   entry(index).has_stalled = !await_done(index, stop) &&
                              entry(index).fault->overtime() >= ProgressWait::in_partial_network;
@@ -374,6 +376,7 @@ bool FaultExecutor::await_heal(std::size_t index, Nanos latest, const std::stop_
   if (plan.until.event.empty()) {
     if (!sleep_until(until, stop)) return true;
   } else if (const auto event = events_.await(index, Events::Edge::until, until, stop)) {
+    update(index, "", [](FaultRecord& changed) { changed.saw_until = true; });
     sleep_until(std::min(plan.planned_heal, event->time + plan.until.delay), stop);
     return true;
   }

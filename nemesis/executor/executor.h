@@ -28,29 +28,8 @@ std::vector<std::string> heal_everything(Arena& arena, const std::vector<std::st
 
 inline constexpr Nanos look_every = std::chrono::milliseconds(10);
 
-// Decides when each fault is due, and has a FaultExecutor execute it.
-class Pacer {
- public:
-  virtual ~Pacer() = default;
-  virtual void start() = 0;
-  // Returns when each fault in force has been healed, or the executor is frozen. Idempotent.
-  virtual void stop() = 0;
-  // Whether the load must go on past its time limit, to show a stall.
-  virtual bool awaits_node() const { return false; }
-  virtual bool ends_load() const { return false; }  // Before its time limit.
-  // What the load gets beyond its time limit, for the time that findings have taken.
-  virtual Nanos extra_time() const { return {}; }
-  // Before start(): each round, or each fault on the clock, is postponed until `wait` returns.
-  void hold_back_by(std::function<void(const std::stop_token&)> wait) {
-    hold_back_ = std::move(wait);
-  }
-
- protected:
-  std::function<void(const std::stop_token&)> hold_back_{};
-};
-
 // Takes a fault through its life: inject, verify, heal, verify the heal. Thread-safe; each fault
-// belongs to one thread of a Pacer.
+// belongs to one thread of the RoundPlayer.
 //
 // A fault that cannot be injected is recorded as such, and the run goes on. The
 // injection may take up to half of the time the fault was planned to last; one
@@ -86,7 +65,7 @@ class FaultExecutor {
   // From now on no membership fault is healed: each would wait in vain for a leader.
   void give_up_on_quorum() { is_quorum_lost_ = true; }
   std::stop_token frozen() const { return freezing_.get_token(); }
-  // After the pacer has stopped. Returns what went wrong beyond what the records tell: what could
+  // After the player has stopped. Returns what went wrong beyond what the records tell: what could
   // not be put back, a server that had died by itself, a journal that could not be written.
   // Idempotent.
   std::vector<std::string> heal_all();

@@ -2,6 +2,7 @@ clew_library(clew_faults PLUGINS
   SOURCES
     absent_learner.cpp
     ask.cpp
+    canary.cpp
     client_pause.cpp
     clock.cpp
     compact.cpp

@@ -18,13 +18,15 @@ class Elect final : public Fault {
   static constexpr std::string_view summary =
       "makes the target the leader, by a leadership transfer or by cutting links until it wins an "
       "election";
-  static constexpr std::array<OptionSpec, 3> options{{
+  static constexpr std::array<OptionSpec, 4> options{{
       {"responds-within", OptionSpec::Kind::duration, "",
        "wait at most this long for the node to respond before the election"},
       {"no-transfer", OptionSpec::Kind::flag, "",
        "cut links, even if the system can transfer its leadership"},
       {"once", OptionSpec::Kind::flag, "",
        "do not request a second transfer if the first one fails"},
+      {"stale", OptionSpec::Kind::flag, "",
+       "the target is behind and should lose: until the heal, the others reach only the target"},
   }};
 
   // It may cut any link, and the cut changes. Declaring no cut keeps the liveness checks from
@@ -34,7 +36,8 @@ class Elect final : public Fault {
   explicit Elect(const Options& given)
       : responds_within_(duration_or_zero(given, "responds-within")),
         may_transfer_(!given.flag("no-transfer")),
-        may_retry_(!given.flag("once")) {}
+        may_retry_(!given.flag("once")),
+        is_stale_(given.flag("stale")) {}
 
   std::vector<std::string> targets() const override { return node_targets(); }
   bool in_all() const override { return false; }
@@ -55,6 +58,10 @@ class Elect final : public Fault {
                  .owner = order.id,
                  .may_transfer = may_transfer_,
                  .may_retry = may_retry_};
+    if (is_stale_) {
+      election_.open_only_links_of_node(arena);
+      return hit_nodes({election_.node});
+    }
     if (responds_within_ > Nanos{0})
       await_status(arena, election_.node, std::min(deadline, Clock::now() + responds_within_));
     // Applied even if the node does not lead yet: the cluster was disturbed, and it may still win.
@@ -64,6 +71,7 @@ class Elect final : public Fault {
 
   Evidence verify(Arena& arena) override {
     const std::string& node = election_.node.name;
+    if (is_stale_) return {.holds = true, .text = "only the links of " + node + " are open"};
     if (!claims_to_lead(arena, election_.node, Clock::now() + status_timeout))
       return {.text = node + " does not lead" + (obstacle_.empty() ? "" : ": " + obstacle_)};
     election_.end(arena);
@@ -80,7 +88,7 @@ class Elect final : public Fault {
   static constexpr Nanos status_timeout = std::chrono::milliseconds(300);
 
   Nanos responds_within_;
-  bool may_transfer_, may_retry_;
+  bool may_transfer_, may_retry_, is_stale_;
   Election election_;
   std::string obstacle_;
 };

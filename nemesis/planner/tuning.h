@@ -72,21 +72,6 @@ inline constexpr auto notable_stall = 500ms;
 // After so many rounds have waited in vain for an event that never came, no other waits for it.
 inline constexpr int vain_waits = 3;
 
-// The essential faults get at most this share of the time that is left. One at the leader ends once
-// so many writes have succeeded elsewhere.
-inline constexpr double essential_share = 0.7;
-inline constexpr int writes_of_successor = 12;
-
-// ---- The required rounds
-
-// They outlast the limit of the liveness check by this much, which counts up to the last request.
-inline constexpr auto liveness_margin = 8s;
-// Longer than any liveness limit, so that a server cannot wait until its clock has caught up.
-inline constexpr const char* clock_jump = "30m";
-// A few heartbeats, after which the other nodes know of a wrong clock.
-inline constexpr auto shortest_clock_notice = 300ms, longest_clock_notice = 1500ms;
-inline constexpr auto stale_read_time = 300ms;  // At the old leader, after its successor's writes.
-
 // ---- What a round costs before it has been measured ----
 
 inline constexpr auto pause = 500ms;           // Until the cluster has settled after it.

@@ -15,4 +15,5 @@ clew_library(clew_schedule
 
 clew_embed_texts(clew_schedule scenario_files ${PROJECT_SOURCE_DIR}/nemesis/scenarios/*.toml)
 clew_embed_texts(clew_schedule regression_files ${PROJECT_SOURCE_DIR}/nemesis/scenarios/regressions/*.toml)
+clew_embed_texts(clew_schedule experiment_files ${PROJECT_SOURCE_DIR}/nemesis/experiments/*.toml)
 clew_embed_texts(clew_schedule part_files ${PROJECT_SOURCE_DIR}/nemesis/scenarios/parts/parts.toml)

@@ -18,6 +18,22 @@ std::vector<std::vector<FaultRecord>> named_rounds(const std::vector<FaultRecord
   return rounds;
 }
 
+std::vector<std::vector<FaultRecord>> split_into_rounds(const std::vector<FaultRecord>& schedule) {
+  std::vector<std::vector<FaultRecord>> rounds;
+  Nanos end{};  // Of the last round's steps on the clock.
+  for (const FaultRecord& step : schedule) {
+    const bool is_timed = step.on.event.empty();
+    if (rounds.empty() ||
+        (is_timed && (step.planned > end || round_of(step) != round_of(rounds.back().front())))) {
+      rounds.emplace_back();
+      end = {};
+    }
+    rounds.back().push_back(step);
+    if (is_timed) end = std::max(end, step.planned_heal);
+  }
+  return rounds;
+}
+
 Nanos start_of_round(const std::vector<FaultRecord>& round) {
   Nanos start = never;
   for (const FaultRecord& step : round)

@@ -7,6 +7,7 @@
 
 #include "harness/error.h"
 #include "harness/util/nearest.h"
+#include "harness/util/text.h"
 #include "nemesis/schedule/schedule_file.h"
 #include "nemesis/targets.h"
 
@@ -22,16 +23,30 @@ const std::map<std::string, std::string_view> scenario_files{
 #include "scenario_files.inc"
 };
 const std::map<std::string, std::string_view> regression_files{
-#include "harness/util/text.h"
 #include "regression_files.inc"
 };
+const std::map<std::string, std::string_view> experiment_files{
+#include "experiment_files.inc"
+};
+
+std::vector<std::string> names_in(const std::map<std::string, std::string_view>& files) {
+  std::vector<std::string> names;
+  for (const auto& [file, text] : files) names.push_back(file.substr(0, file.rfind('.')));
+  std::ranges::sort(names);
+  return names;
+}
+
+}  // namespace
 
 std::string scenario_text(const std::string& name) {
+  if (is_experiment(name)) return std::string(experiment_files.at(name + ".toml"));
   const auto scenario = scenario_files.find(name + ".toml");
   if (scenario == scenario_files.end())
     throw UsageError(unknown_name("scenario", name, scenario_names()));
   return std::string(scenario->second);
 }
+
+namespace {
 
 struct ParsedScenario {
   ScenarioTraits traits;
@@ -62,12 +77,11 @@ void put_behind(const std::string& round, Trigger& trigger) {
 
 }  // namespace
 
-std::vector<std::string> scenario_names() {
-  std::vector<std::string> names;
-  for (const auto& [file, text] : scenario_files) names.push_back(file.substr(0, file.rfind('.')));
-  std::ranges::sort(names);
-  return names;
-}
+std::vector<std::string> scenario_names() { return names_in(scenario_files); }
+
+std::vector<std::string> experiment_names() { return names_in(experiment_files); }
+
+bool is_experiment(const std::string& name) { return experiment_files.contains(name + ".toml"); }
 
 bool is_regression(const std::string& name) { return regression_files.contains(name + ".toml"); }
 

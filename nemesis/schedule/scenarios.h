@@ -14,6 +14,11 @@ namespace clew {
 std::vector<std::string> scenario_names();
 // It was written for a single bug, so a run has it only by name.
 bool is_regression(const std::string& name);
+// The files of nemesis/experiments have the same form, so the functions below take their names too.
+std::vector<std::string> experiment_names();
+bool is_experiment(const std::string& name);
+
+std::string scenario_text(const std::string& name);
 std::string scenario_summary(const std::string& name);  // The first paragraph of its file.
 ScenarioTraits scenario_traits(const std::string& name);
 

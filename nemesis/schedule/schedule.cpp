@@ -50,6 +50,7 @@ FaultSpec parse_part(const std::string& part, std::span<const std::string> nodes
     spec.kind = part.substr(colon + 1);
     Names known = scenario_names();
     for (const rounds::RoundKind& source : rounds::generated_rounds()) known.push_back(source.name);
+    std::ranges::copy(experiment_names(), std::back_inserter(known));
     if (!contains(known, spec.kind))
       throw UsageError("--nemesis: " + unknown_name("scenario", spec.kind, known));
     return spec;

@@ -247,7 +247,7 @@ ScenarioTraits read_traits(const std::string& where, const toml::table& root) {
         if (!contains(situation_names(), traits.aims.back()))
           fail(where, aim, unknown_name("situation", traits.aims.back(), situation_names()));
       }
-    } else if (name != "fault" && name != "bug") {  // [bug] is for `clew reproduce`.
+    } else if (name != "fault" && name != "bug" && name != "experiment") {  // Others read these.
       fail(where, value,
            unknown_name("table", std::string(name.str()), {"fault"}) +
                "; a schedule is a list of [[fault]]");

@@ -6,8 +6,9 @@
 
 #include "harness/campaigns/explore/run_options.h"
 #include "harness/campaigns/explore/tuning.h"
-#include "harness/fault_state/round_step.h"
+#include "harness/fault_state/required_rounds.h"
 #include "harness/sim/kernel/world.h"
+#include "harness/util/nearest.h"
 #include "nemesis/rounds/round_variations.h"
 #include "nemesis/rounds/tuning.h"
 #include "nemesis/schedule/named_rounds.h"
@@ -23,16 +24,21 @@ const std::string measuring_step = "election#0/partition";
 // Below the limit of the liveness check, for a system that need not fail over.
 constexpr Nanos longest_election = std::chrono::seconds(50);
 
-// It ends with the first write of a new leader. If the system must have one, it tests that too.
-FaultRecord measuring_cut(const RequiredRounds& required) {
-  FaultRecord cut =
-      required.failover_step(measuring_step, "partition", required.has_leader ? "leader" : "one");
+// It ends with the first write of a new leader.
+FaultRecord measuring_cut(bool has_leader) {
+  FaultRecord cut = until_failover(measuring_step, "partition", has_leader ? "leader" : "one", {});
   cut.until.count = 1;
-  // A test of failover would wait for all groups, which takes longer than an election.
-  if (!required.has_leader || !required.tests_failover(cut.fault) ||
-      !required.group_leaders.empty())
-    cut.planned_heal = longest_election;
+  cut.planned_heal = longest_election;
   return cut;
+}
+
+// A search cannot see who leads each group, so it hits each node.
+ExamPlan exam_of(const Subject& subject) {
+  ExamPlan plan = subject.exam();
+  for (ExamPlan::Entry& entry : plan.entries)
+    if (std::exchange(entry.is_for_each_group, false))
+      entry.targets = subject.sizes().front().available.nodes;
+  return plan;
 }
 
 // The quickest of the failovers, since a split vote doubles one. Nothing if no write succeeded
@@ -54,7 +60,14 @@ RunPlanner::RunPlanner(const Subject& subject, std::uint64_t seed, const std::st
       seed_(seed),
       shard_(shard),
       sweep_(subject.sizes().front().available, parse_shard(shard).index - 1,
-             parse_shard(shard).count) {
+             parse_shard(shard).count),
+      exam_(exam_of(subject)) {
+  exam_.set_pace(
+      {.longest_outage =
+           std::max(progress_limit, subject.system().facts().slowest_start + progress_limit / 2)});
+  exam_.observe_by([&subject](const std::string& situation) {
+    return !contains(subject.sizes().front().available.unobservable, situation);
+  });
   const rounds::AvailableFaults& available = subject.sizes().front().available;
   const bool has_faults = available.named_rounds.empty() && !available.faults.empty();
   accounts_[sweep_account].is_open = has_faults && sweep_.has_operations();
@@ -132,33 +145,37 @@ RunPlanner::Run RunPlanner::draw(const RunShape& shape, const std::vector<std::s
       .chance_to_keep = [&](const auto& round) { return repeats_.weight(round); },
       .first_start = first_start};
   for (const std::size_t it : accounts) setting.sources.push_back(accounts_.at(it).source);
+  // The experiments share the time of the scenarios.
+  if (runs_ > 0 && shape.variant == &subject_.sizes().front() &&
+      std::ranges::count(accounts, generated_account) > 0)
+    setting.sources.push_back(&exam_);
   rounds::DrawnSchedule drawn = draw_rounds(setting);
   return {plan_run(subject_, shape, std::move(drawn.steps), election_, length, setting.seed), shape,
           std::move(drawn.sources)};
 }
 
-// After the required rounds it has one round of each source.
+// After the quick experiments it has one round of each source.
 RunPlanner::Run RunPlanner::first_run() {
   const TestArguments& test = subject_.test();
   Rng rng = Rng::stream(seed_, "first run of " + shard_);
   Run run = draw(variations_.next({}, rng), accounts_by_use(), {}, nullptr);
   RunPlan& plan = run.plan;
   if (test.simulated) subject_.set(plan, "latency", "3ms");  // An election may be far quicker.
-  const RequiredRounds required = subject_.required_rounds();
+  const rounds::AvailableFaults& available = run.shape.variant->available;
   std::vector<FaultRecord> first;
-  if (run.shape.variant->available.nodes.size() > 2) {
+  if (available.nodes.size() > 2) {
     // No client may be stuck in a request while the others could serve it.
     subject_.set(plan, "read-timeout", "400ms");
     plan.options.erase("patient-writers");
-    first.push_back(measuring_cut(required));
+    first.push_back(measuring_cut(available.has_leader));
   } else {
     election_ = rounds::tuning::shortest_election;  // So small a cluster has none.
   }
-  for (const RequiredRounds::Round& round : required.all())
-    std::ranges::copy_if(round, std::back_inserter(first), [&](const FaultRecord& step) {
-      return first.empty() || !awaits_failover(first.front()) ||
-             step_of(step).scenario != failover_scenario || step.fault != "partition";
-    });
+  exam_.allow_only_quick(true);
+  const rounds::DrawnSchedule quick =
+      rounds::draw_rounds({available, election_, never, plan.seed, {&exam_}});
+  exam_.allow_only_quick(false);
+  first.insert(first.end(), quick.steps.begin(), quick.steps.end());
   // The load ends with the last round, so only a slow system takes this time.
   plan.time_limit +=
       std::ssize(named_rounds(first)) * (test.simulated ? longest_election : longest_election / 4) +
@@ -238,12 +255,15 @@ void RunPlanner::learn(const Run& run, const TrialResult& trial) {
   const rounds::Played played = played_in(trial);
   if (const std::optional<Nanos> election = measured_election(played.steps); election && runs_ == 0)
     election_ = std::max(rounds::tuning::shortest_election, in_elections(1, *election));
+  exam_.learn({}, played);
   if (played.steps.empty()) variations_.put_back(run.shape);
   if (subject_.test().simulated) costs_.see(run.plan, trial);
   if (run.sources.empty()) return;
-  // The required rounds may last a minute, so no cell plays them again.
+  // An experiment may last a minute, so no cell plays it again.
   std::vector<FaultRecord> drawn = run.plan.schedule;
-  std::erase_if(drawn, [&](const FaultRecord& it) { return !run.sources.contains(round_of(it)); });
+  std::erase_if(drawn, [&](const FaultRecord& it) {
+    return !run.sources.contains(round_of(it)) || run.sources.at(round_of(it)) == &exam_;
+  });
   for (Account& it : accounts_) it.source->learn(drawn, played);
   charge(run, trial);
 }
@@ -260,7 +280,7 @@ void RunPlanner::charge(const Run& run, const TrialResult& trial) {
             times.at(i) += static_cast<double>((length_as_played(round) + election_).count());
             ++accounts_.at(i).done.rounds;
           }
-  if (!run.turn) return;  // The first run is mostly for the required rounds.
+  if (!run.turn) return;  // The first run is mostly for experiments.
   if (!subject_.test().simulated)
     usual_use_ = std::chrono::duration<double>(trial.took).count();
   else if (trial.calls > 0)

@@ -13,6 +13,7 @@
 #include "harness/campaigns/explore/trial.h"
 #include "harness/campaigns/explore/variations.h"
 #include "harness/campaigns/shards/shard.h"
+#include "nemesis/exam/exam_rounds.h"
 #include "nemesis/rounds/generated_rounds.h"
 #include "nemesis/rounds/random_schedule.h"
 #include "nemesis/rounds/swarm.h"
@@ -23,7 +24,8 @@ namespace clew::explore {
 
 // Draws the runs of a search. Three sources of rounds share the time equally: the sweep, the
 // generated rounds with the scenarios, and the swarm. The one that has used least gets the next
-// run. Where runs are few, all three share each run.
+// run. Where runs are few, all three share each run. The experiments are spread over the first
+// runs.
 class RunPlanner {
  public:
   struct Run {
@@ -75,6 +77,7 @@ class RunPlanner {
   rounds::Sweep sweep_;
   rounds::GeneratedRounds generated_{};
   rounds::Swarm swarm_{};
+  ExamRounds exam_;
   std::array<Account, 3> accounts_{
       {{&sweep_, {"sweep"}}, {&generated_, {"generated"}}, {&swarm_, {"swarm"}}}};
   Variations variations_{subject_};

@@ -8,11 +8,12 @@
 #include "harness/cli/test_runs.h"
 #include "harness/error.h"
 #include "harness/run/available_faults.h"
-#include "harness/run/fault_limits.h"
+#include "harness/run/exam_planning.h"
 #include "harness/sim/simulation.h"
 #include "harness/systems/described/described_system.h"
 #include "harness/util/nearest.h"
 #include "harness/util/text.h"
+#include "nemesis/exam/experiment.h"
 #include "nemesis/rounds/round_kind.h"
 #include "nemesis/schedule/optional_steps.h"
 #include "nemesis/targets.h"
@@ -80,19 +81,14 @@ Subject::Subject(const Words& words, const Voice& voice)
   system_ = prepared_system(test_, voice);
   sizes_.push_back({test_, faults_for(test_, *system_)});
   add_variants();
-}
-
-RequiredRounds Subject::required_rounds() const {
-  constexpr int writes = 3;  // The load is light.
-  const auto& [test, available] = sizes_.front();
-  return {.asked = available.named_rounds.empty() ? available.kinds() : std::vector<FaultSpec>{},
-          .targets = failover_targets(
-              *system_, test.nodes, test.concurrency.value_or(static_cast<int>(test.nodes.size()))),
-          .group_leaders = group_leaders(*system_, test.nodes),
-          .has_leader = available.has_leader,
-          .longest_outage =
-              std::max(progress_limit, system_->facts().slowest_start + progress_limit / 2),
-          .writes = writes};
+  // The time limit is of one run, and the experiments are spread over many.
+  RunOptions whole = sizes_.front().test;
+  whole.time_limit = shortest_full_exam;
+  const AvailableFaults& available = sizes_.front().available;
+  const std::string nemesis = !available.named_rounds.empty() ? ""
+                              : available.are_faults_named    ? whole.nemesis
+                                                              : "scenario,clock";
+  exam_ = plan_exam(whole, nemesis, *system_, PlannedCluster(sizes_.front().test));
 }
 
 std::vector<std::string> Subject::required_faults() const {
@@ -100,8 +96,8 @@ std::vector<std::string> Subject::required_faults() const {
   std::set<std::string> names;
   if (available.are_faults_named && available.named_rounds.empty() && available.scenarios.empty())
     for (const AvailableFaults::Faults& each : available.faults) names.insert(each[0].fault);
-  for (const RequiredRounds::Round& round : required_rounds().all())
-    names.insert(round.front().fault);
+  for (const Experiment& it : experiments())
+    if (it.is_quick && exam_.is_open(it.name)) names.insert(required_steps(it.name).front().fault);
   return {names.begin(), names.end()};
 }
 

@@ -12,7 +12,7 @@
 #include "harness/campaigns/minimize/run_plan.h"
 #include "harness/cli/options/test_arguments.h"
 #include "harness/cli/voice.h"
-#include "nemesis/planner/required_rounds.h"
+#include "nemesis/exam/exam_plan.h"
 #include "nemesis/rounds/available_faults.h"
 
 namespace clew::explore {
@@ -42,8 +42,8 @@ class Subject {
   bool is_open(const std::string& option) const;  // The user has left it to the search.
   void set(RunPlan& plan, const std::string& option, std::string value) const;  // If it is open.
 
-  RequiredRounds required_rounds() const;  // Every search plays them first.
-  // Those that --nemesis names, or else those of the required rounds.
+  const ExamPlan& exam() const { return exam_; }  // Of the smallest usual size.
+  // Those that --nemesis names, or else those of the experiments in the first run.
   std::vector<std::string> required_faults() const;
   // The kinds of round that the faults of --nemesis, or the system, do not allow.
   std::vector<Untested> impossible_rounds() const;
@@ -67,6 +67,7 @@ class Subject {
   const std::string program_;
   TestArguments test_;
   std::unique_ptr<System> system_{};
+  ExamPlan exam_{};
   std::vector<Variant> sizes_{}, tiny_{}, workloads_{};
   std::set<std::pair<std::string, std::string>> started_{};  // Unusual options, with their values.
 };

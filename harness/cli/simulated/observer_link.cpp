@@ -15,7 +15,7 @@ inline auto members(FaultRecord& it) {
 }
 inline auto members(Stream::Violation& it) { return std::tie(it.key, it.at); }
 inline auto members(RunState& it) {
-  return std::tie(it.elapsed, it.ok, it.fail, it.info, it.judged);
+  return std::tie(it.elapsed, it.ok, it.fail, it.info, it.judged, it.experiments);
 }
 inline auto members(ErrorExit& it) { return std::tie(it.code, it.message); }
 inline auto members(SimulatedEnding& it) {

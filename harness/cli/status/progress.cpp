@@ -43,6 +43,10 @@ std::string counts_text(const Snapshot& now) {
   return text.data();
 }
 
+std::string remaining_text(const Snapshot& now) {
+  return now.experiments == 0 ? "" : "  experiments left: " + std::to_string(now.experiments);
+}
+
 std::string bar(Nanos elapsed, Nanos limit) {
   constexpr int columns = 24;
   if (limit <= Nanos{0}) return {};
@@ -87,7 +91,8 @@ struct Progress::Impl {
   void draw() {
     const Snapshot now = look();
     std::vector<std::string> lines{title + "  " + now.phase + "  " + clock_text(now.elapsed) + "/" +
-                                       clock_text(now.limit) + "  " + bar(now.elapsed, now.limit),
+                                       clock_text(now.limit) + "  " + bar(now.elapsed, now.limit) +
+                                       remaining_text(now),
                                    counts_text(now),
                                    "faults: " + (now.faults.empty() ? "none" : now.faults) +
                                        (now.leader.empty() ? "" : "   leader " + now.leader)};
@@ -112,7 +117,8 @@ struct Progress::Impl {
                         {"info", count(now.info)},
                         {"faults", now.faults},
                         {"leader", now.leader},
-                        {"judged", now.judged}};
+                        {"judged", now.judged},
+                        {"experiments_left", now.experiments}};
     if (!happened.empty()) event.emplace_back("text", happened);
     put(to_json(Value::object(std::move(event))) + "\n");
   }
@@ -121,8 +127,8 @@ struct Progress::Impl {
     const Snapshot now = look();
     if (style == ProgressStyle::json) return json(now, "");
     put(utc_stamp(std::chrono::system_clock::now()) + " " + now.phase + " " +
-        clock_text(now.elapsed) + "/" + clock_text(now.limit) + "  " + counts_text(now) +
-        "  faults: " + (now.faults.empty() ? "none" : now.faults) +
+        clock_text(now.elapsed) + "/" + clock_text(now.limit) + remaining_text(now) + "  " +
+        counts_text(now) + "  faults: " + (now.faults.empty() ? "none" : now.faults) +
         (now.leader.empty() ? "" : "  leader " + now.leader) +
         (now.judged.empty() ? "" : "  " + now.judged) + "\n");
   }

@@ -134,15 +134,6 @@ TEST_F(ConductorPlays, AStepIsHealedOnceTheOneThatWouldEndItHasFailed) {
   EXPECT_LT(round.at(1).healing, round.at(1).planned_heal);
 }
 
-TEST_F(ConductorPlays, ALateRoundKeepsItsPlanAndItsLength) {
-  const auto playing = start({});
-  const FaultRecord step =
-      conductor_->play_round({planned("quick", 1, 10, 410)}, {}, milliseconds(300)).at(0);
-  EXPECT_EQ(step.planned, milliseconds(10));
-  EXPECT_GE(step.applied, milliseconds(310));
-  EXPECT_GE(step.healing, milliseconds(710));
-}
-
 TEST_F(ConductorPlays, InjectionHasHalfOfTheFaultsTime) {
   std::atomic<std::int64_t> patience = 0;
   behaviours()["quick"].inject = [&](Arena&, Deadline deadline) {

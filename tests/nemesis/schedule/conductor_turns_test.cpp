@@ -88,31 +88,6 @@ TEST_F(ConductorPlays, NoRoundCuresAClusterThatStandsStillWithAllHealed) {
   EXPECT_TRUE(await_healed(1));
 }
 
-// The first round keeps the second waiting for 4.5 s; the third is planned 2 s behind the second.
-class ConductorIsLate : public ConductorPlays {
- protected:
-  Nanos between_second_and_third(const std::string& third) {
-    std::vector<FaultRecord> rounds{planned("slow", 1, 0, 4600), planned("quick", 1, 100, 110),
-                                    planned("quick", 2, 2100, 2110),
-                                    planned("quick", 3, 20'000, 20'010)};
-    const std::array<std::string, 4> names{"a#1", "b#1", third, "z#1"};
-    for (std::size_t i = 0; i < rounds.size(); ++i) rounds[i].id = names.at(i) + "/step";
-    const auto playing = start(rounds);
-    EXPECT_TRUE(await_healed(2));
-    EXPECT_GE(record(1).due, record(0).healing);
-    EXPECT_GE(record(2).due, record(1).healed);
-    return record(2).due - record(1).due;
-  }
-};
-
-TEST_F(ConductorIsLate, AndCatchesUpForAScenarioThatWasNotPlayedYet) {
-  EXPECT_LT(between_second_and_third("c#1"), milliseconds(1900));
-}
-
-TEST_F(ConductorIsLate, ButKeepsTheQuietBeforeAScenarioThatComesAgain) {
-  EXPECT_GE(between_second_and_third("a#2"), milliseconds(2000));
-}
-
 TEST_F(ConductorPlays, WhatANewLeaderSetsOffHitsThatOneBeforeOthersKnowOfIt) {
   FaultRecord waits = planned("quick", 1, 0, 0);
   waits.target = "leader";

@@ -10,6 +10,7 @@
 #include "nemesis/executor/round_player.h"
 #include "nemesis/planner/tuning.h"
 #include "nemesis/planner/upgrade_rounds.h"
+#include "nemesis/schedule/named_rounds.h"
 #include "nemesis/schedule/optional_steps.h"
 #include "nemesis/schedule/recovery_check.h"
 #include "nemesis/schedule/scenarios.h"

@@ -5,6 +5,7 @@
 #include "harness/error.h"
 #include "nemesis/executor/round_player.h"
 #include "nemesis/rounds/round_variations.h"
+#include "nemesis/schedule/named_rounds.h"
 #include "nemesis/schedule/plan.h"
 #include "nemesis/schedule/scenarios.h"
 #include "nemesis/schedule/schedule_file.h"

@@ -1,0 +1,1 @@
+clew_library(clew_schedule SOURCES exam_rounds.cpp experiment.cpp)
