@@ -22,6 +22,7 @@
 #include "harness/util/nearest.h"
 #include "harness/util/text.h"
 #include "harness/util/text_pattern.h"
+#include "reports/results/disturbances.h"
 #include "reports/results/findings.h"
 #include "reports/results/fingerprint.h"
 #include "reports/results/node_logs.h"
@@ -137,7 +138,7 @@ RunEvidence gather_evidence(StoredRun& run, bool of_the_system) {
                        .verbs = results.verbs,
                        .faults = results.faults,
                        .leaders = results.leaders,
-                       .time_limit = results.time_limit};
+                       .time_limit = time_for_load(results)};
   evidence.waivers = {results.system, results.workload, results.known_issues};
   evidence.promise = results.promise;
   evidence.promise_with_power = results.promise_with_power;

@@ -67,6 +67,8 @@ ExamRounds::ExamRounds(ExamPlan plan) : plan_(std::move(plan)) {
     State& state = states_.emplace_back(State{entry, &experiment_named(entry.result.name)});
     for (const std::string& target : entry.targets) state.cases.push_back({target});
   }
+  if (!plan_.is_binding)  // There may be no time for all.
+    std::ranges::stable_partition(states_, [](const State& it) { return it.experiment->is_quick; });
 }
 
 void ExamRounds::see_leaders(std::map<std::string, std::string> by_group) {

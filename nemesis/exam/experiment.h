@@ -20,7 +20,7 @@ struct Experiment {
   // of its first step.
   std::string each{};
   int times_in_small_cluster = 1;  // With fewer than five nodes it must win a race.
-  bool is_quick = false;           // A search plays it in its first run.
+  bool is_quick = false;           // A short run or a search plays it before the others.
 
   // What must be observed for a round to count, by the ids of its steps.
   struct Observed {

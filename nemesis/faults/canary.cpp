@@ -38,21 +38,24 @@ class Canary final : public Fault, public EndsByItself {
   static constexpr std::string_view summary =
       "makes clients write or read keys that nothing else uses, and records that in the history. "
       "It disturbs no server";
-  static constexpr std::array<OptionSpec, 1> options{{
+  static constexpr std::array<OptionSpec, 2> options{{
       {"large", OptionSpec::Kind::flag, "", "for create: also write one value of the largest size"},
+      {"may-fail", OptionSpec::Kind::flag, "",
+       "try until the heal, and accept that nothing succeeds"},
   }};
 
   static FaultEffects effects(const FaultRecord& /*record*/) {
     return {.clients_only = true, .observes_only = true, .spares_servers = true};
   }
 
-  explicit Canary(const Options& given) : is_large_(given.flag("large")) {}
+  explicit Canary(const Options& given)
+      : is_large_(given.flag("large")), may_fail_(given.flag("may-fail")) {}
 
   std::vector<std::string> kinds() const override { return {"create", "change", "read", "chase"}; }
   std::vector<std::string> targets() const override { return node_targets(); }
   bool in_all() const override { return false; }
   bool asks_clients() const override { return true; }
-  bool ends_by_itself() const override { return use_ != Use::chase; }
+  bool ends_by_itself() const override { return use_ != Use::chase && !may_fail_; }
 
   Value inject(Arena& arena, const Order& order, Rng& rng, Deadline deadline) override {
     if (arena.asker == nullptr) throw HarnessError("there are no clients to send it through");
@@ -71,6 +74,7 @@ class Canary final : public Fault, public EndsByItself {
   }
 
   Evidence verify(Arena& /*arena*/) override {
+    if (may_fail_) return {.holds = true, .text = "it may fail"};
     if (canaries_ == nullptr)
       return {.holds = use_ == Use::read ? asker_->all_read_since(began_)
                                          : asker_->changed_since(began_),
@@ -213,7 +217,7 @@ class Canary final : public Fault, public EndsByItself {
       send_to_targets(ops.at(1));
   }
 
-  const bool is_large_;
+  const bool is_large_, may_fail_;
   Use use_ = Use::create;
   Asker* asker_ = nullptr;
   Canaries* canaries_ = nullptr;

@@ -126,8 +126,15 @@ class DisturbanceMeter final : public DisturbanceScan {
 
 }  // namespace
 
+Nanos time_for_load(const Results& results) {
+  Nanos time = results.time_limit;
+  for (const FaultRecord& fault : results.faults)
+    if (results.coverage.exam && fault.applied != never) time = std::max(time, fault.applied);
+  return time;
+}
+
 Nanos end_of_load(const Results& results) {
-  return results.time_limit > Nanos{0} ? std::min(results.time_limit, results.final_reads_from)
+  return results.time_limit > Nanos{0} ? std::min(time_for_load(results), results.final_reads_from)
                                        : results.final_reads_from;
 }
 

@@ -33,6 +33,8 @@ struct Disturbances {
 
 // After it, clients send only a few requests. `never` if that is not known.
 Nanos end_of_load(const Results& results);
+Nanos time_for_load(
+    const Results& results);  // The time limit, and what experiments took beyond it.
 
 Disturbances measure_disturbances(const History& history, const Results& results);
 

@@ -168,7 +168,7 @@ class DefaultFaults(Case):
         results = self.play(file_with(ALIKE | {"[leader]": None}), "--nodes=3", "--time-limit=40")
         self.assertLessEqual({"partition", "kill", "pause"}, self.kinds(results))
         rounds = {it["id"].split("#")[0] for it in results["faults"] if "/" in it["id"]}
-        self.assertTrue(rounds - {"calibration", "essential", "clocks", "failover", "clock-lease"})
+        self.assertLessEqual({"leader-cut", "minority-away", "all-clocks-behind"}, rounds)
         self.assertFalse([it for it in results["faults"] if "leader" in it["target"] or "follower" in it["target"]])
 
     def test_a_system_that_lacks_a_leader_is_not_told_to_name_one(self):

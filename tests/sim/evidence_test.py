@@ -39,10 +39,10 @@ def rounds_of(results):
 class Failover(Store):
     def test_a_correct_store_gets_each_fault_of_the_leader_and_ends_in_time(self):
         results = self.check("Sound", "--time-limit=30", code=0)
-        held = [it for it in results["faults"] if it["id"].startswith(("failover", "calibration")) and it["verified"]]
+        held = [it for it in results["faults"] if it["id"].startswith(("leader-", "calibration")) and it.get("saw_until") and it["fault"] != "canary"]
         self.assertEqual({(it["fault"], it["target"]) for it in held},
                          {("kill", "leader"), ("partition", "leader"), ("pause", "leader")})
-        self.assertLessEqual({"clocks", "clock-lease"}, rounds_of(results))
+        self.assertLessEqual({"clock-behind", "clock-ahead", "clock-lease"}, rounds_of(results))
         self.assertLess(results["duration_ns"], 40e9)
 
     def test_a_leader_that_is_never_replaced(self):
@@ -60,7 +60,7 @@ class Failover(Store):
 
     def test_a_system_may_say_that_it_has_none(self):
         results = self.check("NoFailover", "--time-limit=40", code=0, lines=LEADER + '\nfacts.lacks = ["failover"]')
-        self.assertNotIn("failover", rounds_of(results))
+        self.assertNotIn("leader-cut", rounds_of(results))
 
 
 class Clocks(Store):

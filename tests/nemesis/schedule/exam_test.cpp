@@ -102,6 +102,13 @@ TEST(ExamRounds, WhatAShortRunHadNoTimeForIsLeftOut) {
   EXPECT_EQ(first_result(ExamRounds(plan_of({"all-killed"}, true))).status, Status::open);
 }
 
+TEST(ExamRounds, AShortRunBeginsWithTheQuickOnes) {
+  for (const bool is_binding : {true, false}) {
+    ExamRounds exam(plan_of({"all-killed", "clock-ahead"}, is_binding));
+    EXPECT_EQ(round_of(draw_from(exam).front()), is_binding ? "all-killed#1" : "clock-ahead#1");
+  }
+}
+
 TEST(ExamRounds, ASystemThatNeedsNoSnapshotLeavesThatExperimentOut) {
   for (const bool logs_snapshots : {true, false}) {
     ExamRounds exam(plan_of({"snapshot-leads"}));
