@@ -11,6 +11,7 @@ clew_library(clew_harness
     cause.cpp
     fault_record.cpp
     fault_effects.cpp
+    fault_uses.cpp
     footprint.cpp
     known_issue.cpp
     regex.cpp

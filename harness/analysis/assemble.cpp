@@ -13,6 +13,7 @@
 #include "harness/analysis/claims.h"
 #include "harness/analysis/tally_scan.h"
 #include "harness/fault_state/round_step.h"
+#include "harness/fault_uses.h"
 #include "harness/util/exit_codes.h"
 #include "harness/util/text.h"
 #include "harness/verbs.h"
@@ -287,7 +288,7 @@ std::string covered(const Results& results) {
   if (keys.total > 0) out += " on " + counted(keys.total, "key");
   const auto verified = static_cast<std::uint64_t>(std::count_if(
       results.faults.begin(), results.faults.end(),
-      [](const FaultRecord& fault) { return fault.verified && fault.fault != "mark"; }));
+      [](const FaultRecord& fault) { return fault.verified && !uses_of(fault).is_marker; }));
   if (!results.faults.empty()) {
     out += ", " + counted(verified, "fault") + " took effect";
   } else if (!results.system.empty()) {  // A history alone does not show that there were none.

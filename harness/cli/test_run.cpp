@@ -30,6 +30,7 @@
 #include "harness/lab/sandbox.h"
 #include "harness/run/log_trimmer.h"
 #include "harness/run/run.h"
+#include "harness/run/run_schedule.h"
 #include "harness/secrets/redact.h"
 #include "harness/store/failed_trial.h"
 #include "harness/store/incident_journal.h"
@@ -37,7 +38,6 @@
 #include "harness/util/exit_codes.h"
 #include "harness/util/grace_period.h"
 #include "harness/util/heap.h"
-#include "nemesis/schedule/plan.h"
 #include "nemesis/schedule/schedule_file.h"
 #include "reports/diagram/diagram.h"
 #include "reports/results/causes.h"
@@ -315,7 +315,7 @@ int test_run(const TestArguments& test, const Voice& voice, System& system, cons
     const LeanHeap heap;
     const auto cluster = make_cluster(test, dir, spec, display, capture);
     if (test.over_ssh && test.schedule.empty()) {  // Only now is it known what they can do.
-      give_up_impossible_parameters(spec.schedule, *cluster, system);
+      apply_limits_of_machines(spec, test, system, *cluster);
       store_schedule(dir, spec);
     }
     recorded = run(spec, *cluster, system, *workload, dir.path(), display, interrupts.load());

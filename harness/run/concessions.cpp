@@ -5,6 +5,7 @@
 #include "harness/capabilities/machine_model.h"
 #include "harness/disk.h"
 #include "harness/fault_effects.h"
+#include "harness/fault_uses.h"
 
 namespace clew {
 
@@ -42,7 +43,7 @@ std::vector<Untested> machine_gaps(Cluster& cluster, const std::vector<FaultReco
   if (cluster.why_not(Need::lossy_disks).empty())
     for (const Node& node : cluster.nodes()) add_from(cluster.disk(node));
   const auto went_dark = [](const FaultRecord& it) {
-    return it.fault == "power-loss" && it.verified;
+    return it.verified && uses_of(it).leaves_connections_open;
   };
   if (dynamic_cast<ForgetsConnections*>(&cluster) == nullptr &&
       std::ranges::any_of(faults, went_dark))

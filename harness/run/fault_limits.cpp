@@ -4,9 +4,11 @@
 #include <utility>
 
 #include "harness/fault_effects.h"
+#include "harness/fault_uses.h"
 #include "harness/roles.h"
 #include "harness/systems/features.h"
 #include "harness/util/nearest.h"
+#include "harness/verbs.h"
 #include "nemesis/rounds/draft.h"
 #include "nemesis/schedule/optional_steps.h"
 #include "nemesis/schedule/plan.h"
@@ -60,6 +62,7 @@ FaultLimits::FaultLimits(const RunOptions& options, const System& system, const 
                                        : cluster.why_not(Need::lossy_disks)) {
   const auto workload = make_workload(options.workload, options.workload_options);
   clients_hold_leases_ = changes(workload->verbs(), "release");
+  has_registers_ = has_registers(workload->verbs());
   has_large_values_ = workload->allow_large(system.largest_value());
 }
 
@@ -69,36 +72,13 @@ bool FaultLimits::checks_recovery() const {
          !why_not(recovery_check(1, false, {}));
 }
 
-std::vector<FaultSpec> FaultLimits::fit(const std::vector<FaultSpec>& specs) const {
-  std::vector<FaultSpec> fitted;
-  for (const FaultSpec& spec : specs) {
-    // A real machine that lacks something can be set up, so the user is told of it.
-    const auto is_impossible = [&](const std::string& kind) {
-      const FaultRecord plan{.fault = spec.fault, .kind = kind};
-      return !(options_.simulated ? why_impossible(plan, cluster_, system_)
-                                  : make_fault(plan)->why_not(system_, kind))
-                  .empty();
-    };
-    std::vector<std::string> kinds{spec.kind};
-    if (spec.fault != scenario_class) {
-      const std::vector<std::string> drawn = make_fault({.fault = spec.fault})->drawn_kinds();
-      if (spec.kind.empty() && !drawn.empty()) kinds = drawn;
-      if (std::erase_if(kinds, is_impossible) == 0) kinds = {spec.kind};
-    }
-    if (kinds.empty() && !spec.of_all) kinds = {spec.kind};
-    for (const std::string& kind : kinds) fitted.emplace_back(spec).kind = kind;
-  }
-  return fitted;
-}
-
 std::optional<Untested> FaultLimits::why_not(const FaultRecord& step) const {
   const auto fault = make_fault(step);
   if (const std::string why = fault->why_not(system_, step.kind); !why.empty())
     return Untested{.why = "the system does not support " + step.fault + ": " + why};
   if (dynamic_cast<const HasPrimary*>(&system_) == nullptr && needs_leader(step))
     return Untested{.why = "the system names no leader"};
-  // A new member starts without state in any system.
-  if (effects_of(step).restarts_servers && step.fault != "membership" &&
+  if (effects_of(step).restarts_servers && !uses_of(step).needs_no_persistence &&
       !options_.is_given("nemesis") && contains(system_.facts().lacks, "persistence"))
     return Untested{.why = "a server that restarts has lost its state", .enable = "--nemesis all"};
   if (effects_of(step).clock_skew && !options_.is_given("nemesis") &&

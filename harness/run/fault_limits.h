@@ -20,9 +20,10 @@ class FaultLimits {
   bool has_large_values() const { return has_large_values_; }
   bool checks_recovery() const;  // See recovery_check().
 
-  // Parts of --nemesis, with only the kinds that are possible. What was asked for by name stays, to
-  // be refused.
-  std::vector<FaultSpec> fit(const std::vector<FaultSpec>& specs) const;
+  // What a run with this --nemesis can play. Generated rounds get the faults that it names. If it
+  // names none, they get all that are possible, except those that corrupt data, which would excuse
+  // any failure. Throws UsageError if a kind of round that it names is impossible.
+  rounds::AvailableFaults available(const std::string& nemesis) const;
 
   // The obstacle, without `what`.
   std::optional<Untested> why_not(const FaultRecord& step) const;
@@ -34,11 +35,15 @@ class FaultLimits {
   std::vector<Untested> untested() const;
 
  private:
+  void add_asked(rounds::AvailableFaults& available, const std::string& nemesis) const;
+  void add_drawn(rounds::AvailableFaults& available) const;
+  void add_helpers(rounds::AvailableFaults& available) const;
+
   const RunOptions& options_;
   const System& system_;
   const Cluster& cluster_;
   const std::string no_lossy_disks_;
-  bool clients_hold_leases_ = false, has_large_values_ = false;
+  bool clients_hold_leases_ = false, has_large_values_ = false, has_registers_ = false;
 };
 
 }  // namespace clew

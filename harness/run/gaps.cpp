@@ -48,6 +48,58 @@ Untested why_unreached(const std::string& situation, const RunSpec& spec, const 
   return {.why = "not reached in this run", .enable = "a longer --time-limit"};
 }
 
+bool took_effect(const std::vector<FaultRecord>& faults, const FaultSpec& spec) {
+  return std::ranges::any_of(faults, [&](const FaultRecord& it) {
+    return it.fault == spec.fault && it.verified && (spec.kind.empty() || it.kind == spec.kind);
+  });
+}
+
+// Of a fault, or a kind, that `--nemesis all` does not have.
+Untested gap_outside_all(const FaultSpec& spec, const Fault& fault, const System& system) {
+  const std::string name = spec.fault + (spec.kind.empty() ? "" : ":" + spec.kind);
+  const std::vector<std::string> kinds = fault.drawn_kinds();
+  const std::string why =
+      fault.why_not(system, spec.kind.empty() && !kinds.empty() ? kinds.front() : spec.kind);
+  if (!why.empty()) return named_gap("fault", name, "it cannot be used with this system: " + why);
+  const bool needs_simulator = std::ranges::any_of(fault.needs(), [](Need need) {
+    return need == Need::stall_threads || need == Need::single_connections;
+  });
+  return named_gap("fault", name, "none took effect",
+                   "--nemesis " + name + (needs_simulator ? " --cluster sim" : ""));
+}
+
+struct FaultGaps {
+  std::vector<Untested> in_all{}, outside_all{};
+};
+
+FaultGaps fault_gaps(const System& system, const std::vector<FaultRecord>& faults) {
+  const SystemFacts facts = system.facts();
+  FaultGaps gaps;
+  for (const auto& [name, entry] : FaultRegistry::instance().entries()) {
+    if (lacks(facts, name)) continue;
+    const FaultSpec whole{.fault = std::string(name)};
+    const auto fault = make_fault(whole.plan());
+    const auto add = [&](const FaultSpec& it, bool is_in_all) {
+      if (effects_of(it.plan()).observes_only) return;  // It is a check, and no fault.
+      if (!is_in_all) return gaps.outside_all.push_back(gap_outside_all(it, *fault, system));
+      gaps.in_all.push_back(named_gap("fault", it.fault + (it.kind.empty() ? "" : ":" + it.kind),
+                                      "none took effect", "--nemesis all"));
+    };
+    const bool is_absent = !took_effect(faults, whole);
+    const bool is_listed_whole = is_absent && !effects_of(whole.plan()).observes_only;
+    if (is_listed_whole) add(whole, fault->in_all());
+    // A slow disk says nothing about a full one.
+    for (const std::string& kind : fault->kinds()) {
+      const FaultSpec part{.fault = whole.fault, .kind = kind};
+      const bool is_drawn = contains(fault->drawn_kinds(), kind);
+      if (!(is_listed_whole && is_drawn) && !took_effect(faults, part) &&
+          fault->why_not(system, kind).empty())
+        add(part, is_drawn && fault->in_all());
+    }
+  }
+  return gaps;
+}
+
 }  // namespace
 
 std::vector<Untested> coverage_gaps(const RunSpec& spec, const System& system,
@@ -83,27 +135,8 @@ std::vector<Untested> coverage_gaps(const RunSpec& spec, const System& system,
   if (!spec.scenarios.empty() && facts.log_segment == 0)
     gaps.push_back({"log rotation", "the size of a log file is not known",
                     spec.described ? "log-segment = BYTES" : ""});
-  std::vector<std::string> absent;
-  for (const auto& [name, entry] : FaultRegistry::instance().entries()) {
-    const FaultRecord plan{.fault = std::string(name)};
-    const auto took_effect = [&](const std::string& kind) {
-      return std::ranges::any_of(faults, [&](const FaultRecord& it) {
-        return it.fault == plan.fault && it.verified && (kind.empty() || it.kind == kind);
-      });
-    };
-    const auto fault = make_fault(plan);
-    if (!fault->in_all() || lacks(facts, name)) continue;
-    if (!took_effect("")) {
-      absent.push_back(plan.fault);
-      continue;
-    }
-    // A slow disk says nothing about a full one.
-    for (const std::string& kind : fault->drawn_kinds())
-      if (!took_effect(kind) && fault->why_not(system, kind).empty())
-        absent.push_back(plan.fault + ":" + kind);
-  }
-  for (const std::string& name : absent)
-    gaps.push_back(named_gap("fault", name, "none took effect", "--nemesis all"));
+  const FaultGaps absent = fault_gaps(system, faults);
+  gaps.insert(gaps.end(), absent.in_all.begin(), absent.in_all.end());
   if (std::ranges::any_of(faults, [](const auto& it) { return has_flag(it, "burst"); }))
     gaps.push_back({"a disk write that succeeds right after a failed one",
                     "write errors came in bursts", "--nemesis disk:write-error"});
@@ -113,6 +146,8 @@ std::vector<Untested> coverage_gaps(const RunSpec& spec, const System& system,
     gaps.push_back({"a restart that reads what a failed fsync left in the page cache",
                     "those pages were evicted before each start"});
   gaps.insert(gaps.end(), spec.unplayable_scenarios.begin(), spec.unplayable_scenarios.end());
+  // Last, since the terminal shows only the first gaps.
+  gaps.insert(gaps.end(), absent.outside_all.begin(), absent.outside_all.end());
   for (Untested& gap : gaps) {
     if (spec.runs_already && gap.enable.starts_with("--nemesis"))
       gap.enable = "a cluster that clew starts";

@@ -3,9 +3,7 @@
 #include <algorithm>
 #include <iterator>
 
-#include "harness/capabilities/simulated_faults.h"
 #include "harness/fault_effects.h"
-#include "harness/run/available_faults.h"
 #include "harness/run/fault_limits.h"
 #include "harness/run/server_settings.h"
 #include "harness/systems/described/described_system.h"
@@ -13,6 +11,7 @@
 #include "harness/util/nearest.h"
 #include "harness/util/text.h"
 #include "harness/verbs.h"
+#include "nemesis/rounds/fit_steps.h"
 #include "nemesis/rounds/round_kind.h"
 #include "nemesis/schedule/optional_steps.h"
 #include "nemesis/schedule/plan.h"
@@ -75,31 +74,17 @@ std::vector<std::string> named_scenarios(const std::vector<FaultSpec>& specs) {
   return names;
 }
 
-// In the simulator, `all` and `swarm` gain what only it can inject.
-std::vector<FaultSpec> asked_faults(const RunSpec& spec, const RunOptions& options) {
-  std::vector<FaultSpec> specs = parse_nemesis(spec.nemesis, options.nodes);
-  if (options.simulated && !specs.empty() && specs.front().of_all)
-    for (FaultSpec added : parse_nemesis(simulated_nemesis, options.nodes)) {
-      added.of_all = true;
-      added.swarm = specs.front().swarm;
-      specs.push_back(std::move(added));
-    }
-  return specs;
+RunOptions with_workload_of(const RunSpec& spec, RunOptions options) {
+  options.workload_options = spec.workload_options;
+  return options;
 }
 
-// On arm64 no setting brings clock faults, so to insist on them would rule out the default, `all`
-// and `swarm`.
-void leave_out_impossible_clocks(std::vector<FaultSpec>& specs, RunSpec& spec,
-                                 const RunOptions& options, const Cluster& cluster) {
-  const auto is_unnamed_clock = [&](const FaultSpec& it) {
-    return (it.of_all || options.nemesis == usual_nemesis) && it.fault != scenario_class &&
-           std::ranges::count(make_fault({.fault = it.fault})->needs(), Need::bend_clocks) > 0;
-  };
-  if (cluster.is_existing() || std::ranges::none_of(specs, is_unnamed_clock)) return;
-  const std::string why = cluster.why_not(Need::bend_clocks);
-  if (why.empty()) return;
-  std::erase_if(specs, is_unnamed_clock);
-  spec.warnings.push_back("clock faults were not tested: " + why);
+void warn_of_dispensed(RunSpec& spec, const rounds::AvailableFaults& available) {
+  for (const auto& [fault, why] : available.dispensed) {
+    const std::string topic = fault + " faults were not tested: ";
+    if (std::ranges::none_of(spec.warnings, [&](const auto& it) { return it.starts_with(topic); }))
+      spec.warnings.push_back(topic + why);
+  }
 }
 
 // For a run that calibrates itself, and for its replay.
@@ -149,14 +134,14 @@ bool choose_scenarios(RunSpec& spec, const std::vector<FaultSpec>& specs,
 
 }  // namespace
 
-void leave_out_default_clocks(RunSpec& spec, const Cluster& cluster) {
-  const auto is_clock = [](const FaultRecord& it) { return effects_of(it).clock_skew.has_value(); };
-  const bool is_default = spec.waits_for_slow_system && spec.defaults.contains("nemesis");
-  if (!is_default || std::ranges::none_of(spec.schedule, is_clock)) return;
-  const std::string why = cluster.why_not(Need::bend_clocks);
-  if (why.empty()) return;
-  std::erase_if(spec.schedule, is_clock);
-  spec.warnings.push_back("clock faults were not tested: " + why);
+void apply_limits_of_machines(RunSpec& spec, const RunOptions& options, const System& system,
+                              const Cluster& cluster) {
+  const RunOptions fitted = with_workload_of(spec, options);
+  const rounds::AvailableFaults available =
+      FaultLimits(fitted, system, cluster).available(spec.nemesis);
+  rounds::fit_steps(spec.schedule, available);
+  warn_of_dispensed(spec, available);
+  if (spec.available_faults) spec.available_faults = available;
 }
 
 bool RunSpec::uses_lossy_disks() const {
@@ -176,8 +161,7 @@ void resolve_schedule(RunSpec& spec, const RunOptions& options, const System& sy
                       const Cluster& cluster) {
   std::vector<FaultRecord>& schedule = spec.schedule;
   const std::size_t upgrades = upgrades_needed(options, system);
-  RunOptions fitted = options;
-  fitted.workload_options = spec.workload_options;
+  const RunOptions fitted = with_workload_of(spec, options);
   const FaultLimits limits(fitted, system, cluster);
   spec.described = is_toml_system(options.system);
   spec.waits_for_slow_system = !options.is_given("nemesis") && !options.is_given("schedule");
@@ -194,20 +178,20 @@ void resolve_schedule(RunSpec& spec, const RunOptions& options, const System& sy
     if (options.in_rounds) pace_by_rounds(spec, options, limits);
     return;
   }
-  std::vector<FaultSpec> specs = limits.fit(asked_faults(spec, options));
-  leave_out_impossible_clocks(specs, spec, options, cluster);
+  const rounds::AvailableFaults available = limits.available(spec.nemesis);
+  warn_of_dispensed(spec, available);
+  std::vector<FaultSpec> specs = available.asked;
   const std::vector<FaultRecord> turns = draw_upgrades(specs, upgrades, spec);
   const bool has_rounds = choose_scenarios(spec, specs, limits);
   schedule = draw_schedule(specs, spec.seed, spec.time_limit, options.nemesis_interval);
   if (has_rounds) schedule = draw_overlapping(specs, spec.seed, spec.time_limit);
   schedule.insert(schedule.end(), turns.begin(), turns.end());
   std::ranges::stable_sort(schedule, {}, &FaultRecord::planned);
-  if (dynamic_cast<const HasPrimary*>(&system) == nullptr) aim_at_no_leader(schedule, specs);
+  rounds::fit_steps(schedule, available);
   aim_at_roles(schedule, specs, system.facts().roles);
-  give_up_impossible_parameters(schedule, cluster, system);
   if (!has_rounds) return;
 
-  spec.available_faults = available_faults(fitted, system, cluster);
+  spec.available_faults = available;
   if (spec.generates_rounds() && options.over_ssh)
     throw UsageError("--nemesis: generated rounds need the lab or the simulator");
   spec.scenarios_use_lossy_disks = limits.no_lossy_disks().empty();

@@ -8,8 +8,9 @@ namespace clew {
 void resolve_schedule(RunSpec& spec, const RunOptions& options, const System& system,
                       const Cluster& cluster);
 
-// Only a machine that has been reached tells whether it can skew clocks. The default does not
-// insist.
-void leave_out_default_clocks(RunSpec& spec, const Cluster& cluster);
+// Only a machine that has been reached over SSH tells what it can do. For a schedule that was
+// drawn.
+void apply_limits_of_machines(RunSpec& spec, const RunOptions& options, const System& system,
+                              const Cluster& cluster);
 
 }  // namespace clew

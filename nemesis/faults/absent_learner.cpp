@@ -10,6 +10,7 @@
 #include <thread>
 
 #include "harness/error.h"
+#include "harness/fault_uses.h"
 #include "harness/nemesis.h"
 #include "nemesis/members.h"
 #include "nemesis/targets.h"
@@ -26,6 +27,8 @@ class AbsentLearner final : public Fault {
   static constexpr std::array<OptionSpec, 0> options{};
 
   static FaultEffects effects(const FaultRecord& /*record*/) { return {}; }
+
+  static FaultUses uses(const FaultRecord& /*record*/) { return {.colour = "#86407f"}; }
 
   explicit AbsentLearner(const Options& /*given*/) {}
 

@@ -11,6 +11,7 @@
 #include <thread>
 
 #include "harness/error.h"
+#include "harness/fault_uses.h"
 #include "harness/nemesis.h"
 #include "harness/records/key_kinds.h"
 #include "nemesis/targets.h"
@@ -35,6 +36,11 @@ class Ask final : public Fault {
 
   static FaultEffects effects(const FaultRecord& /*record*/) {
     return {.clients_only = true, .observes_only = true, .spares_servers = true};
+  }
+
+  static FaultUses uses(const FaultRecord& /*record*/) {
+    return {
+        .colour = "#6e7781", .helper = FaultUses::Helper::always, .helper_needs_registers = true};
   }
 
   explicit Ask(const Options& given)

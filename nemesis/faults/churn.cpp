@@ -9,6 +9,7 @@
 
 #include "harness/error.h"
 #include "harness/fault_state/flood_keys.h"
+#include "harness/fault_uses.h"
 #include "harness/nemesis.h"
 #include "harness/util/nearest.h"
 #include "nemesis/targets.h"
@@ -31,6 +32,8 @@ class Churn final : public Fault {
   static FaultEffects effects(const FaultRecord& /*record*/) {
     return {.clients_only = true, .floods = true};
   }
+
+  static FaultUses uses(const FaultRecord& /*record*/) { return {.colour = "#9c4a1a"}; }
 
   explicit Churn(const Options& given) : keys_(given.number("keys")) {
     if (keys_ < 0 || keys_ > 1'000'000) throw UsageError("keys: must be between 0 and 1000000");

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 
+#include "harness/fault_uses.h"
 #include "harness/nemesis.h"
 #include "nemesis/targets.h"
 
@@ -21,6 +22,13 @@ class ClientPause final : public Fault {
 
   static FaultEffects effects(const FaultRecord& /*record*/) {
     return {.clients_only = true, .pauses_clients = true, .spares_servers = true};
+  }
+
+  static FaultUses uses(const FaultRecord& /*record*/) {
+    return {.colour = "#80649c",
+            .helper = FaultUses::Helper::always,
+            .in_swarm = true,
+            .swarm_target = "all"};
   }
 
   explicit ClientPause(const Options& /*given*/) {}

@@ -17,6 +17,7 @@
 #include <utility>
 
 #include "harness/error.h"
+#include "harness/fault_uses.h"
 #include "harness/nemesis.h"
 #include "nemesis/parameters.h"
 #include "nemesis/servers.h"
@@ -74,6 +75,10 @@ class ClockFault final : public Fault {
     if (const auto size = parse_duration(back || by.starts_with('+') ? by.substr(1) : by))
       skew.by = back ? -*size : *size;
     return {.clock_skew = skew, .bends_timers = has_flag(record, "monotonic")};
+  }
+
+  static FaultUses uses(const FaultRecord& /*record*/) {
+    return {.colour = "#00695c", .is_dispensable = true};
   }
 
   explicit ClockFault(const Options& given)

@@ -6,6 +6,7 @@
 #include <array>
 
 #include "harness/error.h"
+#include "harness/fault_uses.h"
 #include "harness/nemesis.h"
 #include "nemesis/parameters.h"
 #include "nemesis/repeated.h"
@@ -29,6 +30,10 @@ class Compact final : public Fault {
   }};
 
   static FaultEffects effects(const FaultRecord& /*record*/) { return {.compacts = true}; }
+
+  static FaultUses uses(const FaultRecord& /*record*/) {
+    return {.colour = "#6b705c", .maintains = 2};
+  }
 
   explicit Compact(const Options& given)
       : every_(duration_of_at_least(given, "every", shortest_round)), keep_(given.number("keep")) {

@@ -7,6 +7,7 @@
 
 #include "harness/capabilities/simulated_faults.h"
 #include "harness/error.h"
+#include "harness/fault_uses.h"
 #include "harness/nemesis.h"
 #include "nemesis/targets.h"
 
@@ -25,6 +26,10 @@ class ConnectionFault final : public Fault {
       {"delay", OptionSpec::Kind::duration, "200ms",
        "for delay: how late the connection's data arrives"},
   }};
+
+  static FaultUses uses(const FaultRecord& /*record*/) {
+    return {.colour = "#2a6496", .in_searches = true};
+  }
 
   explicit ConnectionFault(const Options& given)
       : skip_(given.number("skip")), delay_(given.duration("delay")) {

@@ -13,6 +13,7 @@
 #include <string>
 
 #include "harness/error.h"
+#include "harness/fault_uses.h"
 #include "harness/nemesis.h"
 #include "harness/roles.h"
 #include "nemesis/election.h"
@@ -41,6 +42,8 @@ class Connectivity final : public Fault {
             .needs_fast_links = true,
             .spares_servers = true};
   }
+
+  static FaultUses uses(const FaultRecord& /*record*/) { return {.colour = "#94553f"}; }
 
   explicit Connectivity(const Options& /*given*/) {}
 

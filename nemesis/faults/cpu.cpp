@@ -12,6 +12,7 @@
 #include <thread>
 
 #include "harness/error.h"
+#include "harness/fault_uses.h"
 #include "harness/nemesis.h"
 #include "nemesis/parameters.h"
 #include "nemesis/servers.h"
@@ -35,6 +36,8 @@ class Cpu final : public Fault {
   }};
 
   static FaultEffects effects(const FaultRecord& /*record*/) { return {.impairs_nodes = true}; }
+
+  static FaultUses uses(const FaultRecord& /*record*/) { return {.colour = "#2b8236", .slows = 1}; }
 
   explicit Cpu(const Options& given)
       : share_(share_of(given)), every_(duration_of_at_least(given, "every", shortest_period)) {

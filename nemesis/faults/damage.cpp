@@ -12,6 +12,7 @@
 #include <optional>
 
 #include "harness/error.h"
+#include "harness/fault_uses.h"
 #include "harness/nemesis.h"
 #include "harness/regex.h"
 #include "nemesis/parameters.h"
@@ -38,6 +39,8 @@ class DamageFault final : public Fault {
   static FaultEffects effects(const FaultRecord& /*record*/) {
     return {.restarts_servers = true, .corrupts_data = true};
   }
+
+  static FaultUses uses(const FaultRecord& /*record*/) { return {.colour = "#d12c1f"}; }
 
   explicit DamageFault(const Options& given) : share_(share_of(given)), which_(given.text("file")) {
     (void)Regex(which_, "file");  // Told before anything is started.

@@ -6,6 +6,7 @@
 #include <array>
 
 #include "harness/error.h"
+#include "harness/fault_uses.h"
 #include "harness/nemesis.h"
 #include "nemesis/parameters.h"
 #include "nemesis/repeated.h"
@@ -26,6 +27,10 @@ class Defragment final : public Fault {
       {"every", OptionSpec::Kind::duration, "",
        "repeat the request at this interval until the heal"},
   }};
+
+  static FaultUses uses(const FaultRecord& /*record*/) {
+    return {.colour = "#56718f", .maintains = 1};
+  }
 
   explicit Defragment(const Options& given)
       : every_(duration_of_at_least(given, "every", shortest_pause)) {}

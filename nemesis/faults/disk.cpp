@@ -17,6 +17,7 @@
 #include <array>
 
 #include "harness/error.h"
+#include "harness/fault_uses.h"
 #include "harness/nemesis.h"
 #include "nemesis/parameters.h"
 #include "nemesis/servers.h"
@@ -68,6 +69,16 @@ class DiskFault final : public Fault {
             .injected_error = !fails_calls            ? ""
                               : record.kind == "full" ? "ENOSPC"
                                                       : "EIO"};
+  }
+
+  static FaultUses uses(const FaultRecord& record) {
+    const bool hangs = record.kind == "hanging-fsync";
+    return {.colour = "#4d6b00",
+            .fails_disk = 1,
+            .sweep_tier = !hangs                       ? 3
+                          : record.target == "subject" ? 1
+                                                       : 2,
+            .rarely_restarts = record.kind == "slow-fsync"};
   }
 
   explicit DiskFault(const Options& given)

@@ -4,6 +4,7 @@
 #include <array>
 
 #include "harness/error.h"
+#include "harness/fault_uses.h"
 #include "harness/nemesis.h"
 #include "nemesis/election.h"
 #include "nemesis/parameters.h"
@@ -32,6 +33,17 @@ class Elect final : public Fault {
   // It may cut any link, and the cut changes. Declaring no cut keeps the liveness checks from
   // assuming a connected majority.
   static FaultEffects effects(const FaultRecord& /*record*/) { return {}; }
+
+  static FaultUses uses(const FaultRecord& record) {
+    return {.colour = "#5b3aa8",
+            .helper = FaultUses::Helper::unless_faults_are_named,
+            .in_swarm = true,
+            .in_sweep = true,
+            .helper_min_nodes = 3,
+            .sweep_tier = record.target == "subject" ? 1 : 2,
+            .no_retry_flag = "once",
+            .moves_leader = true};
+  }
 
   explicit Elect(const Options& given)
       : responds_within_(duration_or_zero(given, "responds-within")),

@@ -7,6 +7,7 @@
 #include <csignal>
 
 #include "harness/error.h"
+#include "harness/fault_uses.h"
 #include "harness/nemesis.h"
 #include "nemesis/servers.h"
 #include "nemesis/targets.h"
@@ -25,6 +26,8 @@ class Erase final : public Fault {
   static FaultEffects effects(const FaultRecord& /*record*/) {
     return {.stops_nodes = true, .restarts_servers = true, .corrupts_data = true};
   }
+
+  static FaultUses uses(const FaultRecord& /*record*/) { return {.colour = "#8c2f39"}; }
 
   explicit Erase(const Options& /*given*/) {}
 

@@ -9,6 +9,7 @@
 #include <thread>
 
 #include "harness/fault_state/flood_keys.h"
+#include "harness/fault_uses.h"
 #include "harness/nemesis.h"
 #include "harness/systems/large_value.h"
 #include "harness/util/nearest.h"
@@ -25,6 +26,8 @@ class FillLog final : public Fault {
   static constexpr std::array<OptionSpec, 0> options{};
 
   static FaultEffects effects(const FaultRecord& /*record*/) { return {.clients_only = true}; }
+
+  static FaultUses uses(const FaultRecord& /*record*/) { return {.colour = "#6a4f2a"}; }
 
   explicit FillLog(const Options& /*given*/) {}
 

@@ -8,6 +8,7 @@
 
 #include "harness/error.h"
 #include "harness/fault_state/flood_keys.h"
+#include "harness/fault_uses.h"
 #include "harness/nemesis.h"
 #include "harness/systems/large_value.h"
 #include "harness/util/nearest.h"
@@ -41,6 +42,14 @@ class Flood final : public Fault {
 
   static FaultEffects effects(const FaultRecord& /*record*/) {
     return {.clients_only = true, .floods = true};
+  }
+
+  static FaultUses uses(const FaultRecord& /*record*/) {
+    return {.colour = "#c2366f",
+            .helper = FaultUses::Helper::always,
+            .in_swarm = true,
+            .in_sweep = true,
+            .loads = 1};
   }
 
   explicit Flood(const Options& given)

@@ -10,6 +10,7 @@
 #include <thread>
 
 #include "harness/error.h"
+#include "harness/fault_uses.h"
 #include "harness/nemesis.h"
 #include "nemesis/parameters.h"
 #include "nemesis/targets.h"
@@ -32,6 +33,16 @@ class Hold final : public Fault {
 
   static FaultEffects effects(const FaultRecord& record) {
     return {.needs_fast_links = !parameter_of(record, "drip").empty()};
+  }
+
+  static FaultUses uses(const FaultRecord& record) {
+    return {.colour = "#8a6d00",
+            .must_be_brief = true,
+            .deposes = 1,
+            .delays = 3,
+            .slows = 1,
+            .sweep_tier = record.target == "trigger->others" ? 1 : 2,
+            .variations = {{"drip", "2ms", 0.3}, {"drip", "20ms", 0.5}}};
   }
 
   explicit Hold(const Options& given) : drip_(duration_or_zero(given, "drip")) {

@@ -13,6 +13,7 @@
 #include <thread>
 
 #include "harness/error.h"
+#include "harness/fault_uses.h"
 #include "harness/nemesis.h"
 #include "nemesis/parameters.h"
 #include "nemesis/servers.h"
@@ -40,6 +41,13 @@ class Kill final : public Fault {
     return {.stops_nodes = true,
             .intermittent = !parameter_of(record, "storm").empty(),
             .restarts_servers = true};
+  }
+
+  static FaultUses uses(const FaultRecord& record) {
+    return {.colour = "#a3123f",
+            .deposes = 1,
+            .crashes = 1,
+            .sweep_tier = record.target == "leader" ? 2 : 1};
   }
 
   explicit Kill(const Options& given)

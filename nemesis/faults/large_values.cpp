@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 
+#include "harness/fault_uses.h"
 #include "harness/nemesis.h"
 #include "nemesis/targets.h"
 
@@ -21,6 +22,10 @@ class LargeValues final : public Fault {
 
   static FaultEffects effects(const FaultRecord& /*record*/) {
     return {.clients_only = true, .writes_large_values = true};
+  }
+
+  static FaultUses uses(const FaultRecord& /*record*/) {
+    return {.colour = "#8f5f6d", .helper = FaultUses::Helper::always, .loads = 1};
   }
 
   explicit LargeValues(const Options& /*given*/) {}

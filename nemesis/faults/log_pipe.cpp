@@ -6,6 +6,7 @@
 
 #include <array>
 
+#include "harness/fault_uses.h"
 #include "harness/nemesis.h"
 #include "nemesis/servers.h"
 #include "nemesis/targets.h"
@@ -22,6 +23,8 @@ class UnreadLogs final : public Fault {
   static constexpr std::array<OptionSpec, 0> options{};
 
   static FaultEffects effects(const FaultRecord& /*record*/) { return {.impairs_nodes = true}; }
+
+  static FaultUses uses(const FaultRecord& /*record*/) { return {.colour = "#3f7a70"}; }
 
   explicit UnreadLogs(const Options& /*given*/) {}
 

@@ -3,6 +3,7 @@
 
 #include <array>
 
+#include "harness/fault_uses.h"
 #include "harness/nemesis.h"
 #include "nemesis/targets.h"
 
@@ -24,6 +25,10 @@ class Mark final : public Fault {
 
   static FaultEffects effects(const FaultRecord& /*record*/) {
     return {.clients_only = true, .observes_only = true, .spares_servers = true};
+  }
+
+  static FaultUses uses(const FaultRecord& /*record*/) {
+    return {.colour = "#666d75", .is_marker = true};
   }
 
   explicit Mark(const Options& /*given*/) {}

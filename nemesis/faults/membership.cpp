@@ -18,6 +18,7 @@
 
 #include "harness/error.h"
 #include "harness/fault_state/heal_codes.h"
+#include "harness/fault_uses.h"
 #include "harness/nemesis.h"
 #include "harness/roles.h"
 #include "nemesis/members.h"
@@ -73,6 +74,17 @@ class Membership final : public Fault {
         !record.verified_healed ||
         (record.kind == "shrink" ? migrated_heal_code(record) : record.heal_code) != members_kept;
     return {.restarts_servers = true, .may_crash_server = removed, .changes_membership = true};
+  }
+
+  static FaultUses uses(const FaultRecord& record) {
+    const bool transfers = record.kind == "transfer";
+    return {.colour = "#a0309a",
+            .needs_no_persistence = true,
+            .replaces_member = transfers ? 0 : 1,
+            .sweep_tier = 2,
+            .beside_faults = transfers ? Parameters{{"may-fail", "true"}} : Parameters{},
+            .moves_leader = transfers,
+            .rarely_restarts = transfers};
   }
 
   explicit Membership(const Options& given)

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "harness/error.h"
+#include "harness/fault_uses.h"
 #include "harness/nemesis.h"
 #include "nemesis/servers.h"
 #include "nemesis/targets.h"
@@ -35,6 +36,8 @@ class Memory final : public Fault {
             .impairs_nodes = true,
             .injected_error = "ENOMEM"};
   }
+
+  static FaultUses uses(const FaultRecord& /*record*/) { return {.colour = "#3d4fd1"}; }
 
   explicit Memory(const Options& given) : room_(given.number("room")) {
     if (room_ < 0 || room_ > most_room)

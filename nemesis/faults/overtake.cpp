@@ -7,6 +7,7 @@
 
 #include "harness/capabilities/connection_reset.h"
 #include "harness/error.h"
+#include "harness/fault_uses.h"
 #include "harness/nemesis.h"
 #include "nemesis/parameters.h"
 #include "nemesis/targets.h"
@@ -24,6 +25,10 @@ class Overtake final : public Fault {
       {"within", OptionSpec::Kind::duration, "1s",
        "hit the connections that send data within this time"},
   }};
+
+  static FaultUses uses(const FaultRecord& /*record*/) {
+    return {.colour = "#2f7f8f", .in_searches = true, .delays = 2};
+  }
 
   explicit Overtake(const Options& given)
       : within_(duration_of_at_least(given, "within", std::chrono::milliseconds(1))) {}

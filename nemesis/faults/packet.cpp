@@ -16,6 +16,7 @@
 #include <cmath>
 
 #include "harness/error.h"
+#include "harness/fault_uses.h"
 #include "harness/nemesis.h"
 #include "harness/util/text.h"
 #include "nemesis/needs_by_kind.h"
@@ -54,6 +55,8 @@ class Packet final : public Fault, public HasNeedsByKind {
   static FaultEffects effects(const FaultRecord& record) {
     return {.needs_fast_links = true, .impairs_nodes = has_only_links_of_hit_nodes(record.hit)};
   }
+
+  static FaultUses uses(const FaultRecord& /*record*/) { return {.colour = "#1f5aa6"}; }
 
   explicit Packet(const Options& given)
       : delay_(given.duration("delay")),

@@ -14,6 +14,7 @@
 
 #include "harness/capabilities/connection_reset.h"
 #include "harness/error.h"
+#include "harness/fault_uses.h"
 #include "harness/nemesis.h"
 #include "harness/roles.h"
 #include "nemesis/parameters.h"
@@ -61,6 +62,14 @@ class Partition final : public Fault {
 
   static FaultEffects effects(const FaultRecord& record) {
     return {.only_cuts_links = true, .cut = sides_of(record), .spares_servers = true};
+  }
+
+  static FaultUses uses(const FaultRecord& /*record*/) {
+    return {.colour = "#b35900",
+            .deposes = 2,
+            .delays = 1,
+            .sweep_tier = 2,
+            .variations = {{"reset", "true", 0.3}}};
   }
 
   explicit Partition(const Options& given)

@@ -11,6 +11,7 @@
 #include <array>
 
 #include "harness/error.h"
+#include "harness/fault_uses.h"
 #include "harness/nemesis.h"
 #include "nemesis/servers.h"
 #include "nemesis/targets.h"
@@ -36,6 +37,10 @@ class Pause final : public Fault {
 
   static FaultEffects effects(const FaultRecord& /*record*/) {
     return {.stops_nodes = true, .freezes = true};
+  }
+
+  static FaultUses uses(const FaultRecord& /*record*/) {
+    return {.colour = "#007c99", .deposes = 3, .sweep_tier = 2};
   }
 
   explicit Pause(const Options& given)

@@ -16,6 +16,7 @@
 #include "harness/capabilities/machine_model.h"
 #include "harness/capabilities/private_tmp.h"
 #include "harness/error.h"
+#include "harness/fault_uses.h"
 #include "harness/nemesis.h"
 #include "harness/util/polling.h"
 #include "nemesis/servers.h"
@@ -56,6 +57,15 @@ class PowerLoss final : public Fault {
             .restarts_servers = true,
             .loses_unsynced_writes = true,
             .without_lossy_disks = "kill"};
+  }
+
+  static FaultUses uses(const FaultRecord& /*record*/) {
+    return {.colour = "#4a5561",
+            .deposes = 1,
+            .crashes = 3,
+            .sweep_tier = 2,
+            .variations = {{"kept", "0.5", 0.6}},
+            .leaves_connections_open = true};
   }
 
   explicit PowerLoss(const Options& given) {

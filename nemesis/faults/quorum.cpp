@@ -10,6 +10,7 @@
 #include <thread>
 
 #include "harness/error.h"
+#include "harness/fault_uses.h"
 #include "harness/nemesis.h"
 #include "harness/roles.h"
 #include "nemesis/election.h"
@@ -67,6 +68,15 @@ class Quorum final : public Fault {
             .needs_voter = elects,
             .observes_only = !elects,
             .needs_fast_links = true};
+  }
+
+  static FaultUses uses(const FaultRecord& record) {
+    return {.colour = "#50609e",
+            .helper = FaultUses::Helper::unless_faults_are_named,
+            .in_swarm = record.kind == "election",
+            .swarm_target = "one",
+            .helper_min_nodes = 3,
+            .needs_own_round = true};
   }
 
   explicit Quorum(const Options& given)

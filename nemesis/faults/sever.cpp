@@ -7,6 +7,7 @@
 
 #include "harness/capabilities/connection_reset.h"
 #include "harness/error.h"
+#include "harness/fault_uses.h"
 #include "harness/nemesis.h"
 #include "nemesis/targets.h"
 
@@ -22,6 +23,10 @@ class Sever final : public Fault {
       {"bytes", OptionSpec::Kind::number, "24000",
        "close the first connection that sends more than this many bytes without a response"},
   }};
+
+  static FaultUses uses(const FaultRecord& /*record*/) {
+    return {.colour = "#7d2e68", .in_searches = true};
+  }
 
   explicit Sever(const Options& given) : bytes_(given.number("bytes")) {
     if (bytes_ < 1 || bytes_ > 1'000'000'000)

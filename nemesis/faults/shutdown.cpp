@@ -6,6 +6,7 @@
 #include <csignal>
 
 #include "harness/error.h"
+#include "harness/fault_uses.h"
 #include "harness/nemesis.h"
 #include "nemesis/servers.h"
 #include "nemesis/targets.h"
@@ -29,6 +30,10 @@ class Shutdown final : public Fault {
             .may_crash_server = true,
             .ends_with_restart = true,
             .graceful = true};
+  }
+
+  static FaultUses uses(const FaultRecord& /*record*/) {
+    return {.colour = "#a8553a", .in_searches = true};
   }
 
   explicit Shutdown(const Options& given) : grace_(given.duration("grace")) {

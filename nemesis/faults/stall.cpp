@@ -10,6 +10,7 @@
 #include "harness/capabilities/code_stalls.h"
 #include "harness/capabilities/simulated_faults.h"
 #include "harness/error.h"
+#include "harness/fault_uses.h"
 #include "harness/nemesis.h"
 #include "nemesis/parameters.h"
 #include "nemesis/targets.h"
@@ -44,6 +45,10 @@ class Stall final : public Fault, public HitsLater {
   // The thread may hold a lock that all others need.
   static FaultEffects effects(const FaultRecord& /*record*/) {
     return {.stops_nodes = true, .freezes = true, .intermittent = true};
+  }
+
+  static FaultUses uses(const FaultRecord& /*record*/) {
+    return {.colour = "#0f6d80", .in_searches = true, .slows = 1};
   }
 
   explicit Stall(const Options& given) : skip_(given.number("skip")), in_code_(request_of(given)) {

@@ -12,6 +12,7 @@
 #include <thread>
 
 #include "harness/error.h"
+#include "harness/fault_uses.h"
 #include "harness/nemesis.h"
 #include "harness/roles.h"
 #include "harness/systems/servers.h"
@@ -36,6 +37,8 @@ class Upgrade final : public Fault {
 
   // It picks only servers that run, so it does not count as replacing a frozen one.
   static FaultEffects effects(const FaultRecord& /*record*/) { return {.upgrades = true}; }
+
+  static FaultUses uses(const FaultRecord& /*record*/) { return {.colour = "#8a3ffc"}; }
 
   explicit Upgrade(const Options& /*given*/) {}
 

@@ -12,6 +12,7 @@
 #include <thread>
 
 #include "harness/error.h"
+#include "harness/fault_uses.h"
 #include "harness/nemesis.h"
 #include "harness/roles.h"
 #include "nemesis/members.h"
@@ -41,6 +42,8 @@ class Wipe final : public Fault {
             .may_crash_server = !record.error.empty(),
             .changes_membership = true};
   }
+
+  static FaultUses uses(const FaultRecord& /*record*/) { return {.colour = "#7a3b1e"}; }
 
   explicit Wipe(const Options& /*given*/) {}
 

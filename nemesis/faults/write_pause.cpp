@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "harness/error.h"
+#include "harness/fault_uses.h"
 #include "harness/nemesis.h"
 #include "nemesis/progress_wait.h"
 #include "nemesis/targets.h"
@@ -25,6 +26,10 @@ class WritePause final : public Fault {
 
   static FaultEffects effects(const FaultRecord& /*record*/) {
     return {.clients_only = true, .pauses_writes = true, .spares_servers = true};
+  }
+
+  static FaultUses uses(const FaultRecord& /*record*/) {
+    return {.colour = "#5d6b9e", .in_searches = true, .helper = FaultUses::Helper::always};
   }
 
   explicit WritePause(const Options& given) : until_read_(given.flag("until-read")) {}

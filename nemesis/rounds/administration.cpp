@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "harness/fault_effects.h"
 #include "nemesis/rounds/round_kind.h"
 #include "nemesis/rounds/tuning.h"
 #include "nemesis/schedule/plan.h"
@@ -43,7 +44,7 @@ void add_heavy_load(Draft& draft, const Trigger& on) {
   FaultRecord load = draft.deal(draft.rng.pick(draft.available.loads));
   load.on = on;
   load.lasts = draft.elections(2 * tuning::longest_moment);
-  if (load.fault == "flood" && draft.available.batches_requests && draft.rng.chance(0.3)) {
+  if (effects_of(load).floods && draft.available.batches_requests && draft.rng.chance(0.3)) {
     load.parameters = {{"writers", "100"}};
     load.lasts = draft.moment();
   }
@@ -53,7 +54,7 @@ void add_heavy_load(Draft& draft, const Trigger& on) {
 Nanos draw_administration(Draft& draft) {
   Rng& rng = draft.rng;
   const AvailableFaults& available = draft.available;
-  if (available.may_idle && !available.crashing.empty() && rng.chance(0.5))
+  if (available.has_helper("write-pause") && !available.crashing.empty() && rng.chance(0.5))
     return administer_idle_cluster(draft);
   const Nanos length = draft.between(1, tuning::longest_fault);
   FaultRecord slow = draft.deal(!available.failing.empty() && rng.chance(0.4)
@@ -93,9 +94,9 @@ RoundKind administration_kind() {
           "compactions, transfers and a membership change overlap, on a slow node or in an idle "
           "cluster",
           [](const AvailableFaults& it) {
-            return !it.may_flood        ? "a write operation"
-                   : it.slowing.empty() ? "the fault cpu, stall or hold"
-                                        : "";
+            return !it.has_helper("flood") ? "a write operation"
+                   : it.slowing.empty()    ? "the fault cpu, stall or hold"
+                                           : "";
           },
           draw_administration};
 }

@@ -21,7 +21,7 @@ class CatchUpDraw {
     if (!available_.crashing.empty()) moves.insert(moves.end(), 3, &CatchUpDraw::crash);
     if (!available_.delaying.empty()) moves.push_back(&CatchUpDraw::delay_snapshot);
     for (auto left = rng_.between(1, 2); left > 0; --left) (this->*rng_.pick(moves))();
-    if (available_.may_elect && rng_.chance(0.5))
+    if (available_.has_helper("elect") && rng_.chance(0.5))
       add(draft_.deal({.fault = "elect"}), node_,
           {.event = "healed", .match = away_, .delay = draft_.between(tuning::longest_moment, 1)},
           draft_.election);
@@ -79,7 +79,7 @@ class CatchUpDraw {
     flood_ =
         add(flood, others_, {.event = "ack", .match = "change", .node = others_, .after = away_},
             std::chrono::seconds(1));
-    if (available_.may_compact)
+    if (available_.may_aim("compact"))
       add(draft_.deal({.fault = "compact"}, "keep"), others_,
           {.event = "applied", .match = flood_, .delay = draft_.moment()}, draft_.moment());
   }
@@ -123,7 +123,7 @@ class CatchUpDraw {
     FaultRecord lag = draft_.deal(rng_.pick(available_.delaying), "clients");
     const std::string late =
         add(std::move(lag), links, on, draft_.between(1, tuning::longest_fault));
-    if (available_.may_elect && rng_.chance(0.5))
+    if (available_.has_helper("elect") && rng_.chance(0.5))
       add(draft_.deal({.fault = "elect"}), others_,
           {.event = "applied", .match = late, .delay = draft_.elections(tuning::longest_moment)},
           draft_.election);

@@ -1,6 +1,7 @@
 // Crashes: the same nodes crash several times, and something else happens to them in between. What
 // a recovery got wrong often shows only in the next one, or once the node leads.
 
+#include "harness/fault_uses.h"
 #include "nemesis/rounds/round_kind.h"
 #include "nemesis/rounds/tuning.h"
 #include "nemesis/schedule/plan.h"
@@ -21,7 +22,7 @@ class CrashDraw {
     victims_ = "hit:" + last_;
     for (auto left = rng_.between(1, tuning::longest_round - 1); left > 0; --left)
       (this->*rng_.pick(interludes()))();
-    if (available_.may_elect) add_until_write({.fault = "elect"}, victims_);
+    if (available_.has_helper("elect")) add_until_write({.fault = "elect"}, victims_);
     return end_;
   }
 
@@ -133,7 +134,8 @@ class CrashDraw {
 
   void add_until_write(const FaultSpec& spec, const std::string& target) {
     FaultRecord fault = draft_.deal(spec);
-    fault.until = {.event = "ack", .match = "change", .node = spec.fault == "elect" ? target : ""};
+    fault.until = {
+        .event = "ack", .match = "change", .node = uses_of(fault).moves_leader ? target : ""};
     fault.lasts = draft_.elections(tuning::longest_fault);
     add(fault, target, after_last());
   }

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "harness/fault_effects.h"
+#include "harness/fault_uses.h"
 #include "nemesis/parameters.h"
 #include "nemesis/rounds/tuning.h"
 #include "nemesis/schedule/fault_deck.h"
@@ -30,8 +31,7 @@ double server_starts(const std::vector<FaultRecord>& round, std::size_t nodes) {
   double starts = 0;
   for (const FaultRecord& step : round)
     if (const FaultEffects effects = effects_of(step);
-        (effects.restarts_servers || effects.may_crash_server) && step.kind != "transfer" &&
-        step.kind != "slow-fsync")
+        (effects.restarts_servers || effects.may_crash_server) && !uses_of(step).rarely_restarts)
       starts += nodes_in(step.target, round, static_cast<double>(nodes)) *
                 (effects.intermittent ? in_a_storm : 1);
   return starts;
@@ -58,6 +58,10 @@ Nanos in_elections(double count, Nanos election) {
 
 bool takes_target(const FaultRecord& fault, const std::string& target) {
   return is_target(make_fault(fault)->targets(), target, {});
+}
+
+void allow_other_faults(FaultRecord& step) {
+  if (Parameters own = uses_of(step).beside_faults; !own.empty()) step.parameters = std::move(own);
 }
 
 Nanos Draft::moment() const { return between(tuning::shortest_moment, tuning::longest_moment); }
@@ -87,9 +91,8 @@ FaultRecord Draft::deal(const FaultSpec& spec, std::string_view without_paramete
   FaultDeck deck(spec.fault, {spec}, rng.next());
   deck.deal(fault);
   if (deck.turn() > Nanos{0}) fault.lasts = deck.turn();
-  for (const tuning::Variation& it : tuning::variations)
-    if (it.fault == fault.fault && parameter_of(fault, it.parameter).empty() &&
-        rng.chance(it.chance))
+  for (const FaultUses::Variation& it : uses_of(fault).variations)
+    if (parameter_of(fault, it.parameter).empty() && rng.chance(it.chance))
       fault.parameters.emplace_back(it.parameter, it.value);
   std::erase_if(fault.parameters, [&](const auto& it) { return it.first == without_parameter; });
   std::ranges::sort(fault.parameters);
@@ -124,13 +127,13 @@ std::string Draft::add_crash(const std::string& target, const Trigger& on, Nanos
 
 std::string Draft::add_upkeep(const std::string& target, const Trigger& on, Nanos latest) {
   std::vector<FaultSpec> specs = available.upkeep;
-  if (available.may_transfer) specs.push_back({.fault = "membership", .kind = "transfer"});
+  if (available.may_transfer()) specs.push_back({.fault = "membership", .kind = "transfer"});
   if (specs.empty()) return {};
   FaultRecord step = deal(rng.pick(specs));
   step.lasts = between(tuning::longest_moment, 1);
   step.parameters = {
       {"every", milliseconds_text(std::max<Nanos>(step.lasts / 4, std::chrono::milliseconds(10)))}};
-  if (step.kind == "transfer") step.parameters = {{"may-fail", "true"}};
+  allow_other_faults(step);
   step.target = target;
   step.on = on;
   return add(std::move(step), latest);

@@ -21,6 +21,8 @@ double server_starts(const std::vector<FaultRecord>& round, std::size_t nodes);
 double cost_of(const Round& round, double elections, std::size_t nodes, bool has_costly_starts);
 
 bool takes_target(const FaultRecord& fault, const std::string& target);
+// Gives a step the parameters that it needs where it may meet other faults.
+void allow_other_faults(FaultRecord& step);
 
 // What sets a run of a search apart from a plain one.
 struct RunTraits {

@@ -30,7 +30,7 @@ Nanos draw_handovers(Draft& draft) {
 RoundKind handovers_kind() {
   return {"handovers", "the leadership is transferred several times, each under a short fault",
           [](const AvailableFaults& it) {
-            return !it.may_transfer      ? "the fault membership:transfer"
+            return !it.may_transfer()    ? "the fault membership:transfer"
                    : it.delaying.empty() ? "the fault hold, partition or overtake"
                                          : "";
           },

@@ -83,7 +83,7 @@ OperationSteps add_installation(Draft& draft, const std::string& subject, const 
   std::string last = add_step(draft, away, "hit:" + subject, start);
   const int count = snapshots_of_each * (static_cast<int>(available.nodes.size()) - 1);
   last = add_step(draft, flood_until_snapshots(others, count), others, once_applied(last));
-  if (available.may_compact)
+  if (available.may_aim("compact"))
     last = add_step(draft, {.fault = "compact", .lasts = draft.elections(tuning::shortest_fault)},
                     others, once_healed(last));
   Trigger ready = once_healed(last);
@@ -112,17 +112,12 @@ OperationSteps add_election(Draft& draft, const std::string& subject, const Trig
 
 std::vector<Operation> routine_operations(const AvailableFaults& available) {
   constexpr double instant = tuning::shortest_fault;
-  const auto is_open = [&](const std::string& fault) {
-    return std::ranges::any_of(available.faults, [&](const AvailableFaults::Faults& it) {
-      return it[0].fault == fault && it[0].target.empty();
-    });
-  };
   const bool has_followers = available.has_leader && available.nodes.size() > 1;
   std::vector<Operation> all;
   const auto add = [&](bool is_possible, Operation operation) {
     if (!has_followers && operation.subject == "follower") operation.subject = "one";
     const std::vector<std::string> basic{
-        "restart", "election", "transfer", available.may_compact ? "compaction" : "snapshot",
+        "restart", "election", "transfer", available.may_aim("compact") ? "compaction" : "snapshot",
         available.replacing.empty() ? "" : "membership-" + available.replacing.front().kind};
     operation.is_basic = contains(basic, operation.name);
     if (is_possible) all.push_back(std::move(operation));
@@ -138,12 +133,12 @@ std::vector<Operation> routine_operations(const AvailableFaults& available) {
     add(restarts && &role != leading_role(available.roles) && !role.is_sidecar,
         {"restart-" + role.name, "a node of the role " + role.name + " crashes and recovers",
          "one@" + role.name, 1, false, restart});
-  add(is_open("shutdown"),
+  add(available.may_aim("shutdown"),
       {"shutdown", "a node stops cleanly and starts again", has_followers ? "leader" : "one", 1,
        false, single_step({.fault = "shutdown"}, instant)});
   add(deposes, {"election", "the others replace a leader that is cut off", "leader", 0, false,
                 add_election});
-  add(available.may_transfer,
+  add(available.may_transfer(),
       {"transfer", "the leader hands over to a follower", "follower", 0, false,
        single_step(
            {.fault = "membership", .kind = "transfer", .parameters = {{"may-fail", "true"}}},
@@ -155,10 +150,10 @@ std::vector<Operation> routine_operations(const AvailableFaults& available) {
   add(available.may_force_snapshots() && deposes,
       {"installation", "a follower returns and gets the leader's snapshot", "follower", 1, false,
        add_installation});
-  add(is_open("compact"), {"compaction", "old revisions are compacted", "one", 0, false,
-                           single_step({.fault = "compact"}, instant)});
-  add(is_open("defragment"), {"defragmentation", "a node rewrites its database", "one", 0, false,
-                              single_step({.fault = "defragment"}, instant)});
+  add(available.may_aim("compact"), {"compaction", "old revisions are compacted", "one", 0, false,
+                                     single_step({.fault = "compact"}, instant)});
+  add(available.may_aim("defragment"), {"defragmentation", "a node rewrites its database", "one", 0,
+                                        false, single_step({.fault = "defragment"}, instant)});
   for (const FaultSpec& change : available.replacing)
     add(true, {"membership-" + change.kind,
                change.kind == "learner"   ? "a member is replaced by a learner, which is promoted"
@@ -166,7 +161,7 @@ std::vector<Operation> routine_operations(const AvailableFaults& available) {
                                           : "a member is removed, and then added without data",
                change.kind == "remove" ? "one" : "follower", 1, true,
                single_step({.fault = change.fault, .kind = change.kind}, tuning::longest_moment)});
-  add(is_open("wipe") && available.nodes.size() > 2,
+  add(available.may_aim("wipe") && available.nodes.size() > 2,
       {"wipe", "a dead member is replaced", "follower", 1, true,
        single_step({.fault = "wipe"}, instant)});
   return all;

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "nemesis/rounds/round_variations.h"
+#include "nemesis/rounds/fit_steps.h"
 #include "nemesis/rounds/tuning.h"
 #include "nemesis/schedule/named_rounds.h"
 
@@ -58,7 +58,7 @@ class ScheduleDraw {
   }
 
   void add(Draft& draft, Nanos length) {
-    fit_round(draft.steps, available_);
+    fit_steps(draft.steps, available_);
     move_round(draft.steps, start_);
     schedule_.steps.insert(schedule_.steps.end(), draft.steps.begin(), draft.steps.end());
     start_ += length + pause_;

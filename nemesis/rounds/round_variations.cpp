@@ -4,9 +4,9 @@
 
 #include "harness/fault_effects.h"
 #include "harness/fault_state/round_step.h"
+#include "harness/fault_uses.h"
 #include "harness/util/nearest.h"
 #include "nemesis/rounds/tuning.h"
-#include "nemesis/schedule/optional_steps.h"
 #include "nemesis/schedule/plan.h"
 #include "nemesis/schedule/scenarios.h"
 #include "nemesis/targets.h"
@@ -23,7 +23,7 @@ bool is_playable_on(const FaultRecord& step, const std::vector<std::string>& nod
 
 bool may_cure(const FaultRecord& step) {
   const FaultEffects effects = effects_of(step);
-  return effects.restarts_servers || effects.needs_voter || step.fault == "elect" ||
+  return effects.restarts_servers || effects.needs_voter || uses_of(step).moves_leader ||
          (!effects.clients_only && TargetParts(step.target).has("leader"));
 }
 
@@ -39,7 +39,8 @@ void look_before_cures(Draft& draft) {
   Nanos waits{};
   for (FaultRecord& step : draft.steps) {
     if (step.latest != never) step.latest += waits;
-    if (step.fault == "elect") step.parameters.emplace_back("once", "true");
+    if (const std::string_view flag = uses_of(step).no_retry_flag; !flag.empty())
+      step.parameters.emplace_back(flag, "true");
     std::ranges::sort(step.parameters);
     step.looks_first = may_cure(step) && !aims_at_moment(step) &&
                        (!step.on.event.empty() || step.planned == Nanos{0});
@@ -49,7 +50,7 @@ void look_before_cures(Draft& draft) {
 
 void add_lasting_fault(Draft& draft, Nanos length) {
   std::vector<FaultSpec> specs = draft.available.deposing;
-  std::erase_if(specs, [](const FaultSpec& it) { return it.fault == "hold"; });
+  std::erase_if(specs, [](const FaultSpec& it) { return uses_of(it.plan()).must_be_brief; });
   if (specs.empty() || std::ranges::any_of(draft.steps, [](const FaultRecord& step) {
         const FaultEffects effects = effects_of(step);
         return effects.changes_membership || effects.partial_network || effects.pauses_writes;
@@ -77,29 +78,12 @@ bool fits(const std::vector<FaultRecord>& steps, const AvailableFaults& availabl
     const FaultEffects effects = effects_of(step);
     const std::string name = step_of(step).scenario;
     return is_playable_on(step, available.nodes) &&
-           (!effects.pauses_writes || available.may_idle) &&
-           (!effects.pauses_clients || available.may_stop_clients) &&
-           (!effects.writes_large_values || available.has_large_values) &&
-           (!effects.floods || available.may_flood) && (step.fault != "ask" || available.may_ask) &&
+           (uses_of(step).helper != FaultUses::Helper::always ||
+            available.has_helper(step.fault)) &&
            (nodes > 1 || !takes_target(step, "n1->n2")) &&
            (nodes > 2 || !effects.changes_membership) &&
            (!contains(scenarios, name) || contains(available.scenarios, name));
   });
-}
-
-std::set<std::string> fit_round(Round& round, const AvailableFaults& available) {
-  std::set<std::string> omitted = omit_steps(round, available.omitted_steps);
-  if (!available.reports_fsyncs) spare_disks(round);
-  if (!available.has_large_values) spare_large_values(round);
-  if (!available.has_leader) aim_at_no_leader(round, {});
-  if (available.has_fine_events) return omitted;
-  for (FaultRecord& step : round)
-    for (Trigger* it : {&step.on, &step.until}) {
-      if (it->event == trigger_event::file) it->event = trigger_event::fsync;
-      if (it->event == trigger_event::send || (it->is_of_disk() && !available.reports_fsyncs))
-        *it = {trigger_event::log, ".", it->node, it->after, 1, it->delay};
-    }
-  return omitted;
 }
 
 }  // namespace clew::rounds

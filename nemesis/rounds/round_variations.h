@@ -1,7 +1,5 @@
 #pragma once
 
-#include <set>
-#include <string>
 #include <vector>
 
 #include "nemesis/rounds/draft.h"
@@ -19,10 +17,5 @@ void add_lasting_fault(Draft& draft, Nanos length);
 
 // Whether steps that were drawn for another run of the system can be played in this one.
 bool fits(const std::vector<FaultRecord>& steps, const AvailableFaults& available);
-
-// Leaves out, or replaces by the nearest, the steps, targets and events that the system or its
-// cluster lacks. The rounds of every source pass through it. Returns the optional steps that it
-// left out.
-std::set<std::string> fit_round(Round& round, const AvailableFaults& available);
 
 }  // namespace clew::rounds

@@ -51,7 +51,7 @@ class SuccessionDraw {
   // Only the key of a plain write can be asked for.
   Trigger write_without(const FaultRecord& fall) const {
     return {.event = "ack",
-            .match = draft_.available.may_ask ? "write" : "change",
+            .match = draft_.available.has_helper("ask") ? "write" : "change",
             .node = "not-hit:" + fall.id,
             .after = fall.id};
   }
@@ -145,9 +145,9 @@ class SuccessionDraw {
                       .lasts = draft_.elections(tuning::longest_moment),
                       .latest = expected + draft_.elections(tuning::longest_fault)});
     };
-    if (draft_.available.may_compact && rarely())
+    if (draft_.available.may_aim("compact") && rarely())
       add("compact", "not-hit:");  // So it needs a snapshot.
-    if (!draft_.available.may_ask || effects_of(fall).restarts_servers) return;
+    if (!draft_.available.has_helper("ask") || effects_of(fall).restarts_servers) return;
     FaultRecord& read = add("ask", "hit:");  // Its own clients may all be waiting.
     read.until = {.event = "healed", .match = fall.id};
     read.parameters = {{"times", "2"}};

@@ -6,9 +6,11 @@
 
 #include "harness/fault_effects.h"
 #include "harness/fault_state/round_step.h"
+#include "harness/fault_uses.h"
 #include "nemesis/rounds/operations.h"
 #include "nemesis/rounds/tuning.h"
 #include "nemesis/schedule/named_rounds.h"
+#include "nemesis/schedule/recovery_check.h"
 
 namespace clew::rounds {
 namespace {
@@ -19,11 +21,13 @@ constexpr double latest_begin = 0.7, shortest_step = 0.1;  // Of the round's len
 // Besides faults, what operators and clients do to a cluster.
 std::vector<FaultSpec> kinds_to_survive(const AvailableFaults& available) {
   std::vector<FaultSpec> kinds = available.kinds();
-  if (available.may_elect) kinds.push_back({.fault = "elect"});
-  if (available.may_elect && available.checks_recovery)
-    kinds.push_back({.fault = "quorum", .kind = "election", .target = "one"});
-  if (available.may_flood) kinds.push_back({.fault = "flood"});
-  if (available.may_pause_clients) kinds.push_back({.fault = "client-pause", .target = "all"});
+  for (const FaultSpec& helper : available.helpers) {
+    const FaultRecord plan = helper.plan();
+    const FaultUses uses = uses_of(plan);
+    if (uses.in_swarm && (available.checks_recovery || !demands_recovery(plan)) &&
+        (available.may_pause_clients || !effects_of(plan).pauses_clients))
+      kinds.emplace_back(helper).target = uses.swarm_target;
+  }
   return kinds;
 }
 
@@ -64,12 +68,13 @@ Nanos Swarm::draw(Draft& draft) {
   double end = 0;
   for (auto left = rng.between(fewest_steps, most_steps); left > 0; --left) {
     const FaultSpec spec = draft.any_fault();
-    // A bare majority must serve, which any further fault may rightly keep it from.
-    if (spec.fault == "quorum" && draft.steps.size() > 1) continue;
-    if (spec.fault == "quorum") left = 1;
+    if (uses_of(spec.plan()).needs_own_round) {
+      if (draft.steps.size() > 1) continue;
+      left = 1;
+    }
     FaultRecord fault = draft.deal(spec, draft.traits.has_costly_starts ? "storm" : "");
     if (spec.target.empty()) aim(fault, victim, rng);
-    if (spec.kind == "transfer") fault.parameters = {{"may-fail", "true"}};
+    allow_other_faults(fault);
     const double at = draft.steps.size() == 1 ? 0 : latest_begin * length * rng.unit();
     const double lasts = effects_of(fault).floods ? tuning::longest_moment
                                                   : length * log_uniform(shortest_step, 1, rng);
@@ -84,8 +89,8 @@ Nanos Swarm::draw(Draft& draft) {
 void Swarm::learn(const std::vector<FaultRecord>& /*drawn*/, const Played& played) {
   for (const Round& round : named_rounds(played.steps)) {
     if (step_of(round.front()).scenario != swarm_round) continue;
-    // A bare majority has a round to itself, so it counts for the steps that it displaces.
-    const int turns = round.back().fault == "quorum" ? (fewest_steps + most_steps) / 2 : 1;
+    // A fault that has a round to itself counts for the steps that it displaces.
+    const int turns = uses_of(round.back()).needs_own_round ? (fewest_steps + most_steps) / 2 : 1;
     for (int turn = 0; turn < turns; ++turn) learnt_.learn(round);
   }
 }

@@ -38,7 +38,7 @@ Sweep::Sweep(const AvailableFaults& available, std::size_t shard, std::size_t sh
     : strikes_(strikes_of(available)),
       shard_(shard),
       shards_(shards),
-      may_idle_(available.may_idle),
+      may_idle_(available.has_helper("write-pause")),
       file_steps_(available, shard, shards),
       needed_sightings_(available.has_fine_events ? 2 : 1) {
   for (Operation& operation : routine_operations(available)) {
@@ -174,8 +174,8 @@ bool Sweep::can_play(const Cell& cell, const AvailableFaults& available,
                      bool is_first_start) const {
   const std::string& fault = strikes_[cell.strike].fault.fault;
   return (rows_[cell.row].operation.add == nullptr) == is_first_start &&
-         (!cell.is_idle || available.may_idle) &&
-         (available.has(fault) || (fault == "elect" ? available.may_elect : fault == "flood"));
+         (!cell.is_idle || available.has_helper("write-pause")) &&
+         (available.has(fault) || available.has_helper(fault));
 }
 
 Chooser::Offer Sweep::offer_of(const Cell& cell, bool has_costly_starts) const {

@@ -5,6 +5,7 @@
 
 #include "harness/fault_effects.h"
 #include "harness/fault_state/round_step.h"
+#include "harness/fault_uses.h"
 #include "harness/util/nearest.h"
 #include "nemesis/executor/moment_watch.h"
 #include "nemesis/parameters.h"
@@ -27,28 +28,17 @@ std::vector<std::string> strike_targets(const FaultSpec& spec, const AvailableFa
   const FaultRecord plan{.fault = spec.fault, .kind = spec.kind};
   const FaultEffects effects = effects_of(plan);
   if (effects.floods) return {"all"};
-  const bool moves_leader = spec.fault == "elect" || spec.kind == "transfer";
   std::vector<std::string> targets;
   if (takes_target(plan, "one")) {
     targets = {trigger_node, subject_node};
     if (available.has_leader && available.nodes.size() > 1)
-      targets.emplace_back(moves_leader ? "follower" : "leader");
+      targets.emplace_back(uses_of(plan).moves_leader ? "follower" : "leader");
     if (effects.stops_nodes && effects.restarts_servers && !effects.changes_membership)
       targets.emplace_back("all");
   }
   if (takes_target(plan, "n1->others"))
     targets.insert(targets.end(), {"trigger->others", "others->trigger"});
   return targets;
-}
-
-std::size_t tier_of(const FaultSpec& spec, const std::string& target) {
-  const std::string& name = spec.fault == "disk" ? spec.kind : spec.fault;
-  if ((name == "kill" && target != "leader") || (name == "hold" && target == "trigger->others") ||
-      ((name == "elect" || name == "hanging-fsync") && target == subject_node))
-    return 0;
-  const std::vector<std::string> usual{"kill",  "power-loss", "hold",       "partition",
-                                       "pause", "elect",      "membership", "hanging-fsync"};
-  return contains(usual, name) ? 1 : 2;
 }
 
 bool is_same_burst(const SweepMoment& one, const SweepMoment& other) {
@@ -72,14 +62,16 @@ bool is_of_scratch_file(const SweepMoment& moment, const std::vector<SweepMoment
 
 std::vector<Strike> strikes_of(const AvailableFaults& available) {
   std::vector<FaultSpec> kinds = available.kinds();
-  if (available.may_elect) kinds.push_back({.fault = "elect"});
-  if (available.may_flood) kinds.push_back({.fault = "flood"});
+  for (const FaultSpec& helper : available.helpers)
+    if (uses_of(helper.plan()).in_sweep) kinds.push_back(helper);
   std::vector<Strike> strikes;
   for (const FaultSpec& spec : kinds) {
     if (effects_of({.fault = spec.fault}).pauses_writes) continue;  // Each cell is tried idle.
     for (const std::string& target : strike_targets(spec, available)) {
-      strikes.push_back({spec, target, false, tier_of(spec, target)});
-      if (spec.fault == "elect") strikes.push_back({spec, target, true, tier_of(spec, target)});
+      const FaultUses uses = uses_of({.fault = spec.fault, .kind = spec.kind, .target = target});
+      const auto tier = static_cast<std::size_t>(uses.sweep_tier - 1);
+      strikes.push_back({spec, target, false, tier});
+      if (!uses.no_retry_flag.empty()) strikes.push_back({spec, target, true, tier});
     }
   }
   return strikes;
@@ -165,7 +157,7 @@ OperationSteps add_operation(Draft& draft, const Operation& operation, bool is_i
                     .latest = begin->latest};
   Round pauses;
   // In many systems a read is an entry of the log too.
-  if (draft.available.may_stop_clients) {
+  if (draft.available.has_helper("client-pause")) {
     pauses.push_back(pause);
     pauses.back().id = draft.next_id(pauses.back().fault = "client-pause");
   }
@@ -194,8 +186,8 @@ std::string add_strike(Draft& draft, const OperationSteps& operation, const Swee
   const FaultEffects effects = effects_of_strike(strike);
   FaultRecord fault = draft.deal(strike.fault, effects.stops_nodes ? "storm" : "clients");
   fault.target = strike.target == subject_node ? subject : strike.target;
-  if (strike.fault.kind == "transfer") fault.parameters = {{"may-fail", "true"}};
-  if (strike.is_once) fault.parameters = {{"once", "true"}};
+  allow_other_faults(fault);
+  if (strike.is_once) fault.parameters = {{std::string(uses_of(fault).no_retry_flag), "true"}};
   const bool is_instant = (effects.restarts_servers && draft.rng.chance(0.75)) || effects.floods;
   if (fault.lasts == never)
     fault.lasts = is_instant ? draft.between(tuning::shortest_fault, tuning::longest_moment)

@@ -21,28 +21,9 @@ inline constexpr int most_awaited_acks = 3;  // Scenarios are written for a hund
 
 // ---- Faults
 
-inline constexpr std::array beyond_all{"connection", "overtake",   "sever", "shutdown",
-                                       "stall",      "write-pause"};  // `--nemesis all`.
-inline constexpr int fewest_kinds = 3, most_kinds = 6;                // In one run.
-inline constexpr double steps_of_a_kind = 4;                          // That such a run has.
+inline constexpr int fewest_kinds = 3, most_kinds = 6;  // In one run.
+inline constexpr double steps_of_a_kind = 4;            // That such a run has.
 inline constexpr double vain_step = 0.5;  // What a step counts that did not take effect.
-// Those that are listed twice are twice as likely.
-inline constexpr std::array deposing{"partition", "partition", "hold", "pause",
-                                     "pause",     "pause",     "kill", "power-loss"};
-inline constexpr std::array delaying{"hold", "hold", "hold", "partition", "overtake", "overtake"};
-inline constexpr std::array crashing{"kill", "power-loss", "power-loss", "power-loss"};
-inline constexpr std::array upkeep{"compact", "compact", "defragment"},
-    slowing{"cpu", "stall", "hold"};
-
-// Parameters that Fault::draw() leaves at their defaults.
-struct Variation {
-  std::string_view fault, parameter, value;
-  double chance;
-};
-inline constexpr std::array<Variation, 4> variations{{{"partition", "reset", "true", 0.3},
-                                                      {"power-loss", "kept", "0.5", 0.6},
-                                                      {"hold", "drip", "2ms", 0.3},
-                                                      {"hold", "drip", "20ms", 0.5}}};
 
 // ---- Rounds
 

@@ -165,21 +165,19 @@ std::string why_impossible(const FaultRecord& entry, const Cluster& cluster, con
   return {};
 }
 
+std::set<Need> unmet_needs(const Cluster& cluster) {
+  std::set<Need> unmet;
+  for (int number = 0; number <= static_cast<int>(Need::single_connections); ++number)
+    if (const auto need = static_cast<Need>(number); !cluster.why_not(need).empty())
+      unmet.insert(need);
+  return unmet;
+}
+
 bool needs_lossy_disks(const FaultRecord& entry) {
   return entry.on.is_of_disk() || entry.until.is_of_disk() || has_need(entry, Need::lossy_disks);
 }
 
 bool needs_piped_logs(const FaultRecord& entry) { return has_need(entry, Need::pipe_logs); }
-
-void give_up_impossible_parameters(std::vector<FaultRecord>& schedule, const Cluster& cluster,
-                                   const System& system) {
-  for (FaultRecord& entry : schedule) {
-    if (entry.parameters.empty() || why_impossible(entry, cluster, system).empty()) continue;
-    FaultRecord plain = entry;
-    plain.parameters.clear();
-    if (why_impossible(plain, cluster, system).empty()) entry = std::move(plain);
-  }
-}
 
 const std::vector<std::string>& trigger_events() {
   static const Names events{"ack",    "log",     "fsync", "leader", "applied",

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <memory>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -25,16 +26,12 @@ void check_entry(const FaultRecord& entry, const std::vector<FaultRecord>& sched
 // before anything is started.
 std::string why_impossible(const FaultRecord& entry, const Cluster& cluster, const System& system);
 
+std::set<Need> unmet_needs(const Cluster& cluster);
+
 // Whether it needs disks that can lose what was not fsynced, or tell of an fsync.
 bool needs_lossy_disks(const FaultRecord& entry);
 
 bool needs_piped_logs(const FaultRecord& entry);
-
-// For faults that were drawn: parameters that this cluster cannot do are given up, so that the
-// fault itself can be played. "pause" with held links is a pause without them where links cannot be
-// held.
-void give_up_impossible_parameters(std::vector<FaultRecord>& schedule, const Cluster& cluster,
-                                   const System& system);
 
 // What a Trigger may wait for: the names of Trigger::event.
 const std::vector<std::string>& trigger_events();

@@ -22,6 +22,8 @@ struct FaultSpec {
   std::string target{};
   bool of_all = false;  // Of `all` or a swarm: the more classes there are, the rarer each is.
   bool swarm = false;   // The seed decides whether this run has it, and how strong it is.
+
+  FaultRecord plan() const { return {.fault = fault, .kind = kind, .target = target}; }
 };
 
 // In --nemesis: rounds of scenarios; "scenario:lone-leader" is one of them.

@@ -4,6 +4,7 @@
 #include <array>
 #include <utility>
 
+#include "harness/fault_uses.h"
 #include "reports/html/html_split_brain.h"
 #include "reports/html/page_template.h"
 #include "reports/html/svg.h"
@@ -178,7 +179,7 @@ void html_key_figures(Markup& page, const Results& results) {
                 "of " + grouped(results.lost_writes->acknowledged));
   std::uint64_t planned = 0, verified = 0;
   for (const FaultRecord& fault : results.faults) {
-    if (fault.fault == "mark") continue;  // It only notes a moment.
+    if (uses_of(fault).is_marker) continue;
     ++planned;
     verified += fault.verified ? 1 : 0;
   }

@@ -4,28 +4,19 @@
 #include <array>
 #include <cmath>
 
+#include "harness/fault_uses.h"
 #include "reports/wording.h"
 
 namespace clew {
 
 Paint fault_paint(std::string_view fault) {
-  // All are dark enough for white labels.
-  static constexpr std::array<std::pair<std::string_view, std::string_view>, 30> colours{
-      {{"partition", "#b35900"},    {"kill", "#a3123f"},         {"pause", "#007c99"},
-       {"power-loss", "#4a5561"},   {"clock", "#00695c"},        {"packet", "#1f5aa6"},
-       {"hold", "#8a6d00"},         {"disk", "#4d6b00"},         {"membership", "#a0309a"},
-       {"elect", "#5b3aa8"},        {"wipe", "#7a3b1e"},         {"damage", "#d12c1f"},
-       {"cpu", "#2b8236"},          {"memory", "#3d4fd1"},       {"flood", "#c2366f"},
-       {"compact", "#6b705c"},      {"defragment", "#56718f"},   {"connectivity", "#94553f"},
-       {"client-pause", "#80649c"}, {"large-values", "#8f5f6d"}, {"log-pipe", "#3f7a70"},
-       {"overtake", "#2f7f8f"},     {"sever", "#7d2e68"},        {"shutdown", "#a8553a"},
-       {"upgrade", "#8a3ffc"},      {"ask", "#6e7781"},          {"write-pause", "#5d6b9e"},
-       {"churn", "#9c4a1a"},        {"fill-log", "#6a4f2a"},     {"absent-learner", "#86407f"}}};
+  // For faults that declare none. All are dark enough for white labels.
+  static constexpr std::array<std::string_view, 8> colours{
+      "#9a5b13", "#8f2450", "#17708a", "#3f6b2a", "#5d4a9c", "#7a4a3a", "#2f5f9e", "#59636e"};
   std::size_t sum = 0;
   for (const char c : plain(fault)) sum = sum * 31 + static_cast<unsigned char>(c);
-  std::string_view colour = colours[sum % colours.size()].second;
-  for (const auto& [name, own] : colours)
-    if (name == fault) colour = own;
+  std::string_view colour = uses_of({.fault = std::string(fault)}).colour;
+  if (colour.empty()) colour = colours[sum % colours.size()];
   return {"fault", colour, colour};
 }
 

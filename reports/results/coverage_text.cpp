@@ -22,6 +22,13 @@ std::string abridged(const std::vector<std::string>& items, const std::string& s
   return text;
 }
 
+// "--nemesis NAME", for the gap "fault:damage" with "--nemesis damage".
+std::string general_enable(const Untested& gap) {
+  if (!gap.code.starts_with("fault:")) return gap.enable;
+  return replace_all(gap.enable, "--nemesis " + gap.code.substr(gap.code.find(':') + 1),
+                     "--nemesis NAME");
+}
+
 }  // namespace
 
 bool has_coverage(const Results& results) { return !results.coverage.situations.empty(); }
@@ -32,12 +39,13 @@ std::vector<Untested> joined_gaps(const std::vector<Untested>& gaps) {
     const std::size_t colon = gap.code.find(':');
     const auto alike = std::ranges::find_if(joined, [&](const Untested& other) {
       return colon != std::string::npos && other.code.starts_with(gap.code.substr(0, colon + 1)) &&
-             other.why == gap.why && other.enable == gap.enable;
+             other.why == gap.why && general_enable(other) == general_enable(gap);
     });
     if (alike == joined.end()) {
       joined.push_back(gap);
       continue;
     }
+    alike->enable = general_enable(gap);
     alike->code += ", " + gap.code.substr(colon + 1);
     alike->what = "the " + gap.code.substr(0, colon) + "s " + alike->code.substr(colon + 1);
   }

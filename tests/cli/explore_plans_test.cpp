@@ -309,7 +309,7 @@ TEST(ExplorePlans, SourcesThatShareARunEachGetARoundHoweverShortItIs) {
 
 TEST(ExplorePlans, ASystemWithoutALeaderGetsNoFaultThatNeedsOne) {
   rounds::AvailableFaults available = all_faults();
-  available.has_leader = available.may_transfer = false;
+  available.has_leader = false;
   available.deposing.clear();
   available.scenarios.clear();
   for (std::uint64_t seed = 0; seed < 50; ++seed) {

@@ -5,6 +5,7 @@
 #include "checkers/ruling/rules.h"
 #include "harness/analysis/claims.h"
 #include "harness/campaigns/explore/tuning.h"
+#include "harness/fault_uses.h"
 #include "harness/util/exit_codes.h"
 #include "reports/results/main_gaps.h"
 #include "reports/results/tolerated.h"
@@ -24,7 +25,7 @@ void add_coverage(Exploration& exploration, const Results& results) {
     same->count += reached.count;
   }
   for (const FaultRecord& fault : results.faults)
-    if (fault.fault != "mark")
+    if (!uses_of(fault).is_marker)
       exploration.faults[fault.fault + (fault.kind.empty() ? "" : ":" + fault.kind)] +=
           fault.verified ? 1 : 0;
 

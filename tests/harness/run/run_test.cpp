@@ -12,6 +12,7 @@
 #include "harness/history.h"
 #include "harness/io/history_file.h"
 #include "harness/lab/lab.h"
+#include "nemesis/rounds/fit_steps.h"
 #include "nemesis/schedule/plan.h"
 #include "nemesis/schedule/schedule.h"
 #include "tests/harness/lab/inside.h"
@@ -51,7 +52,7 @@ Recorded run_quorum_store(Cluster& cluster, const std::filesystem::path& folder,
   const auto workload = make<Workload>("register", {{"mix", "1:1:0"}});
   Observer nobody;
   RunSpec plan = plan_of(nemesis, seconds(12));
-  give_up_impossible_parameters(plan.schedule, cluster, *system);
+  rounds::fit_steps(plan.schedule, {.unmet_needs = unmet_needs(cluster)});
   Recorded recorded = run(plan, cluster, *system, *workload, folder, nobody, {});
   const History history(read_history_file(folder / "history.jsonl").ops);
   std::size_t ok = 0;

@@ -25,16 +25,17 @@ inline rounds::AvailableFaults all_faults() {
   }
   available.deposing = parse_nemesis("partition,pause,kill");
   available.delaying = parse_nemesis("hold,partition,overtake");
-  available.may_ask = available.may_compact = available.may_flood = available.may_transfer =
-      available.may_elect = available.keeps_writes = available.restart_shortens_log = true;
+  available.faults.push_back(parse_nemesis("compact"));
+  available.helpers =
+      parse_nemesis("ask,client-pause,elect,flood,large-values,quorum:election,write-pause");
+  available.keeps_writes = available.restart_shortens_log = true;
   available.crashing = parse_nemesis("kill,power-loss");
   available.failing = parse_nemesis("disk:write-error");
   available.replacing = parse_nemesis("membership:replace");
   available.upkeep = parse_nemesis("compact,defragment");
   available.slowing = parse_nemesis("cpu,stall,hold");
   available.loads = parse_nemesis("flood,large-values");
-  available.has_large_values = available.may_idle = available.may_stop_clients =
-      available.may_delete = available.batches_requests = true;
+  available.has_large_values = available.may_delete = available.batches_requests = true;
   available.fewest_voters = 1;
   available.scenarios = scenario_names();
   return available;

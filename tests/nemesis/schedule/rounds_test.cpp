@@ -4,7 +4,7 @@
 
 #include "harness/error.h"
 #include "nemesis/executor/round_player.h"
-#include "nemesis/rounds/round_variations.h"
+#include "nemesis/rounds/fit_steps.h"
 #include "nemesis/schedule/named_rounds.h"
 #include "nemesis/schedule/plan.h"
 #include "nemesis/schedule/scenarios.h"
@@ -77,7 +77,7 @@ std::vector<FaultRecord> fitted_scenarios(const rounds::AvailableFaults& availab
   std::vector<FaultRecord> all;
   for (const std::string& name : scenario_names()) {
     std::vector<FaultRecord> round = scenario_at(name, name + "#1", {});
-    rounds::fit_round(round, available);
+    rounds::fit_steps(round, available);
     for (const FaultRecord& step : round) EXPECT_NO_THROW(check_entry(step, round, {})) << step.id;
     all.insert(all.end(), round.begin(), round.end());
   }
@@ -98,8 +98,25 @@ TEST(FittedRounds, HitASystemWithoutALeaderAnywhere) {
   std::vector<FaultRecord> round = scenario_at("lone-leader", "lone-leader#1", {});
   rounds::AvailableFaults available = testing::all_faults();
   available.has_leader = false;
-  rounds::fit_round(round, available);
+  rounds::fit_steps(round, available);
   EXPECT_EQ(round.front().target.find("leader"), std::string::npos) << round.front().target;
+}
+
+TEST(FittedSteps, LoseOnlyTheParametersAndFaultsThatTheMachinesLack) {
+  const std::vector<FaultRecord> drawn{
+      {.id = "pause#1", .fault = "pause", .parameters = {{"links", "true"}}},
+      {.id = "clock#1", .fault = "clock", .kind = "jump"},
+      {.id = "hold#1", .fault = "hold", .parameters = {{"drip", "2ms"}}}};
+  rounds::AvailableFaults available = testing::all_faults();
+  std::vector<FaultRecord> steps = drawn;
+  rounds::fit_steps(steps, available);
+  EXPECT_EQ(schedule_to_toml(steps), schedule_to_toml(drawn));
+  available.unmet_needs = {Need::hold_links, Need::bend_clocks};
+  available.dispensed = {{"clock", "no code"}};
+  rounds::fit_steps(steps, available);
+  ASSERT_EQ(steps.size(), 2U);
+  EXPECT_TRUE(steps[0].parameters.empty());
+  EXPECT_EQ(steps[1].parameters, drawn[2].parameters) << "it stays as it is, to be refused";
 }
 
 }  // namespace

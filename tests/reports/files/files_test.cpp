@@ -5,6 +5,7 @@
 #include <fstream>
 #include <map>
 
+#include "harness/nemesis.h"
 #include "reports/html/html.h"
 #include "reports/html/page_template.h"
 #include "reports/html/svg.h"
@@ -325,6 +326,12 @@ TEST(Colours, LabelsOnBarsCanBeRead) {
     EXPECT_GE(contrast("#ffffff", std::string(paint.fill)), 4.5) << paint.name;
   for (char letter = 'A'; letter <= 'Z'; ++letter)  // Unknown names go through all the colours.
     EXPECT_GE(contrast("#ffffff", std::string(fault_paint({&letter, 1}).fill)), 4.5) << letter;
+  std::set<std::string_view> colours;
+  for (const auto& [name, entry] : FaultRegistry::instance().entries()) {
+    EXPECT_GE(contrast("#ffffff", std::string(fault_paint(name).fill)), 4.5) << name;
+    EXPECT_TRUE(colours.insert(fault_paint(name).fill).second) << name;
+  }
+  EXPECT_GT(colours.size(), 30U);
   for (const Paint& paint : {paint::ok, paint::fail, paint::info})
     EXPECT_GE(contrast("#1d2329", std::string(paint.fill)), 4.5) << paint.name;
   for (const std::string dark : {"#1f426f", "#5b2740", "#553a08"}) {
