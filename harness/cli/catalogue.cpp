@@ -19,8 +19,8 @@
 #include "harness/systems/servers.h"
 #include "harness/util/text.h"
 #include "nemesis/exam/experiment.h"
-#include "nemesis/planner/tuning.h"
 #include "nemesis/rounds/round_kind.h"
+#include "nemesis/rounds/tuning.h"
 #include "nemesis/schedule/plan.h"
 #include "nemesis/schedule/scenarios.h"
 #include "nemesis/targets.h"
@@ -227,11 +227,11 @@ std::vector<Item> scenario_items() {
   for (const std::string& name : scenario_names()) {
     const ScenarioTraits traits = scenario_traits(name);
     const auto* rule =
-        std::ranges::find(planning::rules, traits.tests, &planning::ProtocolRule::name);
+        std::ranges::find(rounds::tuning::rules, traits.tests, &rounds::tuning::ProtocolRule::name);
     items.push_back(
         {.name = name,
          .summary = scenario_summary(name),
-         .details = {{"rule", std::string(rule == planning::rules.end() ? "" : rule->text)},
+         .details = {{"rule", std::string(rule == rounds::tuning::rules.end() ? "" : rule->text)},
                      {"situations", join(traits.aims, ", ")},
                      {"replaces", traits.replaces},
                      {"runs", is_regression(name) ? "regression" : "any"}}});

@@ -1,2 +1,2 @@
 clew_library(clew_schedule
-  SOURCES adaptation.cpp given_rounds.cpp round_planner.cpp scenario_profile.cpp snapshot_absence.cpp upgrade_rounds.cpp)
+  SOURCES adaptation.cpp given_rounds.cpp ordinary_faults.cpp scenario_profile.cpp snapshot_absence.cpp upgrade_rounds.cpp)

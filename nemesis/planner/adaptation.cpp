@@ -7,11 +7,13 @@
 #include "harness/nemesis.h"
 #include "nemesis/faults/packet.h"
 #include "nemesis/planner/snapshot_absence.h"
-#include "nemesis/planner/tuning.h"
+#include "nemesis/rounds/tuning.h"
 #include "nemesis/targets.h"
 
 namespace clew {
 namespace {
+
+namespace tuning = rounds::tuning;
 
 Nanos multiplied(Nanos time, double factor) {
   return std::chrono::round<std::chrono::milliseconds>(time * factor);
@@ -35,7 +37,7 @@ void vary(std::vector<FaultRecord>& steps, const ScenarioTraits& traits, bool ag
           const PlannerSetting& run, Rng& rng) {
   for (FaultRecord& step : steps) {
     if (!traits.aims.empty()) {  // Short delays most often: most steps take little time.
-      if (step.on.delay < planning::shortest_scaled && !effects_of(step).clients_only)
+      if (step.on.delay < tuning::shortest_scaled && !effects_of(step).clients_only)
         step.on.delay = multiplied(step.on.delay, 2 * std::pow(rng.unit(), 2));
     } else if (again) {
       step.on.delay = multiplied(step.on.delay, 0.5 + rng.unit());
@@ -45,17 +47,17 @@ void vary(std::vector<FaultRecord>& steps, const ScenarioTraits& traits, bool ag
     if (step.on.event == trigger_event::fsync && step.on.count > 1 &&
         (again || effects_of(step).loses_unsynced_writes))
       step.on.count = static_cast<int>(rng.between(1, step.on.count));
-    if (again && rng.chance(planning::varied_share)) step.fault = lossy_form(step.fault);
+    if (again && rng.chance(tuning::varied_share)) step.fault = lossy_form(step.fault);
     // On one node only: the others go on if it cannot repair its files.
     if (run.tears_writes && has_option(step, "kept") && parameter_of(step, "kept").empty() &&
-        step.target != "all" && rng.chance(planning::torn_share))
+        step.target != "all" && rng.chance(tuning::torn_share))
       step.parameters = {{"kept", "0.5"}};
   }
   FaultRecord& first = steps.front();
   const std::size_t with_one_more_spare = traits.needs_two_spare_nodes ? 7 : 5;
   if (again && run.nodes >= with_one_more_spare && effects_of(first).only_cuts_links &&
       (first.target == "leader" || first.target == "follower<->others") &&
-      rng.chance(planning::varied_share))
+      rng.chance(tuning::varied_share))
     first.target = TargetParts(first.target).from[0] + "+follower<->others";
 }
 
@@ -78,13 +80,13 @@ void wait_only_for_the_observable(std::vector<FaultRecord>& steps, bool is_first
   for (FaultRecord& step : steps)
     if (step.on.event == trigger_event::reached && !run.is_observable(step.on.match) &&
         (step.on.match != "snapshot-taken" || !is_first))  // The disk may show that.
-      step.on = {.event = "healed", .match = step.on.after, .delay = planning::blind_delay};
+      step.on = {.event = "healed", .match = step.on.after, .delay = tuning::blind_delay};
 }
 
 // Not where the wait is itself a check of progress.
 void give_up_on_slow_starts(std::vector<FaultRecord>& steps, Nanos restart) {
   const Nanos limit =
-      std::max<Nanos>(planning::quickest_slow_start, planning::slow_start_in_restarts * restart);
+      std::max<Nanos>(tuning::quickest_slow_start, tuning::slow_start_in_restarts * restart);
   for (FaultRecord& step : steps)
     if (has_option(step, "responds-within") &&
         ((&step == &steps.back() && !effects_of(step).partial_network) ||
@@ -99,7 +101,7 @@ void maybe_slow_down(std::vector<FaultRecord>& steps, const std::string& round, 
   using namespace std::chrono_literals;
   // Reads at followers cross them four times, and must be answered before their clients give up.
   constexpr std::array delays{"5ms", "10ms", "15ms"};
-  if (!rng.chance(planning::varied_share) ||
+  if (!rng.chance(tuning::varied_share) ||
       std::ranges::any_of(steps, [](const auto& it) { return effects_of(it).needs_fast_links; }))
     return;
   FaultRecord slow = delay_of_all_links(delays.at(rng.below(delays.size())));
@@ -114,7 +116,7 @@ void maybe_slow_down(std::vector<FaultRecord>& steps, const std::string& round, 
 
 void scale_times(FaultRecord& fault, Nanos start, double factor) {
   const auto scaled = [factor](Nanos time) {
-    return time == never || time < planning::shortest_scaled ? time : multiplied(time, factor);
+    return time == never || time < tuning::shortest_scaled ? time : multiplied(time, factor);
   };
   for (Nanos* time : {&fault.planned, &fault.planned_heal, &fault.latest})
     if (*time != never) *time = start + scaled(*time - start);
@@ -126,10 +128,9 @@ double ScenarioState::time_scale(const PlannerSetting& run) const {
   const double scale =
       restarts_servers || run.election == Nanos{0} || run.restart == Nanos{0}
           ? run.time_scale
-          : std::min(run.time_scale,
-                     std::max(1.0, run.election / (1.0 * planning::usual_election)));
+          : std::min(run.time_scale, std::max(1.0, run.election / (1.0 * tuning::usual_election)));
   return std::max(scale,
-                  traits.tight ? static_cast<double>(run.election / planning::tight_election) : 0);
+                  traits.tight ? static_cast<double>(run.election / tuning::tight_election) : 0);
 }
 
 std::vector<FaultRecord> ScenarioState::round(const PlannerSetting& run, Nanos start, int absence,

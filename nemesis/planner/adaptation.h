@@ -9,20 +9,21 @@
 
 namespace clew {
 
-// What the planner knows of a run.
+// What scenarios are chosen for and adapted to.
 struct PlannerSetting {
-  std::vector<std::string> scenarios{};  // Or kinds of generated round.
-  // Faults outside scenarios. Those that overlap are one round.
-  std::vector<FaultRecord> schedule{};
+  std::vector<std::string> scenarios{};
   std::size_t nodes = 0;
   double time_scale = 1;
   Nanos election{};                   // As measured; zero if it was not.
   Nanos restart{};                    // How long one usually takes; zero if that is not known.
   bool tears_writes = false;          // The system promises to survive a power loss.
   bool restart_shortens_log = false;  // See SystemFacts::drops_log_on_restart.
-  std::function<std::uint64_t(const std::string& situation)> times_reached{};
   std::function<bool(const std::string& situation)> is_observable{};
+  // Only a test has these: it draws each round after it has played the one before.
+  std::function<std::uint64_t(const std::string& situation)> times_reached{};
   std::function<bool()> has_silent_node{};  // One that is still starting.
+
+  bool is_live() const { return times_reached != nullptr; }
 };
 
 // Stretches the times of a scenario's step that are about the election timeout.

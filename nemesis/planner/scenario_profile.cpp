@@ -1,7 +1,10 @@
 #include "nemesis/planner/scenario_profile.h"
 
+#include <map>
+#include <mutex>
+
 #include "harness/fault_effects.h"
-#include "nemesis/planner/tuning.h"
+#include "nemesis/rounds/tuning.h"
 #include "nemesis/schedule/optional_steps.h"
 #include "nemesis/schedule/scenarios.h"
 #include "nemesis/targets.h"
@@ -9,7 +12,7 @@
 namespace clew {
 
 double ScenarioProfile::length_in_elections() const {
-  return elections + timers / (1.0 * planning::usual_election);
+  return elections + timers / (1.0 * rounds::tuning::usual_election);
 }
 
 std::string system_trigger(const FaultRecord& step) {
@@ -18,7 +21,9 @@ std::string system_trigger(const FaultRecord& step) {
              : "";
 }
 
-ScenarioProfile scenario_profile(const std::string& name) {
+namespace {
+
+ScenarioProfile profile_of_steps(const std::string& name) {
   ScenarioProfile profile;
   for (const FaultRecord& step : scenario_at(name, name, {})) {
     const FaultEffects effects = effects_of(step);
@@ -35,6 +40,17 @@ ScenarioProfile scenario_profile(const std::string& name) {
     profile.triggers.insert(system_trigger(step));
   profile.triggers.erase("");
   return profile;
+}
+
+}  // namespace
+
+// Each choice of a round asks for all scenarios.
+const ScenarioProfile& scenario_profile(const std::string& name) {
+  static std::mutex mutex;
+  static std::map<std::string, ScenarioProfile> profiles;
+  const std::lock_guard lock(mutex);
+  if (const auto known = profiles.find(name); known != profiles.end()) return known->second;
+  return profiles[name] = profile_of_steps(name);
 }
 
 }  // namespace clew

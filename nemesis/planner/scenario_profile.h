@@ -23,6 +23,6 @@ struct ScenarioProfile {
 // The event that a step waits for, if some systems never have it; else empty.
 std::string system_trigger(const FaultRecord& step);
 
-ScenarioProfile scenario_profile(const std::string& name);
+const ScenarioProfile& scenario_profile(const std::string& name);
 
 }  // namespace clew

@@ -23,17 +23,32 @@ std::string kind_of(const Round& round) {
   return generated_round(name) == nullptr ? "" : name;
 }
 
-bool can_draw(const std::string& kind, const AvailableFaults& available) {
-  if (kind == scenario_class) return !available.scenarios.empty();
-  return generated_round(kind)->lacks(available).empty() &&
-         (available.named_rounds.empty() || contains(available.named_rounds, kind));
+PlannerSetting setting_of_search(const Draft& draft) {
+  const AvailableFaults& available = draft.available;
+  return {.scenarios = available.scenarios,
+          .nodes = available.nodes.size(),
+          .time_scale = std::max(1.0, draft.election / (1.0 * tuning::usual_election)),
+          .election = draft.election,
+          .tears_writes = available.keeps_writes,
+          .restart_shortens_log = available.restart_shortens_log,
+          .is_observable = [unobservable = available.unobservable](const std::string& it) {
+            return !contains(unobservable, it);
+          }};
 }
 
 }  // namespace
 
-void GeneratedRounds::Turns::count(const Round& round, double cost) {
-  kinds.count({{kind_of(round), 1}}, cost);
-  scenarios.count({{step_of(round.front()).scenario, 1}});
+GeneratedRounds::GeneratedRounds()
+    : learnt_{ScenarioTurns(Chooser(Chooser::in_turn, tuning::noise_in_search))} {}
+
+GeneratedRounds::GeneratedRounds(PlannerSetting test)
+    : run_(std::move(test)),
+      learnt_{ScenarioTurns(Chooser(tuning::decay_in_test, tuning::noise_in_test))} {}
+
+void GeneratedRounds::count(Turns& turns, const Round& round, Nanos length) const {
+  const std::string kind = kind_of(round);
+  turns.kinds.count({{kind, 1}}, cost_of(round, length));
+  if (kind == scenario_class) turns.scenarios.count(step_of(round.front()).scenario, run_);
 }
 
 double GeneratedRounds::cost_of(const Round& round, Nanos length) const {
@@ -45,21 +60,46 @@ void GeneratedRounds::begin_run(const AvailableFaults& available, Rng& rng) {
   few_ = learnt_.faults.few_of(available.kinds(), rng);
 }
 
-Nanos GeneratedRounds::draw(Draft& draft) {
+bool GeneratedRounds::can_draw(const std::string& kind, const Draft& draft) const {
+  const Nanos time_left = draft.end - draft.start;
+  if (kind == scenario_class) return !planned_.scenarios.open(run_, time_left).empty();
+  const std::vector<std::string>& named = draft.available.named_rounds;
+  return (named.empty() ? !run_.is_live() : contains(named, kind)) &&
+         generated_round(kind)->lacks(draft.available).empty() &&
+         time_left >= tuning::shortest_round * run_.time_scale;
+}
+
+void GeneratedRounds::see_draft(const Draft& draft) {
+  if (run_.is_live()) {
+    if (contains(run_.scenarios, last_name_))
+      learnt_.scenarios.see_length(last_name_, draft.start - last_start_);
+    planned_ = learnt_;
+  } else {
+    run_ = setting_of_search(draft);
+  }
+  last_name_.clear();
+  last_start_ = draft.start;
   election_ = draft.election;
   nodes_ = draft.available.nodes.size();
   has_costly_starts_ = draft.traits.has_costly_starts;
+}
+
+Nanos GeneratedRounds::draw(Draft& draft) {
+  see_draft(draft);
   if (draft.traits.is_contended) return draw_contention(draft);
   std::vector<Chooser::Offer> offers;
   for (const auto& [kind, share] : tuning::round_shares)
-    if (can_draw(std::string(kind), draft.available))
-      offers.push_back({{{std::string(kind), share}}});
+    if (can_draw(std::string(kind), draft)) offers.push_back({{{std::string(kind), share}}});
   if (offers.empty()) return {};
-  draft.name = offers[planned_.kinds.best(offers, draft.rng)].goals.begin()->first;
+  const std::string kind = offers[planned_.kinds.best(offers, draft.rng)].goals.begin()->first;
+  const bool is_scenario = kind == scenario_class;
+  last_name_ = draft.name =
+      is_scenario ? planned_.scenarios.choose(run_, draft, ++scenario_turns_) : kind;
+  ++drawn_[draft.name];
+  if (run_.is_live()) draft.number = drawn_[draft.name];
   draft.few = few_;
-  const Nanos length =
-      draft.name == scenario_class ? draw_next_scenario(draft) : draw_rarest(draft);
-  planned_.count(draft.steps, cost_of(draft.steps, length));
+  const Nanos length = is_scenario ? planned_.scenarios.draw(run_, draft) : draw_rarest(draft);
+  count(planned_, draft.steps, length);
   planned_.faults.plan(draft.steps);
   return length;
 }
@@ -72,17 +112,6 @@ Nanos GeneratedRounds::draw_contention(Draft& draft) {
     draft.add_crash("one", {.event = trigger_event::healed, .match = draft.steps.front().id},
                     2 * length);
   return length;
-}
-
-Nanos GeneratedRounds::draw_next_scenario(Draft& draft) const {
-  const std::vector<std::string>& names = draft.available.scenarios;
-  std::vector<Chooser::Offer> offers;
-  offers.reserve(names.size());
-  for (const std::string& name : names)
-    offers.push_back(
-        {{{name, scenario_traits(name).tests.empty() ? 1 : tuning::scenario_of_a_rule}}});
-  draft.name = names[planned_.scenarios.best(offers, draft.rng)];
-  return draw_scenario(draft);
 }
 
 // The best of a few rounds of the draft's kind.
@@ -109,11 +138,13 @@ Nanos GeneratedRounds::draw_rarest(Draft& draft) {
 
 void GeneratedRounds::learn(const std::vector<FaultRecord>& /*drawn*/, const Played& played) {
   for (Round& round : named_rounds(played.steps)) {
-    if (kind_of(round).empty()) continue;
+    const std::string kind = kind_of(round);
+    if (kind.empty()) continue;
     learnt_.faults.learn(round);
+    if (kind == scenario_class) learnt_.scenarios.learn(round, run_);
     Round applied = round;
     std::erase_if(applied, [](const FaultRecord& it) { return it.applied == never; });
-    learnt_.count(round, cost_of(applied, length_as_played(round) + election_ / 2));
+    learnt_.kinds.count({{kind, 1}}, cost_of(applied, length_as_played(round) + election_ / 2));
   }
 }
 
@@ -121,6 +152,31 @@ void GeneratedRounds::exchange(Memory& memory) {
   learnt_.kinds.exchange(memory.turns["generated rounds"]);
   learnt_.scenarios.exchange(memory.turns["scenarios"]);
   learnt_.faults.exchange(memory.turns["generated faults"]);
+}
+
+std::vector<std::string> GeneratedRounds::unplayed(
+    const std::vector<std::string>& named_rounds) const {
+  std::vector<std::string> names = run_.scenarios;
+  std::erase_if(names, [&](const auto& it) { return learnt_.scenarios.waits_in_vain(it, run_); });
+  names.insert(names.end(), named_rounds.begin(), named_rounds.end());
+  std::erase_if(names, [&](const auto& it) { return drawn_.contains(it); });
+  return names;
+}
+
+std::vector<std::string> GeneratedRounds::skipped() const {
+  std::vector<std::string> names = run_.scenarios;
+  std::erase_if(names, [&](const auto& it) {
+    return drawn_.contains(it) || !learnt_.scenarios.waits_in_vain(it, run_);
+  });
+  return names;
+}
+
+std::vector<std::string> GeneratedRounds::never_completed() const {
+  std::vector<std::string> names = run_.scenarios;
+  std::erase_if(names, [&](const auto& it) {
+    return !drawn_.contains(it) || learnt_.scenarios.has_completed(it);
+  });
+  return names;
 }
 
 }  // namespace clew::rounds

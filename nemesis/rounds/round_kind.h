@@ -29,7 +29,4 @@ RoundKind succession_kind();
 const std::vector<RoundKind>& generated_rounds();
 const RoundKind* generated_round(const std::string& name);  // Null if there is none of that name.
 
-// The scenario that the draft is named after, fitted and varied as in a steered run.
-Nanos draw_scenario(Draft& draft);
-
 }  // namespace clew::rounds

@@ -3,7 +3,7 @@ clew_test(clew_nemesis_tests
   UNIT
     networks_test.cpp shapes_test.cpp targets_test.cpp faults/process_faults_test.cpp schedule/events_test.cpp
     schedule/exam_test.cpp schedule/journal_test.cpp schedule/leader_watch_test.cpp schedule/log_watch_test.cpp
-    schedule/optional_steps_test.cpp schedule/round_events_test.cpp schedule/round_planner_test.cpp schedule/sweep_test.cpp
+    schedule/optional_steps_test.cpp schedule/round_events_test.cpp schedule/scenario_turns_test.cpp schedule/sweep_test.cpp
     schedule/rounds_test.cpp schedule/schedule_file_test.cpp schedule/schedule_test.cpp schedule/situations_test.cpp
   WHOLE
     faults/clock_test.cpp faults/elect_test.cpp faults/etcd_faults_test.cpp faults/fault_table_test.cpp

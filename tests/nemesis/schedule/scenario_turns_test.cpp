@@ -1,5 +1,3 @@
-#include "nemesis/planner/round_planner.h"
-
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -8,8 +6,10 @@
 #include "harness/fault_effects.h"
 #include "harness/util/text.h"
 #include "nemesis/executor/round_player.h"
-#include "nemesis/planner/tuning.h"
+#include "nemesis/planner/ordinary_faults.h"
 #include "nemesis/planner/upgrade_rounds.h"
+#include "nemesis/rounds/generated_rounds.h"
+#include "nemesis/rounds/tuning.h"
 #include "nemesis/schedule/named_rounds.h"
 #include "nemesis/schedule/optional_steps.h"
 #include "nemesis/schedule/recovery_check.h"
@@ -36,11 +36,11 @@ class Planner {
   std::vector<std::string> never_completed() const { return planner_.never_completed(); }
 
  private:
-  RoundPlanner planner_;
+  rounds::GeneratedRounds planner_;
   Rng rng_;
 };
 
-class RoundPlannerTest : public ::testing::Test {
+class ScenariosOfATest : public ::testing::Test {
  protected:
   Planner planner(std::vector<std::string> scenarios, std::uint64_t seed, double scale = 1) {
     return Planner({.scenarios = std::move(scenarios),
@@ -50,8 +50,8 @@ class RoundPlannerTest : public ::testing::Test {
                     .restart = restart_,
                     .tears_writes = durable_,
                     .restart_shortens_log = restart_shortens_log_,
-                    .times_reached = [this](const auto& name) { return 10 * reached_.count(name); },
                     .is_observable = [this](const auto&) { return observable_; },
+                    .times_reached = [this](const auto& name) { return 10 * reached_.count(name); },
                     .has_silent_node = [this] { return has_silent_node_; }},
                    seed);
   }
@@ -77,7 +77,7 @@ class RoundPlannerTest : public ::testing::Test {
   bool observable_ = true, durable_ = true, restart_shortens_log_ = false, has_silent_node_ = false;
 };
 
-TEST_F(RoundPlannerTest, ASoleCandidateGetsTheTimeThatARestartTakes) {
+TEST_F(ScenariosOfATest, ASoleCandidateGetsTheTimeThatARestartTakes) {
   restart_ = milliseconds(700);
   Planner rounds = planner({"switching-crash"}, 1);
   const std::vector<FaultRecord> round = play(rounds);
@@ -86,7 +86,7 @@ TEST_F(RoundPlannerTest, ASoleCandidateGetsTheTimeThatARestartTakes) {
   EXPECT_EQ(parameter_of(*step, "responds-within"), "2800ms");
 }
 
-TEST_F(RoundPlannerTest, NoRoundWaitsForAnEventThatNeverComes) {
+TEST_F(ScenariosOfATest, NoRoundWaitsForAnEventThatNeverComes) {
   Planner rounds = planner({"installed-crash", "sleeping-leader"}, 1);
   int waits = 0;
   for (int i = 0; i < 30; ++i) waits += name_of(play(rounds, false)) == "installed-crash" ? 1 : 0;
@@ -95,7 +95,7 @@ TEST_F(RoundPlannerTest, NoRoundWaitsForAnEventThatNeverComes) {
   EXPECT_EQ(name_of(play(rounds)), "installed-crash");
 }
 
-TEST_F(RoundPlannerTest, OtherSeedsReachEachScenarioOfASlowSystem) {
+TEST_F(ScenariosOfATest, OtherSeedsReachEachScenarioOfASlowSystem) {
   election_ = seconds(2);
   restart_ = seconds(6);
   std::set<std::string> played;
@@ -110,7 +110,7 @@ TEST_F(RoundPlannerTest, OtherSeedsReachEachScenarioOfASlowSystem) {
   EXPECT_EQ(played.size(), scenario_names().size());
 }
 
-TEST_F(RoundPlannerTest, ASlowStartLengthensNoPause) {
+TEST_F(ScenariosOfATest, ASlowStartLengthensNoPause) {
   election_ = milliseconds(1200);
   restart_ = seconds(6);
   Planner rounds = planner({"sleeping-leader"}, 1, 6);
@@ -119,13 +119,13 @@ TEST_F(RoundPlannerTest, ASlowStartLengthensNoPause) {
             seconds(5));  // Not 14.
 }
 
-TEST_F(RoundPlannerTest, OfThreeNodesOnlyTheLeaderIsCutOffForAnElection) {
+TEST_F(ScenariosOfATest, OfThreeNodesOnlyTheLeaderIsCutOffForAnElection) {
   nodes_ = 3;
   Planner rounds = planner({"longer-log"}, 1);
   EXPECT_EQ(step_of_fault(play(rounds), "partition").target, "leader<->others");
 }
 
-TEST_F(RoundPlannerTest, PlaysEveryScenarioAndEachRoundCanBeReplayedFromItsFile) {
+TEST_F(ScenariosOfATest, PlaysEveryScenarioAndEachRoundCanBeReplayedFromItsFile) {
   for (std::uint64_t seed = 0; seed < 3; ++seed) {
     Planner rounds = planner(scenario_names(), seed, 2.5);
     for (int i = 0; i < 140; ++i) {
@@ -136,7 +136,7 @@ TEST_F(RoundPlannerTest, PlaysEveryScenarioAndEachRoundCanBeReplayedFromItsFile)
   }
 }
 
-TEST_F(RoundPlannerTest, SomePowerLossesTearWritesIfTheSystemPromisesDurability) {
+TEST_F(ScenariosOfATest, SomePowerLossesTearWritesIfTheSystemPromisesDurability) {
   const auto torn = [this] {
     Planner rounds = planner({"elected-crash"}, 1);
     int count = 0;
@@ -151,7 +151,7 @@ TEST_F(RoundPlannerTest, SomePowerLossesTearWritesIfTheSystemPromisesDurability)
   EXPECT_EQ(torn(), 0);
 }
 
-TEST_F(RoundPlannerTest, RivalCandidatesAreHeldForLongerThanAnElectionTakes) {
+TEST_F(ScenariosOfATest, RivalCandidatesAreHeldForLongerThanAnElectionTakes) {
   for (const int election : {150, 450, 1800}) {
     election_ = milliseconds(election);
     Planner rounds = planner({"rival-candidates"}, 1, std::max(1.0, election / 600.0));
@@ -159,7 +159,7 @@ TEST_F(RoundPlannerTest, RivalCandidatesAreHeldForLongerThanAnElectionTakes) {
   }
 }
 
-TEST_F(RoundPlannerTest, AnIdleNodeThatStalledIsTriedOnceMoreAtOnce) {
+TEST_F(ScenariosOfATest, AnIdleNodeThatStalledIsTriedOnceMoreAtOnce) {
   for (const int stall : {0, 2}) {
     Planner rounds = planner({"idle-follower", "old-entries"}, 1);
     int tries = 0;
@@ -176,7 +176,7 @@ TEST_F(RoundPlannerTest, AnIdleNodeThatStalledIsTriedOnceMoreAtOnce) {
   }
 }
 
-TEST_F(RoundPlannerTest, ANodeStaysAwayLongerUntilItNeedsASnapshot) {
+TEST_F(ScenariosOfATest, ANodeStaysAwayLongerUntilItNeedsASnapshot) {
   Planner rounds = planner({"installed-crash"}, 1);
   const auto absence = [](const auto& round) { return round[0].planned_heal - round[0].planned; };
   const Nanos first = absence(play(rounds, false));
@@ -186,7 +186,7 @@ TEST_F(RoundPlannerTest, ANodeStaysAwayLongerUntilItNeedsASnapshot) {
   EXPECT_EQ(rounds.never_completed(), std::vector<std::string>{});
 }
 
-TEST_F(RoundPlannerTest, ANodeStaysAwayUntilTheLeaderHasRestartedIfThatShortensItsLog) {
+TEST_F(ScenariosOfATest, ANodeStaysAwayUntilTheLeaderHasRestartedIfThatShortensItsLog) {
   restart_shortens_log_ = true;
   for (const std::string& name : scenario_names()) {
     if (!scenario_traits(name).needs_snapshot) continue;
@@ -203,7 +203,7 @@ TEST_F(RoundPlannerTest, ANodeStaysAwayUntilTheLeaderHasRestartedIfThatShortensI
   }
 }
 
-TEST_F(RoundPlannerTest, ACrashComesAtAnyFsyncUpToTheCountInItsFile) {
+TEST_F(ScenariosOfATest, ACrashComesAtAnyFsyncUpToTheCountInItsFile) {
   Planner rounds = planner({"recovering-crash"}, 1);
   std::set<int> counts;
   for (int i = 0; i < 60; ++i)
@@ -212,7 +212,7 @@ TEST_F(RoundPlannerTest, ACrashComesAtAnyFsyncUpToTheCountInItsFile) {
   EXPECT_EQ(counts, (std::set{1, 2, 3, 4}));
 }
 
-TEST_F(RoundPlannerTest, ARepeatCutsOffOneMoreNodeOnlyIfAMajorityIsLeft) {
+TEST_F(ScenariosOfATest, ARepeatCutsOffOneMoreNodeOnlyIfAMajorityIsLeft) {
   const auto targets = [&](const char* scenario) {
     Planner rounds = planner({scenario}, 1);
     std::set<std::string> all;
@@ -223,7 +223,7 @@ TEST_F(RoundPlannerTest, ARepeatCutsOffOneMoreNodeOnlyIfAMajorityIsLeft) {
   EXPECT_EQ(targets("pair-installed"), 1U);
 }
 
-TEST_F(RoundPlannerTest, SomeRoundsOfAScenarioForSlowLinksHaveThem) {
+TEST_F(ScenariosOfATest, SomeRoundsOfAScenarioForSlowLinksHaveThem) {
   const auto slow_rounds = [this](const char* name) {
     Planner rounds = planner({name}, 1);
     int count = 0;
@@ -251,6 +251,46 @@ TEST(UpgradeRounds, AreSpreadOverTheTimeThatIsLeftAndNoneIsLost) {
   EXPECT_TRUE(upgrades.is_done());
 }
 
+TEST(OrdinaryFaults, HaveEverySecondTurnOnlyWhileANamedFaultIsMissing) {
+  const auto turns = [](bool are_named, bool take_effect) {
+    OrdinaryFaults faults(draw_overlapping(parse_nemesis("cpu"), 1, seconds(600)),
+                          {.scenarios = std::vector<std::string>(18)});
+    const rounds::AvailableFaults available{.are_faults_named = are_named};
+    Rng rng(1);
+    int count = 0;
+    for (int turn = 0; turn < 40; ++turn) {
+      rounds::Draft draft{.available = available, .rng = rng};
+      faults.draw(draft);
+      count += draft.steps.empty() ? 0 : 1;
+      for (FaultRecord& step : draft.steps) step.verified = take_effect;
+      faults.learn(draft.steps, {draft.steps});
+    }
+    return count;
+  };
+  EXPECT_EQ(turns(true, false), 20);
+  EXPECT_EQ(turns(true, true), 4);
+  EXPECT_EQ(turns(false, false), 4);
+}
+
+TEST(GeneratedRoundsOfATest, AreOnlyThoseThatItNamesAndShareTheTimeWithItsScenarios) {
+  rounds::AvailableFaults available = testing::all_faults();
+  available.named_rounds = {"chain"};
+  rounds::GeneratedRounds source({.scenarios = {"lone-leader"},
+                                  .is_observable = [](const auto&) { return true; },
+                                  .times_reached = [](const auto&) { return 0U; }});
+  EXPECT_EQ(source.unplayed(available.named_rounds).size(), 2U);
+  Rng rng(1);
+  std::set<std::string> names;
+  for (int turn = 0; turn < 30; ++turn) {
+    rounds::Draft draft{.available = available, .election = seconds(1), .rng = rng};
+    source.draw(draft);
+    names.insert(draft.name);
+    source.learn(draft.steps, {draft.steps});
+  }
+  EXPECT_EQ(names, (std::set<std::string>{"chain", "lone-leader"}));
+  EXPECT_TRUE(source.unplayed(available.named_rounds).empty());
+}
+
 TEST(ScenariosToPlay, AScenarioThatIsLeftOutReplacesNoOther) {
   const auto plays = [](const char* name, bool checks_recovery) {
     return std::ranges::count(scenarios_to_play(scenario_names(), checks_recovery), name) == 1;
@@ -261,20 +301,20 @@ TEST(ScenariosToPlay, AScenarioThatIsLeftOutReplacesNoOther) {
   EXPECT_TRUE(plays("even-split", false));
 }
 
-TEST_F(RoundPlannerTest, NoStepWaitsForWhatCannotBeObserved) {
+TEST_F(ScenariosOfATest, NoStepWaitsForWhatCannotBeObserved) {
   observable_ = false;
   Planner rounds = planner({"truncated-crash"}, 1);
   EXPECT_EQ(play(rounds).at(1).on.event, "healed");
 }
 
-TEST_F(RoundPlannerTest, OnlyATransferThatCanBeObservedIsInterrupted) {
+TEST_F(ScenariosOfATest, OnlyATransferThatCanBeObservedIsInterrupted) {
   Planner rounds = planner({"installed-crash"}, 1);
   const std::size_t steps = play(rounds).size();
   observable_ = false;
   EXPECT_EQ(play(rounds).size(), steps - 1);
 }
 
-TEST_F(RoundPlannerTest, ARecoveryCheckFollowsARestartAndCanBeReplayed) {
+TEST_F(ScenariosOfATest, ARecoveryCheckFollowsARestartAndCanBeReplayed) {
   Planner restarts = planner({"two-leaders-die"}, 1), cuts = planner({"lone-leader"}, 1);
   EXPECT_TRUE(needs_recovery_check(play(restarts)));
   EXPECT_FALSE(needs_recovery_check(play(cuts)));
@@ -283,7 +323,7 @@ TEST_F(RoundPlannerTest, ARecoveryCheckFollowsARestartAndCanBeReplayed) {
   EXPECT_EQ(schedule_to_toml(parse_schedule(text, "a check", {})), text);
 }
 
-TEST_F(RoundPlannerTest, ASlowSystemGetsLongerStepsAndFewerRounds) {
+TEST_F(ScenariosOfATest, ASlowSystemGetsLongerStepsAndFewerRounds) {
   Planner rounds = planner({"unanswered"}, 1, 4);
   EXPECT_TRUE(rounds.next(seconds(10), seconds(13)).empty());
   EXPECT_FALSE(planner({"full-disk"}, 1, 4).next(seconds(10), seconds(13)).empty());
@@ -292,7 +332,7 @@ TEST_F(RoundPlannerTest, ASlowSystemGetsLongerStepsAndFewerRounds) {
   EXPECT_EQ(restart.lasts, milliseconds(50));
 }
 
-TEST_F(RoundPlannerTest, AScenarioThatWouldWaitForAStartingNodeComesLater) {
+TEST_F(ScenariosOfATest, AScenarioThatWouldWaitForAStartingNodeComesLater) {
   Planner rounds = planner({"idle-follower", "lone-leader", "sleeping-leader"}, 1);
   has_silent_node_ = true;
   EXPECT_NE(name_of(play(rounds)), "idle-follower");
@@ -300,14 +340,14 @@ TEST_F(RoundPlannerTest, AScenarioThatWouldWaitForAStartingNodeComesLater) {
   EXPECT_EQ(name_of(play(rounds)), "idle-follower");
 }
 
-TEST_F(RoundPlannerTest, TheRoundThatNeedsAnIdleLogComesFirst) {
+TEST_F(ScenariosOfATest, TheRoundThatNeedsAnIdleLogComesFirst) {
   for (std::uint64_t seed = 0; seed < 5; ++seed) {
     Planner rounds = planner({"one-thread", "idle-follower", "lone-joiner"}, seed);
     EXPECT_EQ(name_of(play(rounds)), "idle-follower");
   }
 }
 
-TEST_F(RoundPlannerTest, ALeaderRestartsAfterItsMembershipChangeUnlessThatIsOmitted) {
+TEST_F(ScenariosOfATest, ALeaderRestartsAfterItsMembershipChangeUnlessThatIsOmitted) {
   restart_shortens_log_ = true;
   Planner rounds = planner({"pair-installed"}, 1);
   std::vector<FaultRecord> round = play(rounds);
@@ -319,7 +359,7 @@ TEST_F(RoundPlannerTest, ALeaderRestartsAfterItsMembershipChangeUnlessThatIsOmit
   EXPECT_EQ(awaited(), "pair-installed#1/flood");
 }
 
-TEST_F(RoundPlannerTest, AMissingSituationComesBeforeOneThatWasReached) {
+TEST_F(ScenariosOfATest, AMissingSituationComesBeforeOneThatWasReached) {
   for (const auto& [reached, first] : {std::pair{"log-truncated+crash+lead", "elected-crash"},
                                        {"election+crash+lead", "truncated-crash"}}) {
     reached_ = {reached};
@@ -332,7 +372,7 @@ TEST_F(RoundPlannerTest, AMissingSituationComesBeforeOneThatWasReached) {
   }
 }
 
-TEST_F(RoundPlannerTest, ARaceIsTriedAgainBeforeAScenarioWithoutARule) {
+TEST_F(ScenariosOfATest, ARaceIsTriedAgainBeforeAScenarioWithoutARule) {
   for (std::uint64_t seed = 0; seed < 20; ++seed) {
     Planner race = planner({"all-restart", "votes-forgotten"}, seed),
             sure = planner({"all-restart", "power-fails"}, seed);
@@ -342,7 +382,7 @@ TEST_F(RoundPlannerTest, ARaceIsTriedAgainBeforeAScenarioWithoutARule) {
   }
 }
 
-TEST_F(RoundPlannerTest, AScenarioThatTurnsOutSlowGetsFewerRounds) {
+TEST_F(ScenariosOfATest, AScenarioThatTurnsOutSlowGetsFewerRounds) {
   for (const std::string slow : {"late-entries", "late-messages"}) {
     Planner rounds = planner({"late-entries", "late-messages"}, 1);
     int times = 0;
@@ -353,7 +393,7 @@ TEST_F(RoundPlannerTest, AScenarioThatTurnsOutSlowGetsFewerRounds) {
   }
 }
 
-TEST_F(RoundPlannerTest, ASystemWithSlowElectionsGetsTheScenariosOnElectionSafety) {
+TEST_F(ScenariosOfATest, ASystemWithSlowElectionsGetsTheScenariosOnElectionSafety) {
   election_ = milliseconds(1500);
   restart_ = milliseconds(300);
   observable_ = false;
@@ -369,7 +409,7 @@ TEST(ProtocolRules, AreThoseThatTheGeneralScenariosTest) {
   std::set<std::string> tested, known{""};
   for (const std::string& name : scenario_names())
     if (!is_regression(name)) tested.insert(scenario_traits(name).tests);
-  for (const planning::ProtocolRule& rule : planning::rules) known.emplace(rule.name);
+  for (const rounds::tuning::ProtocolRule& rule : rounds::tuning::rules) known.emplace(rule.name);
   EXPECT_EQ(tested, known);
 }
 
@@ -385,7 +425,7 @@ TEST(ScenarioParts, GiveAStepTheKeysThatItDoesNotSet) {
   EXPECT_THROW(step("'must-laed'"), UsageError);
 }
 
-TEST_F(RoundPlannerTest, AReplayFindsTheRoundsInTheirFile) {
+TEST_F(ScenariosOfATest, AReplayFindsTheRoundsInTheirFile) {
   Planner rounds = planner(scenario_names(), 1);
   std::vector<std::string> played, found;
   for (int i = 1; i < 70; ++i) {
