@@ -40,7 +40,7 @@ struct ScenarioTraits {
   bool needs_two_spare_nodes = false;  // Writes must go on while two nodes are away.
   // The ids of steps that it can do without. Each follows another step, and picks no node for one.
   std::vector<std::string> optional{};
-  std::string tests{};  // One of the rules in planner/tuning.h; or empty.
+  std::string tests{};  // One of the rules in rounds/tuning.h; or empty.
 };
 ScenarioTraits parse_traits(const std::string& text, const std::string& where);
 

@@ -4,6 +4,7 @@
 #include <cmath>
 #include <fstream>
 #include <map>
+#include <set>
 
 #include "harness/nemesis.h"
 #include "reports/html/html.h"
