@@ -38,7 +38,6 @@
 #include "harness/run/recorder.h"
 #include "harness/run/recovery.h"
 #include "harness/run/restarter.h"
-#include "harness/run/run_schedule.h"
 #include "harness/run/run_stream.h"
 #include "harness/run/runner.h"
 #include "harness/run/seat_asker.h"
@@ -736,7 +735,6 @@ Recorded run(const RunSpec& plan, Cluster& cluster, System& system, Workload& wo
              const std::filesystem::path& folder, Observer& observer, const std::stop_token& stop) {
   // Only here, so that a replay finds the schedule as it was given, and varies it in the same way.
   RunSpec played = plan;
-  leave_out_default_clocks(played, cluster);
   if (plan.varies_triggers) vary_triggers(played.schedule, plan.seed);
   std::ranges::copy_if(played.schedule, std::back_inserter(played.first_start), is_in_first_start);
   std::erase_if(played.schedule, is_in_first_start);

@@ -4,6 +4,7 @@
 #include <iterator>
 
 #include "harness/fault_effects.h"
+#include "harness/run/exam_planning.h"
 #include "harness/run/fault_limits.h"
 #include "harness/run/server_settings.h"
 #include "harness/systems/described/described_system.h"
@@ -142,6 +143,7 @@ void apply_limits_of_machines(RunSpec& spec, const RunOptions& options, const Sy
   rounds::fit_steps(spec.schedule, available);
   warn_of_dispensed(spec, available);
   if (spec.available_faults) spec.available_faults = available;
+  spec.exam = plan_exam(fitted, spec.nemesis, system, cluster);
 }
 
 bool RunSpec::uses_lossy_disks() const {

@@ -13,7 +13,7 @@
 #include "harness/util/nearest.h"
 #include "harness/util/polling.h"
 #include "nemesis/executor/fsync_watch.h"
-#include "nemesis/rounds/round_variations.h"
+#include "nemesis/rounds/fit_steps.h"
 #include "nemesis/rounds/tuning.h"
 #include "nemesis/schedule/named_rounds.h"
 #include "nemesis/schedule/plan.h"
@@ -48,6 +48,7 @@ Steering::Steering(LiveRun& run, const RunSpec& spec, FaultExecutor& faults, Fee
   if (!spec.is_steered()) player_.arm_timeline(spec.schedule);
   available_ = spec.available_faults.value_or(
       rounds::AvailableFaults{.has_leader = dynamic_cast<HasPrimary*>(&system_) != nullptr});
+  available_.unmet_needs = unmet_needs(cluster_);
   exam_.observe_by([this](const auto& name) { return feedback_.situations.is_observable(name); });
 }
 
@@ -170,11 +171,8 @@ bool Steering::prepare_choices(const std::stop_token& stop) {
   feedback_.load.set_calibration(calibration);
   adapt_to(calibration, spec_.checks_recovery);
   const Situations& situations = feedback_.situations;
-  std::vector<std::string> names = spec_.chosen_scenarios(checks_recovery_);
-  std::ranges::copy(spec_.available_faults.value().named_rounds, std::back_inserter(names));
-  planner_.emplace(RoundPlanner::Setting{
-      .scenarios = std::move(names),
-      .schedule = spec_.schedule,
+  const PlannerSetting setting{
+      .scenarios = spec_.chosen_scenarios(checks_recovery_),
       .nodes = count_leading_nodes(system_.facts().roles, cluster_.nodes().size()),
       .time_scale = calibration.time_scale,
       .election = calibration.election,
@@ -182,13 +180,15 @@ bool Steering::prepare_choices(const std::stop_token& stop) {
       .tears_writes = system_.promise(true).level != Guaranteed::lost_writes,
       .restart_shortens_log =
           system_.facts().drops_log_on_restart && situations.is_observable("snapshot-taken"),
-      .times_reached = [&](const std::string& name) { return situations.count(name); },
       .is_observable = [&](const std::string& name) { return situations.is_observable(name); },
-      .has_silent_node = [this] { return feedback_.service.is_any_starting(run_.now()); }});
+      .times_reached = [&](const std::string& name) { return situations.count(name); },
+      .has_silent_node = [this] { return feedback_.service.is_any_starting(run_.now()); }};
+  planner_.emplace(setting);
+  ordinary_.emplace(spec_.schedule, setting);
   // The nodes that the calibration restarted must recover like any other.
   if (!recover_from(faults_.records(), stop)) return false;
   // The planner begins with what only a young cluster can show.
-  if (run_.now() >= planning::early_time || calibration.time_scale > 1) return true;
+  if (run_.now() >= rounds::tuning::early_time || calibration.time_scale > 1) return true;
   std::vector<FaultRecord> first = draw(*planner_);
   return first.empty() || play_and_recover(std::move(first), stop);
 }
@@ -199,19 +199,19 @@ std::vector<FaultRecord> Steering::draw(rounds::Source& source) {
   exam_.set_pace({measured.restart, longest_outage()});
   // Scenarios get no overtime.
   const Nanos end = &source == &given_ ? time_limit()
-                    : planner_ && &source == &*planner_
+                    : planner_ && (&source == &*planner_ || &source == &*ordinary_)
                         ? spec_.time_limit + extra_time_.load() - quiet_at_end
                         : time_limit() - quiet_at_end;
   rounds::Draft draft{
       .available = available_,
       .election = measured.election > Nanos{0}
                       ? std::max(measured.election, rounds::tuning::shortest_election)
-                      : planning::usual_election,
+                      : rounds::tuning::usual_election,
       .rng = rng_,
       .start = next_millisecond(),
       .end = end};
   source.draw(draft);
-  if (&source != &given_) omitted_steps_.merge(rounds::fit_round(draft.steps, draft.available));
+  if (&source != &given_) omitted_steps_.merge(rounds::fit_steps(draft.steps, draft.available));
   move_round(draft.steps, draft.start);
   return std::move(draft.steps);
 }
@@ -226,9 +226,13 @@ std::vector<FaultRecord> Steering::next_round(const std::stop_token& stop) {
   see_leaders_of_groups();
   std::vector<rounds::Source*> sources{&given_, &upgrades_};
   if (has_open_experiments()) sources.push_back(&exam_);
-  if (planner_) sources.push_back(&*planner_);
+  if (planner_) sources.insert(sources.end(), {&*ordinary_, &*planner_});
   for (rounds::Source* source : sources)
     if (std::vector<FaultRecord> round = draw(*source); !round.empty()) return round;
+  if (ordinary_) {
+    ordinary_->hurry();
+    if (std::vector<FaultRecord> round = draw(*ordinary_); !round.empty()) return round;
+  }
   upgrades_.hurry();
   return draw(upgrades_);
 }
@@ -271,8 +275,6 @@ void Steering::save_round(const std::vector<FaultRecord>& round) {
 
 std::vector<FaultRecord> Steering::play(std::vector<FaultRecord> round,
                                         const std::stop_token& stop) {
-  // Only a machine that has been reached tells what it can do.
-  give_up_impossible_parameters(round, cluster_, system_);
   faults_.choose_group(round);
   if (!spec_.in_rounds && !is_replay()) save_round(round);
   // It slows every fsync down, so it is used only in the rounds that wait for one.
@@ -308,6 +310,7 @@ std::vector<FaultRecord> Steering::play(std::vector<FaultRecord> round,
   upgrades_.learn(round, played);
   if (!stop.stop_requested()) exam_.learn(round, played);
   if (planner_) planner_->learn(round, played);
+  if (ordinary_) ordinary_->learn(round, played);
   return std::move(played.steps);
 }
 

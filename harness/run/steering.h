@@ -17,8 +17,9 @@
 #include "nemesis/executor/moment_watch.h"
 #include "nemesis/executor/round_player.h"
 #include "nemesis/planner/given_rounds.h"
-#include "nemesis/planner/round_planner.h"
+#include "nemesis/planner/ordinary_faults.h"
 #include "nemesis/planner/upgrade_rounds.h"
+#include "nemesis/rounds/generated_rounds.h"
 
 namespace clew {
 
@@ -132,7 +133,8 @@ class Steering {
   UpgradeRounds upgrades_{spec_.chooses_rounds() ? spec_.schedule : std::vector<FaultRecord>{},
                           spec_.time_limit * 4 / 5};
   ExamRounds exam_{spec_.exam};
-  std::optional<RoundPlanner> planner_{};  // Once it has calibrated.
+  std::optional<rounds::GeneratedRounds> planner_{};  // Once it has calibrated, as is the next.
+  std::optional<OrdinaryFaults> ordinary_{};
   Rng rng_ = Rng::stream(spec_.seed, "round planner");
   rounds::AvailableFaults available_{};
   int rounds_played_ = 0;

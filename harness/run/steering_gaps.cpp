@@ -12,7 +12,8 @@ namespace clew {
 void Steering::report_gaps() const {
   const std::vector<std::string> scenarios =
       spec_.chosen_scenarios(planner_ ? checks_recovery_ : spec_.checks_recovery);
-  const std::vector<std::string> unplayed = planner_ ? planner_->unplayed() : scenarios;
+  const std::vector<std::string> unplayed =
+      planner_ ? planner_->unplayed(available_.named_rounds) : scenarios;
   if (!unplayed.empty()) {
     const std::size_t all = scenarios.size() + spec_.available_faults.value().named_rounds.size();
     const auto seconds =

@@ -17,6 +17,7 @@
 #include "harness/capabilities/canaries.h"
 #include "harness/error.h"
 #include "harness/fault_state/round_step.h"
+#include "harness/fault_uses.h"
 #include "harness/nemesis.h"
 #include "harness/roles.h"
 #include "harness/util/polling.h"
@@ -47,6 +48,8 @@ class Canary final : public Fault, public EndsByItself {
   static FaultEffects effects(const FaultRecord& /*record*/) {
     return {.clients_only = true, .observes_only = true, .spares_servers = true};
   }
+
+  static FaultUses uses(const FaultRecord& /*record*/) { return {.colour = "#7d6b14"}; }
 
   explicit Canary(const Options& given)
       : is_large_(given.flag("large")), may_fail_(given.flag("may-fail")) {}

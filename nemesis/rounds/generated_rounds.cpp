@@ -10,6 +10,7 @@
 #include "nemesis/rounds/round_variations.h"
 #include "nemesis/rounds/tuning.h"
 #include "nemesis/schedule/named_rounds.h"
+#include "nemesis/schedule/recovery_check.h"
 #include "nemesis/schedule/scenarios.h"
 
 namespace clew::rounds {
@@ -69,15 +70,19 @@ bool GeneratedRounds::can_draw(const std::string& kind, const Draft& draft) cons
          time_left >= tuning::shortest_round * run_.time_scale;
 }
 
+// In a test, a scenario costs all the time until the next round, with the recovery from it.
+void GeneratedRounds::end_last_round(Nanos end) {
+  if (const std::string name = std::exchange(last_name_, {}); contains(run_.scenarios, name))
+    learnt_.scenarios.see_length(name, end - last_start_);
+}
+
 void GeneratedRounds::see_draft(const Draft& draft) {
   if (run_.is_live()) {
-    if (contains(run_.scenarios, last_name_))
-      learnt_.scenarios.see_length(last_name_, draft.start - last_start_);
+    end_last_round(draft.start);
     planned_ = learnt_;
   } else {
     run_ = setting_of_search(draft);
   }
-  last_name_.clear();
   last_start_ = draft.start;
   election_ = draft.election;
   nodes_ = draft.available.nodes.size();
@@ -139,7 +144,11 @@ Nanos GeneratedRounds::draw_rarest(Draft& draft) {
 void GeneratedRounds::learn(const std::vector<FaultRecord>& /*drawn*/, const Played& played) {
   for (Round& round : named_rounds(played.steps)) {
     const std::string kind = kind_of(round);
-    if (kind.empty()) continue;
+    if (kind.empty()) {
+      if (run_.is_live() && !is_recovery_check(round.front()))
+        end_last_round(start_of_round(round));
+      continue;
+    }
     learnt_.faults.learn(round);
     if (kind == scenario_class) learnt_.scenarios.learn(round, run_);
     Round applied = round;

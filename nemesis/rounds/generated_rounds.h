@@ -45,6 +45,7 @@ class GeneratedRounds final : public Source {
   double cost_of(const Round& round, Nanos length) const;
   void count(Turns& turns, const Round& round, Nanos length) const;
   bool can_draw(const std::string& kind, const Draft& draft) const;
+  void end_last_round(Nanos end);
   void see_draft(const Draft& draft);
   Nanos draw_contention(Draft& draft);
   Nanos draw_rarest(Draft& draft);

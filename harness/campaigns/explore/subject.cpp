@@ -7,8 +7,8 @@
 #include "harness/cli/shell.h"
 #include "harness/cli/test_runs.h"
 #include "harness/error.h"
-#include "harness/run/available_faults.h"
 #include "harness/run/exam_planning.h"
+#include "harness/run/fault_limits.h"
 #include "harness/sim/simulation.h"
 #include "harness/systems/described/described_system.h"
 #include "harness/util/nearest.h"
@@ -47,7 +47,8 @@ TestArguments parse_searched(Words words) {
 }
 
 AvailableFaults faults_for(const TestArguments& test, const System& system) {
-  AvailableFaults available = available_faults(test, system, PlannedCluster(test));
+  const PlannedCluster cluster(test);
+  AvailableFaults available = FaultLimits(test, system, cluster).available(test.nemesis);
   if (available.faults.empty() && available.scenarios.empty())
     throw UsageError("--nemesis: a search needs faults that this cluster can have; leave it out");
   return available;
