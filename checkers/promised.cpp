@@ -157,6 +157,9 @@ ByPromise judge_key(const Checker& checker, const KeyEvents& key, const History&
 
 // A client that sees changes go back breaks the order of its session.
 ByPromise judge_sessions(const Verdict& strict) {
+  if (std::ranges::count(strict.guarantees, "sequential consistency", &Guarantee::name) == 0)
+    return {Outcome::unknown, "the order in which each client saw the writes was not checked",
+            "session-order-not-checked"};
   for (const Guarantee& guarantee : strict.guarantees)
     if (guarantee.name == "sequential consistency" && guarantee.outcome != Outcome::valid)
       return {guarantee.outcome,

@@ -80,7 +80,7 @@ bool is_counted_by_network(const FaultRecord& change, const Duty& duty) {
 }
 
 // Returns whether the fault counts as a disturbance beside a partial network.
-bool take_fault(Duty& duty, const FaultRecord& fault, const RunEvidence& run) {
+bool take_fault(Duty& duty, const FaultRecord& fault, const RunEvidence& run, Demand demand) {
   const FaultEffects effects = effects_of(fault);
   if (effects.clock_skew && !effects.bends_timers) return false;
   const NodeSet hit = node_set(run, nodes_hit(fault.hit));
@@ -108,6 +108,8 @@ bool take_fault(Duty& duty, const FaultRecord& fault, const RunEvidence& run) {
     return std::exchange(duty.network, &fault) != nullptr;
   } else if (effects.changes_membership && is_counted_by_network(fault, duty)) {
     return false;
+  } else if (demand == Demand::despite_gray_failures && may_be_gray_failure(fault)) {
+    if (effects.impairs_nodes) duty.candidates &= hit.any() ? ~hit : NodeSet();
   } else {
     duty.candidates.reset();
   }
@@ -130,7 +132,7 @@ Nanos restart_after(const ServerExit& exit, const RunEvidence& run) {
 
 // `duty` has its times, its quorums and all nodes.
 void derive(Duty& duty, const std::vector<const FaultRecord*>& in_force, const NodeSet& exited,
-            const RunEvidence& run) {
+            const RunEvidence& run, Demand demand) {
   for (const FaultRecord* fault : in_force) {
     const FaultEffects effects = effects_of(*fault);
     if (!effects.clients_only) duty.faults.push_back(fault);
@@ -141,7 +143,8 @@ void derive(Duty& duty, const std::vector<const FaultRecord*>& in_force, const N
   duty.nodes &= ~exited;
   if (!duty.faults.empty()) duty.candidates &= ~exited;
   bool is_disturbed = false;
-  for (const FaultRecord* fault : duty.faults) is_disturbed |= take_fault(duty, *fault, run);
+  for (const FaultRecord* fault : duty.faults)
+    is_disturbed |= take_fault(duty, *fault, run, demand);
   if (is_disturbed) duty.network = nullptr;
   if (!roster_of(run).fails_over && (is_disturbed || duty.network != nullptr))
     duty.candidates.reset();
@@ -237,7 +240,7 @@ std::vector<std::string> names_in(const RunEvidence& run, const NodeSet& set) {
   return names;
 }
 
-std::vector<Duty> duties_between(const RunEvidence& run, Nanos from, Nanos to) {
+std::vector<Duty> duties_between(const RunEvidence& run, Nanos from, Nanos to, Demand demand) {
   std::set<Nanos> times{from, to};
   IntervalSweep fault_sweep, exit_sweep;
   const auto add = [&](IntervalSweep& sweep, Nanos begin, Nanos end) {
@@ -274,7 +277,7 @@ std::vector<Duty> duties_between(const RunEvidence& run, Nanos from, Nanos to) {
     for (const std::size_t i : fault_sweep.at(duty.from)) in_force.push_back(faults[i]);
     NodeSet exited;
     for (const std::size_t i : exit_sweep.at(duty.from)) exited |= node_set(run, {exits[i].node});
-    derive(duty, in_force, exited, run);
+    derive(duty, in_force, exited, run, demand);
     if (!duty.faults.empty()) add_listed_voters(duty, from, to, run);
     if (duty.majority.any() || duty.changed.none()) continue;
     if (Duty listed = by_member_lists(duty, from, to, run); listed.majority.any())

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <bitset>
+#include <cstdint>
 #include <span>
 #include <string>
 #include <vector>
@@ -41,9 +42,13 @@ struct Duty {
   bool is_by_lists = false;       // Only the member lists show that there is a majority.
 };
 
+// Under a gray failure, only a system that claims to survive it has a majority.
+enum class Demand : std::uint8_t { usual, despite_gray_failures };
+
 // The duties from `from` to `to`, in order. They follow from the faults, the servers' exits and the
 // voters that the system listed in that time. A fault that is not healed yet stays in force.
-std::vector<Duty> duties_between(const RunEvidence& run, Nanos from, Nanos to);
+std::vector<Duty> duties_between(const RunEvidence& run, Nanos from, Nanos to,
+                                 Demand demand = Demand::usual);
 
 // Makes them the duties of one group: a majority of its replicas must serve it. Where those are not
 // known, as for an empty `group`, only the loss of a single node is sure to leave it one.

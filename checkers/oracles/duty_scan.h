@@ -14,7 +14,8 @@ inline constexpr const char *no_recovery_anomaly = "no-recovery", *no_rejoin_ano
 // What the liveness checks share. Each names the missed duties that are its own.
 class DutyScan : public OracleScan {
  public:
-  explicit DutyScan(const RunEvidence& run) : run_(run), tracker_(run) {}
+  explicit DutyScan(const RunEvidence& run, Demand demand = Demand::usual)
+      : run_(run), tracker_(run, demand) {}
 
   void see(const ClientEvent& event) override { tracker_.see(event); }
   // Nothing if no duty was missed. An outage that never ended comes first.

@@ -44,6 +44,11 @@ bool corrupted_any_data(const FaultRecord& fault) {
          (fault.spared.empty() || fault.spared.size() < nodes_hit(fault.hit).size());
 }
 
+bool may_be_gray_failure(const FaultRecord& fault) {
+  const FaultEffects effects = effects_of(fault);
+  return effects.impairs_nodes || fault.fault == "connection";
+}
+
 bool was_being_removed(const std::vector<FaultRecord>& faults, const std::string& node,
                        Nanos time) {
   return time != never && std::ranges::any_of(faults, [&](const FaultRecord& fault) {

@@ -28,6 +28,11 @@ bool is_unsettled_change(const FaultRecord& fault);
 // Whether `fault` may have changed or lost what a node had safely on its disk.
 bool corrupted_any_data(const FaultRecord& fault);
 
+// Whether what `fault` hits may still look healthy: a node that is slow or whose disk fails, or a
+// connection that is silent while new ones work.
+bool may_be_gray_failure(const FaultRecord& fault);
+inline constexpr const char* gray_outage_anomaly = "gray-outage";  // An outage under such a fault.
+
 // A server does not give up in the same instant, and its exit is polled.
 inline constexpr Nanos time_to_give_up = std::chrono::seconds(5);
 

@@ -74,7 +74,6 @@ struct RejectionsOracle final : EventOracle {
   std::string_view headline(const Verdict& /*invalid*/) const override {
     return "VALID REQUESTS ARE REJECTED";
   }
-  bool fails_if_writes_are_lost() const override { return true; }
 };
 
 const Register<Oracle, RejectionsOracle> rejections_oracle_registered;

@@ -96,8 +96,9 @@ void ServiceTracker::Outages::see(const ClientEvent& event) {
   drop_if_short();
 }
 
-ServiceTracker::ServiceTracker(const RunEvidence& run)
+ServiceTracker::ServiceTracker(const RunEvidence& run, Demand demand)
     : run_(run),
+      demand_(demand),
       has_registers_(has_registers(run.verbs)),
       nodes_(std::min(run.nodes.size(), NodeSet().size())) {
   // Any other operation is owed once it has succeeded.
@@ -341,7 +342,7 @@ std::vector<Stall> ServiceTracker::stalls_in(const Silence& silence, Nanos to, S
 // Each time without a fault or with one partial network, and each with a lasting majority.
 std::vector<Stall> ServiceTracker::majority_stalls(const Stall& blank, Nanos from, Nanos to) const {
   const bool has_written = last_write() != Nanos::min();
-  std::vector<Duty> duties = duties_between(run_, from, to);
+  std::vector<Duty> duties = duties_between(run_, from, to, demand_);
   if (blank.scope == Scope::cluster)
     allow_for_groups(duties, run_);
   else

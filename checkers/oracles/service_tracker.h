@@ -50,7 +50,7 @@ class ServiceTracker final : public EventScan {
   enum Request : std::uint8_t { any, read, write };
 
   // `run` must outlive it, and may grow meanwhile. A Stall points to its faults.
-  explicit ServiceTracker(const RunEvidence& run);
+  explicit ServiceTracker(const RunEvidence& run, Demand demand = Demand::usual);
 
   void see(const ClientEvent& event) override;
 
@@ -125,6 +125,7 @@ class ServiceTracker final : public EventScan {
   bool is_served_elsewhere(const Stall& stall, std::size_t node) const;
 
   const RunEvidence& run_;
+  const Demand demand_;
   // Elsewhere a write may fail for good reasons, such as a lock that another client holds.
   const bool has_registers_;
   bool names_failed_conditions_ = false;

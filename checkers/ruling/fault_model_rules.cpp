@@ -135,4 +135,21 @@ std::optional<Grounds> has_unproven_requests(const OracleFinding& finding, const
                  .code = "unfinished-membership-change"};
 }
 
+std::optional<Grounds> is_declined_gray_outage(const OracleFinding& finding,
+                                               const RunEvidence& run) {
+  if (finding.anomaly != gray_outage_anomaly || roster_of(run).gray_failures != Stance::declined)
+    return std::nullopt;
+  return Grounds{};
+}
+
+std::optional<Grounds> is_unclaimed_gray_outage(const OracleFinding& finding,
+                                                const RunEvidence& run) {
+  if (finding.anomaly != gray_outage_anomaly || roster_of(run).gray_failures != Stance::unstated)
+    return std::nullopt;
+  return Grounds{std::string("the system does not say whether it survives gray failures") +
+                 (run.is_toml_system ? R"( (under [facts], write claims = ["gray-failures"] or )"
+                                       R"(lacks = ["gray-failure-tolerance"]))"
+                                     : "")};
+}
+
 }  // namespace clew

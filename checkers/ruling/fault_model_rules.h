@@ -12,4 +12,10 @@ std::optional<Grounds> follows_unfinished_change(const OracleFinding& finding,
 std::optional<Grounds> follows_skewed_timers(const OracleFinding& finding, const RunEvidence& run);
 std::optional<Grounds> has_unproven_requests(const OracleFinding& finding, const RunEvidence& run);
 
+// An outage under a gray failure, by what the system's file says of those.
+std::optional<Grounds> is_declined_gray_outage(const OracleFinding& finding,
+                                               const RunEvidence& run);
+std::optional<Grounds> is_unclaimed_gray_outage(const OracleFinding& finding,
+                                                const RunEvidence& run);
+
 }  // namespace clew

@@ -69,6 +69,8 @@ constexpr auto all_rules = std::to_array<VerdictRule>({
      "a stack trace in a log that no known form calls uncaught"},
     {"short-stall", tolerates, is_of_kind<Incident::Kind::short_stall>,
      "an outage that lasted 7 s or more, but not long enough to fail a liveness check"},
+    {"declined-claim", tolerates, is_declined_gray_outage,
+     "an outage under a gray failure, if the system lacks `gray-failure-tolerance`"},
     {"manual-recovery", tolerates, is_of_kind<Incident::Kind::manual_recovery>,
      "an outage that clew ended by performing the recovery steps of the system's manual"},
     {"client-restart", tolerates, is_of_kind<Incident::Kind::broken_client>,
@@ -119,6 +121,9 @@ constexpr auto all_rules = std::to_array<VerdictRule>({
     {"coarse-timers", doubts, needs_coarse_timers,
      "a failure of health that shows in three runs with the simulator's coarse timers, and in none "
      "of eight without"},
+    {"unstated-claim", doubts, is_unclaimed_gray_outage,
+     "an outage under a gray failure, if the system neither claims `gray-failures` nor lacks "
+     "`gray-failure-tolerance`"},
 });
 
 // Known issues that users have stored may name the code that a rule had in an earlier release.

@@ -87,6 +87,21 @@ void keep_gravest(std::optional<ByPromise>& gravest, const std::optional<ByPromi
   if (next && (!gravest || next->outcome > gravest->outcome)) gravest = next;
 }
 
+// Lost writes allow wrong data. Unless the system promises nothing after a power loss, they do not
+// allow two leaders in a term, or a server that cannot start.
+std::optional<ByPromise> limit_to_data(const std::optional<ByPromise>& allowed,
+                                       const Oracle& oracle, const OracleFinding& finding,
+                                       const RunEvidence& run) {
+  if (!allowed || allowed->outcome != Outcome::valid || run.promise_with_power) return allowed;
+  const std::string_view claim =
+      oracle.refuted_claim({.outcome = Outcome::invalid, .anomaly = finding.anomaly});
+  using namespace claim_name;
+  if (claim == linearizability || claim == durability || claim == convergence) return allowed;
+  return ByPromise{Outcome::unknown,
+                   "lost writes may explain this, but do not allow it: " + finding.sentence,
+                   "after-lost-writes"};
+}
+
 }  // namespace
 
 // An invalid verdict keeps the cause of its doubts, which remain if its violations are waived.
@@ -105,7 +120,7 @@ std::optional<Verdict> verdict_of(const Oracle& oracle, std::optional<Observatio
     if (ruling.outcome == Outcome::invalid) {
       violations.add(finding, ruling.waiver);
       accused.insert(finding.onset.node);
-      keep_gravest(verdict.by_promise, ruling.by_promise);
+      keep_gravest(verdict.by_promise, limit_to_data(ruling.by_promise, oracle, finding, run));
     } else if (ruling.outcome == Outcome::unknown) {
       doubts.add(finding);
       if (!verdict.cause.empty()) continue;

@@ -31,7 +31,8 @@ namespace {
 
 // Returns whether faults are all that is missing.
 bool find_vacuous(Results& results, bool faults_were_asked_for) {
-  results.vacuous.clear();
+  std::vector<std::string> scanned = std::exchange(results.vacuous, {});
+  std::erase_if(scanned, [](const auto& it) { return it != nothing_stored && it != set_not_read; });
   std::uint64_t read = 0;
   std::uint64_t written = 0;
   for (const auto& [f, tally] : results.by_function) {
@@ -49,6 +50,7 @@ bool find_vacuous(Results& results, bool faults_were_asked_for) {
   } else {
     if (read == 0) results.vacuous.push_back("no read succeeded");
     if (written == 0) results.vacuous.push_back("no write succeeded");
+    if (results.vacuous.empty() && results.system.empty()) results.vacuous = std::move(scanned);
   }
   const bool some_fault = std::any_of(results.faults.begin(), results.faults.end(),
                                       [](const FaultRecord& fault) { return fault.verified; });

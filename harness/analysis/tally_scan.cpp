@@ -49,6 +49,7 @@ void TallyScan::add(const Op& invocation, Kind outcome) {
 
 void TallyScan::see(const ClientEvent& event) {
   const Op& op = event.op;
+  stored_.see(event);
   last_ = op.time;
   if (first_ == never) first_ = op.time;
   if (op.kind == Kind::invoke) return;
@@ -77,6 +78,8 @@ void TallyScan::fill(Results& results) const {
   }
   results.errors = most_frequent(std::move(errors));
   results.duration = first_ == never ? Nanos{} : last_ - first_;
+  results.vacuous.clear();
+  if (const char* why = stored_.why_vacuous()) results.vacuous.emplace_back(why);
 }
 
 }  // namespace clew

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "checkers/scan.h"
+#include "harness/analysis/stored_data_scan.h"
 #include "reports/results/results.h"
 
 namespace clew {
@@ -16,7 +17,8 @@ class TallyScan final : public EventScan {
   void see(const ClientEvent& event) override;
   void see_unanswered(const ClientEvent& event) override;
 
-  // Sets `ops`, `by_function`, `by_node`, `errors` and `duration`.
+  // Sets `ops`, `by_function`, `by_node`, `errors`, `duration`, and what only a scan can
+  // tell of `vacuous`.
   void fill(Results& results) const;
 
  private:
@@ -36,6 +38,7 @@ class TallyScan final : public EventScan {
   Tally ops_;
   Tallies by_function_, by_node_;
   std::map<std::string, std::uint64_t> errors_;
+  StoredDataScan stored_;
   Nanos first_ = never, last_{};
 };
 

@@ -29,7 +29,8 @@ struct ConnectionTrouble {
   enum class Kind : std::uint8_t { hold, delay, reset };
   Kind kind = Kind::hold;
   Nanos delay{};
-  int skip = 0;  // The connection is the one that sends after so many other writes.
+  int skip = 0;           // The connection is the one that sends after so many other writes.
+  bool hits_all = false;  // Instead: each that is open on the links, and none that opens later.
 };
 
 // For a Network; see Need::single_connections.

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -18,6 +19,9 @@ struct RosterRole {
   bool is_sidecar = false;
 };
 
+// What a system's file says of a claim that not every store makes.
+enum class Stance : std::uint8_t { declined, unstated, claimed };
+
 // The one line of roster.jsonl.
 struct Roster {
   // The nodes that served the baseline's read, and its write.
@@ -29,6 +33,9 @@ struct Roster {
   bool fails_over = true;              // Otherwise it may need every node.
   bool leases_use_wall_clock = false;  // As in SystemFacts.
   bool groups_need_cluster = false;    // A group also needs a majority of all nodes.
+  // Runs before 0.8.0 demanded neither of these.
+  bool has_equal_nodes = false;  // Each must serve what two others of its role do.
+  Stance gray_failures = Stance::declined;
 };
 
 inline constexpr Nanos voter_list_interval = std::chrono::seconds(10);

@@ -8,11 +8,13 @@
 #include <thread>
 #include <utility>
 
+#include "checkers/oracles/claims.h"
 #include "harness/error.h"
 #include "harness/roles.h"
 #include "harness/run/baseline_requests.h"
 #include "harness/run/replication_readiness.h"
 #include "harness/secrets/redact.h"
+#include "harness/systems/features.h"
 #include "harness/systems/readiness.h"
 
 namespace clew {
@@ -220,6 +222,11 @@ class BaselineWait {
   std::optional<Deadline> first_round_{}, first_write_{};
 };
 
+Stance stance_on(const char* claim, const SystemFacts& facts) {
+  if (lacks(facts, claim)) return Stance::declined;
+  return std::ranges::count(facts.claims, claim) > 0 ? Stance::claimed : Stance::unstated;
+}
+
 }  // namespace
 
 Roster roster_after(const Baseline& baseline, const System& system, Nanos start_time) {
@@ -232,7 +239,9 @@ Roster roster_after(const Baseline& baseline, const System& system, Nanos start_
                             !facts.leader_holds_no_data && !has_groups(system),
           .fails_over = std::ranges::count(facts.lacks, "failover") == 0,
           .leases_use_wall_clock = facts.leases_use_wall_clock,
-          .groups_need_cluster = std::ranges::count(facts.lacks, "independent-groups") > 0};
+          .groups_need_cluster = std::ranges::count(facts.lacks, "independent-groups") > 0,
+          .has_equal_nodes = std::ranges::count(facts.lacks, "equal-nodes") == 0,
+          .gray_failures = stance_on(claim_name::gray_failures, facts)};
 }
 
 void add_roles(Roster& roster, const System& system, const Cluster& cluster) {

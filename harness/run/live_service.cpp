@@ -67,6 +67,7 @@ void LiveService::see(const FaultRecord& fault) {
   const auto known = std::find_if(run_.faults.rbegin(), run_.faults.rend(),
                                   [&](const FaultRecord& it) { return it.id == fault.id; });
   (known == run_.faults.rend() ? run_.faults.emplace_back() : *known) = fault;
+  see_new_evidence();
   if (fault.applied == never || fault.healing == never || !effects_of(fault).restarts_servers)
     return;
   const std::vector<std::string> hit = nodes_hit(fault.hit);
@@ -89,6 +90,15 @@ void LiveService::see(const LeaderSpan& leader) {
   const std::lock_guard lock(mutex_);
   run_.leaders.push_back(leader);
   run_.leaders.back().to = leader.from;
+}
+
+void LiveService::see_new_evidence() {
+  error_shares_.see_new_evidence();
+  unequal_nodes_.see_new_evidence();
+}
+
+bool LiveService::has_undecided_errors(Nanos now) const {
+  return error_shares_.undecided_since(now) != never || unequal_nodes_.is_undecided(now);
 }
 
 Nanos LiveService::last_acknowledgement() const {
@@ -196,7 +206,7 @@ bool LiveService::owes_service(Nanos time, Nanos now) const {
     if (duty.nodes[node] && (lacks(node, ServiceTracker::read, time) ||
                              (has_writes && lacks(node, ServiceTracker::write, time))))
       return true;
-  return false;
+  return has_undecided_errors(now);
 }
 
 std::vector<NodeSet> LiveService::majorities_of(const std::vector<std::string>& groups,
@@ -226,7 +236,7 @@ std::vector<std::pair<std::string, ServiceTracker::Request>> LiveService::failin
 Nanos LiveService::oldest_stall(Nanos now) const {
   const std::lock_guard lock(mutex_);
   if (tracker_.last_write() < Nanos{0}) return {};
-  Nanos since = now;
+  Nanos since = std::min(now, error_shares_.undecided_since(now));
   for (const Stall& stall : tracker_.open(now))
     // Under most faults only the longest limit applies, that of a connected majority.
     if (stall.is_last && (stall.duty.faults.empty() || stall.limit < progress_limit ||
@@ -237,6 +247,7 @@ Nanos LiveService::oldest_stall(Nanos now) const {
 
 bool LiveService::awaits_service(Nanos time, Nanos now) const {
   const std::lock_guard lock(mutex_);
+  if (has_undecided_errors(now)) return true;
   return std::ranges::any_of(tracker_.open(now), [&](const Stall& it) {
     if (it.what == "read" && is_left_out(ServiceTracker::read)) return false;
     return it.scope != Stall::Scope::cluster && it.is_last && it.duty.faults.empty() &&

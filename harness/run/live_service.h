@@ -7,7 +7,9 @@
 #include <unordered_map>
 #include <vector>
 
+#include "checkers/oracles/error_shares.h"
 #include "checkers/oracles/service_tracker.h"
+#include "checkers/oracles/unequal_nodes.h"
 #include "harness/records/incident.h"
 
 namespace clew {
@@ -29,6 +31,7 @@ class LiveService {
     std::vector<Record> all = run_.records.all<Record>();
     all.push_back(record);
     run_.records.set(std::move(all));
+    see_new_evidence();
   }
 
   // ---- Writes
@@ -49,8 +52,8 @@ class LiveService {
   bool is_any_starting(Nanos now) const;
   bool is_any_overdue(Nanos now) const;  // Likewise, if the usual wait is over.
 
-  // Whether the cluster or a node has a duty `now`, and has not met it since `time`. False once a
-  // stall has had its full time.
+  // Whether the cluster or a node has a duty `now`, and has not met it since `time`, or keeps
+  // giving errors. False once a stall has had its full time.
   bool owes_service(Nanos time, Nanos now) const;
 
   // ---- Groups
@@ -65,13 +68,15 @@ class LiveService {
   // Since when the oldest one has been without an explanation; `now` if there is none.
   Nanos oldest_stall(Nanos now) const;
   // Whether a node, operation or key that failed at `time` has neither been served since, nor had
-  // its full time.
+  // its full time, or whether errors go on that are not decided yet.
   bool awaits_service(Nanos time, Nanos now) const;
   // The notable stalls without a fault that have ended since the last call. `is_over`: the others
   // too.
   std::vector<Incident> take_incidents(bool is_over);
 
  private:
+  void see_new_evidence();
+  bool has_undecided_errors(Nanos now) const;
   bool is_left_out(ServiceTracker::Request request) const;
   bool lacks(std::size_t node, ServiceTracker::Request request, Nanos since) const;
   bool is_starting(std::size_t node, Nanos now) const;
@@ -80,7 +85,9 @@ class LiveService {
   mutable std::mutex mutex_;  // Guards all below.
   RunEvidence run_;
   ServiceTracker tracker_{run_};
-  Scans events_{run_.verbs, {&tracker_}};
+  ErrorShares error_shares_{run_};
+  UnequalNodes unequal_nodes_{run_};
+  Scans events_{run_.verbs, {&tracker_, &error_shares_, &unequal_nodes_}};
   const Nanos slowest_start_;
   // By process. What neither reads nor writes is of the kind `any`.
   std::unordered_map<std::int64_t, std::pair<Nanos, ServiceTracker::Request>> invoked_{};

@@ -1,5 +1,7 @@
 #pragma once
 
+#include <array>
+
 #include "harness/io/json_fields.h"
 #include "harness/records/roster.h"
 #include "harness/store/journal.h"
@@ -17,6 +19,9 @@ inline void fields(JsonFields& json, Roster& it) {
   json.optional("fails_over", it.fails_over, !it.fails_over);
   json.optional("leases_use_wall_clock", it.leases_use_wall_clock, it.leases_use_wall_clock);
   json.optional("groups_need_cluster", it.groups_need_cluster, it.groups_need_cluster);
+  json.optional("equal_nodes", it.has_equal_nodes, it.has_equal_nodes);
+  static constexpr std::array stances{"declined", "unstated", "claimed"};
+  if (json.has("gray_failures")) json.code("gray_failures", it.gray_failures, stances);
 }
 inline const ProbeJournal<Roster> roster_journal("roster.jsonl");
 

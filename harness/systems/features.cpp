@@ -3,17 +3,20 @@
 #include <algorithm>
 #include <map>
 
+#include "checkers/oracles/claims.h"
 #include "harness/util/nearest.h"
 #include "harness/util/text.h"
 
 namespace clew {
 namespace {
 
-// Each feature, with the families, faults and situations that need it.
+// Each feature, with the families, faults, situations and claims that need it.
 const std::map<std::string, std::vector<std::string>>& features() {
   static const std::map<std::string, std::vector<std::string>> all{
       {"compaction", {"compaction", "compact", "defragment"}},
-      {"failover", {"election", "log-truncated"}},
+      {"equal-nodes", {}},  // See Roster::has_equal_nodes.
+      {"failover", {"election", "log-truncated", claim_name::gray_failures}},
+      {"gray-failure-tolerance", {claim_name::gray_failures}},
       {"independent-groups", {}},  // See Roster::groups_need_cluster.
       {"leader", {"election", "log-truncated"}},
       {"leases", {"leases", "overwrites", "expiry"}},
@@ -35,6 +38,8 @@ std::vector<std::string> feature_names() {
   for (const auto& [name, needs] : features()) names.push_back(name);
   return names;
 }
+
+std::vector<std::string> optional_claim_names() { return {claim_name::gray_failures}; }
 
 bool lacks(const SystemFacts& facts, std::string_view name) {
   return std::ranges::any_of(features(), [&](const auto& feature) {

@@ -11,7 +11,11 @@ namespace clew {
 // What a kind of system may not have at all. A run neither aims at it nor lists it as not tested.
 std::vector<std::string> feature_names();
 
-// Whether a family of operations, a fault or a situation needs a feature that the system lacks.
+// The claims that not every store makes. A file makes one, or lacks the feature that it needs.
+std::vector<std::string> optional_claim_names();
+
+// Whether a family of operations, a fault, a situation or a claim needs a feature that the system
+// lacks.
 bool lacks(const SystemFacts& facts, std::string_view name);
 
 }  // namespace clew

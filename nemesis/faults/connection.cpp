@@ -20,11 +20,13 @@ class ConnectionFault final : public Fault {
   static constexpr std::string_view summary =
       "holds or delays one direction of one TCP connection between two nodes, or resets that "
       "connection, while their other connections work. It needs --cluster sim";
-  static constexpr std::array<OptionSpec, 2> options{{
+  static constexpr std::array<OptionSpec, 3> options{{
       {"skip", OptionSpec::Kind::number, "0",
        "let this many writes on the target links pass, and hit the connection of the next one"},
       {"delay", OptionSpec::Kind::duration, "200ms",
        "for delay: how late the connection's data arrives"},
+      {"all", OptionSpec::Kind::flag, "",
+       "hit every connection that is open on the target links; those that open later work"},
   }};
 
   static FaultUses uses(const FaultRecord& /*record*/) {
@@ -32,7 +34,7 @@ class ConnectionFault final : public Fault {
   }
 
   explicit ConnectionFault(const Options& given)
-      : skip_(given.number("skip")), delay_(given.duration("delay")) {
+      : skip_(given.number("skip")), delay_(given.duration("delay")), hits_all_(given.flag("all")) {
     if (skip_ < 0 || skip_ > 1'000'000) throw UsageError("skip: must be between 0 and 1000000");
   }
 
@@ -56,7 +58,7 @@ class ConnectionFault final : public Fault {
     id_ = order.id;
     const PickedLinks picked = pick_links(arena, order.target, rng, deadline);
     const auto kind = order.kind == "reset" ? reset : order.kind == "delay" ? delay : hold;
-    network_->disturb(id_, picked.links, {kind, delay_, static_cast<int>(skip_)});
+    network_->disturb(id_, picked.links, {kind, delay_, static_cast<int>(skip_), hits_all_});
     return hit_links(arena, picked);
   }
 
@@ -79,6 +81,7 @@ class ConnectionFault final : public Fault {
  private:
   const std::int64_t skip_;
   const Nanos delay_;
+  const bool hits_all_;
   DisturbsOneConnection* network_ = nullptr;
   std::string id_;
 };

@@ -21,7 +21,8 @@ clew_test(clew_checkers_tests
     models/collections_test.cpp models/locks_test.cpp models/model_fuzz_test.cpp models/model_large_test.cpp
     models/queues_test.cpp models/registers_test.cpp oracles/api_checks_test.cpp oracles/assertions_test.cpp
     oracles/compacted_reads_test.cpp oracles/connectivity_test.cpp oracles/final_reads_test.cpp oracles/joins_test.cpp
-    oracles/changed_members_test.cpp oracles/group_progress_test.cpp ruling/rules_test.cpp
+    oracles/changed_members_test.cpp oracles/errors_test.cpp oracles/gray_failures_test.cpp
+    oracles/group_progress_test.cpp ruling/rules_test.cpp
     oracles/kept_revisions_test.cpp oracles/lease_expiry_test.cpp oracles/liveness_test.cpp
     oracles/majority_progress_test.cpp oracles/progress_test.cpp oracles/rejections_test.cpp oracles/rejoin_test.cpp
     oracles/revisions_test.cpp raft/raft_safety_test.cpp registers/cas_register_test.cpp registers/lazy_pool_test.cpp

@@ -117,6 +117,9 @@ TEST(Promised, WhoReadsManyThingsAtOnceIsJudgedAsWell) {
   EXPECT_EQ(judge(with(read(50, {2})), Guaranteed::lost_writes, *set, verbs), Outcome::valid);
   EXPECT_EQ(judge(with(read(50, {2})), Guaranteed::stale_reads, *set, verbs), Outcome::invalid);
   EXPECT_EQ(judge(with(read(50, {3})), Guaranteed::lost_writes, *set, verbs), Outcome::invalid);
+  // The client goes back, and only registers have a check of that.
+  EXPECT_EQ(judge(with(read(50, {})), Guaranteed::stale_reads, *set, verbs), Outcome::valid);
+  EXPECT_EQ(judge(with(read(50, {})), Guaranteed::session_order, *set, verbs), Outcome::unknown);
 }
 
 TEST(Promised, WhatWatchesSeeIsNoMatterOfReads) {

@@ -40,6 +40,33 @@ class RefusesAfterRemoval(Group):
         return super().on_request(peer, client, method, key, value)
 
 
+class FailsMostRequests(Group):
+    """Once it has committed some entries, three requests in four give an undeclared error."""
+
+    requests, most_errors = 0, float("inf")
+
+    def on_request(self, peer, client, *request):
+        self.requests += self.commit > 10
+        if self.requests % 4 and self.requests < self.most_errors:
+            return self.answer(client, 500, "internal error")
+        return super().on_request(peer, client, *request)
+
+
+class FailsAtFirst(FailsMostRequests):
+    """Correct: the errors end after some seconds."""
+
+    most_errors = 200
+
+
+class OneNodeTakesNoWrites(Group):
+    """The third node refuses the writes of its clients, with a declared error."""
+
+    def submit(self, client, method, *request):
+        if self.me.endswith(".3") and method != "GET":
+            return self.answer(client, 503, "no leader")
+        return super().submit(client, method, *request)
+
+
 class RefusesUntilAdded(Group):
     """Without all three members it refuses each write, but a member can be added."""
 

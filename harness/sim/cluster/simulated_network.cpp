@@ -5,7 +5,9 @@
 
 namespace clew {
 
-inline auto members(ConnectionTrouble& it) { return std::tie(it.kind, it.delay, it.skip); }
+inline auto members(ConnectionTrouble& it) {
+  return std::tie(it.kind, it.delay, it.skip, it.hits_all);
+}
 
 }  // namespace clew
 

@@ -127,16 +127,30 @@ bool ConnectionFaults::has_severed(const std::string& owner) const {
 
 void ConnectionFaults::disturb(const std::string& owner, const LinkList& links,
                                ConnectionTrouble trouble) {
-  disturbances_.try_emplace(owner, Disturbance{links, trouble});
+  Disturbance& fault = disturbances_.try_emplace(owner, Disturbance{links, trouble}).first->second;
+  if (!trouble.hits_all) return;
+  for (const std::shared_ptr<Connection>& connection : net_.connections())
+    for (const Side side : {client_side, server_side})
+      if (const Connection::End& end = connection->end(side);
+          end.lane && end.state == Connection::State::open && is_on(links, *connection, side))
+        hit(fault, *connection, side);
+  if (fault.lanes.size() > 1) fault.victim += ", and each other that was open";
 }
 
 bool ConnectionFaults::disturb(Disturbance& fault, Connection& connection, Side side) {
-  if (fault.lane || !is_on(fault.links, connection, side) || fault.trouble.skip-- > 0) return false;
-  fault.lane = connection.end(side).lane;
+  if (fault.trouble.hits_all || !fault.lanes.empty() || !is_on(fault.links, connection, side) ||
+      fault.trouble.skip-- > 0)
+    return false;
+  return hit(fault, connection, side);
+}
+
+// True if the connection is gone.
+bool ConnectionFaults::hit(Disturbance& fault, Connection& connection, Side side) {
+  const SharedLane& lane = fault.lanes.emplace_back(connection.end(side).lane);
   fault.victim = end_text(connection.end(side)) + " to " + end_text(connection.end(other(side)));
   switch (fault.trouble.kind) {
-    case ConnectionTrouble::Kind::hold: fault.lane->is_held = true; break;
-    case ConnectionTrouble::Kind::delay: fault.lane->delay = fault.trouble.delay; break;
+    case ConnectionTrouble::Kind::hold: lane->is_held = true; break;
+    case ConnectionTrouble::Kind::delay: lane->delay = fault.trouble.delay; break;
     case ConnectionTrouble::Kind::reset: reset_both_ends(connection, side); return true;
   }
   return false;
@@ -149,9 +163,11 @@ std::string ConnectionFaults::disturbed(const std::string& owner) const {
 
 void ConnectionFaults::stop_disturbing(const std::string& owner) {
   const auto fault = disturbances_.extract(owner);
-  if (!fault || !fault.mapped().lane) return;
-  fault.mapped().lane->is_held = false;
-  fault.mapped().lane->delay = {};
+  if (!fault || fault.mapped().lanes.empty()) return;
+  for (const SharedLane& lane : fault.mapped().lanes) {
+    lane->is_held = false;
+    lane->delay = {};
+  }
   net_.links.retry_blocked();
 }
 

@@ -57,7 +57,7 @@ class ConnectionFaults {
   struct Disturbance {
     LinkList links{};
     ConnectionTrouble trouble{};
-    SharedLane lane{};
+    std::vector<SharedLane> lanes{};
     std::string victim{};
   };
 
@@ -65,6 +65,7 @@ class ConnectionFaults {
                      Nanos now);
   static bool sever(Severing& fault, Connection& connection, Side side, const std::string& bytes);
   static bool disturb(Disturbance& fault, Connection& connection, Side side);
+  static bool hit(Disturbance& fault, Connection& connection, Side side);
 
   Internet& net_;
   std::map<std::string, Stranding> strandings_{};

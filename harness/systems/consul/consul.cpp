@@ -172,6 +172,8 @@ class Consul final : public System,
   SystemFacts facts() const override {
     return {
         .alarms = consul_alarms(),
+        // A leader whose disk hangs goes on with its heartbeats (hashicorp/raft issue 503).
+        .lacks = {"gray-failure-tolerance"},
         // command/agent/agent.go: so a server ends on SIGTERM, or if its start fails.
         .exits_by_design = {"Graceful shutdown disabled. Exiting\nExit code: code=1",
                             "Error starting agent: *input/output error\nExit code: code=1",

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "harness/io/base64.h"
+#include "harness/records/expected_error.h"
 #include "harness/systems/consul/consul_errors.h"
 #include "harness/systems/read_modify_write.h"
 #include "harness/systems/stored_value.h"
@@ -346,8 +347,9 @@ Completion ConsulClient::tell_agent(const Op& op, const std::string& path, const
   if (seen.kind != Kind::ok) return Completion::info("not seen in the catalog: " + seen.error);
   const Value::List& names = seen.value.as_list();
   const bool there = std::find(names.begin(), names.end(), name) != names.end();
-  return there == (op.f == "announce") ? Completion::ok(op.value)
-                                       : Completion::info("not in the catalog yet");
+  return there == (op.f == "announce")
+             ? Completion::ok(op.value)
+             : Completion::info(std::string("not in the catalog yet") + expected_error);
 }
 
 Completion ConsulClient::announce(const Op& op, Deadline deadline) {

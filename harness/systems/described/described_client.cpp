@@ -6,6 +6,7 @@
 
 #include "harness/error.h"
 #include "harness/net/protocol_error.h"
+#include "harness/records/expected_error.h"
 #include "harness/records/revision.h"
 #include "harness/redirect.h"
 #include "harness/secrets/excerpt.h"
@@ -293,6 +294,8 @@ Completion DescribedClient::perform(const Op& op, Deadline deadline) {
   if (op.index >= 0 && reply.sent && answered() && !understood_ &&
       has_wrong_shape(system_, verb->second, *reply.answer))
     done.error.insert(0, not_understood_error);
+  if (op.index >= 0 && is_read_only(op.f) && answered() && reply.answer->fits(verb->second.fail))
+    done.error += expected_error;
   if (answered()) done.served_by = reply.node;
   done.is_reusable = answered();
   if (done.kind == Kind::ok && !verb->second.revision_at.empty())

@@ -161,9 +161,9 @@ std::int64_t count_in(const TomlSection& section, const std::string& key, std::i
 
 void facts_in(Description& out, const TomlSection& section) {
   SystemFacts& facts = out.facts;
-  std::vector<std::string> known{"corrupt",         "stock-timers",          "slowest-start",
-                                 "version-batch",   "largest-routine-value", "lacks",
-                                 "exits-by-design", "restart-after",         "own-code"};
+  std::vector<std::string> known{
+      "corrupt", "stock-timers",    "slowest-start", "version-batch", "largest-routine-value",
+      "lacks",   "exits-by-design", "restart-after", "own-code",      "claims"};
   bool has_no_effect = false;
   for (const auto& [key, flag] : {std::pair{"leader-holds-no-data", &facts.leader_holds_no_data},
                                   {"promises-transfers", &facts.promises_transfers},
@@ -208,6 +208,14 @@ void facts_in(Description& out, const TomlSection& section) {
   for (const std::string& name : facts.lacks)
     if (!contains(feature_names(), name))
       section.fail(*section.find("lacks"), unknown_name("feature", name, feature_names()));
+  facts.claims = section.texts("claims");
+  for (const std::string& name : facts.claims) {
+    if (!contains(optional_claim_names(), name))
+      section.fail(*section.find("claims"), unknown_name("claim", name, optional_claim_names()));
+    if (lacks(facts, name))
+      section.fail(*section.find("claims"),
+                   "the claim " + name + " needs a feature that `lacks` lists: keep one of them");
+  }
   facts.version_batch =
       count_in(section, "version-batch", facts.version_batch, "versions, up to a million");
   facts.largest_routine_value = bytes_in(section, "largest-routine-value", 3'000'000);

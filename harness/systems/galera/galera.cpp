@@ -219,6 +219,8 @@ class Galera final : public System,
              // galera/src/replicator_smm.cpp: it could not apply what the others could, and leaves.
              // A full disk causes that too, so it counts as a stop and not as wrong data.
              {.text = "Inconsistency detected", .anomaly = "says-corrupt"}},
+        // Flow control holds all nodes back while one cannot apply its writes.
+        .lacks = {"gray-failure-tolerance"},
         // It gives up its start without a primary component, or without a donor.
         // More lines follow each of these.
         .exits_by_design = {"failed to reach primary view\n[ERROR] Aborting\n*", "Need to abort\n*",

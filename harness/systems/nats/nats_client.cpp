@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "harness/io/base64.h"
+#include "harness/records/expected_error.h"
 #include "harness/rng.h"
 #include "harness/systems/nats/nats_errors.h"
 #include "harness/systems/stored_value.h"
@@ -171,6 +172,7 @@ Completion NatsClient::read(const Op& op, Deadline deadline) {
     }
     why = mark.error;
     if (mark.kind == Kind::info) break;
+    why += expected_error;  // A write has come between.
   }
   return Completion::fail("not confirmed: " + why);
 }

@@ -121,7 +121,8 @@ class Redis final : public System, public HasPrimary, public HasVersions, public
   // The manuals of EXPIRE and of Sentinel say that they depend on the computer's time.
   SystemFacts facts() const override {
     return {.alarms = redis_alarms(),
-            .lacks = {"skew-tolerance"},
+            // Sentinel replaces only a master that does not answer its pings.
+            .lacks = {"gray-failure-tolerance", "skew-tolerance"},
             // aof.c flushAppendOnlyFile: the line before it has the error.
             .exits_by_design = {
                 "Can't recover from AOF write error",

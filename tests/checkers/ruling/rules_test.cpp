@@ -6,6 +6,10 @@
 
 #include <algorithm>
 
+#include "checkers/oracles/fault_facts.h"
+#include "checkers/ruling/verdict_of.h"
+#include "harness/records/roster.h"
+
 namespace clew::rule_cases {
 namespace {
 
@@ -103,6 +107,12 @@ struct Row {
   std::string_view instead = "violation";  // Or the rule that decides `nearly`.
 };
 
+Case gray_outage(Stance stance) {
+  Case it = finding(outage).with(Roster{.gray_failures = stance});
+  it.finding.anomaly = gray_outage_anomaly;
+  return it;
+}
+
 std::vector<Row> rows() {
   constexpr auto aborted = &RunEvidence::was_aborted, in_progress = &RunEvidence::is_in_progress;
   return {
@@ -126,6 +136,8 @@ std::vector<Row> rows() {
       {"short-stall", event(short_stall), event(silence), "undecided"},
       {"manual-recovery", event(manual_recovery), event(failed_start)},
       {"client-restart", event(broken_client), event(bad_response), "undecided"},
+      {"declined-claim", gray_outage(Stance::declined), gray_outage(Stance::claimed)},
+      {"unstated-claim", gray_outage(Stance::unstated), gray_outage(Stance::claimed)},
       {"optional-check", event(skipped_check), event(failed_check), "undecided"},
       {"files-outside-data", event(spared_files), event(spared_data), "undecided"},
 
@@ -195,6 +207,18 @@ TEST(RuleTable, LostWritesAllowWrongDataButNoMissedService) {
   EXPECT_EQ(by_promise(missed_service), Outcome::unknown);
   EXPECT_EQ(by_promise(node_stall), Outcome::invalid);
   EXPECT_EQ(by_promise(outage), Outcome::invalid);
+}
+
+TEST(RuleTable, LostWritesDoNotAllowTwoLeadersInATerm) {
+  const auto by_promise = [](const char* anomaly) {
+    const RunEvidence run{.promise = {Guaranteed::lost_writes}};
+    return verdict_of(*oracle_named("raft-logs"), observation_of({.anomaly = anomaly}), run)
+        .value()
+        .by_promise.value()
+        .outcome;
+  };
+  EXPECT_EQ(by_promise("log-mismatch"), Outcome::valid);
+  EXPECT_EQ(by_promise("two-leaders"), Outcome::unknown);
 }
 
 }  // namespace
