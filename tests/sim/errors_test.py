@@ -25,13 +25,19 @@ class Errors(Store):
 
 
 class GrayFailures(Store):
-    def test_a_store_that_waits_on_silent_connections(self):
+    def silence_connections(self, flaw, facts, code):
         (self.home / "faults.toml").write_text(
             '[[fault]]\nfault = "connection"\nkind = "hold"\nall = true\ntarget = "all"\nat = "2s"\nlasts = "65s"')
+        self.describe(flaw, f"{LEADER}facts.{facts}")
+        self.play("--schedule=faults.toml", "--time-limit=70", "--rate=3", code=code)
+
+    def test_a_store_that_replaces_silent_connections(self):
+        self.silence_connections("Sound", 'claims = ["gray-failures"]', code=0)
+
+    def test_a_store_that_waits_on_silent_connections(self):
         for facts, code in ('claims = ["gray-failures"]', 1), ('lacks = ["gray-failure-tolerance"]', 0), ("lacks = []", 2):
             with self.subTest(facts):
-                self.describe("Sound", f"{LEADER}facts.{facts}")
-                self.play("--schedule=faults.toml", "--time-limit=70", "--rate=3", code=code)
+                self.silence_connections("TrustsConnections", facts, code)
 
     def test_a_claim_must_be_known_and_not_declined(self):
         for facts, message in (('{ claims = ["gray-failure"] }', "did you mean 'gray-failures'"),

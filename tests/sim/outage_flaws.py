@@ -1,4 +1,4 @@
-"""Variants of member_raft.py for outage_test.py."""
+"""Variants of member_raft.py for outage_test.py and errors_test.py."""
 
 from member_raft import Group, Node, main, now
 
@@ -98,6 +98,14 @@ class SlowFailover(Group):
 
     def may_lead(self):
         return super().may_lead() and (self.term == 0 or now() - max(self.heard, STARTED) > 40)
+
+
+class TrustsConnections(Node):
+    """It never gives up a connection that has gone silent."""
+
+    def send(self, peer, message):
+        self.asked.pop(peer, None)
+        super().send(peer, message)
 
 
 class SlowLocalReads(Node):

@@ -211,7 +211,7 @@ TEST_F(Errors, SoDoesOneThatServedNoReadInTheBaseline) {
                     if (op.node == "n3" && op.f == "read") break_it(op);
                   })
                 .value()
-                .onset.node,
+                .onset->node,
             "n3");
 }
 

@@ -32,11 +32,11 @@ FaultRecord fault(const char* name, const char* kind, const Value::List& nodes) 
           .fault = name,
           .kind = kind,
           .due = seconds(20),
+          .leader = "n1",
           .applied = seconds(20),
           .healing = seconds(95),
           .healed = seconds(95),
-          .hit = Value::object({{"nodes", nodes}}),
-          .leader = "n1"};
+          .hit = Value::object({{"nodes", nodes}})};
 }
 
 std::optional<Verdict> check(const FaultRecord& it, Stance stance, int end = 95) {
