@@ -22,7 +22,7 @@ namespace {
 constexpr std::size_t tries_per_error = 4;  // A share is high from one in so many.
 constexpr Nanos shortest_slice = std::chrono::seconds(7);
 constexpr std::size_t least_slice_tries = 8, least_slice_errors = 4, least_slices = 2;
-constexpr double beyond_chance = 1e-4;
+constexpr double least_chance = 1e-4;
 constexpr int much_quicker = 20;
 constexpr std::size_t most_declared = 200;
 
@@ -58,7 +58,7 @@ void for_each_class_of(const RequestClass& requests, const Visit& visit) {
 }  // namespace
 
 bool ErrorShares::Spell::goes_on() const {
-  return is_high(seen.errors, seen.tries) && chance > beyond_chance;
+  return is_high(seen.errors, seen.tries) && chance > least_chance;
 }
 
 void ErrorShares::see(const ClientEvent& event) {

@@ -11,7 +11,7 @@
 namespace clew {
 namespace {
 
-constexpr double beyond_chance = 1e-6;
+constexpr double negligible_chance = 1e-6;
 constexpr std::size_t least_equals = 2;  // One alone may be the leader.
 
 }  // namespace
@@ -91,7 +91,8 @@ void UnequalNodes::see_failure(const Op& op, std::size_t node, Operation& operat
       1 - static_cast<double>(operation.successes) / static_cast<double>(operation.tries + 1);
   const auto is_no_bad_luck = [&](std::size_t spare) {
     return seen.errors >= least_errors + spare &&
-           std::pow(share_of_failures, static_cast<double>(seen.errors - spare)) < beyond_chance;
+           std::pow(share_of_failures, static_cast<double>(seen.errors - spare)) <
+               negligible_chance;
   };
   // Just after a heal, the leader may change.
   lack.is_proven =
