@@ -40,6 +40,9 @@ clew_library(clew_reports PLUGINS
     results/causes.cpp
     results/circumstances.cpp
     results/claim.cpp
+    results/claim_definitions.cpp
+    results/exam.cpp
+    results/idle_faults.cpp
     results/later_failures.cpp
     results/client_lanes.cpp
     results/coverage_text.cpp

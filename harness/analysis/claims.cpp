@@ -2,122 +2,64 @@
 
 #include <algorithm>
 #include <map>
-#include <set>
 
 #include "checkers/oracles/fault_facts.h"
 #include "checkers/oracles/oracle.h"
 #include "checkers/ruling/rules.h"
-#include "harness/fault_state/required_rounds.h"
+#include "harness/analysis/claim_evidence.h"
+#include "harness/analysis/earlier_exam.h"
 #include "harness/fault_state/round_step.h"
 #include "harness/util/text.h"
+#include "reports/results/exam.h"
+#include "reports/results/idle_faults.h"
 #include "reports/results/waivers.h"
 
 namespace clew {
 namespace {
 
-using EffectTest = bool (*)(const FaultEffects&);
-
-bool changes_members(const FaultEffects& effects) { return effects.changes_membership; }
-bool upgrades_servers(const FaultEffects& effects) { return effects.upgrades; }
-bool disturbs_cluster(const FaultEffects& it) { return !it.clients_only && !it.observes_only; }
-
-bool has_verdict_of(const Results& results, std::string_view checker) {
-  return std::ranges::count(results.verdicts, checker, &Verdict::checker) > 0;
+// Held if the run has some of each evidence that it needs.
+Claim counted_claim(const ClaimDefinition& definition, const ClaimEvidence& evidence) {
+  Claim claim{.name = definition.name};
+  for (const NeededEvidence& needed : definition.evidence) {
+    if (needed.why_none == nullptr) continue;
+    if (claim.reason.empty() && evidence[needed.name] == 0) claim.reason = needed.why_none;
+    claim.count = claim.reason.empty() ? evidence[needed.name] : 0;
+    claim.counted = needed.what;
+  }
+  if (claim.count > 0) claim.status = ClaimStatus::held;
+  return claim;
 }
 
-template <class Test>
-std::uint64_t count_effective(const Results& results, EffectTest kind, const Test& test) {
-  return static_cast<std::uint64_t>(std::ranges::count_if(results.faults, [&](const auto& fault) {
-    return fault.verified && kind(effects_of(fault)) && test(fault);
-  }));
-}
-
-std::uint64_t count_healed(const Results& results, EffectTest kind) {
-  return count_effective(results, kind, [](const FaultRecord& it) { return it.verified_healed; });
-}
-
-std::uint64_t count_outlasted(const Results& results) {
-  std::set<std::string> ids;
-  for (const FaultImpact& it : results.recovery.faults)
-    if (it.progress_after != never || it.recovered_after != never) ids.insert(it.id);
-  return count_effective(results, disturbs_cluster,
-                         [&](const FaultRecord& it) { return ids.contains(it.id); });
-}
-
-std::uint64_t count_examinations(const Results& results) {
-  const std::vector<Reached>& all = results.coverage.situations;
-  const auto examined = std::ranges::find(all, "replica-examined", &Reached::name);
-  const std::uint64_t count = examined == all.end() ? 0 : examined->count;
-  // Older runs recorded no situations.
-  return std::max<std::uint64_t>(count, has_verdict_of(results, "members") ? 1 : 0);
-}
-
-// The evidence for each, and why it would be untested without any.
 std::vector<Claim> counted_claims(const Results& results) {
-  using namespace claim_name;
-  const auto claim = [](const char* name, std::uint64_t count, const char* what, const char* why) {
-    return count > 0 ? Claim{name, ClaimStatus::held, count, what}
-                     : Claim{name, ClaimStatus::not_tested, 0, what, why};
-  };
-  const Claim responses = claim(linearizability, results.ops.ok, "successful operations checked",
-                                "no operation succeeded");
-  if (results.system.empty()) return {responses};
-  const bool has_crashed = count_effective(results, is_crash, [](const auto&) { return true; }) > 0;
-  const FinalReads& reads = results.final_reads;
-  const bool has_terms = has_verdict_of(results, "leaders") ||
-                         (has_verdict_of(results, "raft-logs") &&
-                          std::ranges::any_of(results.groups, &GroupSummary::logged_elections));
-  return {
-      responses,
-      claim(durability, has_crashed ? reads.keys - reads.unread : 0, "keys read back after a crash",
-            has_crashed ? "the workload has no final reads" : "no fault crashed a server"),
-      claim(progress, count_outlasted(results), "faults in or after which a write succeeded",
-            "no fault disturbed the cluster"),
-      claim(one_leader, has_terms ? static_cast<std::uint64_t>(results.leader_changes) : 0,
-            "leader changes whose terms were checked",
-            has_terms ? "the leader never changed" : "clew knows no terms of this system"),
-      claim(convergence, count_examinations(results), "examinations of a replica's data",
-            "no replica was examined"),
-      claim(membership, count_healed(results, changes_members), "members removed and added again",
-            "no fault changed the members"),
-      claim(upgrades, count_healed(results, upgrades_servers), "servers upgraded",
-            "no fault upgraded a server"),
-      claim(health, has_verdict_of(results, "server-health") ? results.nodes.size() : 0,
-            "nodes whose logs and exits were checked", "no server's log was checked"),
-      claim(recovery, count_healed(results, is_crash), "crashes after which the servers started",
-            "no fault crashed a server")};
+  const ClaimEvidence evidence = evidence_of(results);
+  std::vector<Claim> claims;
+  for (const ClaimDefinition& definition : claim_definitions()) {
+    if (!definition.is_optional || results.coverage.exam)
+      claims.push_back(counted_claim(definition, evidence));
+    if (results.system.empty()) break;
+  }
+  return claims;
+}
+
+// The claim that is about such faults; null if none is.
+const char* claim_about(const FaultRecord& fault) {
+  const FaultEffects effects = effects_of(fault);
+  if (effects.changes_membership) return claim_name::membership;
+  if (effects.upgrades) return claim_name::upgrades;
+  return is_crash(effects) ? claim_name::recovery : nullptr;
 }
 
 // Rounds are drawn as far as the time allows. A run sets out to apply each fault outside of one.
-std::string fault_tried_in_vain(const Results& results, EffectTest kind) {
+std::string fault_tried_in_vain(const Results& results, const std::string& claim) {
   const FaultRecord* tried = nullptr;
   for (const FaultRecord& fault : results.faults) {
-    if (!kind(effects_of(fault))) continue;
+    if (const char* about = claim_about(fault); about == nullptr || about != claim) continue;
     if (fault.verified || (fault.applied != never && fault.error.empty())) return {};
     if (tried == nullptr && round_of(fault).empty() && !was_left_out(fault)) tried = &fault;
   }
   if (tried == nullptr) return {};
   return "no " + tried->fault + " took effect" +
          (tried->error.empty() ? "" : "; " + tried->id + " " + tried->error);
-}
-
-// A default run of the full length sets out to play the rounds of this scenario with each of their
-// faults. A shorter one is the user's choice.
-std::string required_round_missed(const Results& results, const std::string& scenario) {
-  if (results.time_limit < progress_limit) return {};
-  std::map<std::string, const FaultRecord*> best_try;  // By fault.
-  for (const FaultRecord& step : results.faults)
-    if (step_of(step).scenario == scenario && disturbs_cluster(effects_of(step)) &&
-        !was_left_out(step))
-      if (const auto [tried, is_new] = best_try.emplace(step.fault, &step); step.verified)
-        tried->second = &step;
-  for (const auto& [fault, step] : best_try)
-    if (!step->verified)
-      return step->id + " took no effect" + (step->error.empty() ? "" : ": it " + step->error);
-  const auto gap = std::ranges::find(results.coverage.untested,
-                                     unplayed_gap_topic + (":" + scenario), &Untested::code);
-  if (gap == results.coverage.untested.end() || !best_try.empty()) return {};
-  return gap->what + " was not played: " + gap->why;
 }
 
 // What is no oracle checks the responses that clients got.
@@ -191,18 +133,27 @@ class ClaimTable {
 
 }  // namespace
 
-std::vector<Claim> claims_of(const Results& results) {
+std::vector<Claim> checked_claims(const Results& results) {
   ClaimTable claims(results);
   for (const Verdict& verdict : results.verdicts) claims.add(verdict);
   using namespace claim_name;
   claims.add_shortfall(linearizability, results.verdicts.empty() ? "nothing was checked" : "");
   claims.add_shortfall(linearizability, join(results.vacuous, ", "));
-  claims.add_shortfall(linearizability, required_round_missed(results, clocks_scenario));
-  claims.add_shortfall(progress, required_round_missed(results, failover_scenario));
-  claims.add_shortfall(recovery, fault_tried_in_vain(results, is_crash));
-  claims.add_shortfall(membership, fault_tried_in_vain(results, changes_members));
-  claims.add_shortfall(upgrades, fault_tried_in_vain(results, upgrades_servers));
+  for (const char* claim : {recovery, membership, upgrades})
+    claims.add_shortfall(claim, fault_tried_in_vain(results, claim));
+  if (!results.coverage.exam) return claims.take();  // An earlier release let idle faults pass.
+  for (const IdleFault& idle : idle_faults(results)) {
+    const char* claim = claim_about(*idle.first_try);
+    claims.add_shortfall(claim == nullptr ? linearizability : claim, idle.sentence);
+  }
   return claims.take();
+}
+
+std::vector<Claim> claims_of(const Results& results) {
+  const std::optional<Exam>& exam = results.coverage.exam;
+  return claims_after_exam(checked_claims(results), exam ? *exam : earlier_exam(results),
+                           has_verdict_of(results, "linearizable") ? "the history is linearizable"
+                                                                   : "the history has no anomaly");
 }
 
 std::optional<Cause> doubt_of(const Results& results, const Verdict& verdict) {
@@ -220,11 +171,6 @@ std::optional<Cause> doubt_of(const Results& results, const Verdict& verdict) {
       if (key.outcome == Outcome::unknown) return key.cause;
   if (verdict.symptoms.empty() || verdict.cause.empty()) return std::nullopt;
   return verdict.cause;
-}
-
-bool is_crash(const FaultEffects& effects) {
-  return effects.stops_nodes && !effects.freezes && !effects.graceful &&
-         !effects.changes_membership;
 }
 
 std::vector<Blame> blames_of(const Results& results, const RunFinding& finding,

@@ -4,20 +4,19 @@
 #include <string>
 #include <vector>
 
-#include "harness/fault_effects.h"
 #include "reports/results/results.h"
 
 namespace clew {
 
-// What the verdicts and the evidence of a run show of each claim. A history from elsewhere makes
-// only the first.
+// What the verdicts and the evidence of a run show of each claim, before its experiments count. A
+// history from elsewhere makes only the first.
+std::vector<Claim> checked_claims(const Results& results);
+// The same after them.
 std::vector<Claim> claims_of(const Results& results);
 
 // What keeps a verdict from being valid once its waived violations are set aside; nothing if it is
 // valid then, or has a violation that is not waived.
 std::optional<Cause> doubt_of(const Results& results, const Verdict& verdict);
-
-bool is_crash(const FaultEffects& effects);
 
 // A claim about one kind of fault, which a finding after such a fault violates or puts in doubt.
 struct Blame {

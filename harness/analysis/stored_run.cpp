@@ -65,6 +65,7 @@ void recall_results(StoredRun& run) {
       const Results before = results_from_json(read_regular_file(file));
       results.leaders = before.leaders;
       results.zero = before.zero;
+      results.coverage.exam = before.coverage.exam;  // In case coverage.json is damaged.
       results.promise_with_power = before.promise_with_power;
       for (const Gate& gate : before.gates) results.gates.push_back(parse_gate(gate.text));
       return;

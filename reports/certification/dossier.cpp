@@ -44,6 +44,7 @@ Value json_of(const DossierClaim& claim) {
                         {"controls", json_list(claim.controls)},
                         {"evidence", json_list(claim.evidence)},
                         {"violations", json_list(claim.violations)}};
+  if (!claim.experiments.empty()) members.emplace_back("experiments", json_list(claim.experiments));
   if (!claim.known_upstream.empty())
     members.emplace_back("known_upstream", json_list(claim.known_upstream));
   return Value::object(std::move(members));

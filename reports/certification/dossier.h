@@ -18,7 +18,7 @@ namespace clew {
 // A signed dossier must follow from its runs byte for byte, so a campaign records the edition of
 // the rules that it ran under. Edition 1 knew no published bugs, scenarios, waivers or shares.
 inline constexpr int first_dossier_edition = 1, second_dossier_edition = 2,
-                     third_dossier_edition = 3, dossier_edition = 4;
+                     third_dossier_edition = 3, fourth_dossier_edition = 4, dossier_edition = 5;
 
 struct HashedFile {
   std::string path{}, sha256{};
@@ -37,6 +37,7 @@ struct DossierClaim {
   std::vector<std::string> controls{};
   std::vector<std::string> evidence{}, violations{};  // Ids of runs.
   std::vector<std::string> known_upstream{};          // The published bugs that violate it.
+  std::vector<std::string> experiments{};             // Those that were met in enough runs.
 };
 
 // A published bug that applies to the tested version.

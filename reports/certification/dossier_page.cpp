@@ -263,6 +263,8 @@ class DossierPage {
       page_.close();
     }
     page_.close().close();
+    if (!claim.experiments.empty())
+      page_.element("p", "Experiments met: " + join(claim.experiments, ", "));
     run_links("Runs: ", claim.evidence);
     page_.element("p",
                   claim.controls.empty() ? "No control tests the check behind this claim."

@@ -7,6 +7,7 @@
 #include "harness/records/diagnoses.h"
 #include "harness/util/exit_codes.h"
 #include "harness/util/text.h"
+#include "reports/results/exam.h"
 #include "reports/results/finding_summary.h"
 #include "reports/wording.h"
 
@@ -69,6 +70,10 @@ bool Exploration::has_abnormal_run() const {
   return has_overdue_run() || std::ranges::any_of(troubles, &ExploredTrouble::is_abnormal);
 }
 
+std::vector<Claim> Exploration::examined_claims() const {
+  return exam ? claims_after_exam(claims, *exam) : claims;
+}
+
 std::string Exploration::shortfall() const {
   std::vector<std::string> untried = required_faults;
   for (const auto& [fault, count] : faults)
@@ -78,8 +83,9 @@ std::string Exploration::shortfall() const {
   if (const auto untimed = untimed_operations(comparison); comparison.is_gated && !untimed.empty())
     return "too few tries of " + join(untimed, " and ") +
            " for --gate regression; search again, or with a longer --budget";
-  const auto open = std::ranges::find(claims, ClaimStatus::not_shown, &Claim::status);
-  return open == claims.end() ? "" : "no run showed the claim " + open->name + ": " + open->reason;
+  const std::vector<Claim> all = examined_claims();
+  const auto open = std::ranges::find(all, ClaimStatus::not_shown, &Claim::status);
+  return open == all.end() ? "" : "no run showed the claim " + open->name + ": " + open->reason;
 }
 
 // A pass needs a verdict from most runs: the others may have failed unseen. And one run in which

@@ -121,7 +121,8 @@ struct Exploration {
   std::vector<ExploredTrouble> troubles{};
   std::map<std::string, std::uint64_t> waived{};  // Runs, by the reason of the known issue.
 
-  std::vector<Claim> claims{};                 // Of all runs together.
+  std::vector<Claim> claims{};  // Of all runs together, before the experiments count.
+  std::optional<Exam> exam{};   // Likewise. Searches of releases before 0.8.0 have none.
   std::vector<std::string> required_faults{};  // It is no pass unless each has taken effect.
   std::vector<Reached> situations{};
   std::map<std::string, Nanos> reached_after{};   // Of those that were reached, by name.
@@ -146,6 +147,7 @@ struct Exploration {
   bool has_abnormal_run() const;
   // What it set out to test and has not; empty if there is nothing.
   std::string shortfall() const;
+  std::vector<Claim> examined_claims() const;  // As it reports them.
   int exit_code() const;
 };
 

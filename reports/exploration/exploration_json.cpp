@@ -103,7 +103,9 @@ static void fields(JsonFields& json, Exploration& it) {
   json("election_ns", it.election)("findings", it.findings).optional("build", it.build);
   json.optional("not_seen_again", it.absent).optional("comparison", it.comparison);
   json.derived("losses", [&] { return losses_in(it.comparison); });
-  json("troubles", it.troubles).optional("claims", it.claims);
+  json("troubles", it.troubles).optional("exam", it.exam);
+  if (it.exam) json.derived("claims", [&] { return it.examined_claims(); });
+  json.optional(it.exam ? "checked_claims" : "claims", it.claims);
   json.optional("required_faults", it.required_faults)("waived", it.waived);
   json.optional("tolerated", it.tolerated);
   situation_fields(json, it);

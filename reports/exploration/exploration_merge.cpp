@@ -6,6 +6,7 @@
 #include "reports/exploration/function_list.h"
 #include "reports/exploration/sweep_report.h"
 #include "reports/results/causes.h"
+#include "reports/results/exam.h"
 #include "reports/results/tolerated.h"
 
 namespace clew {
@@ -160,6 +161,7 @@ void merge(Exploration& all, const Exploration& part) {
   for (const ExploredFinding& finding : part.findings) merge_finding(all.findings, finding);
   for (const ExploredTrouble& trouble : part.troubles) merge_trouble(all.troubles, trouble);
   merge_claims(all.claims, part.claims);
+  merge_exam(all.exam, part.exam);
   if (all.required_faults.empty()) all.required_faults = part.required_faults;
   for (const auto& [reason, runs] : part.waived) all.waived[reason] += runs;
   merge_tolerated(all.tolerated, part.tolerated);

@@ -222,7 +222,7 @@ void write_coverage(Markup& page, const Exploration& it) {
     missed.push_back({gap.what, gap.why + (gap.enable.empty() ? "" : "; try " + gap.enable)});
   if (const std::string lacking = it.shortfall(); !lacking.empty())
     page.element("p", "Not shown: " + plain(lacking, 1000) + ".");
-  html_claims(page, it.claims);
+  html_claims(page, it.examined_claims());
   page.element("h3", "Never reached");
   write_rows(page, {"what", "details"}, missed);
   decltype(missed) partial;

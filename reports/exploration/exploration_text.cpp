@@ -75,7 +75,7 @@ std::string doubts_text(const Exploration& it) {
   if (!it.findings.empty()) return text;
   if (const std::string lacking = it.shortfall(); !lacking.empty())
     text += labelled("not shown", lacking);
-  for (const std::string& line : claim_lines(it.claims)) text += "  " + line + "\n";
+  for (const std::string& line : claim_lines(it.examined_claims())) text += "  " + line + "\n";
   if (it.untested)
     for (const std::string& line : main_gap_lines(*it.untested)) text += "  " + line + "\n";
   return text;

@@ -80,6 +80,9 @@ void write_properties(Markup& xml, const Results& results) {
   property("system-version", results.system_version);
   property("options", results.options);
   for (const std::string& fingerprint : fingerprints(results)) property("fingerprint", fingerprint);
+  for (const Claim& claim : results.claims)
+    property("claim." + plain(claim.name, 40),
+             status_words(claim.status) + ": " + claim_evidence(claim));
   property("clew-version", results.clew_version);
   property("repeat", results.repeat_command);
   property("check", results.check_command);

@@ -55,6 +55,15 @@ std::string figures(const Results& results) {
   return out;
 }
 
+std::string claims_table(const Results& results) {
+  if (results.system.empty() || results.claims.empty()) return {};
+  std::string out = "| claim | status and evidence |\n|---|---|\n";
+  for (const Claim& claim : results.claims)
+    out += row(literal(claim.name, 40),
+               status_words(claim.status) + ": " + literal(claim_evidence(claim), 1200));
+  return out;
+}
+
 std::string list(const std::vector<std::string>& lines, std::string_view before) {
   std::string out;
   for (std::size_t i = 0; i < std::min<std::size_t>(lines.size(), 20); ++i)
@@ -79,9 +88,9 @@ class Markdown : public Reporter {
                       literal(job_title(results)) + "\n\n";
     out += literal(run_sentence(results), 2500) + "\n\n";
     if (!results.cause.empty()) out += "Cause: " + literal(results.cause) + "\n\n";
-    const std::array<std::string, 3> parts{
+    const std::array<std::string, 4> parts{
         list(results.vacuous, "Vacuous: ") + list(results.warnings, "Warning: "), figures(results),
-        fenced(text_summary(results, {}, false, true))};
+        claims_table(results), fenced(text_summary(results, {}, false, true))};
     bool left_out = false;
     for (const std::string& part : parts) {
       if (part.empty()) continue;

@@ -2,33 +2,29 @@
 
 #include <algorithm>
 #include <array>
-#include <utility>
 
 #include "checkers/oracles/claims.h"
 #include "harness/util/text.h"
+#include "reports/results/claim_definitions.h"
 #include "reports/wording.h"
 
 namespace clew {
 namespace {
 
-constexpr std::array<std::pair<const char*, const char*>, 9> claim_statements{{
-    {claim_name::linearizability,
-     "Operations are linearizable under partitions and failures of a minority."},
-    {claim_name::durability, "Acknowledged writes survive crashes and power loss."},
-    {claim_name::progress,
-     "Writes succeed with any connected majority, so with up to (n−1)/2 nodes down."},
-    {claim_name::one_leader, "There is at most one leader in each term."},
-    {claim_name::convergence, "Replicas that are up to date hold the same data."},
-    {claim_name::membership, "The system stays consistent while members are removed and added."},
-    {claim_name::upgrades, "The system stays consistent and available in a rolling upgrade."},
-    {claim_name::health, "No server reports corruption, a panic or a failed assertion."},
-    {claim_name::recovery, "A server starts again after a crash."},
-}};
-
 // The one that prevails when runs are merged comes first.
 constexpr std::array status_order{ClaimStatus::violated,   ClaimStatus::waived,
                                   ClaimStatus::held,       ClaimStatus::not_shown,
                                   ClaimStatus::not_tested, ClaimStatus::not_applicable};
+
+// Nobody should read "not tested: linearizability" as if the history had not been checked.
+std::string name_in_line(const Claim& claim) {
+  const std::string name = plain(claim.name, 40);
+  if (claim.status == ClaimStatus::held) return name + " (" + grouped(claim.count) + ")";
+  if (claim.status == ClaimStatus::not_tested && claim.count > 0 &&
+      claim.name == claim_name::linearizability)
+    return name + " (" + plain(claim.reason.substr(0, claim.reason.find(": ")), 120) + ")";
+  return name;
+}
 
 }  // namespace
 
@@ -49,9 +45,8 @@ std::optional<ClaimStatus> claim_status(std::string_view name) {
 }
 
 std::string claim_statement(std::string_view name) {
-  for (const auto& [claim, statement] : claim_statements)
-    if (name == claim) return statement;
-  return {};
+  const ClaimDefinition* definition = claim_definition(name);
+  return definition == nullptr ? "" : definition->statement;
 }
 
 void merge_claims(std::vector<Claim>& all, const std::vector<Claim>& more) {
@@ -70,8 +65,11 @@ void merge_claims(std::vector<Claim>& all, const std::vector<Claim>& more) {
 }
 
 std::string claim_evidence(const Claim& claim) {
-  return claim.status == ClaimStatus::held ? plain(claim.counted, 200) + ": " + grouped(claim.count)
-                                           : plain(claim.reason, 600);
+  const std::string met = plain(join(claim.experiments, ", "), 600);
+  return (claim.status == ClaimStatus::held
+              ? plain(claim.counted, 200) + ": " + grouped(claim.count)
+              : plain(claim.reason, 900)) +
+         (met.empty() ? "" : ". Experiments met: " + met);
 }
 
 std::vector<std::string> claim_lines(const std::vector<Claim>& claims) {
@@ -79,9 +77,7 @@ std::vector<std::string> claim_lines(const std::vector<Claim>& claims) {
   for (const ClaimStatus status : status_order) {
     std::vector<std::string> names;
     for (const Claim& claim : claims)
-      if (claim.status == status)
-        names.push_back(plain(claim.name, 40) +
-                        (status == ClaimStatus::held ? " (" + grouped(claim.count) + ")" : ""));
+      if (claim.status == status) names.push_back(name_in_line(claim));
     if (!names.empty() && status != ClaimStatus::not_applicable)
       lines.push_back("claims " + status_words(status) + ": " + join(names, ", "));
   }

@@ -116,7 +116,7 @@ inline void fields(JsonFields& json, Symptom& it) {
 inline void fields(JsonFields& json, Claim& it) {
   json("name", it.name);
   json.code("status", it.status, ClaimStatus::not_shown)("count", it.count)("counted", it.counted);
-  json.nullable("reason", it.reason);
+  json.nullable("reason", it.reason).optional("experiments", it.experiments);
 }
 
 inline void fields(JsonFields& json, Verdict& it) {

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 
+#include "checkers/ruling/rules.h"
 #include "harness/campaigns/batch/batch_folder.h"
 #include "harness/campaigns/bugs/collection.h"
 #include "harness/campaigns/certify/bug_recipes.h"
@@ -58,9 +59,20 @@ Results valid_run(const std::string& fault, const Value::List& nodes) {
   return results;
 }
 
-Results minority_run() {
-  Results results = valid_run("kill", {"n1", "n2"});
-  results.recovery.minority_down = 3;
+Results minority_run() { return valid_run("kill", {"n1", "n2"}); }
+
+using Status = ExperimentResult::Status;
+
+// A default run with the one experiment of its system.
+Results default_run(Results results, Status status = Status::met) {
+  results.coverage.exam = {{{.name = "all-lose-power",
+                             .claims = {claim_name::durability},
+                             .status = status,
+                             .why = "no write came"}}};
+  if (status != Status::open) return results;
+  results.outcome = Outcome::unknown;
+  results.cause = {not_shown_code, "the claim durability is not shown"};
+  results.exit_code = 2;
   return results;
 }
 
@@ -124,13 +136,14 @@ CampaignShard new_shard() {
 
 // With the evidence for every claim.
 CampaignShard full_shard(const Results& replayed = stale_read(),
-                         const Results& lying = lost_to_lying_disks()) {
+                         const Results& lying = lost_to_lying_disks(),
+                         Status experiment = Status::met) {
   CampaignShard shard = new_shard();
   add_run(shard, control_name::replayed_read, replayed);
   add_run(shard, control_name::lying_fsync, lying);
-  add_run(shard, "largest-minority", minority_run());
+  add_run(shard, "default", default_run(minority_run(), experiment));
   add_run(shard, "partial-networks", networks_run());
-  add_run(shard, "power-loss", valid_run("power-loss", {"n1", "n2", "n3"}));
+  add_run(shard, "default", default_run(valid_run("power-loss", {"n1", "n2", "n3"}), experiment));
   add_run(shard, "membership", valid_run("membership", {"n1"}));
   return shard;
 }
@@ -150,7 +163,8 @@ Names not_tested(const CampaignShard& shard) {
 TEST(Claims, AreHeldWithEvidenceAndRedControlsWhichAreNoViolations) {
   const Dossier dossier = dossier_of(full_shard());
   EXPECT_EQ(with_status(dossier, ClaimStatus::held), applicable);
-  EXPECT_EQ(with_status(dossier, ClaimStatus::not_applicable), Names{"upgrades"});
+  EXPECT_EQ(with_status(dossier, ClaimStatus::not_applicable),
+            (Names{"upgrades", "gray-failures"}));
   EXPECT_EQ(dossier.exit_code(), 0);
   EXPECT_TRUE(dossier.failures.empty());
   EXPECT_EQ(dossier.claims[1].evidence, (std::vector<std::string>{"3", "5"}));
@@ -178,12 +192,53 @@ TEST(Claims, ThatNoRunCanTestAreNotTestedUnlessLackingOrWaived) {
   EXPECT_EQ(dossier_of(shard).exit_code(), 0);
 }
 
+TEST(Claims, EachExperimentMustBeMetInTwoRunsAndARunThatMissesOneStillCounts) {
+  CampaignShard shard = full_shard(stale_read(), lost_to_lying_disks(), Status::open);
+  add_run(shard, "default", default_run(minority_run()));
+  EXPECT_EQ(not_tested(shard), Names{"durability"});
+  EXPECT_EQ(dossier_of(shard).claims[1].reasons.at(0),
+            "the experiment all-lose-power was met in 1 of 2 runs; in run 5: no write came");
+  add_run(shard, "default", default_run(minority_run()));
+  EXPECT_EQ(not_tested(shard), Names{});
+  EXPECT_NE(dossier_page(dossier_of(shard), "abc").find("Experiments met: all-lose-power"),
+            std::string::npos);
+}
+
+TEST(Claims, AnExperimentThatEveryDefaultRunLeavesOutNeedsAWaiver) {
+  CampaignShard shard = full_shard(stale_read(), lost_to_lying_disks(), Status::left_out);
+  EXPECT_EQ(not_tested(shard), Names{"durability"});
+  shard.journal.waivers = {{"durability", "no such disks"}};
+  EXPECT_EQ(with_status(dossier_of(shard), ClaimStatus::waived), Names{"durability"});
+  EXPECT_EQ(dossier_of(shard).exit_code(), 0);
+}
+
+TEST(Claims, NoneIsHeldWithoutADefaultRunToNameItsExperiments) {
+  CampaignShard shard = full_shard();
+  for (RunSummary& run : shard.runs)
+    if (run.row.recipe == "default") run.row.recipe = "swarm";
+  EXPECT_EQ(not_tested(shard), applicable);
+}
+
+TEST(Claims, GrayFailuresCountOnlyIfTheSystemClaimsThem) {
+  CampaignShard shard = full_shard();
+  shard.journal.subject.claims = {claim_name::gray_failures};
+  EXPECT_EQ(not_tested(shard), Names{"gray-failures"});
+  Results results = minority_run();
+  results.coverage.exam = {{{.name = "disk-hangs",
+                             .claims = {claim_name::gray_failures},
+                             .status = Status::met,
+                             .met_cases = 1}}};
+  for (int i = 0; i < 2; ++i) add_run(shard, "default", results);
+  EXPECT_EQ(dossier_of(shard).exit_code(), 0);
+}
+
 TEST(Claims, ANodeThatCannotStartViolatesOnlyRecoveryAndItsRunStillCounts) {
   CampaignShard shard = full_shard();
   shard.runs.erase(shard.runs.begin() + 4);
   shard.journal.runs.pop_back();
   ASSERT_EQ(not_tested(shard), Names{"durability"});
-  Results red = violated(valid_run("power-loss", {"n1", "n2", "n3"}), {.checker = "crash-states"});
+  Results red = violated(default_run(valid_run("power-loss", {"n1", "n2", "n3"})),
+                         {.checker = "crash-states"});
   red.sentence = std::string(395, 'x') + " and its end.";
   add_run(shard, "power-loss", red);
   EXPECT_EQ(with_status(dossier_of(shard), ClaimStatus::violated), Names{"recovery"});
@@ -193,12 +248,9 @@ TEST(Claims, ANodeThatCannotStartViolatesOnlyRecoveryAndItsRunStillCounts) {
 
 TEST(Claims, OnlyFaultsOfTheClaimedSizeCount) {
   CampaignShard shard = new_shard();
-  Results one_down = valid_run("power-loss", {"n1"});
-  one_down.recovery.minority_down = 3;
-  add_run(shard, "power-loss", one_down);
+  add_run(shard, "default", valid_run("power-loss", {"n1"}));
   EXPECT_EQ(shard.runs[0].evidence[evidence_name::crashes], 3U);
   EXPECT_EQ(shard.runs[0].evidence[evidence_name::blackouts], 0U);
-  EXPECT_EQ(shard.runs[0].evidence[evidence_name::largest_minority], 0U);
 }
 
 TEST(Claims, AnUpgradeCountsOnceEveryNodeHasTakenIt) {
@@ -244,7 +296,7 @@ TEST(Claims, ARunWithoutAVerdictIsNoEvidenceAndMustBeRepeated) {
     for (const Results* left : {&results, static_cast<const Results*>(nullptr)}) {
       CampaignShard shard = full_shard();
       add_run(shard, {.recipe = "clocks", .exit_code = code}, {.results = left});
-      EXPECT_TRUE(shard.runs.back().evidence.empty());
+      EXPECT_TRUE(shard.runs.back().evidence.counts.empty());
       add_run(shard, "swarm", results);
       EXPECT_EQ(not_tested(shard), applicable) << code;
       add_run(shard, "clocks", results);
@@ -465,7 +517,7 @@ TEST(Gaps, WhatNoRunCoveredStandsAboveTheSignature) {
   CampaignSubject& subject = shard.journal.subject;
   subject.faults = {"clock:jump", "cpu", "kill", "membership:remove", "membership:learner"};
   subject.workloads = {"register", "set"};
-  subject.recipes = {"power-loss", "torn-writes"};
+  subject.recipes = {"default", "two-removals"};
   subject.network_sizes = {5};
   Results first = valid_run("cpu", {"n1"}), second = minority_run();
   first.workload = second.workload = "register";
@@ -480,7 +532,7 @@ TEST(Gaps, WhatNoRunCoveredStandsAboveTheSignature) {
   const Dossier dossier = dossier_of(shard);
   EXPECT_EQ(gaps_of(dossier),
             (Names{"the fault clock:jump", "the fault membership:learner", "the workload set",
-                   "the recipe torn-writes", "crash states", "Raft messages",
+                   "the recipe two-removals", "crash states", "Raft messages",
                    "a write after a failed one", "3 crash states"}));
   for (const char* text : {"the faults clock:jump, membership:learner", "3 of 5 kinds of fault",
                            "3 of 55 partial networks", "errors came in bursts (in 1 of 6 runs)"})
@@ -507,6 +559,7 @@ TEST(Scenarios, AClaimNeedsThoseThatAttackIt) {
 TEST(Scenarios, ASlowSystemIsSparedThoseThatNeedAQuickRecovery) {
   CampaignShard shard = full_shard();
   shard.journal.subject.scenarios = {campaign_scenario("stale-voter")};
+  for (RunSummary& run : shard.runs) run.untested = {{.code = gap_code::slow_recovery}};
   EXPECT_EQ(scenarios_to_run(shard), std::vector<std::string>{});
   CampaignShard quick = shard;
   Results results = minority_run();
@@ -547,9 +600,12 @@ Nanos play_campaign(CampaignShard& shard,
 Results of_correct_system(const std::string& recipe) {
   if (recipe == control_name::replayed_read) return stale_read();
   if (recipe == control_name::lying_fsync) return lost_to_lying_disks();
-  if (recipe == "largest-minority") return minority_run();
   if (recipe == "partial-networks") return networks_run();
-  if (recipe == "power-loss") return valid_run(recipe, {"n1", "n2", "n3"});
+  if (recipe == "default") {
+    Results results = default_run(valid_run("power-loss", {"n1", "n2", "n3"}));
+    for (const FaultRecord& kill : minority_run().faults) results.faults.push_back(kill);
+    return results;
+  }
   return valid_run(recipe == "membership" ? recipe : "partition", {"n1"});
 }
 
@@ -558,7 +614,7 @@ std::ptrdiff_t runs_of(const CampaignShard& shard, const std::string& recipe) {
 }
 
 TEST(Planner, UsesItsBudgetAndExercisesEveryClaim) {
-  for (const Nanos budget : {3min, 20min, 120min}) {
+  for (const Nanos budget : {5min, 20min, 120min}) {
     CampaignShard shard = new_shard();
     shard.journal.budget = budget;
     const Nanos left = play_campaign(shard, of_correct_system);
@@ -570,6 +626,17 @@ TEST(Planner, UsesItsBudgetAndExercisesEveryClaim) {
     for (const char* recipe : {"default", "clocks", "swarm", "two-removals"})
       EXPECT_GT(runs_of(shard, recipe), 0) << recipe;
   }
+}
+
+TEST(Planner, StartsNoRunWhoseOvertimeWouldOutlastTheBudget) {
+  CampaignShard shard = full_shard();
+  const Results results = of_correct_system("default");
+  add_run(shard, {.recipe = "default", .load = 60s, .exit_code = 0, .took = 8min},
+          {.results = &results});
+  std::vector<Recipe> recipes = campaign_recipes(shard.journal.subject, {});
+  std::erase_if(recipes, [](const Recipe& it) { return it.name != "default"; });
+  EXPECT_NE(plan_step(recipes, shard, 11min).recipe, nullptr);
+  EXPECT_EQ(plan_step(recipes, shard, 7min).recipe, nullptr);
 }
 
 TEST(Planner, AimsOnlyAtSituationsThatAreMissing) {

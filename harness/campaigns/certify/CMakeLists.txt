@@ -1,5 +1,6 @@
 clew_embed(example_schedules harness/campaigns/certify/example_schedules.h
-  two_removals_schedule=${PROJECT_SOURCE_DIR}/nemesis/schedules/two-removals.toml)
+  two_removals_schedule=${PROJECT_SOURCE_DIR}/nemesis/schedules/two-removals.toml
+  lying_fsync_schedule=${CMAKE_CURRENT_SOURCE_DIR}/lying-fsync.toml)
 clew_library(clew_campaigns
   SOURCES
     # Pure functions.
@@ -9,10 +10,11 @@ clew_library(clew_campaigns
     campaign_gaps.cpp
     certificates.cpp
     claims.cpp
+    earlier_editions.cpp
+    experiment_evidence.cpp
     journal.cpp
     loaded_code.cpp
     planner.cpp
-    recipe_schedules.cpp
     recipes.cpp
     run_summary.cpp
     scenario_evidence.cpp

@@ -97,8 +97,7 @@ Recipe recipe_of(const PublishedBug& bug, const TestArguments& test) {
                 .longest = std::chrono::ceil<std::chrono::seconds>(written.time_limit),
                 .weight = 0,
                 .bug = bug.name};
-  if (bug.has_faults)
-    recipe.schedule = [name = bug.name](int /*nodes*/) { return published_bug_text(name); };
+  if (bug.has_faults) recipe.schedule = published_bug_text(bug.name);
   return recipe;
 }
 

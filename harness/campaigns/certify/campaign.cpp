@@ -355,7 +355,7 @@ Waiver parse_waiver(const std::string& text) {
                      ": write a published bug or a fingerprint, then = and the reason");
   Waiver waiver{.what = text.substr(0, equals), .reason = plain(text.substr(equals + 1), 500)};
   try {
-    if (waiver.what.find(':') == std::string::npos && !may_be_untestable(waiver.what))
+    if (waiver.what.find(':') == std::string::npos && claim_definition(waiver.what) == nullptr)
       (void)published_bug_text(waiver.what);
   } catch (const UsageError& e) { throw UsageError(std::string("--waive: ") + e.what()); }
   return waiver;
@@ -374,7 +374,7 @@ void print_campaign_plan(const CampaignArguments& arguments, bool as_json) {
     std::vector<std::string> sizes;
     for (const int nodes : std::set(recipe.sizes.begin(), recipe.sizes.end()))
       sizes.push_back(std::to_string(nodes));
-    std::string what = recipe.schedule ? "a schedule" : shell_command(recipe.options);
+    std::string what = recipe.schedule.empty() ? shell_command(recipe.options) : "a schedule";
     if (recipe.name == scenarios_recipe)
       what = "those of " + counted(target.subject().scenarios.size(), "scenario") +
              " that a claim still needs";

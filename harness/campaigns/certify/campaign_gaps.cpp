@@ -60,8 +60,9 @@ void add_scenario_gaps(Dossier& dossier, const std::vector<ScenarioEvidence>& al
 }
 
 void add_network_shares(Dossier& dossier, const std::vector<int>& sizes, const EvidenceRuns& runs) {
-  decltype(RunSummary::networks) served;
-  for (const RunSummary* run : runs) served.insert(run->networks.begin(), run->networks.end());
+  decltype(ClaimEvidence::networks) served;
+  for (const RunSummary* run : runs)
+    served.insert(run->evidence.networks.begin(), run->evidence.networks.end());
   for (const int size : sizes) {
     const auto nodes = static_cast<std::size_t>(size);
     if (nodes < fewest_networked || nodes > most_networked) continue;

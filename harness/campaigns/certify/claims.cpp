@@ -6,10 +6,13 @@
 
 #include "harness/campaigns/certify/bug_outcomes.h"
 #include "harness/campaigns/certify/campaign_gaps.h"
+#include "harness/campaigns/certify/earlier_editions.h"
+#include "harness/campaigns/certify/experiment_evidence.h"
 #include "harness/campaigns/certify/scenario_evidence.h"
 #include "harness/util/nearest.h"
 #include "reports/exploration/function_list.h"
 #include "reports/exploration/sweep_report.h"
+#include "reports/results/exam.h"
 #include "reports/wording.h"
 
 namespace clew {
@@ -17,56 +20,34 @@ namespace {
 
 namespace name_of = evidence_name;
 
-// With the least evidence that each needs, and no counts yet.
-std::vector<DossierClaim> claims_to_test(const CampaignSubject& subject) {
-  std::vector<DossierClaim> claims;
-  const auto add = [&](const char* name, std::vector<ClaimCount> counts,
-                       std::vector<std::string> controls, const std::string& why_not_applicable) {
-    claims.push_back({.name = name,
-                      .statement = claim_statement(name),
-                      .counts = std::move(counts),
-                      .controls = std::move(controls)});
-    if (why_not_applicable.empty()) return;
-    claims.back().status = ClaimStatus::not_applicable;
-    claims.back().reasons = {why_not_applicable};
-  };
-  add(claim_name::linearizability,
-      {{name_of::operations, "successful operations checked in runs with such faults", 0, 1000},
-       {name_of::minority_failures, "crashes or pauses of a minority", 0, 3},
-       {name_of::partitions, "partitions", 0, 3}},
-      {control_name::replayed_read}, "");
-  add(claim_name::durability,
-      {{name_of::crashes, "crashes and power losses", 0, 3},
-       {name_of::blackouts, "power losses of a majority at once", 0, 2},
-       {name_of::writes, "acknowledged writes in runs with such a power loss", 0, 300},
-       {name_of::final_reads, "keys read back at the end of those runs", 0, 20}},
-      {control_name::lying_fsync},
-      subject.not_durable.empty() ? "" : "the system does not promise it: " + subject.not_durable);
-  add(claim_name::progress,
-      {{name_of::largest_minority, "periods with (n−1)/2 nodes down in which writes succeeded", 0,
-        2},
-       {name_of::networks, "different partial networks with a majority in which they did", 0, 3}},
-      {}, "");
-  add(claim_name::one_leader,
-      {{name_of::elections, "leader changes in runs whose terms were checked", 0, 3}}, {},
-      subject.has_leader ? "" : "clew knows of no leader in this system");
-  add(claim_name::convergence,
-      {{name_of::examinations, "examinations of a replica's data", 0, 10},
-       {name_of::examined_runs, "runs in which every replica was examined", 0, 1}},
-      {}, "");
-  add(claim_name::membership,
-      {{name_of::member_changes, "members removed and added again under load", 0, 2}},
-      {control_name::replayed_read},
-      subject.has_membership ? "" : "clew knows no way to change the members of this system");
-  add(claim_name::upgrades,
-      {{name_of::rolling_upgrades, "runs in which every node reached the last version", 0, 1}},
-      {control_name::replayed_read}, subject.upgrades > 0 ? "" : "only one version was given");
-  add(claim_name::health, {{name_of::healthy_runs, "runs whose server logs were checked", 0, 1}},
-      {}, subject.has_alarms ? "" : "clew knows no such messages of this system");
-  if (subject.edition > second_dossier_edition)
-    add(claim_name::recovery, {{name_of::crashes, "crashes and power losses", 0, 3}}, {},
-        contains(subject.lacks, "persistence") ? "its servers keep nothing on disk" : "");
-  return claims;
+// Empty if it applies.
+std::string why_not_applicable(const ClaimDefinition& claim, const CampaignSubject& subject,
+                               const Exam& exam) {
+  const std::string_view name = claim.name;
+  if (name == claim_name::durability && !subject.not_durable.empty())
+    return "the system does not promise it: " + subject.not_durable;
+  if (name == claim_name::one_leader && !subject.has_leader)
+    return "clew knows of no leader in this system";
+  if (name == claim_name::membership && !subject.has_membership)
+    return "clew knows no way to change the members of this system";
+  if (name == claim_name::upgrades && subject.upgrades == 0) return "only one version was given";
+  if (name == claim_name::health && !subject.has_alarms)
+    return "clew knows no such messages of this system";
+  if (name == claim_name::recovery && contains(subject.lacks, "persistence"))
+    return "its servers keep nothing on disk";
+  if (claim.is_optional && !contains(subject.claims, claim.name))
+    return "the system does not claim it";
+  const auto unclaimed = exam.unclaimed.find(claim.name);
+  return unclaimed == exam.unclaimed.end() ? "" : unclaimed->second;
+}
+
+// Without counts yet.
+DossierClaim untested_claim(const ClaimDefinition& definition) {
+  DossierClaim claim{
+      .name = definition.name, .statement = definition.statement, .controls = definition.controls};
+  for (const NeededEvidence& it : definition.evidence)
+    if (it.in_dossier > 0) claim.counts.push_back({it.name, it.what, 0, it.in_dossier});
+  return claim;
 }
 
 // The first attempt with a verdict decides, so a control cannot be repeated until it is red.
@@ -104,21 +85,23 @@ void add_counts(DossierClaim& claim, std::span<const CampaignShard> shards,
         {name_of::scenarios, "scenarios that attack it",
          static_cast<std::uint64_t>(std::ranges::count_if(attacks, &ScenarioEvidence::suffices)),
          attacks.size()});
-  decltype(RunSummary::networks) networks;
+  decltype(ClaimEvidence::networks) networks;
   for (const CampaignShard& shard : shards)
     for (const RunSummary& run : shard.runs) {
-      if (!run.is_evidence || run.violated.contains(claim.name)) continue;
+      if (!run.counts_for(claim.name)) continue;
       bool counted_in = std::ranges::any_of(attacks, [&](const ScenarioEvidence& it) {
         return run.scenarios.contains(it.scenario.name);
       });
+      if (run.exam && !experiments_of(*run.exam, claim.name, ExperimentResult::Status::met).empty())
+        counted_in = true;
       for (ClaimCount& count : claim.counts) {
         if (count.name == name_of::networks) {
-          networks.insert(run.networks.begin(), run.networks.end());
+          networks.insert(run.evidence.networks.begin(), run.evidence.networks.end());
           count.count = networks.size();
-          counted_in = counted_in || !run.networks.empty();
-        } else if (const auto it = run.evidence.find(count.name); it != run.evidence.end()) {
-          count.count += it->second;
-          counted_in = counted_in || it->second > 0;
+          counted_in = counted_in || !run.evidence.networks.empty();
+        } else {
+          count.count += run.evidence[count.name];
+          counted_in = counted_in || run.evidence[count.name] > 0;
         }
       }
       if (counted_in) claim.evidence.push_back(run.row.id);
@@ -153,7 +136,7 @@ std::vector<std::string> obstacles(const DossierClaim& claim,
       reasons.push_back(stray + " is a run that the journal does not have");
   }
   for (const ClaimCount& count : claim.counts)
-    if (count.count < count.needed)
+    if (count.count < count.needed && count.name != name_of::experiments)
       reasons.push_back("too little evidence: " + grouped(count.count) + " of " +
                         grouped(count.needed) + " " + count.what);
   return reasons;
@@ -226,13 +209,59 @@ void add_violations(DossierClaim& claim, std::span<const CampaignShard> shards) 
   if (!first_waived.empty()) claim.reasons.push_back(first_waived);
 }
 
-// For each claim that needs a part of the system's description: the feature, and that part.
-struct ClaimNeed {
-  std::string claim, feature, key;
-};
-const std::array<ClaimNeed, 3> claim_needs{{{claim_name::one_leader, "leader", "[leader]"},
-                                            {claim_name::membership, "membership", "[members]"},
-                                            {claim_name::health, "", "broken"}}};
+DossierClaim assess_claim(const ClaimDefinition& definition, std::span<const CampaignShard> shards,
+                          const std::vector<ScenarioEvidence>& scenarios, const Exam& exam) {
+  DossierClaim claim = untested_claim(definition);
+  add_counts(claim, shards, scenarios);
+  const std::vector<std::string> missed = add_experiments(claim, exam, shards);
+  add_violations(claim, shards);
+  if (claim.status == ClaimStatus::violated) return claim;
+  claim.status = claim.violations.empty() ? ClaimStatus::held : ClaimStatus::waived;
+  const std::string excuse = why_not_applicable(definition, shards.front().journal.subject, exam);
+  if (excuse.empty()) {
+    std::vector<std::string> open = obstacles(claim, shards);
+    open.insert(open.end(), missed.begin(), missed.end());
+    if (!open.empty()) claim.status = ClaimStatus::not_tested;
+    claim.reasons.insert(claim.reasons.begin(), open.begin(), open.end());
+  } else if (claim.violations.empty()) {
+    claim.status = ClaimStatus::not_applicable;
+    claim.reasons = {excuse};
+  }
+  return claim;
+}
+
+bool is_waived_by_name(const DossierClaim& claim, const CampaignJournal& journal) {
+  return std::ranges::count(journal.waivers, claim.name, &Waiver::what) > 0;
+}
+
+// The system's file lacks the part that the claim needs.
+void mark_undescribed(DossierClaim& claim, const ClaimDefinition& definition,
+                      const CampaignJournal& journal) {
+  if (contains(journal.subject.lacks, definition.feature)) {
+    claim.reasons = {"the system has no " + definition.feature + ", according to its facts"};
+  } else if (is_waived_by_name(claim, journal)) {
+    claim.status = ClaimStatus::waived;
+    claim.reasons.front().insert(0, "not tested, and waived: ");
+  } else {
+    claim.status = ClaimStatus::not_tested;
+    claim.reasons.front() +=
+        "; a TOML file needs " + definition.key + ", or give --waive " + claim.name + "=REASON";
+  }
+}
+
+// The machine or the system's file may rule out some of its experiments.
+void mark_left_out(DossierClaim& claim, const Exam& exam, const CampaignJournal& journal) {
+  const std::string why =
+      why_left_out(experiments_of(exam, claim.name, ExperimentResult::Status::left_out));
+  if (why.empty()) return;
+  if (is_waived_by_name(claim, journal)) {
+    if (claim.status == ClaimStatus::held) claim.status = ClaimStatus::waived;
+    claim.reasons.push_back("waived: " + why);
+  } else {
+    claim.status = ClaimStatus::not_tested;
+    claim.reasons.push_back(why + "; to accept that, give --waive " + claim.name + "=REASON");
+  }
+}
 
 void add_new(std::vector<std::string>& list, const auto& more) {
   for (const std::string& item : more)
@@ -242,49 +271,27 @@ void add_new(std::vector<std::string>& list, const auto& more) {
 }  // namespace
 
 std::vector<DossierClaim> assess_claims(std::span<const CampaignShard> shards) {
-  std::vector<DossierClaim> claims = claims_to_test(shards.front().journal.subject);
   const std::vector<ScenarioEvidence> scenarios = scenario_evidence(shards);
-  for (DossierClaim& claim : claims) {
-    add_counts(claim, shards, scenarios);
-    const std::vector<std::string> why_not_applicable = std::exchange(claim.reasons, {});
-    add_violations(claim, shards);
-    if (claim.status == ClaimStatus::violated) continue;
-    const ClaimStatus if_tested =
-        claim.violations.empty() ? ClaimStatus::held : ClaimStatus::waived;
-    if (claim.status != ClaimStatus::not_applicable) {
-      const std::vector<std::string> open = obstacles(claim, shards);
-      claim.status = open.empty() ? if_tested : ClaimStatus::not_tested;
-      claim.reasons.insert(claim.reasons.begin(), open.begin(), open.end());
-    } else if (claim.violations.empty()) {
-      claim.reasons = why_not_applicable;
-    } else {
-      claim.status = ClaimStatus::waived;
-    }
-  }
+  const Exam exam = campaign_exam(shards);
+  std::vector<DossierClaim> claims;
+  for (const ClaimDefinition& definition :
+       claims_of_edition(shards.front().journal.subject.edition))
+    claims.push_back(assess_claim(definition, shards, scenarios, exam));
   return claims;
-}
-
-bool may_be_untestable(const std::string& claim) {
-  return std::ranges::count(claim_needs, claim, &ClaimNeed::claim) > 0;
 }
 
 void mark_untestable_claims(std::vector<DossierClaim>& claims,
                             std::span<const CampaignShard> shards) {
   const CampaignJournal& journal = shards.front().journal;
   if (journal.subject.edition <= second_dossier_edition) return;
-  for (const ClaimNeed& need : claim_needs) {
-    DossierClaim& claim = *std::ranges::find(claims, need.claim, &DossierClaim::name);
-    if (claim.status != ClaimStatus::not_applicable) continue;
-    const auto waiver = std::ranges::find(journal.waivers, need.claim, &Waiver::what);
-    if (contains(journal.subject.lacks, need.feature)) {
-      claim.reasons = {"the system has no " + need.feature + ", according to its facts"};
-    } else if (waiver != journal.waivers.end()) {
-      claim.status = ClaimStatus::waived;
-      claim.reasons.front().insert(0, "not tested, and waived: ");
-    } else {
-      claim.status = ClaimStatus::not_tested;
-      claim.reasons.front() +=
-          "; a TOML file needs " + need.key + ", or give --waive " + need.claim + "=REASON";
+  const Exam exam = campaign_exam(shards);
+  for (DossierClaim& claim : claims) {
+    const ClaimDefinition& definition = *claim_definition(claim.name);
+    if (claim.status == ClaimStatus::violated) continue;
+    if (why_not_applicable(definition, journal.subject, exam).empty()) {
+      mark_left_out(claim, exam, journal);
+    } else if (claim.status == ClaimStatus::not_applicable && !definition.key.empty()) {
+      mark_undescribed(claim, definition, journal);
     }
   }
 }

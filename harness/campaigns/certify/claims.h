@@ -20,10 +20,9 @@ std::vector<DossierFailure> group_failures(std::span<const CampaignShard> shards
 // Of all shards that were found, in order, which must be of one campaign. Lacks only `checksums`.
 Dossier make_dossier(std::span<const CampaignShard> shards);
 
-// A claim that no run can test is not applicable only if the system lacks the feature. Otherwise it
-// is not tested, or waived by its name. No more runs are planned for it either way.
+// A claim that no run can test in full is not applicable only if the system lacks the feature.
+// Otherwise it is not tested, or waived by its name. No more runs are planned for what it lacks.
 void mark_untestable_claims(std::vector<DossierClaim>& claims,
                             std::span<const CampaignShard> shards);
-bool may_be_untestable(const std::string& claim);
 
 }  // namespace clew

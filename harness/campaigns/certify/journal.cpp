@@ -36,6 +36,7 @@ static void fields(JsonFields& json, CampaignSubject& it) {
   json("published_bugs", it.bugs)("scenarios", it.scenarios)("faults", it.faults);
   json("workloads", it.workloads)("recipes", it.recipes)("network_sizes", it.network_sizes);
   if (it.edition > second_dossier_edition) json("lacks", it.lacks);
+  if (it.edition > fourth_dossier_edition) json("claims", it.claims);
 }
 
 static void fields(JsonFields& json, JournalRun& it) {

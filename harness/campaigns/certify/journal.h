@@ -42,8 +42,8 @@ struct CampaignSubject {
   std::vector<CampaignScenario> scenarios{};
   std::vector<std::string> faults{};  // "kill", "disk:full"
   std::vector<std::string> workloads{}, recipes{};
-  std::vector<int> network_sizes{};  // Of the clusters that get partial networks.
-  std::vector<std::string> lacks{};  // See SystemFacts.
+  std::vector<int> network_sizes{};            // Of the clusters that get partial networks.
+  std::vector<std::string> lacks{}, claims{};  // See SystemFacts.
 
   const CampaignBug* bug_of(const std::string& recipe) const;  // Null for any other recipe.
 };

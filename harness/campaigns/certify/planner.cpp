@@ -26,7 +26,8 @@ class CampaignPlanner {
   CampaignPlanner(std::span<const Recipe> recipes, const CampaignShard& shard, Nanos left)
       : recipes_(recipes), shard_(shard), left_(left) {
     for (const JournalRun& run : shard.journal.runs)
-      if (run.exit_code == 0) overhead_ = std::clamp(run.took - run.load, overhead_, most_overhead);
+      if (run.exit_code == 0 && run.load < full_run)
+        overhead_ = std::clamp(run.took - run.load, overhead_, most_overhead);
   }
 
   CampaignStep next() const {
@@ -49,6 +50,9 @@ class CampaignPlanner {
       if (recipe.name == scenarios_recipe && wanted.contains(&recipe)) {
         const Nanos load = time_for(missing_scenarios(shard_).size()) * 3 / 2;
         time += load + recipe.shortest + (load / recipe.longest + 2) * overhead;
+      } else if (recipe.name == default_recipe && wanted.contains(&recipe)) {
+        time += std::max(recipe.longest + overhead, time_with_overtime(recipe)) *
+                static_cast<std::int64_t>(experiment_runs_in_dossier);
       } else if (wanted.contains(&recipe)) {
         time += recipe.longest + recipe.shortest + 2 * overhead;
       } else if ((is_control(recipe.name) && tries(recipe) == 0) || is_open_bug(recipe)) {
@@ -67,6 +71,15 @@ class CampaignPlanner {
     return count_runs([&](const DossierRun& run) { return run.recipe == recipe.name; });
   }
 
+  // What a run of the full length may take, going by the earlier ones. One that the end of the
+  // budget stops has no verdict, which keeps every claim from being held.
+  Nanos time_with_overtime(const Recipe& recipe) const {
+    Nanos longest{};
+    for (const JournalRun& run : shard_.journal.runs)
+      if (run.recipe == recipe.name && run.load >= full_run) longest = std::max(longest, run.took);
+    return longest * 5 / 4;
+  }
+
   // Nothing if it does not fit into the time that is left.
   std::optional<CampaignStep> step_of(const Recipe& recipe, const std::string& why) const {
     std::vector<std::string> scenarios;
@@ -74,8 +87,9 @@ class CampaignPlanner {
     const Nanos wanted =
         std::clamp(scenarios.empty() ? shard_.journal.budget / 12 : time_for(scenarios.size()),
                    recipe.shortest, recipe.longest);
-    const Nanos load =
-        std::chrono::floor<std::chrono::seconds>(std::min(wanted, left_ - overhead_));
+    Nanos load = std::chrono::floor<std::chrono::seconds>(std::min(wanted, left_ - overhead_));
+    if (left_ < time_with_overtime(recipe))
+      load = std::min(load, full_run - std::chrono::seconds(1));
     if (load < recipe.shortest) return std::nullopt;
     const std::size_t turn = tries(recipe) + static_cast<std::size_t>(shard_.journal.shard - 1);
     return CampaignStep{.recipe = &recipe,
@@ -211,7 +225,7 @@ class CampaignPlanner {
 
   // One of its situations that no valid run has reached, once a default run has tried.
   std::string unreached_aim(const Recipe& recipe) const {
-    const auto tried = [](const DossierRun& run) { return run.recipe == "default"; };
+    const auto tried = [](const DossierRun& run) { return run.recipe == default_recipe; };
     if (tries(recipe) >= most_aimed_tries || count_runs(tried) == 0) return {};
     for (const std::string& aim : recipe.aims)
       if (std::ranges::none_of(shard_.runs, [&](const RunSummary& run) {
@@ -251,7 +265,7 @@ class CampaignPlanner {
   std::span<const Recipe> recipes_;
   const CampaignShard& shard_;
   Nanos left_;
-  Nanos overhead_ = least_overhead;  // The most that a valid run has taken beyond its load.
+  Nanos overhead_ = least_overhead;  // The most that a short, valid run took beyond its load.
 };
 
 }  // namespace

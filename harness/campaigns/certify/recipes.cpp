@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "harness/campaigns/certify/example_schedules.h"
-#include "harness/campaigns/certify/recipe_schedules.h"
 #include "harness/campaigns/certify/run_summary.h"
 #include "nemesis/schedule/scenarios.h"
 #include "workloads/replayed_reads.h"
@@ -23,7 +22,7 @@ void add_controls(std::vector<Recipe>& all, const CampaignSubject& subject) {
        .weight = 0});
   if (subject.not_durable.empty())
     all.push_back({.name = control_name::lying_fsync,
-                   .schedule = lying_fsync_schedule,
+                   .schedule = std::string(lying_fsync_schedule()),
                    .sizes = {3},
                    .shortest = 5s,
                    .longest = 8s,
@@ -33,28 +32,6 @@ void add_controls(std::vector<Recipe>& all, const CampaignSubject& subject) {
 // Between them these exercise every claim.
 void add_claim_recipes(std::vector<Recipe>& all, const CampaignSubject& subject) {
   namespace of = evidence_name;
-  all.push_back({.name = "partitions",
-                 .options = {"--nemesis=partition,kill,pause", "--nemesis-interval=3s"},
-                 .sizes = {5, 3},
-                 .shortest = 12s,
-                 .longest = 25s,
-                 .supplies = {of::operations, of::minority_failures, of::partitions, of::elections,
-                              of::healthy_runs}});
-  if (subject.not_durable.empty())
-    all.push_back({.name = "power-loss",
-                   .options = {"--nemesis=power-loss:all,kill:one", "--nemesis-interval=4s"},
-                   .sizes = {3, 5},
-                   .shortest = 12s,
-                   .longest = 25s,
-                   .supplies = {of::crashes, of::blackouts, of::writes, of::final_reads}});
-  all.push_back({.name = "largest-minority",
-                 .options = {"--rounds"},
-                 .schedule = subject.has_leader ? leading_minority_schedule : minority_schedule,
-                 .sizes = {5, 3},
-                 .shortest = 13s,
-                 .longest = 20s,
-                 .weight = 0,
-                 .supplies = {of::largest_minority}});
   all.push_back({.name = "partial-networks",
                  .options = {"--nemesis=connectivity"},
                  .sizes = {5, 5, 3, 4},
@@ -85,12 +62,15 @@ void add_claim_recipes(std::vector<Recipe>& all, const CampaignSubject& subject)
                    .longest = 90s,
                    .weight = 0,
                    .supplies = {of::scenarios}});
-  all.push_back({.name = "default",
+  all.push_back({.name = default_recipe,
                  .sizes = {5, 3, 5, 4},
-                 .shortest = 25s,
-                 .longest = 90s,
+                 .shortest = full_run,
+                 .longest = 150s,
                  .weight = 18,
-                 .supplies = {of::examinations, of::examined_runs, of::scenarios}});
+                 .supplies = {of::default_runs, of::experiments, of::scenarios, of::operations,
+                              of::minority_failures, of::partitions, of::crashes, of::blackouts,
+                              of::writes, of::final_reads, of::elections, of::examinations,
+                              of::examined_runs, of::healthy_runs, of::gray_failures}});
 }
 
 void add_search_recipes(std::vector<Recipe>& all, const CampaignSubject& subject,
@@ -110,30 +90,14 @@ void add_search_recipes(std::vector<Recipe>& all, const CampaignSubject& subject
     if (workload == "register" || workload == replayed_reads_workload) continue;
     add("workload-" + workload, "--workload=" + workload, {3, 5});
   }
-  if (subject.not_durable.empty())
-    all.push_back({.name = "torn-writes",
-                   .options = {"--rounds"},
-                   .schedule = torn_writes_schedule,
-                   .sizes = {3, 5},
-                   .shortest = 20s,
-                   .longest = 20s,
-                   .weight = 2});
   if (!subject.has_leader) return;
-  if (subject.has_membership) {
-    all.push_back({.name = "new-member-needed",
-                   .options = {"--rounds"},
-                   .schedule = new_member_schedule,
-                   .sizes = {3, 5},
-                   .shortest = 75s,
-                   .longest = 75s,
-                   .weight = 4});
+  if (subject.has_membership)
     all.push_back({.name = "two-removals",
-                   .schedule = [](int /*nodes*/) { return std::string(two_removals_schedule()); },
+                   .schedule = std::string(two_removals_schedule()),
                    .sizes = {4},
                    .shortest = 8s,
                    .longest = 8s,
                    .weight = 3});
-  }
   for (const std::string& name : scenario_names()) {
     const ScenarioTraits traits = scenario_traits(name);
     // The default run reaches the rare interleavings of these too seldom.

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <functional>
 #include <string>
 #include <vector>
 
@@ -11,10 +10,10 @@ namespace clew {
 // One kind of run that a campaign can choose.
 struct Recipe {
   std::string name{};
-  std::vector<std::string> options{};                // Of clew test.
-  std::function<std::string(int nodes)> schedule{};  // In place of --nemesis, as TOML.
-  std::vector<int> sizes{};                          // Numbers of nodes, in turn.
-  Nanos shortest{}, longest{};                       // Of the load.
+  std::vector<std::string> options{};   // Of clew test.
+  std::string schedule{};               // In place of --nemesis, as TOML.
+  std::vector<int> sizes{};             // Numbers of nodes, in turn.
+  Nanos shortest{}, longest{};          // Of the load.
   int weight = 1;                       // Its share of the time that is left for searching.
   std::vector<std::string> supplies{};  // Evidence that it is good for.
   std::vector<std::string> aims{};      // If any, it runs only while one is not reached.
@@ -22,6 +21,11 @@ struct Recipe {
   std::string bug{};  // The published bug whose options it has; they win over the user's.
 };
 
+// A run with a load of this length may get overtime for its experiments.
+inline constexpr Nanos full_run = std::chrono::seconds(60);
+
+// `clew test` without options. It plays every experiment.
+inline constexpr const char* default_recipe = "default";
 // It runs the scenarios that the planner names.
 inline constexpr const char* scenarios_recipe = "scenarios";
 

@@ -5,10 +5,10 @@
 #include "checkers/oracles/oracle.h"
 #include "checkers/ruling/rules.h"
 #include "harness/analysis/claims.h"
+#include "harness/campaigns/certify/earlier_editions.h"
 #include "harness/fault_effects.h"
 #include "harness/util/exit_codes.h"
 #include "harness/util/nearest.h"
-#include "nemesis/networks.h"
 #include "nemesis/schedule/scenarios.h"
 #include "reports/certification/whole_words.h"
 #include "reports/results/fault_shortfall.h"
@@ -20,10 +20,6 @@
 
 namespace clew {
 namespace {
-
-bool has_checked(const Results& results, std::string_view checker) {
-  return std::ranges::count(results.verdicts, checker, &Verdict::checker) > 0;
-}
 
 // What is no oracle checks the responses that clients got.
 const char* claim_of_checker(const std::string& checker) {
@@ -52,23 +48,6 @@ std::string as_reason(const std::string& text, std::size_t old_limit, int editio
 
 // ---- Evidence ----
 
-// A partial network with a connected majority stays until a write succeeds or the load ends.
-void count_network(RunSummary& summary, const Results& results, const FaultRecord& fault) {
-  const Value* number = fault.hit.find("network");
-  const std::size_t nodes = results.nodes.size();
-  const bool in_scenario = !round_of(fault).empty();
-  if (number == nullptr || !number->is_int() || in_scenario || nodes < fewest_networked ||
-      nodes > most_networked || fault.healing >= results.time_limit)
-    return;
-  const auto& all = partial_networks(nodes);
-  const auto index = static_cast<std::size_t>(number->as_int() - 1);
-  const bool served = std::ranges::any_of(results.recovery.faults, [&](const FaultImpact& impact) {
-    return impact.id == fault.id && impact.progress_after != never;
-  });
-  if (index < all.size() && all[index].has_majority && served)
-    summary.networks.emplace(nodes, index);
-}
-
 void count_scenarios(RunSummary& summary, const Results& results) {
   struct Round {
     bool took_effect = false, complete = true;
@@ -87,64 +66,25 @@ void count_scenarios(RunSummary& summary, const Results& results) {
   }
 }
 
-void count_faults(RunSummary& summary, const Results& results, int upgrades_per_node) {
-  auto& count = summary.evidence;
-  const std::size_t nodes = results.nodes.size(), minority = nodes == 0 ? 0 : (nodes - 1) / 2;
-  std::size_t upgrades = 0;
-  bool only_largest_minorities = true;
+void count_evidence(RunSummary& summary, const Results& results, const CampaignSubject& subject) {
+  summary.is_evidence = true;
+  summary.workload = results.workload;
+  summary.evidence = evidence_of(results, subject.upgrades);
+  if (subject.edition <= fourth_dossier_edition) count_as_before(summary.evidence, results);
+  summary.exam = results.coverage.exam;
   for (const FaultRecord& fault : results.faults) {
     const FaultEffects effects = effects_of(fault);
     if (!fault.verified || effects.clients_only || effects.observes_only) continue;
     ++summary.faults[fault.fault];
     summary.fault_kinds.insert({fault.fault, fault.fault + ":" + fault.kind});
-    const std::size_t hit = nodes_hit(fault.hit).size();
-    if (effects.stops_nodes && hit != minority) only_largest_minorities = false;
-    if (effects.stops_nodes && hit > 0 && hit <= minority)
-      ++count[evidence_name::minority_failures];
-    if (effects.only_cuts_links || effects.partial_network) ++count[evidence_name::partitions];
-    if (is_crash(effects)) ++count[evidence_name::crashes];
-    if (effects.loses_unsynced_writes && hit > nodes / 2) ++count[evidence_name::blackouts];
-    // A `shrink` that was refused has changed nothing.
-    if (effects.changes_membership && fault.verified_healed && fault.kind != "shrink")
-      ++count[evidence_name::member_changes];
-    if (effects.upgrades) ++upgrades;
-    if (effects.partial_network) count_network(summary, results, fault);
   }
-  if (only_largest_minorities && results.recovery.broken_claims.empty())
-    count[evidence_name::largest_minority] = results.recovery.minority_down;
-  if (upgrades > 0 && upgrades >= nodes * static_cast<std::size_t>(upgrades_per_node))
-    count[evidence_name::rolling_upgrades] = 1;
-}
-
-void count_evidence(RunSummary& summary, const Results& results, int upgrades_per_node) {
-  summary.is_evidence = true;
-  summary.workload = results.workload;
-  count_faults(summary, results, upgrades_per_node);
   count_scenarios(summary, results);
+  if (summary.evidence.counts.contains(evidence_name::examinations))
+    summary.situations["replica-examined"] = 0;  // It is a gap if the run does not list it.
   for (const Reached& each : results.coverage.situations)
     summary.situations[each.name] = each.count;
   summary.untested = results.coverage.untested;
   summary.tolerated = results.tolerated;
-  auto& count = summary.evidence;
-  if (count[evidence_name::minority_failures] + count[evidence_name::partitions] > 0)
-    count[evidence_name::operations] = results.ops.ok;
-  if (count[evidence_name::blackouts] > 0) {
-    count[evidence_name::final_reads] = results.final_reads.keys - results.final_reads.unread;
-    for (const auto& [f, tally] : results.by_function)
-      if (changes(results.verbs, f)) count[evidence_name::writes] += tally.ok;
-  }
-  if (has_checked(results, "leaders"))
-    count[evidence_name::elections] = static_cast<std::uint64_t>(results.leader_changes);
-  if (has_checked(results, "members") || has_checked(results, "replicas")) {
-    count[evidence_name::examinations] = summary.situations["replica-examined"];
-    count[evidence_name::examined_runs] =
-        std::ranges::none_of(
-            summary.untested,
-            [](const Untested& gap) { return gap.what.starts_with("the data on"); })
-            ? 1
-            : 0;
-  }
-  if (has_checked(results, "server-health")) count[evidence_name::healthy_runs] = 1;
 }
 
 // ---- Violations ----
@@ -269,7 +209,7 @@ bool note_undecided(RunSummary& summary, const Results& results, int edition) {
         verdict.cause.is(not_shown_code) || verdict.cause.is(cause_code::interrupted))
       continue;
     // A run that was cut short has no final reads.
-    if (verdict.checker == final_reads_checker && has_checked(results, completion_checker))
+    if (verdict.checker == final_reads_checker && has_verdict_of(results, completion_checker))
       continue;
     found = true;
     const std::string why = "is undecided: " + as_reason(verdict.cause, 200, edition);
@@ -282,6 +222,14 @@ bool note_undecided(RunSummary& summary, const Results& results, int edition) {
 bool lacks_only_faults(const Results& results) {
   return results.vacuous.size() == 1 &&
          (results.vacuous[0] == "no fault took effect" || fault_shortfall(results));
+}
+
+// Each check accepted it, and only an experiment or a named fault is missing. Other runs may supply
+// those, so what it did show counts.
+bool is_partial_evidence(const JournalRun& run, const Results& results) {
+  return results.coverage.exam && run.exit_code == exit_unknown && run.trouble.empty() &&
+         results.cause.is(not_shown_code) && results.vacuous.empty() &&
+         std::ranges::count(results.tolerated, known_issue_rule, &Tolerated::rule) == 0;
 }
 
 void classify_run(RunSummary& summary, const CampaignJournal& journal, const JournalRun& run,
@@ -303,7 +251,7 @@ void classify_run(RunSummary& summary, const CampaignJournal& journal, const Jou
     if ((is_waived || edition > second_dossier_edition) && !is_of_bug && run.trouble.empty() &&
         results.vacuous.empty() &&
         std::ranges::count(results.verdicts, Outcome::unknown, &Verdict::outcome) == 0)
-      count_evidence(summary, results, journal.subject.upgrades);
+      count_evidence(summary, results, journal.subject);
     return;
   }
   if (note_undecided(summary, results, edition)) {
@@ -324,7 +272,10 @@ void classify_run(RunSummary& summary, const CampaignJournal& journal, const Jou
       row.detail.clear();
     else
       row.status = RunStatus::waived;
-    if (!is_of_bug) count_evidence(summary, results, journal.subject.upgrades);
+    if (!is_of_bug) count_evidence(summary, results, journal.subject);
+  } else if (all_valid && is_partial_evidence(run, results)) {
+    row.status = RunStatus::valid;
+    if (!is_of_bug) count_evidence(summary, results, journal.subject);
   } else if (run.exit_code == exit_unknown &&
              (results.cause.is(not_shown_code) || (all_valid && lacks_only_faults(results)))) {
     row.status = RunStatus::no_evidence;

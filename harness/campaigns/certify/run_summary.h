@@ -2,13 +2,14 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "checkers/oracles/claims.h"
 #include "checkers/verdict.h"
+#include "harness/analysis/claim_evidence.h"
 #include "harness/campaigns/certify/journal.h"
 #include "harness/records/server_functions.h"
 
@@ -16,22 +17,11 @@ namespace clew {
 
 struct Results;
 
-// What is counted as evidence; claims.cpp says what each means.
+// What a dossier counts besides the evidence of its runs.
 namespace evidence_name {
-inline constexpr const char *operations = "operations", *minority_failures = "minority-failures",
-                            *partitions = "partitions", *writes = "writes", *crashes = "crashes",
-                            *blackouts = "majority-power-losses", *final_reads = "final-reads",
-                            *largest_minority = "largest-minority", *networks = "networks",
-                            *elections = "elections", *examinations = "examinations",
-                            *examined_runs = "examined-runs", *member_changes = "changes",
-                            *rolling_upgrades = "rolling-upgrades", *healthy_runs = "runs",
-                            *scenarios = "scenarios";
+inline constexpr const char *scenarios = "scenarios", *default_runs = "default-runs",
+                            *experiments = "experiments";
 }  // namespace evidence_name
-
-namespace control_name {
-inline constexpr const char *replayed_read = "control-replayed-read",
-                            *lying_fsync = "control-lying-fsync";
-}  // namespace control_name
 
 // Rounds of a scenario in which a fault took effect, and those in which every step was applied.
 struct ScenarioRounds {
@@ -47,9 +37,9 @@ struct RunSummary {
   std::string workload{};
   std::set<std::string> fault_kinds{};  // "disk" and "disk:full".
   std::map<std::string, ScenarioRounds> scenarios{};
-  std::map<std::string, std::uint64_t> evidence{}, situations{}, faults{};
-  // Cluster size and index of those in which writes succeeded with a connected majority.
-  std::set<std::pair<std::size_t, std::size_t>> networks{};
+  std::map<std::string, std::uint64_t> situations{}, faults{};
+  ClaimEvidence evidence{};
+  std::optional<Exam> exam{};
   std::vector<Untested> untested{};
   std::vector<Tolerated> tolerated{};
 
@@ -59,6 +49,10 @@ struct RunSummary {
   std::set<std::string> anomalies{};            // Of a violation.
   std::map<std::string, std::string> doubts{};  // By claim: why this run keeps it from being held.
   bool has_minimized_schedule = false;
+
+  bool counts_for(const std::string& claim) const {
+    return is_evidence && !violated.contains(claim);
+  }
 };
 
 // What a run's folder holds.

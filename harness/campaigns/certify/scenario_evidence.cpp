@@ -48,7 +48,8 @@ std::vector<ScenarioEvidence> without_rounds(const CampaignSubject& subject) {
 
 // Only a default run decides whether the system is quick enough; one that names scenarios does not.
 bool has_recovered_quickly(const RunSummary& run) {
-  return run.is_evidence && run.row.recipe == "default" && !has_gap(run, gap_code::slow_recovery);
+  return run.is_evidence && run.row.recipe == default_recipe &&
+         !has_gap(run, gap_code::slow_recovery);
 }
 
 }  // namespace

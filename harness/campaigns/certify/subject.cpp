@@ -139,7 +139,8 @@ CampaignTarget::CampaignTarget(const std::string& system, const std::vector<std:
               .has_membership = members != nullptr && (members->can(MemberChange::remove) ||
                                                        members->can(MemberChange::replace)),
               .has_alarms = has_own_alarms(*made),
-              .lacks = made->facts().lacks};
+              .lacks = made->facts().lacks,
+              .claims = made->facts().claims};
   if (const auto* versions = dynamic_cast<const HasVersions*>(made.get())) {
     const std::vector<std::string> steps = versions->servers().steps();
     subject_.upgrades = static_cast<int>(steps.size()) - 1;
@@ -231,9 +232,9 @@ RunCommand CampaignTarget::command(const Recipe& recipe, int nodes, Nanos load,
   if (!fixed_nodes_ || (is_bug && has_own_nodes(test_))) run.set("nodes", std::to_string(nodes));
   if (expects_promised_ && !is_bug) run.set("expect", "promised");
   run.set("time-limit", std::to_string(load / std::chrono::seconds(1)));
-  if (recipe.schedule) {
+  if (!recipe.schedule.empty()) {
     const fs::path file = folder / (recipe.name + "-" + std::to_string(nodes) + ".toml");
-    write_file_atomically(file, recipe.schedule(nodes));
+    write_file_atomically(file, recipe.schedule);
     run.set("schedule", file);
   }
   return run;

@@ -7,6 +7,8 @@
 #include "harness/campaigns/explore/tuning.h"
 #include "harness/fault_uses.h"
 #include "harness/util/exit_codes.h"
+#include "harness/util/nearest.h"
+#include "reports/results/exam.h"
 #include "reports/results/main_gaps.h"
 #include "reports/results/tolerated.h"
 #include "reports/results/waivers.h"
@@ -41,6 +43,20 @@ void add_coverage(Exploration& exploration, const Results& results) {
     gaps.push_back(std::move(gap));
   }
   merge_gaps(exploration, gaps);
+}
+
+// No run plays every experiment, so the search merges their exams and not their statuses.
+void add_claims(Exploration& exploration, const Results& results) {
+  const std::vector<Claim> checked = checked_claims(results);
+  std::optional<Exam> exam = results.coverage.exam;
+  // An experiment shows nothing if a check that it could have failed did not decide.
+  for (const Claim& claim : checked)
+    if (exam && claim.status == ClaimStatus::not_shown)
+      for (ExperimentResult& it : exam->experiments)
+        if (it.status == ExperimentResult::Status::met && contains(it.claims, claim.name))
+          it = {.name = it.name, .claims = it.claims, .cases = it.cases, .why = claim.reason};
+  merge_claims(exploration.claims, checked);
+  merge_exam(exploration.exam, exam);
 }
 
 int exit_code_of(const ChildRun& run) {
@@ -127,7 +143,7 @@ void count_run(Exploration& exploration, const RunPlan& plan, ChildRun trial,
   exploration.elections += static_cast<std::uint64_t>(results.leader_changes);
   if (trial.outcome == ChildOutcome::passed && has_waived_findings(results))
     ++exploration.waived[waiver_reasons(results)];
-  merge_claims(exploration.claims, results.claims);
+  add_claims(exploration, results);
   add_coverage(exploration, results);
   merge_tolerated(exploration.tolerated, results.tolerated);
   for (Tolerated& group : exploration.tolerated)
