@@ -77,8 +77,8 @@ class CertifyCommand final : public Subcommand {
                 "the campaign's name");
     options
         .add("--waive", &waivers_, "WHAT=REASON",
-             "accept a published bug, or the violations that match a fingerprint. The dossier "
-             "lists each waiver with its reason")
+             "accept a published bug, the violations that match a fingerprint, or a claim that "
+             "cannot be tested in full. The dossier lists each waiver with its reason")
         .repeated();
     options.add_store(campaign_.store);
     options.flag("--dry-run", dry_run_,
