@@ -12,6 +12,7 @@
 #include "checkers/ruling/rules.h"
 #include "harness/analysis/claims.h"
 #include "harness/analysis/tally_scan.h"
+#include "harness/fault_effects.h"
 #include "harness/fault_state/round_step.h"
 #include "harness/fault_uses.h"
 #include "harness/util/exit_codes.h"
