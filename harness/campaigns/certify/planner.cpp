@@ -9,6 +9,7 @@
 #include "harness/rng.h"
 #include "harness/util/exit_codes.h"
 #include "harness/util/nearest.h"
+#include "nemesis/exam/exam_plan.h"
 
 namespace clew {
 namespace {
@@ -26,7 +27,7 @@ class CampaignPlanner {
   CampaignPlanner(std::span<const Recipe> recipes, const CampaignShard& shard, Nanos left)
       : recipes_(recipes), shard_(shard), left_(left) {
     for (const JournalRun& run : shard.journal.runs)
-      if (run.exit_code == 0 && run.load < full_run)
+      if (run.exit_code == 0 && run.load < shortest_full_exam)
         overhead_ = std::clamp(run.took - run.load, overhead_, most_overhead);
   }
 
@@ -76,7 +77,8 @@ class CampaignPlanner {
   Nanos time_with_overtime(const Recipe& recipe) const {
     Nanos longest{};
     for (const JournalRun& run : shard_.journal.runs)
-      if (run.recipe == recipe.name && run.load >= full_run) longest = std::max(longest, run.took);
+      if (run.recipe == recipe.name && run.load >= shortest_full_exam)
+        longest = std::max(longest, run.took);
     return longest * 5 / 4;
   }
 
@@ -89,7 +91,7 @@ class CampaignPlanner {
                    recipe.shortest, recipe.longest);
     Nanos load = std::chrono::floor<std::chrono::seconds>(std::min(wanted, left_ - overhead_));
     if (left_ < time_with_overtime(recipe))
-      load = std::min(load, full_run - std::chrono::seconds(1));
+      load = std::min(load, shortest_full_exam - std::chrono::seconds(1));
     if (load < recipe.shortest) return std::nullopt;
     const std::size_t turn = tries(recipe) + static_cast<std::size_t>(shard_.journal.shard - 1);
     return CampaignStep{.recipe = &recipe,

@@ -4,6 +4,7 @@
 
 #include "harness/campaigns/certify/example_schedules.h"
 #include "harness/campaigns/certify/run_summary.h"
+#include "nemesis/exam/exam_plan.h"
 #include "nemesis/schedule/scenarios.h"
 #include "workloads/replayed_reads.h"
 
@@ -64,7 +65,7 @@ void add_claim_recipes(std::vector<Recipe>& all, const CampaignSubject& subject)
                    .supplies = {of::scenarios}});
   all.push_back({.name = default_recipe,
                  .sizes = {5, 3, 5, 4},
-                 .shortest = full_run,
+                 .shortest = shortest_full_exam,
                  .longest = 150s,
                  .weight = 18,
                  .supplies = {of::default_runs, of::experiments, of::scenarios, of::operations,

@@ -21,9 +21,6 @@ struct Recipe {
   std::string bug{};  // The published bug whose options it has; they win over the user's.
 };
 
-// A run with a load of this length may get overtime for its experiments.
-inline constexpr Nanos full_run = std::chrono::seconds(60);
-
 // `clew test` without options. It plays every experiment.
 inline constexpr const char* default_recipe = "default";
 // It runs the scenarios that the planner names.

@@ -90,7 +90,11 @@ TEST_F(RunClaims, OneIsHeldOnlyIfEachOfItsExperimentsIsMet) {
   EXPECT_EQ(claim("durability").experiments,
             (std::vector<std::string>{"all-restart", "all-lose-power"}));
   for (const char* reporter : {"markdown", "junit"})
-    EXPECT_NE(ReporterRegistry::instance().find("report", reporter).make(Options{})->render(run_).find("Experiments met"),
+    EXPECT_NE(ReporterRegistry::instance()
+                  .find("report", reporter)
+                  .make(Options{})
+                  ->render(run_)
+                  .find("Experiments met"),
               std::string::npos)
         << reporter;
 
