@@ -40,6 +40,23 @@ TEST(ExploreTally, ARunThatHangsUntilTheEndMakesTheSearchUnknown) {
   EXPECT_NE(exploration_junit(stored).find(command() + "</error>"), std::string::npos);
 }
 
+TEST(ExploreTally, AnExperimentCountsOnlyInARunWhoseChecksDecided) {
+  Exploration search = with_three_passes();
+  const auto add_run = [&](Outcome linearizable) {
+    Results results{.system = "my",
+                    .verdicts = {{.checker = "linearizable", .outcome = linearizable}},
+                    .ops = {.ok = 9}};
+    results.coverage.exam = {{{.name = "leader-cut",
+                               .claims = {"linearizability"},
+                               .status = ExperimentResult::Status::met}}};
+    count_run(search, {}, {.outcome = ChildOutcome::passed, .results = results}, command);
+    return search.exam.value_or(Exam{}).experiments.at(0).status;
+  };
+  EXPECT_EQ(add_run(Outcome::unknown), ExperimentResult::Status::open);
+  EXPECT_EQ(add_run(Outcome::valid), ExperimentResult::Status::met);
+  EXPECT_EQ(search.examined_claims().at(0).status, ClaimStatus::held);
+}
+
 TEST(ExploreTally, AFirstRunThatHangsHasItsCommandToo) {
   Exploration search{.is_finished = true};
   count_run(search, {}, stopped_after(100), command);
