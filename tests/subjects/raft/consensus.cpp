@@ -33,7 +33,9 @@ void Consensus::tick(Time now) {
   }
   if (!is_member() && log_.changed() <= commit_) return follow(term());
   const bool alone = of_majority(&Peer::heard, now_) + 2 * settings_.election < now_;
-  if (deposed_ || (alone && !settings_.errs(Bug::leads_without_majority))) return follow(term());
+  if (deposed_ || (alone && !settings_.errs(Bug::leads_without_majority) &&
+                   !settings_.errs(Bug::no_leader_check)))
+    return follow(term());
   if (now_ >= sent_ + settings_.heartbeat) has_news_ = true;
 }
 
@@ -70,7 +72,8 @@ Effects Consensus::take() {
       std::all_of(effects_.records.begin(), effects_.records.end(),
                   [](const Record& each) { return std::holds_alternative<Vote>(each); });
   effects_.sync = !effects_.records.empty() && !settings_.errs(Bug::answers_before_sync) &&
-                  !(only_votes && settings_.errs(Bug::votes_unsynced));
+                  !(only_votes && settings_.errs(Bug::votes_unsynced)) &&
+                  !(!only_votes && !leads() && settings_.errs(Bug::no_follower_fsync));
   return std::exchange(effects_, {});
 }
 
@@ -127,7 +130,8 @@ void Consensus::on_ask_vote(const Message& message) {
       settings_.errs(Bug::votes_for_stale_logs) ||
       (message.yes && settings_.errs(Bug::successors_need_no_log));
   const NodeId candidate = log_.vote().candidate;
-  const bool free = message.trial || candidate == 0 || candidate == message.from;
+  const bool free = message.trial || candidate == 0 || candidate == message.from ||
+                    settings_.errs(Bug::votes_twice);
   const bool yes = knows_all && free;
   if (yes && !message.trial) {
     record(Vote{.term = term(), .candidate = message.from});
@@ -237,7 +241,8 @@ void Consensus::on_append(const Message& message) {
   Index index = message.index;
   for (const Entry& entry : message.entries) {
     ++index;
-    const bool known = index <= log_.snapshot().index || log_.term(index) == entry.term;
+    const bool known = index <= log_.snapshot().index || log_.term(index) == entry.term ||
+                       (index <= log_.last() && settings_.errs(Bug::no_truncation));
     if (!known ||
         settings_.errs(Bug::cuts_what_fits, message.index + message.entries.size() < log_.last()))
       record(Append{index, entry});
@@ -294,9 +299,13 @@ void Consensus::on_appended(const Message& message) {
 // Entries of earlier terms are committed by one of this term that follows them, never by count: a
 // later leader may still replace them (figure 8 of the paper).
 void Consensus::advance_commit() {
-  const Index index = settings_.errs(Bug::commits_alone, commit_ < log_.last())
-                          ? log_.last()
-                          : of_majority(&Peer::has, log_.last());
+  Index index = settings_.errs(Bug::commits_alone, commit_ < log_.last())
+                    ? log_.last()
+                    : of_majority(&Peer::has, log_.last());
+  if (settings_.has(Bug::needs_all_nodes))
+    for (const auto& [id, where] : log_.members()) index = std::min(index, reached(id));
+  if (settings_.has(Bug::needs_one_follower) && !peers_.empty())
+    index = std::min(index, peers_.rbegin()->second.has);
   if (index <= commit_) return;
   if (log_.term(index) != term() && !settings_.errs(Bug::commits_old_terms)) return;
   commit_ = index;

@@ -89,6 +89,7 @@ class Consensus {
   NodeId leader() const { return leader_; }  // 0: none is known.
   Term term() const { return log_.vote().term; }
   Index commit() const { return commit_; }
+  Index settled() const { return settled_; }
   Index reached(NodeId member) const;  // As a leader knows of it.
   const Log& log() const { return log_; }
 

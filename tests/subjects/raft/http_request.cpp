@@ -9,7 +9,7 @@
 namespace raft {
 namespace {
 
-constexpr std::size_t most_header = std::size_t{16} << 10;
+constexpr std::size_t most_header = std::size_t{64} << 10;  // A CAS has its old value there.
 constexpr std::size_t most_body = std::size_t{1} << 20;
 
 // Everything up to `end`, which is dropped.

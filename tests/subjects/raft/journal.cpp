@@ -93,6 +93,7 @@ Journal::Journal(fs::path folder, Bug bug) : folder_(std::move(folder)) {
   if (bug == Bug::no_recovery && !bytes.empty()) throw std::runtime_error("journal: it exists");
   if (bug == Bug::no_torn_write_recovery && size_ < bytes.size())
     throw std::runtime_error("journal: its last write is incomplete");
+  if (bug == Bug::second_restart_loses_all && !bytes.empty()) fs::remove(path);
   if (bug == Bug::keeps_torn_tail) size_ = bytes.size();
   if (::ftruncate(file_.get(), static_cast<off_t>(size_)) != 0) give_up("cannot cut");
   if (::fsync(file_.get()) != 0) give_up("cannot sync");

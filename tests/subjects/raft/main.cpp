@@ -83,6 +83,7 @@ void run(int argc, char** argv) {
                     .lease = !given.at("lease").empty(),
                     .seed = std::hash<std::string>{}(given.at("name")),
                     .bug = bug_named(given.at("bug"))};
+  if (settings.has(Bug::lease_on_wall_clock)) settings.lease = true;
   if (!given.at("log-bug").empty()) settings.on_wrong_branch = raft::log_wrong_branch;
   const std::string name = given.at("name") + "=";
   std::string where = given.at("listen").empty() ? "" : name + given.at("listen");

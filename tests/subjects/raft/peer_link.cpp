@@ -49,6 +49,7 @@ void PeerLink::tick(Time now) {
   if (!socket_ && !has_given_up_ && now >= since_ + connect_again_after) {
     since_ = now;
     socket_ = begin_to_connect(address_);
+    if (bug_ == Bug::no_connection_timeout) drop_timeouts(socket_);
     waiting_ = greeting_;
   }
   if (!socket_ || (connected_ && waiting_.empty() && now < looked_ + look_every)) return;
@@ -65,7 +66,7 @@ void PeerLink::tick(Time now) {
 }
 
 void PeerLink::drop() {
-  has_given_up_ = connected_ && !reconnects_;
+  has_given_up_ = connected_ && bug_ == Bug::no_reconnect;
   socket_.reset();
   connected_ = false;
   waiting_.clear();

@@ -4,6 +4,7 @@
 #include <string_view>
 #include <utility>
 
+#include "tests/subjects/raft/bugs.h"
 #include "tests/subjects/raft/log.h"
 #include "tests/subjects/raft/message.h"
 #include "tests/subjects/raft/socket.h"
@@ -25,11 +26,11 @@ Introduction take_introduction(std::string& received);
 class PeerLink {
  public:
   // Throws std::runtime_error where `where` is no place.
-  PeerLink(const std::string& where, const Introduction& self, bool reconnects)
+  PeerLink(const std::string& where, const Introduction& self, Bug bug)
       : name_(where.substr(0, where.find('='))),
         address_(parse_address(where.substr(where.find('=') + 1))),
         greeting_(encode(self)),
-        reconnects_(reconnects) {}
+        bug_(bug) {}
 
   void send(const Message& message);
   void tick(Time now);  // Connects, sends what waits, gives up connections that lead nowhere.
@@ -44,7 +45,7 @@ class PeerLink {
   std::string name_;
   Address address_;
   std::string greeting_;
-  bool reconnects_;
+  Bug bug_;
   bool has_given_up_ = false;
   clew::Fd socket_{};
   bool connected_ = false;

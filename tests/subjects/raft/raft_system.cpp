@@ -42,6 +42,11 @@ std::string quoted(const std::string& text) {
   return out;
 }
 
+HttpRequest storing(const Value& value, const std::string& path) {
+  if (value.is_nil()) return {.method = "DELETE", .path = path};
+  return {.method = "PUT", .path = path, .body = to_json(value)};
+}
+
 class RaftClient final : public Client {
  public:
   RaftClient(Cluster& cluster, Node node, bool stale, Nanos read_timeout)
@@ -57,14 +62,12 @@ class RaftClient final : public Client {
       if (result.status != 200) return Completion::fail("HTTP " + std::to_string(result.status));
       return Completion::ok(parse_json(result.body));
     }
-    if (op.f == "write")
-      return change({.method = "PUT", .path = path, .body = to_json(op.value)}, op, deadline);
+    if (op.f == "write") return change(storing(op.value, path), op, deadline);
+    if (op.f == "delete") return change(storing({}, path), op, deadline);
     if (op.f != "cas") throw HarnessError("there is no " + op.f);
     const Value::List& swap = op.value.as_list();
-    return change({.method = "PUT",
-                   .path = path + "?old=" + quoted(to_json(swap.at(0))),
-                   .body = to_json(swap.at(1))},
-                  op, deadline);
+    const std::string old = swap.at(0).is_nil() ? "" : quoted(to_json(swap.at(0)));
+    return change(storing(swap.at(1), path + "?old=" + old), op, deadline);
   }
 
  private:
@@ -129,7 +132,8 @@ class RaftSystem final : public System,
     const std::string bug = given_.text("bug");
     return bug.empty() ? "1" : "1 with " + bug;
   }
-  std::vector<std::string> speaks() const override { return {"read", "write", "cas"}; }
+  std::vector<std::string> speaks() const override { return {"read", "write", "cas", "delete"}; }
+  std::size_t largest_value() const override { return 16'384; }
 
   std::vector<Service> services(Cluster& cluster, const Node& node) override {
     std::string peers;
@@ -205,7 +209,8 @@ class RaftSystem final : public System,
             .elected_words = " leads in term ",
             .log_patterns = {.snapshot_taken = "takes a snapshot",
                              .snapshot_installed = "installs a snapshot",
-                             .log_truncated = "overwrites its log"}};
+                             .log_truncated = "overwrites its log"},
+            .claims = {"gray-failures"}};
   }
 
   MemberState state(Cluster& cluster, const Node& node, std::int64_t revision,

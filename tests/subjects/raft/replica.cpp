@@ -8,6 +8,7 @@ namespace {
 constexpr Time ask_again_after = std::chrono::milliseconds(300);
 constexpr Time give_up_after = std::chrono::seconds(5);
 constexpr std::size_t most_digests = 10'000;
+constexpr std::size_t cut_value_size = 512;
 
 }  // namespace
 
@@ -15,6 +16,7 @@ Replica::Replica(const Settings& settings, Log log, std::uint64_t session, Time 
     : settings_(settings),
       consensus_(settings, std::move(log), now),
       applied_(consensus_.log().snapshot().index),
+      recovered_(consensus_.log().last()),
       session_(session),
       next_ticket_(session) {
   store_.restore(consensus_.log().snapshot().state);
@@ -27,20 +29,27 @@ std::optional<std::uint64_t> Replica::digest_after(Index index) const {
 }
 
 void Replica::request(std::uint64_t client, const Request& request, Time now) {
-  const Waiting waiting{.client = client, .request = request, .since = now, .asked = now};
+  Waiting waiting{.client = client, .request = request, .since = now, .asked = now};
   const bool reads = request.kind == Request::Kind::read;
-  if (request.kind == Request::Kind::stale_read || (reads && settings_.errs(Bug::no_read_index)) ||
-      (reads && !consensus_.leads() && settings_.errs(Bug::followers_read_alone)))
+  if (request.kind == Request::Kind::stale_read || (reads && reads_alone()))
     return answer_read(waiting);
-  if (request.old && settings_.errs(Bug::compares_too_early)) {
-    const std::string* value = store_.find(request.key);
-    if (value == nullptr || *value != *request.old) return answer(client, Answer::Kind::differs);
+  if (request.old && (settings_.errs(Bug::compares_too_early) ||
+                      (!consensus_.leads() && settings_.errs(Bug::followers_compare_alone)))) {
+    if (!store_.holds(request.key, *request.old)) return answer(client, Answer::Kind::differs);
+    waiting.request.old.reset();
   }
   const std::uint64_t ticket = next_ticket_++;
   const auto it = waiting_.emplace(ticket, waiting).first;
   if (ask(ticket, it->second, now)) return;
   answer(client, Answer::Kind::refused);
   waiting_.erase(it);
+}
+
+bool Replica::reads_alone() const {
+  if (settings_.errs(Bug::no_read_index)) return true;
+  return consensus_.leads()
+             ? applied_ >= consensus_.settled() && settings_.errs(Bug::no_leader_check)
+             : settings_.errs(Bug::followers_read_alone);
 }
 
 bool Replica::ask(std::uint64_t ticket, const Waiting& waiting, Time now) {
@@ -52,7 +61,7 @@ bool Replica::ask(std::uint64_t ticket, const Waiting& waiting, Time now) {
                   .key = request.key,
                   .value = request.value,
                   .old = request.old};
-  if (settings_.has(Bug::compares_too_early) || settings_.has(Bug::no_compare)) command.old.reset();
+  if (settings_.has(Bug::no_compare)) command.old.reset();
   return consensus_.propose(command.encode());
 }
 
@@ -77,7 +86,7 @@ void Replica::tick(Time now) {
 Work Replica::take() {
   Effects effects = consensus_.take();
   if (effects.restore) {
-    store_.restore(effects.restore->state);
+    store_.restore(effects.restore->state, settings_.errs(Bug::snapshot_keeps_deleted));
     applied_ = effects.restore->index;
     digests_ = {store_.digest()};
   }
@@ -93,12 +102,26 @@ Work Replica::take() {
           .answers = std::exchange(answers_, {})};
 }
 
+// Nothing for an entry that does not change the store.
+std::optional<Command> Replica::command_at(Index index, const Entry& entry) const {
+  if (entry.command.empty()) return std::nullopt;
+  if (settings_.has(Bug::no_state_for_new_members) &&
+      !consensus_.log().members_at(index).contains(settings_.self))
+    return std::nullopt;
+  Command command = Command::decode(entry.command);
+  if (index > recovered_) return command;
+  if (command.value.empty() && settings_.errs(Bug::restart_loses_deletes)) return std::nullopt;
+  // The last byte stays, so that a JSON string is still one.
+  if (command.value.size() > cut_value_size && settings_.errs(Bug::restart_cuts_values))
+    command.value.erase(cut_value_size - 1, command.value.size() - cut_value_size);
+  return command;
+}
+
 void Replica::apply(Index index, const Entry& entry) {
   applied_ = index;
-  if (!entry.command.empty()) {
-    Command command = Command::decode(entry.command);
-    const std::string* held = command.old ? store_.find(command.key) : nullptr;
-    const bool differs = command.old && (held == nullptr || *held != *command.old);
+  if (std::optional<Command> found = command_at(index, entry)) {
+    Command& command = *found;
+    const bool differs = command.old && !store_.holds(command.key, *command.old);
     if (!consensus_.leads() && settings_.errs(Bug::followers_do_not_compare, differs))
       command.old.reset();
     if (settings_.has(Bug::applies_twice)) command.session = index;
@@ -115,6 +138,8 @@ void Replica::apply(Index index, const Entry& entry) {
   digests_.push_back(store_.digest());
   if (digests_.size() > most_digests) digests_.pop_front();
   if (index < consensus_.log().snapshot().index + settings_.snapshot_every) return;
+  // A snapshot would hide what these builds do to the entries that it replaces.
+  if (settings_.has(Bug::restart_loses_deletes) || settings_.has(Bug::restart_cuts_values)) return;
   const bool ahead = settings_.errs(Bug::snapshot_ahead_of_state, consensus_.commit() > index);
   consensus_.compact(ahead ? consensus_.commit() : index,
                      store_.save(!settings_.errs(Bug::snapshot_without_sessions)));

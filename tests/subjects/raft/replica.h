@@ -17,8 +17,8 @@ struct Request {
   enum class Kind : std::uint8_t { read, stale_read, write };
   Kind kind = Kind::read;
   std::string key{};
-  std::string value{};
-  std::optional<std::string> old{};  // Write only if that is the value now.
+  std::string value{};  // This and `old` are as in a Command.
+  std::optional<std::string> old{};
 };
 
 struct Answer {
@@ -56,6 +56,7 @@ class Replica {
   void wait_for_leader() { consensus_.wait_for_leader(); }
   bool change(const Members& members) { return consensus_.change(members); }
   bool hand_over(NodeId successor) { return consensus_.hand_over(successor); }
+  void drop_values() { store_.drop_values(); }
   Work take();
 
   const Consensus& consensus() const { return consensus_; }
@@ -74,6 +75,8 @@ class Replica {
   };
 
   bool ask(std::uint64_t ticket, const Waiting& waiting, Time now);
+  bool reads_alone() const;
+  std::optional<Command> command_at(Index index, const Entry& entry) const;
   void apply(Index index, const Entry& entry);
   void answer_reads();
   void answer(std::uint64_t client, Answer::Kind kind) { answers_.push_back({client, kind}); }
@@ -83,6 +86,7 @@ class Replica {
   Consensus consensus_;
   Store store_;
   Index applied_;
+  const Index recovered_;              // The last entry that it found in its journal.
   std::deque<std::uint64_t> digests_;  // After the last entries, `applied_` last.
   const std::uint64_t session_;
   std::uint64_t next_ticket_;

@@ -18,7 +18,7 @@ namespace {
 constexpr int tick_ms = 10;
 constexpr std::size_t most_connections = 1000;
 
-Time now() { return std::chrono::steady_clock::now().time_since_epoch(); }
+Time wall_time() { return std::chrono::system_clock::now().time_since_epoch(); }
 
 std::uint64_t random_number() {  // From the kernel: two starts never draw the same.
   std::random_device device;
@@ -83,9 +83,30 @@ Server::Server(const Settings& settings, const std::string& where,
       journal_(data, settings.bug),
       replica_(settings, journal_.log(), random_number(), now()) {}
 
+Time Server::now() const {
+  return settings_.has(Bug::lease_on_wall_clock)
+             ? wall_time()
+             : std::chrono::steady_clock::now().time_since_epoch();
+}
+
+void Server::watch_wall_clock() {
+  if (!settings_.has(Bug::waits_for_wall_clock) && !settings_.has(Bug::expires_by_wall_clock))
+    return;
+  const Time time = wall_time();
+  if (latest_wall_time_ != Time{} && time > latest_wall_time_ + std::chrono::minutes(10) &&
+      settings_.errs(Bug::expires_by_wall_clock))
+    replica_.drop_values();
+  latest_wall_time_ = std::max(latest_wall_time_, time);
+}
+
+bool Server::waits_for_wall_clock() const {
+  return settings_.has(Bug::waits_for_wall_clock) && wall_time() < latest_wall_time_;
+}
+
 void Server::run(const std::atomic<bool>& stop) {
   Time ticked{};
   while (!stop) {
+    watch_wall_clock();
     wait();
     if (const Time time = now(); time >= ticked + std::chrono::milliseconds(tick_ms)) {
       ticked = time;
@@ -141,11 +162,14 @@ void Server::read_from(std::uint64_t id, Connection& connection) {
   if (!connection.peer)
     if (const Introduction other = take_introduction(connection.in); other.id != 0) {
       connection.peer = true;
+      if (settings_.has(Bug::no_connection_timeout)) drop_timeouts(connection.socket);
       meet(other.id, other.where);
     }
   if (connection.peer) {
     for (Message message; take_message(connection.in, message);)
-      if (message.to == settings_.self) replica_.receive(message, now());
+      if (message.to == settings_.self &&
+          !(message.kind == Message::Kind::propose && waits_for_wall_clock()))
+        replica_.receive(message, now());
   } else if (!connection.asks) {
     if (const auto request = take_request(connection.in)) handle(id, connection, *request);
   }
@@ -168,14 +192,19 @@ void Server::handle(std::uint64_t id, Connection& connection, const HttpRequest&
     connection.out += http_answer(done ? 200 : 503, list);
     return;
   }
-  if (!http.path.starts_with(keys) || (http.method != "GET" && http.method != "PUT")) {
-    connection.out += http_answer(400, "GET or PUT /kv/KEY, or GET /status");
+  const bool writes = http.method == "PUT" || http.method == "DELETE";
+  if (!http.path.starts_with(keys) || (http.method != "GET" && !writes)) {
+    connection.out += http_answer(400, "GET, PUT or DELETE /kv/KEY, or GET /status");
+    return;
+  }
+  if (writes && waits_for_wall_clock()) {
+    connection.out += http_answer(503, "the clock went back");
     return;
   }
   Request request{.key = http.path.substr(keys.size())};
-  if (http.method == "PUT") {
+  if (writes) {
     request.kind = Request::Kind::write;
-    request.value = http.body;
+    if (http.method == "PUT") request.value = http.body;
     if (const auto old = http.query.find("old"); old != http.query.end()) request.old = old->second;
   } else if (http.query.contains("stale")) {
     request.kind = Request::Kind::stale_read;
@@ -184,10 +213,16 @@ void Server::handle(std::uint64_t id, Connection& connection, const HttpRequest&
   replica_.request(id, request, now());
 }
 
+void Server::save(const Work& work) try {
+  if (!settings_.has(Bug::no_persistence)) journal_.write(work.records, work.sync);
+} catch (const std::runtime_error&) {
+  if (!settings_.errs(Bug::ignores_write_errors)) throw;
+}
+
 void Server::work() {
   const Work work = replica_.take();
   log_changes(work.records, journal_.log().last());
-  if (!settings_.has(Bug::no_persistence)) journal_.write(work.records, work.sync);
+  save(work);
   for (const auto& [id, where] : replica_.consensus().log().members()) meet(id, where);
   for (const Message& message : work.messages)
     if (const auto peer = peers_.find(message.to); peer != peers_.end()) peer->second.send(message);
@@ -221,7 +256,7 @@ void Server::tell_of_leader() {
 
 void Server::meet(NodeId id, const std::string& where) {
   if (id != settings_.self && !peers_.contains(id))
-    peers_.emplace(id, PeerLink(where, self_, !settings_.has(Bug::no_reconnect)));
+    peers_.emplace(id, PeerLink(where, self_, settings_.bug));
 }
 
 std::string Server::name_of(NodeId id) const {
@@ -262,6 +297,8 @@ bool Server::change_members(const HttpRequest& request) {
   constexpr NodeId first_later = 1000;  // Than those that the cluster began with.
   const auto id = static_cast<NodeId>(std::strtoul(last_part(request.path).c_str(), nullptr, 10));
   if (request.path.starts_with("/leader/")) return replica_.hand_over(id);
+  if (request.method == "POST" && settings_.errs(Bug::add_fails)) return false;
+  if (request.method == "DELETE" && settings_.errs(Bug::ignores_removals)) return true;
   Members members = replica_.consensus().log().members();
   if (request.method == "POST") {
     parse_address(std::string_view(request.body).substr(request.body.find('=') + 1));

@@ -23,6 +23,7 @@ void log_wrong_branch(Bug bug);  // For Settings::on_wrong_branch.
 //
 //   GET /kv/KEY           200 and the value, or 404; ?stale=1 reads what this node has
 //   PUT /kv/KEY           200 once the body is the value; with ?old=VALUE 409 if that was not
+//   DELETE /kv/KEY        likewise; an empty VALUE stands for an absent key
 //   GET /status           who leads, and how far this node is
 //   GET /state/ENTRY      a digest of what this node had after that one, 0: the last; or 404
 //
@@ -49,6 +50,10 @@ class Server {
     bool asks = false;  // Its request is being worked on.
   };
 
+  Time now() const;
+  void watch_wall_clock();
+  bool waits_for_wall_clock() const;
+  void save(const Work& work);
   void wait();
   void read_from(std::uint64_t id, Connection& connection);
   void handle(std::uint64_t id, Connection& connection, const HttpRequest& request);
@@ -73,6 +78,7 @@ class Server {
   std::size_t turn_ = 0;
   std::pair<NodeId, Term> told_{};
   HealthCheck leader_health_{};
+  Time latest_wall_time_{};
 };
 
 }  // namespace raft

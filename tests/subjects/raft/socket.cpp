@@ -81,6 +81,11 @@ clew::Fd begin_to_connect(const Address& address) {
   return socket;
 }
 
+void drop_timeouts(const clew::Fd& socket) {
+  set(socket, IPPROTO_TCP, TCP_USER_TIMEOUT, 0);
+  set(socket, SOL_SOCKET, SO_KEEPALIVE, 0);
+}
+
 bool receive_some(const clew::Fd& socket, std::string& bytes) {
   std::array<char, 64 << 10> buffer;
   const ssize_t size = ::recv(socket.get(), buffer.data(), buffer.size(), 0);

@@ -19,6 +19,7 @@ Address parse_address(std::string_view text);  // "10.0.0.1:7000"; throws std::r
 clew::Fd listen_on(const Address& address);
 clew::Fd accept_one(const clew::Fd& listener);      // Empty: nobody is there.
 clew::Fd begin_to_connect(const Address& address);  // Empty: it failed at once.
+void drop_timeouts(const clew::Fd& socket);
 
 // Appends what is there. False: the other side is gone.
 bool receive_some(const clew::Fd& socket, std::string& bytes);

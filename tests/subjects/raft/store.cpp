@@ -47,10 +47,7 @@ Store::Outcome Store::apply(const Command& command) {
     session.settled = command.settled;
     session.applied.erase(session.applied.begin(), session.applied.lower_bound(command.settled));
   }
-  if (command.old) {
-    const std::string* now = find(command.key);
-    if (now == nullptr || *now != *command.old) return Outcome::differs;
-  }
+  if (command.old && !holds(command.key, *command.old)) return Outcome::differs;
   put(command.key, command.value);
   return Outcome::written;
 }
@@ -58,6 +55,10 @@ Store::Outcome Store::apply(const Command& command) {
 void Store::put(const std::string& key, const std::string& value) {
   const auto [it, fresh] = values_.try_emplace(key);
   if (!fresh) digest_ -= digest_of(key, it->second);
+  if (value.empty()) {
+    values_.erase(it);
+    return;
+  }
   it->second = value;
   digest_ += digest_of(key, value);
 }
@@ -65,6 +66,16 @@ void Store::put(const std::string& key, const std::string& value) {
 const std::string* Store::find(const std::string& key) const {
   const auto it = values_.find(key);
   return it == values_.end() ? nullptr : &it->second;
+}
+
+bool Store::holds(const std::string& key, const std::string& value) const {
+  const std::string* held = find(key);
+  return held == nullptr ? value.empty() : *held == value;
+}
+
+void Store::drop_values() {
+  values_.clear();
+  digest_ = 0;
 }
 
 std::string Store::save(bool with_sessions) const {
@@ -80,10 +91,9 @@ std::string Store::save(bool with_sessions) const {
   return out.take();
 }
 
-void Store::restore(std::string_view state) {
-  values_.clear();
+void Store::restore(std::string_view state, bool keeps_other_keys) {
+  if (!keeps_other_keys) drop_values();
   sessions_.clear();
-  digest_ = 0;
   if (state.empty()) return;  // Of a log that begins at its first entry.
   Reader in(state);
   for (std::uint64_t left = in.number(); left > 0; --left) {

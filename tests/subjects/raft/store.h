@@ -16,8 +16,9 @@ struct Command {
   std::uint64_t ticket = 0;
   std::uint64_t settled = 0;  // It sends none below this one any more.
   std::string key{};
-  std::string value{};
-  std::optional<std::string> old{};  // Write only if that is the value now.
+  std::string value{};  // Empty: it deletes the key.
+  std::optional<std::string>
+      old{};  // Write only if that is the value now; empty: if there is none.
 
   std::string encode() const;
   static Command decode(std::string_view bytes);  // Throws Malformed.
@@ -33,11 +34,13 @@ class Store {
     repeated,  // Was applied before: commands are sent again when no answer comes.
   };
   Outcome apply(const Command& command);
-  const std::string* find(const std::string& key) const;  // nullptr: there is none.
+  const std::string* find(const std::string& key) const;               // nullptr: there is none.
+  bool holds(const std::string& key, const std::string& value) const;  // Empty: none.
 
   std::string save(bool with_sessions = true) const;
-  void restore(std::string_view state);  // Throws Malformed.
-  std::uint64_t hash() const;            // Of all of it; takes a while.
+  void restore(std::string_view state, bool keeps_other_keys = false);  // Throws Malformed.
+  void drop_values();
+  std::uint64_t hash() const;  // Of all of it; takes a while.
   // Of keys and values alone, and at once: kept up to date with each write.
   std::uint64_t digest() const { return digest_; }
 
