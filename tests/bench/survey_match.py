@@ -6,10 +6,12 @@ import re
 
 from survey_logs import SECOND, Log
 
-KINDS = "real bug", "by design"
-ENTRY_KEYS = {"system", "anomalies", "diagnoses", "sentence", "after", "unless", "kind", "evidence"}
-CAUSE_KEYS = {"fault": {"fault", "on", "of-leader", "in-window", "lingers"}, "log": {"log", "on", "undated"}}
-PLACES = "node", "node-or-leader", "any", "majority"
+KINDS = "real bug", "needs an operator"
+ENTRY_KEYS = {"system", "anomalies", "diagnoses", "sentence", "says", "after", "kind", "evidence"}
+CAUSE_KEYS = {"fault": {"fault", "on", "of-leader", "in-window", "lingers"}, "log": {"log", "on", "within", "later"}}
+PLACES = "node", "node-or-leader", "any", "majority", "same"
+CHECKS_OF_STOPS = {"incidents", "server-health", "crash-states", "rejoin"}
+NEAR_SECONDS, MAX_SECONDS = 30, 120  # Between a log line and its finding.
 
 # A stall is dated by the last success before it, and is no finding until it has lasted for 15 s or more.
 STALLS = {"progress", "connectivity", "rejoin"}
@@ -83,20 +85,34 @@ class Run:
     def has_logged(self, node, cause, finding):
         if finding.check == "crash-states":  # The finding is about a copy of the server, which has its own log.
             return any(re.search(cause["log"], it.read_text(errors="replace")) for it in self.folder.glob(f"nodes/{node}/crash-state/*log"))
-        latest = finding.at + LOG_SLACK.get(finding.check, 0)
-        return any(cause.get("undated") if time is None else time <= latest for log in self.logs_of(node) for time in log.times_of(cause["log"]))
+        earliest = min(finding.last_good, finding.at) - cause.get("within", NEAR_SECONDS) * SECOND
+        latest = finding.at + (cause["later"] * SECOND if "later" in cause else LOG_SLACK.get(finding.check, 0))
+        return any(time is not None and earliest <= time <= latest for log in self.logs_of(node) for time in log.times_of(cause["log"]))
 
-    def shows(self, cause, finding):
+    def nodes_that_show(self, cause, finding, same):
+        """Empty if they are too few. `same` are those of the cause before."""
         nodes, place = self.results["nodes"], cause.get("on", "node")
-        suspects = {"node": {finding.node}, "node-or-leader": {finding.node, finding.leader}}.get(place, set(nodes)) & set(nodes)
-        found = suspects & self.nodes_with_fault(cause, finding) if "fault" in cause else [it for it in suspects if self.has_logged(it, cause, finding)]
-        return len(found) > (len(nodes) // 2 if place == "majority" else 0)
+        suspects = {"node": {finding.node}, "node-or-leader": {finding.node, finding.leader}, "same": same}.get(place, set(nodes)) & set(nodes)
+        found = suspects & self.nodes_with_fault(cause, finding) if "fault" in cause else {it for it in suspects if self.has_logged(it, cause, finding)}
+        return set() if place == "majority" and 2 * len(found) <= len(nodes) else found
 
     def is_explained(self, finding, entry):
-        return (f"{finding.check}/{finding.anomaly}" in entry["anomalies"] and finding.diagnosis in entry["diagnoses"]
-                and re.search(entry.get("sentence", ""), finding.sentence) is not None
-                and not ("unless" in entry and re.search(entry["unless"], self.results["options"]))
-                and all(self.shows(it, finding) for it in entry.get("after", [])))
+        words = re.search(entry.get("sentence", ""), finding.sentence)
+        if not (f"{finding.check}/{finding.anomaly}" in entry["anomalies"] and finding.diagnosis in entry["diagnoses"]
+                and words and re.search(entry.get("says", ""), finding.sentence)):
+            return False
+        nodes = set()
+        for cause in entry.get("after", []):
+            if not (nodes := self.nodes_that_show(with_groups(cause, words), finding, nodes)):
+                return False
+        return True
+
+
+def with_groups(cause, match):
+    """With what each named group of `match` holds in place of <name>."""
+    for name, text in match.groupdict().items() if "log" in cause else ():
+        cause = cause | {"log": cause["log"].replace(f"<{name}>", re.escape(text))}
+    return cause
 
 
 def expanded(entry, groups):
@@ -111,9 +127,12 @@ def mistakes_in(entry):
         yield f"needs evidence, and a kind: {' or '.join(KINDS)}"
     if not entry["anomalies"] or not entry["diagnoses"] or not all(re.fullmatch(r"[\w-]+/[\w-]+", it) for it in entry["anomalies"]):
         yield "must name its anomalies, as CHECK/ANOMALY, and its diagnoses"
-    # The sentence of a crash state names the crash.
-    if not entry.get("after") and not (entry["anomalies"] == ["crash-states/cannot-restart"] and entry.get("sentence")):
-        yield "needs a cause in `after`"
+    if entry.get("kind") == "needs an operator" and not {it.partition("/")[0] for it in entry["anomalies"]} <= CHECKS_OF_STOPS:
+        yield "is no real bug, so it may explain only a server that has stopped"
+    if not entry.get("says") and not any(it.get("log") for it in entry.get("after", [])):
+        yield "needs the server's own evidence: `says`, or a `log` in `after`"
     for cause in entry.get("after", []):
         if not any(kind in cause and cause.keys() <= keys for kind, keys in CAUSE_KEYS.items()) or cause.get("on", "node") not in PLACES:
             yield f"has a cause that is neither a fault nor a log line: {cause}"
+        if max(cause.get("within", 0), cause.get("later", 0)) > MAX_SECONDS:
+            yield f"has a log line that is more than {MAX_SECONDS} s from its finding"

@@ -117,8 +117,9 @@ def report(systems, results, settings):
     for name, row in rows.items():
         reasons = settings["systems"].get(name, {}).get("skip", {})
         problems += row.problems + [f"{name}: the {it} was skipped without a reason" for it in PARTS if not row.verdicts[it] and not reasons.get(it)]
-        for reason in reasons.values():
-            skipped[reason][name] = None
+        for reason in dict.fromkeys(reasons.values()):
+            parts = [it for it in PARTS if reasons.get(it) == reason]
+            skipped[reason][name if len(parts) == len(PARTS) else f"{name} ({', '.join(parts)})"] = None
     lines = [f"| {' | '.join(cells)} |" for cells in (COLUMNS, ["---"] * len(COLUMNS), *(row.cells() for row in rows.values()))]
     share, is_too_high = undecided_share(rows.values())
     if is_too_high:

@@ -2,7 +2,7 @@
 """Does each system keep its promise, is each weaker mode found, and what does a run cost?
 
     tests/bench/systems.py [REGEX] [--seeds 1-10]
-    tests/bench/systems.py --survey [REGEX] [--seeds 1] [--skip SYSTEM] [--write]
+    tests/bench/systems.py --survey [REGEX] [--seeds 1] [--skip SYSTEM] [--part test] [--option search.budget=30s] [--stored] [--write]
 
 Runs the rows below that fit REGEX on real servers, 60 s with each seed. Results are kept in a file, a line
 a run, and what stands there is not run again. A run that ends otherwise than it should keeps its folder.
@@ -10,7 +10,7 @@ RethinkDB is the one that PATH has.
 
 Exit code: 1 if a promise was not kept, or a weaker mode was found in less than nine of ten runs.
 
-With --survey, each built-in system gets a short default test, a short search and a replay instead.
+With --survey, each built-in system gets a default test, a short search and a replay instead.
 That exits with 1 on any finding that survey.toml does not expect, and if over a tenth of the tests and searches are undecided.
 """
 import argparse
@@ -148,6 +148,12 @@ def tables(results):
     return "\n".join(promised + [""] + weaker) + "\n"
 
 
+def survey_option(text):
+    if not (match := re.fullmatch(rf"({'|'.join(survey.PARTS)})\.([\w-]+)=(.+)", text)):
+        raise argparse.ArgumentTypeError("must be PART.OPTION=VALUE, such as search.budget=30s")
+    return match.groups()
+
+
 def arguments():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("regex", nargs="?", default="", help="of the rows to run; default: all")
@@ -155,10 +161,16 @@ def arguments():
     parser.add_argument("--rate", type=int, default=200, help="operations a second; default 200")
     parser.add_argument("--side-by-side", type=int, default=2, help="runs at a time; default 2")
     parser.add_argument("--results", type=pathlib.Path, help="default: store/systems.jsonl, or store/survey/survey.jsonl")
-    parser.add_argument("--binary", default=str(ROOT / "build/release/clew"))
+    parser.add_argument("--binary", type=lambda it: pathlib.Path(it).resolve(), default=ROOT / "build/release/clew")
     parser.add_argument("--write", action="store_true", help="put the survey's table into docs/reference/measurements.md")
     parser.add_argument("--survey", action="store_true")
     parser.add_argument("--skip", action="append", default=[], metavar="SYSTEM", help="leave it out of the survey")
+    parser.add_argument("--part", action="append", choices=survey.PARTS, help="run only these parts of the survey")
+    parser.add_argument("--option", action="append", default=[], type=survey_option, metavar="PART.OPTION=VALUE",
+                        help="give clew this option in that part of the survey, such as test.cluster=sim")
+    parser.add_argument("--labs", type=int, default=1, help="the survey's runs in the lab at a time; default 1")
+    parser.add_argument("--command-limit", default="30m", help="for one command of the survey, with its download; default 30m")
+    parser.add_argument("--stored", action="store_true", help="run nothing, and check the survey's stored results against survey.toml")
     given = parser.parse_args()
     if given.write and not given.survey:
         parser.error("--write needs --survey")

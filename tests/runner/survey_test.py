@@ -1,6 +1,7 @@
 """What fails the survey, on the runs that a release has stored."""
 
 import json
+import subprocess
 import sys
 import tarfile
 import unittest
@@ -13,7 +14,7 @@ sys.path.append(str(TESTS / "bench"))
 import survey_report  # noqa: E402
 
 STALE = {"system": "etcd", "anomalies": ["linearizable/stale-read"], "diagnoses": ["stale-read", "none"],
-         "after": [{"fault": ".*", "on": "any"}], "kind": "by design", "evidence": "The run has --serializable."}
+         "says": "read", "after": [{"fault": ".*", "on": "any"}], "kind": "real bug", "evidence": "The run has --serializable."}
 
 
 class Report(unittest.TestCase):
@@ -33,17 +34,30 @@ class Report(unittest.TestCase):
 
     def test_only_a_listed_finding_with_its_evidence_passes(self):
         self.assertEqual(self.problems("etcd-register", 1, STALE), "")
-        self.assertIn("| violation | skipped |  | 1 by design |", self.table)
+        self.assertIn("| violation | skipped |  | 1 real bug |", self.table)
         for other in {"system": "nats"}, {"anomalies": ["linearizable/lost-update"]}, {"after": [{"log": "no such line"}]}, {"after": [{"fault": "erase"}]}:
             self.assertIn("not expected: linearizable/stale-read", self.problems("etcd-register", 1, STALE | other))
         for other in {"kind": "false alarm"}, {"evidence": ""}:
             self.assertIn("needs evidence, and a kind", self.problems("etcd-register", 1, STALE | other))
 
     def test_an_entry_must_name_its_anomalies_and_a_cause(self):
-        for other, mistake in (({"after": []}, "needs a cause"), ({"diagnoses": []}, "must name"), ({"anomalies": ["linearizable/"]}, "must name"),
+        for other, mistake in (({"says": ""}, "the server's own evidence"), ({"kind": "needs an operator"}, "only a server that has stopped"),
+                               ({"after": [{"log": "x", "within": 3000}]}, "from its finding"),
+                               ({"diagnoses": []}, "must name"), ({"anomalies": ["linearizable/"]}, "must name"),
                                ({"fault": "kill"}, "has no key fault"), ({"after": [{"fault": "kill", "on": "all"}]}, "has a cause that"),
                                ({"after": [{"log": "x", "in-window": True}]}, "has a cause that")):
             self.assertIn(mistake, self.problems("etcd-register", 1, STALE | other))
+
+    def test_stored_results_are_checked_without_clew(self):
+        results = self.home / "survey.jsonl"
+        for job, code in ("etcd-register", 1), ("steered", 0):  # The later one replaces the earlier.
+            with results.open("a") as file:
+                print(json.dumps({"system": "etcd", "seed": 1, "part": "test", "exit": code, "store": str(self.store / job)}), file=file)
+            done = subprocess.run([TESTS / "bench/systems.py", "--survey", "--stored", f"--results={results}", f"--binary={self.home}/none"],
+                                  capture_output=True, text=True, timeout=60, check=False)
+            self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+            self.assertEqual("not expected: linearizable/stale-read" in done.stdout, bool(code))
+            self.assertIn("Skipped for etcd (search, replay): not stored.", done.stdout)
 
     def test_one_in_ten_may_be_undecided(self):
         self.assertEqual(self.problems("steered", 2, beside=["steered"] * 9), "")

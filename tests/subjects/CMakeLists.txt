@@ -12,4 +12,5 @@ clew_script_test(Subjects.HashicorpRaftStoreIsLinearizable
 
 clew_script_test(Subjects.MinimizeKeepsItsResultAtCtrlC minimize-test $<TARGET_FILE:clew-subjects> RUNS clew-subjects)
 clew_python_test(MissingMechanisms missing_mechanisms_test.py RUNS clew clew-subjects)
+clew_python_test(Experiments experiments_test.py RUNS clew clew-subjects)
 clew_python_test(Certify certify_test.py RUNS clew clew-subjects)

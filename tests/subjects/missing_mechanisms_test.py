@@ -16,12 +16,13 @@ from support.seeds import seeded
 
 CLEW = Path(os.environ["CLEW_BINARY"]).resolve().with_name("clew-subjects")
 CLUSTER = os.environ.get("CLEW_TEST_CLUSTER", "sim")
-BUILDS = re.findall(r'"(no-[a-z-]+)"', (Path(__file__).parent / "raft/bugs.h").read_text())
+BUILDS = re.findall(r'Bug::\w+,\s*"([a-z-]+)"', (Path(__file__).parent / "raft/bugs.h").read_text())
 
 # For each build, the checks of which one must fail. A run ends at its first violation, and which that is can depend on the seed.
 WRONG_DATA = {"linearizable", "members"}
 FORGETFUL = WRONG_DATA | {"leaders"}  # Such a node forgets its vote too.
 LEFT_BEHIND = {"rejoin", "members"}
+OUTAGE = {"progress", "connectivity"}
 CHECKS = {
     "no-failover": {"progress"},
     "no-failover-after-kill": {"progress"},
@@ -42,18 +43,36 @@ CHECKS = {
     "no-state-for-new-members": WRONG_DATA,
     "no-reconnect": {"rejoin"},
     "no-disconnect-handling": {"server-health"},
+    "no-leader-check": {"linearizable"} | OUTAGE,
+    "needs-all-nodes": OUTAGE,
+    "needs-one-follower": OUTAGE,
+    "no-follower-fsync": FORGETFUL | {"crash-states"},
+    "ignores-write-errors": FORGETFUL,
+    "restart-loses-deletes": WRONG_DATA,
+    "restart-cuts-values": WRONG_DATA,
+    "second-restart-loses-all": FORGETFUL | {"crash-states"},
+    "votes-for-any-log": WRONG_DATA,
+    "votes-twice": FORGETFUL,
+    "followers-read-alone": {"linearizable"},
+    "followers-compare-alone": {"linearizable"},
+    "no-truncation": WRONG_DATA,
+    "snapshot-keeps-deleted": WRONG_DATA,
+    "add-fails": {"joins"},
+    "ignores-removals": {"joins"},
+    "waits-for-wall-clock": OUTAGE | LEFT_BEHIND,
+    "expires-by-wall-clock": WRONG_DATA,
+    "lease-on-wall-clock": {"linearizable"} | OUTAGE | LEFT_BEHIND,
+    "no-connection-timeout": OUTAGE,
 }
 # Only crash states tear a write in a default test, and the simulator has none.
 NEEDS_LAB = {"no-torn-write-recovery"}
-# A default test does not set out to change members.
-OPTIONS = {"no-state-for-new-members": ["--nemesis=membership:replace"]}
 
 
 class DefaultTest(unittest.TestCase):
     def run_build(self, build, code):
         cluster, folder = "lab" if build in NEEDS_LAB else CLUSTER, run_folder()
         require_cluster("simulator" if cluster == "sim" else "/dev/fuse")
-        words = seeded(self, ["test", "raft", f"--cluster={cluster}", "--fail-fast", *([f"--bug={build}"] if build else []), *OPTIONS.get(build, [])])
+        words = seeded(self, ["test", "raft", f"--cluster={cluster}", "--fail-fast", *([f"--bug={build}"] if build else [])])
         done = subprocess.run([CLEW, *words], cwd=folder, capture_output=True, text=True, timeout=600, check=False)
         self.assertEqual(done.returncode, code, done.stderr[-1000:] + done.stdout)
         return json.loads((folder / "store/latest/results.json").read_text())
