@@ -111,11 +111,11 @@ class RestartCutsValues(RestartLosesDeletes):
 
 
 class SecondRestartLosesAll(Group):
-    def rewrite(self):
-        super().rewrite()
-        if self.restarted:
-            os.unlink(self.path)
-            self.sync_folder()
+    def recover(self):
+        if os.path.exists(self.path + ".restarted"):
+            return self.rewrite()
+        open(self.path + ".restarted", "w").close()
+        return super().recover()
 
 
 class VotesForAnyLog(Group):

@@ -25,7 +25,8 @@ BUILDS = {
     "all-lose-power": ["no-fsync"],
     "followers-lose-power": ["no-follower-fsync"],
     "followers-cannot-write": ["ignores-write-errors"],
-    "all-restart": ["restart-loses-deletes", "restart-cuts-values", "second-restart-loses-all"],
+    "followers-cannot-sync": ["ignores-write-errors"],
+    "all-killed": ["restart-loses-deletes", "restart-cuts-values", "second-restart-loses-all"],
     "stale-candidate": ["votes-for-any-log"],
     "all-campaign": ["votes-twice"],
     "follower-lags": ["followers-read-alone", "followers-compare-alone"],
@@ -38,13 +39,13 @@ BUILDS = {
     "disk-hangs": ["no-failover-after-pause"],  # A server whose only thread hangs looks like a paused one.
     "connections-hang": ["no-connection-timeout"],
 }
-# Neither store has roles.
-NEED_ROLES = {"role-cut", "role-leader-killed"}
+# For systems that have roles, or that lack a leader or failover. Neither store is one.
+FOR_OTHER_SYSTEMS = {"role-cut", "role-leader-killed", "node-cut", "node-paused", "all-clocks-behind"}
 
 
 class Table(unittest.TestCase):
     def test_names_each_experiment(self):
-        self.assertEqual({it.stem for it in (ROOT / "nemesis/experiments").glob("*.toml")}, BUILDS.keys() | NEED_ROLES)
+        self.assertEqual({it.stem for it in (ROOT / "nemesis/experiments").glob("*.toml")}, BUILDS.keys() | FOR_OTHER_SYSTEMS)
 
 
 def play(test, experiment, build):
@@ -53,15 +54,19 @@ def play(test, experiment, build):
         words = seeded(test, ["test", *test.system(build), "--cluster=sim", f"--nemesis=scenario:{experiment}", "--fail-fast"])
         with test.subTest(words[-1]):
             done = subprocess.run([CLEW, *words], cwd=run_folder(), capture_output=True, text=True, timeout=600, check=False)
-            test.assertEqual(done.returncode, 0 if build == "sound" else 1, done.stderr[-1000:] + done.stdout)
+            test.assertEqual(done.returncode, 0 if build == "sound" else 2 if build in test.undecided else 1, done.stderr[-1000:] + done.stdout)
 
 
 class OurRaft(unittest.TestCase):
+    undecided = ()
+
     def system(self, build):
         return ["raft"] if build == "sound" else ["raft", f"--bug={build}"]
 
 
 class PythonStore(unittest.TestCase):
+    undecided = "add-fails", "ignores-removals"  # A request that has never worked may be a mistake in the TOML file.
+
     def system(self, build):
         return [ROOT / "tests/sim/mechanism_flaws.toml", f"--flaw={build.title().replace('-', '')}"]
 

@@ -191,7 +191,7 @@ inline constexpr std::array missing_mechanisms{
     BugInfo{Bug::restart_cuts_values, "restart-cuts-values",
             "a restart reads only the first 512 bytes of a value"},
     BugInfo{Bug::second_restart_loses_all, "second-restart-loses-all",
-            "a restart unlinks the journal, and goes on writing to it"},
+            "each restart but the first deletes the journal"},
     BugInfo{Bug::votes_for_stale_logs, "votes-for-any-log",
             "a node votes for a candidate however old its log is"},
     BugInfo{Bug::votes_twice, "votes-twice", "a node votes for every candidate of a term"},

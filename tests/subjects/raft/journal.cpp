@@ -86,6 +86,9 @@ void sync_folder(const fs::path& folder) {
 Journal::Journal(fs::path folder, Bug bug) : folder_(std::move(folder)) {
   fs::create_directories(folder_);
   const fs::path path = folder_ / "journal";
+  if (bug == Bug::second_restart_loses_all && fs::exists(path) &&
+      !fs::create_directory(folder_ / "restarted"))
+    fs::remove(path);
   file_ = open_file(path, O_RDWR | O_CREAT | O_APPEND);
   std::ifstream in(path, std::ios::binary);
   const std::string bytes{std::istreambuf_iterator<char>(in), {}};
@@ -93,7 +96,6 @@ Journal::Journal(fs::path folder, Bug bug) : folder_(std::move(folder)) {
   if (bug == Bug::no_recovery && !bytes.empty()) throw std::runtime_error("journal: it exists");
   if (bug == Bug::no_torn_write_recovery && size_ < bytes.size())
     throw std::runtime_error("journal: its last write is incomplete");
-  if (bug == Bug::second_restart_loses_all && !bytes.empty()) fs::remove(path);
   if (bug == Bug::keeps_torn_tail) size_ = bytes.size();
   if (::ftruncate(file_.get(), static_cast<off_t>(size_)) != 0) give_up("cannot cut");
   if (::fsync(file_.get()) != 0) give_up("cannot sync");
