@@ -11,6 +11,7 @@
 #include "harness/roles.h"
 #include "harness/run/fault_limits.h"
 #include "harness/systems/described/described_system.h"
+#include "harness/systems/features.h"
 #include "harness/util/nearest.h"
 #include "harness/util/text.h"
 #include "nemesis/election.h"
@@ -90,7 +91,8 @@ class ExamPlanner {
     for (const auto& [claim, feature] : {std::pair{claim_name::recovery, "persistence"},
                                          {claim_name::one_leader, "leader"},
                                          {claim_name::membership, "membership"},
-                                         {claim_name::gray_failures, "failover"}})
+                                         {claim_name::gray_failures, "failover"},
+                                         {claim_name::gray_failures, "gray-failure-tolerance"}})
       if (lacks(feature)) all[claim] = std::string("the system lacks ") + feature;
     return all;
   }
@@ -196,11 +198,12 @@ class ExamPlanner {
 
   // Also notes the optional steps that it must do without.
   std::optional<Untested> obstacle_to(const Experiment& experiment, ExamPlan::Entry& entry) const {
-    if (experiment.claims == Names{claim_name::gray_failures} &&
-        !contains(facts_.claims, claim_name::gray_failures))
-      return Untested{
-          .why = "the system does not make this claim",
-          .enable = is_toml_system(options_.system) ? R"(claims = ["gray-failures"])" : ""};
+    const std::string& claim = experiment.claims.front();
+    if (contains(optional_claim_names(), claim) && !contains(facts_.claims, claim)) {
+      Untested gap{.why = "the system does not make this claim"};
+      if (is_toml_system(options_.system)) gap.enable = "[facts] claims = [\"" + claim + "\"]";
+      return gap;
+    }
     const Names optional = scenario_traits(experiment.name).optional;
     std::vector<FaultRecord> steps = scenario_at(experiment.name, experiment.name, {});
     if (!entry.targets.front().empty()) steps.front().target = entry.targets.front();

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "harness/error.h"
-#include "harness/fault_state/required_rounds.h"
+#include "harness/fault_state/awaits_writes.h"
 #include "harness/io/atomic_file.h"
 #include "harness/roles.h"
 #include "harness/run/manual_recovery.h"

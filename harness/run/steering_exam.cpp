@@ -5,7 +5,7 @@
 
 #include "harness/capabilities/groups.h"
 #include "harness/fault_effects.h"
-#include "harness/fault_state/required_rounds.h"
+#include "harness/fault_state/awaits_writes.h"
 #include "harness/run/steering.h"
 #include "nemesis/schedule/named_rounds.h"
 #include "nemesis/schedule/scenarios.h"

@@ -8,7 +8,7 @@
 #include "harness/capabilities/code_stalls.h"
 #include "harness/capabilities/groups.h"
 #include "harness/error.h"
-#include "harness/fault_state/required_rounds.h"
+#include "harness/fault_state/awaits_writes.h"
 #include "harness/fault_state/round_step.h"
 #include "harness/roles.h"
 #include "harness/secrets/redact.h"

@@ -6,7 +6,7 @@
 
 #include "harness/campaigns/explore/run_options.h"
 #include "harness/campaigns/explore/tuning.h"
-#include "harness/fault_state/required_rounds.h"
+#include "harness/fault_state/awaits_writes.h"
 #include "harness/sim/kernel/world.h"
 #include "harness/util/nearest.h"
 #include "nemesis/rounds/round_variations.h"

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <map>
 
-#include "harness/fault_state/required_rounds.h"
+#include "harness/fault_state/awaits_writes.h"
 #include "harness/util/nearest.h"
 #include "nemesis/exam/exam_rounds.h"
 #include "nemesis/planner/given_rounds.h"

@@ -4,13 +4,6 @@
 
 namespace clew {
 
-// The scenarios in the ids of the rounds that every default run and every search plays early.
-inline constexpr const char *failover_scenario = "failover", *clocks_scenario = "clocks",
-                            *lease_scenario = "clock-lease";
-
-// Untested::code of such a round that a run set out to play, and did not: "round:failover".
-inline constexpr const char* unplayed_gap_topic = "round";
-
 // Whether `step` stays in force until writes succeed, for longer than the liveness check waits.
 inline bool awaits_writes(const FaultRecord& step) {
   return step.until.event == trigger_event::ack && step.until.match == "change" &&
