@@ -18,7 +18,8 @@ SEEDS = int(os.environ.get("CLEW_TEST_SEEDS", "1"))
 
 # Each build is one of raft/bugs.h, and a class of sim/mechanism_flaws.py: no-fsync is NoFsync there.
 BUILDS = {
-    "leader-paused": ["no-failover-after-pause", "no-leader-check"],
+    "leader-paused": ["no-failover-after-pause"],
+    "leader-resumes": ["no-leader-check"],
     "leader-cut": ["no-failover-after-cut", "no-leader-check", "no-commit-quorum"],
     "leader-killed": ["no-failover-after-kill"],
     "minority-away": ["needs-all-nodes", "needs-one-follower"],
