@@ -85,6 +85,12 @@ std::optional<FaultShortfall> missed_place(const std::vector<FaultRecord>& fault
   return std::nullopt;
 }
 
+bool has_met_an_experiment(const Results& results) {
+  return results.coverage.exam &&
+         std::ranges::count(results.coverage.exam->experiments, ExperimentResult::Status::met,
+                            &ExperimentResult::status) > 0;
+}
+
 bool went_to_its_end(const Results& results) {
   return std::ranges::count(results.verdicts, completion_checker, &Verdict::checker) == 0;
 }
@@ -123,7 +129,8 @@ std::optional<FaultShortfall> fault_shortfall(const Results& results) {
            rounds.planned - rounds.effective >= several)
     what = "only " + grouped(rounds.effective) + " of " + grouped(rounds.planned) +
            (rounds.has_scenarios ? " rounds of faults" : " faults") + " took effect";
-  else if (rounds.has_calibration && rounds.effective == 0 && results.time_limit >= full_run)
+  else if (rounds.has_calibration && rounds.effective == 0 && results.time_limit >= full_run &&
+           !has_met_an_experiment(results))  // The calibration's kill can be one.
     what = "no fault took effect after the calibration";
   if (what.empty()) return missed_place(faults);
   return FaultShortfall{.what = what, .reason = commonest_obstacle(faults)};

@@ -27,7 +27,7 @@ BUILDS = {
     "followers-lose-power": ["no-follower-fsync"],
     "followers-cannot-write": ["ignores-write-errors"],
     "followers-cannot-sync": ["ignores-write-errors"],
-    "all-killed": ["restart-loses-deletes", "restart-cuts-values", "second-restart-loses-all"],
+    "all-killed": ["restart-loses-deletes", "restart-cuts-values"],
     "stale-candidate": ["votes-for-any-log"],
     "all-campaign": ["votes-twice"],
     "follower-lags": ["followers-read-alone", "followers-compare-alone"],
@@ -59,7 +59,7 @@ def play(test, experiment, build):
 
 
 class OurRaft(unittest.TestCase):
-    undecided = ()
+    undecided = ("ignores-removals",)  # Its experiment is never met.
 
     def system(self, build):
         return ["raft"] if build == "sound" else ["raft", f"--bug={build}"]

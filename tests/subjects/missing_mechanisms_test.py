@@ -58,7 +58,6 @@ CHECKS = {
     "no-truncation": WRONG_DATA,
     "snapshot-keeps-deleted": WRONG_DATA,
     "add-fails": {"joins"},
-    "ignores-removals": {"joins"},
     "waits-for-wall-clock": OUTAGE | LEFT_BEHIND,
     "expires-by-wall-clock": WRONG_DATA,
     "lease-on-wall-clock": {"linearizable"} | OUTAGE | LEFT_BEHIND,
@@ -81,11 +80,14 @@ class DefaultTest(unittest.TestCase):
         held = {it["name"] for it in self.run_build("", 0)["claims"] if it["status"] == "held"}
         self.assertEqual({"linearizability", "durability", "progress", "one-leader", "convergence", "server-health", "recovery"} - held, set())
 
+    def test_ignores_removals(self):
+        self.assertIn("new-member-leads", self.run_build("ignores-removals", 2)["sentence"])
+
     def check(self, build):
         results = self.run_build(build, 1)
         failed = {it["name"] for it in results["checkers"] if it["verdict"] == "invalid"}
         self.assertTrue(failed & CHECKS[build], f"{failed}: {results['sentence']}")
 
 
-for each in {*BUILDS, *CHECKS}:
+for each in {*BUILDS, *CHECKS} - {"ignores-removals"}:
     setattr(DefaultTest, "test_" + each.replace("-", "_"), lambda self, build=each: self.check(build))
