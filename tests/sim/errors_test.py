@@ -57,7 +57,7 @@ class Histories(Case):
 
     def test_a_write_of_unknown_outcome_counts_only_if_a_read_shows_it(self):
         write = ("write", 1, "info", 1)
-        self.assertIn("no read showed one", self.check([write, ("read", None, "ok", None)], code=2))
+        self.assertIn("vacuous", self.check([write, ("read", None, "ok", None)], code=2))
         self.check([write, ("read", None, "ok", 7)], "--initial=7", code=2)
         self.check([write, ("read", None, "ok", 1)], code=0)
 
