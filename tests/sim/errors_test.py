@@ -27,7 +27,7 @@ class Errors(Store):
 class GrayFailures(Store):
     def silence_connections(self, flaw, facts, code):
         (self.home / "faults.toml").write_text(
-            '[[fault]]\nfault = "connection"\nkind = "hold"\nall = true\ntarget = "all"\nat = "2s"\nlasts = "65s"')
+            '[[fault]]\nfault = "connection"\nkind = "hold"\nall = true\ntarget = "all"\nat = "3s"\nlasts = "65s"')
         self.describe(flaw, f"{LEADER}facts.{facts}")
         self.play("--schedule=faults.toml", "--time-limit=70", "--rate=3", code=code)
 

@@ -101,9 +101,17 @@ class SlowFailover(Group):
 
 
 class TrustsConnections(Node):
-    """It never gives up a connection that has gone silent."""
+    """It connects to all peers at once, and never gives up a connection that has gone silent."""
+
+    def tick(self):
+        for link in self.links.values():
+            link.used = now()
+        super().tick()
 
     def send(self, peer, message):
+        for other in sorted({*self.peers} - {self.me, *self.routes}):
+            super().send(other, message)
+            self.routes[other].out = b""
         self.asked.pop(peer, None)
         super().send(peer, message)
 
