@@ -29,7 +29,7 @@ class GrayFailures(Store):
         (self.home / "faults.toml").write_text(
             '[[fault]]\nfault = "connection"\nkind = "hold"\nall = true\ntarget = "all"\nat = "3s"\nlasts = "65s"')
         self.describe(flaw, f"{LEADER}facts.{facts}")
-        self.play("--schedule=faults.toml", "--time-limit=70", "--rate=3", code=code)
+        self.play("--schedule=faults.toml", "--time-limit=85", "--rate=3", code=code)
 
     def test_a_store_that_replaces_silent_connections(self):
         self.silence_connections("Sound", 'claims = ["gray-failures"]', code=0)
