@@ -80,6 +80,8 @@ struct FaultEffects {
   // The nodes that it hit may be slow or fail, and nothing disturbs the others or their links.
   bool impairs_nodes = false;
   std::string_view injected_error{};  // With which it makes calls fail: "EIO".
+  // It disturbs only connections that are open, and no server: new connections work.
+  bool spares_new_connections = false;
 };
 
 // The effects that the fault of this record declares; none if no such fault is linked. The record

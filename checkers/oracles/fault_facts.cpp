@@ -46,7 +46,7 @@ bool corrupted_any_data(const FaultRecord& fault) {
 
 bool may_be_gray_failure(const FaultRecord& fault) {
   const FaultEffects effects = effects_of(fault);
-  return effects.impairs_nodes || fault.fault == "connection";
+  return effects.impairs_nodes || effects.spares_new_connections;
 }
 
 bool was_being_removed(const std::vector<FaultRecord>& faults, const std::string& node,

@@ -29,6 +29,9 @@ class ConnectionFault final : public Fault {
        "hit every connection that is open on the target links; those that open later work"},
   }};
 
+  static FaultEffects effects(const FaultRecord& /*record*/) {
+    return {.spares_new_connections = true};
+  }
   static FaultUses uses(const FaultRecord& /*record*/) {
     return {.colour = "#2a6496", .in_searches = true};
   }
