@@ -12,6 +12,8 @@ std::optional<Grounds> follows_unfinished_change(const OracleFinding& finding,
 std::optional<Grounds> follows_skewed_timers(const OracleFinding& finding, const RunEvidence& run);
 std::optional<Grounds> has_unproven_requests(const OracleFinding& finding, const RunEvidence& run);
 
+inline constexpr const char* declined_claim_rule = "declined-claim";
+
 // An outage under a gray failure, by what the system's file says of those.
 std::optional<Grounds> is_declined_gray_outage(const OracleFinding& finding,
                                                const RunEvidence& run);

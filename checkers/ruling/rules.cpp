@@ -69,7 +69,7 @@ constexpr auto all_rules = std::to_array<VerdictRule>({
      "a stack trace in a log that no known form calls uncaught"},
     {"short-stall", tolerates, is_of_kind<Incident::Kind::short_stall>,
      "an outage that lasted 7 s or more, but not long enough to fail a liveness check"},
-    {"declined-claim", tolerates, is_declined_gray_outage,
+    {declined_claim_rule, tolerates, is_declined_gray_outage,
      "an outage under a gray failure, if the system lacks `gray-failure-tolerance`"},
     {"manual-recovery", tolerates, is_of_kind<Incident::Kind::manual_recovery>,
      "an outage that clew ended by performing the recovery steps of the system's manual"},

@@ -5,6 +5,7 @@
 
 #include "checkers/oracles/fault_facts.h"
 #include "checkers/oracles/oracle.h"
+#include "checkers/ruling/fault_model_rules.h"
 #include "checkers/ruling/rules.h"
 #include "harness/analysis/claim_evidence.h"
 #include "harness/analysis/earlier_exam.h"
@@ -82,8 +83,12 @@ class ClaimTable {
       lower(claim, ClaimStatus::not_applicable,
             "this mode promises less: " + results_.promise.words);
     }
-    for (const Tolerated& it : verdict.tolerated)
+    for (const Tolerated& it : verdict.tolerated) {
       if (it.rule == known_issue_rule) lower(claim, ClaimStatus::waived, it.example);
+      if (it.rule == declined_claim_rule)
+        lower(claim_name::progress, ClaimStatus::not_applicable,
+              "the system does not promise it under a gray failure: " + it.example);
+    }
     if (const std::optional<Cause> doubt = doubt_of(results_, verdict))
       lower(claim, ClaimStatus::not_shown, *doubt);
   }
@@ -114,6 +119,7 @@ class ClaimTable {
     const std::string& reason =
         verdict.counterexamples.empty() ? verdict.reason : verdict.counterexamples.front().sentence;
     lower(claim, status, reason);
+    if (claim == claim_name::gray_failures) lower(claim_name::progress, status, reason);
     for (const RunFinding& finding : results_.findings) {
       if (finding.checker != verdict.checker || results_.system.empty()) continue;
       if (finding.diagnosis == "replica-divergence") lower(claim_name::convergence, status, reason);

@@ -21,11 +21,15 @@ bool has_operations(const RunOptions& options) {
   return options.workload == "register" && options.workload_options.has(operations_option);
 }
 
-// Runs with other faults, or in a mode that promises less, aim at something in particular.
+// Runs with other faults, or in a mode that promises less, aim at something in particular. So does
+// a short one without faults.
 bool is_default_run(const RunOptions& options, const System& system) {
+  const bool tests_only_operations =
+      options.nemesis == "none" && options.time_limit >= shortest_with_scenarios;
   return !options.is_given("workload") && !options.attach && !options.recorded_settings &&
          options.schedule.empty() &&
-         (options.nemesis == usual_nemesis || options.plays_scenarios_in_lab()) &&
+         (options.nemesis == usual_nemesis || options.plays_scenarios_in_lab() ||
+          tests_only_operations) &&
          !system.promise(true).weaker();
 }
 

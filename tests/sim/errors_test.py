@@ -38,6 +38,8 @@ class GrayFailures(Store):
         for facts, code in ('claims = ["gray-failures"]', 1), ('lacks = ["gray-failure-tolerance"]', 0), ("lacks = []", 2):
             with self.subTest(facts):
                 self.silence_connections("TrustsConnections", facts, code)
+                claims = json.loads((self.home / "store/latest/results.json").read_text())["claims"]
+                self.assertNotIn(next(it["status"] for it in claims if it["name"] == "progress"), ("held", "not-tested"))
 
     def test_a_claim_must_be_known_and_not_declined(self):
         for facts, message in (('{ claims = ["gray-failure"] }', "did you mean 'gray-failures'"),
