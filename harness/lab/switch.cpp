@@ -142,6 +142,28 @@ void Switch::stop_severing(const std::string& owner) {
   on_thread([&] { severed_.erase(owner); });
 }
 
+void Switch::disturb(const std::string& owner, const std::vector<std::pair<int, int>>& links,
+                     ConnectionTrouble trouble) {
+  if (!trouble.hits_all || trouble.kind != ConnectionTrouble::Kind::hold)
+    throw EnvironmentError(only_simulated);
+  on_thread([&] { silenced_.try_emplace(owner, links); });
+}
+
+std::string Switch::disturbed(const std::string& owner) {
+  bool has_hit = false;
+  on_thread([&] { has_hit = silenced_.contains(owner) && silenced_.at(owner).has_lost_any(); });
+  return has_hit ? "each node to its peers" : "";
+}
+
+void Switch::stop_disturbing(const std::string& owner) {
+  on_thread([&] {
+    if (const auto ended = silenced_.extract(owner))
+      ended.mapped().retransmit([this](int from, int to, std::span<const char> frame) {
+        lanes_.enter(link_index(from, to), frame);
+      });
+  });
+}
+
 void Switch::forget(int node, const std::vector<Flow>& flows) {
   on_thread([&] {
     forgotten_.add(node, flows);
@@ -270,6 +292,8 @@ void Switch::forward(int from, std::span<const char> frame) {
     if (!lanes_.at(link).hole && connections.intercept(from, to, frame)) return;
   for (auto& [owner, connection] : severed_)
     if (!lanes_.at(link).hole && connection.intercept(from, to, frame)) return;
+  for (auto& [owner, connections] : silenced_)
+    if (connections.intercept(from, to, frame)) return;
   lanes_.enter(link, frame);
 }
 

@@ -12,10 +12,12 @@
 #include <vector>
 
 #include "harness/capabilities/connection_reset.h"
+#include "harness/capabilities/simulated_faults.h"
 #include "harness/lab/capture.h"
 #include "harness/lab/forgotten_connections.h"
 #include "harness/lab/retransmissions.h"
 #include "harness/lab/severed_connection.h"
+#include "harness/lab/silenced_connections.h"
 #include "harness/lab/stranded_connections.h"
 #include "harness/network.h"
 #include "harness/node/lanes.h"
@@ -28,7 +30,10 @@ namespace clew {
 // through it and is treated as the link from the one to the other says, in force at the moment the
 // frame is read: see LinkLanes. When a cut ends, TCP goes on at once: see Retransmissions.
 // Thread-safe.
-class Switch final : public Network, public ResetsConnections, private LinkLanes::Exit {
+class Switch final : public Network,
+                     public ResetsConnections,
+                     public DisturbsOneConnection,
+                     private LinkLanes::Exit {
  public:
   // Borrows the ports' descriptors, by id; they must outlive the switch, as must `capture`.
   Switch(std::vector<int> ports, Rng rng, Capture* capture = nullptr);
@@ -54,6 +59,11 @@ class Switch final : public Network, public ResetsConnections, private LinkLanes
              std::uint32_t bytes) override;
   bool has_severed(const std::string& owner) override;
   void stop_severing(const std::string& owner) override;
+  // It can only hold them all.
+  void disturb(const std::string& owner, const std::vector<std::pair<int, int>>& links,
+               ConnectionTrouble trouble) override;
+  std::string disturbed(const std::string& owner) override;
+  void stop_disturbing(const std::string& owner) override;
 
   // See ForgottenConnections. The links from `node` must be cut.
   void forget(int node, const std::vector<Flow>& flows);
@@ -95,6 +105,7 @@ class Switch final : public Network, public ResetsConnections, private LinkLanes
   std::map<std::size_t, Retransmissions> retransmissions_;  // By link.
   std::map<std::string, StrandedConnections> stranded_;     // By owner.
   std::map<std::string, SeveredConnection> severed_;        // By owner.
+  std::map<std::string, SilencedConnections> silenced_;     // By owner.
   ForgottenConnections forgotten_;
   SendFrame tap_;
   std::uint64_t seen_ = 0;  // == done_, without the lock.

@@ -101,7 +101,8 @@ std::optional<Untested> FaultLimits::why_not(const FaultRecord& step) const {
   // Its target and its parameters can be changed to fit.
   const FaultRecord plain{
       .fault = step.fault, .kind = step.kind, .on = step.on, .until = step.until};
-  if (std::string why = why_impossible(plain, cluster_, system_); !why.empty())
+  if (std::string why = why_impossible(plain, cluster_, system_);
+      !why.empty() && !why_impossible(step, cluster_, system_).empty())
     return Untested{.why = std::move(why)};
   return std::nullopt;
 }

@@ -26,7 +26,8 @@ class ConnectionFault final : public Fault {
       {"delay", OptionSpec::Kind::duration, "200ms",
        "for delay: how late the connection's data arrives"},
       {"all", OptionSpec::Kind::flag, "",
-       "hit every connection that is open on the target links; those that open later work"},
+       "hit every connection that is open on the target links; those that open later work. With "
+       "hold, the lab can do this too"},
   }};
 
   static FaultEffects effects(const FaultRecord& /*record*/) {
@@ -41,7 +42,9 @@ class ConnectionFault final : public Fault {
     if (skip_ < 0 || skip_ > 1'000'000) throw UsageError("skip: must be between 0 and 1000000");
   }
 
-  std::vector<Need> needs() const override { return {Need::single_connections}; }
+  std::vector<Need> needs() const override {
+    return {hits_all_ ? Need::reset_connections : Need::single_connections};
+  }
   std::vector<std::string> kinds() const override { return {"hold", "delay", "reset"}; }
   std::vector<std::string> targets() const override { return link_targets(); }
   bool in_all() const override { return false; }
