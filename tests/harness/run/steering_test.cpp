@@ -48,7 +48,7 @@ class SteeringTest : public ::testing::Test, Asker {
                     [this](const FaultRecord& fault) { feedback_->service.see(fault); });
     steering_.emplace(
         run_, spec_, *faults_, *feedback_, [](const auto&, const auto&) {},
-        Steering::Findings{crashes_, [] {}});
+        Steering::Findings{crashes_, [] {}, [] { return false; }}, RoundPlayer::Waits{});
     steering_->start();
   }
 
