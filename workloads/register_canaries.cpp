@@ -1,5 +1,7 @@
 #include "workloads/register_canaries.h"
 
+#include <algorithm>
+
 #include "checkers/models/directory.h"
 #include "harness/records/key_kinds.h"
 #include "harness/systems/large_value.h"
@@ -9,6 +11,7 @@ namespace {
 
 // Of keys and values. The load never counts so far, and 32 bits still hold it.
 constexpr std::int64_t first_canary_number = 1'000'000'000;
+constexpr int racing_changes = 4;
 
 }  // namespace
 
@@ -56,6 +59,11 @@ std::vector<std::size_t> RegisterCanaries::used_in(const std::string& round) con
   return used;
 }
 
+bool RegisterCanaries::has_key(const std::string& key) const {
+  const std::lock_guard lock(mutex_);
+  return std::ranges::count(canaries_, key, &Canary::key) > 0;
+}
+
 Op RegisterCanaries::read_of(const Canary& canary) {
   if (canary.fate != Fate::deleted) return {.f = "read", .key = canary.key};
   return {.f = "get", .key = canary.key, .value = Directory::key_name(0)};
@@ -89,6 +97,10 @@ std::vector<Op> RegisterCanaries::operations(std::size_t canary, Use use) {
   if (use == Use::change && it.fate == Fate::deleted)
     return {{.f = "delete", .key = it.key, .value = Directory::key_name(0)}};
   std::vector<Op> all{write_of(it)};
+  for (int i = 0; use == Use::race && i < racing_changes; ++i) {
+    if (it.fate == Fate::swapped) all.push_back(swap_after(all.front()));
+    if (it.fate == Fate::counted || it.fate == Fate::appended) all.push_back(write_of(it));
+  }
   if (use == Use::chase) all.push_back(read_of(it));
   if (use == Use::chase ? has_cas_ : use == Use::change && it.fate == Fate::swapped)
     all.push_back(swap_after(all.front()));

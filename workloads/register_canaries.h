@@ -20,6 +20,7 @@ class RegisterCanaries final : public Canaries {
   std::size_t add_plain(const std::string& round) override;
   std::vector<std::size_t> add_large(const std::string& round) override;
   std::vector<std::size_t> used_in(const std::string& round) const override;
+  bool has_key(const std::string& key) const override;
   std::vector<Op> operations(std::size_t canary, Use use) override;
 
   std::vector<Op> final_reads() const;

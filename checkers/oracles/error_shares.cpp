@@ -7,7 +7,6 @@
 
 #include "checkers/oracles/duties.h"
 #include "checkers/oracles/stall_limit.h"
-#include "harness/net/protocol_error.h"
 #include "harness/records/expected_error.h"
 #include "harness/records/key_kinds.h"
 #include "harness/records/rejection.h"

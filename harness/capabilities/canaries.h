@@ -17,7 +17,8 @@ class Canaries {
     create,
     change,
     read,
-    chase  // A write, a read, and if there is one a CAS that expects the written value.
+    chase,  // A write, a read, and if there is one a CAS that expects the written value.
+    race    // A write, and then several changes that must not all start from its value.
   };
 
   virtual ~Canaries() = default;
@@ -28,6 +29,7 @@ class Canaries {
   virtual std::vector<std::size_t> add_large(const std::string& round) = 0;
   // Those of the round that some operation was made for.
   virtual std::vector<std::size_t> used_in(const std::string& round) const = 0;
+  virtual bool has_key(const std::string& key) const = 0;
   // To be sent in this order. Each call has new values, so no write is ever sent twice.
   virtual std::vector<Op> operations(std::size_t canary, Use use) = 0;
 };

@@ -2,6 +2,8 @@
 
 #include <string_view>
 
+#include "harness/records/expected_error.h"
+
 namespace clew {
 
 // The codes of responses that a client can never use. Like `compare_failed`, each is part of an
@@ -14,9 +16,6 @@ inline bool is_protocol_error(std::string_view error) {
   return error.find(malformed_response) != std::string_view::npos ||
          error.find(response_needs_length) != std::string_view::npos;
 }
-
-// Begins the error for a response that could be parsed, but is none that its request can have.
-inline constexpr const char* not_understood_error = "not understood: ";
 
 inline bool is_malformed(std::string_view error) {
   return error.starts_with(not_understood_error) ||

@@ -186,13 +186,18 @@ class ExamPlanner {
             std::ranges::all_of(asked_, is_round));
   }
 
+  static bool is_fault(const FaultRecord& step) {
+    const FaultEffects effects = effects_of(step);
+    return !effects.observes_only || !effects.clients_only;
+  }
+
   bool is_allowed(const FaultRecord& step) const {
     const FaultEffects effects = effects_of(step);
     const bool is_asked = std::ranges::any_of(asked_, [&](const FaultSpec& it) {
       return it.fault == step.fault && !it.of_all && (it.kind.empty() || it.kind == step.kind) &&
              (it.target.empty() || it.target == step.target);
     });
-    if (effects.observes_only && effects.clients_only) return true;
+    if (!is_fault(step)) return true;
     return has_all_scenarios() ? is_asked || !effects.clock_skew : is_asked && is_full_length();
   }
 
@@ -209,6 +214,9 @@ class ExamPlanner {
     if (!entry.targets.front().empty()) steps.front().target = entry.targets.front();
     if (!has_leader_ && !contains(experiment.needs, "votes")) aim_at_no_leader(steps, {});
     std::optional<Untested> unasked;
+    if (!has_all_scenarios() && !is_named(experiment) &&
+        std::ranges::none_of(steps, [this](const auto& it) { return is_fault(it) && is_allowed(it); }))
+      unasked = why_not_asked();
     for (const FaultRecord& step : steps) {
       const std::optional<Untested> obstacle = limits_.why_not(step);
       if (!obstacle && (is_allowed(step) || is_named(experiment))) continue;

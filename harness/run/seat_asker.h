@@ -27,11 +27,12 @@ class SeatAsker final : public Asker {
   }
 
   Op ask(const Node& node, Op op) override {
-    const bool adapts = canaries_ != nullptr;  // Some are of operations that only the workload has.
-    const Seat seat{.node = node.name, .connect = [this, &node, adapts] {
+    const bool is_canary = canaries_ != nullptr && canaries_->has_key(op.key);
+    const Seat seat{.node = node.name, .connect = [this, &node, is_canary] {
                       std::unique_ptr<Client> client = system_.connect(cluster_, node);
-                      return client && adapts ? workload_.adapt(std::move(client))
-                                              : std::move(client);
+                      if (!client || !is_canary) return client;
+                      client->lift_read_timeout();  // An experiment waits for its response.
+                      return workload_.adapt(std::move(client));
                     }};
     return runner_.ask(seat, std::move(op));
   }

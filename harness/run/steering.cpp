@@ -220,7 +220,8 @@ std::vector<FaultRecord> Steering::next_round(const std::stop_token& stop) {
   hold_load_for_experiments();
   // Until the last victim is back, the next one may be a loss that no system can bear.
   const std::deque<rounds::Round>& given = given_.remaining();
-  if (given.empty() ? has_open_experiments() : std::ranges::any_of(given.front(), awaits_failover))
+  if (given.empty() ? has_open_experiments() && !checks_recovery_  // Or it has waited for each.
+                    : std::ranges::any_of(given.front(), awaits_failover))
     await_failing_nodes(run_, feedback_.service, stop);
   if (stop.stop_requested()) return {};
   see_leaders_of_groups();

@@ -3,20 +3,21 @@
 #include <algorithm>
 #include <map>
 
-#include "checkers/oracles/claims.h"
 #include "harness/util/nearest.h"
 #include "harness/util/text.h"
 
 namespace clew {
 namespace {
 
+constexpr const char* gray_failures_claim = "gray-failures";
+
 // Each feature, with the families, faults, situations and claims that need it.
 const std::map<std::string, std::vector<std::string>>& features() {
   static const std::map<std::string, std::vector<std::string>> all{
       {"compaction", {"compaction", "compact", "defragment"}},
       {"equal-nodes", {}},  // See Roster::has_equal_nodes.
-      {"failover", {"election", "log-truncated", claim_name::gray_failures}},
-      {"gray-failure-tolerance", {claim_name::gray_failures}},
+      {"failover", {"election", "log-truncated", gray_failures_claim}},
+      {"gray-failure-tolerance", {gray_failures_claim}},
       {"independent-groups", {}},  // See Roster::groups_need_cluster.
       {"leader", {"election", "log-truncated"}},
       {"leases", {"leases", "overwrites", "expiry"}},
@@ -39,7 +40,7 @@ std::vector<std::string> feature_names() {
   return names;
 }
 
-std::vector<std::string> optional_claim_names() { return {claim_name::gray_failures}; }
+std::vector<std::string> optional_claim_names() { return {gray_failures_claim}; }
 
 bool lacks(const SystemFacts& facts, std::string_view name) {
   return std::ranges::any_of(features(), [&](const auto& feature) {

@@ -4,6 +4,7 @@
 //   change  the keys of this round are overwritten, swapped or deleted
 //   read    each target node is asked for all keys of this round
 //   chase   another node takes a write, and the target nodes are at once asked for it
+//   race    the target nodes get conflicting changes of one key at the same moment
 //
 // In a workload that has no canaries, it waits until the load has done the like.
 
@@ -42,7 +43,7 @@ class Canary final : public Fault, public EndsByItself {
   static constexpr std::array<OptionSpec, 2> options{{
       {"large", OptionSpec::Kind::flag, "", "for create: also write one value of the largest size"},
       {"may-fail", OptionSpec::Kind::flag, "",
-       "try until the heal, and accept that nothing succeeds"},
+       "for create: send each write once, all at the same time, and accept that they fail"},
   }};
 
   static FaultEffects effects(const FaultRecord& /*record*/) {
@@ -54,7 +55,7 @@ class Canary final : public Fault, public EndsByItself {
   explicit Canary(const Options& given)
       : is_large_(given.flag("large")), may_fail_(given.flag("may-fail")) {}
 
-  std::vector<std::string> kinds() const override { return {"create", "change", "read", "chase"}; }
+  std::vector<std::string> kinds() const override { return {"create", "change", "read", "chase", "race"}; }
   std::vector<std::string> targets() const override { return node_targets(); }
   bool in_all() const override { return false; }
   bool asks_clients() const override { return true; }
@@ -65,7 +66,8 @@ class Canary final : public Fault, public EndsByItself {
     use_ = order.kind == "create"   ? Use::create
            : order.kind == "change" ? Use::change
            : order.kind == "read"   ? Use::read
-                                    : Use::chase;
+           : order.kind == "race" ? Use::race
+ : Use::chase;
     targets_ = with_clients(arena, pick_nodes(arena, order.target, rng, deadline));
     std::ranges::copy_if(client_nodes(arena.system, arena.cluster), std::back_inserter(others_),
                          [this](const Node& it) { return !is_target(it); });
@@ -99,7 +101,7 @@ class Canary final : public Fault, public EndsByItself {
   Canary& operator=(const Canary&) = delete;
   ~Canary() override {
     stopping_.request_stop();
-    chaser_ = {};  // First, as it starts the others.
+    script_ = {};  // First, as it starts the others.
   }
 
  private:
@@ -113,7 +115,18 @@ class Canary final : public Fault, public EndsByItself {
   void start(const std::string& round) {
     if (use_ == Use::chase) {
       unfinished_ = 1;
-      chaser_ = thread_for([this, canary = canaries_->add_plain(round)] { chase(canary); });
+      script_ = thread_for([this, canary = canaries_->add_plain(round)] { chase(canary); });
+      return;
+    }
+    if (use_ == Use::race) {
+      unfinished_ = 1;
+      script_ = thread_for([this, own = canaries_->add_each_kind(round)] { race(own); });
+      return;
+    }
+    if (may_fail_) {  // A second try would cover a first one that takes effect after all.
+      for (const Node& node : targets_)
+        for (const std::size_t canary : canaries_->add_each_kind(round))
+          send_aside(node, canaries_->operations(canary, Use::create).front());
       return;
     }
     unfinished_ = std::ssize(targets_);
@@ -151,6 +164,10 @@ class Canary final : public Fault, public EndsByItself {
     return done.kind == Kind::ok;
   }
 
+  void send_aside(const Node& node, const Op& op) {
+    workers_.push_back(thread_for([this, &node, op] { send(node, op); }));
+  }
+
   bool pause(int failures) {
     return sleep_for(std::min(canary_backoff * failures, longest_canary_backoff), stop_);
   }
@@ -185,6 +202,7 @@ class Canary final : public Fault, public EndsByItself {
                                  asker_->all_read_since(began_) && has_any_finished();
         if (send(node, canaries_->operations(canary, Use::read).front())) {
           has_served = true;
+          failures = 0;
           break;
         }
         if (is_last_try) return finish(false);
@@ -198,20 +216,38 @@ class Canary final : public Fault, public EndsByItself {
     return finished_ > 0;
   }
 
+  // Until one of `nodes` takes the first of the canary's operations, or a stop. Returns them all.
+  std::vector<Op> write_first(std::size_t canary, const std::vector<Node>& nodes, std::size_t& turn) {
+    for (;; ++turn) {
+      std::vector<Op> ops = canaries_->operations(canary, use_);
+      if (send(nodes[turn % nodes.size()], ops.front()) ||
+          !pause(static_cast<int>(turn / nodes.size())))
+        return ops;
+    }
+  }
+
+  // Half of the changes go to the node that took the write, in case no other takes any.
+  void race(const Numbers& own) {
+    std::size_t turn = 0;
+    for (const std::size_t canary : own) {
+      const std::vector<Op> ops = write_first(canary, targets_, turn);
+      if (stop_.stop_requested()) return;
+      for (std::size_t i = 1; i < ops.size(); ++i)
+        send_aside(targets_[(turn + (i % 2 == 1 ? 0 : i / 2)) % targets_.size()], ops[i]);
+      workers_.clear();
+    }
+    finish(true);
+  }
+
   void chase(std::size_t canary) {
     // A write during the election would wait for its timeout.
     while (!asker_->changed_since(began_))
       if (!sleep_for(poll_pause(canary_backoff / 4, Clock::now() - began_), stop_)) return;
     const std::vector<Node>& writers = others_.empty() ? targets_ : others_;
-    std::vector<Op> ops;
-    for (std::size_t turn = 0;; ++turn) {
-      ops = canaries_->operations(canary, Use::chase);
-      if (send(writers[turn % writers.size()], ops.front())) break;
-      if (!pause(static_cast<int>(turn / writers.size()))) return;
-    }
+    std::size_t turn = 0;
+    const std::vector<Op> ops = write_first(canary, writers, turn);
     const auto send_to_targets = [this](const Op& op) {
-      for (const Node& node : targets_)
-        workers_.push_back(thread_for([this, &node, op] { send(node, op); }));
+      for (const Node& node : targets_) send_aside(node, op);
     };
     if (stop_.stop_requested()) return;
     for (std::size_t i = 1; i < ops.size(); ++i) send_to_targets(ops[i]);
@@ -235,7 +271,7 @@ class Canary final : public Fault, public EndsByItself {
   std::string error_{};
 
   std::deque<std::jthread> workers_{};  // Last: they end before the rest goes.
-  std::jthread chaser_{};
+  std::jthread script_{};
 };
 
 const Register<Fault, Canary> canary_registered;

@@ -110,6 +110,7 @@ TEST(ExploreTally, ARunThatWasOnlySlowIsCutOff) {
 
 TEST(ExploreTally, OneAbnormalRunMakesASearchUnknownAndAnEmptyOneDoesNot) {
   Exploration search = with_three_passes();
+  search.claims = {{.name = "linearizability", .status = ClaimStatus::held}};
   ChildRun empty{.outcome = ChildOutcome::unknown, .exit_code = 2};
   empty.results = Results{.sentence = "no fault took effect"};
   count_run(search, {}, empty, command);

@@ -147,6 +147,24 @@ class FollowersCompareAlone(Group):
             self.answer(client, 409, None)
 
 
+class ComparesEarly(Group):
+    def on_request(self, peer, client, method, key, value):
+        if method != "POST" or not self.leads():
+            super().on_request(peer, client, method, key, value)
+        elif self.cells.get(key) == value[0]:
+            super().on_request(peer, client, "PUT", key, value[1])
+        else:
+            self.answer(client, 409, None)
+
+
+class FailsPendingWrites(Group):
+    def step_down(self):
+        for _, client, command in self.log[self.commit - self.base + 1:] if self.leads() else ():
+            if command:
+                self.answer(client, 503, "no leader")
+        super().step_down()
+
+
 class NoTruncation(Group):
     def save(self, start=None, entries=()):
         super().save(None, entries[self.last() + 1 - start:] if start else entries)

@@ -30,6 +30,8 @@ BUILDS = {
     "all-killed": ["restart-loses-deletes", "restart-cuts-values"],
     "stale-candidate": ["votes-for-any-log"],
     "all-campaign": ["votes-twice"],
+    "writes-race": ["compares-early"],
+    "followers-paused": ["fails-pending-writes"],
     "follower-lags": ["followers-read-alone", "followers-compare-alone"],
     "deposed-leads": ["no-truncation"],
     "snapshot-leads": ["snapshot-keeps-deleted"],

@@ -53,6 +53,8 @@ CHECKS = {
     "second-restart-loses-all": FORGETFUL | {"crash-states"},
     "votes-for-any-log": WRONG_DATA,
     "votes-twice": FORGETFUL,
+    "compares-early": {"linearizable"},
+    "fails-pending-writes": WRONG_DATA,
     "followers-read-alone": {"linearizable"},
     "followers-compare-alone": {"linearizable"},
     "no-truncation": WRONG_DATA,

@@ -43,6 +43,7 @@ class Errors : public ::testing::Test {
       op.time += milliseconds(5);
       op.kind = Kind::ok;
       flaw(op, i / 18 + i % 18 / 3);
+      ops.back().f = op.f;
       ops.push_back(op);
     }
     std::ranges::stable_sort(ops, {}, &Op::time);
@@ -101,7 +102,7 @@ TEST_F(Errors, AnOccasionalErrorIsNone) {
     if (turn % 11 == 0) break_it(op);
   };
   EXPECT_FALSE(check(120, seldom));
-  EXPECT_FALSE(goes_on_after(20, seldom));
+  EXPECT_FALSE(goes_on_after(21, seldom));
 }
 
 TEST_F(Errors, TheFindingNamesTheNodeGroupAndOperation) {

@@ -136,7 +136,7 @@ TEST(FaultEffects, AnExistingClusterGetsOnlyFaultsThatDeclareToSpareIt) {
   for (const auto& [name, entry] : FaultRegistry::instance().entries())
     if (why_impossible({.fault = std::string(name)}, CapableExistingCluster(), Sleepers()).empty())
       allowed.insert(name);
-  EXPECT_EQ(allowed, (std::set<std::string_view>{"ask", "client-pause", "connectivity", "mark",
+  EXPECT_EQ(allowed, (std::set<std::string_view>{"ask", "canary", "client-pause", "connectivity", "mark",
                                                  "partition", "write-pause"}));
 }
 

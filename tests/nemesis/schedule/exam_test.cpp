@@ -88,7 +88,7 @@ TEST(ExamRounds, AMissIsRepeatedAfterTheOthersAndForLongerAndThenStaysOpen) {
   Names order;
   for (Round round = draw_from(exam); !round.empty(); round = draw_from(exam)) {
     order.push_back(round_of(round[0]));
-    if (round[0].fault == "hold") lengths.push_back(round[0].planned_heal);
+    if (round.size() > 1) lengths.push_back(round[1].lasts);
     play(exam, round, "held");
   }
   EXPECT_EQ(order,

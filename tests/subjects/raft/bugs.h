@@ -80,6 +80,7 @@ enum class Bug : std::uint8_t {
   expires_by_wall_clock,
   lease_on_wall_clock,
   no_connection_timeout,
+  fails_pending_writes,
 };
 
 struct BugInfo {
@@ -199,6 +200,9 @@ inline constexpr std::array missing_mechanisms{
             "a follower serves reads from its own state"},
     BugInfo{Bug::followers_compare_alone, "followers-compare-alone",
             "a follower decides a CAS on its own state"},
+    BugInfo{Bug::compares_too_early, "compares-early", "a CAS is a read, and then a write"},
+    BugInfo{Bug::fails_pending_writes, "fails-pending-writes",
+            "a node that does not lead refuses the writes that it still waits for"},
     BugInfo{Bug::no_truncation, "no-truncation", "a follower never drops conflicting entries"},
     BugInfo{Bug::snapshot_keeps_deleted, "snapshot-keeps-deleted",
             "a follower that installs a snapshot keeps the keys that it lacks"},

@@ -70,8 +70,10 @@ void Replica::tick(Time now) {
   consensus_.tick(now);
   for (auto it = waiting_.begin(); it != waiting_.end();) {
     Waiting& waiting = it->second;
-    if (now >= waiting.since + give_up_after) {
-      answer(waiting.client, Answer::Kind::unknown);
+    const bool refuses = settings_.errs(
+        Bug::fails_pending_writes, !consensus_.leads() && now >= waiting.since + ask_again_after);
+    if (refuses || now >= waiting.since + give_up_after) {
+      answer(waiting.client, refuses ? Answer::Kind::refused : Answer::Kind::unknown);
       it = waiting_.erase(it);
       continue;
     }
