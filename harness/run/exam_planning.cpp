@@ -215,7 +215,8 @@ class ExamPlanner {
     if (!has_leader_ && !contains(experiment.needs, "votes")) aim_at_no_leader(steps, {});
     std::optional<Untested> unasked;
     if (!has_all_scenarios() && !is_named(experiment) &&
-        std::ranges::none_of(steps, [this](const auto& it) { return is_fault(it) && is_allowed(it); }))
+        std::ranges::none_of(steps,
+                             [this](const auto& it) { return is_fault(it) && is_allowed(it); }))
       unasked = why_not_asked();
     for (const FaultRecord& step : steps) {
       const std::optional<Untested> obstacle = limits_.why_not(step);

@@ -55,7 +55,9 @@ class Canary final : public Fault, public EndsByItself {
   explicit Canary(const Options& given)
       : is_large_(given.flag("large")), may_fail_(given.flag("may-fail")) {}
 
-  std::vector<std::string> kinds() const override { return {"create", "change", "read", "chase", "race"}; }
+  std::vector<std::string> kinds() const override {
+    return {"create", "change", "read", "chase", "race"};
+  }
   std::vector<std::string> targets() const override { return node_targets(); }
   bool in_all() const override { return false; }
   bool asks_clients() const override { return true; }
@@ -66,8 +68,8 @@ class Canary final : public Fault, public EndsByItself {
     use_ = order.kind == "create"   ? Use::create
            : order.kind == "change" ? Use::change
            : order.kind == "read"   ? Use::read
-           : order.kind == "race" ? Use::race
- : Use::chase;
+           : order.kind == "race"   ? Use::race
+                                    : Use::chase;
     targets_ = with_clients(arena, pick_nodes(arena, order.target, rng, deadline));
     std::ranges::copy_if(client_nodes(arena.system, arena.cluster), std::back_inserter(others_),
                          [this](const Node& it) { return !is_target(it); });
@@ -217,7 +219,8 @@ class Canary final : public Fault, public EndsByItself {
   }
 
   // Until one of `nodes` takes the first of the canary's operations, or a stop. Returns them all.
-  std::vector<Op> write_first(std::size_t canary, const std::vector<Node>& nodes, std::size_t& turn) {
+  std::vector<Op> write_first(std::size_t canary, const std::vector<Node>& nodes,
+                              std::size_t& turn) {
     for (;; ++turn) {
       std::vector<Op> ops = canaries_->operations(canary, use_);
       if (send(nodes[turn % nodes.size()], ops.front()) ||

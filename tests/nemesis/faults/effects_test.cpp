@@ -136,8 +136,8 @@ TEST(FaultEffects, AnExistingClusterGetsOnlyFaultsThatDeclareToSpareIt) {
   for (const auto& [name, entry] : FaultRegistry::instance().entries())
     if (why_impossible({.fault = std::string(name)}, CapableExistingCluster(), Sleepers()).empty())
       allowed.insert(name);
-  EXPECT_EQ(allowed, (std::set<std::string_view>{"ask", "canary", "client-pause", "connectivity", "mark",
-                                                 "partition", "write-pause"}));
+  EXPECT_EQ(allowed, (std::set<std::string_view>{"ask", "canary", "client-pause", "connectivity",
+                                                 "mark", "partition", "write-pause"}));
 }
 
 TEST(FaultEffects, DependOnKindParametersAndOutcome) {

@@ -199,7 +199,8 @@ TEST(Schedule, AllIsEveryFaultThereIs) {
 TEST(Schedule, AnUnknownFaultOrTargetIsToldWithTheNearestName) {
   EXPECT_EQ(
       error_of("pasue"),
-      "--nemesis: unknown fault 'pasue'; did you mean 'pause'? known: absent-learner, ask, canary, churn, "
+      "--nemesis: unknown fault 'pasue'; did you mean 'pause'? known: absent-learner, ask, canary, "
+      "churn, "
       "client-pause, "
       "clock, compact, connection, connectivity, cpu, damage, defragment, disk, elect, erase, "
       "fill-log, flood, "
