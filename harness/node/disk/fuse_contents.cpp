@@ -107,8 +107,8 @@ void do_write(fuse_req_t request, fuse_ino_t inode, const char* bytes, std::size
   const FileRange wanted{at, at + static_cast<off_t>(count)};
   const ssize_t written = server.disk.write(fd_of(info), bytes, count, at);
   if (written < 0) {
-    if (written == -EIO && is_buffered && is_mapped_by(caller_of(request), *file))
-      server.pages.on_failed_write(*file, wanted);
+    if (is_buffered)
+      server.pages.on_failed_write(*file, wanted, is_mapped_by(caller_of(request), *file));
     server.crashes.after_landmark("a failed write to " + server.path_of(fd_of(info)), true);
     return void(fuse_reply_err(request, static_cast<int>(-written)));
   }

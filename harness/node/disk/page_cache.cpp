@@ -47,15 +47,16 @@ void PageCache::on_fsync(Inode& file) const {
   if (is_due(file)) drop(file);
 }
 
-// The kernel has the bytes in its cache, where a memory map would show them although they never
-// reach the disk. On a thread, since a page that no map has may be locked until we respond.
-void PageCache::on_failed_write(const Inode& file, FileRange range) const {
+// The kernel has the bytes in its cache, where a reader would see them although they never reach
+// the disk. On a thread, since a page that no map has may be locked until we respond.
+void PageCache::on_failed_write(Inode& file, FileRange range, bool is_mapped) const {
+  file.may_have_rotten_pages = true;  // In case the file is opened before the thread has run.
   std::packaged_task<void()> task([session = session_, id = file.id, range] {
     fuse_lowlevel_notify_inval_inode(session, id, range.from, range.to - range.from);
   });
   const std::future<void> dropped = task.get_future();
   std::thread(std::move(task)).detach();
-  dropped.wait_for(std::chrono::milliseconds(50));
+  if (is_mapped) dropped.wait_for(std::chrono::milliseconds(50));
 }
 
 // Unlike syncfs(), close() waits for FUSE's writeback. A child does that, without our end of the

@@ -29,7 +29,7 @@ class PageCache {
   void on_read(Inode& file) const;
   void on_buffered_write(Inode& file, FileRange written) const;
   void on_fsync(Inode& file) const;
-  void on_failed_write(const Inode& file, FileRange range) const;
+  void on_failed_write(Inode& file, FileRange range, bool is_mapped) const;
 
   // The disk has changed behind the kernel's back, and the file's writers are dead.
   void drop(const Inode& file) const { drop(file, {}); }

@@ -380,6 +380,22 @@ TEST(FuseDisk, AFailedWriteDoesNotShowInAMemoryMap) {
   });
 }
 
+// Else a restarted server appends behind a record that is on no disk.
+TEST(FuseDisk, AFailedWriteDoesNotShowToTheNextReader) {
+  CLEW_NEEDS_FUSE();
+  on_a_disk([](FuseDisk& disk, const fs::path& data) {
+    const std::string old(1 << 20, 'o'), record(10'000, 'n');
+    write_text(data / "log", old, true);
+    disk.set({.write_error = 1});
+    for (const std::size_t count : {std::size_t{10}, std::size_t{4096}, record.size()})
+      for (const off_t at : {0, 100, 4090}) {
+        ASSERT_TRUE(read_text(data / "log") == old);
+        EXPECT_EQ(::pwrite(open_file(data / "log").get(), record.data(), count, at), -1);
+        ASSERT_TRUE(read_text(data / "log") == old) << count << " bytes at " << at;
+      }
+  });
+}
+
 TEST(FuseDisk, FstatWorksOnAFileThatWasRemovedOrReplaced) {
   CLEW_NEEDS_FUSE();
   on_a_disk([](FuseDisk& /*disk*/, const fs::path& data) {
