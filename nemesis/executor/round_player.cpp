@@ -64,6 +64,7 @@ std::vector<FaultRecord> RoundPlayer::play(std::vector<FaultRecord> round,
   while (lanes_.size() > most_old_threads) lanes_.pop_front();
   late_ = Nanos{0};
   std::vector<Lane*> steps;
+  steps.reserve(round.size());
   for (std::size_t i = 0; i < round.size(); ++i) steps.push_back(&start_lane({first + i}, nullptr));
   const auto stop_all = [&steps] {
     for (Lane* step : steps) step->thread.request_stop();

@@ -18,7 +18,7 @@ constexpr std::array status_order{ClaimStatus::violated,   ClaimStatus::waived,
 
 // Nobody should read "not tested: linearizability" as if the history had not been checked.
 std::string name_in_line(const Claim& claim) {
-  const std::string name = plain(claim.name, 40);
+  std::string name = plain(claim.name, 40);
   if (claim.status == ClaimStatus::held) return name + " (" + grouped(claim.count) + ")";
   if (claim.status == ClaimStatus::not_tested && claim.count > 0 &&
       claim.name == claim_name::linearizability)

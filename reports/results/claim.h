@@ -24,9 +24,9 @@ std::optional<ClaimStatus> claim_status(std::string_view name);
 struct Claim {
   std::string name{};
   ClaimStatus status = ClaimStatus::not_tested;
-  std::uint64_t count = 0;  // Its evidence.
-  std::string counted{};    // "keys read back after crashes"
-  std::string reason{};     // Why it is not held.
+  std::uint64_t count = 0;                 // Its evidence.
+  std::string counted{};                   // "keys read back after crashes"
+  std::string reason{};                    // Why it is not held.
   std::vector<std::string> experiments{};  // Those that were met.
 };
 

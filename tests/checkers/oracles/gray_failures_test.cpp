@@ -12,7 +12,7 @@ using std::chrono::seconds;
 History outage_until(int end) {
   std::vector<Op> ops;
   for (int second = 0; second < 120; ++second) {
-    Op op{.index = 2 * second,
+    Op op{.index = 2L * second,
           .time = seconds(second),
           .process = second,
           .f = "write",
