@@ -60,7 +60,7 @@ TEST(OtherSystems, ZookeeperIsLinearizableBehindAMajority) {
 {id = "cut", fault = "partition", target = "leader", at = "1s", lasts = "3s"},
 {fault = "kill", target = "leader", on = {ack = "write", node = "hit:cut", after = "cut", count = 20}, lasts = "2s"}])";
   expect_run({"zookeeper", "--schedule", folder.path() / "in-turn.toml", "--time-limit", "12"}, 0,
-             "claims held: linearizability");  // It may meet a waived bug.
+             "the history is linearizable");  // It may meet a waived bug.
 }
 
 TEST(OtherSystems, WhatAServerOfZookeeperReadsAloneIsAsOldAsItPromises) {
@@ -99,7 +99,7 @@ TEST(OtherSystems, ServicesOfConsulAreFoundAndGoneInTime) {
 
 TEST(OtherSystems, WatchesOfZookeeperFireBeforeAnythingLaterIsSeen) {
   expect_run({"zookeeper", "--consistency=watch", "--nemesis=partition", "--time-limit=6"}, 0,
-             "claims held: linearizability");
+             "the history is linearizable");
 }
 
 TEST(OtherSystems, TokensGrowWhereLocksExpireUnderTheirHolders) {

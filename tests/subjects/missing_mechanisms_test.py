@@ -63,7 +63,7 @@ CHECKS = {
     "waits-for-wall-clock": OUTAGE | LEFT_BEHIND,
     "expires-by-wall-clock": WRONG_DATA,
     "lease-on-wall-clock": {"linearizable"} | OUTAGE | LEFT_BEHIND,
-    "no-connection-timeout": OUTAGE,
+    "no-connection-timeout": {"gray-failures"},
 }
 # Only crash states tear a write in a default test, and the simulator has none.
 NEEDS_LAB = {"no-torn-write-recovery"}
