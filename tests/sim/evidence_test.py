@@ -39,7 +39,7 @@ def rounds_of(results):
 class Failover(Store):
     def test_a_correct_store_gets_each_fault_of_the_leader_and_ends_in_time(self):
         results = self.check("Sound", "--time-limit=30", code=0)
-        held = [it for it in results["faults"] if it["id"].startswith(("leader-", "calibration")) and it.get("saw_until") and it["fault"] != "canary"]
+        held = [it for it in results["faults"] if it["id"].startswith(("leader-", "calibration")) and it.get("saw_until") and it["fault"] not in ("canary", "hold")]
         self.assertEqual({(it["fault"], it["target"]) for it in held},
                          {("kill", "leader"), ("partition", "leader"), ("pause", "leader")})
         self.assertLessEqual({"clock-behind", "clock-ahead", "clock-lease"}, rounds_of(results))
@@ -71,7 +71,7 @@ class Clocks(Store):
         self.assert_found(self.check("LatestStampWins", "--fail-fast", code=1), "cas-register")
 
     def test_a_lease_on_the_wall_clock(self):
-        self.assert_found(self.check("WallClockLease", "--fail-fast", code=1), "stale-read")
+        self.assert_found(self.check("WallClockLease", "--fail-fast", code=1), ":clock.")
 
     def test_a_system_may_need_synchronized_clocks(self):
         lines = LEADER + '\nfacts.lacks = ["skew-tolerance"]'

@@ -44,12 +44,15 @@ class Store(Case):
 
 class Claims(Store):
     def test_a_sound_store_passes_with_each_leader_hit(self):
-        said = self.clew("Sound", "--nodes=5", "--time-limit=45", code=0, tables=LISTED + KEYS + LOG + STATE)
+        self.clew("Sound", "--nodes=5", "--time-limit=45", code=0, tables=LISTED + KEYS + LOG + STATE)
         groups = self.results()["groups"]
         self.assertEqual([it["name"] for it in groups], ["1", "2", "3", "4"])
         self.assertEqual(groups[0]["replicas"], ["n2", "n3", "n4"])
         self.assertTrue(all(it["aimed"] and it["leader_hits"] and it["keys"] and it["logged_elections"] for it in groups), groups)
-        self.assertRegex(said, "claims held:.*one-leader.*convergence|claims held:.*convergence.*one-leader")
+        evidence = {it["name"]: it["count"] for it in self.results()["claims"]}
+        self.assertTrue(evidence["one-leader"] and evidence["convergence"], evidence)
+        first = self.results()["coverage"]["exam"]["experiments"][0]
+        self.assertEqual((first["status"], first["met_cases"]), ("met", len(groups)))
 
     def test_a_group_that_needs_one_node(self):
         self.assertIn(f"No write of group {FAULTY} succeeded", self.clew("NeedsOneNode", code=1))
@@ -59,7 +62,8 @@ class Claims(Store):
         self.assertRegex(said, f"n3 served no (read|write) of group {FAULTY}")
 
     def test_without_a_map_its_keys_are_the_finding(self):
-        said = self.clew("NeedsOneNode", self.schedule("kill", "n3", "90s"), "--time-limit=95", code=1, tables=NAMED)
+        # The 60 s begin only when one of the few busy keys falls into that group.
+        said = self.clew("NeedsOneNode", self.schedule("kill", "n3", "150s"), "--time-limit=155", code=1, tables=NAMED)
         self.assertRegex(said, r"No write of key \S+ succeeded")
         self.assertIn(EACH_NODE, self.gaps())
 
