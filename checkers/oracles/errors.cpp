@@ -72,9 +72,10 @@ class ErrorScan final : public OracleScan {
   }
 
  private:
-  // Such as a key that cannot be written. A waiver or a promise that covers it may not cover this.
+  // Such as a key that cannot be written. A waiver of that covers this only if no request
+  // succeeded.
   bool is_reported_as_stall(const FailingRequests& seen) const {
-    return run_.waivers.issues.empty() &&
+    return (run_.waivers.issues.empty() || seen.errors == seen.tries) &&
            std::ranges::any_of(run_.verdicts, [&](const Verdict& it) {
              return it.outcome == Outcome::invalid && !it.by_promise &&
                     it.reason.find("'" + excerpt(seen.error) + "'") != std::string::npos;

@@ -366,6 +366,9 @@ class Membership final : public Fault {
       const auto gone =
           std::ranges::find_if(open, [&](const Newcomer* each) { return each->has_left(members); });
       if (gone == open.end()) return;
+      // One that has not learned of the removals could win an election with the empty node's vote.
+      for (const Newcomer* each : open)
+        if (each != *gone && each->has_left(members)) each->keep_down(arena, deadline);
       (*gone)->join(arena, false, deadline);
       open.erase(gone);
     }
