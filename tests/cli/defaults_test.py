@@ -175,7 +175,7 @@ class SlowStore(Case):
 
     def test_a_slow_restart_does_not_hold_back_all_faults(self):
         self.serve(start="time.sleep(12)")
-        output = self.simulate(0, "--time-limit=70", "--nemesis-interval=2s", "--rate=10")
+        output = self.simulate(0, "--time-limit=55", "--nemesis-interval=2s", "--rate=10")
         self.assertGreaterEqual(sum(fault["verified"] for fault in self.results()["faults"]), 4)
         self.assertRegex(output, r"This run shows little: .*To test it: \S+ test my.toml .* --time-limit \d+m\n")
 
