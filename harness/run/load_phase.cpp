@@ -86,9 +86,14 @@ bool LoadPhase::await_write(bool was_repaired, const std::stop_token& stop) {
       setting_.outlasts_outages && !was_repaired &&
       std::max(last + setting_.writes.idle_time(setting_.now()), last_heal()) + longest <
           setting_.now();
-  send_slowly_while(is_silent,
-                    (had_its_time ? notable_outage : longest) + 2 * setting_.runner.op_timeout(),
-                    stop);
+  const Nanos limit = (had_its_time ? notable_outage : longest) + 2 * setting_.runner.op_timeout();
+  // The checks count only the time in which a write was pending.
+  const auto counted_time = [&] {
+    const Nanos now = setting_.now();
+    return now - setting_.writes.idle_time(now);
+  };
+  const Nanos end = counted_time() + limit;
+  send_slowly_while([&] { return is_silent() && counted_time() < end; }, 2 * limit, stop);
   return !is_silent() || stop.stop_requested();
 }
 

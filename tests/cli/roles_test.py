@@ -64,7 +64,7 @@ class Case(StoreCase):
 
 class Roles(Case):
     def test_a_default_run_cuts_the_roles_apart_and_hits_each_leader(self):
-        results = self.play(TWO_ROLES, "--time-limit=40")
+        results = self.play(TWO_ROLES, "--time-limit=59")
         hits = {it["target"]: it["hit"] for it in reversed(results["faults"])}
         self.assertLess(set(hits["leader"]["nodes"]), STORES)
         self.assertLess(set(hits["leader@coordinator"]["nodes"]), COORDINATORS)
@@ -165,7 +165,7 @@ class DefaultFaults(Case):
         return {it["fault"].replace("power-loss", "kill") for it in results["faults"] if it["verified"]}
 
     def test_a_system_without_a_leader_gets_the_rounds_that_need_none(self):
-        results = self.play(file_with(ALIKE | {"[leader]": None}), "--nodes=3", "--time-limit=40")
+        results = self.play(file_with(ALIKE | {"[leader]": None}), "--nodes=3", "--time-limit=60")
         self.assertLessEqual({"partition", "kill", "pause"}, self.kinds(results))
         rounds = {it["id"].split("#")[0] for it in results["faults"] if "/" in it["id"]}
         self.assertLessEqual({"leader-cut", "minority-away", "all-clocks-behind"}, rounds)
@@ -181,4 +181,4 @@ class DefaultFaults(Case):
         for seconds in 8, 35:
             file = file_with(ALIKE | {"[facts]": f'slowest-start = "{seconds + 5}s"'}).replace(
                 'command = ["python3"', f"command = ['sh', '-c', 'sleep {seconds}; exec \"$@\"', 'sh', 'python3'")
-            self.assertLessEqual({"partition", "kill", "pause"}, self.kinds(self.play(file, "--nodes=3", "--time-limit=40")))
+            self.assertLessEqual({"partition", "kill", "pause"}, self.kinds(self.play(file, "--nodes=3", "--time-limit=60")))
