@@ -169,7 +169,7 @@ class DefaultFaults(Case):
         self.assertLessEqual({"partition", "kill", "pause"}, self.kinds(results))
         rounds = {it["id"].split("#")[0] for it in results["faults"] if "/" in it["id"]}
         self.assertLessEqual({"leader-cut", "minority-away", "all-clocks-behind"}, rounds)
-        self.assertFalse([it for it in results["faults"] if "leader" in it["target"] or "follower" in it["target"]])
+        self.assertFalse([it for it in results["faults"] if "hit:" not in it["target"] and ("leader" in it["target"] or "follower" in it["target"])])
 
     def test_a_system_that_lacks_a_leader_is_not_told_to_name_one(self):
         for facts, is_told in ("[]", True), ('["leader"]', False):

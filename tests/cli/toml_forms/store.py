@@ -40,6 +40,9 @@ class Node:
             file.flush()
             os.fsync(file.fileno())
         os.rename(self.file + ".new", self.file)
+        folder = os.open(os.path.dirname(self.file), os.O_RDONLY)
+        os.fsync(folder)
+        os.close(folder)
 
     def voters(self):
         return [name for name in self.state["members"] if name not in self.state["learners"]]
