@@ -181,4 +181,4 @@ class DefaultFaults(Case):
         for seconds in 8, 35:
             file = file_with(ALIKE | {"[facts]": f'slowest-start = "{seconds + 5}s"'}).replace(
                 'command = ["python3"', f"command = ['sh', '-c', 'sleep {seconds}; exec \"$@\"', 'sh', 'python3'")
-            self.assertLessEqual({"partition", "kill", "pause"}, self.kinds(self.play(file, "--nodes=3", "--time-limit=60")))
+            self.assertLessEqual({"partition", "kill", "pause"}, self.kinds(self.play(file, "--nodes=3", "--time-limit=59")))

@@ -31,10 +31,11 @@ class Node:
         with contextlib.suppress(FileNotFoundError), open(self.file) as file:
             self.term, self.vote, self.state = json.load(file)
         self.round, self.acknowledged, self.links, self.tasks = 0, {}, {}, {}
-        self.tries = 0
+        self.tries, self.is_saved = 0, True
         self.news = asyncio.Condition()
 
     def save(self):
+        self.is_saved = False
         with open(self.file + ".new", "w") as file:
             json.dump([self.term, self.vote, self.state], file)
             file.flush()
@@ -43,6 +44,7 @@ class Node:
         folder = os.open(os.path.dirname(self.file), os.O_RDONLY)
         os.fsync(folder)
         os.close(folder)
+        self.is_saved = True
 
     def voters(self):
         return [name for name in self.state["members"] if name not in self.state["learners"]]
@@ -67,6 +69,8 @@ class Node:
         return reply
 
     def receive(self, message):
+        if not self.is_saved:  # A reply must not acknowledge what a failed write left only in memory.
+            self.save()
         if "stamp" in message and message["from"] not in self.voters():
             return {"term": 0}
         self.see_term(message["term"])
