@@ -359,7 +359,16 @@ class Membership final : public Fault {
   // the removals, so each one that shows is a reason to look again.
   void bring_back(Arena& arena, Deadline deadline) {
     std::vector<Newcomer*> open;
-    for (Newcomer& each : leaving_) open.push_back(&each);
+    std::map<const Newcomer*, std::size_t> known;
+    for (Newcomer& each : leaving_) {
+      open.push_back(&each);
+      const auto list =
+          membership_of(arena).members(arena.cluster, each.node(), Clock::now() + order_patience);
+      known[&each] = list ? list->size() : 0;
+    }
+    // In the order of their removal, so that those who wait do not list the one that is emptied.
+    std::ranges::stable_sort(open, std::greater{},
+                             [&](const Newcomer* each) { return known.at(each); });
     while (!open.empty()) {
       await_write(arena, std::min(deadline, Clock::now() + change_timeout));
       const std::vector<Member> members = members_of(arena, deadline);
