@@ -156,8 +156,7 @@ TEST_F(EarnedPass, ANamedScenarioIsPlayedOrReportedAsUntested) {
       testing::clew({"test", "etcd", "--nodes=3", "--nemesis=scenario:replaced-crash",
                      "--time-limit=3", "--dry-run"},
                     folder_.path());
-  EXPECT_TRUE(mentions(steered.out, "the run chooses among 1 "))
-      << steered.out << steered.err;
+  EXPECT_TRUE(mentions(steered.out, "the run chooses among 1 ")) << steered.out << steered.err;
   const CommandResult run =
       testing::clew({"test", "etcd", "--nodes=3", "--nemesis=scenario:old-entries",
                      "--time-limit=2", "-q", "--verbose"},
