@@ -188,8 +188,7 @@ std::string experiment_table() {
 std::string scenario_table() {
   std::string out =
       "\n## Experiments\n\nA default run plays these [experiments](coverage.md#experiments), in "
-      "this "
-      "order.\n" +
+      "this order.\n" +
       experiment_table() +
       "\n## Scenarios\n\nA [scenario](schedules.md#scenarios) is a short built-in schedule of "
       "faults. `--nemesis scenario:NAME` runs one, and the last column says [which other "

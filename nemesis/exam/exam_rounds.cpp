@@ -7,6 +7,7 @@
 #include "harness/fault_effects.h"
 #include "harness/fault_state/awaits_writes.h"
 #include "harness/util/nearest.h"
+#include "nemesis/rounds/tuning.h"
 #include "nemesis/schedule/named_rounds.h"
 #include "nemesis/schedule/optional_steps.h"
 #include "nemesis/schedule/scenarios.h"
@@ -15,10 +16,9 @@ namespace clew {
 namespace {
 
 using namespace std::chrono_literals;
+namespace tuning = rounds::tuning;
 using Status = ExperimentResult::Status;
 
-// The times in the files are for such an election. Shorter ones are about a round trip, and stay.
-constexpr Nanos election_in_files = 600ms, shortest_stretched = 200ms;
 constexpr double least_stretch = 0.5;
 // A step outlasts the limit of the liveness check by this much, which counts up to the last
 // request.
@@ -28,7 +28,6 @@ constexpr int growth_after_miss = 3;
 // A round at one node counts for all groups that it leads, so a few reach nearly all.
 constexpr std::size_t group_rounds_per_node = 4;
 constexpr double elections_in_round = 4;  // About.
-constexpr Nanos least_time_for_round = 1200ms;
 
 Nanos length_of(const FaultRecord& step) {
   return step.on.event.empty() ? step.planned_heal - step.planned : step.lasts;
@@ -112,7 +111,7 @@ bool ExamRounds::is_due(const State& state, const Case& it) const {
 }
 
 Nanos ExamRounds::draw(rounds::Draft& draft) {
-  if (draft.end - draft.start < least_time_for_round) return {};
+  if (draft.end - draft.start < tuning::shortest_round) return {};
   // A repeat waits for the others, in case the system needs a while.
   for (int misses = 0; misses < (is_only_quick_ ? 1 : most_misses); ++misses)
     for (State& state : states_)
@@ -133,10 +132,11 @@ std::vector<FaultRecord> ExamRounds::round_of_case(const State& state, const Cas
   omit_steps(round, state.plan.omitted_steps);
   if (!it.target.empty()) round.front().target = it.target;
   const int growth = static_cast<int>(std::pow(growth_after_miss, it.missed));
-  const double stretch = growth * std::max(least_stretch, 1.0 * draft.election / election_in_files);
+  const double stretch =
+      growth * std::max(least_stretch, 1.0 * draft.election / tuning::usual_election);
   const Nanos longest = pace_.longest_outage + outage_margin;
   const auto stretched = [&](Nanos time, double factor) {
-    if (time < shortest_stretched) return time;
+    if (time < tuning::shortest_scaled) return time;
     if (time > progress_limit) return longest;
     return std::min<Nanos>(std::chrono::round<std::chrono::milliseconds>(time * factor),
                            progress_limit);
@@ -144,7 +144,7 @@ std::vector<FaultRecord> ExamRounds::round_of_case(const State& state, const Cas
   for (FaultRecord& step : round) {
     // A slow election is no reason for more writes.
     Nanos length = stretched(length_of(step), effects_of(step).floods ? growth : stretch);
-    if (follows_restart(step, round) && length >= shortest_stretched && length < longest)
+    if (follows_restart(step, round) && length >= tuning::shortest_scaled && length < longest)
       length += std::chrono::ceil<std::chrono::milliseconds>(pace_.restart);
     set_length(step, length);
     step.on.delay = stretched(step.on.delay, std::min(stretch, 5.0));
