@@ -1,9 +1,8 @@
 #include "checkers/oracles/error_shares.h"
 
 #include <algorithm>
+#include <array>
 #include <functional>
-#include <initializer_list>
-#include <string_view>
 
 #include "checkers/oracles/duties.h"
 #include "checkers/oracles/stall_limit.h"
@@ -27,8 +26,14 @@ constexpr std::size_t most_declared = 200;
 
 bool is_high(std::size_t errors, std::size_t tries) { return errors * tries_per_error >= tries; }
 
-bool has_any(const std::string& text, std::initializer_list<std::string_view> words) {
-  return std::ranges::any_of(words, [&](auto word) { return text.find(word) != text.npos; });
+// An error that comes at once is none, whatever it says.
+bool is_timeout(const ClientEvent& event) {
+  constexpr Nanos shortest_timeout = std::chrono::milliseconds(20);
+  constexpr std::array signs{"timed out", "timeout",  "deadline",
+                             "in time",   "too long", "not respond"};
+  const std::string words = ascii_lower(event.op.error);
+  return event.op.time - event.invocation.time >= shortest_timeout &&
+         std::ranges::any_of(signs, [&](const char* it) { return words.find(it) != words.npos; });
 }
 
 // The client says that it is routine, or another check decides it.
@@ -115,11 +120,7 @@ bool ErrorShares::is_undeclared(const ClientEvent& event, const Route& route) {
   if (op.kind == Kind::fail &&
       (!is_owed_a_result(op) || declared_.contains(text_pattern(op.error))))
     return false;
-  const std::string words = ascii_lower(op.error);
-  if (has_any(words, {"http 409", "http 429", "conflict", "contention", "too many requests"}))
-    return false;
-  if (!has_any(words, {"timed out", "timeout", "deadline", "in time", "too long", "not respond"}))
-    return true;
+  if (!is_timeout(event)) return true;
   // Overload delays all requests. One that a later and quick request overtook was dropped instead,
   // unless it is of a kind that waits, as for a lock.
   return has_registers(run_.verbs) && !is_outside_model(op.f) &&

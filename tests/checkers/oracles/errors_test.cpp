@@ -129,7 +129,10 @@ TEST_F(Errors, DeclaredAndRoutineErrorsDoNotCount) {
   EXPECT_FALSE(is_found(Kind::fail, "HTTP 503: busy"));
   EXPECT_FALSE(is_found(Kind::info, std::string("HTTP 503: busy") + expected_error));
   EXPECT_FALSE(is_found(Kind::info, "redirected to n1"));
-  EXPECT_FALSE(is_found(Kind::info, "HTTP 409"));
+  for (const char* error : {"HTTP 409", "HTTP 429: too many requests", "HTTP 500: timeout"}) {
+    EXPECT_TRUE(is_found(Kind::info, error)) << error;
+    EXPECT_FALSE(is_found(Kind::fail, error)) << error;
+  }
 }
 
 TEST_F(Errors, TimeoutsCountOnlyIfOtherRequestsAreQuick) {
