@@ -310,7 +310,13 @@ std::string trigger_text(const Trigger& trigger) {
 
 std::vector<FaultRecord> read_schedule(const std::filesystem::path& file,
                                        std::span<const std::string> nodes) {
-  return parse_schedule(read_toml_file(file), file.string(), nodes);
+  const std::string where = file.string();
+  const toml::table root = parse_table(read_toml_file(file), where);
+  if (const toml::node* table = root.get("experiment"))
+    fail(where, *table,
+         "only the built-in experiments have the table [experiment]; remove it, or play one of "
+         "them with --nemesis scenario:NAME");
+  return read_entries(where, root, nodes);
 }
 
 std::vector<FaultRecord> parse_schedule(const std::string& text, const std::string& where,

@@ -78,6 +78,11 @@ delay = "20ms"
   EXPECT_EQ(schedule[1].parameters, (Parameters{{"delay", "20ms"}}));
 }
 
+TEST_F(ScheduleFile, AnExperimentIsRefusedRatherThanIgnored) {
+  const std::string error = error_of("[experiment]\n[[fault]]\nfault = 'kill'\nat = '1s'\n");
+  EXPECT_TRUE(error.starts_with("1: only the built-in experiments")) << error;
+}
+
 TEST_F(ScheduleFile, WhatIsPrintedReadsAsTheSame) {
   for (const std::uint64_t seed : {1U, 2U, 3U}) {
     const auto drawn = draw_schedule(parse_nemesis("all"), seed, seconds(60), seconds(5));
