@@ -10,6 +10,8 @@
 #include "harness/analysis/claim_evidence.h"
 #include "harness/analysis/earlier_exam.h"
 #include "harness/fault_state/round_step.h"
+#include "harness/systems/features.h"
+#include "harness/util/nearest.h"
 #include "harness/util/text.h"
 #include "reports/results/exam.h"
 #include "reports/results/idle_faults.h"
@@ -35,7 +37,7 @@ std::vector<Claim> counted_claims(const Results& results) {
   const ClaimEvidence evidence = evidence_of(results);
   std::vector<Claim> claims;
   for (const ClaimDefinition& definition : claim_definitions()) {
-    if (!definition.is_optional || results.coverage.exam)
+    if (!contains(optional_claim_names(), definition.name) || results.coverage.exam)
       claims.push_back(counted_claim(definition, evidence));
     if (results.system.empty()) break;
   }

@@ -4,7 +4,6 @@
 #include <bit>
 #include <utility>
 
-#include "checkers/oracles/claims.h"
 #include "harness/error.h"
 #include "harness/fault_effects.h"
 #include "harness/fault_state/round_step.h"
@@ -56,7 +55,8 @@ class ExamPlanner {
         asked_(parse_nemesis(nemesis, options.nodes)) {}
 
   ExamPlan plan() {
-    ExamPlan plan{.unclaimed = unclaimed(), .is_binding = is_full_length() || names_experiments()};
+    ExamPlan plan{.unclaimed = unclaimed(facts_.lacks, not_durable_),
+                  .is_binding = is_full_length() || names_experiments()};
     for (const Experiment& experiment : experiments()) {
       ExamPlan::Entry entry = entry_of(experiment);
       std::erase_if(entry.result.claims,
@@ -81,21 +81,6 @@ class ExamPlanner {
  private:
   bool lacks(const char* feature) const { return contains(facts_.lacks, feature); }
   bool is_full_length() const { return options_.time_limit >= shortest_full_exam; }
-  bool is_durable() const {
-    return !lacks("persistence") && system_.promise(true).level != Guaranteed::lost_writes;
-  }
-
-  std::map<std::string, std::string> unclaimed() const {
-    std::map<std::string, std::string> all;
-    if (!is_durable()) all[claim_name::durability] = "the system does not promise it";
-    for (const auto& [claim, feature] : {std::pair{claim_name::recovery, "persistence"},
-                                         {claim_name::one_leader, "leader"},
-                                         {claim_name::membership, "membership"},
-                                         {claim_name::gray_failures, "failover"},
-                                         {claim_name::gray_failures, "gray-failure-tolerance"}})
-      if (lacks(feature)) all[claim] = std::string("the system lacks ") + feature;
-    return all;
-  }
 
   // ---- What the system must pass
 
@@ -115,9 +100,10 @@ class ExamPlanner {
 
   bool has(const std::string& need) const {
     if (need == "known-leader") return has_leader_;
-    if (need == "durability") return is_durable();
+    if (need == "durability") return not_durable_.empty();
     if (need == "failover") return !lacks("failover") && !spare_nodes(has_leader_).empty();
-    if (need != "votes") return !lacks(need.c_str());
+    if (contains(feature_names(), need)) return !lacks(need.c_str());
+    if (need != "votes") throw HarnessError("an experiment needs the unknown feature " + need);
     // Any majority has all acknowledged writes, and elects one of its nodes by itself.
     return has("leader") && has("failover") && has_equal_nodes(facts_.roles) &&
            (!has_leader_ || why_no_elections(system_).empty()) && facts_.witnesses == 0 &&
@@ -245,6 +231,7 @@ class ExamPlanner {
   const RunOptions& options_;
   const System& system_;
   const SystemFacts facts_ = system_.facts();
+  const std::string not_durable_ = why_not_durable(system_);
   const bool has_leader_ = dynamic_cast<const HasPrimary*>(&system_) != nullptr;
   const int client_nodes_ =
       static_cast<int>(count_client_nodes(facts_.roles, options_.nodes.size()));

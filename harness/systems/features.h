@@ -1,5 +1,6 @@
 #pragma once
 
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -8,8 +9,18 @@
 
 namespace clew {
 
+class System;
+
 // What a kind of system may not have at all. A run neither aims at it nor lists it as not tested.
 std::vector<std::string> feature_names();
+
+// Why the system may lose acknowledged writes in a crash; empty if it may not.
+std::string why_not_durable(const System& system);
+
+// The claims that a system with these gaps does not make, each with the reason. Sealed dossiers
+// quote the reasons.
+std::map<std::string, std::string> unclaimed(const std::vector<std::string>& lacks,
+                                             const std::string& not_durable);
 
 // The claims that not every store makes. A file makes one, or lacks the feature that it needs.
 std::vector<std::string> optional_claim_names();

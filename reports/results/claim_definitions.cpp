@@ -39,8 +39,7 @@ const std::vector<ClaimDefinition>& claim_definitions() {
                      "clew knows no terms of this system"},
                     {of::elections, "leader changes in runs whose terms were checked", 3,
                      "the leader never changed"}},
-       .key = "[leader]",
-       .feature = "leader"},
+       .key = "[leader]"},
       {.name = claim_name::convergence,
        .statement = "Replicas that are up to date hold the same data.",
        .evidence = {{of::examinations, "examinations of a replica's data", 10,
@@ -51,8 +50,7 @@ const std::vector<ClaimDefinition>& claim_definitions() {
        .evidence = {{of::member_changes, "members removed and added again under load", 2,
                      "no fault changed the members"}},
        .controls = {control_name::replayed_read},
-       .key = "[members]",
-       .feature = "membership"},
+       .key = "[members]"},
       {.name = claim_name::upgrades,
        .statement = "The system stays consistent and available in a rolling upgrade.",
        .evidence = {{of::upgraded_servers, "servers upgraded", 0, "no fault upgraded a server"},
@@ -72,8 +70,7 @@ const std::vector<ClaimDefinition>& claim_definitions() {
       {.name = claim_name::gray_failures,
        .statement = "Writes go on while the leader's disk hangs or its old connections are silent.",
        .evidence = {{of::gray_failures, "hangs of a disk or of connections", 2,
-                     "no disk and no connection hung"}},
-       .is_optional = true}};
+                     "no disk and no connection hung"}}}};
   return all;
 }
 

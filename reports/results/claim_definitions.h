@@ -45,9 +45,7 @@ struct ClaimDefinition {
   // A run reports the count of the last one that it needs.
   std::vector<NeededEvidence> evidence{};
   std::vector<std::string> controls{};  // That a dossier needs.
-  // What a system's file needs for it, if anything, and the word for that under `lacks`.
-  std::string key{}, feature{};
-  bool is_optional = false;  // A system makes it only if SystemFacts::claims says so.
+  std::string key{};                    // What a system's file needs for it, if anything.
 };
 
 // In so many runs of a dossier must each experiment be met.

@@ -9,6 +9,7 @@
 #include "harness/campaigns/certify/earlier_editions.h"
 #include "harness/campaigns/certify/experiment_evidence.h"
 #include "harness/campaigns/certify/scenario_evidence.h"
+#include "harness/systems/features.h"
 #include "harness/util/nearest.h"
 #include "reports/exploration/function_list.h"
 #include "reports/exploration/sweep_report.h"
@@ -20,25 +21,18 @@ namespace {
 
 namespace name_of = evidence_name;
 
-// Empty if it applies.
-std::string why_not_applicable(const ClaimDefinition& claim, const CampaignSubject& subject,
-                               const Exam& exam) {
-  const std::string_view name = claim.name;
-  if (name == claim_name::durability && !subject.not_durable.empty())
-    return "the system does not promise it: " + subject.not_durable;
-  if (name == claim_name::one_leader && !subject.has_leader)
+// What the campaign would have to be given to test a claim of the system; empty if nothing.
+std::string what_is_missing(const std::string& claim, const CampaignSubject& subject) {
+  if (claim == claim_name::one_leader && !subject.has_leader)
     return "clew knows of no leader in this system";
-  if (name == claim_name::membership && !subject.has_membership)
+  if (claim == claim_name::membership && !subject.has_membership)
     return "clew knows no way to change the members of this system";
-  if (name == claim_name::upgrades && subject.upgrades == 0) return "only one version was given";
-  if (name == claim_name::health && !subject.has_alarms)
+  if (claim == claim_name::upgrades && subject.upgrades == 0) return "only one version was given";
+  if (claim == claim_name::health && !subject.has_alarms)
     return "clew knows no such messages of this system";
-  if (name == claim_name::recovery && contains(subject.lacks, "persistence"))
-    return "its servers keep nothing on disk";
-  if (claim.is_optional && !contains(subject.claims, claim.name))
+  if (contains(optional_claim_names(), claim) && !contains(subject.claims, claim))
     return "the system does not claim it";
-  const auto unclaimed = exam.unclaimed.find(claim.name);
-  return unclaimed == exam.unclaimed.end() ? "" : unclaimed->second;
+  return {};
 }
 
 // Without counts yet.
@@ -217,7 +211,9 @@ DossierClaim assess_claim(const ClaimDefinition& definition, std::span<const Cam
   add_violations(claim, shards);
   if (claim.status == ClaimStatus::violated) return claim;
   claim.status = claim.violations.empty() ? ClaimStatus::held : ClaimStatus::waived;
-  const std::string excuse = why_not_applicable(definition, shards.front().journal.subject, exam);
+  const CampaignSubject& subject = shards.front().journal.subject;
+  std::string excuse = unclaimed(subject.lacks, subject.not_durable)[claim.name];
+  if (excuse.empty()) excuse = what_is_missing(claim.name, subject);
   if (excuse.empty()) {
     std::vector<std::string> open = obstacles(claim, shards);
     open.insert(open.end(), missed.begin(), missed.end());
@@ -237,9 +233,7 @@ bool is_waived_by_name(const DossierClaim& claim, const CampaignJournal& journal
 // The system's file lacks the part that the claim needs.
 void mark_undescribed(DossierClaim& claim, const ClaimDefinition& definition,
                       const CampaignJournal& journal) {
-  if (contains(journal.subject.lacks, definition.feature)) {
-    claim.reasons = {"the system has no " + definition.feature + ", according to its facts"};
-  } else if (is_waived_by_name(claim, journal)) {
+  if (is_waived_by_name(claim, journal)) {
     claim.status = ClaimStatus::waived;
     claim.reasons.front().insert(0, "not tested, and waived: ");
   } else {
@@ -287,8 +281,10 @@ void mark_untestable_claims(std::vector<DossierClaim>& claims,
   const Exam exam = campaign_exam(shards);
   for (DossierClaim& claim : claims) {
     const ClaimDefinition& definition = *claim_definition(claim.name);
-    if (claim.status == ClaimStatus::violated) continue;
-    if (why_not_applicable(definition, journal.subject, exam).empty()) {
+    if (claim.status == ClaimStatus::violated ||
+        unclaimed(journal.subject.lacks, journal.subject.not_durable).contains(claim.name))
+      continue;
+    if (what_is_missing(claim.name, journal.subject).empty()) {
       mark_left_out(claim, exam, journal);
     } else if (claim.status == ClaimStatus::not_applicable && !definition.key.empty()) {
       mark_undescribed(claim, definition, journal);

@@ -28,6 +28,7 @@
 #include "harness/node/container/image_programs.h"
 #include "harness/secrets/redact.h"
 #include "harness/systems/described/described_system.h"
+#include "harness/systems/features.h"
 #include "harness/systems/runtime_alarms.h"
 #include "harness/systems/servers.h"
 #include "harness/util/code_file.h"
@@ -146,10 +147,9 @@ CampaignTarget::CampaignTarget(const std::string& system, const std::vector<std:
     subject_.upgrades = static_cast<int>(steps.size()) - 1;
     if (subject_.upgrades > 0) last_version_ = test_.system + "@" + steps.back();
   }
-  if (const Promise promise = made->promise(true); promise.level == Guaranteed::lost_writes) {
-    subject_.not_durable = promise.words.empty() ? "it may lose writes" : promise.words;
-    expects_promised_ = !made->promise(false).weaker();
-  }
+  subject_.not_durable = why_not_durable(*made);
+  expects_promised_ =
+      made->promise(true).level == Guaranteed::lost_writes && !made->promise(false).weaker();
   subject_.workloads = workloads_to_try(*made, subject_.left_out);
   std::erase(subject_.workloads, replayed_reads_workload);
   list_faults(subject_, *made);
