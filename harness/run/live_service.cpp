@@ -255,6 +255,16 @@ bool LiveService::awaits_service(Nanos time, Nanos now) const {
   });
 }
 
+std::vector<std::string> LiveService::stalled_nodes(Nanos now) const {
+  const std::lock_guard lock(mutex_);
+  std::vector<std::string> nodes;
+  for (const Stall& it : tracker_.open(now))
+    if (it.scope == Stall::Scope::node && it.is_last && it.duty.faults.empty() &&
+        has_had_its_time(it))
+      nodes.push_back(it.node);
+  return nodes;
+}
+
 void LiveService::note(const Stall& stall, bool is_over) {
   if (is_overdue_outage(stall) && !stall.is_missed_duty() && stall.duty.write_pause == nullptr &&
       stall.duty.network == nullptr)

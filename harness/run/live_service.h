@@ -70,6 +70,8 @@ class LiveService {
   // Whether a node, operation or key that failed at `time` has neither been served since, nor had
   // its full time, or whether errors go on that are not decided yet.
   bool awaits_service(Nanos time, Nanos now) const;
+  // The nodes that have served nothing for their full time, while no fault was active.
+  std::vector<std::string> stalled_nodes(Nanos now) const;
   // The notable stalls without a fault that have ended since the last call. `is_over`: the others
   // too.
   std::vector<Incident> take_incidents(bool is_over);

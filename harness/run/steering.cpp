@@ -224,6 +224,7 @@ std::vector<FaultRecord> Steering::next_round(const std::stop_token& stop) {
                     : std::ranges::any_of(given.front(), awaits_failover))
     await_failing_nodes(run_, feedback_.service, stop);
   if (stop.stop_requested()) return {};
+  hold_load_for_experiments();  // The wait may have decided the run.
   see_leaders_of_groups();
   std::vector<rounds::Source*> sources{&given_, &upgrades_};
   if (has_open_experiments()) sources.push_back(&exam_);

@@ -94,6 +94,7 @@ class Steering {
   bool follow_one_leader(const std::stop_token& stop);
   bool await_service(Nanos since, const std::stop_token& stop);
   void check_recovery(const std::vector<FaultRecord>& round, const std::stop_token& stop);
+  bool may_stall(const std::string& node) const;
   bool is_stuck(const Node& node, Nanos since, const std::stop_token& stop);
   bool goes_on(const std::stop_token& stop);
 
@@ -151,6 +152,7 @@ class Steering {
   std::atomic<bool> has_overrun_{
       false};                       // The load was held past its time, and does not end by itself.
   bool has_missed_writes_ = false;  // Under a fault that awaited them.
+  bool has_lost_node_ = false;      // It stalled for its full time, and no rule allows that.
   std::set<std::string> stuck_nodes_{}, abandoned_nodes_{};
   bool has_stopped_ = false;
   std::set<std::string> omitted_steps_{};

@@ -108,6 +108,12 @@ bool Steering::await_calm(Nanos pause, const std::stop_token& stop, Nanos quiet)
   return goes_on(stop);
 }
 
+bool Steering::may_stall(const std::string& node) const {
+  const OracleFinding stall{.kind = OracleFinding::Kind::node_stall,
+                            .onset = {.first_symptom = never, .node = node}};
+  return !run_.ruling_on(stall).rule.empty();
+}
+
 // The next restart or election would cure a node that is deadlocked or ignores its leader. So it is
 // left alone until it serves, or fails the rejoin check.
 bool Steering::await_service(Nanos since, const std::stop_token& stop) {
@@ -117,11 +123,7 @@ bool Steering::await_service(Nanos since, const std::stop_token& stop) {
     if (feedback_.service.is_starting(name, run_.now()) &&
         !primary.leadership(cluster_, node, Clock::now() + survey_timeout))
       continue;
-    const OracleFinding stall{.kind = OracleFinding::Kind::node_stall,
-                              .onset = {.first_symptom = never, .node = name}};
-    if (abandoned_nodes_.contains(name) || stuck_nodes_.contains(name) ||
-        !run_.ruling_on(stall).rule.empty())
-      continue;
+    if (abandoned_nodes_.contains(name) || stuck_nodes_.contains(name) || may_stall(name)) continue;
     const Nanos begin = run_.now();
     awaits_node_ = true;
     feedback_.load.await_node(name, begin + notable_stall);

@@ -51,6 +51,7 @@ class Runs(Traits):
 
     def test_the_next_fault_does_not_cure_a_stuck_node_unseen(self):
         self.assertIn("A NODE", self.clew("test", "three.toml", "--cluster=sim", "--trait=stuck-until-restart", code=1))
+        self.assertNotIn("leader-cut#1", (self.latest() / "clew.log").read_text(), "a run that has failed gets no overtime")
 
     def test_a_cluster_that_does_not_form_is_unknown(self):
         words = ["--trait=never-forms", "--start-faults", "--nemesis=none", "--time-limit=1", "--test-count=8"]
