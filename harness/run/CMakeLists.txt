@@ -50,6 +50,7 @@ clew_library(clew_run
     start_faults.cpp
     steering.cpp steering_calibration.cpp steering_gaps.cpp steering_recovery.cpp
     steering_exam.cpp steering_restore.cpp
+    unclaimed.cpp
     undecided_checks.cpp
     recovery.cpp
     survivors.cpp

@@ -9,6 +9,7 @@
 #include "harness/fault_state/round_step.h"
 #include "harness/roles.h"
 #include "harness/run/fault_limits.h"
+#include "harness/run/unclaimed.h"
 #include "harness/systems/described/described_system.h"
 #include "harness/systems/features.h"
 #include "harness/util/nearest.h"

@@ -9,6 +9,7 @@
 #include "harness/campaigns/certify/earlier_editions.h"
 #include "harness/campaigns/certify/experiment_evidence.h"
 #include "harness/campaigns/certify/scenario_evidence.h"
+#include "harness/run/unclaimed.h"
 #include "harness/systems/features.h"
 #include "harness/util/nearest.h"
 #include "reports/exploration/function_list.h"
