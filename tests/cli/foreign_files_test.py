@@ -195,7 +195,7 @@ class Plume(Case):
 
     def test_transaction_minus_one_aborted(self):
         self.check("w(1,1,0,-1)\nr(1,1,0,0)\n", 1, says="G1a")
-        self.check("w(1,1,0,-1)\nr(1,9,0,-1)\nr(1,0,0,0)\n", 0, says="1 step without effect")
+        self.check("w(1,1,0,-1)\nr(1,9,0,-1)\nr(1,0,0,0)\nw(2,1,0,1)\n", 0, says="1 step without effect")
         self.check("w(1,1,0,-1)\n", 2, says="no transaction committed")
 
     def test_a_mistake_is_refused_with_its_line(self):

@@ -100,6 +100,7 @@ TEST_F(OrdinaryFiles, PorcupinesOperationsGetPorcupinesVerdict) {
     write(
         "h",
         R"([{"ClientId":0,"Input":{"Op":0,"Key":"a","Value":""},"Call":30,"Output":{"Value":""},"Return":40},)"
+        R"({"ClientId":1,"Input":{"Op":1,"Key":"b","Value":"y"},"Call":1,"Return":2},)"
         "\n{\"Call\":10," +
             put + "}]");
     expect(R"("$clew" check h)", code, says);

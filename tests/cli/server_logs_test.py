@@ -154,8 +154,8 @@ class Secrets(Runs):
     def test_a_run_that_is_killed_at_any_moment_leaks_none(self):
         require_cluster()
         rng = random.Random(seed_for(self.id()))
-        for quirk, cluster, moment in [("own-error", "lab", "WalError"), ("panic", "lab", "out of bounds"), ("none", "lab", "issued"),
-                                       ("own-error", "sim", "WalError"), ("exit", "lab", "FATAL")]:
+        for quirk, cluster, moment in [("own-error", "lab", "wal.WalError"), ("panic", "lab", "out of bounds"), ("none", "lab", "issued"),
+                                       ("own-error", "sim", "wal.WalError"), ("exit", "lab", "FATAL")]:
             with self.subTest(quirk=quirk, cluster=cluster):
                 subprocess.run(["rm", "-rf", self.home / "store"], check=True)
                 process = self.start("secret.toml", quirk, f"--cluster={cluster}", "--time-limit=1000")
@@ -167,7 +167,7 @@ class Secrets(Runs):
                 process.kill()
                 self.end(process)
                 code = self.derive_and_expect_no_leak()
-                if moment in {"WalError", "out of bounds"}:
+                if moment in {"wal.WalError", "out of bounds"}:
                     self.assertEqual(code, 1, "the check still finds the crash")
 
     def test_compressing_a_run_opens_nothing(self):

@@ -116,14 +116,15 @@ class Sidecars(Deployment):
 
     def test_only_a_fault_that_names_it_hits_one(self):
         for faults in ["kill:all"], ["pause:all"], ["partition:leader", "pause:follower"]:
-            self.play(self.system(WATCHDOG), *self.schedule(*faults))
+            # These nodes send each other nothing, so a partition takes no effect.
+            self.play(self.system(WATCHDOG), *self.schedule(*faults), code=2 if "partition:leader" in faults else 0)
             self.assertEqual(self.hit(), {"n1", "n2", "n3"})
         self.play(self.system(WATCHDOG), *self.schedule("kill:all@helper"))
         self.assertEqual(self.hit(), {"n4"})
 
     def test_members_change_beside_one(self):
         (self.home / "faults.toml").write_text('fault = [{ fault = "membership", kind = "replace", target = "n3", at = "1s", lasts = "1s" }]')
-        self.assertIn("membership (1)", self.play(self.system(WATCHDOG), "--schedule=faults.toml", "--time-limit=6"))
+        self.assertIn("1 fault took effect", self.play(self.system(WATCHDOG), "--schedule=faults.toml", "--time-limit=6"))
 
     def test_its_exit_needs_a_restart_policy(self):
         self.assertIn("exits-by-design", self.play(self.system(WATCHDOG), *self.schedule("kill:n1")))
