@@ -62,10 +62,10 @@ Electorate electorate_of(const Arena& arena, const std::string& name) {
   return voters;
 }
 
-Claims ask_all(const Arena& arena, HasPrimary& primary, const Electorate& asked,
-               Deadline deadline) {
+Claims ask_all(const Arena& arena, HasPrimary& primary, const Electorate& asked, Deadline deadline,
+               Nanos patience = ask_patience) {
   return leader_claims(arena.cluster, primary, asked.nodes, asked.group,
-                       std::min(deadline, Clock::now() + ask_patience));
+                       std::min(deadline, Clock::now() + patience));
 }
 
 struct Candidate {
@@ -217,10 +217,16 @@ Node find_leader(const Arena& arena, const std::string& role, Deadline deadline)
     return *best.node;
   best = {};
   const Deadline began = Clock::now(), majority_by = began + 2 * ask_patience;
+  Nanos patience = ask_patience;
   do {
     // The last question may come too late for an answer: what was heard before still holds.
-    const Candidate heard =
-        best_candidate(arena, voters, ask_all(arena, *primary, voters, deadline));
+    const Deadline asked = Clock::now();
+    const Claims claims = ask_all(arena, *primary, voters, deadline, patience);
+    const Candidate heard = best_candidate(arena, voters, claims);
+    // The system may just be slow.
+    if (Clock::now() - asked >= patience &&
+        std::ranges::none_of(claims, [](const auto& it) { return it.has_value(); }))
+      patience *= 2;
     if (heard.by_majority) return *heard.node;
     if (Clock::now() > majority_by && leads_its_members(arena, heard, deadline)) return *heard.node;
     if (heard.node != nullptr) best = heard;

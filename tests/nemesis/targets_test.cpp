@@ -169,6 +169,19 @@ TEST_F(Targets, NodesAreAskedAtOnceSoThatOneThatHangsDelaysNoOther) {
   EXPECT_TRUE(system.met);
 }
 
+TEST_F(Targets, ASystemThatIsSlowToTellItsLeaderGetsMoreTime) {
+  struct Slow : Sleepers {
+    std::optional<Leadership> leadership(Cluster& /*cluster*/, const Node& /*node*/,
+                                         Deadline deadline) override {
+      const Deadline ready = in(milliseconds(300));
+      std::this_thread::sleep_until(std::min(ready, deadline));
+      if (deadline < ready) return std::nullopt;
+      return Leadership{.leader = "n4", .term = 2};
+    }
+  } system;
+  EXPECT_EQ(find_leader({cluster_, system}, in(seconds(20))).name, "n4");
+}
+
 TEST_F(Targets, WhatWasHitIsToldInOrder) {
   EXPECT_EQ(to_json(hit_nodes({cluster_.node("n3"), cluster_.node("n1")})),
             R"({"nodes":["n1","n3"]})");
