@@ -3,6 +3,7 @@
 Each has the defect of the build with the same name in tests/subjects/raft/bugs.h.
 """
 
+import collections
 import os
 import socket
 import time
@@ -210,6 +211,17 @@ class WaitsForWallClock(Group):
             self.answer(client, 503, "no leader")
         else:
             super().on_request(peer, client, method, key, value)
+
+
+class OrdersByWallClock(Group):
+    written_at = collections.defaultdict(float)
+
+    def on_request(self, peer, client, method, key, value):
+        if method == "PUT" and self.leads():
+            if time.time() < self.written_at[key]:
+                return self.answer(client, 200, None)
+            self.written_at[key] = time.time()
+        super().on_request(peer, client, method, key, value)
 
 
 class ExpiresByWallClock(Group):

@@ -36,7 +36,7 @@ BUILDS = {
     "deposed-leads": ["no-truncation"],
     "snapshot-leads": ["snapshot-keeps-deleted"],
     "new-member-leads": ["add-fails", "no-state-for-new-members", "ignores-removals"],
-    "clock-behind": ["waits-for-wall-clock"],
+    "clock-behind": ["waits-for-wall-clock", "orders-by-wall-clock"],
     "clock-ahead": ["expires-by-wall-clock"],
     "clock-lease": ["lease-on-wall-clock"],
     "disk-hangs": ["no-failover-after-pause"],  # A server whose only thread hangs looks like a paused one.

@@ -61,6 +61,7 @@ CHECKS = {
     "snapshot-keeps-deleted": WRONG_DATA,
     "add-fails": {"joins"},
     "waits-for-wall-clock": OUTAGE | LEFT_BEHIND,
+    "orders-by-wall-clock": WRONG_DATA,
     "expires-by-wall-clock": WRONG_DATA,
     "lease-on-wall-clock": {"linearizable"} | OUTAGE | LEFT_BEHIND,
     "no-connection-timeout": {"gray-failures"},

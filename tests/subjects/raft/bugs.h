@@ -81,6 +81,7 @@ enum class Bug : std::uint8_t {
   lease_on_wall_clock,
   no_connection_timeout,
   fails_pending_writes,
+  orders_by_wall_clock,
 };
 
 struct BugInfo {
@@ -211,6 +212,8 @@ inline constexpr std::array missing_mechanisms{
             "a removal is acknowledged, but the member stays"},
     BugInfo{Bug::waits_for_wall_clock, "waits-for-wall-clock",
             "a node takes no write while its wall clock is behind a time that it has shown"},
+    BugInfo{Bug::orders_by_wall_clock, "orders-by-wall-clock",
+            "a write is acknowledged but dropped if its key has a later one by the wall clock"},
     BugInfo{Bug::expires_by_wall_clock, "expires-by-wall-clock",
             "all values expire when the wall clock skips ten minutes"},
     BugInfo{Bug::lease_on_wall_clock, "lease-on-wall-clock",

@@ -99,6 +99,14 @@ void Server::watch_wall_clock() {
   latest_wall_time_ = std::max(latest_wall_time_, time);
 }
 
+bool Server::loses_by_wall_clock(const std::string& key) {
+  if (!settings_.has(Bug::orders_by_wall_clock)) return false;
+  const Time time = wall_time();
+  Time& latest = written_at_[key];
+  latest = std::max(latest, time);
+  return time < latest;
+}
+
 bool Server::waits_for_wall_clock() const {
   return settings_.has(Bug::waits_for_wall_clock) && wall_time() < latest_wall_time_;
 }
@@ -208,6 +216,10 @@ void Server::handle(std::uint64_t id, Connection& connection, const HttpRequest&
     if (const auto old = http.query.find("old"); old != http.query.end()) request.old = old->second;
   } else if (http.query.contains("stale")) {
     request.kind = Request::Kind::stale_read;
+  }
+  if (writes && !http.query.contains("old") && loses_by_wall_clock(request.key)) {
+    connection.out += http_answer(200, "");
+    return;
   }
   connection.asks = true;
   replica_.request(id, request, now());

@@ -53,6 +53,7 @@ class Server {
   Time now() const;
   void watch_wall_clock();
   bool waits_for_wall_clock() const;
+  bool loses_by_wall_clock(const std::string& key);
   void save(const Work& work);
   void wait();
   void read_from(std::uint64_t id, Connection& connection);
@@ -79,6 +80,7 @@ class Server {
   std::pair<NodeId, Term> told_{};
   HealthCheck leader_health_{};
   Time latest_wall_time_{};
+  std::map<std::string, Time> written_at_;  // By key, for the build that orders writes so.
 };
 
 }  // namespace raft
