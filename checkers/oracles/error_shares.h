@@ -29,6 +29,7 @@ class ErrorShares final : public EventScan {
 
   // Since when errors have gone on in this quiet period that are undecided; `never` if none have.
   Nanos undecided_since(Nanos now) const;
+  bool has_decided_any() const { return !decided_.empty(); }
   // Of classes that overlap, only the one that describes the errors best.
   std::vector<FailingRequests> findings() const;
 

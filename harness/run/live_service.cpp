@@ -265,6 +265,11 @@ std::vector<std::string> LiveService::stalled_nodes(Nanos now) const {
   return nodes;
 }
 
+bool LiveService::has_lasting_errors() const {
+  const std::lock_guard lock(mutex_);
+  return error_shares_.has_decided_any();
+}
+
 void LiveService::note(const Stall& stall, bool is_over) {
   if (is_overdue_outage(stall) && !stall.is_missed_duty() && stall.duty.write_pause == nullptr &&
       stall.duty.network == nullptr)

@@ -72,6 +72,7 @@ class LiveService {
   bool awaits_service(Nanos time, Nanos now) const;
   // The nodes that have served nothing for their full time, while no fault was active.
   std::vector<std::string> stalled_nodes(Nanos now) const;
+  bool has_lasting_errors() const;  // For so long that they are a finding.
   // The notable stalls without a fault that have ended since the last call. `is_over`: the others
   // too.
   std::vector<Incident> take_incidents(bool is_over);

@@ -152,7 +152,7 @@ class Steering {
   std::atomic<bool> has_overrun_{
       false};                       // The load was held past its time, and does not end by itself.
   bool has_missed_writes_ = false;  // Under a fault that awaited them.
-  bool has_lost_node_ = false;      // It stalled for its full time, and no rule allows that.
+  bool has_bad_service_ = false;  // A node has stalled, or errors have lasted, for their full time.
   std::set<std::string> stuck_nodes_{}, abandoned_nodes_{};
   bool has_stopped_ = false;
   std::set<std::string> omitted_steps_{};

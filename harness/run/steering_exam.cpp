@@ -27,10 +27,11 @@ bool Steering::has_open_experiments() const {
 // A run that has failed gets no overtime, and upgrades get at most as much as the run had.
 void Steering::hold_load_for_experiments() {
   remaining_experiments_ = static_cast<int>(has_open_experiments() ? exam_.remaining().size() : 0);
-  has_lost_node_ |= !std::ranges::all_of(feedback_.service.stalled_nodes(run_.now()),
-                                         [this](const auto& it) { return may_stall(it); });
+  has_bad_service_ |= restores_ > 0 || feedback_.service.has_lasting_errors() ||
+                      !std::ranges::all_of(feedback_.service.stalled_nodes(run_.now()),
+                                           [this](const auto& it) { return may_stall(it); });
   const bool has_failed = gives_up_on_writes() || findings_.has_violation() ||
-                          ((restores_ > 0 || has_lost_node_) && !spec_.waivers.may_waive_stall());
+                          (has_bad_service_ && !spec_.waivers.may_waive_stall());
   const auto had_overtime = [](const rounds::Round& it) {
     return is_of_experiment(it.front()) || effects_of(it.front()).upgrades;
   };
