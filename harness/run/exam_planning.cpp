@@ -106,9 +106,9 @@ class ExamPlanner {
     if (contains(feature_names(), need)) return !lacks(need.c_str());
     if (need != "votes") throw HarnessError("an experiment needs the unknown feature " + need);
     // Any majority has all acknowledged writes, and elects one of its nodes by itself.
-    return has("leader") && has("failover") && has_equal_nodes(facts_.roles) &&
-           (!has_leader_ || why_no_elections(system_).empty()) && facts_.witnesses == 0 &&
-           !facts_.leader_holds_no_data &&
+    return has("leader") && has("failover") && has("majority-elections") &&
+           has_equal_nodes(facts_.roles) && (!has_leader_ || why_no_elections(system_).empty()) &&
+           facts_.witnesses == 0 && !facts_.leader_holds_no_data &&
            system_.promise(false).level != Guaranteed::lost_writes &&
            dynamic_cast<const HasManualRecovery*>(&system_) == nullptr;
   }

@@ -20,6 +20,7 @@ const std::map<std::string, std::vector<std::string>>& needs_by_feature() {
       {"independent-groups", {}},  // See Roster::groups_need_cluster.
       {"leader", {"election", "log-truncated", "one-leader"}},
       {"leases", {"leases", "overwrites", "expiry"}},
+      {"majority-elections", {}},  // See the experiments that need votes.
       {"membership", {"membership", "membership-change", "even-size"}},
       {"persistence", {}},  // It turns faults off instead: see FaultLimits.
       {"revisions", {"old-revisions", "queries", "nested-transactions", "churn"}},
