@@ -18,6 +18,7 @@
 #include "harness/system.h"
 #include "harness/systems/found_in_path.h"
 #include "harness/systems/polled_port.h"
+#include "harness/systems/stored_value.h"
 #include "tests/subjects/raft/bugs.h"
 
 namespace clew {
@@ -44,7 +45,7 @@ std::string quoted(const std::string& text) {
 
 HttpRequest storing(const Value& value, const std::string& path) {
   if (value.is_nil()) return {.method = "DELETE", .path = path};
-  return {.method = "PUT", .path = path, .body = to_json(value)};
+  return {.method = "PUT", .path = path, .body = stored_bytes(value)};
 }
 
 class RaftClient final : public Client {
@@ -60,13 +61,13 @@ class RaftClient final : public Client {
       if (result.fate != HttpResult::Fate::answered) return Completion::fail(result.error);
       if (result.status == 404) return Completion::ok({});
       if (result.status != 200) return Completion::fail("HTTP " + std::to_string(result.status));
-      return Completion::ok(parse_json(result.body));
+      return Completion::ok(observed_value(result.body));
     }
     if (op.f == "write") return change(storing(op.value, path), op, deadline);
     if (op.f == "delete") return change(storing({}, path), op, deadline);
     if (op.f != "cas") throw HarnessError("there is no " + op.f);
     const Value::List& swap = op.value.as_list();
-    const std::string old = swap.at(0).is_nil() ? "" : quoted(to_json(swap.at(0)));
+    const std::string old = swap.at(0).is_nil() ? "" : quoted(stored_bytes(swap.at(0)));
     return change(storing(swap.at(1), path + "?old=" + old), op, deadline);
   }
 

@@ -113,9 +113,8 @@ std::optional<Command> Replica::command_at(Index index, const Entry& entry) cons
   Command command = Command::decode(entry.command);
   if (index > recovered_) return command;
   if (command.value.empty() && settings_.errs(Bug::restart_loses_deletes)) return std::nullopt;
-  // The last byte stays, so that a JSON string is still one.
   if (command.value.size() > cut_value_size && settings_.errs(Bug::restart_cuts_values))
-    command.value.erase(cut_value_size - 1, command.value.size() - cut_value_size);
+    command.value.resize(cut_value_size);
   return command;
 }
 
