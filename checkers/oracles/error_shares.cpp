@@ -26,7 +26,7 @@ constexpr std::size_t most_declared = 200;
 
 bool is_high(std::size_t errors, std::size_t tries) { return errors * tries_per_error >= tries; }
 
-// An error that comes at once is none, whatever it says.
+// An error that comes at once is no timeout, whatever it says.
 bool is_timeout(const ClientEvent& event) {
   constexpr Nanos shortest_timeout = std::chrono::milliseconds(20);
   constexpr std::array signs{"timed out", "timeout",  "deadline",

@@ -150,4 +150,4 @@ class Logs(unittest.TestCase):
     def test_a_crash_state_has_its_own_log(self):
         for path, kind in ("n2/crash-state/log", "real bug"), ("n1/crash-state/log", None), ("n2/log", None):
             self.assertEqual(kind_of("galera", "crash-states/cannot-restart", sentence="fsync of mysql/tc.log",
-                                     files={f"nodes/{path}": dated(1, "Can't init tc log")}), kind)
+                                     files={f"nodes/{path}": dated(1, "Bad magic header in tc log")}), kind)
