@@ -182,6 +182,7 @@ void ExamRounds::judge(State& state, const std::vector<FaultRecord>& round) {
   });
   if (it == state.cases.end()) return;
   it->miss = miss_of(*state.experiment, round);
+  if (it->miss && it->miss->is_spoiled && it->drawn - it->met >= most_misses) it->miss.reset();
   ++(it->miss ? it->missed : it->met);
   it->drawn = std::max(it->drawn, it->met + it->missed);
   if (it->miss) return;

@@ -8,6 +8,7 @@
 
 #include "harness/error.h"
 #include "harness/fault_state/round_step.h"
+#include "harness/util/nearest.h"
 #include "nemesis/schedule/plan.h"
 #include "nemesis/schedule/scenarios.h"
 
@@ -33,7 +34,8 @@ Experiment read_experiment(const std::string& name) {
           .times_in_small_cluster = table["times-in-small-cluster"].value_or(1),
           .is_quick = table["quick"].value_or(false),
           .observed = {texts_in(observed["effect"]), texts_in(observed["until"]),
-                       texts_in(observed["heal"]), texts_in(observed["offered"])}};
+                       texts_in(observed["heal"]), texts_in(observed["offered"]),
+                       texts_in(observed["unwanted"])}};
 }
 
 std::string why_no_effect(const FaultRecord& step) {
@@ -77,6 +79,9 @@ std::optional<Miss> miss_of(const Experiment& experiment, const std::vector<Faul
         return Miss{step->id + " ended before " + sentence_of(step->until)};
       if (ids == &observed.heal && !step->verified_healed) return Miss{why_no_heal(*step)};
     }
+  for (const FaultRecord& step : round)
+    if (!withheld && step.verified && contains(observed.unwanted, step_of(step).step))
+      return Miss{.why = step.id + " spoiled the round", .is_spoiled = true};
   return withheld;
 }
 

@@ -29,6 +29,8 @@ struct Experiment {
     std::vector<std::string> heal{};    // Their heal was seen to work.
     // They took effect. A correct system may never allow that, such as one that needs no snapshot.
     std::vector<std::string> offered{};
+    // They took no effect. A correct system may always cause them, so the last try counts anyway.
+    std::vector<std::string> unwanted{};
   };
   Observed observed{};
 };
@@ -40,6 +42,7 @@ const Experiment& experiment_named(const std::string& name);
 struct Miss {
   std::string why{};
   bool is_up_to_system = false;  // Only steps that are `offered` were not observed.
+  bool is_spoiled = false;       // All was observed, and so was a step that is `unwanted`.
 };
 std::optional<Miss> miss_of(const Experiment& experiment, const std::vector<FaultRecord>& round);
 

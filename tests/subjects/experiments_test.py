@@ -74,6 +74,21 @@ class PythonStore(unittest.TestCase):
         return [ROOT / "tests/sim/mechanism_flaws.toml", f"--flaw={build.title().replace('-', '')}"]
 
 
+class WithoutKnownLeader(unittest.TestCase):
+    undecided = ()
+
+    def system(self, build):
+        original, flaw = PythonStore.system(self, build)
+        lines = original.read_text().replace("{here}", str(original.parent)).splitlines()
+        copy = Path(run_folder()) / "leaderless.toml"
+        copy.write_text("\n".join(it for it in lines if not it.startswith(("leader =", "elected ="))))
+        return [copy, flaw]
+
+    def test_all_clocks_behind(self):
+        for build in "sound", "orders-by-wall-clock":
+            play(self, "all-clocks-behind", build)
+
+
 for case in [(experiment, build) for experiment, builds in BUILDS.items() for build in ["sound", *builds]]:
     for store in OurRaft, PythonStore:
         setattr(store, "test_" + "_with_".join(case).replace("-", "_"), lambda self, case=case: play(self, *case))

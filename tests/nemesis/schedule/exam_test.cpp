@@ -58,10 +58,19 @@ TEST(Experiments, NameOnlyStepsThatTheyHaveAndReplayAsOneRound) {
     const Round round = draw_from(exam);
     EXPECT_EQ(split_into_rounds(parse_schedule(schedule_to_toml(round), it.name, {})).size(), 1U);
     EXPECT_TRUE(miss_of(it, round).has_value()) << "a round that was not played must not count";
-    play(exam, round);
+    play(exam, round, it.observed.unwanted.empty() ? "" : it.observed.unwanted.front());
     EXPECT_EQ(first_result(exam).status, Status::met);
     EXPECT_TRUE(draw_from(exam).empty());
   }
+}
+
+TEST(ExamRounds, ARoundThatASnapshotSpoiledIsRepeatedButTheLastTryCounts) {
+  ExamRounds exam(plan_of({"deposed-leads"}));
+  for (int tries = 0; tries < 3; ++tries) {
+    EXPECT_EQ(first_result(exam).status, Status::open);
+    play(exam, draw_from(exam));
+  }
+  EXPECT_EQ(first_result(exam).status, Status::met);
 }
 
 TEST(Experiments, AFailoverOutlastsTheLivenessLimitHoweverSlowTheElection) {
