@@ -79,7 +79,7 @@ class WithoutKnownLeader(unittest.TestCase):
 
     def system(self, build):
         original, flaw = PythonStore.system(self, build)
-        lines = original.read_text().replace("{here}", str(original.parent)).splitlines()
+        lines = original.read_text().replace("{here}", str(original.parent)).partition("[members]")[0].splitlines()
         copy = Path(run_folder()) / "leaderless.toml"
         copy.write_text("\n".join(it for it in lines if not it.startswith(("leader =", "elected ="))))
         return [copy, flaw]
