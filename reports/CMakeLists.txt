@@ -43,14 +43,16 @@ clew_library(clew_reports PLUGINS
     results/claim_definitions.cpp
     results/exam.cpp
     results/idle_faults.cpp
-    results/later_failures.cpp
+    results/defects.cpp
+    results/ruling.cpp
+    results/run_record.cpp
     results/client_lanes.cpp
     results/coverage_text.cpp
     results/digest.cpp
     results/disturbances.cpp
     results/earlier_runs.cpp
     results/fault_shortfall.cpp
-    results/finding_summary.cpp
+    results/finding_account.cpp
     results/findings.cpp
     results/fingerprint.cpp
     results/fixtures.cpp

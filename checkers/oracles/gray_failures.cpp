@@ -100,7 +100,7 @@ struct GrayFailuresOracle final : ScanningOracle {
   }
   // An outage that the file says nothing about leaves progress in doubt.
   const char* claim() const override { return claim_name::progress; }
-  const char* refuted_claim(const Verdict& /*invalid*/) const override {
+  const char* refuted_claim(const RuledFinding& /*finding*/) const override {
     return claim_name::gray_failures;
   }
 };

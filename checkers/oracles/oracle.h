@@ -11,6 +11,7 @@
 #include "checkers/oracles/claims.h"
 #include "checkers/oracles/final_reads.h"
 #include "checkers/ruling/finding.h"
+#include "checkers/ruling/ruled_finding.h"
 #include "checkers/verdict.h"
 #include "harness/alarm.h"
 #include "harness/coverage.h"
@@ -61,7 +62,8 @@ struct RunEvidence {
   std::optional<std::string> failed_trial{};  // See FailedTrial.
   bool is_toml_system = false;
   Waivers waivers{};
-  std::vector<Verdict> verdicts{};  // Of the oracles that rank before the one that is asked.
+  std::vector<Verdict> verdicts{};       // Of the oracles that rank before the one that is asked.
+  std::vector<RuledFinding> findings{};  // Likewise.
 
   // Tells whether an operation is a write.
   std::function<bool(const std::string& f)> is_write() const {
@@ -72,6 +74,7 @@ struct RunEvidence {
   // See Results.
   Promise promise{};
   std::optional<Promise> promise_with_power{};
+  bool expects_promised = false;
   std::map<std::string, std::vector<std::string>> roles{};
   GroupHistory groups{};
   LogPatterns log_patterns{};
@@ -98,6 +101,8 @@ class Oracle {
   virtual void cover(const RunEvidence& /*run*/, Coverage& /*coverage*/) const {}
   // The first words of a report whose first violation is this one.
   virtual std::string_view headline(const Verdict& /*invalid*/) const { return "INVALID"; }
+  // Where its findings happen, if not in the cluster under test: "in a copy of the node".
+  virtual std::string_view setting() const { return {}; }
   // The check under whose name people see this one, since they could not tell the two apart.
   virtual std::string_view part_of() const { return {}; }
   // False if it checks the run itself, such as whether it went to its end.
@@ -108,13 +113,16 @@ class Oracle {
   virtual bool fails_if_writes_are_lost() const { return false; }
   // The claim that it checks, and the one that this violation refutes.
   virtual const char* claim() const { return claim_name::linearizability; }
-  virtual const char* refuted_claim(const Verdict& /*invalid*/) const { return claim(); }
+  virtual const char* refuted_claim(const RuledFinding& /*finding*/) const { return claim(); }
 };
 
 using OracleRegistry = Registry<Oracle>;
 
 // The verdict that only a run which did not go to its end has.
 inline constexpr std::string_view completion_checker = "completion";
+
+// How its cause ends if the run itself gave up.
+inline constexpr std::string_view ended_by_finding = "--fail-fast or a crash ended it";
 
 // Null if no oracle has that name.
 inline std::unique_ptr<Oracle> oracle_named(std::string_view name) {

@@ -5,6 +5,7 @@
 
 #include "checkers/oracles/duties.h"
 #include "checkers/oracles/fault_facts.h"
+#include "checkers/ruling/stop_rules.h"
 #include "harness/fault_effects.h"
 #include "harness/fault_state/heal_codes.h"
 #include "harness/util/nearest.h"
@@ -63,9 +64,11 @@ std::optional<Grounds> follows_corruption(const OracleFinding& finding, const Ru
   if (finding.kind == OracleFinding::Kind::incident &&
       !finding.is_incident({Incident::Kind::corruption}))
     return std::nullopt;
-  const auto faults = suspects_of(finding, run, has_corrupted);
-  if (faults.empty() ||
-      (finding.kind == OracleFinding::Kind::outage && leaves_majority(faults, run)))
+  auto faults = suspects_of(finding, run, has_corrupted);
+  if (finding.is_of_history)
+    std::erase_if(faults, [&](const auto* it) { return !has_harmed_by(finding.time(), *it, run); });
+  if (faults.empty() || ((finding.kind == OracleFinding::Kind::outage || finding.is_of_history) &&
+                         leaves_majority(faults, run)))
     return std::nullopt;
   std::vector<std::string> ids;
   std::set<std::string> nodes;

@@ -44,6 +44,9 @@ struct OracleFinding {
   bool may_come_from_lost_writes = false;
   bool is_partial = false;      // In a run that goes on: more of its text is still to come.
   bool is_consequence = false;  // Of any violation that its check has found on the same node.
+  bool is_of_history = false;   // A workload's checker found it in what the clients saw.
+  std::string claim{};          // That it refutes, where that is known.
+  std::optional<ByPromise> by_promise{};  // What the workload's checker says of a weaker model.
 
   Nanos time() const { return proven_at.value_or(onset.first_symptom); }
   bool lacks_service() const {

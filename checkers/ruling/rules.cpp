@@ -43,9 +43,60 @@ std::optional<Grounds> shows_no_culprit(const OracleFinding& finding, const RunE
   return Grounds{.why = "it was not the server's doing", .code = code_of(incident.kind)};
 }
 
+std::optional<ByPromise> by_lost_writes(const OracleFinding& finding, const RunEvidence& run) {
+  if (!finding.may_come_from_lost_writes || run.promise.level != Guaranteed::lost_writes)
+    return std::nullopt;
+  // Lost writes may have caused missed service, but they do not allow it.
+  const ByPromise allowed =
+      !finding.lacks_service()
+          ? ByPromise{}
+          : ByPromise{Outcome::unknown,
+                      "service was missed, which lost writes may explain but do not allow: " +
+                          finding.sentence,
+                      "after-lost-writes"};
+  if (!run.promise_with_power)
+    return finding.kind == OracleFinding::Kind::missed_service || !finding.lacks_service()
+               ? std::optional(allowed)
+               : std::nullopt;
+  return allowed_by_power_losses(run.faults, run.nodes.size(), run.roles, allowed, [&](Nanos end) {
+    return end == never || finding.time() < end ? Outcome::invalid : Outcome::valid;
+  });
+}
+
+// Lost writes allow wrong data. Unless the system promises nothing after a power loss, they do not
+// allow two leaders in a term, or a server that cannot start.
+std::optional<ByPromise> by_promise_of(const OracleFinding& finding, const RunEvidence& run) {
+  using namespace claim_name;
+  if (finding.is_of_history) return finding.by_promise;
+  std::optional<ByPromise> allowed = by_lost_writes(finding, run);
+  if (!allowed || allowed->outcome != Outcome::valid || run.promise_with_power ||
+      contains({"", linearizability, durability, convergence}, finding.claim))
+    return allowed;
+  return ByPromise{Outcome::unknown,
+                   "lost writes may explain this, but do not allow it: " + finding.sentence,
+                   "after-lost-writes"};
+}
+
+template <Outcome Which>
+std::optional<Grounds> by_weaker_model(const OracleFinding& finding, const RunEvidence& run) {
+  const auto weaker = run.expects_promised ? by_promise_of(finding, run) : std::nullopt;
+  if (!weaker || weaker->outcome != Which) return std::nullopt;
+  const std::string& code = weaker->code;
+  return Grounds{.why = weaker->reason,
+                 .code = code.empty() ? Cause::from_message(weaker->reason).code() : code};
+}
+
+std::optional<Grounds> is_of_control(const OracleFinding& finding, const RunEvidence& run) {
+  if (!finding.is_of_history || std::ranges::count(run.faults, control_rule, &FaultRecord::id) == 0)
+    return std::nullopt;
+  return Grounds{};
+}
+
 constexpr Outcome tolerates = Outcome::valid, doubts = Outcome::unknown;
 
 constexpr auto all_rules = std::to_array<VerdictRule>({
+    {control_rule, Outcome::invalid, is_of_control,
+     "a wrong history in a control of `clew certify`, whose disks lose writes on purpose"},
     {"exits-by-design", tolerates, is_of_kind<Incident::Kind::designed_exit>,
      "an exit whose fatal message or ending the system's file lists under `exits-by-design`"},
     {requested_stop_rule, tolerates, is_requested_stop,
@@ -97,7 +148,7 @@ constexpr auto all_rules = std::to_array<VerdictRule>({
      "membership change may have harmed"},
     {"after-corruption", doubts, follows_corruption,
      "wrong data or missed service after `damage`, `disk:bit-rot` or `disk:lying-fsync`. An outage "
-     "of the cluster stays a violation if the intact nodes are a majority"},
+     "of the cluster or a wrong history stays a violation if the intact nodes are a majority"},
     {"unhealed-fault", doubts, follows_unhealed_fault,
      "missed service while a fault could not be healed, unless service was due under that fault "
      "too"},
@@ -124,6 +175,10 @@ constexpr auto all_rules = std::to_array<VerdictRule>({
     {"unstated-claim", doubts, is_unclaimed_gray_outage,
      "an outage under a gray failure, if the system neither claims `gray-failures` nor lacks "
      "`gray-failure-tolerance`"},
+    {weaker_model_rule, tolerates, by_weaker_model<tolerates>,
+     "with `--expect promised`: what the consistency model that the system promises allows"},
+    {open_weaker_model_rule, doubts, by_weaker_model<doubts>,
+     "with `--expect promised`: what that model may explain, or what its check could not decide"},
 });
 
 // Known issues that users have stored may name the code that a rule had in an earlier release.
@@ -164,44 +219,28 @@ const KnownIssue* waiver_of_unknown(const OracleFinding& finding, const Cause& c
   return nullptr;
 }
 
-std::optional<ByPromise> by_promise_of(const OracleFinding& finding, const RunEvidence& run) {
-  if (!finding.may_come_from_lost_writes || run.promise.level != Guaranteed::lost_writes)
-    return std::nullopt;
-  // Lost writes may have caused missed service, but they do not allow it.
-  const ByPromise allowed =
-      !finding.lacks_service()
-          ? ByPromise{}
-          : ByPromise{Outcome::unknown,
-                      "service was missed, which lost writes may explain but do not allow: " +
-                          finding.sentence,
-                      "after-lost-writes"};
-  if (!run.promise_with_power)
-    return finding.kind == OracleFinding::Kind::missed_service || !finding.lacks_service()
-               ? std::optional(allowed)
-               : std::nullopt;
-  return allowed_by_power_losses(run.faults, run.nodes.size(), run.roles, allowed, [&](Nanos end) {
-    return end == never || finding.time() < end ? Outcome::invalid : Outcome::valid;
-  });
-}
-
 }  // namespace
 
 std::span<const VerdictRule> rules() { return all_rules; }
 
 Ruling rule_on(const OracleFinding& finding, const RunEvidence& run) {
-  for (const VerdictRule& rule : all_rules) {
-    std::optional<Grounds> grounds = rule.test(finding, run);
-    if (!grounds) continue;
-    Ruling ruling{.outcome = rule.outcome, .rule = rule.id, .fault = std::move(grounds->fault)};
-    if (rule.outcome == tolerates) return ruling;
-    ruling.cause = {grounds->code.empty() ? rule.id : grounds->code, std::move(grounds->why)};
-    const KnownIssue* issue = waiver_of_unknown(finding, ruling.cause, run);
-    if (issue == nullptr) return ruling;
-    return {Outcome::valid, known_issue_rule, {}, ruling.fault, *issue};
-  }
-  Ruling violation{.by_promise = by_promise_of(finding, run)};
-  if (const KnownIssue* issue = waiver_as(finding.anomaly, finding, run)) violation.waiver = *issue;
-  return violation;
+  Ruling ruling;
+  for (const VerdictRule& rule : all_rules)
+    if (std::optional<Grounds> grounds = rule.test(finding, run)) {
+      ruling = {.outcome = rule.outcome, .rule = rule.id, .fault = std::move(grounds->fault)};
+      if (rule.outcome == doubts)
+        ruling.cause = {grounds->code.empty() ? rule.id : grounds->code, std::move(grounds->why)};
+      break;
+    }
+  if (ruling.outcome == doubts)
+    if (const KnownIssue* issue = waiver_of_unknown(finding, ruling.cause, run))
+      return {Outcome::valid, known_issue_rule, {}, ruling.fault, *issue};
+  if (ruling.outcome == Outcome::invalid)
+    if (const KnownIssue* issue = waiver_as(finding.anomaly, finding, run)) ruling.waiver = *issue;
+  if (ruling.outcome == Outcome::invalid || ruling.rule == weaker_model_rule ||
+      ruling.rule == open_weaker_model_rule)
+    ruling.by_promise = by_promise_of(finding, run);
+  return ruling;
 }
 
 bool is_lack_of_evidence(const Cause& cause) {

@@ -23,7 +23,7 @@ using RuleTest = std::optional<Grounds> (*)(const OracleFinding&, const RunEvide
 
 struct VerdictRule {
   std::string_view id;  // Results and known issues have it, so it never changes.
-  Outcome outcome;      // Valid: it tolerates the finding.
+  Outcome outcome;      // Valid: it tolerates the finding. Invalid: no later rule may.
   RuleTest test;
   std::string_view summary;  // What it applies to, for the manual.
 };
@@ -33,10 +33,15 @@ std::span<const VerdictRule> rules();  // In the order in which they are tried.
 inline constexpr std::string_view requested_stop_rule = "requested-stop";
 // It tolerates an unknown that a known issue waives.
 inline constexpr std::string_view known_issue_rule = "known-issue";
+// The two by which --expect promised sets aside what a weaker model allows, or may allow.
+inline constexpr std::string_view weaker_model_rule = "weaker-model",
+                                  open_weaker_model_rule = "weaker-model-undecided";
+// A control makes a correct system fail on purpose. Its schedule has a fault with this id.
+inline constexpr std::string_view control_rule = "control";
 
 struct Ruling {
   Outcome outcome = Outcome::invalid;
-  std::string_view rule{};  // Empty for a violation.
+  std::string_view rule{};  // Empty for most violations.
   Cause cause{};            // Of unknown.
   std::string fault{};      // See Grounds.
   std::optional<KnownIssue> waiver{};

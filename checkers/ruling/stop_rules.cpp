@@ -113,6 +113,14 @@ std::optional<Grounds> stops_without_memory(const OracleFinding& finding, const 
   });
 }
 
+bool has_harmed_by(Nanos time, const FaultRecord& corrupting, const RunEvidence& run) {
+  return !effects_of(corrupting).corrupts_at_power_loss ||
+         std::ranges::any_of(run.faults, [&](const FaultRecord& loss) {
+           return effects_of(loss).loses_unsynced_writes && loss.healed >= corrupting.applied &&
+                  loss.applied <= time;
+         });
+}
+
 // No system has to survive that on a node. The damage stays, so this rule has no end.
 std::optional<Grounds> is_of_corrupted_node(const OracleFinding& finding, const RunEvidence& run) {
   using enum Incident::Kind;
@@ -121,16 +129,9 @@ std::optional<Grounds> is_of_corrupted_node(const OracleFinding& finding, const 
                             silence, failed_check, uncaught_exception}))
     return std::nullopt;
   const std::string& node = finding.onset.node;
-  const auto has_lost_power_since = [&](const FaultRecord& fault) {
-    return std::ranges::any_of(run.faults, [&](const FaultRecord& loss) {
-      return effects_of(loss).loses_unsynced_writes && loss.healed >= fault.applied &&
-             loss.applied <= finding.time();
-    });
-  };
   for (const FaultRecord& fault : run.faults)
     if (had_begun(fault, finding.time()) && corrupted_any_data(fault) &&
-        (node.empty() || has_affected(fault, node)) &&
-        (!effects_of(fault).corrupts_at_power_loss || has_lost_power_since(fault)))
+        (node.empty() || has_affected(fault, node)) && has_harmed_by(finding.time(), fault, run))
       return Grounds{.fault = fault.id};
   return std::nullopt;
 }

@@ -16,4 +16,7 @@ std::optional<Grounds> may_yet_be_explained(const OracleFinding& finding, const 
 std::optional<Grounds> is_unexplained_stop(const OracleFinding& finding, const RunEvidence& run);
 std::optional<Grounds> stops_after_harm(const OracleFinding& finding, const RunEvidence& run);
 
+// Some faults corrupt data only at the next power loss.
+bool has_harmed_by(Nanos time, const FaultRecord& corrupting, const RunEvidence& run);
+
 }  // namespace clew

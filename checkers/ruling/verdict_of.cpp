@@ -10,119 +10,118 @@
 namespace clew {
 namespace {
 
-// Findings that differ only in what differs from run to run are one symptom.
-class SymptomList {
+// Findings that differ only in what differs from run to run become one.
+class FindingList {
  public:
-  // Beyond a limit a symptom loses its text and its group, so that the list is bounded and a
-  // waiver of particular words or of one group still cannot hide it.
-  void add(const OracleFinding& finding, const std::optional<KnownIssue>& waiver = {}) {
+  // Beyond a limit a finding loses its text and its group, so that the list is bounded.
+  void add(OracleFinding finding, const Ruling& ruling) {
     constexpr std::size_t most_with_text = 20;
-    ++findings_;
-    Group group{{finding.anomaly, kept_words(finding.text), finding.sentence, finding.onset},
-                text_pattern(finding.text),
-                waiver};
-    if (join_alike(group)) return;
-    if (groups_.size() >= most_with_text) {
-      group.symptom.text = group.symptom.onset.group = group.pattern = "";
-      group.waiver.reset();
-      if (join_alike(group)) return;
+    ++count_;
+    Entry entry{.pattern = text_pattern(finding.text), .ruling = ruling};
+    finding.text = kept_words(finding.text);
+    entry.seen = std::move(finding);
+    if (join_alike(entry)) return;
+    if (entries_.size() >= most_with_text) {
+      entry.seen.text = entry.seen.onset.group = entry.pattern = "";
+      if (join_alike(entry)) return;
     }
-    // What is waived does not name the verdict.
-    const auto is_waived = [](const Group& it) { return it.waiver.has_value(); };
-    const auto place = is_waived(group) ? groups_.end() : std::ranges::find_if(groups_, is_waived);
-    groups_.insert(place, std::move(group));
+    const auto place = std::ranges::upper_bound(entries_, entry.rank(), {}, &Entry::rank);
+    entries_.insert(place, std::move(entry));
   }
 
-  bool empty() const { return groups_.empty(); }
+  bool empty() const { return entries_.empty(); }
+  const std::string& anomaly() const { return entries_.front().seen.anomaly; }
 
-  std::vector<Symptom> symptoms() const {
-    std::vector<Symptom> all;
-    all.reserve(groups_.size());
-    for (const Group& group : groups_) all.push_back(group.symptom);
-    return all;
+  void append_violations(std::vector<RuledFinding>& all) const {
+    for (const auto& [seen, pattern, ruling] : entries_)
+      if (ruling.outcome == Outcome::invalid)
+        all.push_back({.anomaly = seen.anomaly,
+                       .diagnosis = seen.onset.diagnosis,
+                       .at = seen.onset.first_symptom,
+                       .op = seen.onset.op,
+                       .node = seen.onset.node,
+                       .window = {.from = seen.onset.last_good},
+                       .group = seen.onset.group,
+                       .signature = {.text = seen.text, .diagnosis = seen.onset.diagnosis},
+                       .waiver = ruling.waiver,
+                       .sentence = seen.sentence});
   }
 
   std::string reason() const {
     std::string text;
-    for (const Group& group : groups_) text += (text.empty() ? "" : "; ") + group.symptom.sentence;
-    return findings_ == groups_.size() ? text
-                                       : text + "; " + std::to_string(findings_) + " times in all";
+    for (const Entry& entry : entries_) text += (text.empty() ? "" : "; ") + entry.seen.sentence;
+    return count_ == entries_.size() ? text
+                                     : text + "; " + std::to_string(count_) + " times in all";
   }
 
   // The earliest of those that count as much as the first.
   Onset onset() const {
-    const Group* first = &groups_.front();
-    for (const Group& it : groups_)
-      if (it.symptom.anomaly == first->symptom.anomaly && it.waiver == first->waiver &&
-          it.symptom.onset.diagnosis == first->symptom.onset.diagnosis &&
-          it.symptom.onset.first_symptom < first->symptom.onset.first_symptom)
+    const Entry* first = &entries_.front();
+    for (const Entry& it : entries_)
+      if (it.counts_like(*first) && it.seen.onset.first_symptom < first->seen.onset.first_symptom)
         first = &it;
-    return first->symptom.onset;
+    return first->seen.onset;
   }
 
  private:
-  struct Group {
-    Symptom symptom;
-    std::string pattern;
-    std::optional<KnownIssue> waiver;
+  struct Entry {
+    OracleFinding seen{};
+    std::string pattern{};
+    Ruling ruling{};
+
+    // What does not fail the run does not name the verdict.
+    int rank() const { return ruling.outcome != Outcome::invalid ? 2 : ruling.waiver ? 1 : 0; }
+    bool counts_like(const Entry& other) const {
+      return seen.anomaly == other.seen.anomaly &&
+             seen.onset.diagnosis == other.seen.onset.diagnosis &&
+             ruling.outcome == other.ruling.outcome && ruling.waiver == other.ruling.waiver;
+    }
   };
 
   // It keeps only the words that both have.
-  bool join_alike(const Group& group) {
-    const auto alike = std::ranges::find_if(groups_, [&](const Group& it) {
-      return it.symptom.anomaly == group.symptom.anomaly && it.pattern == group.pattern &&
-             it.symptom.onset.diagnosis == group.symptom.onset.diagnosis &&
-             it.waiver == group.waiver;
+  bool join_alike(const Entry& entry) {
+    const auto alike = std::ranges::find_if(entries_, [&](const Entry& it) {
+      return it.counts_like(entry) && it.pattern == entry.pattern;
     });
-    if (alike == groups_.end()) return false;
-    alike->symptom.text = common_words(alike->symptom.text, group.symptom.text);
+    if (alike == entries_.end()) return false;
+    alike->seen.text = common_words(alike->seen.text, entry.seen.text);
     return true;
   }
 
-  std::vector<Group> groups_{};
-  std::size_t findings_ = 0;
+  std::vector<Entry> entries_{};
+  std::size_t count_ = 0;
 };
 
 void keep_gravest(std::optional<ByPromise>& gravest, const std::optional<ByPromise>& next) {
   if (next && (!gravest || next->outcome > gravest->outcome)) gravest = next;
 }
 
-// Lost writes allow wrong data. Unless the system promises nothing after a power loss, they do not
-// allow two leaders in a term, or a server that cannot start.
-std::optional<ByPromise> limit_to_data(const std::optional<ByPromise>& allowed,
-                                       const Oracle& oracle, const OracleFinding& finding,
-                                       const RunEvidence& run) {
-  if (!allowed || allowed->outcome != Outcome::valid || run.promise_with_power) return allowed;
-  const std::string_view claim =
-      oracle.refuted_claim({.outcome = Outcome::invalid, .anomaly = finding.anomaly});
-  using namespace claim_name;
-  if (claim == linearizability || claim == durability || claim == convergence) return allowed;
-  return ByPromise{Outcome::unknown,
-                   "lost writes may explain this, but do not allow it: " + finding.sentence,
-                   "after-lost-writes"};
-}
-
 }  // namespace
 
 // An invalid verdict keeps the cause of its doubts, which remain if its violations are waived.
 std::optional<Verdict> verdict_of(const Oracle& oracle, std::optional<Observation> observed,
-                                  const RunEvidence& run) {
+                                  const RunEvidence& run, std::vector<RuledFinding>* found) {
   if (!observed) return std::nullopt;
   Verdict verdict;
-  SymptomList violations, doubts;
+  FindingList violations, doubts;
   std::set<std::string> accused;  // Nodes.
   for (OracleFinding& finding : observed->findings) {
     if (finding.is_consequence && accused.contains(finding.onset.node)) continue;
     finding.may_come_from_lost_writes = oracle.fails_if_writes_are_lost();
+    finding.claim = oracle.refuted_claim(
+        {.anomaly = finding.anomaly, .signature = {.diagnosis = finding.onset.diagnosis}});
     const Ruling ruling = rule_on(finding, run);
     if (!ruling.fault.empty()) finding.sentence += ", after " + ruling.fault;
     verdict.outcome = std::max(verdict.outcome, ruling.outcome);
-    if (ruling.outcome == Outcome::invalid) {
-      violations.add(finding, ruling.waiver);
+    // What only a weaker model allows is still something that the check has found.
+    if (ruling.outcome == Outcome::invalid || ruling.by_promise) {
+      verdict.outcome = Outcome::invalid;
+      violations.add(finding, ruling);
       accused.insert(finding.onset.node);
-      keep_gravest(verdict.by_promise, limit_to_data(ruling.by_promise, oracle, finding, run));
+      keep_gravest(verdict.by_promise, ruling.by_promise);
+      if (verdict.cause.empty()) verdict.cause = ruling.cause;
     } else if (ruling.outcome == Outcome::unknown) {
-      doubts.add(finding);
+      doubts.add(finding, ruling);
       if (!verdict.cause.empty()) continue;
       verdict.cause = ruling.cause;
       if (finding.kind != OracleFinding::Kind::undecided) verdict.cause += ": " + finding.sentence;
@@ -138,11 +137,11 @@ std::optional<Verdict> verdict_of(const Oracle& oracle, std::optional<Observatio
         observed->summary.empty() ? "a rule tolerates each incident" : observed->summary;
     return verdict;
   }
-  const SymptomList& shown = violations.empty() ? doubts : violations;
+  const FindingList& shown = violations.empty() ? doubts : violations;
   verdict.reason = shown.reason();
   verdict.onset = shown.onset();
-  verdict.symptoms = violations.symptoms();
-  if (!violations.empty()) verdict.anomaly = verdict.symptoms.front().anomaly;
+  if (!violations.empty()) verdict.anomaly = violations.anomaly();
+  if (found != nullptr) violations.append_violations(*found);
   return verdict;
 }
 

@@ -23,6 +23,7 @@
 #include "reports/results/lead.h"
 #include "reports/results/performance.h"
 #include "reports/results/recovery.h"
+#include "reports/results/ruling.h"
 #include "reports/results/story.h"
 #include "reports/results/waivers.h"
 #include "reports/wording.h"
@@ -58,9 +59,8 @@ bool find_vacuous(Results& results, bool faults_were_asked_for) {
   if (!faults_were_asked_for) return false;
   const auto shortfall = fault_shortfall(results);
   // A violation may be what held the faults back.
-  const bool has_violation = std::ranges::any_of(results.verdicts, [&](const Verdict& verdict) {
-    return counted_outcome(results, verdict) == Outcome::invalid && !is_waived(results, verdict);
-  });
+  const bool has_violation =
+      std::ranges::any_of(results.findings, [](const RuledFinding& it) { return !it.waiver; });
   if (some_fault && (!shortfall || has_violation)) return false;
   results.vacuous.push_back(some_fault ? shortfall->what : "no fault took effect");
   return results.vacuous.size() == 1;
@@ -336,6 +336,14 @@ std::string gate_sentence(const std::vector<Gate>& gates) {
   return out.empty() ? out : out + ".";
 }
 
+// Of a run that passes with waived findings, which reports name by themselves.
+std::string what_held(const Results& results) {
+  const auto verdict = std::ranges::find(results.verdicts, "linearizable", &Verdict::checker);
+  return verdict != results.verdicts.end() && verdict->outcome == Outcome::valid
+             ? "The history is linearizable, and every finding is a known issue: "
+             : "Every finding is a known issue. Apart from that: ";
+}
+
 const KeyVerdict* hardest_key(const Results& results) {
   const KeyVerdict* key = nullptr;
   for (const Verdict& verdict : results.verdicts)
@@ -416,6 +424,7 @@ void summarise(Results& results, const History& history, std::vector<FaultRecord
 }
 
 void conclude(Results& results, bool faults_were_asked_for) {
+  rule_findings(results);
   const bool lacks_faults = find_vacuous(results, faults_were_asked_for);
   note_missing_kinds(results);
   results.claims = claims_of(results);
@@ -450,10 +459,12 @@ void conclude(Results& results, bool faults_were_asked_for) {
       break;
   }
   if (results.outcome == Outcome::invalid || !has_waived_findings(results)) return;
-  results.sentence = "Every finding is a known issue (" + waiver_reasons(results) +
-                     "). Apart from that: " + results.sentence;
-  for (const Verdict& verdict : results.verdicts)
-    results.outcome = std::max(results.outcome, counted_outcome(results, verdict));
+  if (results.outcome == Outcome::unknown || results.findings.empty())
+    results.sentence = "Every finding is a known issue (" + waiver_reasons(results) +
+                       "). Apart from that: " + results.sentence;
+  else
+    results.sentence = what_held(results) + results.sentence;
+  if (!results.findings.empty()) results.outcome = Outcome::invalid;
 }
 
 constexpr const char* interrupt_warning = "the run was interrupted";

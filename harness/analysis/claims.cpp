@@ -13,7 +13,9 @@
 #include "harness/systems/features.h"
 #include "harness/util/nearest.h"
 #include "harness/util/text.h"
+#include "reports/results/defects.h"
 #include "reports/results/exam.h"
+#include "reports/results/fingerprint.h"
 #include "reports/results/idle_faults.h"
 #include "reports/results/waivers.h"
 
@@ -70,7 +72,8 @@ std::string claim_checked_by(const Verdict& verdict) {
   if (verdict.checker == final_reads_checker) return claim_name::durability;
   const std::unique_ptr<Oracle> oracle = oracle_named(verdict.checker);
   if (!oracle) return claim_name::linearizability;
-  return verdict.outcome == Outcome::invalid ? oracle->refuted_claim(verdict) : oracle->claim();
+  return verdict.outcome == Outcome::invalid ? oracle->refuted_claim({.anomaly = verdict.anomaly})
+                                             : oracle->claim();
 }
 
 class ClaimTable {
@@ -79,9 +82,7 @@ class ClaimTable {
 
   void add(const Verdict& verdict) {
     const std::string claim = claim_checked_by(verdict);
-    if (counted_outcome(results_, verdict) == Outcome::invalid) {
-      add_violation(verdict, claim);
-    } else if (verdict.outcome == Outcome::invalid) {
+    if (verdict.by_promise && results_.expects_promised && !has_finding(results_, verdict)) {
       lower(claim, ClaimStatus::not_applicable,
             "this mode promises less: " + results_.promise.words);
     }
@@ -93,6 +94,22 @@ class ClaimTable {
     }
     if (const std::optional<Cause> doubt = doubt_of(results_, verdict))
       lower(claim, ClaimStatus::not_shown, *doubt);
+  }
+
+  void add(const RuledFinding& finding) {
+    const ClaimStatus status = finding.waiver ? ClaimStatus::waived : ClaimStatus::violated;
+    const std::string& reason = finding.sentence;
+    lower(finding.claim, status, reason);
+    if (finding.claim == claim_name::gray_failures) lower(claim_name::progress, status, reason);
+    if (results_.system.empty() || finding.anomaly == unclassified_anomaly) return;
+    if (finding.diagnosis == "replica-divergence") lower(claim_name::convergence, status, reason);
+    for (const Blame& blame : blames_of(results_, finding, finding.claim))
+      if (blame.is_certain) {
+        lower(blame.claim, status, reason);
+      } else if (status == ClaimStatus::violated) {
+        lower(blame.claim, ClaimStatus::not_shown,
+              std::string("the run has a violation after ") + blame.after);
+      }
   }
 
   void add_shortfall(const char* claim, const std::string& what) {
@@ -115,26 +132,6 @@ class ClaimTable {
   std::vector<Claim> take() { return std::move(all_); }
 
  private:
-  void add_violation(const Verdict& verdict, const std::string& claim) {
-    const ClaimStatus status =
-        is_waived(results_, verdict) ? ClaimStatus::waived : ClaimStatus::violated;
-    const std::string& reason =
-        verdict.counterexamples.empty() ? verdict.reason : verdict.counterexamples.front().sentence;
-    lower(claim, status, reason);
-    if (claim == claim_name::gray_failures) lower(claim_name::progress, status, reason);
-    for (const RunFinding& finding : results_.findings) {
-      if (finding.checker != verdict.checker || results_.system.empty()) continue;
-      if (finding.diagnosis == "replica-divergence") lower(claim_name::convergence, status, reason);
-      for (const Blame& blame : blames_of(results_, finding, claim))
-        if (blame.is_certain) {
-          lower(blame.claim, status, reason);
-        } else if (status == ClaimStatus::violated) {
-          lower(blame.claim, ClaimStatus::not_shown,
-                std::string("the run has a violation after ") + blame.after);
-        }
-    }
-  }
-
   const Results& results_;
   std::vector<Claim> all_;
 };
@@ -143,6 +140,9 @@ class ClaimTable {
 
 std::vector<Claim> checked_claims(const Results& results) {
   ClaimTable claims(results);
+  // The finding that stands for a defect is the better reason.
+  for (const RuledFinding& finding : leading_findings(results)) claims.add(finding);
+  for (const RuledFinding& finding : results.findings) claims.add(finding);
   for (const Verdict& verdict : results.verdicts) claims.add(verdict);
   using namespace claim_name;
   claims.add_shortfall(linearizability, results.verdicts.empty() ? "nothing was checked" : "");
@@ -165,23 +165,22 @@ std::vector<Claim> claims_of(const Results& results) {
 }
 
 std::optional<Cause> doubt_of(const Results& results, const Verdict& verdict) {
-  const Outcome outcome = counted_outcome(results, verdict);
-  if (outcome == Outcome::unknown && verdict.outcome == Outcome::unknown)
+  if (verdict.outcome == Outcome::unknown)
     return verdict.cause.empty() ? Cause::from_message(verdict.reason) : verdict.cause;
-  if (outcome == Outcome::unknown) {
-    const ByPromise& weaker = *verdict.by_promise;
-    return weaker.code.empty() ? Cause::from_message(weaker.reason)
-                               : Cause(weaker.code, weaker.reason);
-  }
-  if (outcome == Outcome::invalid && !is_waived(results, verdict)) return std::nullopt;
-  if (outcome == Outcome::invalid)
+  if (verdict.outcome == Outcome::valid) return std::nullopt;
+  if (has_finding(results, verdict)) {
+    if (!is_waived(results, verdict)) return std::nullopt;
     for (const KeyVerdict& key : verdict.keys)
       if (key.outcome == Outcome::unknown) return key.cause;
-  if (verdict.symptoms.empty() || verdict.cause.empty()) return std::nullopt;
-  return verdict.cause;
+  } else if (const auto& weaker = verdict.by_promise;
+             results.expects_promised && weaker && weaker->outcome == Outcome::unknown) {
+    return weaker->code.empty() ? Cause::from_message(weaker->reason)
+                                : Cause(weaker->code, weaker->reason);
+  }
+  return verdict.cause.empty() ? std::nullopt : std::optional(verdict.cause);
 }
 
-std::vector<Blame> blames_of(const Results& results, const RunFinding& finding,
+std::vector<Blame> blames_of(const Results& results, const RuledFinding& finding,
                              const std::string& claim) {
   const bool of_data = claim == claim_name::linearizability || claim == claim_name::convergence;
   std::vector<Blame> blames;

@@ -25,7 +25,7 @@ struct Blame {
   const char* after;  // "a crash, which may be its cause"
 };
 // `claim` is the one that the finding's check refutes.
-std::vector<Blame> blames_of(const Results& results, const RunFinding& finding,
+std::vector<Blame> blames_of(const Results& results, const RuledFinding& finding,
                              const std::string& claim);
 
 }  // namespace clew

@@ -8,6 +8,7 @@
 #include "harness/records/controls.h"
 #include "harness/records/diagnoses.h"
 #include "reports/results/findings.h"
+#include "reports/results/ruling.h"
 
 namespace clew {
 namespace {
@@ -22,16 +23,20 @@ bool forked_by(const Results& results, Nanos time) {
 }
 
 // The counterexample with the gravest diagnosis leads the report.
-void put_gravest_first(std::vector<Counterexample>& shown, std::span<const RunFinding> findings) {
-  const auto gravest = std::ranges::max_element(findings, {}, [](const RunFinding& finding) {
-    const auto* place = std::ranges::find(history_diagnoses, finding.diagnosis);
-    return place == history_diagnoses.end() ? -1 : place - history_diagnoses.begin();
-  });
-  const auto first = shown.begin() + (gravest - findings.begin());
-  std::rotate(shown.begin(), first, first + 1);
+void put_gravest_first(std::vector<Counterexample>& shown, const std::vector<RuledFinding*>& own) {
+  const auto gravity = [](const RuledFinding* finding) {
+    const auto* place = std::ranges::find(history_diagnoses, finding->diagnosis);
+    return std::pair(place == history_diagnoses.end() ? -1 : place - history_diagnoses.begin(),
+                     -finding->counterexample);
+  };
+  const int gravest = std::ranges::max(own, {}, gravity)->counterexample;
+  std::rotate(shown.begin(), shown.begin() + gravest, shown.begin() + gravest + 1);
+  for (RuledFinding* finding : own)
+    if (int& place = finding->counterexample; place <= gravest)
+      place = place == gravest ? 0 : place + 1;
 }
 
-void diagnose_counterexample(RunFinding& finding, Counterexample& shown, const LaterReads& reads,
+void diagnose_counterexample(RuledFinding& finding, Counterexample& shown, const LaterReads& reads,
                              const Results& results) {
   std::optional<ReadDiagnosis> found;
   if (is_a_miss(shown.anomaly) || shown.anomaly == "double-cas") {
@@ -66,11 +71,10 @@ void diagnose_counterexample(RunFinding& finding, Counterexample& shown, const L
     finding.window.from = std::min(finding.window.from, found->split_brain->from);
 }
 
-void diagnose_oracle(RunFinding& finding, const Verdict& verdict, const LastSuccess& last_success,
+void diagnose_oracle(RuledFinding& finding, const LastSuccess& last_success,
                      const Results& results) {
-  if (verdict.onset && verdict.onset->last_good == never && finding.at != never)
+  if (finding.window.from == Nanos{0} && finding.at != never)
     finding.window.from = last_success(finding);
-  if (verdict.onset) finding.diagnosis = verdict.onset->diagnosis;
   // A write that every replica has lost fails the comparison with the history too.
   const bool lost = results.lost_writes && results.lost_writes->lost > 0;
   if (finding.anomaly == "members-differ" || (finding.anomaly == "replica-diverged" && !lost))
@@ -79,23 +83,26 @@ void diagnose_oracle(RunFinding& finding, const Verdict& verdict, const LastSucc
 
 }  // namespace
 
-bool succeeds_before(const Op& op, const RunFinding& finding) {
+bool succeeds_before(const Op& op, const RuledFinding& finding) {
   return op.process >= 0 && op.kind == Kind::ok && op.time < finding.at &&
          (finding.node.empty() || op.server() == finding.node);
 }
 
 void diagnose(Results& results, const History& history, const std::vector<ClusterEvent>& elections,
               bool by_later_reads, LastSuccess last_success) {
+  list_findings(results);
   if (!last_success)
-    last_success = [&history](const RunFinding& finding) {
+    last_success = [&history](const RuledFinding& finding) {
       Nanos last{};
       for (const Op& op : history.ops())
         if (succeeds_before(op, finding)) last = op.time;
       return last;
     };
-  results.findings.clear();
   for (Verdict& verdict : results.verdicts) {
-    if (counted_outcome(results, verdict) != Outcome::invalid) continue;
+    std::vector<RuledFinding*> own;
+    for (RuledFinding& it : results.findings)
+      if (&results.verdicts[it.check] == &verdict) own.push_back(&it);
+    if (own.empty()) continue;
     std::optional<LaterReads> reads;
     // Falsified reads show nothing about the system's writes.
     if (by_later_reads && verdict.checker == "linearizable" &&
@@ -103,21 +110,19 @@ void diagnose(Results& results, const History& history, const std::vector<Cluste
       reads.emplace(history, verdict, results);
       results.lost_writes = reads->lost_writes();
     }
-    for (Counterexample& shown : verdict.counterexamples) {
-      results.findings.push_back(finding_of(verdict, shown));
-      RunFinding& finding = results.findings.back();
-      if (reads) diagnose_counterexample(finding, shown, *reads, results);
-      shown.sentence = titled_sentence(shown, finding);
+    for (RuledFinding* finding : own) {
+      if (finding->counterexample == RuledFinding::none) {
+        diagnose_oracle(*finding, last_success, results);
+        continue;
+      }
+      auto& shown = verdict.counterexamples[static_cast<std::size_t>(finding->counterexample)];
+      if (reads) diagnose_counterexample(*finding, shown, *reads, results);
+      shown.sentence = titled_sentence(shown, *finding);
     }
-    if (const std::size_t count = verdict.counterexamples.size(); count > 0) {
-      put_gravest_first(verdict.counterexamples, std::span(results.findings).last(count));
-      continue;
-    }
-    results.findings.push_back(finding_of(results, verdict));
-    diagnose_oracle(results.findings.back(), verdict, last_success, results);
+    if (!verdict.counterexamples.empty()) put_gravest_first(verdict.counterexamples, own);
   }
   set_surroundings(results, elections);
-  std::ranges::stable_sort(results.findings, {}, &RunFinding::at);
+  std::ranges::stable_sort(results.findings, {}, &RuledFinding::at);
 }
 
 }  // namespace clew

@@ -3,17 +3,20 @@
 #include <algorithm>
 
 #include "harness/analysis/assemble.h"
+#include "reports/results/ruling.h"
 
 namespace clew {
 
 void HistorySource::finish(Results& results, const Limits& limits, const std::stop_token& stop,
-                           std::vector<Verdict> of_oracles, const Elections& elections) {
+                           std::vector<Verdict> of_oracles, std::vector<RuledFinding> found,
+                           const Elections& elections) {
   results.verdicts.clear();
+  results.findings.clear();
   check(results, limits, stop);
   std::ranges::move(of_oracles, std::back_inserter(results.verdicts));
-  const bool has_failed = std::ranges::any_of(results.verdicts, [&](const Verdict& verdict) {
-    return counted_outcome(results, verdict) == Outcome::invalid;
-  });
+  add_oracle_findings(results, std::move(found));
+  list_findings(results);
+  const bool has_failed = !results.findings.empty();
   const std::vector<ClusterEvent> won = elections && (has_failed || !results.leaders.empty())
                                             ? elections()
                                             : std::vector<ClusterEvent>{};

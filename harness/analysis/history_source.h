@@ -32,7 +32,8 @@ class HistorySource {
 
   // After read(): runs the checkers, and completes `results` up to the exit code.
   void finish(Results& results, const Limits& limits, const std::stop_token& stop,
-              std::vector<Verdict> of_oracles = {}, const Elections& elections = {});
+              std::vector<Verdict> of_oracles = {}, std::vector<RuledFinding> found = {},
+              const Elections& elections = {});
 
  private:
   // Adds the checkers' verdicts and the statistics.

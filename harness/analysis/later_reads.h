@@ -16,7 +16,7 @@ namespace clew {
 
 // What the rest of a history shows about a read that missed a write.
 struct ReadDiagnosis {
-  std::string name{};      // As RunFinding::diagnosis; empty if the history does not decide.
+  std::string name{};      // As RuledFinding::diagnosis; empty if the history does not decide.
   std::string evidence{};  // A sentence.
   Nanos last_good = never;
   std::int64_t op = -1;            // Of the counterexample.

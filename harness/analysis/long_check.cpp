@@ -59,7 +59,7 @@ class Splitter final : public EventScan {
 
 class LastSuccessScan final : public EventScan {
  public:
-  explicit LastSuccessScan(const RunFinding& finding) : finding_(finding) {}
+  explicit LastSuccessScan(const RuledFinding& finding) : finding_(finding) {}
 
   void see(const ClientEvent& event) override {
     if (succeeds_before(event.op, finding_)) time_ = event.op.time;
@@ -67,7 +67,7 @@ class LastSuccessScan final : public EventScan {
   Nanos time() const { return time_; }
 
  private:
-  const RunFinding& finding_;
+  const RuledFinding& finding_;
   Nanos time_{};
 };
 
@@ -181,7 +181,7 @@ void LongCheck::replay_outcomes(const std::vector<EventScan*>& others, const Res
   outcomes_->replay(scans);
 }
 
-Nanos LongCheck::last_success_before(const RunFinding& finding) const {
+Nanos LongCheck::last_success_before(const RuledFinding& finding) const {
   LastSuccessScan scan(finding);
   if (outcomes_) {
     outcomes_->replay({&scan});
@@ -216,7 +216,7 @@ History LongCheck::explain(const Checker& checker, Verdict& verdict, Results& re
 void LongCheck::diagnose_failure(Results& results, const std::vector<ClusterEvent>& elections,
                                  const Limits& limits, const std::stop_token& stop) {
   diagnose(results, failing_, elections, limits.explaining > Nanos{0},
-           [&](const RunFinding& finding) { return last_success_before(finding); });
+           [&](const RuledFinding& finding) { return last_success_before(finding); });
   find_stale_keys(results, failing_, checkers_, limits, stop);
   check_waived_keys(results, failing_, checkers_, limits, stop);
   std::optional<LostWrites>& lost = results.lost_writes;

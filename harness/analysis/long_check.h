@@ -47,7 +47,7 @@ class LongCheck final : public HistorySource {
                         const Limits& limits, const std::stop_token& stop) override;
   std::vector<const Checker*> checkers_by_key() const;
   std::vector<EventScan*> start_fault_scans(const Results& known);
-  Nanos last_success_before(const RunFinding& finding) const;
+  Nanos last_success_before(const RuledFinding& finding) const;
   History explain(const Checker& checker, Verdict& verdict, Results& results, Limits limits,
                   const std::stop_token& stop);
 

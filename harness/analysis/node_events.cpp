@@ -21,7 +21,7 @@ struct LoggedKind {
 };
 
 void note_node_event(Results& results, const ClusterEvent& event) {
-  for (RunFinding& finding : results.findings) {
+  for (RuledFinding& finding : results.findings) {
     if (!event.group.empty() && !is_same_group(event.group, finding.group)) continue;
     if (finding.node != event.node || event.at > finding.window.to || event.at < Nanos{0}) continue;
     const auto known = std::ranges::find(finding.node_events, event.kind, &ClusterEvent::kind);
@@ -50,7 +50,7 @@ void add_node_events(Results& results, const std::filesystem::path& run_dir,
   };
   const LoggedGroups groups(results);
   std::set<std::string> nodes;
-  for (const RunFinding& finding : leading_findings(results)) nodes.insert(finding.node);
+  for (const RuledFinding& finding : leading_findings(results)) nodes.insert(finding.node);
   nodes.erase("");
   for (const std::string& node : nodes)
     each_log_line(run_dir, results, node, is_event, [&](const std::string& line, Nanos at) {

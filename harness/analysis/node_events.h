@@ -7,8 +7,8 @@
 
 namespace clew {
 
-// Fills RunFinding::node_events from the servers' logs, for the nodes of the findings that reports
-// show.
+// Fills RuledFinding::node_events from the servers' logs, for the nodes of the findings that
+// reports show.
 void add_node_events(Results& results, const std::filesystem::path& run_dir,
                      const LogPatterns& patterns);
 

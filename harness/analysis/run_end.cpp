@@ -24,7 +24,7 @@ std::string why_incomplete(const RunPhases& phases, std::uint64_t events) {
   if (!phases.end) return "its record ends" + during + " (killed, out of disk space, or running)";
   switch (phases.end->ending) {
     case RunEnding::interrupted: return "it was interrupted";
-    case RunEnding::fail_fast: return "--fail-fast or a crash ended it";
+    case RunEnding::fail_fast: return std::string(ended_by_finding);
     case RunEnding::complete: break;
   }
   if (events >= phases.end->events) return {};

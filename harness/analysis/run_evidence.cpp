@@ -27,6 +27,7 @@
 #include "reports/results/fingerprint.h"
 #include "reports/results/node_logs.h"
 #include "reports/results/story.h"
+#include "reports/results/waivers.h"
 
 namespace clew {
 namespace {
@@ -141,6 +142,7 @@ RunEvidence gather_evidence(StoredRun& run, bool of_the_system) {
                        .time_limit = time_for_load(results)};
   evidence.waivers = {results.system, results.workload, results.known_issues};
   evidence.promise = results.promise;
+  evidence.expects_promised = results.expects_promised;
   evidence.promise_with_power = results.promise_with_power;
   if (!of_the_system) return evidence;
   add_system_evidence(evidence, run);
@@ -169,13 +171,11 @@ void add_logged_events(StoredRun& run) {
 void name_known_bugs(StoredRun& run) {
   Results& results = run.results;
   results.known_bugs.clear();
-  const std::vector<Violation> found = violations(results);
+  const std::vector<RuledFinding>& found = results.findings;
   const std::unique_ptr<System> system =
       found.empty() && results.known_issues.empty() ? nullptr : system_of(run);
   for (const KnownIssue& bug : system ? system->facts().known_bugs : std::vector<KnownIssue>{}) {
-    const auto is_found = [&](const Violation& it) {
-      return issue_matching({bug}, it.signature) != nullptr;
-    };
+    const auto is_found = [&](const RuledFinding& it) { return matches(bug, it); };
     const auto is_waived = [&](const Tolerated& it) {
       return it.rule == "known-issue" && !bug.text.empty() && has_quoted_part(it.example, bug.text);
     };
@@ -184,6 +184,10 @@ void name_known_bugs(StoredRun& run) {
          std::ranges::none_of(results.tolerated, is_waived)))
       continue;
     results.known_bugs.push_back(bug.reason);
+    const auto names_it = [&](const auto& it) {
+      return it.waiver && it.waiver->reason == bug.reason;
+    };
+    if (std::ranges::any_of(found, names_it)) continue;
     results.warnings.insert(results.warnings.begin(), "this looks like a known bug: " + bug.reason);
   }
 }

@@ -69,6 +69,7 @@ void RunPass::finish(StoredRun& run, RunEvidence& evidence, const Limits& limits
   if (outline_.cut) results.warnings.emplace_back(cut_run_warning);
   add_run_end(evidence, run, phases, *outline_.history, outline_.events, *final_reads_);
   evidence.verdicts.clear();
+  evidence.findings.clear();
   results.tolerated.clear();
   KeptObservations kept = read_kept_observations(run.folder);
   const bool keeps = run.knows_secrets && is_unmasked(run.folder);
@@ -77,14 +78,17 @@ void RunPass::finish(StoredRun& run, RunEvidence& evidence, const Limits& limits
     std::optional<Observation> observed =
         known == kept.end() ? observe(task, evidence) : known->second;
     if (keeps && task.oracle->reads_node_files()) kept.emplace(task.name, observed);
-    if (auto verdict = verdict_of(*task.oracle, std::move(observed), evidence)) {
+    std::vector<RuledFinding> found;
+    if (auto verdict = verdict_of(*task.oracle, std::move(observed), evidence, &found)) {
       verdict->checker = task.name;
+      for (RuledFinding& it : found)
+        evidence.findings.emplace_back(std::move(it)).checker = task.name;
       for (const Tolerated& each : verdict->tolerated) add_tolerated(results.tolerated, each);
       evidence.verdicts.push_back(*std::move(verdict));
     }
   }
   if (keeps) keep_observations(run.folder, kept);
-  source_->finish(results, limits, stop, std::move(evidence.verdicts),
+  source_->finish(results, limits, stop, std::move(evidence.verdicts), std::move(evidence.findings),
                   [&] { return elections_of(run); });
   add_logged_events(run);
   quote_first_exception(results, evidence);

@@ -60,7 +60,7 @@ bool has_node_that_stays_behind(const History& key, const LaterReads& reads) {
 bool may_be_only_stale(const Results& results) {
   return !results.system.empty() && !is_incomplete(results) &&
          !(results.lost_writes && results.lost_writes->lost > 0) &&
-         std::ranges::none_of(results.findings, [](const RunFinding& finding) {
+         std::ranges::none_of(results.findings, [](const RuledFinding& finding) {
            return finding.diagnosis != empty_node_diagnosis &&
                   is_graver_than_stale(finding.diagnosis);
          });
@@ -73,7 +73,7 @@ void find_stale_keys(Results& results, const History& history,
                      const std::stop_token& stop) {
   results.stale_keys.clear();
   const auto verdict = std::ranges::find(results.verdicts, "linearizable", &Verdict::checker);
-  if (verdict == results.verdicts.end() || counted_outcome(results, *verdict) != Outcome::invalid ||
+  if (verdict == results.verdicts.end() || !has_finding(results, *verdict) ||
       limits.explaining == Nanos{0} || !may_be_only_stale(results))
     return;
   const Checker& checker =

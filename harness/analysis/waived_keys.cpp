@@ -7,13 +7,14 @@
 #include "checkers/ruling/rules.h"
 #include "harness/records/diagnoses.h"
 #include "reports/results/findings.h"
+#include "reports/results/ruling.h"
 #include "reports/results/waivers.h"
 
 namespace clew {
 namespace {
 
 // The consistency model that allows what was waived. Nothing if none does.
-std::optional<Guaranteed> model_that_allows(const Violation& waived) {
+std::optional<Guaranteed> model_that_allows(const RuledFinding& waived) {
   const std::string& diagnosis = waived.signature.diagnosis;
   if (is_old_read(waived.anomaly) && (diagnosis.empty() || diagnosis == stale_read_diagnosis))
     return Guaranteed::stale_reads;
@@ -24,12 +25,12 @@ std::optional<Guaranteed> model_that_allows(const Violation& waived) {
 
 // For each model: the verdict with only the keys that are to be checked against it still failing.
 std::map<Guaranteed, Verdict> waived_keys_of(const Results& results, const Verdict& verdict) {
-  const std::vector<Violation> found = violations(results, verdict);  // Counterexamples first.
   std::map<Guaranteed, Verdict> by_model;
-  for (std::size_t i = 0; i < verdict.counterexamples.size(); ++i) {
-    const std::string& key = verdict.counterexamples[i].key;
-    const std::optional<Guaranteed> model = model_that_allows(found.at(i));
-    if (!model || waiver_of(results, found[i]) == nullptr ||
+  for (const RuledFinding& finding : results.findings) {
+    const std::string& key = finding.key;
+    const std::optional<Guaranteed> model = model_that_allows(finding);
+    if (&results.verdicts[finding.check] != &verdict ||
+        finding.counterexample == RuledFinding::none || !model || !finding.waiver ||
         std::ranges::binary_search(results.stale_keys, key))
       continue;
     const auto [part, is_new] = by_model.try_emplace(*model, Verdict{.checker = verdict.checker});
@@ -47,8 +48,9 @@ void check_waived_keys(Results& results, const History& history,
                        const std::stop_token& stop) {
   const auto verdict = std::ranges::find(results.verdicts, "linearizable", &Verdict::checker);
   if (results.known_issues.empty() || verdict == results.verdicts.end() ||
-      counted_outcome(results, *verdict) != Outcome::invalid)
+      !has_finding(results, *verdict))
     return;
+  rule_findings(results);
   const Checker& checker =
       *checkers.at(static_cast<std::size_t>(verdict - results.verdicts.begin()));
   for (const auto& [model, part] : waived_keys_of(results, *verdict)) {
@@ -60,7 +62,6 @@ void check_waived_keys(Results& results, const History& history,
     if (again.outcome == Outcome::invalid) {
       graver.anomaly = "beyond-" + std::string(to_string(model));
       graver.reason = "A waived key fails even if " + allowed + " are allowed: " + again.reason;
-      add_surroundings(results.findings.emplace_back(finding_of(results, graver)), results);
     } else {
       graver.reason = "a waived key may show more than " + allowed + ": " + again.reason;
       graver.cause = {again.code, graver.reason};

@@ -36,7 +36,6 @@ clew_library(clew_cli
     recorded_violation.cpp
     redacted_run.cpp
     run_loop.cpp
-    build_digest.cpp
     shell.cpp
     simulated/guest_environment.cpp
     simulated/guest_places.cpp

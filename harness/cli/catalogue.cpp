@@ -214,7 +214,9 @@ std::string rule_table() {
   std::string out = table_header({"Rule", "Ruling", "Applies to"});
   for (const VerdictRule& rule : rules())
     out += table_row({code_span(std::string(rule.id)),
-                      rule.outcome == Outcome::valid ? "tolerated" : "unknown",
+                      rule.outcome == Outcome::valid     ? "tolerated"
+                      : rule.outcome == Outcome::unknown ? "unknown"
+                                                         : "violation",
                       std::string(rule.summary)});
   return out;
 }

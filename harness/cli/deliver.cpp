@@ -124,6 +124,9 @@ int deliver(const Results& results, const RunDir& dir, const Voice& voice) {
   } catch (const EnvironmentError& e) {
     problem = e.what();
     code = worse_exit_code(code, exit_environment);
+  } catch (const UsageError& e) {  // A damaged file of the run.
+    std::fprintf(stderr, "clew: %s\n", e.what());
+    code = worse_exit_code(code, exit_usage);
   } catch (const std::bad_alloc&) {
     problem = out_of_memory_message();
     code = worse_exit_code(code, exit_unknown);

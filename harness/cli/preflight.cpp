@@ -86,7 +86,8 @@ std::string PlannedCluster::why_not(Need need) const {
   if (test_.simulated) return sim::why_not_simulated(need);
   if (need == Need::stall_threads || need == Need::single_connections) return only_simulated;
   if (need == Need::lossy_disks) return FuseDisk::why_not();
-  const std::string why = need == Need::bend_clocks ? why_clocks_cannot_be_bent() : "";
+  if (need != Need::bend_clocks) return {};
+  static const std::string why = why_clocks_cannot_be_bent();  // It takes a quarter of a second.
   return why.empty() ? why
                      : why + "; " + std::string(program_name()) + " doctor shows what is missing";
 }

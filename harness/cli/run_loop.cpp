@@ -61,15 +61,24 @@ void RunLoop::run(const Limits& limits, const Planner& planner,
   std::mutex mutex;
   std::condition_variable job_ended;
   std::exception_ptr error;
-  unsigned running = limits.jobs;
+  unsigned running = limits.jobs, under_way = 0;
   const auto job = [&](const std::stop_token& unwinding) {
-    Lock lock(mutex);
+    std::unique_lock lock(mutex);
     try {
       while (!error && !unwinding.stop_requested() &&
              (limits.saves_results || (!stop().stop_requested() && Clock::now() < limits.end))) {
-        const Next next = planner(lock);
-        if (next == Next::end) break;
-        if (next == Next::wait) job_ended.wait_for(lock, loop_tick);
+        const std::optional<Turn> turn = planner();
+        if (!turn && under_way == 0) break;
+        if (!turn) {
+          job_ended.wait_for(lock, loop_tick);
+          continue;
+        }
+        ++under_way;
+        lock.unlock();
+        const RunRecord run = turn->start();
+        lock.lock();
+        --under_way;
+        turn->learn(run);
       }
     } catch (...) {
       if (!lock) lock.lock();
@@ -84,7 +93,7 @@ void RunLoop::run(const Limits& limits, const Planner& planner,
     std::vector<std::jthread> threads;
     threads.reserve(limits.jobs);
     for (unsigned i = 0; i < limits.jobs; ++i) threads.emplace_back(job);
-    Lock lock(mutex);
+    std::unique_lock lock(mutex);
     do {
       job_ended.wait_for(lock, loop_tick, [&] { return running == 0; });
       if (on_tick) on_tick();

@@ -9,6 +9,7 @@
 
 #include "harness/cli/interrupts.h"
 #include "harness/clock.h"
+#include "reports/results/run_record.h"
 
 namespace clew {
 
@@ -16,14 +17,14 @@ namespace clew {
 // the command supplies a planner that chooses each run. Make it while the process has one thread.
 class RunLoop {
  public:
-  enum class Next : std::uint8_t {
-    turn,
-    wait,  // For the runs of other jobs, which may bring more to do.
-    end
+  // One run that a planner wants. Only `start` runs beside other jobs, so it must touch nothing
+  // that the planner changes.
+  struct Turn {
+    std::function<RunRecord()> start{};
+    std::function<void(const RunRecord&)> learn{};
   };
-  using Lock = std::unique_lock<std::mutex>;
-  // One turn of one job. All jobs share the lock, and each releases it during a run.
-  using Planner = std::function<Next(Lock&)>;
+  // Nothing if it has no run for now. With none under way, that ends the loop.
+  using Planner = std::function<std::optional<Turn>()>;
 
   struct Limits {
     unsigned jobs = 1;
@@ -36,8 +37,9 @@ class RunLoop {
   RunLoop(const RunLoop&) = delete;
   RunLoop& operator=(const RunLoop&) = delete;
 
-  // Gives each job turns until it ends or any throws, which is passed on. Meanwhile the calling
-  // thread calls `on_tick` a few times a second. Without that, a single job runs in this thread.
+  // Makes runs until the planner has no more, or anything throws, which is passed on. Meanwhile the
+  // calling thread calls `on_tick` a few times a second. Without that, a single job runs in this
+  // thread.
   void run(const Limits& limits, const Planner& planner, const std::function<void()>& on_tick = {});
 
   // Returns the exit code of `body`, which runs in a copy of this process and gets its signals. At

@@ -147,8 +147,8 @@ Nanos longest_run(const TestArguments& test, const RunSpec& spec) {
 }
 
 // Without a `loop` it runs in this process.
-FinishedRun one_run(const TestArguments& test, const Voice& voice, System& system,
-                    std::uint64_t seed, const std::vector<std::string>& argv, RunLoop* loop) {
+RunRecord one_run(const TestArguments& test, const Voice& voice, System& system, std::uint64_t seed,
+                  const std::vector<std::string>& argv, RunLoop* loop) {
   RunSpec spec = resolve(test, system, PlannedCluster(test), seed);
   const RunInfo info = describe(test, system, spec, argv);
   choose_waivers(spec, test, system, info);
@@ -203,7 +203,11 @@ FinishedRun one_run(const TestArguments& test, const Voice& voice, System& syste
   make_sparse(dir.file("nodes"));
   if (code <= 3)  // Of "1.34.3 on etcd 3.5.16" its own.
     remember_run(info.system, info.system_version.substr(0, info.system_version.find(" on ")));
-  return {.exit_code = code, .folder = dir.path(), .trouble = trouble};
+  // The results of a lone run are read by nobody.
+  if (loop == nullptr) return {.exit_code = code, .folder = dir.path()};
+  RunRecord record = finished_run(code, dir.path());
+  if (!ended) record.message = trouble;
+  return record;
 }
 
 // A problem with the store does not change the verdict.
@@ -276,13 +280,13 @@ class PreparedTest {
 
   int count() const { return test_.test_count; }
 
-  FinishedRun run(int number, RunLoop* loop) {
+  RunRecord run(int number, RunLoop* loop) {
     std::optional<CiSection> section;
     if (count() > 1)
       section.emplace(ci_.host(),
                       "run " + std::to_string(number + 1) + " of " + std::to_string(count()));
-    FinishedRun run = one_run(test_, voice_, *system_,
-                              test_.same_seed ? seed_ : seed_of_run(seed_, number), argv_, loop);
+    RunRecord run = one_run(test_, voice_, *system_,
+                            test_.same_seed ? seed_ : seed_of_run(seed_, number), argv_, loop);
     section.reset();
     ci_.tell_run(run.folder);
     if (!test_.notify.on_finish.empty())
@@ -343,15 +347,16 @@ void check_tests(const TestArguments& test, std::uint64_t seed) {
                          resolve(test, *system, PlannedCluster(test), seed_of_run(seed, run)));
 }
 
-std::vector<FinishedRun> run_tests(TestArguments test, const Voice& voice,
-                                   std::vector<std::string> argv) {
+std::vector<RunRecord> run_tests(TestArguments test, const Voice& voice,
+                                 std::vector<std::string> argv) {
   PreparedTest prepared(std::move(test), voice, std::move(argv));
   if (prepared.count() == 1) return {prepared.run(0, nullptr)};
-  std::vector<FinishedRun> runs;
+  std::vector<RunRecord> runs;
   RunLoop loop;
-  loop.run({}, [&](RunLoop::Lock& /*lock*/) {
-    runs.push_back(prepared.run(static_cast<int>(runs.size()), &loop));
-    return std::cmp_less(runs.size(), prepared.count()) ? RunLoop::Next::turn : RunLoop::Next::end;
+  loop.run({}, [&]() -> std::optional<RunLoop::Turn> {
+    if (std::cmp_greater_equal(runs.size(), prepared.count())) return std::nullopt;
+    return RunLoop::Turn{[&] { return prepared.run(static_cast<int>(runs.size()), &loop); },
+                         [&](const RunRecord& run) { runs.emplace_back(run).results.reset(); }};
   });
   if (loop.interrupt() == 0) return runs;
   if (runs.empty()) runs.emplace_back();
@@ -359,8 +364,8 @@ std::vector<FinishedRun> run_tests(TestArguments test, const Voice& voice,
   return runs;
 }
 
-FinishedRun run_test(TestArguments test, const Voice& voice, std::vector<std::string> argv,
-                     RunLoop& loop) {
+RunRecord run_test(TestArguments test, const Voice& voice, std::vector<std::string> argv,
+                   RunLoop& loop) {
   std::optional<PreparedTest> prepared;
   try {
     const std::stop_token stop = loop.stop();
@@ -369,13 +374,13 @@ FinishedRun run_test(TestArguments test, const Voice& voice, std::vector<std::st
   } catch (const std::exception&) {
     if (loop.interrupt() == 0) throw;
   }
-  if (loop.interrupt() != 0 || !prepared) return {.exit_code = loop.interrupt()};
+  if (loop.interrupt() != 0 || !prepared) return finished_run(loop.interrupt(), std::nullopt);
   return prepared->run(0, &loop);
 }
 
-int worst_exit_code(const std::vector<FinishedRun>& runs) {
+int worst_exit_code(const std::vector<RunRecord>& runs) {
   int code = 0;
-  for (const FinishedRun& run : runs) code = worse_exit_code(code, run.exit_code);
+  for (const RunRecord& run : runs) code = worse_exit_code(code, run.exit_code);
   return code;
 }
 

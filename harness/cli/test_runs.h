@@ -8,23 +8,18 @@
 #include "harness/cli/options/test_arguments.h"
 #include "harness/cli/run_loop.h"
 #include "harness/cli/voice.h"
+#include "reports/results/run_record.h"
 
 namespace clew {
 
-struct FinishedRun {
-  int exit_code = 0;
-  std::filesystem::path folder{};
-  std::string trouble{};  // Why the loop has stopped it.
-};
-
 // The runs that `test` asks for, one after the other, until a signal. Throws UsageError and
 // EnvironmentError before the first one starts.
-std::vector<FinishedRun> run_tests(TestArguments test, const Voice& voice,
-                                   std::vector<std::string> argv);
+std::vector<RunRecord> run_tests(TestArguments test, const Voice& voice,
+                                 std::vector<std::string> argv);
 
 // One run as a turn of `loop`, in a process of its own. Throws likewise.
-FinishedRun run_test(TestArguments test, const Voice& voice, std::vector<std::string> argv,
-                     RunLoop& loop);
+RunRecord run_test(TestArguments test, const Voice& voice, std::vector<std::string> argv,
+                   RunLoop& loop);
 
 // The system of `test`, with its servers fetched.
 std::unique_ptr<System> prepared_system(const TestArguments& test, const Voice& voice);
@@ -45,6 +40,6 @@ std::uint64_t seed_of_run(std::uint64_t seed, int run);
 std::string job_folder(const TestArguments& test);  // Its name in the store.
 
 // Of several runs the worst one counts.
-int worst_exit_code(const std::vector<FinishedRun>& runs);
+int worst_exit_code(const std::vector<RunRecord>& runs);
 
 }  // namespace clew

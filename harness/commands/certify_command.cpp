@@ -76,6 +76,12 @@ class CertifyCommand final : public Subcommand {
                 "the seed from which the seeds of all runs are derived; default: one derived from "
                 "the campaign's name");
     options
+        .add(
+            "--matrix", &campaign_.matrices, "NAME",
+            "take the violations of the matrix with this --batch name, which ran on the same build "
+            "and in the same store folder, into the dossier")
+        .repeated();
+    options
         .add("--waive", &waivers_, "WHAT=REASON",
              "accept a published bug, the violations that match a fingerprint, or a claim that "
              "cannot be tested in full. The dossier lists each waiver with its reason")

@@ -3,8 +3,8 @@
 
 #include "harness/campaigns/explore/search.h"
 #include "harness/campaigns/explore/search_folder.h"
+#include "harness/campaigns/launcher/test_identity.h"
 #include "harness/campaigns/shards/shard.h"
-#include "harness/cli/build_digest.h"
 #include "harness/cli/options/chosen_system.h"
 #include "harness/cli/options/quantities.h"
 #include "harness/cli/shell.h"
@@ -136,7 +136,7 @@ class ExploreCommand final : public Subcommand {
                             .shard = shards_.shard,
                             .budget = budget_,
                             .is_simulated = test.simulated,
-                            .build = build_digest(test, subject.system()),
+                            .build = build_of(subject),
                             .comparison = {.is_gated = !gate_.empty()}};
     const RunDir dir = RunDir::create(test.store, explorations_folder, exploration.started);
     if (!call.voice.quiet && call.voice.progress != ProgressStyle::json)
@@ -179,6 +179,14 @@ class ExploreCommand final : public Subcommand {
   }
 
  private:
+  // Only a corpus compares builds, so only it is worth the run that shows what the servers read.
+  std::string build_of(const explore::Subject& subject) const {
+    if (!corpus_.empty())
+      if (const ServerBuild build(subject.test(), subject.system()); build.is_known())
+        return build.digest();
+    return digest_of_named_files(subject.test(), subject.system());
+  }
+
   // The same command line for clew test.
   static std::vector<std::string> test_words(const std::vector<std::string>& typed) {
     static const std::vector<std::string> flags{"--fail-fast", "--confirm"},

@@ -4,11 +4,12 @@
 #include "harness/campaigns/bugs/bug_writer.h"
 #include "harness/campaigns/bugs/published_bug.h"
 #include "harness/campaigns/certify/seal.h"
+#include "harness/campaigns/launcher/run_journal.h"
 #include "harness/campaigns/launcher/scratch.h"
-#include "harness/campaigns/minimize/minimization_journal.h"
 #include "harness/campaigns/minimize/minimizer.h"
 #include "harness/campaigns/minimize/no_return_search.h"
 #include "harness/campaigns/minimize/recorded_failure.h"
+#include "harness/campaigns/minimize/stored_plan.h"
 #include "harness/cli/deliver.h"
 #include "harness/cli/options/quantities.h"
 #include "harness/cli/run_loop.h"
@@ -16,11 +17,25 @@
 #include "harness/cli/subcommand.h"
 #include "harness/error.h"
 #include "harness/io/atomic_file.h"
+#include "harness/io/json_fields.h"
+#include "harness/io/sha256.h"
+#include "harness/util/text.h"
 #include "nemesis/schedule/schedule_file.h"
 #include "reports/wording.h"
 
 namespace clew {
 namespace {
+
+// A line of the journal: a plan that has failed, with no more faults than those before it.
+struct SmallerPlan {
+  std::string schema = "clew.minimization/1";
+  StoredPlan plan{};
+  Nanos margin{};
+};
+
+void fields(JsonFields& json, SmallerPlan& it) {
+  json("schema", it.schema)("plan", it.plan)("margin_ns", it.margin);
+}
 
 // Runs what the minimizer proposes, and keeps the files up to date.
 class Minimization {
@@ -35,11 +50,17 @@ class Minimization {
         minimizer_(run.first, run.setting,
                    {.rate_of_smallest = true, .regression_test = !bug_file_.empty()}) {}
 
-  void keep_in(MinimizationJournal journal) {
-    const std::optional<RunPlan>& earlier = journal_.emplace(std::move(journal)).smallest();
-    if (!earlier) return;
-    say("going on from " + size_text(*earlier));
-    minimizer_.resume(*earlier);
+  // No verdict is reused: the smallest plan has to fail again, on today's build.
+  void keep_in(const std::filesystem::path& file) {
+    journal_.emplace(file, [this](const Value& line, const RunStamp& /*stamp*/) {
+      SmallerPlan saved;
+      JsonFields::decode(line, saved);
+      kept_.emplace(saved.plan.parse(run_.info.nodes)).margin = saved.margin;
+      return true;
+    });
+    if (!kept_) return;
+    say("going on from " + size_text(*kept_));
+    minimizer_.resume(*kept_);
   }
 
   // Whether the failure came back.
@@ -47,17 +68,18 @@ class Minimization {
     say("up to its first symptom the run had " +
         size_text(with_episodes(run_.first.plan, episodes_of(run_.first))));
     const Deadline deadline = Clock::now() + budget;
-    loop.run({.jobs = jobs, .end = deadline}, [&](RunLoop::Lock& lock) {
+    loop.run({.jobs = jobs, .end = deadline}, [&]() -> std::optional<RunLoop::Turn> {
       const auto attempt =
           minimizer_.next(1 - std::chrono::duration<double>(left(deadline)) / budget);
-      if (!attempt) return minimizer_.is_done() ? RunLoop::Next::end : RunLoop::Next::wait;
-      lock.unlock();
-      const ChildRun child = launch_plan(run_.test, attempt->plan, CampaignScratch().path(),
-                                         run_.limits(attempt->plan, deadline), loop.stop());
-      lock.lock();
-      see(*attempt, child);
-      return RunLoop::Next::turn;
+      if (!attempt) return std::nullopt;
+      return RunLoop::Turn{[&, plan = attempt->plan] {
+                             return launch_plan(run_.test, plan, CampaignScratch().path(),
+                                                run_.limits(plan, deadline), loop.stop());
+                           },
+                           std::bind_front(&Minimization::see, this, *attempt)};
     });
+    if (journal_ && !journal_->failure().empty())
+      std::fprintf(stderr, "clew: warning: %s\n", journal_->failure().c_str());
     if (runs_ == 0 && !last_error_.empty())
       throw EnvironmentError("the run cannot be repeated: " + last_error_);
     if (minimizer_.has_failure() && !bug_file_.empty()) save_bug_file();
@@ -129,7 +151,7 @@ class Minimization {
   }
 
  private:
-  void see(const Minimizer::Attempt& attempt, const ChildRun& child) {
+  void see(const Minimizer::Attempt& attempt, const RunRecord& child) {
     static constexpr std::array stages{"shrinking", "measuring", "making it likely", "measuring"};
     const Trial trial = judge_trial(attempt.plan, child, run_.results);
     minimizer_.see(attempt, trial);
@@ -139,7 +161,12 @@ class Minimization {
         stages.at(static_cast<std::size_t>(attempt.stage)) + ": " + size_text(attempt.plan) + ": " +
         (trial.is_hit() ? "failed in the same way" : "no such failure"));
     if (!minimizer_.has_failure()) return;
-    if (journal_) journal_->save(smallest());
+    if (journal_ && trial.is_hit() &&
+        (!kept_ || smallest().schedule.size() <= kept_->schedule.size())) {
+      kept_ = smallest();
+      journal_->add(
+          JsonFields::encode(SmallerPlan{.plan = StoredPlan::of(*kept_), .margin = kept_->margin}));
+    }
     const auto comment = [](const std::string& text) { return "# " + plain(text, 4000) + "\n"; };
     write_file_atomically(schedule_, comment("The original run: " + run_.results.sentence) + "#\n" +
                                          comment(summary()) + "#\n" + comment("  " + command()) +
@@ -211,7 +238,8 @@ class Minimization {
   std::filesystem::path schedule_, bug_file_, page_{};
   const Voice& voice_;
   Minimizer minimizer_;
-  std::optional<MinimizationJournal> journal_{};
+  std::optional<RunJournal> journal_{};
+  std::optional<RunPlan> kept_{};
   int runs_ = 0;
   Rate bug_rate_{};
   std::optional<NoReturn> no_return_{};
@@ -259,7 +287,12 @@ class MinimizeCommand final : public Subcommand {
       throw UsageError("--output: " + file_.string() + " must be a file in a folder that exists");
     Minimization minimization(recorded, file_, is_sealed ? "" : dir.file(bug_file_name),
                               call.voice);
-    if (!batch_.empty()) minimization.keep_in({store_, batch_, recorded.info});
+    if (!batch_.empty()) {
+      const std::string of_run =
+          batch_ + "\n" + recorded.info.started + recorded.info.repeat_command;
+      minimization.keep_in(std::filesystem::path(store_) / ".minimizations" /
+                           (to_hex(sha256(of_run)) + ".json"));
+    }
     const bool is_simulated = recorded.test.simulated;
     const unsigned jobs = is_simulated ? jobs_for(jobs_, true) : 1;
     RunLoop loop(Clock::now() + budget_);

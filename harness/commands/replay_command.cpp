@@ -68,9 +68,9 @@ struct Schedule {
   std::map<std::string, Spread> spreads{};
 };
 
-Schedule spread_of(const std::vector<FinishedRun>& runs) {
+Schedule spread_of(const std::vector<RunRecord>& runs) {
   Schedule out;
-  for (const FinishedRun& run : runs) {
+  for (const RunRecord& run : runs) {
     const auto journal = run.folder / "schedule.jsonl";
     if (!std::filesystem::exists(journal)) continue;  // The cluster did not start.
     for (const FaultRecord& fault : read_journal(journal)) {
@@ -212,8 +212,8 @@ class ReplayCommand final : public Subcommand {
     if (again.simulated && again.is_given("schedule"))  // For printing: the first file may be gone.
       again.given = RunCommand(again).set("schedule", again.schedule).stored_options();
     Replays replays{.recorded = results_in(dir.path())};
-    const std::vector<FinishedRun> runs = run_tests(again, call.voice, info.argv);
-    for (const FinishedRun& each : runs) replays.runs.push_back(results_in(each.folder));
+    const std::vector<RunRecord> runs = run_tests(again, call.voice, info.argv);
+    for (const RunRecord& each : runs) replays.runs.push_back(results_in(each.folder));
     // The replay is now `latest`, and must be as good for verifying a fix.
     for (std::size_t i = 0; replays.recorded && i < runs.size(); ++i)
       if (replays.runs[i] && std::filesystem::exists(dir.file(bug_file_name)) &&

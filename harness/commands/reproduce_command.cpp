@@ -188,9 +188,9 @@ class ReproduceCommand final : public Subcommand {
     RunLoop loop;
     const auto run_one = [&](std::uint64_t number, const std::stop_token& /*stop*/) {
       test.seed = seed_of(number);
-      const FinishedRun run = run_test(test, call.voice, words, loop);
+      RunRecord run = run_test(test, call.voice, words, loop);
       worst = worse_exit_code(worst, run.exit_code);
-      return finished_run(run.exit_code, run.folder);
+      return run;
     };
     repeat(loop, {seed_of, run_one, std::bind_front(&PublishedBug::shows_in, &bug)}, done);
     call.voice.json ? print_json(bug, done, {}) : print_text(bug, outcome_text(bug, done));
@@ -244,7 +244,7 @@ class ReproduceCommand final : public Subcommand {
     try {
       verify_fix(check, verify_, call.voice, done);
     } catch (const EnvironmentError& error) {  // The other bugs or builds may have their servers.
-      done.see(check.seed, {.outcome = ChildOutcome::not_started, .message = error.what()}, false);
+      done.see(check.seed, {.outcome = RunOutcome::not_started, .message = error.what()}, false);
     }
   }
 

@@ -3,6 +3,8 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <deque>
+#include <map>
 #include <set>
 
 #include "harness/analysis/assemble.h"
@@ -11,6 +13,8 @@
 #include "harness/campaigns/batch/matrix.h"
 #include "harness/campaigns/batch/publisher.h"
 #include "harness/campaigns/bugs/repetition.h"
+#include "harness/campaigns/launcher/run_journal.h"
+#include "harness/campaigns/launcher/test_identity.h"
 #include "harness/campaigns/shards/shard.h"
 #include "harness/cli/batched_tests.h"
 #include "harness/cli/deliver.h"
@@ -83,51 +87,30 @@ std::string job_of(const TestArguments& test) {
   return job_name(results);
 }
 
-// Of the violations with this fingerprint; null unless each is waived.
+// Of the findings with this fingerprint; null unless each is waived.
 const KnownIssue* waiver_of_all(const Results& results, const std::string& fingerprint) {
   const KnownIssue* issue = nullptr;
-  for (const Violation& violation : violations(results)) {
-    if (violation.signature.fingerprint != fingerprint) continue;
-    issue = waiver_of(results, violation);
-    if (issue == nullptr) break;
+  for (const RuledFinding& finding : results.findings) {
+    if (finding.signature.fingerprint != fingerprint) continue;
+    if (!finding.waiver) return nullptr;
+    issue = &*finding.waiver;
   }
   return issue;
 }
 
-struct Ended {
-  int exit_code = 0;
-  std::string trouble{};
-  fs::path folder{};
-  std::optional<Results> results{};
-};
-
 // Starts one run as `clew test` does. Whatever goes wrong with it is its result.
-Ended run_one(const TestArguments& test, Voice voice, const std::vector<std::string>& words,
-              RunLoop& loop) {
-  Ended ended;
-  try {
-    const SilentStdout silent;
-    voice.json = false;
-    const FinishedRun run = run_test(test, voice, words, loop);
-    ended = {run.exit_code, run.trouble, run.folder};
-  } catch (const std::exception&) {
-    const ErrorExit error = error_exit();
-    ended = {.exit_code = error.code, .trouble = error.message};
-  }
-  std::error_code error;
-  if (!ended.folder.empty() && fs::exists(ended.folder / "results.json", error)) {
-    try {
-      ended.results = results_from_json(read_file(ended.folder / "results.json"));
-    } catch (const UsageError& e) {
-      ended.trouble = e.what();
-      ended.exit_code = worse_exit_code(ended.exit_code, exit_internal);
-    }
-  } else if (ended.trouble.empty()) {
-    ended.trouble = "it ended with exit code " + std::to_string(ended.exit_code) +
-                    " before it had results; see stderr";
-    if (ended.exit_code == 0) ended.exit_code = exit_internal;
-  }
-  return ended;
+RunRecord run_one(const TestArguments& test, Voice voice, const std::vector<std::string>& words,
+                  RunLoop& loop) try {
+  const SilentStdout silent;
+  voice.json = false;
+  RunRecord run = run_test(test, voice, words, loop);
+  if (!run.results && run.exit_code == exit_valid) run.exit_code = exit_internal;
+  return run;
+} catch (const std::exception&) {
+  const ErrorExit error = error_exit();
+  RunRecord refused = finished_run(error.code, std::nullopt);
+  refused.message = error.message;
+  return refused;
 }
 
 class TestAll {
@@ -181,40 +164,18 @@ class TestAll {
     BatchFolder folder = make_folder();
     folder_ = folder.path();
     const Nanos limit = arguments_.notify.limit();
-    if (!voice_.quiet) {
+    if (!voice_.quiet)
       std::fprintf(stderr, "clew: %s of %s, seeds derived from %llu\n",
                    counted(matrix_.runs.size(), "run").c_str(),
                    (arguments_.file.empty() ? matrix_.runs.front().title : arguments_.file).c_str(),
                    static_cast<unsigned long long>(matrix_.seed));
-      if (!folder.done().empty())
-        std::fprintf(stderr, "clew: %s of them are done; going on with the others\n",
-                     grouped(folder.done().size()).c_str());
-    }
-    for (const BatchRun& run : folder.done()) count_in(run);
+    if (!batch_.name.empty()) identify_builds();
+    journal_.emplace(folder.journal(), std::bind_front(&TestAll::resume, this));
+    report_resumed();
     RunLoop loop(arguments_.budget ? began_ + *arguments_.budget : Deadline::max());
-    BeyondBudget beyond;
-    auto next = matrix_.runs.begin();
-    loop.run({}, [&](RunLoop::Lock& /*lock*/) {
-      if (next == matrix_.runs.end()) return RunLoop::Next::end;
-      const PlannedRun& planned = *next++;
-      if (is_done(planned)) return RunLoop::Next::turn;
-      if (!loop.has_time_for(planned.length())) {
-        ++beyond.runs;
-        beyond.titles.insert(planned.title);
-        return RunLoop::Next::turn;
-      }
-      const BatchRun run = play(planned, loop);
-      tell(run);
-      folder.add(run);
-      if (!run.folder.empty()) publisher_.publish(run.folder);
-      count_in(run);
-      return run.counted_exit_code() == 0 || arguments_.keep_going ? RunLoop::Next::turn
-                                                                   : RunLoop::Next::end;
-    });
+    loop.run({}, [&] { return next_turn(loop); });
     batch_.exit_code = worse_exit_code(batch_.exit_code, loop.interrupt());
-    if (beyond.runs > 0) folder.end_at_budget(batch_, beyond);
-    note_budget(batch_, std::move(beyond));
-    finish();
+    finish(folder);
     publisher_.publish(folder_);
     for (const std::string& left : publisher_.left())
       std::fprintf(stderr, "clew: warning: %s is not published\n", left.c_str());
@@ -270,9 +231,92 @@ class TestAll {
     return folder;
   }
 
-  bool is_done(const PlannedRun& planned) const {
-    return std::any_of(batch_.runs.begin(), batch_.runs.end(),
-                       [&](const BatchRun& run) { return run.number == planned.number; });
+  TestArguments arguments_of(const PlannedRun& planned) const {
+    TestArguments test = planned.arguments;
+    test.notify.ci = "none";  // All of them are told together.
+    test.known_issues = matrix_.issues;
+    return test;
+  }
+
+  // Before the loop takes the signals, since it may fetch servers.
+  void identify_builds() {
+    std::map<std::string, ServerBuild*> known;
+    for (const PlannedRun& run : matrix_.runs) {
+      if (build_of_.contains(run.title)) continue;
+      build_of_[run.title] = &builds_.emplace_back();
+      try {
+        const auto system = prepared_system(run.arguments, voice_);
+        const auto [same, is_new] = known.try_emplace(
+            digest_of_named_files(run.arguments, *system) + run.arguments.ssh.cluster +
+                (run.arguments.runs_already ? " existing" : ""),
+            &builds_.back());
+        if (is_new) *same->second = ServerBuild(run.arguments, *system);
+        build_of_[run.title] = same->second;
+      } catch (const std::runtime_error&) {}  // Its runs report that.
+    }
+  }
+
+  TestIdentity identity_of(const PlannedRun& planned) const {
+    return {arguments_of(planned), *build_of_.at(planned.title)};
+  }
+
+  bool resume(const Value& line, const RunStamp& stamp) {
+    if (batch_.name.empty() || !is_finished_run(line)) return false;
+    const BatchRun run = batch_run_from_json(line, matrix_.store);
+    const auto planned = std::ranges::find(matrix_.runs, run.number, &PlannedRun::number);
+    if (planned == matrix_.runs.end() || done_.contains(run.number)) return false;
+    if (planned->seed != run.seed || !identity_of(*planned).is_of(stamp)) {
+      ++outdated_;
+      return false;
+    }
+    done_.insert(run.number);
+    count_in(run);
+    return true;
+  }
+
+  void report_resumed() const {
+    if (!voice_.quiet && !done_.empty())
+      std::fprintf(stderr, "clew: %s of them are done; going on with the others\n",
+                   grouped(done_.size()).c_str());
+    if (!voice_.quiet && outdated_ > 0)
+      std::fprintf(stderr,
+                   "clew: repeating %s of this batch, since clew cannot show that the servers and "
+                   "options are the same\n",
+                   counted(outdated_, "run").c_str());
+  }
+
+  std::optional<RunLoop::Turn> next_turn(RunLoop& loop) {
+    while (next_ < matrix_.runs.size() && !has_given_up_) {
+      const PlannedRun& planned = matrix_.runs[next_++];
+      if (done_.contains(planned.number)) continue;
+      if (loop.has_time_for(planned.length())) {
+        const auto section = std::make_shared<std::optional<CiSection>>();
+        return RunLoop::Turn{[&, section] {
+                               section->emplace(ci_.host(), "clew " + planned.title + " (" +
+                                                                std::to_string(planned.number) +
+                                                                " of " + std::to_string(whole_) +
+                                                                ")");
+                               return run_one(arguments_of(planned), voice_, planned.words, loop);
+                             },
+                             [&, section](const RunRecord& record) {
+                               const BatchRun run = placed(record, planned, loop);
+                               section->reset();
+                               learn(run);
+                             }};
+      }
+      ++beyond_.runs;
+      beyond_.titles.insert(planned.title);
+    }
+    return std::nullopt;
+  }
+
+  void learn(const BatchRun& run) {
+    count_in(run);
+    tell(run);
+    journal_->add(batch_run_value(run), run.stamp);
+    if (!run.folder.empty()) publisher_.publish(run.folder);
+    has_given_up_ =
+        (run.counted_exit_code() != 0 && !arguments_.keep_going) || !journal_->failure().empty();
   }
 
   void count_in(const BatchRun& run) {
@@ -280,23 +324,11 @@ class TestAll {
     batch_.runs.push_back(run);
   }
 
-  BatchRun play(const PlannedRun& planned, RunLoop& loop) {
-    const CiSection section(ci_.host(), "clew " + planned.title + " (" +
-                                            std::to_string(planned.number) + " of " +
-                                            std::to_string(whole_) + ")");
-    TestArguments test = planned.arguments;
-    test.notify.ci = "none";  // All of them are told together.
-    test.known_issues = matrix_.issues;
-    Ended ended = run_one(test, voice_, planned.words, loop);
-    BatchRun run{.number = planned.number,
-                 .repetition = planned.repetition,
-                 .title = planned.title,
-                 .job = job_of(planned.arguments),
-                 .seed = planned.seed,
-                 .exit_code = ended.exit_code,
-                 .trouble = std::move(ended.trouble),
-                 .folder = ended.folder.string(),
-                 .results = std::move(ended.results)};
+  BatchRun placed(const RunRecord& record, const PlannedRun& planned, RunLoop& loop) {
+    BatchRun run{
+        record,      planned.number, planned.repetition, planned.title, job_of(planned.arguments),
+        planned.seed};
+    if (!batch_.name.empty()) run.stamp = identity_of(planned).stamp(record);
     if (!run.results) return run;
     run.job = job_name(*run.results);
     // A batch lists it as a failure that is waived.
@@ -304,7 +336,7 @@ class TestAll {
     classify(run, planned.of_plan);
     if (run.exit_code == exit_violation && !run.excused() && arguments_.rerun_on_fail > 0 &&
         loop.has_time_for(planned.length()))
-      run.reproduction = reproduce(run, test, planned, loop);
+      run.reproduction = reproduce(run, arguments_of(planned), planned, loop);
     return run;
   }
 
@@ -316,19 +348,21 @@ class TestAll {
                       .novelty = failure_history_.novelty(fs::path(run.folder).parent_path(),
                                                           *run.results, fingerprint, window),
                       .cause = join(violation_causes(*run.results, fingerprint), "+")};
+      // What is no finding, such as a gate, can be waived only here.
       const KnownIssue* issue = issue_of(matrix_.issues, fingerprint, run.results->options, today);
       if (issue != nullptr) used_.push_back(issue);
       if (const KnownIssue* own = waiver_of_all(*run.results, fingerprint)) issue = own;
       if (issue != nullptr) {
         failure.issue = issue->reason;
         failure.expired = issue->has_expired(today);
+      } else if (was_ended_by_known_issue(*run.results)) {
+        failure.issue = waiver_reasons(*run.results);
       }
       run.failures.push_back(std::move(failure));
     }
-    for (const Violation& violation : violations(*run.results))
+    for (const RuledFinding& finding : run.results->findings)
       for (const KnownIssue& issue : matrix_.issues)
-        if (issue.is_for_options(run.results->options) &&
-            issue_matching({issue}, in_group(violation.signature, violation.group)) != nullptr)
+        if (issue.is_for_options(run.results->options) && matches(issue, finding))
           used_.push_back(&issue);
   }
 
@@ -347,8 +381,7 @@ class TestAll {
       if (!voice_.quiet)
         std::fprintf(stderr, "clew: again, %d of %d\n", static_cast<int>(number) + 1,
                      arguments_.rerun_on_fail);
-      Ended ended = run_one(test, voice_, planned.words, loop);
-      return finished_run(ended.exit_code, std::move(ended.results));
+      return run_one(test, voice_, planned.words, loop);
     };
     repeat(loop,
            {.seed_of = [&](std::uint64_t /*number*/) { return run.seed; },
@@ -385,12 +418,23 @@ class TestAll {
       batch_.warnings.push_back("and " + counted(left_out.size() - named, "run") + " more");
   }
 
-  void finish() {
+  // The totals and the exit code stand even if nothing can be written.
+  void finish(const BatchFolder& folder) {
+    note_budget(batch_, beyond_);
     warn_of_unused_issues();
     warn_of_left_out_runs();
-    write_batch_files(folder_, batch_);
+    const auto lacks_room = [this](const std::string& error) {
+      batch_.warnings.push_back(error);
+      batch_.exit_code = worse_exit_code(batch_.exit_code, exit_environment);
+    };
+    if (!journal_->failure().empty()) lacks_room(journal_->failure());
+    try {
+      if (beyond_.runs > 0) folder.end_at_budget(batch_, beyond_);
+      write_batch_files(folder_, batch_);
+    } catch (const EnvironmentError& error) { lacks_room(error.what()); }
     tell_batch(batch_, folder_, voice_.json);
-    ci_.summary(folder_ / "summary.md", batch_.exit_code != 0);
+    if (std::error_code none; fs::exists(folder_ / "summary.md", none))
+      ci_.summary(folder_ / "summary.md", batch_.exit_code != 0);
   }
 
   Finish finish_of_batch() const {
@@ -417,6 +461,13 @@ class TestAll {
   std::vector<const KnownIssue*> used_{};
   Deadline began_ = Clock::now();
   Batch batch_{};
+  std::deque<ServerBuild> builds_{};
+  std::map<std::string, const ServerBuild*> build_of_{};  // By the title of a run.
+  std::optional<RunJournal> journal_{};
+  std::set<std::size_t> done_{};
+  std::size_t next_ = 0, outdated_ = 0;
+  BeyondBudget beyond_{};
+  bool has_given_up_ = false;
 };
 
 class TestAllCommand final : public Subcommand {

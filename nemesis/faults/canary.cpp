@@ -5,6 +5,7 @@
 //   read    each target node is asked for all keys of this round
 //   chase   another node takes a write, and the target nodes are at once asked for it
 //   race    the target nodes get conflicting changes of one key at the same moment
+//   overwrite  the target nodes get a write, and another node keeps reading and replacing its value
 //
 // In a workload that has no canaries, it waits until the load has done the like.
 
@@ -14,6 +15,7 @@
 #include <deque>
 #include <mutex>
 #include <thread>
+#include <utility>
 
 #include "harness/capabilities/canaries.h"
 #include "harness/error.h"
@@ -56,7 +58,7 @@ class Canary final : public Fault, public EndsByItself {
       : is_large_(given.flag("large")), may_fail_(given.flag("may-fail")) {}
 
   std::vector<std::string> kinds() const override {
-    return {"create", "change", "read", "chase", "race"};
+    return {"create", "change", "read", "chase", "race", "overwrite"};
   }
   std::vector<std::string> targets() const override { return node_targets(); }
   bool in_all() const override { return false; }
@@ -70,6 +72,7 @@ class Canary final : public Fault, public EndsByItself {
            : order.kind == "read"   ? Use::read
            : order.kind == "race"   ? Use::race
                                     : Use::chase;
+    overwrites_ = order.kind == "overwrite";
     targets_ = with_clients(arena, pick_nodes(arena, order.target, rng, deadline));
     std::ranges::copy_if(client_nodes(arena.system, arena.cluster), std::back_inserter(others_),
                          [this](const Node& it) { return !is_target(it); });
@@ -117,7 +120,9 @@ class Canary final : public Fault, public EndsByItself {
   void start(const std::string& round) {
     if (use_ == Use::chase) {
       unfinished_ = 1;
-      script_ = thread_for([this, canary = canaries_->add_plain(round)] { chase(canary); });
+      script_ = thread_for([this, canary = canaries_->add_plain(round)] {
+        overwrites_ ? overwrite(canary) : chase(canary);
+      });
       return;
     }
     if (use_ == Use::race) {
@@ -259,7 +264,23 @@ class Canary final : public Fault, public EndsByItself {
       send_to_targets(ops.at(1));
   }
 
+  // A value that comes back after it was replaced has been written twice.
+  void overwrite(std::size_t canary) {
+    const std::vector<Node>& writers = others_.empty() ? targets_ : others_;
+    const auto next = [&](Use use) { return canaries_->operations(canary, use).front(); };
+    for (const Node& node : targets_) send_aside(node, next(Use::create));
+    bool has_replaced = false;
+    for (std::size_t turn = 0; sleep_for(chase_interval, stop_);) {
+      const Node& node = writers[turn % writers.size()];
+      if (!send(node, next(Use::read)) || !send(node, next(Use::create)))
+        ++turn;
+      else if (!std::exchange(has_replaced, true))
+        finish(true);
+    }
+  }
+
   const bool is_large_, may_fail_;
+  bool overwrites_ = false;  // Otherwise it is like a chase.
   Use use_ = Use::create;
   Asker* asker_ = nullptr;
   Canaries* canaries_ = nullptr;

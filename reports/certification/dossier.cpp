@@ -89,6 +89,7 @@ Value json_of(const DossierFailure& failure) {
                         {"schedule", failure.schedule}};
   if (!failure.known_upstream.empty())
     members.emplace_back("known_upstream", failure.known_upstream);
+  if (!failure.run_folder.empty()) members.emplace_back("repeat", failure.repeat);
   return Value::object(std::move(members));
 }
 
@@ -177,6 +178,15 @@ std::string Dossier::result() const {
          grouped(held) + " held.";
 }
 
+std::string Dossier::can_it_ship() const {
+  if (exit_code() == 1)
+    return "Do not ship it: the tests found " +
+           counted(std::max<std::size_t>(failures.size(), 1), "defect") + ".";
+  if (exit_code() != 0) return "These tests cannot yet say whether it can ship.";
+  return waivers.empty() ? "Nothing in these tests speaks against shipping it."
+                         : "Only what is waived speaks against shipping it.";
+}
+
 std::string Dossier::budget_advice() const {
   if (budget_needed == Nanos{0}) return {};
   return "The budget was too short to test every claim. To go on, repeat the command with "
@@ -252,8 +262,14 @@ std::string shares_text(const Dossier& dossier) {
 }
 
 std::string dossier_text(const Dossier& dossier) {
-  std::string text = plain(dossier.system + " " + dossier.version) + ", " +
-                     counted(dossier.runs.size(), "run") + ". " + dossier.result() + "\n";
+  std::string text = dossier.can_it_ship() + "\n";
+  for (const DossierFailure& defect : dossier.failures) {
+    text += "  " + whole_words(defect.sentence, 400) + "\n    violates " +
+            join(defect.claims, ", ") + "; seen in " + counted(defect.runs.size(), "run") + "\n";
+    if (!defect.repeat.empty()) text += "    " + plain(defect.repeat, 4000) + "\n";
+  }
+  text += plain(dossier.system + " " + dossier.version) + ", " +
+          counted(dossier.runs.size(), "run") + ". " + dossier.result() + "\n";
   for (const DossierClaim& claim : dossier.claims) {
     std::vector<std::string> counts;
     counts.reserve(claim.counts.size());
@@ -261,7 +277,10 @@ std::string dossier_text(const Dossier& dossier) {
       counts.push_back(count.name + " " + grouped(count.count));
     std::string detail =
         claim.reasons.empty() ? join(counts, ", ") : whole_words(claim.reasons[0], 240);
-    if (claim.reasons.size() > 1) detail += " (and " + grouped(claim.reasons.size() - 1) + " more)";
+    if (claim.status == ClaimStatus::violated && claim.known_upstream.empty())
+      detail = "by " + counted(claim.violations.size(), "run");
+    else if (claim.reasons.size() > 1)
+      detail += " (and " + grouped(claim.reasons.size() - 1) + " more)";
     text += "  " + padded_to(status_words(to_string(claim.status)), 16) +
             padded_to(claim.name, 17) + detail + "\n";
   }

@@ -80,6 +80,8 @@ struct DossierFailure {
   std::string minimized{};       // What minimizing gave; empty: there was no time for it.
   std::string schedule{};        // The minimized schedule's path in the folder, if there is one.
   std::string known_upstream{};  // The published bug that it is; empty: it is new.
+  std::string run_folder{};      // Of the first run, in the dossier's. Earlier editions have none.
+  std::string repeat{};          // The command that replays it; as it is made, from there.
 };
 
 // What a run counts as.
@@ -139,7 +141,8 @@ struct Dossier {
 
   // 1 if a claim is violated without a waiver, else 2 if one that applies is not tested, else 0.
   int exit_code() const;
-  std::string result() const;         // In one sentence.
+  std::string result() const;  // In one sentence.
+  std::string can_it_ship() const;
   std::string budget_advice() const;  // Empty without a `budget_needed`.
 };
 

@@ -68,7 +68,7 @@ class DossierPage {
     }
     subject();
     signature();
-    failures();
+    if (!begins_with_defects()) failures();
     claims();
     controls();
     coverage();
@@ -80,11 +80,19 @@ class DossierPage {
  private:
   bool is_first_edition() const { return dossier_.edition == first_dossier_edition; }
 
+  bool begins_with_defects() const { return dossier_.edition > fourth_dossier_edition; }
+
   void summary() {
     const int code = dossier_.exit_code();
     const bool is_clean = code == 0 && dossier_.waivers.empty();
     const std::string style = is_clean ? "good" : code == 1 ? "bad" : "open";
-    page_.element("p", dossier_.result(), {{"class", "result " + style}});
+    if (begins_with_defects()) {
+      page_.element("p", dossier_.can_it_ship(), {{"class", "result " + style}});
+      failures();
+      page_.element("h2", "Claims").element("p", dossier_.result());
+    } else {
+      page_.element("p", dossier_.result(), {{"class", "result " + style}});
+    }
     page_.element("p", dossier_limits().front());
     if (const std::string advice = dossier_.budget_advice(); !advice.empty())
       page_.element("p", advice);
@@ -219,11 +227,17 @@ class DossierPage {
   }
 
   void failures() {
-    if (!dossier_.failures.empty()) page_.element("h2", "Violations");
+    if (!dossier_.failures.empty())
+      page_.element("h2", begins_with_defects() ? "Defects" : "Violations");
     for (const DossierFailure& failure : dossier_.failures) {
       page_.open("section").element("h3", join(failure.anomalies, ", "), {{"class", "bad"}});
       page_.element("p", failure.sentence).element("p", "Violates: " + join(failure.claims, ", "));
       run_links("Runs: ", failure.runs);
+      if (!failure.repeat.empty())
+        page_.open("p")
+            .text("To repeat it, in this folder: ")
+            .element("code", failure.repeat)
+            .close();
       page_.open("p").text(!failure.known_upstream.empty()
                                ? "The known bug " + failure.known_upstream + "."
                            : failure.minimized.empty() ? "Not minimized."

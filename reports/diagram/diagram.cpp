@@ -17,16 +17,16 @@ namespace clew {
 namespace diagram {
 namespace {
 
-std::vector<FindingSummary> subjects_of(const Results& results) {
+std::vector<RuledFinding> subjects_of(const Results& results) {
   constexpr std::size_t most = 3;
-  std::vector<FindingSummary> all = leading_findings(results);
+  std::vector<RuledFinding> all = leading_findings(results);
   all.resize(std::min(all.size(), most));
   return all;
 }
 
 // Damage precedes its symptom, and a quiet stretch takes only one row. So the finding's window is
 // widened to the likeliest fault and to the last election and what its node did since.
-DiagramWindow window_of(const FindingSummary& finding) {
+DiagramWindow window_of(const Results& results, const RuledFinding& finding) {
   constexpr Nanos lead_in = std::chrono::milliseconds(250), reach = std::chrono::seconds(3),
                   last_words = std::chrono::milliseconds(5);
   Nanos from = finding.window.from, to = finding.window.to;
@@ -36,21 +36,23 @@ DiagramWindow window_of(const FindingSummary& finding) {
   const auto election = std::ranges::find(finding.node_events, "election", &ClusterEvent::kind);
   for (const ClusterEvent& event : finding.node_events)
     if (election == finding.node_events.end() || event.at >= election->at) include(event.at);
-  for (const auto* faults : {&finding.faults_in_force, &finding.faults_healed})
-    if (!faults->empty()) include(faults->front()->applied);
+  for (const auto* ids : {&finding.faults_in_force, &finding.faults_healed})
+    if (const auto faults = faults_named(results, *ids); !faults.empty())
+      include(faults.front()->applied);
   // The fault behind a stall may begin after the last success.
-  for (const FaultRecord* fault : finding.faults_in_force)
+  for (const FaultRecord* fault : faults_named(results, finding.faults_in_force))
     if (fault->due > finding.window.to) to = std::max(to, fault->applied);
-  const bool has_calls = finding.shown != nullptr && !finding.shown->calls.empty();
+  const Counterexample* shown = counterexample_of(results, finding);
+  const bool has_calls = shown != nullptr && !shown->calls.empty();
   if (has_calls) {
-    from = std::min(from, window(*finding.shown).first);
-    to = std::max(to, window(*finding.shown).second);
+    from = std::min(from, window(*shown).first);
+    to = std::max(to, window(*shown).second);
   }
   return {std::max(from - lead_in, Nanos{0}), has_calls ? to : to + last_words, finding.window.to};
 }
 
 // Without a node of its own, a finding is about all that had clients.
-std::vector<std::string> nodes_concerned(const Results& results, const RunFinding& finding) {
+std::vector<std::string> nodes_concerned(const Results& results, const RuledFinding& finding) {
   std::vector<std::string> nodes;
   if (const auto& split = finding.split_brain) {
     nodes = split->loser.nodes;
@@ -76,7 +78,7 @@ class RunDiagrams {
   const std::vector<NodeActivity>& activity() const { return activity_; }
 
   Diagram draw(const std::string& title, const DiagramWindow& window,
-               const FindingSummary* subject) const {
+               const RuledFinding* subject) const {
     constexpr std::size_t most_lanes = 32, most_lines = 10'000;
     if (results_.nodes.empty() || results_.nodes.size() > most_lanes)
       return {.title = title,
@@ -178,12 +180,12 @@ int Scene::lane_of(const std::string& node) const {
 }  // namespace diagram
 
 std::vector<Diagram> draw_findings(const std::filesystem::path& run_dir, const Results& results) {
-  const std::vector<FindingSummary> subjects = diagram::subjects_of(results);
+  const std::vector<RuledFinding> subjects = diagram::subjects_of(results);
   if (subjects.empty() || results.system.empty()) return {};
   const diagram::RunDiagrams run(run_dir, results);
   std::vector<Diagram> all;
-  for (const FindingSummary& subject : subjects) {
-    const DiagramWindow whole = diagram::window_of(subject);
+  for (const RuledFinding& subject : subjects) {
+    const DiagramWindow whole = diagram::window_of(results, subject);
     all.push_back(run.draw(subject.headline, whole, &subject));
     if (all.size() > 1) continue;
     const Nanos symptom = subject.op >= 0 ? subject.window.to : whole.to;
@@ -198,7 +200,7 @@ std::vector<Diagram> draw_findings(const std::filesystem::path& run_dir, const R
 
 Diagram draw_diagram(const std::filesystem::path& run_dir, const Results& results,
                      const DiagramWindow& window) {
-  const std::vector<FindingSummary> subjects = diagram::subjects_of(results);
+  const std::vector<RuledFinding> subjects = diagram::subjects_of(results);
   return diagram::RunDiagrams(run_dir, results)
       .draw("The nodes from " + at_second(window.from) + " to " + at_second(window.to), window,
             subjects.empty() ? nullptr : &subjects.front());
@@ -209,8 +211,8 @@ Nanos last_moment_to_record(const Results& results) {
   constexpr Nanos soon = std::chrono::seconds(10), margin = std::chrono::milliseconds(500);
   std::optional<Nanos> first;
   Nanos last{};
-  for (const FindingSummary& subject : diagram::subjects_of(results)) {
-    const Nanos end = diagram::window_of(subject).to;
+  for (const RuledFinding& subject : diagram::subjects_of(results)) {
+    const Nanos end = diagram::window_of(results, subject).to;
     if (!first) first = end;
     if (end <= *first + soon) last = std::max(last, end);
   }

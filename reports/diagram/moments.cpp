@@ -62,9 +62,9 @@ void add_call(Scene& scene, const ShownCall& call, const std::string& key,
                    who + " completes " + text + (wrong.empty() ? "" : ": " + wrong)});
 }
 
-void add_subject(Scene& scene, const FindingSummary& finding) {
+void add_subject(Scene& scene, const Results& results, const RuledFinding& finding) {
   bool has_symptom = false;
-  if (const Counterexample* shown = finding.shown) {
+  if (const Counterexample* shown = counterexample_of(results, finding)) {
     const auto [first, last] = shown_range(*shown, most_calls);
     for (std::size_t i = first; i < last; ++i) {
       const ShownCall& call = shown->calls[i];
@@ -202,12 +202,12 @@ void add_exits(Scene& scene, const Results& results, const std::vector<NodeActiv
 
 }  // namespace
 
-void add_moments(Scene& scene, const Results& results, const FindingSummary* subject,
+void add_moments(Scene& scene, const Results& results, const RuledFinding* subject,
                  const std::vector<NodeActivity>& activity) {
   std::vector<const FaultRecord*> likeliest;
   if (subject != nullptr) {
-    add_subject(scene, *subject);
-    likeliest = subject->faults();
+    add_subject(scene, results, *subject);
+    likeliest = faults_of(results, *subject);
   }
   add_reigns(scene, results);
   add_faults(scene, results, likeliest.empty() ? nullptr : likeliest.front(),

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "reports/diagram/diagram.h"
-#include "reports/results/finding_summary.h"
+#include "reports/results/defects.h"
 
 namespace clew {
 struct LogLine;
@@ -98,7 +98,7 @@ struct Scene {
 };
 
 // The steps, in their order. Each adds a bounded number of things, and says what it left out.
-void add_moments(Scene& scene, const Results& results, const FindingSummary* subject,
+void add_moments(Scene& scene, const Results& results, const RuledFinding* subject,
                  const std::vector<NodeActivity>& activity);
 // `usual` are the lines of a longer stretch, which tell how rare a line is.
 void add_log_lines(Scene& scene, const std::vector<LogLine>& lines,

@@ -7,8 +7,8 @@
 #include "harness/records/diagnoses.h"
 #include "harness/util/exit_codes.h"
 #include "harness/util/text.h"
+#include "reports/results/defects.h"
 #include "reports/results/exam.h"
-#include "reports/results/finding_summary.h"
 #include "reports/wording.h"
 
 namespace clew {
@@ -23,12 +23,19 @@ std::string coverage_count(const Exploration& exploration) {
 }
 
 std::string findings_headline(const std::vector<ExploredFinding>& findings) {
-  std::string words =
-      std::to_string(findings.size()) + (findings.size() == 1 ? " FINDING" : " FINDINGS");
+  // One cause in other circumstances is most likely the same bug.
+  const auto count_if = [&](const auto& fits) {
+    std::set<std::string> causes;
+    for (const ExploredFinding& it : findings)
+      if (fits(it)) causes.insert(it.cause);
+    return causes.size();
+  };
+  const std::size_t all = count_if([](const ExploredFinding& /*any*/) { return true; });
+  std::string words = std::to_string(all) + (all == 1 ? " FINDING" : " FINDINGS");
   if (std::ranges::none_of(findings, [](const auto& it) { return it.novelty.has_value(); }))
     return words;
   const auto count = [&](Novelty it) {
-    return std::ranges::count(findings, std::optional(it), &ExploredFinding::novelty);
+    return count_if([it](const ExploredFinding& finding) { return finding.novelty == it; });
   };
   if (const auto fresh = count(Novelty::fresh); fresh > 0)
     words += ", " + std::to_string(fresh) + " NEW";
@@ -46,7 +53,7 @@ std::string loss_headline(const BuildComparison& comparison) {
 // `cause` is what showed first. If that was wrong data too, the diagnosis says more.
 std::string ExploredFinding::title() const {
   const std::string where = circumstances.empty() ? "" : " " + circumstances;
-  const std::vector<FindingSummary> findings = leading_findings(results);
+  const std::vector<RuledFinding> findings = leading_findings(results);
   if (findings.empty() || !is_history_diagnosis(findings.front().diagnosis) ||
       findings.front().diagnosis == cause || cause.find(':') != std::string::npos)
     return cause + where;
@@ -83,6 +90,9 @@ std::string Exploration::shortfall() const {
   if (const auto untimed = untimed_operations(comparison); comparison.is_gated && !untimed.empty())
     return "too few tries of " + join(untimed, " and ") +
            " for --gate regression; search again, or with a longer --budget";
+  if (comparison.is_gated && comparison.build_before.empty())
+    return "--gate regression has nothing to compare with, since the corpus has no earlier build; "
+           "leave it out for the first one";
   const std::vector<Claim> all = examined_claims();
   const auto open = std::ranges::find(all, ClaimStatus::not_shown, &Claim::status);
   return open == all.end() ? "" : "no run showed the claim " + open->name + ": " + open->reason;

@@ -7,7 +7,7 @@
 #include "reports/html/frame.h"
 #include "reports/html/html.h"
 #include "reports/html/svg.h"
-#include "reports/results/finding_summary.h"
+#include "reports/results/defects.h"
 #include "reports/results/lead.h"
 #include "reports/results/main_gaps.h"
 #include "reports/wording.h"

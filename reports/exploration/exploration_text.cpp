@@ -5,7 +5,7 @@
 #include "harness/util/nearest.h"
 #include "harness/util/text.h"
 #include "reports/exploration/exploration.h"
-#include "reports/results/finding_summary.h"
+#include "reports/results/defects.h"
 #include "reports/results/lead.h"
 #include "reports/results/main_gaps.h"
 #include "reports/results/tolerated.h"
@@ -21,7 +21,7 @@ std::string labelled(const std::string& label, const std::string& text) {
 }
 
 std::string news_text(const Exploration& exploration, const ExploredFinding& finding) {
-  const std::vector<FindingSummary> shown = leading_findings(finding.results);
+  const std::vector<RuledFinding> shown = leading_findings(finding.results);
   std::string text = "\n" +
                      (finding.novelty ? std::string(to_string(*finding.novelty)) + ": " : "") +
                      headline(finding.results).words + "  " + plain(finding.title()) + "\n  " +

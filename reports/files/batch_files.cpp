@@ -3,6 +3,7 @@
 #include <stdexcept>
 
 #include "harness/error.h"
+#include "harness/io/json_fields.h"
 #include "harness/io/regular_file.h"
 #include "harness/value.h"
 #include "reports/files/batch_line.h"
@@ -81,7 +82,7 @@ bool worth_telling(const BatchRun& run) { return run.counted_exit_code() != 0; }
 
 }  // namespace
 
-std::string batch_run_json(const BatchRun& run) {
+Value batch_run_value(const BatchRun& run) {
   Value::Object object{{"schema", "clew.batch-run/1"},
                        {"number", count(run.number)},
                        {"repetition", run.repetition},
@@ -90,8 +91,8 @@ std::string batch_run_json(const BatchRun& run) {
                        {"seed", std::to_string(run.seed)},
                        {"exit", run.exit_code},
                        {"counted_exit", run.counted_exit_code()},
-                       {"folder", run.folder},
-                       {"trouble", run.trouble.empty() ? Value() : Value(run.trouble)},
+                       {"folder", run.folder.string()},
+                       {"trouble", run.message.empty() ? Value() : Value(run.message)},
                        {"failures", failures_of(run)},
                        {"reproduction", reproduction_of(run)}};
   if (run.results) {
@@ -100,17 +101,25 @@ std::string batch_run_json(const BatchRun& run) {
     object.emplace_back("ops", count(run.results->ops.total()));
     object.emplace_back("repeat", run.results->repeat_command);
   }
-  return to_json(Value::object(std::move(object))) + "\n";
+  return Value::object(std::move(object));
+}
+
+std::string batch_run_json(const BatchRun& run) {
+  Value::Object members = batch_run_value(run).as_object();
+  const Value stamp = JsonFields::encode(run.stamp);
+  members.insert(members.end(), stamp.as_object().begin(), stamp.as_object().end());
+  return to_json(Value::object(std::move(members))) + "\n";
 }
 
 namespace {
 
-std::optional<Results> results_of(const BatchRun& run, const std::filesystem::path& store) {
+std::optional<Results> results_of(BatchRun& run, const std::filesystem::path& store) {
   const std::filesystem::path folder = run.folder;
   std::error_code error;
   for (const std::filesystem::path& place :
        {folder, store / folder.parent_path().filename() / folder.filename()}) {
     if (run.folder.empty() || !std::filesystem::exists(place / "results.json", error)) continue;
+    run.folder = place;
     return results_from_json(read_regular_file(place / "results.json"));
   }
   return std::nullopt;
@@ -142,8 +151,7 @@ Reproduction reproduction_in(const Value& told) {
 
 }  // namespace
 
-BatchRun batch_run_of_line(const std::string& line) {
-  const Value told = parse_json(line);
+BatchRun batch_run_of_line(const Value& told) {
   BatchRun run;
   try {
     run.number = static_cast<std::size_t>(member(told, "number").as_int());
@@ -154,23 +162,25 @@ BatchRun batch_run_of_line(const std::string& line) {
     run.exit_code = static_cast<int>(member(told, "exit").as_int());
     run.folder = member(told, "folder").as_text();
     if (const Value& trouble = member(told, "trouble"); !trouble.is_nil())
-      run.trouble = trouble.as_text();
+      run.message = trouble.as_text();
     for (const Value& failure : member(told, "failures").as_list())
       run.failures.push_back(failure_in(failure));
     if (const Value& again = member(told, "reproduction"); !again.is_nil())
       run.reproduction = reproduction_in(again);
+    JsonFields::decode(told, run.stamp);
   } catch (const std::exception&) {
-    throw UsageError("batch.jsonl: a line that clew did not write: " + line.substr(0, 100));
+    throw UsageError("a line that clew did not write: " + to_json(told).substr(0, 100));
   }
   return run;
 }
 
-BatchRun batch_run_from_json(const std::string& line, const std::filesystem::path& store) {
+BatchRun batch_run_from_json(const Value& line, const std::filesystem::path& store) {
   BatchRun run = batch_run_of_line(line);
   try {
     run.results = results_of(run, store);
-  } catch (const UsageError& e) { run.trouble = e.what(); }
-  if (!run.results && run.trouble.empty()) run.trouble = "its results are not there: " + run.folder;
+  } catch (const UsageError& e) { run.message = e.what(); }
+  if (!run.results && run.message.empty())
+    run.message = "its results are not there: " + run.folder.string();
   return run;
 }
 
@@ -213,9 +223,9 @@ std::string batch_junit(const Batch& batch) {
         xml, {.name = run.title + (run.repetition > 1 ? " #" + std::to_string(run.repetition) : ""),
               .exit_code = run.exit_code,
               .results = run.results ? &*run.results : nullptr,
-              .trouble = run.trouble,
+              .trouble = run.message,
               .excuse = excuse_of(run),
-              .attachment = run.results ? run.folder + "/report.html" : ""});
+              .attachment = run.results ? run.folder.string() + "/report.html" : ""});
   xml.close().raw("\n");
   return xml.take();
 }
@@ -251,7 +261,7 @@ std::string batch_markdown(const Batch& batch) {
     const std::string text = "### Run " + std::to_string(run->number) + ": " + literal(run->title) +
                              "\n\n" +
                              (run->results ? fenced(text_summary(*run->results, {}, false, true))
-                                           : literal(run->trouble, 2000) + "\n") +
+                                           : literal(run->message, 2000) + "\n") +
                              "\n";
     if (out.size() + text.size() + 100 > most_markdown) {
       out += "Other failures are too long for this summary; see each run's report.html.\n";

@@ -7,6 +7,6 @@
 namespace clew {
 
 // The reverse of batch_run_json(), without the run's results: it opens no file. Throws UsageError.
-BatchRun batch_run_of_line(const std::string& line);
+BatchRun batch_run_of_line(const Value& line);
 
 }  // namespace clew

@@ -4,7 +4,7 @@
 
 #include "harness/util/exit_codes.h"
 #include "reports/reporter.h"
-#include "reports/results/finding_summary.h"
+#include "reports/results/defects.h"
 #include "reports/results/fingerprint.h"
 #include "reports/results/gates.h"
 #include "reports/results/tolerated.h"
@@ -35,9 +35,9 @@ std::string unknown_type(const Cause& cause) {
 }
 
 Ending violation(const Results& results) {
-  const std::vector<FindingSummary> findings = leading_findings(results);
+  const std::vector<RuledFinding> findings = leading_findings(results);
   if (findings.empty()) return {.failed = true, .type = "violation", .message = results.sentence};
-  const FindingSummary& first = findings.front();
+  const RuledFinding& first = findings.front();
   return {.failed = true,
           .type = first.checker == "linearizable" ? "linearizability" : plain(first.checker, 60),
           .message = finding_text(results, first)};

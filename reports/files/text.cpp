@@ -278,7 +278,7 @@ std::string other_keys(const Results& results, const Counterexample& shown) {
     if (other == &shown) continue;
     if (++others <= 5)
       out += (out.empty() ? "" : ", ") +
-             (shown.key.empty() ? summarize(results, *other).name : plain(other->key, 40));
+             (shown.key.empty() ? finding_for(results, *other).name : plain(other->key, 40));
   }
   if (others == 0) return "";
   if (others > 5) out += " and " + grouped(others - 5) + " more";
@@ -295,7 +295,7 @@ std::string text_summary(const Results& results, const std::filesystem::path& ru
                          bool utf8) {
   const Pen pen{colour, utf8};
   std::string out = verdict_line(results, pen);
-  const std::vector<FindingSummary> findings = leading_findings(results);
+  const std::vector<RuledFinding> findings = leading_findings(results);
   const auto add_lines = [&](const std::vector<std::string>& lines) {
     for (const std::string& line : lines)
       if (!line.empty()) out += "  " + pen.shown(line) + "\n";
@@ -307,7 +307,7 @@ std::string text_summary(const Results& results, const std::filesystem::path& ru
   const Counterexample* shown = all.empty() ? nullptr : all.front();
   if (!findings.empty()) {
     add_lines(first_finding_lines(results, findings.front()));
-    shown = findings.front().shown;
+    shown = counterexample_of(results, findings.front());
   }
   if (shown != nullptr && results.outcome != Outcome::valid)
     out += story(*shown, pen) + responses_to(results, *shown, most_calls, pen) +
@@ -337,12 +337,13 @@ std::string text_summary(const Results& results, const std::filesystem::path& ru
 std::string brief_summary(const Results& results, const std::filesystem::path& run_dir, bool colour,
                           bool utf8, const std::string& next) {
   const Pen pen{colour, utf8};
-  std::vector<FindingSummary> findings;
+  std::vector<RuledFinding> findings;
   if (!is_waived(results)) findings = leading_findings(results);
   std::string out = verdict_line(results, pen);
   for (const std::string& line : brief_diagnosis(results, findings))
     out += "  " + pen.shown(line) + "\n";
-  if (const Counterexample* shown = findings.empty() ? nullptr : findings.front().shown)
+  if (const Counterexample* shown =
+          findings.empty() ? nullptr : counterexample_of(results, findings.front()))
     out += picture_of(*shown, pen) + responses_to(results, *shown, most_steps, pen);
   for (const std::string& line : brief_details(results, findings))
     out += "  " + pen.shown(line) + "\n";

@@ -36,20 +36,15 @@ void add_brief_window(std::vector<std::string>& out, std::vector<WindowLine> lin
 }
 
 void add_other_findings(std::vector<std::string>& out, const Results& results,
-                        const std::vector<FindingSummary>& findings) {
-  const FindingSummary& first = findings.front();
-  const std::string lead = lead_sentence(results);
-  std::vector<std::string> named{first.name};
-  for (const FindingSummary& finding : findings) {
-    const bool has_counterexample = finding.shown != nullptr;
-    if (&finding == &first || finding.is_waived ||
-        (has_counterexample ? contains(named, finding.name)
-                            : lead.find(finding.sentence) != lead.npos))
-      continue;
-    named.push_back(finding.name);
-    out.push_back((finding.window.to < first.window.to ? "Earlier: " : "Also: ") +
-                  finding.headline + "." +
-                  (has_counterexample ? "" : " " + plain(finding.sentence, 200)));
+                        const std::vector<RuledFinding>& findings) {
+  const RuledFinding& first = findings.front();
+  for (const RuledFinding& finding : findings) {
+    if (finding.waiver) continue;
+    if (&finding != &first)
+      out.push_back((finding.window.to < first.window.to ? "Earlier: " : "Also: ") +
+                    finding.headline + ". " + plain(finding.sentence, 200));
+    if (std::string others = other_symptoms_sentence(results, finding); !others.empty())
+      out.push_back(std::move(others));
   }
 }
 
@@ -86,7 +81,7 @@ void add_brief_warnings(std::vector<std::string>& out, const Results& results) {
 }  // namespace
 
 std::vector<std::string> brief_diagnosis(const Results& results,
-                                         const std::vector<FindingSummary>& findings) {
+                                         const std::vector<RuledFinding>& findings) {
   std::vector<std::string> out;
   if (!findings.empty()) {
     if (const std::string options = shown_options(results); !options.empty())
@@ -105,7 +100,7 @@ std::vector<std::string> brief_diagnosis(const Results& results,
 }
 
 std::vector<std::string> brief_details(const Results& results,
-                                       const std::vector<FindingSummary>& findings) {
+                                       const std::vector<RuledFinding>& findings) {
   std::vector<std::string> out;
   if (findings.empty()) {
     if (!results.system.empty()) out = claim_lines(results.claims);

@@ -11,8 +11,8 @@ namespace clew {
 namespace {
 
 // ", with 21 faults (pause 20, power-loss 1)"
-std::string kinds_of_faults(const FindingSummary& finding) {
-  const std::vector<const FaultRecord*> faults = finding.faults();
+std::string kinds_of_faults(const Results& results, const RuledFinding& finding) {
+  const std::vector<const FaultRecord*> faults = faults_of(results, finding);
   if (faults.empty()) return {};
   std::map<std::string, std::uint64_t> kinds;
   for (const FaultRecord* fault : faults) ++kinds[plain(fault->fault, 40)];
@@ -24,8 +24,7 @@ std::string kinds_of_faults(const FindingSummary& finding) {
 
 }  // namespace
 
-std::vector<std::string> first_finding_lines(const Results& results,
-                                             const FindingSummary& finding) {
+std::vector<std::string> first_finding_lines(const Results& results, const RuledFinding& finding) {
   constexpr std::size_t kept_first = 10, kept_last = 12, time_width = 10;
   std::vector<std::string> out;
   for (const std::string& line : {plain(finding.evidence, 600), lost_writes_sentence(results),
@@ -36,7 +35,7 @@ std::vector<std::string> first_finding_lines(const Results& results,
   const bool cut = lines.size() > kept_first + kept_last + 1;
   const bool named = !finding.diagnosis.empty() || !finding.key.empty();
   out.push_back("Window" + (named ? " of the " + finding.name : "") +
-                (cut ? kinds_of_faults(finding) : "") + ":");
+                (cut ? kinds_of_faults(results, finding) : "") + ":");
   for (std::size_t i = 0; i < lines.size(); ++i) {
     if (cut && i == kept_first) {
       out.push_back("  (" + counted(lines.size() - kept_first - kept_last, "event") +
@@ -51,13 +50,15 @@ std::vector<std::string> first_finding_lines(const Results& results,
 }
 
 std::vector<std::string> other_finding_lines(const Results& results,
-                                             const std::vector<FindingSummary>& findings) {
+                                             const std::vector<RuledFinding>& findings) {
   std::vector<std::string> out;
-  for (std::size_t i = 1; i < findings.size(); ++i) {
-    const FindingSummary& finding = findings[i];
-    out.push_back((finding.window.to < findings.front().window.to ? "Earlier" : "Also") +
-                  std::string(finding.is_waived ? ", waived: " : ": ") +
-                  finding_text(results, finding));
+  for (const RuledFinding& finding : findings) {
+    if (&finding != &findings.front())
+      out.push_back((finding.window.to < findings.front().window.to ? "Earlier" : "Also") +
+                    std::string(finding.waiver ? ", waived: " : ": ") +
+                    finding_text(results, finding));
+    for (const RuledFinding& symptom : other_symptoms(results, finding))
+      out.push_back("Another symptom: " + finding_text(results, symptom));
   }
   return out;
 }

@@ -10,7 +10,6 @@
 namespace clew {
 
 struct Diagram;
-struct FindingSummary;
 struct Recording;
 
 // The parts of report.html, in the order of the page. Each writes its own
@@ -45,7 +44,7 @@ enum class Scale : std::uint8_t { readable, time, order };
 bool svg_counterexample(Markup& page, const Results& results, const Counterexample& shown,
                         const std::string& id, Scale scale = Scale::readable);
 // The faults of a finding, then any other that was in force during its counterexample.
-std::vector<const FaultRecord*> drawn_faults(const Results& results, const FindingSummary& finding);
+std::vector<const FaultRecord*> drawn_faults(const Results& results, const RuledFinding& finding);
 
 // The counterexample for a narrow window: one row for each operation.
 void svg_narrow_counterexample(Markup& page, const Counterexample& shown);

@@ -14,7 +14,7 @@ namespace clew {
 namespace {
 
 // A drawing has so many `rows` for faults.
-void omitted_faults(Markup& page, const Results& results, const FindingSummary& finding,
+void omitted_faults(Markup& page, const Results& results, const RuledFinding& finding,
                     std::size_t rows) {
   std::vector<std::string> omitted;
   std::size_t drawn = 0;
@@ -147,7 +147,7 @@ void calls_table(Markup& page, const Results& results, const Counterexample& sho
                     "#returned", "outcome", "place"});
   page.open("tbody");
   const std::vector<std::size_t> numbers = call_numbers(shown);
-  const std::string group = results.groups.empty() ? "" : summarize(results, shown).group;
+  const std::string group = results.groups.empty() ? "" : finding_for(results, shown).group;
   for (std::size_t i = first; i < last; ++i) {
     const ShownCall& call = shown.calls[i];
     const Blocked* blocked = blocked_at(shown, i);
@@ -232,7 +232,7 @@ void one(Markup& page, const Results& results, const Recording& recording, std::
   page.open("article", {{"class", "counterexample"}, {"id", "bad-" + std::to_string(number)}});
   page.open("h3");
   page.text(shown.key.empty() ? "The history: " : "Key " + plain(shown.key, 80) + ": ");
-  const FindingSummary finding = summarize(results, shown);
+  const RuledFinding finding = finding_for(results, shown);
   page.element("span", finding.name, {{"class", "class"}});
   page.close();
   const std::string leaders =

@@ -7,7 +7,7 @@
 #include "reports/html/html.h"
 #include "reports/html/packed.h"
 #include "reports/html/svg.h"
-#include "reports/results/finding_summary.h"
+#include "reports/results/defects.h"
 #include "reports/results/group_text.h"
 #include "reports/results/node_parts.h"
 #include "reports/results/recording.h"
@@ -90,12 +90,14 @@ ordered_json overlaps_of(const Results& results) {
 }
 
 // Where the page has the operations of these indexes.
-std::unordered_map<std::int64_t, std::size_t> places_of(const std::vector<FindingSummary>& all,
+std::unordered_map<std::int64_t, std::size_t> places_of(const Results& results,
+                                                        const std::vector<RuledFinding>& all,
                                                         const Operations& ops) {
   std::unordered_set<std::int64_t> wanted;
-  for (const FindingSummary& finding : all) {
+  for (const RuledFinding& finding : all) {
     wanted.insert(finding.op);
-    for (const ShownCall& call : finding.shown->calls) wanted.insert(call.index);
+    for (const ShownCall& call : counterexample_of(results, finding)->calls)
+      wanted.insert(call.index);
   }
   std::unordered_map<std::int64_t, std::size_t> places;
   for (std::size_t i = 0; i < ops.index_at.size(); ++i)
@@ -104,13 +106,13 @@ std::unordered_map<std::int64_t, std::size_t> places_of(const std::vector<Findin
 }
 
 ordered_json failures_of(const Results& results, const Operations& ops) {
-  std::vector<FindingSummary> all;
+  std::vector<RuledFinding> all;
   for (const Counterexample* shown : counterexamples(results))
-    if (all.size() < most_in_data) all.push_back(summarize(results, *shown));
-  const auto places = places_of(all, ops);
+    if (all.size() < most_in_data) all.push_back(finding_for(results, *shown));
+  const auto places = places_of(results, all, ops);
   ordered_json out = ordered_json::array();
-  for (const FindingSummary& finding : all) {
-    const Counterexample* shown = finding.shown;
+  for (const RuledFinding& finding : all) {
+    const Counterexample* shown = counterexample_of(results, finding);
     ordered_json calls = ordered_json::array();
     ordered_json misfits = ordered_json::array();
     for (std::size_t i = 0; i < std::min<std::size_t>(shown->calls.size(), 500); ++i) {

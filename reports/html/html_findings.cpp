@@ -49,7 +49,7 @@ void window_table(Markup& page, const std::string& label, const std::vector<Wind
                  {{"class", "note"}});
 }
 
-void window_with_logs(Markup& page, const RunFinding& finding, const std::string& label,
+void window_with_logs(Markup& page, const RuledFinding& finding, const std::string& label,
                       const std::vector<WindowLine>& lines, const NodeLogs& logs) {
   const auto first = std::ranges::lower_bound(logs.lines, finding.window.from, {}, &LogLine::at);
   const auto last = std::ranges::upper_bound(logs.lines, finding.window.to, {}, &LogLine::at);
@@ -64,19 +64,24 @@ void window_with_logs(Markup& page, const RunFinding& finding, const std::string
   page.close();
 }
 
-void finding_article(Markup& page, const Results& results, const FindingSummary& finding,
+void finding_article(Markup& page, const Results& results, const RuledFinding& finding,
                      const NodeLogs& logs, std::size_t number) {
   const std::string title = (finding.key.empty() ? "" : "Key " + plain(finding.key, 60) + ": ") +
-                            finding.headline + (finding.is_waived ? " (waived)" : "");
+                            finding.headline + (finding.waiver ? " (waived)" : "");
   page.open(number == 1 ? "article" : "details", {{"class", "finding"},
                                                   {"data-from", micros_text(finding.window.from)},
                                                   {"data-to", micros_text(finding.window.to)},
                                                   {"data-op", std::to_string(finding.op)}});
   page.element(number == 1 ? "h3" : "summary", title);
-  const bool is_in_banner = number == 1 && !finding.is_waived;
+  const bool is_in_banner = number == 1 && !finding.waiver;
   for (const std::string& line : {is_in_banner ? "" : finding.sentence,
                                   plain(finding.evidence, 600), without_faults(results, finding)})
     if (!line.empty()) page.element("p", line);
+  if (const std::vector<RuledFinding> others = other_symptoms(results, finding); !others.empty()) {
+    page.element("p", "Other symptoms:").open("ul", {{"class", "symptoms"}});
+    for (const RuledFinding& other : others) page.element("li", finding_text(results, other));
+    page.close();
+  }
   const std::vector<WindowLine> lines = chronology(results, finding);
   const std::string label = "Window of finding " + std::to_string(number);
   window_table(page, label, lines, {});
@@ -87,7 +92,7 @@ void finding_article(Markup& page, const Results& results, const FindingSummary&
 }  // namespace
 
 void html_findings(Markup& page, const Results& results, const Recording& recording) {
-  const std::vector<FindingSummary> findings = leading_findings(results);
+  const std::vector<RuledFinding> findings = leading_findings(results);
   if (findings.empty()) return;
   page.open("section", {{"id", "findings"}});
   page.element("h2", findings.size() == 1 ? "Finding" : "Findings");

@@ -97,7 +97,7 @@ class GroupChart {
     const double middle = y + height / 2 + 4;
     if (row % labelled_every == 0)
       svg_text(page_, left - 18, middle, plain(group.name, 11), {"t", "end", 11});
-    for (const RunFinding& finding : results_.findings)
+    for (const RuledFinding& finding : results_.findings)
       if (finding.group == group.name && finding.at != never) {
         svg_text(page_, left - 9, middle, "✗", {"r", "middle", 12});
         svg_line(page_, x(finding.at), y - 3, x(finding.at), y + height + 3, paint::split, 2);

@@ -61,10 +61,10 @@ class SplitFigure {
 
 }  // namespace
 
-void html_split_brain(Markup& page, const Results& results, const FindingSummary& finding) {
+void html_split_brain(Markup& page, const Results& results, const RuledFinding& finding) {
   if (!finding.split_brain) return;
   const SplitBrain& split = *finding.split_brain;
-  const std::vector<const FaultRecord*> faults = finding.faults();
+  const std::vector<const FaultRecord*> faults = faults_of(results, finding);
   const FaultRecord* fault = faults.empty() ? nullptr : faults.front();
   page.element("p", split_brain_sentence(split), {{"id", "split-brain"}});
   page.open("figure");

@@ -2,7 +2,7 @@
 
 #include "reports/html/html.h"
 #include "reports/html/svg.h"
-#include "reports/results/finding_summary.h"
+#include "reports/results/defects.h"
 #include "reports/results/group_text.h"
 #include "reports/results/node_parts.h"
 #include "reports/results/recording.h"
@@ -114,7 +114,7 @@ void draw_node_rows(Markup& page, const Timeline& line, double top) {
 }
 
 void draw_failures(Markup& page, const Timeline& line) {
-  for (const FindingSummary& finding : leading_findings(line.results)) {
+  for (const RuledFinding& finding : leading_findings(line.results)) {
     if (finding.at == never) continue;
     const double x = line.x(finding.at);
     svg_line(page, x, 14, x, line.bottom, paint::split, 1.5, "4 3");

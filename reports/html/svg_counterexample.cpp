@@ -5,7 +5,7 @@
 #include "reports/html/html.h"
 #include "reports/html/svg.h"
 #include "reports/lanes.h"
-#include "reports/results/finding_summary.h"
+#include "reports/results/defects.h"
 #include "reports/results/node_parts.h"
 #include "reports/results/reigns.h"
 #include "reports/results/story.h"
@@ -23,7 +23,7 @@ double text_width(std::string_view text) { return static_cast<double>(width(text
 struct Drawing {
   const Results& results;
   const Counterexample& shown;
-  FindingSummary finding{};
+  RuledFinding finding{};
   std::string id{};
   std::vector<ShownCall> calls{};
   std::size_t first = 0;  // Of the drawn calls, in the counterexample.
@@ -309,10 +309,9 @@ void define_fade(Markup& page, const std::string& id) {
 
 }  // namespace
 
-std::vector<const FaultRecord*> drawn_faults(const Results& results,
-                                             const FindingSummary& finding) {
-  const auto [from, to] = window(*finding.shown);
-  std::vector<const FaultRecord*> faults = finding.faults();
+std::vector<const FaultRecord*> drawn_faults(const Results& results, const RuledFinding& finding) {
+  const auto [from, to] = window(*counterexample_of(results, finding));
+  std::vector<const FaultRecord*> faults = faults_of(results, finding);
   for (const FaultRecord& fault : results.faults)
     if (in_force(fault, from, to) && !only_observes(fault) && !is_subsumed(results, fault) &&
         std::ranges::count(faults, &fault) == 0)
@@ -324,7 +323,7 @@ bool svg_counterexample(Markup& page, const Results& results, const Counterexamp
                         const std::string& id, Scale scale) {
   if (shown.calls.empty()) return false;
   Drawing drawing{
-      .results = results, .shown = shown, .finding = summarize(results, shown), .id = id};
+      .results = results, .shown = shown, .finding = finding_for(results, shown), .id = id};
   place_calls(drawing);
   lay_out(drawing, scale);
   double note = 0;

@@ -88,10 +88,11 @@ std::string batch_run_text(const BatchRun& run, std::size_t planned, bool utf8) 
     const auto line = [&](const std::string& name, const std::string& text) {
       if (!text.empty()) out += "      " + name + text + "\n";
     };
-    line("", plain(run.results ? run_sentence(*run.results) : run.trouble, 1500));
+    line("", plain(run.results ? run_sentence(*run.results) : run.message, 1500));
     for (const Failure& failure : grouped_by_cause(run.failures)) line("", failure_text(failure));
     if (run.reproduction) line("", reproduction_text(*run.reproduction));
-    line("report  ", run.folder.empty() || !run.results ? "" : run.folder + "/report.html");
+    line("report  ",
+         run.folder.empty() || !run.results ? "" : run.folder.string() + "/report.html");
     if (run.results) line("repeat  ", plain(run.results->repeat_command, 1000));
   }
   return utf8 ? out : to_ascii(out);

@@ -8,6 +8,7 @@
 
 #include "reports/results/headline.h"
 #include "reports/results/results.h"
+#include "reports/results/run_record.h"
 #include "reports/results/wilson.h"
 
 namespace clew {
@@ -38,16 +39,13 @@ struct Reproduction {
   int otherwise = 0;  // Of these, failures of another kind.
 };
 
-struct BatchRun {
+// A run with its place in a matrix. Its `message` says why there are no results.
+struct BatchRun : RunRecord {
   std::size_t number = 0;  // In the whole matrix, from 1: the same in every shard.
   int repetition = 1;      // Of its plan, from 1.
   std::string title{};     // "etcd register × partition --serializable"
   std::string job{};       // "etcd.register.partition"
   std::uint64_t seed = 0;
-  int exit_code = 0;
-  std::string trouble{};  // Why there are no results.
-  std::string folder{};   // Empty: it did not come so far.
-  std::optional<Results> results{};
   std::vector<Failure> failures{};
   std::optional<Reproduction> reproduction{};
 
@@ -77,10 +75,11 @@ std::string batch_totals_text(const Batch& batch);
 std::vector<Tolerated> tolerated_in(const Batch& batch);
 
 // One line of JSON each: "schema":"clew.batch-run/1" and "clew.batch/1".
+Value batch_run_value(const BatchRun& run);  // Without its stamp.
 std::string batch_run_json(const BatchRun& run);
 // The run that such a line tells of, with its results: from its folder, or where that is another
 // machine's from the same place in `store`. Without them it keeps its trouble. Throws UsageError.
-BatchRun batch_run_from_json(const std::string& line, const std::filesystem::path& store);
+BatchRun batch_run_from_json(const Value& line, const std::filesystem::path& store);
 std::string batch_totals_json(const Batch& batch);
 
 // Every run as a test suite; what is excused is skipped.

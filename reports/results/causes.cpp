@@ -19,12 +19,10 @@ namespace {
 using FailureSign = FailureIdentity::Sign;
 
 // An oracle may have a diagnosis of its own, which a counterexample can have too.
-std::string diagnosed_cause(const Results& results, const Violation& violation) {
-  if (violation.signature.text.empty() && oracle_named(violation.checker))
-    for (const RunFinding& finding : results.findings)
-      if (finding.checker == violation.checker && !finding.diagnosis.empty())
-        return finding.diagnosis;
-  return violation.cause;
+std::string diagnosed_cause(const RuledFinding& it) {
+  return it.signature.text.empty() && oracle_named(it.checker) && !it.diagnosis.empty()
+             ? it.diagnosis
+             : it.cause;
 }
 
 // One line of a server may put any detail after the words that it begins with. Those must agree
@@ -34,12 +32,16 @@ std::string without_details(const std::string& text) {
   const std::size_t message = length_of_site(text);
   if (message == 0) return text;
   std::vector<std::string> words = split_by(std::string_view(text).substr(message), " ");
-  words.resize(std::min(words.size(), first_words));
+  const auto is_detail = [](const std::string& word) {  // A pattern has no number but a code.
+    return word.find_first_of("0123456789") == std::string::npos;
+  };
+  if (words.size() > first_words)
+    words.erase(std::remove_if(words.begin() + first_words, words.end(), is_detail), words.end());
   return text.substr(0, message) + join(words, " ");
 }
 
 bool may_be_same(const FailureSign& one, const FailureSign& other) {
-  return without_details(one.text) == without_details(other.text) &&
+  return have_same_words(one.text, other.text) &&
          (is_covered_by(one.cause, {other.cause}) || is_covered_by(other.cause, {one.cause}));
 }
 
@@ -57,12 +59,9 @@ std::set<std::string> fingerprints_without_faults(const Results& results) {
 }
 
 bool refutes_only(const Results& failure, std::initializer_list<std::string_view> claims) {
-  return std::ranges::all_of(violations(failure), [&](const Violation& it) {
-    if (waiver_of(failure, it) != nullptr) return true;
-    const auto oracle = oracle_named(it.checker);
-    const Verdict& verdict = *std::ranges::find(failure.verdicts, it.checker, &Verdict::checker);
-    return oracle && std::ranges::count(claims, oracle->refuted_claim(verdict)) > 0 &&
-           it.anomaly != "says-corrupt" && it.anomaly != "data-race";
+  return std::ranges::all_of(failure.findings, [&](const RuledFinding& it) {
+    return it.waiver || (std::ranges::count(claims, it.claim) > 0 && it.anomaly != "says-corrupt" &&
+                         it.anomaly != "data-race");
   });
 }
 
@@ -74,7 +73,7 @@ std::vector<std::string> violation_causes(const Results& results) {
 
 std::vector<std::string> violation_causes(const Results& results, const std::string& fingerprint) {
   std::set<std::string> chosen;
-  for (const Violation& violation : violations(results))
+  for (const RuledFinding& violation : results.findings)
     if (fits(fingerprint, violation.signature.fingerprint)) chosen.insert(violation.cause);
   return {chosen.begin(), chosen.end()};
 }
@@ -86,23 +85,21 @@ bool is_covered_by(const std::string& cause, const std::vector<std::string>& kno
   });
 }
 
-bool shows_wrong_data(const Results& results, const Violation& violation) {
-  if (!violation.signature.text.empty()) return false;
-  const auto oracle = oracle_named(violation.checker);
-  if (!oracle) return true;
-  const std::string_view claim = oracle->refuted_claim(
-      *std::ranges::find(results.verdicts, violation.checker, &Verdict::checker));
-  return claim != claim_name::progress && claim != claim_name::health;
+bool shows_wrong_data(const RuledFinding& finding) {
+  return finding.signature.text.empty() && finding.claim != claim_name::progress &&
+         finding.claim != claim_name::gray_failures && finding.claim != claim_name::health;
+}
+
+bool have_same_words(const std::string& one, const std::string& other) {
+  return without_details(one) == without_details(other);
 }
 
 FailureIdentity identity_of(const Results& results) {
-  std::vector<Violation> all = violations(results);
-  if (!is_waived(results))
-    std::erase_if(all, [&](const Violation& it) { return waiver_of(results, it) != nullptr; });
+  std::vector<RuledFinding> all = results.findings;
+  if (!is_waived(results)) std::erase_if(all, [](const auto& it) { return it.waiver.has_value(); });
   if (all.empty()) return {};
-  std::ranges::stable_sort(all, {}, &Violation::at);
   // A report from before the load has no time, but the exit quotes it.
-  const auto reports_first_exit = [&exit = all.front()](const Violation& it) {
+  const auto reports_first_exit = [&exit = all.front()](const RuledFinding& it) {
     return exit.checker == "crashes" && it.checker == "server-health" &&
            (it.at - log_polling_lag < exit.at ||
             (!it.signature.text.empty() &&
@@ -110,15 +107,14 @@ FailureIdentity identity_of(const Results& results) {
   };
   if (const auto report = std::ranges::find_if(all, reports_first_exit); report != all.end())
     std::rotate(all.begin(), report, report + 1);
-  const bool begins_with_data = shows_wrong_data(results, all.front());
+  const bool begins_with_data = shows_wrong_data(all.front());
   FailureIdentity identity;
-  for (const Violation& violation : all) {
+  for (const RuledFinding& violation : all) {
     const bool is_first = identity.signs.empty();
     // That says only that more than ten keys fail.
     if (!is_first && violation.cause == unclassified_anomaly) continue;
-    identity.signs.push_back(
-        {diagnosed_cause(results, violation), text_pattern(violation.signature.text),
-         is_first || (begins_with_data && shows_wrong_data(results, violation))});
+    identity.signs.push_back({diagnosed_cause(violation), text_pattern(violation.signature.text),
+                              is_first || (begins_with_data && shows_wrong_data(violation))});
   }
   const FailureSign& first = identity.signs.front();
   identity.name =

@@ -7,8 +7,6 @@
 
 namespace clew {
 
-struct Violation;
-
 // One bug has many fingerprints: its anomalies and faults differ from run to run. Its cause is what
 // stays: the diagnosis where there is one, and otherwise the class of the fingerprint.
 
@@ -24,7 +22,10 @@ std::vector<std::string> violation_causes(const Results& results, const std::str
 bool is_covered_by(const std::string& cause, const std::vector<std::string>& known);
 
 // Whether it is about responses or replicas, and not a crash, a stall or an alarm in a log.
-bool shows_wrong_data(const Results& results, const Violation& violation);
+bool shows_wrong_data(const RuledFinding& finding);
+
+// Of two patterns of what servers said.
+bool have_same_words(const std::string& one, const std::string& other);
 
 // Logs are polled, so a server's report of its crash may be seen this long after its exit.
 inline constexpr Nanos log_polling_lag = std::chrono::seconds(1);

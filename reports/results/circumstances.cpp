@@ -14,7 +14,7 @@ namespace {
 
 // Whether such a fault was in force at the first symptom, or had been healed just before it.
 template <class Fits>
-bool follows_fault(const Results& results, const RunFinding& finding, const Fits& fits) {
+bool follows_fault(const Results& results, const RuledFinding& finding, const Fits& fits) {
   constexpr Nanos recently = std::chrono::seconds(3);  // An election, and a read after it.
   return std::ranges::any_of(results.faults, [&](const FaultRecord& fault) {
     return !fault.hit.is_nil() && std::min(fault.due, fault.applied) <= finding.at &&
@@ -24,7 +24,7 @@ bool follows_fault(const Results& results, const RunFinding& finding, const Fits
 
 // A poll may see an election only after its first symptom.
 std::string kind_of_leader(const Results& results, const std::string& node,
-                           const RunFinding& finding) {
+                           const RuledFinding& finding) {
   const Nanos at = finding.at;
   constexpr Nanos polling_lag = std::chrono::seconds(1);
   std::vector<LeaderSpan> all = reigns(results, finding.group);
@@ -39,7 +39,7 @@ std::string kind_of_leader(const Results& results, const std::string& node,
   return std::ranges::any_of(all, still_leads) ? "deposed leader" : "";
 }
 
-std::string kind_of_node(const Results& results, const RunFinding& finding) {
+std::string kind_of_node(const Results& results, const RuledFinding& finding) {
   if (follows_fault(results, finding, [&](const FaultRecord& fault, const FaultEffects& effects) {
         return effects.stops_nodes && effects.restarts_servers && fault.healing <= finding.at &&
                contains(nodes_hit(fault.hit), finding.node);
@@ -53,12 +53,9 @@ std::string kind_of_node(const Results& results, const RunFinding& finding) {
 }  // namespace
 
 std::string circumstances_of(const Results& results) {
-  std::vector<Violation> all = violations(results);
-  std::erase_if(all, [&](const Violation& it) { return waiver_of(results, it) != nullptr; });
-  const auto first = std::ranges::min_element(all, {}, &Violation::at);
-  if (first == all.end() || first->at == never || !first->signature.text.empty()) return {};
-  const auto finding = std::ranges::find(results.findings, first->at, &RunFinding::at);
-  if (finding == results.findings.end()) return {};
+  const auto finding = std::ranges::find_if(results.findings, [](auto& it) { return !it.waiver; });
+  if (finding == results.findings.end() || finding->at == never || !finding->signature.text.empty())
+    return {};
   std::vector<std::string> parts;
   if (const std::string node = kind_of_node(results, *finding); !node.empty())
     parts.push_back("at a " + node);

@@ -26,7 +26,7 @@ bool disturbs(const FaultRecord& fault) {
 
 // A stall is dated by the last success before it. The fault that causes it may begin a little
 // later, before the next requests.
-Nanos end_of_onset(const Results& results, const RunFinding& finding) {
+Nanos end_of_onset(const Results& results, const RuledFinding& finding) {
   const FindingWindow& window = finding.window;
   const auto oracle = oracle_named(finding.checker);
   if (finding.op >= 0 || !oracle || oracle->claim() != std::string_view(claim_name::progress))
@@ -102,7 +102,7 @@ std::string origin_words(const FaultRecord& fault) {
 }
 
 void add_restart_lines(std::vector<WindowLine>& lines, const Results& results,
-                       const RunFinding& finding) {
+                       const RuledFinding& finding) {
   std::map<Nanos, std::vector<std::string>> restarts;
   for (const ClusterEvent& event : finding.window.events)
     if (event.kind == "restart") restarts[event.at].push_back(plain(event.node, 40));
@@ -116,7 +116,7 @@ void add_restart_lines(std::vector<WindowLine>& lines, const Results& results,
 }
 
 // " on n4, whose leader was n5 (term 5)"
-std::string symptom_place(const RunFinding& finding) {
+std::string symptom_place(const RuledFinding& finding) {
   if (finding.node.empty()) return {};
   std::string out = " on " + plain(finding.node, 40);
   if (finding.leader.empty()) return out;
@@ -129,7 +129,7 @@ std::string symptom_place(const RunFinding& finding) {
 }
 
 // The checker names these for a loss, but a few operations cannot tell that from a late write.
-bool is_unproven_loss(const RunFinding& finding) {
+bool is_unproven_loss(const RuledFinding& finding) {
   return finding.checker == "linearizable" && finding.diagnosis.empty() &&
          is_a_miss(finding.anomaly) && !is_old_read(finding.anomaly) &&
          (finding.anomaly != "lost-element" || !finding.evidence.empty());
@@ -137,13 +137,13 @@ bool is_unproven_loss(const RunFinding& finding) {
 
 }  // namespace
 
-RunFinding finding_of(const Verdict& verdict, const Counterexample& shown) {
+RuledFinding finding_of(const Verdict& verdict, const Counterexample& shown) {
   const auto [from, to] = window(shown);
-  RunFinding finding{.checker = verdict.checker,
-                     .anomaly = shown.anomaly,
-                     .key = shown.key,
-                     .at = to,
-                     .window = {.from = from, .to = to}};
+  RuledFinding finding{.checker = verdict.checker,
+                       .anomaly = shown.anomaly,
+                       .key = shown.key,
+                       .at = to,
+                       .window = {.from = from, .to = to}};
   std::pair latest{false, Nanos::min()};
   for (std::size_t i = 0; i < shown.calls.size(); ++i) {
     const ShownCall& call = shown.calls[i];
@@ -156,26 +156,31 @@ RunFinding finding_of(const Verdict& verdict, const Counterexample& shown) {
   return finding;
 }
 
-RunFinding finding_of(const Results& results, const Verdict& verdict) {
-  RunFinding finding{.checker = verdict.checker,
-                     .anomaly = verdict.anomaly.empty() ? verdict.checker : verdict.anomaly};
-  const auto& bins = results.performance.bins;
-  finding.window.to = bins.empty() ? results.duration : bins.back().to;
-  for (const LeaderSpan& span : results.leaders)
-    finding.window.to = std::max(finding.window.to, span.to);
-  if (!verdict.onset) return finding;
-  const Onset& onset = *verdict.onset;
-  finding.op = onset.op;
-  finding.node = onset.node;
-  if (const GroupSummary* group = group_named(results, onset.group)) finding.group = group->name;
-  if (onset.first_symptom != never)
-    finding.at = finding.window.to = std::max(onset.first_symptom, Nanos{0});
-  if (onset.last_good != never)
-    finding.window.from = std::clamp(onset.last_good, Nanos{0}, finding.window.to);
+RuledFinding finding_of(const Results& results, const Verdict& verdict) {
+  const Onset onset = verdict.onset.value_or(Onset{.first_symptom = never});
+  RuledFinding finding{.checker = verdict.checker,
+                       .anomaly = verdict.anomaly.empty() ? verdict.checker : verdict.anomaly,
+                       .diagnosis = onset.diagnosis,
+                       .at = onset.first_symptom,
+                       .op = onset.op,
+                       .node = onset.node,
+                       .window = {.from = onset.last_good},
+                       .group = onset.group};
+  date_finding(finding, results);
   return finding;
 }
 
-std::vector<std::string> window_faults(const Results& results, const RunFinding& finding) {
+void date_finding(RuledFinding& finding, const Results& results) {
+  FindingWindow& window = finding.window;
+  const auto& bins = results.performance.bins;
+  window.to = bins.empty() ? results.duration : bins.back().to;
+  for (const LeaderSpan& span : results.leaders) window.to = std::max(window.to, span.to);
+  if (finding.at != never) finding.at = window.to = std::max(finding.at, Nanos{0});
+  window.from = window.from == never ? Nanos{0} : std::clamp(window.from, Nanos{0}, window.to);
+  if (const GroupSummary* group = group_named(results, finding.group)) finding.group = group->name;
+}
+
+std::vector<std::string> window_faults(const Results& results, const RuledFinding& finding) {
   const Nanos end = end_of_onset(results, finding);
   std::vector<const FaultRecord*> faults;
   for (const FaultRecord& fault : results.faults)
@@ -190,7 +195,7 @@ std::vector<std::string> window_faults(const Results& results, const RunFinding&
   return ids;
 }
 
-void add_surroundings(RunFinding& finding, const Results& results,
+void add_surroundings(RuledFinding& finding, const Results& results,
                       const std::vector<ClusterEvent>& logged) {
   FindingWindow& window = finding.window;
   window.faults = window_faults(results, finding);
@@ -213,13 +218,13 @@ void add_surroundings(RunFinding& finding, const Results& results,
 }
 
 void set_surroundings(Results& results, const std::vector<ClusterEvent>& logged) {
-  for (RunFinding& finding : results.findings) {
+  for (RuledFinding& finding : results.findings) {
     finding.window = {.from = finding.window.from, .to = finding.window.to};
     finding.leader.clear();
     finding.term = 0;
     std::erase_if(finding.node_events, [](const auto& it) { return it.kind == "election"; });
   }
-  for (RunFinding& finding : results.findings) add_surroundings(finding, results, logged);
+  for (RuledFinding& finding : results.findings) add_surroundings(finding, results, logged);
 }
 
 std::optional<LeaderSpan> leader_at(const Results& results, const std::string& node, Nanos from,
@@ -259,7 +264,7 @@ bool had_one_leader(const Results& results, const std::string& group,
   });
 }
 
-std::string finding_name(const RunFinding& finding) {
+std::string finding_name(const RuledFinding& finding) {
   static const std::map<std::string_view, std::string_view> reworded{
       {"applied-twice", "write applied twice"},
       {"circular-swaps", "CAS cycle"},
@@ -285,7 +290,7 @@ std::string finding_name(const RunFinding& finding) {
   return replace_all(plain(name.empty() ? "violation" : name, 60), "-", " ");
 }
 
-std::string titled_sentence(const Counterexample& shown, const RunFinding& finding) {
+std::string titled_sentence(const Counterexample& shown, const RuledFinding& finding) {
   std::string sentence = shown.sentence;
   const std::size_t end = std::min(sentence.find(" on key "), sentence.find(": "));
   if (end != std::string::npos && (!finding.diagnosis.empty() || is_unproven_loss(finding)))
@@ -293,7 +298,7 @@ std::string titled_sentence(const Counterexample& shown, const RunFinding& findi
   return sentence;
 }
 
-std::string without_faults(const Results& results, const RunFinding& finding) {
+std::string without_faults(const Results& results, const RuledFinding& finding) {
   if (!finding.window.faults.empty() || results.system.empty()) return {};
   if (const FaultRecord* fault = unconfirmed_fault(results, finding))
     return label_and_span(*fault) + " had been injected, but was not seen to take effect.";
@@ -324,10 +329,10 @@ std::string lost_writes_sentence(const Results& results) {
          (count.unconfirmed > 0 ? "; " + grouped(count.unconfirmed) + " more may be." : ".");
 }
 
-std::vector<WindowLine> chronology(const Results& results, const FindingSummary& finding) {
+std::vector<WindowLine> chronology(const Results& results, const RuledFinding& finding) {
   const Nanos symptom = finding.window.to;
   std::vector<WindowLine> lines;
-  for (const FaultRecord* fault : finding.faults())
+  for (const FaultRecord* fault : faults_of(results, finding))
     if (fault->verified)
       lines.push_back({fault->due <= symptom ? std::min(fault->applied, symptom) : fault->applied,
                        fault_label(*fault) +

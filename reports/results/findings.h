@@ -4,22 +4,25 @@
 #include <string>
 #include <vector>
 
-#include "reports/results/finding_summary.h"
+#include "reports/results/defects.h"
+#include "reports/results/finding_account.h"
 #include "reports/results/results.h"
 
 namespace clew {
 
 // The time and window that a counterexample, or a verdict without one, gives by itself.
-RunFinding finding_of(const Verdict& verdict, const Counterexample& shown);
-RunFinding finding_of(const Results& results, const Verdict& verdict);
+RuledFinding finding_of(const Verdict& verdict, const Counterexample& shown);
+RuledFinding finding_of(const Results& results, const Verdict& verdict);
+// Makes a window from its time, and from the start of its window if that is not `never`.
+void date_finding(RuledFinding& finding, const Results& results);
 
 // The ids of the faults that were active in its window, in the order of application.
-std::vector<std::string> window_faults(const Results& results, const RunFinding& finding);
+std::vector<std::string> window_faults(const Results& results, const RuledFinding& finding);
 
 // Adds the faults, elections and restarts of its window, and the leader. The last election before
 // the window joins its `node_events`. `logged` elections take the place of the polled ones of the
 // same node and term.
-void add_surroundings(RunFinding& finding, const Results& results,
+void add_surroundings(RuledFinding& finding, const Results& results,
                       const std::vector<ClusterEvent>& logged = {});
 
 // The same for all findings, in place of what they had.
@@ -35,11 +38,11 @@ bool had_one_leader(const Results& results, const std::string& group,
                     const std::vector<std::string>& nodes, Nanos from, Nanos to);
 
 // "lost write", or the anomaly where there is no diagnosis: "members differ".
-std::string finding_name(const RunFinding& finding);
+std::string finding_name(const RuledFinding& finding);
 // The sentence of a counterexample, headed by that name if it differs from the anomaly's.
-std::string titled_sentence(const Counterexample& shown, const RunFinding& finding);
+std::string titled_sentence(const Counterexample& shown, const RuledFinding& finding);
 // A sentence for a window without faults; empty for one with, and for a history from elsewhere.
-std::string without_faults(const Results& results, const RunFinding& finding);
+std::string without_faults(const Results& results, const RuledFinding& finding);
 // "At least 12 of 2,956 acknowledged writes were lost, on 6 keys."; empty if there is no count.
 std::string lost_writes_sentence(const Results& results);
 
@@ -52,6 +55,6 @@ struct WindowLine {
       false;  // An end of the window, the first suspect, or the last of its kind on the node.
   bool is_symptom = false;
 };
-std::vector<WindowLine> chronology(const Results& results, const FindingSummary& finding);
+std::vector<WindowLine> chronology(const Results& results, const RuledFinding& finding);
 
 }  // namespace clew

@@ -20,16 +20,10 @@ std::vector<std::string> fingerprints(const Results& results);
 
 inline constexpr const char* unclassified_anomaly = "unclassified";
 
-// What a known issue can waive: a counterexample, a symptom, or a verdict that has neither.
-struct Violation {
-  FindingSignature signature{};
-  std::string sentence{};
-  std::string cause{};  // See causes.h.
-  std::string anomaly{}, checker{};
-  Nanos at = never;
-  std::string group{};  // The consensus group, where there are several.
-};
-std::vector<Violation> violations(const Results& results, const Verdict& verdict);
-std::vector<Violation> violations(const Results& results);
+// Fills in its signature and its cause.
+void identify(RuledFinding& finding, const Results& results);
+
+// Whether this key fails only because reads were stale.
+bool is_only_stale(const Results& results, const Verdict& verdict, const std::string& key);
 
 }  // namespace clew

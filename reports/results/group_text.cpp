@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "harness/util/text.h"
-#include "reports/results/finding_summary.h"
+#include "reports/results/defects.h"
 #include "reports/wording.h"
 
 namespace clew {
@@ -20,7 +20,7 @@ std::string group_of_key(const Results& results, const std::string& key, Nanos t
 
 std::string shown_group(const Results& results) {
   if (results.groups.empty()) return {};
-  const std::vector<FindingSummary> findings = leading_findings(results);
+  const std::vector<RuledFinding> findings = leading_findings(results);
   return findings.empty() ? "" : findings.front().group;
 }
 

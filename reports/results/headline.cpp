@@ -25,23 +25,24 @@ Standing standing(const Results* results, int exit_code) {
 }
 
 // Behind a finding that is not waived, one that is does not name the run.
-bool is_passed_over(const Results& results, const Verdict& verdict) {
-  return is_waived(results, verdict) && !is_waived(results);
+bool names_run(const Results& results, const Verdict& verdict) {
+  return has_finding(results, verdict) && (!is_waived(results, verdict) || is_waived(results));
 }
 
-bool about_linearizability(const Results& results) {
-  return std::any_of(results.verdicts.begin(), results.verdicts.end(), [&](const Verdict& verdict) {
-    return verdict.checker == "linearizable" && !is_passed_over(results, verdict) &&
-           counted_outcome(results, verdict) == results.outcome;
-  });
+bool is_linearizable(const Results& results) {
+  const auto is_of = [](const Verdict& it) { return it.checker == "linearizable"; };
+  return std::ranges::any_of(results.verdicts, is_of) &&
+         std::ranges::all_of(results.verdicts, [&](const Verdict& it) {
+           return !is_of(it) || it.outcome == Outcome::valid;
+         });
 }
 
 // The first broken promise gives its name to the whole.
 std::string violation_words(const Results& results) {
-  if (about_linearizability(results)) return "NOT LINEARIZABLE";
+  for (const Verdict& verdict : results.verdicts)
+    if (verdict.checker == "linearizable" && names_run(results, verdict)) return "NOT LINEARIZABLE";
   for (const Verdict& verdict : results.verdicts) {
-    if (counted_outcome(results, verdict) != Outcome::invalid || is_passed_over(results, verdict))
-      continue;
+    if (!names_run(results, verdict)) continue;
     if (const auto oracle = oracle_named(verdict.checker))
       return std::string(oracle->headline(verdict));
     if (verdict.checker == "key-history") return "REVISIONS DISAGREE";
@@ -111,8 +112,8 @@ Headline headline(const Results* results, int exit_code) {
       out.words = std::any_of(results->verdicts.begin(), results->verdicts.end(),
                               [](const Verdict& verdict) { return verdict.by_promise.has_value(); })
                       ? "AS PROMISED"
-                  : about_linearizability(*results) ? "LINEARIZABLE"
-                                                    : "VALID";
+                  : is_linearizable(*results) ? "LINEARIZABLE"
+                                              : "VALID";
       break;
     case Standing::violation: out.words = violation_words(*results); break;
     case Standing::gate_failed: out.words = "GATE FAILED"; break;

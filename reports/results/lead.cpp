@@ -5,7 +5,8 @@
 #include "checkers/oracles/oracle.h"
 #include "harness/records/controls.h"
 #include "harness/util/text.h"
-#include "reports/results/finding_summary.h"
+#include "reports/results/defects.h"
+#include "reports/results/fingerprint.h"
 #include "reports/results/reigns.h"
 #include "reports/results/story.h"
 #include "reports/results/waivers.h"
@@ -14,7 +15,7 @@
 namespace clew {
 namespace {
 
-using Findings = std::vector<FindingSummary>;
+using Findings = std::vector<RuledFinding>;
 
 constexpr const char* is_linearizable_note =
     " This is not a violation of linearizability: the responses that arrived are linearizable.";
@@ -22,34 +23,29 @@ constexpr const char* may_be_linearizable_note =
     " Whether the responses that arrived are linearizable is not decided.";
 
 // What the findings do not show.
-std::string limiting_note(const Results& results, const Findings& findings) {
+std::string limiting_note(const Results& results) {
   if (results.workload == replayed_reads_workload)
     return " clew replaced some responses by older ones, to show that this check can fail. That "
            "says nothing against the system.";
   const auto linearizable = std::ranges::find(results.verdicts, "linearizable", &Verdict::checker);
-  const auto refutes_it = [](const FindingSummary& finding) {
+  const auto refutes_it = [](const RuledFinding& finding) {
     const auto oracle = oracle_named(finding.checker);
     return !oracle || oracle->claim() == std::string_view(claim_name::linearizability);
   };
   if (linearizable == results.verdicts.end() || linearizable->outcome == Outcome::invalid ||
-      results.ops.total() == 0 || std::ranges::any_of(findings, refutes_it))
+      results.ops.total() == 0 || std::ranges::any_of(results.findings, refutes_it))
     return {};
   return linearizable->outcome == Outcome::valid ? is_linearizable_note : may_be_linearizable_note;
 }
 
 std::string all_checks(const Results& results, const Findings& findings) {
-  const FindingSummary& first = findings.front();
+  const RuledFinding& first = findings.front();
   std::string out = finding_text(results, first);
-  for (const FindingSummary& it : findings) {
-    if (it.shown != nullptr || (it.is_waived && !first.is_waived)) continue;
-    if (&it != &first) out += " " + it.sentence;
-    for (const Symptom& symptom :
-         std::ranges::find(results.verdicts, it.checker, &Verdict::checker)->symptoms)
-      if (const std::string text = with_fault_labels(results, plain(symptom.sentence, 900));
-          out.find(text) == out.npos && out.size() < 1500)
-        out += " " + text + ".";
-  }
-  return out + limiting_note(results, findings);
+  for (const RuledFinding& it : results.findings)
+    if (it.counterexample == RuledFinding::none && it.anomaly != unclassified_anomaly &&
+        (!it.waiver || first.waiver) && out.find(it.sentence) == out.npos && out.size() < 1500)
+      out += " " + it.sentence;
+  return out + limiting_note(results);
 }
 
 // Where `text` has last quoted a check, to the end of that sentence; 0 if it quotes none.
@@ -60,10 +56,12 @@ std::size_t end_of_quotes(const Results& results, const std::string& text) {
       if (const std::size_t at = text.rfind(quote); !quote.empty() && at != text.npos)
         end = std::max(end, std::min(text.find(". ", at + quote.size() - 1), text.size() - 1) + 1);
   };
+  for (const RuledFinding& it : results.findings)
+    if (it.counterexample == RuledFinding::none)
+      look_for(it.sentence.substr(0, it.sentence.size() - 1));
   for (const Verdict& verdict : results.verdicts) {
     if (verdict.outcome != Outcome::invalid) continue;
     if (verdict.counterexamples.empty()) look_for(plain(verdict.reason, 900));
-    for (const Symptom& symptom : verdict.symptoms) look_for(plain(symptom.sentence, 900));
     for (const Counterexample& shown : verdict.counterexamples) {
       const std::string sentence = plain(shown.sentence, 600);
       const std::size_t title_end = sentence.find(": ");
@@ -111,13 +109,13 @@ std::string run_sentence(const Results& results) {
 std::string lead_sentence(const Results& results) {
   const Findings findings = failing_findings(results);
   if (findings.empty()) return plain(results.sentence, 2000);
-  const FindingSummary& first = findings.front();
+  const RuledFinding& first = findings.front();
   std::string sentence = first.sentence;
   // Hashes only show that replicas differ. A read of a replica names the key and the values.
-  for (const FindingSummary& it : findings)
+  for (const RuledFinding& it : other_symptoms(results, first))
     if (first.anomaly == "members-differ" && it.anomaly == "replica-diverged")
       sentence += " " + it.sentence;
-  sentence += limiting_note(results, findings) + plain(closing_remarks(results, findings), 2000);
+  sentence += limiting_note(results) + plain(closing_remarks(results, findings), 2000);
   const std::string role = role_sentence(results, first);
   return role.empty() ? sentence : sentence + " " + role;
 }

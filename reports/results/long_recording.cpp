@@ -10,7 +10,7 @@ namespace clew {
 namespace {
 
 Nanos focus_of(const Results& results) {
-  for (const RunFinding& finding : leading_findings(results))
+  for (const RuledFinding& finding : leading_findings(results))
     if (finding.window.to != never) return finding.window.to;
   for (const FaultRecord& fault : results.faults)
     if (fault.verified && fault.applied != never) return fault.applied;

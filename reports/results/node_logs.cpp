@@ -10,7 +10,7 @@
 #include "harness/fault_effects.h"
 #include "harness/io/activity_file.h"
 #include "harness/records/masking.h"
-#include "reports/results/finding_summary.h"
+#include "reports/results/defects.h"
 #include "reports/results/log_dates.h"
 #include "reports/wording.h"
 
@@ -273,7 +273,7 @@ void read_wanted_lines(const std::filesystem::path& log, LogClock clock,
 std::vector<LogStretch> stretches_of(const Results& results) {
   constexpr int max_faults = 12;
   std::vector<LogStretch> stretches;
-  for (const RunFinding& finding : leading_findings(results))
+  for (const RuledFinding& finding : leading_findings(results))
     stretches.push_back({finding.window.from, finding.window.to, finding.window.to});
   if (!stretches.empty()) return stretches;
   std::vector<Nanos> starts;

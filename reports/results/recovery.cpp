@@ -218,7 +218,7 @@ std::optional<RecoveryTime> slowest_recovery(const Results& results) {
         return std::pair(a.time, !a.reached) < std::pair(b.time, !b.reached);
       });
   if (slowest != times.end() && slowest->time == never) return *slowest;
-  for (const RunFinding& finding : results.findings)
+  for (const RuledFinding& finding : results.findings)
     if (std::ranges::count(lasting_outages, finding.anomaly) > 0)
       return RecoveryTime{.time = never, .reached = false, .stuck_node = finding.node};
   if (slowest == times.end()) return std::nullopt;

@@ -28,7 +28,7 @@ using KnownElections = std::map<std::tuple<Nanos, std::string, std::int64_t>, Na
 
 KnownElections elections_of_findings(const Results& results, const std::string& group) {
   KnownElections known;
-  for (const RunFinding& finding : results.findings)
+  for (const RuledFinding& finding : results.findings)
     for (const auto* events : {&finding.node_events, &finding.window.events})
       for (const ClusterEvent& it : *events) {
         if (it.kind != "election" || it.term == 0 || it.group != group) continue;
@@ -68,7 +68,7 @@ std::vector<LeaderSpan> reigns(const Results& results, const std::string& group)
   return all;
 }
 
-std::string role_sentence(const Results& results, const RunFinding& finding) {
+std::string role_sentence(const Results& results, const RuledFinding& finding) {
   constexpr Nanos recently = std::chrono::seconds(1);
   if (finding.op < 0 || finding.at == never) return {};
   const std::vector<LeaderSpan> all = reigns(results, finding.group);

@@ -13,6 +13,6 @@ std::vector<LeaderSpan> reigns(const Results& results, const std::string& group 
 
 // "n3 had won term 5 only 4 ms before the first symptom." Empty unless the node of a wrong response
 // was a new leader or a deposed one.
-std::string role_sentence(const Results& results, const RunFinding& finding);
+std::string role_sentence(const Results& results, const RuledFinding& finding);
 
 }  // namespace clew

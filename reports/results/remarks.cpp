@@ -139,7 +139,7 @@ void run_remarks(std::vector<std::string>& out, const Results& results) {
 // alone.
 void groups_of_findings(std::vector<std::string>& out, const Results& results) {
   std::map<std::string, std::size_t> counts;
-  for (const RunFinding& finding : results.findings)
+  for (const RuledFinding& finding : results.findings)
     if (!finding.group.empty()) ++counts[finding.group];
   std::vector<std::string> parts;
   parts.reserve(counts.size());

@@ -133,7 +133,7 @@ struct Results {
   int exit_code = 2;
   std::vector<Claim> claims{};  // None in the results of releases before 0.7.0.
   std::vector<Verdict> verdicts{};
-  std::vector<RunFinding> findings{};       // The earliest first.
+  std::vector<RuledFinding> findings{};     // The earliest first.
   std::optional<LostWrites> lost_writes{};  // Of a violation, where the model allows counting.
   std::vector<std::string> stale_keys{};    // That fail only because reads were stale; sorted.
   std::vector<std::string> vacuous{};       // What was asked for and did not happen.
@@ -168,8 +168,10 @@ struct Results {
   std::shared_ptr<const GroupHistory> group_history{};  // Only for the diagnosis too.
 };
 
-// What counts: the verdict as it stands, or what the promise of the mode makes of it.
-Outcome counted_outcome(const Results& results, const Verdict& verdict);
+// Whether the rules have left a violation of this one of its verdicts, waived or not.
+bool has_finding(const Results& results, const Verdict& verdict);
+// Whether the check failed, and a weaker model that the run is judged by allows all of that.
+bool is_allowed_by_model(const Results& results, const Verdict& verdict);
 
 // Whether linearizability is more than this run is asked for.
 inline bool judged_by_weaker(const Results& results) {

@@ -1,8 +1,10 @@
 #pragma once
 
+#include <algorithm>
 #include <string>
 
 #include "checkers/linearizability/merged_verdict.h"
+#include "checkers/oracles/oracle.h"
 #include "harness/io/record_fields.h"
 #include "reports/results/causes.h"
 #include "reports/results/fingerprint.h"
@@ -104,13 +106,14 @@ inline void fields(JsonFields& json, KeyVerdict& it) {
   json.nullable("still_holds", it.still_holds);
 }
 
-inline void fields(JsonFields& json, Symptom& it) {
+// A finding as the verdict of its oracle lists it.
+inline void symptom_fields(JsonFields& json, RuledFinding& it) {
+  std::string& words = it.signature.text;
   json("anomaly", it.anomaly);
-  json.derived("text", [&] { return text_pattern(it.text); });
-  if (json.is_reading()) json("text", it.text);  // All that older files have.
-  json("words", it.text).nullable("diagnosis", it.onset.diagnosis)("sentence", it.sentence);
-  json("at_ns", it.onset.first_symptom).nullable("node", it.onset.node);
-  json.optional("group", it.onset.group, !it.onset.group.empty());
+  json.derived("text", [&] { return text_pattern(words); });
+  if (json.is_reading()) json("text", words);  // All that older files have.
+  json("words", words).nullable("diagnosis", it.signature.diagnosis)("sentence", it.sentence);
+  json("at_ns", it.at).nullable("node", it.node).optional("group", it.group, !it.group.empty());
 }
 
 inline void fields(JsonFields& json, Claim& it) {
@@ -125,7 +128,7 @@ inline void fields(JsonFields& json, Verdict& it) {
   cause_fields(json, it.cause);
   json("reason", it.reason).nullable("anomaly", it.anomaly)("model", it.model)("exact", it.exact);
   json("check_ns", it.check_time)("dropped_calls", it.dropped_calls);
-  json("anomalies", it.counterexamples)("symptoms", it.symptoms)("still_holds", it.guarantees);
+  json("anomalies", it.counterexamples)("still_holds", it.guarantees);
   json.nullable("staleness", it.staleness).nullable("rests_on", it.audit);
   json.nullable("by_promise", it.by_promise).nullable("isolation", it.isolation);
   json("not_refuted", it.not_refuted)("keys", it.keys);
@@ -192,12 +195,31 @@ inline void fields(JsonFields& json, SplitBrain& it) {
   json("from_ns", it.from)("to_ns", it.to)("loser", it.loser)("winner", it.winner);
 }
 
-inline void fields(JsonFields& json, RunFinding& it) {
+inline void fields(JsonFields& json, RuledFinding& it) {
   json("checker", it.checker)("anomaly", it.anomaly)("key", it.key);
   json.nullable("diagnosis", it.diagnosis).nullable("evidence", it.evidence)("at_ns", it.at);
   json("op", it.op).nullable("node", it.node).nullable("leader", it.leader)("term", it.term);
   json("window", it.window)("node_events", it.node_events).nullable("split_brain", it.split_brain);
   json.optional("group", it.group, !it.group.empty());
+  json("name", it.name)("headline", it.headline)("sentence", it.sentence)("claim", it.claim);
+  json("cause", it.cause)("fingerprint", it.signature.fingerprint)("words", it.signature.text);
+  json.nullable("diagnosis_for_waivers", it.signature.diagnosis);
+  json("after_removal", it.signature.follows_removal).nullable("rule", it.rule);
+  json.nullable("waiver", it.waiver)("symptom_of", it.symptom_of)("check", it.check);
+  json("counterexample", it.counterexample)("faults_in_force", it.faults_in_force);
+  json("faults_healed", it.faults_healed)("versions", it.versions);
+}
+
+inline void checker_fields(JsonFields& json, Results& results, Verdict& verdict) {
+  fields(json, verdict);
+  if (json.is_reading()) return;
+  std::vector<RuledFinding> symptoms;
+  if (oracle_named(verdict.checker))
+    for (const RuledFinding& it : results.findings)
+      if (&results.verdicts.at(it.check) == &verdict && it.counterexample == RuledFinding::none)
+        if (std::string& sentence = symptoms.emplace_back(it).sentence; sentence.ends_with('.'))
+          sentence.pop_back();
+  json.list("symptoms", symptoms, [&](RuledFinding& it) { symptom_fields(json, it); });
 }
 
 inline void fields(JsonFields& json, LostWrites& it) {
@@ -245,12 +267,17 @@ inline void fields(JsonFields& json, Results& it) {
     json.derived("invalid", [&] { return keys_with(it, Outcome::invalid); });
     json.derived("unknown", [&] { return keys_with(it, Outcome::unknown); });
   });
+  json.derived("defects", [&] {
+    return static_cast<std::int64_t>(
+        std::ranges::count(it.findings, RuledFinding::none, &RuledFinding::symptom_of));
+  });
   json("claims", it.claims)("findings", it.findings)("known_issues", it.known_issues);
   json.derived("waived", [&] {
     return it.outcome == Outcome::invalid ? is_waived(it) : has_waived_findings(it);
   });
   json.nullable("lost_writes", it.lost_writes)("stale_keys", it.stale_keys);
-  json("checkers", it.verdicts)("responses", it.responses)("faults", it.faults);
+  json.list("checkers", it.verdicts, [&](Verdict& each) { checker_fields(json, it, each); });
+  json("responses", it.responses)("faults", it.faults);
   json("leaders", it.leaders);
   json.optional("groups", it.groups, !it.groups.empty());
   json.optional("log_group", it.log_group, !it.log_group.empty());

@@ -16,7 +16,7 @@ bool is_of_two_nodes(const SplitBrain& split) {
 
 std::vector<SplitBrain> rival_primaries(const Results& results) {
   std::vector<SplitBrain> all;
-  for (const RunFinding& finding : results.findings)
+  for (const RuledFinding& finding : results.findings)
     if (const auto& split = finding.split_brain;
         split && is_of_two_nodes(*split) && std::ranges::none_of(all, [&](const SplitBrain& it) {
           return it.from <= split->to && it.to >= split->from;

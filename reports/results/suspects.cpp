@@ -26,7 +26,7 @@ bool loses_data(const FaultRecord& fault) {
   return effects.loses_unsynced_writes || effects.loses_failed_writes || effects.corrupts_data;
 }
 
-std::vector<const FaultRecord*> suspects(const Results& results, const RunFinding& finding) {
+std::vector<const FaultRecord*> suspects(const Results& results, const RuledFinding& finding) {
   std::vector<const FaultRecord*> found;
   const FaultRecord *last = nullptr, *last_stop = nullptr;
   // A split brain may show on either side, but begins with the one that is left behind.
@@ -60,7 +60,7 @@ std::vector<const FaultRecord*> suspects(const Results& results, const RunFindin
   return found;
 }
 
-const FaultRecord* unconfirmed_fault(const Results& results, const RunFinding& finding) {
+const FaultRecord* unconfirmed_fault(const Results& results, const RuledFinding& finding) {
   const FaultRecord* last = nullptr;
   for (const FaultRecord& fault : results.faults)
     if (!fault.verified && fault.applied <= finding.window.to &&

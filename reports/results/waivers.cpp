@@ -8,11 +8,14 @@
 #include "checkers/ruling/rules.h"
 #include "harness/finding_in_group.h"
 #include "harness/io/toml_file.h"
+#include "harness/records/controls.h"
 #include "harness/records/diagnoses.h"
+#include "harness/util/exit_codes.h"
 #include "harness/util/lasting_pattern.h"
 #include "harness/util/nearest.h"
 #include "harness/util/text.h"
 #include "harness/value.h"
+#include "reports/results/defects.h"
 #include "reports/wording.h"
 
 namespace clew {
@@ -45,32 +48,37 @@ FindingSignature in_any_form(FindingSignature finding) {
 }
 
 // A run that ends at a read of old data cannot show whether the write would have come back.
-bool may_be_stale_or_lost(const Results& results, const Violation& violation) {
+bool may_be_stale_or_lost(const Results& results, const RuledFinding& violation) {
   return violation.checker == "linearizable" && violation.signature.diagnosis.empty() &&
          is_old_read(violation.anomaly) &&
          std::ranges::count(results.verdicts, completion_checker, &Verdict::checker) > 0;
 }
 
+bool has_waiver(const RuledFinding& finding) { return finding.waiver.has_value(); }
+
 }  // namespace
 
-const KnownIssue* waiver_of(const Results& results, const Violation& violation) {
-  return issue_matching(results.known_issues, in_group(violation.signature, violation.group));
+bool matches(const KnownIssue& issue, const RuledFinding& finding) {
+  return issue_matching({issue}, in_group(finding.signature, finding.group)) != nullptr;
+}
+
+void waive(Results& results, const std::vector<KnownIssue>& issues) {
+  for (RuledFinding& finding : results.findings)
+    for (const KnownIssue& issue : issues)
+      if (!finding.waiver && matches(issue, finding)) finding.waiver = issue;
+  group_by_defect(results);
 }
 
 bool is_waived(const Results& results, const Verdict& verdict) {
-  if (results.known_issues.empty()) return false;
-  const std::vector<Violation> all = violations(results, verdict);
-  return !all.empty() && std::ranges::all_of(all, [&](const Violation& violation) {
-    return waiver_of(results, violation) != nullptr;
-  });
+  return has_finding(results, verdict) &&
+         std::ranges::all_of(results.findings, [&](const RuledFinding& it) {
+           return it.waiver || &results.verdicts[it.check] != &verdict;
+         });
 }
 
 bool is_waived(const Results& results) {
-  return results.outcome == Outcome::invalid && !results.known_issues.empty() &&
-         std::ranges::all_of(results.verdicts, [&](const Verdict& verdict) {
-           return counted_outcome(results, verdict) != Outcome::invalid ||
-                  is_waived(results, verdict);
-         });
+  return results.outcome == Outcome::invalid && !results.findings.empty() &&
+         std::ranges::all_of(results.findings, has_waiver);
 }
 
 bool has_waived_findings(const Results& results) {
@@ -80,25 +88,34 @@ bool has_waived_findings(const Results& results) {
 }
 
 bool may_be_waived_in_full(const Results& results) {
-  const auto has_waiver = [&](const Violation& violation) {
-    if (waiver_of(results, violation) != nullptr) return true;
-    return violation.checker == "linearizable" &&
-           std::ranges::any_of(history_diagnoses, [&](std::string_view diagnosis) {
-             FindingSignature diagnosed = in_group(violation.signature, violation.group);
-             if (diagnosed.diagnosis.empty()) diagnosed.diagnosis = diagnosis;
-             return issue_matching(results.known_issues, diagnosed) != nullptr;
-           });
+  const auto may_get_waiver = [&](RuledFinding finding) {
+    if (finding.waiver) return true;
+    if (finding.checker != "linearizable" || !finding.signature.diagnosis.empty()) return false;
+    return std::ranges::any_of(history_diagnoses, [&](std::string_view diagnosis) {
+      finding.signature.diagnosis = diagnosis;
+      return std::ranges::any_of(results.known_issues,
+                                 [&](const KnownIssue& it) { return matches(it, finding); });
+    });
   };
   return results.outcome == Outcome::invalid && !is_waived(results) &&
-         std::ranges::all_of(violations(results), has_waiver);
+         std::ranges::all_of(results.findings, may_get_waiver);
+}
+
+bool was_ended_by_known_issue(const Results& results) {
+  const auto follows_from_end = [&](const Verdict& it) {
+    if (it.checker == completion_checker) return it.cause.ends_with(ended_by_finding);
+    return it.cause.empty() || it.cause.is(cause_code::no_final_reads) ||
+           it.cause.is(cause_code::vacuous) || it.cause.is(not_shown_code);
+  };
+  return results.exit_code == exit_unknown && results.cause.is(cause_code::incomplete_run) &&
+         has_waived_findings(results) && std::ranges::all_of(results.findings, has_waiver) &&
+         std::ranges::all_of(results.verdicts, follows_from_end);
 }
 
 std::string waiver_reasons(const Results& results) {
   std::vector<std::string> reasons;
-  for (const Violation& violation : violations(results))
-    if (const KnownIssue* issue = waiver_of(results, violation);
-        issue != nullptr && !contains(reasons, issue->reason))
-      reasons.push_back(issue->reason);
+  for (const RuledFinding& it : results.findings)
+    if (it.waiver && !contains(reasons, it.waiver->reason)) reasons.push_back(it.waiver->reason);
   for (const Tolerated& it : results.tolerated)
     if (it.rule == known_issue_rule && !contains(reasons, it.text)) reasons.push_back(it.text);
   return plain(join(reasons, ", "), 300);
@@ -106,19 +123,17 @@ std::string waiver_reasons(const Results& results) {
 
 std::vector<std::string> waived_sentences(const Results& results) {
   std::vector<std::string> sentences;
-  std::vector<std::pair<const KnownIssue*, FindingSignature>> listed;
-  for (const Violation& violation : violations(results)) {
-    const KnownIssue* issue = waiver_of(results, violation);
-    const std::pair entry(issue, in_any_form(violation.signature));
-    if (issue == nullptr || std::ranges::count(listed, entry) > 0) continue;
-    listed.push_back(entry);
-    if (listed.size() <= most_listed_waivers)
-      sentences.push_back("Waived as known (" + plain(issue->reason, 200) +
-                          "): " + plain(violation.sentence, 600));
+  std::size_t count = 0;
+  for (const RuledFinding& it : leading_findings(results)) {
+    if (!it.waiver || ++count > most_listed_waivers) continue;
+    const std::string reason = plain(it.waiver->reason, 200), seen = plain(it.sentence, 600);
+    sentences.push_back(reason.find('(') == std::string::npos
+                            ? "Waived as known (" + reason + "): " + seen
+                            : "Waived as known: " + reason + ". " + capitalized(seen));
   }
-  if (listed.size() > most_listed_waivers)
+  if (count > most_listed_waivers)
     sentences.push_back("results.json has " +
-                        counted(listed.size() - most_listed_waivers, "more waived finding") + ".");
+                        counted(count - most_listed_waivers, "more waived finding") + ".");
   return sentences;
 }
 
@@ -127,7 +142,8 @@ std::vector<std::string> suggested_waivers(const Results& results) {
   if (results.system.empty()) return lines;  // A history from elsewhere has no file for them.
   const std::string expires = suggested_expiry(results.started);
   std::vector<FindingSignature> listed;
-  for (const Violation& violation : violations(results)) {
+  for (const RuledFinding& violation : results.findings) {
+    if (violation.rule == control_rule || results.workload == replayed_reads_workload) continue;
     FindingSignature finding = violation.signature;
     const bool is_undecided = may_be_stale_or_lost(results, violation);
     if (is_undecided) finding.diagnosis = stale_read_diagnosis;
@@ -135,8 +151,7 @@ std::vector<std::string> suggested_waivers(const Results& results) {
     // The same bug shows under other faults, too.
     if (std::string& print = finding.fingerprint; !print.ends_with(":-"))
       print = print.substr(0, print.rfind(':')) + ":*";
-    if (waiver_of(results, violation) != nullptr || std::ranges::count(listed, finding) > 0)
-      continue;
+    if (violation.waiver || std::ranges::count(listed, finding) > 0) continue;
     listed.push_back(finding);
     if (listed.size() > most_listed_waivers) continue;
     if (is_undecided)

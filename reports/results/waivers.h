@@ -8,8 +8,9 @@
 
 namespace clew {
 
-// The known issue of the run that waives it; null if none does.
-const KnownIssue* waiver_of(const Results& results, const Violation& violation);
+// Gives each finding that has no waiver the first of `issues` that matches it.
+void waive(Results& results, const std::vector<KnownIssue>& issues);
+bool matches(const KnownIssue& issue, const RuledFinding& finding);
 
 // Whether it is invalid, and all that it found is waived.
 bool is_waived(const Results& results, const Verdict& verdict);
@@ -21,6 +22,10 @@ bool has_waived_findings(const Results& results);
 
 // Whether a run that was cut short fails only for want of a diagnosis that a known issue names.
 bool may_be_waived_in_full(const Results& results);
+
+// Whether a crash that is waived has ended the run, and nothing else is wrong with it. Such a run
+// is unknown, but among many it counts as waived.
+bool was_ended_by_known_issue(const Results& results);
 
 // The reasons of the known issues that waive something, each once: "DB-412, DB-7".
 std::string waiver_reasons(const Results& results);

@@ -28,7 +28,7 @@ MatrixPart read_matrix_part(const MatrixFiles& files) {
       part.about = std::move(told);
       part.has_ended = true;
     } else if (schema == "clew.batch-run/1") {
-      BatchRun& run = part.runs.emplace_back(batch_run_of_line(line));
+      BatchRun& run = part.runs.emplace_back(batch_run_of_line(parse_json(line)));
       if (told.find("verdict") != nullptr)
         run.results.emplace().sentence = json_members::text(told, "sentence");
     }
@@ -53,7 +53,7 @@ std::vector<ListedFinding> findings_of_run(const BatchRun& run) {
   const RunPlace place = RunPlace::of(run.folder);
   if (!run.results) {
     const std::string title = "no results of " + run.title;
-    return {{.title = title, .sentence = run.trouble, .cause = title, .runs = 1, .run = place}};
+    return {{.title = title, .sentence = run.message, .cause = title, .runs = 1, .run = place}};
   }
   std::vector<ListedFinding> findings;
   for (const Failure& failure : grouped_by_cause(run.failures))

@@ -13,10 +13,10 @@
 namespace clew {
 namespace {
 
-constexpr std::array<std::string_view, 9> bulky_members{
-    R"( "verbs": [)",     R"( "by_function": {)", R"( "by_node": {)",
-    R"( "errors": {)",    R"( "claims": [)",      R"( "coverage": {)",
-    R"( "responses": [)", R"( "perf": {)",        R"( "recovery": {)"};
+constexpr std::array<std::string_view, 10> bulky_members{
+    R"( "groups": [)", R"( "verbs": [)",   R"( "by_function": {)", R"( "by_node": {)",
+    R"( "errors": {)", R"( "claims": [)",  R"( "coverage": {)",    R"( "responses": [)",
+    R"( "perf": {)",   R"( "recovery": {)"};
 // Whether a violation is waived depends on these.
 constexpr std::array<std::string_view, 2> members_for_waivers{R"( "faults": [)",
                                                               R"( "leaders": [)"};

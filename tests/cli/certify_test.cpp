@@ -17,6 +17,7 @@
 #include "nemesis/networks.h"
 #include "nemesis/schedule/recovery_check.h"
 #include "nemesis/schedule/scenarios.h"
+#include "tests/support/findings.h"
 
 namespace clew {
 namespace {
@@ -86,7 +87,7 @@ Results networks_run() {
   return results;
 }
 
-Results violated(Results results, const RunFinding& finding) {
+Results violated(Results results, const RuledFinding& finding) {
   results.outcome = Outcome::invalid;
   results.exit_code = 1;
   std::erase_if(results.verdicts, [&](const Verdict& it) { return it.checker == finding.checker; });
@@ -118,7 +119,8 @@ void add_run(CampaignShard& shard, JournalRun run, const RunFiles& files) {
   shard.runs.push_back(summarize_run(shard.journal, run, files));
 }
 
-void add_run(CampaignShard& shard, const std::string& recipe, const Results& results) {
+void add_run(CampaignShard& shard, const std::string& recipe, Results results) {
+  rule_findings(results);
   add_run(shard, {.recipe = recipe, .exit_code = results.exit_code},
           {.results = &results, .replayed = {7}});
 }
@@ -355,7 +357,7 @@ TEST(Claims, AViolationNamesItsClaims) {
            {"upgrade", "progress", "", false, {"progress", "upgrades"}, {}},
            {"pause", "of-a-plug-in", "", true, {"linearizability"}, {}}}) {
     SCOPED_TRACE(std::string(it.fault) + " " + it.checker + " " + it.diagnosis);
-    RunFinding finding{.checker = it.checker, .diagnosis = it.diagnosis, .at = 35s};
+    RuledFinding finding{.checker = it.checker, .diagnosis = it.diagnosis, .at = 35s};
     if (it.in_window) finding.window.faults = {std::string(it.fault) + "#3"};
     CampaignShard shard = full_shard();
     add_run(shard, "default", violated(valid_run(it.fault, {"n1"}), finding));
@@ -483,17 +485,15 @@ TEST(Waivers, AKnownIssueOfTheSystemIsOneAlthoughItsRunPassed) {
   Results results = minority_run();
   results.outcome = Outcome::invalid;
   results.known_issues = {{.fingerprint = "*", .reason = "DB-7", .diagnosis = "empty-node"}};
-  results.verdicts.push_back(
-      {.checker = "crash-states", .outcome = Outcome::invalid, .anomaly = "cannot-restart"});
-  Symptom& symptom = results.verdicts.back().symptoms.emplace_back();
-  symptom.anomaly = "cannot-restart";
-  symptom.onset.diagnosis = "empty-node";
+  testing::add_finding(results, {.checker = "crash-states",
+                                 .anomaly = "cannot-restart",
+                                 .signature = {.diagnosis = "empty-node"}});
   CampaignShard shard = full_shard();
   add_run(shard, "default", results);
   EXPECT_EQ(dossier_of(shard).exit_code(), 0);
   EXPECT_EQ(with_status(dossier_of(shard), ClaimStatus::waived), Names{"recovery"});
   EXPECT_TRUE(is_signed_for(dossier_of(shard), "DB-7"));
-  symptom.onset.diagnosis.clear();
+  results.findings.back().signature.diagnosis.clear();
   add_run(shard, "default", results);
   EXPECT_EQ(with_status(dossier_of(shard), ClaimStatus::violated), Names{"recovery"});
 }

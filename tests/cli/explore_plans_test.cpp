@@ -26,6 +26,7 @@
 #include "reports/results/causes.h"
 #include "tests/cli/played_plan.h"
 #include "tests/nemesis/schedule/all_faults.h"
+#include "tests/support/findings.h"
 
 namespace clew::explore {
 namespace {
@@ -95,10 +96,10 @@ TEST(ExplorePlans, CostlyStartsMakeRoundsWithManyOfThemRare) {
 TEST(ExploreDoubts, OnlyWhatIsNoWrongDataMayDependOnTimingWhateverItsWords) {
   const auto failure_of = [](const char* checker, const char* anomaly) {
     Results results{.system = "my", .workload = "register"};
-    results.outcome = Outcome::invalid;
-    results.verdicts.push_back({.checker = checker, .outcome = Outcome::invalid});
-    results.verdicts.back().symptoms.push_back({anomaly, "the checksum is wrong"});
-    return results;
+    testing::add_finding(
+        results,
+        {.checker = checker, .anomaly = anomaly, .signature = {.text = "the checksum is wrong"}});
+    return testing::ruled(results);
   };
   EXPECT_TRUE(may_depend_on_timing(failure_of("incidents", "exited")));
   EXPECT_FALSE(may_depend_on_timing(failure_of("server-health", "says-corrupt")));
@@ -108,7 +109,7 @@ TEST(ExploreDoubts, OnlyWhatIsNoWrongDataMayDependOnTimingWhateverItsWords) {
 TEST(ExplorePlans, OnlyACostlyStartIsPlannedForAndItsRunsFitTheBudget) {
   using std::chrono::seconds;
   const RunPlan plan{.schedule = {{.id = "last", .planned = seconds(10)}}};
-  ChildRun run{
+  RunRecord run{
       .took = seconds(20), .results = Results{.faults = plan.schedule}, .start_cost = seconds(2)};
   Costs costs;
   costs.see(plan, run);

@@ -16,14 +16,14 @@ using std::chrono::seconds;
 
 std::string command() { return "clew test again"; }
 
-ChildRun stopped_after(int time) {
-  return {.outcome = ChildOutcome::stopped, .took = seconds(time)};
+RunRecord stopped_after(int time) {
+  return {.outcome = RunOutcome::stopped, .took = seconds(time)};
 }
 
 Exploration with_three_passes() {
   Exploration search{.is_finished = true};
   for (int run = 0; run < 3; ++run)
-    count_run(search, {}, {.outcome = ChildOutcome::passed, .exit_code = 0, .took = seconds(10)},
+    count_run(search, {}, {.outcome = RunOutcome::passed, .exit_code = 0, .took = seconds(10)},
               command);
   return search;
 }
@@ -49,7 +49,7 @@ TEST(ExploreTally, AnExperimentCountsOnlyInARunWhoseChecksDecided) {
     results.coverage.exam = {{{.name = "leader-cut",
                                .claims = {"linearizability"},
                                .status = ExperimentResult::Status::met}}};
-    count_run(search, {}, {.outcome = ChildOutcome::passed, .results = results}, command);
+    count_run(search, {}, {.outcome = RunOutcome::passed, .results = results}, command);
     return search.exam.value_or(Exam{}).experiments.at(0).status;
   };
   EXPECT_EQ(add_run(Outcome::unknown), ExperimentResult::Status::open);
@@ -76,7 +76,7 @@ TEST(ExploreTally, ASlowRunIsDescribedByItsPhaseAndItsLastError) {
               .error = "could not be healed: n1 was not added again"},
              "failed", seconds(50));
   Exploration search = with_three_passes();
-  ChildRun slow = stopped_after(55);
+  RunRecord slow = stopped_after(55);
   slow.progress = progress_of_run(folder.path());
   count_run(search, {}, slow, command);
   EXPECT_EQ(search.troubles.at(0).text,
@@ -101,7 +101,7 @@ TEST(ExploreTally, OnlyItsOwnerCanEnterTheFolderOfATrial) {
 
 TEST(ExploreTally, ARunThatWasOnlySlowIsCutOff) {
   Exploration search = with_three_passes();
-  ChildRun slow = stopped_after(100);
+  RunRecord slow = stopped_after(100);
   slow.was_only_slow = true;
   count_run(search, {}, slow, command);
   EXPECT_EQ(search.cut_off, 1);
@@ -111,14 +111,14 @@ TEST(ExploreTally, ARunThatWasOnlySlowIsCutOff) {
 TEST(ExploreTally, OneAbnormalRunMakesASearchUnknownAndAnEmptyOneDoesNot) {
   Exploration search = with_three_passes();
   search.claims = {{.name = "linearizability", .status = ClaimStatus::held}};
-  ChildRun empty{.outcome = ChildOutcome::unknown, .exit_code = 2};
+  RunRecord empty{.outcome = RunOutcome::unknown, .exit_code = 2};
   empty.results = Results{.sentence = "no fault took effect"};
   count_run(search, {}, empty, command);
   EXPECT_EQ(exploration_headline(search).words, "NO FINDING IN ONLY 3 RUNS");
   EXPECT_NE(exploration_junit(search).find("no fault took effect"), std::string::npos);
   EXPECT_EQ(exploration_junit(search).find("<error"), std::string::npos);
   count_run(search, {},
-            {.outcome = ChildOutcome::not_started, .exit_code = 4, .message = "n1 did not start"},
+            {.outcome = RunOutcome::not_started, .exit_code = 4, .message = "n1 did not start"},
             command);
   EXPECT_EQ(exploration_from_json(exploration_json(search)).exit_code(), 2);
 }

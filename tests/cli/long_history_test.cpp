@@ -131,7 +131,7 @@ std::string comparable(Results results) {
   results.sentence.clear();
   results.lost_writes.reset();
   std::erase_if(results.findings,
-                [](const RunFinding& it) { return it.checker == "linearizable"; });
+                [](const RuledFinding& it) { return it.checker == "linearizable"; });
   for (Verdict& verdict : results.verdicts) {
     verdict.check_time = {};
     verdict.staleness.reset();

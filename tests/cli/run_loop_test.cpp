@@ -13,29 +13,43 @@
 namespace clew {
 namespace {
 
-using Next = RunLoop::Next;
+using Turn = std::optional<RunLoop::Turn>;
+
+Turn turn_that(
+    const std::function<void()>& runs, const std::function<void()>& learns = [] {}) {
+  return RunLoop::Turn{[runs] { return runs(), RunRecord{}; },
+                       [learns](const RunRecord& /*run*/) { learns(); }};
+}
 
 int wait_for_ever() {
   for (;;) ::pause();
 }
 
-TEST(RunLoop, JobsRunSideBySideWhileTheyHaveReleasedTheLock) {
+TEST(RunLoop, JobsRunSideBySide) {
   std::latch all_running(3);
-  int ended = 0;
-  RunLoop().run({.jobs = 3}, [&](RunLoop::Lock& lock) {
-    lock.unlock();
-    all_running.arrive_and_wait();
-    lock.lock();
-    ++ended;
-    return Next::end;
+  int begun = 0, ended = 0;
+  RunLoop().run({.jobs = 3}, [&] {
+    return begun++ < 3 ? turn_that([&] { all_running.arrive_and_wait(); }, [&] { ++ended; })
+                       : Turn();
   });
   EXPECT_EQ(ended, 3);
 }
 
+TEST(RunLoop, AnIdleJobWaitsForWhatTheRunOfAnotherBrings) {
+  std::latch both_running(2);
+  int wanted = 1, begun = 0;
+  RunLoop().run({.jobs = 2}, [&] {
+    if (begun == wanted) return Turn();
+    return begun++ == 0 ? turn_that([] {}, [&] { wanted = 3; })
+                        : turn_that([&] { both_running.arrive_and_wait(); });
+  });
+  EXPECT_EQ(begun, 3);
+}
+
 TEST(RunLoop, AnErrorOfOneJobEndsAllAndIsPassedOn) {
   int turns = 0;
-  const auto planner = [&](RunLoop::Lock& /*lock*/) {
-    return ++turns == 5 ? throw UsageError("refused") : Next::turn;
+  const auto planner = [&] {
+    return ++turns == 5 ? throw UsageError("refused") : turn_that([] {});
   };
   EXPECT_THROW(RunLoop().run({.jobs = 2}, planner), UsageError);
   EXPECT_EQ(turns, 5);
@@ -44,9 +58,7 @@ TEST(RunLoop, AnErrorOfOneJobEndsAllAndIsPassedOn) {
 TEST(RunLoop, NoTurnBeginsAfterTheEndButThoseThatSaveResults) {
   RunLoop loop(Clock::now());
   int turns = 0;
-  const auto planner = [&](RunLoop::Lock& /*lock*/) {
-    return ++turns < 2 ? Next::turn : Next::end;
-  };
+  const auto planner = [&] { return ++turns < 2 ? turn_that([] {}) : Turn(); };
   loop.run({.end = loop.end_of_budget()}, planner);
   EXPECT_EQ(turns, 0);
   loop.run({.end = loop.end_of_budget(), .saves_results = true}, planner);
@@ -57,10 +69,11 @@ TEST(RunLoop, NoTurnBeginsAfterTheEndButThoseThatSaveResults) {
 TEST(RunLoop, ASignalReachesTheRunAndEndsTheLoop) {
   RunLoop loop;
   std::vector<std::optional<int>> codes;
-  loop.run({}, [&](RunLoop::Lock& /*lock*/) {
-    codes.push_back(
-        loop.in_child([] { return ::kill(::getppid(), SIGTERM) + wait_for_ever(); }, never));
-    return Next::turn;
+  loop.run({}, [&] {
+    return turn_that([&] {
+      codes.push_back(
+          loop.in_child([] { return ::kill(::getppid(), SIGTERM) + wait_for_ever(); }, never));
+    });
   });
   EXPECT_EQ(codes, std::vector<std::optional<int>>{exit_sigterm});
   EXPECT_EQ(loop.interrupt(), exit_sigterm);

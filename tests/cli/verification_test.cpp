@@ -7,13 +7,13 @@
 namespace clew {
 namespace {
 
-ChildRun ended(ChildOutcome outcome) { return {.outcome = outcome, .results = Results{}}; }
+RunRecord ended(RunOutcome outcome) { return {.outcome = outcome, .results = Results{}}; }
 
 // The runs after `first` pass.
-Verification after(const RecordedRate& rate, const std::vector<ChildOutcome>& first) {
+Verification after(const RecordedRate& rate, const std::vector<RunOutcome>& first) {
   Verification verification(rate, 1);
   for (std::size_t run = 0; verification.wants_run(0); ++run)
-    verification.see(run, ended(run < first.size() ? first[run] : ChildOutcome::passed), false);
+    verification.see(run, ended(run < first.size() ? first[run] : RunOutcome::passed), false);
   return verification;
 }
 
@@ -26,7 +26,7 @@ TEST(Verification, ABugThatIsStillThereSeldomPasses) {
       while (rate.rate.hits < 12 && rate.rate.tries < 20) rate.add(rng.chance(chance), {});
       Verification verification(rate, 1);
       while (verification.wants_run(0))
-        verification.see(0, ended(ChildOutcome::passed), rng.chance(chance));
+        verification.see(0, ended(RunOutcome::passed), rng.chance(chance));
       passes += verification.exit_code() == 0 ? 1 : 0;
     }
     EXPECT_LE(passes, 20) << chance;
@@ -41,7 +41,7 @@ TEST(Verification, TheLowerBoundOfTheRateSaysHowManyRunsMustPass) {
 }
 
 TEST(Verification, RunsWithoutAVerdictAreNoPasses) {
-  using enum ChildOutcome;
+  using enum RunOutcome;
   EXPECT_EQ(after({{12, 40}}, {unknown}).runs(), 25U);
   EXPECT_EQ(after({{12, 40}}, {unknown}).exit_code(), 0);
   EXPECT_EQ(after({{12, 40}}, {unknown, passed, unknown, passed, unknown}).exit_code(), 2);
@@ -58,7 +58,7 @@ TEST(Verification, PassesWithoutTheFaultsShowNoFix) {
 
 TEST(Verification, AShortBudgetNamesTheTimeThatIsNeeded) {
   Verification verification({{12, 40}}, 1);
-  verification.see(0, ended(ChildOutcome::passed), false);
+  verification.see(0, ended(RunOutcome::passed), false);
   verification.took = std::chrono::seconds(10);
   EXPECT_EQ(verification.sentence(),
             "cannot tell: the budget ended after 1 of 24 runs; all need about --budget 5m");

@@ -166,6 +166,26 @@ class FailsPendingWrites(Group):
         super().step_down()
 
 
+class AppliesTwice(Group):
+    unanswered = {}
+
+    def submit(self, client, method, key, value):
+        if method == "PUT" and not self.leads():
+            self.unanswered[tuple(client)] = now() + 0.25, key, value
+        super().submit(client, method, key, value)
+
+    def on_answer(self, peer, client, *response):
+        self.unanswered.pop(tuple(client), None)
+        super().on_answer(peer, client, *response)
+
+    def tick(self):
+        for client, (due, key, value) in list(self.unanswered.items()):
+            if now() > due:
+                del self.unanswered[client]
+                super().submit(client, "PUT", key, value)
+        super().tick()
+
+
 class NoTruncation(Group):
     def save(self, start=None, entries=()):
         super().save(None, entries[self.last() + 1 - start:] if start else entries)

@@ -33,6 +33,7 @@ BUILDS = {
     "writes-race": ["compares-early"],
     "followers-paused": ["fails-pending-writes"],
     "follower-lags": ["followers-read-alone", "followers-compare-alone"],
+    "responses-lost": ["applies-twice"],
     "deposed-leads": ["no-truncation"],
     "snapshot-leads": ["snapshot-keeps-deleted"],
     "new-member-leads": ["add-fails", "no-state-for-new-members", "ignores-removals"],
@@ -64,7 +65,7 @@ class OurRaft(unittest.TestCase):
     undecided = ("ignores-removals",)  # Its experiment is never met.
 
     def system(self, build):
-        return ["raft"] if build == "sound" else ["raft", f"--bug={build}"]
+        return ["raft"] if build == "sound" else ["raft", "--bug=" + {"applies-twice": "M18"}.get(build, build)]
 
 
 class PythonStore(unittest.TestCase):

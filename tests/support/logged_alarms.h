@@ -6,6 +6,7 @@
 
 #include "checkers/oracles/oracle.h"
 #include "harness/records/incident.h"
+#include "tests/support/ruled.h"
 
 namespace clew::testing {
 
@@ -19,7 +20,7 @@ class LoggedAlarms {
   void hear(History history) { history_ = std::move(history); }
 
   // `times`: of the panics, by node. By default each line comes at the first nanosecond.
-  Verdict verdict(
+  VerdictWithFindings verdict(
       const std::vector<FaultRecord>& faults,
       const std::map<std::string, std::vector<Nanos>>& times = {},
       const decltype(RunEvidence::logged_at)& logged_at = RunEvidence().logged_at) const {
@@ -36,7 +37,7 @@ class LoggedAlarms {
     if (times.empty())
       for (const auto& [node, line] : lines_) panics.push_back({Nanos{1}, node});
     run.records.set(panics);
-    Verdict found = oracle_named("server-health")->check(history_, run).value_or(Verdict{});
+    VerdictWithFindings found = checked(*oracle_named("server-health"), history_, run);
     found.checker = "server-health";
     return found;
   }

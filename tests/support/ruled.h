@@ -16,4 +16,15 @@ inline std::optional<Verdict> judge_members(const std::vector<SeenState>& seen,
   return ruled("members", compare_members(seen, faults), faults);
 }
 
+struct VerdictWithFindings : Verdict {
+  std::vector<RuledFinding> findings{};
+};
+
+inline VerdictWithFindings checked(const Oracle& oracle, const History& history,
+                                   const RunEvidence& run) {
+  std::vector<RuledFinding> found;
+  const auto verdict = verdict_of(oracle, oracle.observe(history, run), run, &found);
+  return {verdict.value_or(Verdict{.reason = "no verdict"}), found};
+}
+
 }  // namespace clew

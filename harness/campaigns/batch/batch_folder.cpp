@@ -7,11 +7,13 @@
 #include <sstream>
 
 #include "harness/analysis/assemble.h"
+#include "harness/campaigns/launcher/run_journal.h"
 #include "harness/campaigns/shards/shard.h"
 #include "harness/cli/deliver.h"
 #include "harness/cli/shell.h"
 #include "harness/error.h"
 #include "harness/io/atomic_file.h"
+#include "harness/io/json_fields.h"
 #include "harness/io/regular_file.h"
 #include "harness/util/exit_codes.h"
 #include "harness/util/program_name.h"
@@ -27,20 +29,24 @@ namespace fs = std::filesystem;
 
 const char* const about_shard = shard_marker(BatchKind::matrix);
 
-bool is_interrupted(const BatchRun& run) { return is_interrupt(run.exit_code); }
-
-// The runs that batch.jsonl tells of. A line that was cut short is as if it were not there.
 std::vector<BatchRun> runs_in(const fs::path& folder, const fs::path& store) {
   std::vector<BatchRun> runs;
-  std::error_code error;
-  if (!fs::exists(folder / "batch.jsonl", error)) return runs;
-  std::istringstream lines(read_regular_file(folder / "batch.jsonl"));
-  for (std::string line; std::getline(lines, line);) {
-    if (line.find("\"clew.batch-run/1\"") == std::string::npos) continue;
-    runs.push_back(batch_run_from_json(line, store));
-  }
-  std::erase_if(runs, is_interrupted);
+  read_run_journal(folder / "batch.jsonl", [&](const Value& line, const RunStamp& /*stamp*/) {
+    if (is_finished_run(line)) runs.push_back(batch_run_from_json(line, store));
+  });
   return runs;
+}
+
+// Empty if each combination ran on one build, as far as that is known.
+std::string mixed_builds(const std::vector<BatchRun>& runs) {
+  std::map<std::string, const BatchRun*> first;
+  for (const BatchRun& run : runs)
+    if (!run.stamp.build.empty())
+      if (const BatchRun* other = first.try_emplace(run.title, &run).first->second;
+          other->stamp.build != run.stamp.build)
+        return "runs " + std::to_string(other->number) + " and " + std::to_string(run.number) +
+               " tested different builds of the servers; start each shard again on the same one";
+  return {};
 }
 
 // What a shard was asked to do, written before it does anything.
@@ -52,38 +58,28 @@ struct ShardPlan {
   BeyondBudget beyond{};  // Added when it ends there.
 };
 
+void fields(JsonFields& json, ShardPlan& it) {
+  std::vector<std::string> titles(it.beyond.titles.begin(), it.beyond.titles.end());
+  json.schema("clew.shard/1")("file", it.file).digits("seed", it.seed)("planned", it.planned);
+  json("started", it.started).optional("beyond_budget", it.beyond.runs).optional("not_run", titles);
+  it.beyond.titles = {titles.begin(), titles.end()};
+}
+
 std::string plan_to_json(const Batch& batch, const BeyondBudget& beyond = {}) {
-  return to_json(Value::object(
-             {{"schema", "clew.shard/1"},
-              {"file", batch.file},
-              {"seed", std::to_string(batch.seed)},
-              {"planned", static_cast<std::int64_t>(batch.planned)},
-              {"started", batch.started},
-              {"beyond_budget", static_cast<std::int64_t>(beyond.runs)},
-              {"not_run", Value::List(beyond.titles.begin(), beyond.titles.end())}})) +
-         "\n";
+  return JsonFields::line(ShardPlan{batch.file, batch.seed, batch.planned, batch.started, beyond});
 }
 
 ShardPlan plan_in(const fs::path& folder) {
   const fs::path file = folder / about_shard;
-  const Value plan = parse_json(read_regular_file(file));
-  const auto member = [&](const char* name) -> const Value& {
-    const Value* value = plan.find(name);
-    if (value == nullptr) throw UsageError(file.string() + ": has no '" + name + "'");
-    return *value;
-  };
+  const std::string text = read_regular_file(file);
+  ShardPlan plan;
   try {
-    BeyondBudget beyond;
-    if (plan.find("beyond_budget") != nullptr) {
-      beyond.runs = static_cast<std::size_t>(member("beyond_budget").as_int());
-      for (const Value& title : member("not_run").as_list()) beyond.titles.insert(title.as_text());
-    }
-    return {.file = member("file").as_text(),
-            .seed = std::stoull(member("seed").as_text()),
-            .planned = static_cast<std::size_t>(member("planned").as_int()),
-            .started = member("started").as_text(),
-            .beyond = std::move(beyond)};
-  } catch (const std::exception&) { throw UsageError(file.string() + ": is damaged"); }
+    JsonFields::decode(parse_json(text), plan);
+  } catch (const UsageError& error) {
+    throw UsageError(file.string() + " is damaged: " + error.what() +
+                     "; remove it, and start that shard again");
+  }
+  return plan;
 }
 
 // By shard, "2/5". Of two folders for one shard the one with more runs: a store may be there twice.
@@ -123,14 +119,9 @@ BatchFolder BatchFolder::of_time(const fs::path& store, const std::string& stamp
 
 BatchFolder BatchFolder::of_shard(const fs::path& store, const Batch& batch) {
   const fs::path path = store / "test-all" / batch.name / parse_shard(batch.shard).folder();
-  std::error_code error;
   BatchFolder folder(fs::absolute(path));
   folder.lock_ = lock_shard(path);
-  if (fs::exists(path / about_shard, error)) {
-    need_same_plan(store, batch);
-    folder.done_ = runs_in(path, store);
-    for (const BatchRun& run : folder.done_) folder.lines_ += batch_run_json(run);
-  }
+  need_same_plan(store, batch);
   write_file_atomically(path / about_shard, plan_to_json(batch));
   return folder;
 }
@@ -145,9 +136,10 @@ void BatchFolder::need_same_plan(const fs::path& store, const Batch& batch) {
                      ": it had another matrix or seed before; choose another name");
 }
 
-void BatchFolder::add(const BatchRun& run) {
-  lines_ += batch_run_json(run);
-  write_file_atomically(path_ / "batch.jsonl", lines_);
+bool is_finished_run(const Value& line) {
+  const Value *schema = line.find("schema"), *code = line.find("exit");
+  return schema != nullptr && *schema == Value("clew.batch-run/1") &&
+         (code == nullptr || !code->is_int() || !is_interrupt(static_cast<int>(code->as_int())));
 }
 
 void BatchFolder::end_at_budget(const Batch& batch, const BeyondBudget& beyond) const {
@@ -221,6 +213,8 @@ Batch collected_batch(const std::vector<StoredShard>& found) {
             [](const BatchRun& a, const BatchRun& b) { return a.number < b.number; });
   for (const BatchRun& run : all.runs)
     all.exit_code = worse_exit_code(all.exit_code, run.counted_exit_code());
+  if (std::string mixed = mixed_builds(all.runs); !mixed.empty())
+    all.warnings.push_back(std::move(mixed));
   if (!all.warnings.empty()) all.exit_code = worse_exit_code(all.exit_code, 4);
   note_budget(all, std::move(beyond));
   return all;

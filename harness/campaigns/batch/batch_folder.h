@@ -31,11 +31,8 @@ class BatchFolder {
   static void need_same_plan(const std::filesystem::path& store, const Batch& batch);
 
   const std::filesystem::path& path() const { return path_; }
-  // What this shard had done before it was started again. Interrupted runs are none.
-  const std::vector<BatchRun>& done() const { return done_; }
+  std::filesystem::path journal() const { return path_ / "batch.jsonl"; }
 
-  // Kept at once: whoever is killed has told what it knew.
-  void add(const BatchRun& run);
   // So that `clew collect` does not take this shard for one that died.
   void end_at_budget(const Batch& batch, const BeyondBudget& beyond) const;
 
@@ -44,9 +41,10 @@ class BatchFolder {
 
   std::filesystem::path path_;
   Fd lock_{};
-  std::vector<BatchRun> done_{};
-  std::string lines_{};
 };
+
+// Whether this line of a batch's journal is of a run that has ended by itself.
+bool is_finished_run(const Value& line);
 
 // Writes batch.jsonl, junit.xml and summary.md.
 void write_batch_files(const std::filesystem::path& folder, const Batch& batch);

@@ -26,11 +26,9 @@ std::string toml_items(const Texts& texts, const char* separator) {
 
 std::set<std::string> symptoms_of(const Results& results) {
   std::set<std::string> names;
-  for (const Violation& violation : violations(results))
-    if (waiver_of(results, violation) == nullptr) names.insert(violation.anomaly);
-  for (const RunFinding& finding : results.findings)
-    if (names.contains(finding.anomaly) && !finding.diagnosis.empty())
-      names.insert(finding.diagnosis);
+  for (const RuledFinding& finding : results.findings)
+    if (!finding.waiver) names.insert({finding.anomaly, finding.diagnosis});
+  names.erase("");
   return names;
 }
 

@@ -191,7 +191,7 @@ bool PublishedBug::affects(const std::string& version) const {
 
 bool PublishedBug::shows_in(const Results& results) const {
   return results.outcome == Outcome::invalid &&
-         std::ranges::any_of(results.findings, [&](const RunFinding& finding) {
+         std::ranges::any_of(results.findings, [&](const RuledFinding& finding) {
            return contains(findings, finding.anomaly) || contains(findings, finding.diagnosis);
          });
 }

@@ -12,11 +12,11 @@ namespace clew {
 // How to run a failure again. Every command that does so supplies one of these.
 struct Repetition {
   std::function<std::uint64_t(std::uint64_t number)> seed_of{};  // Runs count from 0.
-  std::function<ChildRun(std::uint64_t number, const std::stop_token& stop)> run{};
+  std::function<RunRecord(std::uint64_t number, const std::stop_token& stop)> run{};
   std::function<bool(const Results&)> shows_bug{};
   RunLoop::Limits limits{};
-  std::function<void(const ChildRun&)> on_run{};  // Once it is counted.
-  std::function<void()> on_tick{};                // A few times a second.
+  std::function<void(const RunRecord&)> on_run{};  // Once it is counted.
+  std::function<void()> on_tick{};                 // A few times a second.
 };
 
 // Makes the runs that `verification` wants.

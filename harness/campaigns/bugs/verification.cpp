@@ -35,23 +35,22 @@ bool Verification::wants_run(std::uint64_t under_way) const {
   return other_failures < most_other_failures && passed + other_failures + under_way < needed_;
 }
 
-void Verification::see(std::uint64_t seed, const ChildRun& run, bool shows_bug) {
+void Verification::see(std::uint64_t seed, const RunRecord& run, bool shows_bug) {
   if (run.results &&
-      (shows_bug || run.outcome == ChildOutcome::failed || run.exit_code == exit_gate_failed)) {
+      (shows_bug || run.outcome == RunOutcome::failed || run.exit_code == exit_gate_failed)) {
     if (!failure || (shows_bug && reproduced == 0)) failure = {seed, *run.results, run.folder};
     ++(shows_bug ? reproduced : other_failures);
-  } else if (run.results && run.outcome == ChildOutcome::passed) {
+  } else if (run.results && run.outcome == RunOutcome::passed) {
     ++passed;
     for (const std::string& name : applied_fault_names(run.results->faults)) unapplied.erase(name);
-  } else if (run.outcome != ChildOutcome::stopped) {
+  } else if (run.outcome != RunOutcome::stopped) {
     ++unknown;
     const std::string which = "seed " + std::to_string(seed);
     last_unknown_ = which + ": " + plain(run.results ? run.results->sentence : run.message, 400);
-    if (run.outcome == ChildOutcome::overdue)
+    if (run.outcome == RunOutcome::overdue)
       doubt("the run with " + which + " " + describe_unfinished(run));
-    if (run.outcome == ChildOutcome::failed) doubt("the run with " + which + " lost its results");
-    if (run.outcome == ChildOutcome::not_started && passed == 0)
-      error_code = run.exit_code.value_or(exit_environment);
+    if (run.outcome == RunOutcome::failed) doubt("the run with " + which + " lost its results");
+    if (run.outcome == RunOutcome::not_started && passed == 0) error_code = run.exit_code;
   }
 }
 

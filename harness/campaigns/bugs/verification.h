@@ -34,7 +34,7 @@ class Verification {
   bool wants_run(std::uint64_t under_way) const;
   bool is_settled() const { return goal_ != Goal::rate && reproduced > 0; }
   bool can_resume() const { return reproduced == 0 && doubt_.empty() && !fails_otherwise(); }
-  void see(std::uint64_t seed, const ChildRun& run, bool shows_bug);
+  void see(std::uint64_t seed, const RunRecord& run, bool shows_bug);
   // No number of passes can then show a fix.
   void doubt(std::string reason) { doubt_ = std::move(reason); }
 

@@ -28,9 +28,9 @@ std::optional<Verification> verify_replay(const InexactReplay& run, const Verify
     verification.doubt(
         "the servers are those of the failed run; name the new ones by --bin or --system");
   // Its schedule is not the one that was measured, so its pass does not count.
-  const ChildRun first = finished_run(run.replay.exit_code, run.replay.folder);
+  const RunRecord first = finished_run(run.replay.exit_code, run.replay.folder);
   if (const bool shows_bug = first.results && check.shows_bug(*first.results);
-      shows_bug || first.outcome != ChildOutcome::passed)
+      shows_bug || first.outcome != RunOutcome::passed)
     verification.see(run.info.seed, first, shows_bug);
   verify_fix(check, options, voice, verification);
   return verification;

@@ -14,7 +14,7 @@ struct InexactReplay {
   const RunInfo& info;
   const Results& recorded;
   const TestArguments& test;  // It names the present servers.
-  const FinishedRun& replay;
+  const RunRecord& replay;
   bool has_same_servers = false;
 };
 

@@ -7,6 +7,7 @@
 #include <thread>
 
 #include "harness/analysis/assemble.h"
+#include "harness/campaigns/batch/batch_folder.h"
 #include "harness/campaigns/bugs/collection.h"
 #include "harness/campaigns/certify/campaign_folder.h"
 #include "harness/campaigns/certify/certificates.h"
@@ -79,6 +80,7 @@ class Campaign {
     (void)verifier_program();
     target_.prepare(voice.quiet);
     journal().subject = target_.subject();
+    for (const std::string& name : arguments.matrices) list_failures_of(arguments.store, name);
     need_own_folder();
     lock_ = lock_shard(folder_);
     if (fs::exists(folder_ / campaign_journal_file)) resume(arguments.seed.has_value());
@@ -101,7 +103,8 @@ class Campaign {
     int code = 0;
     try {
       settle_lost_run();
-      loop.run({}, [this](RunLoop::Lock& /*lock*/) { return take_turn(); });
+      for (const fs::path& run : of_matrices_) take_in(run, {.recipe = matrix_recipe});
+      loop.run({}, [this] { return next_turn(); });
     } catch (const std::exception&) { code = report_error(); }
     save();
     if (!journal().finished)
@@ -160,25 +163,60 @@ class Campaign {
     settle();
   }
 
-  RunLoop::Next take_turn() {
-    const CampaignStep step = plan_step(target_.recipes(), shard_, left(end_));
-    if (const Nanos time = time_to_simulate(); time > Nanos{0}) {
-      simulate(time);
-    } else if (step.minimize > 0) {
-      minimize_run(step);
-    } else if (step.recipe == nullptr) {
-      save();
-      journal().finished = true;
-      journal().budget_needed = budget_needed(target_.recipes(), shard_);
-      return RunLoop::Next::end;
-    } else {
-      play(step);
-      const JournalRun& run = journal().runs.back();
-      errors_ = run.exit_code == exit_environment || run.exit_code >= exit_usage ? errors_ + 1 : 0;
-      if (errors_ == most_errors_in_a_row)
-        throw EnvironmentError(std::to_string(errors_) + " runs in a row failed: " + run.trouble);
+  // Only its violations are taken in, since a matrix chooses its own faults and lengths.
+  void list_failures_of(const fs::path& store, const std::string& name) {
+    const std::vector<StoredShard> shards = find_shards({store}, name);
+    if (shards.front().kind != BatchKind::matrix)
+      throw UsageError("--matrix " + name + ": that batch is no matrix");
+    const std::string& build = journal().subject.build;
+    const std::vector<BatchRun> runs = collected_batch(shards).runs;
+    const auto is_of_build = [&](const BatchRun& it) {
+      return !build.empty() && it.stamp.build == build;
+    };
+    if (std::ranges::none_of(runs, is_of_build))
+      throw UsageError("--matrix " + name +
+                       ": none of its runs is known to be of this build with these options; run "
+                       "that matrix again");
+    for (const BatchRun& run : runs)
+      if (is_of_build(run) && run.exit_code == exit_violation && journal().shard == 1) {
+        if (!run.results) throw UsageError("--matrix " + name + ": " + run.message);
+        of_matrices_.push_back(run.folder);
+      }
+  }
+
+  // A violation that was found elsewhere becomes a run of the campaign, once. `from` may be empty.
+  void take_in(const fs::path& from, JournalRun entry) {
+    const RunRecord found = finished_run(exit_violation, from);
+    if (found.results) {
+      entry.nodes = static_cast<int>(found.results->nodes.size());
+      entry.seed = found.results->seed;
+      entry.load = found.results->time_limit;
     }
-    return RunLoop::Next::turn;
+    for (const JournalRun& run : journal().runs)
+      if (!from.empty() && run.recipe == entry.recipe && run.seed == entry.seed &&
+          folder_of_run(folder_, run).filename() == from.filename())
+        return;
+    entry.number = static_cast<int>(journal().runs.size()) + 1;
+    entry.exit_code = exit_violation;
+    journal().runs.push_back(entry);
+    shard_.runs.emplace_back();
+    save();
+    if (found.results) {
+      fs::create_directories(folder_ / entry.folder());
+      fs::copy(from, folder_ / entry.folder() / from.filename(), fs::copy_options::recursive);
+    }
+    settle();
+  }
+
+  std::optional<RunLoop::Turn> next_turn() {
+    const CampaignStep step = plan_step(target_.recipes(), shard_, left(end_));
+    if (const Nanos time = time_to_simulate(); time > Nanos{0}) return simulate(time);
+    if (step.minimize > 0) return minimize_run(step);
+    if (step.recipe != nullptr) return play(step);
+    save();
+    journal().finished = true;
+    journal().budget_needed = budget_needed(target_.recipes(), shard_);
+    return std::nullopt;
   }
 
   // By default it takes no time that a claim needs.
@@ -194,38 +232,28 @@ class Campaign {
   }
 
   // Each finding becomes a run of the campaign.
-  void simulate(Nanos time) {
+  RunLoop::Turn simulate(Nanos time) {
     say("searching in the simulator for " + format_duration(time));
     const std::uint64_t seed =
         Rng::stream(journal().seed, "search " + journal().folder()).next() % seed_range;
-    const SimulatedSearch search =
-        search_in_simulator(target_.search_command(), time, seed, folder_ / "search", stop_);
-    for (const ExploredFinding& finding : search.findings) {
-      JournalRun& run = journal().runs.emplace_back(
-          JournalRun{.number = static_cast<int>(journal().runs.size()) + 1,
-                     .recipe = simulated_recipe,
-                     .exit_code = exit_violation,
-                     .minimized = "by the search, to " + counted(finding.faults, "fault")});
-      shard_.runs.emplace_back();
-      save();
-      if (!finding.folder.empty()) {
-        const Results results =
-            results_from_json(read_regular_file(finding.folder / "results.json"));
-        run.nodes = static_cast<int>(results.nodes.size());
-        run.seed = results.seed;
-        run.load = results.time_limit;
-        fs::create_directories(folder_ / run.folder());
-        fs::copy(finding.folder, folder_ / run.folder() / finding.folder.filename(),
-                 fs::copy_options::recursive);
-      }
-      settle();
-    }
-    if (!stop_.stop_requested()) journal().simulated = search.summary;
-    save();
-    say(search.summary);
+    const auto search = std::make_shared<SimulatedSearch>();
+    return {[=, this] {
+              *search = search_in_simulator(target_.search_command(), time, seed,
+                                            folder_ / "search", stop_);
+              return RunRecord{};
+            },
+            [=, this](const RunRecord& /*none*/) {
+              for (const ExploredFinding& finding : search->findings)
+                take_in(finding.folder,
+                        {.recipe = simulated_recipe,
+                         .minimized = "by the search, to " + counted(finding.faults, "fault")});
+              if (!stop_.stop_requested()) journal().simulated = search->summary;
+              save();
+              say(search->summary);
+            }};
   }
 
-  void play(const CampaignStep& step) {
+  RunLoop::Turn play(const CampaignStep& step) {
     const int number = static_cast<int>(journal().runs.size()) + 1;
     const std::string id = journal().run_id(number);
     JournalRun& run = journal().runs.emplace_back(
@@ -244,17 +272,21 @@ class Campaign {
       command.set("nemesis", "scenario:" + join(step.scenarios, ",scenario:"));
     command.set("seed", std::to_string(run.seed)).set("ci", "none");
     command.set("store", folder_ / "runs").set("name", fs::path(run.folder()).filename());
-    const Deadline start = Clock::now();
-    const ChildRun child = launch_clew({.words = command.arguments({"test"}),
-                                        .store = folder_ / "runs",
-                                        .start_limit = longest_overrun,
-                                        .limit = run.load + longest_overrun,
-                                        .deadline = hard_end_,
-                                        .lists_code = true},
-                                       stop_);
+    const ChildCommand child{.words = command.arguments({"test"}),
+                             .store = folder_ / "runs",
+                             .start_limit = longest_overrun,
+                             .limit = run.load + longest_overrun,
+                             .deadline = hard_end_,
+                             .lists_code = true};
+    return {[=, this] { return launch_clew(child, stop_); },
+            std::bind_front(&Campaign::learn, this, Clock::now())};
+  }
+
+  void learn(Deadline start, const RunRecord& child) {
+    JournalRun& run = journal().runs.back();
     target_.need_unchanged();
     add_loaded_code(journal(), child);
-    run.exit_code = child.exit_code.value_or(JournalRun::lost);
+    run.exit_code = child.was_killed ? JournalRun::lost : child.exit_code;
     if (child.was_cut_short) {
       run.trouble = stop_.stop_requested() ? "it was interrupted"
                                            : "it was stopped " + format_duration(child.took) +
@@ -263,6 +295,9 @@ class Campaign {
       run.trouble = child.message;
     }
     settle(start);
+    errors_ = run.exit_code == exit_environment || run.exit_code >= exit_usage ? errors_ + 1 : 0;
+    if (errors_ == most_errors_in_a_row)
+      throw EnvironmentError(std::to_string(errors_) + " runs in a row failed: " + run.trouble);
   }
 
   // Ends the last run in the journal, with its certificate and its digest.
@@ -290,30 +325,35 @@ class Campaign {
         counted(row.operations, "operation") + (row.detail.empty() ? "" : "; " + row.detail));
   }
 
-  void minimize_run(const CampaignStep& step) {
+  RunLoop::Turn minimize_run(const CampaignStep& step) {
     JournalRun& run = journal().runs.at(static_cast<std::size_t>(step.minimize - 1));
     const std::string id = journal().run_id(run.number);
     say("minimizing run " + id + " for at most " + format_duration(step.time) + "; " +
         format_duration(left(end_)) + " left");
-    const ChildRun child =
-        launch_clew({.words = {"minimize", folder_of_run(folder_, run).string(), "--json",
-                               "--budget=" + std::to_string(step.time / std::chrono::seconds(1)),
-                               "--output=" + (folder_ / run.minimized_schedule()).string()},
-                     .deadline = hard_end_},
-                    stop_);
+    const ChildCommand child{
+        .words = {"minimize", folder_of_run(folder_, run).string(), "--json",
+                  "--budget=" + std::to_string(step.time / std::chrono::seconds(1)),
+                  "--output=" + (folder_ / run.minimized_schedule()).string()},
+        .deadline = hard_end_};
+    return {[=, this] { return launch_clew(child, stop_); },
+            std::bind_front(&Campaign::learn_minimized, this, std::ref(run))};
+  }
+
+  void learn_minimized(JournalRun& run, const RunRecord& child) {
     if (stop_.stop_requested()) return;
     run.minimized = child.exit_code == 0 ? parse_json(child.output).find("summary")->as_text()
                     : child.exit_code == exit_unknown ? "the failure did not come back"
                                                       : "no result: " + child.message;
     save();
-    say("minimizing run " + id + ": " + run.minimized);
+    say("minimizing run " + journal().run_id(run.number) + ": " + run.minimized);
   }
 
   // One of several shards is judged as if it were alone, and writes no dossier.
   int report_shard() {
     Dossier part{.system = journal().subject.system,
                  .version = journal().subject.version,
-                 .claims = assess_claims({&shard_, 1})};
+                 .claims = assess_claims({&shard_, 1}),
+                 .failures = group_failures({&shard_, 1})};
     mark_untestable_claims(part.claims, {&shard_, 1});
     for (const RunSummary& run : shard_.runs) part.runs.push_back(run.row);
     const int code = worse_exit_code(part.exit_code(), journal().finished ? 0 : 2);
@@ -338,6 +378,7 @@ class Campaign {
   CampaignShard shard_;
   CampaignTarget target_;
   const fs::path campaign_, folder_;
+  std::vector<fs::path> of_matrices_{};
   Fd lock_{};
   Nanos spent_before_{};
   Deadline end_{}, hard_end_{};

@@ -19,6 +19,7 @@ struct CampaignArguments {
   ShardOptions shards{};  // Resolved.
   std::optional<std::uint64_t> seed{};
   std::vector<Waiver> waivers{};
+  std::vector<std::string> matrices{};  // The names of batches in the store.
   std::optional<Nanos>
       simulate{};  // Nothing: a share of the budget, once the claims have their evidence.
 };

@@ -10,10 +10,12 @@
 #include "harness/campaigns/certify/certificates.h"
 #include "harness/campaigns/certify/claims.h"
 #include "harness/cli/deliver.h"
+#include "harness/cli/shell.h"
 #include "harness/error.h"
 #include "harness/io/atomic_file.h"
 #include "harness/io/regular_file.h"
 #include "harness/io/sha256.h"
+#include "harness/util/program_name.h"
 #include "harness/util/text.h"
 #include "reports/exploration/exploration.h"
 #include "reports/exploration/function_list.h"
@@ -202,7 +204,11 @@ int publish_dossier(const fs::path& campaign, bool as_json) {
   write_file_atomically(campaign / checksums_file, checksums);
   write_file_atomically(campaign / dossier_json_file, files.json);
   write_file_atomically(campaign / dossier_page_file, files.page);
-  const std::string text = dossier_text(files.dossier);
+  Dossier from_here = files.dossier;
+  for (DossierFailure& it : from_here.failures)
+    if (!it.run_folder.empty())
+      it.repeat = shell_command({std::string(program_name()), "replay", campaign / it.run_folder});
+  const std::string text = dossier_text(from_here);
   if (as_json) {
     std::fputs(files.json.c_str(), stdout);
   } else {

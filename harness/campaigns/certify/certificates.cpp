@@ -20,7 +20,7 @@ void add_certificate(const fs::path& run, Deadline deadline, const std::stop_tok
     if (entry.is_regular_file() && !error)
       fs::copy_file(entry.path(), copy / entry.path().filename(), error);
   if (error) return;  // The dossier shows that it has none.
-  const ChildRun check = launch_clew(
+  const RunRecord check = launch_clew(
       {.words = {"check", copy.string(), "--certificate=" + made.string(), "--report-max-mb=1"},
        .deadline = deadline},
       stop);

@@ -1,6 +1,8 @@
 #include "harness/campaigns/certify/claims.h"
 
 #include <algorithm>
+#include <array>
+#include <functional>
 #include <map>
 #include <utility>
 
@@ -9,11 +11,13 @@
 #include "harness/campaigns/certify/earlier_editions.h"
 #include "harness/campaigns/certify/experiment_evidence.h"
 #include "harness/campaigns/certify/scenario_evidence.h"
+#include "harness/cli/shell.h"
 #include "harness/run/unclaimed.h"
 #include "harness/systems/features.h"
 #include "harness/util/nearest.h"
 #include "reports/exploration/function_list.h"
 #include "reports/exploration/sweep_report.h"
+#include "reports/results/defects.h"
 #include "reports/results/exam.h"
 #include "reports/wording.h"
 
@@ -263,6 +267,25 @@ void add_new(std::vector<std::string>& list, const auto& more) {
     if (std::ranges::count(list, item) == 0) list.push_back(item);
 }
 
+bool is_among(const RuledFinding& finding, const std::vector<RuledFinding>& defect) {
+  return std::ranges::any_of(defect, std::bind_front(may_be_one_defect, finding));
+}
+
+void add_failed_run(DossierFailure& group, const CampaignShard& shard, std::size_t index,
+                    bool with_command) {
+  const RunSummary& run = shard.runs[index];
+  const JournalRun& entry = shard.journal.runs[index];
+  add_new(group.runs, std::array{run.row.id});
+  if (with_command && group.run_folder.empty() && !run.row.folder.empty()) {
+    group.run_folder = run.row.folder;
+    group.repeat = shell_command({"clew", "replay", run.row.folder});
+  }
+  if (entry.minimized.empty() || !group.schedule.empty()) return;
+  group.minimized = entry.minimized;
+  if (run.has_minimized_schedule)
+    group.schedule = shard.journal.folder() + "/" + entry.minimized_schedule();
+}
+
 }  // namespace
 
 std::vector<DossierClaim> assess_claims(std::span<const CampaignShard> shards) {
@@ -294,28 +317,47 @@ void mark_untestable_claims(std::vector<DossierClaim>& claims,
 }
 
 std::vector<DossierFailure> group_failures(std::span<const CampaignShard> shards) {
+  const bool by_defect = shards.front().journal.subject.edition > fourth_dossier_edition;
   std::vector<DossierFailure> groups;
+  std::vector<std::vector<RuledFinding>> findings;  // Of the first run of each.
   for (const CampaignShard& shard : shards)
     for (std::size_t i = 0; i < shard.runs.size(); ++i) {
       const RunSummary& run = shard.runs[i];
       if (run.row.status != RunStatus::violation) continue;
       const bool is_known = !run.known.empty() && std::ranges::includes(run.known, run.violated);
       const std::string bug = is_known ? shard.journal.subject.bug_of(run.row.recipe)->name : "";
-      auto group = std::ranges::find_if(groups, [&](const DossierFailure& each) {
-        return each.known_upstream == bug &&
-               std::ranges::any_of(each.anomalies,
-                                   [&](const auto& name) { return run.anomalies.contains(name); });
-      });
-      if (group == groups.end())
-        group = groups.insert(group, {.sentence = run.row.detail, .known_upstream = bug});
-      add_new(group->anomalies, run.anomalies);
-      add_new(group->claims, run.violated);
-      group->runs.push_back(run.row.id);
-      const JournalRun& entry = shard.journal.runs[i];
-      if (entry.minimized.empty() || !group->schedule.empty()) continue;
-      group->minimized = entry.minimized;
-      if (run.has_minimized_schedule)
-        group->schedule = shard.journal.folder() + "/" + entry.minimized_schedule();
+      if (!by_defect || run.defects.empty() || is_known) {
+        auto group = std::ranges::find_if(groups, [&](const DossierFailure& each) {
+          return each.known_upstream == bug &&
+                 std::ranges::any_of(each.anomalies, [&](const auto& name) {
+                   return run.anomalies.contains(name);
+                 });
+        });
+        if (group == groups.end())
+          group = groups.insert(group, {.sentence = run.row.detail, .known_upstream = bug});
+        add_new(group->anomalies, run.anomalies);
+        add_new(group->claims, run.violated);
+        add_failed_run(*group, shard, i, by_defect);
+        findings.resize(groups.size());
+        continue;
+      }
+      for (const std::vector<RuledFinding>& defect : run.defects) {
+        const auto same = std::ranges::find_if(findings, [&](const auto& known) {
+          return !known.empty() &&
+                 (is_among(defect.front(), known) || is_among(known.front(), defect));
+        });
+        const auto place = static_cast<std::size_t>(same - findings.begin());
+        if (place == groups.size()) {
+          groups.push_back({.sentence = defect_sentence(defect.front())});
+          findings.push_back(defect);
+        }
+        for (const RuledFinding& finding : defect) {
+          add_new(groups[place].anomalies, std::array{finding.anomaly});
+          if (run.defects.size() > 1) add_new(groups[place].claims, std::array{finding.claim});
+        }
+        if (run.defects.size() == 1) add_new(groups[place].claims, run.violated);
+        add_failed_run(groups[place], shard, i, true);
+      }
     }
   return groups;
 }

@@ -36,7 +36,7 @@ static void fields(JsonFields& json, CampaignSubject& it) {
   json("published_bugs", it.bugs)("scenarios", it.scenarios)("faults", it.faults);
   json("workloads", it.workloads)("recipes", it.recipes)("network_sizes", it.network_sizes);
   if (it.edition > second_dossier_edition) json("lacks", it.lacks);
-  if (it.edition > fourth_dossier_edition) json("claims", it.claims);
+  if (it.edition > fourth_dossier_edition) json("claims", it.claims).optional("build", it.build);
 }
 
 static void fields(JsonFields& json, JournalRun& it) {
@@ -73,6 +73,7 @@ std::string subject_difference(const CampaignSubject& a, const CampaignSubject& 
   // Paths may differ between machines.
   if (!std::ranges::equal(a.files, b.files, {}, &HashedFile::sha256, &HashedFile::sha256))
     return "server program or description";
+  if (a.build != b.build && !a.build.empty() && !b.build.empty()) return "build of the servers";
   return {};
 }
 

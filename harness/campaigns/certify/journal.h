@@ -44,6 +44,7 @@ struct CampaignSubject {
   std::vector<std::string> workloads{}, recipes{};
   std::vector<int> network_sizes{};            // Of the clusters that get partial networks.
   std::vector<std::string> lacks{}, claims{};  // See SystemFacts.
+  std::string build{};  // See ServerBuild::portable_digest(); empty: not known.
 
   const CampaignBug* bug_of(const std::string& recipe) const;  // Null for any other recipe.
 };
@@ -102,6 +103,8 @@ struct CampaignJournal {
 inline constexpr const char* campaign_journal_file = "campaign.json";
 // Of a run that a search has found. It can violate a claim, and is no evidence for one.
 inline constexpr const char* simulated_recipe = "simulated";
+inline constexpr const char* matrix_recipe =
+    "matrix";  // Likewise, of a run that a matrix has made.
 inline constexpr int most_campaign_shards = 10'000;
 
 std::string campaign_journal_json(const CampaignJournal& journal);

@@ -9,7 +9,7 @@
 
 namespace clew {
 
-void add_loaded_code(CampaignJournal& journal, const ChildRun& run) {
+void add_loaded_code(CampaignJournal& journal, const RunRecord& run) {
   namespace fs = std::filesystem;
   std::set<fs::path> files = run.loaded_code;
   if (const auto simulated = run.folder.empty() ? std::nullopt : read_simulation_file(run.folder))

@@ -11,6 +11,7 @@
 #include "harness/util/nearest.h"
 #include "nemesis/schedule/scenarios.h"
 #include "reports/certification/whole_words.h"
+#include "reports/results/defects.h"
 #include "reports/results/fault_shortfall.h"
 #include "reports/results/fingerprint.h"
 #include "reports/results/lead.h"
@@ -27,10 +28,16 @@ const char* claim_of_checker(const std::string& checker) {
   return oracle ? oracle->claim() : claim_name::linearizability;
 }
 
-const char* claim_of(const Verdict& verdict, int edition) {
+// Of a verdict as a whole, as earlier editions had it.
+const char* claim_of(const Verdict& verdict, const Results& results, int edition) {
   const std::unique_ptr<Oracle> oracle = oracle_named(verdict.checker);
   if (!oracle || edition == first_dossier_edition) return claim_of_checker(verdict.checker);
-  const char* claim = oracle->refuted_claim(verdict);
+  RuledFinding whole{.anomaly = verdict.anomaly};
+  if (std::ranges::all_of(results.findings, [&](const RuledFinding& it) {
+        return it.checker != verdict.checker || it.signature.diagnosis == empty_node_diagnosis;
+      }))
+    whole.signature.diagnosis = empty_node_diagnosis;
+  const char* claim = oracle->refuted_claim(whole);
   if (edition == second_dossier_edition)
     return claim == std::string_view(claim_name::recovery) ? claim_name::durability : claim;
   return verdict.anomaly == "cannot-restart" || verdict.anomaly == "no-restart"
@@ -89,7 +96,7 @@ void count_evidence(RunSummary& summary, const Results& results, const CampaignS
 
 // ---- Violations ----
 
-void blame_faults(RunSummary& summary, const Results& results, const RunFinding& finding,
+void blame_faults(RunSummary& summary, const Results& results, const RuledFinding& finding,
                   const std::string& claim) {
   for (const Blame& blame : blames_of(results, finding, claim)) {
     if (blame.is_certain) summary.violated.insert(blame.claim);
@@ -99,15 +106,19 @@ void blame_faults(RunSummary& summary, const Results& results, const RunFinding&
 
 // The violated claims, anomalies and doubts of one invalid verdict.
 RunSummary violation_of(const Verdict& verdict, const Results& results, int edition) {
-  const std::string claim = claim_of(verdict, edition);
+  const std::string claim = claim_of(verdict, results, edition);
   RunSummary found{.violated = {claim}};
   for (const Counterexample& shown : verdict.counterexamples) found.anomalies.insert(shown.anomaly);
   if (verdict.counterexamples.empty())
     found.anomalies.insert(verdict.anomaly.empty() ? verdict.checker : verdict.anomaly);
   bool located = false;
-  for (const RunFinding& finding : results.findings) {
-    if (finding.checker != verdict.checker) continue;
+  for (const RuledFinding& finding : results.findings) {
+    if (finding.checker != verdict.checker || finding.anomaly == unclassified_anomaly ||
+        (finding.was_unlisted && edition <= fourth_dossier_edition))
+      continue;
     located = true;
+    if (edition > fourth_dossier_edition && finding.claim != claim_name::health)
+      found.violated.insert(finding.claim);
     if (finding.diagnosis == "replica-divergence") found.violated.insert(claim_name::convergence);
     blame_faults(found, results, finding, claim);
   }
@@ -124,8 +135,8 @@ RunSummary violation_of(const Verdict& verdict, const Results& results, int edit
 
 // An empty `checker` stands for any.
 bool has_finding_of(const CampaignBug& bug, const Results& results, const std::string& checker) {
-  return std::ranges::any_of(results.findings, [&](const RunFinding& finding) {
-    return (checker.empty() || finding.checker == checker) &&
+  return std::ranges::any_of(results.findings, [&](const RuledFinding& finding) {
+    return (checker.empty() || finding.checker == checker) && !finding.was_unlisted &&
            (contains(bug.findings, finding.anomaly) || contains(bug.findings, finding.diagnosis));
   });
 }
@@ -134,7 +145,8 @@ bool has_finding_of(const CampaignBug& bug, const Results& results, const std::s
 bool is_explained_by(const CampaignBug& bug, const Verdict& verdict, const Results& results,
                      int edition) {
   return has_finding_of(bug, results, verdict.checker) ||
-         (has_finding_of(bug, results, "") && contains(bug.claims, claim_of(verdict, edition)));
+         (has_finding_of(bug, results, "") &&
+          contains(bug.claims, claim_of(verdict, results, edition)));
 }
 
 Waiver waiver_from(const KnownIssue& issue) {
@@ -144,21 +156,34 @@ Waiver waiver_from(const KnownIssue& issue) {
           plain(issue.reason, 500) + (issue.expires.empty() ? "" : "; until " + issue.expires)};
 }
 
-// Those that together match every violation of a verdict; empty if one has none. A waiver of the
-// campaign is a known issue like the run's own.
-std::set<Waiver> waivers_of(const Verdict& verdict, const Results& results,
-                            const std::vector<Waiver>& given) {
-  std::vector<KnownIssue> issues;
-  issues.reserve(given.size());
-  for (const Waiver& it : given) issues.push_back({.fingerprint = it.what, .reason = it.reason});
+// A waiver of the campaign is a known issue like the run's own, and goes before it.
+Results with_waivers_of(const CampaignJournal& journal, Results results) {
+  std::vector<KnownIssue> given;
+  for (const Waiver& it : journal.waivers)
+    if (journal.subject.edition > fourth_dossier_edition || it.what.find('@') == it.what.npos)
+      given.push_back({.fingerprint = it.what, .reason = it.reason});
+  for (RuledFinding& finding : results.findings)
+    if (std::ranges::any_of(given, [&](const KnownIssue& it) { return matches(it, finding); }))
+      finding.waiver.reset();
+  waive(results, given);
+  return results;
+}
+
+// Those of all findings of a verdict; empty if one has none.
+std::set<Waiver> waivers_of(const Verdict& verdict, const Results& results) {
   std::set<Waiver> used;
-  for (const Violation& violation : violations(results, verdict)) {
-    const KnownIssue* issue = issue_matching(issues, violation.signature);
-    if (issue == nullptr) issue = waiver_of(results, violation);
-    if (issue == nullptr) return {};
-    used.insert(waiver_from(*issue));
-  }
+  if (is_waived(results, verdict))
+    for (const RuledFinding& finding : results.findings)
+      if (&results.verdicts[finding.check] == &verdict) used.insert(waiver_from(*finding.waiver));
   return used;
+}
+
+void note_defects(RunSummary& summary, const Results& results) {
+  for (const RuledFinding& leading : leading_findings(results)) {
+    if (leading.waiver) continue;
+    std::vector<RuledFinding>& defect = summary.defects.emplace_back(1, leading);
+    std::ranges::move(other_symptoms(results, leading), std::back_inserter(defect));
+  }
 }
 
 // What would have made the run unknown keeps its claim from being held, as a violation does.
@@ -172,7 +197,9 @@ void note_waived_unknowns(RunSummary& summary, const Results& results) {
       summary.waived.insert(claim.name);
 }
 
-void note_violations(RunSummary& summary, const CampaignJournal& journal, const Results& results) {
+void note_violations(RunSummary& summary, const CampaignJournal& journal, const Results& of_run) {
+  const Results results = with_waivers_of(journal, of_run);
+  note_defects(summary, results);
   const int edition = journal.subject.edition;
   const CampaignBug* bug = journal.subject.bug_of(summary.row.recipe);
   std::set<std::string> unexplained;
@@ -180,9 +207,9 @@ void note_violations(RunSummary& summary, const CampaignJournal& journal, const 
   for (const KnownIssue& issue : results.known_issues)
     if (contains(results.known_bugs, issue.reason)) summary.waivers.insert(waiver_from(issue));
   for (const Verdict& verdict : results.verdicts) {
-    if (counted_outcome(results, verdict) != Outcome::invalid) continue;
+    if (!has_finding(results, verdict)) continue;
     RunSummary found = violation_of(verdict, results, edition);
-    std::set<Waiver> waivers = waivers_of(verdict, results, journal.waivers);
+    std::set<Waiver> waivers = waivers_of(verdict, results);
     if (bug != nullptr && is_explained_by(*bug, verdict, results, edition)) {
       found.violated.insert(bug->claims.begin(), bug->claims.end());
       summary.known.insert(found.violated.begin(), found.violated.end());
@@ -204,9 +231,10 @@ void note_violations(RunSummary& summary, const CampaignJournal& journal, const 
 bool note_undecided(RunSummary& summary, const Results& results, int edition) {
   bool found = false;
   for (const Verdict& verdict : results.verdicts) {
-    if (counted_outcome(results, verdict) != Outcome::unknown ||
-        verdict.checker == completion_checker || verdict.cause.is(cause_code::vacuous) ||
-        verdict.cause.is(not_shown_code) || verdict.cause.is(cause_code::interrupted))
+    if (verdict.outcome == Outcome::valid || has_finding(results, verdict) ||
+        is_allowed_by_model(results, verdict) || verdict.checker == completion_checker ||
+        verdict.cause.is(cause_code::vacuous) || verdict.cause.is(not_shown_code) ||
+        verdict.cause.is(cause_code::interrupted))
       continue;
     // A run that was cut short has no final reads.
     if (verdict.checker == final_reads_checker && has_verdict_of(results, completion_checker))
@@ -304,8 +332,8 @@ void classify_control(DossierRun& row, const JournalRun& run, const RunFiles& fi
     Nanos power_lost{};
     for (const FaultRecord& fault : results.faults) power_lost = std::max(power_lost, fault.due);
     const std::uint64_t lost = results.lost_writes ? results.lost_writes->lost : 0;
-    intended = lost > 0 && std::ranges::none_of(results.findings, [&](const RunFinding& finding) {
-                 return finding.at < power_lost;
+    intended = lost > 0 && std::ranges::none_of(results.findings, [&](const RuledFinding& finding) {
+                 return finding.at < power_lost && !finding.was_unlisted;
                });
     found = "at least " + counted(lost, "acknowledged write") + " lost";
   }
@@ -366,9 +394,10 @@ RunSummary summarize_run(const CampaignJournal& journal, const JournalRun& run,
       classify_control(row, run, files, journal.subject.edition);
     } else {
       classify_run(summary, journal, run, results);
-      if (run.recipe == simulated_recipe) {
+      if (run.recipe == simulated_recipe || run.recipe == matrix_recipe) {
         summary.is_evidence = false;
-        row.detail = "in the simulator: " + row.detail;
+        row.detail =
+            (run.recipe == matrix_recipe ? "in a matrix: " : "in the simulator: ") + row.detail;
       }
       // Writes stalled with a minority down, or succeeded with a majority down.
       if (!results.recovery.broken_claims.empty() && summary.known.empty() &&

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "checkers/oracles/claims.h"
+#include "checkers/ruling/ruled_finding.h"
 #include "checkers/verdict.h"
 #include "harness/analysis/claim_evidence.h"
 #include "harness/campaigns/certify/journal.h"
@@ -48,6 +49,8 @@ struct RunSummary {
   std::set<Waiver> waivers{};                   // Those that it needs.
   std::set<std::string> anomalies{};            // Of a violation.
   std::map<std::string, std::string> doubts{};  // By claim: why this run keeps it from being held.
+  std::vector<std::vector<RuledFinding>>
+      defects{};  // Not waived; the leading finding of each first.
   bool has_minimized_schedule = false;
 
   bool counts_for(const std::string& claim) const {

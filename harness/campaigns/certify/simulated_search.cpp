@@ -15,10 +15,10 @@ SimulatedSearch search_in_simulator(RunCommand command, Nanos budget, std::uint6
   constexpr Nanos time_to_store = std::chrono::minutes(2);
   command.set("budget", std::to_string(std::chrono::ceil<std::chrono::seconds>(budget).count()));
   command.set("seed", std::to_string(seed)).set("store", fs::absolute(store));
-  const ChildRun child = launch_clew({.words = command.arguments({"explore"}),
-                                      .deadline = Clock::now() + budget + time_to_store,
-                                      .time_to_save = time_to_store},
-                                     stop);
+  const RunRecord child = launch_clew({.words = command.arguments({"explore"}),
+                                       .deadline = Clock::now() + budget + time_to_store,
+                                       .time_to_save = time_to_store},
+                                      stop);
   SimulatedSearch search{.summary = "No search was made: " + child.message};
   std::vector<fs::path> links, files;
   std::error_code error;

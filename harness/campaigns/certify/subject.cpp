@@ -253,6 +253,8 @@ void CampaignTarget::prepare(bool quiet) {
   if (!quiet) print_fetches_of(*system);
   redacting_errors([&] { system->prepare(cache_dir()); });
   subject_.version = plain(redacted(system->version()));
+  build_ = ServerBuild(test_, *system);
+  subject_.build = build_.portable_digest();
   if (test_.existing.empty()) programs_ = server_programs(*system, test_.nodes.size());
   for (const Image* image : images_of(*system))
     images_.push_back(
@@ -271,12 +273,14 @@ std::vector<HashedFile> CampaignTarget::hashed_files() const {
 }
 
 void CampaignTarget::need_unchanged() const {
+  std::string changed = build_.changed_file();
   const std::vector<HashedFile> now = hashed_files();
   for (std::size_t i = 0; i < now.size(); ++i)
-    if (now[i].sha256 != subject_.files[i].sha256)
-      throw EnvironmentError(now[i].path +
-                             " has changed during the campaign; restore it and resume, or start "
-                             "a new campaign");
+    if (now[i].sha256 != subject_.files[i].sha256) changed = now[i].path;
+  if (!changed.empty())
+    throw EnvironmentError(
+        changed +
+        " has changed during the campaign; restore it and resume, or start a new campaign");
 }
 
 }  // namespace clew

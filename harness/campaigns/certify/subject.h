@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "harness/campaigns/certify/recipes.h"
+#include "harness/campaigns/launcher/test_identity.h"
 #include "harness/cli/options/run_command.h"
 #include "harness/cli/options/test_arguments.h"
 
@@ -41,6 +42,7 @@ class CampaignTarget {
   std::string last_version_{};  // The system's word for runs without an upgrade.
   bool fixed_nodes_ = false, expects_promised_ = false;
   CampaignSubject subject_{};
+  ServerBuild build_{};
   std::vector<Recipe> recipes_{};
   std::vector<std::filesystem::path> programs_{};
   std::vector<HashedFile> images_{};  // With their digests.

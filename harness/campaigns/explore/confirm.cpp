@@ -10,7 +10,7 @@
 #include "harness/cli/preflight.h"
 #include "harness/cli/shell.h"
 #include "reports/results/causes.h"
-#include "reports/results/later_failures.h"
+#include "reports/results/defects.h"
 
 namespace clew::explore {
 namespace {
@@ -41,7 +41,7 @@ void confirm_in_lab(RunLoop& loop, const Subject& subject, RunPlan plan, Explore
   Verification in_lab({}, lab_runs, Verification::Goal::rate);
   repeat(loop,
          {.seed_of = [&](std::uint64_t number) { return plan.seed + number; },
-          .run = [&](std::uint64_t number, const std::stop_token& done) -> ChildRun {
+          .run = [&](std::uint64_t number, const std::stop_token& done) -> RunRecord {
             RunPlan own = plan;
             own.seed += number;
             return run_trial(subject, own, Deadline::max(), done);
@@ -51,7 +51,7 @@ void confirm_in_lab(RunLoop& loop, const Subject& subject, RunPlan plan, Explore
                 return is_hit(it) || std::ranges::any_of(later_failures(it), is_hit);
               },
           .on_run =
-              [&](const ChildRun& run) {
+              [&](const RunRecord& run) {
                 if (!run.results) finding.why_not_in_lab = run.message;
               }},
          in_lab);

@@ -117,6 +117,15 @@ Corpus::Build& Corpus::build(const std::string& digest) {
   return builds.emplace_back(Build{last + 1, digest});
 }
 
+// A change replaces the file, so a link must lead to it, even before it exists.
+CorpusFile::CorpusFile(std::filesystem::path file, std::string subject)
+    : file_(std::move(file)), subject_(std::move(subject)) {
+  constexpr int most_links = 40;
+  std::error_code none;
+  for (int links = 0; links < most_links && std::filesystem::is_symlink(file_, none); ++links)
+    file_ = file_.parent_path() / std::filesystem::read_symlink(file_);
+}
+
 void CorpusFile::update(const std::function<void(Corpus&)>& change) const {
   constexpr Nanos patience = std::chrono::seconds(30);
   // Each change replaces the file itself, and with it a lock on it.

@@ -54,8 +54,7 @@ struct Corpus {
 class CorpusFile {
  public:
   // `subject`: the system and options that it must be for.
-  CorpusFile(std::filesystem::path file, std::string subject)
-      : file_(std::move(file)), subject_(std::move(subject)) {}
+  CorpusFile(std::filesystem::path file, std::string subject);
 
   // Throws UsageError if the file is damaged or for another subject, and EnvironmentError.
   void update(const std::function<void(Corpus&)>& change) const;

@@ -6,7 +6,7 @@
 
 namespace clew::explore {
 
-void Costs::see(const RunPlan& plan, const ChildRun& run) {
+void Costs::see(const RunPlan& plan, const RunRecord& run) {
   if (!run.results) return;
   start_ = std::min(start_, run.start_cost);
   Nanos played = std::chrono::seconds(1);

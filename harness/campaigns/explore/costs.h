@@ -8,7 +8,7 @@ namespace clew::explore {
 // What the runs of a search have cost so far.
 class Costs {
  public:
-  void see(const RunPlan& plan, const ChildRun& run);
+  void see(const RunPlan& plan, const RunRecord& run);
 
   bool has_costly_starts() const;
   // Where starts are costly: the length of a schedule that makes up for the cluster's start, and

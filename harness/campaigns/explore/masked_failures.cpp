@@ -6,11 +6,11 @@
 #include "harness/campaigns/explore/tuning.h"
 #include "reports/results/causes.h"
 #include "reports/results/circumstances.h"
-#include "reports/results/later_failures.h"
+#include "reports/results/defects.h"
 
 namespace clew::explore {
 
-bool MaskedFailures::see(const RunPlan& plan, const TrialResult& trial, Exploration& exploration) {
+bool MaskedFailures::see(const RunPlan& plan, const RunRecord& trial, Exploration& exploration) {
   if (!trial.results) return false;
   const std::size_t before = size();
   for (Results& failure : later_failures(*trial.results)) {

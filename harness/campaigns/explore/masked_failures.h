@@ -14,11 +14,11 @@ class MaskedFailures {
   struct Example {
     ExploredFinding finding;
     RunPlan plan;
-    TrialResult trial;
+    RunRecord trial;
   };
 
   // Of a failed run. Returns whether it showed a new one.
-  bool see(const RunPlan& plan, const TrialResult& trial, Exploration& exploration);
+  bool see(const RunPlan& plan, const RunRecord& trial, Exploration& exploration);
   std::size_t size() const { return examples_.size(); }
 
   // Those that are still none of `findings`.

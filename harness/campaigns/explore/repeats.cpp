@@ -39,11 +39,11 @@ double weight_for(double share_of_news) {
 }  // namespace
 
 // The last round before the first symptom takes the blame.
-void Repeats::see(const RunPlan& plan, const ChildRun& run, bool is_repeat) {
+void Repeats::see(const RunPlan& plan, const RunRecord& run, bool is_repeat) {
   count(traits_of(plan), is_repeat);
   if (!run.results) return;
   Nanos symptom = never;
-  for (const RunFinding& finding : run.results->findings) symptom = std::min(symptom, finding.at);
+  for (const RuledFinding& finding : run.results->findings) symptom = std::min(symptom, finding.at);
   std::vector<FaultRecord> played = run.results->faults;
   std::erase_if(played,
                 [&](const FaultRecord& it) { return it.due >= symptom || is_recovery_check(it); });

@@ -14,7 +14,7 @@ namespace clew::explore {
 // shallow bug would otherwise take most of its time.
 class Repeats {
  public:
-  void see(const RunPlan& plan, const ChildRun& run, bool is_repeat);
+  void see(const RunPlan& plan, const RunRecord& run, bool is_repeat);
 
   // The chance with which to keep what was drawn: 1 until something has repeated.
   double weight(const std::vector<FaultRecord>& round) const;

@@ -250,7 +250,7 @@ void RunPlanner::exchange(rounds::Memory& memory) {
   variations_.exchange(memory);
 }
 
-void RunPlanner::learn(const Run& run, const TrialResult& trial) {
+void RunPlanner::learn(const Run& run, const RunRecord& trial) {
   if (run.turn) --accounts_.at(*run.turn).under_way;
   const rounds::Played played = played_in(trial);
   if (const std::optional<Nanos> election = measured_election(played.steps); election && runs_ == 0)
@@ -269,7 +269,7 @@ void RunPlanner::learn(const Run& run, const TrialResult& trial) {
 }
 
 // The sources of a run divide its cost by the time that their rounds took.
-void RunPlanner::charge(const Run& run, const TrialResult& trial) {
+void RunPlanner::charge(const Run& run, const RunRecord& trial) {
   std::array<double, 3> times{};
   if (run.turn) times.at(*run.turn) = 1;  // Also for a run without results.
   if (trial.results)

@@ -42,7 +42,7 @@ class RunPlanner {
   // Only rounds of `source`. Each such run has the same cluster and load, and a new seed.
   Run plain_run(rounds::Source& source, Nanos election, Nanos time_left);
   // Each run must come back.
-  void learn(const Run& run, const TrialResult& trial);
+  void learn(const Run& run, const RunRecord& trial);
   void exchange(rounds::Memory& memory);
 
   std::uint64_t next_seed();
@@ -69,7 +69,7 @@ class RunPlanner {
   std::uint64_t seed_for(const RunShape& shape);
   Run draw(const RunShape& shape, const std::vector<std::size_t>& accounts, Nanos length,
            rounds::Source* first_start);
-  void charge(const Run& run, const TrialResult& trial);
+  void charge(const Run& run, const RunRecord& trial);
 
   const Subject& subject_;
   const std::uint64_t seed_;

@@ -1,7 +1,9 @@
 #include "harness/campaigns/explore/search.h"
 
 #include <algorithm>
+#include <array>
 #include <deque>
+#include <functional>
 
 #include "harness/campaigns/bugs/bug_writer.h"
 #include "harness/campaigns/bugs/published_bug.h"
@@ -31,8 +33,8 @@ namespace clew::explore {
 namespace {
 
 namespace fs = std::filesystem;
-using Lock = RunLoop::Lock;
-using Next = RunLoop::Next;
+using Turn = RunLoop::Turn;
+using Learn = std::function<void(const RunRecord&)>;
 
 constexpr int searching_per_minimizing = 2;  // Their shares of the time.
 constexpr Nanos shortest_overrun = std::chrono::seconds(5);
@@ -41,7 +43,7 @@ constexpr Nanos time_to_copy = std::chrono::milliseconds(500);  // A trial into 
 // The work on one of Exploration::findings.
 struct FindingWork {
   Minimizer minimizer;
-  TrialResult trial;  // Of its smallest plan.
+  RunRecord trial;  // Of its smallest plan.
   std::optional<Deadline> begun{};
   Nanos spent{};  // By all jobs together.
   bool is_minimized = false, is_stored = false;
@@ -58,9 +60,9 @@ double share_of(Nanos part, Nanos whole) {
 }
 
 // Why a failure does not count after its command was run `again`; empty if it does.
-std::string doubt_after(const ChildRun& again, const Results& first) {
-  if (again.outcome == ChildOutcome::failed) return {};
-  if (again.outcome == ChildOutcome::passed)
+std::string doubt_after(const RunRecord& again, const Results& first) {
+  if (again.outcome == RunOutcome::failed) return {};
+  if (again.outcome == RunOutcome::passed)
     return "its command did not show this again: " + first.sentence;
   return again.results ? again.results->sentence
                        : "there was no time to confirm this: " + first.sentence;
@@ -75,27 +77,20 @@ class Search {
     out_.required_faults = subject_.required_faults();
     if (!setting_.corpus.empty())  // It is saved at once, so that a wrong path costs no night.
       memory_.emplace(setting_.corpus, subject_, planner_, out_, setting_.jobs);
-    take_turns({}, [this](Lock& lock) {
-      calibrate(lock);
-      return Next::end;
-    });
-    take_turns({.jobs = setting_.jobs, .end = end_}, [this](Lock& lock) {
-      if (Clock::now() >= end_of_trials()) return Next::end;
-      if (store_one(lock) || minimize(lock) || explore(lock)) return Next::turn;
-      return std::ranges::all_of(work_, &FindingWork::is_stored) ? Next::end : Next::wait;
-    });
+    std::optional<Turn> first = calibrate();
+    take_turns({}, [&] { return std::exchange(first, std::nullopt); });
+    take_turns({.jobs = setting_.jobs, .end = end_}, [this] { return next_turn(); });
     has_ended_ = true;
     out_.code = functions_.coverage();
     for (auto& [finding, plan, trial] : masked_.take(out_.findings))
       add_work(std::move(finding), plan, trial);
     for (FindingWork& work : work_) work.is_minimized = true;
-    take_turns({.saves_results = true}, [this](Lock& lock) {
-      if (store_one(lock)) return Next::turn;
-      if (setting_.confirm) confirm(lock);
-      withdraw_doubted_findings();
-      if (memory_) memory_->finish();
-      return Next::end;
-    });
+    take_turns({.saves_results = true}, [this] { return store_one(); });
+    for (std::size_t index = 0; setting_.confirm && index < work_.size(); ++index)
+      confirm_in_lab(loop_, subject_, work_[index].smallest(), out_.findings[index]);
+    withdraw_doubted_findings();
+    if (memory_) memory_->finish();
+    out_.took = Clock::now() - start_;
   }
 
  private:
@@ -178,41 +173,52 @@ class Search {
     });
   }
 
-  TrialResult try_unlocked(const RunPlan& plan, Deadline end, const std::stop_token& stop,
-                           Lock& lock) {
-    const sim::WatchedFiles watched = functions_.to_watch();
-    lock.unlock();
-    TrialResult trial = run_trial(subject_, plan, end, stop, watched);
-    lock.lock();
-    functions_.see(std::exchange(trial.watched, {}));
-    out_.took = Clock::now() - start_;
-    return trial;
+  std::optional<Turn> next_turn() {
+    if (second_start_) return std::exchange(second_start_, std::nullopt);
+    if (Clock::now() >= end_of_trials()) return std::nullopt;
+    std::optional<Turn> turn = store_one();
+    if (!turn) turn = minimize();
+    if (!turn) turn = store_one();  // A minimization may just have ended.
+    return turn ? turn : explore();
   }
 
-  TrialResult try_and_check(const RunPlan& plan, Deadline end, const std::stop_token& stop,
-                            Lock& lock) {
-    TrialResult trial = try_unlocked(plan, end, stop, lock);
-    if (trial.was_cut_short && trial.took > shortest_overrun && !stop.stop_requested()) {
-      lock.unlock();
+  // With `is_checked`, what it has recorded is checked if it is cut off.
+  Turn trial_of(const RunPlan& plan, Deadline end, const std::stop_token& stop, bool is_checked,
+                Learn learn) {
+    const auto watched = std::make_shared<std::array<sim::WatchedFiles, 2>>();
+    const auto start = [=, this, to_watch = functions_.to_watch(),
+                        usual = longest_usual_run(out_)] {
+      RunRecord trial = run_trial(subject_, plan, end, stop, &(watched->front() = to_watch));
+      if (!is_checked || !trial.was_cut_short || trial.took <= shortest_overrun ||
+          stop.stop_requested())
+        return trial;
       check_cut_off_trial(trial, loop_.stop());
-      lock.lock();
       // Otherwise the end of the budget would fail a nightly job with a bug that is waived.
-      if (is_simulated_ && trial.results && may_be_waived_in_full(*trial.results)) {
-        TrialResult whole = try_unlocked(plan, Clock::now() + longest_usual_run(out_), stop, lock);
-        if (!whole.was_cut_short && whole.results && whole.results->outcome == Outcome::invalid)
-          return whole;
-      }
-    }
-    return trial;
+      if (!is_simulated_ || !trial.results || !may_be_waived_in_full(*trial.results)) return trial;
+      RunRecord whole =
+          run_trial(subject_, plan, Clock::now() + usual, stop, &(watched->back() = to_watch));
+      if (!whole.was_cut_short && whole.results && whole.results->outcome == Outcome::invalid)
+        return whole;
+      return trial;
+    };
+    return {start, [this, watched, learn = std::move(learn)](const RunRecord& trial) {
+              for (sim::WatchedFiles& news : *watched) functions_.see(std::move(news));
+              out_.took = Clock::now() - start_;
+              learn(trial);
+            }};
   }
 
-  void calibrate(Lock& lock) {
+  Turn calibrate() {
     const RunPlanner::Run run = planner_.first_run();
+    return trial_of(run.plan, end_, loop_.stop(), true,
+                    std::bind_front(&Search::learn_first, this, run));
+  }
+
+  void learn_first(const RunPlanner::Run& run, const RunRecord& trial) {
     const RunPlan& plan = run.plan;
-    const TrialResult trial = try_and_check(plan, end_, loop_.stop(), lock);
-    if (trial.outcome == ChildOutcome::not_started) fail_with_logs(plan, trial, lock);
-    if (!trial.results && trial.outcome != ChildOutcome::stopped &&
-        trial.outcome != ChildOutcome::overdue)
+    if (trial.outcome == RunOutcome::not_started) fail_with_logs(plan, trial);
+    if (!trial.results && trial.outcome != RunOutcome::stopped &&
+        trial.outcome != RunOutcome::overdue)
       throw EnvironmentError(trial.message);
     if (functions_.can_stall()) planner_.allow_code_stalls();
     planner_.learn(run, trial);
@@ -224,92 +230,102 @@ class Search {
   }
 
   // A trial keeps no logs, so one that ends the search is repeated as a stored run.
-  [[noreturn]] void fail_with_logs(const RunPlan& plan, const TrialResult& trial, Lock& lock) {
+  [[noreturn]] void fail_with_logs(const RunPlan& plan, const RunRecord& trial) {
     if (trial.exit_code == exit_usage) throw UsageError(trial.message);
     const CampaignScratch scratch;
     const fs::path schedule = scratch.path() / "schedule.toml";
     save(plan, schedule);
-    lock.unlock();
-    const ChildRun stored = run_and_store(subject_, plan, schedule, loop_.stop());
+    const RunRecord stored = run_and_store(subject_, plan, schedule, loop_.stop());
     throw EnvironmentError(stored.outcome == trial.outcome ? stored.message : trial.message);
   }
 
   // A start may fail by chance, or because of a drawn setting. That must not pass for a size or a
   // workload that the system lacks.
-  void start_again(RunPlan plan, Lock& lock) {
+  Turn start_again(const RunPlan& first_plan, const RunRecord& first) {
+    RunPlan plan = first_plan;
     plan.seed = planner_.next_seed();
     plan.options.erase("initial-settings");
-    const TrialResult trial = try_unlocked(plan, end_of_trials(), searching_.get_token(), lock);
-    if (trial.outcome != ChildOutcome::not_started) see(plan, trial);
+    return trial_of(plan, end_of_trials(), searching_.get_token(), false,
+                    [=, this](const RunRecord& trial) {
+                      if (trial.outcome != RunOutcome::not_started) see(plan, trial);
+                      see(first_plan, first);
+                    });
   }
 
-  void run_for_memory(const SearchMemory::Run& run, Nanos limit, Lock& lock) {
-    const TrialResult trial = try_and_check(
-        run.plan, std::min(end_of_trials(), Clock::now() + limit), searching_.get_token(), lock);
+  void learn_for_memory(const SearchMemory::Run& run, const RunRecord& trial) {
     update_corpus([&](SearchMemory& memory) { memory.learn(run, trial); });
-    // The options of an earlier finding may be refused by now, which the report says.
-    if (!run.retried || trial.exit_code != exit_usage) see(run.plan, trial);
+    // The options or faults of an earlier finding may be refused by now, which the report says.
+    if (!run.retried || !was_refused(trial)) see(run.plan, trial);
     save_corpus();
   }
 
-  // Each of the next three returns whether it had something to do.
-
-  bool explore(Lock& lock) {
-    if (searching_.stop_requested()) return false;
-    if (!is_simulated_ && left(end_of_trials()) < tuning::lab_run / 2) return false;
-    const std::stop_callback stopped(loop_.stop(), [this] { searching_.request_stop(); });
+  // Each of the next three returns nothing if it has nothing to do.
+  std::optional<Turn> explore() {
+    if (searching_.stop_requested()) return std::nullopt;
+    if (!is_simulated_ && left(end_of_trials()) < tuning::lab_run / 2) return std::nullopt;
     // One run must not take the time of all the others.
     const Nanos share = std::max(out_.budget / 4, longest_usual_run(out_) + shortest_overrun);
+    const auto within = [this](Nanos time) {
+      return std::min(end_of_trials(), Clock::now() + time);
+    };
     if (const auto run = memory_ ? memory_->next_run(left(end_of_trials())) : std::nullopt)
-      return run_for_memory(*run, run->retried ? 2 * share : share, lock), true;
+      return trial_of(run->plan, within(run->retried ? 2 * share : share), searching_.get_token(),
+                      true, std::bind_front(&Search::learn_for_memory, this, *run));
     const RunPlanner::Run run = next_run();
-    const RunPlan& plan = run.plan;
-    const TrialResult trial = try_and_check(plan, std::min(end_of_trials(), Clock::now() + share),
-                                            searching_.get_token(), lock);
+    return trial_of(run.plan, within(share), searching_.get_token(), true,
+                    std::bind_front(&Search::learn_explored, this, run));
+  }
+
+  void learn_explored(const RunPlanner::Run& run, const RunRecord& trial) {
     if (trial.results && is_toml_system(subject_.test().system))
       verified_changes_.see(trial.results->faults);
     planner_.learn(run, trial);
     planner_.report(out_);
     credit_ += trial.took / searching_per_minimizing;
-    if (trial.outcome == ChildOutcome::not_started && subject_.may_be_unsupported(plan))
-      start_again(plan, lock);
-    see(plan, trial);
+    if (trial.outcome == RunOutcome::not_started && subject_.may_be_unsupported(run.plan))
+      second_start_ = start_again(run.plan, trial);
+    else
+      see(run.plan, trial);
     save_corpus();
-    return true;
   }
 
-  bool minimize(Lock& lock) {
+  std::optional<Turn> minimize() {
     const auto work = std::ranges::find(work_, false, &FindingWork::is_minimized);
-    if (work == work_.end()) return false;
+    if (work == work_.end()) return std::nullopt;
     const auto index = static_cast<std::size_t>(work - work_.begin());
     const Nanos budget = setting_.minimize_for * setting_.jobs;
-    if (work->spent < budget && credit_ <= Nanos{0} && !searching_.stop_requested()) return false;
+    if (work->spent < budget && credit_ <= Nanos{0} && !searching_.stop_requested())
+      return std::nullopt;
     if (!work->begun) work->begun = Clock::now();
     const std::optional<Minimizer::Attempt> attempt = work->minimizer.next(
         std::max(share_of(work->spent, budget),
                  share_of(Clock::now() - *work->begun, end_of_trials() - *work->begun)));
-    if (!attempt) return work->is_minimized = work->minimizer.is_done();
-    const TrialResult run =
-        try_unlocked(attempt->plan, std::min(end_of_trials(), Clock::now() + setting_.minimize_for),
-                     loop_.stop(), lock);
+    if (attempt)
+      return trial_of(attempt->plan,
+                      std::min(end_of_trials(), Clock::now() + setting_.minimize_for), loop_.stop(),
+                      false, std::bind_front(&Search::learn_minimized, this, index, *attempt));
+    work->is_minimized = work->minimizer.is_done();
+    return work->is_minimized ? minimize() : std::nullopt;
+  }
+
+  void learn_minimized(std::size_t index, const Minimizer::Attempt& attempt, const RunRecord& run) {
     work_[index].spent += run.took;
     charge(run.took);
-    Trial trial = judge_trial(attempt->plan, run, out_.findings[index].results);
+    Trial trial = judge_trial(attempt.plan, run, out_.findings[index].results);
     // In other circumstances it may be an easier bug, which must not take this one's place.
     if (const std::string& first = out_.findings[index].circumstances;
         trial.is_hit() && !first.empty() && circumstances_of(*run.results) != first)
       trial.outcome = Trial::Outcome::milder;
-    work_[index].minimizer.see(*attempt, trial);
+    work_[index].minimizer.see(attempt, trial);
     if (trial.is_hit()) keep_schedule(index);
     if (trial.is_hit() && run.files &&
-        subject_.command(attempt->plan, schedule_of(index)) == out_.findings[index].command &&
-        schedule_to_toml(attempt->plan.schedule) ==
+        subject_.command(attempt.plan, schedule_of(index)) == out_.findings[index].command &&
+        schedule_to_toml(attempt.plan.schedule) ==
             schedule_to_toml(work_[index].smallest().schedule))
       work_[index].trial = run;
-    if (run.outcome == ChildOutcome::failed && run.results && !trial.is_hit() &&
+    if (run.outcome == RunOutcome::failed && run.results && !trial.is_hit() &&
         finding_with(out_.findings, *run.results) == nullptr)
-      add_finding(attempt->plan, run);
-    return true;
+      add_finding(attempt.plan, run);
   }
 
   void charge(Nanos took) {
@@ -321,7 +337,7 @@ class Search {
   std::string confirm_quickly(RunPlan plan, const Results& first, Deadline end) const {
     const bool doubts_timers = may_come_from_timers(plan, first);
     if (doubts_timers) plan.options["true-timers"] = "true";
-    const TrialResult again = run_trial(subject_, plan, end, loop_.abandon());
+    const RunRecord again = run_trial(subject_, plan, end, loop_.abandon());
     if (repeats_failure(again, first)) return {};
     if (!doubts_timers || !again.results) return doubt_after(again, first);
     return "one run with --true-timers did not show this, and there was no time for more: " +
@@ -333,46 +349,63 @@ class Search {
            sim::World::draw(plan.seed).slows_polling && !has_only_stalls(failure);
   }
 
-  // The outcome is `stopped` if it was not run again to its end.
-  ChildRun store_unlocked(std::size_t index, Lock& lock) {
-    const RunPlan plan = work_[index].smallest();
-    const Nanos time =
-        out_.findings[index].follows.empty() ? time_to_store(work_[index]) : Nanos{0};
-    const TrialResult trial = std::exchange(work_[index].trial, {});
-    const std::string command = out_.findings[index].command;
+  // What it takes to store a finding, apart from the state of the search.
+  struct Storing {
+    RunPlan plan;
+    RunRecord trial;
+    Results first;
+    fs::path schedule;
+    std::string command;
+    Nanos time;
+    Deadline end;
+    bool is_in_doubt;
+    // What came of it.
+    std::string doubt{}, difference{};
+    Diagram diagram{};
+  };
+
+  Storing storing_of(std::size_t index) {
+    const ExploredFinding& finding = out_.findings[index];
+    const Nanos time = finding.follows.empty() ? time_to_store(work_[index]) : Nanos{0};
     const Deadline end = has_ended_ || searching_.stop_requested() || !must_confirm(index) ||
                                  was_left_unconfirmed(index)
                              ? end_of_storing()
                              : Clock::now() + allowance() * setting_.jobs;
-    const bool is_in_doubt = must_confirm(index);
-    const Results first = out_.findings[index].results;
-    lock.unlock();
+    return {work_[index].smallest(),
+            std::exchange(work_[index].trial, {}),
+            finding.results,
+            schedule_of(index),
+            finding.command,
+            time,
+            end,
+            must_confirm(index)};
+  }
+
+  // The outcome is `stopped` if it was not run again to its end.
+  RunRecord store(Storing& it) const {
+    const RunRecord& trial = it.trial;
     // A stored run shows more, but takes three times as long.
     std::optional<std::string> doubt;
-    if (!is_in_doubt)
+    if (!it.is_in_doubt)
       doubt = "";
-    else if (time == Nanos{0} || 2 * time > left(end))
-      doubt = confirm_quickly(plan, first, end);
-    ChildRun run{.outcome = ChildOutcome::stopped};
-    if ((time > Nanos{0} || doubt != "") && 3 * trial.took < 2 * left(end))
-      run = run_and_store(subject_, plan, schedule_of(index), loop_.abandon(), end);
+    else if (it.time == Nanos{0} || 2 * it.time > left(it.end))
+      doubt = confirm_quickly(it.plan, it.first, it.end);
+    RunRecord run{.outcome = RunOutcome::stopped};
+    if ((it.time > Nanos{0} || doubt != "") && 3 * trial.took < 2 * left(it.end))
+      run = run_and_store(subject_, it.plan, it.schedule, loop_.abandon(), it.end);
     // A plan may have been shortened since its trial, so they are compared only if it did not fail.
-    const std::string difference =
-        difference_of(run, run.outcome == ChildOutcome::passed ? &trial : nullptr);
+    it.difference = difference_of(run, run.outcome == RunOutcome::passed ? &trial : nullptr);
     // The stored run has had all reruns that its ruling needs, so its verdict stands.
-    if (!doubt || (run.results && (is_in_doubt || run.results->cause.is("coarse-timers"))))
-      doubt = doubt_after(run, first);
+    if (!doubt || (run.results && (it.is_in_doubt || run.results->cause.is("coarse-timers"))))
+      doubt = doubt_after(run, it.first);
     // Where replays are not exact, the second run may pass. The trial is the evidence then.
-    if (run.outcome == ChildOutcome::stopped || run.outcome == ChildOutcome::passed) {
+    if (run.outcome == RunOutcome::stopped || run.outcome == RunOutcome::passed) {
       if (std::error_code ignored; !run.folder.empty()) fs::remove_all(run.folder, ignored);
       run.results = trial.results;
-      run.folder = store_trial(subject_, trial, command, loop_.abandon());
+      run.folder = store_trial(subject_, trial, it.command, loop_.abandon());
     }
-    Diagram diagram = run.results ? first_diagram(run.folder, *run.results) : Diagram{};
-    lock.lock();
-    out_.findings[index].diagram = std::move(diagram);
-    out_.findings[index].difference = difference;
-    work_[index].doubt = *doubt;
+    if (run.results) it.diagram = first_diagram(run.folder, *run.results);
+    it.doubt = *doubt;
     return run;
   }
 
@@ -396,24 +429,30 @@ class Search {
   }
 
   // One at a time, so that each knows how much time the others have left it.
-  bool store_one(Lock& lock) {
+  std::optional<Turn> store_one() {
     const std::optional<std::size_t> next = is_storing_ ? std::nullopt : next_to_store();
-    if (!next) return false;
-    const std::size_t index = *next;
-    work_[index].is_stored = true;
-    is_storing_ = true;
-    const Deadline began = Clock::now();
-    const ChildRun run = store_unlocked(index, lock);
-    is_storing_ = false;
-    storing_ += Clock::now() - began;
-    charge(Clock::now() - began);
+    if (!next) return std::nullopt;
+    const auto storing = std::make_shared<Storing>(storing_of(*next));
+    work_[*next].is_stored = is_storing_ = true;
+    return Turn{[this, storing] { return store(*storing); },
+                [this, storing, index = *next, began = Clock::now()](const RunRecord& run) {
+                  is_storing_ = false;
+                  storing_ += Clock::now() - began;
+                  charge(Clock::now() - began);
+                  learn_stored(index, *storing, run);
+                }};
+  }
+
+  void learn_stored(std::size_t index, const Storing& stored, const RunRecord& run) {
     ExploredFinding& finding = out_.findings[index];
+    finding.diagram = stored.diagram;
+    finding.difference = stored.difference;
+    work_[index].doubt = stored.doubt;
     if (run.results) finding.folder = run.folder;
     if (is_simulated_)
       add_lab_command(subject_, out_.program, work_[index].smallest(), schedule_of(index), finding);
-    if (run.outcome != ChildOutcome::stopped)
-      finding.repeats = repeats_failure(run, finding.results);
-    if (run.results && (finding.repeats != false || run.outcome == ChildOutcome::passed)) {
+    if (run.outcome != RunOutcome::stopped) finding.repeats = repeats_failure(run, finding.results);
+    if (run.results && (finding.repeats != false || run.outcome == RunOutcome::passed)) {
       if (finding.follows.empty()) finding.results = *run.results;
       finding.cause = identity_of(finding.results).name;
       const auto [likeliest, rate] = regression_test_of(work_[index]);
@@ -422,7 +461,7 @@ class Search {
       finding.bug_rate = rate.rate;
     }
     remember(index);
-    return has_news_ = true;
+    has_news_ = true;
   }
 
   std::function<std::string()> command_of(const RunPlan& plan) const {
@@ -433,7 +472,7 @@ class Search {
     };
   }
 
-  fs::path store_undecided(const TrialResult& trial, const std::string& command) const try {
+  fs::path store_undecided(const RunRecord& trial, const std::string& command) const try {
     return trial.folder.empty() ? fs::path()
                                 : store_trial(subject_, trial, command, loop_.abandon());
   } catch (const std::runtime_error&) { return {}; }  // A full store must not hide this run.
@@ -445,7 +484,7 @@ class Search {
                : circumstances_of(results);
   }
 
-  void see(const RunPlan& plan, const TrialResult& trial) {
+  void see(const RunPlan& plan, const RunRecord& trial) {
     if (const auto gap = subject_.see_start(plan, trial)) {
       if (out_.untested) out_.untested->push_back(*gap);
       return;
@@ -453,9 +492,9 @@ class Search {
     const auto command = command_of(plan);
     const std::size_t troubles = out_.troubles.size();
     count_run(out_, plan, trial, command, [&] { return store_undecided(trial, command()); });
-    if (trial.outcome != ChildOutcome::failed || !trial.results)
+    if (trial.outcome != RunOutcome::failed || !trial.results)
       return planner_.repeats().see(plan, trial,
-                                    trial.outcome == ChildOutcome::passed
+                                    trial.outcome == RunOutcome::passed
                                         ? trial.results && is_waived(*trial.results)
                                         : out_.troubles.size() == troubles);
     if (setting_.fail_fast) searching_.request_stop();
@@ -469,7 +508,7 @@ class Search {
       finding->others.push_back({trial.results->sentence, command()});
   }
 
-  void add_finding(const RunPlan& plan, const TrialResult& trial) {
+  void add_finding(const RunPlan& plan, const RunRecord& trial) {
     const Results& results = *trial.results;
     const FailureIdentity identity = identity_of(results);
     if (identity.signs.empty() || (setting_.fail_fast && !work_.empty())) return;
@@ -481,7 +520,7 @@ class Search {
              plan, trial);
   }
 
-  void add_work(ExploredFinding finding, const RunPlan& plan, const TrialResult& trial) {
+  void add_work(ExploredFinding finding, const RunPlan& plan, const RunRecord& trial) {
     work_.push_back(
         {Minimizer(
              failure_of(plan, finding.results),
@@ -549,23 +588,16 @@ class Search {
     if (out_.findings.empty() && !work_.empty()) out_.inconclusive += std::exchange(out_.failed, 0);
   }
 
-  void confirm(Lock& lock) {
-    for (std::size_t index = 0; index < work_.size(); ++index) {
-      ExploredFinding finding = out_.findings[index];
-      lock.unlock();
-      confirm_in_lab(loop_, subject_, work_[index].smallest(), finding);
-      lock.lock();
-      out_.findings[index] = std::move(finding);
-    }
-  }
-
-  RunLoop& loop_;  // Its lock guards all that changes here, and the drawing of plans.
+  RunLoop& loop_;
   Subject& subject_;
   const SearchSetting& setting_;
   const bool is_simulated_ = subject_.test().simulated;
   Exploration& out_;
   const Deadline end_ = loop_.end_of_budget(), start_ = end_ - out_.budget;
   std::stop_source searching_;
+  const std::stop_callback<std::function<void()>> stopped_{loop_.stop(),
+                                                           [this] { searching_.request_stop(); }};
+  std::optional<Turn> second_start_{};
   std::deque<FindingWork> work_{};
   EnteredFunctions functions_{};
   RunPlanner planner_{subject_, out_.seed, out_.shard};

@@ -5,7 +5,7 @@
 #include "harness/campaigns/explore/tuning.h"
 #include "harness/error.h"
 #include "harness/util/exit_codes.h"
-#include "reports/results/later_failures.h"
+#include "reports/results/defects.h"
 #include "reports/wording.h"
 
 namespace clew::explore {
@@ -114,7 +114,7 @@ void SearchMemory::see_failure(const Results& results) {
   }
 }
 
-void SearchMemory::learn(const Run& run, const TrialResult& trial) {
+void SearchMemory::learn(const Run& run, const RunRecord& trial) {
   if (!run.retried) {
     is_timing_ = false;
     timing_ += trial.took;
@@ -122,9 +122,9 @@ void SearchMemory::learn(const Run& run, const TrialResult& trial) {
   }
   retrying_ += trial.took;
   Retries& its = retries_[*run.retried];
-  if (trial.exit_code == exit_usage) its.obstacle = trial.message;
+  if (was_refused(trial)) its.obstacle = trial.message;
   if (trial.results) see_failure(*trial.results);  // Also one that is waived by now.
-  if (its.is_seen || !run.has_new_seed || trial.outcome != ChildOutcome::passed) return;
+  if (its.is_seen || !run.has_new_seed || trial.outcome != RunOutcome::passed) return;
   ++its.passes;
   save([&](Corpus& corpus) {
     if (Corpus::Finding* same = corpus.finding_like(before_.findings[*run.retried].identity))

@@ -28,7 +28,7 @@ class SearchMemory {
 
   // Nothing if it is the turn of the search's own runs.
   std::optional<Run> next_run(Nanos time_left);
-  void learn(const Run& run, const TrialResult& trial);
+  void learn(const Run& run, const RunRecord& trial);
   // After each run, so that a search that is killed loses no other.
   void save(const std::function<void(Corpus&)>& change = {});
 

@@ -168,11 +168,11 @@ bool Subject::may_be_unsupported(const RunPlan& plan) const {
   return !option.empty() && !started_.contains({option, plan.options.at(option)});
 }
 
-std::optional<Untested> Subject::see_start(const RunPlan& plan, const ChildRun& run) {
+std::optional<Untested> Subject::see_start(const RunPlan& plan, const RunRecord& run) {
   if (!may_be_unsupported(plan)) return std::nullopt;
   const std::string option = unusual_option(plan), value = plan.options.at(option);
   if (run.results) started_.emplace(option, value);
-  if (run.outcome != ChildOutcome::not_started) return std::nullopt;
+  if (run.outcome != RunOutcome::not_started) return std::nullopt;
   std::erase_if(option == "workload" ? workloads_ : tiny_, [&](const Variant& it) {
     return value ==
            (option == "workload" ? it.test.workload : std::to_string(it.test.nodes.size()));

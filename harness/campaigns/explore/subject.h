@@ -52,7 +52,7 @@ class Subject {
   // Whether the search chose the plan's size or workload, and no run with it has started yet.
   bool may_be_unsupported(const RunPlan& plan) const;
   // If such a plan did not start, no other will have its size or workload. Returns the gap then.
-  std::optional<Untested> see_start(const RunPlan& plan, const ChildRun& run);
+  std::optional<Untested> see_start(const RunPlan& plan, const RunRecord& run);
 
   // What decides whether a plan fits. The version does not, so a corpus outlives a release.
   std::string title() const;

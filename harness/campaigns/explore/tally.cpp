@@ -59,12 +59,12 @@ void add_claims(Exploration& exploration, const Results& results) {
   merge_exam(exploration.exam, exam);
 }
 
-int exit_code_of(const ChildRun& run) {
-  return run.outcome == ChildOutcome::overdue ? 2 : run.exit_code.value_or(exit_internal);
+int exit_code_of(const RunRecord& run) {
+  return run.outcome == RunOutcome::overdue ? 2 : run.exit_code;
 }
 
 // Such as a cluster that did not start, or a crash that a fault may or may not explain.
-bool is_abnormal(const ChildRun& trial) {
+bool is_abnormal(const RunRecord& trial) {
   if (!trial.results) return true;
   const Results& results = *trial.results;
   return std::ranges::any_of(results.verdicts, [&](const Verdict& verdict) {
@@ -73,16 +73,16 @@ bool is_abnormal(const ChildRun& trial) {
   });
 }
 
-std::string reason_of(const ChildRun& trial) {
+std::string reason_of(const RunRecord& trial) {
   if (trial.results && !trial.results->sentence.empty()) return trial.results->sentence;
   if (!trial.message.empty()) return trial.message;
   return "it exited with " + std::to_string(exit_code_of(trial)) + " and left no message";
 }
 
-void add_trouble(Exploration& exploration, const ChildRun& trial,
+void add_trouble(Exploration& exploration, const RunRecord& trial,
                  const std::function<std::string()>& command,
                  const std::function<std::filesystem::path()>& store) {
-  const bool is_overdue = trial.outcome == ChildOutcome::overdue;
+  const bool is_overdue = trial.outcome == RunOutcome::overdue;
   // More time helps only if the budget has ended the run, and not its own limit.
   const bool lacks_budget = exploration.runs.empty() && trial.took < longest_simulation;
   const std::string text =
@@ -118,17 +118,17 @@ Nanos longest_usual_run(const Exploration& exploration) {
   return overdue_factor * longest;
 }
 
-void count_run(Exploration& exploration, const RunPlan& plan, ChildRun trial,
+void count_run(Exploration& exploration, const RunPlan& plan, RunRecord trial,
                const std::function<std::string()>& command,
                const std::function<std::filesystem::path()>& store) {
-  if (trial.outcome == ChildOutcome::stopped) {
+  if (trial.outcome == RunOutcome::stopped) {
     if (trial.was_only_slow || trial.took <= longest_usual_run(exploration))
       return void(++exploration.cut_off);
-    trial.outcome = ChildOutcome::overdue;
+    trial.outcome = RunOutcome::overdue;
   }
-  if (trial.outcome == ChildOutcome::passed) {
+  if (trial.outcome == RunOutcome::passed) {
     ++exploration.passed;
-  } else if (trial.outcome == ChildOutcome::failed) {
+  } else if (trial.outcome == RunOutcome::failed) {
     ++exploration.failed;
   } else {
     ++exploration.inconclusive;
@@ -141,7 +141,7 @@ void count_run(Exploration& exploration, const RunPlan& plan, ChildRun trial,
   exploration.virtual_time += results.duration;
   exploration.operations += results.ops.total();
   exploration.elections += static_cast<std::uint64_t>(results.leader_changes);
-  if (trial.outcome == ChildOutcome::passed && has_waived_findings(results))
+  if (trial.outcome == RunOutcome::passed && has_waived_findings(results))
     ++exploration.waived[waiver_reasons(results)];
   add_claims(exploration, results);
   add_coverage(exploration, results);

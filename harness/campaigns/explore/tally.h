@@ -9,7 +9,7 @@ namespace clew::explore {
 // it. `store` keeps a run without a verdict that is listed, and returns its folder. A run that was
 // under way when the search ended is overdue if it took far longer than any run that did end.
 void count_run(
-    Exploration& exploration, const RunPlan& plan, ChildRun trial,
+    Exploration& exploration, const RunPlan& plan, RunRecord trial,
     const std::function<std::string()>& command,
     const std::function<std::filesystem::path()>& store = [] { return std::filesystem::path(); });
 

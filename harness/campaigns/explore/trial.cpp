@@ -16,6 +16,7 @@
 #include "harness/util/exit_codes.h"
 #include "harness/util/program_name.h"
 #include "reports/results/causes.h"
+#include "reports/results/waivers.h"
 
 namespace clew::explore {
 namespace {
@@ -43,9 +44,8 @@ fs::path only_run_in(const fs::path& store) {
 
 }  // namespace
 
-TrialResult run_trial(const Subject& subject, const RunPlan& plan, Deadline deadline,
-                      const std::stop_token& stop,
-                      const std::optional<sim::WatchedFiles>& watched) {
+RunRecord run_trial(const Subject& subject, const RunPlan& plan, Deadline deadline,
+                    const std::stop_token& stop, sim::WatchedFiles* watched) {
   const auto scratch = std::make_shared<const CampaignScratch>();
   ChildCommand command = simulation_limits(deadline);
   if (!subject.test().simulated) {
@@ -53,32 +53,42 @@ TrialResult run_trial(const Subject& subject, const RunPlan& plan, Deadline dead
     command.time_to_save = ChildCommand{}.time_to_save;
   }
   const std::string file = scratch->path() / "watched", news = file + ".news";
-  if (watched && subject.test().simulated) {
+  if (watched != nullptr && subject.test().simulated) {
     write_file_atomically(file, wire_bytes(*watched));
     command.words = {"--watched", file};
   }
-  TrialResult trial{launch_plan(subject.test(), plan, scratch->path(), command, stop)};
-  if (trial.outcome == ChildOutcome::not_started)
+  RunRecord trial = launch_plan(subject.test(), plan, scratch->path(), command, stop);
+  if (trial.outcome == RunOutcome::unknown && trial.results &&
+      was_ended_by_known_issue(*trial.results))
+    trial.outcome = RunOutcome::passed;
+  if (trial.outcome == RunOutcome::not_started)
     trial.folder = only_run_in(scratch->path() / "store");
-  if (fs::exists(news)) trial.watched = WireReader(read_file(news)).get<sim::WatchedFiles>();
+  if (watched != nullptr) *watched = {};
+  if (watched != nullptr && fs::exists(news))
+    *watched = WireReader(read_file(news)).get<sim::WatchedFiles>();
   if (trial.results) trial.moments = moment_journal.read(trial.folder);
   if (const auto simulation = trial.results ? read_simulation_file(trial.folder) : std::nullopt)
     trial.calls = simulation->calls;
-  if (trial.outcome != ChildOutcome::passed) trial.files = scratch;
+  if (trial.outcome != RunOutcome::passed) trial.files = scratch;
   return trial;
 }
 
-rounds::Played played_in(const TrialResult& trial) {
+bool was_refused(const RunRecord& trial) {
+  return trial.outcome == RunOutcome::not_started &&
+         (trial.exit_code == exit_usage || trial.folder.empty());
+}
+
+rounds::Played played_in(const RunRecord& trial) {
   using Verdict = rounds::Played::Verdict;
-  if (!trial.results || trial.outcome == ChildOutcome::stopped) return {};
+  if (!trial.results || trial.outcome == RunOutcome::stopped) return {};
   rounds::Played played{trial.results->faults, trial.moments};
-  if (trial.outcome == ChildOutcome::passed) return played;
-  played.verdict = trial.outcome == ChildOutcome::failed ? Verdict::failed : Verdict::undecided;
+  if (trial.outcome == RunOutcome::passed) return played;
+  played.verdict = trial.outcome == RunOutcome::failed ? Verdict::failed : Verdict::undecided;
   played.symptom = failure_of({}, *trial.results).symptom;
   return played;
 }
 
-void check_cut_off_trial(TrialResult& trial, const std::stop_token& stop) {
+void check_cut_off_trial(RunRecord& trial, const std::stop_token& stop) {
   constexpr Nanos longest_check = std::chrono::seconds(4),
                   longest_silence = std::chrono::seconds(10);
   if (trial.folder.empty() || trial.results) return;
@@ -89,17 +99,17 @@ void check_cut_off_trial(TrialResult& trial, const std::stop_token& stop) {
                .start_limit = longest_check,
                .time_to_save = Nanos{0}},
               stop);
-  ChildRun checked = finished_run(exit_violation, trial.folder);
+  RunRecord checked = finished_run(exit_violation, trial.folder);
   if (!checked.results) return;
   trial.was_only_slow = was_recording && lacks_only_its_end(*checked.results);
   if (checked.results->exit_code != exit_violation) return;
-  trial.outcome = ChildOutcome::failed;
+  trial.outcome = RunOutcome::failed;
   trial.exit_code = exit_violation;
   trial.results = std::move(checked.results);
 }
 
-ChildRun run_and_store(const Subject& subject, const RunPlan& plan, const fs::path& schedule,
-                       const std::stop_token& stop, Deadline deadline) {
+RunRecord run_and_store(const Subject& subject, const RunPlan& plan, const fs::path& schedule,
+                        const std::stop_token& stop, Deadline deadline) {
   const TestArguments& test = subject.test();
   const std::string job = job_folder(test);
   RunCommand command = command_for(test, plan, schedule);
@@ -113,7 +123,7 @@ ChildRun run_and_store(const Subject& subject, const RunPlan& plan, const fs::pa
                      stop);
 }
 
-fs::path store_trial(const Subject& subject, const TrialResult& trial, const std::string& command,
+fs::path store_trial(const Subject& subject, const RunRecord& trial, const std::string& command,
                      const std::stop_token& stop) {
   const RunDir dir =
       RunDir::create(subject.test().store, job_folder(subject.test()), trial.folder.filename());
@@ -132,12 +142,12 @@ fs::path store_trial(const Subject& subject, const TrialResult& trial, const std
   results.check_command =
       shell_command({std::string(program_name()), "check", dir.path().string()});
   write_file_atomically(dir.file("results.json"), results_to_json(results));
-  if (trial.outcome == ChildOutcome::failed) dir.make_latest();
+  if (trial.outcome == RunOutcome::failed) dir.make_latest();
   launch_clew({.words = {"report", dir.path().string()}, .start_limit = longest_simulation}, stop);
   return folder;
 }
 
-std::string difference_of(const ChildRun& stored, const TrialResult* trial) {
+std::string difference_of(const RunRecord& stored, const RunRecord* trial) {
   const auto again = stored.results ? read_simulation_file(stored.folder) : std::nullopt;
   if (!again) return {};
   const auto first = trial != nullptr ? read_simulation_file(trial->folder) : std::nullopt;
@@ -145,8 +155,8 @@ std::string difference_of(const ChildRun& stored, const TrialResult* trial) {
                                             : again->difference;
 }
 
-bool repeats_failure(const ChildRun& run, const Results& first) {
-  return run.outcome == ChildOutcome::failed && run.results &&
+bool repeats_failure(const RunRecord& run, const Results& first) {
+  return run.outcome == RunOutcome::failed && run.results &&
          stands_for(identity_of(*run.results), identity_of(first));
 }
 

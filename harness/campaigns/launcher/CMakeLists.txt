@@ -1,1 +1,3 @@
-clew_library(clew_campaigns SOURCES launcher.cpp process_tree.cpp run_progress.cpp scratch.cpp USES clew_cli_all)
+clew_library(clew_campaigns
+  SOURCES launcher.cpp process_tree.cpp run_journal.cpp run_progress.cpp scratch.cpp test_identity.cpp
+  USES clew_cli_all)

@@ -37,20 +37,6 @@ void interrupt_child(const Process& child, Nanos time_to_save) {
   }
 }
 
-std::optional<Results> results_of_child(const fs::path& folder) try {
-  if (folder.empty()) return std::nullopt;
-  return results_from_json(read_regular_file(folder / "results.json"));
-} catch (const UsageError&) { return std::nullopt; }  // It did not get that far.
-
-ChildOutcome outcome_by_exit(const ChildRun& run) {
-  const int code = run.exit_code.value_or(exit_internal);
-  if (code == 0) return ChildOutcome::passed;
-  if (code == exit_violation) return ChildOutcome::failed;
-  return (code == exit_environment || code == exit_usage) && !run.results
-             ? ChildOutcome::not_started
-             : ChildOutcome::unknown;
-}
-
 // Without the clauses that name a file in `folder`, which is about to be deleted.
 std::string without_files_in(const std::string& message, const fs::path& folder) {
   std::vector<std::string> clauses = split_by(message, "; ");
@@ -69,12 +55,12 @@ std::string last_line_of(std::string text) {
   return plain(redacted(text.starts_with("clew: ") ? text.substr(6) : text), 400);
 }
 
-std::string describe_unfinished(const ChildRun& run) {
+std::string describe_unfinished(const RunRecord& run) {
   return "had not ended after " + format_duration(run.took) + " of real time" +
          (run.progress.empty() ? "" : ": " + run.progress);
 }
 
-ChildRun launch_clew(const ChildCommand& command, const std::stop_token& stop) {
+RunRecord launch_clew(const ChildCommand& command, const std::stop_token& stop) {
   const CampaignScratch scratch;
   const fs::path errors = scratch.path() / "errors", output = scratch.path() / "output";
   const Fd out(::open(output.c_str(), O_CREAT | O_WRONLY | O_CLOEXEC, 0600));
@@ -84,7 +70,7 @@ ChildRun launch_clew(const ChildCommand& command, const std::stop_token& stop) {
   argv.insert(argv.end(), {"--quiet", "--config=none"});
 
   const fs::path link = scratch.path() / "run";
-  ChildRun run;
+  RunRecord run;
   const auto finds_folder = [&] {
     std::error_code none;
     if (const fs::path target = fs::read_symlink(link, none); !none && !command.store.empty())
@@ -93,7 +79,7 @@ ChildRun launch_clew(const ChildCommand& command, const std::stop_token& stop) {
   };
   const Deadline start = Clock::now();
   Deadline overdue = from_now(command.start_limit), next_listing = start;
-  std::optional<ChildOutcome> cut_short;
+  std::optional<RunOutcome> cut_short;
   const Process child(
       {.argv = argv,
        .env = environment_with({std::string(own_link_variable) + "=" + link.string()}),
@@ -111,8 +97,8 @@ ChildRun launch_clew(const ChildCommand& command, const std::stop_token& stop) {
       for (const fs::path& process : tested_processes(child.pid()))
         run.loaded_code.merge(code_loaded_by(process));
     }
-    if (Clock::now() > overdue) cut_short = ChildOutcome::overdue;
-    if (stop.stop_requested() || Clock::now() > command.deadline) cut_short = ChildOutcome::stopped;
+    if (Clock::now() > overdue) cut_short = RunOutcome::overdue;
+    if (stop.stop_requested() || Clock::now() > command.deadline) cut_short = RunOutcome::stopped;
   }
   if (cut_short) {
     if (!command.store.empty()) run.progress = progress_of_run(run.folder);
@@ -121,26 +107,28 @@ ChildRun launch_clew(const ChildCommand& command, const std::stop_token& stop) {
 
   run.took = Clock::now() - start;
   run.was_cut_short = cut_short.has_value();
-  run.exit_code = child.exit_code();
+  run.was_killed = !child.exit_code();
+  run.exit_code = child.exit_code().value_or(exit_internal);
   finds_folder();
-  run.results = results_of_child(run.folder);
+  RunRecord ended = finished_run(run.exit_code, run.folder);
+  run.results = std::move(ended.results);
+  // A signal that went to it alone has not stopped the campaign.
+  run.outcome = ended.outcome == RunOutcome::stopped ? RunOutcome::unknown : ended.outcome;
   run.output = read_file(output);
   const std::string ending = child.status().ending;
-  run.message = run.exit_code ? last_line_of(read_file(errors))
-                              : "it was " + (ending.empty() ? "killed" : ending);
-  run.outcome = outcome_by_exit(run);
-  if (stop.stop_requested() && run.outcome != ChildOutcome::passed)
-    cut_short = ChildOutcome::stopped;
-  if (cut_short && run.outcome != ChildOutcome::failed) run.outcome = *cut_short;
+  run.message = run.was_killed ? "it was " + (ending.empty() ? "killed" : ending)
+                               : last_line_of(read_file(errors));
+  if (stop.stop_requested() && run.outcome != RunOutcome::passed) cut_short = RunOutcome::stopped;
+  if (cut_short && run.outcome != RunOutcome::failed) run.outcome = *cut_short;
   return run;
 }
 
-ChildRun launch_trial(ChildCommand command, const fs::path& scratch, const std::stop_token& stop) {
+RunRecord launch_trial(ChildCommand command, const fs::path& scratch, const std::stop_token& stop) {
   const fs::path store = scratch / "store";
   command.words.insert(command.words.begin(), "__trial");
   command.words.insert(command.words.end(), {"--store=" + store.string(), "--ci=none"});
   command.store = store;
-  ChildRun run = launch_clew(command, stop);
+  RunRecord run = launch_clew(command, stop);
   run.message = without_files_in(run.message, store);
   return run;
 }
@@ -150,20 +138,6 @@ ChildCommand simulation_limits(Deadline deadline) {
           .limit = longest_simulation,
           .deadline = deadline,
           .time_to_save = Nanos{0}};
-}
-
-ChildRun finished_run(int exit_code, const fs::path& folder) {
-  ChildRun run = finished_run(exit_code, results_of_child(folder));
-  run.folder = folder;
-  return run;
-}
-
-ChildRun finished_run(int exit_code, std::optional<Results> results) {
-  ChildRun run{.exit_code = exit_code,
-               .results = std::move(results),
-               .message = "it exited with " + std::to_string(exit_code)};
-  run.outcome = is_interrupt(exit_code) ? ChildOutcome::stopped : outcome_by_exit(run);
-  return run;
 }
 
 std::uint64_t derived_seed(std::uint64_t seed, const std::string& name) {

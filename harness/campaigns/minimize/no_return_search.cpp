@@ -30,9 +30,7 @@ class Continuer {
     if (!run.test.schedule.empty()) command_.set("schedule", absolute(folder / "schedule.toml"));
   }
 
-  // Nothing if the run was stopped.
-  std::optional<bool> still_fails(const std::optional<Reseed>& reseed,
-                                  const std::stop_token& stop) const {
+  RunRecord launch(const std::optional<Reseed>& reseed, const std::stop_token& stop) const {
     ChildCommand child = simulation_limits(deadline_);
     if (reseed)
       child.words = {"--reseed",
@@ -42,8 +40,12 @@ class Continuer {
                      std::to_string(reseed->end.count()),
                      reseed->ends_faults ? "1" : "0"};
     child.words = command_.arguments(child.words);
-    const Trial trial =
-        judge_trial({}, launch_trial(child, CampaignScratch().path(), stop), run_.results);
+    return launch_trial(child, CampaignScratch().path(), stop);
+  }
+
+  // Nothing if it was stopped.
+  std::optional<bool> still_fails(const RunRecord& again) const {
+    const Trial trial = judge_trial({}, again, run_.results);
     if (trial.outcome == Trial::Outcome::stopped) return std::nullopt;
     return trial.is_hit() &&
            std::chrono::abs(trial.failure.symptom - run_.first.symptom) <= longest_shift;
@@ -79,22 +81,25 @@ std::optional<NoReturn> find_no_return(RunLoop& loop, const RecordedFailure& run
   if (!record || symptom <= Nanos{0}) return std::nullopt;
   const Continuer continuer(run, folder, loop.end_of_budget());
   const std::stop_token stop = loop.stop();
-  if (continuer.still_fails(std::nullopt, stop) != true) return std::nullopt;
+  if (continuer.still_fails(continuer.launch(std::nullopt, stop)) != true) return std::nullopt;
   NoReturn found{symptom};
   std::uint64_t seeds = 0;
   const auto continue_runs = [&](const std::function<std::optional<Nanos>(std::uint64_t)>& next) {
     std::uint64_t begun = 0;
-    loop.run({.jobs = jobs, .end = loop.end_of_budget()}, [&](RunLoop::Lock& lock) {
-      const std::optional<Nanos> moment = next(begun++);
-      if (!moment) return RunLoop::Next::end;
+    bool has_stopped = false;
+    loop.run({.jobs = jobs, .end = loop.end_of_budget()}, [&]() -> std::optional<RunLoop::Turn> {
+      const std::optional<Nanos> moment = has_stopped ? std::nullopt : next(begun);
+      if (!moment) return std::nullopt;
+      ++begun;
       const Reseed reseed{record->zero, *moment,
                           derived_seed(run.info.seed, "continuation " + std::to_string(seeds++)),
                           record->end + longest_shift, found.ends_faults};
-      lock.unlock();
-      const std::optional<bool> has_failed = continuer.still_fails(reseed, stop);
-      lock.lock();
-      if (has_failed) found.add(*moment, *has_failed);
-      return has_failed ? RunLoop::Next::turn : RunLoop::Next::end;
+      return RunLoop::Turn{[&, reseed] { return continuer.launch(reseed, stop); },
+                           [&, moment](const RunRecord& again) {
+                             const std::optional<bool> has_failed = continuer.still_fails(again);
+                             if (has_failed) found.add(*moment, *has_failed);
+                             has_stopped |= !has_failed;
+                           }};
     });
   };
   // If most seeds fail from the start, the faults leave little to chance. The question is then from

@@ -69,7 +69,7 @@ PlanOptions options_in_force(const RecordedFailure& run, const fs::path& folder)
     options["initial-settings"] = join(run.info.server_settings, " ");
   if (!had_settings_redrawn(folder, run.info)) options["server-settings"] = "default";
   for (const auto& [name, option] : check_options())
-    if (std::ranges::count(run.results.findings, name, &RunFinding::checker) > 0)
+    if (std::ranges::count(run.results.findings, name, &RuledFinding::checker) > 0)
       options[name] = "on";
   return options;
 }

@@ -28,11 +28,11 @@ struct Trial {
 };
 
 FailedPlan failure_of(const RunPlan& plan, const Results& results);
-Trial judge_trial(const RunPlan& plan, const ChildRun& run, const Results& wanted);
+Trial judge_trial(const RunPlan& plan, const RunRecord& run, const Results& wanted);
 
 // Runs `plan` with its files in `scratch`. `limits` lacks the store, and the words of the plan.
-ChildRun launch_plan(const TestArguments& test, const RunPlan& plan,
-                     const std::filesystem::path& scratch, ChildCommand limits,
-                     const std::stop_token& stop);
+RunRecord launch_plan(const TestArguments& test, const RunPlan& plan,
+                      const std::filesystem::path& scratch, ChildCommand limits,
+                      const std::stop_token& stop);
 
 }  // namespace clew

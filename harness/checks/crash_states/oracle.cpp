@@ -69,16 +69,14 @@ struct CrashStatesOracle final : EvidenceOracle, Check {
   std::string_view headline(const Verdict& /*invalid*/) const override {
     return "A SERVER CANNOT RESTART AFTER A CRASH";
   }
+  std::string_view setting() const override {
+    return "in a copy of that node, with what a crash would have left on its disk";
+  }
   bool fails_if_writes_are_lost() const override { return true; }
   const char* claim() const override { return claim_name::health; }
   // A node that had acknowledged nothing has lost nothing.
-  const char* refuted_claim(const Verdict& invalid) const override {
-    const auto is_of_empty_node = [](const Symptom& it) {
-      return it.onset.diagnosis == empty_node_diagnosis;
-    };
-    return !invalid.symptoms.empty() && std::ranges::all_of(invalid.symptoms, is_of_empty_node)
-               ? claim()
-               : claim_name::recovery;
+  const char* refuted_claim(const RuledFinding& finding) const override {
+    return finding.signature.diagnosis == empty_node_diagnosis ? claim() : claim_name::recovery;
   }
   std::optional<CheckOption> option() const override {
     return {{.help = "check that the servers could restart after a crash, by starting copies of "

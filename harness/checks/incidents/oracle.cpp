@@ -19,14 +19,16 @@ constexpr const char* child_crash_anomaly = "child-crashed";
 
 // Whether an oracle for that claim has not passed, for this node or for the whole cluster.
 bool is_reported_under(std::string_view claim, const std::string& node, const RunEvidence& run) {
-  const auto concerns = [&](const Onset& onset) {
-    return node.empty() || onset.node.empty() || onset.node == node;
+  const auto concerns = [&](const std::string& checker, const std::string& other) {
+    return oracle_named(checker)->claim() == claim &&
+           (node.empty() || other.empty() || other == node);
   };
-  return std::ranges::any_of(run.verdicts, [&](const Verdict& verdict) {
-    return verdict.outcome != Outcome::valid && oracle_named(verdict.checker)->claim() == claim &&
-           (concerns(verdict.onset.value_or(Onset{})) ||
-            std::ranges::any_of(verdict.symptoms, concerns, &Symptom::onset));
-  });
+  return std::ranges::any_of(run.findings,
+                             [&](const auto& it) { return concerns(it.checker, it.node); }) ||
+         std::ranges::any_of(run.verdicts, [&](const Verdict& it) {
+           return it.outcome != Outcome::valid &&
+                  concerns(it.checker, it.onset.value_or(Onset{}).node);
+         });
 }
 
 // Then the panic stands for it, and one waiver covers both.

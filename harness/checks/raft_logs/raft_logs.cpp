@@ -167,8 +167,8 @@ struct RaftLogsOracle final : EvidenceOracle, Check {
   }
   bool fails_if_writes_are_lost() const override { return true; }
   const char* claim() const override { return claim_name::health; }
-  const char* refuted_claim(const Verdict& invalid) const override {
-    return invalid.anomaly == "log-mismatch" ? claim_name::convergence : claim_name::one_leader;
+  const char* refuted_claim(const RuledFinding& finding) const override {
+    return finding.anomaly == "log-mismatch" ? claim_name::convergence : claim_name::one_leader;
   }
 
   std::unique_ptr<Probe> probe(LiveRun& run) const override {

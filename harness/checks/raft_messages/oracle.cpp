@@ -54,11 +54,11 @@ struct RaftMessagesOracle final : EvidenceOracle, Check {
   }
   bool fails_if_writes_are_lost() const override { return true; }
   const char* claim() const override { return claim_name::health; }
-  const char* refuted_claim(const Verdict& invalid) const override {
+  const char* refuted_claim(const RuledFinding& finding) const override {
     if (contains({"double-vote", "two-leaders", "election-without-majority", "term-regression"},
-                 invalid.anomaly))
+                 finding.anomaly))
       return claim_name::one_leader;
-    if (contains({"log-mismatch", "commit-beyond-ack"}, invalid.anomaly))
+    if (contains({"log-mismatch", "commit-beyond-ack"}, finding.anomaly))
       return claim_name::convergence;
     return claim_name::durability;  // The other rules keep a committed entry from being lost.
   }

@@ -17,15 +17,6 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// A program that the TOML file names is a server, wherever it is installed.
-bool is_platform_file(const fs::path& file, const std::string& description) {
-  constexpr std::array folders{"/bin", "/etc", "/lib", "/lib64", "/sbin", "/usr"};
-  const auto holds_it = [&](const char* folder) { return is_at_or_below(file.native(), folder); };
-  return std::ranges::any_of(folders, holds_it) && !holds_it("/usr/local") &&
-         description.find(file.native()) == description.npos &&
-         description.find('"' + file.filename().native() + '"') == description.npos;
-}
-
 // Where a file that the first run has read is now.
 std::string present_path(const std::string& file, const SimulationRecord& first,
                          const GuestView& view, const fs::path& old_project,
@@ -76,6 +67,14 @@ void print_changes(const char* heading, std::vector<std::string> changes, const 
 }
 
 }  // namespace
+
+bool is_platform_file(const fs::path& file, const std::string& description) {
+  constexpr std::array folders{"/bin", "/etc", "/lib", "/lib64", "/sbin", "/usr"};
+  const auto holds_it = [&](const char* folder) { return is_at_or_below(file.native(), folder); };
+  return std::ranges::any_of(folders, holds_it) && !holds_it("/usr/local") &&
+         description.find(file.native()) == description.npos &&
+         description.find('"' + file.filename().native() + '"') == description.npos;
+}
 
 ChangedInputs changed_inputs(const TestArguments& test, const fs::path& folder,
                              const Voice& voice) {

@@ -29,4 +29,7 @@ ChangedInputs changed_inputs(const TestArguments& test, const std::filesystem::p
 void print_changed_inputs(const ChangedInputs& changed, const Voice& voice);  // To stderr.
 Value changed_inputs_value(const ChangedInputs& changed);
 
+// A program that the TOML file names is a server, wherever it is installed.
+bool is_platform_file(const std::filesystem::path& file, const std::string& description);
+
 }  // namespace clew

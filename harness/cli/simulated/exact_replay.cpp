@@ -86,7 +86,7 @@ void repeat_simulated_run(TestArguments& test, const RunInfo& run, const fs::pat
   }
 }
 
-std::string compare_replay(const fs::path& folder, const FinishedRun& replay) {
+std::string compare_replay(const fs::path& folder, const RunRecord& replay) {
   const std::optional<SimulationRecord> first = read_simulation_file(folder);
   if (!first) return {};
   const std::optional<SimulationRecord> again = read_simulation_file(replay.folder);

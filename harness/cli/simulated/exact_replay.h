@@ -19,7 +19,7 @@ void repeat_simulated_run(TestArguments& test, const RunInfo& run,
 inline constexpr const char* identical_trace = "identical";
 
 // That, or where `replay` first differs. Empty if the run in `folder` was not simulated.
-std::string compare_replay(const std::filesystem::path& folder, const FinishedRun& replay);
+std::string compare_replay(const std::filesystem::path& folder, const RunRecord& replay);
 
 // Repeats the run up to `time` of its history, and leaves the servers' data and core files in a
 // folder inside its own. Prints where, and returns the exit code.

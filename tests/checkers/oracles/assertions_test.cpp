@@ -4,6 +4,7 @@
 
 #include "checkers/oracles/oracle.h"
 #include "harness/store/node_files.h"
+#include "tests/support/ruled.h"
 #include "tests/support/temporary_folder.h"
 
 namespace clew {
@@ -30,9 +31,7 @@ class SdkAssertionFiles : public ::testing::Test {
     std::filesystem::create_directories(folder);
     std::ofstream(folder / ("assertions-" + std::to_string(start) + ".jsonl")) << text;
   }
-  Verdict verdict() const {
-    return oracle_named("assertions")->check({}, run_).value_or(Verdict{.reason = "no verdict"});
-  }
+  VerdictWithFindings verdict() const { return checked(*oracle_named("assertions"), {}, run_); }
 
   TemporaryFolder folder_;
   RunEvidence run_{.nodes = {"n1", "n2"},
@@ -54,10 +53,10 @@ TEST_F(SdkAssertionFiles, AFailureBeforeARestartCounts) {
 
 TEST_F(SdkAssertionFiles, EachFailedAssertionIsWaivedByItself) {
   plant("n1", line("always", true, "no gap", "false") + line("always", true, "one vote", "false"));
-  const std::vector<Symptom> symptoms = verdict().symptoms;
+  const std::vector<RuledFinding> symptoms = verdict().findings;
   ASSERT_EQ(symptoms.size(), 2U);
-  EXPECT_EQ(symptoms[0].text, "no gap");
-  EXPECT_EQ(symptoms[1].text, "one vote");
+  EXPECT_EQ(symptoms[0].signature.text, "no gap");
+  EXPECT_EQ(symptoms[1].signature.text, "one vote");
 }
 
 TEST_F(SdkAssertionFiles, OptionalAssertionsFailOnlyWhenHit) {

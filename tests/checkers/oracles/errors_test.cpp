@@ -91,7 +91,7 @@ class Errors : public ::testing::Test {
 TEST_F(Errors, ALastingShareIsOneFindingThatQuotesTheError) {
   const Verdict verdict = check(45, fails_most).value();
   EXPECT_EQ(verdict.outcome, Outcome::invalid);
-  ASSERT_EQ(verdict.symptoms.size(), 1U);
+  EXPECT_EQ(verdict.reason.find(" undeclared error"), verdict.reason.rfind(" undeclared error"));
   EXPECT_EQ(verdict.anomaly, "lasting-errors");
   EXPECT_NE(verdict.reason.find(" requests got an undeclared error"), std::string::npos);
   EXPECT_NE(verdict.reason.find("'HTTP 500: oops'"), std::string::npos) << verdict.reason;

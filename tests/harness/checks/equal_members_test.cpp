@@ -48,10 +48,10 @@ TEST(EqualMembers, AWaiverOfOneGroupHidesNoOther) {
       for (const char* what : {"n1=a", "n2=b"})
         run.members.emplace_back(seen(9, what, 30, true)).group = std::to_string(group);
     run.waivers.issues = {{.fingerprint = "*@1"}};
-    return oracle_named("members")->check({}, run).value_or(Verdict{});
+    return checked(*oracle_named("members"), {}, run);
   };
-  ASSERT_EQ(verdict_with(2).symptoms.size(), 2U);
-  EXPECT_EQ(verdict_with(2).symptoms.front().onset.group, "2") << "what is waived comes last";
+  ASSERT_EQ(verdict_with(2).findings.size(), 2U);
+  EXPECT_EQ(verdict_with(2).findings.front().group, "2") << "what is waived comes last";
   EXPECT_TRUE(verdict_with(2).cause.empty());
   EXPECT_FALSE(verdict_with(most_differing_groups).cause.empty());
 }

@@ -132,8 +132,9 @@ TEST(ServerHealth, AFileAddsItsOwnForms) {
   EXPECT_EQ(unread.outcome, Outcome::valid);
   ASSERT_EQ(unread.tolerated.size(), 1U);
   EXPECT_EQ(unread.tolerated[0].rule, "stack-trace");
-  EXPECT_EQ(verdict_with({.uncaught = {R"(worker \d+ has died)"}}, died).symptoms.at(0).text,
-            "in Log.java:7 in kv.Log.apply: kv.LogGap: 17");
+  EXPECT_EQ(
+      verdict_with({.uncaught = {R"(worker \d+ has died)"}}, died).findings.at(0).signature.text,
+      "in Log.java:7 in kv.Log.apply: kv.LogGap: 17");
   EXPECT_EQ(verdict_with({.uncaught = {"has died"}}, "worker 7 has died\nserving").outcome,
             Outcome::invalid);
   EXPECT_TRUE(verdict_with({.caught = {"has died"}}, died).tolerated.empty());
@@ -176,7 +177,7 @@ TEST(ServerHealth, ARuntimeErrorIsNamedWithItsSite) {
   const auto text_of = [](const std::string& log) {
     testing::LoggedAlarms health(runtime_alarms());
     for (const std::string& line : split_by(log, "\n")) health.hear("n1", line);
-    return text_pattern(health.verdict({}).symptoms.at(0).text);
+    return text_pattern(health.verdict({}).findings.at(0).signature.text);
   };
   const std::string nil = "panic: runtime error: invalid memory address";
   const std::string in_go =
@@ -205,7 +206,7 @@ TEST(ServerHealth, ABannerIsToldApartByWhatFollowsIt) {
     testing::LoggedAlarms health(
         std::vector<Alarm>{{.text = "BUG REPORT", .anomaly = "says-broken"}});
     for (const std::string& line : split_by(log, "\n")) health.hear("n1", line);
-    return health.verdict({}).symptoms.at(0).text;
+    return health.verdict({}).findings.at(0).signature.text;
   };
   const std::string crash = text_of(
       "BUG REPORT begins\nkv(on_signal+0x1)[0x1]\n/lib/libc.so.6(+0x3)[0x2]\n"

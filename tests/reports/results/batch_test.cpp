@@ -22,13 +22,13 @@ bool has(const std::string& text, const std::string& what) {
 }
 
 BatchRun run_of(const Results& results, std::size_t number) {
-  BatchRun run{.number = number,
-               .title = job_title(results),
-               .job = job_name(results),
-               .seed = 40 + number,
-               .exit_code = results.exit_code,
-               .folder = "store/job/2026 & more",
-               .results = results};
+  BatchRun run{finished_run(results.exit_code, results),
+               number,
+               1,
+               job_title(results),
+               job_name(results),
+               40 + number};
+  run.folder = "store/job/2026 & more";
   for (const std::string& fingerprint : fingerprints(results))
     run.failures.push_back({.fingerprint = fingerprint});
   return run;
@@ -42,11 +42,11 @@ Batch everything() {
     batch.runs.push_back(run_of(results, batch.runs.size() + 1));
     batch.runs.back().repetition = ++repetitions[batch.runs.back().title];
   }
-  batch.runs.push_back({.number = 99,
-                        .title = "etcd lock",
-                        .job = "etcd.lock",
-                        .exit_code = 4,
-                        .trouble = "no <such> thing\n::error::x"});
+  batch.runs.push_back({{.exit_code = 4, .message = "no <such> thing\n::error::x"},
+                        99,
+                        1,
+                        "etcd lock",
+                        "etcd.lock"});
   batch.planned = batch.runs.size() + 2;
   batch.exit_code = 1;
   return batch;

@@ -7,6 +7,7 @@
 #include "reports/reporter.h"
 #include "reports/results/exam.h"
 #include "reports/results/headline.h"
+#include "tests/support/findings.h"
 #include "tests/support/sample_results.h"
 
 namespace clew {
@@ -220,8 +221,7 @@ TEST_F(RunClaims, EachCheckThatDoesNotPassReachesTheExitCode) {
 
 TEST_F(RunClaims, AWaivedClaimIsNotHeldAndTheHeadlineSaysSo) {
   run_.known_issues = {{.fingerprint = "*:panicked:*", .reason = "DB-1"}};
-  run_.verdicts.push_back(
-      {.checker = "server-health", .outcome = Outcome::invalid, .symptoms = {{"panicked"}}});
+  testing::add_finding(run_, {.checker = "server-health", .anomaly = "panicked"});
   EXPECT_EQ(claim("server-health").status, ClaimStatus::waived);
   EXPECT_EQ(headline(run_).words, "KNOWN ISSUES ONLY");
   run_.verdicts.back().cause = {"unexplained-stop", "another server stopped"};

@@ -6,7 +6,7 @@
 #include "harness/defaults.h"
 #include "reports/reporter.h"
 #include "reports/results/causes.h"
-#include "reports/results/finding_summary.h"
+#include "reports/results/defects.h"
 #include "reports/results/fingerprint.h"
 #include "reports/results/waivers.h"
 
@@ -253,7 +253,7 @@ TEST_F(Diagnosis, TwoPrimariesAreASplitBrainWhereStandbysRefuseEverything) {
   EXPECT_EQ(check(), "split-brain");
   EXPECT_EQ(lost().lost, 4U);
   const Results stored = results_from_json(results_to_json(results()));
-  const FindingSummary finding = leading_findings(stored).at(0);
+  const RuledFinding finding = leading_findings(stored).at(0);
   const SplitBrain split = finding.split_brain.value();
   EXPECT_EQ(split.loser.nodes, std::vector<std::string>{"n1"});
   EXPECT_EQ(split.winner.nodes, std::vector<std::string>{"n2"});
@@ -322,7 +322,7 @@ TEST_F(Diagnosis, AWriteThatMayOnlyBeLateIsNotCalledLost) {
 TEST_F(Diagnosis, ASentenceThatDatesTheRequestAlsoDatesTheResponse) {
   old_value_is_read();
   check();
-  const FindingSummary finding = leading_findings(results()).at(0);
+  const RuledFinding finding = leading_findings(results()).at(0);
   EXPECT_TRUE(finding.headline.starts_with("Stale read on n3 at 0.025 s"));
   EXPECT_TRUE(finding.sentence.ends_with("The wrong response came at 0.025 s."));
 }

@@ -150,10 +150,11 @@ TEST(Findings, AStallHasTheFaultThatFollowsTheLastSuccess) {
   Results results = found_between(
       2, 2, {fault_on_n2("kill#1", "kill", 2, 70), fault_on_n2("pause#1", "pause", 30, 40)});
   results.faults[0].applied += std::chrono::milliseconds(21);
-  EXPECT_TRUE(leading_findings(results).at(0).faults().empty()) << "it is too late for an election";
+  EXPECT_TRUE(faults_of(results, leading_findings(results).at(0)).empty())
+      << "it is too late for an election";
   results.verdicts[0].checker = "progress";
   results.verdicts[0].anomaly = "no-progress";
-  const FindingSummary stall = leading_findings(results).at(0);
+  const RuledFinding stall = leading_findings(results).at(0);
   EXPECT_EQ(stall.headline, "No progress at 2.000 s, during kill n2 (2.0–70.0 s)");
   EXPECT_EQ(chronology(results, stall).back().at, results.faults[0].applied);
 }
@@ -161,7 +162,7 @@ TEST(Findings, AStallHasTheFaultThatFollowsTheLastSuccess) {
 TEST(Findings, NoReportLeadsWithAWaivedFinding) {
   Results results = samples::invalid();
   results.known_issues = {{.fingerprint = "*:stale-read:*", .reason = "known"}};
-  const FindingSummary first = leading_findings(results).at(0);
+  const RuledFinding first = leading_findings(results).at(0);
   EXPECT_EQ(first.key, "k20");
   const auto junit = ReporterRegistry::instance().find("report", "junit").make(Options{});
   EXPECT_NE(junit->render(results).find("message=\"" + first.headline), std::string::npos);
@@ -196,7 +197,7 @@ TEST(Findings, ANodeThatNeverRejoinsHasNoTimeOfRecovery) {
 TEST(Findings, TwoStepsThatComeToTheSameFaultAreNamedOnce) {
   const Results results = found_between(
       10, 14, {fault_on_n2("pair#1/a", "pause", 11, 12), fault_on_n2("pair#1/b", "pause", 11, 13)});
-  const FindingSummary finding = leading_findings(results).at(0);
+  const RuledFinding finding = leading_findings(results).at(0);
   EXPECT_EQ(finding.headline, "Two leaders at 14.000 s, after pause n2 (11.0–13.0 s)");
   const std::vector<WindowLine> lines = chronology(results, finding);
   ASSERT_EQ(lines.size(), 3U);
@@ -204,7 +205,7 @@ TEST(Findings, TwoStepsThatComeToTheSameFaultAreNamedOnce) {
 }
 
 TEST(Findings, TheElectionThatIsTheSymptomIsInTheWindow) {
-  RunFinding finding{.at = seconds(14), .node = "n2", .window = {seconds(10), seconds(14)}};
+  RuledFinding finding{.at = seconds(14), .node = "n2", .window = {seconds(10), seconds(14)}};
   add_surroundings(finding, {}, {{seconds(14) + Nanos(2000), "election", "n2", 5}});
   EXPECT_EQ(finding.window.events.size(), 1U);
 }

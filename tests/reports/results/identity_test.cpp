@@ -5,8 +5,9 @@
 #include "reports/exploration/exploration.h"
 #include "reports/results/causes.h"
 #include "reports/results/circumstances.h"
-#include "reports/results/later_failures.h"
+#include "reports/results/defects.h"
 #include "reports/results/waivers.h"
+#include "tests/support/findings.h"
 
 namespace clew {
 namespace {
@@ -32,12 +33,19 @@ Results failing_with(const std::vector<Seen>& all) {
     Verdict verdict{.checker = seen.checker, .outcome = Outcome::invalid, .anomaly = seen.anomaly};
     if (seen.checker == "linearizable")
       verdict.counterexamples.emplace_back().anomaly = seen.anomaly;
-    if (!seen.text.empty())
-      verdict.symptoms.push_back({seen.anomaly, seen.text, "", {.first_symptom = at}});
     results.verdicts.push_back(verdict);
-    results.findings.push_back(
-        {.checker = seen.checker, .anomaly = seen.anomaly, .diagnosis = seen.diagnosis, .at = at});
+    results.findings.push_back({.checker = seen.checker,
+                                .anomaly = seen.anomaly,
+                                .diagnosis = seen.diagnosis,
+                                .at = at,
+                                .check = results.findings.size(),
+                                .signature = {.text = seen.text}});
   }
+  return testing::ruled(results);
+}
+
+Results waiving(const std::vector<KnownIssue>& issues, Results results) {
+  waive(results, results.known_issues = issues);
   return results;
 }
 
@@ -93,7 +101,8 @@ TEST(SameFailure, TheServersWordsTellPanicsApart) {
 
 TEST(SameFailure, ACrashBeforeTheLoadIsNamedAfterItsReportToo) {
   Results results = failing_with({{"crashes", "crashed", "bad CRC; SIGABRT"}, panic("bad CRC")});
-  results.verdicts[1].symptoms[0].onset.first_symptom = never;
+  results.findings[1].at = never;
+  rule_findings(results);
   EXPECT_EQ(identity_of(results).name, "panicked: bad CRC");
   EXPECT_TRUE(later_failures(results).empty());
 }
@@ -105,15 +114,15 @@ TEST(SameFailure, WrongDataMayShowInAnyCheckFirst) {
 }
 
 TEST(SameFailure, AWaivedViolationDoesNotNameTheRun) {
-  Results results = failing_with({panic("known"), stall});
-  results.known_issues.push_back({.fingerprint = "*", .text = "known"});
+  const Results results =
+      waiving({{.fingerprint = "*", .text = "known"}}, failing_with({panic("known"), stall}));
   EXPECT_EQ(identity_of(results).name, "no-rejoin");
 }
 
 TEST(Waivers, OnlyAMissingDiagnosisIsWorthAWholeRun) {
-  const auto is_worth = [](Results results) {
-    results.known_issues = {{.fingerprint = "*", .diagnosis = "stale-read"}};
-    return may_be_waived_in_full(results);
+  const auto is_worth = [](const Results& results) {
+    return may_be_waived_in_full(
+        waiving({{.fingerprint = "*", .diagnosis = "stale-read"}}, results));
   };
   EXPECT_TRUE(is_worth(failing_with({missed})));
   EXPECT_FALSE(is_worth(failing_with({lost})));
@@ -125,8 +134,80 @@ using Names = std::vector<std::string>;
 
 Names later_names(const Results& results) {
   Names names;
-  for (const Results& it : later_failures(results)) names.push_back(identity_of(it).name);
+  for (const Results& it : later_failures(testing::ruled(results)))
+    names.push_back(identity_of(it).name);
   return names;
+}
+
+Names defects_of(const Results& results) {
+  Names names;
+  for (const RuledFinding& it : leading_findings(testing::ruled(results)))
+    names.push_back(defect_sentence(it).substr(0, 18));
+  return names;
+}
+
+TEST(Defects, WrongDataAndTheStallsAfterItAreOneAndEachCrashIsAnother) {
+  const Results results =
+      failing_with({old_revision, lost, stall, panic("bad CRC"), panic("no log")});
+  const std::vector<RuledFinding> leading = leading_findings(results);
+  ASSERT_EQ(leading.size(), 3U);
+  EXPECT_EQ(leading[0].name, "lost write");
+  EXPECT_EQ(other_symptoms(results, leading[0]).size(), 2U);
+  EXPECT_EQ(defect_sentence(leading[2]), "Panicked: no log.");
+  EXPECT_EQ(leading_findings(results_from_json(results_to_json(results))).size(), 3U);
+}
+
+TEST(Defects, AFailedStartWithTheWordsOfACopyStandsForBoth) {
+  const Seen copy{"crash-states", "cannot-restart",
+                  "cannot load /a/1.key: cut short; exited with 1"};
+  Seen real{"incidents", "exited", "cannot load /b/2.key: cut short; exited with 1"};
+  EXPECT_EQ(defects_of(failing_with({copy, real, stall})), Names{"Exited: cannot loa"});
+  real.text = "no quorum file; exited with 1";
+  EXPECT_EQ(defects_of(failing_with({copy, real, stall})).size(), 2U);
+}
+
+TEST(Defects, AWaivedCrashHidesNoStall) {
+  const Results results =
+      waiving({{.fingerprint = "*", .text = "known"}}, failing_with({panic("known"), stall}));
+  ASSERT_EQ(leading_findings(results).size(), 2U);
+  EXPECT_EQ(leading_findings(results).front().anomaly, "no-rejoin");
+}
+
+TEST(SameFailure, ACodeFarIntoTheMessageTellsCrashesApart) {
+  const auto with = [](const char* code) {
+    return panic(std::string("in main.c: the library has stopped for good, code ") + code);
+  };
+  EXPECT_TRUE(are_alike({with("7")}, {with("7")}));
+  EXPECT_FALSE(are_alike({with("7")}, {with("12")}));
+}
+
+TEST(RulingOfHistories, LostWritesAreUnknownAfterLyingFsyncsOnAMajorityExceptInAControl) {
+  const auto violations_after = [](const char* id, Value::List nodes, int power_lost) {
+    Results results = failing_with({lost});
+    results.nodes = {"n1", "n2", "n3"};
+    results.findings[0].at = std::chrono::seconds(5);
+    const Value hit = Value::object({{"nodes", std::move(nodes)}});
+    const Nanos loss = std::chrono::seconds(power_lost);
+    results.faults = {{.id = id,
+                       .fault = "disk",
+                       .kind = "lying-fsync",
+                       .applied = Nanos{1},
+                       .hit = hit,
+                       .verified = true},
+                      {.id = "power",
+                       .fault = "power-loss",
+                       .applied = loss,
+                       .healed = loss,
+                       .hit = hit,
+                       .verified = true}};
+    rule_findings(results);
+    EXPECT_EQ(results.findings.empty(), results.verdicts[0].cause.is("after-corruption"));
+    return results.findings.size();
+  };
+  EXPECT_EQ(violations_after("lie", {"n1", "n2"}, 2), 0U);
+  EXPECT_EQ(violations_after("control", {"n1", "n2"}, 2), 1U);
+  EXPECT_EQ(violations_after("lie", {"n1"}, 2), 1U);
+  EXPECT_EQ(violations_after("lie", {"n1", "n2"}, 9), 1U);
 }
 
 TEST(LaterFailures, AreOtherCrashesAndWrongDataButNoStalls) {
@@ -144,12 +225,9 @@ TEST(LaterFailures, AreOtherCrashesAndWrongDataButNoStalls) {
 TEST(LaterFailures, AreNotTheFurtherSignsOfOneCrash) {
   Results results =
       failing_with({panic("bad CRC"), panic("core dump"), {"crashes", "crashed", "SIGABRT"}});
-  const auto onset = [&](std::size_t index) -> Onset& {
-    return results.verdicts[index].symptoms.front().onset;
-  };
-  onset(1).first_symptom = std::chrono::milliseconds(5);
+  results.findings[1].at = std::chrono::milliseconds(5);
   EXPECT_EQ(later_names(results), Names{});
-  onset(2).node = "n2";
+  results.findings[2].node = "n2";
   EXPECT_EQ(later_names(results), Names{"crashed: SIGABRT"});
 }
 
@@ -158,7 +236,7 @@ TEST(LaterFailures, AStructuredLineIsNamedByItsMessageAndItsPanicIsNoOtherFailur
       failing_with({panic(R"({"level":"panic","ts":"12:01","msg":"lease 7 is gone"})"),
                     panic("panic: lease 8 is gone"), panic("panic: no log")});
   for (std::size_t index = 1; index < results.verdicts.size(); ++index)
-    results.verdicts[index].symptoms.front().onset.first_symptom = index * std::chrono::seconds(20);
+    results.findings[index].at = index * std::chrono::seconds(20);
   EXPECT_EQ(identity_of(results).name, "panicked: lease * is gone");
   EXPECT_EQ(later_names(results), Names{"panicked: panic: no log"});
 }

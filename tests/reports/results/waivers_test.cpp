@@ -6,20 +6,36 @@
 #include "checkers/ruling/verdict_of.h"
 #include "harness/util/excerpt.h"
 #include "harness/util/lasting_pattern.h"
-#include "reports/results/finding_summary.h"
+#include "reports/results/defects.h"
 #include "reports/results/headline.h"
+#include "tests/support/findings.h"
 
 namespace clew {
 namespace {
 
 Results with_two_panics() {
   Results results{.system = "my", .workload = "register", .started = "20261231T010203.000Z"};
-  results.outcome = Outcome::invalid;
-  results.verdicts.push_back({.checker = "server-health",
-                              .outcome = Outcome::invalid,
-                              .symptoms = {{"panicked", "panic: lease * is gone", "n1 said so"},
-                                           {"panicked", "panic: \"queue", "n2 said so"}}});
-  return results;
+  testing::add_finding(results, {.checker = "server-health",
+                                 .anomaly = "panicked",
+                                 .signature = {.text = "panic: lease * is gone"},
+                                 .sentence = "n1 said so"});
+  testing::add_finding(results, {.checker = "server-health",
+                                 .anomaly = "panicked",
+                                 .signature = {.text = "panic: \"queue"},
+                                 .sentence = "n2 said so"});
+  return testing::ruled(results);
+}
+
+bool is_waived_once_stored(Results results, const Observation& seen) {
+  std::vector<RuledFinding> found;
+  verdict_of(*oracle_named("assertions"), seen,
+             {.faults = results.faults, .waivers = {.issues = results.known_issues}}, &found);
+  results.findings.clear();
+  for (RuledFinding& it : found) {
+    it.checker = "server-health";
+    testing::add_finding(results, it);
+  }
+  return is_waived(results_from_json(results_to_json(testing::ruled(results))));
 }
 
 bool waives(const Waivers& waivers, const char* anomaly, const char* text,
@@ -97,9 +113,7 @@ TEST(Waivers, OneForANumberDoesNotHideAnotherInTheSameRun) {
   Observation seen;
   const auto is_waived_after = [&](const char* text) {
     seen.findings.push_back({.anomaly = "panicked", .text = text});
-    results.verdicts = {*verdict_of(*oracle_named("assertions"), seen,
-                                    {.waivers = {.issues = results.known_issues}})};
-    return is_waived(results_from_json(results_to_json(results)));
+    return is_waived_once_stored(results, seen);
   };
   EXPECT_TRUE(is_waived_after("12:00:01 check 7 failed"));
   EXPECT_TRUE(is_waived_after("12:00:09 check 7 failed"));
@@ -145,10 +159,7 @@ TEST(Waivers, OneForARemovedMemberHidesNoOtherPanicWithItsWords) {
     for (const Onset& onset : {Onset{.first_symptom = seconds(6), .node = "n2"},
                                Onset{.first_symptom = seconds(second), .node = node}})
       seen.findings.push_back({.anomaly = "panicked", .onset = onset, .text = "no local ID"});
-    results.verdicts = {
-        *verdict_of(*oracle_named("assertions"), seen,
-                    {.faults = results.faults, .waivers = {.issues = results.known_issues}})};
-    return is_waived(results_from_json(results_to_json(results)));
+    return is_waived_once_stored(results, seen);
   };
   EXPECT_TRUE(is_waived_beside_the_first("n2", 7));
   EXPECT_FALSE(is_waived_beside_the_first("n1", 7));
@@ -184,6 +195,7 @@ TEST(Waivers, KnowWhichCannotBeAboutTheHistory) {
 TEST(Waivers, ARunIsWaivedOnlyWithAllItsFindings) {
   Results results = with_two_panics();
   results.known_issues.push_back({.fingerprint = "*", .reason = "DB-1", .text = "lease"});
+  rule_findings(results);
   EXPECT_FALSE(is_waived(results));
   EXPECT_EQ(waived_sentences(results),
             std::vector<std::string>{"Waived as known (DB-1): n1 said so."});
@@ -193,6 +205,7 @@ TEST(Waivers, ARunIsWaivedOnlyWithAllItsFindings) {
                 "[[known_issue]]", R"(fingerprint = "my:register:-:panicked:-")",
                 R"(text = "panic: \"queue")", R"(reason = "TODO")", "expires = 2027-03-31"}));
   results.known_issues.push_back({.fingerprint = "*", .reason = "DB-2", .text = "queue"});
+  rule_findings(results);
   results.exit_code = 0;
   const Results stored = results_from_json(results_to_json(results));
   EXPECT_TRUE(is_waived(stored));
@@ -201,9 +214,9 @@ TEST(Waivers, ARunIsWaivedOnlyWithAllItsFindings) {
 
 TEST(Waivers, ASuggestedOneQuotesNoCutText) {
   Results results = with_two_panics();
-  for (Verdict& verdict : results.verdicts)
-    for (Symptom& symptom : verdict.symptoms)
-      symptom.text = "cannot load /" + std::string(150, 'x') + "/key.nks.jso...; exited with 1";
+  for (RuledFinding& finding : results.findings)
+    finding.signature.text =
+        "cannot load /" + std::string(150, 'x') + "/key.nks.jso...; exited with 1";
   EXPECT_EQ(suggested_waivers(results).at(2), R"(text = "cannot load*; exited with")");
 }
 
@@ -211,6 +224,7 @@ TEST(Waivers, HideNoCheckThatWasLeftUndecided) {
   Results results = with_two_panics();
   results.known_issues.push_back({.fingerprint = "*", .reason = "DB-1"});
   results.vacuous = {"no write succeeded"};
+  rule_findings(results);
   EXPECT_EQ(fingerprints(results), (std::vector<std::string>{"my:register:-:panicked:-",
                                                              "my:register:-:unknown-vacuous:-"}));
   EXPECT_EQ(headline(results).stands, Standing::unknown);

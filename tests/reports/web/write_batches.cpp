@@ -92,12 +92,15 @@ void write_matrix(const fs::path& store, int night) {
     const std::size_t number = ++matrix.planned;
     const fs::path folder = fs::path("etcd-register") / stamp(night, static_cast<int>(number));
     write_run(store / folder, results);
-    matrix.runs.push_back({.number = number,
-                           .title = "etcd register × " + faults,
-                           .exit_code = failures.empty() ? 0 : 1,
-                           .folder = "/another/machine" / folder,
-                           .results = results,
-                           .failures = failures});
+    matrix.runs.push_back({{.exit_code = failures.empty() ? 0 : 1,
+                            .folder = "/another/machine" / folder,
+                            .results = results},
+                           number,
+                           1,
+                           "etcd register × " + faults,
+                           "",
+                           0,
+                           failures});
   };
   const auto failure = [](const std::string& cause, Novelty novelty, const char* issue = "") {
     return Failure{.fingerprint = "etcd:register:cas-register:" + cause + ":partition",
