@@ -11,6 +11,7 @@ export function counterexamples(model: Model, timeline: Timeline): void {
         const op = model.names.find(Number(finding.dataset.op));
         const calls = model.meta.failures.find((failure) => failure.offending === op)?.calls ?? [op];
         timeline.focusOn(Number(finding.dataset.from), Number(finding.dataset.to), op < 0 ? [] : calls, op);
+        if (finding.dataset.to) model.point(Number(finding.dataset.to));
       });
     });
     finding.append(el('div', { class: 'toolbar screen-only' }, show));
@@ -21,9 +22,7 @@ export function counterexamples(model: Model, timeline: Timeline): void {
     const figure = article.querySelector('figure');
     if (!failure || !figure) return;
     const bar = el('div', { class: 'toolbar screen-only', role: 'group', 'aria-label': `Counterexample ${n + 1}` });
-    bar.append(button('Show in the timeline', 'Its operations, and only their key and clients', () => {
-      void model.apply({ ...nothing, key: failure.key }).then(() => timeline.focusOn(failure.from, failure.to, failure.calls, failure.offending));
-    }));
+    bar.append(button('Show in the timeline', 'Its operations, and only their key and clients', () => void timeline.focusOnFailure(n)));
     const svg = figure.querySelector('svg');
     if (svg) bar.append(button('Download the drawing', 'As SVG', () => download(`counterexample-${n + 1}.svg`, 'image/svg+xml', new XMLSerializer().serializeToString(svg))));
     const calls = button('Copy the calls', 'As JSON', () => void copy(JSON.stringify(table(article), null, 1), calls));

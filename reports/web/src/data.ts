@@ -6,7 +6,9 @@ export type NodeState = 'down' | 'paused' | 'skewed' | '';
 export interface Fault { id: string; kind: number; label: string; does: string; state: NodeState; nodes: string[]; from: number; to: number | null }
 export interface Leader { node: string; term: number; from: number; to: number }
 export interface Overlap { nodes: [string, string]; from: number; to: number }
+// `offending` is the first symptom. If the counterexample lacks it, it is added to `calls` and `misfits`.
 export interface Failure { key: string; offending: number; anomaly: string; from: number; to: number; calls: number[]; misfits: number[] }
+export interface Finding { at: number; title: string }
 // from, to, ok, fail, info, p50, p95, p99, max
 export type Bin = [number, number, number, number, number, number, number, number, number];
 
@@ -57,6 +59,19 @@ function content(name: string): string {
 export function readMeta(): Meta | null {
   const text = content('meta');
   return text === '' ? null : (JSON.parse(text) as Meta);
+}
+
+// Those that the section Findings tells.
+export function readFindings(): Finding[] {
+  return [...document.querySelectorAll<HTMLElement>('.finding')]
+    .filter((finding) => finding.dataset.to)
+    .map((finding) => ({ at: Number(finding.dataset.to), title: finding.firstElementChild?.textContent ?? '' }));
+}
+
+// Whether the table of counterexample n has the operation of that index.
+export function isListed(n: number, index: number): boolean {
+  const cells = document.querySelectorAll(`#bad-${n + 1} [aria-label="Operations of the counterexample"] td:first-child`);
+  return [...cells].some((cell) => cell.textContent === String(index));
 }
 
 interface FromBase64 { fromBase64?(text: string): Uint8Array<ArrayBuffer> }

@@ -21,13 +21,38 @@ export function describe(model: Model, i: number): string[] {
     `${outcomeWords[ops.outcome[i]]}${ops.error[i] > 0 ? ` (${meta.errors[ops.error[i]]})` : ''}`,
     `from ${moment(ops.start[i], 500)}${answered ? ` for ${duration(end - ops.start[i])}` : ', never came back'}`,
     `${model.client(i)}${meta.nodes[ops.node[i]] ? ` on ${meta.nodes[ops.node[i]]}` : ''}, op ${model.names.index(i)}`,
-    model.failing.has(i) ? (model.misfits.has(i) ? 'fits nowhere in its counterexample' : 'part of a counterexample') : '',
+    role(model, i),
   ];
+}
+
+function role(model: Model, i: number): string {
+  if (model.meta.failures.some((failure, n) => failure.offending === i && model.earlierSymptom(n) === i))
+    return 'the first symptom, of which the counterexample shows a later example';
+  if (model.misfits.has(i)) return 'fits nowhere in its counterexample';
+  return model.failing.has(i) ? 'part of a counterexample' : '';
+}
+
+export function selection(model: Model): HTMLElement {
+  const told = el('p', { class: 'selected', role: 'status', 'aria-live': 'polite' });
+  const tell = async (): Promise<void> => {
+    const i = model.selected;
+    told.classList.toggle('pinned', i >= 0);
+    if (i < 0) {
+      told.textContent = 'Click an operation, or walk with the arrow keys, to see it here.';
+      return;
+    }
+    if (model.names.value(i) === undefined) await model.names.load(i);
+    if (model.selected === i) told.textContent = describe(model, i).filter((line) => line !== '').join('; ');
+  };
+  model.listen((change) => {
+    if (change === 'selection') void tell();
+  });
+  void tell();
+  return told;
 }
 
 // The panel beneath the timeline.
 export function details(model: Model): HTMLElement {
-  const told = el('p', { class: 'selected', role: 'status', 'aria-live': 'polite' });
   const link = button('Copy link to this view', 'A link to exactly this', () => void copy(linkTo(model), link));
   const summary = el('p', { class: 'in-view' });
   const table = el('details', { class: 'view-table' }, el('summary', {}, 'Operations in view as a table'));
@@ -35,15 +60,6 @@ export function details(model: Model): HTMLElement {
   table.append(body);
   table.addEventListener('toggle', () => void fillTable(model, table, body));
 
-  const tellSelected = async (): Promise<void> => {
-    const i = model.selected;
-    if (i < 0) {
-      told.textContent = 'Click an operation, or walk with the arrow keys, to see it here.';
-      return;
-    }
-    await model.names.load(i);
-    if (model.selected === i) told.textContent = describe(model, i).filter((line) => line !== '').join('; ');
-  };
   let pending = 0;
   const tellView = (): void => {
     window.clearTimeout(pending);
@@ -53,12 +69,10 @@ export function details(model: Model): HTMLElement {
     }, 150);
   };
   model.listen((change) => {
-    if (change === 'selection') void tellSelected();
     if (change === 'view' || change === 'filter') tellView();
   });
-  void tellSelected();
   tellView();
-  return el('div', { class: 'panel screen-only' }, told, summary, link, table);
+  return el('div', { class: 'panel screen-only' }, summary, link, table);
 }
 
 // Each operation that passes the filter and began in view.

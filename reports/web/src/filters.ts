@@ -22,7 +22,7 @@ export function filters(model: Model): HTMLElement {
     el('datalist', { id }, ...values.slice(0, mostOffered).map((value) => el('option', { value }))),
   ];
   const [key, keys] = typed('filter-keys', meta.keys.filter((one) => one !== ''), 'all');
-  const [client, clients] = typed('filter-clients', meta.lanes.map(([, process, client]) => String(client ?? process)), 'all');
+  const [client, clients] = typed('filter-clients', [...new Set(meta.lanes.map(([, process, client]) => String(client ?? process)))], 'all');
   const text = el('input', { type: 'search', placeholder: 'value, error \u2026', size: 14, autocomplete: 'off', spellcheck: 'false' });
   const reset = button('Show all', 'Takes every filter away', () => void model.apply({ ...nothing }));
 
@@ -38,14 +38,21 @@ export function filters(model: Model): HTMLElement {
     for (const [name, field] of fields) filter[name] = field.value.trim();
     return filter;
   };
+  const apply = async (): Promise<void> => {
+    const filter = read();
+    const isNewKey = filter.key !== '' && filter.key !== model.filter.key;
+    await model.apply(filter);
+    // A reader who has zoomed in on some of the key's operations wants to stay there.
+    if (isNewKey && (model.isWhole() || !model.showsAMatch())) model.lookAtMatches();
+  };
   let pending = 0;
   form.addEventListener('input', () => {
     window.clearTimeout(pending);
-    pending = window.setTimeout(() => void model.apply(read()), 200);
+    pending = window.setTimeout(() => void apply(), 200);
   });
   form.addEventListener('submit', (event) => {
     event.preventDefault();
-    void model.apply(read());
+    void apply();
   });
   const show = (): void => {
     for (const [name, field] of fields) if (field.value.trim() !== model.filter[name]) field.value = model.filter[name];
@@ -63,6 +70,7 @@ export function legend(model: Model): HTMLElement {
   const entry = (kind: string, label: string): HTMLElement => el('span', { class: 'item' }, el('span', { class: `swatch ${kind}`, 'aria-hidden': 'true' }), label);
   const list = el('p', { class: 'legend screen-only' }, entry('o-ok', 'ok'), entry('o-refused', 'refused (compare-and-set)'), entry('o-fail', 'fail'), entry('o-info', 'unknown outcome'));
   if (model.meta.failures.length > 0) list.append(entry('o-bad', 'counterexample'));
+  if (model.findings.length > 0) list.append(entry('o-finding', 'first symptom of a finding'));
   if (model.meta.leaders.length > 0) list.append(entry('o-leader', 'leads'));
   if (model.meta.overlaps.length > 0) list.append(entry('o-split', 'two led at once'));
   const has = (state: NodeState): boolean => model.meta.faults.some((fault) => fault.state === state);

@@ -2,13 +2,13 @@ import 'uplot/dist/uPlot.min.css';
 import './style.css';
 import { Charts } from './charts';
 import { counterexamples } from './counterexamples';
-import { readMeta, readOperations } from './data';
+import { readFindings, readMeta, readOperations } from './data';
 import { details } from './details';
 import { diagrams } from './diagrams';
 import { button, copy, el } from './dom';
 import { filters, legend } from './filters';
 import { keepInAddress, open } from './link';
-import { logs } from './logs';
+import { linkLogFolder, logs } from './logs';
 import { Model, nothing } from './model';
 import { improve } from './tables';
 import { Timeline } from './timeline';
@@ -52,6 +52,7 @@ function drawn(): Promise<void> {
 async function begin(): Promise<void> {
   copyButtons();
   diagrams();
+  linkLogFolder();
   const meta = readMeta();
   const section = document.getElementById('timeline');
   if (!meta || !section || meta.operations === 0) {
@@ -59,7 +60,7 @@ async function begin(): Promise<void> {
     return;
   }
   const ops = await readOperations(meta);
-  const model = new Model(meta, ops);
+  const model = new Model(meta, ops, readFindings());
   const timeline = new Timeline(model);
   section.querySelector('h2')?.after(filters(model), timeline.element, legend(model), details(model));
   document.documentElement.classList.add('live');
@@ -69,16 +70,19 @@ async function begin(): Promise<void> {
   stretches(model, timeline);
   for (const table of document.querySelectorAll<HTMLTableElement>('#keys table'))
     improve(table, (row) => {
-      void model.apply({ ...nothing, key: row.cells[0]?.textContent ?? '' });
-      reveal();
+      void model.apply({ ...nothing, key: row.cells[0]?.textContent ?? '' }).then(() => timeline.enter(model.lookAtMatches()));
     });
   const lines = document.querySelector<HTMLTableElement>('table.logs');
   if (lines) await logs(model, lines);
+  const goTo = (id: string): void => {
+    if (id === 'timeline') timeline.enter(model.selected);
+    else document.getElementById(id)?.scrollIntoView();
+  };
   const place = await open(model, location.hash);
-  if (place === 'timeline') reveal();
-  keepInAddress(model);
+  keepInAddress(model, goTo);
+  if (place && model.selected >= 0) await model.names.load(model.selected);
   await drawn();
-  if (place && place !== 'timeline') document.getElementById(place)?.scrollIntoView(); // The timeline has its height only now.
+  if (place) goTo(place); // The timeline has its height only now.
   window.setTimeout(() => void model.names.prepare(), 200);
   Object.assign(window, { clewPage: { model, timeline } });
   document.documentElement.dataset.ready = String(Math.round(performance.now()));

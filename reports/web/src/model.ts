@@ -1,12 +1,13 @@
 // What all parts of the page look at: the run, the stretch of time in view, what is filtered and
 // what is selected. Whoever changes it tells the others.
 
-import { FAIL, INFO, OK, REFUSED, laneOf, outcomes, type Meta, type Operations } from './data';
+import { FAIL, INFO, OK, REFUSED, isListed, laneOf, outcomes, type Finding, type Meta, type Operations } from './data';
 import { Names } from './names';
 
 export interface Filter { key: string; f: string; outcome: string; node: string; client: string; text: string }
 export const nothing: Filter = { key: '', f: '', outcome: '', node: '', client: '', text: '' };
-export type Change = 'view' | 'filter' | 'selection' | 'cursor';
+export interface LogFilter { node: string; level: string; text: string }
+export type Change = 'view' | 'filter' | 'selection' | 'cursor' | 'logs';
 
 const shortest = 20; // Microseconds in view.
 
@@ -16,6 +17,7 @@ export class Model {
   filter: Filter = { ...nothing };
   matches: Uint8Array | null = null; // 1 for each operation that passes; null: all do.
   matching: number;
+  logFilter: LogFilter = { node: '', level: '', text: '' };
   selected = -1;
   unfolded: number[] | null = null; // The lanes that are drawn, ascending; null: all.
   cursor = NaN; // A moment that is pointed out in all parts.
@@ -24,7 +26,7 @@ export class Model {
   readonly misfits: Set<number>;
   private readonly listeners: ((change: Change) => void)[] = [];
 
-  constructor(readonly meta: Meta, readonly ops: Operations) {
+  constructor(readonly meta: Meta, readonly ops: Operations, readonly findings: Finding[]) {
     this.to = ops.until;
     this.matching = ops.count;
     this.names = new Names(ops, meta);
@@ -47,6 +49,27 @@ export class Model {
     this.from = Math.min(Math.max(middle - width / 2, 0), this.ops.until - width);
     this.to = this.from + width;
     this.tell('view');
+  }
+
+  // Brings the operations that pass the filter into view. Returns the first; -1 if there is none.
+  lookAtMatches(): number {
+    const { ops } = this;
+    let first = -1;
+    let last = 0;
+    for (let i = 0; i < ops.count; ++i) {
+      if (!this.passes(i)) continue;
+      if (first < 0 || ops.start[i] < ops.start[first]) first = i;
+      last = Math.max(last, ops.end[i] || ops.start[i]);
+    }
+    if (first < 0) return -1;
+    const around = Math.max((last - ops.start[first]) * 0.05, 1000);
+    this.fold([]);
+    this.look(ops.start[first] - around, last + around);
+    return first;
+  }
+
+  showsAMatch(): boolean {
+    return this.ops.start.some((at, i) => at >= this.from && at <= this.to && this.passes(i) && (this.unfolded?.includes(this.lane(i)) ?? true));
   }
 
   zoom(factor: number, around = this.focus()): void {
@@ -107,6 +130,31 @@ export class Model {
     this.matches = this.match();
     this.matching = this.matches ? this.matches.reduce((sum, one) => sum + one, 0) : this.ops.count;
     this.tell('filter');
+  }
+
+  passes(i: number): boolean {
+    return !this.matches || this.matches[i] === 1;
+  }
+
+  filterLogs(filter: LogFilter): void {
+    this.logFilter = filter;
+    this.tell('logs');
+  }
+
+  // The first symptom of counterexample n, if that shows a later example and not this one; else -1.
+  earlierSymptom(n: number): number {
+    const { offending, misfits } = this.meta.failures[n];
+    return misfits.length > 1 && misfits.at(-1) === offending && !isListed(n, this.names.index(offending)) ? offending : -1;
+  }
+
+  // The operation that the drawing of counterexample n marks as wrong; -1 if the page lacks it.
+  wrongOperation(n: number): number {
+    const { offending, misfits, calls } = this.meta.failures[n];
+    const earlier = this.earlierSymptom(n);
+    const wrong = misfits.filter((i) => i !== earlier);
+    if (wrong.includes(offending)) return offending;
+    // One of unknown outcome need not fit anywhere, and a cycle has no single wrong operation.
+    return wrong.find((i) => this.ops.outcome[i] !== INFO) ?? wrong[0] ?? (offending >= 0 ? offending : calls.at(-1) ?? -1);
   }
 
   private match(): Uint8Array | null {

@@ -1,6 +1,6 @@
 // Draws the timeline: axis, faults, nodes, clients.
 
-import { drawnEnd, firstEndingAfter, type Fault } from './data';
+import { drawnEnd, firstEndingAfter, type Fault, type Finding } from './data';
 import { moment, ticks } from './format';
 import type { Model } from './model';
 import type { Palette } from './palette';
@@ -10,6 +10,7 @@ export let gutter = 112; // Left of the drawing, for names; less in narrow windo
 const axis = 22, faultRow = 18, nodeRow = 20, space = 6;
 const fewEnough = 1500; // Operations in view that are drawn one by one, with labels.
 const mostLanes = 400;
+const mostKindRows = 5; // With more kinds of faults, they share rows.
 
 export interface Layout {
   width: number; height: number;
@@ -22,6 +23,9 @@ export class Scene {
   layout: Layout = { width: 0, height: 0, faults: 0, nodes: 0, clients: 0, lane: 14, lanes: 0 };
   rows: number[] = []; // The lane that each row of clients shows.
   readonly nodes: string[];
+  rowPerKind: boolean;
+  private readonly sharedRows: Map<Fault, number>;
+  private readonly sharedRowCount: number;
   private readonly raster: Raster;
   private readonly pixels = document.createElement('canvas');
   private image: ImageData | null = null;
@@ -30,6 +34,9 @@ export class Scene {
   constructor(private readonly model: Model) {
     const { meta } = model;
     this.nodes = [...new Set([...meta.cluster, ...meta.leaders.map((leader) => leader.node)])].slice(0, 40);
+    this.sharedRows = shareRows(meta.faults);
+    this.sharedRowCount = new Set(this.sharedRows.values()).size;
+    this.rowPerKind = meta.kinds.length <= Math.max(mostKindRows, this.sharedRowCount);
     this.layout.lanes = Math.min(meta.lanes.length, mostLanes);
     this.raster = new Raster(model.ops, this.layout.lanes);
     this.raster.prepare(null);
@@ -47,7 +54,7 @@ export class Scene {
     gutter = width < 600 ? 74 : 112;
     const lane = Math.max(4, Math.min(this.model.unfolded ? 24 : 15, Math.floor(900 / Math.max(lanes, 1))));
     const faults = axis;
-    const nodes = faults + meta.kinds.length * faultRow + (meta.kinds.length > 0 ? space : 0);
+    const nodes = faults + (this.rowPerKind ? meta.kinds.length : this.sharedRowCount) * faultRow + (meta.kinds.length > 0 ? space : 0);
     const clients = nodes + this.nodes.length * nodeRow + (this.nodes.length > 0 ? space : 0);
     this.layout = { width, height: clients + lanes * lane + 4, faults, nodes, clients, lane, lanes };
     return this.layout.height;
@@ -81,6 +88,8 @@ export class Scene {
     this.drawClients(context, colours);
     this.drawFailures(context, colours);
     this.drawCursor(context, colours);
+    this.drawFindings(context, colours);
+    this.drawSelected(context, colours);
   }
 
   private drawAxis(context: CanvasRenderingContext2D, colours: Palette): void {
@@ -139,14 +148,20 @@ export class Scene {
     }
   }
 
+  private rowOf(fault: Fault): number {
+    return this.rowPerKind ? fault.kind : this.sharedRows.get(fault) ?? 0;
+  }
+
   private drawFaults(context: CanvasRenderingContext2D, colours: Palette): void {
     const { faults } = this.layout;
-    this.model.meta.kinds.forEach((kind, row) => this.name(context, kind, faults + row * faultRow + faultRow / 2, colours.muted));
+    (this.rowPerKind ? this.model.meta.kinds : ['faults']).forEach((kind, row) => this.name(context, kind, faults + row * faultRow + faultRow / 2, colours.muted));
     context.font = '11px system-ui, sans-serif';
     this.eachFault((fault, x, width, colour) => {
       const kind = this.model.meta.kinds[fault.kind];
       const what = fault.label.startsWith(`${kind} `) ? fault.label.slice(kind.length + 1) : fault.label;
-      this.bar(context, x, faults + fault.kind * faultRow + 1, width, faultRow - 4, colour, [fault.does.length > kind.length ? `${fault.does} ${fault.nodes.join(',')}` : what, what, fault.nodes.join(',')]);
+      const long = fault.does.length > kind.length ? `${fault.does} ${fault.nodes.join(',')}` : undefined;
+      const labels = this.rowPerKind ? [long ?? what, what, fault.nodes.join(',')] : [long ?? fault.label, fault.label, kind];
+      this.bar(context, x, faults + this.rowOf(fault) * faultRow + 1, width, faultRow - 4, colour, labels);
     });
   }
 
@@ -284,7 +299,7 @@ export class Scene {
   }
 
   private drawFailures(context: CanvasRenderingContext2D, colours: Palette): void {
-    const { clients, lane, height } = this.layout;
+    const { height } = this.layout;
     const { model } = this;
     context.strokeStyle = colours.bad;
     for (const failure of model.meta.failures) {
@@ -303,26 +318,69 @@ export class Scene {
       }
       context.setLineDash([]);
     }
-    const outline = (i: number, colour: string, width: number): void => {
-      const l = model.lane(i);
-      const row = this.rows.indexOf(l);
-      const end = drawnEnd(model.ops, i, model.ops.first[l + 1]);
-      if (row < 0 || model.ops.start[i] > model.to || end < model.from) return;
-      const x = this.clampX(model.ops.start[i]);
-      const w = Math.max(this.clampX(end) - x, 3);
-      context.strokeStyle = colour;
-      context.lineWidth = width;
-      context.strokeRect(x - 1, clients + row * lane, w + 2, lane - 1);
-      context.lineWidth = 1;
-      // Among few lanes there is room to name an operation that is too short for a label.
-      const label = model.call(i).slice(0, 28);
-      const length = context.measureText(label).width + 12;
-      if (!model.unfolded || i !== model.selected || length < w) return;
-      const left = x - length - 4 > gutter ? x - length - 4 : x + w + 4;
-      this.bar(context, left, clients + row * lane + 1, length, lane - 3, model.failing.has(i) ? colours.bad : colours.ink, [label], colours.ground);
-    };
-    for (const i of model.failing) if (!model.matches || model.matches[i] === 1) outline(i, colours.bad, 1.5);
-    if (model.selected >= 0) outline(model.selected, colours.ink, 2.5);
+    for (const i of model.failing) if (model.passes(i)) this.outline(context, i, colours.bad, 1.5);
+  }
+
+  // Returns the left and the right edge; null if the operation is not in view.
+  private outline(context: CanvasRenderingContext2D, i: number, colour: string, width: number): [number, number] | null {
+    const { model, layout: { clients, lane } } = this;
+    const l = model.lane(i);
+    const row = this.rows.indexOf(l);
+    const end = drawnEnd(model.ops, i, model.ops.first[l + 1]);
+    if (row < 0 || model.ops.start[i] > model.to || end < model.from) return null;
+    const x = this.clampX(model.ops.start[i]);
+    const w = Math.max(this.clampX(end) - x, 3);
+    context.strokeStyle = colour;
+    context.lineWidth = width;
+    context.strokeRect(x - 1, clients + row * lane, w + 2, lane - 1);
+    context.lineWidth = 1;
+    return [x, x + w];
+  }
+
+  private drawSelected(context: CanvasRenderingContext2D, colours: Palette): void {
+    const { model } = this;
+    const edges = model.selected < 0 ? null : this.outline(context, model.selected, colours.ink, 2.5);
+    if (!edges || !model.unfolded) return;
+    // Among few lanes there is room to name an operation that is too short for a label. The name is
+    // bare text, since a box would look like an operation and overlap others in time.
+    const name = model.call(model.selected).slice(0, 28);
+    context.font = 'italic 12px system-ui, sans-serif';
+    const length = context.measureText(name).width;
+    if (length + 20 < edges[1] - edges[0]) return;
+    const fitsAfter = edges[1] + length + 24 < this.layout.width;
+    const [text, x] = fitsAfter ? [`\u25c2 ${name}`, edges[1] + 5] : [`${name} \u25b8`, edges[0] - 5];
+    context.textAlign = fitsAfter ? 'left' : 'right';
+    context.strokeStyle = colours.ground;
+    context.lineWidth = 3;
+    context.lineJoin = 'round';
+    context.strokeText(text, x, this.y(model.selected));
+    context.lineWidth = 1;
+    context.lineJoin = 'miter';
+    context.fillStyle = colours.ink;
+    context.fillText(text, x, this.y(model.selected));
+  }
+
+  // A symptom after the last operation or fault is marked at the end of the run.
+  private marks(): { finding: Finding; x: number }[] {
+    const { findings, from, to, ops } = this.model;
+    return findings.filter(({ at }) => at >= from && (at <= to || to >= ops.until))
+      .map((finding) => ({ finding, x: Math.min(this.x(finding.at), this.layout.width - 3) }));
+  }
+
+  private drawFindings(context: CanvasRenderingContext2D, colours: Palette): void {
+    context.fillStyle = colours.bad;
+    for (const { x } of this.marks()) {
+      context.fillRect(x - 0.5, axis, 1, this.layout.height - axis);
+      context.beginPath();
+      context.moveTo(x - 6, axis - 7);
+      context.lineTo(x + 6, axis - 7);
+      context.lineTo(x, axis + 1);
+      context.fill();
+    }
+  }
+
+  findingsAt(x: number, y: number): Finding[] {
+    return y >= axis ? [] : this.marks().filter((mark) => Math.abs(mark.x - x) <= 7).map((mark) => mark.finding);
   }
 
   private drawCursor(context: CanvasRenderingContext2D, colours: Palette): void {
@@ -364,6 +422,19 @@ export class Scene {
     const row = Math.floor((y - faults) / faultRow);
     const time = this.time(x);
     const slack = this.time(x + 2) - time;
-    return this.model.meta.faults.find((fault) => fault.kind === row && fault.from - slack <= time && (fault.to ?? Infinity) + slack >= time);
+    return this.model.meta.faults.find((fault) => this.rowOf(fault) === row && fault.from - slack <= time && (fault.to ?? Infinity) + slack >= time);
   }
+}
+
+// Gives each fault the first row that is free when it begins.
+function shareRows(faults: Fault[]): Map<Fault, number> {
+  const busyUntil: number[] = [];
+  const rows = new Map<Fault, number>();
+  for (const fault of [...faults].sort((a, b) => a.from - b.from)) {
+    const free = busyUntil.findIndex((until) => until < fault.from);
+    const row = free < 0 ? busyUntil.length : free;
+    busyUntil[row] = fault.to ?? Infinity;
+    rows.set(fault, row);
+  }
+  return rows;
 }

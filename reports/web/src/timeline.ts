@@ -2,10 +2,10 @@
 
 import { button, el } from './dom';
 import { duration, moment } from './format';
-import type { Model } from './model';
+import { nothing, type Filter, type Model } from './model';
 import { onPaletteChange, palette } from './palette';
 import { Scene, gutter } from './scene';
-import { describe } from './details';
+import { describe, selection } from './details';
 
 export class Timeline {
   readonly element: HTMLElement;
@@ -15,6 +15,10 @@ export class Timeline {
   private readonly overview = el('canvas', { 'aria-hidden': 'true', class: 'overview' });
   private readonly tip = el('div', { class: 'tip', 'aria-hidden': 'true' });
   private readonly stage: HTMLElement;
+  private readonly told: HTMLElement;
+  private readonly position = el('output', { class: 'hint position' });
+  private shownFailure = -1;
+  private failureFilter: Filter | null = null; // Set by a counterexample's button, and not by the reader.
   private waiting = false;
   private drag: { x: number; from: number; to: number; box: boolean; moved: boolean } | null = null;
   private box: [number, number] | null = null;
@@ -28,8 +32,20 @@ export class Timeline {
       'aria-label': 'Timeline of all operations. Arrows walk from operation to operation, plus and minus zoom, a and d pan, 0 shows the whole run, e goes to the next counterexample, brackets to the next fault.',
     }, this.canvas, this.tip);
     const unfold = button('', 'Show the lanes of all clients', () => model.fold([]));
+    const kinds = button('', 'Faults share rows to leave room for the clients', () => {
+      this.scene.rowPerKind = !this.scene.rowPerKind;
+      nameKinds();
+      this.redraw();
+    });
+    const nameKinds = (): void => {
+      kinds.textContent = this.scene.rowPerKind ? 'Faults in fewer rows' : `A row for each of ${model.meta.kinds.length} kinds of fault`;
+    };
+    nameKinds();
+    const toolbar = this.toolbar();
+    if (!this.scene.rowPerKind) toolbar.lastElementChild?.before(kinds);
     const folded = el('p', { class: 'folded', hidden: true }, unfold);
-    this.element = el('div', { class: 'timeline screen-only' }, this.toolbar(), this.overview, this.stage, folded);
+    this.told = selection(model);
+    this.element = el('div', { class: 'timeline screen-only' }, toolbar, this.overview, el('div', {}, this.stage, this.told), folded);
     model.listen((change) => {
       const hidden = model.unfolded ? model.meta.lanes.length - model.unfolded.length : 0;
       folded.hidden = hidden === 0;
@@ -45,7 +61,15 @@ export class Timeline {
   private toolbar(): HTMLElement {
     const { model } = this;
     const bar = el('div', { class: 'toolbar', role: 'group', 'aria-label': 'View' });
-    if (model.meta.failures.length > 0) bar.append(button('\u2717 Next counterexample', 'Key e', () => this.nextFailure()));
+    if (model.meta.failures.length > 0) {
+      const next = button('\u2717 Next counterexample', 'Key e', () => void this.nextFailure());
+      bar.append(next, this.position);
+      model.listen((change) => {
+        if (change !== 'filter') return;
+        next.disabled = this.reachableFailures().length === 0;
+        this.position.textContent = next.disabled ? 'none matches the filter' : '';
+      });
+    }
     bar.append(button('Whole run', 'Key 0', () => model.whole()));
     bar.append(button('+', 'Zoom in, key +', () => model.zoom(0.5)), button('\u2212', 'Zoom out, key -', () => model.zoom(2)));
     bar.append(button('\u2190', 'Earlier, key a', () => model.pan(-0.5)), button('\u2192', 'Later, key d', () => model.pan(0.5)));
@@ -54,29 +78,85 @@ export class Timeline {
     return bar;
   }
 
-  nextFailure(): void {
-    const { failures } = this.model.meta;
-    if (failures.length === 0) return;
-    const middle = (this.model.from + this.model.to) / 2;
-    const near = (this.model.to - this.model.from) * 1e-6 + 1;
-    const sorted = [...failures].sort((a, b) => a.from + a.to - b.from - b.to);
-    const next = this.model.isWhole() ? failures[0] : sorted.find((one) => (one.from + one.to) / 2 > middle + near) ?? sorted[0];
-    this.show(next.from, next.to);
-    if (this.model.unfolded) this.model.fold(next.calls.map((i) => this.model.lane(i)));
-    if (next.offending >= 0) this.model.select(next.offending);
+  // The counterexamples whose wrong operation passes the reader's filter.
+  private reachableFailures(): number[] {
+    const { model } = this;
+    const all = model.meta.failures.map((_, n) => n);
+    if (!model.matches || model.filter === this.failureFilter) return all;
+    return all.filter((n) => {
+      const wrong = model.wrongOperation(n);
+      return wrong >= 0 ? model.passes(wrong) : model.filter.key === model.meta.failures[n].key;
+    });
+  }
+
+  // Goes by number, since counterexamples overlap and the view does not tell which one it shows.
+  async nextFailure(): Promise<void> {
+    const { model } = this;
+    const reachable = this.reachableFailures();
+    const selected = model.selected < 0 ? undefined : reachable.find((n) => model.wrongOperation(n) === model.selected);
+    const current = this.shownFailure >= 0 ? this.shownFailure : selected ?? -1;
+    const n = reachable.find((one) => one > current) ?? reachable.at(0);
+    if (n === undefined) return;
+    const { from, to, calls } = model.meta.failures[n];
+    this.shownFailure = n;
+    if (model.filter === this.failureFilter) await this.filterForFailure(n);
+    this.show(from, to);
+    if (model.unfolded) model.fold(calls.map((i) => model.lane(i)));
+    model.select(model.wrongOperation(n));
+    this.tellPosition();
+    this.scrollTo(model.selected);
+  }
+
+  async focusOnFailure(n: number): Promise<void> {
+    const { from, to, calls } = this.model.meta.failures[n];
+    this.shownFailure = n;
+    await this.filterForFailure(n);
+    this.tellPosition();
+    this.focusOn(from, to, calls, this.model.wrongOperation(n));
+  }
+
+  private filterForFailure(n: number): Promise<void> {
+    this.failureFilter = { ...nothing, key: this.model.meta.failures[n].key };
+    return this.model.apply(this.failureFilter);
+  }
+
+  private tellPosition(): void {
+    const all = this.model.meta.failures.length;
+    const hidden = all - this.reachableFailures().length;
+    this.position.textContent = `${this.shownFailure + 1} of ${all}${hidden > 0 ? ` (the filter hides ${hidden})` : ''}`;
   }
 
   // Shows a stretch with only the clients of `calls`, and scrolls the selected operation into view.
   focusOn(from: number, to: number, calls: number[], selected: number): void {
-    const { model, scene, stage } = this;
+    const { model } = this;
     model.fold(calls.map((i) => model.lane(i)));
-    this.show(from, to);
     model.select(selected);
+    this.show(from, to); // Last, since selecting an operation that began earlier moves the view.
+    this.enter(selected);
+  }
+
+  // Takes the reader and the keyboard to the timeline, and to operation i unless that is -1.
+  enter(i: number): void {
     this.draw(); // The page has its new height only now.
-    const top = stage.getBoundingClientRect().top;
-    const row = selected < 0 ? 0 : scene.y(selected);
-    window.scrollBy(0, Math.max(top - 110, top + row + 60 - window.innerHeight));
-    stage.focus({ preventScroll: true });
+    this.element.closest('section')?.scrollIntoView();
+    this.stage.focus({ preventScroll: true });
+    this.scrollTo(i);
+  }
+
+  // Scrolls no further than it takes to see the lane of operation i between the menu and its text.
+  private scrollTo(i: number): void {
+    if (i < 0) return;
+    const scroll = (): void => {
+      this.draw();
+      const y = this.stage.getBoundingClientRect().top + this.scene.y(i);
+      const top = (document.querySelector('nav')?.offsetHeight ?? 0) + 30;
+      const bottom = window.innerHeight - this.told.offsetHeight - 30;
+      window.scrollBy(0, y > bottom ? y - bottom : Math.min(y - top, 0));
+    };
+    scroll();
+    // The text may grow by some lines once the value is there.
+    if (this.model.names.value(i) === undefined)
+      void this.model.names.load(i).then(() => requestAnimationFrame(() => this.model.selected === i && scroll()));
   }
 
   // A stretch, with something around it.
@@ -157,7 +237,8 @@ export class Timeline {
       });
     }
     context.fillStyle = colours.bad;
-    for (const failure of model.meta.failures) context.fillRect(x((failure.from + failure.to) / 2) - 1, 0, 2, height);
+    for (const failure of model.meta.failures) context.fillRect(x(failure.to) - 1, 0, 2, height);
+    for (const finding of model.findings) context.fillRect(Math.min(x(finding.at), width - 1) - 1, 0, 2, height);
     context.strokeStyle = colours.ink;
     context.lineWidth = 1.5;
     const left = x(model.from);
@@ -289,11 +370,14 @@ export class Timeline {
     const { scene, model, tip } = this;
     const i = scene.at(event.offsetX, event.offsetY);
     const fault = scene.faultAt(event.offsetX, event.offsetY);
-    if (i < 0 && !fault) {
+    const findings = scene.findingsAt(event.offsetX, event.offsetY);
+    if (i < 0 && !fault && findings.length === 0) {
       this.hideTip();
       return;
     }
-    const lines = i >= 0 ? describe(model, i) : [fault?.label ?? '', fault?.does ?? '', fault ? `from ${moment(fault.from)}, ${fault.to === null ? 'never healed' : `for ${duration(fault.to - fault.from)}`}` : ''];
+    let lines = findings.map((finding) => finding.title);
+    if (i >= 0) lines = describe(model, i);
+    if (fault) lines = [fault.label, fault.does, `from ${moment(fault.from)}, ${fault.to === null ? 'never healed' : `for ${duration(fault.to - fault.from)}`}`];
     tip.replaceChildren(...lines.filter((line) => line !== '').map((line) => el('div', {}, line)));
     this.placeTip(event);
     if (i >= 0 && model.names.value(i) === undefined) void model.names.load(i);
@@ -322,7 +406,7 @@ export class Timeline {
     const actions: Record<string, () => void> = {
       '+': () => model.zoom(0.5), '=': () => model.zoom(0.5), '-': () => model.zoom(2), '0': () => model.whole(),
       a: () => model.pan(-0.25), d: () => model.pan(0.25), w: () => model.zoom(0.5), s: () => model.zoom(2),
-      e: () => this.nextFailure(), '[': () => this.nextFault(-1), ']': () => this.nextFault(1),
+      e: () => void this.nextFailure(), '[': () => this.nextFault(-1), ']': () => this.nextFault(1),
       ArrowRight: () => this.walk(1), ArrowLeft: () => this.walk(-1), ArrowDown: () => this.walkLane(1), ArrowUp: () => this.walkLane(-1),
       Escape: () => model.select(-1),
     };
@@ -330,6 +414,7 @@ export class Timeline {
     if (!action) return;
     event.preventDefault();
     action();
+    if (event.key.startsWith('Arrow')) this.scrollTo(model.selected);
   }
 
   // To the next operation of the lane that the filter lets through.
@@ -341,7 +426,7 @@ export class Timeline {
     }
     const lane = model.lane(model.selected);
     for (let i = model.selected + step; i >= model.ops.first[lane] && i < model.ops.first[lane + 1]; i += step)
-      if (!model.matches || model.matches[i] === 1) {
+      if (model.passes(i)) {
         model.select(i);
         return;
       }
@@ -357,7 +442,7 @@ export class Timeline {
     for (let row = first; row >= 0 && row < lanes.length; row += direction) {
       let best = -1;
       for (let i = ops.first[lanes[row]]; i < ops.first[lanes[row] + 1]; ++i)
-        if ((!model.matches || model.matches[i] === 1) && (best < 0 || Math.abs(ops.start[i] - near) < Math.abs(ops.start[best] - near))) best = i;
+        if (model.passes(i) && (best < 0 || Math.abs(ops.start[i] - near) < Math.abs(ops.start[best] - near))) best = i;
       if (best < 0) continue;
       model.select(best);
       return;

@@ -1,5 +1,5 @@
 // One browser for all tests; each page of it has a watcher that a test must ask at its end.
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { chromium } from 'playwright-core';
@@ -12,6 +12,13 @@ export const results = (name) => JSON.parse(readFileSync(join(pages, `${name}.js
 export const html = (name) => readFileSync(join(pages, `${name}.html`), 'utf8');
 export const written = () => Object.fromEntries(
   readFileSync(process.env.CLEW_WRITTEN, 'utf8').trim().split('\n').map((line) => JSON.parse(line)).map((one) => [one.name, one]));
+
+// A copy of a page in which `change` has rewritten a block of data. Returns the copy's name.
+export function variant(name, block, change) {
+  const content = new RegExp(`(?<=id="data-${block}">)[^<]*`);
+  writeFileSync(join(pages, `${name}-${block}.html`), html(name).replace(content, change));
+  return `${name}-${block}`;
+}
 
 export class Browser {
   async start() {

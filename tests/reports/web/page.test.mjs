@@ -3,7 +3,8 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { after, before, describe, test } from 'node:test';
-import { Browser, axeSource, html, percentile, results, written } from './browser.mjs';
+import { deflateSync } from 'node:zlib';
+import { Browser, axeSource, html, percentile, results, variant, written } from './browser.mjs';
 
 const browser = new Browser();
 before(() => browser.start());
@@ -316,6 +317,293 @@ describe('getting around', () => {
     assert.match(await page.locator('#logs output').innerText(), /^60 lines/);
     await page.evaluate(() => window.clewPage.model.point(30e6));
     await page.waitForFunction(() => document.querySelector('.log-window').scrollTop > 100);
+    assert.deepEqual(bad, []);
+    await close();
+  });
+});
+
+const selectedIndex = (page) => page.evaluate(() => window.clewPage.model.names.index(window.clewPage.model.selected));
+
+// The calls of the timeline's canvas for one frame, as [method, ...arguments].
+const strokes = (page) => page.evaluate(() => {
+  const context = document.querySelector('.stage canvas').getContext('2d');
+  const methods = ['fillText', 'fillRect', 'roundRect', 'lineTo'];
+  const calls = [];
+  for (const method of methods) context[method] = (...given) => calls.push([method, ...given]);
+  window.clewPage.timeline.draw();
+  for (const method of methods) delete context[method];
+  return calls;
+});
+
+describe('a finding', () => {
+  for (const name of ['invalid', 'many-failing', 'long-window', 'cycle', 'large'])
+    test(`of ${name} has its stored headline, sentence and time in the banner, its section and the timeline`, async () => {
+      const leading = results(name).findings.filter((finding) => finding.symptom_of === -1);
+      assert.ok(leading.length > 0);
+      const { page, bad, close } = await browser.open(name);
+      const cause = await page.locator('#cause').textContent();
+      const first = leading.find((finding) => finding.headline === cause);
+      assert.ok(first, cause);
+      const banner = await page.locator('.banner .sentence').textContent();
+      assert.ok(banner.startsWith(first.sentence), banner);
+      const sections = page.locator('.finding');
+      const titles = await page.locator('.finding > :first-child').allTextContents();
+      assert.equal(titles.length, leading.length);
+      for (const finding of leading) {
+        const title = (finding.key ? `Key ${finding.key}: ` : '') + finding.headline;
+        const n = titles.indexOf(title);
+        assert.ok(n >= 0, `${title} is not among ${titles}`);
+        assert.equal(n === 0, finding === first);
+        const section = sections.nth(n);
+        if (n > 0) {
+          await section.locator('summary').first().click();
+          assert.equal(await section.locator('p').first().textContent(), finding.sentence);
+        }
+        const at = finding.at_ns ?? finding.window.to_ns;
+        const time = await section.locator('table.window tr.bad td').first().textContent();
+        assert.ok(Math.abs(parseFloat(time) * 1e9 - at) <= 500_000, `${time} for ${at} ns`);
+        assert.ok(finding.headline.includes(time), time);
+
+        await section.getByText('Show the window in the timeline').click();
+        await page.waitForFunction((us) => window.clewPage.model.cursor === us, Math.floor(at / 1000));
+        const x = await page.evaluate((us) => window.clewPage.timeline.scene.x(us), at / 1000);
+        assert.ok((await strokes(page)).some(([method, tip]) => method === 'lineTo' && Math.abs(tip - x) < 1), 'no mark at its time');
+        await page.locator('.stage').hover({ position: { x, y: 17 } });
+        assert.ok((await page.locator('.tip div').allTextContents()).includes(title));
+      }
+      assert.deepEqual(bad, []);
+      await close();
+    });
+
+  test("whose first symptom is not in the counterexample: each button selects its own section's operation", async () => {
+    const { page, bad, close } = await browser.open('large');
+    const symptom = await page.evaluate(() => {
+      const { model } = window.clewPage;
+      const [failure] = model.meta.failures;
+      const i = model.ops.start.findIndex((at, op) => at > failure.from - 1e6 && model.ops.key[op] === model.ops.key[failure.offending]);
+      Object.assign(failure, { offending: i, from: model.ops.start[i], calls: [...failure.calls, i], misfits: [...failure.misfits, i] });
+      document.querySelector('.finding').dataset.op = model.names.index(i);
+      return model.names.index(i);
+    });
+    const shown = results('large').checkers[0].anomalies[0];
+    const wrong = shown.calls[shown.blocked[0].call].index;
+    await page.locator('#bad-1 button', { hasText: 'Show in the timeline' }).click();
+    await page.getByText(`op ${wrong}; fits nowhere in its counterexample`).waitFor();
+    await page.getByText('Show the window in the timeline').click();
+    await page.getByText(`op ${symptom}; the first symptom`).waitFor();
+    await page.keyboard.press('e');
+    assert.equal(await selectedIndex(page), wrong);
+    assert.deepEqual(bad, []);
+    await close();
+  });
+});
+
+describe('Next counterexample', () => {
+  // Ten of one operation each, on different keys. Their views all reach an edge of the run.
+  const crowded = async () => {
+    const opened = await browser.open('many-failing');
+    const failures = await opened.page.evaluate(() => {
+      const { meta, ops } = window.clewPage.model;
+      meta.failures.forEach((failure, n) => {
+        const i = ops.key.indexOf(meta.keys.indexOf(`k${12 + n}`), ops.first[n]);
+        Object.assign(failure, { key: meta.keys[ops.key[i]], offending: i, calls: [i], misfits: [i], from: 0, to: n % 2 ? ops.until : ops.end[i] });
+      });
+      return meta.failures.map(({ key, offending }) => ({ key, op: offending, node: meta.nodes[ops.node[offending]] }));
+    });
+    assert.equal(new Set(failures.map(({ key }) => key)).size, 10);
+    const next = opened.page.getByRole('button', { name: 'Next counterexample' });
+    const visit = async (steps) => {
+      const visited = [];
+      while (visited.length < steps) {
+        await next.click();
+        visited.push(await opened.page.evaluate(() => window.clewPage.model.selected));
+      }
+      return visited;
+    };
+    return { ...opened, failures, next, visit };
+  };
+
+  test('reaches each in turn, and then the first again', async () => {
+    const { page, bad, close, failures, visit } = await crowded();
+    assert.deepEqual(await visit(11), [...failures, failures[0]].map(({ op }) => op));
+    assert.equal(await page.locator('.position').innerText(), '1 of 10');
+    assert.deepEqual(bad, []);
+    await close();
+  });
+
+  test("keeps to the reader's filter", async () => {
+    const { page, close, failures, next, visit } = await crowded();
+    const onNode = failures.filter(({ node }) => node === failures[0].node).map(({ op }) => op);
+    assert.ok(onNode.length < failures.length);
+    await page.locator('#timeline').getByLabel('Node').selectOption(failures[0].node);
+    await page.getByText('operations match').waitFor();
+    assert.deepEqual(await visit(onNode.length + 1), [...onNode, onNode[0]]);
+    assert.equal(await page.locator('.position').innerText(), `1 of 10 (the filter hides ${10 - onNode.length})`);
+    await page.locator('#timeline').getByLabel('Key').fill('no such key');
+    await page.getByText('none matches the filter').waitFor();
+    assert.ok(await next.isDisabled());
+    await close();
+  });
+
+  test('takes along the filter that Show in the timeline has set', async () => {
+    const { page, close, failures, visit } = await crowded();
+    await page.locator('#bad-1 button', { hasText: 'Show in the timeline' }).click();
+    assert.deepEqual(await visit(1), [failures[1].op]);
+    assert.equal(await page.locator('#timeline').getByLabel('Key').inputValue(), failures[1].key);
+    await close();
+  });
+});
+
+describe('the selected operation', () => {
+  const laptop = { width: 1280, height: 800 };
+  const assertOnScreen = async (page) => {
+    await page.getByText(new RegExp(`, op ${await selectedIndex(page)}\\b`)).waitFor();
+    const { y, menu, text, height } = await page.evaluate(() => {
+      const box = (selector) => document.querySelector(selector).getBoundingClientRect().toJSON();
+      const { model, timeline } = window.clewPage;
+      return { y: box('.stage').top + timeline.scene.y(model.selected), menu: box('nav'), text: box('.selected'), height: window.innerHeight };
+    });
+    assert.ok(y > menu.bottom && y < text.top && text.bottom <= height + 1, JSON.stringify({ y, text }));
+  };
+
+  test('is not pushed off the screen by 21 kinds of faults, which can still have a row each', async () => {
+    const name = variant('invalid', 'meta', (text) => {
+      const meta = JSON.parse(text);
+      meta.kinds = Array.from({ length: 21 }, (_, kind) => `kind${kind}`);
+      meta.colours = meta.kinds.map(() => meta.colours[0]);
+      meta.faults = meta.kinds.map((label, kind) => ({ ...meta.faults[0], kind, label, from: kind * 2e6, to: kind * 2e6 + 3e6 }));
+      return JSON.stringify(meta).replaceAll('<', '\\u003c');
+    });
+    const { page, bad, close } = await browser.open(name, laptop);
+    await page.locator('nav a', { hasText: 'Timeline' }).click();
+    const box = await page.locator('.stage').boundingBox();
+    assert.ok(box.y + box.height < laptop.height, JSON.stringify(box));
+    const faultAt = async (row) => {
+      const x = await page.evaluate(() => window.clewPage.timeline.scene.x(14.5e6));
+      await page.locator('.stage').hover({ position: { x, y: 31 + 18 * row } });
+      return page.locator('.tip div').first().innerText();
+    };
+    assert.deepEqual([await faultAt(0), await faultAt(1)], ['kind6', 'kind7']);
+    await page.getByText('A row for each of 21 kinds of fault').click();
+    assert.ok((await strokes(page)).some(([method, text, x]) => method === 'fillText' && text === 'kind20' && x < 112));
+    assert.equal(await faultAt(7), 'kind7');
+    assert.deepEqual(bad, []);
+    await close();
+  });
+
+  test('stays on the screen with its text while the arrows walk through 50 clients', async () => {
+    const { page, close } = await browser.open('large', laptop);
+    await page.locator('nav a', { hasText: 'Timeline' }).click();
+    await page.locator('.stage').evaluate((stage) => stage.focus({ preventScroll: true }));
+    for (const [key, times] of [['ArrowDown', 1], ['ArrowDown', 49], ['ArrowUp', 49]]) {
+      for (let i = 0; i < times; ++i) await page.keyboard.press(key);
+      await assertOnScreen(page);
+    }
+    await close();
+  });
+
+  test('is on the screen after a link to it, in an open page and in a new one', async () => {
+    const { page, close } = await browser.open('large', laptop);
+    const last = await page.evaluate(() => window.clewPage.model.names.index(window.clewPage.model.ops.count - 9));
+    await page.evaluate((index) => { location.hash = `#op=${index}`; }, last);
+    await page.waitForFunction(() => window.scrollY > 0);
+    await assertOnScreen(page);
+    const other = await browser.open('large', { ...laptop, hash: `#op=${last}` });
+    await assertOnScreen(other.page);
+    await other.close();
+    await close();
+  });
+
+  test('is named by bare text after it, and not by a bar that looks like an operation', async () => {
+    const { page, close } = await browser.open('large');
+    await page.locator('#bad-1 button', { hasText: 'Show in the timeline' }).click();
+    await page.getByText('fits nowhere in its counterexample').waitFor();
+    const { name, end } = await page.evaluate(() => {
+      const { model, timeline } = window.clewPage;
+      model.zoom(8);
+      return { name: model.call(model.selected), end: timeline.scene.x(model.ops.end[model.selected]) };
+    });
+    const selected = await strokes(page);
+    assert.ok(selected.some(([method, text, x]) => method === 'fillText' && text === `\u25c2 ${name}` && x > end));
+    await page.keyboard.press('Escape');
+    const boxes = (calls) => calls.filter(([method]) => method.endsWith('Rect'));
+    assert.deepEqual(boxes(selected), boxes(await strokes(page)));
+    await close();
+  });
+});
+
+test('choosing a key, in the filter or in the table, moves to its operations', async () => {
+  const { page, bad, close } = await browser.open('invalid');
+  // As in a real run, each key is in use for some seconds only.
+  await page.evaluate(() => {
+    const { meta, ops } = window.clewPage.model;
+    ops.start.forEach((at, i) => (ops.key[i] = meta.keys.indexOf(`k${12 + Math.min(Math.floor(at / 5e6), 11)}`)));
+  });
+  const shows = (key) => page.waitForFunction((wanted) => {
+    const { filter, from, to, ops, matches } = window.clewPage.model;
+    return filter.key === wanted && to - from < 8e6 && ops.start.every((at, i) => !matches[i] || (at >= from && at <= to));
+  }, key);
+  await page.locator('#timeline').getByLabel('Key').fill('k14');
+  await shows('k14');
+  await page.locator('#keys td button', { hasText: 'k21' }).click();
+  await shows('k21');
+  await page.getByText('Show all', { exact: true }).click();
+  await page.evaluate(() => window.clewPage.model.look(11e6, 12e6));
+  await page.locator('#timeline').getByLabel('Key').fill('k14');
+  await page.getByText('operations match').waitFor();
+  assert.equal(await page.evaluate(() => window.clewPage.model.from), 11e6, 'a view that has some of them stays');
+  assert.deepEqual(bad, []);
+  await close();
+});
+
+describe('the logs', () => {
+  const withGap = () => variant('invalid', 'logs', () => deflateSync(JSON.stringify(
+    [['n1', 2e6, 0, 'info', 'early'], ['n2/store', 54e6, 0, 'info', 'late']])).toString('base64'));
+
+  test('mark the moment of the selected operation between their lines', async () => {
+    const { page, close } = await browser.open('invalid');
+    await page.evaluate(() => {
+      const { model } = window.clewPage;
+      model.select(model.ops.start.findIndex((at) => at > 30.01e6));
+    });
+    const marker = page.locator('tr.moment', { hasText: `op ${await selectedIndex(page)} begins` });
+    const [before, at, after] = await marker.evaluate((row) => [row.previousSibling, row, row.nextSibling].map((one) => parseFloat(one.textContent)));
+    assert.ok(before >= 30 && before <= at && at <= after && after <= 31, `${before}, ${at}, ${after}`);
+    assert.doesNotMatch(await marker.innerText(), /no line/);
+    const box = await page.locator('.log-window').boundingBox();
+    const { y } = await marker.boundingBox();
+    assert.ok(y > box.y && y < box.y + box.height);
+    await close();
+  });
+
+  test('say so when the page has no line near the view', async () => {
+    const { page, close } = await browser.open(withGap(), { hash: '#t=19.5-20.5' });
+    const marker = page.locator('tr.moment', { hasText: 'the middle of the view' });
+    assert.match(await marker.innerText(), /^20\.000 s.*no line from then, only from 18\.0 s earlier and 34\.0 s later/s);
+    await close();
+  });
+
+  test('link to the full logs of nodes and of services', async () => {
+    const { page, close } = await browser.open(withGap());
+    const links = await page.locator('#logs a').evaluateAll((all) => all.map((link) => link.getAttribute('href')));
+    assert.deepEqual(links, ['nodes/', 'nodes/n1/log', 'nodes/n2/store.log']);
+    await close();
+  });
+
+  test('keep their filters and their place over a reload', async () => {
+    const { page, bad, close } = await browser.open('invalid');
+    const section = page.locator('#logs');
+    await section.locator('select').first().selectOption('n2');
+    await section.locator('select').last().selectOption('warn');
+    await section.getByLabel('Search').fill('line 2');
+    const count = await section.locator('output').innerText();
+    assert.match(count, /^[1-9] lines$/);
+    await page.waitForFunction(() => location.hash === '#log-node=n2&log-level=warn&log-text=line%202&at=logs');
+    await page.reload();
+    await page.waitForFunction(() => document.documentElement.dataset.ready);
+    assert.equal(await section.locator('select').first().inputValue(), 'n2');
+    assert.equal(await section.locator('output').innerText(), count);
+    assert.ok(Math.abs((await section.boundingBox()).y) < 100);
     assert.deepEqual(bad, []);
     await close();
   });
