@@ -92,8 +92,12 @@ class ClaimTable {
         lower(claim_name::progress, ClaimStatus::not_applicable,
               "the system does not promise it under a gray failure: " + it.example);
     }
-    if (const std::optional<Cause> doubt = doubt_of(results_, verdict))
-      lower(claim, ClaimStatus::not_shown, *doubt);
+    const std::optional<Cause> doubt = doubt_of(results_, verdict);
+    if (doubt) lower(claim, ClaimStatus::not_shown, *doubt);
+    // A wrong history that no rule blames on the system shows nothing about its disks either.
+    if (doubt && verdict.outcome == Outcome::invalid && !oracle_named(verdict.checker) &&
+        !results_.system.empty())
+      lower(claim_name::durability, ClaimStatus::not_shown, *doubt);
   }
 
   void add(const RuledFinding& finding) {

@@ -175,7 +175,7 @@ class Display final : public Observer {
             .faults = now.faults,
             .leader = now.leader,
             .judged = now.judged,
-            .violation = violation_};
+            .violation = violation_ || now.judged.find("VIOLATION") != std::string::npos};
   }
 
   const RunDir& dir_;

@@ -33,6 +33,7 @@
 #include "harness/systems/described/described_system.h"
 #include "harness/util/exit_codes.h"
 #include "harness/util/fd.h"
+#include "harness/util/nearest.h"
 #include "harness/util/program_name.h"
 #include "harness/util/text.h"
 #include "harness/value.h"
@@ -188,16 +189,16 @@ class TestAll {
   // Reports each plan that would be refused, once. Returns the exit code that all() would have.
   int check_runs() const {
     int code = 0;
-    std::set<std::string> reported;
+    std::set<std::string> checked;
     for (const PlannedRun& run : matrix_.runs) {
+      if (!checked.insert(run.title).second) continue;
       try {
         check_tests(run.arguments, run.seed);
       } catch (const std::exception&) {
         const ErrorExit error = error_exit();
         code = worse_exit_code(code, error.code);
-        if (reported.insert(run.title + error.message).second)
-          std::fprintf(stderr, "clew: [%zu/%zu] %s: %s\n", run.number, whole_, run.title.c_str(),
-                       error.message.c_str());
+        std::fprintf(stderr, "clew: [%zu/%zu] %s: %s\n", run.number, whole_, run.title.c_str(),
+                     error.message.c_str());
       }
     }
     return code;
@@ -424,7 +425,7 @@ class TestAll {
     warn_of_unused_issues();
     warn_of_left_out_runs();
     const auto lacks_room = [this](const std::string& error) {
-      batch_.warnings.push_back(error);
+      if (!contains(batch_.warnings, error)) batch_.warnings.push_back(error);
       batch_.exit_code = worse_exit_code(batch_.exit_code, exit_environment);
     };
     if (!journal_->failure().empty()) lacks_room(journal_->failure());

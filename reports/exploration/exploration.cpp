@@ -1,6 +1,7 @@
 #include "reports/exploration/exploration.h"
 
 #include <algorithm>
+#include <ranges>
 #include <set>
 
 #include "harness/records/code_stall.h"
@@ -16,11 +17,6 @@ namespace {
 
 // Fewer runs are more likely than not to miss a bug that shows in one of a hundred.
 constexpr std::uint64_t fewest_ample_runs = 70;
-
-std::string coverage_count(const Exploration& exploration) {
-  return std::to_string(exploration.reached_after.size()) + " of " +
-         counted(exploration.situations.size(), "situation");
-}
 
 std::string findings_headline(const std::vector<ExploredFinding>& findings) {
   // One cause in other circumstances is most likely the same bug.
@@ -78,7 +74,15 @@ bool Exploration::has_abnormal_run() const {
 }
 
 std::vector<Claim> Exploration::examined_claims() const {
-  return exam ? claims_after_exam(claims, *exam) : claims;
+  std::vector<Claim> all = exam ? claims_after_exam(claims, *exam) : claims;
+  // The run that violated it first may since have been minimized.
+  for (const ExploredFinding& finding : findings | std::views::reverse)
+    for (const Claim& of_run : finding.results.claims)
+      if (const auto claim = std::ranges::find(all, of_run.name, &Claim::name);
+          claim != all.end() && claim->status == ClaimStatus::violated &&
+          of_run.status == claim->status)
+        claim->reason = of_run.reason;
+  return all;
 }
 
 std::string Exploration::shortfall() const {
@@ -144,8 +148,7 @@ std::string exploration_totals(const Exploration& it) {
          (it.inconclusive == 0 ? "" : ", " + grouped(it.inconclusive) + " of them undecided,") +
          " in " + whole_seconds(it.took) + ": " +
          (it.is_simulated ? whole_seconds(it.virtual_time) + " of virtual time, " : "") +
-         counted(it.operations, "operation") + ", " + counted(it.elections, "election") + ", " +
-         coverage_count(it) + "." +
+         counted(it.operations, "operation") + ", " + counted(it.elections, "election") + "." +
          (it.cut_off == 0 ? "" : " It cut off " + counted(it.cut_off, "more run") + ".") +
          (it.minimizing < std::chrono::seconds(1)
               ? ""
@@ -248,9 +251,7 @@ std::string exploration_progress(const Exploration& it) {
   return (it.took < it.budget ? whole_seconds(it.budget - it.took) + " left" : "finishing") + "  " +
          counted(it.run_count(), "run") + "  " +
          (it.is_simulated ? whole_seconds(it.virtual_time) + " virtual  " : "") +
-         counted(it.elections, "election") + "  " + std::to_string(it.reached_after.size()) + "/" +
-         std::to_string(it.situations.size()) + " situations  " +
-         std::to_string(it.findings.size()) + " found";
+         counted(it.elections, "election") + "  " + std::to_string(it.findings.size()) + " found";
 }
 
 }  // namespace clew

@@ -138,6 +138,7 @@ struct Exploration {
   SweepGrid sweep{};
   std::vector<ExploredSource> sources{};
   std::string build{};  // The digest of the servers.
+  std::string mode{};   // The options of the system that the user gave.
   // With a corpus.
   std::vector<AbsentFinding> absent{};
   BuildComparison comparison{};

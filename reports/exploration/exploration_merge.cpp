@@ -90,6 +90,7 @@ std::uint64_t tries_in(const BuildComparison& comparison) {
 // Shards that share a corpus have each other's counts already, so the furthest one stands for all.
 void merge_memory(Exploration& all, const Exploration& part) {
   if (all.build.empty()) all.build = part.build;
+  if (all.mode.empty()) all.mode = part.mode;
   const auto weight = [](const BuildComparison& it) {
     return std::tuple(!losses_in(it).empty(), !it.is_known, tries_in(it));
   };

@@ -49,21 +49,14 @@ void add_other_findings(std::vector<std::string>& out, const Results& results,
 }
 
 void add_brief_coverage(std::vector<std::string>& out, const Results& results) {
-  std::vector<std::string> parts, idle;
-  const std::vector<Reached>& situations = results.coverage.situations;
-  if (has_coverage(results))
-    parts.push_back("situations reached: " +
-                    std::to_string(std::ssize(situations) -
-                                   std::ranges::count(situations, 0U, &Reached::count)) +
-                    " of " + grouped(situations.size()));
+  std::vector<std::string> idle;
   for (const FaultCount& count : fault_counts(results))
     if (contains(results.warnings, shortfall_warning(count)))
       idle.push_back(plain(count.fault, 60) +
                      (count.verified == 0 ? ""
                                           : " (" + std::to_string(count.planned - count.verified) +
                                                 " of " + counted(count.planned, "attempt") + ")"));
-  if (!idle.empty()) parts.push_back("faults that had no effect: " + plain(join(idle, ", ")));
-  if (!parts.empty()) out.push_back(join(parts, "; "));
+  if (!idle.empty()) out.push_back("faults that had no effect: " + plain(join(idle, ", ")));
   for (std::string& line : main_gap_lines(results)) out.push_back(std::move(line));
 }
 

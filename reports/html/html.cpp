@@ -18,6 +18,7 @@
 #include "reports/results/recovery.h"
 #include "reports/results/remarks.h"
 #include "reports/results/story.h"
+#include "reports/results/waivers.h"
 #include "reports/wording.h"
 
 namespace clew {
@@ -118,7 +119,7 @@ void html_banner(Markup& page, const Results& results) {
   page.text(" " + above.words);
   page.close();
   page.open("div");
-  if (const auto findings = leading_findings(results); !findings.empty()) {
+  if (const auto findings = leading_findings(results); !findings.empty() && !is_waived(results)) {
     page.open("p", {{"id", "cause"}}).element("strong", findings.front().headline).close();
     html_split_brain(page, results, findings.front());
   }
@@ -131,9 +132,11 @@ void html_banner(Markup& page, const Results& results) {
   if (results.sentence.find(results.cause) == std::string::npos &&
       !results.cause.is(cause_code::vacuous))
     page.element("p", "Cause: " + plain(results.cause, 400), {{"class", "cause"}});
-  if (results.outcome != Outcome::invalid)
+  if (results.outcome != Outcome::invalid || is_waived(results))
     for (const std::string& line : claim_lines(results.claims))
       page.element("p", line, {{"class", "job"}});
+  if (is_waived(results))
+    page.element("p", "Waived: " + waiver_reasons(results), {{"class", "job"}});
   point_to_limits(page, results);
   if (options.size() > one_line)
     page.open("details").element("summary", "Options of this run").element("code", options).close();
@@ -245,7 +248,8 @@ void html_help(Markup& page) {
         "Ctrl and the wheel to zoom. Keys: + and - zoom, a and d pan, 0 shows the whole run, e "
         "goes "
         "to the next counterexample, [ and ] to a fault, arrows walk from operation to operation. "
-        "The address keeps the view: a copied link opens it again."},
+        "A red triangle marks the first symptom of a finding. The address keeps the view: a copied "
+        "link opens it again."},
        {"Reading the charts",
         "Latencies are those of ok operations, on a logarithmic scale: p99 is what 99 of 100 "
         "stayed under. Percentiles of an interval with fewer than 20 operations mean little. "

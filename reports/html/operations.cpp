@@ -180,11 +180,20 @@ class Lister {
   // Lanes in order of the node that they asked first, then of their first process.
   std::vector<std::vector<std::size_t>> by_lane() const {
     std::vector<std::vector<std::size_t>> lanes;
+    // Gaps cannot be negative, so a client with several calls at once gets further lanes.
+    std::unordered_map<std::uint32_t, std::vector<std::size_t>> of_client;
     for (std::size_t i = 0; i < rows_.size(); ++i) {
-      if (rows_[i].lane >= lanes.size()) lanes.resize(rows_[i].lane + 1);
-      lanes[rows_[i].lane].push_back(i);
+      std::vector<std::size_t>& own = of_client[rows_[i].lane];
+      auto idle = std::ranges::find_if(own, [&](std::size_t lane) {
+        const Row& last = rows_[lanes[lane].back()];
+        return !last.returned || last.end <= rows_[i].start;
+      });
+      if (idle == own.end()) {
+        idle = own.insert(idle, lanes.size());
+        lanes.emplace_back();
+      }
+      lanes[*idle].push_back(i);
     }
-    std::erase_if(lanes, [](const auto& lane) { return lane.empty(); });
     const std::vector<std::string> names = nodes_.shown();
     std::stable_sort(lanes.begin(), lanes.end(), [&](const auto& a, const auto& b) {
       const Row& x = rows_[a.front()];

@@ -41,7 +41,8 @@ void add_faults_of(RuledFinding& finding, const Results& results) {
 
 // Each upgrade takes its nodes to the next of the run's versions.
 std::map<std::string, std::string> versions_at(Nanos time, const Results& results) {
-  const std::vector<std::string> steps = split_by(results.system_version, " to ");
+  const std::vector<std::string> steps =
+      split_by(replace_all(results.system_version, " to ", ".."), "..");
   std::map<std::string, std::size_t> upgrades;
   for (const FaultRecord& fault : results.faults)
     if (fault.applied != never && std::min(fault.due, fault.applied) <= time &&
@@ -68,9 +69,10 @@ std::string version_clause(const RuledFinding& finding) {
 
 // A fault may act before its injection returns, which is the time that it has on record.
 std::string fault_at(const FaultRecord& fault, Nanos symptom) {
-  const Nanos from = fault.due <= symptom ? std::min(fault.applied, symptom) : fault.applied;
+  const bool is_under_way = fault.due <= symptom && symptom < fault.applied;
   return (fault.verified ? "" : "unconfirmed ") + fault_label(fault) + " (" +
-         span(from, fault.healed) + ")";
+         (is_under_way ? "being injected, in force " : "") + span(fault.applied, fault.healed) +
+         ")";
 }
 
 // ", during A, B and 2 more faults"

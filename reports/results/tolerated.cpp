@@ -33,7 +33,13 @@ std::vector<std::string> tolerated_lines(const std::vector<Tolerated>& all, std:
 std::string tolerated_summary(const std::vector<Tolerated>& all) {
   std::map<std::string, std::uint64_t> by_rule;
   for (const Tolerated& it : all) by_rule[plain(it.rule, 40)] += it.count;
-  if (by_rule.size() == 1) return tolerated_lines(all, 1).front();
+  if (by_rule.size() == 1) {  // The folders of a run would take most of the line.
+    std::vector<std::string> words = split_by(tolerated_lines(all, 1).front(), " ");
+    for (std::string& word : words)
+      if (word.starts_with('/') && std::ranges::count(word, '/') > 3)
+        word = "..." + word.substr(word.rfind('/'));
+    return join(words, " ");
+  }
   std::vector<std::string> parts;
   parts.reserve(by_rule.size());
   for (const auto& [rule, count] : by_rule)

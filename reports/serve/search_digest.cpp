@@ -49,7 +49,8 @@ BatchDigest search_digest(const BatchFileReader& read) {
   const std::string where = std::string(search.is_simulated ? "" : " in the lab") +
                             (search.shard.empty() ? "" : ", shard " + search.shard);
   out.title = exploration_title(search) + where;
-  out.series = search.system + " " + search.workload + where;  // The version changes by the night.
+  // The version changes by the night.
+  out.series = search.system + " " + search.workload + where + " " + search.mode;
   out.batch = search.batch;
   out.is_shard = !search.shard.empty();
   out.started = search.started;

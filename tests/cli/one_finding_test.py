@@ -62,7 +62,7 @@ class Forms(unittest.TestCase):
         return page, headline
 
     def test_as_stored_and_as_checked_again(self):
-        runs = failing_runs("54d633f", "9e40eaa", "04ced59", "c5516dd", "1171891", "b1c5c80")
+        runs = failing_runs("54d633f", "9e40eaa", "04ced59", "c5516dd", "1171891", "b1c5c80", "4c354c2")
         self.assertGreaterEqual(len(runs), 7)
         for run in runs:
             with self.subTest(run=run):

@@ -181,7 +181,10 @@ INSTANTIATE_TEST_SUITE_P(
         ReleasedJob{"b1c5c80", "simulated", 0, 551},
         ReleasedJob{"b1c5c80", "etcd-register", 1, 42, "20270105T181958.022Z"},
         ReleasedJob{"b1c5c80", "described", 0, 280},
-        ReleasedJob{"b1c5c80", "etcd-register", 1, 427}));
+        ReleasedJob{"b1c5c80", "etcd-register", 1, 427},
+        ReleasedJob{"4c354c2", "simulated", 0, 533},
+        ReleasedJob{"4c354c2", "etcd-register", 1, 131}, ReleasedJob{"4c354c2", "groups", 0, 266},
+        ReleasedJob{"4c354c2", "described", 0, 189}));
 
 TEST(ReleasedCompressedRun, IsCheckedReportedAndExportedWithEveryOperation) {
   const TemporaryFolder folder;
@@ -209,6 +212,17 @@ TEST(ReleasedCampaign, IsVerifiedWithItsDigestUntilAFileChanges) {
   EXPECT_EQ(occurrences(result.out, "0 violated, 3 not tested and 4 held"), 1) << result.out;
   fs::resize_file(campaign / "1-of-1/runs/003-partitions/20261231T045753.948Z/history.jsonl", 0);
   EXPECT_EQ(testing::clew(verify).exit_code, 1);
+}
+
+TEST(ReleasedCampaign, OfTheFourthEditionIsVerifiedAndItsBatchCollected) {
+  const TemporaryFolder folder;
+  const fs::path store = testing::unpack_release("4c354c2", folder.path()) / "store";
+  const CommandResult verified =
+      testing::clew({"certify", "--verify", store / "test-all/release",
+                     "--digest=fd8270e9fbfe4682b04b0be4882e70cecf4fbcef188d048382a0e0165d77b77c"});
+  EXPECT_EQ(verified.exit_code, 0) << verified.out << verified.err;
+  const CommandResult collected = testing::clew({"collect", store, "--batch=twice"});
+  EXPECT_EQ(occurrences(collected.out, "2 runs: 2 LINEARIZABLE"), 1) << collected.err;
 }
 
 void expect_corpus_kept(const fs::path& file, const std::string& subject) {
@@ -289,9 +303,9 @@ Names offers_of(const Value& manual) {
 
 TEST(ReleasedOptions, NoCommandFlagOrChoiceDisappears) {
   const Names now = offers_of(parse_json(testing::clew({"manual", "--json"}).out));
-  for (const char* file :
-       {"54d633f-options.json", "9e40eaa-options.json", "04ced59-options.json",
-        "c5516dd-options.json", "1171891-options.json", "b1c5c80-options.json"}) {
+  for (const char* file : {"54d633f-options.json", "9e40eaa-options.json", "04ced59-options.json",
+                           "c5516dd-options.json", "1171891-options.json", "b1c5c80-options.json",
+                           "4c354c2-options.json"}) {
     const Names released = offers_of(parse_json(testing::whole(testing::released_data() / file)));
     ASSERT_GT(released.size(), 200U);
     for (const std::string& offer : released)

@@ -188,7 +188,7 @@ TEST_F(RunTest, ASteeredRunStatesItsCoverageAndItsReplayKeepsTheCalibration) {
       {"test", "etcd", "--nodes=3", "--nemesis=scenario", "--time-limit=10", "-q", "--verbose"},
       folder_.path());
   ASSERT_EQ(result.exit_code, 0) << result.out << result.err;
-  EXPECT_NE(result.out.find("situations reached: "), std::string::npos) << result.out;
+  EXPECT_NE(result.out.find("claims "), std::string::npos) << result.out;
   EXPECT_NE(result.out.find(" scenarios (--time-limit "), std::string::npos) << result.out;
   EXPECT_NE(whole(latest() / "report.html").find("id=\"coverage\""), std::string::npos);
   const Value results = parse_json(whole(latest() / "results.json"));

@@ -8,15 +8,13 @@
 #include <vector>
 
 #include "checkers/oracles/claims.h"
-#include "checkers/ruling/ruled_finding.h"
 #include "checkers/verdict.h"
 #include "harness/analysis/claim_evidence.h"
 #include "harness/campaigns/certify/journal.h"
 #include "harness/records/server_functions.h"
+#include "reports/results/results.h"
 
 namespace clew {
-
-struct Results;
 
 // What a dossier counts besides the evidence of its runs.
 namespace evidence_name {

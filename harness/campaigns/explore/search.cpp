@@ -221,6 +221,7 @@ class Search {
         trial.outcome != RunOutcome::overdue)
       throw EnvironmentError(trial.message);
     if (functions_.can_stall()) planner_.allow_code_stalls();
+    if (trial.results) out_.mode = trial.results->mode.value_or("");
     planner_.learn(run, trial);
     planner_.report(out_);
     see(plan, trial);

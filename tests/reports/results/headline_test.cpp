@@ -131,10 +131,8 @@ TEST(Headline, TheWorstRunOfAMatrixComesFirst) {
   const std::vector<Results> all{samples::valid(), with_failed_gate(), samples::unknown(),
                                  samples::invalid()};
   for (const Results& results : all)
-    batch.runs.push_back({.number = batch.runs.size() + 1,
-                          .title = "run",
-                          .exit_code = results.exit_code,
-                          .results = results});
+    batch.runs.push_back(
+        {finished_run(results.exit_code, results), batch.runs.size() + 1, 1, "run"});
   const std::string summary = batch_markdown(batch);
   const auto row = [&](int number) {
     return summary.find("| " + std::to_string(number) + " | run");
