@@ -45,9 +45,12 @@ clew_library(clew_checkers
     explain/session_search.cpp
     explain/value_intervals.cpp
     likely/cell_object.cpp
+    likely/headroom.cpp
     likely/likely_order.cpp
+    likely/local_proof.cpp
+    likely/local_search.cpp
     likely/machine_object.cpp
-    likely/revision_hints.cpp
+    likely/order_prefix.cpp
     likely/undoable_object.cpp
     linearizability/judgement.cpp
     linearizability/normalise.cpp

@@ -45,17 +45,9 @@ template <Model M>
 struct KeyCalls {
   std::vector<Call<M>> calls{};  // By invocation.
   Values values{};
-  // By call: Op::revision of its response. It ends with the last call that has one.
-  std::vector<std::int64_t> revisions{};
   std::size_t dropped = 0;          // Calls that cannot matter: failed, or reads nobody answered.
   std::size_t unknown = 0;          // Of `calls`.
   std::size_t max_concurrency = 0;  // Most calls that were open at once, as the clients saw it.
-
-  void set_revision(std::size_t call, std::int64_t revision) {
-    if (revision == 0) return;
-    if (call >= revisions.size()) revisions.resize(call + 1);
-    revisions[call] = revision;
-  }
 };
 
 // A call on a register, with its values in plain sight.

@@ -174,7 +174,7 @@ class KeyJudge final : public ProvenViolation {
   } catch (const BudgetSpent&) { return std::nullopt; }
 
   [[gnu::cold]] Counterexample tell_refutation(const Budget& budget) const {
-    const auto [rule, culprit, earlier, writer] = *refutation_;
+    const auto& [rule, culprit, earlier, writer, others] = *refutation_;
     const std::vector<CallId> ids = refutation_->calls();
     const std::vector<Call<M>> calls = only(key_.calls, ids);
     CoreEvidence evidence = evidence_of(ids, calls);
@@ -268,15 +268,12 @@ class KeyJudge final : public ProvenViolation {
       decided_by("frontier", decide_by_frontier<M>(calls, key_.values.size(), budget));
       return finding;
     }
-    // All calls, or a few that are under suspicion.
-    const std::vector<std::int64_t> none;
-    const auto& revisions = calls.size() == key_.calls.size() ? key_.revisions : none;
     if constexpr (KnowsRegister<M>) {
       std::vector<RegisterCall> some;
       if (&calls != &key_.calls) some = register_calls<M>(calls);
       const std::vector<RegisterCall>& acts = &calls == &key_.calls ? register_ : some;
       if (decided_by("zones", decide_by_zones(acts, key_.values.size())) ||
-          decided_by("", decide_repeated_values(acts, budget, revisions)))
+          decided_by("", decide_repeated_values(acts, budget)))
         return finding;
     } else {
       if constexpr (requires { M::decide(calls, budget); })
@@ -284,7 +281,7 @@ class KeyJudge final : public ProvenViolation {
       if (const auto found = refute<M>(calls); found && decided_by("", finding_of(*found)))
         return finding;
     }
-    decided_by("", decide_by_search<M>(calls, key_.values.size(), budget, revisions));
+    decided_by("", decide_by_search<M>(calls, key_.values.size(), budget));
     return finding;
   }
 
@@ -303,9 +300,13 @@ class KeyJudge final : public ProvenViolation {
     const bool may_be_long = !KnowsRegister<M> && key_.calls.size() > few_calls;
     if (options_.engine == Engine::best && (engine_ == by_conditions || may_be_long))
       refutation_ = refute<M>(key_.calls);
+    if (!refutation_ && engine_ == by_local_proof)
+      refutation_ = {.rule = Refutation::Rule::no_order,
+                     .culprit = finding.suspects.front(),
+                     .others = finding.suspects};
     if (refutation_) {
       finding = finding_of(*refutation_);
-      if (!KnowsRegister<M>) finding.dead = key_.calls[refutation_->culprit].ret;
+      if (!KnowsRegister<M>) finding.dead = refutation_->end(key_.calls);
     }
     if (!finding.suspects.empty()) last_suspect_ = std::ranges::max(finding.suspects);
     choose_from(finding);

@@ -56,6 +56,8 @@ class SourceSweep {
     Position ret = -1;  // The latest return of those that have begun,
     CallId last = no_call;
     CallId next = no_call;  // and the first that has not.
+    std::uint32_t begun = 0;
+    CallId seen_by = no_call;  // If `ret` is the return of this call, which saw the only writer.
   };
 
   // What shows that no write that has begun can be the source; null if one can.
@@ -76,8 +78,12 @@ class SourceSweep {
       return Refutation{Rule::never_written, id, no_call, writers.next};
     const Barrier* barrier = barrier_to(cell, fact);
     if (barrier == nullptr) return std::nullopt;
-    return Refutation{Rule::overwritten, id, barrier->call,
-                      some_writer(writers.last != no_call ? fact : barrier->fact)};
+    Refutation found{Rule::overwritten, id, barrier->call,
+                     some_writer(writers.last != no_call ? fact : barrier->fact)};
+    // The witness is needed only if the writer's own return is too late.
+    if (writers.seen_by != no_call && calls_[writers.last].ret > barrier->inv)
+      found.others = {writers.seen_by};
+    return found;
   }
 
   std::optional<Refutation> check(CallId id) {
@@ -108,7 +114,8 @@ class SourceSweep {
       if (access.use != Use::writes) continue;
       Writers& writers = writers_[access.fact];
       writers.next = next_writer_[at];
-      if (calls_[id].ret > writers.ret) writers = {calls_[id].ret, id, writers.next};
+      ++writers.begun;
+      if (calls_[id].ret > writers.ret) writers = {calls_[id].ret, id, writers.next, writers.begun};
       relist(access.cell);
     }
   }
@@ -117,6 +124,7 @@ class SourceSweep {
     const auto raise = [&](Barrier Cell::*which, Atom cell, CellFact fact) {
       Barrier& barrier = cells_[cell].*which;
       if (barrier.inv < calls_[id].inv) barrier = {calls_[id].inv, id, fact};
+      if (which == &Cell::seen && fact != calls_.initial(cell)) note_effect(writers_[fact], id);
       relist(cell);
     };
     for (const Access& access : calls_.accesses(id))
@@ -124,6 +132,14 @@ class SourceSweep {
         raise(access.use == Use::writes ? &Cell::written : &Cell::seen, access.cell, access.fact);
     if (calls_[id].snapshot == nullptr) return;
     for (const Atom cell : *calls_[id].snapshot) raise(&Cell::seen, cell, calls_.presence(cell));
+  }
+
+  // A call that saw a value with only one writer so far shows that this one has taken effect. It
+  // cannot do so again, even if it timed out.
+  void note_effect(Writers& writers, CallId seen_by) const {
+    if (writers.begun != 1 || writers.ret <= calls_[seen_by].ret) return;
+    writers.ret = calls_[seen_by].ret;
+    writers.seen_by = seen_by;
   }
 
   void relist(Atom cell) {

@@ -6,9 +6,14 @@ clew_library(clew_deciders HOT
     ${append_list}
     ${counter}
     ../explain/counter_excerpt.cpp
+    ../likely/counter_object.cpp
     count_order.cpp
     list_order.cpp
   LATER
+    ../conditions/deliveries.cpp
+    ../conditions/last_pieces.cpp
+    ../likely/queue_object.cpp
+    ../likely/text_object.cpp
     queue_order.cpp
     text_fault.cpp
     text_order.cpp

@@ -16,6 +16,7 @@ struct Element {
   Position out_first = 0, out_last = 0;  // Dequeued; never: it stays.
   Position entered = 0, left = 0;        // The gaps that were chosen.
   bool guessed = false;                  // Nobody knows whether `out` took it.
+  bool repeats = false;                  // Its value is enqueued again, so it is left out.
 
   bool stays() const { return out == no_call; }
   bool known() const { return !stays() && !guessed; }
@@ -31,6 +32,7 @@ class QueueOrder {
     if (!line_up()) return std::move(finding_);
     if (!choose_gaps()) return {};
     if (!place_empties()) return std::move(finding_);
+    if (has_repeats_) return {};
     write_order();
     return std::move(finding_);
   }
@@ -52,7 +54,7 @@ class QueueOrder {
     for (CallId id = 0; id < calls_.size(); ++id) {
       const QueueCall& call = calls_[id];
       if (!call.enqueue) continue;
-      if (element(call.value).in != no_call) return false;  // Not unique: not applicable.
+      if (element(call.value).in != no_call) has_repeats_ = element(call.value).repeats = true;
       element(call.value).in = id;
     }
     for (CallId id = 0; id < calls_.size(); ++id) {
@@ -62,13 +64,13 @@ class QueueOrder {
         unknown_.push_back(id);
       } else if (call.value == nil_atom) {
         empties_.push_back(id);
-      } else if (!pair(element(call.value), id)) {
+      } else if (!element(call.value).repeats && !pair(element(call.value), id)) {
         return false;
       }
     }
     for (Element& e : by_value) {
       // Nobody saw it: without it all others fit at least as well.
-      if (e.in == no_call || (e.stays() && !calls_[e.in].known())) continue;
+      if (e.in == no_call || e.repeats || (e.stays() && !calls_[e.in].known())) continue;
       finish(e);
       elements_.push_back(e);
     }
@@ -295,6 +297,7 @@ class QueueOrder {
   std::vector<CallId> empties_, unknown_;  // Dequeues that found nothing; that nobody knows of.
   std::vector<std::uint32_t> line_;        // Elements in the order of the queue.
   std::vector<std::pair<Position, CallId>> empty_at_;
+  bool has_repeats_ = false;
   Finding finding_;
 };
 

@@ -31,6 +31,12 @@ Anomaly anomaly_of(Refutation::Rule rule, const std::string& culprit, const std:
     case Rule::two_holders:
       return {"two-holders", 0, "Two holders", "was granted the lock",
               ", though it had been granted before and not released since"};
+    case Rule::overdrawn:
+      return {"duplicate-element", 0, "Delivered too often", saw,
+              ", though that value had come out as often as it can have gone in"};
+    case Rule::no_order:
+      return {"non-linearizable", 0, "No possible order", saw,
+              ", which fits no order of the operations around it"};
     case Rule::not_held: break;
   }
   return {"not-held", 0, "Released, but not held", "released the lock",

@@ -13,11 +13,13 @@ class CellObject final : public UndoableObject {
   explicit CellObject(const CellCalls& calls)
       : calls_(calls),
         facts_(calls.facts()),
-        by_fact_(calls.accesses().size(), 2 * calls.facts()),
+        by_fact_(calls.accesses().size(), 3 * calls.facts()),
         by_cell_(calls.accesses().size(), calls.cells()),
         snapshots_(calls.size(), 1),
         call_of_(calls.accesses().size()),
-        holds_(calls.cells()) {
+        holds_(calls.cells()),
+        covers_(calls.cells()),
+        wanted_(calls.facts()) {
     for (Atom cell = 0; cell < calls.cells(); ++cell) holds_[cell] = calls.initial(cell);
     survey();
     plan();
@@ -35,23 +37,95 @@ class CellObject final : public UndoableObject {
     }
     for (const Access& access : calls_.accesses(id)) {
       if (access.use != Use::writes) continue;
-      overwritten_.push_back(holds_[access.cell]);
+      overwritten_.push_back({holds_[access.cell], covers_[access.cell]});
       store(access.cell, access.fact);
+      const auto observes = [&](const Access& other) {
+        return other.use != Use::writes && other.cell == access.cell;
+      };
+      if (std::ranges::none_of(calls_.accesses(id), observes))
+        covers_[access.cell] = {id, horizon.now};
     }
+    return true;
+  }
+
+  CallId cover_of(CallId id) const override {
+    const auto accesses = calls_.accesses(id);
+    if (accesses.empty() || calls_[id].inconsistent) return no_call;
+    const Cover cover = covers_[accesses.front().cell];
+    const auto is_covered = [&](const Access& access) {
+      return access.use == Use::writes && covers_[access.cell].call == cover.call;
+    };
+    return cover.time > calls_[id].inv && std::ranges::all_of(accesses, is_covered) ? cover.call
+                                                                                    : no_call;
+  }
+
+  bool hide(CallId id, const Horizon& horizon) override {
+    const auto accesses = calls_.accesses(id);
+    unlink(id);
+    const auto is_dispensable = [&](const Access& access) {
+      return holds_[access.cell] == access.fact || can_do_without(access.cell, access.fact, horizon);
+    };
+    if (!std::ranges::all_of(accesses, is_dispensable)) {
+      relink(id);
+      return false;
+    }
+    for (const Access& access : accesses)
+      overwritten_.push_back({holds_[access.cell], covers_[access.cell]});
     return true;
   }
 
   void undo(CallId id) override {
     for (const Access& access : std::views::reverse(calls_.accesses(id))) {
       if (access.use != Use::writes) continue;
-      store(access.cell, overwritten_.back());
+      store(access.cell, overwritten_.back().first);
+      covers_[access.cell] = overwritten_.back().second;
       overwritten_.pop_back();
     }
     relink(id);
   }
 
+  void aim_at(std::span<const CallId> targets) override {
+    for (const CellFact fact : wanted_facts_) wanted_[fact] = 0;
+    wanted_facts_.clear();
+    other_targets_.clear();
+    for (std::uint32_t place = 0; place < targets.size(); ++place) {
+      bool misses = false;
+      for (const Access& access : calls_.accesses(targets[place])) {
+        const bool holds = holds_[access.cell] == access.fact;
+        misses |= access.use == Use::misses && holds;
+        if (access.use != Use::sees || holds || wanted_[access.fact] != 0) continue;
+        wanted_[access.fact] = place + 1;
+        wanted_facts_.push_back(access.fact);
+      }
+      if (misses || calls_[targets[place]].snapshot != nullptr)
+        other_targets_.emplace_back(place, targets[place]);
+    }
+  }
+
+  std::size_t first_helped(CallId id) const override {
+    std::size_t first = helps_none;
+    for (const Access& access : calls_.accesses(id)) {
+      if (access.use != Use::writes || holds_[access.cell] == access.fact) continue;
+      if (wanted_[access.fact] != 0) first = std::min<std::size_t>(first, wanted_[access.fact] - 1);
+      for (const auto& [place, target] : other_targets_)
+        if (calls_[target].snapshot == nullptr || shows(target, access.cell, access.fact))
+          first = std::min<std::size_t>(first, place);
+    }
+    return first;
+  }
+
+  // The number of cells that differ from what it saw.
+  std::size_t distance(CallId id) const override {
+    std::size_t count = 0;
+    for (const Access& access : calls_.accesses(id))
+      count += access.use == Use::sees && holds_[access.cell] != access.fact ? 1U : 0U;
+    if (calls_[id].snapshot == nullptr) return count;
+    for (const Atom cell : *calls_[id].snapshot)
+      count += holds_[cell] == calls_.initial(cell) ? 2U : 0U;
+    return count + filled_ - calls_[id].snapshot->size();
+  }
+
   std::uint64_t state_hash() const override { return hash_; }
-  std::size_t bytes() const override { return overwritten_.capacity() * sizeof(CellFact); }
 
  private:
   using Access = CellCalls::Access;
@@ -65,11 +139,16 @@ class CellObject final : public UndoableObject {
     bool matters = false;                 // To some call, known or not.
   };
 
-  // The lists of by_fact_.
-  static std::size_t readers(CellFact fact) { return 2 * std::size_t{fact}; }  // By due time.
-  static std::size_t required_writers(CellFact fact) {
-    return readers(fact) + 1;
-  }  // By invocation.
+  // The last call that wrote a cell without looking at it, and Horizon::now when it was applied.
+  struct Cover {
+    CallId call = no_call;
+    Position time = -1;
+  };
+
+  // The lists of by_fact_: readers by due time, and writers by invocation.
+  static std::size_t readers(CellFact fact) { return 3 * std::size_t{fact}; }
+  static std::size_t required_writers(CellFact fact) { return readers(fact) + 1; }
+  static std::size_t optional_writers(CellFact fact) { return readers(fact) + 2; }
 
   // A sum, so that a snapshot that has an element twice matches no state.
   std::uint64_t hash_of(Atom cell, CellFact fact) const {
@@ -77,7 +156,13 @@ class CellObject final : public UndoableObject {
   }
   void store(Atom cell, CellFact fact) {
     hash_ += hash_of(cell, fact) - hash_of(cell, holds_[cell]);
+    filled_ += fact != calls_.initial(cell) ? 1U : 0U;
+    filled_ -= holds_[cell] != calls_.initial(cell) ? 1U : 0U;
     holds_[cell] = fact;
+  }
+  bool shows(CallId snapshot, Atom cell, CellFact fact) const {
+    return std::ranges::binary_search(*calls_[snapshot].snapshot, cell) ==
+           (fact != calls_.initial(cell));
   }
 
   void survey() {
@@ -143,10 +228,8 @@ class CellObject final : public UndoableObject {
       const Access& access = calls_.accesses()[at];
       if (access.use != Use::writes) continue;
       if (of(at).role == Role::required) by_fact_.append(required_writers(access.fact), at);
-      if (of(at).role == Role::optional) optional_writes_.emplace_back(access.fact, call_of_[at]);
+      if (of(at).role == Role::optional) by_fact_.append(optional_writers(access.fact), at);
     }
-    std::ranges::sort(optional_writes_);
-    is_applied_.resize(calls_.size());
   }
 
   void unlink(CallId id) {
@@ -155,10 +238,8 @@ class CellObject final : public UndoableObject {
       by_cell_.remove(at);
     }
     snapshots_.remove(id);
-    is_applied_[id] = 1;
   }
   void relink(CallId id) {
-    is_applied_[id] = 0;
     snapshots_.restore(id);
     for (std::uint32_t at = calls_[id].end; at-- > calls_[id].first;) {
       by_cell_.restore(at);
@@ -186,40 +267,46 @@ class CellObject final : public UndoableObject {
   bool is_promising(CallId id, const Horizon& horizon) const {
     return std::ranges::all_of(calls_.accesses(id), [&](const Access& access) {
       if (access.use != Use::writes || holds_[access.cell] == access.fact) return true;
-      const Position needed = needed_before(access.cell, horizon);
-      return (needed == no_position || can_be_written(holds_[access.cell], needed, horizon)) &&
-             !is_overwritten_too_soon(access);
+      return can_do_without(access.cell, holds_[access.cell], horizon) &&
+             !is_overwritten_too_soon(access, horizon);
     });
   }
 
-  // When the first call that needs the present value of the cell is due.
-  Position needed_before(Atom cell, const Horizon& horizon) const {
-    const auto reader = by_fact_.first(readers(holds_[cell]));
+  // Nobody needs the fact, or somebody can write it in time.
+  bool can_do_without(Atom cell, CellFact fact, const Horizon& horizon) const {
+    const Position needed = needed_before(cell, fact, horizon);
+    return needed == no_position || can_be_written(fact, needed, horizon);
+  }
+
+  // When the first call that needs the fact is due.
+  Position needed_before(Atom cell, CellFact fact, const Horizon& horizon) const {
+    const auto reader = by_fact_.first(readers(fact));
     Position due = by_fact_.is_end(reader) ? no_position : of(reader).due;
-    const bool is_present = holds_[cell] != calls_.initial(cell);
     for (auto id = snapshots_.first(0); !snapshots_.is_end(id); id = snapshots_.next(id)) {
-      if (std::ranges::binary_search(*calls_[id].snapshot, cell) == is_present)
-        due = std::min(due, calls_[id].ret);
+      if (calls_[id].ret < due && shows(id, cell, fact)) due = calls_[id].ret;
       if (calls_[id].inv > horizon.now) break;
     }
     return due;
   }
 
   bool can_be_written(CellFact fact, Position before, const Horizon& horizon) const {
-    const auto writer = by_fact_.first(required_writers(fact));
-    if (!by_fact_.is_end(writer) && of(writer).inv < before) return true;
-    auto at = std::ranges::partition_point(optional_writes_, [&](const auto& write) {
-      return std::pair(write.first, planned_[write.second].inv) < std::pair(fact, horizon.oldest);
-    });
-    while (at != optional_writes_.end() && at->first == fact && is_applied_[at->second] != 0) ++at;
-    return at != optional_writes_.end() && at->first == fact && planned_[at->second].inv < before;
+    const auto is_in_time = [&](PendingLists::Item writer) {
+      return !by_fact_.is_end(writer) && of(writer).inv < before;
+    };
+    for (auto at = by_fact_.first(required_writers(fact)); is_in_time(at); at = by_fact_.next(at))
+      if (horizon.counts_on(of(at), before)) return true;
+    return horizon.allows_spares && is_in_time(by_fact_.first(optional_writers(fact)));
   }
 
-  // Nobody else writes this value, and another write is due before its last reader begins.
-  bool is_overwritten_too_soon(const Access& write) const {
-    const FactUse& use = facts_[write.fact];
+  // Another write is due before a reader of this value begins, and nobody can write it again.
+  bool is_overwritten_too_soon(const Access& write, const Horizon& horizon) const {
     const auto other = by_cell_.first(write.cell);
-    return use.sources == 1 && !by_cell_.is_end(other) && of(other).due < use.last_invocation;
+    const FactUse& use = facts_[write.fact];
+    if (by_cell_.is_end(other) || of(other).due > use.last_invocation) return false;
+    if (use.sources == 1) return true;
+    auto reader = by_fact_.first(readers(write.fact));
+    while (!by_fact_.is_end(reader) && of(reader).inv < of(other).due) reader = by_fact_.next(reader);
+    return !by_fact_.is_end(reader) && !can_be_written(write.fact, of(reader).due, horizon);
   }
 
   const CellCalls& calls_;
@@ -227,18 +314,23 @@ class CellObject final : public UndoableObject {
   std::vector<FactUse> facts_;
   bool has_misses_ = false;
   std::vector<std::uint64_t> snapshot_hashes_;                // By call; empty without snapshots.
-  std::vector<std::pair<CellFact, CallId>> optional_writes_;  // Ascending.
 
-  // Of the calls that are not applied and must be.
+  // Of the calls that are not applied.
   PendingLists by_fact_;         // Their accesses.
-  PendingLists by_cell_;         // Their writes, by due time.
+  PendingLists by_cell_;         // Their writes, if they must take effect, by due time.
   PendingLists snapshots_;       // By invocation.
   std::vector<CallId> call_of_;  // By access.
-  std::vector<std::uint8_t> is_applied_;
 
   std::vector<CellFact> holds_;  // By cell.
-  std::vector<CellFact> overwritten_;
+  std::vector<Cover> covers_;    // Likewise.
+  std::vector<std::pair<CellFact, Cover>> overwritten_;
   std::uint64_t hash_ = 0;
+  std::size_t filled_ = 0;  // Cells that are not nil.
+
+  // See aim_at().
+  std::vector<std::uint32_t> wanted_;  // By fact: the place of the first target that sees it, + 1.
+  std::vector<CellFact> wanted_facts_;
+  std::vector<std::pair<std::uint32_t, CallId>> other_targets_;  // Snapshots, and calls that miss.
 };
 
 }  // namespace

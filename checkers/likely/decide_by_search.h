@@ -1,44 +1,59 @@
 #pragma once
 
 #include <algorithm>
-#include <cstdint>
+#include <optional>
 #include <vector>
 
+#include "checkers/conditions/refute.h"
 #include "checkers/engines/frontier.h"
 #include "checkers/likely/cell_object.h"
 #include "checkers/likely/likely_order.h"
+#include "checkers/likely/local_proof.h"
 #include "checkers/likely/machine_object.h"
 
 namespace clew {
 
-// Decides any history: a valid one needs only one order, so the search for a likely one comes
-// before the frontier. `revisions` as in KeyCalls.
+// The search for a likely order, with the best object that the model has. An optional function
+// undoable(calls) makes one of its own, or returns null. Not applicable if the search gives up.
 template <Model M>
-Finding decide_by_search(const std::vector<Call<M>>& calls, std::size_t values,
-                         const Budget& budget, const std::vector<std::int64_t>& revisions = {}) {
-  const auto find_order = [&](const auto& make_object) {
-    Finding hinted;
-    if (!revisions.empty()) hinted = follow_revisions(*make_object(), revisions, budget);
-    return hinted.answer == Answer::valid ? hinted : find_likely_order(*make_object(), budget);
-  };
-  Finding likely;
+Finding decide_locally(const std::vector<Call<M>>& calls, std::size_t values,
+                       const Budget& budget) {
   if constexpr (KnowsCells<M>) {
     const CellCalls cells = cell_calls<M>(calls);
-    likely = find_order([&] { return cell_object(cells); });
-    if (likely.answer == Answer::valid) return likely;
+    return find_likely_order(*cell_object(cells), budget, local_proof(cells, budget));
+  } else {
+    LocalProof prove;
+    std::optional<CellCalls> cells;  // Most searches never need them.
+    if constexpr (HasCellView<M>)
+      prove = [&](Position place, std::size_t effort) {
+        if (!cells) cells = cell_view<M>(calls);
+        return local_proof(*cells, budget)(place, effort);
+      };
+    if constexpr (requires { M::undoable(calls); })
+      if (const auto object = M::undoable(calls)) return find_likely_order(*object, budget, prove);
+    MachineOf<M> machine;
+    const std::vector<MachineCall> steps = machine_calls(machine, calls, values);
+    return find_likely_order(*machine_object(machine, steps, tally_calls<M>(calls)), budget, prove);
   }
-  MachineOf<M> machine(budget.thread_pool != nullptr ? budget.thread_pool->threads() : 1);
-  const std::vector<MachineCall> steps = machine_calls(machine, calls, values);
-  if constexpr (!KnowsCells<M>) {
-    const std::vector<TallyCall> tallies = tally_calls<M>(calls);
-    likely = find_order([&] { return machine_object(machine, steps, tallies); });
-    if (likely.answer == Answer::valid) return likely;
-    machine.keep_states({});
-  }
-  Finding finding = decide_by_frontier(machine, steps, budget);
-  finding.reached = std::max(finding.reached, likely.reached);
+}
+
+// After `local` has given up.
+template <Model M>
+Finding decide_exhaustively(const std::vector<Call<M>>& calls, std::size_t values,
+                            const Budget& budget, const Finding& local) {
+  Finding finding = decide_by_frontier<M>(calls, values, budget);
+  finding.reached = std::max(finding.reached, local.reached);
   finding.by = "frontier";
   return finding;
+}
+
+// Decides any history: a valid one needs only one order, and most violations only a few calls.
+template <Model M>
+Finding decide_by_search(const std::vector<Call<M>>& calls, std::size_t values,
+                         const Budget& budget) {
+  Finding local = decide_locally<M>(calls, values, budget);
+  if (local.answer != Answer::not_applicable) return local;
+  return decide_exhaustively<M>(calls, values, budget, local);
 }
 
 }  // namespace clew

@@ -1,21 +1,21 @@
 #pragma once
 
-#include <cstdint>
-#include <vector>
+#include <cstddef>
+#include <functional>
 
 #include "checkers/engines/engine.h"
 #include "checkers/likely/undoable_object.h"
 
 namespace clew {
 
-// A depth-first search for one linearization. It applies each call as late as it can, goes back
-// only a little, and expects an indeterminate call to take effect soon or never. Its effort is
-// linear in the number of calls. The result is valid or not applicable, never invalid.
-Finding find_likely_order(UndoableObject& object, const Budget& budget);
+// Tries to prove a violation from the calls around a position. `effort` is 0 at first, and grows
+// with the effort that the search has spent there. The result is invalid or not applicable.
+using LocalProof = std::function<Finding(Position place, std::size_t effort)>;
 
-// The same among the orders that agree with the revisions of the responses. These are hints: wrong
-// ones only make it miss an order.
-Finding follow_revisions(UndoableObject& object, const std::vector<std::int64_t>& revisions,
-                         const Budget& budget);
+// Searches for one linearization, with an effort that is linear in the number of calls. Where it is
+// stuck, it takes turns with growing effort: it searches that place, tries `prove`, and changes an
+// earlier decision about a slow or indeterminate call. The result is invalid only by `prove`.
+Finding find_likely_order(UndoableObject& object, const Budget& budget,
+                          const LocalProof& prove = {});
 
 }  // namespace clew

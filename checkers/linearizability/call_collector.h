@@ -34,14 +34,12 @@ class CallCollector {
       return;
     }
     CLEW_CHECK(open != open_.end() && open->process == op.process);
-    const std::size_t id = open->call;
-    Call<M>& call = out_.calls[id];
+    Call<M>& call = out_.calls[open->call];
     open_.erase(open);
     last_completion_ = op.time;
     bool absent = false;
     if (auto answer = answer_of<M>(call.input, op, fail_means_, out_.values, absent)) {
       call.ret = positions_++;
-      out_.set_revision(id, op.revision);
       call.output = std::move(*answer);
       if constexpr (KnowsChoice<M>) M::choose(call.input, call.output);
     }
@@ -53,10 +51,6 @@ class CallCollector {
 
   KeyCalls<M> take() && {
     std::vector<Position> gaps;  // How many positions up to each one belong to dropped calls.
-    std::size_t kept = 0;
-    for (std::size_t id = 0; id < out_.revisions.size(); ++id)
-      if (matters(out_.calls[id])) out_.revisions[kept++] = out_.revisions[id];
-    out_.revisions.resize(kept);
     out_.dropped = std::erase_if(out_.calls, [&](const Call<M>& call) {
       if (matters(call)) return false;
       gaps.resize(static_cast<std::size_t>(positions_));

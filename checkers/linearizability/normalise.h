@@ -88,7 +88,6 @@ KeyCalls<M> normalise(const History& history, const KeyEvents& events, FailMeans
     if (answer) {
       call.output = std::move(*answer);
       if constexpr (KnowsChoice<M>) M::choose(call.input, call.output);
-      out.set_revision(out.calls.size(), ops[end].revision);
       kept[key.calls[i]] = static_cast<CallId>(out.calls.size());
     } else {
       ++out.unknown;

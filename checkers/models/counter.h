@@ -6,6 +6,7 @@
 
 #include "checkers/conditions/tally.h"
 #include "checkers/deciders/count_order.h"
+#include "checkers/likely/counter_object.h"
 #include "checkers/model.h"
 #include "checkers/models/arguments.h"
 
@@ -52,6 +53,11 @@ struct Counter {
   static TallyEffect tally(const Input& input, const Output* output) {
     if (output == nullptr || !input.answers) return {input.add};
     return {input.add, output->holds - input.add};
+  }
+
+  template <class Calls>
+  static std::unique_ptr<UndoableObject> undoable(const Calls& calls) {
+    return counter_object(tally_calls<Counter>(calls));
   }
 
   static bool can_wait(const Input& a, const Output* /*seen*/, const Input& b,

@@ -3,7 +3,9 @@
 #include <array>
 #include <vector>
 
+#include "checkers/conditions/deliveries.h"
 #include "checkers/deciders/queue_order.h"
+#include "checkers/likely/queue_object.h"
 #include "checkers/model.h"
 #include "checkers/models/arguments.h"
 #include "checkers/models/queue_anomaly.h"
@@ -98,14 +100,26 @@ struct FifoQueue {
   }
 
   template <class Calls>
-  static Finding decide(const Calls& calls, const Budget& /*budget*/) {
+  static std::vector<QueueCall> queue_calls(const Calls& calls) {
     std::vector<QueueCall> out;
     out.reserve(calls.size());
     for (const auto& call : calls)
       out.push_back({{call.inv, call.ret},
                      call.input.enqueue,
                      call.input.enqueue ? call.input.value : call.output.found});
-    return decide_queue(out);
+    return out;
+  }
+  template <class Calls>
+  static Finding decide(const Calls& calls, const Budget& /*budget*/) {
+    return decide_queue(queue_calls(calls), true);
+  }
+  template <class Calls>
+  static std::optional<Refutation> refute(const Calls& calls) {
+    return find_extra_delivery(queue_calls(calls));
+  }
+  template <class Calls>
+  static std::unique_ptr<UndoableObject> undoable(const Calls& calls) {
+    return queue_object(queue_calls(calls), true);
   }
 
   static std::string show(const State& state, const Values& values) {

@@ -12,8 +12,7 @@
                                               std::size_t);                                   \
   HOW KeyCalls<M> normalise<M>(const History&, const KeyEvents&, FailMeans, const Value&);    \
   HOW Finding decide_by_frontier<M>(const std::vector<Call<M>>&, std::size_t, const Budget&); \
-  HOW Finding decide_by_search<M>(const std::vector<Call<M>>&, std::size_t, const Budget&,    \
-                                  const std::vector<std::int64_t>&);                          \
+  HOW Finding decide_by_search<M>(const std::vector<Call<M>>&, std::size_t, const Budget&);   \
   HOW std::optional<Refutation> refute<M>(const std::vector<Call<M>>&);                       \
   HOW Finding decide_in_order<M>(const History&, const std::vector<Call<M>>&, std::size_t,    \
                                  const Budget&);                                              \

@@ -4,13 +4,16 @@
 #include <array>
 #include <memory>
 #include <unordered_map>
+#include <unordered_set>
 #include <vector>
 
+#include "checkers/conditions/last_pieces.h"
 #include "checkers/deciders/decide_by_part.h"
 #include "checkers/deciders/text_fault.h"
 #include "checkers/deciders/text_order.h"
 #include "checkers/deciders/text_parts.h"
 #include "checkers/likely/decide_by_search.h"
+#include "checkers/likely/text_object.h"
 #include "checkers/model.h"
 #include "checkers/models/arguments.h"
 #include "checkers/registers/repeated_values.h"
@@ -180,11 +183,31 @@ struct Kv {
     return decide_by_part(calls, key_of, [&](const Calls& some) {
       const auto appends = [](const auto& call) { return call.input.verb == Verb::append; };
       const bool grows = std::any_of(some.begin(), some.end(), appends);
-      Finding finding =
-          grows ? decide_text(text_calls(some), budget) : decide_as_register(some, budget);
+      if (grows) return decide_growing(some, budget);
+      Finding finding = decide_as_register(some, budget);
       if (finding.answer != Answer::not_applicable) return finding;
       return decide_by_search<Kv>(some, 0, budget);
     });
+  }
+
+  template <class Calls>
+  static std::unique_ptr<UndoableObject> undoable(const Calls& calls) {
+    return text_object(text_calls(calls));
+  }
+  template <class Calls>
+  static CellCalls cell_view(const Calls& calls) {
+    using Effect = PieceCall::Effect;
+    std::vector<PieceCall> out;
+    out.reserve(calls.size());
+    for (const auto& call : calls) {
+      const Input& input = call.input;
+      PieceCall& piece = out.emplace_back(PieceCall{call, Effect::none, input.key});
+      if (input.verb == Verb::get) piece.effect = Effect::sees;
+      if (changes(call, input.key) && (input.verb != Verb::append || !input.value.empty()))
+        piece.effect = Effect::writes;
+      piece.text = letters(input.verb == Verb::get ? call.output.found : input.value);
+    }
+    return last_pieces(out);
   }
 
   // What may be left out of a counterexample.
@@ -260,15 +283,36 @@ struct Kv {
                         : verb == Verb::put    ? Does::put
                         : verb == Verb::append ? Does::append
                                                : Does::other;
-      const std::string_view text =
-          (verb == Verb::get ? call.output.found : call.input.value).view();
+      const Text& text = verb == Verb::get ? call.output.found : call.input.value;
       out.push_back({{call.inv, call.ret},
                      does,
-                     text.empty() || text[0] == is_text,
+                     text.empty() || text.view()[0] == is_text,
                      call.input.key,
-                     text.substr(std::min<std::size_t>(text.size(), 1))});
+                     letters(text)});
     }
     return out;
+  }
+
+  // If pieces repeat, decide_text() goes through all calls for each guess of who wrote which. So on a
+  // long key the local search comes first.
+  template <class Calls>
+  static Finding decide_growing(const Calls& calls, const Budget& budget) {
+    constexpr std::size_t few_calls = 1000;
+    std::unordered_set<std::size_t> pieces;
+    const bool searches_first =
+        calls.size() > few_calls && std::ranges::any_of(calls, [&](const auto& call) {
+          return call.input.verb != Verb::get && !pieces.insert(call.input.value.hash()).second;
+        });
+    const auto search = [&] {
+      const auto refutation = refute<Kv>(calls);
+      return refutation ? finding_of(*refutation) : decide_locally<Kv>(calls, 0, budget);
+    };
+    Finding local;
+    if (searches_first && (local = search()).answer != Answer::not_applicable) return local;
+    Finding finding = decide_text(text_calls(calls), budget);
+    if (finding.answer != Answer::not_applicable) return finding;
+    if (!searches_first && (local = search()).answer != Answer::not_applicable) return local;
+    return decide_exhaustively<Kv>(calls, 0, budget, local);
   }
 
   template <class Calls>
@@ -345,6 +389,9 @@ struct Kv {
   // Texts and other values are kept apart by a first letter that is never shown.
   static constexpr char is_text = 't', is_json = 'j';
 
+  static std::string_view letters(const Text& text) {
+    return text.view().substr(text.empty() ? 0 : 1);
+  }
   static Text text_of(const Value& value) {
     if (value.is_nil() || (value.is_text() && value.as_text().empty())) return {};
     if (value.is_text()) return Text(is_text + value.as_text());

@@ -4,7 +4,9 @@
 #include <array>
 #include <vector>
 
+#include "checkers/conditions/deliveries.h"
 #include "checkers/deciders/queue_order.h"
+#include "checkers/likely/queue_object.h"
 #include "checkers/model.h"
 #include "checkers/models/arguments.h"
 #include "checkers/models/queue_anomaly.h"
@@ -132,12 +134,24 @@ struct UnorderedQueue {
     return output && output->found != nil_atom ? output->found : no_unit;
   }
   template <class Calls>
-  static Finding decide(const Calls& calls, const Budget& /*budget*/) {
+  static std::vector<QueueCall> queue_calls(const Calls& calls) {
     std::vector<QueueCall> out;
     out.reserve(calls.size());
     for (const auto& call : calls)
       out.push_back({{call.inv, call.ret}, call.input.verb == Verb::enqueue, call.input.value});
-    return decide_queue(out, false);
+    return out;
+  }
+  template <class Calls>
+  static Finding decide(const Calls& calls, const Budget& /*budget*/) {
+    return decide_queue(queue_calls(calls), false);
+  }
+  template <class Calls>
+  static std::optional<Refutation> refute(const Calls& calls) {
+    return find_extra_delivery(queue_calls(calls));
+  }
+  template <class Calls>
+  static std::unique_ptr<UndoableObject> undoable(const Calls& calls) {
+    return queue_object(queue_calls(calls), false);
   }
   template <class Calls>
   static std::optional<Anomaly> anomaly(const Calls& calls, const Calls& all,

@@ -2,7 +2,7 @@
 
 #include <array>
 
-#include "checkers/conditions/sources.h"
+#include "checkers/conditions/cell_calls.h"
 #include "checkers/conditions/tally.h"
 #include "checkers/deciders/version_order.h"
 #include "checkers/model.h"
@@ -135,7 +135,7 @@ struct VersionedRegister {
   }
   // Without its versions it is a plain register.
   template <class Calls>
-  static std::optional<Refutation> refute(const Calls& calls) {
+  static CellCalls cell_view(const Calls& calls) {
     CellCalls cells;
     for (const auto& call : calls) {
       cells.add(call);
@@ -144,7 +144,7 @@ struct VersionedRegister {
       if (call.input.verb == Verb::cas) cells.sees(0, call.input.old);
       cells.writes(0, call.input.value);
     }
-    return find_missing_source(cells);
+    return cells;
   }
 
   template <class Calls>

@@ -61,6 +61,8 @@ std::int64_t whole(const Json& number);
 bool run_register(State& state, const Call& call);
 bool run_versioned(State& state, const Call& call);
 bool run_txn(State& state, const Call& call);
+bool run_kv(State& state, const Call& call);
+bool run_queue(State& state, const Call& call);
 bool run_lock(State& state, const Call& call);
 bool run_set(State& set, const Call& call);
 bool run_counter(State& count, const Call& call);
@@ -68,10 +70,15 @@ Json versioned_answer(const Call& call);
 bool reads(const Json& part);
 bool expects(const Json& part);
 std::string owner(const Call& call);
+std::string kv_key(const Call& call);
+std::string kv_text(const Call& call);
 bool pure(const Model& model, const Call& call);
 
 // Whether a call of `core`, which is sorted by invocation, breaks a necessary condition. It then
 // has no place in any order of `calls`, which are all those of its key.
 bool breaks_condition(const Model& model, const std::deque<Call>& calls, const Calls& core);
+// Whether `core` has no order even if it saw only what no other of `calls` can have written. An
+// order of all calls, less the others, would be one.
+bool has_no_local_order(const Model& model, const std::deque<Call>& calls, const Calls& core);
 
 }  // namespace clew_verify

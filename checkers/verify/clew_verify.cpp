@@ -78,13 +78,16 @@ std::string cell(const Json& value) {  // "" for nothing; else "t" and a text, o
   if (value.is_null() || value == "") return "";
   return value.is_string() ? "t" + value.get<std::string>() : "j" + value.dump();
 }
+std::string kv_text(const Call& call) {  // What it saw or writes, as cell() has it.
+  const bool skip = keyed(call), cas = call.f == "cas";
+  if (call.f == "get") return cell(skip ? call.answer.at(1) : call.answer);
+  return call.f == "delete" ? "" : cell(skip || cas ? call.asked.at(skip + cas) : call.asked);
+}
 bool run_kv(State& state, const Call& call) {
   const std::string key = kv_key(call), held = state.value(key, "");
-  const bool skip = keyed(call), cas = call.f == "cas";
-  if (call.f == "get") return !call.known() || held == cell(skip ? call.answer.at(1) : call.answer);
-  const bool hit = !cas || held == cell(call.asked.at(skip));
-  std::string next =
-      call.f == "delete" ? "" : cell(skip || cas ? call.asked.at(skip + cas) : call.asked);
+  if (call.f == "get") return !call.known() || held == kv_text(call);
+  const bool hit = call.f != "cas" || held == cell(call.asked.at(keyed(call)));
+  std::string next = kv_text(call);
   if (call.f == "append" && held + next != "")
     next = "t" + held.substr(held != "") + next.substr(next != "");
   if (hit) state[key] = next;
@@ -296,15 +299,16 @@ struct Key {
       if (call.known() && !call.chosen) wrong(in_ + name(call) + " is left out");
     return calls;
   }
-  // One of at most three calls breaks a necessary condition. Or the calls of the core have no
-  // order, and what is left out cannot be what they lack.
+  // One of at most four calls breaks a necessary condition. Or the calls of the core have no order,
+  // and what is left out cannot be what they lack.
   void check_core(const Json& indexes) {
     auto core = choose(indexes);
     if (core.empty()) wrong(in_ + "the core is empty");
     std::sort(core.begin(), core.end(), [](auto* a, auto* b) {
       return std::pair(a->inv, a->turn) < std::pair(b->inv, b->turn);
     });
-    if (core.size() <= 3 && breaks_condition(model_, calls_, core)) return;
+    if (core.size() <= 4 && breaks_condition(model_, calls_, core)) return;
+    if (core.size() <= 64 && has_no_local_order(model_, calls_, core)) return;
     if (has_order(core, model_.initial, std::string(core.size(), '0')))
       wrong(in_ + "the core has an order");
     if (!(model_.run == run_register && has_all_sources(core)) && !has_all_before(core))

@@ -1,7 +1,9 @@
-// The necessary conditions of each model, which need no search.
+// The necessary conditions of each model, which a few calls can break.
 
 #include <algorithm>
+#include <map>
 #include <optional>
+#include <set>
 #include <unordered_map>
 #include <unordered_set>
 
@@ -14,19 +16,52 @@ namespace {
 class Conditions {
  public:
   Conditions(const Model& model, const std::deque<Call>& calls, const Calls& core)
-      : model_(model), calls_(calls), core_(core) {}
+      : model_(model), calls_(calls), core_(core) {
+    if (!is(run_kv)) return;
+    for (const Call& call : calls)
+      for (const auto& [key, piece] : written(call)) pieces_.emplace(key, piece);
+  }
   bool broken_by(const Call& call) const {
     if (!call.known()) return false;
     if (is(run_lock)) return has_wrong_holders(call.ret) || goes_back(call);
     if ((is(run_counter) || is(run_versioned)) && (is_out_of_bounds(call) || goes_back(call)))
       return true;
-    return (is(run_register) || is(run_versioned) || is(run_txn) || is(run_set)) &&
-           lacks_source(call);
+    return is(run_queue) ? is_delivered_too_often(call) : has_cells() && lacks_source(call);
+  }
+  bool has_no_local_order() const {
+    if (!has_cells()) return false;
+    std::vector<Cells> needs;
+    for (const Call* call : core_) needs.push_back(call->known() ? seen(*call) : Cells());
+    std::vector<std::pair<const Call*, Cells>> writes;
+    for (const Call& call : calls_)
+      if (!pure(model_, call)) writes.emplace_back(&call, written(call));
+    for (std::size_t i = 0; i < core_.size(); ++i)
+      std::erase_if(needs[i], [&](const auto& need) {
+        return has_outside_source(*core_[i], need.first, need.second, writes);
+      });
+    std::set<std::pair<std::uint64_t, Cells>> been;
+    return !may_have_order(needs, 0, {}, been);
   }
 
  private:
-  using Cells = std::unordered_map<std::string, std::string>;  // Values by register or element.
+  // Values by register or element. The value of a text is the piece that was written last.
+  using Cells = std::map<std::string, std::string>;
   bool is(decltype(Model::run) run) const { return model_.run == run; }
+  bool has_cells() const {
+    return is(run_register) || is(run_versioned) || is(run_txn) || is(run_set) || is(run_kv);
+  }
+
+  bool is_delivered_too_often(const Call& call) const {
+    if (call.f != "dequeue" || call.end != End::ok) return false;
+    const std::string value = call.answer.dump();
+    std::int64_t left = 0;
+    for (const Call& other : calls_) {
+      if (pure(model_, other) || other.inv > call.ret) continue;
+      if (other.f == "enqueue" && other.asked.dump() == value) ++left;
+      if (other.f == "dequeue" && other.ret <= call.ret && other.answer.dump() == value) --left;
+    }
+    return left < 0;
+  }
 
   // By `time`, two have acquired the lock more often than they can have released it, or one has
   // released it more often than it can have acquired it.
@@ -97,7 +132,16 @@ class Conditions {
 
   std::string initial() const {
     if (is(run_txn)) return model_.initial.at("").get<std::string>();
-    return is(run_set) ? "false" : "null";
+    return is(run_set) ? "false" : is(run_kv) ? "" : "null";
+  }
+  static std::string letters(const Call& call) { return kv_text(call).erase(0, 1); }
+  // Nothing, unless the text ends with only one of the pieces that clients wrote.
+  Cells last_piece(const std::string& key, const std::string& text) const {
+    std::vector<std::string> found;
+    for (const auto& [of, piece] : pieces_)
+      if (of == key && !piece.empty() && text.ends_with(piece)) found.push_back(piece);
+    if (text.empty()) found.emplace_back();
+    return found.size() == 1 ? Cells{{key, found[0]}} : Cells();
   }
   // What a known call found just before it took effect.
   Cells seen(const Call& call) const {
@@ -111,6 +155,8 @@ class Conditions {
       out[call.asked.dump()] = yes != (call.f == "add") ? "true" : "false";
     } else if (is(run_set) || call.end != End::ok) {
       return out;
+    } else if (is(run_kv)) {
+      if (call.f == "get") out = last_piece(kv_key(call), letters(call));
     } else if (is(run_txn)) {
       std::unordered_set<std::string> written;
       for (std::size_t i = 0; i < call.asked.size(); ++i) {
@@ -133,6 +179,8 @@ class Conditions {
     if (pure(model_, call)) return out;
     if (is(run_set)) {
       out[call.asked.dump()] = call.f == "add" ? "true" : "false";
+    } else if (is(run_kv)) {
+      if (call.f != "append" || !letters(call).empty()) out[kv_key(call)] = letters(call);
     } else if (is(run_txn)) {
       for (const Json& part : call.asked)
         if (!reads(part)) out[part.at(1).dump()] = part.at(2).dump();
@@ -163,19 +211,68 @@ class Conditions {
     }
     std::erase_if(wanted,
                   [&](auto& it) { return it.second == initial() && !since.count(it.first); });
+    std::map<std::string, std::vector<const Call*>> sources;  // By cell.
     for (const Call& other : calls_) {
       if (&other == &call || call.before(other)) continue;
       for (const auto& [cell, value] : written(other))
-        if (wanted.contains(cell) && wanted.at(cell) == value &&
-            (!since.contains(cell) || other.ret >= since.at(cell)))
-          wanted.erase(cell);
+        if (wanted.contains(cell) && wanted.at(cell) == value) sources[cell].push_back(&other);
     }
-    return !wanted.empty();
+    return std::ranges::any_of(wanted, [&](const auto& want) {
+      const auto& [cell, value] = want;
+      if (!since.contains(cell)) return sources[cell].empty();
+      const auto is_gone = [&](const Call* writer) { return writer->ret < since.at(want.first); };
+      return std::ranges::all_of(sources[cell], is_gone) ||
+             (sources[cell].size() == 1 && was_seen_before(cell, value, since.at(cell), call));
+    });
+  }
+  // Then the only write of the value had taken effect, and it cannot do so again for `call`.
+  bool was_seen_before(const std::string& cell, const std::string& value, std::int64_t time,
+                       const Call& call) const {
+    return value != initial() && std::ranges::any_of(core_, [&](const Call* other) {
+      if (other->ret >= time || !other->before(call)) return false;
+      const Cells found = seen(*other);
+      return found.contains(cell) && found.at(cell) == value;
+    });
+  }
+
+  // A write that the core lacks began in time, and no other lies wholly between it and the call.
+  static bool has_outside_source(const Call& call, const std::string& cell, const std::string& value,
+                                 const std::vector<std::pair<const Call*, Cells>>& writes) {
+    std::int64_t overwritten = ever;
+    for (const auto& [writer, cells] : writes)
+      if (writer->before(call) && cells.contains(cell))
+        overwritten = std::max(overwritten, writer->inv);
+    return std::ranges::any_of(writes, [&](const auto& write) {
+      const auto& [writer, cells] = write;
+      return !writer->chosen && !call.before(*writer) && writer->ret >= overwritten &&
+             cells.contains(cell) && cells.at(cell) == value;
+    });
+  }
+  // Tries all orders of the core, of which each call needs some values. True also if there are too
+  // many. `taken` has a bit for each call.
+  bool may_have_order(const std::vector<Cells>& needs, std::uint64_t taken, const Cells& state,
+                      std::set<std::pair<std::uint64_t, Cells>>& been) const {
+    if (!been.emplace(taken, state).second) return false;
+    std::int64_t first_end = never;
+    for (std::size_t i = 0; i < core_.size(); ++i)
+      if ((taken >> i & 1U) == 0) first_end = std::min(first_end, core_[i]->ret);
+    if (first_end == never || been.size() > 200'000) return true;
+    const auto holds = [&](const auto& need) {
+      return need.second == (state.contains(need.first) ? state.at(need.first) : initial());
+    };
+    for (std::size_t i = 0; i < core_.size() && core_[i]->inv <= first_end; ++i) {
+      if ((taken >> i & 1U) != 0 || !std::ranges::all_of(needs[i], holds)) continue;
+      Cells next = written(*core_[i]);
+      next.insert(state.begin(), state.end());
+      if (may_have_order(needs, taken | std::uint64_t{1} << i, next, been)) return true;
+    }
+    return false;
   }
 
   const Model& model_;
   const std::deque<Call>& calls_;
   const Calls& core_;
+  std::set<std::pair<std::string, std::string>> pieces_{};  // Of a kv, with their keys.
 };
 
 }  // namespace
@@ -183,6 +280,10 @@ class Conditions {
 bool breaks_condition(const Model& model, const std::deque<Call>& calls, const Calls& core) {
   const Conditions conditions(model, calls, core);
   return std::ranges::any_of(core, [&](const Call* call) { return conditions.broken_by(*call); });
+}
+
+bool has_no_local_order(const Model& model, const std::deque<Call>& calls, const Calls& core) {
+  return Conditions(model, calls, core).has_no_local_order();
 }
 
 }  // namespace clew_verify
